@@ -1,4 +1,5 @@
 // Stores in the place of topics: what a scenario may say of them, and what is found in a model of a whole run.
+
 import t from 'tap'
 import {
   compileScenario,
@@ -8,8 +9,8 @@ import {
   whyNoAddress,
 } from '../scenario/index.ts'
 import { sharedRows } from './checks/doubts.ts'
+import { ledgerOf } from './checks/ledger/ledger.ts'
 import { whyBypassed, whyUnconnected, whyUnjudgeable } from './checks/unjudgeable.ts'
-import { compareAll } from './facts/compare.ts'
 import { fitted } from './facts/fit.ts'
 import { gapsOf } from './facts/trials.ts'
 import { type Handler, modelRun, type Work } from './fixtures/model-run.ts'
@@ -357,7 +358,7 @@ t.test('rows that count for two topics prove nothing', async (t) => {
     })
     const { workloads } = compileScenario({ workloads: feeds })
     const plan = fitted({ ...evidence, plan: { ...evidence.plan, workloads } })
-    return sharedRows(compareAll({ ...evidence, plan }))
+    return sharedRows(ledgerOf({ ...evidence, plan }).records)
   }
   t.match(doubtsWith(50_001), [{ reason: /^the same rows of the store count for order-50001 and/ }])
   t.strictSame(doubtsWith(50_011), [])

@@ -43,8 +43,6 @@ import { openStores } from './stores.ts'
 const LOOK_MS = 500
 const FAILURE_REMEDY =
   'handle the error; or pass --restart, if a supervisor starts the application again'
-/** The end of advice that `-v` makes needless. */
-const SEE_OUTPUT = '; -v shows its output'
 /** Elections and the catching up of replicas take seconds; the rest is for a busy machine. */
 const HEALTHY_MS = 60_000
 
@@ -89,7 +87,7 @@ export function hasBattery({ battery, faults }: Scenario): boolean {
 
 /** Runs and judges. However it ends, the application's processes and the cluster have ended too. */
 export async function runApplication(options: RunOptions): Promise<ApplicationReport> {
-  const { env, scenario, command, warn, progress, copyOutput, verbose } = options
+  const { env, scenario, command, warn, progress, copyOutput } = options
   const secrets = new Secrets()
   secrets.add([env, scenario, command])
   try {
@@ -103,7 +101,7 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
       secrets,
     )
     secrets.spare([...report.topics, ...report.groups])
-    return secrets.maskedIn(report, (text) => (verbose ? text.replaceAll(SEE_OUTPUT, '') : text))
+    return secrets.maskedIn(report)
   } catch (error) {
     if (error instanceof ScenarioError) error.message = secrets.masked(error.message)
     throw error

@@ -36,6 +36,7 @@ const GIVEN = [
   ['restart', '--restart'],
   ['oneAddress', '--one-address'],
   ['startTimeout', '--start-timeout'],
+  ['verbose', '-v'],
 ] as const
 
 interface Flags extends ServiceFlags {

@@ -1,21 +1,27 @@
 // Output that was made from a record of an aborted transaction.
 
-import { type Comparison, compareAll, outputAttempts } from '../facts/compare.ts'
+import { outputAttempts } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { counted, sendSteps, storyOf } from '../facts/story.ts'
+import { sendSteps, storyOf } from '../facts/story.ts'
 import { type Check, type Found, hasSent, named } from './finding.ts'
+import type { RecordHop } from './ledger/ledger.ts'
+import { ledgerOf } from './ledger/ledger.ts'
 
 export const abortedDelivered: Check = {
   name: 'aborted-delivered',
   promise: 'aborted records have no output',
   applies: (evidence) =>
-    compareAll(evidence).some(({ aborted }) => aborted.length > 0) ? hasSent(evidence) : undefined,
-  find: (evidence) => compareAll(evidence).flatMap((each) => checkAborted(evidence, each)),
+    ledgerOf(evidence).records.some(({ comparison }) => comparison.aborted.length > 0)
+      ? hasSent(evidence)
+      : undefined,
+  find: (evidence) => ledgerOf(evidence).records.flatMap((each) => checkAborted(evidence, each)),
 }
 
-function checkAborted({ history }: ApplicationEvidence, comparison: Comparison): Found[] {
-  const { aborted, expectation } = comparison
-  const delivered = aborted.filter(({ outputs }) => outputs.length > 0)
+function checkAborted(
+  { history }: ApplicationEvidence,
+  { comparison, abortedWithOutput: delivered }: RecordHop,
+): Found[] {
+  const { expectation } = comparison
   const [match] = delivered
   const output = match?.outputs[0]
   if (match === undefined || output === undefined) return []
@@ -26,7 +32,7 @@ function checkAborted({ history }: ApplicationEvidence, comparison: Comparison):
     {
       severity: 'violation',
       blame: 'application',
-      summary: `${counted(delivered.length, 'aborted record')} of ${expectation.from} reached ${output.topic}`,
+      summary: (some) => `${some('aborted record')} of ${expectation.from} reached ${output.topic}`,
       count: delivered.length,
       record: named(output),
       story: storyOf(

@@ -6,7 +6,7 @@ import { allowsLoss } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { type LostRecord, lostRecords } from '../facts/lost.ts'
 import { reusedSequences } from '../facts/sequences.ts'
-import { counted, eventText, lastFault, sendSteps, storyOf } from '../facts/story.ts'
+import { eventText, lastFault, sendSteps, storyOf } from '../facts/story.ts'
 import { partitionName } from '../tap/events.ts'
 import { recordAt } from '../tap/final-logs.ts'
 import type { Send } from '../tap/sends.ts'
@@ -71,7 +71,7 @@ function explain(
   const isAllowed = send.acks !== -1 && allowsLoss(evidence, topic)
   return {
     severity: isAllowed ? 'note' : 'violation',
-    summary: `${counted(count, 'record')} of ${topic} ${verb} and lost`,
+    summary: (some) => `${some('record')} of ${topic} ${verb} and lost`,
     count,
     record: { label: record.label, topic, partition, ...(offset === undefined ? {} : { offset }) },
     story: storyOf(steps, ending),

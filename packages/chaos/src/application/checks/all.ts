@@ -15,6 +15,7 @@ import { consumerLivelocked } from './consumer-livelocked.ts'
 import { consumerStalled } from './consumer-stalled.ts'
 import { duplicatedByRetry } from './duplicated-by-retry.ts'
 import type { ApplicationFinding, Check, HarnessResults } from './finding.ts'
+import { worded } from './finding.ts'
 import { attributed } from './known-bugs.ts'
 import { notIdempotent } from './not-idempotent.ts'
 import { outputDuplicated } from './output-duplicated.ts'
@@ -74,7 +75,13 @@ export function findingsOf(
   checks: readonly Check[] = checksOf(evidence.policy),
 ): ApplicationFinding[] {
   const known: ApplicationFinding[] = []
-  for (const { name, find } of checks)
-    known.push(...find(evidence, known, harness).map((each) => ({ check: name, ...each })))
+  for (const { name: check, find } of checks)
+    known.push(
+      ...find(evidence, known, harness).map((each) => {
+        const { severity } = attributed(evidence, { ...each, check })
+        const isLowerBound = harness.isCutShort === true && severity === 'violation'
+        return { check, ...each, summary: worded(each, isLowerBound) }
+      }),
+    )
   return known.map((each) => attributed(evidence, each))
 }

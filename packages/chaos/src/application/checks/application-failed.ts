@@ -5,14 +5,15 @@ import { mayLackTopic } from '../facts/backlog.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, firstFaultMs, within } from '../facts/exposure.ts'
 import { extrasOf, isMadeUp } from '../facts/feed.ts'
-import { isBattery } from '../facts/policy.ts'
-import { finalExit, healedMs, lastProgressMs, openWork } from '../facts/progress.ts'
+import { isBattery, seeOutput } from '../facts/policy.ts'
+import { finalExit, healedMs } from '../facts/progress.ts'
 import { eventText, storyOf } from '../facts/story.ts'
-import { isRejected } from '../facts/stuck.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { RunEvent, Step, Timed } from '../tap/events.ts'
 import { traceOf } from './explain-output.ts'
 import { type Check, type Found, type HarnessResults, named } from './finding.ts'
+import { isRejected } from './ledger/stuck.ts'
+import { lastProgressMs, openWork } from './ledger/work.ts'
 import { contentOf, SET_ASIDE } from './stuck-consumer.ts'
 
 /** This many failures after healing, with work left, are a loop that no supervisor ends. */
@@ -34,11 +35,11 @@ export const applicationFailed: Check = {
   applies: () => true,
   find: (evidence, _, harness) => [...unprovoked(evidence, harness), ...provoked(evidence)],
   // A supervisor makes up for failures under faults, not for these.
-  doubts: ({ history }) =>
+  doubts: ({ history, policy }) =>
     failuresOf(history)
       .filter((each) => each.atMs < firstFaultMs(history) && !lackedTopic(history, each))
       .slice(0, 1)
-      .map((each) => ({ reason: `${eventText(each)} before any fault; -v shows its output` })),
+      .map((each) => ({ reason: `${eventText(each)} before any fault${seeOutput(policy)}` })),
 }
 
 function failuresOf({ events }: ApplicationHistory): Failure[] {

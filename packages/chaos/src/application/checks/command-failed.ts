@@ -216,7 +216,7 @@ function remedyOf(kind: 'missing' | 'twice', stories: readonly InputStory[]): st
     return 'no fed record is known by these ids; say with by which field of the records they are'
   const calm = stories.filter(({ fetches, metFault }) => fetches > 0 && !metFault)
   if (kind === 'missing' && calm.length > 0)
-    return `${calm.length} of them met no fault: the application may reject or filter them; -v shows its output`
+    return `${calm.length} of them met no fault: the application may reject or filter them, and may print why`
   if (kind === 'missing' && stories.every(({ endedAfterCommit }) => endedAfterCommit))
     return 'the process ended just after it had committed each of them; commit only after the store has the record'
   if (kind === 'twice' && stories.every(({ fetches }) => fetches > 1))

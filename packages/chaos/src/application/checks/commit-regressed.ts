@@ -1,11 +1,11 @@
 // A commit that takes a group's offset back, although its consumer has not gone back.
 
-import { duplicatesBetween } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { commitStep, counted, storyOf } from '../facts/story.ts'
 import { partitionName } from '../tap/events.ts'
 import { type Commit, isStored, type PartitionReads } from '../tap/reads.ts'
 import { type Check, earliestOfEach, type Found } from './finding.ts'
+import { duplicatesBetween } from './ledger/ledger.ts'
 
 interface Regression {
   readonly atMs: number

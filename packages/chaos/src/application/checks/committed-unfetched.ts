@@ -1,7 +1,7 @@
 // Offsets committed past records that were never fetched.
 
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { commitStep, counted, eventSteps, storyOf } from '../facts/story.ts'
+import { commitStep, eventSteps, storyOf } from '../facts/story.ts'
 import type { StoredRecord } from '../tap/final-logs.ts'
 import type { Commit, PartitionReads } from '../tap/reads.ts'
 import { type Check, earliestOfEach, type Found } from './finding.ts'
@@ -64,7 +64,8 @@ function find(evidence: ApplicationEvidence): Found[] {
     return {
       severity: isRule ? 'violation' : 'note',
       blame: 'application',
-      summary: `group ${commit.group} committed past ${counted(count, 'record')} of ${topic} that it never fetched`,
+      summary: (some) =>
+        `group ${commit.group} committed past ${some('record')} of ${topic} that it never fetched`,
       count,
       record: { label: record.label, topic, partition, offset: record.offset },
       story: storyOf(steps, `offset ${record.offset} was never fetched, and the group is past it`),

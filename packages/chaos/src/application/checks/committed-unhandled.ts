@@ -1,13 +1,12 @@
 // Records that were fetched and committed without any attempt at their output, in a run that states no expectation.
 
-import { type Comparison, compareAll, type Match } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { exposureOf } from '../facts/exposure.ts'
-import { counted, namesOf } from '../facts/story.ts'
-import { unhandledRecords } from '../facts/unhandled.ts'
+import { namesOf } from '../facts/story.ts'
 import { explainMissing } from './explain-output.ts'
 import type { Check, Found } from './finding.ts'
-import { inputsWith, ledgerOf } from './ledger/ledger.ts'
+import type { RecordHop } from './ledger/ledger.ts'
+import { inputsWithoutOutput, ledgerOf } from './ledger/ledger.ts'
 
 export const committedUnhandled: Check = {
   name: 'committed-unhandled',
@@ -15,24 +14,15 @@ export const committedUnhandled: Check = {
   applies: (evidence) =>
     (evidence.policy.infersExpectations &&
       evidence.history.counts.commits > 0 &&
-      compareAll(evidence).length > 0 &&
-      compareAll(evidence).every(({ missing }) => missing.length === 0)) ||
+      ledgerOf(evidence).records.length > 0 &&
+      ledgerOf(evidence).records.every((hop) => inputsWithoutOutput(hop).length === 0)) ||
     undefined,
-  find: (evidence) =>
-    ledgerOf(evidence).records.flatMap((hop) =>
-      explain(evidence, hop.comparison, inputsWith(hop, 'undecided')),
-    ),
+  find: (evidence) => ledgerOf(evidence).records.flatMap((hop) => explain(evidence, hop)),
 }
 
-function explain(
-  evidence: ApplicationEvidence,
-  comparison: Comparison,
-  undecided: readonly Match[],
-): Found[] {
+function explain(evidence: ApplicationEvidence, { comparison, rows }: RecordHop): Found[] {
   const { expectation, targets } = comparison
-  if (undecided.length === 0) return []
-  const unhandled = unhandledRecords(evidence, comparison)
-  const lost = undecided.filter((match) => unhandled.has(match))
+  const lost = rows.flatMap((row) => (row.fate === 'undecided' && row.isUnhandled ? row.input : []))
   const [first] = lost
   if (first === undefined) return []
   const exposure = exposureOf(evidence, comparison)
@@ -46,7 +36,8 @@ function explain(
       ...told,
       severity: 'violation',
       blame: 'application',
-      summary: `${counted(lost.length, 'record')} of ${expectation.from} committed without reaching ${targets.join(' or ')} (${namesOf(lost.flatMap(({ inputs }) => inputs))}); a filter would hardly have chosen just these`,
+      summary: (some) =>
+        `${some('record')} of ${expectation.from} committed without reaching ${targets.join(' or ')} (${namesOf(lost.flatMap(({ inputs }) => inputs))}); a filter would hardly have chosen just these`,
       count: lost.length,
       ...((cause === 'dropped' || cause === 'dropped-in-fault') && {
         remedy:

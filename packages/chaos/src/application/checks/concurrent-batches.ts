@@ -1,13 +1,13 @@
 // Batches of one partition that are under way side by side, without the sequence numbers that would keep their order.
 
-import { compareAll, deliveriesOf } from '../facts/compare.ts'
+import { deliveriesOf } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { type Overlap, overlapOf, producerSwaps } from '../facts/order.ts'
-import { isQuick } from '../facts/policy.ts'
 import { sendSteps } from '../facts/story.ts'
 import { partitionName } from '../tap/events.ts'
 import type { Send } from '../tap/sends.ts'
 import { type Check, earliestOfEach, type Found, isReported, riskSeverity } from './finding.ts'
+import { ledgerOf } from './ledger/ledger.ts'
+import { type Overlap, overlapOf, producerSwaps } from './ledger/order.ts'
 import { explainSwaps } from './output-reordered.ts'
 import { orderRemedy } from './remedies.ts'
 
@@ -17,8 +17,10 @@ export const concurrentBatches: Check = {
   isQuick: true,
   applies: ({ history }) => history.sends.all.some(isUnnumbered) || undefined,
   find: (evidence, known) => {
-    const swaps = (isQuick(evidence.policy) ? [] : compareAll(evidence))
-      .filter(({ targets }) => !isReported(known, 'reordered-by-retry', targets))
+    const swaps = ledgerOf(evidence)
+      .records.filter(
+        ({ comparison }) => !isReported(known, 'reordered-by-retry', comparison.targets),
+      )
       .flatMap((each) => producerSwaps(evidence, each))
       .filter(({ later }) => later.attempts.every(({ send }) => isUnnumbered(send)))
     return swaps.length > 0 ? explainSwaps(swaps) : overlapping(evidence)

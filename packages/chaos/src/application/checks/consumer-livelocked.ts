@@ -2,11 +2,12 @@
 
 import { errorOf } from '@actorlog/protocol'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { healedMs, type OpenWork } from '../facts/progress.ts'
+import { healedMs } from '../facts/progress.ts'
 import { counted, eventSteps, fetchStep, storyOf } from '../facts/story.ts'
-import { stuckWork } from '../facts/stuck.ts'
 import type { Step } from '../tap/events.ts'
 import { type Check, earliestOfEach, type Found } from './finding.ts'
+import { stuckWork } from './ledger/stuck.ts'
+import type { OpenWork } from './ledger/work.ts'
 import { contentOf, hasFetchedAll, SET_ASIDE, stuckFields } from './stuck-consumer.ts'
 
 export const consumerLivelocked: Check = {
@@ -51,9 +52,10 @@ function explainLoop(evidence: ApplicationEvidence, work: OpenWork): Found[] {
   return [
     {
       ...fields,
-      summary: isProcessed
-        ? `the consumer of ${log.topic} repeats the same ${counted(fields.count, 'record')}, and never commits them`
-        : `the consumer of ${log.topic} never gets past one record, with ${counted(fields.count, 'record')} waiting`,
+      summary: (some) =>
+        isProcessed
+          ? `the consumer of ${log.topic} repeats the same ${counted(fields.count, 'record')}, and never commits them`
+          : `the consumer of ${log.topic} never gets past one record, with ${some('record')} waiting`,
       story: storyOf(
         steps,
         isProcessed ? ending : `${ending}; ${contentOf(evidence, work, record)}`,

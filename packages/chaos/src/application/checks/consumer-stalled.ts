@@ -3,12 +3,13 @@
 import { errorOf } from '@actorlog/protocol'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, within } from '../facts/exposure.ts'
-import { healedMs, type OpenWork } from '../facts/progress.ts'
+import { healedMs } from '../facts/progress.ts'
 import { counted, eventSteps, eventText, fetchStep, seconds, storyOf } from '../facts/story.ts'
-import { LOOK_MS, REPEATS_MIN, stuckWork } from '../facts/stuck.ts'
 import { partitionName, type Step } from '../tap/events.ts'
 import { type Check, earliestOfEach, type Found } from './finding.ts'
 import { KNOWN_BUGS } from './known-bugs.ts'
+import { LOOK_MS, REPEATS_MIN, stuckWork } from './ledger/stuck.ts'
+import type { OpenWork } from './ledger/work.ts'
 import { answerStep } from './remedies.ts'
 import { contentOf, hasFetchedAll, SET_ASIDE, stuckFields } from './stuck-consumer.ts'
 import { refusalText, versionRemedy } from './version-refused.ts'
@@ -102,7 +103,8 @@ function explainStall(evidence: ApplicationEvidence, work: OpenWork): Found[] {
   return [
     {
       ...fields,
-      summary: `the consumer of ${log.topic} never resumed, with ${counted(fields.count, 'record')} waiting`,
+      summary: (some) =>
+        `the consumer of ${log.topic} never resumed, with ${some('record')} waiting`,
       story: storyOf(steps, ending, endMs),
       remedy: isPoison ? SET_ASIDE : stallRemedy(evidence, error ? answerStep(error).text : failed),
     },

@@ -9,24 +9,33 @@ import {
   outputTopics,
   unusedTopics,
 } from '../facts/backlog.ts'
-import { type Comparison, compareAll, isDeadLetter } from '../facts/compare.ts'
+import { deliveriesOf, isDeadLetter, type Pairing } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, firstFaultMs } from '../facts/exposure.ts'
 import { abortedRecords, feedsOf } from '../facts/feed.ts'
 import { ofTopics } from '../facts/fit.ts'
 import { finalTopics } from '../facts/infer.ts'
-import { swapsOf } from '../facts/order.ts'
-import { FILE_STEP, isBattery, isQuick, onlyStep, unlessGiven } from '../facts/policy.ts'
-import { finalExit, healedMs, lastProgressMs, lastWorkMs, openWork } from '../facts/progress.ts'
+import { FILE_STEP, isBattery, isQuick, onlyStep, seeOutput, unlessGiven } from '../facts/policy.ts'
+import { finalExit, healedMs } from '../facts/progress.ts'
 import { samplesOf } from '../facts/samples.ts'
 import { counted, eventText, firstOf } from '../facts/story.ts'
-import { isRejected } from '../facts/stuck.ts'
 import { openReasons } from '../facts/trials.ts'
 import { unmetFaults } from '../facts/unmet-faults.ts'
 import { partitionName } from '../tap/events.ts'
 import type { StoredRecord } from '../tap/final-logs.ts'
 import { CHECKS } from './all.ts'
-import { type ApplicationFinding, type Doubt, type HarnessResults, hasSent } from './finding.ts'
+import {
+  type ApplicationFinding,
+  type Doubt,
+  type HarnessResults,
+  hasSent,
+  worded,
+} from './finding.ts'
+import type { RecordHop } from './ledger/ledger.ts'
+import { ledgerOf } from './ledger/ledger.ts'
+import { swapsOf } from './ledger/order.ts'
+import { isRejected } from './ledger/stuck.ts'
+import { lastProgressMs, lastWorkMs, openWork } from './ledger/work.ts'
 import { explainSwaps } from './output-reordered.ts'
 import { riskySends } from './weak-acks.ts'
 
@@ -49,7 +58,7 @@ export function doubtsOf(
   if (harness.unjudgeable) return harness.unjudgeable.map((reason) => ({ reason }))
   const silence = silenceOf(evidence)
   const { securityProtocol } = harness
-  const secured = `the cluster requires ${securityProtocol}; check that the application is set up for that; -v shows its output`
+  const secured = `the cluster requires ${securityProtocol}; check that the application is set up for that${seeOutput(evidence.policy)}`
   const ofChecks = CHECKS.flatMap((check) => check.doubts?.(evidence, harness) ?? [])
   if (silence !== undefined)
     return [...ofChecks, silence, ...(securityProtocol ? [{ reason: secured }] : [])]
@@ -63,15 +72,16 @@ export function doubtsOf(
   return [
     ...ofChecks,
     ...ofTraffic(evidence, notes),
-    ...sharedRows(compareAll(evidence)),
+    ...sharedRows(ledgerOf(evidence).records),
     ...reasons.map((reason) => ({ reason })),
   ]
 }
 
 /** A row that counts for the records of two topics hides the loss of either. */
-export function sharedRows(comparisons: readonly Comparison[]): Doubt[] {
+export function sharedRows(hops: readonly RecordHop[]): Doubt[] {
   const inputs = new Map<StoredRecord, string>()
-  for (const { expectation, matches } of comparisons) {
+  for (const { comparison } of hops) {
+    const { expectation, matches } = comparison
     const { from = '' } = expectation
     for (const { topic, record } of matches.flatMap(({ outputs }) => outputs)) {
       if (!isStore(topic) || isStore(from)) continue
@@ -97,7 +107,7 @@ function silenceOf({ history, policy }: ApplicationEvidence): Doubt | undefined 
   const [group] = history.groups
   if (group !== undefined && history.reads.length === 0)
     return {
-      reason: `no traffic: the application joined group ${group}, but never fetched: it got no partition, or its client is too old for the API versions of Kafka 4; -v shows its output`,
+      reason: `no traffic: the application joined group ${group}, but never fetched: it got no partition, or its client is too old for the API versions of Kafka 4${seeOutput(policy)}`,
       ...(isBattery(policy) && { needs: 'expect' }),
     }
   const reason = 'no traffic: the application connected, but neither sent nor received a record'
@@ -116,7 +126,7 @@ function ofTraffic(evidence: ApplicationEvidence, notes: readonly ApplicationFin
   return [
     ...unread(evidence),
     ...lateTopics(evidence),
-    ...compareAll(evidence).flatMap((each) => [
+    ...ledgerOf(evidence).records.flatMap(({ comparison: each }) => [
       ...weaknesses(evidence, each),
       ...onlySetAside(evidence, each),
     ]),
@@ -196,7 +206,7 @@ function lateTopics(evidence: ApplicationEvidence): Doubt[] {
 }
 
 /** What keeps a comparison from finding what it is meant to. */
-function weaknesses({ plan, logs }: ApplicationEvidence, comparison: Comparison): Doubt[] {
+function weaknesses({ plan, logs }: ApplicationEvidence, comparison: Pairing): Doubt[] {
   const { expectation, matches, aborted, obstacle } = comparison
   const { from = '', by, delivery } = expectation
   if (obstacle !== undefined) return [{ reason: obstacle }]
@@ -222,7 +232,7 @@ function weaknesses({ plan, logs }: ApplicationEvidence, comparison: Comparison)
 /** An application that dead-letters every record has delivered them all, and has shown nothing of its work. */
 export function onlySetAside(
   evidence: ApplicationEvidence,
-  { expectation, targets, matches }: Comparison,
+  { expectation, targets, matches }: Pairing,
 ): Doubt[] {
   const used = [...new Set(matches.flatMap(({ outputs }) => outputs.map(({ topic }) => topic)))]
   const isAside = (topic: string): boolean => isDeadLetter(topic, expectation.from)
@@ -231,7 +241,7 @@ export function onlySetAside(
     ? used.every(isAside)
     : targets.length > 1 && !used.includes(targets[0] ?? '')
   if (used.length === 0 || !isRejecting) return []
-  const reason = `the records of ${expectation.from} reached only ${used.join(', ')}: the application may reject the values of the feed; -v shows its output`
+  const reason = `the records of ${expectation.from} reached only ${used.join(', ')}: the application may reject the values of the feed${seeOutput(evidence.policy)}`
   return [{ reason, needs: 'expect' }]
 }
 
@@ -239,14 +249,11 @@ export function onlySetAside(
 export function untracedTopics(
   evidence: ApplicationEvidence,
 ): Record<'inputs' | 'outputs', readonly string[]> {
-  const traced = [
-    ...outputTopics(evidence.plan),
-    ...compareAll(evidence).map(({ expectation }) => expectation.from),
-  ]
+  const traced = [...outputTopics(evidence.plan), ...deliveriesOf(evidence).map(({ from }) => from)]
   const recordsOf = (topic = ''): readonly StoredRecord[] =>
     evidence.logs.ofTopic(topic).flatMap(({ records }) => records)
-  const odd = compareAll(evidence).map(
-    ({ expectation, matches }) =>
+  const odd = ledgerOf(evidence).records.map(
+    ({ comparison: { expectation, matches } }) =>
       recordsOf(expectation.from).length - matches.flatMap(({ inputs }) => inputs).length,
   )
   // Such as a dead-letter topic for the malformed records, which need no output.
@@ -295,10 +302,10 @@ function undecided(evidence: ApplicationEvidence, notes: readonly ApplicationFin
   const isShared = evidence.history.reads.some((each) => each.isShared)
   const reordered = isShared
     ? []
-    : compareAll(evidence).flatMap((each) => explainSwaps(swapsOf(each)))
+    : ledgerOf(evidence).records.flatMap((each) => explainSwaps(swapsOf(each)))
   return [
     ...reordered.map(
-      ({ summary, remedy }) => `${summary} (${remedy}); say with ordered whether that is allowed`,
+      (it) => `${worded(it)} (${it.remedy}); say with ordered whether that is allowed`,
     ),
     ...notes.flatMap(({ check, summary, remedy, isAccepted }) =>
       check === 'output-duplicated' && !isAccepted
@@ -315,6 +322,7 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
     return [
       ...(hasSent(evidence) ? [] : ['the producer, since the application sent nothing']),
       'delivery, and any fault; run without --quick',
+      ...(plan.totals ? ['totals, which --quick ignores'] : []),
     ]
   const acted = disturbancesOf(history)
   const [weak] = riskySends(evidence)
@@ -343,7 +351,7 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
         ]
       : []),
   ]
-  const comparisons = compareAll(evidence)
+  const comparisons = ledgerOf(evidence).records.map(({ comparison }) => comparison)
   const skipped = comparisons.flatMap(({ unnamed, expectation: { from, by } }) =>
     unnamed === 0 ? [] : `${counted(unnamed, 'record')} of ${from} without ${by}`,
   )

@@ -3,7 +3,7 @@
 import { deliveriesOf } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { ownCopies, plainRetries, type Retried } from '../facts/retries.ts'
-import { counted, firstOf, storyOf } from '../facts/story.ts'
+import { firstOf, storyOf } from '../facts/story.ts'
 import { REMEDIES, retryStory } from './explain-output.ts'
 import { type Check, earliestOfEach, type Found, hasSent } from './finding.ts'
 
@@ -38,7 +38,7 @@ function explainDoubled(evidence: ApplicationEvidence, retried: Retried, count: 
   )
   return {
     severity: isAllowed ? 'note' : 'violation',
-    summary: `${counted(count, 'record')} of ${topic} stored more than once by retries`,
+    summary: (some) => `${some('record')} of ${topic} stored more than once by retries`,
     count,
     ...rest,
     story: storyOf(story, `it is in the log ${places.length} times: ${firstOf(places)}`),

@@ -1,6 +1,6 @@
 // Finds in the history why the output for one input record is missing or doubled.
 
-import { type Comparison, type Match, outputAttempts, type SentRecord } from '../facts/compare.ts'
+import { type Match, outputAttempts, type Pairing, type SentRecord } from '../facts/compare.ts'
 import type { ApplicationEvidence, Located } from '../facts/evidence.ts'
 import { type Disturbance, disturbancesOf, within } from '../facts/exposure.ts'
 import { finalTopics } from '../facts/infer.ts'
@@ -163,7 +163,7 @@ export function stepsOf(disturbances: readonly Disturbance[]): Step[] {
 /** The topic outside `to` in which the application has left the record for good, such as a dead-letter topic. */
 export function divertedTo(
   evidence: ApplicationEvidence,
-  comparison: Comparison,
+  comparison: Pairing,
 ): (match: Match) => string | undefined {
   const stored = ({ attempts }: Match): string[] =>
     attempts.flatMap(({ send }) => (isAcknowledged(send) ? send.topic : []))
@@ -190,7 +190,7 @@ export interface Circumstances {
 /** Why an input record has no output. */
 export function explainMissing(
   evidence: ApplicationEvidence,
-  comparison: Comparison,
+  comparison: Pairing,
   match: Match,
   { suspects, divertedTo }: Circumstances,
 ): Explanation {
@@ -310,7 +310,7 @@ export function explainMissing(
 /** Why an input record has more than one output. */
 export function explainDuplicated(
   evidence: ApplicationEvidence,
-  comparison: Comparison,
+  comparison: Pairing,
   match: Match,
 ): Explanation {
   const { history } = evidence

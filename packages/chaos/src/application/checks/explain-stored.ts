@@ -3,7 +3,7 @@
 
 import { errorOf } from '@actorlog/protocol'
 import { isReceiver } from '../../plan/application.ts'
-import { attemptedTest, type Comparison, type Match, outputAttempts } from '../facts/compare.ts'
+import { attemptedTest, type Match, outputAttempts, type Pairing } from '../facts/compare.ts'
 import type { ApplicationEvidence, Located } from '../facts/evidence.ts'
 import {
   type Disturbance,
@@ -44,7 +44,7 @@ function remediesOf(store: string): Partial<Record<Cause, string>> {
 /** Why a fetched record has no row. `suspects` are the faults that it may have met. */
 export function explainNoRow(
   evidence: ApplicationEvidence,
-  { targets: [store = ''], matches }: Comparison,
+  { targets: [store = ''], matches }: Pairing,
   input: Located,
   suspects: readonly Disturbance[],
 ): Explanation {
@@ -111,7 +111,7 @@ function held(faults: readonly (Disturbance | undefined)[]): Step[] {
 /** Why a store has an id more than once. */
 export function explainRows(
   evidence: ApplicationEvidence,
-  { targets: [store = ''] }: Comparison,
+  { targets: [store = ''] }: Pairing,
   { inputs, outputs, extras }: Match,
 ): Explanation {
   const [input, [first]] = [inputs.at(-1), outputs]
@@ -153,7 +153,7 @@ const OUTBOX =
 /** Why a row has no record. */
 export function explainNoRecord(
   evidence: ApplicationEvidence,
-  comparison: Comparison,
+  comparison: Pairing,
   match: Match,
 ): Explanation {
   const { history, endMs } = evidence

@@ -3,7 +3,7 @@
 import type { Scenario } from '../../scenario/scenario.ts'
 import type { ApplicationEvidence, Located } from '../facts/evidence.ts'
 import { isQuick } from '../facts/policy.ts'
-import type { TotalMismatch } from '../facts/totals.ts'
+import { counted } from '../facts/story.ts'
 import type { Trial } from '../facts/trials.ts'
 import type { Step } from '../tap/events.ts'
 
@@ -30,7 +30,16 @@ export interface Check {
 }
 
 /** A finding, before it has the name of its check. */
-export type Found = Omit<ApplicationFinding, 'check'>
+export type Found = Omit<ApplicationFinding, 'check' | 'summary'> & {
+  /** One that states its `count` takes that as words: `3 records`, or after an early end `at least 3 records`. */
+  readonly summary: string | ((some: (noun: string) => string) => string)
+}
+
+/** The sentence of a finding. With `isLowerBound`, more records may have been on their way to the same fate. */
+export function worded({ summary, count }: Found, isLowerBound = false): string {
+  const some = (noun: string): string => `${isLowerBound ? 'at least ' : ''}${counted(count, noun)}`
+  return typeof summary === 'string' ? summary : summary(some)
+}
 
 /** Something that went wrong, told through the first record that it happened to. */
 export interface ApplicationFinding {
@@ -119,14 +128,6 @@ export interface HarnessResults {
   readonly unjudgeable?: readonly string[] | undefined
   /** What the run owed this application, and what became of it. */
   readonly trials?: readonly Trial[]
-  /** The comparisons of totals that found no match. */
-  readonly totals?: readonly TotalMismatch[]
-  /** What each total adds up, in words. */
-  readonly measures?: readonly string[]
-  /** The fed topics whose records change no total. */
-  readonly uncounted?: readonly string[]
-  /** How many inputs a total may have or not. */
-  readonly unknownInputs?: number
   /** A finding has ended the faults, so more records may have been on their way to the same fate. */
   readonly isCutShort?: boolean
   /** For an application that has failed under a fault, and was not started again. */

@@ -132,10 +132,10 @@ export function withLibraryCause(
 }
 
 /** The finding with the library's bug, if it is a known one; as a note, if the user has accepted it. */
-export function attributed(
+export function attributed<Finding extends Omit<ApplicationFinding, 'summary'>>(
   evidence: ApplicationEvidence,
-  finding: ApplicationFinding,
-): ApplicationFinding {
+  finding: Finding,
+): Finding {
   const { check, story, severity } = finding
   const { history, plan } = evidence
   const bug = knownBugOf(history, check, story)

@@ -2,7 +2,6 @@
 
 import { deliveriesOf, isToStore, type Match } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { counted } from '../facts/story.ts'
 import { byCause, EXPLAINED_MAX, explainDuplicated, traceOf } from './explain-output.ts'
 import { explainRows } from './explain-stored.ts'
 import { type ApplicationFinding, type Check, type Found, hasSent, isReported } from './finding.ts'
@@ -59,7 +58,8 @@ function checkDuplicated(
       isInferred && !['repeated-transaction', 'reset', 'new-group', 'library'].includes(cause)
     return {
       severity: isAllowed ? 'note' : 'violation',
-      summary: `${counted(count, 'record')}${from === undefined ? '' : ` of ${from}`} reached ${targets.join(' or ')} more than once${isInferred ? '' : `, which expects ${delivery}`}`,
+      summary: (some) =>
+        `${some('record')}${from === undefined ? '' : ` of ${from}`} reached ${targets.join(' or ')} more than once${isInferred ? '' : `, which expects ${delivery}`}`,
       count,
       ...rest,
     }

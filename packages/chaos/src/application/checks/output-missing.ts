@@ -1,11 +1,11 @@
 // The inputs that the ledger has as lost, and why those that it has as pending or undecided leave a run open.
 
 import { type DeliveryExpectation, isStore } from '../../plan/application.ts'
-import { type Comparison, deliveriesOf, type Match } from '../facts/compare.ts'
+import { deliveriesOf, type Match, type Pairing } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { isMadeUp } from '../facts/feed.ts'
 import { inferFrom } from '../facts/infer.ts'
-import { isQuick } from '../facts/policy.ts'
+import { seeOutput } from '../facts/policy.ts'
 import { whyKilledAtEnd } from '../facts/progress.ts'
 import { counted, namesOf, seconds } from '../facts/story.ts'
 import { byCause, type Cause } from './explain-output.ts'
@@ -47,10 +47,7 @@ export const outputMissing: Check = {
   },
   find: (evidence, known) =>
     ledgerOf(evidence).records.flatMap((hop) => lossesOf(evidence, hop, known)),
-  doubts: (evidence) =>
-    isQuick(evidence.policy)
-      ? []
-      : ledgerOf(evidence).records.flatMap((hop) => doubtsOf(evidence, hop)),
+  doubts: (evidence) => ledgerOf(evidence).records.flatMap((hop) => doubtsOf(evidence, hop)),
 }
 
 /** The expectations, corrected by what the run has shown. */
@@ -88,13 +85,19 @@ function lossesOf(
         explained.flatMap((each) => (each.cause === cause ? each.input : [])),
         count,
       )
-      const start = `${counted(count, isStore(from) ? 'row' : 'record')} of ${from} never reached ${targets.join(' or ')}`
+      const never = `of ${from} never reached ${targets.join(' or ')}`
       if (isStore(from))
-        return { severity: 'violation', summary: `${start} (${names})`, count, ...rest }
+        return {
+          severity: 'violation',
+          summary: (some) => `${some('row')} ${never} (${names})`,
+          count,
+          ...rest,
+        }
       const expects = evidence.policy.infersExpectations ? '' : `, which expects ${delivery}`
       const calm = hop.droppedWithoutFault === count ? 'they' : hop.droppedWithoutFault
       const without = cause === 'dropped' ? `; ${calm} met no fault` : ''
-      const summary = `${start}${expects}${without}${count > 1 ? ` (${names})` : ''}`
+      const summary: Found['summary'] = (some) =>
+        `${some('record')} ${never}${expects}${without}${count > 1 ? ` (${names})` : ''}`
       const remedy = isUnacknowledged && IN_FLIGHT.includes(cause) ? { remedy: USE_ACKS } : {}
       return { severity: 'violation', summary, count, ...rest, ...remedy }
     })
@@ -153,8 +156,8 @@ function inputNames(matches: readonly Match[], count?: number): string {
 }
 
 function silenceText(
-  { logs, plan, endMs }: ApplicationEvidence,
-  { expectation, targets }: Comparison,
+  { logs, plan, endMs, policy }: ApplicationEvidence,
+  { expectation, targets }: Pairing,
 ): string {
   const { from = '', by, as = by } = expectation
   const to = targets.join(' or ')
@@ -162,5 +165,5 @@ function silenceText(
   if (targets.some((topic) => logs.ofTopic(topic).some(({ records }) => records.length > 0)))
     return `${start}: the records there do not have its ${by} at ${[as].flat().join(' or ')}`
   const payload = isMadeUp(plan, from) ? 'the made-up values of the feed' : 'the values of the feed'
-  return `${start}: the application may reject ${payload}; -v shows its output`
+  return `${start}: the application may reject ${payload}${seeOutput(policy)}`
 }

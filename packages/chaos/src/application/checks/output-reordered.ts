@@ -1,11 +1,12 @@
 // Output that is in another order than its input.
 
-import { compareAll, deliveriesOf } from '../facts/compare.ts'
-import { type Delivered, producerSwaps, type Swap, swapsOf } from '../facts/order.ts'
-import { counted, sendSteps, storyOf } from '../facts/story.ts'
+import { deliveriesOf } from '../facts/compare.ts'
+import { sendSteps, storyOf } from '../facts/story.ts'
 import { partitionName } from '../tap/events.ts'
 import { isAcknowledged } from '../tap/sends.ts'
 import { type Check, type Found, hasSent, isReported, named } from './finding.ts'
+import { ledgerOf } from './ledger/ledger.ts'
+import { type Delivered, producerSwaps, type Swap, swapsOf } from './ledger/order.ts'
 import { orderRemedy } from './remedies.ts'
 
 export const outputReordered: Check = {
@@ -16,11 +17,12 @@ export const outputReordered: Check = {
       ? hasSent(evidence)
       : undefined,
   find: (evidence, known) =>
-    compareAll(evidence).flatMap((each) => {
+    ledgerOf(evidence).records.flatMap((each) => {
+      const { targets, expectation } = each.comparison
       const isKnown = (check: string): boolean =>
-        isReported(known, check, [...each.targets, each.expectation.from])
+        isReported(known, check, [...targets, expectation.from])
       if (isKnown('reordered-by-retry') || isKnown('concurrent-batches')) return []
-      return explainSwaps(each.expectation.ordered ? swapsOf(each) : producerSwaps(evidence, each))
+      return explainSwaps(expectation.ordered ? swapsOf(each) : producerSwaps(evidence, each))
     }),
 }
 
@@ -50,7 +52,8 @@ export function explainSwaps(swaps: readonly Swap[]): Found[] {
     {
       severity: 'violation',
       blame: 'application',
-      summary: `${counted(swaps.length, 'record')} of ${later.input.topic} reached ${later.output.topic} before earlier ones`,
+      summary: (some) =>
+        `${some('record')} of ${later.input.topic} reached ${later.output.topic} before earlier ones`,
       count: swaps.length,
       record: named(later.input),
       story: storyOf(steps, ending),

@@ -1,10 +1,11 @@
 // Far more repeats than crashes and retries call for. At-least-once allows them, so this is only a remark.
 
-import { type Comparison, compareAll, type Match, outputAttempts } from '../facts/compare.ts'
+import { type Match, outputAttempts, type Pairing } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { counted } from '../facts/story.ts'
 import { isAcknowledged } from '../tap/sends.ts'
 import { type Check, type Found, named } from './finding.ts'
+import { ledgerOf } from './ledger/ledger.ts'
 
 /** One crash may repeat most of a short run. */
 const REPEATS_MIN = 100
@@ -31,13 +32,14 @@ export const outputRepeated: Check = {
   promise: 'faults repeat little of the output',
   applies: () => undefined,
   find: (evidence) =>
-    compareAll(evidence)
+    ledgerOf(evidence)
+      .records.map(({ comparison }) => comparison)
       .filter(({ expectation }) => expectation.delivery === 'at-least-once')
       .flatMap((each) => remark(evidence, each)),
 }
 
 /** A fault repeats the work in hand. When most of the output is repeats, far more than that is done again. */
-function remark(evidence: ApplicationEvidence, comparison: Comparison): Found[] {
+function remark(evidence: ApplicationEvidence, comparison: Pairing): Found[] {
   const { matches, expectation, targets } = comparison
   const repeats = matches.flatMap((match) => repeatsOf(evidence, comparison, match))
   const outputs = matches.reduce((sum, match) => sum + match.outputs.length, 0)
@@ -64,11 +66,7 @@ function remark(evidence: ApplicationEvidence, comparison: Comparison): Found[] 
 }
 
 /** An application may make several outputs of one input; those are no repeats. */
-function repeatsOf(
-  { history }: ApplicationEvidence,
-  comparison: Comparison,
-  match: Match,
-): Cause[] {
+function repeatsOf({ history }: ApplicationEvidence, comparison: Pairing, match: Match): Cause[] {
   const [input, ...others] = match.inputs
   const reads = input && history.readsOf(input)
   if (input === undefined || reads === undefined || others.length > 0 || match.outputs.length < 2)

@@ -1,11 +1,11 @@
 // A consumer that goes back behind the committed offset of its group.
 
-import { duplicatesBetween } from '../facts/compare.ts'
 import { counted, storyOf } from '../facts/story.ts'
 import { partitionName } from '../tap/events.ts'
 import type { Jump, PartitionReads } from '../tap/reads.ts'
 import { type Check, earliestOfEach } from './finding.ts'
 import { knownBugOf } from './known-bugs.ts'
+import { duplicatesBetween } from './ledger/ledger.ts'
 import { explainJump } from './remedies.ts'
 
 export const positionRewound: Check = {

@@ -1,9 +1,9 @@
 // A consumer that jumps over records after an error, while it keeps their partition.
 
-import { compareAll } from '../facts/compare.ts'
+import { deliveriesOf } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { isGivenUp } from '../facts/progress.ts'
-import { counted, namesOf, storyOf } from '../facts/story.ts'
+import { namesOf, storyOf } from '../facts/story.ts'
 import { partitionName } from '../tap/events.ts'
 import { type Check, earliestOfEach, type Found, named } from './finding.ts'
 import { explainJump, isRetriable } from './remedies.ts'
@@ -19,8 +19,8 @@ export const positionSkipped: Check = {
 function find(evidence: ApplicationEvidence): Found[] {
   const { history, logs } = evidence
   const allowsLoss = (topic: string): boolean =>
-    compareAll(evidence).some(
-      ({ expectation }) => expectation.from === topic && expectation.delivery === 'at-most-once',
+    deliveriesOf(evidence).some(
+      ({ from, delivery }) => from === topic && delivery === 'at-most-once',
     )
   const skipped = history.reads.flatMap((reads) =>
     reads.seeks
@@ -57,7 +57,7 @@ function find(evidence: ApplicationEvidence): Found[] {
     return {
       severity: isLost ? 'violation' : 'note',
       blame: 'application',
-      summary: `the consumer of ${topic} skipped ${counted(count, 'record')} (${namesOf(own)})`,
+      summary: (some) => `the consumer of ${topic} skipped ${some('record')} (${namesOf(own)})`,
       count,
       record: named(first),
       story: storyOf([...steps, { atMs: jump.atMs, text }], 'it was never fetched'),

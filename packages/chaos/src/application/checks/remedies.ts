@@ -3,11 +3,11 @@
 import { errorCodes, errorOf } from '@actorlog/protocol'
 import type { SentRecord } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import type { Overlap } from '../facts/order.ts'
 import { retriedRecords } from '../facts/retries.ts'
 import { counted } from '../facts/story.ts'
 import type { Answer, Step, Timed } from '../tap/events.ts'
 import { type Commit, isStored, type Jump, type PartitionReads } from '../tap/reads.ts'
+import type { Overlap } from './ledger/order.ts'
 
 /** `Fetch was answered with NOT_LEADER_OR_FOLLOWER`. */
 export function answerStep({ api, errorCode, offset, atMs }: Timed<Answer>): Step {

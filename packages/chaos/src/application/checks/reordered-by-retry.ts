@@ -2,14 +2,14 @@
 
 import { deliveriesOf } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { overlapOf } from '../facts/order.ts'
 import { ownCopies, plainRetries, type Retried, type SendAttempt } from '../facts/retries.ts'
-import { counted, storyOf } from '../facts/story.ts'
+import { storyOf } from '../facts/story.ts'
 import { partitionName } from '../tap/events.ts'
 import type { RecordSummary } from '../tap/record-summary.ts'
 import { isAcknowledged, type Send } from '../tap/sends.ts'
 import { retryStory } from './explain-output.ts'
 import { type Check, earliestOfEach, type Found, hasSent } from './finding.ts'
+import { overlapOf } from './ledger/order.ts'
 import { orderRemedy } from './remedies.ts'
 
 type Overtaken = Retried & { readonly by: SendAttempt }
@@ -72,7 +72,7 @@ function explainOvertaken(evidence: ApplicationEvidence, retried: Overtaken, cou
         (first.record.identities[0] !== undefined || evidence.history.reads.length === 0)
   return {
     severity: isRequired ? 'violation' : 'note',
-    summary: `${counted(count, 'record')} of ${first.send.topic} stored out of order by retries`,
+    summary: (some) => `${some('record')} of ${first.send.topic} stored out of order by retries`,
     count,
     ...rest,
     story: storyOf([...story, { atMs: by.atMs, text }], 'it is in the log behind the later record'),

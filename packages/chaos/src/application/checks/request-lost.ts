@@ -2,7 +2,7 @@
 
 import { isStore } from '../../plan/application.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { isQuick } from '../facts/policy.ts'
+import { isQuick, seeOutput } from '../facts/policy.ts'
 import { finalExit, healedMs, whyKilledAtEnd } from '../facts/progress.ts'
 import { counted, firstOf, storyOf } from '../facts/story.ts'
 import { isAcknowledged } from '../tap/sends.ts'
@@ -28,7 +28,7 @@ const REMEDIES = {
   aborted: 'its transaction was not committed; answer only after the commit',
   'in-fault':
     'the application gave the record up during a fault; await the send, and answer with an error if it fails',
-  dropped: 'no fault explains it: the application may drop such requests; -v shows its output',
+  dropped: 'no fault explains it: the application may drop such requests',
 }
 
 const OF_STORE: Partial<typeof REMEDIES> = {
@@ -111,14 +111,15 @@ function explain(
     return {
       severity: 'violation',
       blame: 'application',
-      summary: `${counted(count, 'request')} got a 2xx response and never reached ${to} (${firstOf(ids)})`,
+      summary: (some) =>
+        `${some('request')} got a 2xx response and never reached ${to} (${firstOf(ids)})`,
       count,
       story: storyOf(
         steps,
         isStored ? `${to} does not have the id` : `no record of ${to} has the id`,
         evidence.endMs,
       ),
-      remedy: (isStored && OF_STORE[cause]) || REMEDIES[cause],
+      remedy: `${(isStored && OF_STORE[cause]) || REMEDIES[cause]}${cause === 'dropped' ? seeOutput(evidence.policy) : ''}`,
     }
   })
 }

@@ -2,22 +2,21 @@
 
 import { errorOf } from '@actorlog/protocol'
 import { isStore } from '../../plan/application.ts'
-import { compareAll, deliveriesOf } from '../facts/compare.ts'
-import { type ApplicationEvidence, type Located, onceForEach } from '../facts/evidence.ts'
-import { isGivenUp } from '../facts/progress.ts'
+import { deliveriesOf } from '../facts/compare.ts'
+import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { type Retried, retriedRecords } from '../facts/retries.ts'
-import { counted, namesOf, storyOf } from '../facts/story.ts'
+import { namesOf, storyOf } from '../facts/story.ts'
 import { partitionName } from '../tap/events.ts'
 import { isAcknowledged } from '../tap/sends.ts'
 import { REMEDIES, retryStory } from './explain-output.ts'
 import { type Check, earliestOfEach, type Found, hasSent } from './finding.ts'
 import { knownBugOf } from './known-bugs.ts'
+import { committedFailures } from './ledger/given-up-sends.ts'
+import { ledgerOf } from './ledger/ledger.ts'
 import { sendRemedy } from './remedies.ts'
 
 /** A record that was not sent again within this time, while its instance ran, was given up. */
 const RETRY_MS_MAX = 10_000
-/** A producer that sends later records so long after a refusal is not waiting to retry. */
-const WENT_ON_MS = 6_000
 
 export const sendAbandoned: Check = {
   name: 'send-abandoned',
@@ -83,8 +82,8 @@ function isAbandoned({ history, logs, endMs }: ApplicationEvidence, retried: Ret
 /** The application has built the record anew, with the same id. */
 function isReplaced(evidence: ApplicationEvidence, { first, attempts: own }: Retried): boolean {
   const { send: last } = own.at(-1) ?? first
-  return compareAll(evidence).some(
-    ({ expectation, targets, matchesOf }) =>
+  return ledgerOf(evidence).records.some(
+    ({ comparison: { expectation, targets, matchesOf } }) =>
       targets.includes(first.send.topic) &&
       matchesOf(first.record).some(({ attempts, outputs }) => {
         if (isStore(expectation.from) && attempts.at(-1)?.send !== last) return true
@@ -96,54 +95,6 @@ function isReplaced(evidence: ApplicationEvidence, { first, attempts: own }: Ret
       }),
   )
 }
-
-/**
- * The refused records that are lost for certain: their input is committed and has no output, and the process has long
- * gone on with the partition. A file whose output may take longer says so with `within`.
- */
-export const committedFailures: (evidence: ApplicationEvidence) => readonly Retried[] = onceForEach(
-  (evidence) => {
-    const { history, endMs } = evidence
-    const wentOnMs = new Map<string, number>()
-    for (const send of history.sends.all)
-      if (send.atMs <= endMs && send.result && !errorOf(send.result.errorCode).retriable)
-        wentOnMs.set(`${send.instance} ${partitionName(send)}`, send.atMs)
-    const isCommitted = (input: Located): boolean => {
-      const reads = history.readsOf(input)
-      return reads !== undefined && isGivenUp(evidence, reads, input.record.offset)
-    }
-    const failures = retriedRecords(evidence).filter(({ first, attempts }) => {
-      const { send } = attempts.at(-1) ?? first
-      return (
-        send.result !== undefined &&
-        compareAll(evidence).some(
-          ({ expectation, targets, missing, matchesOf }) =>
-            expectation.within === undefined &&
-            targets.includes(send.topic) &&
-            matchesOf(first.record).some(
-              (match) =>
-                match.outputs.length === 0 &&
-                // One that is in a retry topic is still on its way.
-                !match.attempts.some((each) => isAcknowledged(each.send)) &&
-                match.attempts.at(-1)?.send === send &&
-                match.inputs.every(isCommitted) &&
-                missing.includes(match),
-            ),
-        )
-      )
-    })
-    const goneMs = ({ first, attempts }: Retried): number => {
-      const { send } = attempts.at(-1) ?? first
-      return (
-        (wentOnMs.get(`${send.instance} ${partitionName(send)}`) ?? 0) - (send.result?.atMs ?? 0)
-      )
-    }
-    // Once that is shown of one, those that have followed it count too.
-    return failures.some((each) => goneMs(each) >= WENT_ON_MS)
-      ? failures.filter((each) => goneMs(each) >= 0)
-      : []
-  },
-)
 
 function explainAbandoned(
   evidence: ApplicationEvidence,
@@ -161,7 +112,8 @@ function explainAbandoned(
   const error = result === undefined ? '' : `, first after ${errorOf(result.errorCode).name}`
   return {
     severity: isLost || isStated ? 'violation' : 'note',
-    summary: `${counted(all.length, 'record')} for ${topic} failed and never sent again${error} (${namesOf(all.map(({ first }) => first))})`,
+    summary: (some) =>
+      `${some('record')} for ${topic} failed and never sent again${error} (${namesOf(all.map(({ first }) => first))})`,
     count: all.length,
     ...rest,
     story: storyOf(
@@ -176,8 +128,8 @@ function explainAbandoned(
 
 /** Then even an application that stops at the error never sends the record again. */
 function wasCommittedBefore(evidence: ApplicationEvidence, { first }: Retried): boolean {
-  return compareAll(evidence)
-    .flatMap(({ targets, matchesOf }) =>
+  return ledgerOf(evidence)
+    .records.flatMap(({ comparison: { targets, matchesOf } }) =>
       targets.includes(first.send.topic) ? matchesOf(first.record) : [],
     )
     .some(({ inputs }) => {

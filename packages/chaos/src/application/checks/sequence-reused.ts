@@ -1,7 +1,7 @@
 // A client that gives different records one sequence number. The broker keeps the first, and acknowledges both.
 
 import { reusedSequences } from '../facts/sequences.ts'
-import { counted, sendSteps, storyOf } from '../facts/story.ts'
+import { sendSteps, storyOf } from '../facts/story.ts'
 import { type Check, earliestOfEach } from './finding.ts'
 
 export const sequenceReused: Check = {
@@ -25,7 +25,8 @@ export const sequenceReused: Check = {
         return {
           severity: 'violation',
           blame: 'library',
-          summary: `${counted(count, 'record')} of ${topic} dropped as repeats, because the client used their sequence numbers twice`,
+          summary: (some) =>
+            `${some('record')} of ${topic} dropped as repeats, because the client used their sequence numbers twice`,
           count,
           record: { label: record.label, topic, partition },
           story: storyOf(

@@ -3,9 +3,9 @@
 import { backlogs } from '../facts/backlog.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { extrasOf } from '../facts/feed.ts'
-import { type OpenWork, openWork } from '../facts/progress.ts'
 import type { StoredRecord } from '../tap/final-logs.ts'
 import { type ApplicationFinding, named } from './finding.ts'
+import { type OpenWork, openWork } from './ledger/work.ts'
 
 /** An error, and the top of its stack. */
 const LINES_SHOWN = 6

@@ -1,14 +1,15 @@
 // A total that does not fit its inputs.
 
 import { inputTopics } from '../facts/backlog.ts'
-import { compareAll } from '../facts/compare.ts'
+import { deliveriesOf } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, failsCalls } from '../facts/exposure.ts'
-import { isQuick } from '../facts/policy.ts'
 import { commitStep, counted, storyOf } from '../facts/story.ts'
-import { numberText, type TotalMismatch } from '../facts/totals.ts'
+import type { TotalHop, TotalRow, Unread } from '../facts/totals.ts'
+import { measureText, numberText } from '../facts/totals.ts'
 import { stepsOf, traceOf } from './explain-output.ts'
-import { type Check, type Found, type HarnessResults, named } from './finding.ts'
+import { type Check, type Found, named } from './finding.ts'
+import { ledgerOf } from './ledger/ledger.ts'
 
 const REMEDIES = {
   doubled:
@@ -23,45 +24,65 @@ const REMEDIES = {
 export const totalWrong: Check = {
   name: 'total-wrong',
   promise: 'each total fits its inputs',
-  applies: (_, { totals = [], measures = [], unjudgeable, isCutShort }) =>
-    measures.length > 0 && !unjudgeable && !isCutShort && totals.length === 0,
-  find: (evidence, _, { totals = [] }) =>
-    totals.flatMap((each) => (each.type === 'unknown' ? [] : explain(evidence, each))),
-  doubts: (evidence, harness) => [
-    ...(harness.totals ?? []).flatMap((each) =>
-      each.type === 'unknown' ? { reason: each.reason } : [],
+  applies: (evidence, { unjudgeable, isCutShort }) => {
+    const { totals } = ledgerOf(evidence)
+    const isRight = totals.every(({ rows }) => rows.every(({ fate }) => fate === 'delivered'))
+    return totals.length > 0 && !unjudgeable && !isCutShort && isRight
+  },
+  find: (evidence) =>
+    ledgerOf(evidence).totals.flatMap((hop) =>
+      hop.rows.flatMap((row) => ('value' in row ? explain(evidence, hop, row) : [])),
     ),
-    ...(evidence.policy.hasFile ? [] : untraced(evidence, harness)).map((topic) => ({
+  doubts: (evidence) => [
+    ...ledgerOf(evidence).totals.flatMap(({ name, rows }) =>
+      rows.flatMap((row) => (row.fate === 'undecided' ? { reason: undecidedText(name, row) } : [])),
+    ),
+    ...(evidence.policy.hasFile ? [] : uncounted(evidence)).map((topic) => ({
       reason: `delivery was not checked: the records of ${topic} do not change the total; if they are not meant to, name the feeds and the totals in a file`,
     })),
   ],
 }
 
+/** Why a total has no value. */
+export function unreadText(total: string, unread: Unread): string {
+  if (unread.cause === 'restless') return `${total} kept changing while there was no input`
+  return unread.cause === 'logs' ? `${total} was not compared: ${unread.problem}` : unread.problem
+}
+
+function undecidedText(total: string, row: TotalRow & { readonly fate: 'undecided' }): string {
+  if (!('difference' in row)) return unreadText(total, row)
+  const off = `${total} was off by ${numberText(row.difference)}`
+  return row.cause === 'rounding'
+    ? `${off}, which is less than any input; if it is a floating-point number, feed whole amounts or sum an exact column`
+    : `${off}${row.step ? ` after the step ${row.step}` : ''}, while inputs were not committed and might yet have come`
+}
+
 /** What the totals of a run that has passed leave open. */
-export function uncheckedByTotals(
-  evidence: ApplicationEvidence,
-  harness: HarnessResults,
-): string[] {
-  const { unknownInputs = 0 } = harness
+export function uncheckedByTotals(evidence: ApplicationEvidence): string[] {
+  const { totals } = ledgerOf(evidence)
+  const unknownInputs = Math.max(0, ...totals.map(({ unknown }) => unknown.size))
   const unknown = `whether a total has ${counted(unknownInputs, 'input')} that failed or went to a dead-letter topic; each may hide a lost or doubled input of the same amount`
   return [
-    ...untraced(evidence, harness).map((it) => `what becomes of ${it}, which changes no total`),
+    ...uncounted(evidence).map((it) => `what becomes of ${it}, which changes no total`),
     ...(unknownInputs > 0 ? [unknown] : []),
-    ...(evidence.plan.totals && isQuick(evidence.policy) ? ['totals, which --quick ignores'] : []),
   ]
 }
 
-function untraced(evidence: ApplicationEvidence, { uncounted = [] }: HarnessResults): string[] {
-  const traced = compareAll(evidence).map(({ expectation }) => expectation.from)
-  return uncounted.filter((it) => inputTopics(evidence).has(it) && !traced.includes(it))
+/** The fed topics whose records change no total, and have no other output. */
+export function uncounted(evidence: ApplicationEvidence): string[] {
+  const { totals } = ledgerOf(evidence)
+  const traced = deliveriesOf(evidence).map(({ from }) => from)
+  const isUncounted = (topic: string): boolean =>
+    totals.length > 0 && totals.every(({ measure }) => measure.factors.get(topic) === 0)
+  return [...inputTopics(evidence)].filter((it) => isUncounted(it) && !traced.includes(it))
 }
 
 function explain(
   evidence: ApplicationEvidence,
-  mismatch: Exclude<TotalMismatch, { type: 'unknown' }>,
+  { name: total, measure }: TotalHop,
+  row: TotalRow & { readonly fate: 'doubled' | 'lost' },
 ): Found {
-  const { total, type, measure, step, sinceMs, atMs, value, difference, input, unfetched } =
-    mismatch
+  const { fate: type, step, sinceMs, atMs, value, difference, input, unfetched } = row
   const cause = unfetched > 0 ? 'unfetched' : undefined
   const faults = disturbancesOf(evidence.history).filter(
     (it) => it.fromMs >= sinceMs && it.fromMs <= atMs,
@@ -77,7 +98,7 @@ function explain(
   return {
     severity: 'violation',
     blame: 'application',
-    summary: `${total} is ${off} for ${measure}, so input was ${type === 'lost' ? 'lost' : 'added twice'}`,
+    summary: `${total} is ${off} for ${measureText(measure)}, so input was ${type === 'lost' ? 'lost' : 'added twice'}`,
     count: input ? 1 : 0,
     ...(step !== undefined && { step }),
     ...(input && { record: named(input) }),

@@ -2,25 +2,23 @@
 
 import { isReceiver, isStore } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
-import { compareAccepted, httpWorkloadsOf } from '../facts/accepted.ts'
+import { httpWorkloadsOf } from '../facts/accepted.ts'
 import { fedCount, unusedTopics } from '../facts/backlog.ts'
-import {
-  type Comparison,
-  compareAll,
-  followedTest,
-  isDeadLetter,
-  isToStore,
-} from '../facts/compare.ts'
+import { followedTest, isDeadLetter, isToStore } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { feedsOf, isMadeUp } from '../facts/feed.ts'
 import { finalTopics, withInferredExpectations } from '../facts/infer.ts'
-import { type Policy, unlessGiven } from '../facts/policy.ts'
+import { type Policy, seeOutput, unlessGiven } from '../facts/policy.ts'
 import { hasCommands } from '../facts/stages.ts'
 import { counted, namesOf } from '../facts/story.ts'
+import type { Addend } from '../facts/totals.ts'
+import { amountOf, fieldsOf, numberText, sumOf } from '../facts/totals.ts'
 import { isNamedLikeId } from '../facts/unique-field.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import { fieldOf, pathsOf } from '../tap/record-fields.ts'
 import { onlySetAside, untracedTopics } from './doubts.ts'
+import type { RecordHop } from './ledger/ledger.ts'
+import { inputsWith, inputsWithoutOutput, ledgerOf, tracedHops } from './ledger/ledger.ts'
 
 const STORED = `--stored 'psql "$DATABASE_URL" -Atc "select order_id from invoices"'`
 const TOTAL = `--total 'psql "$DATABASE_URL" -Atc "select sum(balance) from accounts"'`
@@ -82,17 +80,19 @@ export function whyUnjudgeable(given: ApplicationEvidence): readonly string[] | 
   const { plan, history, logs, policy } = evidence
   const problem = logs.all.find((log) => log.problem)?.problem
   if (problem !== undefined) return [problem]
-  const traced = compareAll(evidence).filter(
-    ({ expectation, matches }) =>
-      expectation.from !== undefined && matches.some(({ outputs }) => outputs.length > 0),
+  const traced = tracedHops(evidence).filter(({ rows }) =>
+    rows.some(({ input }) => input.outputs[0]),
   )
-  const served = compareAccepted(evidence).filter((it) => it.accepted.some((each) => each.isStored))
-  const used = [...traced, ...served].flatMap(({ targets }) => targets)
+  const served = ledgerOf(evidence).requests.filter(({ comparison }) =>
+    comparison.accepted.some((each) => each.isStored),
+  )
+  const used = [...traced, ...served].flatMap(({ comparison }) => comparison.targets)
   const unused = (plan.stores ?? []).find(
-    ({ name }) => !used.includes(name) && !traced.some((it) => it.expectation.from === name),
+    ({ name }) =>
+      !used.includes(name) && !traced.some((it) => it.comparison.expectation.from === name),
   )
   if (unused !== undefined) return unusedStore(evidence, unused.name)
-  const unfit = traced.flatMap((each) => unfitStore(each))
+  const unfit = traced.flatMap((each) => unfitStore(each, policy))
   if (unfit.length > 0) return unfit
   const [ignored] =
     plan.stores && !plan.totals && !policy.hasFile ? untracedTopics(evidence).inputs : []
@@ -124,7 +124,7 @@ export function whyUnjudgeable(given: ApplicationEvidence): readonly string[] | 
           `  otherwise put {{id}} into a field that the application copies${unlessGiven(policy, '--body', ': --body JSON')}`,
         ]
   if (plan.stores || plan.totals || hasCommands(evidence)) return undefined
-  const [aside] = compareAll(evidence).flatMap((each) => onlySetAside(evidence, each))
+  const [aside] = ledgerOf(evidence).records.flatMap((it) => onlySetAside(evidence, it.comparison))
   if (aside !== undefined) return [aside.reason, ...rejection(evidence)]
   const constant = traced.length === 0 && history.sends.counts.sent > 0 && constantId(evidence)
   if (constant && !policy.hasFile) return constant
@@ -168,8 +168,22 @@ function whyRejected(evidence: ApplicationEvidence): string[] | undefined {
   ]
 }
 
-/** For a total that the first inputs have not changed. */
-export function whyNoGrowth(evidence: ApplicationEvidence, total: string): string[] {
+/** For a total whose change no measure of these first inputs explains. */
+export function whyUnfitTotal(
+  evidence: ApplicationEvidence,
+  total: string,
+  change: number,
+  inputs: readonly Addend[],
+): string[] {
+  const factors = new Map(inputs.map(({ source }) => [source, 1]))
+  const sums = fieldsOf(inputs).map(
+    (of) => `${of} ${numberText(sumOf(inputs.map((each) => amountOf({ of, factors }, each))))}`,
+  )
+  if (change !== 0)
+    return [
+      `without any fault, ${total} changed by ${numberText(change)}, which fits neither the count of the inputs nor the sum of a field (${sums.join(', ')})`,
+      '  if the application rejects or subtracts some inputs, feed it only ones that it adds; if not, it loses updates',
+    ]
   return (
     whyRejected(evidence) ?? [
       `no output was seen: ${total} has not changed, without any fault`,
@@ -216,7 +230,7 @@ function unusedStore(evidence: ApplicationEvidence, store: string): readonly str
     return (
       whyRejected(evidence) ?? [
         `no output was seen: ${store} has got no ${noun}${isReceiver(store) ? ' other than GET' : ''}, without any fault`,
-        `  check that the application ${isReceiver(store) ? 'takes its URL from that variable' : 'writes where the command reads'}; -v shows its output`,
+        `  check that the application ${isReceiver(store) ? 'takes its URL from that variable' : 'writes where the command reads'}${seeOutput(evidence.policy)}`,
         ...rejection(evidence),
       ]
     )
@@ -235,8 +249,10 @@ function unusedStore(evidence: ApplicationEvidence, store: string): readonly str
 }
 
 /** For an application that does not write one row for each record, or one record for each row, even without faults. */
-function unfitStore(comparison: Comparison): string[] {
-  const { expectation, targets, matches, missing, duplicated } = comparison
+function unfitStore(hop: RecordHop, policy: Policy): string[] {
+  const { comparison } = hop
+  const { expectation, targets, matches } = comparison
+  const duplicated = inputsWith(hop, 'doubled')
   if (!isToStore(expectation) && !isStore(expectation.from)) return []
   const start = (count: number): string =>
     `without any fault, ${count} of ${counted(matches.length, 'id')} of ${expectation.from}`
@@ -245,12 +261,12 @@ function unfitStore(comparison: Comparison): string[] {
       `${start(duplicated.length)} are in ${targets[0]} more than once`,
       '  if each is meant to have several entries, let the command print only one kind of them, or write delivery: at-least-once in a file',
     ]
-  const passed = missing.filter(followedTest(comparison))
+  const passed = inputsWithoutOutput(hop).filter(followedTest(comparison))
   return passed.length === 0
     ? []
     : [
         `${start(passed.length)} did not reach ${targets.join(' or ')} (${namesOf(passed.flatMap(({ inputs }) => inputs))})`,
-        '  if the application filters, feed it only records that it keeps, or say with where in a file which count; -v shows its output',
+        `  if the application filters, feed it only records that it keeps, or say with where in a file which count${seeOutput(policy)}`,
         `  if not, it loses them${isStore(expectation.from) ? ', as an outbox does that goes on from the last id which it has sent' : ''}`,
       ]
 }

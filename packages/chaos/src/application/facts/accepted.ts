@@ -10,7 +10,7 @@ import { fieldOf, idFinder } from '../tap/record-fields.ts'
 import type { RecordSummary } from '../tap/record-summary.ts'
 import { isAcknowledged } from '../tap/sends.ts'
 import type { SentRecord } from './compare.ts'
-import { type ApplicationEvidence, onceForEach } from './evidence.ts'
+import type { ApplicationEvidence } from './evidence.ts'
 
 /** A request with a 2xx response, and what became of its id. */
 export interface Accepted {
@@ -24,13 +24,17 @@ export interface Accepted {
 }
 
 /** The accepted requests of one workload. */
-export interface HttpComparison {
+export interface HttpPairing {
   readonly params: HttpParams
   readonly targets: readonly string[]
   readonly accepted: readonly Accepted[]
-  readonly missing: readonly Accepted[]
   /** Why the comparison says nothing, if so. */
   readonly obstacle: string | undefined
+}
+
+/** The same, with those that have no record. */
+export interface HttpComparison extends HttpPairing {
+  readonly missing: readonly Accepted[]
 }
 
 /** The `http` workloads of a plan. */
@@ -40,24 +44,8 @@ export function httpWorkloadsOf({ workloads }: Pick<Plan, 'workloads'>): readonl
     .map(({ params }) => httpAt(new Field(params)))
 }
 
-/** One comparison for each `http` workload. */
-export const compareAccepted: (evidence: ApplicationEvidence) => readonly HttpComparison[] =
-  onceForEach((evidence) =>
-    httpWorkloadsOf(evidence.plan).map((params, at) => compare(evidence, params, at)),
-  )
-
-/** When the record of an accepted request was last acknowledged for the first time; 0 if none was. */
-export function lastDeliveryMs(evidence: ApplicationEvidence): number {
-  return compareAccepted(evidence)
-    .flatMap(({ accepted }) => accepted)
-    .map(
-      ({ attempts, seenMs = 0 }) =>
-        attempts.find(({ send }) => isAcknowledged(send))?.send.atMs ?? seenMs,
-    )
-    .reduce((latest, atMs) => (atMs > evidence.endMs ? latest : Math.max(latest, atMs)), 0)
-}
-
-function compare(
+/** Pairs the requests of the `http` workload at this position. */
+export function compareRequests(
   { history, logs }: ApplicationEvidence,
   params: HttpParams,
   workload: number,

@@ -7,11 +7,11 @@ import {
   isReceiver,
   isStore,
 } from '../../plan/application.ts'
-import { partitionName, type TopicPartition } from '../tap/events.ts'
+import { partitionName } from '../tap/events.ts'
 import { fieldOf, idFinder } from '../tap/record-fields.ts'
 import { identityOfText, type RecordSummary } from '../tap/record-summary.ts'
 import { isAcknowledged, type Send } from '../tap/sends.ts'
-import { type ApplicationEvidence, type Located, onceForEach } from './evidence.ts'
+import type { ApplicationEvidence, Located } from './evidence.ts'
 import { abortedRecords, extrasOf } from './feed.ts'
 import { selects } from './where.ts'
 
@@ -43,14 +43,12 @@ export interface Match {
   readonly attempts: SentRecord[]
 }
 
-/** How the output of an expectation compares with its input. */
-export interface Comparison {
+/** The inputs of an expectation, each with its output. Whether that is enough, only the ledger says. */
+export interface Pairing {
   readonly expectation: DeliveryExpectation
   /** Its `to`. */
   readonly targets: readonly string[]
   readonly matches: readonly Match[]
-  readonly missing: readonly Match[]
-  readonly duplicated: readonly Match[]
   /** Of the ids that only aborted records of a feed have. */
   readonly aborted: readonly Match[]
   /** The inputs that count, and have nothing at `by`. */
@@ -63,10 +61,11 @@ export interface Comparison {
   matchesOf(record: RecordSummary): readonly Match[]
 }
 
-/** Compares each expectation about topics. */
-export const compareAll: (evidence: ApplicationEvidence) => readonly Comparison[] = onceForEach(
-  (evidence) => deliveriesOf(evidence).map((each) => compare(evidence, each)),
-)
+/** How the output of an expectation compares with its input. */
+export interface Comparison extends Pairing {
+  readonly missing: readonly Match[]
+  readonly duplicated: readonly Match[]
+}
 
 /** Compares one expectation, which the plan need not have. */
 export function compare(
@@ -205,24 +204,21 @@ export function isToStore({ to }: Pick<DeliveryExpectation, 'to'>): boolean {
 }
 
 /** When a match's output was first sent at or after a time; of a store, when it was first seen there. */
-export function outputMs(comparison: Comparison, match: Match, sinceMs = 0): number | undefined {
+export function outputMs(comparison: Pairing, match: Match, sinceMs = 0): number | undefined {
   const row = match.outputs.find(({ topic }) => isStore(topic))
   const sent = outputAttempts(comparison, match).find(({ send }) => send.atMs >= sinceMs)
   return row?.record.timestamp ?? sent?.send.atMs
 }
 
 /** The attempts to send a match's output to the topics that expect it. */
-export function outputAttempts(
-  { targets }: Comparison,
-  { attempts }: Match,
-): readonly SentRecord[] {
+export function outputAttempts({ targets }: Pairing, { attempts }: Match): readonly SentRecord[] {
   return attempts.filter(({ send }) => targets.includes(send.topic))
 }
 
 /** Whether the application has tried to send a match's output, even if no broker got it: then it did not filter it. */
 export function attemptedTest(
   { history }: ApplicationEvidence,
-  comparison: Comparison,
+  comparison: Pairing,
 ): (match: Match) => boolean {
   const held = new Set(
     history.dropped.flatMap(({ topic, record }) =>
@@ -233,7 +229,7 @@ export function attemptedTest(
 }
 
 /** Whether a later record of the partition has output. A window or a join holds the last ones until more come. */
-export function followedTest({ matches }: Comparison): (match: Match) => boolean {
+export function followedTest({ matches }: Pairing): (match: Match) => boolean {
   const last = new Map<string, number>()
   for (const input of matches.flatMap(({ inputs, outputs }) => (outputs.length > 0 ? inputs : [])))
     last.set(
@@ -242,25 +238,6 @@ export function followedTest({ matches }: Comparison): (match: Match) => boolean
     )
   return ({ inputs }) =>
     inputs.every((each) => each.record.offset < (last.get(partitionName(each)) ?? 0))
-}
-
-/** Whether an input between two offsets has its output twice, and the user has forbidden that. */
-export function duplicatesBetween(
-  evidence: ApplicationEvidence,
-  place: TopicPartition,
-  from: number,
-  to: number,
-): boolean {
-  const isBetween = (input: Located): boolean =>
-    partitionName(input) === partitionName(place) &&
-    from <= input.record.offset &&
-    input.record.offset < to
-  return (
-    !evidence.policy.infersExpectations &&
-    compareAll(evidence).some(({ duplicated }) =>
-      duplicated.some(({ inputs }) => inputs.some(isBetween)),
-    )
-  )
 }
 
 /** The expectations about topics; with `topic`, those that the user has stated for its output. */

@@ -5,6 +5,7 @@ import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { TopicPartition } from '../tap/events.ts'
 import type { FinalLogs, StoredRecord } from '../tap/final-logs.ts'
 import type { Policy } from './policy.ts'
+import type { TotalHop } from './totals.ts'
 
 /** Everything that is known after a run. */
 export interface ApplicationEvidence {
@@ -16,6 +17,8 @@ export interface ApplicationEvidence {
   readonly policy: Policy
   /** The topics that other applications write for it, in which a record may be several times. */
   readonly relayed?: readonly string[]
+  /** A total can be read only while the run goes on, so its rows of the ledger are entered then. */
+  readonly totals?: readonly TotalHop[]
 }
 
 /** A record of a log, and its partition. */

@@ -4,7 +4,7 @@
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { RunEvent, Timed } from '../tap/events.ts'
 import type { PartitionReads } from '../tap/reads.ts'
-import { type Comparison, isToStore, type Match, outputMs } from './compare.ts'
+import { isToStore, type Match, outputMs, type Pairing } from './compare.ts'
 import type { ApplicationEvidence, Located } from './evidence.ts'
 
 /** Records that are processed together may leave the client in any order within this time. */
@@ -106,7 +106,7 @@ interface Span {
 
 function spansOf(
   { endMs }: ApplicationEvidence,
-  comparison: Comparison,
+  comparison: Pairing,
   reads: PartitionReads,
 ): Span[] {
   const times = reads.firstFetchTimes()
@@ -138,7 +138,7 @@ function spansOf(
  */
 export function exposureOf(
   evidence: ApplicationEvidence,
-  comparison: Comparison,
+  comparison: Pairing,
 ): ReadonlyMap<Match, readonly Disturbance[]> {
   const all = withHolds(evidence.history)
   const spans = evidence.history.reads

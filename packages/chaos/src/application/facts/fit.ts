@@ -12,7 +12,7 @@ import {
 import type { Plan, WorkloadPlan } from '../../plan/plan.ts'
 import type { StoredRecord } from '../tap/final-logs.ts'
 import { fieldOf, pathsOf } from '../tap/record-fields.ts'
-import { compareAccepted, httpWorkloadsOf } from './accepted.ts'
+import { compareRequests, httpWorkloadsOf } from './accepted.ts'
 import { compare, isToStore } from './compare.ts'
 import type { ApplicationEvidence } from './evidence.ts'
 import { feedsOf } from './feed.ts'
@@ -154,11 +154,8 @@ function fitRequests(evidence: ApplicationEvidence, workload: WorkloadPlan): Wor
   if (params === undefined || params.to.length > 0) return workload
   const at = plan.workloads.filter(({ kind }) => kind === HTTP_WORKLOAD).indexOf(workload)
   const leadingTo = (to: string): WorkloadPlan => ({ ...workload, params: { ...params, to } })
-  const hasIds = (to: string): boolean => {
-    const workloads = plan.workloads.map((each) => (each === workload ? leadingTo(to) : each))
-    const comparison = compareAccepted({ ...evidence, plan: { ...plan, workloads } })[at]
-    return comparison?.accepted.some(({ isStored }) => isStored) === true
-  }
+  const hasIds = (to: string): boolean =>
+    compareRequests(evidence, { ...params, to }, at).accepted.some(({ isStored }) => isStored)
   const stores = (plan.stores ?? []).map(({ name }) => name)
   const found = [...stores, ...finalTopics(evidence), ...evidence.history.topics].find(hasIds)
   return found === undefined ? workload : leadingTo(found)

@@ -87,6 +87,11 @@ export function onlyStep(policy: Policy): RunStep | undefined {
   return isBattery(policy) && policy.steps.length === 2 ? policy.steps[1] : undefined
 }
 
+/** The end of a sentence about what the application may have printed. */
+export function seeOutput(policy: Policy): string {
+  return unlessGiven(policy, '-v', '; -v shows its output')
+}
+
 /** The advice, unless the option that it names was given. */
 export function unlessGiven({ givenOptions }: Policy, option: string, advice: string): string {
   return givenOptions?.includes(option) ? '' : advice

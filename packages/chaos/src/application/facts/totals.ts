@@ -45,17 +45,27 @@ export type Balance =
   /** `difference` is what it has beyond the nearest right value. `pending`: uncommitted inputs may explain that. */
   | { readonly type: 'doubled' | 'lost' | 'pending'; readonly difference: number }
 
-/** A comparison of a total that found no match. */
-export type TotalMismatch = {
-  readonly total: string
+/** Why a total has no value to compare: it cannot be read, or keeps changing without input. */
+export type Unread =
+  | { readonly cause: 'command' | 'logs'; readonly problem: string }
+  | { readonly cause: 'restless' }
+
+/** One comparison of a total, and with it the fate of the inputs since the one before. */
+export type TotalRow = {
+  /** The fault after which it was made, and the only application that this has hit. */
+  readonly step: string | undefined
   readonly application: string | undefined
 } & (
-  | { readonly type: 'unknown'; readonly reason: string }
+  | { readonly fate: 'delivered' }
+  | ({ readonly fate: 'undecided' } & Unread)
+  /** `uncommitted`: inputs may yet come. `rounding`: it is off by less than any input. */
   | {
-      readonly type: 'doubled' | 'lost'
-      /** `the sum of value.amount`. */
-      readonly measure: string
-      readonly step: string | undefined
+      readonly fate: 'undecided'
+      readonly cause: 'uncommitted' | 'rounding'
+      readonly difference: number
+    }
+  | {
+      readonly fate: 'doubled' | 'lost'
       /** When it was last right, and when it was found wrong. */
       readonly sinceMs: number
       readonly atMs: number
@@ -67,6 +77,16 @@ export type TotalMismatch = {
       readonly unfetched: number
     }
 )
+
+/** The inputs of a run on their way into one total. */
+export interface TotalHop {
+  /** `the total`, `total 2`. */
+  readonly name: string
+  readonly measure: Measure
+  /** The inputs that it may have or not, each with the time at which that was first so. */
+  readonly unknown: ReadonlyMap<string, number>
+  readonly rows: readonly TotalRow[]
+}
 
 /** The inputs of a run. Each of `wholes` has the history of one application. */
 export function addendsOf(wholes: readonly ApplicationEvidence[]): Addend[] {

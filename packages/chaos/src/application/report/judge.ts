@@ -9,7 +9,7 @@ import { fittingExpectations } from '../checks/output-missing.ts'
 import { uncheckedByTotals } from '../checks/total-wrong.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { withInferredExpectations } from '../facts/infer.ts'
-import { FILE_STEP, isBattery, isQuick, unlessGiven } from '../facts/policy.ts'
+import { FILE_STEP, isBattery, unlessGiven } from '../facts/policy.ts'
 import { gapsOf } from '../facts/trials.ts'
 import { COMMAND, suggestedScenario } from './suggested-scenario.ts'
 
@@ -63,13 +63,13 @@ export function judge(
     const unchecked = [
       ...gapsOf(harness.trials ?? []),
       ...uncheckedOf(evidence),
-      ...uncheckedByTotals(evidence, harness),
+      ...uncheckedByTotals(evidence),
       ...windows,
       ...errors,
     ]
     return { verdict: 'passed', findings, inconclusive, unchecked }
   }
-  const delivery = isQuick(evidence.policy) ? [] : fittingExpectations(evidence)
+  const delivery = fittingExpectations(evidence)
   const scenario = suggestedScenario(evidence, { doubts, delivery, written: harness.scenario })
   return {
     verdict: 'inconclusive',

@@ -1,4 +1,5 @@
 // A report as JUnit XML, and as an HTML page without scripts or external files.
+
 import type { ApplicationFinding } from '../checks/finding.ts'
 import { seconds } from '../facts/story.ts'
 import { conclusiveCase, escaped, type JunitCase, junitXml } from './junit.ts'

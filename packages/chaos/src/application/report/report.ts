@@ -16,7 +16,8 @@ import { disturbancesOf } from '../facts/exposure.ts'
 import { withInferredExpectations } from '../facts/infer.ts'
 import { FILE_STEP, isQuick } from '../facts/policy.ts'
 import { type Sample, samplesOf } from '../facts/samples.ts'
-import { counted, eventText } from '../facts/story.ts'
+import { eventText } from '../facts/story.ts'
+import { measureText } from '../facts/totals.ts'
 import { gapsOf, type Trial } from '../facts/trials.ts'
 import type { Step } from '../tap/events.ts'
 import { type Judgement, judge } from './judge.ts'
@@ -112,13 +113,12 @@ export function reportOf(
   const { sent, acknowledged, dropped } = history.sends.counts
   const { fetched, commits } = history.counts
   const groups = history.reads.flatMap((each) => [...each.committedOffsets().keys()])
+  const totals = ledgerOf(evidence).totals.map((it) => `${it.name} is ${measureText(it.measure)}`)
   return {
     name: plan.name,
     seed: plan.seed,
     ...judgement,
-    findings: judgement.findings.map((each) =>
-      withStep(evidence, withPrinted(evidence, harness.isCutShort ? asLowerBound(each) : each)),
-    ),
+    findings: judgement.findings.map((each) => withStep(evidence, withPrinted(evidence, each))),
     durationMs: Math.round(endMs),
     traffic: { sent, acknowledged, fetched, commits, forgotten: dropped },
     ...(httpWorkloadsOf(plan).length > 0 && {
@@ -128,11 +128,11 @@ export function reportOf(
     groups: [...new Set([...groups, ...history.groups])].sort(),
     expect: plan.expect ?? [],
     faults: harness.faults ?? [],
-    ledger: isQuick(evidence.policy) ? [] : ledgerSummary(evidence),
+    ledger: ledgerSummary(evidence),
     trials: harness.trials ?? [],
     untried: [...gapsOf(harness.trials ?? []), ...(isOutputUnchecked(evidence) ? [NO_OUTPUT] : [])],
     times: timesOf(evidence),
-    ...(harness.measures?.[0] && { totals: harness.measures }),
+    ...(totals[0] && { totals }),
     checks: checksOf(evidence.policy).flatMap(
       ({ name: check, promise: title, applies }): CheckOutcome[] => {
         // A note that a violation repeats is not printed, but its promise is broken all the same.
@@ -193,16 +193,6 @@ function timesOf({ history, endMs }: ApplicationEvidence): ApplicationReport['ti
     step,
     ms: Math.round((all[at + 1]?.atMs ?? endMs) - atMs),
   }))
-}
-
-/** For a run that has ended at its first finding, and has not waited for the fate of later records. */
-function asLowerBound(finding: ApplicationFinding): ApplicationFinding {
-  const { severity, count, summary } = finding
-  if (severity !== 'violation' || count === 0) return finding
-  const number = new RegExp(
-    `(?<=^| )${counted(count, '').split(' ')[0]} (?=(aborted )?(record|row|request))`,
-  )
-  return { ...finding, summary: summary.replace(number, 'at least $&') }
 }
 
 /** That of the last fault in its story. An error of a request belongs to the step that has asked for it. */

@@ -66,11 +66,11 @@ export class Secrets {
     return this.#withoutKnown(withoutSecrets(text))
   }
 
-  /** The same for each text within plain data, after `change`. */
-  maskedIn<Data>(data: Data, change: (text: string) => string = (text) => text): Data {
+  /** The same for each text within plain data. */
+  maskedIn<Data>(data: Data): Data {
     const mask = (name: string, value: unknown): unknown => {
       if (typeof value !== 'string' || FIXED_FIELDS.includes(name)) return value
-      return name === 'scenario' ? this.#withoutKnown(value) : this.masked(change(value))
+      return name === 'scenario' ? this.#withoutKnown(value) : this.masked(value)
     }
     return JSON.parse(JSON.stringify(data, mask))
   }

@@ -10,14 +10,14 @@ import {
 import type { Scenario, ScenarioFault } from '../../scenario/scenario.ts'
 import { untracedTopics } from '../checks/doubts.ts'
 import type { Doubt } from '../checks/finding.ts'
+import { ledgerOf } from '../checks/ledger/ledger.ts'
+import { swapsOf } from '../checks/ledger/order.ts'
 import { riskySends } from '../checks/weak-acks.ts'
 import { httpWorkloadsOf } from '../facts/accepted.ts'
 import { mayLackTopic, outputTopics, unusedTopics } from '../facts/backlog.ts'
-import { compareAll } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { feedsOf, hasOwnValues } from '../facts/feed.ts'
 import { isInternalTopic, mainOutput } from '../facts/infer.ts'
-import { swapsOf } from '../facts/order.ts'
 import { longestWithinMs } from '../facts/progress.ts'
 import { unmetFaults } from '../facts/unmet-faults.ts'
 import { SECRET_NAME, withoutSecrets } from './secrets.ts'
@@ -109,7 +109,7 @@ export function suggestedScenario(
     ],
     expect: [
       evidence.policy.infersExpectations &&
-        compareAll(evidence).some((each) => swapsOf(each).length > 0) &&
+        ledgerOf(evidence).records.some((each) => swapsOf(each).length > 0) &&
         'The application changed the order. If it must not, write ordered: true, or ordered: key.',
       expect.some((each) => 'command' in each && each.command === COMMAND) &&
         `Write ${COMMAND}: it exits with 0 if the result is right. ACTORLOG_FED is the number of fed records.`,

@@ -3,7 +3,7 @@
 import type { Plan } from '../../plan/plan.ts'
 import { traceOf } from '../checks/explain-output.ts'
 import type { ApplicationFinding, HarnessResults } from '../checks/finding.ts'
-import { compareAll } from '../facts/compare.ts'
+import { ledgerOf } from '../checks/ledger/ledger.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf } from '../facts/exposure.ts'
 import { samplesOf } from '../facts/samples.ts'
@@ -188,8 +188,8 @@ function stepsBefore(
 ): Step[] {
   if (place === undefined || hopsLeft === 0) return []
   for (const part of parts.filter((each) => each !== reader)) {
-    const match = compareAll(part.evidence)
-      .flatMap(({ matches }) => matches)
+    const match = ledgerOf(part.evidence)
+      .records.flatMap(({ rows }) => rows.map(({ input }) => input))
       .find(({ outputs }) =>
         outputs.some(
           ({ topic, partition, record }) =>

@@ -1,9 +1,9 @@
 // The time before the faults, which decides whether the application can be judged at all.
 
 import type { Plan } from '../../plan/plan.ts'
+import { inputsWithoutOutput, ledgerOf } from '../checks/ledger/ledger.ts'
 import { awaitsRequests, whyUnconnected, whyUnjudgeable } from '../checks/unjudgeable.ts'
 import { fedCount } from '../facts/backlog.ts'
-import { compareAll } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { feedsOf } from '../facts/feed.ts'
 import { fitted, needsFit } from '../facts/fit.ts'
@@ -99,7 +99,7 @@ export async function awaitOutput(
     const isAsked = plan.applications === undefined || plan.stores !== undefined
     shown = { plan, unjudgeable: isAsked ? whyUnjudgeable(evidence) : undefined }
     if (logs.all.some(({ problem }) => problem !== undefined && !NO_TABLE.test(problem))) break
-    const comparisons = compareAll(evidence)
+    const hops = ledgerOf(evidence).records
     // Records that are fetched again and again are no change.
     const [fed, { fetched, commits }] = [fedCount(evidence), history.counts]
     const outputs = logs.all.filter(({ topic }) => !feeds.topics.includes(topic))
@@ -111,9 +111,9 @@ export async function awaitOutput(
     // A record that follows its row may come from an outbox, and take longer.
     const isWhole =
       !plan.stores ||
-      (comparisons.every(({ missing }) => !isFed || missing.length === 0) &&
+      (hops.every((hop) => !isFed || inputsWithoutOutput(hop).length === 0) &&
         (finals.length > 0 || writers.length === 0) &&
-        finals.every((topic) => comparisons.some((it) => it.targets.includes(topic))))
+        finals.every((topic) => hops.some((it) => it.comparison.targets.includes(topic))))
     const fedMs = finals.length > 0 ? QUIET_MS.end : QUIET_MS.batch
     const restMs = isFed ? fedMs : REQUESTS_MS.max
     const isEarly = !isFed && quietMs < REQUESTS_MS.min

@@ -3,6 +3,7 @@
 
 import type { Plan } from '../../plan/plan.ts'
 import type { ScenarioFault } from '../../scenario/scenario.ts'
+import type { Occasion } from '../checks/ledger/total-fates.ts'
 import { whyUnconnected } from '../checks/unjudgeable.ts'
 import { httpWorkloadsOf } from '../facts/accepted.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
@@ -28,7 +29,7 @@ import { COMMIT_MS, prepareFeeds, runWithoutFaults, SETTLE_MS } from './first-in
 import { injectRemainingErrors } from './remaining-errors.ts'
 import { type Phase, type PhaseEnd, RunMachine } from './run-machine.ts'
 import { ApplicationRunner } from './runner.ts'
-import { type Look, type Occasion, Total } from './total.ts'
+import { type Look, Total } from './total.ts'
 import { commandsWaitEndMs, hasCaughtUp, hasFinding, hasFinished, waitEndMs } from './waiting.ts'
 import { Watcher } from './watcher.ts'
 
@@ -200,8 +201,8 @@ class Run {
   }
 
   get #hasWrongTotal(): boolean {
-    const isWrong = ({ mismatches }: Total): boolean =>
-      mismatches.some((it) => it.type !== 'unknown')
+    const isWrong = ({ account }: Total): boolean =>
+      account?.rows.some(({ fate }) => fate === 'lost' || fate === 'doubled') === true
     return !this.#plan.accept?.includes('total-wrong') && this.#totals.some(isWrong)
   }
 
@@ -330,7 +331,7 @@ class Run {
     const checked = stages.findLast(hasCommands)
     const commands =
       hasWorked && checked ? await world.runCommands?.(checked, isFinished) : undefined
-    const ended = whyEnded(earlyEnd, exit?.text)
+    const ended = whyEnded(earlyEnd, exit?.text, policy)
     const ofFile = [
       ...fileTrials(outcomesOf(this.#file ? [this.#file] : [], false), ended),
       ...(!isBattery(policy) && hasUnproxiedDatabase(this.#plan)
@@ -347,11 +348,6 @@ class Run {
         ...(commands?.inconclusive ?? []),
         ...(isAtWork ? unrouted : []),
       ],
-      measures: this.#totals.flatMap(({ text }) => text ?? []),
-      uncounted: feedsOf(this.#plan)
-        .map(({ topic }) => topic)
-        .filter((topic) => this.#totals[0] && !this.#totals.some((it) => it.follows(topic))),
-      unknownInputs: Math.max(0, ...this.#totals.map(({ unknown }) => unknown.size)),
       isCutShort: earlyEnd?.type === 'decided',
       skipsCommands: !isFinished && world.runCommands !== undefined && checked !== undefined,
     }
@@ -359,7 +355,7 @@ class Run {
     const last = stopOrder(runners, (each) => each.context.history)
       .flat()
       .at(-1)?.name
-    const mismatches = this.#totals.flatMap((each) => each.mismatches)
+    const accounts = this.#totals.flatMap(({ account }) => account ?? [])
     this.#judged = runners.flatMap((runner, at) => {
       const [evidence, application] = [stages[at], runner.name]
       const own = {
@@ -369,12 +365,16 @@ class Run {
           ...(battery ? batteryTrials(battery, battery.schedule, runner, ended) : []),
           ...ofFile,
         ],
-        totals: mismatches.filter(
-          (it) => ((it.type === 'lost' && it.application) || last) === application,
-        ),
         findings: (evidence === checked && commands?.findings) || [],
       }
-      return evidence ? { application, evidence, harness: { ...harness, ...own } } : []
+      const totals = accounts.map((each) => ({
+        ...each,
+        rows: each.rows.filter(
+          (it) => ((it.fate === 'lost' && it.application) || last) === application,
+        ),
+      }))
+      if (evidence === undefined) return []
+      return { application, evidence: { ...evidence, totals }, harness: { ...harness, ...own } }
     })
   }
 

@@ -4,7 +4,8 @@ import type { Plan } from '../../plan/plan.ts'
 import type { ScenarioFault } from '../../scenario/scenario.ts'
 import type { FaultOutcome } from '../checks/finding.ts'
 import { isDeadLetter } from '../facts/compare.ts'
-import { FILE_STEP } from '../facts/policy.ts'
+import type { Policy } from '../facts/policy.ts'
+import { FILE_STEP, seeOutput } from '../facts/policy.ts'
 import { seconds } from '../facts/story.ts'
 import type { Trial, TrialState } from '../facts/trials.ts'
 import { isOfService } from './applications.ts'
@@ -44,9 +45,13 @@ export function outcomesOf(all: readonly Scheduled[], mergesRepeats: boolean): F
 }
 
 /** Why a fault that has not fired is open, if the run has ended before its turn. */
-export function whyEnded(end: EarlyEnd | undefined, exit: string | undefined): string {
+export function whyEnded(
+  end: EarlyEnd | undefined,
+  exit: string | undefined,
+  policy: Policy,
+): string {
   if (end?.type === 'stuck')
-    return `: the application took too long to resume after the fault at ${seconds(end.sinceMs)}; a file with a longer heal.within gives it more time; -v shows its output`
+    return `: the application took too long to resume after the fault at ${seconds(end.sinceMs)}; a file with a longer heal.within gives it more time${seeOutput(policy)}`
   return exit === undefined ? '' : `: the application ${exit}`
 }
 

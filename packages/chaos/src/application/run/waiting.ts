@@ -8,33 +8,26 @@ import { commitsRefused, refusedForVersion } from '../checks/commits-refused.ts'
 import { committedUnhandled } from '../checks/committed-unhandled.ts'
 import { concurrentBatches } from '../checks/concurrent-batches.ts'
 import type { Check } from '../checks/finding.ts'
-import { ledgerOf } from '../checks/ledger/ledger.ts'
+import { hasCertainlyLost } from '../checks/ledger/certain-losses.ts'
+import { committedFailures } from '../checks/ledger/given-up-sends.ts'
+import { inputsWithoutOutput, ledgerOf, tracedHops } from '../checks/ledger/ledger.ts'
+import { producerSwaps } from '../checks/ledger/order.ts'
+import { repeatsOf, STALLED_SHARE, stuckWork } from '../checks/ledger/stuck.ts'
+import { lastProgressMs, lastWorkMs, openWork } from '../checks/ledger/work.ts'
 import { outputDuplicated } from '../checks/output-duplicated.ts'
 import { outputMissing } from '../checks/output-missing.ts'
 import { outputReordered } from '../checks/output-reordered.ts'
 import { positionRewound } from '../checks/position-rewound.ts'
 import { positionSkipped } from '../checks/position-skipped.ts'
 import { requestLost } from '../checks/request-lost.ts'
-import { committedFailures, sendAbandoned } from '../checks/send-abandoned.ts'
+import { sendAbandoned } from '../checks/send-abandoned.ts'
 import { sequenceReused } from '../checks/sequence-reused.ts'
-import { compareAccepted } from '../facts/accepted.ts'
+import { httpWorkloadsOf } from '../facts/accepted.ts'
 import { backlogs, inputTopics } from '../facts/backlog.ts'
-import { hasCertainlyLost } from '../facts/certain-losses.ts'
-import { compareAll } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { feedsOf } from '../facts/feed.ts'
 import { withInferredExpectations } from '../facts/infer.ts'
-import { producerSwaps } from '../facts/order.ts'
-import {
-  finalExit,
-  healedMs,
-  lastProgressMs,
-  lastWorkMs,
-  longestWithinMs,
-  openWork,
-  readyMs,
-} from '../facts/progress.ts'
-import { repeatsOf, STALLED_SHARE, stuckWork } from '../facts/stuck.ts'
+import { finalExit, healedMs, longestWithinMs, readyMs } from '../facts/progress.ts'
 
 /** Time without traffic after which an application has finished: with all its output and commits, one, or neither. */
 const QUIET_MS = { both: 1_000, one: 6_000, neither: 15_000 }
@@ -47,8 +40,8 @@ export function hasFinding(evidence: ApplicationEvidence): boolean {
   const violates = (of: ApplicationEvidence, ...checks: Check[]): boolean =>
     findingsOf(of, {}, checks).some(({ severity }) => severity === 'violation')
   // The logs may lag, so an id that repeats may have more inputs than are known.
-  const isKnown = compareAll(evidence).every(({ matches }) =>
-    matches.every(({ inputs }) => inputs.length <= 1),
+  const isKnown = ledgerOf(evidence).records.every(({ rows }) =>
+    rows.every(({ input }) => input.inputs.length <= 1),
   )
   return (
     (refusedForVersion(evidence).length > 0 && violates(evidence, commitsRefused)) ||
@@ -58,7 +51,7 @@ export function hasFinding(evidence: ApplicationEvidence): boolean {
     violates(inferred, commitRegressed, positionSkipped, positionRewound) ||
     (inferred !== evidence && violates(inferred, outputDuplicated)) ||
     (committedFailures(inferred).length > 0 && violates(inferred, sendAbandoned)) ||
-    (compareAll(inferred).some((each) => producerSwaps(inferred, each).length > 0) &&
+    (ledgerOf(inferred).records.some((each) => producerSwaps(inferred, each).length > 0) &&
       violates(inferred, concurrentBatches, outputReordered)) ||
     (ledgerOf(inferred).rows.some((row) => 'isCertain' in row && row.isCertain) &&
       violates(inferred, outputMissing, committedUnhandled, requestLost))
@@ -98,14 +91,12 @@ export function baselineState(given: ApplicationEvidence): 'waiting' | 'passed' 
     logs.ofTopic(topic).some(({ records }) => records.length > 0),
   )
   if (!isFed || history.counts.fetched === 0 || backlogs(evidence).length > 0) return 'waiting'
-  const comparisons = compareAll(evidence).filter(
-    ({ expectation }) => expectation.from !== undefined,
-  )
-  if (comparisons.length === 0)
+  const hops = tracedHops(evidence)
+  if (hops.length === 0)
     return history.counts.commits > 0 && openWork(evidence).length === 0 ? 'passed' : 'waiting'
-  if (comparisons.every(({ missing }) => missing.length === 0)) return 'passed'
+  if (hops.every((hop) => inputsWithoutOutput(hop).length === 0)) return 'passed'
   // It filters, or some of its output takes long.
-  const hasOutput = comparisons.every(({ matches, missing }) => missing.length < matches.length)
+  const hasOutput = hops.every((hop) => inputsWithoutOutput(hop).length < hop.rows.length)
   const isQuiet = evidence.endMs - lastProgressMs(evidence) >= 2 * QUIET_MS.both
   return hasOutput && isQuiet ? 'passed' : 'waiting'
 }
@@ -132,7 +123,7 @@ export function commandsWaitEndMs(
     'command' in each ? (each.within ?? plan.healing.withinMs) : [],
   )
   // An application that is not fed goes on writing, so its store is never at rest.
-  if (times.length === 0 || feedsOf(plan).length + compareAccepted(evidence).length === 0)
+  if (times.length === 0 || feedsOf(plan).length + httpWorkloadsOf(plan).length === 0)
     return undefined
   const withinMs = Math.max(...times)
   const sinceMs = readyMs(evidence) ?? healedMs(evidence)
@@ -167,14 +158,13 @@ export function hasCaughtUp(given: ApplicationEvidence): boolean {
   const startedMs = history.events.findLast(({ type }) => type === 'started')?.atMs ?? 0
   const isStarting = reads.some(({ lastRequestAtMs }) => lastRequestAtMs < startedMs)
   if (isUnread || (isStarting && endMs - sinceMs < QUIET_MS.neither)) return false
-  const comparisons = compareAll(evidence).filter(
-    ({ expectation }) => expectation.from !== undefined,
-  )
+  const hops = tracedHops(evidence)
   // An application that reads only what it writes itself is never quiet.
   const progressMs = Math.max(sinceMs, inputs.size === 0 ? 0 : lastProgressMs(evidence))
-  const isAwaited = comparisons.some(
-    ({ missing, expectation: { within = Number.POSITIVE_INFINITY } }) =>
-      missing.length > 0 && endMs < progressMs + within,
+  const isAwaited = hops.some(
+    (hop) =>
+      inputsWithoutOutput(hop).length > 0 &&
+      endMs < progressMs + (hop.comparison.expectation.within ?? Infinity),
   )
   const open = openWork(evidence)
   const isBusy = open.some(
@@ -185,14 +175,12 @@ export function hasCaughtUp(given: ApplicationEvidence): boolean {
   // Work that is repeated is no progress, but its commit is still to come.
   const repeatedMs = [
     ...reads.map(({ fetches }) => fetches.at(-1)?.atMs ?? 0),
-    ...comparisons.flatMap(({ matches }) =>
-      matches.map(({ attempts }) => attempts.at(-1)?.send.atMs ?? 0),
-    ),
+    ...hops.flatMap(({ rows }) => rows.map(({ input }) => input.attempts.at(-1)?.send.atMs ?? 0)),
   ].reduce((latest, atMs) => Math.max(latest, atMs), progressMs)
   const quietMs = endMs - (isCommitted ? progressMs : repeatedMs)
   // Retries of the last failed sends, and writes to an outside store, are not visible until they happen.
   const isCertain =
-    comparisons.length + requests.length > 0 &&
+    hops.length + requests.length > 0 &&
     !(evidence.plan.expect ?? []).some((each) => 'command' in each)
   if (isCommitted && isCertain) return quietMs >= QUIET_MS.both
   const isDoubtful = open.some(({ records, tail }) => records.length > tail)

@@ -3,7 +3,7 @@
 import type { Plan } from '../../plan/plan.ts'
 import { CHECKS, findingsOf } from '../checks/all.ts'
 import { applicationFailed } from '../checks/application-failed.ts'
-import { compareAll } from '../facts/compare.ts'
+import { ledgerOf } from '../checks/ledger/ledger.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { withInferredExpectations } from '../facts/infer.ts'
 import { stagesOf } from '../facts/stages.ts'
@@ -114,8 +114,8 @@ export class Watcher {
 
   /** Tells the feeds how far the output has come, and the user what the requests show. */
   #learn({ feeds, name }: ApplicationRunner, evidence: ApplicationEvidence): void {
-    for (const { matches } of compareAll(withInferredExpectations(evidence)))
-      for (const { inputs, outputs } of matches)
+    for (const { rows } of ledgerOf(withInferredExpectations(evidence)).records)
+      for (const { inputs, outputs } of rows.map(({ input }) => input))
         for (const input of inputs.slice(0, outputs.length))
           feeds.unsent.passed(input, input.record.offset)
     const checks = CHECKS.filter((check) => check.isQuick && check !== applicationFailed)

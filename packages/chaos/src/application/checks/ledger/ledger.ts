@@ -1,10 +1,16 @@
 // What became of each input at each hop. The early stop, the findings, the advice and the report all read these rows.
 
 import type { DeliveryExpectation } from '../../../plan/application.ts'
-import { type Accepted, compareAccepted, type HttpComparison } from '../../facts/accepted.ts'
-import { type Comparison, compareAll, type Match } from '../../facts/compare.ts'
+import type { Accepted, HttpPairing } from '../../facts/accepted.ts'
+import type { Match, Pairing } from '../../facts/compare.ts'
+import type { Located } from '../../facts/evidence.ts'
 import { type ApplicationEvidence, onceForEach } from '../../facts/evidence.ts'
+import { isQuick } from '../../facts/policy.ts'
+import type { TotalHop } from '../../facts/totals.ts'
+import type { TopicPartition } from '../../tap/events.ts'
+import { partitionName } from '../../tap/events.ts'
 import type { Explanation } from '../explain-output.ts'
+import { compareAccepted, compareAll } from './pairs.ts'
 import { recordHop } from './record-fates.ts'
 import { type RequestLoss, requestHop } from './request-fates.ts'
 
@@ -26,6 +32,8 @@ export type Fate<Loss> =
       readonly fate: 'undecided'
       readonly cause: 'unfit' | 'unexplained'
       readonly isCertain: boolean
+      /** It was committed without any send, and a filter would hardly have chosen it. */
+      readonly isUnhandled: boolean
     }
   /**
    * `isCertain`: no waiting can undo it. `requests`: a check of the requests has its story. Only the first inputs that
@@ -40,8 +48,10 @@ export type Fate<Loss> =
 
 /** The records of a topic, or the rows of a store, on their way to the output of one expectation. */
 export interface RecordHop {
-  readonly comparison: Comparison
+  readonly comparison: Pairing
   readonly rows: readonly (Fate<Explanation> & { readonly input: Match })[]
+  /** The ids that only aborted records have, and that have output all the same. */
+  readonly abortedWithOutput: readonly Match[]
   /** How many inputs that met no fault were dropped. */
   readonly droppedWithoutFault: number
   /** Only inputs that met a fault have long been without output, whatever their fate is by now. */
@@ -52,7 +62,7 @@ export interface RecordHop {
 
 /** The accepted requests of one workload on their way to its output. */
 export interface RequestHop {
-  readonly comparison: HttpComparison
+  readonly comparison: HttpPairing
   readonly rows: readonly (Fate<RequestLoss> & { readonly input: Accepted })[]
 }
 
@@ -60,20 +70,58 @@ export interface RequestHop {
 export interface Ledger {
   readonly records: readonly RecordHop[]
   readonly requests: readonly RequestHop[]
-  /** Those of all hops. */
+  readonly totals: readonly TotalHop[]
+  /** Those of the records and the requests. */
   readonly rows: readonly Fate<unknown>[]
 }
 
 /** The ledger as it stands at the end of this evidence. */
 export const ledgerOf: (evidence: ApplicationEvidence) => Ledger = onceForEach((evidence) => {
-  const records = compareAll(evidence).map((each) => recordHop(evidence, each))
+  // A run without faults does not wait for any output, so its records have no fate.
+  const records = isQuick(evidence.policy)
+    ? []
+    : compareAll(evidence).map((each) => recordHop(evidence, each))
   const requests = compareAccepted(evidence).map((each) => requestHop(evidence, each))
   return {
     records,
     requests,
+    totals: evidence.totals ?? [],
     rows: [...records, ...requests].flatMap((hop): readonly Fate<unknown>[] => hop.rows),
   }
 })
+
+/** The inputs of a hop that lack their output, whether it may yet come or not. */
+export function inputsWithoutOutput<Input>({
+  rows,
+}: {
+  readonly rows: readonly (Fate<unknown> & { readonly input: Input })[]
+}): Input[] {
+  return rows.filter((row) => 'cause' in row).map(({ input }) => input)
+}
+
+/** The hops that begin at a topic or a store. The others only count what the application sends. */
+export function tracedHops(evidence: ApplicationEvidence): readonly RecordHop[] {
+  return ledgerOf(evidence).records.filter((it) => it.comparison.expectation.from !== undefined)
+}
+
+/** Whether an input between two offsets has its output twice, and the user has forbidden that. */
+export function duplicatesBetween(
+  evidence: ApplicationEvidence,
+  place: TopicPartition,
+  from: number,
+  to: number,
+): boolean {
+  const isBetween = (input: Located): boolean =>
+    partitionName(input) === partitionName(place) &&
+    from <= input.record.offset &&
+    input.record.offset < to
+  return (
+    !evidence.policy.infersExpectations &&
+    ledgerOf(evidence).records.some((hop) =>
+      inputsWith(hop, 'doubled').some(({ inputs }) => inputs.some(isBetween)),
+    )
+  )
+}
 
 /** The inputs of a hop with this fate, and with one of these causes if any are given. */
 export function inputsWith<Input>(

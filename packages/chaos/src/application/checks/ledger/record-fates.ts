@@ -1,7 +1,7 @@
 // The fate of each record, or stored row, at one hop: which are lost, and which only do not fit the expectation.
 
 import { type DeliveryExpectation, isStore } from '../../../plan/application.ts'
-import { certainlyMissing, missingAfterEnds } from '../../facts/certain-losses.ts'
+import type { Pairing } from '../../facts/compare.ts'
 import {
   attemptedTest,
   type Comparison,
@@ -13,18 +13,9 @@ import {
 import type { ApplicationEvidence } from '../../facts/evidence.ts'
 import { type Disturbance, disturbancesOf, endOfHolder, exposureOf } from '../../facts/exposure.ts'
 import { lostRecords } from '../../facts/lost.ts'
-import {
-  finalExit,
-  isGivenUp,
-  lastWorkMs,
-  readyMs,
-  whyKilledAtEnd,
-  workInHandMs,
-} from '../../facts/progress.ts'
+import { finalExit, isGivenUp, readyMs, whyKilledAtEnd } from '../../facts/progress.ts'
 import { reusedSequences } from '../../facts/sequences.ts'
 import { counted } from '../../facts/story.ts'
-import { LOOK_MS, stuckWork } from '../../facts/stuck.ts'
-import { CHANCE_MAX, unhandledRecords } from '../../facts/unhandled.ts'
 import { separating, whereText } from '../../facts/where.ts'
 import { isAcknowledged } from '../../tap/sends.ts'
 import {
@@ -37,8 +28,12 @@ import {
 import { explainNoRecord, explainNoRow } from '../explain-stored.ts'
 import { withLibraryCause } from '../known-bugs.ts'
 import { positionSkipped } from '../position-skipped.ts'
-import { committedFailures } from '../send-abandoned.ts'
+import { certainlyMissing, missingAfterEnds } from './certain-losses.ts'
+import { committedFailures } from './given-up-sends.ts'
 import type { Fate, RecordHop } from './ledger.ts'
+import { LOOK_MS, stuckWork } from './stuck.ts'
+import { CHANCE_MAX, unhandledRecords } from './unhandled.ts'
+import { lastWorkMs, workInHandMs } from './work.ts'
 
 /** Output may still come from an application that has made progress within this share of its time. */
 export const IDLE_SHARE = 0.25
@@ -75,7 +70,15 @@ export function recordHop(evidence: ApplicationEvidence, comparison: Comparison)
     input,
     ...(fates.get(input) ?? ({ fate: input.outputs[0] ? 'delivered' : 'set-aside' } as const)),
   }))
-  return { comparison, rows, droppedWithoutFault: 0, isSuspected: suspected.size > 0, ...judged }
+  const abortedWithOutput = comparison.aborted.filter(({ outputs }) => outputs.length > 0)
+  return {
+    comparison,
+    rows,
+    abortedWithOutput,
+    droppedWithoutFault: 0,
+    isSuspected: suspected.size > 0,
+    ...judged,
+  }
 }
 
 function wasFetched({ history }: ApplicationEvidence, { inputs }: Match): boolean {
@@ -83,7 +86,7 @@ function wasFetched({ history }: ApplicationEvidence, { inputs }: Match): boolea
 }
 
 /** Whether the application has got inputs, and has not even tried to make output of any. */
-export function isSilent(evidence: ApplicationEvidence, comparison: Comparison): boolean {
+export function isSilent(evidence: ApplicationEvidence, comparison: Pairing): boolean {
   const { expectation, matches } = comparison
   return (
     expectation.from !== undefined &&
@@ -216,7 +219,12 @@ function judgeOverdue(
   const isExcused = (match: Match): boolean =>
     unfit !== undefined && (dropped.has(match) || routeOf(match) !== undefined)
   for (const match of overdue.filter(isExcused))
-    fates.set(match, { fate: 'undecided', cause: 'unfit', isCertain: certain.has(match) })
+    fates.set(match, {
+      fate: 'undecided',
+      cause: 'unfit',
+      isCertain: certain.has(match),
+      isUnhandled: unhandled.has(match),
+    })
   const judged = overdue.filter((match) => !isExcused(match))
   const explained = judged.slice(0, EXPLAINED_MAX).map((match) => {
     const suspects = isBlamed || !dropped.has(match) ? (exposure.get(match) ?? []) : []
@@ -247,7 +255,7 @@ function judgeOverdue(
       match,
       isLost
         ? { fate: 'lost', cause: 'application', isCertain, ...(told && { loss: told }) }
-        : { fate: 'undecided', cause: 'unexplained', isCertain },
+        : { fate: 'undecided', cause: 'unexplained', isCertain, isUnhandled: unhandled.has(match) },
     )
   }
   return { unfit, droppedWithoutFault: calmDropped.length }

@@ -1,8 +1,7 @@
 // The fate of each request that got a 2xx response.
 
 import { isStore } from '../../../plan/application.ts'
-import { type Accepted, type HttpComparison, lastDeliveryMs } from '../../facts/accepted.ts'
-import { longestWorkAfter, timerMs } from '../../facts/certain-losses.ts'
+import type { Accepted, HttpComparison } from '../../facts/accepted.ts'
 import type { ApplicationEvidence } from '../../facts/evidence.ts'
 import {
   type Disturbance,
@@ -11,13 +10,15 @@ import {
   failsCalls,
   within,
 } from '../../facts/exposure.ts'
-import { isBattery } from '../../facts/policy.ts'
+import { isBattery, isQuick } from '../../facts/policy.ts'
 import { finalExit, healedMs, whyKilledAtEnd } from '../../facts/progress.ts'
-import { LOOK_MS } from '../../facts/stuck.ts'
 import { isAcknowledged } from '../../tap/sends.ts'
 import { EXPLAINED_MAX } from '../explain-output.ts'
+import { longestWorkAfter, timerMs } from './certain-losses.ts'
 import type { Fate, RequestHop } from './ledger.ts'
 import { IDLE_SHARE, SUSPECT_MS } from './record-fates.ts'
+import { LOOK_MS } from './stuck.ts'
+import { lastDeliveryMs } from './work.ts'
 
 /** Records that are made together may leave the client in any order within this time. */
 const IN_FLIGHT_MS = 1_000
@@ -64,7 +65,7 @@ export function requestHop(evidence: ApplicationEvidence, comparison: HttpCompar
     return { fate: 'pending', cause: isSuspected ? 'suspected' : 'in-time' }
   }
   const fates = new Map(missing.map((each, at) => [each, fateOf(each, at)]))
-  const isJudged = comparison.obstacle === undefined && comparison.targets.length > 0
+  const isJudged = !isQuick(policy) && !comparison.obstacle && comparison.targets.length > 0
   const rows = (isJudged ? accepted : []).map((input) => ({
     input,
     ...(fates.get(input) ?? ({ fate: 'delivered' } as const)),

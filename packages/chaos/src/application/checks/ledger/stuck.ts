@@ -1,23 +1,19 @@
 // Consumers that never get past a record, and consumers that never resume. One that is merely slow is neither.
 
-import type { Fetched, PartitionReads } from '../tap/reads.ts'
-import { compareAll } from './compare.ts'
-import type { ApplicationEvidence } from './evidence.ts'
-import { isMadeUp } from './feed.ts'
+import type { ApplicationEvidence } from '../../facts/evidence.ts'
+import { isMadeUp } from '../../facts/feed.ts'
 import {
   finalExit,
   healedMs,
   lastCommitMs,
-  lastProgressMs,
   lastStepMs,
-  lastWorkMs,
   longestWithinMs,
-  type OpenWork,
-  openWork,
   readyMs,
   watchedReads,
-  workInHandMs,
-} from './progress.ts'
+} from '../../facts/progress.ts'
+import type { Fetched, PartitionReads } from '../../tap/reads.ts'
+import { compareAll } from './pairs.ts'
+import { lastProgressMs, lastWorkMs, type OpenWork, openWork, workInHandMs } from './work.ts'
 
 /** A consumer without progress for this share of its time, with records waiting, is not merely slow. */
 export const STALLED_SHARE = 0.75

@@ -1,10 +1,10 @@
 // Whether records without output were filtered. A filter goes by the content of a record, and not by where it lies.
 
-import { partitionName } from '../tap/events.ts'
-import { type Comparison, followedTest, type Match } from './compare.ts'
-import type { ApplicationEvidence } from './evidence.ts'
-import { type Disturbance, exposureOf, firstFaultMs } from './exposure.ts'
-import { isMadeUp } from './feed.ts'
+import { type Comparison, followedTest, type Match } from '../../facts/compare.ts'
+import type { ApplicationEvidence } from '../../facts/evidence.ts'
+import { type Disturbance, exposureOf, firstFaultMs } from '../../facts/exposure.ts'
+import { isMadeUp } from '../../facts/feed.ts'
+import { partitionName } from '../../tap/events.ts'
 
 /** Without a stated expectation, a filter must be less likely than this to have dropped just the missing records. */
 export const CHANCE_MAX = 0.01

@@ -1,10 +1,11 @@
 // Output that is stored in another order than its input, and whether the application or its producer changed it.
 
-import { partitionName } from '../tap/events.ts'
-import { isAcknowledged, type Send } from '../tap/sends.ts'
-import { type Comparison, type Match, outputAttempts, type SentRecord } from './compare.ts'
-import type { ApplicationEvidence, Located } from './evidence.ts'
-import { firstFaultMs } from './exposure.ts'
+import { type Match, outputAttempts, type Pairing, type SentRecord } from '../../facts/compare.ts'
+import type { ApplicationEvidence, Located } from '../../facts/evidence.ts'
+import { firstFaultMs } from '../../facts/exposure.ts'
+import { partitionName } from '../../tap/events.ts'
+import { isAcknowledged, type Send } from '../../tap/sends.ts'
+import type { RecordHop } from './ledger.ts'
 
 /** A request that arrives this soon after a response may have left the client before that arrived. */
 const CROSSING_MS = 50
@@ -43,7 +44,7 @@ export function overlapOf(first: Send, second: Send): Overlap | undefined {
 }
 
 /** Kafka orders only within a partition. Redelivery repeats earlier records, so first copies are compared. */
-export function swapsOf(comparison: Comparison): Swap[] {
+export function swapsOf({ comparison }: RecordHop): Swap[] {
   const all = comparison.matches
     .flatMap((match) => deliveredOf(comparison, match))
     .sort((a, b) => a.input.record.offset - b.input.record.offset)
@@ -59,7 +60,7 @@ export function swapsOf(comparison: Comparison): Swap[] {
   })
 }
 
-function deliveredOf(comparison: Comparison, match: Match): Delivered[] {
+function deliveredOf(comparison: Pairing, match: Match): Delivered[] {
   const [input] = match.inputs
   return comparison.targets.flatMap((to) => {
     const copies = match.outputs.filter(({ topic }) => topic === to)
@@ -90,12 +91,12 @@ function overlapBetween(earlier: Delivered, later: Delivered): Overlap | undefin
  * its producer has changed it in a way that no setting of Kafka's allows. One that works on several records at a time
  * shows that in the burst before the faults, or by the order on one connection.
  */
-export function producerSwaps(evidence: ApplicationEvidence, comparison: Comparison): Swap[] {
+export function producerSwaps(evidence: ApplicationEvidence, hop: RecordHop): Swap[] {
   const { history, policy } = evidence
-  const { matches } = comparison
+  const { matches } = hop.comparison
   if (!policy.infersExpectations || history.reads.some(({ isShared }) => isShared)) return []
   if (matches.length < ORDERED_MIN || matches.some(({ inputs }) => inputs.length > 1)) return []
-  const swaps = swapsOf(comparison)
+  const swaps = swapsOf(hop)
   const faultMs = firstFaultMs(history)
   const isOwn = ({ earlier, later, overlap }: Swap): boolean => {
     const [first, second] = [earlier.attempts[0]?.send, later.attempts[0]?.send]

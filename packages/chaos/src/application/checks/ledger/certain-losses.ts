@@ -1,9 +1,6 @@
 // Losses that no waiting can undo, so that a run can end at once.
 
-import { isStore } from '../../plan/application.ts'
-import { partitionName } from '../tap/events.ts'
-import { recordAt } from '../tap/final-logs.ts'
-import { isAcknowledged } from '../tap/sends.ts'
+import { isStore } from '../../../plan/application.ts'
 import {
   attemptedTest,
   type Comparison,
@@ -11,11 +8,20 @@ import {
   isToStore,
   type Match,
   outputMs,
-} from './compare.ts'
-import type { ApplicationEvidence, Located } from './evidence.ts'
-import { type Disturbance, endAfter, endOfHolder, exposureOf, failsCalls } from './exposure.ts'
-import { lostRecords } from './lost.ts'
-import { isGivenUp } from './progress.ts'
+} from '../../facts/compare.ts'
+import type { ApplicationEvidence, Located } from '../../facts/evidence.ts'
+import {
+  type Disturbance,
+  endAfter,
+  endOfHolder,
+  exposureOf,
+  failsCalls,
+} from '../../facts/exposure.ts'
+import { lostRecords } from '../../facts/lost.ts'
+import { isGivenUp } from '../../facts/progress.ts'
+import { partitionName } from '../../tap/events.ts'
+import { recordAt } from '../../tap/final-logs.ts'
+import { isAcknowledged } from '../../tap/sends.ts'
 import { CHANCE_MAX, chanceAtFaults, chanceInRuns } from './unhandled.ts'
 
 /** For the next instance to send what it finds in an outbox or in its state. */

@@ -1,0 +1,16 @@
+// The first step of the ledger: each input with its output. Only the files of this folder read it.
+
+import { compareRequests, type HttpComparison, httpWorkloadsOf } from '../../facts/accepted.ts'
+import { type Comparison, compare, deliveriesOf } from '../../facts/compare.ts'
+import { type ApplicationEvidence, onceForEach } from '../../facts/evidence.ts'
+
+/** Compares each expectation about topics. */
+export const compareAll: (evidence: ApplicationEvidence) => readonly Comparison[] = onceForEach(
+  (evidence) => deliveriesOf(evidence).map((each) => compare(evidence, each)),
+)
+
+/** One comparison for each `http` workload. */
+export const compareAccepted: (evidence: ApplicationEvidence) => readonly HttpComparison[] =
+  onceForEach((evidence) =>
+    httpWorkloadsOf(evidence.plan).map((params, at) => compareRequests(evidence, params, at)),
+  )

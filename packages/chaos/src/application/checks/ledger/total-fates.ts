@@ -1,0 +1,173 @@
+// The rows of a total: what each reading says of the inputs since the one before. Pure; `run/total.ts` takes the readings.
+
+import type { ApplicationEvidence } from '../../facts/evidence.ts'
+import {
+  type Addend,
+  amountOf,
+  type Balance,
+  balanceOf,
+  deadLettersOf,
+  hasRelayedWork,
+  type Measure,
+  measuresOf,
+  numberText,
+  shownAmong,
+  sumOf,
+  type TotalHop,
+  type TotalRow,
+  withSetAside,
+} from '../../facts/totals.ts'
+
+/** How long a total must stand still before it counts. */
+export const STEADY_MS = {
+  /** Longer than the usual interval of automatic commits. */
+  committed: 6_000,
+  doubled: 1_000,
+} as const
+
+/** A value of the total, and the inputs that it has or that can no longer change it. */
+export interface Known {
+  readonly value: number
+  readonly inputs: ReadonlySet<string>
+}
+
+/** A total between two comparisons. Dead letters before `knownMs` are accounted for. */
+export interface TotalAccount extends TotalHop {
+  readonly known: Known
+  readonly knownMs: number
+  /** When it was last right. */
+  readonly rightMs: number
+}
+
+/** The value of a total at one time, and the inputs until then. */
+export interface Reading {
+  readonly atMs: number
+  readonly value: number
+  readonly addends: readonly Addend[]
+  /** The evidence of each application. */
+  readonly wholes: readonly ApplicationEvidence[]
+  /** For how long the value and the inputs have been the same; 0 at their first read. */
+  readonly steadyMs: number
+}
+
+/** The fault after which a total is compared. */
+export interface Occasion extends Pick<TotalRow, 'step' | 'application'> {
+  /** The applications have been stopped, so the total cannot change any more. */
+  readonly isFinal?: boolean
+}
+
+/** The account of a total, if a measure explains how it has changed since one of these values. `of` is the user's. */
+export function openAccount(
+  name: string,
+  of: string | undefined,
+  starts: readonly Known[],
+  reading: Reading,
+): TotalAccount | undefined {
+  const { value, steadyMs, atMs } = reading
+  const types = steadyMs < STEADY_MS.committed ? ['complete'] : ['complete', 'committed']
+  for (const known of steadyMs > 0 ? starts : []) {
+    const start = { known, knownMs: 0, unknown: new Map() }
+    const own = inputsSince(start, reading)
+    const fits = (each: Measure): boolean =>
+      types.includes(balanceOf(each, own, value - known.value, value).type)
+    const measure = value !== known.value && measuresOf(own, of).find(fits)
+    if (measure) return { ...start, name, measure, rightMs: atMs, rows: [] }
+  }
+  return undefined
+}
+
+/** The account with a row for this reading; undefined while the total may yet change. `withinMs` is `heal.within`. */
+export function withReading(
+  account: TotalAccount,
+  reading: Reading,
+  { step, application, isFinal }: Occasion,
+  withinMs: number,
+): TotalAccount | undefined {
+  const { measure, known, rows } = account
+  const { value, steadyMs, atMs } = reading
+  const own = inputsSince(account, reading)
+  const balance = balanceOf(measure, own, value - known.value, known.value)
+  if (!isFinal && steadyMs < steadyMsFor(measure, balance, own, withinMs)) return undefined
+  return {
+    ...account,
+    ...knownAfter(account, own, reading, balance, withinMs),
+    ...{ rightMs: atMs, knownMs: atMs },
+    rows: [...rows, rowOf(account, own, reading, balance, { step, application })],
+  }
+}
+
+function rowOf(
+  { measure, rightMs }: TotalAccount,
+  own: readonly Addend[],
+  { value, wholes, atMs }: Reading,
+  balance: Balance,
+  about: Pick<TotalRow, 'step' | 'application'>,
+): TotalRow {
+  if (!('difference' in balance)) return { ...about, fate: 'delivered' }
+  const { difference } = balance
+  if (balance.type === 'pending' || (balance.type === 'lost' && hasRelayedWork(wholes)))
+    return { ...about, fate: 'undecided', cause: 'uncommitted', difference }
+  const sizes = own.map((it) => Math.abs(amountOf(measure, it))).filter(Boolean)
+  if (sizes[0] && sizes.every((size) => Math.abs(difference) < size / 2))
+    return { ...about, fate: 'undecided', cause: 'rounding', difference }
+  const alike = own.filter(
+    (it) => numberText(Math.abs(amountOf(measure, it))) === numberText(Math.abs(difference)),
+  )
+  const [input] = alike.length === 1 ? alike : []
+  const isDoubled = input ? amountOf(measure, input) * difference > 0 : balance.type === 'doubled'
+  const isSkipped = ({ located, state }: Addend): boolean =>
+    located !== undefined &&
+    state === 'due' &&
+    !wholes.some(({ history }) => history.readsOf(located)?.wasFetched(located.record.offset))
+  return {
+    ...{ ...about, fate: isDoubled ? 'doubled' : 'lost', unfetched: own.filter(isSkipped).length },
+    ...{ sinceMs: rightMs, atMs, value, difference, input: input?.located },
+  }
+}
+
+/** The inputs that a known value does not account for. */
+function inputsSince(
+  { known, knownMs, unknown }: Pick<TotalAccount, 'known' | 'knownMs' | 'unknown'>,
+  { addends, wholes }: Reading,
+): Addend[] {
+  const own = addends
+    .filter(({ name }) => !known.inputs.has(name))
+    .map((each): Addend => (unknown.has(each.name) ? { ...each, state: 'unknown' } : each))
+  return withSetAside(own, deadLettersOf(wholes, knownMs))
+}
+
+/** An input of unknown fate may still be on its way, as through an outbox, so it stays open for `withinMs`. */
+function knownAfter(
+  { measure, known, unknown: before }: TotalAccount,
+  own: readonly Addend[],
+  { value, atMs }: Reading,
+  balance: Balance,
+  withinMs: number,
+): Pick<TotalAccount, 'known' | 'unknown'> {
+  const open = own.filter(({ state }) => state === 'unknown')
+  const unknown = new Map([...open.map(({ name }) => [name, atMs] as const), ...before])
+  const added = own.filter(
+    ({ state }) => state === 'due' || (state === 'uncommitted' && balance.type !== 'committed'),
+  )
+  const sure = known.value + sumOf(added.map((each) => amountOf(measure, each)))
+  const shown = 'difference' in balance ? [] : shownAmong(measure, open, value - sure)
+  const old = open.filter(({ name }) => atMs - (unknown.get(name) ?? 0) > withinMs)
+  const isTold = shown !== undefined || old.length === open.length
+  const closed = isTold ? [...added, ...(shown ?? []), ...old] : added
+  const inputs = new Set([...known.inputs, ...closed.map(({ name }) => name)])
+  return { unknown, known: { value: isTold ? value : sure, inputs } }
+}
+
+function steadyMsFor(
+  measure: Measure,
+  { type }: Balance,
+  own: readonly Addend[],
+  withinMs: number,
+): number {
+  if (type === 'complete') return 1
+  if (type === 'committed') return STEADY_MS.committed
+  const signs = new Set(own.map((each) => Math.sign(amountOf(measure, each))).filter(Boolean))
+  if (type === 'doubled' && signs.size === 1) return STEADY_MS.doubled
+  // A retry, or a job that updates the total, may have a long timer.
+  return withinMs
+}

@@ -1,0 +1,212 @@
+// How far an application has come with its input. Progress is a commit that advances, output for a further record, or a
+// record that it gets for the first time: fetching and sending the same records again is none.
+
+import { isToStore } from '../../facts/compare.ts'
+import { type ApplicationEvidence, onceForEach } from '../../facts/evidence.ts'
+import { isGivenUp, lastCommitMs, lastStepMs, watchedReads } from '../../facts/progress.ts'
+import type { FinalLog, StoredRecord } from '../../tap/final-logs.ts'
+import type { PartitionReads } from '../../tap/reads.ts'
+import { jsonOf } from '../../tap/record-fields.ts'
+import { isAcknowledged } from '../../tap/sends.ts'
+import { compareAccepted, compareAll } from './pairs.ts'
+
+/** A consumer may leave a few times as many records uncommitted as its usual commit covers. */
+const TAIL_COMMITS = 3
+/** Work may take this many times as long as it did earlier in the run. */
+const SLOWDOWN = 2
+/** Fewer commits within a fetch may be those of a timer. */
+const AMID_MIN = 10
+
+/** When the record of an accepted request was last acknowledged for the first time; 0 if none was. */
+export function lastDeliveryMs(evidence: ApplicationEvidence): number {
+  return compareAccepted(evidence)
+    .flatMap(({ accepted }) => accepted)
+    .map(
+      ({ attempts, seenMs = 0 }) =>
+        attempts.find(({ send }) => isAcknowledged(send))?.send.atMs ?? seenMs,
+    )
+    .reduce((latest, atMs) => (atMs > evidence.endMs ? latest : Math.max(latest, atMs)), 0)
+}
+
+/** When the application last made progress. */
+export const lastProgressMs: (evidence: ApplicationEvidence) => number = onceForEach((evidence) => {
+  const { endMs } = evidence
+  const read = watchedReads(evidence).flatMap((each) => [
+    lastCommitMs(each, endMs),
+    Math.min(endMs, each.lastNewAtMs),
+  ])
+  const written = compareAll(evidence).flatMap(({ expectation, matches }) =>
+    (expectation.from === undefined ? [] : matches).flatMap(({ attempts, inputs }) => {
+      const counts = new Map<string, number>()
+      return attempts.flatMap(({ send }) => {
+        if (!isAcknowledged(send) || send.atMs > endMs) return []
+        const count = 1 + (counts.get(send.topic) ?? 0)
+        counts.set(send.topic, count)
+        return count <= inputs.length ? [send.atMs] : []
+      })
+    }),
+  )
+  const stored = compareAll(evidence).flatMap(({ expectation, matches }) =>
+    expectation.from !== undefined && isToStore(expectation)
+      ? matches.map(({ outputs: [row] }) => row?.record.timestamp ?? 0)
+      : [],
+  )
+  return [...read, ...written, ...stored.filter((atMs) => atMs <= endMs)].reduce(
+    (latest, atMs) => Math.max(latest, atMs),
+    lastDeliveryMs(evidence),
+  )
+})
+
+/**
+ * When the application last did work: progress, or a step through records that it reads again. Such a step is a commit
+ * beyond the one before it, or the first output of a record since it was last fetched.
+ */
+export const lastWorkMs: (evidence: ApplicationEvidence) => number = onceForEach((evidence) => {
+  const { history, endMs } = evidence
+  const committed = watchedReads(evidence).map((reads) => lastStepMs(reads, endMs))
+  const sent = compareAll(evidence).flatMap(({ matches }) =>
+    matches.flatMap(({ inputs: [input], attempts }) => {
+      if (input === undefined || attempts.length < 2) return []
+      const { offset } = input.record
+      const fetched = history
+        .readsOf(input)
+        ?.fetches.findLast(({ from, to }) => from <= offset && offset < to)
+      const first = attempts.find(
+        ({ send }) => fetched !== undefined && send.atMs >= fetched.atMs && isAcknowledged(send),
+      )
+      return first && first.send.atMs <= endMs ? first.send.atMs : []
+    }),
+  )
+  return [...committed, ...sent].reduce((a, b) => Math.max(a, b), lastProgressMs(evidence))
+})
+
+/** The records of a partition that the application has not finished. */
+export interface OpenWork {
+  readonly log: FinalLog
+  readonly reads: PartitionReads
+  /** Not committed; of a topic without commits, those that lack output or were never fetched. */
+  readonly records: readonly StoredRecord[]
+  /** Those of them that lack output or were never fetched; all, if no output is expected of the topic. */
+  readonly waiting: readonly StoredRecord[]
+  /** Those of them whose expected output is missing. */
+  readonly missing: readonly StoredRecord[]
+  /** How many records the consumer may hold until further ones make a batch full. */
+  readonly tail: number
+  /** More than that are waiting. */
+  readonly isBehind: boolean
+  /** The first record that is waiting, or that may have stopped the application before it. */
+  readonly first: StoredRecord | undefined
+  /** When that was first fetched; -1 for a tombstone or a malformed one, so that it comes first among partitions. */
+  readonly atMs: number
+}
+
+/** The unfinished records of each watched partition that has some. */
+export const openWork: (evidence: ApplicationEvidence) => readonly OpenWork[] = onceForEach(
+  (evidence) => {
+    const { history, logs } = evidence
+    const comparisons = compareAll(evidence)
+    const recordsOf = (side: 'matches' | 'missing'): ReadonlySet<StoredRecord> =>
+      new Set(
+        comparisons.flatMap((each) =>
+          each[side].flatMap(({ inputs }) => inputs.map(({ record }) => record)),
+        ),
+      )
+    const [expected, lacking] = [recordsOf('matches'), recordsOf('missing')]
+    const watched = watchedReads(evidence)
+    const steps = watched.flatMap(({ commits }) =>
+      commits.map(({ offset }, at) => Math.max(1, offset - (commits[at - 1]?.offset ?? 0))),
+    )
+    const tail = steps.length === 0 ? Number.POSITIVE_INFINITY : TAIL_COMMITS * quantile(steps, 0.5)
+    return watched.flatMap((reads) => {
+      const log = logs.of(reads)
+      if (log === undefined) return []
+      const isTraced = comparisons.some(({ expectation }) => expectation.from === reads.topic)
+      const commits =
+        reads.isShared ||
+        (!isTraced && history.groups.size > 0) ||
+        watched.some((each) => each.topic === reads.topic && each.commits.length > 0)
+      const isOwed = (record: StoredRecord): boolean =>
+        lacking.has(record) || record.offset >= reads.next
+      const records = log.records.filter((record) => {
+        const isSkipped = record.offset < reads.next && !reads.wasFetched(record.offset)
+        return (
+          !isSkipped && !isGivenUp(evidence, reads, record.offset) && (commits || isOwed(record))
+        )
+      })
+      if (records.length === 0) return []
+      const waiting = isTraced ? records.filter(isOwed) : records
+      const missing = records.filter((record) => lacking.has(record))
+      const isJson = ({ text }: StoredRecord): boolean =>
+        text !== undefined && jsonOf(text, 'value') !== undefined
+      const hasJson = log.records.some(isJson)
+      const isOdd = (record: StoredRecord): boolean => hasJson && !isJson(record)
+      // Odd records before the last one with output have been got past.
+      const passed = records.findLastIndex(
+        (each) =>
+          expected.has(each) &&
+          !lacking.has(each) &&
+          each.offset < (waiting[0]?.offset ?? Number.POSITIVE_INFINITY),
+      )
+      const first = records
+        .slice(passed + 1)
+        .find((record) => record === waiting[0] || isOdd(record))
+      const fetched =
+        first && reads.fetches.find(({ from, to }) => from <= first.offset && first.offset < to)
+      const atMs = fetched && isOdd(first) ? -1 : (fetched?.atMs ?? Number.POSITIVE_INFINITY)
+      // Without output, records that the application ignores look like unfinished ones.
+      const isBehind = missing.length > tail || waiting.length > TAIL_COMMITS * tail
+      return [{ log, reads, records, waiting, missing, tail, isBehind, first, atMs }]
+    })
+  },
+)
+
+/** How long the records that the application has fetched and not finished may take, at the pace that it has shown. */
+export function workInHandMs(evidence: ApplicationEvidence): number {
+  const latencies = watchedReads(evidence).flatMap((reads) => {
+    const times = reads.firstFetchTimes()
+    const starts = new Map([...times].reverse().map(([offset, atMs]) => [atMs, offset]))
+    const since = (offset: number, atMs: number | undefined): number[] => {
+      const fetchedMs = times.get(offset)
+      // The time of a record in a burst is also that of those before it.
+      const place = 1 + offset - (starts.get(fetchedMs ?? -1) ?? offset)
+      return fetchedMs === undefined || atMs === undefined || atMs < fetchedMs
+        ? []
+        : [(atMs - fetchedMs) / Math.max(1, place)]
+    }
+    const sent = compareAll(evidence).flatMap(({ matches }) =>
+      matches.flatMap(({ inputs: [input], attempts: [first] }) =>
+        input && evidence.history.readsOf(input) === reads
+          ? since(input.record.offset, first?.send.atMs)
+          : [],
+      ),
+    )
+    return [...sent, ...reads.commits.flatMap(({ offset, atMs }) => since(offset - 1, atMs))]
+  })
+  const inHand = openWork(evidence).flatMap(({ reads, waiting }) =>
+    waiting.filter(({ offset }) => offset < reads.next),
+  )
+  const { unsentOffsets, answers } = evidence.history.protocol
+  // Whoever is in the middle of a commit has finished the work, and whoever asks where to begin has given it up.
+  const isBeginning = [...answers.values()].some((it) => it.api === 'OffsetFetch' && it.errorCode)
+  if (inHand.length === 0 || unsentOffsets !== undefined || isBeginning) return 0
+  // Most records also wait for earlier ones; the quickest show the work alone.
+  return latencies.length === 0
+    ? Number.POSITIVE_INFINITY
+    : SLOWDOWN * Math.min(inHand.length, batchMax(evidence)) * quantile(latencies, 0.1)
+}
+
+/** A consumer that commits within the records of one fetch does not work on all that its client has fetched ahead. */
+function batchMax(evidence: ApplicationEvidence): number {
+  const watched = watchedReads(evidence)
+  const amid = watched.flatMap(({ commits, fetches }) =>
+    commits.filter(({ offset }) => fetches.some(({ from, to }) => from < offset && offset < to)),
+  )
+  const steps = watched.flatMap(({ commits }) =>
+    commits.map(({ offset }, at) => offset - (commits[at - 1]?.offset ?? 0)),
+  )
+  return amid.length < AMID_MIN ? Infinity : TAIL_COMMITS * watched.length * quantile(steps, 0.99)
+}
+
+function quantile(numbers: readonly number[], share: number): number {
+  return numbers.toSorted((a, b) => a - b)[Math.floor(share * numbers.length)] ?? 0
+}
