@@ -51,7 +51,9 @@ export {
 } from './run/battery.ts'
 export { conduct } from './run/conduct.ts'
 export type { HttpPort, HttpRequest } from './run/http-requests.ts'
+export { hasBattery, type RunRequest, setUpRun } from './run/run-setup.ts'
 export { livePlan } from './run/scenario-plan.ts'
+export { followStore, type StoreReader } from './run/store-reader.ts'
 export {
   baselineState,
   commandsWaitEndMs,

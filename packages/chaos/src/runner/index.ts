@@ -11,5 +11,6 @@ export { FaultTriggers, type Occurrence } from '../application/run/fault-trigger
 export type { MadeRecord } from '../application/run/feeds.ts'
 export { ApplicationRunner } from '../application/run/runner.ts'
 export { search } from '../application/run/search.ts'
+export { serviceConnection } from '../application/run/service-connection.ts'
 export { RoundTrips } from '../application/run/services.ts'
 export { Waits } from '../application/run/waits.ts'

@@ -4,27 +4,24 @@ import { setMaxListeners } from 'node:events'
 import {
   ApplicationHistory,
   type ApplicationReport,
-  BATTERY_PROPERTIES,
   conduct,
   eventText,
   fedCount,
-  firstFaultMs,
   HARNESS_CLIENT_ID,
   inputStories,
-  livePlan,
-  policyOf,
   type RunEvent,
-  type RunStep,
+  type RunRequest,
   type RunWorld,
   Secrets,
   type Supervised,
+  setUpRun,
   systemReport,
   whyKilledAtEnd,
 } from '@actorlog/chaos/application'
 import { faultKind } from '@actorlog/chaos/faults'
 import type { Plan } from '@actorlog/chaos/plan'
 import type { ApplicationRunner } from '@actorlog/chaos/runner'
-import { type CompileOptions, type Scenario, ScenarioError } from '@actorlog/chaos/scenario'
+import { ScenarioError } from '@actorlog/chaos/scenario'
 import { advanceClocks, injectFault } from './cluster-faults.ts'
 import { commandWorld } from './command-world.ts'
 import { resetStores, runExpectCommands } from './expect-command.ts'
@@ -49,42 +46,23 @@ const SEE_OUTPUT = '; -v shows its output'
 const HEALTHY_MS = 60_000
 
 /** The input of a run. */
-export interface RunOptions {
-  /** What the file and the flags say. Without `faults`, or with `battery`, the standard battery is run. */
-  readonly scenario: Scenario
-  readonly hasFile: boolean
-  /** The only step of the battery to run. */
-  readonly step?: RunStep | undefined
-  /** Those that no advice may name, such as `--feed`. */
-  readonly givenOptions?: readonly string[]
+export interface RunOptions extends RunRequest {
   /** The application gets the address of one broker instead of the list. */
   readonly oneAddress?: boolean
   /** Progress has every event, and not only the steps. */
   readonly verbose?: boolean
-  /** Created before the application starts. */
-  readonly topics?: readonly string[]
-  readonly compile: CompileOptions
   readonly startTimeoutMs: number
-  /** No faults: only what the requests show. */
-  readonly quick?: boolean
   /** Empty if the scenario has `applications`. */
   readonly command: readonly string[]
   readonly env: Environment
   /** Further variables that get the brokers' address. */
   readonly addressVariables?: readonly string[]
-  /** Starts the application again whenever it ends by itself. */
-  readonly restart: boolean
   /** Starts the cluster, with ports. */
   readonly startCluster: (options: RunClusterOptions) => Promise<RunCluster>
   readonly signal: AbortSignal
   readonly progress: (atMs: number, text: string) => void
   readonly warn: (message: string) => void
   readonly copyOutput: ((text: string) => void) | undefined
-}
-
-/** Whether a scenario is run with the standard battery. */
-export function hasBattery({ battery, faults }: Scenario): boolean {
-  return battery ?? faults === undefined
 }
 
 /** Runs and judges. However it ends, the application's processes and the cluster have ended too. */
@@ -111,27 +89,7 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
 }
 
 async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<ApplicationReport> {
-  const { scenario: written, hasFile, givenOptions } = options
-  const isBattery = hasBattery(written) && !(hasFile && options.quick)
-  const properties = { ...BATTERY_PROPERTIES, ...written.cluster?.properties }
-  // Mistakes are reported for what the user wrote.
-  livePlan(written, options.compile)
-  const given: Scenario = {
-    ...(hasFile ? {} : { name: options.quick ? 'quick check' : 'standard battery' }),
-    ...written,
-    ...(isBattery && { cluster: { ...written.cluster, properties } }),
-  }
-  const added = (options.topics ?? []).filter(
-    (name) => !given.topics?.some((it) => it.name === name),
-  )
-  const topics = [...(given.topics ?? []), ...added.map((name) => ({ name, partitions: 3 }))]
-  const scenario = added.length === 0 ? given : { ...given, topics }
-  const plan = livePlan(scenario, options.compile)
-  const policy = {
-    ...policyOf(plan, isBattery ? 'battery' : 'file', options.quick ? 'settings' : options.step),
-    hasFile,
-    givenOptions,
-  }
+  const { scenario, plan, policy, isBattery, restarts } = setUpRun(options)
   let startMs = performance.now()
   const now = (): number => Math.round(performance.now() - startMs)
   const over = new AbortController()
@@ -177,16 +135,7 @@ async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<Appli
   )
   const supervised = ({ name, slots, history }: Program, at: number): Supervised => ({
     ...{ name, slots, history, isReplicated: slots > 1 },
-    restarts: ({ isFailure }) => {
-      const isEarlyFailure = isFailure && firstFaultMs(history) > now()
-      if ((isBattery || isEarlyFailure) && missing[at]?.isRecent) return true
-      const hasWorked = history.sends.counts.sent + history.counts.fetched > 0
-      const hasMetFault = firstFaultMs(history) <= now()
-      const isHealed = history.events.some(({ type }) => type === 'healed')
-      if (!hasWorked || (isHealed && !isFailure)) return false
-      const isAccepted = isFailure && plan.accept?.includes('application-failed') === true
-      return options.restart || isAccepted || (isBattery && (!isFailure || hasMetFault))
-    },
+    restarts: (exit) => restarts(exit, history, now(), missing[at]?.isRecent),
   })
   const http = await httpClient(plan, signal)
   const proxied = new Map<string, Environment>()

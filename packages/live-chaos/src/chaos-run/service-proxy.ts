@@ -4,9 +4,8 @@
 import { once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
 import { pipeline, Transform } from 'node:stream'
-import type { Origin } from '@actorlog/chaos/application'
 import type { ServicePlan } from '@actorlog/chaos/plan'
-import { type ApplicationRunner, RoundTrips } from '@actorlog/chaos/runner'
+import { type ApplicationRunner, serviceConnection } from '@actorlog/chaos/runner'
 import { ScenarioError, serviceAddress, whyNoAddress } from '@actorlog/chaos/scenario'
 import { expectNoListener } from '@actorlog/node-ports/port-probe'
 import type { Environment } from './process-system.ts'
@@ -122,47 +121,28 @@ async function serve(
   return typeof own === 'object' && own !== null ? own.port : port
 }
 
-function forward(
-  { context, services, instances }: Runner,
-  slot: number,
-  service: string,
-  own: Socket,
-  target: Target,
-): void {
+function forward(runner: Runner, slot: number, service: string, own: Socket, target: Target): void {
   const peer = { host: HOST, port: own.remotePort ?? 0 }
-  const known: Origin = { peer, instance: instances.lastIn(slot) }
-  const origin = (): Origin => known
   const reset = (): void => void (own.destroyed || own.resetAndDestroy())
-  if (services.rules.fateOf({ service, type: 'connect', origin })?.type === 'reset') return reset()
+  const carry = serviceConnection(runner, slot, service, peer)
+  if (carry === undefined) return reset()
   const upstream = target.open()
   const cut = (): void => {
     reset()
     upstream.destroy()
   }
-  const trips = new RoundTrips()
   let isAnswered = false
   const faults = (type: 'call' | 'response'): Transform =>
     new Transform({
       transform(chunk: Buffer, _, next) {
-        const pass = (): void => next(null, chunk)
         // The rest of a request that has had its answer.
         if (type === 'call' && isAnswered) return next()
-        const event = { service, type, origin, isUncounted: !trips.counts(type, chunk) }
-        services.saw(event)
-        if (
-          type === 'call' &&
-          services.gate.takes(origin, (how) => (how === 'drop' ? cut() : pass()))
-        )
-          return
-        const fate = services.rules.fateOf(event)
-        if (fate === undefined) pass()
-        else if (fate.type === 'delay') context.world.later(fate.ms, pass)
-        else if (fate.type === 'reset') cut()
-        else {
+        const answer = (status: number): void => {
           isAnswered = true
-          own.end(`HTTP/1.1 ${fate.status} Error\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`)
+          own.end(`HTTP/1.1 ${status} Error\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`)
           next()
         }
+        carry(type, chunk, { pass: () => next(null, chunk), cut, answer })
       },
     })
   // The application sees an error of either side as that of its own connection.

@@ -5,8 +5,9 @@ import { randomInt } from 'node:crypto'
 import {
   type ApplicationFinding,
   type FinalLogs,
+  followStore,
   NO_TABLE,
-  type Row,
+  type StoreReader,
 } from '@actorlog/chaos/application'
 import { FIRST_NUMBER_MAX, type Plan, type TotalPlan } from '@actorlog/chaos/plan'
 import { execute } from './expect-command.ts'
@@ -19,18 +20,13 @@ import { storedIds, storedTotal } from './stored-ids.ts'
 const COMMAND_MS = 15_000
 /** A million ids. */
 const OUTPUT_CHARACTERS_MAX = 40_000_000
-const ROWS_MAX = 400_000
 /** A database such as SQLite refuses a reader while it is written. */
 const RETRY = { tries: 3, gapMs: 200 }
-/** Starting a command holds up the brokers in this thread, so reads leave gaps of several times their length. */
-const GAP_FACTOR = 4
-const GAP_MS = { min: 400, max: 3_000 }
 /** More numbers than most runs use. */
 const BLOCK = 10_000
 /** In a pipeline or a script, a failed query need not change the exit code. */
 const FAILURE = /^(\S+: )*(error|fatal|parse error|runtime error)\b|could not connect/im
 
-type Reader = (isFinal: boolean) => Promise<readonly Row[] | string>
 type Context = Pick<RunContext, 'env' | 'signal' | 'now'>
 
 /** All stores of one run. */
@@ -53,7 +49,7 @@ export async function openStores(
   context: Context,
 ): Promise<Stores> {
   const env: Record<string, string> = {}
-  const readers = new Map<string, Reader>()
+  const readers = new Map<string, StoreReader>()
   const receivers: Receiver[] = []
   const used = new Set<number>()
   for (const plan of plans) {
@@ -73,7 +69,7 @@ export async function openStores(
     }
     const old = typeof earlier === 'string' ? [] : earlier
     for (const id of old) used.add(Math.floor(Number(/\d+$/.exec(id)?.[0]) / BLOCK))
-    readers.set(plan.name, follow(old, ids, context.now))
+    readers.set(plan.name, followStore(old, ids, context.now))
   }
   return {
     env,
@@ -101,52 +97,6 @@ function freeNumber(used: ReadonlySet<number>): number {
   const free = blocks.filter((block) => !used.has(block) && !used.has(block + 1))
   const choices = free.length > 0 ? free : blocks
   return (choices[randomInt(choices.length)] ?? 1) * BLOCK + 1
-}
-
-/** A reader of the rows beyond the `earlier` ones, each with the time at which it appeared. One read runs at a time. */
-function follow(
-  earlier: readonly string[],
-  read: () => Promise<readonly string[] | string>,
-  now: () => number,
-): Reader {
-  const before = countsOf(earlier)
-  const known = new Map<string, Row>()
-  let absentMs = 0
-  let dueMs = Number.NEGATIVE_INFINITY
-  let last: ReturnType<Reader> = Promise.resolve([])
-  const next = async (): Promise<readonly Row[] | string> => {
-    const startMs = now()
-    const ids = await read()
-    dueMs = now() + Math.min(GAP_MS.max, Math.max(GAP_MS.min, GAP_FACTOR * (now() - startMs)))
-    if (typeof ids === 'string') return ids
-    const rows: Row[] = []
-    for (const [id, count] of countsOf(ids))
-      for (let copy = before.get(id) ?? 0; copy < count; copy++) {
-        const name = `${copy} ${id}`
-        const row = known.get(name) ?? {
-          key: Buffer.from(id),
-          value: null,
-          headers: [],
-          absentMs,
-          seenMs: now(),
-        }
-        if (known.set(name, row).size > ROWS_MAX)
-          return `a store has got more than ${ROWS_MAX} rows`
-        rows.push(row)
-      }
-    absentMs = startMs
-    return rows.sort((a, b) => a.seenMs - b.seenMs)
-  }
-  return (isFinal) => {
-    last = last.then((rows) => (isFinal || now() >= dueMs ? next() : rows))
-    return last
-  }
-}
-
-function countsOf(ids: readonly string[]): ReadonlyMap<string, number> {
-  const counts = new Map<string, number>()
-  for (const id of ids) counts.set(id, (counts.get(id) ?? 0) + 1)
-  return counts
 }
 
 /** What `read` makes of the output of a command, or why that is unknown. */

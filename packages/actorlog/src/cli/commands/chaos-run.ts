@@ -212,8 +212,7 @@ async function expectStep(
   { step, quick }: Flags,
 ): Promise<RunStep | undefined> {
   if (step === undefined) return undefined
-  const { BATTERY_STEPS, FILE_STEP } = await import('@actorlog/chaos/application')
-  const { hasBattery } = await import('@actorlog/live-chaos/chaos-run/run')
+  const { BATTERY_STEPS, FILE_STEP, hasBattery } = await import('@actorlog/chaos/application')
   const steps: RunStep[] = [
     ...BATTERY_STEPS,
     ...(scenario.faults?.[0] ? ([FILE_STEP] as const) : []),
