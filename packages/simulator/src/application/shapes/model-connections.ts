@@ -1,0 +1,79 @@
+// The model's connections to its database or API, through a proxy that may hold, lose or refuse each round trip.
+import type { serviceConnection } from '@actorlog/chaos/runner'
+import type { ModelProcess } from './model-process.ts'
+import type { Shape } from './shape.ts'
+
+const TRAVEL_MS = 0.5
+const POOL_MAX = 4
+const BYTES = Buffer.from('query')
+/** Like that of MySQL, which no proxy tells from calls. */
+const LOGIN_TRIPS = 3
+
+/** Opens a connection at the proxy. */
+export type Connect = () => ReturnType<typeof serviceConnection>
+
+/** One round trip. `execute` runs when the call reaches the service; rejects if no response comes back. */
+export type Ask = <Result>(execute: () => Result) => Promise<Result>
+
+/** The connections of one process to one service. */
+export class ModelConnections {
+  readonly #process: ModelProcess
+  readonly #later: (ms: number, due: () => void) => void
+  readonly #connect: Connect
+  readonly #shape: Shape
+  readonly #idle: Ask[] = []
+  readonly #waiting: (() => void)[] = []
+  #free: number
+
+  constructor(
+    process: ModelProcess,
+    shape: Shape,
+    connect: Connect,
+    later: (ms: number, due: () => void) => void,
+  ) {
+    this.#process = process
+    this.#shape = shape
+    this.#connect = connect
+    this.#later = later
+    this.#free = { lasting: 1, pooled: POOL_MAX, each: Infinity }[shape.connections]
+  }
+
+  /** A connection on which `work` has failed is not used again. */
+  async use<Result>(work: (ask: Ask) => Promise<Result>): Promise<Result> {
+    if (this.#free-- <= 0) await this.#process.event<void>((done) => this.#waiting.push(done))
+    try {
+      const ask = this.#idle.pop() ?? (await this.#open())
+      const result = await work(ask)
+      if (this.#shape.connections !== 'each') this.#idle.push(ask)
+      return result
+    } finally {
+      this.#free += 1
+      this.#waiting.shift()?.()
+    }
+  }
+
+  async #open(): Promise<Ask> {
+    await this.#process.sleep(TRAVEL_MS)
+    const carry = this.#connect()
+    if (carry === undefined) throw new Error('connect ECONNRESET')
+    const ask: Ask = async <Result>(execute: () => Result) => {
+      const end = await this.#process.event<{ readonly result: Result } | string>((done) => {
+        const failures = {
+          cut: () => this.#later(TRAVEL_MS, () => done('read ECONNRESET')),
+          answer: (status: number) => this.#later(TRAVEL_MS, () => done(`status ${status}`)),
+        }
+        const respond = (): void => {
+          const result = execute()
+          const pass = (): void => this.#later(TRAVEL_MS, () => done({ result }))
+          if (this.#process.isAlive) carry('response', BYTES, { ...failures, pass })
+        }
+        carry('call', BYTES, { ...failures, pass: () => this.#later(TRAVEL_MS, respond) })
+      })
+      if (typeof end === 'string') throw new Error(end)
+      return end.result
+    }
+    for (let trip = 0; this.#shape.output !== 'api' && trip < LOGIN_TRIPS; trip++)
+      await ask(() => {})
+    return ask
+  }
+}

@@ -1,0 +1,232 @@
+// The model service: one program whose shape says how it is built, with at most one planted bug. It exits at an error
+// that outlasts its retries, and relies on being started again.
+import { type ModelBackend, Transaction } from './model-backend.ts'
+import { ModelClient, type Order } from './model-client.ts'
+import type { Ask, ModelConnections } from './model-connections.ts'
+import { ModelConsumer } from './model-consumer.ts'
+import type { ModelProcess } from './model-process.ts'
+import type { Bug, Shape } from './shape.ts'
+
+export const TOPICS = { input: 'orders', between: 'accepted', output: 'invoices' } as const
+
+const RETRY_MS = 1_000
+const POLL_MS = 300
+/** What the last kind of record reads before it writes. */
+const FURTHER_CALLS = 2
+
+/** What one process has around it. */
+export interface Surroundings {
+  readonly process: ModelProcess
+  readonly backend: ModelBackend
+  readonly connections: ModelConnections
+  /** Of a chain. */
+  readonly role: string | undefined
+  readonly port: number
+  /** An id that no other call has. */
+  newKey(): string
+  coordinatorFound(group: string, broker: number): void
+  /** The process has stopped working for good. */
+  standsStill(): void
+}
+
+/** An order, and the value by which the database knows that it has had it. */
+interface Input {
+  readonly order: Order
+  readonly mark: readonly [key: string, value: number]
+}
+
+/** Work on some inputs. `has` tells whether a bug applies to them. */
+type Work = (inputs: readonly Input[], has: (bug: Bug) => boolean) => Promise<void>
+
+/** The name of a kind of record, counted from 0. */
+export function kindName(at: number): string {
+  return ['created', 'paid', 'packed', 'shipped', 'delivered', 'refunded'][at] ?? `kind-${at}`
+}
+
+/** Whether records pass a topic between the input and the work. */
+export function hasTopicBetween({ input, output, layout }: Shape): boolean {
+  return output !== 'outbox' && (layout === 'chain' || (input === 'http' && output !== 'topic'))
+}
+
+/** One process. */
+export class ModelService {
+  readonly #shape: Shape
+  readonly #around: Surroundings
+  readonly #producer: ModelClient
+
+  constructor(shape: Shape, around: Surroundings) {
+    this.#shape = shape
+    this.#around = around
+    this.#producer = new ModelClient(around.process)
+  }
+
+  async start(): Promise<void> {
+    const [shape, { process, role }] = [this.#shape, this.#around]
+    const [isFront, isBack] = [role !== 'back', role !== 'front']
+    const take = (work: Work, isLast: boolean): void =>
+      shape.input === 'http' ? this.#serve(work, isLast) : this.#consume(TOPICS.input, work, isLast)
+    await process.sleep(shape.startMs)
+    if (!hasTopicBetween(shape)) {
+      if (isFront) take(this.#last, true)
+    } else {
+      if (isFront) take(this.#sending(TOPICS.between), false)
+      if (isBack) this.#consume(TOPICS.between, this.#last, true)
+    }
+    const isDual = shape.bug === 'dual-write'
+    if (isBack && shape.output === 'outbox' && !isDual) process.run(() => this.#relay())
+    if (isBack && (shape.listens || (isDual && role !== undefined)))
+      this.#consume(TOPICS.output, async () => {}, false)
+  }
+
+  get #last(): Work {
+    const { output } = this.#shape
+    if (output === 'topic') return this.#sending(TOPICS.output)
+    if (output === 'none')
+      return async (inputs) =>
+        void this.#around.backend.effects.push(...inputs.map((it) => it.order))
+    return (inputs, has) => (output === 'api' ? this.#call(inputs, has) : this.#store(inputs, has))
+  }
+
+  #sending(topic: string): Work {
+    return async (inputs) => {
+      for (const { order } of inputs) await this.#producer.send(topic, order)
+    }
+  }
+
+  async #call(inputs: readonly Input[], has: (bug: Bug) => boolean): Promise<void> {
+    const { backend, connections, process, newKey } = this.#around
+    for (const { order } of inputs) {
+      const key = has('repeats') ? newKey() : order.id
+      await connections.use(async (ask) => {
+        await this.#readFurther(ask, [order])
+        await ask(() => backend.called(order, key, process.nowMs))
+      })
+    }
+  }
+
+  async #store(inputs: readonly Input[], has: (bug: Bug) => boolean): Promise<void> {
+    const { backend, connections } = this.#around
+    const hasOutbox = this.#shape.output === 'outbox'
+    const fresh: Order[] = []
+    await connections.use(async (ask) => {
+      const begin = (): Promise<Transaction> => ask(() => new Transaction(backend.values))
+      let open = await begin()
+      const commit = async (): Promise<void> => {
+        if (!(await ask(() => open.commit()))) throw new Error('could not serialize access')
+      }
+      await this.#readFurther(
+        ask,
+        inputs.map(({ order }) => order),
+      )
+      for (const { order, mark } of inputs)
+        if (has('repeats') || (await ask(() => open.raise(...mark)))) fresh.push(order)
+      if (has('marks-first')) open = await commit().then(begin)
+      for (const order of fresh) {
+        await ask(() => open.atCommit(() => backend.effects.push(order)))
+        if (hasOutbox && this.#shape.bug !== 'dual-write')
+          await ask(() => open.atCommit(() => backend.outbox.add(order)))
+      }
+      await commit()
+    })
+    if (this.#shape.bug === 'dual-write')
+      for (const order of fresh) await this.#producer.send(TOPICS.output, order)
+  }
+
+  async #readFurther(ask: Ask, orders: readonly Order[]): Promise<void> {
+    if (this.#shape.kinds === 1 || !orders.some((each) => this.#isOfLastKind(each))) return
+    for (let call = 0; call < FURTHER_CALLS; call++) await ask(() => {})
+  }
+
+  async #relay(): Promise<void> {
+    const { backend, connections, process } = this.#around
+    const isEarly = this.#shape.bug === 'marks-before-send'
+    const query = <Result>(execute: () => Result): Promise<Result> =>
+      this.#retried(() => connections.use((ask) => ask(execute)))
+    for (; ; await process.sleep(POLL_MS)) {
+      const orders = await query(() => [...backend.outbox])
+      if (orders.length === 0) continue
+      const mark = (): Promise<unknown> =>
+        query(() => orders.map((it) => backend.outbox.delete(it)))
+      if (isEarly) await mark()
+      for (const order of orders) await this.#producer.send(TOPICS.output, order)
+      if (!isEarly) await mark()
+    }
+  }
+
+  #isOfLastKind({ type }: Order): boolean {
+    return this.#shape.kinds === 1 || type === kindName(this.#shape.kinds - 1)
+  }
+
+  /** `finish` commits or responds. */
+  async #handle(
+    inputs: readonly Input[],
+    work: Work,
+    isLast: boolean,
+    finish: () => Promise<void> | void,
+  ): Promise<void> {
+    const isBuggy = isLast && inputs.some(({ order }) => this.#isOfLastKind(order))
+    const has = (bug: Bug): boolean => isBuggy && this.#shape.bug === bug
+    if (has('early')) await finish()
+    const once = (): Promise<void> => work(inputs, has)
+    if (has('swallows')) await once().catch(() => {})
+    else if (has('hangs')) await once().catch(() => this.#standStill())
+    else if (has('gives-up')) await this.#retried(once).catch(() => {})
+    else await this.#retried(once)
+    if (!has('early')) await finish()
+  }
+
+  async #retried<Result>(work: () => Promise<Result>): Promise<Result> {
+    for (let retries = 0; ; retries++) {
+      try {
+        return await work()
+      } catch (error) {
+        if (retries === this.#shape.retries) throw error
+      }
+      await this.#around.process.sleep(RETRY_MS)
+    }
+  }
+
+  #standStill(): Promise<never> {
+    this.#around.standsStill()
+    return new Promise(() => {})
+  }
+
+  #consume(topic: string, work: Work, isLast: boolean): void {
+    const [shape, { process, backend, connections, coordinatorFound }] = [this.#shape, this.#around]
+    const offsets = isLast ? shape.offsets : 'committed'
+    const keyOf = (partition: number): string => `${topic} ${partition}`
+    const stored = (partition: number): Promise<number> =>
+      connections.use((ask) => ask(() => backend.values.get(keyOf(partition)) ?? 0))
+    const keepsOffsets = offsets === 'stored' && shape.output !== 'none'
+    const consumer = new ModelConsumer(process, {
+      ...{
+        topic,
+        isBatched: shape.work === 'batched',
+        isConcurrent: shape.connections === 'pooled',
+      },
+      commits: offsets === 'timed' ? 'timer' : 'handler',
+      offsetOf: keepsOffsets ? (partition) => this.#retried(() => stored(partition)) : undefined,
+      moved: isLast && shape.bug === 'stops' ? () => this.#standStill() : undefined,
+      found: (broker) => coordinatorFound(topic, broker),
+      handle: (partition, records, commit) => {
+        const inputs = records.map(
+          ({ order, offset }): Input => ({
+            order,
+            mark: offsets === 'stored' ? [keyOf(partition), offset + 1] : [order.id, 1],
+          }),
+        )
+        return this.#handle(inputs, work, isLast, offsets === 'committed' ? commit : () => {})
+      },
+    })
+    process.run(() => consumer.run())
+  }
+
+  #serve(work: Work, isLast: boolean): void {
+    const { process, backend, port } = this.#around
+    backend.listeners.set(port, {
+      process,
+      serve: (order, respond) =>
+        process.run(() => this.#handle([{ order, mark: [order.id, 1] }], work, isLast, respond)),
+    })
+  }
+}

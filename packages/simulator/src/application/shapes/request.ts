@@ -1,0 +1,43 @@
+// What a user would write to check a shape: the options of `chaos run`, as the scenario that they stand for.
+import type { RunRequest, RunStep } from '@actorlog/chaos/application'
+import { wholeCatalogue } from '../../swarm/index.ts'
+import { hasTopicBetween, kindName, TOPICS } from './model-service.ts'
+import type { Shape } from './shape.ts'
+
+/** The variable of the service that a shape calls. */
+export function variableOf({ output }: Shape): string {
+  return output === 'api' ? 'PAYMENTS_URL' : 'DATABASE_URL'
+}
+
+export function requestOf(shape: Shape, seed: number, step?: RunStep): RunRequest {
+  const { input, output, layout, instances, kinds } = shape
+  const query = 'psql "$DATABASE_URL"'
+  const hasRows = output === 'rows' || output === 'outbox'
+  const values = Array.from(
+    { length: kinds },
+    (_, at) => `{"id":"o-{{n}}","type":"${kindName(at)}","amount":{{random}}}`,
+  )
+  const body = '{"id":"{{id}}","n":{{n}},"amount":{{random}}}'
+  const applications = ['front', 'back'].map((name) => ({ name, command: name, instances }))
+  const file = layout === 'chain' ? { applications } : instances > 1 && { instances }
+  const scenario: RunRequest['scenario'] = {
+    ...file,
+    ...(kinds > 1 && { workloads: [{ kind: 'feed', params: { topic: TOPICS.input, values } }] }),
+    ...(input === 'http' && {
+      workloads: [{ kind: 'http', params: { url: 'http://127.0.0.1:{{port}}/orders', body } }],
+      // The web API promises at-least-once delivery, and its producer is not idempotent.
+      accept: ['duplicated-by-retry'],
+    }),
+    ...((hasRows || output === 'total') && { services: [{ env: variableOf(shape) }] }),
+    ...(hasRows && { expect: [{ to: { stored: query } }] }),
+    ...(output === 'total' && { totals: [{ command: query }] }),
+    ...(output === 'api' && { expect: [{ to: { receiver: variableOf(shape) } }] }),
+  }
+  const topics = [
+    ...(input === 'topic' ? [TOPICS.input] : []),
+    ...(hasTopicBetween(shape) ? [TOPICS.between] : []),
+    ...(output === 'topic' || output === 'outbox' ? [TOPICS.output] : []),
+  ]
+  const compile = { catalogue: wholeCatalogue, seed: String(seed) }
+  return { scenario, hasFile: file !== false, step, topics, compile, restart: false }
+}

@@ -1,0 +1,238 @@
+// The standard battery against one shape, in virtual time: the world that `conduct` gets in the place of a live one.
+import {
+  ApplicationHistory,
+  type ApplicationReport,
+  conduct,
+  FinalLogs,
+  followStore,
+  type HttpOutcome,
+  type HttpPort,
+  type RunEvent,
+  type RunStep,
+  type RunWorld,
+  type StoreReader,
+  type Supervised,
+  setUpRun,
+  systemReport,
+} from '@actorlog/chaos/application'
+import { type ApplicationRunner, serviceConnection, Waits } from '@actorlog/chaos/runner'
+import { pass } from '../../run/time.ts'
+import { SimWorld } from '../../world/sim-world.ts'
+import { BatteryCluster } from './battery-cluster.ts'
+import { readOn } from './followed-logs.ts'
+import { FIRST_PORT, Model, type Outcome } from './model.ts'
+import { requestOf, variableOf } from './request.ts'
+import type { Shape } from './shape.ts'
+
+/** As in a live run. */
+const TIMES = { startMs: 60_000, catchUpMs: 0, lookMs: 500 }
+/** What the command of a store or a total takes. */
+const COMMAND_MS = 30
+const READ_MS = 30_000
+const RUN_MS_MAX = 3_600_000
+const FIRST_NUMBER = 10_001
+
+/** What can be asked of a run. */
+export interface ShapeOptions {
+  readonly step?: RunStep | undefined
+  readonly told?: ((atMs: number, event: RunEvent) => void) | undefined
+}
+
+/** What actorlog has said of a shape, and what has really happened. */
+export interface ShapeRun {
+  readonly report: ApplicationReport
+  readonly outcome: Outcome
+}
+
+export async function runShape(
+  shape: Shape,
+  seed: number,
+  options: ShapeOptions = {},
+): Promise<ShapeRun> {
+  const setup = setUpRun(requestOf(shape, seed, options.step))
+  // The invariants of the brokers have their own searches.
+  const world = await SimWorld.open({ ...setup.plan, checks: [] })
+  const over = new AbortController()
+  try {
+    const running = new BatteryRun(shape, setup, world, over.signal).toTheEnd(options)
+    let isOver = false
+    const ended = (): void => {
+      isOver = true
+    }
+    running.then(ended, ended)
+    while (!isOver && world.nowMs < RUN_MS_MAX) await pass(world.system, world.nowMs + TIMES.lookMs)
+    if (!isOver) throw new Error('the run has not ended within an hour')
+    return await running
+  } finally {
+    over.abort()
+    await world.close()
+  }
+}
+
+class BatteryRun {
+  readonly #shape: Shape
+  readonly #setup: ReturnType<typeof setUpRun>
+  readonly #world: SimWorld
+  readonly #signal: AbortSignal
+  readonly #waits: Waits
+  readonly #model: Model
+  readonly #cluster: BatteryCluster
+  readonly #applications: RunWorld['applications']
+  /** By the host of each process. */
+  readonly #starts = new Map<string, { readonly name: string | undefined; readonly slot: number }>()
+  #runners: readonly ApplicationRunner[] = []
+
+  constructor(
+    shape: Shape,
+    setup: ReturnType<typeof setUpRun>,
+    world: SimWorld,
+    signal: AbortSignal,
+  ) {
+    this.#shape = shape
+    this.#setup = setup
+    this.#world = world
+    this.#signal = signal
+    const later: RunWorld['later'] = (ms, due) => world.later(ms, due)
+    this.#waits = new Waits({ later, wake: () => world.system.interrupt() }, signal)
+    this.#model = new Model(shape, world)
+    this.#cluster = new BatteryCluster(world, this.#waits)
+    const [first, ...others] = setup.plan.applications ?? []
+    this.#applications = [
+      this.#supervised(first?.name),
+      ...others.map((it) => this.#supervised(it.name)),
+    ]
+  }
+
+  async toTheEnd({ told }: ShapeOptions): Promise<ShapeRun> {
+    const [{ plan, policy }, world] = [this.#setup, this.#world]
+    await this.#cluster.start(plan)
+    world.onEvent(({ event, topic, partition, to, leaderEpoch }) => {
+      if (event !== 'election' || typeof topic !== 'string') return
+      const numbers = {
+        partition: Number(partition),
+        leader: Number(to),
+        epoch: Number(leaderEpoch),
+      }
+      for (const { history } of this.#applications)
+        history.note({ type: 'leader', topic, ...numbers })
+    })
+    const judged = await conduct(this.#runWorld(told), policy)
+    return { report: systemReport(plan, judged), outcome: await this.#model.outcome() }
+  }
+
+  #supervised(name: string | undefined): Supervised {
+    const [{ plan, restarts }, world, slots] = [this.#setup, this.#world, this.#shape.instances]
+    const history = new ApplicationHistory({
+      now: () => Math.round(world.nowMs),
+      expect: plan.expect,
+    })
+    world.tap.attach(
+      history.tap,
+      ({ host }) => this.#starts.has(host) && this.#starts.get(host)?.name === name,
+      ({ host }) => this.#starts.get(host)?.slot,
+    )
+    return {
+      ...{ name, slots, history, isReplicated: slots > 1 },
+      restarts: (exit) => restarts(exit, history, Math.round(world.nowMs)),
+    }
+  }
+
+  #runWorld(told: ShapeOptions['told']): RunWorld {
+    const [{ plan, scenario }, world, cluster, waits] = [
+      this.#setup,
+      this.#world,
+      this.#cluster,
+      this.#waits,
+    ]
+    const { effects } = this.#model.backend
+    const stores = this.#stores()
+    return {
+      get nowMs() {
+        return Math.round(world.nowMs)
+      },
+      ...{ ...TIMES, plan, signal: this.#signal, applications: this.#applications },
+      written: { scenario, options: requestOf(this.#shape, Number(plan.seed)).compile },
+      firstNumber: stores.size > 0 || plan.totals ? FIRST_NUMBER : undefined,
+      http: this.#http(),
+      later: (ms, due) => world.later(ms, due),
+      random: (key) => world.random(key),
+      wake: () => world.system.interrupt(),
+      openClient: () => world.clients.open(),
+      prepare: async (runners) => {
+        this.#runners = runners
+      },
+      launch: async (slot, events, name) => {
+        const runner = this.#runners.find((each) => each.name === name)
+        const service = plan.services?.find(({ env }) => env === variableOf(this.#shape))?.name
+        const process = this.#model.start({
+          ...{ role: name, slot, events },
+          connect: ({ peer }) =>
+            runner && service ? serviceConnection(runner, slot, service, peer) : undefined,
+        })
+        this.#starts.set(process.peer.host, { name, slot })
+        return process
+      },
+      inject: (fault, acted) => cluster.inject(fault, acted),
+      advanceClocks: (ms) => cluster.advanceClocks(ms),
+      heal: () => cluster.healAll(),
+      openLogs: (signal) => {
+        const logs = new FinalLogs(this.#applications[0].history.bys)
+        return {
+          read: async (topics, isFinal) => {
+            for (const [name, read] of stores) logs.setRows(name, await read(isFinal))
+            for (const topic of topics)
+              if (!(await waits.until(() => readOn(world, logs, topic), READ_MS, signal)))
+                throw new Error(`${topic} has no leader`)
+            return logs
+          },
+        }
+      },
+      readTotal: () => this.#command(() => effects.reduce((sum, { amount }) => sum + amount, 0)),
+      told: (event) => told?.(world.nowMs, event),
+      failed: (error) => {
+        if (this.#signal.aborted) return
+        world.later(0, () => {
+          throw error
+        })
+      },
+    }
+  }
+
+  #stores(): ReadonlyMap<string, StoreReader> {
+    const { effects, calls } = this.#model.backend
+    const ids = (): Promise<string[]> => this.#command(() => effects.map(({ id }) => id))
+    const now = (): number => Math.round(this.#world.nowMs)
+    return new Map(
+      (this.#setup.plan.stores ?? []).map((store) => [
+        store.name,
+        'receiver' in store ? async () => calls : followStore([], ids, now),
+      ]),
+    )
+  }
+
+  async #command<Result>(query: () => Result): Promise<Result> {
+    await this.#waits.sleep(COMMAND_MS)
+    return query()
+  }
+
+  #http(): HttpPort {
+    const random = this.#world.random('uuids')
+    const late: HttpOutcome = { type: 'unanswered', why: 'it timed out' }
+    return {
+      portOf: (slot) => FIRST_PORT + slot,
+      uuid: () =>
+        Buffer.from(random.bytes(16))
+          .toString('hex')
+          .replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
+      timestamp: () => Math.round(this.#world.system.timestamp),
+      send: async ({ url, body = '', timeoutMs }) => {
+        const port = Number(new URL(url).port)
+        const outcome = await this.#waits.event<HttpOutcome>(
+          (done) => void this.#model.backend.request(port, JSON.parse(body), done),
+          timeoutMs,
+        )
+        return outcome ?? late
+      },
+    }
+  }
+}

@@ -1,0 +1,106 @@
+// The shapes of the model service: how it is built, and which bug it has. Each is drawn from a seed.
+import { createHash } from 'node:crypto'
+
+/** What is wrong with a shape. */
+export const BUGS = {
+  early: 'it commits or responds before its work',
+  swallows: 'it ignores the error of its work',
+  'gives-up': 'it drops an input after a limited number of retries',
+  repeats: 'it does its work again for an input that comes again',
+  'marks-first': 'it commits the mark of an input before its row',
+  'dual-write': 'it commits its row, and nothing repeats the send',
+  'marks-before-send': 'its relay marks a row before the send',
+  hangs: 'its handler never returns after an error',
+  stops: 'its consumer ends when OffsetFetch gets NOT_COORDINATOR, and the process goes on',
+} as const
+
+export type Bug = keyof typeof BUGS
+
+/** One service. */
+export interface Shape {
+  readonly input: 'topic' | 'http'
+  /** `outbox`: a row, and a record that follows it. `none`: nothing that actorlog is told of. */
+  readonly output: 'topic' | 'rows' | 'total' | 'api' | 'outbox' | 'none'
+  readonly connections: 'lasting' | 'pooled' | 'each'
+  readonly work: 'single' | 'batched'
+  /** `chain`: two programs. The second takes the first one's records, or is the relay of its outbox. */
+  readonly layout: 'alone' | 'chain'
+  readonly instances: number
+  /** Committed after each piece of work, committed by a timer, or kept with the rows. */
+  readonly offsets: 'committed' | 'timed' | 'stored'
+  /** How often failed work is tried again, a second apart, before the process exits. */
+  readonly retries: number
+  /** How many kinds of records its feed has. Only the last kind has the bug, and it takes more calls. */
+  readonly kinds: number
+  /** It also reads the topic that it writes. */
+  readonly listens: boolean
+  readonly startMs: number
+  readonly bug: Bug | 'none'
+}
+
+/** The shape that others are described by. */
+export const PLAIN: Shape = {
+  ...{ input: 'topic', output: 'rows', connections: 'lasting', work: 'single', layout: 'alone' },
+  ...{ instances: 1, offsets: 'committed', retries: 0, kinds: 1, listens: false, startMs: 300 },
+  bug: 'none',
+}
+
+/** The shapes of even seeds are sound. */
+export function shapeOf(seed: number): Shape {
+  const pick = <const Choice>(name: string, ...choices: readonly [Choice, ...Choice[]]): Choice => {
+    const number = createHash('sha256').update(`${seed} ${name}`).digest().readUInt32BE()
+    return choices[number % choices.length] ?? choices[0]
+  }
+  const output = pick('output', 'topic', 'rows', 'rows', 'total', 'api', 'outbox', 'outbox', 'none')
+  const input = output === 'none' ? 'topic' : pick('input', 'topic', 'http')
+  const layout = output === 'none' ? 'alone' : pick('layout', 'alone', 'chain')
+  const bug = seed % 2 === 0 ? 'none' : pick('bug', ...bugsOf({ input, output }))
+  const isStill = bug === 'hangs' || bug === 'stops'
+  // A record that an earlier program has sent twice has two offsets.
+  const mayStore = input === 'topic' && layout === 'alone' && output !== 'topic' && output !== 'api'
+  const offsets = pick(
+    'offsets',
+    'committed',
+    'committed',
+    'timed',
+    mayStore ? 'stored' : 'committed',
+  )
+  const isCalling = output !== 'topic' && output !== 'none'
+  return {
+    ...{ input, output, layout, bug },
+    connections: pick('connections', 'lasting', 'pooled', 'each'),
+    work: pick('work', 'single', 'batched'),
+    // A second instance would take over the partitions of one that stands still.
+    instances: isStill ? 1 : pick('instances', 1, 1, 2),
+    offsets: bug === 'early' ? 'committed' : offsets,
+    retries: bug === 'gives-up' ? pick('retries', 4, 9, 19) : pick('retries', 0, 0, 0, 4, 1_000),
+    kinds: input === 'topic' && isCalling ? pick('kinds', 1, 1, 3, 6) : 1,
+    listens: (output === 'topic' || output === 'outbox') && pick('listens', false, true),
+    startMs: pick('start', 300, 300, 300, 300, 2_000, 12_000),
+  }
+}
+
+function bugsOf({ input, output }: Pick<Shape, 'input' | 'output'>): readonly [Bug, ...Bug[]] {
+  const ofCalls: Bug[] = ['swallows', 'gives-up', 'repeats', 'hangs']
+  if (output === 'none') return ['stops']
+  if (output === 'outbox') return ['dual-write', 'marks-before-send']
+  if (output === 'topic')
+    return ['early', 'swallows', ...(input === 'topic' ? ['stops' as const] : [])]
+  return ['early', ...ofCalls, ...(output === 'api' ? [] : ['marks-first' as const])]
+}
+
+/** The fields in which a shape differs from the plain one: `input=http bug=early`. */
+export function shapeText(shape: Shape): string {
+  const own = Object.entries(shape).filter(([name, value]) => Reflect.get(PLAIN, name) !== value)
+  return own.map(([name, value]) => `${name}=${value}`).join(' ') || 'bug=none'
+}
+
+/** The reverse of `shapeText`; throws for a field that shapes lack. */
+export function shapeOfText(text: string): Shape {
+  const fields = text.split(/\s+/).map((word) => {
+    const [name = '', value = ''] = word.split('=')
+    if (!(name in PLAIN)) throw new Error(`a shape has no field '${name}'`)
+    return [name, typeof Reflect.get(PLAIN, name) === 'string' ? value : JSON.parse(value)]
+  })
+  return { ...PLAIN, ...Object.fromEntries(fields) }
+}
