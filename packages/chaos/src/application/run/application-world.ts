@@ -104,6 +104,8 @@ export interface RunWorld extends ApplicationWorld, FaultWorld {
   readonly catchUpMs: number | undefined
   /** The time between two reads of the logs. */
   readonly lookMs: number
+  /** In virtual time, which judging does not take: how long it would take now. */
+  judgingMs?(): number
   /** In a run with stores: a first `{{n}}` from which on the ids are not those of earlier runs. */
   readonly firstNumber?: number | undefined
   /** Called before the applications are started. */

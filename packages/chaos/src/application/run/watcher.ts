@@ -88,7 +88,8 @@ export class Watcher {
       for (const [at, runner] of this.#runner.applications.runners.entries())
         runner.isRecovering =
           this.hasFinding || (stages[at] !== undefined && isRecovering(stages[at]))
-      gapMs = Math.max(LOOK_MS, (world.nowMs - startMs) / BUSY_SHARE)
+      const busyMs = this.#world.judgingMs?.() ?? world.nowMs - startMs
+      gapMs = Math.max(LOOK_MS, busyMs / BUSY_SHARE)
     }
   }
 

@@ -20,9 +20,14 @@ const parsed = {
   value: new WeakMap<RecordText, unknown>(),
 }
 
+/** One field is read of many records in a row. */
+let lastPath = { text: '', parts: [''] }
+
 /** The JSON of a part; undefined if it is none. Integers that a double would round are strings. */
 export function jsonOf(record: RecordText, part: 'key' | 'value'): unknown {
-  if (!parsed[part].has(record)) parsed[part].set(record, parse(record[part] ?? ''))
+  const known = parsed[part].get(record)
+  if (known !== undefined || parsed[part].has(record)) return known
+  parsed[part].set(record, parse(record[part] ?? ''))
   return parsed[part].get(record)
 }
 
@@ -40,11 +45,14 @@ function parse(text: string): unknown {
 export function fieldOf(record: RecordText | undefined, path: string): string | undefined {
   if (record === undefined) return undefined
   if (path === 'key' || path === 'value') return record[path] ?? undefined
-  const [part, ...names] = path.split('.')
+  if (path !== lastPath.text) lastPath = { text: path, parts: path.split('.') }
+  const { parts } = lastPath
+  const part = parts[0]
   if (part !== 'key' && part !== 'value')
     return record.headers.findLast(({ key }) => `header.${key}` === path)?.value ?? undefined
   let value = jsonOf(record, part)
-  for (const name of names) {
+  for (let at = 1; at < parts.length; at++) {
+    const name = parts[at] ?? ''
     if (typeof value !== 'object' || value === null || !Object.hasOwn(value, name)) return undefined
     value = Reflect.get(value, name)
   }

@@ -9,6 +9,7 @@ export function variableOf({ output }: Shape): string {
   return output === 'api' ? 'PAYMENTS_URL' : 'DATABASE_URL'
 }
 
+/** A mere consumer needs a file, or its lack of output is taken for a mistake. */
 export function requestOf(shape: Shape, seed: number, step?: RunStep): RunRequest {
   const { input, output, layout, instances, kinds } = shape
   const query = 'psql "$DATABASE_URL"'
@@ -39,5 +40,12 @@ export function requestOf(shape: Shape, seed: number, step?: RunStep): RunReques
     ...(output === 'topic' || output === 'outbox' ? [TOPICS.output] : []),
   ]
   const compile = { catalogue: wholeCatalogue, seed: String(seed) }
-  return { scenario, hasFile: file !== false, step, topics, compile, restart: false }
+  return {
+    scenario,
+    hasFile: file !== false || output === 'none',
+    step,
+    topics,
+    compile,
+    restart: false,
+  }
 }

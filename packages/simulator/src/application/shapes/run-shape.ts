@@ -28,6 +28,8 @@ import type { Shape } from './shape.ts'
 const TIMES = { startMs: 60_000, catchUpMs: 0, lookMs: 500 }
 /** What the command of a store or a total takes. */
 const COMMAND_MS = 30
+/** For each record, on a slow machine. The watcher looks less often when judging takes longer. */
+const JUDGING_MS = 0.15
 const READ_MS = 30_000
 const RUN_MS_MAX = 3_600_000
 const FIRST_NUMBER = 10_001
@@ -154,6 +156,12 @@ class BatteryRun {
       written: { scenario, options: requestOf(this.#shape, Number(plan.seed)).compile },
       firstNumber: stores.size > 0 || plan.totals ? FIRST_NUMBER : undefined,
       http: this.#http(),
+      judgingMs: () =>
+        JUDGING_MS *
+        this.#applications.reduce(
+          (sum, { history }) => sum + history.counts.fetched + history.sends.counts.sent,
+          effects.length,
+        ),
       later: (ms, due) => world.later(ms, due),
       random: (key) => world.random(key),
       wake: () => world.system.interrupt(),
