@@ -1,0 +1,55 @@
+// The judge of `chaos run`: the standard battery against shapes of a model service, in virtual time.
+import { randomInt } from 'node:crypto'
+import { availableParallelism } from 'node:os'
+import { parseArgs } from 'node:util'
+import { BATTERY_STEPS } from '@actorlog/chaos/application'
+import { shapeOf, shapeOfText } from './shape.ts'
+import { shapePool } from './shape-pool.ts'
+
+const USAGE = `npm run shapes -- [--count N] [--from SEED] [--jobs N] [--all]
+  prints a line for each wrong verdict, or with --all for each shape; the shapes of even seeds are sound
+npm run shapes -- --show SEED
+  prints the events and the report of one run
+With both, --shape 'input=http bug=early' replaces the shape of the seed, and --step NAME runs only that step.`
+
+const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const
+const { values } = parseArgs({
+  options: {
+    count: text,
+    from: text,
+    jobs: text,
+    show: text,
+    shape: text,
+    step: text,
+    all: flag,
+    help: flag,
+  },
+})
+const isShown = values.show !== undefined
+const step = BATTERY_STEPS.find((each) => each === values.step)
+const first = Number(values.show ?? values.from ?? randomInt(1_000_000_000))
+const count = Number(values.count ?? (isShown ? 1 : 200))
+const jobs = Math.min(count, Number(values.jobs ?? availableParallelism()))
+const isValid = [first, count, jobs].every(Number.isInteger) && jobs > 0 && step === values.step
+
+if (values.help || !isValid) {
+  console.log(USAGE)
+  process.exitCode = values.help ? 0 : 2
+} else {
+  const pool = shapePool(jobs)
+  const judge = async (seed: number): Promise<boolean> => {
+    const shape = values.shape === undefined ? shapeOf(seed) : shapeOfText(values.shape)
+    const { mistake, line, details } = await pool.run({ shape, seed, step })
+    if (isShown) console.log(details.join('\n'))
+    if (mistake || isShown || values.all)
+      console.log(`${mistake ? `WRONG (${mistake})` : 'ok'} ${line}`)
+    return mistake === undefined
+  }
+  const results = await Promise.all(Array.from({ length: count }, (_, at) => judge(first + at)))
+  await pool.destroy()
+  const wrong = results.filter((isTrue) => !isTrue).length
+  const { user, system } = process.cpuUsage()
+  const cost = `${Math.round(process.uptime())} s, ${Math.round((user + system) / 1e6)} s of CPU`
+  console.log(`${count} shapes from ${first}: ${count - wrong} true, ${wrong} wrong; ${cost}`)
+  process.exitCode = wrong > 0 ? 1 : 0
+}
