@@ -123,6 +123,18 @@ export interface PlannedFault {
   readonly forMs?: number
   /** A crash or pause of the user's application waits for its next request of this kind. */
   readonly after?: Aim
+  /** In the standard battery: the one input that it is aimed at. @internal */
+  readonly input?: AimedInput
+}
+
+/** One input that an idle application is given. @internal */
+export interface AimedInput {
+  /** The position of its kind among the kinds of records. */
+  readonly kind: number
+  /** Of a crash: after which of its calls, counted from 0. */
+  readonly call?: number
+  /** An outage ends before its time if the application gives the input up, or exits. */
+  readonly isLasting?: boolean
 }
 
 /** When a fault begins. */

@@ -8,14 +8,11 @@ import { counted, eventSteps, eventText, fetchStep, seconds, storyOf } from '../
 import { partitionName, type Step } from '../tap/events.ts'
 import { type Check, earliestOfEach, type Found } from './finding.ts'
 import { KNOWN_BUGS } from './known-bugs.ts'
-import { LOOK_MS, REPEATS_MIN, stuckWork } from './ledger/stuck.ts'
+import { LOOK_MS, REPEATS_MIN, SILENT_MS, stuckWork } from './ledger/stuck.ts'
 import type { OpenWork } from './ledger/work.ts'
 import { answerStep } from './remedies.ts'
 import { contentOf, hasFetchedAll, SET_ASIDE, stuckFields } from './stuck-consumer.ts'
 import { refusalText, versionRemedy } from './version-refused.ts'
-
-/** Longer than clients let a fetch wait. */
-const POLLING_MS = 10_000
 
 export const consumerStalled: Check = {
   name: 'consumer-stalled',
@@ -124,7 +121,7 @@ function stallRemedy(evidence: ApplicationEvidence, error: string | undefined): 
   )
   if (refused !== undefined) return `${refusalText(refused)}; ${versionRemedy(refused)}`
   // Whoever still fetches other partitions is polling.
-  const isPolling = endMs - history.lastFetchAtMs < POLLING_MS
+  const isPolling = endMs - history.lastFetchAtMs < SILENT_MS
   const advice = `${isPolling ? '' : 'if its loop has ended, start it again; '}if the client reports an error, exit so that it is restarted`
   const after = error ?? culpritOf(evidence)[0]?.text
   return after === undefined

@@ -1,6 +1,6 @@
 // What a run owes before it may pass. The list follows from the run without faults, or from the faults of a file.
 
-import { counted, firstOf } from './story.ts'
+import { counted, firstOf, seconds } from './story.ts'
 
 /** One fault at one moment, or one error of one request. */
 export type Trial = {
@@ -9,7 +9,20 @@ export type Trial = {
   readonly step: string
   /** `a crash after call 3 of 7`, `OffsetFetch gets NOT_COORDINATOR`. */
   readonly name: string
+  /** Of a long outage of a service. */
+  readonly outage?: Outage
 } & TrialState
+
+/** How long an outage has lasted, and what the application did to end it before its time. */
+export interface Outage {
+  readonly ms: number
+  readonly until?: 'exited' | 'gave up its input'
+}
+
+/** `4.2 s, until the application exited`. */
+export function outageText({ ms, until }: Outage): string {
+  return `${seconds(ms)}${until === undefined ? '' : `, until the application ${until}`}`
+}
 
 /** `gap` names a whole kind of failure that is left untried, for the line of the verdict. */
 export type TrialState =

@@ -5,7 +5,7 @@ import { CHECKS } from '../checks/all.ts'
 import type { ApplicationFinding, ErrorsMet, FaultOutcome } from '../checks/finding.ts'
 import { FILE_STEP } from '../facts/policy.ts'
 import { counted, firstOf, seconds } from '../facts/story.ts'
-import type { Trial } from '../facts/trials.ts'
+import { outageText, type Trial } from '../facts/trials.ts'
 import { whereText } from '../facts/where.ts'
 import { DRAFT_MARK } from './judge.ts'
 import type { ApplicationReport } from './report.ts'
@@ -196,7 +196,9 @@ export function trialRows({
     const count = (state: Trial['state']): number => own.filter((it) => it.state === state).length
     const owed = count('done') + count('open')
     const tried = owed === 0 ? '' : `${count('done')} of ${owed}`
-    return [step, `${seconds(ms).padStart(7)}  ${tried}`.trimEnd()] as const
+    const [longest] = own.flatMap((each) => each.outage ?? []).sort((a, b) => b.ms - a.ms)
+    const outage = longest ? `; the long outage lasted ${outageText(longest)}` : ''
+    return [step, `${seconds(ms).padStart(7)}  ${tried}${outage}`.trimEnd()] as const
   })
   const unreached = trials.filter(
     (it) => it.state === 'open' && !times.some(({ step }) => step === it.step),

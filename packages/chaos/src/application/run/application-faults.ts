@@ -6,9 +6,8 @@ import { createPartitionsApi } from '@actorlog/protocol/client/37-create-partiti
 import { faultKind } from '../../faults/index.ts'
 import type { Aim } from '../../plan/application.ts'
 import type { PlannedFault } from '../../plan/plan.ts'
-import type { Removal } from '../../world/hook.ts'
 import { isBattery } from '../facts/policy.ts'
-import { seconds } from '../facts/story.ts'
+import type { Outage } from '../facts/trials.ts'
 import type { Origin } from '../tap/events.ts'
 import { AIM_WAIT_MS } from './aim.ts'
 import { EXPIRY_DOWN_MS, expireOffsets, expireProducers, expireTransactions } from './expiry.ts'
@@ -16,8 +15,7 @@ import { rebalance } from './group-members.ts'
 import { withClient } from './harness-client.ts'
 import { RequestErrors } from './request-errors.ts'
 import type { ApplicationRunner } from './runner.ts'
-import { serviceRule } from './services.ts'
-import { atNextInput } from './single-inputs.ts'
+import { disturbService } from './service-faults.ts'
 import type { Action } from './windows.ts'
 
 /** The requests that `on` can count. */
@@ -72,6 +70,8 @@ export function aimOf({ when }: Pick<PlannedFault, 'when'>): Aim | undefined {
 /** Those of one run. */
 export class ApplicationFaults {
   readonly errors: RequestErrors
+  /** How long each fault of a service has lasted. */
+  readonly outages: Map<PlannedFault, Outage> = new Map()
   readonly #runner: ApplicationRunner
   readonly #closed = new AbortController()
   /** Deployments, faults of services, and crashes and pauses without `after` take turns: each needs work going on. */
@@ -157,8 +157,10 @@ export class ApplicationFaults {
       return hasActed
     }
     if (after !== undefined) {
-      const waitMs = isBattery(policy) ? MOMENT_MS : undefined
-      const open = (): Promise<boolean> => windows.open({ ...attempt, aim: after, waitMs })
+      const waitMs = isBattery(policy) ? this.#momentMs(after) : undefined
+      if (waitMs === 0) return false
+      const { input } = fault
+      const open = (): Promise<boolean> => windows.open({ ...attempt, aim: after, waitMs, input })
       return await lasting(await this.#despiteRestarts(open))
     }
     if (!('atMs' in when)) return await lasting(act(aimOf(fault), origin))
@@ -170,6 +172,17 @@ export class ApplicationFaults {
     return await this.#inTurn(
       async () => (await this.#awaitWork()) && (await lasting(await this.#despiteRestarts(open))),
     )
+  }
+
+  /** A first commit is not awaited if a process has worked that long without one, or has even shut down without one. */
+  #momentMs(aim: Aim): number {
+    const { history, world } = this.#runner.context
+    const { events, counts } = history
+    if ((aim !== 'commit' && aim !== 'processing') || counts.commits > 0) return MOMENT_MS
+    const starts = events.flatMap(({ type, atMs }) => (type === 'started' ? atMs : []))
+    const longestMs = Math.max(...starts.map((atMs, at) => (starts[at + 1] ?? world.nowMs) - atMs))
+    const isShown = longestMs >= MOMENT_MS || events.some(({ type }) => type === 'terminated')
+    return isShown ? 0 : MOMENT_MS - (world.nowMs - (starts.at(-1) ?? 0))
   }
 
   /** A fault whose process ended by itself while it waited is tried again with the next one. */
@@ -353,37 +366,13 @@ export class ApplicationFaults {
   }
 
   async #disturbService(fault: PlannedFault, fired: Fired): Promise<void> {
-    const { context, services, policy, windows } = this.#runner
-    const { forMs = 0, params } = fault
-    const kind = nameOf(fault)
-    const how = params['status'] === undefined ? '' : ` answers with ${params['status']}`
-    const text = `${kind}: ${params['service'] ?? 'every service'}${how}, for ${seconds(forMs)}`
-    const note = (): void => context.note({ type: 'fault', kind, forMs, text })
-    // It is meant for a certain call of a record, so the count begins with a record, and the time at that call.
-    const isAimed = isBattery(policy) && params['skip'] !== undefined
-    let firedMs: number | undefined
-    const hasFired = (): boolean => firedMs !== undefined
-    const ruleOf = (): ReturnType<typeof serviceRule> =>
-      serviceRule(kind, fault, (where) => {
-        if (isAimed && !hasFired()) note()
-        firedMs ??= context.world.nowMs
-        fired(where)
-      })
-    const atOnce = (): Removal => {
-      note()
-      const remove = services.rules.add(ruleOf())
-      windows.widen()
-      return remove
+    const disturb = async (): Promise<Outage | undefined> =>
+      (await this.#awaitWork()) && !this.closed.aborted
+        ? await disturbService(this.#runner, nameOf(fault), fault, fired)
+        : undefined
+    for (let tries = 0; tries < TRIES; tries++) {
+      const outage = await this.#inTurn(disturb)
+      if (outage !== undefined) return void this.outages.set(fault, outage)
     }
-    const disturb = async (): Promise<void> => {
-      if (!(await this.#awaitWork()) || this.closed.aborted) return
-      const remove = isAimed
-        ? await atNextInput(this.#runner, ruleOf, hasFired, this.closed)
-        : atOnce()
-      const { nowMs } = context.world
-      await context.waits.sleep(forMs - nowMs + (firedMs ?? nowMs), this.closed)
-      remove()
-    }
-    for (let tries = 0; tries < TRIES && !hasFired(); tries++) await this.#inTurn(disturb)
   }
 }

@@ -61,6 +61,13 @@ export class Applications {
     )
   }
 
+  /** The kinds of records in the feeds. One input is a record of each feed, so the n-th kinds of all are one. */
+  get kindNames(): readonly string[] {
+    const all = this.runners.flatMap(({ feeds }) => feeds.kinds).filter((kinds) => kinds[1])
+    const length = Math.max(0, ...all.map((kinds) => kinds.length))
+    return Array.from({ length }, (_, at) => all.flatMap((it) => it[at]?.name ?? []).join(' and '))
+  }
+
   get eventCount(): number {
     return this.#histories.reduce((sum, { events }) => sum + events.length, 0)
   }

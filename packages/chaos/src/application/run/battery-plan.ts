@@ -79,6 +79,10 @@ export function batteryOf(
     .map(({ name }) => name)
   const subjects = applications.runners.map(({ name, services: own, context: { history } }) => ({
     ...{ name, history, roundTrips: own.callsPerInput },
+    kinds: own.callsByKind.some(Boolean)
+      ? applications.kindNames.map((name, at) => ({ name, roundTrips: own.callsByKind[at] }))
+      : [],
+    services: [...own.called],
     receivers: receivers.filter((each) => own.called.has(each)),
     // Another application may be the one that uses the proxy.
     isUnproxied:
@@ -96,8 +100,17 @@ export function batteryOf(
 }
 
 /** The plan with the faults of the battery in the place of its own. */
-export function withBattery({ written }: RunWorld, plan: Plan, { faults, time }: Battery): Plan {
+export function withBattery(
+  { written }: RunWorld,
+  plan: Plan,
+  { faults, time, moments }: Battery,
+): Plan {
   if (faults.length === 0) return { ...plan, faults: [], troubleMs: 0 }
   const planned = livePlan({ ...written?.scenario, faults }, { ...written?.options, timeMs: time })
-  return { ...plan, faults: planned.faults, troubleMs: time }
+  const inputs = new Map(moments.map(({ atMs, input }) => [atMs, input]))
+  const aimed = planned.faults.map((fault) => {
+    const input = 'atMs' in fault.when ? inputs.get(fault.when.atMs) : undefined
+    return input === undefined ? fault : { ...fault, input }
+  })
+  return { ...plan, faults: aimed, troubleMs: time }
 }

@@ -2,10 +2,13 @@
 
 import type { RequestSet } from '../../faults/application/survivable-errors.ts'
 import { type Aim, FEED_WORKLOAD } from '../../plan/application.ts'
+import type { AimedInput } from '../../plan/plan.ts'
 import type { FaultWords, ScenarioFault, ScenarioWorkload } from '../../scenario/scenario.ts'
 import { weakSends } from '../facts/fault-purpose.ts'
+import { sendsOnlyAtStart } from '../facts/greetings.ts'
 import { isInternalTopic, mainOutput } from '../facts/infer.ts'
 import { BATTERY_STEPS, type BatteryStep, type RunStep } from '../facts/policy.ts'
+import { KINDS_MAX } from '../facts/record-kinds.ts'
 import type { Trial } from '../facts/trials.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { TopicPartition } from '../tap/events.ts'
@@ -17,6 +20,8 @@ import { CALLS_MAX } from './single-inputs.ts'
 const USUAL_TIME_MS = 110_000
 /** A write that no proxy sees cannot be aimed at, so the work is interrupted this often. */
 const BLIND_CRASHES = 12
+/** Longer than the usual limits of retries. */
+const OUTAGE_MS = 30_000
 /** A crash that is run alone is repeated, since not each one finds what it can. */
 const STEP_REPEATS = 3
 /** Beside another input, these are written by the application when something fails, in a form of its own. */
@@ -45,6 +50,10 @@ export interface Moment {
   readonly applications: readonly (string | undefined)[]
   readonly seconds: number
   readonly faults: readonly ScenarioFault[]
+  /** The one input that its faults are aimed at. */
+  readonly input?: AimedInput
+  /** It comes after all others. */
+  readonly isLate?: boolean
   /** It lasts until the requests of these sets have got all their errors. */
   readonly exhausts?: readonly RequestSet[]
 }
@@ -59,6 +68,10 @@ export interface Subject {
   readonly history: ApplicationHistory
   /** How many calls to services it makes for one input. */
   readonly roundTrips?: number
+  /** The same for each kind of record, if there are several. A kind that was not counted has none. */
+  readonly kinds?: readonly { readonly name: string; readonly roundTrips?: number | undefined }[]
+  /** The services that it calls for its input. */
+  readonly services?: readonly string[]
   /** Those of its services that are built-in receivers. */
   readonly receivers?: readonly string[]
   /** It may write a database that no proxy stands in front of. */
@@ -124,8 +137,10 @@ export function standardBattery(
   const { step: only } = options
   const isWeak = subjects.some(({ history }) => weakSends(history).length > 0)
   // With acks below all, the requests show that the isolation of a leader will find something.
-  const rank = ({ step }: Moment): number =>
-    isWeak && step === 'isolated-leader' ? -1 : BATTERY_STEPS.indexOf(step)
+  const rank = ({ step, isLate }: Moment): number =>
+    isWeak && step === 'isolated-leader'
+      ? -1
+      : BATTERY_STEPS.indexOf(step) + (isLate ? BATTERY_STEPS.length : 0)
   const planned = subjects
     .flatMap((each) => plannedFor(each, { ...options, isWeak }))
     .filter(({ step }) => (only ?? step) === step)
@@ -158,6 +173,8 @@ function plannedFor(
     name: application,
     history,
     roundTrips = 0,
+    kinds = [],
+    services = [],
     receivers = [],
     isUnproxied,
     isCheckedOutside,
@@ -165,18 +182,32 @@ function plannedFor(
   }: Subject,
   { timeMs = USUAL_TIME_MS, step: only, isWeak }: BatteryOptions & { readonly isWeak: boolean },
 ): (Moment | Trial)[] {
-  const output = mainOutput(history)
-  const [aims, [input], [group]] = [requestAims(history), history.reads, history.groups]
+  const output = sendsOnlyAtStart(history) ? undefined : mainOutput(history)
+  const [aims, [group]] = [requestAims(history), history.groups]
+  const input = history.reads.find(({ fetchedEnd }) => fetchedEnd > 0) ?? history.reads[0]
+  const hasBegun = history.events.some(({ type }) => type === 'baseline')
+  const isUnfed = input !== undefined && history.counts.fetched === 0 && history.http.accepted[0]
+  const unfed = isUnfed
+    ? {
+        reason: `no record comes to ${input.topic}`,
+        gap: `the consumer of ${input.topic}, which gets no records`,
+      }
+    : undefined
+  // A timer of commits may be slower than the run without faults. By the end of the battery it has shown itself.
+  const ofCommit = { isLate: hasBegun && history.counts.commits === 0 }
   const unless = (applies: unknown, obstacle: Obstacle): Obstacle | undefined =>
     applies ? undefined : obstacle
   const isReplicated = ({ topic }: TopicPartition): boolean =>
     history.protocol.replicas.get(topic) !== 1
   const replicated = [output, input].flatMap((each) => (each && isReplicated(each) ? each : []))
   const no = {
-    input: unless(input, 'the application reads no topic'),
-    output: unless(output, 'the application sends no record'),
+    input: unless(input, 'the application reads no topic') ?? unfed,
+    output: unless(
+      output,
+      `the application sends no record${mainOutput(history) ? ' for its input' : ''}`,
+    ),
     group: unless(group, 'the application is in no group'),
-    commit: unless(aims.includes('commit'), 'the application commits no offsets'),
+    commit: unless(aims.includes('commit'), 'the application commits no offsets') ?? unfed,
     transaction: unless(aims.includes('transaction'), 'the application uses no transactions'),
     call: unless(
       roundTrips,
@@ -207,9 +238,23 @@ function plannedFor(
   })
   const crash = (after: Aim, name = `a crash ${aimClause(after)}`): ReturnType<typeof moment> =>
     moment(name, 1, { ...own('crash-client'), after })
-  const calls = Array.from({ length: Math.min(roundTrips, CALLS_MAX) }, (_, skip) => ({
-    ...{ skip, call: `call ${skip + 1} of ${roundTrips}` },
-  }))
+  const counted = kinds[0] ? kinds.slice(0, KINDS_MAX) : [{ name: undefined, roundTrips }]
+  const inputs = counted.flatMap(({ name, roundTrips: count }, kind) =>
+    count ? { kind, count, of: name === undefined ? '' : ` (${name})` } : [],
+  )
+  const calls = inputs.flatMap(({ kind, count, of }) =>
+    Array.from({ length: Math.min(count, CALLS_MAX) }, (_, skip) => ({
+      ...{ skip, call: `call ${skip + 1} of ${count}${of}`, input: { kind, call: skip } },
+    })),
+  )
+  const outages = (
+    name: string,
+    params: FaultWords['params'],
+  ): Omit<Moment, 'step' | 'applications'>[] =>
+    inputs.map(({ kind, of }) => ({
+      ...moment(name + of, 2, { ...own('cut-service', { ...params, skip: 0 }), for: OUTAGE_MS }),
+      input: { kind, isLasting: true },
+    }))
   const errors = (requests: RequestSet): ScenarioFault => ({
     kind: 'request-errors',
     params: { requests },
@@ -244,24 +289,30 @@ function plannedFor(
     }),
     step('crash-before-send', no.output, crash('held-send')),
     step('crash-before-call', no.call, crash('held-call')),
-    step('crash-after-commit', no.commit, crash('commit')),
+    step('crash-after-commit', no.commit, { ...crash('commit'), ...ofCommit }),
     step(
       'redelivery',
       no.commit ?? unless(aims.includes('processing'), 'the application commits in transactions'),
-      crash('processing'),
+      { ...crash('processing'), ...ofCommit },
     ),
     step('crash-after-send', no.output, crash('send')),
     step('crash-after-transaction', no.transaction, crash('transaction')),
     step(
       'crash-after-call',
       no.call,
-      ...calls.map((it) => crash('call', `a crash after ${it.call}`)),
+      ...calls.map(({ call, input }) => ({ ...crash('call', `a crash after ${call}`), input })),
     ),
     roundTrips <= CALLS_MAX
       ? []
       : step('crash-after-call', {
           reason: `the application makes ${roundTrips} calls for one input`,
           gap: `the calls for an input after the first ${CALLS_MAX}`,
+        }),
+    no.call || kinds.length <= KINDS_MAX
+      ? []
+      : step('crash-after-call', {
+          reason: `the feed has ${kinds.length} kinds of records`,
+          gap: `the calls for the kinds of records after the first ${KINDS_MAX}`,
         }),
     step(
       'crash-during-work',
@@ -272,18 +323,20 @@ function plannedFor(
     step(
       'service-outage',
       no.call,
+      // The outage of the first service that it calls would keep it from the others.
+      ...(services[1]
+        ? services.flatMap((service) => outages(`a long outage of ${service}`, { service }))
+        : outages('a long outage of its service', {})),
       moment('an outage of its services', 3, own('cut-service')),
       // Code that repeats a failed query may be wrong about a failed commit.
       ...calls
-        .slice(1)
-        .map(({ skip, call }) =>
-          moment(`an outage at ${call}`, 1, { ...own('cut-service', { skip }), for: 500 }),
-        ),
-      ...receivers.map((service) =>
-        moment(`status 503 from ${service}`, 1, {
-          ...own('cut-service', { service, status: 503, skip: 0 }),
-          for: 1_000,
-        }),
+        .filter(({ skip }) => skip > 0)
+        .map(({ skip, call, input }) => ({
+          ...moment(`an outage at ${call}`, 1, { ...own('cut-service', { skip }), for: 500 }),
+          input,
+        })),
+      ...receivers.flatMap((service) =>
+        outages(`status 503 from ${service}`, { service, status: 503 }),
       ),
     ),
     no.call || !unrelatedServices[0]
@@ -295,12 +348,13 @@ function plannedFor(
     step(
       'lost-response',
       no.call,
-      ...calls.map(({ skip, call }) =>
-        moment(`a lost response to ${call}`, 1, {
+      ...calls.map(({ skip, call, input }) => ({
+        ...moment(`a lost response to ${call}`, 1, {
           ...own('lose-service-response', { skip }),
           for: 500,
         }),
-      ),
+        input,
+      })),
     ),
     step('backlog', no.input, moment('a backlog after a crash', 2, backlog)),
     extra < 1

@@ -4,6 +4,7 @@ import type { Plan } from '../../plan/plan.ts'
 import type { ScenarioFault } from '../../scenario/scenario.ts'
 import type { FaultOutcome } from '../checks/finding.ts'
 import { isDeadLetter } from '../facts/compare.ts'
+import { greetingTopics } from '../facts/greetings.ts'
 import type { Policy } from '../facts/policy.ts'
 import { FILE_STEP, seeOutput } from '../facts/policy.ts'
 import { seconds } from '../facts/story.ts'
@@ -74,7 +75,7 @@ export function fileTrials(faults: readonly FaultOutcome[], ended: string): Tria
 export function batteryTrials(
   { moments, inapplicable, faults }: Battery,
   schedule: FaultSchedule,
-  { name: application, context: { history }, faults: { errors } }: ApplicationRunner,
+  { name: application, context: { history }, faults: { errors, outages } }: ApplicationRunner,
   ended: string,
 ): Trial[] {
   const stateOfEntry = (fault: ScenarioFault, entry: number): TrialState => {
@@ -87,7 +88,7 @@ export function batteryTrials(
       ? { state: 'inapplicable', reason: 'the application commits no offsets' }
       : stateOf(tally, ended)
   }
-  const tried = moments.flatMap(({ step, name, atMs, applications }): Trial[] => {
+  const tried = moments.flatMap(({ step, name, atMs, applications, input }): Trial[] => {
     // Each error of a request is a trial of its own.
     const states = faults.flatMap((fault, entry) =>
       fault.at === atMs && 'kind' in fault && fault.kind !== 'request-errors'
@@ -97,10 +98,15 @@ export function batteryTrials(
     const state = ['open', 'inapplicable', 'done'].flatMap((it) =>
       states.filter((each) => each.state === it),
     )[0]
-    return state && applications.includes(application) ? [{ step, name, ...state }] : []
+    const [, outage] = [...outages].find(([it]) => input?.isLasting && it.input === input) ?? []
+    const lasted = outage && { outage }
+    return state && applications.includes(application) ? [{ step, name, ...lasted, ...state }] : []
   })
   // The trials of a producer are chosen by its first output, which may have come too late.
-  const hasSent = history.sends.all.some(({ topic }) => !isDeadLetter(topic))
+  const greetings = greetingTopics(history)
+  const hasSent = history.sends.all.some(
+    ({ topic }) => !isDeadLetter(topic) && !greetings.has(topic),
+  )
   const late = 'never fired: the first send came after the faults had been chosen'
   const left = inapplicable
     .filter((each) => each.application === application)

@@ -1,7 +1,8 @@
 // The `feed` workloads of a run: makes their records at their rates and in bursts, and queues each for its partition.
 import { partitionOfKey } from '@actorlog/bytes'
 import type { FeedParams } from '../../plan/application.ts'
-import { type FeedRecord, feedCount, feedRecords } from '../facts/feed.ts'
+import { type FeedRecord, feedCount, feedRecord, feedRecords } from '../facts/feed.ts'
+import { kindsOf, type RecordKind } from '../facts/record-kinds.ts'
 import { partitionName, type TopicPartition } from '../tap/events.ts'
 import type { PartitionReads } from '../tap/reads.ts'
 import type { RunnerContext } from './context.ts'
@@ -49,9 +50,12 @@ export interface FedPartition {
   readonly done: number
   /** Output has been traced to one of its records. */
   readonly hasOutput: boolean
+  /** Where the application commits nothing and most records have output: behind the last that has had it. */
+  readonly outputEnd?: number | undefined
 }
 
 interface FeedState extends FeedSource {
+  readonly kinds: readonly RecordKind[]
   made: number
   /** The steps that its rate has made due. */
   byRate: number
@@ -82,6 +86,11 @@ export class Feeds {
 
   get topics(): readonly string[] {
     return [...new Set(this.#states.map(({ feed }) => feed.topic))]
+  }
+
+  /** Of each feed. */
+  get kinds(): readonly (readonly RecordKind[])[] {
+    return this.#states.map(({ kinds }) => kinds)
   }
 
   /** The records that are due, and not acknowledged yet. */
@@ -146,6 +155,8 @@ export class Feeds {
         endOffset,
         done: committed.has(place.topic) ? done : reads.next,
         hasOutput: outputEnd > 0,
+        outputEnd:
+          !committed.has(place.topic) && this.unsent.isDense(place) ? outputEnd : undefined,
       }
     })
   }
@@ -180,6 +191,7 @@ export class Feeds {
       extra: 0,
       ...this.#states[at],
       ...source,
+      kinds: kindsOf(source.feed.values),
     }))
     this.#holdsBack = holdsBack
   }
@@ -231,6 +243,29 @@ export class Feeds {
     )
       count += this.#burst(purpose) || BURSTS.window.max
     return count
+  }
+
+  /**
+   * Writes records until the next one of each feed is of its n-th kind. None is left out, since a refund may need the
+   * payment before it.
+   */
+  feedUpTo(kind: number): void {
+    for (const state of this.#isEnded ? [] : this.#states) {
+      const { feed, kinds, made } = state
+      const positions = kinds[1] && kinds[kind]?.positions
+      if (positions === undefined) continue
+      // A record for the partition that is kept empty gives the application no work.
+      const isDue = (step: number): boolean => {
+        if (!positions.includes((step - 1) % feed.values.length)) return false
+        const key = Buffer.from(feedRecord(feed, step, 0).key)
+        const partition = partitionOfKey(key, Math.max(1, this.partitionCountOf(feed.topic)))
+        return !this.#isHeldBack({ topic: feed.topic, partition })
+      }
+      let skipped = 0
+      while (skipped < QUEUED_MAX && !isDue(made + skipped + 1)) skipped += 1
+      state.extra += skipped % QUEUED_MAX
+    }
+    this.#makeDue()
   }
 
   #burst(purpose: keyof typeof BURSTS): number {

@@ -18,7 +18,7 @@ import type { Watcher } from './watcher.ts'
 
 /** For the other topics, after the first fetch or send. */
 export const SETTLE_MS = 1_000
-/** For the first commit of an application with transactions, which shows whether its offsets are in them. */
+/** For the first commit, which shows whether there are any, and whether the offsets are in transactions. */
 export const COMMIT_MS = 6_000
 
 /** The parts of a run. `runner` is its first application. */
@@ -99,8 +99,10 @@ async function discover(parts: RunParts): Promise<Baseline> {
   const hasInput = fed.workloads.length > 0 || needsFit(fed)
   const shown = hasInput ? await showOutput(parts, fed) : { plan: fed, unjudgeable: undefined }
   const isCommitting = ({ context }: ApplicationRunner): boolean =>
-    context.history.transactionalIds.size > 0 && context.history.counts.commits === 0
-  if (!requests.isUsed && !shown.unjudgeable)
+    context.history.counts.commits === 0 &&
+    ((context.history.transactionalIds.size > 0 && !requests.isUsed) ||
+      (context.history.groups.size > 0 && context.history.counts.fetched > 0))
+  if (!shown.unjudgeable)
     await waits.until(() => hasEnded() || !runners.some(isCommitting), COMMIT_MS)
   const isSilent = runners.every((it) => !it.context.history.topics[0])
   if (hasEnded() || shown.unjudgeable || isSilent) return unjudgeable(shown.plan, shown.unjudgeable)

@@ -1,8 +1,10 @@
 // Whether the application has got over a fault. A restart or a rebalance cures a consumer that an error has stopped,
 // so the next fault waits for this.
+
 import { partitionName } from '../tap/events.ts'
 import type { RunnerContext } from './context.ts'
 import type { FedPartition, Feeds } from './feeds.ts'
+import type { Services } from './services.ts'
 
 /** After a fault, a group can wait a whole session for a member that is gone: 45 s by the default of most clients. */
 export const REJOIN_MS = 50_000
@@ -22,8 +24,14 @@ export interface Mark {
   readonly acknowledged: number
 }
 
-function hasWorked({ reads, done }: FedPartition, mark: Mark): boolean {
-  return done > (mark.done.get(partitionName(reads)) ?? 0)
+/** Without commits, `done` is what the client has fetched, and it may go on with that for a handler that hangs. */
+function finishedOf({ done, outputEnd }: FedPartition): number {
+  return outputEnd ?? done
+}
+
+function hasWorked(partition: FedPartition, mark: Mark): boolean {
+  const { reads } = partition
+  return finishedOf(partition) > (mark.done.get(partitionName(reads)) ?? 0)
 }
 
 /** The offset of the last commit that was accepted. */
@@ -35,9 +43,11 @@ export function committedOf({ commits }: FedPartition['reads']): number {
 export class Recovery {
   readonly #context: RunnerContext
   readonly #feeds: Feeds
+  readonly #services: Services | undefined
   #last: Mark | undefined
 
-  constructor(context: RunnerContext, feeds: Feeds) {
+  constructor(context: RunnerContext, feeds: Feeds, services?: Services) {
+    this.#services = services
     this.#context = context
     this.#feeds = feeds
   }
@@ -55,7 +65,10 @@ export class Recovery {
   /** A fault has acted, or has ended. */
   disturbed(): Mark {
     const { world, history } = this.#context
-    const done = new Map(this.#feeds.partitions.map((it) => [partitionName(it.reads), it.done]))
+    // Output is seen late, so only that of a record which has not been fetched yet is certain to come after this.
+    const doneOf = ({ reads, done, outputEnd }: FedPartition): number =>
+      outputEnd === undefined ? done : reads.fetchedEnd
+    const done = new Map(this.#feeds.partitions.map((it) => [partitionName(it.reads), doneOf(it)]))
     this.#last = { atMs: world.nowMs, done, acknowledged: history.sends.counts.acknowledged }
     return this.#last
   }
@@ -75,17 +88,18 @@ export class Recovery {
       const committed = new Map(
         this.#feeds.partitions.map((it) => [it.reads, committedOf(it.reads)]),
       )
-      const before = new Map(this.#feeds.partitions.map(({ reads, done }) => [reads, done]))
+      const before = new Map(this.#feeds.partitions.map((it) => [it.reads, finishedOf(it)]))
       // An error of a later request begins the time anew.
       const isOver = await waits.until(() => this.isComplete || this.#last !== mark, ms, signal)
       if (isOver || mark === undefined || signal.aborted) continue
       const isStuck = (each: FedPartition): boolean =>
-        each.done === before.get(each.reads) && !this.#goesOn(each, mark)
+        finishedOf(each) === before.get(each.reads) && !this.#goesOn(each, mark)
       const { partitions } = this.#feeds
-      const isBusy = ({ reads, done, endOffset }: FedPartition): boolean =>
-        (done !== before.get(reads) && endOffset - done > BACKLOG_MIN) ||
-        // It has gone back, and is on its way to where it was.
-        (done === before.get(reads) && committedOf(reads) > (committed.get(reads) ?? 0))
+      const isBusy = (each: FedPartition): boolean =>
+        finishedOf(each) === before.get(each.reads)
+          ? // It has gone back, and is on its way to where it was.
+            committedOf(each.reads) > (committed.get(each.reads) ?? 0)
+          : each.endOffset - finishedOf(each) > BACKLOG_MIN
       if (partitions.some(isStuck) && !partitions.some(isBusy)) return mark.atMs
     }
     return undefined
@@ -113,12 +127,24 @@ export class Recovery {
   }
 
   #goesOn(partition: FedPartition, mark: Mark): boolean {
-    const { done, endOffset, hasOutput } = partition
+    const { endOffset, hasOutput } = partition
     // Its work shows only in commits, which may be minutes apart.
     const isHidden =
       !hasOutput && !this.#commitsEachRecord && this.#context.world.nowMs - mark.atMs >= COMMIT_MS
-    const hasFinished = done >= endOffset && this.#isIdle(mark)
-    return this.#fetches(partition, mark) && (hasWorked(partition, mark) || hasFinished || isHidden)
+    const hasFinished = finishedOf(partition) >= endOffset && this.#isIdle(mark)
+    const hasResumed =
+      hasWorked(partition, mark) || hasFinished || isHidden || this.#isUnseen(partition, mark)
+    return this.#fetches(partition, mark) && hasResumed
+  }
+
+  /** A busy machine reads the output seldom. Until it has, the calls for new records show that work goes on. */
+  #isUnseen({ outputEnd, reads }: FedPartition, mark: Mark): boolean {
+    const services = this.#services
+    if (outputEnd === undefined || services === undefined || services.callsPerPoll > 0) return false
+    return (
+      services.respondedMs >= Math.max(reads.lastNewAtMs, mark.atMs + IDLE_MS) &&
+      !this.#feeds.partitions.some((each) => hasWorked(each, mark))
+    )
   }
 
   /** A member that joins its group again may have gone on for a moment before it, and never afterwards. */

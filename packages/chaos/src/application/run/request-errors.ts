@@ -1,5 +1,6 @@
 // The fault `request-errors`: gives the application's requests each error that a client must survive, once, and keeps
 // count of those that it has met.
+
 import { type Asked, altered, CallSocket, joined, responseIn } from '@actorlog/fault-effects'
 import { apiKeyOf, errorCodes, errorOf } from '@actorlog/protocol'
 import { forEachBatch, RecordBatch } from '@actorlog/records'
@@ -15,6 +16,7 @@ import {
 import type { JsonFields } from '../../plan/json.ts'
 import type { CallFate } from '../../world/calls.ts'
 import type { ErrorsMet } from '../checks/finding.ts'
+import { sendsOnlyAtStart } from '../facts/greetings.ts'
 import type { Trial, TrialState } from '../facts/trials.ts'
 import { HARNESS_CLIENT_ID } from '../tap/wire-tap.ts'
 import { AbandonedMembers } from './abandoned-members.ts'
@@ -139,8 +141,10 @@ export class RequestErrors {
    * Undefined if none is owed.
    */
   nextErrorMs(sets: readonly RequestSet[]): number | undefined {
+    const isRare = ({ api }: ApiOutcomes): boolean =>
+      api === 'Produce' && sendsOnlyAtStart(this.#context.history)
     const times = this.#owed(sets).map(([{ row, gapMsMax }]) =>
-      isSteady(row) ? Math.min(STEADY_MS.max, STEADY_MS.min + gapMsMax) : 0,
+      isSteady(row) && !isRare(row) ? Math.min(STEADY_MS.max, STEADY_MS.min + gapMsMax) : 0,
     )
     return times.length === 0 ? undefined : Math.max(...times)
   }

@@ -74,7 +74,7 @@ export class ApplicationRunner {
     this.feeds = new SharedFeeds(this.context, this.applications)
     this.requests = new HttpRequests(this.context, this.instances)
     this.policy = options.policy
-    this.recovery = new Recovery(this.context, this.feeds)
+    this.recovery = new Recovery(this.context, this.feeds, this.services)
     this.windows = new Windows(this)
     this.faults = new ApplicationFaults(this)
     this.instances.whileDown = async () => {

@@ -35,6 +35,7 @@ export function serviceConnection(
     if (type === 'call' && services.gate.takes(origin, (how) => (how === 'drop' ? cut() : pass())))
       return
     const fate = services.rules.fateOf(event)
+    if (fate === undefined && type === 'response') services.respondedMs = context.world.nowMs
     if (fate === undefined) pass()
     else if (fate.type === 'delay') context.world.later(fate.ms, pass)
     else if (fate.type === 'reset') cut()

@@ -29,8 +29,12 @@ export class Services {
   calls = 0
   /** How many calls have had a response, without those of logins. */
   roundTrips = 0
+  /** When a response last got through. */
+  respondedMs = 0
   /** How many round trips the application makes for one input, once the run without faults has shown that. */
   callsPerInput = 0
+  /** The same for each kind of record, if the feeds have several. */
+  callsByKind: readonly number[] = []
   /** How long the first of them may take to come. */
   firstCallMs = 0
   /** How many round trips one poll has, of an application that calls a service without any input. */

@@ -57,6 +57,7 @@ async function hitCalls({ connectsEachTime = false, pollMs = 0, inputMs = 5 }) {
   }
   const applications = {
     runners: [] as unknown[],
+    kindNames: [],
     pauseInput: () => () => {},
     giveInput: () => void handle(),
     get hasFinishedInput() {

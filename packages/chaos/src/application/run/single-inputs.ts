@@ -2,6 +2,7 @@
 // whether the application has one connection, a pool, or a new connection each time.
 
 import type { Removal, Rule } from '../../world/hook.ts'
+import { KINDS_MAX } from '../facts/record-kinds.ts'
 import type { ApplicationRunner } from './runner.ts'
 import type { ServiceEvent, ServiceFate } from './services.ts'
 
@@ -61,6 +62,16 @@ async function feedUntil(
   return false
 }
 
+/** Waits until the applications are idle, and the next input is going to be of this kind. */
+async function untilTurnOf(
+  runner: ApplicationRunner,
+  kind: number | undefined,
+  signal?: AbortSignal,
+): Promise<void> {
+  if (kind !== undefined) for (const { feeds } of runner.applications.runners) feeds.feedUpTo(kind)
+  await untilIdle(runner, signal)
+}
+
 /** Waits until the next poll has ended, so that an input has the time until the one after it. Resolves to its calls. */
 async function afterPoll(
   { services, context }: ApplicationRunner,
@@ -92,12 +103,13 @@ export async function atNextInput(
   ruleOf: () => Rule<ServiceEvent, ServiceFate>,
   isReached: () => boolean,
   signal: AbortSignal,
+  kind?: number,
 ): Promise<Removal> {
   const { applications, services } = runner
   const resume = applications.pauseInput()
   try {
     for (let connects = 0; ; connects++) {
-      await untilIdle(runner, signal)
+      await untilTurnOf(runner, kind, signal)
       if (services.callsPerPoll > 0) await afterPoll(runner, signal)
       const rule = ruleOf()
       let hasConnected = false
@@ -116,7 +128,7 @@ export async function atNextInput(
   }
 }
 
-/** Sets `callsPerInput` of each application. `averages` are their round trips for each input so far. */
+/** Sets `callsPerInput` and `callsByKind` of each application. `averages` are their round trips for each input so far. */
 export async function countCalls(
   runner: ApplicationRunner,
   averages: readonly number[],
@@ -139,7 +151,37 @@ export async function countCalls(
   const rates = callers.map((_, at) => idle(at) / BACKGROUND_MS)
   for (const [at, { caller, services }] of callers.entries())
     if (rates[at]) services.callsPerPoll = Math.max(1, await afterPoll(caller))
-  for (let probe = 0; probe < PROBES; probe++) {
+  /** The round trips of each caller for the input that `feed` gives. */
+  const probe = async (
+    feed: (haveCalled: () => boolean) => Promise<boolean>,
+  ): Promise<number[]> => {
+    const [made, startMs] = [counter(), world.nowMs]
+    const haveCalled = await feed(() => callers.every((_, at) => made(at) > 0))
+    const firstCallMs = haveCalled ? Math.min(FIRST_CALL_MS, world.nowMs - startMs) : 0
+    await untilIdle(runner)
+    return callers.map(({ services }, at) => {
+      services.firstCallMs = Math.max(services.firstCallMs, firstCallMs)
+      // The calls of one poll stay in the count, since one may come amid those for an input.
+      const polled = Math.floor((rates[at] ?? 0) * (world.nowMs - startMs))
+      return Math.max(0, made(at) - Math.max(0, polled - services.callsPerPoll))
+    })
+  }
+  const kinds = applications.kindNames.slice(0, KINDS_MAX)
+  const byKind: number[][] = []
+  for (const kind of kinds[1] ? kinds.keys() : []) {
+    const known = byKind.some((each) => each.some(Boolean)) && callers[0]?.services.firstCallMs
+    const waitMs = typeof known === 'number' ? known + IDLE_MS.quiet : FIRST_CALL_MS
+    await untilTurnOf(runner, kind)
+    // No burst follows: the application may make no call for this kind.
+    const single = (haveCalled: () => boolean): Promise<boolean> => {
+      applications.giveInput('single')
+      return waits.until(haveCalled, waitMs)
+    }
+    byKind.push(await probe(single))
+  }
+  const calling = byKind.findIndex((each) => each.some(Boolean))
+  for (let turn = 0; turn < PROBES; turn++) {
+    if (calling >= 0) await untilTurnOf(runner, calling)
     // Only the last probe counts, since the first may make a pool grow.
     const removals = callers.map(({ services: { rules, connectedPerInput } }) => {
       connectedPerInput.clear()
@@ -148,20 +190,19 @@ export async function countCalls(
         return undefined
       })
     })
-    const [made, startMs] = [counter(), world.nowMs]
-    await feedUntil(runner, () => callers.every((_, at) => made(at) > 0), FIRST_CALL_MS)
-    const firstCallMs = Math.min(FIRST_CALL_MS, world.nowMs - startMs)
-    await untilIdle(runner)
+    const counts = await probe((haveCalled) => feedUntil(runner, haveCalled, FIRST_CALL_MS))
     for (const remove of removals) remove()
-    for (const [at, { services, average }] of callers.entries()) {
-      // The calls of one poll stay in the count, since one may come amid those for an input.
-      const polled = Math.floor((rates[at] ?? 0) * (world.nowMs - startMs))
-      const background = Math.max(0, polled - services.callsPerPoll)
-      // The average has the calls that come after a long pause, but also those of a poll.
-      const least = Math.max(1, rates[at] ? 0 : Math.floor(average))
-      services.callsPerInput = Math.max(services.callsPerInput, made(at) - background, least)
-      services.firstCallMs = Math.max(services.firstCallMs, firstCallMs)
-    }
+    for (const [at, { services }] of callers.entries())
+      services.callsPerInput = Math.max(services.callsPerInput, counts[at] ?? 0)
+  }
+  for (const [at, { services, average }] of callers.entries()) {
+    // An application that makes no call for a single input works on batches, in which the kinds are mixed.
+    const counts = calling < 0 ? [] : byKind.map((each) => each[at] ?? 0)
+    if (calling >= 0) counts[calling] = Math.max(counts[calling] ?? 0, services.callsPerInput)
+    const most = Math.max(services.callsPerInput, ...counts)
+    // The average has the calls that come after a long pause, but also those of a poll.
+    services.callsPerInput = Math.max(most, 1, rates[at] ? 0 : Math.floor(average))
+    services.callsByKind = counts.map((each) => each && each + services.callsPerInput - most)
   }
   resume()
 }

@@ -24,6 +24,7 @@ export class Unsent {
   keepsKeys = false
   /** By the name of a fed partition: behind the last record that is known to have had output. */
   readonly #outputEnds = new Map<string, number>()
+  readonly #outputCounts = new Map<string, number>()
   readonly #history: ApplicationHistory
   /** By the digest of the key. */
   readonly #records = new Map<number | undefined, readonly [TopicPartition, Fed]>()
@@ -45,7 +46,15 @@ export class Unsent {
 
   /** The fed record at this offset has had output. */
   passed(place: TopicPartition, offset: number): void {
-    this.#outputEnds.set(partitionName(place), Math.max(offset + 1, this.outputEndOf(place)))
+    if (offset < this.outputEndOf(place)) return
+    const name = partitionName(place)
+    this.#outputEnds.set(name, offset + 1)
+    this.#outputCounts.set(name, (this.#outputCounts.get(name) ?? 0) + 1)
+  }
+
+  /** Whether most records have had output, so that the lack of it tells that the application stands still. */
+  isDense(place: TopicPartition): boolean {
+    return 2 * (this.#outputCounts.get(partitionName(place)) ?? 0) > this.outputEndOf(place)
   }
 
   /** How far the output shows the application to have come. */

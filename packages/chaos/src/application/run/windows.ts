@@ -2,6 +2,7 @@
 // committed but not sent, stored but not published, fetched by an instance that is about to lose its partition.
 
 import type { Aim } from '../../plan/application.ts'
+import type { AimedInput } from '../../plan/plan.ts'
 import type { Removal, Rule } from '../../world/hook.ts'
 import { isBattery } from '../facts/policy.ts'
 import type { Origin } from '../tap/events.ts'
@@ -59,6 +60,7 @@ export interface Attempt {
   /** How long the request is awaited; absent: until the signal aborts. */
   readonly waitMs?: number | undefined
   readonly signal: AbortSignal
+  readonly input?: AimedInput | undefined
   /** Crashes or pauses the instance of this connection, or any; false if there is none. */
   act(aim: Aim, origin?: Origin): boolean
 }
@@ -294,7 +296,10 @@ export class Windows {
     if (isHolding && !hasActed) {
       await waits.sleep(EARLIER_COMMIT_MS, signal)
       // Several commits without any gap between them come from no timer.
-      const mayHaveTimer = history.groups.size > 0 && history.counts.commits < UNTIMED_COMMITS
+      const { commits } = history.counts
+      // The battery has waited for a first commit, in the run without faults.
+      const isPossible = commits > 0 || !isBattery(this.#runner.policy)
+      const mayHaveTimer = history.groups.size > 0 && commits < UNTIMED_COMMITS && isPossible
       const { commitMs = mayHaveTimer ? AIM_WAIT_MS : 0 } = this.#pace
       const limit = { waitMs: Math.min(commitMs, AIM_WAIT_MS) + TIMER_MS_MIN, signal }
       const commit = await this.#at('commit', limit, (origin) => isOwn(origin) && act(aim, held))
@@ -309,12 +314,12 @@ export class Windows {
     return hasActed
   }
 
-  async #atResponse({ aim, action, act, waitMs, signal }: Attempt): Promise<boolean> {
+  async #atResponse({ aim, action, act, waitMs, signal, input }: Attempt): Promise<boolean> {
     const { context, services, policy } = this.#runner
     const count = Math.min(CALLS_MAX, services.callsPerInput) || SEARCHED_CALLS
     let hasActed = false
     const ruleOf = (): Rule<ServiceEvent, ServiceFate> => {
-      let skip = (this.#tried.get(nameOf(action, aim)) ?? 0) % count
+      let skip = input?.call ?? (this.#tried.get(nameOf(action, aim)) ?? 0) % count
       return ({ type, origin, isUncounted }) => {
         if (hasActed || type !== 'response' || isUncounted || skip-- > 0) return undefined
         hasActed = act(aim, origin())
@@ -328,7 +333,7 @@ export class Windows {
       return remove
     }
     const remove = isBattery(policy)
-      ? await atNextInput(this.#runner, ruleOf, () => hasActed, signal)
+      ? await atNextInput(this.#runner, ruleOf, () => hasActed, signal, input?.kind)
       : await amidInput()
     remove()
     return hasActed

@@ -156,6 +156,13 @@ export class ApplicationHistory {
       this.events.push({ ...event, atMs: this.#now() })
   }
 
+  /** The last fault of this kind has ended, and only now is its length known. */
+  faultEnded(kind: string, forMs: number, text: string): void {
+    const at = this.events.findLastIndex((it) => it.type === 'fault' && it.kind === kind)
+    const begun = this.events[at]
+    if (begun?.type === 'fault') this.events[at] = { ...begun, forMs, text }
+  }
+
   /** Records a line of an instance's stdout or stderr. */
   printed(instance: number, line: string): void {
     this.lines.add({ atMs: this.#now(), instance, text: line })

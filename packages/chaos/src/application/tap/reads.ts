@@ -79,6 +79,8 @@ export class PartitionReads implements TopicPartition {
   lastNewAtMs = 0
   /** A share consumer reads it. */
   isShared = false
+  /** Those of `commits`. */
+  readonly #groups = new Set<string>()
   #ranges: OffsetRange[] = []
   #acknowledged: OffsetRange[] = []
   #latest: number | undefined
@@ -126,8 +128,14 @@ export class PartitionReads implements TopicPartition {
 
   /** The last offset of each group that has committed here. */
   committedOffsets(): ReadonlyMap<string, number> {
-    const kept = this.commits.filter(({ isRefused }) => !isRefused)
-    return new Map(kept.map(({ group, offset }) => [group, offset]))
+    const offsets = new Map<string, number>()
+    for (const group of this.#groups) {
+      const last = this.commits.findLast((it) => it.group === group && !it.isRefused)
+      if (last === undefined && !this.commits.some((it) => it.group === group))
+        this.#groups.delete(group)
+      if (last !== undefined) offsets.set(group, last.offset)
+    }
+    return offsets
   }
 
   listedLatest(offset: number): void {
@@ -177,6 +185,7 @@ export class PartitionReads implements TopicPartition {
     if (last?.offset === fields.offset && !last.isRefused && !last.isTransactional) return undefined
     const commit = { ...fields, fetchedEnd: this.fetchedEnd, isRefused: false, isAhead: false }
     append(this.commits, commit)
+    this.#groups.add(fields.group)
     return commit
   }
 }

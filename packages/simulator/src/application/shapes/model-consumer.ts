@@ -22,6 +22,7 @@ export interface ConsumerOptions {
   readonly isBatched: boolean
   /** Partitions are worked on at the same time. */
   readonly isConcurrent: boolean
+  readonly prefetches: boolean
   /** `timer` commits what has been handled; otherwise only the handler commits. */
   readonly commits: 'handler' | 'timer'
   /** An error ends the process. */
@@ -49,6 +50,8 @@ export class ModelConsumer {
   readonly #process: ModelProcess
   readonly #options: ConsumerOptions
   readonly #client: ModelClient
+  /** By partition: a fetch that waits would hold up the others. */
+  readonly #fetchers = new Map<number, ModelClient>()
   readonly #coordinator: Coordinator
   #memberId = ''
   #generation: Generation | undefined
@@ -151,23 +154,27 @@ export class ModelConsumer {
   }
 
   async #read(generation: Generation, partition: number, first: number): Promise<void> {
-    const { topic, isBatched, isConcurrent, handle } = this.#options
+    const { topic, isBatched, isConcurrent, prefetches, handle } = this.#options
+    const client = this.#fetchers.get(partition) ?? new ModelClient(this.#process)
+    this.#fetchers.set(partition, client)
     const lane = isConcurrent ? partition : 0
     for (let from = first; !generation.isOver; ) {
-      const records = (await this.#client.fetch(topic, partition, from)) ?? []
+      const records = (await client.fetch(topic, partition, from)) ?? []
       if (records.length === 0) continue
+      from = (records.at(-1)?.offset ?? from) + 1
       const work = async (): Promise<void> => {
         for (const piece of isBatched ? [records] : records.map((each) => [each])) {
           if (generation.isOver) return
-          from = (piece.at(-1)?.offset ?? from) + 1
-          const offsets = new Map([[partition, from]])
+          const next = (piece.at(-1)?.offset ?? 0) + 1
+          const offsets = new Map([[partition, next]])
           await handle(partition, piece, () => this.#commit(generation, offsets))
-          generation.handled.set(partition, from)
+          generation.handled.set(partition, next)
         }
       }
       const working = Promise.resolve(generation.lanes.get(lane)).then(work)
       generation.lanes.set(lane, working)
-      await working
+      if (prefetches) working.catch((error: unknown) => this.#process.exit(1, String(error)))
+      else await working
     }
   }
 

@@ -7,7 +7,12 @@ import { ModelConsumer } from './model-consumer.ts'
 import type { ModelProcess } from './model-process.ts'
 import type { Bug, Shape } from './shape.ts'
 
-export const TOPICS = { input: 'orders', between: 'accepted', output: 'invoices' } as const
+export const TOPICS = {
+  input: 'orders',
+  between: 'accepted',
+  output: 'invoices',
+  extra: 'status',
+} as const
 
 const RETRY_MS = 1_000
 const POLL_MS = 300
@@ -66,6 +71,10 @@ export class ModelService {
     const take = (work: Work, isLast: boolean): void =>
       shape.input === 'http' ? this.#serve(work, isLast) : this.#consume(TOPICS.input, work, isLast)
     await process.sleep(shape.startMs)
+    if (isFront && shape.extra === 'greeting')
+      await this.#producer.send(TOPICS.extra, { id: 'started', amount: 0 })
+    if (isFront && shape.extra === 'idle-consumer')
+      this.#consume(TOPICS.extra, async () => {}, false)
     if (!hasTopicBetween(shape)) {
       if (isFront) take(this.#last, true)
     } else {
@@ -204,6 +213,7 @@ export class ModelService {
         isBatched: shape.work === 'batched',
         isConcurrent: shape.connections === 'pooled',
       },
+      prefetches: shape.prefetches,
       commits: offsets === 'timed' ? 'timer' : 'handler',
       offsetOf: keepsOffsets ? (partition) => this.#retried(() => stored(partition)) : undefined,
       moved: isLast && shape.bug === 'stops' ? () => this.#standStill() : undefined,

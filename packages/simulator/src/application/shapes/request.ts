@@ -23,6 +23,7 @@ export function requestOf(shape: Shape, seed: number, step?: RunStep): RunReques
   const file = layout === 'chain' ? { applications } : instances > 1 && { instances }
   const scenario: RunRequest['scenario'] = {
     ...file,
+    cluster: { brokers: shape.brokers },
     ...(kinds > 1 && { workloads: [{ kind: 'feed', params: { topic: TOPICS.input, values } }] }),
     ...(input === 'http' && {
       workloads: [{ kind: 'http', params: { url: 'http://127.0.0.1:{{port}}/orders', body } }],
@@ -36,6 +37,7 @@ export function requestOf(shape: Shape, seed: number, step?: RunStep): RunReques
   }
   const topics = [
     ...(input === 'topic' ? [TOPICS.input] : []),
+    ...(shape.extra === 'none' ? [] : [TOPICS.extra]),
     ...(hasTopicBetween(shape) ? [TOPICS.between] : []),
     ...(output === 'topic' || output === 'outbox' ? [TOPICS.output] : []),
   ]

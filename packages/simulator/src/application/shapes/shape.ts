@@ -34,7 +34,13 @@ export interface Shape {
   readonly kinds: number
   /** It also reads the topic that it writes. */
   readonly listens: boolean
+  /** Its client goes on fetching while the handler works. */
+  readonly prefetches: boolean
+  /** It sends one record at its start, or also reads a topic to which nothing comes. */
+  readonly extra: 'none' | 'greeting' | 'idle-consumer'
   readonly startMs: number
+  /** Of the cluster. */
+  readonly brokers: number
   readonly bug: Bug | 'none'
 }
 
@@ -42,7 +48,7 @@ export interface Shape {
 export const PLAIN: Shape = {
   ...{ input: 'topic', output: 'rows', connections: 'lasting', work: 'single', layout: 'alone' },
   ...{ instances: 1, offsets: 'committed', retries: 0, kinds: 1, listens: false, startMs: 300 },
-  bug: 'none',
+  ...{ prefetches: false, extra: 'none', brokers: 3, bug: 'none' },
 }
 
 /** The shapes of even seeds are sound. */
@@ -74,9 +80,19 @@ export function shapeOf(seed: number): Shape {
     instances: isStill ? 1 : pick('instances', 1, 1, 2),
     offsets: bug === 'early' ? 'committed' : offsets,
     retries: bug === 'gives-up' ? pick('retries', 4, 9, 19) : pick('retries', 0, 0, 0, 4, 1_000),
-    kinds: input === 'topic' && isCalling ? pick('kinds', 1, 1, 3, 6) : 1,
+    kinds: input === 'topic' && isCalling ? pick('kinds', 1, 1, 1, 2, 3, 6) : 1,
     listens: (output === 'topic' || output === 'outbox') && pick('listens', false, true),
-    startMs: pick('start', 300, 300, 300, 300, 2_000, 12_000),
+    prefetches: pick('prefetches', false, false, true),
+    extra: pick(
+      'extra',
+      'none',
+      'none',
+      'none',
+      input === 'http' ? 'idle-consumer' : isCalling ? 'greeting' : 'none',
+    ),
+    startMs: pick('slow', 1, 2, 3, 4, 5, 6) === 1 ? pick('start', 2_000, 2_000, 12_000) : 300,
+    // Replication takes most of the CPU time, and no bug of the model depends on it.
+    brokers: pick('brokers', 1, 1, 1, 1, 3),
   }
 }
 

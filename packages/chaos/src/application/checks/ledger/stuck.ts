@@ -24,6 +24,9 @@ export const REPEATS_MIN = 4
 /** The harness looks at intervals, so its wait may end this much early. */
 export const LOOK_MS = 1_000
 
+/** Longer than clients let a fetch wait. */
+export const SILENT_MS = 10_000
+
 /** The fetches after healing of the first unfinished record of a partition. */
 export function repeatsOf(
   evidence: ApplicationEvidence,
@@ -92,7 +95,9 @@ export function stuckWork(
   return open.filter(({ reads, waiting, missing, isBehind }) => {
     // A topic without commits or output may be a table that is read once, at the start.
     const isFollowed =
-      missing.length > 0 || reads.commits.length + reads.acknowledgements.length > 0
+      missing.length > 0 ||
+      reads.commits.length + reads.acknowledgements.length > 0 ||
+      (isSilent && hasKeptReading(reads))
     const isUnfetched = waiting.some(({ offset }) => offset >= reads.next)
     const isLeft = isBehind || (isSilent && missing.length > 0)
     return isFollowed && (isUnfetched || (!reads.isShared && isLeft))
@@ -112,6 +117,17 @@ export function isRejected(evidence: ApplicationEvidence, topic: string): boolea
     isMadeUp(plan, topic) &&
     !hasOutput &&
     reads.some(({ fetchedEnd }) => fetchedEnd > 0) &&
-    reads.every((each) => lastCommitMs(each, Number.POSITIVE_INFINITY) === 0)
+    reads.every((each) => lastCommitMs(each, Number.POSITIVE_INFINITY) === 0) &&
+    // Whoever has gone on from record to record, and then fetches no more, was not stopped by their values.
+    !(reads.some(hasKeptReading) && evidence.endMs - history.lastFetchAtMs >= SILENT_MS)
   )
+}
+
+/** Whether one process has fetched further records as they came, and not only those that it found at its start. */
+function hasKeptReading({ fetches }: PartitionReads): boolean {
+  const firsts = new Map(fetches.toReversed().map((each) => [each.instance, each]))
+  return fetches.some(({ instance, from, atMs }) => {
+    const first = firsts.get(instance)
+    return first !== undefined && from >= first.to && atMs - first.atMs >= LOOK_MS
+  })
 }

@@ -116,7 +116,8 @@ export const openWork: (evidence: ApplicationEvidence) => readonly OpenWork[] = 
     const steps = watched.flatMap(({ commits }) =>
       commits.map(({ offset }, at) => Math.max(1, offset - (commits[at - 1]?.offset ?? 0))),
     )
-    const tail = steps.length === 0 ? Number.POSITIVE_INFINITY : TAIL_COMMITS * quantile(steps, 0.5)
+    const held = steps.length > 0 ? steps : watched.flatMap((each) => heldOf(evidence, each))
+    const tail = held.length === 0 ? Number.POSITIVE_INFINITY : TAIL_COMMITS * quantile(held, 0.5)
     return watched.flatMap((reads) => {
       const log = logs.of(reads)
       if (log === undefined) return []
@@ -160,6 +161,34 @@ export const openWork: (evidence: ApplicationEvidence) => readonly OpenWork[] = 
   },
 )
 
+/** For each record of a partition with output: its offset, and when that output was sent, or seen in a store. */
+function outputTimes(
+  evidence: ApplicationEvidence,
+  reads: PartitionReads,
+): readonly { readonly offset: number; readonly atMs: number }[] {
+  return compareAll(evidence).flatMap(({ expectation, matches }) =>
+    matches.flatMap(({ inputs: [input], attempts: [sent], outputs: [row] }) => {
+      const atMs = isToStore(expectation) ? row?.record.timestamp : sent?.send.atMs
+      return input && atMs !== undefined && evidence.history.readsOf(input) === reads
+        ? { offset: input.record.offset, atMs }
+        : []
+    }),
+  )
+}
+
+/** Without commits, this shows the size of a batch: how many records were in hand when the output of each came. */
+function heldOf(evidence: ApplicationEvidence, reads: PartitionReads): number[] {
+  const { fetches } = reads
+  let [at, fetchedEnd] = [0, 0]
+  return outputTimes(evidence, reads)
+    .toSorted((a, b) => a.atMs - b.atMs)
+    .map(({ offset, atMs }) => {
+      for (; (fetches[at]?.atMs ?? Infinity) <= atMs; at++)
+        fetchedEnd = Math.max(fetchedEnd, fetches[at]?.to ?? 0)
+      return Math.max(1, fetchedEnd - offset)
+    })
+}
+
 /** How long the records that the application has fetched and not finished may take, at the pace that it has shown. */
 export function workInHandMs(evidence: ApplicationEvidence): number {
   const latencies = watchedReads(evidence).flatMap((reads) => {
@@ -180,6 +209,9 @@ export function workInHandMs(evidence: ApplicationEvidence): number {
           : [],
       ),
     )
+    // A row is seen late, so it counts only where nothing else shows the pace.
+    if (sent.length + reads.commits.length === 0)
+      return outputTimes(evidence, reads).flatMap(({ offset, atMs }) => since(offset, atMs))
     return [...sent, ...reads.commits.flatMap(({ offset, atMs }) => since(offset - 1, atMs))]
   })
   const inHand = openWork(evidence).flatMap(({ reads, waiting }) =>
@@ -190,9 +222,11 @@ export function workInHandMs(evidence: ApplicationEvidence): number {
   const isBeginning = [...answers.values()].some((it) => it.api === 'OffsetFetch' && it.errorCode)
   if (inHand.length === 0 || unsentOffsets !== undefined || isBeginning) return 0
   // Most records also wait for earlier ones; the quickest show the work alone.
-  return latencies.length === 0
-    ? Number.POSITIVE_INFINITY
-    : SLOWDOWN * Math.min(inHand.length, batchMax(evidence)) * quantile(latencies, 0.1)
+  if (latencies.length === 0) return Number.POSITIVE_INFINITY
+  // Without commits, the size of its batches shows in its output.
+  const tails = openWork(evidence).reduce((sum, { tail }) => sum + tail, 0)
+  const most = evidence.history.counts.commits === 0 ? tails : batchMax(evidence)
+  return SLOWDOWN * Math.min(inHand.length, most) * quantile(latencies, 0.1)
 }
 
 /** A consumer that commits within the records of one fetch does not work on all that its client has fetched ahead. */
