@@ -67,6 +67,9 @@ export type HttpParams = {
   readonly as: string
 }
 
+/** An output that the accepted requests of the `http` workload at this position must reach besides its `to`. */
+export type RequestOutput = { readonly workload: number; readonly to: string }
+
 /** What a feed can write besides its ordinary records. */
 export const EXTRA_KINDS = ['duplicate', 'aborted', 'tombstone', 'malformed'] as const
 

@@ -4,6 +4,7 @@ import type {
   Aim,
   ApplicationPlan,
   Expectation,
+  RequestOutput,
   ServicePlan,
   StorePlan,
   TotalPlan,
@@ -42,6 +43,8 @@ export interface Plan {
   /** Those that `expect` and the `http` workloads name. */
   readonly stores?: readonly StorePlan[]
   readonly totals?: readonly TotalPlan[]
+  /** Once the run without faults has shown them. */
+  readonly requestOutputs?: readonly RequestOutput[]
   /** The names of findings that do not fail the run. */
   readonly accept?: readonly string[]
   /** Whether its crashes and pauses are repeated in widened windows; absent: live, and not in a simulation. */

@@ -10,12 +10,14 @@ import {
   HARNESS_CLIENT_ID,
   inputStories,
   type RunEvent,
+  type RunPlan,
   type RunRequest,
   type RunWorld,
   Secrets,
   type Supervised,
   setUpRun,
   systemReport,
+  type TrialProgress,
   whyKilledAtEnd,
 } from '@actorlog/chaos/application'
 import { faultKind } from '@actorlog/chaos/faults'
@@ -59,6 +61,10 @@ export interface RunOptions extends RunRequest {
   readonly startCluster: (options: RunClusterOptions) => Promise<RunCluster>
   readonly signal: AbortSignal
   readonly progress: (atMs: number, text: string) => void
+  /** Gets the plan before any fault. */
+  readonly planned?: ((plan: RunPlan) => void) | undefined
+  /** Gets how far the faults have come, once a second. */
+  readonly progressed?: ((progress: TrialProgress) => void) | undefined
   readonly warn: (message: string) => void
   readonly copyOutput: ((text: string) => void) | undefined
 }
@@ -74,6 +80,10 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
         ...options,
         warn: (message) => warn(secrets.masked(message)),
         progress: (atMs, text) => progress(atMs, secrets.masked(text)),
+        planned: (plan) => {
+          secrets.spare(plan.nodes.flatMap(({ kind, name }) => (kind === 'topic' ? name : [])))
+          options.planned?.(secrets.maskedIn(plan))
+        },
         copyOutput: copyOutput && ((text) => copyOutput(secrets.masked(text))),
       },
       secrets,
@@ -207,6 +217,8 @@ async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<Appli
     told: (event) => {
       if (options.verbose || isProgress(event, isBattery)) options.progress(now(), eventText(event))
     },
+    planned: (shown) => options.planned?.(shown),
+    progressed: (progress) => options.progressed?.(progress),
     noticed: (text) => options.progress(now(), text),
     failed: (error) => options.warn(`a part of the run has stopped: ${messageOf(error)}`),
   }

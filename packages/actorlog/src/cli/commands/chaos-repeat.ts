@@ -15,11 +15,12 @@ export function repeatCommand(
   const flagOf = (at: number): string => {
     const word = given[at] ?? ''
     if (word.startsWith('--')) return word.replace(/=.*/s, '')
-    return given[at - 1] === '--quick' ? '' : (given[at - 1] ?? '')
+    return given[at - 1] === '--quick' || given[at - 1] === '--plan' ? '' : (given[at - 1] ?? '')
   }
   const own = given.flatMap((word, at) => {
     const flag = flagOf(at)
-    if (flag === '--step' || (flag.startsWith('--') && options.includes(flag))) return []
+    if (flag === '--step' || flag === '--plan' || (flag.startsWith('--') && options.includes(flag)))
+      return []
     if (flag === '--sasl') return word.replace(/:.*/s, ':PASSWORD')
     if (flag === '--header' && SECRET_NAME.test(word.replace(/:.*/s, '')))
       return word.replace(/:.*/s, ': PASSWORD')

@@ -26,6 +26,7 @@ const EXIT_CODES: Readonly<Record<ApplicationReport['verdict'], number>> = {
   passed: exitCodes.done,
   violated: exitCodes.foundWanting,
   inconclusive: exitCodes.partly,
+  planned: exitCodes.done,
 }
 /** The options that a report may advise. */
 const GIVEN = [
@@ -49,6 +50,7 @@ interface Flags extends ServiceFlags {
   readonly topic: readonly string[]
   readonly restart?: boolean
   readonly quick?: boolean
+  readonly plan?: boolean
   readonly port?: string
   readonly tls?: boolean
   readonly sasl?: string
@@ -132,6 +134,7 @@ export function chaosRunCommand(io: Io, exit: (code: number) => void): Command {
       '--quick',
       'inject no faults, and report only the unsafe settings that the requests show',
     )
+    .option('--plan', 'stop after the plan, before any fault; exit 0 if a pass is possible')
     .option('--restart', 'start the application again when it exits, as a supervisor would')
     .option(
       '--start-timeout <duration>',
@@ -235,7 +238,14 @@ async function run(
   flags: Flags,
 ): Promise<ApplicationReport> {
   const isSilent = flags.quiet === true || flags.json === true
-  const warn = warner(io, { json: flags.json === true, quiet: flags.quiet === true })
+  if (flags.plan && flags.quick) throw usageError('--quick injects no faults, so it has no --plan')
+  const { RunDisplay } = await import('./chaos-progress.ts')
+  const display = isSilent ? undefined : new RunDisplay(io, flags.verbose === true)
+  const warning = warner(io, { json: flags.json === true, quiet: flags.quiet === true })
+  const warn: Warn = (...words) => {
+    display?.clear()
+    warning(...words)
+  }
   const timeMs = milliseconds(flags.time, '--time')
   const limitMs = milliseconds(flags.timeout, '--timeout')
   const startTimeoutMs = milliseconds(flags.startTimeout, '--start-timeout') ?? START_TIMEOUT_MS
@@ -246,7 +256,6 @@ async function run(
     import('@actorlog/chaos/scenario'),
     import('@actorlog/simulator/swarm'),
   ])
-  const { dim } = stylesFor(io.stderr, io.env)
   const limit = new AbortController()
   const timer = limitMs === undefined ? undefined : setTimeout(() => limit.abort(), limitMs)
   const signal = AbortSignal.any([io.interrupted, limit.signal])
@@ -280,14 +289,15 @@ async function run(
       addressVariables,
       restart: flags.restart === true,
       quick: flags.quick === true,
+      planOnly: flags.plan === true,
       startCluster: (options) => startCluster(io, flags, { ...options, schemas }, warn),
       startTimeoutMs,
       signal,
       warn,
-      progress: (atMs, text) => {
-        const time = `${(atMs / 1000).toFixed(1).padStart(6)} s`
-        if (!isSilent) io.stderr.write(`${dim(time)}  ${printable(text)}\n`)
-      },
+      progress: (atMs, text) => display?.event(atMs, text),
+      // Where no fault follows, the report has the plan a moment later.
+      planned: (plan) => void (plan.trials > 0 && !flags.plan && display?.plan(plan)),
+      progressed: (progress) => display?.progress(progress),
       copyOutput: flags.verbose === true ? (text) => void io.stderr.write(text) : undefined,
     })
   } catch (cause) {
@@ -307,6 +317,7 @@ async function run(
     )
   } finally {
     clearTimeout(timer)
+    display?.clear()
   }
 }
 
@@ -392,7 +403,9 @@ async function print(
   if (flags.json === true) io.stdout.write(jsonLine(report))
   else {
     const { green, red, yellow, bold } = stylesFor(io.stdout, io.env)
-    const color = { passed: green, violated: red, inconclusive: yellow }[report.verdict]
+    const color = { passed: green, violated: red, inconclusive: yellow, planned: bold }[
+      report.verdict
+    ]
     const lines = reportLines(report, {
       isBrief: flags.verbose !== true,
       commandWith: (options) => repeatCommand(raw, options, io.env),

@@ -4,7 +4,7 @@ import { errorOf } from '@actorlog/protocol'
 import { mayLackTopic } from '../facts/backlog.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, firstFaultMs, within } from '../facts/exposure.ts'
-import { extrasOf, isMadeUp } from '../facts/feed.ts'
+import { extrasOf, isMadeUp, replacedHints } from '../facts/feed.ts'
 import { isBattery, seeOutput } from '../facts/policy.ts'
 import { finalExit, healedMs } from '../facts/progress.ts'
 import { eventText, storyOf } from '../facts/story.ts'
@@ -94,7 +94,7 @@ function unprovoked(evidence: ApplicationEvidence, { failureRemedy }: HarnessRes
     : causesOf(history, shown)
   const advice = isGuessed
     ? 'the values of the feed were made up; give it some that the application accepts'
-    : SET_ASIDE
+    : (isBeforeFaults && replacedHints(plan)[0]) || SET_ASIDE
   const remedy = work?.first
     ? `this is the first record that it had not finished, and ${contentOf(evidence, work, work.first)}; ${advice}`
     : suspected.some(({ topic }) => isRejected(evidence, topic))

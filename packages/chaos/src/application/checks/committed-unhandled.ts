@@ -12,7 +12,7 @@ export const committedUnhandled: Check = {
   name: 'committed-unhandled',
   promise: 'commits pass no record that was not handled',
   applies: (evidence) =>
-    (evidence.policy.infersExpectations &&
+    (evidence.isInferred &&
       evidence.history.counts.commits > 0 &&
       ledgerOf(evidence).records.length > 0 &&
       ledgerOf(evidence).records.every((hop) => inputsWithoutOutput(hop).length === 0)) ||

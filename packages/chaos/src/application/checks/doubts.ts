@@ -1,7 +1,7 @@
 // Why a run without violations is no pass: delivery was not checked, the faults met no traffic, or input is left.
 
 import { EXTRA_KINDS, isStore } from '../../plan/application.ts'
-import { httpWorkloadsOf } from '../facts/accepted.ts'
+import { httpWorkloadsOf, servesOnly } from '../facts/accepted.ts'
 import {
   backlogs,
   inputTopics,
@@ -12,9 +12,9 @@ import {
 import { deliveriesOf, isDeadLetter, type Pairing } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, firstFaultMs } from '../facts/exposure.ts'
-import { abortedRecords, feedsOf } from '../facts/feed.ts'
+import { abortedRecords, feedsOf, replacedHints } from '../facts/feed.ts'
 import { ofTopics } from '../facts/fit.ts'
-import { finalTopics } from '../facts/infer.ts'
+import { finalTopics, withInferredExpectations } from '../facts/infer.ts'
 import { FILE_STEP, isBattery, isQuick, onlyStep, seeOutput, unlessGiven } from '../facts/policy.ts'
 import { finalExit, healedMs } from '../facts/progress.ts'
 import { samplesOf } from '../facts/samples.ts'
@@ -24,6 +24,7 @@ import { unmetFaults } from '../facts/unmet-faults.ts'
 import { partitionName } from '../tap/events.ts'
 import type { StoredRecord } from '../tap/final-logs.ts'
 import { CHECKS } from './all.ts'
+import { applicationFailed } from './application-failed.ts'
 import {
   type ApplicationFinding,
   type Doubt,
@@ -37,6 +38,7 @@ import { swapsOf } from './ledger/order.ts'
 import { isRejected } from './ledger/stuck.ts'
 import { lastProgressMs, lastWorkMs, openWork } from './ledger/work.ts'
 import { explainSwaps } from './output-reordered.ts'
+import { totalWrong } from './total-wrong.ts'
 import { riskySends } from './weak-acks.ts'
 
 /** An application that has repeated work so shortly before the end was still at it. */
@@ -56,6 +58,7 @@ export function doubtsOf(
   notes: readonly ApplicationFinding[],
 ): Doubt[] {
   if (harness.unjudgeable) return harness.unjudgeable.map((reason) => ({ reason }))
+  if (harness.foreseen?.[0]) return [...harness.foreseen]
   const silence = silenceOf(evidence)
   const { securityProtocol } = harness
   const secured = `the cluster requires ${securityProtocol}; check that the application is set up for that${seeOutput(evidence.policy)}`
@@ -74,6 +77,20 @@ export function doubtsOf(
     ...ofTraffic(evidence, notes),
     ...sharedRows(ledgerOf(evidence).records),
     ...reasons.map((reason) => ({ reason })),
+  ]
+}
+
+/** Those that the run without faults shows, and that no fault is going to remove. */
+export function foreseenDoubts(given: ApplicationEvidence): Doubt[] {
+  const evidence = withInferredExpectations(given)
+  const { records } = ledgerOf(evidence)
+  return [
+    ...[applicationFailed, totalWrong].flatMap((check) => check.doubts?.(evidence, {}) ?? []),
+    ...(evidence.isInferred ? untraced(evidence) : []),
+    ...records.flatMap(({ comparison }) =>
+      comparison.obstacle ? [] : weaknesses(evidence, comparison),
+    ),
+    ...sharedRows(records),
   ]
 }
 
@@ -96,13 +113,14 @@ export function sharedRows(hops: readonly RecordHop[]): Doubt[] {
 }
 
 /** For a run in which the application neither sent nor received a record. */
-function silenceOf({ history, policy }: ApplicationEvidence): Doubt | undefined {
+function silenceOf({ history, policy, plan }: ApplicationEvidence): Doubt | undefined {
   const { requests, fetched } = history.counts
   if (history.sends.counts.sent > 0 || fetched > 0) return undefined
+  if (plan.applications?.[1] && servesOnly(history) && history.groups.size === 0) return undefined
+  const order = plan.applications?.[1] ? '; if it only serves the HTTP requests, list it first' : ''
   if (requests === 0)
     return {
-      reason:
-        'no traffic: the application never connected to the cluster, whose address is in KAFKA_BROKERS',
+      reason: `no traffic: the application never connected to the cluster, whose address is in KAFKA_BROKERS${order}`,
     }
   const [group] = history.groups
   if (group !== undefined && history.reads.length === 0)
@@ -130,9 +148,7 @@ function ofTraffic(evidence: ApplicationEvidence, notes: readonly ApplicationFin
       ...weaknesses(evidence, each),
       ...onlySetAside(evidence, each),
     ]),
-    ...(evidence.policy.infersExpectations
-      ? [...untraced(evidence), ...undecided(evidence, notes)]
-      : []),
+    ...(evidence.isInferred ? [...untraced(evidence), ...undecided(evidence, notes)] : []),
     ...unmetFaults(evidence.history).map(
       (kind): Doubt => ({
         reason: `${kind} met no traffic: the application neither sent nor received a record at that time`,
@@ -144,6 +160,11 @@ function ofTraffic(evidence: ApplicationEvidence, notes: readonly ApplicationFin
 
 /** What may explain these doubts: the last line of an application that finished nothing, or a feed that is too fast. */
 export function hintsOf(evidence: ApplicationEvidence, doubts: readonly Doubt[]): string[] {
+  const isOfValues = doubts.some(({ needs }) => needs === 'expect') || finalExit(evidence.history)
+  return [...(isOfValues ? replacedHints(evidence.plan) : []), ...hintsOfTraffic(evidence, doubts)]
+}
+
+function hintsOfTraffic(evidence: ApplicationEvidence, doubts: readonly Doubt[]): string[] {
   const { history, plan, endMs } = evidence
   const line = history.lines.between(0, endMs).at(-1)
   const unnamed = mayLackTopic(evidence)
@@ -237,7 +258,7 @@ export function onlySetAside(
   const used = [...new Set(matches.flatMap(({ outputs }) => outputs.map(({ topic }) => topic)))]
   const isAside = (topic: string): boolean => isDeadLetter(topic, expectation.from)
   // A file with one topic in `to` says that this is the one.
-  const isRejecting = evidence.policy.infersExpectations
+  const isRejecting = evidence.isInferred
     ? used.every(isAside)
     : targets.length > 1 && !used.includes(targets[0] ?? '')
   if (used.length === 0 || !isRejecting) return []
@@ -273,7 +294,7 @@ function untraced(evidence: ApplicationEvidence): Doubt[] {
   // A total stands for the output.
   if (evidence.plan.totals !== undefined) return []
   const isChosen = !evidence.policy.hasFile && httpWorkloadsOf(evidence.plan).length === 0
-  const { inputs, outputs } = untracedTopics(evidence)
+  const { inputs } = untracedTopics(evidence)
   const doubt = (text: string): Doubt[] => [
     { reason: `delivery was not checked: ${text}`, needs: 'expect' },
   ]
@@ -281,10 +302,7 @@ function untraced(evidence: ApplicationEvidence): Doubt[] {
     return isChosen
       ? doubt('the application reads no fed topic, so nothing shows what it had to send')
       : []
-  if (inputs.length === 0)
-    return outputs.length === 0
-      ? []
-      : doubt(`${outputs.join(', ')} got the ids of few or none of the fed records`)
+  if (inputs.length === 0) return []
   if (finalTopics(evidence).length > 0)
     return doubt(
       `no id of the records of ${inputs.join(', ')} is in ${finalTopics(evidence).join(', ')}`,
@@ -317,7 +335,7 @@ function undecided(evidence: ApplicationEvidence, notes: readonly ApplicationFin
 
 /** What a pass does not cover, and a user might take it to. */
 export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
-  const { history, plan, policy } = evidence
+  const { history, plan, policy, isInferred } = evidence
   if (isQuick(policy))
     return [
       ...(hasSent(evidence) ? [] : ['the producer, since the application sent nothing']),
@@ -355,7 +373,7 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
   const skipped = comparisons.flatMap(({ unnamed, expectation: { from, by } }) =>
     unnamed === 0 ? [] : `${counted(unnamed, 'record')} of ${from} without ${by}`,
   )
-  if (!policy.infersExpectations) {
+  if (!isInferred) {
     const hasCommand = (plan.expect ?? []).some((each) => 'command' in each)
     const ignored = hasCommand || plan.totals ? [] : untracedTopics(evidence).inputs
     const named = ignored.map((topic) => `what becomes of ${topic}; expect has no from for it`)

@@ -170,9 +170,7 @@ export function divertedTo(
   // A topic that also gets the records with output is a copy, not another route.
   const delivered = comparison.matches.filter(({ outputs }) => outputs.length > 0)
   // Without a file, a topic that the application reads itself may be its dead-letter topic too.
-  const routes = (
-    evidence.policy.infersExpectations ? evidence.history.topics : finalTopics(evidence)
-  ).filter(
+  const routes = (evidence.isInferred ? evidence.history.topics : finalTopics(evidence)).filter(
     (topic) =>
       !comparison.targets.includes(topic) &&
       delivered.filter((match) => stored(match).includes(topic)).length <= delivered.length / 10,

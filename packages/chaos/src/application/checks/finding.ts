@@ -3,6 +3,7 @@
 import type { Scenario } from '../../scenario/scenario.ts'
 import type { ApplicationEvidence, Located } from '../facts/evidence.ts'
 import { isQuick } from '../facts/policy.ts'
+import type { RunPlan, Unfollowed } from '../facts/run-plan.ts'
 import { counted } from '../facts/story.ts'
 import type { Trial } from '../facts/trials.ts'
 import type { Step } from '../tap/events.ts'
@@ -126,6 +127,14 @@ export interface HarnessResults {
   readonly inconclusive?: readonly string[]
   /** Why the run ended before its faults, and what to add; no other reason then matters. */
   readonly unjudgeable?: readonly string[] | undefined
+  /** The doubts for which the run ended at its plan. */
+  readonly foreseen?: readonly Doubt[] | undefined
+  /** The run has ended at its plan because the user asked for that. */
+  readonly isPlanOnly?: boolean
+  /** What the run without faults has shown of all applications. */
+  readonly runPlan?: RunPlan | undefined
+  /** The outputs of all applications that were not followed, with those that appeared after the plan. */
+  readonly unfollowed?: readonly Unfollowed[]
   /** What the run owed this application, and what became of it. */
   readonly trials?: readonly Trial[]
   /** A finding has ended the faults, so more records may have been on their way to the same fate. */

@@ -31,7 +31,7 @@ function checkDuplicated(
   const { expectation, targets } = comparison
   const duplicated = inputsWith(hop, 'doubled')
   const { from, delivery } = expectation
-  const isInferred = evidence.policy.infersExpectations
+  const { isInferred } = evidence
   const rewinds = known.filter(
     ({ check, severity }) =>
       severity === 'violation' && (check === 'position-rewound' || check === 'commit-regressed'),

@@ -93,7 +93,7 @@ function lossesOf(
           count,
           ...rest,
         }
-      const expects = evidence.policy.infersExpectations ? '' : `, which expects ${delivery}`
+      const expects = evidence.isInferred ? '' : `, which expects ${delivery}`
       const calm = hop.droppedWithoutFault === count ? 'they' : hop.droppedWithoutFault
       const without = cause === 'dropped' ? `; ${calm} met no fault` : ''
       const summary: Found['summary'] = (some) =>

@@ -1,6 +1,7 @@
 // A request of an `http` workload that got a 2xx response, and whose id is in no record.
 
 import { isStore } from '../../plan/application.ts'
+import { servesOnly } from '../facts/accepted.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { isQuick, seeOutput } from '../facts/policy.ts'
 import { finalExit, healedMs, whyKilledAtEnd } from '../facts/progress.ts'
@@ -39,6 +40,9 @@ const OF_STORE: Partial<typeof REMEDIES> = {
     'the write failed, and the response was a success all the same; do not swallow the error: answer with it',
 }
 
+const RELAYED =
+  'either the response came before the outbox was written, or its relay marks a row before Kafka has acknowledged it; give the outbox to --database or --stored to see which'
+
 export const requestLost: Check = {
   name: 'request-lost',
   promise: 'every accepted request has its record',
@@ -56,9 +60,9 @@ export const requestLost: Check = {
 /** Why the `http` workloads prove nothing, in a run without violations. */
 function doubts(evidence: ApplicationEvidence): Doubt[] {
   const { history, policy } = evidence
-  return ledgerOf(evidence).requests.flatMap((hop, at): Doubt[] => {
-    const { params, targets, accepted, obstacle } = hop.comparison
-    const last = history.http.lastFailures.get(at) ?? `${params.url} got no response`
+  return ledgerOf(evidence).requests.flatMap((hop): Doubt[] => {
+    const { workload, params, targets, accepted, obstacle } = hop.comparison
+    const last = history.http.lastFailures.get(workload) ?? `${params.url} got no response`
     if (accepted.length === 0) return [{ reason: `the application accepted no request: ${last}` }]
     if (isQuick(policy) || targets.length === 0) return []
     if (obstacle !== undefined) return [{ reason: obstacle }]
@@ -99,6 +103,7 @@ function explain(
     return { ...row.loss, request, atMs: request.atMs, steps, kind }
   })
   const to = targets.join(' or ')
+  const isRelayed = !isStored && servesOnly(evidence.history)
   return earliestOfEach(cases, ({ kind }) => kind).map(([first, count]) => {
     const { request, acting, cause } = first
     const ids = cases.filter((each) => each.kind === first.kind).map((each) => each.request.id)
@@ -119,7 +124,9 @@ function explain(
         isStored ? `${to} does not have the id` : `no record of ${to} has the id`,
         evidence.endMs,
       ),
-      remedy: `${(isStored && OF_STORE[cause]) || REMEDIES[cause]}${cause === 'dropped' ? seeOutput(evidence.policy) : ''}`,
+      remedy: isRelayed
+        ? RELAYED
+        : `${(isStored && OF_STORE[cause]) || REMEDIES[cause]}${cause === 'dropped' ? seeOutput(evidence.policy) : ''}`,
     }
   })
 }

@@ -6,7 +6,7 @@ import { httpWorkloadsOf } from '../facts/accepted.ts'
 import { fedCount, unusedTopics } from '../facts/backlog.ts'
 import { followedTest, isDeadLetter, isToStore } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { feedsOf, isMadeUp } from '../facts/feed.ts'
+import { feedsOf, isMadeUp, replacedHints } from '../facts/feed.ts'
 import { finalTopics, withInferredExpectations } from '../facts/infer.ts'
 import { type Policy, seeOutput, unlessGiven } from '../facts/policy.ts'
 import { hasCommands } from '../facts/stages.ts'
@@ -92,7 +92,7 @@ export function whyUnjudgeable(given: ApplicationEvidence): readonly string[] | 
       !used.includes(name) && !traced.some((it) => it.comparison.expectation.from === name),
   )
   if (unused !== undefined) return unusedStore(evidence, unused.name)
-  const unfit = traced.flatMap((each) => unfitStore(each, policy))
+  const unfit = traced.flatMap((each) => unfitStore(each, evidence))
   if (unfit.length > 0) return unfit
   const [ignored] =
     plan.stores && !plan.totals && !policy.hasFile ? untracedTopics(evidence).inputs : []
@@ -161,10 +161,12 @@ function whyRejected(evidence: ApplicationEvidence): string[] | undefined {
   const fed = fedTopics(evidence)
   return [
     `the application rejected the records of ${fed.join(', ')}, without any fault; ${how}`,
-    ...(fed.some((it) => isMadeUp(evidence.plan, it))
-      ? []
-      : ['  correct the values of the feed, or create what they refer to']),
-    ...rejection(evidence),
+    ...rejection(
+      evidence,
+      fed.some((it) => isMadeUp(evidence.plan, it))
+        ? []
+        : ['correct the values of the feed, or create what they refer to'],
+    ),
   ]
 }
 
@@ -182,22 +184,27 @@ export function whyUnfitTotal(
   if (change !== 0)
     return [
       `without any fault, ${total} changed by ${numberText(change)}, which fits neither the count of the inputs nor the sum of a field (${sums.join(', ')})`,
+      ...replacedHints(evidence.plan).map((hint) => `  ${hint}`),
       '  if the application rejects or subtracts some inputs, feed it only ones that it adds; if not, it loses updates',
     ]
   return (
     whyRejected(evidence) ?? [
       `no output was seen: ${total} has not changed, without any fault`,
-      '  check that the application writes where the command reads; if it only moves amounts, sum one side of them',
-      ...rejection(evidence),
+      ...rejection(evidence, [
+        'check that the application writes where the command reads; if it only moves amounts, sum one side of them',
+      ]),
     ]
   )
 }
 
-function rejection(evidence: ApplicationEvidence): string[] {
+/** The hints for input without output. A replaced field explains that by itself, so `others` are then left out. */
+function rejection(evidence: ApplicationEvidence, others: readonly string[] = []): string[] {
   const { plan, history, endMs } = evidence
   const [topic] = fedTopics(evidence).filter((each) => isMadeUp(plan, each))
   const line = history.lines.between(0, endMs).at(-1)
+  const replaced = replacedHints(plan)
   return [
+    ...(replaced[0] ? replaced : others).map((hint) => `  ${hint}`),
     ...(topic ? [`  if it rejects the made-up records, add real ones: --feed ${topic}=FILE`] : []),
     ...(line ? [`the application's last line was: ${line.text}`] : []),
   ]
@@ -230,8 +237,9 @@ function unusedStore(evidence: ApplicationEvidence, store: string): readonly str
     return (
       whyRejected(evidence) ?? [
         `no output was seen: ${store} has got no ${noun}${isReceiver(store) ? ' other than GET' : ''}, without any fault`,
-        `  check that the application ${isReceiver(store) ? 'takes its URL from that variable' : 'writes where the command reads'}${seeOutput(evidence.policy)}`,
-        ...rejection(evidence),
+        ...rejection(evidence, [
+          `check that the application ${isReceiver(store) ? 'takes its URL from that variable' : 'writes where the command reads'}${seeOutput(evidence.policy)}`,
+        ]),
       ]
     )
   return [
@@ -249,7 +257,7 @@ function unusedStore(evidence: ApplicationEvidence, store: string): readonly str
 }
 
 /** For an application that does not write one row for each record, or one record for each row, even without faults. */
-function unfitStore(hop: RecordHop, policy: Policy): string[] {
+function unfitStore(hop: RecordHop, { plan, policy }: ApplicationEvidence): string[] {
   const { comparison } = hop
   const { expectation, targets, matches } = comparison
   const duplicated = inputsWith(hop, 'doubled')
@@ -266,6 +274,7 @@ function unfitStore(hop: RecordHop, policy: Policy): string[] {
     ? []
     : [
         `${start(passed.length)} did not reach ${targets.join(' or ')} (${namesOf(passed.flatMap(({ inputs }) => inputs))})`,
+        ...replacedHints(plan).map((hint) => `  ${hint}`),
         `  if the application filters, feed it only records that it keeps, or say with where in a file which count${seeOutput(policy)}`,
         `  if not, it loses them${isStore(expectation.from) ? ', as an outbox does that goes on from the last id which it has sent' : ''}`,
       ]

@@ -4,7 +4,7 @@ import { ANYWHERE, HTTP_WORKLOAD, type HttpParams } from '../../plan/application
 import type { Plan } from '../../plan/plan.ts'
 import { Field } from '../../scenario/field.ts'
 import { httpAt } from '../../scenario/parse-http.ts'
-import type { DroppedRecord } from '../tap/application-history.ts'
+import type { ApplicationHistory, DroppedRecord } from '../tap/application-history.ts'
 import type { HttpExchange } from '../tap/http-ledger.ts'
 import { fieldOf, idFinder } from '../tap/record-fields.ts'
 import type { RecordSummary } from '../tap/record-summary.ts'
@@ -25,6 +25,8 @@ export interface Accepted {
 
 /** The accepted requests of one workload. */
 export interface HttpPairing {
+  /** Its position among the `http` workloads. */
+  readonly workload: number
   readonly params: HttpParams
   readonly targets: readonly string[]
   readonly accepted: readonly Accepted[]
@@ -42,6 +44,11 @@ export function httpWorkloadsOf({ workloads }: Pick<Plan, 'workloads'>): readonl
   return workloads
     .filter(({ kind }) => kind === HTTP_WORKLOAD)
     .map(({ params }) => httpAt(new Field(params)))
+}
+
+/** Whether an application has accepted requests, and has neither sent nor received a record, like an outbox's API. */
+export function servesOnly({ http, sends, counts }: ApplicationHistory): boolean {
+  return http.accepted.length > 0 && sends.counts.sent + counts.fetched === 0
 }
 
 /** Pairs the requests of the `http` workload at this position. */
@@ -86,5 +93,5 @@ export function compareRequests(
   const accepted = [...byId.values()]
   const isJudged = obstacle === undefined && targets.length > 0
   const missing = isJudged ? accepted.filter(({ isStored }) => !isStored) : []
-  return { params, targets, accepted, missing, obstacle }
+  return { workload, params, targets, accepted, missing, obstacle }
 }

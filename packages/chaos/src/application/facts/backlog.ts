@@ -29,8 +29,12 @@ export function inputTopics({ plan }: Pick<ApplicationEvidence, 'plan'>): Readon
 }
 
 /** The topics in which `expect` or an `http` workload awaits output. */
-export function outputTopics(plan: Pick<Plan, 'expect' | 'workloads'>): string[] {
-  const all = [...(plan.expect ?? []), ...httpWorkloadsOf(plan)]
+export function outputTopics(
+  plan: Pick<Plan, 'expect' | 'workloads' | 'requestOutputs'>,
+): string[] {
+  const requests = httpWorkloadsOf(plan)
+  const further = (plan.requestOutputs ?? []).filter(({ workload }) => requests[workload])
+  const all = [...(plan.expect ?? []), ...requests, ...further]
   return [...new Set(all.flatMap((each) => ('to' in each ? each.to : [])))]
 }
 

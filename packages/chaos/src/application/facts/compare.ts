@@ -242,12 +242,12 @@ export function followedTest({ matches }: Pairing): (match: Match) => boolean {
 
 /** The expectations about topics; with `topic`, those that the user has stated for its output. */
 export function deliveriesOf(
-  { plan, policy }: ApplicationEvidence,
+  { plan, isInferred }: ApplicationEvidence,
   topic?: string,
 ): DeliveryExpectation[] {
   const all = (plan.expect ?? []).filter((each) => 'to' in each)
   if (topic === undefined) return all
-  return policy.infersExpectations ? [] : all.filter(({ to }) => [to].flat().includes(topic))
+  return isInferred ? [] : all.filter(({ to }) => [to].flat().includes(topic))
 }
 
 /** Whether the user has said `at-most-once` of a topic. */

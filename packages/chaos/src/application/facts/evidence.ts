@@ -15,6 +15,11 @@ export interface ApplicationEvidence {
   /** When the harness stopped waiting for the application. */
   readonly endMs: number
   readonly policy: Policy
+  /**
+   * The expectations follow from the traffic. What they forbid may be meant, so a violation needs more evidence. Absent
+   * until `withInferredExpectations` or `stagesOf` has had to decide that.
+   */
+  readonly isInferred?: boolean
   /** The topics that other applications write for it, in which a record may be several times. */
   readonly relayed?: readonly string[]
   /** A total can be read only while the run goes on, so its rows of the ledger are entered then. */

@@ -1,4 +1,5 @@
 // The records of the `feed` workload.
+
 import {
   EXTRA_KINDS,
   type ExtraKind,
@@ -10,6 +11,7 @@ import { Field } from '../../scenario/field.ts'
 import { DEFAULT_VALUE, feedAt } from '../../scenario/parse-application.ts'
 import type { FinalLog, StoredRecord } from '../tap/final-logs.ts'
 import { identityOfText } from '../tap/record-summary.ts'
+import type { RunPlan } from './run-plan.ts'
 import { withNewId } from './unique-field.ts'
 
 /** `{{random}}` stands for an amount or a count, which applications expect to be small. */
@@ -35,6 +37,21 @@ export function hasOwnValues({ values }: FeedParams): boolean {
 export function isMadeUp(plan: Pick<Plan, 'workloads'>, topic: string): boolean {
   const feeds = feedsOf(plan).filter((feed) => feed.topic === topic)
   return feeds.length > 0 && !feeds.some(hasOwnValues)
+}
+
+/** The fields of the user's values into which the feeds write new ids, without `value.`. */
+export function replacedFields(plan: Pick<Plan, 'workloads'>): RunPlan['replaced'] {
+  return feedsOf(plan).flatMap(({ topic, unique }) =>
+    unique === undefined ? [] : { topic, field: unique.replace(/^value\./, '') },
+  )
+}
+
+/** For an application that seems to reject its input: the likeliest cause, if a feed has replaced a field. */
+export function replacedHints(plan: Pick<Plan, 'workloads'>): string[] {
+  return replacedFields(plan).map(
+    ({ topic, field }) =>
+      `actorlog has put new ids into the field ${field} of ${topic}; if ${field} refers to something that must exist, write {{n}} into another field, such as "eventId":"e-{{n}}", and no field is replaced`,
+  )
 }
 
 /** The records of a log that a feed has written besides its ordinary ones. */

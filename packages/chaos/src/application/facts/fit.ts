@@ -1,6 +1,7 @@
 // Completes what the user has left open about stores and HTTP requests, by where the ids arrive without faults. The
 // result then stays as it is, whatever the application does under faults.
 
+import type { RequestOutput } from '../../plan/application.ts'
 import {
   ANYWHERE,
   type DeliveryExpectation,
@@ -12,11 +13,19 @@ import {
 import type { Plan, WorkloadPlan } from '../../plan/plan.ts'
 import type { StoredRecord } from '../tap/final-logs.ts'
 import { fieldOf, pathsOf } from '../tap/record-fields.ts'
-import { compareRequests, httpWorkloadsOf } from './accepted.ts'
+import { compareRequests, httpWorkloadsOf, servesOnly } from './accepted.ts'
 import { compare, isToStore } from './compare.ts'
 import type { ApplicationEvidence } from './evidence.ts'
 import { feedsOf } from './feed.ts'
-import { finalTopics, inferFrom, MAIN_SHARE } from './infer.ts'
+import { leadsTo } from './hops.ts'
+import {
+  finalTopics,
+  getsMost,
+  inferFrom,
+  inferToOwnTopics,
+  MAIN_SHARE,
+  ownTopics,
+} from './infer.ts'
 import { stageOf } from './stages.ts'
 
 /** A shorter id is found by chance within other text. */
@@ -43,10 +52,15 @@ export function fitted(
   const { plan } = evidence
   const hasWriters = plan.stores?.some(({ writer }) => writer !== undefined)
   const expect = hasWriters
-    ? wholes.flatMap((each, at) => ofWriter(each, wholes, plan.applications?.[at]?.name ?? ''))
+    ? wholes.flatMap((each, at) => {
+        const name = plan.applications?.[at]?.name ?? ''
+        return [...ofWriter(each, wholes, name), ...ofRelay(each, wholes, name)]
+      })
     : ofOne(evidence, wholes.length === 1)
-  const workloads = plan.workloads.map((each) => fitRequests(evidence, each))
-  return { ...plan, ...(plan.expect && { expect }), workloads }
+  const workloads = plan.workloads.map((each) => fitRequests(evidence, wholes, each))
+  const fit = { ...plan, ...(plan.expect && { expect }), workloads }
+  const requestOutputs = furtherOutputs(evidence, fit)
+  return requestOutputs.length === 0 ? fit : { ...fit, requestOutputs }
 }
 
 function ofOne(evidence: ApplicationEvidence, ownsRows: boolean): Expectation[] {
@@ -72,6 +86,42 @@ function ofWriter(
   const { evidence } = stageOf(whole, wholes)
   const alone = { ...evidence, plan: { ...evidence.plan, stores, expect } }
   return ofOne(alone, true).map((each) => ({ ...each, application }))
+}
+
+/** An application that sends the ids of another one's store, and does not get them from a topic, relays its outbox. */
+function ofRelay(
+  whole: ApplicationEvidence,
+  wholes: readonly ApplicationEvidence[],
+  application: string,
+): Expectation[] {
+  const { stores = [], applications = [] } = whole.plan
+  const stages = wholes.map((each) => stageOf(each, wholes))
+  const { evidence } = stageOf(whole, wholes)
+  if (whole.history.http.accepted.length > 0) return []
+  const ofInputs = feedsOf(evidence.plan).flatMap(({ topic }) => routesFrom(evidence, topic))
+  const ofRows = stores.flatMap(({ name, writer }) => {
+    const stage = stages[applications.findIndex((each) => each.name === writer)]
+    if (stage === undefined || writer === application || isReceiver(name)) return []
+    const sources = stage.evidence.history.http.accepted[0] ? [] : [...stage.reads]
+    const isOwn = (topic: string): boolean =>
+      ofInputs.some(({ to }) => [to].flat().includes(topic)) || leadsTo(stages, topic, sources)
+    return routesFrom(evidence, name)
+      .filter(({ to }) => ![to].flat().some(isOwn))
+      .map((each) => ({ ...each, delivery: 'at-least-once' as const, ...withinOf(whole.plan) }))
+  })
+  const isWriter = stores.some(({ writer }) => writer === application)
+  const all = ofRows.length === 0 || isWriter ? ofRows : [...ofInputs, ...ofRows]
+  return all.map((each) => ({ ...each, application }))
+}
+
+function routesFrom(evidence: ApplicationEvidence, from: string): DeliveryExpectation[] {
+  return [...inferFrom(evidence, from), ...inferToOwnTopics(evidence, from)]
+}
+
+/** What is derived from a store is awaited as long as the store. */
+function withinOf({ expect = [] }: Plan): { readonly within?: number } {
+  const within = Math.max(0, ...expect.map((each) => each.within ?? 0))
+  return within > 0 ? { within } : {}
 }
 
 function fitEntry(
@@ -128,27 +178,26 @@ export function ofTopics(evidence: ApplicationEvidence): DeliveryExpectation[] {
   const { plan } = evidence
   const stores = (plan.stores ?? []).flatMap(({ name }) => (isReceiver(name) ? [] : name))
   const inputs = new Set(feedsOf(plan).map(({ topic }) => topic))
-  const isMain = (each: DeliveryExpectation): boolean => {
-    const { matches, missing } = compare(evidence, each)
-    return inputs.size === 0 || matches.length - missing.length >= MAIN_SHARE * matches.length
-  }
-  const within = Math.max(0, ...(plan.expect ?? []).map((each) => each.within ?? 0))
   const ofRows = stores
-    .flatMap((from) => inferFrom(evidence, from))
+    .flatMap((from) => routesFrom(evidence, from))
     .map((each) => ({ ...each, delivery: 'at-least-once' as const }))
   const ofInputs = [...inputs]
-    .flatMap((from) => inferFrom(evidence, from))
+    .flatMap((from) => routesFrom(evidence, from))
     .filter(
       ({ to, delivery }) =>
         delivery === 'exactly-once' || !ofRows.some((each) => `${each.to}` === `${to}`),
     )
   return [...ofRows, ...ofInputs]
-    .filter(isMain)
-    .map((each) => (within ? { ...each, within } : each))
+    .filter((each) => inputs.size === 0 || getsMost(evidence, each))
+    .map((each) => ({ ...each, ...withinOf(plan) }))
 }
 
 /** Requests without `to` must reach the store in which their ids arrive, or else the topic. */
-function fitRequests(evidence: ApplicationEvidence, workload: WorkloadPlan): WorkloadPlan {
+function fitRequests(
+  evidence: ApplicationEvidence,
+  wholes: readonly ApplicationEvidence[],
+  workload: WorkloadPlan,
+): WorkloadPlan {
   const { plan } = evidence
   const [params] = httpWorkloadsOf({ workloads: [workload] })
   if (params === undefined || params.to.length > 0) return workload
@@ -156,7 +205,37 @@ function fitRequests(evidence: ApplicationEvidence, workload: WorkloadPlan): Wor
   const leadingTo = (to: string): WorkloadPlan => ({ ...workload, params: { ...params, to } })
   const hasIds = (to: string): boolean =>
     compareRequests(evidence, { ...params, to }, at).accepted.some(({ isStored }) => isStored)
-  const stores = (plan.stores ?? []).map(({ name }) => name)
-  const found = [...stores, ...finalTopics(evidence), ...evidence.history.topics].find(hasIds)
+  // An application that only writes an outbox leaves the sends to another one.
+  const relayed = servesOnly(evidence.history) ? wholes.flatMap(finalTopics) : []
+  const found = [
+    ...ownStores(plan),
+    ...(plan.stores ?? []).map(({ name }) => name),
+    ...finalTopics(evidence),
+    ...evidence.history.topics,
+    ...relayed,
+  ].find(hasIds)
   return found === undefined ? workload : leadingTo(found)
+}
+
+/** Those of the first application, which gets the requests. */
+function ownStores({ stores = [], applications }: Plan): string[] {
+  const isOwn = (writer?: string): boolean => !applications?.[1] || writer === applications[0]?.name
+  return stores.flatMap(({ name, writer }) => (isOwn(writer) ? name : []))
+}
+
+/** Requests without `to` must also reach each other output that gets most of their ids, and not by way of a store. */
+function furtherOutputs(evidence: ApplicationEvidence, fit: Plan): RequestOutput[] {
+  const given = httpWorkloadsOf(evidence.plan)
+  const ofRows = (fit.expect ?? []).flatMap((each) => ('to' in each && each.from ? each.to : []))
+  const outputs = [...ownStores(fit), ...finalTopics(evidence), ...ownTopics(evidence)]
+  return httpWorkloadsOf(fit).flatMap((params, workload) =>
+    (given[workload]?.to.length === 0 ? outputs : []).flatMap((to) => {
+      if ([params.to, ofRows].flat().includes(to)) return []
+      const { accepted } = compareRequests(evidence, { ...params, to }, workload)
+      // The last ones are still on their way.
+      const due = accepted.slice(0, 1 + accepted.findLastIndex(({ isStored }) => isStored))
+      const stored = due.filter(({ isStored }) => isStored).length
+      return stored > 0 && stored >= MAIN_SHARE * due.length ? { workload, to } : []
+    }),
+  )
 }

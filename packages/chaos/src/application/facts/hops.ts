@@ -8,7 +8,7 @@ import { type Comparison, compare, type Match, outputAttempts } from './compare.
 import type { ApplicationEvidence } from './evidence.ts'
 import { exposureOf } from './exposure.ts'
 import { feedsOf } from './feed.ts'
-import { inferFrom, oneOrAll } from './infer.ts'
+import { inferFrom, inferToOwnTopics, oneOrAll } from './infer.ts'
 import { counted } from './story.ts'
 
 /** One application, as its requests show it. */
@@ -47,7 +47,9 @@ export function inferredHops(stages: readonly Stage[]): Hop[] {
   return stages.flatMap((stage) =>
     [...new Set(feedsOf(stage.evidence.plan).map(({ topic }) => topic))].flatMap((from) => {
       const before = comparisons.find(({ targets }) => targets.includes(from))
-      return inferred(stage, from, before && fieldAfter(before, from)).map((found) => {
+      const known = before && fieldAfter(before, from)
+      const all = [...inferred(stage, from, known), ...inferToOwnTopics(stage.evidence, from)]
+      return all.map((found) => {
         const expectation = withoutExcluded(stage, found, before)
         comparisons.push(compare(stage.evidence, expectation))
         return { stage, expectation }

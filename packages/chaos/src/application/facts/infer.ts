@@ -30,11 +30,14 @@ interface Route {
 /** The evidence with the expectations that its traffic supports, unless its plan has some. */
 export const withInferredExpectations: (evidence: ApplicationEvidence) => ApplicationEvidence =
   onceForEach((evidence) => {
-    const { plan, policy } = evidence
-    if (!policy.infersExpectations || (plan.expect ?? []).length > 0) return evidence
+    const { plan, isInferred } = evidence
+    if (isInferred !== undefined || plan.expect?.[0] || plan.stores) return evidence
     const fed = new Set(feedsOf(plan).map(({ topic }) => topic))
-    const expect = [...fed].flatMap((from) => inferFrom(evidence, from))
-    return { ...evidence, plan: { ...plan, expect } }
+    const expect = [...fed].flatMap((from) => [
+      ...inferFrom(evidence, from),
+      ...inferToOwnTopics(evidence, from),
+    ])
+    return { ...evidence, plan: { ...plan, expect }, isInferred: true }
   })
 
 /** Whether Kafka, or a framework such as Kafka Streams or Quix Streams, keeps this topic for itself. */
@@ -61,6 +64,37 @@ export function finalTopics({ history }: ApplicationEvidence): readonly string[]
   return [...written].filter((topic) => !read.has(topic) && !isInternalTopic(topic))
 }
 
+/** Beside another input, such a topic is written by the application when something fails, in a form of its own. */
+export function isRetryTopic(topic: string): boolean {
+  return /(^|[._-])(retry|retries|dlq|dlt|dead(?!line))/i.test(topic)
+}
+
+/** The topics that it writes and also reads, as with a listener for its own events. Others may read them too. */
+export function ownTopics({ history, plan }: ApplicationEvidence): readonly string[] {
+  const fed = feedsOf(plan).map(({ topic }) => topic)
+  const read = new Set(history.reads.map(({ topic }) => topic))
+  return [...new Set(history.sends.all.map(({ topic }) => topic))].filter(
+    (topic) =>
+      read.has(topic) && !fed.includes(topic) && !isInternalTopic(topic) && !isRetryTopic(topic),
+  )
+}
+
+/** One expectation for each of those that gets most ids. One that gets only some may hold work that is put off. */
+export function inferToOwnTopics(
+  evidence: ApplicationEvidence,
+  from: string,
+): readonly DeliveryExpectation[] {
+  return ownTopics(evidence)
+    .flatMap((topic) => inferFrom(evidence, from, undefined, [topic]))
+    .filter((each) => getsMost(evidence, each))
+}
+
+/** Whether most inputs of an expectation have their output. */
+export function getsMost(evidence: ApplicationEvidence, expectation: DeliveryExpectation): boolean {
+  const { matches, missing } = compare(evidence, expectation)
+  return matches.length - missing.length >= MAIN_SHARE * matches.length
+}
+
 /**
  * One expectation for each topic that gets every id; or one for all topics, if they share the ids among them. `known`
  * is the field with the ids, which may then repeat.
@@ -69,6 +103,7 @@ export function inferFrom(
   evidence: ApplicationEvidence,
   from: string,
   known?: string,
+  topics: readonly string[] = finalTopics(evidence),
 ): readonly DeliveryExpectation[] {
   const { logs, plan } = evidence
   const all = logs.ofTopic(from).flatMap((log) => {
@@ -84,7 +119,7 @@ export function inferFrom(
     inputs.every((it) => fieldOf(it, path) !== undefined),
   )
   const common = inputs.length < all.length && paths.find((path) => path.startsWith('value.'))
-  const outputs = finalTopics(evidence).map((to) => ({
+  const outputs = topics.map((to) => ({
     to,
     texts: logs
       .ofTopic(to)

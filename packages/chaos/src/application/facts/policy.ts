@@ -37,16 +37,23 @@ export type BatteryStep = (typeof BATTERY_STEPS)[number]
 /** The step after those of the battery, with the faults that a file lists. */
 export const FILE_STEP = 'file-faults'
 
-/** `discover`: feeds and faults follow from the traffic. `settings`: the requests are observed without faults. */
-export type RunStep = 'discover' | 'settings' | BatteryStep | typeof FILE_STEP
+/**
+ * `discover`: feeds and faults follow from the traffic. `plan`: the run ends at its plan, which lists the steps after
+ * it. `settings`: the requests are observed without faults. `timed-faults`: those of a simulation, at their very times.
+ */
+export type RunStep =
+  | 'discover'
+  | 'plan'
+  | 'settings'
+  | 'timed-faults'
+  | BatteryStep
+  | typeof FILE_STEP
 
 /** How a run is conducted and judged. */
 export interface Policy {
   readonly steps: readonly RunStep[]
   /** A file describes the application, so what it leaves out is meant to be left out. */
   readonly hasFile: boolean
-  /** The expectations follow from the traffic. What they forbid may be meant, so a violation needs more evidence. */
-  readonly infersExpectations: boolean
   /** Crashes and pauses are repeated in one window after another, which bursts of input widen. */
   readonly searches: boolean
   /** Real time: faults wait for the application, and end at the first finding. Otherwise they keep the plan's times. */
@@ -60,13 +67,19 @@ export function policyOf(
   plan: Plan,
   mode: 'battery' | 'file' | 'simulation',
   only?: RunStep,
+  isPlanOnly = false,
 ): Policy {
-  const ofFile: RunStep[] = mode !== 'battery' || plan.faults.length > 0 ? [FILE_STEP] : []
-  const all = mode === 'battery' ? [...BATTERY_STEPS, ...ofFile] : ofFile
+  const ofFile: RunStep[] = plan.faults.length > 0 ? [FILE_STEP] : []
+  const all: Record<typeof mode, RunStep[]> = {
+    battery: [...BATTERY_STEPS, ...ofFile],
+    file: [FILE_STEP],
+    simulation: ['timed-faults'],
+  }
+  const first: RunStep[] = mode === 'battery' ? ['discover'] : []
+  if (isPlanOnly) first.push('plan')
   return {
-    steps: [...(mode === 'battery' ? ['discover' as const] : []), ...(only ? [only] : all)],
+    steps: [...first, ...(only ? [only] : all[mode])],
     hasFile: mode !== 'battery',
-    infersExpectations: (plan.expect ?? []).length === 0,
     searches: plan.search ?? mode !== 'simulation',
     followsApplication: mode !== 'simulation',
   }
@@ -84,7 +97,8 @@ export function isQuick({ steps }: Policy): boolean {
 
 /** The step of `--step`. */
 export function onlyStep(policy: Policy): RunStep | undefined {
-  return isBattery(policy) && policy.steps.length === 2 ? policy.steps[1] : undefined
+  const [first, other] = policy.steps.filter((it) => it !== 'discover' && it !== 'plan')
+  return isBattery(policy) && other === undefined ? first : undefined
 }
 
 /** The end of a sentence about what the application may have printed. */

@@ -3,6 +3,7 @@
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { RunEvent, Timed } from '../tap/events.ts'
 import type { PartitionReads } from '../tap/reads.ts'
+import { servesOnly } from './accepted.ts'
 import { inputTopics } from './backlog.ts'
 import { type ApplicationEvidence, onceForEach } from './evidence.ts'
 
@@ -30,13 +31,17 @@ export function healedMs({ history, endMs }: ApplicationEvidence): number {
  * connected. Undefined until it has.
  */
 export function readyMs(evidence: ApplicationEvidence): number | undefined {
-  const { events, connectedAtMs, reads } = evidence.history
+  const { history } = evidence
+  const { events, connectedAtMs, reads } = history
   const healed = healedMs(evidence)
   // A supervisor's restarts do not earn more time.
   if (events.some(({ type, atMs }) => type === 'exited' && atMs > healed)) return healed
   const startedMs = events.findLast(({ type }) => type === 'started')?.atMs ?? 0
   const hasFetched = reads.some(({ lastRequestAtMs }) => lastRequestAtMs >= startedMs)
-  const connectedMs = connectedAtMs ?? (hasFetched ? startedMs : undefined)
+  const served = servesOnly(history) && history.http.accepted.find(({ atMs }) => atMs >= startedMs)
+  const connectedMs = served
+    ? served.endMs
+    : (connectedAtMs ?? (hasFetched ? startedMs : undefined))
   return connectedMs === undefined ? undefined : Math.max(healed, connectedMs)
 }
 

@@ -46,6 +46,8 @@ export interface RunPlan {
   /** Errors of requests that are first made under a fault add to both. */
   readonly trials: number
   readonly estimatedMs: number
+  /** Why no pass is possible, in a run whose faults go on since the requests show a risk that they may bring about. */
+  readonly obstacles: readonly string[]
   /** What the world adds, such as the `--stored` that is equal to a table which it has found. */
   readonly lines: readonly string[]
 }

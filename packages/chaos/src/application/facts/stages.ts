@@ -56,7 +56,6 @@ export function stagesOf(wholes: readonly ApplicationEvidence[]): Stages {
   const stages = withStores(
     wholes.map((each) => stageOf(each, wholes)),
     whole,
-    stated,
   )
   const routed = stated.filter(({ from }) => from !== undefined)
   const ordered = stopOrder(stages, ({ evidence }) => evidence.history).flat()
@@ -65,7 +64,7 @@ export function stagesOf(wholes: readonly ApplicationEvidence[]): Stages {
     routed.length > 0 ? ways.flatMap(({ hops }) => hops) : inferredHops(ordered)
   const checked = checkedByCommands(stages)
   const evidenceOf = (stage: Stage, at: number): ApplicationEvidence => {
-    const { plan, history, policy } = stage.evidence
+    const { plan, history } = stage.evidence
     const isOwn = (each: Expectation): boolean =>
       'command' in each
         ? checked.includes(stage)
@@ -76,12 +75,12 @@ export function stagesOf(wholes: readonly ApplicationEvidence[]): Stages {
               isTo(each, it),
             )
     const given = all.filter(isOwn)
-    const infersExpectations = routed.length + given.length === 0
-    const derived = hops.filter((hop) => hop.stage === stage && (infersExpectations || routed[0]))
+    const isInferred = routed.length + given.length === 0
+    const derived = hops.filter((hop) => hop.stage === stage && (isInferred || routed[0]))
     const expect = [...derived.map(({ expectation }) => expectation), ...given]
     return {
       ...stage.evidence,
-      policy: { ...policy, infersExpectations },
+      isInferred,
       plan: {
         ...plan,
         instances: plan.applications?.[at]?.instances ?? 1,
@@ -129,11 +128,8 @@ export function stageOf(own: ApplicationEvidence, wholes: readonly ApplicationEv
 }
 
 /** A store is written by the applications that a command would check, and read by those that send its records. */
-function withStores(
-  stages: readonly Stage[],
-  { plan }: ApplicationEvidence,
-  stated: readonly DeliveryExpectation[],
-): readonly Stage[] {
+function withStores(stages: readonly Stage[], { plan }: ApplicationEvidence): readonly Stage[] {
+  const deliveries = (plan.expect ?? []).filter((each) => 'to' in each)
   const writers = checkedByCommands(stages)
   const isWriter = (stage: Stage, at: number, store: string): boolean => {
     const { writer } = plan.stores?.find(({ name }) => name === store) ?? {}
@@ -144,7 +140,7 @@ function withStores(
     ...stage,
     reads: new Set([
       ...stage.reads,
-      ...stated.flatMap((each) =>
+      ...deliveries.flatMap((each) =>
         isStore(each.from) && stage.writes.some((topic) => isTo(each, topic)) ? each.from : [],
       ),
     ]),

@@ -88,6 +88,11 @@ export interface TotalHop {
   readonly rows: readonly TotalRow[]
 }
 
+/** That of the total at this position of the plan. */
+export function totalName(at: number): string {
+  return at === 0 ? 'the total' : `total ${at + 1}`
+}
+
 /** The inputs of a run. Each of `wholes` has the history of one application. */
 export function addendsOf(wholes: readonly ApplicationEvidence[]): Addend[] {
   const [first] = wholes

@@ -2,6 +2,7 @@
 
 import { faultKinds, isServiceFault } from '../../faults/index.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
+import { servesOnly } from './accepted.ts'
 import { type Disturbance, disturbancesOf } from './exposure.ts'
 
 /** A fault meets the traffic from so long before it until so long after it, when held requests are let through. */
@@ -19,6 +20,7 @@ export function unmetFaults(history: ApplicationHistory): readonly string[] {
     const [startMs, endMs] = [fromMs - MET_MS.before, toMs + MET_MS.after]
     const isInTime = ({ atMs }: { readonly atMs: number }): boolean =>
       atMs >= startMs && atMs <= endMs
+    if (servesOnly(history)) return history.http.accepted.some(isInTime)
     const { fetched, sent } = history.activity.between(startMs, endMs)
     if (
       fetched + sent > 0 ||

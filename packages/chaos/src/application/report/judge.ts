@@ -5,6 +5,7 @@ import { compileScenario, readScenario, ScenarioError } from '../../scenario/ind
 import { findingsOf } from '../checks/all.ts'
 import { doubtsOf, hintsOf, uncheckedOf } from '../checks/doubts.ts'
 import type { ApplicationFinding, HarnessResults } from '../checks/finding.ts'
+import { ledgerOf } from '../checks/ledger/ledger.ts'
 import { fittingExpectations } from '../checks/output-missing.ts'
 import { uncheckedByTotals } from '../checks/total-wrong.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
@@ -12,13 +13,15 @@ import { withInferredExpectations } from '../facts/infer.ts'
 import { FILE_STEP, isBattery, unlessGiven } from '../facts/policy.ts'
 import { gapsOf } from '../facts/trials.ts'
 import { COMMAND, suggestedScenario } from './suggested-scenario.ts'
+import type { Verdict } from './verdict.ts'
+import { verdictOf } from './verdict.ts'
 
 /** Begins a suggested file that does not decide the run as it is. */
 export const DRAFT_MARK = '# This file does not decide the run yet:'
 
 /** The result of the checks. */
 export interface Judgement {
-  readonly verdict: 'passed' | 'violated' | 'inconclusive'
+  readonly verdict: Verdict
   /** Violations first. */
   readonly findings: readonly ApplicationFinding[]
   /** Why a run without violations proves nothing. */
@@ -47,11 +50,15 @@ export function judge(
     )
   const notes = all.filter((each) => each.severity === 'note' && (each.isAccepted || !isTold(each)))
   const findings = [...violations, ...notes]
-  if (violations.length > 0)
-    return { verdict: 'violated', findings, inconclusive: [], unchecked: [] }
-  const doubts = doubtsOf(evidence, harness, notes)
-  const inconclusive = [...new Set(doubts.map(({ reason }) => reason))]
-  if (inconclusive.length === 0) {
+  const { trials = [], isPlanOnly = false } = harness
+  const doubts = violations[0] || isPlanOnly ? [] : doubtsOf(evidence, harness, notes)
+  const { verdict, reasons: inconclusive } = verdictOf({
+    ...{ ledger: ledgerOf(evidence), trials, findings: all, isPlanOnly },
+    doubts: doubts.map(({ reason }) => reason),
+  })
+  if (verdict === 'violated' || verdict === 'planned')
+    return { verdict, findings, inconclusive: [], unchecked: [] }
+  if (verdict === 'passed') {
     const untried = (harness.windows ?? []).filter(({ tried }) => tried === 0).length
     const longer = `; give the faults more time${unlessGiven(evidence.policy, '--time', ' with --time')}`
     const windows = untried === 0 ? [] : [`${untried} of the windows for a crash${longer}`]
@@ -67,12 +74,12 @@ export function judge(
       ...windows,
       ...errors,
     ]
-    return { verdict: 'passed', findings, inconclusive, unchecked }
+    return { verdict, findings, inconclusive, unchecked }
   }
   const delivery = fittingExpectations(evidence)
   const scenario = suggestedScenario(evidence, { doubts, delivery, written: harness.scenario })
   return {
-    verdict: 'inconclusive',
+    verdict,
     findings,
     inconclusive: [...new Set([...inconclusive, ...hintsOf(evidence, doubts)])],
     unchecked: [],
@@ -93,21 +100,16 @@ function checked(evidence: ApplicationEvidence, harness: HarnessResults, scenari
   }
   if (expect.some((each) => 'command' in each && each.command === COMMAND))
     return draft(`${COMMAND} has to be written`)
-  const policy = {
-    ...evidence.policy,
-    steps: [FILE_STEP] as const,
-    hasFile: true,
-    infersExpectations: expect.length === 0,
-  }
+  const { isInferred: _, ...seen } = evidence
   const again = withInferredExpectations({
-    ...evidence,
+    ...seen,
     plan: { ...evidence.plan, expect },
-    policy,
+    policy: { ...evidence.policy, steps: [FILE_STEP], hasFile: true },
   })
   const all = findingsOf(again, harness)
   if (all.some(({ severity }) => severity === 'violation')) return scenario
   // The faults of the battery are not those of the file.
-  const ofFile = isBattery(evidence.policy) ? { ...harness, trials: [] } : harness
+  const ofFile = { ...harness, foreseen: [], ...(isBattery(evidence.policy) && { trials: [] }) }
   // Only another run can show what more time, or other moments for the faults, settle.
   const left = doubtsOf(again, ofFile, all).find(({ needs = 'expect' }) => needs === 'expect')
   return left === undefined ? scenario : draft(left.reason)

@@ -3,6 +3,7 @@
 import type { ApplicationFinding } from '../checks/finding.ts'
 import { seconds } from '../facts/story.ts'
 import { conclusiveCase, escaped, type JunitCase, junitXml } from './junit.ts'
+import { planLines } from './plan-text.ts'
 import type { ApplicationReport } from './report.ts'
 import { CHART_STYLE, chartHtml } from './report-chart.ts'
 import {
@@ -91,9 +92,12 @@ export function reportHtml(report: ApplicationReport): string {
     report.scenario === undefined
       ? ''
       : `<p>${scenarioIntroduction(report.scenario)}</p><pre>${escaped(report.scenario)}</pre>`,
+    ...report.findings.map((each) => findingHtml(each, report)),
+    report.plan === undefined
+      ? ''
+      : `<h2>Plan</h2><pre>${escaped(planLines({ ...report.plan, unfollowed: report.unfollowed }).join('\n'))}</pre>`,
     table([...subjectRows(report), ['records', trafficLine(report)], ['seed', report.seed]]),
     chartHtml(report),
-    ...report.findings.map((each) => findingHtml(each, report)),
     section(
       'Checks',
       checks.map(({ status, title }) => [status, title, status]),

@@ -8,6 +8,7 @@ import { counted, firstOf, seconds } from '../facts/story.ts'
 import type { Trial } from '../facts/trials.ts'
 import { whereText } from '../facts/where.ts'
 import { DRAFT_MARK } from './judge.ts'
+import { planLines } from './plan-text.ts'
 import type { ApplicationReport } from './report.ts'
 
 /** The `where` that one application takes over from another lists ids. */
@@ -179,10 +180,15 @@ export function recordLine(record: ApplicationFinding['record']): string[] {
 export function verdictLine(report: ApplicationReport): string {
   const violations = report.findings.filter(({ severity }) => severity === 'violation')
   const count = violations.length > 0 ? `, ${counted(violations.length, 'violation')}` : ''
-  const { verdict, untried } = report
-  const gaps =
-    verdict === 'passed' && untried.length > 0 ? `; not tried: ${untried.join('; ')}` : ''
-  return `${verdict.toUpperCase()}  ${report.name}${count}, ${seconds(report.durationMs)}${gaps}`
+  const { verdict, untried, unfollowed } = report
+  const gaps = [
+    ...(unfollowed[0]
+      ? [`; not followed: ${unfollowed.map(({ output }) => output).join(', ')}`]
+      : []),
+    ...(untried[0] && verdict === 'passed' ? [`; not tried: ${untried.join('; ')}`] : []),
+  ]
+  const limits = verdict === 'passed' || verdict === 'planned' ? gaps.join('') : ''
+  return `${verdict.toUpperCase()}  ${report.name}${count}, ${seconds(report.durationMs)}${limits}`
 }
 
 /** What was tried, and where the time went: a row for each step, and one for those of each reason that do not apply. */
@@ -211,26 +217,29 @@ export function trialRows({
   return [...timed, ...(steps[0] ? [['not reached', firstOf(steps)] as const] : []), ...reasons]
 }
 
-/** The card, the findings, the verdict. With `isBrief`, without the errors of requests and the battery's faults. */
+/**
+ * The findings or the doubts, then the plan and the tables, and last the verdict. With `isBrief`, without the errors of
+ * requests and the battery's faults.
+ */
 export function reportLines(
   report: ApplicationReport,
   { isBrief = false, commandWith }: { isBrief?: boolean; commandWith?: CommandWith } = {},
 ): string[] {
   const width = Math.max(0, ...[...report.faults, ...report.windows].map(({ name }) => name.length))
-  const findings = report.findings.flatMap((finding) => {
+  const findings = report.findings.map((finding) => {
     const details = findingLines(finding)
     // A note does not need its story, but the output of a process that failed may matter.
     const shown =
       finding.severity === 'note' && finding.remedy && !finding.output ? details.slice(-1) : details
     return [
-      '',
       headlineOf(finding),
       ...[...shown, ...nextSteps(finding, report, commandWith)].map((line) => `  ${line}`),
     ]
   })
   const trials = trialRows(report)
   const stepWidth = Math.max(0, ...trials.map(([name]) => name.length))
-  return [
+  const plan = report.plan ? planLines({ ...report.plan, unfollowed: report.unfollowed }) : []
+  const tables = [
     ...(trials[0] ? [`${'step'.padEnd(stepWidth)}     time  trials done`] : []),
     ...trials.map(([name, text]) => `${name.padEnd(stepWidth)}  ${text}`),
     ...(trials[0] ? [''] : []),
@@ -247,11 +256,19 @@ export function reportLines(
     `records   ${trafficLine(report)}`,
     '',
     ...report.checks.map(({ status, title }) => `${status.padEnd(8)}  ${title}`),
+  ]
+  const done = report.trials.filter(({ state }) => state === 'done').length
+  const passed = `no violation was found${done > 0 ? ` in ${counted(done, 'trial')}` : ''}`
+  const parts = [
+    report.verdict === 'passed' ? [passed] : report.inconclusive,
     ...findings,
-    '',
+    plan,
+    report.verdict === 'planned' ? [] : tables,
+  ]
+  return [
+    ...parts.flatMap((lines) => (lines.length > 0 ? [...lines, ''] : [])),
     ...report.unchecked.map((each) => `not checked: ${each}`),
-    ...report.inconclusive,
-    ...scenarioLines(report.scenario),
+    ...scenarioLines(report.scenario).slice(1),
     verdictLine(report),
   ]
 }

@@ -15,6 +15,7 @@ import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf } from '../facts/exposure.ts'
 import { withInferredExpectations } from '../facts/infer.ts'
 import { FILE_STEP, isQuick } from '../facts/policy.ts'
+import type { RunPlan, Unfollowed } from '../facts/run-plan.ts'
 import { type Sample, samplesOf } from '../facts/samples.ts'
 import { eventText } from '../facts/story.ts'
 import { measureText } from '../facts/totals.ts'
@@ -68,6 +69,10 @@ export interface ApplicationReport extends Judgement {
   readonly trials: readonly Trial[]
   /** The kinds of failure, or of output, that the run could not try at all. */
   readonly untried: readonly string[]
+  /** What the run without faults has shown. Absent if there was none, as with `--quick`. */
+  readonly plan?: RunPlan
+  /** The outputs that were seen at any time of the run, and in which a loss would have gone unnoticed. */
+  readonly unfollowed: readonly Unfollowed[]
   /** Where the time went: the start, the run without faults, each step, and the wait after healing. */
   readonly times: readonly { readonly step: string; readonly ms: number }[]
   /** What each total adds up, if there are any. */
@@ -131,6 +136,8 @@ export function reportOf(
     ledger: ledgerSummary(evidence),
     trials: harness.trials ?? [],
     untried: [...gapsOf(harness.trials ?? []), ...(isOutputUnchecked(evidence) ? [NO_OUTPUT] : [])],
+    ...(harness.runPlan && { plan: harness.runPlan }),
+    unfollowed: harness.unfollowed ?? [],
     times: timesOf(evidence),
     ...(totals[0] && { totals }),
     checks: checksOf(evidence.policy).flatMap(

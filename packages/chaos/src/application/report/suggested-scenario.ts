@@ -108,7 +108,7 @@ export function suggestedScenario(
       isIdle && 'Name the topic that the application reads.',
     ],
     expect: [
-      evidence.policy.infersExpectations &&
+      evidence.isInferred &&
         ledgerOf(evidence).records.some((each) => swapsOf(each).length > 0) &&
         'The application changed the order. If it must not, write ordered: true, or ordered: key.',
       expect.some((each) => 'command' in each && each.command === COMMAND) &&
@@ -138,9 +138,8 @@ function expectationsOf(
   evidence: ApplicationEvidence,
   delivery: readonly DeliveryExpectation[],
 ): readonly object[] {
-  const { plan, policy } = evidence
-  if (!policy.infersExpectations)
-    return [...delivery, ...(plan.expect ?? []).filter((each) => 'command' in each)]
+  const { plan, isInferred } = evidence
+  if (!isInferred) return [...delivery, ...(plan.expect ?? []).filter((each) => 'command' in each)]
   if (httpWorkloadsOf(plan).length > 0 && feedsOf(plan).length === 0) return []
   const { inputs, outputs } = untracedTopics(evidence)
   const isSilent = outputs.length + outputTopics(plan).length === 0

@@ -4,6 +4,7 @@ import type { Plan } from '../../plan/plan.ts'
 import { traceOf } from '../checks/explain-output.ts'
 import type { ApplicationFinding, HarnessResults } from '../checks/finding.ts'
 import { ledgerOf } from '../checks/ledger/ledger.ts'
+import { servesOnly } from '../facts/accepted.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf } from '../facts/exposure.ts'
 import { samplesOf } from '../facts/samples.ts'
@@ -11,9 +12,9 @@ import { hasCommands } from '../facts/stages.ts'
 import { eventText } from '../facts/story.ts'
 import type { Step } from '../tap/events.ts'
 import { type ApplicationReport, type CheckOutcome, reportOf } from './report.ts'
+import { worstOf } from './verdict.ts'
 
 /** The first that any application has is that of the run. */
-const VERDICTS = ['violated', 'inconclusive', 'passed'] as const
 const STATUSES = ['violated', 'noted', 'passed', 'skipped'] as const
 
 /** What there is to judge of one application. */
@@ -41,7 +42,7 @@ export function systemReport(plan: Plan, judged: readonly Judged[]): Application
   if (first === undefined) throw new Error('a run has at least one application')
   if (plan.applications === undefined) return first.report
   const reports = parts.map(({ report }) => report)
-  const verdict = VERDICTS.find((it) => reports.some((each) => each.verdict === it)) ?? 'passed'
+  const verdict = worstOf(reports.map((each) => each.verdict))
   const findings = parts.flatMap((part) => part.report.findings.map((it) => told(it, part, parts)))
   const durationMs = Math.max(...reports.map((each) => each.durationMs))
   const samples = parts.map(({ evidence }) => samplesOf({ ...evidence, endMs: durationMs }))
@@ -166,6 +167,9 @@ function told(finding: ApplicationFinding, part: Part, parts: readonly Part[]): 
   const events = new Set(evidence.history.events.map(eventText))
   const own = finding.story.map((step) => (events.has(step.text) ? step : by(name, step)))
   const story = [...stepsBefore(finding.record, part, parts), ...own]
+  // Without the rows of the outbox, nothing tells a loss of its writer from one of its relay.
+  if (finding.check === 'request-lost' && servesOnly(evidence.history) && !evidence.plan.stores)
+    return { ...finding, story }
   if (finding.check !== 'command-failed') return { ...finding, application: name, story }
   // A command knows only the store. Its records may have been lost or doubled before, or belong to another store.
   const { record, remedy: _, ...bare } = finding

@@ -129,7 +129,7 @@ export interface RunWorld extends ApplicationWorld, FaultWorld {
   ): Promise<FoundStores | undefined>
   /** Shows the plan, once, before any fault. */
   planned?(plan: RunPlan): void
-  /** Shows how far the faults have come, before each trial. */
+  /** Shows how far the faults have come, once a second. */
   progressed?(progress: TrialProgress): void
   /** Shows an event. */
   told?(event: RunEvent): void

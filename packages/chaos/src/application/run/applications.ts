@@ -2,6 +2,7 @@
 
 import { faultKind, isServiceFault } from '../../faults/index.ts'
 import type { Plan, PlannedFault } from '../../plan/plan.ts'
+import { servesOnly } from '../facts/accepted.ts'
 import { judgedTopics } from '../facts/backlog.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { weakSends } from '../facts/fault-purpose.ts'
@@ -78,7 +79,7 @@ export class Applications {
   hadTraffic(fromMs: number, toMs: number): boolean {
     return this.#running.every(({ context }) => {
       const { fetched, sent } = context.history.activity.between(fromMs, toMs)
-      return fetched + sent > 0
+      return fetched + sent > 0 || servesOnly(context.history)
     })
   }
 
@@ -127,6 +128,12 @@ export class Applications {
       // Only its requests show which topics are its own.
       const { history, waits } = runner.context
       const isRead = (): boolean => fed.every((topic) => this.#readerOf(topic))
+      if (runner.requests.isUsed) {
+        // It may only write an outbox, whose records another application sends.
+        const isAnySending = (): boolean => this.#histories.some((it) => it.sends.counts.sent > 0)
+        await waits.until(() => isAnySending() || !!history.reads[0] || !!this.exit, ms)
+        if (servesOnly(history) && history.groups.size + history.reads.length === 0) return true
+      }
       if (await runner.awaitTraffic([], ms)) {
         await waits.until(() => isRead() || this.exit !== undefined, Math.min(ms, OTHERS_MS))
         await runner.awaitTraffic([...new Set(history.reads.map(({ topic }) => topic))], 0)
@@ -158,9 +165,7 @@ export class Applications {
   ): ApplicationEvidence[] {
     for (const { feeds } of this.runners) feeds.recordInput()
     return this.runners.map((runner) => {
-      const { context } = runner
-      // A store that the world has found is expected like one that the user has named.
-      const policy = plan.stores ? { ...runner.policy, infersExpectations: false } : runner.policy
+      const { context, policy } = runner
       return { plan, history: context.history, logs, endMs: endOf(runner), policy }
     })
   }

@@ -3,11 +3,12 @@
 import type { Plan } from '../../plan/plan.ts'
 import { inputsWithoutOutput, ledgerOf } from '../checks/ledger/ledger.ts'
 import { awaitsRequests, whyUnconnected, whyUnjudgeable } from '../checks/unjudgeable.ts'
-import { fedCount } from '../facts/backlog.ts'
+import { servesOnly } from '../facts/accepted.ts'
+import { fedCount, outputTopics } from '../facts/backlog.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { feedsOf } from '../facts/feed.ts'
 import { fitted, needsFit } from '../facts/fit.ts'
-import { finalTopics } from '../facts/infer.ts'
+import { finalTopics, ownTopics } from '../facts/infer.ts'
 import type { FoundStores } from '../facts/run-plan.ts'
 import { stopOrder } from '../facts/stages.ts'
 import type { StoredRecord } from '../tap/final-logs.ts'
@@ -60,7 +61,8 @@ export interface Shown {
 
 /** Whether an application has yet to get to the records that another one, or a request, has made for it. */
 function isStarting({ history, logs, plan }: ApplicationEvidence): boolean {
-  const isIdle = plan.applications !== undefined && history.topics.length === 0
+  const isIdle =
+    plan.applications !== undefined && history.topics.length === 0 && !servesOnly(history)
   const isUnread = history.reads.some((it) => it.fetchedEnd === 0 && logs.of(it)?.records[0])
   const { fetched, commits } = history.counts
   // A busy machine may take long over the first records that requests have made.
@@ -93,10 +95,13 @@ export async function awaitOutput(
     const writers = seen.filter((_, at) =>
       given.stores?.some(({ writer }) => writer === applications.runners[at]?.name),
     )
-    const finals = writers.flatMap(finalTopics)
+    // One that sends without any input may be the relay of an outbox.
+    const relays = seen.filter(({ history }) => !history.reads[0] && !history.http.accepted[0])
+    const senders = writers[0] ? new Set([...writers, ...relays]) : []
+    const finals = [...senders].flatMap((each) => [...finalTopics(each), ...ownTopics(each)])
     const { plan, logs } = evidence
     // The way of a record through several applications is known only at the end.
-    const isAsked = plan.applications === undefined || plan.stores !== undefined
+    const isAsked = !plan.applications || plan.stores !== undefined || servesOnly(history)
     shown = { plan, unjudgeable: isAsked ? whyUnjudgeable(evidence) : undefined }
     if (logs.all.some(({ problem }) => problem !== undefined && !NO_TABLE.test(problem))) break
     const hops = ledgerOf(evidence).records
@@ -113,9 +118,10 @@ export async function awaitOutput(
       !plan.stores ||
       (hops.every((hop) => !isFed || inputsWithoutOutput(hop).length === 0) &&
         (finals.length > 0 || writers.length === 0) &&
-        finals.every((topic) => hops.some((it) => it.comparison.targets.includes(topic))))
+        finals.every((topic) => outputTopics(plan).includes(topic)))
     const fedMs = finals.length > 0 ? QUIET_MS.end : QUIET_MS.batch
-    const restMs = isFed ? fedMs : REQUESTS_MS.max
+    const isOfRecords = isFed || (writers[0] && !writers.includes(first))
+    const restMs = isOfRecords ? fedMs : REQUESTS_MS.max
     const isEarly = !isFed && quietMs < REQUESTS_MS.min
     if (!shown.unjudgeable && !isEarly && (isWhole || quietMs >= Math.max(restMs, withinMs))) break
     if (quietMs >= Math.max(withinMs, isFed ? QUIET_MS.end : REQUESTS_MS.max)) break
@@ -145,7 +151,7 @@ export async function withWriters(
   const order = stopOrder(applications.runners, (each) => each.context.history).flat()
   const names = (plan.stores ?? []).map(({ name }) => name)
   const canFreeze = world.missingSignals?.SIGSTOP === undefined
-  const usual = order.at(canFreeze || requests.isUsed ? 0 : -1)?.name
+  const usual = (canFreeze ? order[0] : requests.isUsed ? runner : order.at(-1))?.name
   const writers = new Map(names.map((name) => [name, usual]))
   for (const { name, instances } of canFreeze ? order.slice(1) : []) {
     for (const { process } of instances.running) process.pause(2 * FROZEN_MS)

@@ -4,7 +4,7 @@ import type { RequestSet } from '../../faults/application/survivable-errors.ts'
 import { type Aim, FEED_WORKLOAD } from '../../plan/application.ts'
 import type { FaultWords, ScenarioFault, ScenarioWorkload } from '../../scenario/scenario.ts'
 import { weakSends } from '../facts/fault-purpose.ts'
-import { isInternalTopic, mainOutput } from '../facts/infer.ts'
+import { isInternalTopic, isRetryTopic, mainOutput } from '../facts/infer.ts'
 import { BATTERY_STEPS, type BatteryStep, type RunStep } from '../facts/policy.ts'
 import type { Trial } from '../facts/trials.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
@@ -19,8 +19,6 @@ const USUAL_TIME_MS = 110_000
 const BLIND_CRASHES = 12
 /** A crash that is run alone is repeated, since not each one finds what it can. */
 const STEP_REPEATS = 3
-/** Beside another input, these are written by the application when something fails, in a form of its own. */
-const RETRY_TOPICS = /(^|[._-])(retry|retries|dlq|dlt|dead(?!line))/i
 /** One a second, at the default rate. */
 const ABORTED_EVERY = 10
 
@@ -95,7 +93,7 @@ export function batteryFeeds(
   const read = [...new Set(history.reads.map(({ topic }) => topic))].filter(
     (topic) => !isInternalTopic(topic),
   )
-  const inputs = read.filter((topic) => !RETRY_TOPICS.test(topic))
+  const inputs = read.filter((topic) => !isRetryTopic(topic))
   const found = (inputs.length > 0 ? inputs : read).filter((topic) => !taken.has(topic))
   return [...given, ...found.map((topic) => ({ kind: FEED_WORKLOAD, params: { topic } }))]
 }

@@ -3,12 +3,15 @@
 
 import type { Plan } from '../../plan/plan.ts'
 import type { ScenarioFault } from '../../scenario/scenario.ts'
+import { foreseenDoubts } from '../checks/doubts.ts'
 import type { Occasion } from '../checks/ledger/total-fates.ts'
 import { whyUnconnected } from '../checks/unjudgeable.ts'
 import { httpWorkloadsOf } from '../facts/accepted.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { feedsOf } from '../facts/feed.ts'
+import { unfollowedOf } from '../facts/outputs.ts'
 import { FILE_STEP, isBattery, isQuick, type Policy } from '../facts/policy.ts'
+import type { RunPlan } from '../facts/run-plan.ts'
 import { hasCommands, type Stages, stagesOf, stopOrder } from '../facts/stages.ts'
 import type { Judged } from '../report/system-report.ts'
 import { restartAcceptedStalls } from './accepted-stalls.ts'
@@ -25,7 +28,17 @@ import {
   whyEnded,
 } from './fault-outcomes.ts'
 import { FaultSchedule, patienceOf } from './fault-schedule.ts'
-import { COMMIT_MS, prepareFeeds, runWithoutFaults, SETTLE_MS } from './first-inputs.ts'
+import type { Baseline, RunParts } from './first-inputs.ts'
+import {
+  COMMIT_MS,
+  feedFromTraffic,
+  prepareFeeds,
+  runWithoutFaults,
+  SETTLE_MS,
+} from './first-inputs.ts'
+import type { Stretch } from './forecast.ts'
+import { batteryStretches, progressAt } from './forecast.ts'
+import { lookAtApplications, runPlanOf, seenOf, showsRisk } from './planning.ts'
 import { injectRemainingErrors } from './remaining-errors.ts'
 import { type Phase, type PhaseEnd, RunMachine } from './run-machine.ts'
 import { ApplicationRunner } from './runner.ts'
@@ -39,6 +52,7 @@ const OUTPUT_MS = 3_000
 const FEED_MS = 60_000
 /** A command of `expect` is a process, and may query a database. */
 const COMMANDS_EVERY_MS = 3_000
+const PROGRESS_MS = 1_000
 /** A fault of the battery may be tried three times, and wait for a start or a group each time. */
 const MOMENT_PATIENCES = 4
 const DONE = { type: 'done' } as const
@@ -64,6 +78,10 @@ class Run {
   #file: Scheduled | undefined
   /** The last faults that have begun, and when they end as planned. */
   #last: Occasion & { readonly endMs?: number } = { step: undefined, application: undefined }
+  #shown: Baseline | undefined
+  #runPlan: RunPlan | undefined
+  /** The position among the stretches of the faults that act. */
+  #stretch = 0
   #judged: readonly Judged[] = []
 
   constructor(world: RunWorld, policy: Policy) {
@@ -100,6 +118,8 @@ class Run {
       if (phase.name === 'start') return await this.#start()
       if (phase.name === 'observe') return await this.#observe()
       if (phase.name === 'baseline') return await this.#baseline()
+      if (phase.name === 'plan') return await this.#showPlan()
+      if (phase.name === 'timed-faults') return await this.#timedFaults()
       return await (phase.name === 'file-faults' ? this.#fileFaults() : this.#heal())
     }
     const stuckMs = await this.#atMoment(phase.name, phase.at)
@@ -159,32 +179,83 @@ class Run {
     return DONE
   }
 
-  /** Up to the first fault. */
+  get #parts(): RunParts {
+    return {
+      world: this.#world,
+      runner: this.#runner,
+      watcher: this.#watcher,
+      totals: this.#totals,
+    }
+  }
+
+  #scheduled(plan: Plan, entries: readonly ScenarioFault[] = []): Scheduled {
+    return { plan, entries, schedule: new FaultSchedule(this.#runner, plan, this.#world) }
+  }
+
+  /** The run without faults. */
   async #baseline(): Promise<PhaseEnd> {
-    const [world, runner, watcher] = [this.#world, this.#runner, this.#watcher]
-    const { policy, context } = runner
-    const shown = await runWithoutFaults(
-      { world, runner, watcher, totals: this.#totals },
-      this.#plan,
-    )
-    const { plan, battery, end } = shown
+    const world = this.#world
+    this.#shown = await runWithoutFaults(this.#parts, this.#plan)
+    const { plan, end } = this.#shown
     this.#plan = plan
-    const scheduled = (own: Plan, entries: readonly ScenarioFault[] = []): Scheduled => ({
-      ...{ plan: own, entries, schedule: new FaultSchedule(runner, own, world) },
-    })
-    if (policy.steps.includes(FILE_STEP))
-      this.#file = scheduled(plan, world.written?.scenario.faults)
-    if (end !== undefined) return end
+    if (this.#runner.policy.steps.includes(FILE_STEP))
+      this.#file = this.#scheduled(plan, world.written?.scenario.faults)
+    return end ?? DONE
+  }
+
+  /** Shows what the run without faults has shown, and decides whether the faults begin. */
+  async #showPlan(): Promise<PhaseEnd> {
+    const [world, shown, { runners }] = [this.#world, this.#shown, this.#applications]
+    if (shown === undefined) return DONE
+    const isEnded = shown.end !== undefined
+    // A file with faults of its own has said what it wants to see.
+    const isAsked = shown.battery !== undefined && !this.#isDecided()
+    // Logs that cannot be read fail the run at its end, with their cause.
+    const seen = await lookAtApplications(this.#parts, shown.plan, isAsked).catch(() => [])
+    const doubts = isAsked ? seen.flatMap(({ evidence }) => foreseenDoubts(evidence)) : []
+    const isPlanOnly = this.#runner.policy.steps.includes('plan')
+    const isHopeless = doubts.length > 0 && (isPlanOnly || !seen.some(showsRisk))
+    const stretches = isEnded || isHopeless ? [] : this.#stretches(0)
+    this.#runPlan = runPlanOf(shown, runners, seen, stretches, isHopeless ? [] : doubts)
+    world.planned?.(this.#runPlan)
+    if (isEnded) return DONE
+    return isHopeless || isPlanOnly ? { type: 'planned', doubts } : this.#beginFaults(shown)
+  }
+
+  /** The faults of a file count as done by their time, of which `fileMs` have passed. */
+  #stretches(fileMs: number): Stretch[] {
+    const { battery } = this.#shown ?? {}
+    const [trials, ms] = [this.#file?.entries.length ?? 0, this.#file?.plan.troubleMs ?? 0]
+    const done = trials * Math.min(1, fileMs / Math.max(1, ms))
+    return [
+      ...(battery ? batteryStretches(battery, this.#applications.runners) : []),
+      ...(trials > 0 ? [{ step: FILE_STEP, trials, ms, done }] : []),
+    ]
+  }
+
+  async #showProgress(): Promise<void> {
+    const [world, { waits }] = [this.#world, this.#runner.context]
+    const beginMs = world.nowMs
+    while ((await waits.sleep(PROGRESS_MS)) && this.#machine.phase.name !== 'heal') {
+      const { endMs = Infinity } = this.#last
+      const fileMs = Math.max(0, (this.#file?.plan.troubleMs ?? 0) - (endMs - world.nowMs))
+      const progress = progressAt(this.#stretches(fileMs), this.#stretch, world.nowMs - beginMs)
+      if (progress.trials > 0) world.progressed?.(progress)
+    }
+  }
+
+  #beginFaults({ plan, battery }: Baseline): PhaseEnd {
+    const [world, watcher, { context }] = [this.#world, this.#watcher, this.#runner]
     this.#battery = battery && {
       ...battery,
-      ...scheduled(withBattery(world, plan, battery), battery.faults),
+      ...this.#scheduled(withBattery(world, plan, battery), battery.faults),
     }
     this.#plan = { ...plan, faults: this.#schedules.flatMap((each) => each.plan.faults) }
-    if (!policy.followsApplication) return DONE
     if (this.#isDecided()) return { type: 'decided' }
+    if (world.progressed) this.#showProgress().catch(world.failed)
     const troubleMs = this.#schedules.reduce((sum, each) => sum + each.plan.troubleMs, 0)
     for (const each of this.#applications.runners) {
-      each.feeds.run(isBattery(policy), battery ? Infinity : troubleMs).catch(world.failed)
+      each.feeds.run(battery !== undefined, battery ? Infinity : troubleMs).catch(world.failed)
       if (plan.accept !== undefined) restartAcceptedStalls(each, plan).catch(world.failed)
     }
     if (battery && this.#applications.runners[1])
@@ -231,6 +302,7 @@ class Run {
       return await battery.schedule.recoverFrom(atMs, 1_000 * seconds, signal)
     if (phase === 'compare')
       return void (await this.#compareTotals(() => this.#watcher.wholes(this.#plan)))
+    this.#stretch = at
     if (step !== this.#last.step) this.#applications.note({ type: 'step', name: step })
     this.#last = { step, application: applications[1] ? undefined : applications[0] }
     const [startMs, patienceMs] = [world.nowMs, patienceOf(this.#plan)]
@@ -254,19 +326,30 @@ class Run {
   }
 
   async #fileFaults(): Promise<PhaseEnd> {
-    const [world, { faults, policy, context }] = [this.#world, this.#runner]
+    const [world, { context }] = [this.#world, this.#runner]
     if (this.#file === undefined) return DONE
     const { schedule, plan } = this.#file
-    const step = isBattery(policy) ? FILE_STEP : undefined
+    const step = this.#battery && FILE_STEP
+    this.#stretch = this.#battery?.moments.length ?? 0
     this.#last = { step, application: undefined, endMs: world.nowMs + plan.troubleMs }
     if (step !== undefined) this.#applications.note({ type: 'step' })
-    // A fault that names no moment acts before healing, aimed or not.
-    if (!policy.followsApplication) world.later(plan.troubleMs - 1, () => faults.close())
     schedule.begin()
     await context.waits.sleep(plan.troubleMs, this.#decided.signal)
-    if (policy.followsApplication)
-      await schedule.awaitOverdue(world.startMs, () => this.#isDecided())
-    return this.#isDecided() && policy.followsApplication ? { type: 'decided' } : DONE
+    await schedule.awaitOverdue(world.startMs, () => this.#isDecided())
+    return this.#isDecided() ? { type: 'decided' } : DONE
+  }
+
+  /** The faults of a simulation: they wait for nothing, and no finding ends them. */
+  async #timedFaults(): Promise<PhaseEnd> {
+    const [world, runner, plan] = [this.#world, this.#runner, this.#plan]
+    feedFromTraffic(world, runner, plan).catch(world.failed)
+    this.#file = this.#scheduled(plan, world.written?.scenario.faults)
+    this.#last = { step: undefined, application: undefined, endMs: world.nowMs + plan.troubleMs }
+    // A fault that names no moment acts before healing, aimed or not.
+    world.later(plan.troubleMs - 1, () => runner.faults.close())
+    this.#file.schedule.begin()
+    await runner.context.waits.sleep(plan.troubleMs)
+    return DONE
   }
 
   /** Ends the faults, waits until the applications have caught up, and stops them. */
@@ -275,7 +358,7 @@ class Run {
     const { requests, context } = this.#runner
     const { runners } = applications
     const { earlyEnd } = this.#machine
-    const isAtWork = earlyEnd?.type !== 'unjudgeable'
+    const isAtWork = earlyEnd?.type !== 'unjudgeable' && earlyEnd?.type !== 'planned'
     for (const { feeds } of runners) feeds.end()
     // What an application lost just before it finished shows only when the fault has had its effect.
     const restMs =
@@ -325,7 +408,7 @@ class Run {
     const { requests, policy, context } = this.#runner
     const { runners, exit } = applications
     const { earlyEnd } = this.#machine
-    const isAtWork = earlyEnd?.type !== 'unjudgeable'
+    const isAtWork = earlyEnd?.type !== 'unjudgeable' && earlyEnd?.type !== 'planned'
     const hasWorked = isAtWork && exit?.isFailure !== true
     const isFinished = hasWorked && stages.every(hasFinished)
     const checked = stages.findLast(hasCommands)
@@ -334,19 +417,28 @@ class Run {
     const ended = whyEnded(earlyEnd, exit?.text, policy)
     const ofFile = [
       ...fileTrials(outcomesOf(this.#file ? [this.#file] : [], false), ended),
-      ...(!isBattery(policy) && hasUnproxiedDatabase(this.#plan)
+      ...(this.#file && !battery && hasUnproxiedDatabase(this.#plan)
         ? [{ step: FILE_STEP, name: 'cut-service', state: 'inapplicable', ...UNPROXIED } as const]
         : []),
     ]
     const harness = {
-      faults: outcomesOf(this.#schedules, isBattery(policy)),
-      unjudgeable: (!isAtWork && earlyEnd.reasons) || whyUnconnected(context.history, policy),
+      faults: outcomesOf(this.#schedules, battery !== undefined),
+      unjudgeable:
+        (earlyEnd?.type === 'unjudgeable' && earlyEnd.reasons) ||
+        whyUnconnected(context.history, policy),
       inconclusive: [
         ...(unhealthy ? [unhealthy] : []),
         ...runners.flatMap(({ feeds }) => feeds.problems),
         ...requests.problems,
         ...(commands?.inconclusive ?? []),
         ...(isAtWork ? unrouted : []),
+      ],
+      foreseen: earlyEnd?.type === 'planned' ? earlyEnd.doubts : undefined,
+      isPlanOnly: earlyEnd?.type === 'planned' && earlyEnd.doubts.length === 0,
+      runPlan: this.#runPlan,
+      unfollowed: [
+        ...unfollowedOf(this.#plan, seenOf(runners, stages)),
+        ...(this.#shown?.found?.unfollowed ?? []),
       ],
       isCutShort: earlyEnd?.type === 'decided',
       skipsCommands: !isFinished && world.runCommands !== undefined && checked !== undefined,

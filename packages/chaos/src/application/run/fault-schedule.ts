@@ -1,6 +1,7 @@
 // The time of faults for an application of unknown speed: it is stretched until every fault has had its effect.
 
 import type { Plan, PlannedFault } from '../../plan/plan.ts'
+import { servesOnly } from '../facts/accepted.ts'
 import { strandsSends, whyMissed } from '../facts/fault-purpose.ts'
 import { seconds } from '../facts/story.ts'
 import { unmetFaults } from '../facts/unmet-faults.ts'
@@ -308,8 +309,9 @@ export class FaultSchedule {
 
   /** Resolves to whether the application has sent, fetched or committed again in time. */
   async #nextTraffic(): Promise<boolean> {
-    const { context, feeds } = this.#runner
-    const { history, waits } = context
+    const { context, feeds, applications } = this.#runner
+    const { waits } = context
+    const history = servesOnly(context.history) ? applications.sender : context.history
     // The feeds may be waiting for a commit.
     if (feeds.isBehind) feeds.burst('window')
     // An application that stayed silent for a whole session is stuck, and need not hold up each further fault.

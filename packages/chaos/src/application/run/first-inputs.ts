@@ -5,6 +5,7 @@ import { whyBypassed } from '../checks/unjudgeable.ts'
 import { feedsOf } from '../facts/feed.ts'
 import { hasOnlyOpenStores, needsFit } from '../facts/fit.ts'
 import { FILE_STEP, isBattery, onlyStep } from '../facts/policy.ts'
+import type { FoundStores } from '../facts/run-plan.ts'
 import type { RunWorld } from './application-world.ts'
 import { awaitOutput, type Shown, whyNoTraffic, withWriters } from './baseline.ts'
 import { type Battery, withAbortedRecords } from './battery.ts'
@@ -34,6 +35,7 @@ export interface RunParts {
 export interface Baseline {
   readonly plan: Plan
   readonly battery?: Battery
+  readonly found?: FoundStores | undefined
   readonly end?: EarlyEnd
 }
 
@@ -47,22 +49,25 @@ export async function prepareFeeds(
   applications.prepareFeeds(await Promise.all(sources), plan.faults)
 }
 
+/** For faults that keep their times. The feeds wait, so that a consumer which starts at the end misses nothing. */
+export async function feedFromTraffic(
+  world: RunWorld,
+  runner: ApplicationRunner,
+  plan: Plan,
+): Promise<void> {
+  const topics = feedsOf(plan).map(({ topic }) => topic)
+  if (topics.length === 0) return
+  if (runner.instances.slots > 0) await runner.applications.awaitTraffic(topics, world.startMs)
+  await prepareFeeds(world, runner, plan)
+  await runner.feeds.run()
+}
+
 /** Up to the first fault. */
 export async function runWithoutFaults(parts: RunParts, plan: Plan): Promise<Baseline> {
   const { world, runner, watcher } = parts
   const { policy, applications } = runner
   const topics = feedsOf(plan).map(({ topic }) => topic)
   const traffic = (): Promise<boolean> => applications.awaitTraffic(topics, world.startMs)
-  if (!policy.followsApplication) {
-    // Faults keep their times. The workloads wait, so that a consumer which starts at the end misses nothing.
-    const feed = async (): Promise<void> => {
-      if (runner.instances.slots > 0) await traffic()
-      await prepareFeeds(world, runner, plan)
-      await runner.feeds.run()
-    }
-    if (topics.length > 0) feed().catch(world.failed)
-    return { plan }
-  }
   const started = new AbortController()
   const isAsked = isBattery(policy) && plan.applications === undefined
   const hopeless = isAsked ? [whyNoTraffic(runner, world.startMs, started.signal)] : []
@@ -97,7 +102,9 @@ async function discover(parts: RunParts): Promise<Baseline> {
   const before = runners.map(({ services }) => services.roundTrips)
   const acceptedBefore = history.http.accepted.length
   const hasInput = fed.workloads.length > 0 || needsFit(fed)
-  const shown = hasInput ? await showOutput(parts, fed) : { plan: fed, unjudgeable: undefined }
+  const shown: Shown = hasInput
+    ? await showOutput(parts, fed)
+    : { plan: fed, unjudgeable: undefined }
   const isCommitting = ({ context }: ApplicationRunner): boolean =>
     context.history.transactionalIds.size > 0 && context.history.counts.commits === 0
   if (!requests.isUsed && !shown.unjudgeable)
@@ -128,7 +135,7 @@ async function discover(parts: RunParts): Promise<Baseline> {
     workloads: isChosen ? withAbortedRecords(history, workloads) : workloads,
   }
   await prepareFeeds(world, runner, withBattery(world, plan, battery))
-  return { plan, battery }
+  return { plan, battery, found: shown.found }
 }
 
 /** Feeds the first records, and follows them into the topics, the stores and the totals. */

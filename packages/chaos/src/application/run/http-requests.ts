@@ -2,6 +2,7 @@
 // each outcome in the ledger.
 
 import { type HttpParams, PORT_PLACEHOLDER } from '../../plan/application.ts'
+import { servesOnly } from '../facts/accepted.ts'
 import { filled, RANDOM_MAX } from '../facts/feed.ts'
 import type { HttpOutcome } from '../tap/http-ledger.ts'
 import type { RunnerContext } from './context.ts'
@@ -147,5 +148,7 @@ export class HttpRequests {
     const outcome = await http.send({ method, url, headers, body, timeoutMs })
     this.#inFlight -= 1
     history.http.add({ workload, id, line, body, atMs, instance, endMs: world.nowMs }, outcome)
+    if (servesOnly(history) && history.http.accepted.at(-1)?.id === id)
+      this.#instances.worked(instance)
   }
 }

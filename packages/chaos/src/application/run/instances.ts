@@ -74,13 +74,16 @@ export class Instances {
     this.#supervision = supervision
     context.history.tap.instanceOf = (peer, slot) => this.#numberOf(peer, slot)
     context.history.tap.isRunning = (number) => this.running.some((each) => each.number === number)
-    context.history.onAim((_, { instance }) => {
-      for (const each of this.#running) {
-        if (each.isAtWork || (instance ?? each.number) !== each.number) continue
-        each.isAtWork = true
-        this.startMs = context.world.nowMs - each.startedAtMs
-      }
-    })
+    context.history.onAim((_, { instance }) => this.worked(instance))
+  }
+
+  /** This instance, or any, has shown that it is at work. */
+  worked(instance: number | undefined): void {
+    for (const each of this.#running) {
+      if (each.isAtWork || (instance ?? each.number) !== each.number) continue
+      each.isAtWork = true
+      this.startMs = this.#context.world.nowMs - each.startedAtMs
+    }
   }
 
   get slots(): number {

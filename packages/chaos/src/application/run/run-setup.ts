@@ -3,6 +3,7 @@
 import type { Plan } from '../../plan/plan.ts'
 import type { CompileOptions } from '../../scenario/compile-scenario.ts'
 import type { Scenario } from '../../scenario/scenario.ts'
+import { servesOnly } from '../facts/accepted.ts'
 import { firstFaultMs } from '../facts/exposure.ts'
 import { type Policy, policyOf, type RunStep } from '../facts/policy.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
@@ -24,6 +25,8 @@ export interface RunRequest {
   readonly compile: CompileOptions
   /** No faults: only what the requests show. */
   readonly quick?: boolean
+  /** No faults: the run ends at its plan. */
+  readonly planOnly?: boolean
   /** Starts the application again whenever it ends by itself. */
   readonly restart: boolean
 }
@@ -67,14 +70,19 @@ export function setUpRun(request: RunRequest): RunSetup {
   const scenario = added.length === 0 ? given : { ...given, topics }
   const plan = livePlan(scenario, compile)
   const policy = {
-    ...policyOf(plan, isBattery ? 'battery' : 'file', quick ? 'settings' : request.step),
+    ...policyOf(
+      plan,
+      isBattery ? 'battery' : 'file',
+      quick ? 'settings' : request.step,
+      request.planOnly,
+    ),
     hasFile,
     givenOptions,
   }
   const restarts: RunSetup['restarts'] = ({ isFailure }, history, nowMs, lacksTopic) => {
     const hasMetFault = firstFaultMs(history) <= nowMs
     if ((isBattery || (isFailure && !hasMetFault)) && lacksTopic) return true
-    const hasWorked = history.sends.counts.sent + history.counts.fetched > 0
+    const hasWorked = history.sends.counts.sent + history.counts.fetched > 0 || servesOnly(history)
     const isHealed = history.events.some(({ type }) => type === 'healed')
     if (!hasWorked || (isHealed && !isFailure)) return false
     const isAccepted = isFailure && plan.accept?.includes('application-failed') === true

@@ -9,7 +9,7 @@ import { unreadText } from '../checks/total-wrong.ts'
 import { whyUnfitTotal } from '../checks/unjudgeable.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import type { Unread } from '../facts/totals.ts'
-import { addendsOf } from '../facts/totals.ts'
+import { addendsOf, totalName } from '../facts/totals.ts'
 import type { RunWorld } from './application-world.ts'
 import { NO_TABLE } from './baseline.ts'
 import type { ApplicationRunner } from './runner.ts'
@@ -39,7 +39,7 @@ export class Total {
     this.#world = world
     this.#runner = runner
     this.#total = total
-    this.#name = at === 0 ? 'the total' : `total ${at + 1}`
+    this.#name = totalName(at)
   }
 
   /** Reads a value from which the inputs after the present ones may count. */

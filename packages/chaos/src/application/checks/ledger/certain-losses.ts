@@ -1,6 +1,7 @@
 // Losses that no waiting can undo, so that a run can end at once.
 
 import { isStore } from '../../../plan/application.ts'
+import { servesOnly } from '../../facts/accepted.ts'
 import {
   attemptedTest,
   type Comparison,
@@ -75,18 +76,20 @@ export function missingAfterEnds(
 }
 
 /**
- * The longest time for which one successor of an instance has been sending, or else fetching. A slow start does not
- * count, nor do the last sends of the instance itself or those of its peers; and a timer begins anew with each start.
+ * The longest time for which one successor of an instance has been sending, or else fetching or serving. A slow start
+ * does not count, nor do the last sends of the instance itself or of its peers; and a timer begins anew with each start.
  */
 export function longestWorkAfter(
-  { history: { events, sends, reads }, endMs }: ApplicationEvidence,
+  { history, endMs }: ApplicationEvidence,
   end: Disturbance['event'],
 ): number {
+  const { events, sends, reads, http } = history
+  const fetches = reads.flatMap((each) => each.fetches)
+  const work = servesOnly(history) ? http.accepted : sends.all[0] ? sends.all : fetches
   const starts = events.filter((event) => event.type === 'started')
   return starts.reduce((most, start, at) => {
     if (start.atMs < end.atMs || start.subject !== end.subject) return most
     const number = start.instance ?? at + 1
-    const work = sends.all.length > 0 ? sends.all : reads.flatMap(({ fetches }) => fetches)
     const first = work.find(({ instance }) => instance === number)
     const last = events.find(
       (event) =>
@@ -102,7 +105,7 @@ function missingAfter(
   comparison: Comparison,
   workedMs: (end: Disturbance) => number,
 ): ReadonlySet<Match> {
-  const { history, policy } = evidence
+  const { history, isInferred } = evidence
   const { expectation, matches, missing } = comparison
   if (isStore(expectation.from)) return unsentRows(evidence, comparison, workedMs)
   const isFollowed = followedTest(comparison)
@@ -146,7 +149,7 @@ function missingAfter(
     return failure !== undefined && workedMs(failure) >= Math.max(waitMs, timerMs(evidence))
   })
   const chance = Math.min(chanceAtFaults(matches, passed, exposure), chanceInRuns(matches, passed))
-  const mayBeFiltered = policy.infersExpectations && chance > CHANCE_MAX
+  const mayBeFiltered = isInferred && chance > CHANCE_MAX
   return new Set(mayBeFiltered ? certain.filter(attemptedTest(evidence, comparison)) : certain)
 }
 

@@ -116,7 +116,7 @@ export function duplicatesBetween(
     from <= input.record.offset &&
     input.record.offset < to
   return (
-    !evidence.policy.infersExpectations &&
+    !evidence.isInferred &&
     ledgerOf(evidence).records.some((hop) =>
       inputsWith(hop, 'doubled').some(({ inputs }) => inputs.some(isBetween)),
     )

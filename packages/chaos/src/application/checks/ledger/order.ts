@@ -92,9 +92,9 @@ function overlapBetween(earlier: Delivered, later: Delivered): Overlap | undefin
  * shows that in the burst before the faults, or by the order on one connection.
  */
 export function producerSwaps(evidence: ApplicationEvidence, hop: RecordHop): Swap[] {
-  const { history, policy } = evidence
+  const { history, isInferred } = evidence
   const { matches } = hop.comparison
-  if (!policy.infersExpectations || history.reads.some(({ isShared }) => isShared)) return []
+  if (!isInferred || history.reads.some(({ isShared }) => isShared)) return []
   if (matches.length < ORDERED_MIN || matches.some(({ inputs }) => inputs.length > 1)) return []
   const swaps = swapsOf(hop)
   const faultMs = firstFaultMs(history)

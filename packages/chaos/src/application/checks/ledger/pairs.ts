@@ -9,8 +9,11 @@ export const compareAll: (evidence: ApplicationEvidence) => readonly Comparison[
   (evidence) => deliveriesOf(evidence).map((each) => compare(evidence, each)),
 )
 
-/** One comparison for each `http` workload. */
+/** One comparison for each output of each `http` workload. */
 export const compareAccepted: (evidence: ApplicationEvidence) => readonly HttpComparison[] =
   onceForEach((evidence) =>
-    httpWorkloadsOf(evidence.plan).map((params, at) => compareRequests(evidence, params, at)),
+    httpWorkloadsOf(evidence.plan).flatMap((params, at) => {
+      const further = (evidence.plan.requestOutputs ?? []).filter(({ workload }) => workload === at)
+      return [params, ...further].map(({ to }) => compareRequests(evidence, { ...params, to }, at))
+    }),
   )

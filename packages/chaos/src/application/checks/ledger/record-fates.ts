@@ -244,7 +244,7 @@ function judgeOverdue(
         dropped.has(match) &&
         isControlled &&
         isFollowed(match))
-    const isLost = !evidence.policy.infersExpectations || (isAfterFault && isShown)
+    const isLost = !evidence.isInferred || (isAfterFault && isShown)
     return { match, told: withLibraryCause(evidence, 'output-missing', told), isLost }
   })
   const isAllLost = explained.every(({ isLost }) => isLost)
@@ -349,7 +349,7 @@ interface Control {
 
 /** How the application departs from the expectation without any fault, if it seems to do so by design. */
 function unfitness(
-  { policy }: ApplicationEvidence,
+  { isInferred }: ApplicationEvidence,
   comparison: Comparison,
   { calm, calmDropped, routeOf }: Control,
 ): RecordHop['unfit'] {
@@ -364,7 +364,7 @@ function unfitness(
       suggested: routed,
     }
   // A counter in the records would tell these from the others, as if they were filtered.
-  if (policy.infersExpectations && ![...rest].some(followedTest(comparison)))
+  if (isInferred && ![...rest].some(followedTest(comparison)))
     return {
       reason: `${start}: they are the last of their partitions, so the application may keep them until a batch is full`,
       suggested: routed,
@@ -378,7 +378,7 @@ function unfitness(
       reason: `${start}: the application filters, and passed on exactly those with ${whereText(where)}`,
       suggested: { ...routed, where: { ...expectation.where, ...where } },
     }
-  if (!policy.infersExpectations) return undefined
+  if (!isInferred) return undefined
   return {
     reason: `${start}: the application filters, aggregates or rejects them; say with where which count`,
     suggested: routed,

@@ -19,9 +19,9 @@ export function unhandledRecords(
   evidence: ApplicationEvidence,
   comparison: Comparison,
 ): ReadonlySet<Match> {
-  const { history, plan, policy } = evidence
+  const { history, plan, isInferred } = evidence
   const { matches, missing } = comparison
-  if (!policy.infersExpectations || matches.length - missing.length < HANDLED_MIN) return new Set()
+  if (!isInferred || matches.length - missing.length < HANDLED_MIN) return new Set()
   const isFollowed = followedTest(comparison)
   const commitMs = ({ inputs: [input] }: Match): number | undefined =>
     input && history.readsOf(input)?.commitOf(input.record.offset)?.atMs

@@ -1,0 +1,134 @@
+// The way of an input through the applications and their outputs, as the nodes and edges of the plan.
+
+import { isReceiver, isStore, type TablePlan } from '../../plan/application.ts'
+import type { Plan } from '../../plan/plan.ts'
+import { httpWorkloadsOf } from './accepted.ts'
+import { inputTopics, outputTopics } from './backlog.ts'
+import { deliveriesOf } from './compare.ts'
+import { isInternalTopic, isRetryTopic } from './infer.ts'
+import type { SeenApplication } from './outputs.ts'
+import { isChecked, writtenTopics } from './outputs.ts'
+import type { PlanNode, RunPlan } from './run-plan.ts'
+import { stopOrder } from './stages.ts'
+import { totalName } from './totals.ts'
+
+/** `plan` is that of the whole run. The nodes are in the order in which they are first named, inputs first. */
+export function chainOf(
+  plan: Plan,
+  applications: readonly SeenApplication[],
+): Pick<RunPlan, 'nodes' | 'edges'> {
+  const nodeOf = ({ name = 'application' }: SeenApplication): PlanNode => ({
+    kind: 'application',
+    name,
+  })
+  const links = applications.flatMap((application, at): (readonly [PlanNode, PlanNode])[] => {
+    const own = nodeOf(application)
+    const requests = at === 0 ? httpWorkloadsOf(plan).map(requestsNode) : []
+    const inputs = [...requests, ...inputsOf(plan, application, applications)]
+    return [
+      ...inputs.map((each) => [each, own] as const),
+      ...outputsOf(plan, application, applications).map((each) => [own, each] as const),
+    ]
+  })
+  const keyOf = (node: PlanNode): string => JSON.stringify(node)
+  const nodes = new Map([...links.flat(), ...applications.map(nodeOf)].map((it) => [keyOf(it), it]))
+  const keys = [...nodes.keys()]
+  const edges = links.map(([from, to]) => ({
+    from: keys.indexOf(keyOf(from)),
+    to: keys.indexOf(keyOf(to)),
+  }))
+  return {
+    nodes: [...nodes.values()],
+    edges: [...new Map(edges.map((it) => [`${it.from} ${it.to}`, it])).values()],
+  }
+}
+
+function requestsNode({
+  method,
+  url,
+}: {
+  readonly method: string
+  readonly url: string
+}): PlanNode {
+  return {
+    kind: 'requests',
+    name: `${method} ${url.replace(/^\w+:\/\/[^/?]*\/?|\?.*/g, (it) => (it.startsWith('?') ? '' : '/'))}`,
+  }
+}
+
+function topicNode(name: string): PlanNode {
+  return { kind: 'topic', name }
+}
+
+function tableNode({ name, columns }: TablePlan): PlanNode {
+  return { kind: 'table', name, columns }
+}
+
+function storeNode({ stores = [] }: Plan, name: string): PlanNode {
+  const table = stores.find((each) => each.name === name)?.table
+  return table ? tableNode(table) : { kind: isReceiver(name) ? 'receiver' : 'store', name }
+}
+
+/** The topics that it reads, and the stores of others whose rows it sends. */
+function inputsOf(
+  plan: Plan,
+  application: SeenApplication,
+  all: readonly SeenApplication[],
+): PlanNode[] {
+  const { evidence } = application
+  const topics = evidence.history.reads
+    .map(({ topic }) => topic)
+    .filter(
+      (topic) =>
+        !isInternalTopic(topic) && (inputTopics(evidence).has(topic) || !isRetryTopic(topic)),
+    )
+  const stores = deliveriesOf(evidence)
+    .flatMap(({ from }) => (isStore(from) ? from : []))
+    .filter((name) => !writes(plan, name, application, all))
+  return [...topics.map(topicNode), ...stores.map((name) => storeNode(plan, name))]
+}
+
+function outputsOf(
+  plan: Plan,
+  application: SeenApplication,
+  all: readonly SeenApplication[],
+): PlanNode[] {
+  const { evidence, called } = application
+  const { stores = [], totals = [], services = [] } = plan
+  // No request shows who adds to a total: it is taken to be the last on the way.
+  const isLast =
+    stopOrder(all, (each) => each.evidence.history)
+      .flat()
+      .at(-1) === application
+  const sent = new Set(evidence.history.sends.all.map(({ topic }) => topic))
+  const topics = [
+    ...writtenTopics(evidence),
+    ...outputTopics(evidence.plan).filter((it) => sent.has(it)),
+  ]
+  return [
+    ...stores.flatMap(({ name }) =>
+      writes(plan, name, application, all) ? storeNode(plan, name) : [],
+    ),
+    ...(isLast ? totals : []).map(
+      ({ table }, at): PlanNode =>
+        table ? tableNode(table) : { kind: 'total', name: totalName(at) },
+    ),
+    ...topics.map(topicNode),
+    ...services
+      .filter((each) => called.includes(each.name) && !isChecked(plan, each))
+      .map(({ name }): PlanNode => ({ kind: 'service', name })),
+  ]
+}
+
+/** Unless the run without faults has shown the writer of a store, it is whoever owes it rows, or else the first. */
+function writes(
+  plan: Plan,
+  store: string,
+  application: SeenApplication,
+  all: readonly SeenApplication[],
+): boolean {
+  const writer = plan.stores?.find(({ name }) => name === store)?.writer
+  if (writer !== undefined) return writer === application.name
+  const owing = all.filter(({ evidence }) => outputTopics(evidence.plan).includes(store))
+  return (owing[0] ? owing : all.slice(0, 1)).includes(application)
+}

@@ -1,0 +1,80 @@
+// Which outputs of the applications have been seen, and which of them no expectation follows.
+
+import type { ServicePlan } from '../../plan/application.ts'
+import { isReceiver } from '../../plan/application.ts'
+import type { Plan } from '../../plan/plan.ts'
+import { serviceAddress } from '../../scenario/parse-runner.ts'
+import { outputTopics } from './backlog.ts'
+import { deliveriesOf, isDeadLetter } from './compare.ts'
+import type { ApplicationEvidence } from './evidence.ts'
+import { isInternalTopic, isRetryTopic } from './infer.ts'
+import type { Unfollowed } from './run-plan.ts'
+
+/** One application, with its own expectations. */
+export interface SeenApplication {
+  readonly name: string | undefined
+  readonly evidence: ApplicationEvidence
+  /** The names of the services that it has called. */
+  readonly called: readonly string[]
+}
+
+/** The topics that an application writes, without those of its framework, its retries and its dead letters. */
+export function writtenTopics({ history }: ApplicationEvidence): string[] {
+  return [...new Set(history.sends.all.map(({ topic }) => topic))].filter(
+    (topic) => !isInternalTopic(topic) && !isRetryTopic(topic) && !isDeadLetter(topic),
+  )
+}
+
+/** `plan` is that of the whole run. */
+export function unfollowedOf(plan: Plan, applications: readonly SeenApplication[]): Unfollowed[] {
+  const ofRequests = outputTopics({ ...plan, expect: [] })
+  const topics = applications.flatMap(({ evidence }) => {
+    const followed = [...outputTopics(evidence.plan), ...ofRequests]
+    const hasInput = evidence.plan.workloads.length > 0 || plan.stores !== undefined
+    const reason = !hasInput
+      ? 'no input shows what had to be sent'
+      : evidence.isInferred || plan.stores
+        ? 'it got the ids of few or none of the inputs'
+        : 'expect does not name it'
+    return writtenTopics(evidence)
+      .filter((topic) => !followed.includes(topic))
+      .map((topic) => ({ output: `topic ${topic}`, reason }))
+  })
+  const deliveries = applications.flatMap(({ evidence }) => deliveriesOf(evidence))
+  const reached = [...ofRequests, ...deliveries.flatMap(({ from, to }) => (from ? to : []))]
+  const stores = (plan.workloads[0] ? (plan.stores ?? []) : [])
+    .filter(({ name }) => !reached.includes(name))
+    // A store that only is a source has no input that it must get.
+    .filter(({ name }) => outputTopics(plan).includes(name) || isReceiver(name))
+    .map(({ name }) => ({ output: name, reason: 'it got the ids of few or none of the inputs' }))
+  const services = (plan.services ?? [])
+    .filter(({ name }) => applications.some(({ called }) => called.includes(name)))
+    .filter((service) => !isChecked(plan, service))
+    .map(({ name }) => ({ output: `the calls to ${name}`, reason: 'no check reads what they do' }))
+  return [...new Map([...topics, ...stores, ...services].map((it) => [it.output, it])).values()]
+}
+
+/** Whether a service is a receiver, or a database that a store, a total or a command is taken to read. */
+export function isChecked(plan: Plan, service: ServicePlan): boolean {
+  const { stores = [], totals = [], expect = [], services = [] } = plan
+  const isOfReceiver = ({ env }: ServicePlan): boolean =>
+    stores.some((it) => 'receiver' in it && it.receiver === env)
+  const tables = [...stores, ...totals].flatMap(({ table }) => table?.service ?? [])
+  if (isOfReceiver(service) || tables.includes(service.name)) return true
+  const commands = [
+    ...stores.flatMap((it) => ('stored' in it && !it.table ? [it.stored] : [])),
+    ...totals.flatMap((it) => (it.table ? [] : [it.command])),
+    ...expect.flatMap((it) => ('command' in it ? [it.command] : [])),
+  ]
+  const isOnly = services.every((it) => it === service || isOfReceiver(it))
+  return commands.some((command) => isOnly || namesService(command, service))
+}
+
+/** Whether a command has the variable of a service, or its port, also as in `-P3307`. */
+function namesService(
+  command: string | readonly string[],
+  { env, address = '' }: ServicePlan,
+): boolean {
+  const [text, port] = [String(command), serviceAddress(address)?.port]
+  return text.split(/\W+/).includes(env ?? ' ') || text.split(/\D+/).includes(String(port))
+}
