@@ -15,6 +15,30 @@ export type {
   FaultOutcome,
   HarnessResults,
 } from './checks/finding.ts'
+export {
+  addressText,
+  type DatabaseAddress,
+  databaseAddress,
+  type FileAddress,
+  type ServerAddress,
+} from './database/address.ts'
+export { type DatabaseFindings, findingsIn, whereLooked } from './database/findings.ts'
+export type { FoundStore } from './database/followed-tables.ts'
+export { isSummable } from './database/found-totals.ts'
+export { givenBy } from './database/given.ts'
+export { idAt } from './database/id-places.ts'
+export { cellExpression, fromClause, quoted, sumExpression } from './database/queries.ts'
+export {
+  type Cells,
+  type Column,
+  type Cursor,
+  type Dialect,
+  type Sums,
+  type Survey,
+  type Table,
+  type TableSurvey,
+  tableName,
+} from './database/survey.ts'
 export { httpWorkloadsOf } from './facts/accepted.ts'
 export { backlogs, fedCount, inputTopics, judgedTopics, outputTopics } from './facts/backlog.ts'
 export type { ApplicationEvidence } from './facts/evidence.ts'

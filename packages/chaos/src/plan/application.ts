@@ -112,6 +112,16 @@ export type ServicePlan = {
   readonly listen?: number
 }
 
+/** A database in which actorlog finds the tables itself. It has `env`, `address` or both. */
+export type DatabasePlan = {
+  /** The variable in which the application gets the address. */
+  readonly env?: string
+  /** A URL, or the path of a file of SQLite; absent: what the variable holds. */
+  readonly address?: string
+  /** The port of the proxy, for an application that has the address written into it. */
+  readonly listen?: number
+}
+
 /** Where a store or a total is, if it was found in a database and not given as a command. */
 export type TablePlan = {
   /** The name of the service that is its database. */
@@ -144,7 +154,7 @@ export function isStore(name: string | undefined): name is `${string} ${string}`
 
 /** Whether a store is the built-in receiver of HTTP calls. */
 export function isReceiver(name: string): boolean {
-  return isStore(name) && name.includes('receiver')
+  return /^(the receiver|receiver \d+)$/.test(name)
 }
 
 /** `{{n}}` fits 32 bits also in the extra records of a feed. */

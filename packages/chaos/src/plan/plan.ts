@@ -3,6 +3,7 @@
 import type {
   Aim,
   ApplicationPlan,
+  DatabasePlan,
   Expectation,
   ServicePlan,
   StorePlan,
@@ -40,6 +41,7 @@ export interface Plan {
   readonly applications?: readonly ApplicationPlan[]
   readonly services?: readonly ServicePlan[]
   /** Those that `expect` and the `http` workloads name. */
+  readonly databases?: readonly DatabasePlan[]
   readonly stores?: readonly StorePlan[]
   readonly totals?: readonly TotalPlan[]
   /** The names of findings that do not fail the run. */

@@ -1,17 +1,19 @@
-// Parses how scenarios and plans have the user's application run: `applications`, `instances`, `services`, `totals`,
-// `search` and `accept`.
+// Parses how scenarios and plans have the user's application run: `applications`, `instances`, `services`, `databases`,
+// `totals`, `search` and `accept`.
 import { faultKind, isServiceFault } from '../faults/index.ts'
 import type { ApplicationPlan, ServicePlan, TotalPlan } from '../plan/application.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { Catalogue } from './catalogue.ts'
 import { Field } from './field.ts'
 import { commandAt, pathAt } from './parse-application.ts'
+import { databasesAt } from './parse-databases.ts'
 import { ScenarioError } from './scenario-error.ts'
 
 export const RUNNER_FIELDS = [
   'applications',
   'instances',
   'services',
+  'databases',
   'totals',
   'search',
   'accept',
@@ -71,6 +73,9 @@ export function runnerFieldsAt(
     ...(applications.isAbsent ? {} : { applications: applicationsAt(applications, catalogue) }),
     ...(instances.isAbsent ? {} : { instances: instances.integer({ min: 1, max: INSTANCES_MAX }) }),
     ...(field.has('services') ? { services: servicesAt(field.of('services'), catalogue) } : {}),
+    ...(field.has('databases') && {
+      databases: databasesAt(field.of('databases'), catalogue, variableAt),
+    }),
     ...(field.has('totals') && { totals: totalsAt(field.of('totals'), catalogue) }),
     ...(field.has('search') ? { search: field.of('search').flag() } : {}),
     ...(field.has('accept') && {

@@ -62,9 +62,21 @@ export interface Scenario {
      */
     readonly listen?: number
   }[]
+  /**
+   * The databases, up to 4, in which `chaos run` finds the tables and totals that the application writes, and checks
+   * them. A server also gets a proxy, as under `services`.
+   */
+  readonly databases?: readonly {
+    /** The variable that holds the URL of PostgreSQL, MySQL or MariaDB, or the path of a file of SQLite. */
+    readonly env?: string
+    /** The URL or the path itself. With `env`, the application gets it in that variable. */
+    readonly address?: string
+    /** For an application that has the address written into it: the port at which the proxy listens. */
+    readonly listen?: number
+  }[]
   /** Numbers outside the cluster that inputs add to, such as a balance. `chaos run` checks them after each fault. */
   readonly totals?: readonly {
-    /** A line for the shell, or a list of words, that prints the number. */
+    /** A line for the shell, or a list of words, that prints the number; or an SQL query of the database. */
     readonly command: string | readonly string[]
     /** `count`, or the field whose sum it is, such as `value.amount`. By default the run without faults shows which. */
     readonly of?: string
@@ -81,7 +93,10 @@ export interface Scenario {
 /** An output outside the cluster, which `chaos run` takes in the place of a topic. */
 export type ScenarioStore =
   | {
-      /** A line for the shell, or a list of words, that prints the stored ids, one on each line. */
+      /**
+       * A line for the shell, or a list of words, that prints the stored ids, one on each line; or an SQL query of the
+       * database.
+       */
       readonly stored: string | readonly string[]
     }
   | {

@@ -27,6 +27,8 @@ import type { ApplicationRunner } from '@actorlog/chaos/runner'
 import { type CompileOptions, type Scenario, ScenarioError } from '@actorlog/chaos/scenario'
 import { advanceClocks, injectFault } from './cluster-faults.ts'
 import { commandWorld } from './command-world.ts'
+import { databasesAmong, givenDatabases, variablesOf } from './database/given-databases.ts'
+import { queriesOf, RunDatabases } from './database/run-databases.ts'
 import { resetStores, runExpectCommands } from './expect-command.ts'
 import { httpClient } from './http-client.ts'
 import { LogReader } from './log-reader.ts'
@@ -115,10 +117,13 @@ async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<Appli
   const isBattery = hasBattery(written) && !(hasFile && options.quick)
   const properties = { ...BATTERY_PROPERTIES, ...written.cluster?.properties }
   // Mistakes are reported for what the user wrote.
-  livePlan(written, options.compile)
+  const asWritten = livePlan(written, options.compile)
+  const listed = givenDatabases(asWritten, options.env)
+  const proxies = listed.flatMap(({ service }) => service ?? [])
   const given: Scenario = {
     ...(hasFile ? {} : { name: options.quick ? 'quick check' : 'standard battery' }),
     ...written,
+    ...(proxies[0] && { services: [...(written.services ?? []), ...proxies] }),
     ...(isBattery && { cluster: { ...written.cluster, properties } }),
   }
   const added = (options.topics ?? []).filter(
@@ -155,8 +160,9 @@ async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<Appli
   schemas.connection = cluster.ownRegistry?.connection
   setMaxListeners(0, signal)
   // The user's checks reach the services directly.
-  const direct = (plan.services ?? []).flatMap(({ env, address }) =>
-    address === undefined || env === undefined ? [] : [[env, address] as const],
+  const direct = [...(plan.services ?? []), ...(plan.databases ?? [])].flatMap(
+    ({ env, address }) =>
+      address === undefined || env === undefined ? [] : [[env, address] as const],
   )
   const addresses = (options.addressVariables ?? []).map(
     (name) => [name, cluster.bootstrapServers] as const,
@@ -164,7 +170,14 @@ async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<Appli
   const known = { ...options.env, ...cluster.env, ...Object.fromEntries([...addresses, ...direct]) }
   // Also a run that fails before it has begun must close its receivers.
   using _ = { [Symbol.dispose]: () => over.abort() }
-  const stores = await openStores(plan, { env: known, signal, now })
+  const hasQueries = queriesOf(plan).length > 0
+  const databases = new RunDatabases(
+    listed[0] || !hasQueries ? listed : databasesAmong(plan, known),
+    plan,
+    { signal, now },
+  )
+  await databases.open()
+  const stores = await openStores(plan, { env: known, signal, now, databases })
   const env = { ...known, ...stores.env }
   const [first, ...others] = programs
   const context = { cluster, history: first.history, schemas, env, signal, now, warn: options.warn }
@@ -218,6 +231,11 @@ async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<Appli
     ...{ plan, signal, startMs: options.startTimeoutMs, catchUpMs: 0, lookMs: LOOK_MS },
     written: { scenario, options: options.compile },
     firstNumber: stores.firstNumber,
+    variables: variablesOf(plan, known),
+    ...(databases.finds && {
+      markStores: (requests) => databases.markStart(requests).catch(world.failed),
+      findStores: (wholes, isLast) => databases.find(wholes, isLast, stores.adopt),
+    }),
     applications: [supervised(first, 0), ...others.map((each, at) => supervised(each, at + 1))],
     prepare: async (runners) => {
       started = runners

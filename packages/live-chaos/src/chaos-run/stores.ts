@@ -5,10 +5,12 @@ import { randomInt } from 'node:crypto'
 import {
   type ApplicationFinding,
   type FinalLogs,
+  type FoundStore,
   NO_TABLE,
   type Row,
 } from '@actorlog/chaos/application'
 import { FIRST_NUMBER_MAX, type Plan, type TotalPlan } from '@actorlog/chaos/plan'
+import type { Adopt, RunDatabases } from './database/run-databases.ts'
 import { execute } from './expect-command.ts'
 import type { CommandLine, Environment } from './process-system.ts'
 import { type Receiver, startReceiver } from './receiver.ts'
@@ -27,11 +29,15 @@ const GAP_FACTOR = 4
 const GAP_MS = { min: 400, max: 3_000 }
 /** More numbers than most runs use. */
 const BLOCK = 10_000
+/** Enough for the number at the end of an id. */
+const DIGITS_MAX = 20
 /** In a pipeline or a script, a failed query need not change the exit code. */
 const FAILURE = /^(\S+: )*(error|fatal|parse error|runtime error)\b|could not connect/im
 
 type Reader = (isFinal: boolean) => Promise<readonly Row[] | string>
-type Context = Pick<RunContext, 'env' | 'signal' | 'now'>
+type Context = Pick<RunContext, 'env' | 'signal' | 'now'> & {
+  readonly databases?: Pick<RunDatabases, 'select' | 'oldValues' | 'finds'>
+}
 
 /** All stores of one run. */
 export interface Stores {
@@ -41,6 +47,8 @@ export interface Stores {
   readonly firstNumber: number | undefined
   /** What the command of a total prints now; a text is the reason why that is unknown. */
   readTotal(total: TotalPlan): Promise<number | string>
+  /** Reads a store that was found in a database from now on. */
+  readonly adopt: Adopt
   /** What the receivers have noticed. */
   notes(): ApplicationFinding[]
   /** Reads them all. Unless it is the final read, a recent result may do. */
@@ -56,6 +64,9 @@ export async function openStores(
   const readers = new Map<string, Reader>()
   const receivers: Receiver[] = []
   const used = new Set<number>()
+  const use = (id: string): unknown =>
+    used.add(Math.floor(Number(/\d+$/.exec(id.slice(-DIGITS_MAX))?.[0]) / BLOCK))
+  for (const value of context.databases?.oldValues() ?? []) use(value)
   for (const plan of plans) {
     if ('receiver' in plan) {
       const receiver = await startReceiver(context.env[plan.receiver], context.now, context.signal)
@@ -65,6 +76,7 @@ export async function openStores(
       continue
     }
     const ids = (): Promise<readonly string[] | string> =>
+      selectedBy(plan.name, plan.stored, context, (all) => all) ??
       printedBy(plan.name, plan.stored, context, storedIds)
     const earlier = await ids()
     if (typeof earlier === 'string' && !NO_TABLE.test(earlier)) {
@@ -72,13 +84,21 @@ export async function openStores(
       continue
     }
     const old = typeof earlier === 'string' ? [] : earlier
-    for (const id of old) used.add(Math.floor(Number(/\d+$/.exec(id)?.[0]) / BLOCK))
+    for (const id of old) use(id)
     readers.set(plan.name, follow(old, ids, context.now))
   }
   return {
     env,
-    firstNumber: plans.length === 0 && totals === undefined ? undefined : freeNumber(used),
-    readTotal: ({ command }) => printedBy('the total', command, context, storedTotal),
+    firstNumber: plans[0] || totals || context.databases?.finds ? freeNumber(used) : undefined,
+    readTotal: ({ command }) =>
+      selectedBy('the total', command, context, (all) => storedTotal(all.join('\n'))) ??
+      printedBy('the total', command, context, storedTotal),
+    adopt: (store, isOld) => {
+      const own = lastingIds(store, isOld)
+      const ids = async (): Promise<readonly string[] | string> =>
+        (await selectedBy(store.name, store.query, context, own)) ?? []
+      readers.set(store.name, follow([], ids, context.now))
+    },
     notes: () => receivers.flatMap(reusedKeys),
     copyTo: async (logs, isFinal) => {
       await Promise.all(
@@ -147,6 +167,41 @@ function countsOf(ids: readonly string[]): ReadonlyMap<string, number> {
   const counts = new Map<string, number>()
   for (const id of ids) counts.set(id, (counts.get(id) ?? 0) + 1)
   return counts
+}
+
+/**
+ * A filter for the ids of this run in a table that was found. It throws while an id is gone that the table has had:
+ * nobody has said that its rows are meant to stay, so a missing one proves nothing.
+ */
+function lastingIds(
+  { sources }: FoundStore,
+  isOld: (id: string) => boolean,
+): (all: readonly string[]) => readonly string[] {
+  const seen = new Set<string>()
+  // The text around an id may be edited.
+  const isExact = sources.every(({ place }) => place.form !== 'within')
+  return (all) => {
+    const ids = all.filter((id) => !isOld(id))
+    for (const id of isExact ? ids : []) seen.add(id)
+    const gone = seen.size - new Set(ids).size
+    if (gone <= 0) return ids
+    throw new Error(
+      `${gone} of its ids were deleted during the run, so a missing one proves nothing; if the application empties the table when it starts, turn that off, and if it cleans the table up, give the other options of the plan by hand`,
+    )
+  }
+}
+
+/** What `read` makes of the values of a query, or why those are unknown. Undefined if the command is no query. */
+function selectedBy<Result>(
+  name: string,
+  command: CommandLine,
+  { databases }: Context,
+  read: (values: readonly string[]) => Result,
+): Promise<Result | string> | undefined {
+  return databases
+    ?.select(command)
+    ?.then(read)
+    .catch((error: unknown) => `the query of ${name} gave no result: ${messageOf(error)}`)
 }
 
 /** What `read` makes of the output of a command, or why that is unknown. */

@@ -21,12 +21,22 @@ export function repeatCommand(
     const flag = flagOf(at)
     if (flag === '--step' || (flag.startsWith('--') && options.includes(flag))) return []
     if (flag === '--sasl') return word.replace(/:.*/s, ':PASSWORD')
-    if (flag === '--header' && SECRET_NAME.test(word.replace(/:.*/s, '')))
-      return word.replace(/:.*/s, ': PASSWORD')
+    const header = /^(--header=|-H)?[^:=]*/.exec(word)?.[0] ?? ''
+    const isHeader = flag === '--header' || flag === '-H' || word.startsWith('-H')
+    if (isHeader && header !== word && SECRET_NAME.test(header))
+      return `${header}${word[header.length] === ':' ? ': ' : '='}PASSWORD`
+    if (flag === '--database') return withVariableName(word, env)
     return flag === '--stored' || flag === '--total' ? withVariables(word, env) : word
   })
   const words = [...options, ...own, ...raw.slice(dashes)]
   return `actorlog chaos run ${words.map(withoutSecrets).map(shellWord).join(' ')}`
+}
+
+/** The user's shell may have filled in a URL, whose variable does as well and shows no password. */
+function withVariableName(word: string, env: Io['env']): string {
+  const value = word.replace(/^--database=/, '')
+  const name = Object.keys(env).find((each) => env[each] === value)
+  return name && withoutSecrets(value) !== value ? word.slice(0, -value.length) + name : word
 }
 
 /** The user's shell may have filled in a secret, which the shell of the command can do as well. */

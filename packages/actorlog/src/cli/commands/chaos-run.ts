@@ -87,14 +87,20 @@ export function chaosRunCommand(io: Io, exit: (code: number) => void): Command {
       'the key of those records, such as {{uuid}}; the values may have it as {{key}}',
     )
     .option(
+      '--database <variable>',
+      'find and check the tables in the PostgreSQL, MySQL or SQLite of this variable, URL or file (repeatable)',
+      repeated,
+      [],
+    )
+    .option(
       '--stored <command>',
-      'a command that prints the ids in a database, one on each line (repeatable)',
+      'a command that prints the ids in a database, one on each line, or an SQL query (repeatable)',
       repeated,
       [],
     )
     .option(
       '--total <command>',
-      'a command that prints a number to which each input adds, such as a balance (repeatable)',
+      'a command that prints a number to which each input adds, such as a balance, or an SQL query (repeatable)',
       repeated,
       [],
     )
@@ -113,8 +119,8 @@ export function chaosRunCommand(io: Io, exit: (code: number) => void): Command {
     .option('--http <url>', 'send the application POST requests, instead of feeding its topics')
     .option('--body <template>', 'the body of those requests, with {{id}} in it')
     .option(
-      '--header <header>',
-      "a header of those requests, such as 'Idempotency-Key: {{id}}' (repeatable)",
+      '-H, --header <name:value>',
+      "a header of those requests, such as 'Idempotency-Key: {{id}}'; without --http, of the fed records (repeatable)",
       repeated,
       [],
     )

@@ -1,6 +1,6 @@
 // The flags of `chaos run` that describe an application's services, outputs and requests, as fields of a scenario.
 
-import { HTTP_WORKLOAD } from '@actorlog/chaos/plan'
+import { FEED_WORKLOAD, HTTP_WORKLOAD } from '@actorlog/chaos/plan'
 import type { Scenario } from '@actorlog/chaos/scenario'
 import { usageError } from '../command-error.ts'
 
@@ -10,6 +10,7 @@ const FIXED = /^(?:localhost:|127\.0\.0\.1:)?(\d+)=(.+)$/s
 
 /** The values of those flags. */
 export interface ServiceFlags {
+  readonly database?: readonly string[]
   readonly service: readonly string[]
   readonly stored: readonly string[]
   readonly total: readonly string[]
@@ -22,7 +23,7 @@ export interface ServiceFlags {
 
 /** The scenario with what the flags add to it. */
 export function withServiceFlags(scenario: Scenario, flags: ServiceFlags): Scenario {
-  const { service, stored, total, receiver, http: url, header, body, accept } = flags
+  const { database = [], service, stored, total, receiver, http: url, header, body, accept } = flags
   // The value is not quoted, since a URL in the place of its variable may hold a password.
   for (const [flag, names] of Object.entries({
     service: service.filter((it) => !FIXED.test(it)),
@@ -38,9 +39,14 @@ export function withServiceFlags(scenario: Scenario, flags: ServiceFlags): Scena
   if (body !== undefined && url === undefined) throw usageError('--body needs --http, the URL')
   if (total.some((line) => line.trim() === ''))
     throw usageError('--total takes a command that prints one number')
-  if (header.length > 0 && url === undefined) throw usageError('--header needs --http, the URL')
+  if (database.some((word) => /^\s*$|^\$/.test(word)))
+    throw usageError(
+      '--database takes the name of a variable, without $; or a URL; or the path of a file of SQLite',
+      'actorlog chaos run --database DATABASE_URL -- node app.js',
+    )
   const headers = header.length > 0 && { headers: Object.fromEntries(header.map(headerOf)) }
   const added = {
+    databases: [...new Set(database)].map(databaseOf),
     services: [...new Set(service)].map((env) => {
       const [, port, address] = FIXED.exec(env) ?? []
       return port === undefined ? { env } : { listen: Number(port), address }
@@ -61,12 +67,45 @@ export function withServiceFlags(scenario: Scenario, flags: ServiceFlags): Scena
     // A field that is no list is reported when the scenario is compiled.
     return items.length > 0 && Array.isArray(given) ? [[name, [...given, ...items]]] : []
   })
-  return { ...scenario, ...Object.fromEntries(fields) }
+  const changed: Scenario = { ...scenario, ...Object.fromEntries(fields) }
+  return headers && url === undefined ? withFedHeaders(changed, headers.headers) : changed
 }
 
+/** `VARIABLE`, an address, `VARIABLE=ADDRESS` or `PORT=ADDRESS`. */
+function databaseOf(word: string): NonNullable<Scenario['databases']>[number] {
+  if (/^[A-Za-z_]\w*$/.test(word)) return { env: word }
+  const [, port, fixed = ''] = FIXED.exec(word) ?? []
+  if (port !== undefined) return { listen: Number(port), address: fixed }
+  // In `host=localhost dbname=shop` and `Host=localhost;Database=shop`, the first word is no variable.
+  const [, env, address = ''] = /^(?!HOST=|SERVER=)([A-Z_][A-Z\d_]*)=(.+)$/s.exec(word) ?? []
+  return env === undefined ? { address: word } : { env, address }
+}
+
+/** Without `--http`, the headers are those of the fed records. They replace headers of a file with the same name. */
+function withFedHeaders(scenario: Scenario, headers: Readonly<Record<string, string>>): Scenario {
+  const { workloads = [] } = scenario
+  if (!Array.isArray(workloads)) return scenario
+  if (!workloads.some((each) => each?.kind === FEED_WORKLOAD))
+    throw usageError(
+      '--header needs --feed, for the headers of its records, or --http, for those of the requests',
+      'actorlog chaos run --feed orders=orders.jsonl -H type:OrderCreated -- node app.js',
+    )
+  return {
+    ...scenario,
+    workloads: workloads.map((each) => {
+      if (each?.kind !== FEED_WORKLOAD) return each
+      const all = Object.assign({}, each.params?.['headers'], headers)
+      return { ...each, params: { ...each.params, headers: all } }
+    }),
+  }
+}
+
+/** `name:value` or `name=value`, as for `produce`; the first of the two signs ends the name. */
 function headerOf(text: string): [name: string, value: string] {
-  const [, name, value] = /^([^\s:]+):\s*(.*)$/s.exec(text) ?? []
+  const [, name, value] = /^([^\s:=]+)(?::\s*|=)(.*)$/s.exec(text) ?? []
   if (name !== undefined && value !== undefined) return [name, value]
   // Not quoted, since it may hold a token.
-  throw usageError("--header takes a name, a colon and a value, as in 'Idempotency-Key: {{id}}'")
+  throw usageError(
+    "--header takes a name, a colon or = and a value, as in 'Idempotency-Key: {{id}}'",
+  )
 }

@@ -1,6 +1,6 @@
 // What the run without faults has shown of the applications. The user sees it before any fault, and in the report.
 
-import type { StorePlan, TotalPlan } from '../../plan/application.ts'
+import type { StorePlan, TotalPlan, Where } from '../../plan/application.ts'
 
 /** One station on the way of an input. */
 export interface PlanNode {
@@ -61,7 +61,7 @@ export interface TrialProgress {
 /** What a world has found in the applications' databases. From then on its logs and `readTotal` have them too. */
 export interface FoundStores {
   /** Each is expected to get every input once, as with `--stored`. Its rows include those of the first inputs. */
-  readonly stores: readonly StorePlan[]
+  readonly stores: readonly (StorePlan & { readonly where?: Where })[]
   readonly totals: readonly TotalPlan[]
   /** Such as a table that has grown without the ids. */
   readonly unfollowed?: readonly Unfollowed[]

@@ -3,7 +3,7 @@
 const SECRETS = [
   // In a URL, and in the address of Go's MySQL driver.
   /(:\/\/[^\s:/@]*:)[^\s$][^\s/]*(?=@)/g,
-  /(\w:)[^\s$/]\S*(?=@tcp\()/g,
+  /(\w:)[^\s$/]\S*(?=@(?:tcp|unix)?\(|@\/)/g,
   /((?:password|passwd|pwd|secret|token|_auth|api[_-]?key)=')[^$'][^']*(?=')/gi,
   /((?:password|passwd|pwd|secret|token|_auth|api[_-]?key)=")[^$"][^"]*(?=")/gi,
   /((?:password|passwd|pwd|secret|token|_auth|api[_-]?key)(?:=| = )['"]?)[^\s$&;'"][^\s&;'"]*/gi,

@@ -106,6 +106,8 @@ export interface RunWorld extends ApplicationWorld, FaultWorld {
   readonly lookMs: number
   /** In a run with stores: a first `{{n}}` from which on the ids are not those of earlier runs. */
   readonly firstNumber?: number | undefined
+  /** The environment of the user's commands, which has the addresses of the services. */
+  readonly variables?: Readonly<Record<string, string | undefined>>
   /** Called before the applications are started. */
   prepare?(runners: readonly ApplicationRunner[]): Promise<void>
   /** Encodes the records of a feed. */
@@ -117,6 +119,8 @@ export interface RunWorld extends ApplicationWorld, FaultWorld {
   runCommands?(evidence: ApplicationEvidence, isFinished: boolean): Promise<CommandResults>
   /** What the command of a total prints now; a text is the reason why that is unknown. */
   readTotal?(total: TotalPlan): Promise<number | string>
+  /** Notes what the databases hold when the applications have started, and after these requests. */
+  markStores?(requests: ReadonlySet<string>): Promise<void>
   /**
    * Looks for the ids of the first inputs in the applications' databases. `wholes` have the history of each
    * application, and the logs. It is asked twice a second until it has a result, which it must have if `isLast`.

@@ -3,11 +3,11 @@
 import { FEED_WORKLOAD } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
 import { Field } from '../../scenario/field.ts'
-import { serviceAddress } from '../../scenario/parse-runner.ts'
 import { isMadeUp } from '../facts/feed.ts'
 import { onlyStep } from '../facts/policy.ts'
 import type { RunWorld } from './application-world.ts'
 import { type Battery, batteryFeeds, standardBattery } from './battery.ts'
+import { unrelatedServices } from './proxied-commands.ts'
 import type { ApplicationRunner } from './runner.ts'
 import { livePlan } from './scenario-plan.ts'
 
@@ -46,29 +46,9 @@ export function hasUnproxiedDatabase(
   return hasDatabase && services.length === stores.filter((it) => 'receiver' in it).length
 }
 
-/**
- * The services with a proxy, if the command of a store or a total names none of them: the database that it reads may
- * be another one, as with a proxy in front of a cache.
- */
-function unrelatedServices({ stores = [], services = [], totals = [] }: Plan): readonly string[] {
-  const proxied = services.filter(
-    ({ env }) => !stores.some((it) => 'receiver' in it && it.receiver === env),
-  )
-  const marks = proxied.flatMap(({ env, address = '' }) => [env, serviceAddress(address)?.port])
-  const isRelated = (command: string | readonly string[]): boolean => {
-    const words = String(command).split(/\W+/)
-    return marks.some((mark) => mark !== undefined && words.includes(String(mark)))
-  }
-  const commands = [
-    ...stores.flatMap((it) => ('stored' in it ? [it.stored] : [])),
-    ...totals.map((it) => it.command),
-  ]
-  return commands.every(isRelated) ? [] : proxied.map(({ name }) => name)
-}
-
 /** For the applications as they have shown themselves so far. */
 export function batteryOf(
-  { written }: RunWorld,
+  { written, variables }: RunWorld,
   { applications, policy }: ApplicationRunner,
   plan: Plan,
 ): Battery {
@@ -84,7 +64,7 @@ export function batteryOf(
     isUnproxied:
       hasUnproxiedDatabase(plan, name) ||
       (own.called.size === 0 && stores.some((it) => 'stored' in it && it.writer === name)),
-    unrelatedServices: unrelatedServices(plan),
+    unrelatedServices: unrelatedServices(plan, variables),
     isCheckedOutside: (plan.expect ?? []).some((it) => 'command' in it) && services.length === 0,
   }))
   // In a file with faults of its own, the time is theirs.

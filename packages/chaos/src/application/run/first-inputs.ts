@@ -9,7 +9,7 @@ import type { RunWorld } from './application-world.ts'
 import { awaitOutput, type Shown, whyNoTraffic, withWriters } from './baseline.ts'
 import { type Battery, withAbortedRecords } from './battery.ts'
 import { batteryOf, planWithFeeds, withBattery } from './battery-plan.ts'
-import { awaitStores, withStores } from './found-stores.ts'
+import { awaitStores, markStores, withStores } from './found-stores.ts'
 import type { EarlyEnd } from './run-machine.ts'
 import type { ApplicationRunner } from './runner.ts'
 import { countCalls } from './single-inputs.ts'
@@ -141,6 +141,7 @@ async function showOutput(
   if (isFitted) {
     applications.note({ type: 'baseline' })
     for (const total of totals) await total.markStart()
+    if (world.markStores) await markStores(world, runner)
     await watcher.feedFirst()
   } else await watcher.baseline(written)
   if (watcher.hasFinding) return { plan: written, unjudgeable: undefined }

@@ -10,10 +10,45 @@ import type { Watcher } from './watcher.ts'
 const LOOK_MS = 500
 /** After `burst`, a batch may be waiting for more input. After `end`, nothing more is going to come. */
 const WAIT_MS = { burst: 4_000, end: 12_000 }
+/** Enough to tell a sum from a count, and a table with every id from one with some. */
+const REQUESTS = 10
 const NOTHING: FoundStores = { stores: [], totals: [] }
 
-/** After the first inputs. The time counts from when no application is joining its group any more. */
+/** Before the first records, since an application may fill or empty its tables when it starts. */
+export async function markStores(world: RunWorld, runner: ApplicationRunner): Promise<void> {
+  const { accepted, unknown } = runner.context.history.http
+  await withoutRequests(runner, async () =>
+    world.markStores?.(new Set([...accepted, ...unknown].map(({ id }) => id))),
+  )
+}
+
+/** After the first inputs. */
 export async function awaitStores(
+  world: RunWorld,
+  runner: ApplicationRunner,
+  watcher: Watcher,
+  plan: Plan,
+): Promise<FoundStores> {
+  runner.requests.burst(REQUESTS)
+  return await withoutRequests(runner, () => lookForStores(world, runner, watcher, plan))
+}
+
+/** Rows and sums can be compared with the requests only while none is on its way. */
+async function withoutRequests<Result>(
+  { requests, context }: ApplicationRunner,
+  work: () => Promise<Result>,
+): Promise<Result> {
+  const resume = requests.pause()
+  try {
+    if (requests.inFlight > 0) await context.waits.until(() => requests.inFlight === 0)
+    return await work()
+  } finally {
+    resume()
+  }
+}
+
+/** The time counts from when no application is joining its group any more. */
+async function lookForStores(
   world: RunWorld,
   { applications, context, feeds }: ApplicationRunner,
   watcher: Watcher,
@@ -38,8 +73,9 @@ export async function awaitStores(
 /** The plan that `--stored` and `--total` would have given. */
 export function withStores(plan: Plan, { stores, totals }: FoundStores): Plan {
   const expect = stores.map(
-    ({ name }): DeliveryExpectation => ({
+    ({ name, where }): DeliveryExpectation => ({
       ...{ to: name, by: 'key', delivery: 'exactly-once', ordered: false },
+      ...(where && { where }),
     }),
   )
   return {

@@ -1,0 +1,223 @@
+// Decides which tables are followed by their ids, and how many rows each input must have in them.
+
+import type { Where } from '../../plan/application.ts'
+import type { Unfollowed } from '../facts/run-plan.ts'
+import { fieldOf, pathsOf } from '../tap/record-fields.ts'
+import { type Inputs, type Trace, traceOf, wordsOf } from './id-places.ts'
+import { combinedQuery, type IdSource, idsQuery, type RowCount } from './queries.ts'
+import { type Cells, type Table, type TableSurvey, tableName } from './survey.ts'
+
+/** Without faults, only its name tells that a table's rows may be deleted later. */
+const QUEUE_NAME = /\b(outbox(es)?|queues?|pending|jobs?|locks?)\b/
+/** Without faults, only its name tells that a table is meant to get a row for each delivery. */
+const LOG_NAME = /\b(attempts?|tries|retries|logs?|audits?|traces?)\b/
+const ATTEMPT_COLUMN = /^attempt( (no|nr|number))?$/
+
+/** One or several tables whose ids are compared with the inputs. */
+export interface FoundStore {
+  /** `table invoices (order_id)`. */
+  readonly name: string
+  readonly query: string
+  readonly sources: readonly IdSource[]
+  /** What is expected of it: `2 rows for each input`. */
+  readonly rule: string
+  /** The inputs that have rows, if not all do. */
+  readonly where?: Where
+}
+
+/** What becomes of the tables in which ids were seen. */
+export interface FollowedTables {
+  readonly stores: readonly FoundStore[]
+  readonly unfollowed: readonly Unfollowed[]
+  /** The tables in which ids were seen, followed or not. */
+  readonly traced: ReadonlySet<Table>
+  /** Those of them whose ids do not stay. */
+  readonly transient: ReadonlySet<Table>
+  /** The inputs of which each record has a row in a followed table. */
+  readonly complete: ReadonlySet<Inputs>
+}
+
+/** One place of one table, with the inputs whose ids are there. */
+interface Candidate {
+  readonly survey: TableSurvey
+  readonly traces: readonly [Trace, ...Trace[]]
+}
+
+/** Whether a table is named like an outbox, or like a log of attempts. Neither has one row for each input. */
+export function isAuxiliary(table: Table): boolean {
+  return isQueue(table) || isLog(table)
+}
+
+/** With `joins`, several tables become one store, which has the ids that all of them have. */
+export function followedTables(
+  surveys: readonly TableSurvey[],
+  inputs: readonly Inputs[],
+  joins: boolean,
+): FollowedTables {
+  const all = surveys.flatMap((survey) => candidatesOf(survey, inputs))
+  const lasting = all.filter(({ traces }) => !traces.some((it) => it.hasLostIds))
+  const isCovered = ({ traces }: Candidate): boolean =>
+    traces.every(({ inputs }) =>
+      lasting.some(
+        (it) => !isAuxiliary(it.survey.table) && it.traces.some((one) => one.inputs === inputs),
+      ),
+    )
+  const sourceOf = (each: Candidate): IdSource => {
+    const { table, cursor } = each.survey
+    const isLoose = isQueue(table) || (isLog(table) && isCovered(each))
+    const count = isLoose ? ({ type: 'at-least-one' } as const) : rowCountOf(each)
+    return { table, cursor, place: each.traces[0].place, count }
+  }
+  const whyNot = (each: Candidate): string | undefined => {
+    if (!lasting.includes(each)) return 'its ids are deleted or overwritten again'
+    if (isQueue(each.survey.table) && isCovered(each))
+      return 'it is named like an outbox or a queue, whose rows may be deleted'
+    const isUncountable =
+      each.traces[0].place.form === 'within' && rowsOf(each).some(({ length }) => length > 1)
+    return isUncountable ? 'an input has several rows, with its id inside other text' : undefined
+  }
+  const usable = all.filter((each) => whyNot(each) === undefined)
+  const whole = usable.filter(({ traces }) => traces.every(isWhole))
+  const filtered = usable.flatMap((each) => {
+    const where = whole.includes(each) ? undefined : whereOf(each)
+    return where === undefined ? [] : [{ each, where }]
+  })
+  const partial = usable.filter((it) => !whole.includes(it) && !filtered.some((f) => f.each === it))
+  const shared = inputs.flatMap((each) => alternativesOf(partial, each))
+  const rest = partial.filter((each) => !shared.some((group) => group.includes(each)))
+  // An input that no other table has must not pass unchecked: following its table shows what is missing.
+  const others = [...whole, ...filtered.map(({ each }) => each), ...shared.flat()]
+  const isLastResort = ({ traces }: Candidate): boolean =>
+    traces.some(
+      (own) =>
+        2 * own.count > own.rows.length &&
+        !others.some((it) => it.traces.some(({ inputs }) => inputs === own.inputs)),
+    )
+  const joined = joins ? whole.filter(({ traces }) => !traces[0].inputs.isOutput) : []
+  const isJoined = joined.length > 1 && isOneDatabase(joined)
+  const alone = [
+    ...whole.filter((it) => !isJoined || !joined.includes(it)),
+    ...rest.filter(isLastResort),
+  ]
+  const followed = [...others, ...alone]
+  return {
+    stores: [
+      ...(isJoined ? combined('all', joined.map(sourceOf)) : []),
+      ...alone.map((each) => storeOf(sourceOf(each))),
+      ...filtered.map(({ each, where }) => storeOf(sourceOf(each), where)),
+      ...shared.flatMap((group) => combined('any', group.map(sourceOf))),
+    ],
+    unfollowed: all
+      .filter((each) => !followed.includes(each))
+      .map((each) => {
+        const { count, rows } = each.traces.find((it) => !isWhole(it)) ?? each.traces[0]
+        const reason = whyNot(each) ?? `only ${count} of ${rows.length} inputs have a row there`
+        return { output: `table ${tableName(each.survey.table)}`, reason }
+      }),
+    traced: new Set(all.map(({ survey }) => survey.table)),
+    transient: new Set(all.flatMap((each) => (lasting.includes(each) ? [] : each.survey.table))),
+    complete: new Set(inputs.filter((each) => isComplete(followed, each))),
+  }
+}
+
+function isQueue({ name }: Table): boolean {
+  return QUEUE_NAME.test(wordsOf(name))
+}
+
+function isLog({ name, columns }: Table): boolean {
+  return LOG_NAME.test(wordsOf(name)) || columns.some((it) => ATTEMPT_COLUMN.test(wordsOf(it.name)))
+}
+
+function isWhole({ count, rows }: Trace): boolean {
+  return count === rows.length
+}
+
+function isOneDatabase(candidates: readonly Candidate[]): boolean {
+  return new Set(candidates.map(({ survey }) => survey.table.database)).size === 1
+}
+
+function isComplete(candidates: readonly Candidate[], inputs: Inputs): boolean {
+  const own = candidates.flatMap(({ traces }) => traces.filter((it) => it.inputs === inputs))
+  return inputs.texts.every((_, at) => own.some(({ rows }) => rows[at]?.[0] !== undefined))
+}
+
+function candidatesOf(survey: TableSurvey, inputs: readonly Inputs[]): Candidate[] {
+  const byPlace = new Map<string, Candidate['traces']>()
+  for (const trace of inputs.flatMap((each) => traceOf(survey, each) ?? [])) {
+    const key = JSON.stringify(trace.place)
+    byPlace.set(key, [trace, ...(byPlace.get(key) ?? [])])
+  }
+  return [...byPlace.values()].map((traces) => ({ survey, traces }))
+}
+
+/** The rows of each input that has any. */
+function rowsOf({ traces }: Candidate): (readonly Cells[])[] {
+  return traces.flatMap(({ rows }) => rows.filter(({ length }) => length > 0))
+}
+
+function rowCountOf(candidate: Candidate): RowCount {
+  const groups = rowsOf(candidate)
+  const sizes = groups.map(({ length }) => length)
+  const [rows = 1] = sizes
+  if (sizes.every((size) => size === rows)) return { type: 'exactly', rows }
+  // A value that is new in every row, such as a random id, would differ in a repeated row too.
+  const column = candidate.survey.table.columns.find(({ type, isGenerated }, at) => {
+    const differs = (own: readonly Cells[]): boolean =>
+      new Set(own.map((cells) => cells[at])).size === own.length
+    const isPlain = (type === 'text' || type === 'number') && !isGenerated
+    return isPlain && groups.every(differs) && !differs(groups.flat())
+  })
+  return column === undefined ? { type: 'at-least-one' } : { type: 'one-for-each', column }
+}
+
+/** The condition on one field, such as the type of a record, that selects just the inputs with rows. */
+function whereOf({ traces: [{ inputs, rows }, other] }: Candidate): Where | undefined {
+  if (other !== undefined || inputs.by !== undefined) return undefined
+  for (const path of new Set(inputs.texts.flatMap(pathsOf))) {
+    const values = inputs.texts.map((text) => fieldOf(text, path))
+    const kept = new Set(values.filter((_, at) => rows[at]?.[0] !== undefined))
+    const isSelected = values.every((it, at) => kept.has(it) === (rows[at]?.[0] !== undefined))
+    if (isSelected && !kept.has(undefined) && 2 * new Set(values).size <= values.length)
+      return { [path]: [...kept].flatMap((it) => it ?? []) }
+  }
+  return undefined
+}
+
+/** Tables that share the inputs among them, such as those of accepted and of rejected orders. */
+function alternativesOf(partial: readonly Candidate[], inputs: Inputs): Candidate[][] {
+  const own = partial.filter(({ traces }) => traces.every((it) => it.inputs === inputs))
+  const count = own.reduce((sum, { traces }) => sum + traces[0].count, 0)
+  return count === inputs.texts.length && isComplete(own, inputs) && isOneDatabase(own) ? [own] : []
+}
+
+function labelOf({ table, place }: IdSource): string {
+  const path = place.form === 'json' ? place.path : []
+  return `${tableName(table)} (${[place.column.name, ...path].join('.')})`
+}
+
+function storeOf(source: IdSource, where?: Where): FoundStore {
+  const conditions = Object.entries(where ?? {}).map(
+    ([path, values]) => ` whose ${path} is ${[values].flat().join(' or ')}`,
+  )
+  return {
+    name: `table ${labelOf(source)}`,
+    query: idsQuery(source),
+    sources: [source],
+    rule: `${countText(source.count)} for each input${conditions.join('')}`,
+    ...(where && { where }),
+  }
+}
+
+function combined(how: 'any' | 'all', sources: readonly IdSource[]): FoundStore[] {
+  const [first, ...others] = sources
+  if (first === undefined) return []
+  const word = how === 'any' ? ' or ' : ' and '
+  const rule = `${sources.map(({ count }) => countText(count)).join(word)} for each input`
+  const query = combinedQuery(how, [first, ...others])
+  return [{ name: `tables ${sources.map(labelOf).join(word)}`, query, sources, rule }]
+}
+
+function countText(count: RowCount): string {
+  if (count.type === 'exactly') return count.rows === 1 ? '1 row' : `${count.rows} rows`
+  return count.type === 'at-least-one' ? 'at least 1 row' : `at most 1 row per ${count.column.name}`
+}

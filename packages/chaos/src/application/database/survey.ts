@@ -1,0 +1,69 @@
+// What a look into a database shows, as plain data: its tables, and how they have changed during the run.
+
+/** The kinds of database that actorlog reads by itself. `mysql` includes MariaDB. */
+export type Dialect = 'postgres' | 'mysql' | 'sqlite'
+
+/** A column, as the catalogue describes it. */
+export interface Column {
+  readonly name: string
+  readonly type: 'text' | 'json' | 'number' | 'bytes' | 'time'
+  /** The database fills it with a counter or with the time. */
+  readonly isGenerated: boolean
+}
+
+/** A table, as the catalogue describes it. */
+export interface Table {
+  readonly dialect: Dialect
+  /** The name of its database in the run, if the run has several. */
+  readonly database?: string
+  readonly schema?: string
+  readonly name: string
+  readonly columns: readonly Column[]
+}
+
+/** The values of one row as text, in the order of the table's columns. */
+export type Cells = readonly (string | null)[]
+
+/** Of a large table, only the rows in which this column has at least this value are read. */
+export interface Cursor {
+  readonly column: string
+  readonly from: string
+}
+
+/** The number of a table's rows, and the sums of its numeric columns by name. */
+export interface Sums {
+  readonly rows: number
+  readonly columns: ReadonlyMap<string, number>
+}
+
+/** What has happened to one table. */
+export interface TableSurvey {
+  readonly table: Table
+  readonly cursor?: Cursor
+  /** The rows that are new or changed since before the application started. */
+  readonly rows: readonly Cells[]
+  /** Rows that an earlier survey had among its `rows`, and that have since been changed or deleted. */
+  readonly formerRows: readonly Cells[]
+  /** Whether the table has changed since the last start. */
+  readonly isChanged: boolean
+  /** Undefined if the table is too large to be added up. */
+  readonly sums: Sums | undefined
+  /** The sums at each start, the earliest first. A table that did not exist then has no rows. */
+  readonly startSums: readonly (Sums | undefined)[]
+  /** Why its rows were not searched, as a clause. */
+  readonly skipped?: string
+}
+
+/** One look into the databases of a run. */
+export interface Survey {
+  readonly tables: readonly TableSurvey[]
+  /** Where it has looked: `the PostgreSQL database shop at localhost:5432`. */
+  readonly places: readonly string[]
+  /** What it has left out, as sentences. */
+  readonly skipped: readonly string[]
+}
+
+/** The name of a table in reports, with its database and its schema where those are needed. */
+export function tableName({ database, schema, name }: Table): string {
+  return [database, schema === 'public' ? undefined : schema, name].filter(Boolean).join('.')
+}

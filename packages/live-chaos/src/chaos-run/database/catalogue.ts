@@ -1,0 +1,66 @@
+// Lists the tables of a database, with the columns that can hold an id or an amount.
+
+import type { Column, Dialect, Table } from '@actorlog/chaos/application'
+import type { Query } from './database.ts'
+
+/** More than a service has; of a shared database, the rest is left out. */
+const COLUMNS_READ_MAX = 50_000
+/** Each row has the schema, the table, the column, its type, and 1 if the database fills the column. */
+const QUERIES: Readonly<Record<Dialect, string>> = {
+  // A partition is read through its parent.
+  postgres: `select n.nspname, c.relname, a.attname, format_type(coalesce(nullif(t.typbasetype, 0), t.oid), null),
+      (a.attidentity <> '' or coalesce(pg_get_expr(d.adbin, d.adrelid), '') ~* 'nextval|now\\(|_timestamp')::int
+    from pg_class c join pg_namespace n on n.oid = c.relnamespace
+      join pg_attribute a on a.attrelid = c.oid and a.attnum > 0 and not a.attisdropped
+      join pg_type t on t.oid = a.atttypid left join pg_attrdef d on (d.adrelid, d.adnum) = (c.oid, a.attnum)
+    where c.relkind in ('r', 'p') and n.nspname !~ '^(pg_|information_schema$|_timescaledb)'
+      and not exists (select from pg_inherits where inhrelid = c.oid)
+    order by n.nspname <> all (current_schemas(false)), 1, 2, a.attnum`,
+  mysql: `select null, c.table_name, c.column_name, c.data_type,
+      c.extra like '%auto_increment%' or coalesce(c.column_default, '') like '%current_timestamp%'
+    from information_schema.columns c join information_schema.tables t
+      on binary t.table_name = binary c.table_name and t.table_schema = database()
+    where c.table_schema = database() and t.table_type in ('BASE TABLE', 'SYSTEM VERSIONED')
+    order by binary c.table_name, c.ordinal_position`,
+  sqlite: `select null, t.name, c.name, c.type,
+      (lower(c.type) = 'integer' and (select group_concat(name) from pragma_table_info(t.name) where pk) = c.name)
+        or coalesce(c.dflt_value, '') like '%current_timestamp%'
+    from (select name from sqlite_master where rootpage > 0 and type = 'table' and substr(name, 1, 7) <> 'sqlite_') t
+      join pragma_table_info(t.name) c
+    order by 2, c.cid`,
+}
+/** The first that fits a type's name. Any other type is read as text. */
+const TYPES: readonly (readonly [RegExp, Column['type'] | undefined])[] = [
+  [/\[\]$/, 'text'],
+  [/^jsonb?$/, 'json'],
+  [/^(date|time)/, 'time'],
+  [/bytea|binary|blob/, 'bytes'],
+  [/^(interval|bit|geom|(multi)?(point|linestring|polygon)|vector)/, undefined],
+  [/int(eger|\d)?\b|^(real|double|float|numeric|number|decimal)/, 'number'],
+]
+
+/** In the order in which they are searched. */
+export async function tablesOf(dialect: Dialect, query: Query): Promise<Table[]> {
+  const tables = new Map<string, Table & { readonly columns: Column[] }>()
+  for (const row of await query(`${QUERIES[dialect]} limit ${COLUMNS_READ_MAX}`)) {
+    const [schema, table, name, typeName, isGenerated] = row.map((cell) => cell ?? '')
+    const key = JSON.stringify([schema, table])
+    const own = tables.get(key) ?? {
+      dialect,
+      ...(schema && { schema }),
+      name: table ?? '',
+      columns: [],
+    }
+    tables.set(key, own)
+    const type = typeOf(dialect, typeName?.toLowerCase() ?? '')
+    if (type) own.columns.push({ name: name ?? '', type, isGenerated: isGenerated === '1' })
+  }
+  return [...tables.values()].filter(({ columns }) => columns.length > 0)
+}
+
+/** A column of SQLite need not have a type, and may then hold numbers. */
+function typeOf(dialect: Dialect, name: string): Column['type'] | undefined {
+  if (dialect === 'sqlite' && name === '') return 'number'
+  const [, type] = TYPES.find(([pattern]) => pattern.test(name)) ?? [undefined, 'text']
+  return type
+}

@@ -1,0 +1,224 @@
+// The databases of a run: answers the queries of its stores and totals, and finds those that the user has not named.
+
+import {
+  type ApplicationEvidence,
+  addressText,
+  type DatabaseFindings,
+  type FoundStore,
+  type FoundStores,
+  findingsIn,
+  givenBy,
+  idAt,
+  type Survey,
+  type Table,
+  tableName,
+  whereLooked,
+} from '@actorlog/chaos/application'
+import type { Plan } from '@actorlog/chaos/plan'
+import { queryOf, ScenarioError } from '@actorlog/chaos/scenario'
+import type { CommandLine } from '../process-system.ts'
+import { messageOf } from '../run-context.ts'
+import { shellWord } from '../shell-word.ts'
+import { Database } from './database.ts'
+import type { GivenDatabase } from './given-databases.ts'
+import { Surveyor } from './surveyor.ts'
+
+/** As many as a command may print. */
+const IDS_MAX = 1_000_000
+/** What was found must stay the same for so long: an application may write its tables one after another. */
+const STEADY_MS = 1_500
+
+/** Takes a store that was found, with a test of whether an id is that of an earlier run. */
+export type Adopt = (store: FoundStore, isOld: (id: string) => boolean) => void
+
+/** The stores and totals of a plan that are given as SQL. */
+export function queriesOf({
+  stores = [],
+  totals = [],
+}: Pick<Plan, 'stores' | 'totals'>): NonNullable<ReturnType<typeof queryOf>>[] {
+  return [
+    ...stores.flatMap((each) => ('stored' in each ? [each.stored] : [])),
+    ...totals.map(({ command }) => command),
+  ].flatMap((each) => queryOf(each) ?? [])
+}
+
+/** All databases of one run. */
+export class RunDatabases {
+  /** Whether the tables are to be found. A query of the user's says what to check instead. */
+  readonly finds: boolean
+  readonly #given: readonly GivenDatabase[]
+  readonly #surveyors: readonly Surveyor[]
+  readonly #now: () => number
+  /** For each start, the requests up to then. */
+  readonly #before: ReadonlySet<string>[] = []
+  #steady = { state: '', sinceMs: 0 }
+
+  /** Throws a ScenarioError for a query that has no database. */
+  constructor(
+    given: readonly GivenDatabase[],
+    plan: Pick<Plan, 'databases' | 'stores' | 'totals'>,
+    { signal, now }: { readonly signal: AbortSignal; now(): number },
+  ) {
+    this.#given = given
+    this.#now = now
+    this.#surveyors = given.map(
+      ({ name, address }) =>
+        new Surveyor(new Database(name, address, signal), given[1] ? name : undefined),
+    )
+    const queries = queriesOf(plan)
+    for (const { database } of queries) this.#databaseOf(database)
+    this.finds = plan.databases !== undefined && queries.length === 0
+  }
+
+  /** Before the applications start. Throws a ScenarioError if a database cannot be read. */
+  async open(): Promise<void> {
+    try {
+      if (this.finds) await this.markStart(new Set())
+      else
+        for (const { database } of this.#surveyors)
+          await database.read((query) => query('select 1'))
+    } catch (error) {
+      throw new ScenarioError('the database', messageOf(error))
+    }
+  }
+
+  /** Notes what the databases hold after these requests. */
+  async markStart(requests: ReadonlySet<string>): Promise<void> {
+    await Promise.all(this.#surveyors.map((each) => each.markStart()))
+    this.#before.push(requests)
+  }
+
+  /** The values that were in the databases before the run. */
+  *oldValues(): Iterable<string> {
+    for (const surveyor of this.#surveyors)
+      for (const row of surveyor.oldRows()) for (const cell of row) if (cell !== null) yield cell
+  }
+
+  /** The values of a query's only column, without NULL; undefined if the command is no query. */
+  select(command: CommandLine): Promise<readonly string[]> | undefined {
+    const { sql, database } = queryOf(command) ?? {}
+    if (sql === undefined) return undefined
+    return this.#databaseOf(database).read(async (query) => {
+      const rows = await query(`select * from (${sql}\n) as q limit ${IDS_MAX + 1}`)
+      const limit = /\blimit\s+(\d+)$/i.exec(sql)?.[1]
+      if (rows.length > IDS_MAX) throw new Error(`it has more than ${IDS_MAX} rows`)
+      if (rows.some(({ length }) => length > 1))
+        throw new Error('it has several columns, and not one')
+      if (rows.length >= Number(limit) && Number(limit) > 1)
+        throw new Error(`it has all ${limit} rows that its LIMIT allows, so others may be hidden`)
+      return rows.flatMap(([cell]) => cell ?? [])
+    })
+  }
+
+  /** For `RunWorld.findStores`. */
+  async find(
+    wholes: readonly ApplicationEvidence[],
+    isLast: boolean,
+    adopt: Adopt,
+  ): Promise<FoundStores | undefined> {
+    try {
+      const given = givenBy(wholes, this.#before)
+      const survey = await this.#survey()
+      const findings = findingsIn(survey, given)
+      const { stores, totals, unfollowed, isComplete } = findings
+      const state = JSON.stringify([
+        [...stores, ...totals].map(({ query }) => query),
+        unfollowed.map(({ output }) => output),
+        isComplete,
+      ])
+      if (state !== this.#steady.state) this.#steady = { state, sinceMs: this.#now() }
+      if (!isLast && !(isComplete && this.#now() - this.#steady.sinceMs >= STEADY_MS))
+        return undefined
+      if (stores.length + totals.length === 0)
+        return { stores: [], totals: [], unjudgeable: whereLooked(survey, findings) }
+      for (const store of stores) adopt(store, await this.#oldTest(store))
+      return this.#found(survey, findings)
+    } catch (error) {
+      return {
+        stores: [],
+        totals: [],
+        unjudgeable: [`the database could not be searched: ${messageOf(error)}`],
+      }
+    }
+  }
+
+  async #survey(): Promise<Survey> {
+    const all = await Promise.all(this.#surveyors.map((each) => each.survey()))
+    return {
+      tables: all.flatMap(({ tables }) => tables),
+      places: all.flatMap(({ places }) => places),
+      skipped: all.flatMap(({ skipped }) => skipped),
+    }
+  }
+
+  /** An id that the query has now is old, unless only rows of this run have it. */
+  async #oldTest({ query, sources }: FoundStore): Promise<(id: string) => boolean> {
+    const old = new Set(await this.select(query))
+    const { tables } = await this.#survey()
+    for (const { table, place } of sources) {
+      const at = table.columns.indexOf(place.column)
+      const earlier = this.#surveyors.flatMap((each) => [...each.oldRows(table)])
+      const known = new Set(earlier.map((row) => idAt(place, row[at])))
+      for (const row of tables.find((each) => each.table === table)?.rows ?? []) {
+        const id = idAt(place, row[at])
+        if (id !== undefined && !known.has(id)) old.delete(id)
+      }
+    }
+    return (id) => old.has(id)
+  }
+
+  #found(survey: Survey, { stores, totals, unfollowed }: DatabaseFindings): FoundStores {
+    const tableOf = (tables: readonly Table[], columns: readonly string[]) => ({
+      service: tables[0]?.database ?? this.#given[0]?.name ?? '',
+      name: tables.map(tableName).join(', '),
+      columns,
+    })
+    const options = [
+      ...stores.flatMap(({ query, where }) => (where ? [] : `--stored ${shellWord(query)}`)),
+      ...totals.map(({ query }) => `--total ${shellWord(query)}`),
+    ]
+    return {
+      stores: stores.map(({ name, query, sources, where }) => ({
+        ...{ name, stored: query, ...(where && { where }) },
+        table: tableOf(
+          sources.map(({ table }) => table),
+          sources.map(({ place }) =>
+            [place.column.name, ...(place.form === 'json' ? place.path : [])].join('.'),
+          ),
+        ),
+      })),
+      totals: totals.map(({ query, table, column, measure }) => ({
+        ...{ command: query, of: measure.of },
+        table: tableOf([table], [column === undefined ? 'number of rows' : `sum of ${column}`]),
+      })),
+      unfollowed,
+      lines: [
+        ...stores.map(({ name, rule }) => `${name}: ${rule}`),
+        ...totals.map(({ name, rule }) => `${name}: ${rule}`),
+        ...survey.skipped.map((each) => `skipped: ${each}`),
+        ...this.#given.flatMap(({ address, whyNoProxy }) =>
+          whyNoProxy ? `${addressText(address)} has no proxy: ${whyNoProxy}` : [],
+        ),
+        ...(options[0] ? [`the same by hand: ${options.join(' ')}`] : []),
+        ...stores.flatMap(({ query, where }) =>
+          where
+            ? `the same in a file, with from: ${JSON.stringify({ to: { stored: query }, where })}`
+            : [],
+        ),
+      ],
+    }
+  }
+
+  #databaseOf(name: string | undefined): Database {
+    const all = this.#surveyors.map(({ database }) => database)
+    const [found, other] = all.filter((each) => each.name === (name ?? each.name))
+    if (found !== undefined && other === undefined) return found
+    const names = all.map((each) => each.name)
+    throw new ScenarioError(
+      'the query',
+      all.length === 0
+        ? 'it needs a database; add --database DATABASE_URL'
+        : `it must begin with the name of its database (${names.join(', ')}), as in '${names[0]}: select …'`,
+    )
+  }
+}

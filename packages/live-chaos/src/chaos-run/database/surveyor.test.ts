@@ -1,0 +1,123 @@
+// The search for tables and totals, on files of SQLite. test/compatibility/databases runs the same models on servers.
+
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { searchSize } from '@actorlog/assert/long-tests'
+import { findingsIn, whereLooked } from '@actorlog/chaos/application'
+import initSqlJs from 'sql.js/dist/sql-wasm-inline.js'
+import t, { type Test } from 'tap'
+import { Database } from './database.ts'
+import { judgeSearch } from './fixtures/judge-search.ts'
+import { LIMITS, Surveyor } from './surveyor.ts'
+
+const sqlite = await initSqlJs()
+
+function setUp(t: Test) {
+  const folder = mkdtempSync(join(tmpdir(), 'actorlog-'))
+  const [path, over] = [join(folder, 'shop.db'), new AbortController()]
+  let own = new sqlite.Database()
+  t.teardown(() => {
+    over.abort()
+    rmSync(folder, { recursive: true })
+  })
+  return {
+    folder,
+    database: new Database('DB', { dialect: 'sqlite', paths: [path] }, over.signal),
+    write: async (statements: readonly string[]) => {
+      own.run(['begin', ...statements, 'commit'].join(';'))
+      writeFileSync(path, own.export())
+    },
+    empty: () => {
+      own.close()
+      own = new sqlite.Database()
+      rmSync(path, { force: true })
+    },
+  }
+}
+
+const IDS = ['o-10001', 'o-10002', 'o-10003', 'o-10004', 'o-10005', 'o-10006']
+const texts = IDS.map((key) => ({ key, value: null, headers: [] }))
+const given = { inputs: [{ name: 'orders', texts }], addends: [], joins: false }
+const inserts = (table: string, ids = IDS) =>
+  ids.map((id) => `insert into ${table} (ref) values ('${id}')`)
+const filled = (table: string) =>
+  `insert into ${table} (ref) with recursive c(n) as (select 1 union all select n + 1 from c where n < 50) select 'old' || n from c`
+
+t.test('what a model application writes is found, and nothing else', async (t) => {
+  const { database, write, empty, folder } = setUp(t)
+  for (let seed = 1; seed <= searchSize(20, 500); seed++) {
+    empty()
+    const { found, expected } = await judgeSearch(seed, database, write)
+    t.strictSame(found, expected, `seed ${seed}`)
+  }
+  t.strictSame(readdirSync(folder), ['shop.db'])
+})
+
+t.test('of a large database a part is read, and the rest is named', async (t) => {
+  const { database, write } = setUp(t)
+  const surveyor = new Surveyor(database, undefined, {
+    ...LIMITS,
+    tables: 2,
+    rows: 20,
+    summedRows: 40,
+  })
+  await write([
+    'create table a (id integer primary key, ref text)',
+    'create table b (ref text primary key) without rowid',
+    'create table c (ref text)',
+    ...['a', 'b'].map(filled),
+  ])
+  await surveyor.markStart()
+  await write(['a', 'b', 'c'].flatMap((table) => inserts(table)))
+  const survey = await surveyor.survey()
+  t.strictSame(
+    findingsIn(survey, given).stores.map(({ query }) => query),
+    ['select "ref" from "a" where "id" >= 50'],
+  )
+  t.match(survey.skipped, [
+    /^table a: only its rows from id 50 on were searched; it has more than 40 rows, so its columns were not added up$/,
+    /^table b: it is too large to be searched/,
+    /^1 of 3 tables were not searched, from c on/,
+  ])
+})
+
+t.test(
+  'tables that share the inputs, or that a request must all reach, are one store',
+  async (t) => {
+    const { database, write } = setUp(t)
+    const surveyor = new Surveyor(database)
+    await write(['a', 'b', 'c', 'd'].map((table) => `create table ${table} (ref text)`))
+    await surveyor.markStart()
+    await write([
+      ...inserts('a'),
+      ...inserts('b'),
+      ...inserts('c', IDS.slice(0, 2)),
+      ...inserts('d', IDS.slice(2)),
+    ])
+    const { stores } = findingsIn(await surveyor.survey(), { ...given, joins: true })
+    t.strictSame(
+      stores.map(({ name }) => name),
+      ['tables a (ref) and b (ref)', 'tables c (ref) or d (ref)'],
+    )
+    await write([...inserts('a', ['x']), ...inserts('c', ['y'])])
+    const ids = stores.map(({ query }) =>
+      database.read(async (run) => (await run(query)).flat().sort()),
+    )
+    t.strictSame(await Promise.all(ids), [IDS, [...IDS, 'y']])
+  },
+)
+
+t.test('a search without a result says where it has looked', async (t) => {
+  const { database, write } = setUp(t)
+  const surveyor = new Surveyor(database)
+  await write(['create table a (ref text)', 'create table b (ref text)', ...inserts('a')])
+  await surveyor.markStart()
+  await write(inserts('b', ['x']))
+  const survey = await surveyor.survey()
+  t.match(whereLooked(survey, findingsIn(survey, given)), [
+    /^no test id and no growing sum was found in the SQLite file .*shop\.db, without any fault$/,
+    '  looked in the tables a, b',
+    '  table b: it changed, but has no test id and no sum that fits the inputs',
+  ])
+})
