@@ -2,7 +2,8 @@
 
 import { addressText, type Cells, type DatabaseAddress } from '@actorlog/chaos/application'
 import { messageOf } from '../run-context.ts'
-import { openSession, type Session } from './session.ts'
+import { openSession } from './open-session.ts'
+import type { Session } from './session.ts'
 
 /** The rows of a `select`. */
 export type Query = (sql: string) => Promise<readonly Cells[]>

@@ -1,7 +1,6 @@
 // A connection to a user's database that only reads, whatever kind of database it is.
 
-import { readFileSync } from 'node:fs'
-import type { Cells, DatabaseAddress, ServerAddress } from '@actorlog/chaos/application'
+import type { Cells } from '@actorlog/chaos/application'
 
 /** The server ends a statement after this time. */
 export const STATEMENT_MS = 5_000
@@ -25,24 +24,4 @@ export interface TlsOptions {
   readonly ca?: string
   readonly cert?: string
   readonly key?: string
-}
-
-/** Loads the driver, and connects. */
-export async function openSession(address: DatabaseAddress): Promise<Session> {
-  if (address.dialect === 'sqlite') return (await import('./sqlite.ts')).openSqlite(address)
-  const connect =
-    address.dialect === 'postgres'
-      ? (await import('./postgres.ts')).connectPostgres
-      : (await import('./mysql.ts')).connectMysql
-  if (address.tls === 'never') return await connect(address, undefined)
-  if (address.tls !== 'if-needed') return await connect(address, tlsOptions(address))
-  return await connect(address, undefined).catch((error: unknown) =>
-    // Most servers have no TLS, so the first error says more.
-    connect(address, tlsOptions(address)).catch(() => Promise.reject(error)),
-  )
-}
-
-function tlsOptions({ tls, tlsFiles }: ServerAddress): TlsOptions {
-  const files = Object.entries(tlsFiles).map(([part, path]) => [part, readFileSync(path, 'utf8')])
-  return { rejectUnauthorized: tls === 'verified', ...Object.fromEntries(files) }
 }
