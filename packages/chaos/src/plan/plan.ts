@@ -3,6 +3,7 @@
 import type {
   Aim,
   ApplicationPlan,
+  DatabasePlan,
   Expectation,
   RequestOutput,
   ServicePlan,
@@ -41,6 +42,7 @@ export interface Plan {
   readonly applications?: readonly ApplicationPlan[]
   readonly services?: readonly ServicePlan[]
   /** Those that `expect` and the `http` workloads name. */
+  readonly databases?: readonly DatabasePlan[]
   readonly stores?: readonly StorePlan[]
   readonly totals?: readonly TotalPlan[]
   /** Once the run without faults has shown them. */

@@ -9,6 +9,7 @@ import {
   fedCount,
   HARNESS_CLIENT_ID,
   inputStories,
+  livePlan,
   type RunEvent,
   type RunPlan,
   type RunRequest,
@@ -26,6 +27,8 @@ import type { ApplicationRunner } from '@actorlog/chaos/runner'
 import { ScenarioError } from '@actorlog/chaos/scenario'
 import { advanceClocks, injectFault } from './cluster-faults.ts'
 import { commandWorld } from './command-world.ts'
+import { databasesAmong, givenDatabases, variablesOf } from './database/given-databases.ts'
+import { queriesOf, RunDatabases } from './database/run-databases.ts'
 import { resetStores, runExpectCommands } from './expect-command.ts'
 import { httpClient } from './http-client.ts'
 import { LogReader } from './log-reader.ts'
@@ -97,7 +100,14 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
 }
 
 async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<ApplicationReport> {
-  const { scenario, plan, policy, isBattery, restarts } = setUpRun(options)
+  const { scenario: written, compile } = options
+  const listed = givenDatabases(livePlan(written, compile), options.env)
+  const proxies = listed.flatMap(({ service }) => service ?? [])
+  const services = proxies[0] && { services: [...(written.services ?? []), ...proxies] }
+  const { scenario, plan, policy, isBattery, restarts } = setUpRun({
+    ...options,
+    scenario: { ...written, ...services },
+  })
   let startMs = performance.now()
   const now = (): number => Math.round(performance.now() - startMs)
   const over = new AbortController()
@@ -121,8 +131,9 @@ async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<Appli
   schemas.connection = cluster.ownRegistry?.connection
   setMaxListeners(0, signal)
   // The user's checks reach the services directly.
-  const direct = (plan.services ?? []).flatMap(({ env, address }) =>
-    address === undefined || env === undefined ? [] : [[env, address] as const],
+  const direct = [...(plan.services ?? []), ...(plan.databases ?? [])].flatMap(
+    ({ env, address }) =>
+      address === undefined || env === undefined ? [] : [[env, address] as const],
   )
   const addresses = (options.addressVariables ?? []).map(
     (name) => [name, cluster.bootstrapServers] as const,
@@ -130,7 +141,14 @@ async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<Appli
   const known = { ...options.env, ...cluster.env, ...Object.fromEntries([...addresses, ...direct]) }
   // Also a run that fails before it has begun must close its receivers.
   using _ = { [Symbol.dispose]: () => over.abort() }
-  const stores = await openStores(plan, { env: known, signal, now })
+  const hasQueries = queriesOf(plan).length > 0
+  const databases = new RunDatabases(
+    listed[0] || !hasQueries ? listed : databasesAmong(plan, known),
+    plan,
+    { signal, now },
+  )
+  await databases.open()
+  const stores = await openStores(plan, { env: known, signal, now, databases })
   const env = { ...known, ...stores.env }
   const [first, ...others] = programs
   const context = { cluster, history: first.history, schemas, env, signal, now, warn: options.warn }
@@ -175,6 +193,11 @@ async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<Appli
     ...{ plan, signal, startMs: options.startTimeoutMs, catchUpMs: 0, lookMs: LOOK_MS },
     written: { scenario, options: options.compile },
     firstNumber: stores.firstNumber,
+    variables: variablesOf(plan, known),
+    ...(databases.finds && {
+      markStores: (requests) => databases.markStart(requests).catch(world.failed),
+      findStores: (wholes, isLast) => databases.find(wholes, isLast, stores.adopt),
+    }),
     applications: [supervised(first, 0), ...others.map((each, at) => supervised(each, at + 1))],
     prepare: async (runners) => {
       started = runners
