@@ -3,7 +3,9 @@
 import type {
   Aim,
   ApplicationPlan,
+  DatabasePlan,
   Expectation,
+  RequestOutput,
   ServicePlan,
   StorePlan,
   TotalPlan,
@@ -40,8 +42,11 @@ export interface Plan {
   readonly applications?: readonly ApplicationPlan[]
   readonly services?: readonly ServicePlan[]
   /** Those that `expect` and the `http` workloads name. */
+  readonly databases?: readonly DatabasePlan[]
   readonly stores?: readonly StorePlan[]
   readonly totals?: readonly TotalPlan[]
+  /** Once the run without faults has shown them. */
+  readonly requestOutputs?: readonly RequestOutput[]
   /** The names of findings that do not fail the run. */
   readonly accept?: readonly string[]
   /** Whether its crashes and pauses are repeated in widened windows; absent: live, and not in a simulation. */

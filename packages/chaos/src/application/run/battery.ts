@@ -6,7 +6,7 @@ import type { AimedInput } from '../../plan/plan.ts'
 import type { FaultWords, ScenarioFault, ScenarioWorkload } from '../../scenario/scenario.ts'
 import { weakSends } from '../facts/fault-purpose.ts'
 import { sendsOnlyAtStart } from '../facts/greetings.ts'
-import { isInternalTopic, mainOutput } from '../facts/infer.ts'
+import { isInternalTopic, isRetryTopic, mainOutput } from '../facts/infer.ts'
 import { BATTERY_STEPS, type BatteryStep, type RunStep } from '../facts/policy.ts'
 import { KINDS_MAX } from '../facts/record-kinds.ts'
 import type { Trial } from '../facts/trials.ts'
@@ -24,8 +24,6 @@ const BLIND_CRASHES = 12
 const OUTAGE_MS = 30_000
 /** A crash that is run alone is repeated, since not each one finds what it can. */
 const STEP_REPEATS = 3
-/** Beside another input, these are written by the application when something fails, in a form of its own. */
-const RETRY_TOPICS = /(^|[._-])(retry|retries|dlq|dlt|dead(?!line))/i
 /** One a second, at the default rate. */
 const ABORTED_EVERY = 10
 
@@ -108,7 +106,7 @@ export function batteryFeeds(
   const read = [...new Set(history.reads.map(({ topic }) => topic))].filter(
     (topic) => !isInternalTopic(topic),
   )
-  const inputs = read.filter((topic) => !RETRY_TOPICS.test(topic))
+  const inputs = read.filter((topic) => !isRetryTopic(topic))
   const found = (inputs.length > 0 ? inputs : read).filter((topic) => !taken.has(topic))
   return [...given, ...found.map((topic) => ({ kind: FEED_WORKLOAD, params: { topic } }))]
 }
