@@ -98,10 +98,12 @@ export function traceOf(survey: TableSurvey, inputs: Inputs): Trace | undefined 
   )[0]
 }
 
-/** How many values of the inputs are in their rows. A row may also have the id of another input, such as its cause. */
-function agreementOf({ inputs, rows }: Trace): number {
+/** How many other values of the inputs are in their rows. A row may also have the id of the input that caused it. */
+function agreementOf({ inputs, by, rows }: Trace): number {
   return inputs.texts.flatMap((text, at) =>
-    pathsOf(text).filter((path) => rows[at]?.[0]?.includes(fieldOf(text, path) ?? '')),
+    pathsOf(text)
+      .map((path) => fieldOf(text, path) ?? '')
+      .filter((value) => value !== fieldOf(text, by) && rows[at]?.[0]?.includes(value)),
   ).length
 }
 
