@@ -5,6 +5,7 @@ import type {
   ApplicationPlan,
   DatabasePlan,
   Expectation,
+  RequestOutput,
   ServicePlan,
   StorePlan,
   TotalPlan,
@@ -44,6 +45,8 @@ export interface Plan {
   readonly databases?: readonly DatabasePlan[]
   readonly stores?: readonly StorePlan[]
   readonly totals?: readonly TotalPlan[]
+  /** Once the run without faults has shown them. */
+  readonly requestOutputs?: readonly RequestOutput[]
   /** The names of findings that do not fail the run. */
   readonly accept?: readonly string[]
   /** Whether its crashes and pauses are repeated in widened windows; absent: live, and not in a simulation. */

@@ -15,11 +15,12 @@ export function repeatCommand(
   const flagOf = (at: number): string => {
     const word = given[at] ?? ''
     if (word.startsWith('--')) return word.replace(/=.*/s, '')
-    return given[at - 1] === '--quick' ? '' : (given[at - 1] ?? '')
+    return given[at - 1] === '--quick' || given[at - 1] === '--plan' ? '' : (given[at - 1] ?? '')
   }
   const own = given.flatMap((word, at) => {
     const flag = flagOf(at)
-    if (flag === '--step' || (flag.startsWith('--') && options.includes(flag))) return []
+    if (flag === '--step' || flag === '--plan' || (flag.startsWith('--') && options.includes(flag)))
+      return []
     if (flag === '--sasl') return word.replace(/:.*/s, ':PASSWORD')
     const header = /^(--header=|-H)?[^:=]*/.exec(word)?.[0] ?? ''
     const isHeader = flag === '--header' || flag === '-H' || word.startsWith('-H')
