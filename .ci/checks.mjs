@@ -267,7 +267,7 @@ export const SUITES = [
   compatibility('all', 'gallery full 1', 'go java python', { minutesMax: 60 }),
   compatibility('all', 'libraries', 'go java python', { minutesMax: 90 }),
   compatibility('all', 'databases', 'databases go java python', { minutesMax: 90 }),
-  compatibility('all', 'verdicts', 'databases lsof', { minutesMax: 90 }),
+  compatibility('all', 'verdicts', 'databases lsof', { minutesMax: 30 }),
   ...['test', 'ci'].map((tier) =>
     compatibility(
       'all',

@@ -1,43 +1,42 @@
-// Draws shapes of service.mjs, runs `chaos run` on each, and holds its verdict against the planted bug and against an own
-// count of what became of the inputs. It shares no code with the harness.
+// Runs `chaos run` on ten shapes of service.mjs. Each verdict must be that of the shape's twin in virtual time, and must
+// fit the planted bug and an own count of what became of the inputs.
 //
-//   node judge.mjs CLI POSTGRES_URL SEED COUNT [NUMBER...]
+//   node judge.mjs ROOT POSTGRES_URL [NUMBER...]
 import { execFileSync, spawn } from 'node:child_process'
-import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 
-const [cli, server, seed, count, ...only] = process.argv.slice(2)
+const [root, server, ...only] = process.argv.slice(2)
+const cli = join(root, 'packages/actorlog/dist/cli.js')
+const simulated = (name) =>
+  import(pathToFileURL(join(root, 'packages/simulator/dist/application/shapes', name)))
+const { shapeOfText } = await simulated('shape.js')
+const { judgeShape } = await simulated('judge-shape.js')
 const here = import.meta.dirname
-const QUERIES = { rows: 'select id from invoices', total: 'select balance from account' }
+const ROWS = 'select id from invoices'
+const QUERIES = { rows: ROWS, outbox: ROWS, total: 'select balance from account' }
 const TABLES = `create table invoices (id text); create table processed (id text primary key);
-  create table account as select 0::bigint as balance`
+  create table outbox (id text); create table account as select 0::bigint as balance`
+const KINDS = ['created', 'paid', 'refunded']
 
-/** Every second shape is sound, and every third runs without /proc. */
-function shapeOf(number) {
-  const pick = (name, choices) =>
-    choices[createHash('sha256').update(`${seed} ${number} ${name}`).digest()[0] % choices.length]
-  const output = pick('output', ['topic', 'rows', 'total', 'api'])
-  const bugs = [
-    ...['early', 'swallows'],
-    ...(output === 'topic' ? [] : ['repeats']),
-    ...(output in QUERIES ? ['marks-first'] : []),
-  ]
-  return {
-    input: pick('input', ['topic', 'http']),
-    output,
-    connections: pick('connections', ['lasting', 'pooled', 'each']),
-    work: pick('work', ['single', 'batched']),
-    layout: pick('layout', ['alone', 'chain']),
-    instances: pick('instances', [1, 2]),
-    bug: number % 2 === 0 ? 'none' : pick('bug', bugs),
-    system: number % 3 === 0 ? 'no-proc' : 'linux',
-  }
-}
+/** As `npm run shapes -- --shape` takes them. Every second one is sound, and every third runs without /proc. */
+const SHAPES = [
+  'bug=gives-up retries=4',
+  'bug=none',
+  'bug=marks-first kinds=3 connections=each',
+  'output=total connections=pooled work=batched instances=2',
+  'input=http output=outbox listens=true bug=dual-write',
+  'input=http output=outbox layout=chain',
+  'input=http output=outbox layout=chain bug=marks-before-send',
+  'output=topic layout=chain work=batched',
+  'output=api connections=pooled bug=repeats',
+  'input=http output=api retries=4',
+]
 
 /** What a user would write: one line, and a file only for what no option says. */
-function wordsOf({ input, output, layout, instances }, folder) {
+function wordsOf({ input, output, layout, instances, kinds }, folder) {
   const command = (...words) => [process.execPath, join(here, 'service.mjs'), ...words]
   const applications = ['front', 'back'].map((name) => ({
     name,
@@ -47,10 +46,13 @@ function wordsOf({ input, output, layout, instances }, folder) {
   const file = layout === 'chain' ? { applications } : instances > 1 && { instances }
   if (file) writeFileSync(join(folder, 'service.json'), JSON.stringify(file))
   const check = [
-    output === 'rows' ? '--stored' : '--total',
+    output === 'total' ? '--total' : '--stored',
     `psql "$DATABASE_URL" -c "${QUERIES[output]}"`,
   ]
+  const values = KINDS.map((type) => `{"id":"o-{{n}}","type":"${type}","amount":{{random}}}\n`)
+  if (kinds > 1) writeFileSync(join(folder, 'orders.jsonl'), values.join(''))
   return [
+    ...(kinds > 1 ? ['--feed', 'orders=orders.jsonl'] : []),
     ...(file ? ['service.json'] : []),
     ...(input === 'http' ? ['--http', 'http://127.0.0.1:{{port}}/orders'] : []),
     // The web API promises at-least-once delivery, and its producer is not idempotent.
@@ -79,6 +81,13 @@ function outcomeOf({ output }, folder, url) {
       doubled: Math.max(0, balance - most),
     }
   }
+  if (output === 'outbox') {
+    const [rows, sent] = [rowsOf(psql(url, ROWS)).flat(), new Set(read('done.txt').flat())]
+    const waiting = new Set(rowsOf(psql(url, 'select id from outbox')).flat())
+    const ids = [...new Set([...inputs.keys(), ...rows])]
+    const lost = ids.filter((id) => !sent.has(id) && !waiting.has(id)).length
+    return { inputs: inputs.size, lost, doubled: rows.length - new Set(rows).size }
+  }
   const done = (output === 'rows' ? rowsOf(psql(url, QUERIES.rows)) : read('done.txt')).flat()
   const effects =
     output === 'rows'
@@ -96,13 +105,13 @@ process.on('SIGTERM', () => {
 })
 
 async function judge(number) {
-  const shape = shapeOf(number)
+  const shape = shapeOfText(SHAPES[number - 1])
   const [folder, url] = [join(here, `run-${number}`), `${server}/run_${number}`]
   mkdirSync(folder)
   psql(`${server}/postgres`, `create database run_${number}`)
   psql(url, TABLES)
   const report = openSync(join(folder, 'report'), 'w')
-  const node = shape.system === 'no-proc' ? ['--require', join(here, 'no-proc.cjs')] : []
+  const node = number % 3 === 0 ? ['--require', join(here, 'no-proc.cjs')] : []
   const words = [...node, cli, 'chaos', 'run', '-v', '--timeout', '30m', ...wordsOf(shape, folder)]
   const env = { ...process.env, SHAPE: JSON.stringify(shape), DATABASE_URL: url }
   const child = spawn(process.execPath, words, {
@@ -115,18 +124,23 @@ async function judge(number) {
   running.delete(child)
   const { inputs, lost, doubled } = outcomeOf(shape, folder, url)
   const isDamaged = lost + doubled > 0
-  const isTrue = shape.bug === 'none' ? code === 0 && !isDamaged : code === 4 && isDamaged
+  const twin = twins.get(number)
+  const isTwin = twin.report?.verdict === { 0: 'passed', 4: 'violated' }[code] && !twin.mistake
+  const isTrue =
+    isTwin && (shape.bug === 'none' ? code === 0 && !isDamaged : code === 4 && isDamaged)
   const lines = readFileSync(join(folder, 'report'), 'utf8').trimEnd().split('\n')
   const counted = `${inputs} inputs, lost ${lost}, doubled ${doubled}`
   console.log(
-    `${isTrue ? 'ok' : 'FAILED'} ${number} ${Object.values(shape).join(' ')}: ${counted}: ${lines.at(-1)}`,
+    `${isTrue ? 'ok' : 'FAILED'} ${number} ${SHAPES[number - 1]}: ${counted}: ${lines.at(-1)}`,
   )
-  if (!isTrue) console.log(lines.slice(-30).join('\n').replace(/^/gm, '    '))
+  console.log(`    in virtual time: ${twin.line}`)
+  if (!isTrue || only[0]) console.log(lines.slice(-60).join('\n').replace(/^/gm, '    '))
 }
 
-const numbers = only[0]
-  ? only.map(Number)
-  : Array.from({ length: Number(count) }, (_, at) => at + 1)
+const numbers = only[0] ? only.map(Number) : SHAPES.map((_, at) => at + 1)
+const twins = new Map()
+for (const seed of numbers)
+  twins.set(seed, await judgeShape({ shape: shapeOfText(SHAPES[seed - 1]), seed }))
 const worker = async () => {
   while (numbers.length > 0) await judge(numbers.shift())
 }

@@ -1,20 +1,42 @@
-// One service whose shape is chosen by SHAPE, and that has at most one planted bug. It exits at any error, and relies on
-// being started again. It writes what it gets and what it achieves to files, from which the suite counts the outcome.
+// One service whose shape is chosen by SHAPE, and that has at most one planted bug. It exits at an error that outlasts its
+// retries, and relies on being started again. It writes what it gets and what it achieves to files, from which the
+// suite counts the outcome. Its twin in virtual time is packages/simulator/src/application/shapes/model-service.ts.
 //
 //   node service.mjs [front | back]      without a word, the whole service in one process
 import { randomUUID } from 'node:crypto'
 import { appendFileSync } from 'node:fs'
 import { Agent, createServer, request } from 'node:http'
 import { json } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { Kafka, Partitioners } from 'kafkajs'
 
-const { input, output, connections, work, layout, bug } = JSON.parse(process.env.SHAPE)
+const shape = JSON.parse(process.env.SHAPE)
+const { input, output, connections, work, layout, retries, kinds, listens, bug } = shape
 const role = process.argv[2]
 const kafka = new Kafka({ brokers: process.env.KAFKA_BROKERS.split(','), logLevel: 0 })
 const log = (file, line) => appendFileSync(file, `${line}\n`)
 const fail = (error) => {
   console.error(String(error))
   process.exit(1)
+}
+
+/** Of several kinds of records, only refunds have the bug. */
+const hasBug = (name, orders) =>
+  bug === name && (kinds === 1 || orders.some(({ type }) => type === 'refunded'))
+
+async function retried(attempt) {
+  for (let tries = 0; ; tries++, await sleep(1000))
+    try {
+      return await attempt()
+    } catch (error) {
+      if (tries === retries) throw error
+    }
+}
+
+/** `isBuggy`: this is the part that has the bug. */
+function guarded(handle, orders, isBuggy) {
+  const isDropped = isBuggy && (hasBug('swallows', orders) || hasBug('gives-up', orders))
+  return retried(() => handle(orders)).catch(isDropped ? () => {} : fail)
 }
 
 async function sender(topic) {
@@ -54,21 +76,43 @@ async function database() {
 async function store() {
   const withConnection = await database()
   const write = (query, { id, amount }) =>
-    output === 'rows'
+    output !== 'total'
       ? query('insert into invoices values ($1)', id)
       : query('update account set balance = balance + $1', amount)
-  return (orders) =>
-    withConnection(async (query) => {
-      const fresh = []
+  const publish = bug === 'dual-write' && (await toTopic('invoices', 'done.txt'))
+  return async (orders) => {
+    const fresh = []
+    await withConnection(async (query) => {
       await query('begin')
       for (const order of orders) {
         const mark = () =>
           query('insert into processed values ($1) on conflict do nothing', order.id)
-        if (bug === 'repeats' || (await mark()).rowCount === 1) fresh.push(order)
+        if (hasBug('repeats', orders) || (await mark()).rowCount === 1) fresh.push(order)
       }
-      if (bug === 'marks-first') for (const text of ['commit', 'begin']) await query(text)
+      if (hasBug('marks-first', orders)) for (const text of ['commit', 'begin']) await query(text)
       for (const order of fresh) await write(query, order)
+      for (const { id } of output === 'outbox' && !publish ? fresh : [])
+        await query('insert into outbox values ($1)', id)
       await query('commit')
+    })
+    if (publish) await publish(fresh)
+  }
+}
+
+async function relay() {
+  const [withConnection, publish] = [await database(), await toTopic('invoices', 'done.txt')]
+  for (; ; await sleep(300))
+    await withConnection(async (query) => {
+      const { rows } = await query('select id from outbox')
+      if (rows.length === 0) return
+      const mark = () =>
+        query(
+          'delete from outbox where id = any($1)',
+          rows.map(({ id }) => id),
+        )
+      if (bug === 'marks-before-send') await mark()
+      await publish(rows)
+      if (bug !== 'marks-before-send') await mark()
     })
 }
 
@@ -104,7 +148,6 @@ async function toTopic(topic, file) {
   }
 }
 
-/** `isBuggy`: this is the part that has the bug. */
 async function consume(topic, handle, isBuggy) {
   const consumer = kafka.consumer({
     groupId: topic,
@@ -118,11 +161,12 @@ async function consume(topic, handle, isBuggy) {
   const finish = async (partition, messages) => {
     const orders = messages.map(({ value }) => JSON.parse(value))
     // A request that got no response is an input too, once its record has arrived.
-    for (const each of orders) log('inputs.txt', `${each.id} ${each.amount}`)
+    for (const each of topic === 'invoices' ? [] : orders)
+      log('inputs.txt', `${each.id} ${each.amount}`)
     const offset = String(BigInt(messages.at(-1).offset) + 1n)
     const commit = () => consumer.commitOffsets([{ topic, partition, offset }])
     if (isBuggy && bug === 'early') await commit()
-    await handle(orders).catch(isBuggy && bug === 'swallows' ? () => {} : fail)
+    await guarded(handle, orders, isBuggy)
     await commit()
   }
   await consumer.run({
@@ -144,7 +188,7 @@ function serve(handle, isBuggy) {
     }
     const isEarly = isBuggy && bug === 'early'
     if (isEarly) accept()
-    await handle([order]).catch(isBuggy && bug === 'swallows' ? () => {} : fail)
+    await guarded(handle, [order], isBuggy)
     if (!isEarly) accept()
   }).listen(process.env.PORT, '127.0.0.1')
 }
@@ -154,8 +198,14 @@ const take = (handle, isBuggy) =>
 const last = () =>
   output === 'topic' ? toTopic('invoices', 'done.txt') : output === 'api' ? api() : store()
 
+if (listens) await consume('invoices', async () => {}, false)
+if (output === 'outbox') {
+  if (role !== 'back') await take(await store(), true)
+  if (role !== 'front' && bug !== 'dual-write') await relay().catch(fail)
+}
 // A web API reaches a database or another API through a topic, so that it has to do with Kafka.
-if (layout === 'alone' && (input === 'topic' || output === 'topic')) await take(await last(), true)
+else if (layout === 'alone' && (input === 'topic' || output === 'topic'))
+  await take(await last(), true)
 else {
   if (role !== 'front') await consume('accepted', await last(), true)
   if (role !== 'back') await take(await toTopic('accepted'), false)
