@@ -147,6 +147,28 @@ t.test('in the checker of applications, data flows from the tap to the report', 
   t.same(upwards, [])
 })
 
+t.test(
+  'in the checker of applications, only the ledger compares inputs with outputs',
+  async (t) => {
+    const root = 'packages/chaos/src/application/'
+    // These choose the expectations, by trying candidates.
+    const choosing = /^(facts\/(compare|accepted|infer|fit|hops)|database\/found-totals)\.ts$/
+    const comparing =
+      /\b(compareAll|compareAccepted|compareRequests|Comparison|HttpComparison|balanceOf)\b|(?<![.\w]|async )compare\(/
+    const others = all
+      .flatMap(codeOf)
+      .filter((source) => source.path.startsWith(root) && !isTest(source))
+      .map(({ path, text }) => ({ path: path.slice(root.length), text }))
+      .filter(({ path }) => !path.startsWith('checks/ledger/') && !choosing.test(path))
+    t.ok(others.length > 50)
+    t.same(
+      others.filter(({ text }) => comparing.test(text)).map(({ path }) => path),
+      ['facts/totals.ts'],
+      'which only defines balanceOf',
+    )
+  },
+)
+
 t.test('in streams, no import runs sideways or up', async (t) => {
   const root = 'packages/streams/src/'
   // From the bottom up. Those of one line do not know each other.

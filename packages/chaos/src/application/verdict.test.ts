@@ -82,10 +82,6 @@ const untraceable: Record<string, readonly [(it: Work) => unknown, RegExp]> = {
     /filters/,
   ],
   aggregates: [(it) => it.n % 10 === 0 && it.send('totals', 'all', `{"count":${it.n}}`), /no id/],
-  'also aggregates': [
-    (it) => [it.send('out'), it.send('totals', 'all', '1')],
-    /totals got the ids/,
-  ],
   'retries later': [
     (it) => (it.n % 20 === 1 ? it.later(5_000, () => it.send('out')) : it.send('out')),
     /ordered/,
@@ -99,6 +95,13 @@ for (const [shape, [work, reason]] of Object.entries(untraceable))
     t.match(reportLines(report).join('\n'), containing(String(report.scenario)))
     t.not(battery(commitsFirst(work)).verdict, 'passed')
   })
+
+t.test('an aggregate beside the output is named as not checked', async (t) => {
+  const work = (it: Work) => [it.send('out'), it.send('totals', 'all', '1')]
+  const { verdict, unchecked } = battery(correct(work))
+  t.same([verdict, unchecked[0]], ['passed', 'totals, which has no id of the input'])
+  t.equal(battery(commitsFirst(work), { time: '40s' }).verdict, 'violated')
+})
 
 t.test('the suggested file decides', async (t) => {
   const shapes: ((it: Work) => unknown)[] = [

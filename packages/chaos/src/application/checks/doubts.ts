@@ -417,6 +417,7 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
   const unfed = EXTRA_KINDS.filter((kind) => !feedsOf(plan).some(({ every }) => every?.[kind]))
   const isAlone = (plan.instances ?? 1) === 1 && history.groups.size > 0
   return [
+    ...untracedTopics(evidence).outputs.map((it) => `${it}, which has no id of the input`),
     ...calm,
     ...skipped,
     ...(allowsCopies

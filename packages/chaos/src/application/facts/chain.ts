@@ -1,6 +1,6 @@
 // The way of an input through the applications and their outputs, as the nodes and edges of the plan.
 
-import { isReceiver, isStore, type TablePlan } from '../../plan/application.ts'
+import { type HttpParams, isReceiver, isStore, type TablePlan } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
 import { httpWorkloadsOf } from './accepted.ts'
 import { inputTopics, outputTopics } from './backlog.ts'
@@ -43,17 +43,10 @@ export function chainOf(
   }
 }
 
-function requestsNode({
-  method,
-  url,
-}: {
-  readonly method: string
-  readonly url: string
-}): PlanNode {
-  return {
-    kind: 'requests',
-    name: `${method} ${url.replace(/^\w+:\/\/[^/?]*\/?|\?.*/g, (it) => (it.startsWith('?') ? '' : '/'))}`,
-  }
+/** The query is left out, since it may hold a token. */
+function requestsNode({ method, url }: HttpParams): PlanNode {
+  const [, path] = /^\w+:\/\/[^/?]*([^?]*)/.exec(url) ?? []
+  return { kind: 'requests', name: `${method} ${path || '/'}` }
 }
 
 function topicNode(name: string): PlanNode {

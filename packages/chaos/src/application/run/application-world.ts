@@ -133,7 +133,7 @@ export interface RunWorld extends ApplicationWorld, FaultWorld {
   ): Promise<FoundStores | undefined>
   /** Shows the plan, once, before any fault. */
   planned?(plan: RunPlan): void
-  /** Shows how far the faults have come, once a second. */
+  /** Shows how far the faults have come, at each trial and once a second. */
   progressed?(progress: TrialProgress): void
   /** Shows an event. */
   told?(event: RunEvent): void

@@ -3,6 +3,7 @@
 import type { RequestSet } from '../../faults/application/survivable-errors.ts'
 import { type Aim, FEED_WORKLOAD } from '../../plan/application.ts'
 import type { FaultWords, ScenarioFault, ScenarioWorkload } from '../../scenario/scenario.ts'
+import { servesOnly } from '../facts/accepted.ts'
 import { weakSends } from '../facts/fault-purpose.ts'
 import { isInternalTopic, isRetryTopic, mainOutput } from '../facts/infer.ts'
 import { BATTERY_STEPS, type BatteryStep, type RunStep } from '../facts/policy.ts'
@@ -263,8 +264,13 @@ function plannedFor(
         }),
     step(
       'crash-during-work',
-      no.input,
-      ...Array.from({ length: isUnproxied ? BLIND_CRASHES : 1 }, () => crash('work')),
+      servesOnly(history) ? undefined : no.input,
+      ...Array.from({ length: isUnproxied ? BLIND_CRASHES : 1 }, () =>
+        // No request to a broker shows when such an application is at work.
+        servesOnly(history)
+          ? moment('a crash amid requests', 1, own('crash-client'))
+          : crash('work'),
+      ),
     ),
     step('deployment', undefined, moment('a deployment', 1, own('deployment'))),
     step(

@@ -6,7 +6,7 @@ import type { ScenarioFault } from '../../scenario/scenario.ts'
 import { foreseenDoubts } from '../checks/doubts.ts'
 import type { Occasion } from '../checks/ledger/total-fates.ts'
 import { whyUnconnected } from '../checks/unjudgeable.ts'
-import { httpWorkloadsOf } from '../facts/accepted.ts'
+import { httpWorkloadsOf, servesOnly } from '../facts/accepted.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { feedsOf } from '../facts/feed.ts'
 import { unfollowedOf } from '../facts/outputs.ts'
@@ -82,6 +82,8 @@ class Run {
   #runPlan: RunPlan | undefined
   /** The position among the stretches of the faults that act. */
   #stretch = 0
+  /** When the first of them began. */
+  #faultsMs = 0
   #judged: readonly Judged[] = []
 
   constructor(world: RunWorld, policy: Policy) {
@@ -208,12 +210,13 @@ class Run {
     const [world, shown, { runners }] = [this.#world, this.#shown, this.#applications]
     if (shown === undefined) return DONE
     const isEnded = shown.end !== undefined
-    // A file with faults of its own has said what it wants to see.
-    const isAsked = shown.battery !== undefined && !this.#isDecided()
-    // Logs that cannot be read fail the run at its end, with their cause.
-    const seen = await lookAtApplications(this.#parts, shown.plan, isAsked).catch(() => [])
+    const isOpen = !isEnded && !this.#isDecided()
+    const isPlanOnly = isOpen && this.#runner.policy.steps.includes('plan')
+    // A file with faults of its own gets them in any case. Without any, its records have not been fed yet.
+    const isAsked =
+      isOpen && (shown.battery !== undefined || (isPlanOnly && !!shown.plan.faults[0]))
+    const seen = await lookAtApplications(this.#parts, shown.plan, isAsked)
     const doubts = isAsked ? seen.flatMap(({ evidence }) => foreseenDoubts(evidence)) : []
-    const isPlanOnly = this.#runner.policy.steps.includes('plan')
     const isHopeless = doubts.length > 0 && (isPlanOnly || !seen.some(showsRisk))
     const stretches = isEnded || isHopeless ? [] : this.#stretches(0)
     this.#runPlan = runPlanOf(shown, runners, seen, stretches, isHopeless ? [] : doubts)
@@ -233,15 +236,20 @@ class Run {
     ]
   }
 
-  async #showProgress(): Promise<void> {
-    const [world, { waits }] = [this.#world, this.#runner.context]
-    const beginMs = world.nowMs
-    while ((await waits.sleep(PROGRESS_MS)) && this.#machine.phase.name !== 'heal') {
-      const { endMs = Infinity } = this.#last
-      const fileMs = Math.max(0, (this.#file?.plan.troubleMs ?? 0) - (endMs - world.nowMs))
-      const progress = progressAt(this.#stretches(fileMs), this.#stretch, world.nowMs - beginMs)
-      if (progress.trials > 0) world.progressed?.(progress)
-    }
+  #showProgress(): void {
+    const { nowMs, progressed } = this.#world
+    if (progressed === undefined) return
+    const { endMs = Infinity } = this.#last
+    const fileMs = Math.max(0, (this.#file?.plan.troubleMs ?? 0) - (endMs - nowMs))
+    const progress = progressAt(this.#stretches(fileMs), this.#stretch, nowMs - this.#faultsMs)
+    if (progress.trials > 0) this.#world.progressed?.(progress)
+  }
+
+  /** One moment may have many trials, and last for a minute. */
+  async #keepShowingProgress(): Promise<void> {
+    const { waits } = this.#runner.context
+    while ((await waits.sleep(PROGRESS_MS)) && this.#machine.phase.name !== 'heal')
+      this.#showProgress()
   }
 
   #beginFaults({ plan, battery }: Baseline): PhaseEnd {
@@ -252,7 +260,8 @@ class Run {
     }
     this.#plan = { ...plan, faults: this.#schedules.flatMap((each) => each.plan.faults) }
     if (this.#isDecided()) return { type: 'decided' }
-    if (world.progressed) this.#showProgress().catch(world.failed)
+    this.#faultsMs = world.nowMs
+    if (world.progressed) this.#keepShowingProgress().catch(world.failed)
     const troubleMs = this.#schedules.reduce((sum, each) => sum + each.plan.troubleMs, 0)
     for (const each of this.#applications.runners) {
       each.feeds.run(battery !== undefined, battery ? Infinity : troubleMs).catch(world.failed)
@@ -305,6 +314,7 @@ class Run {
     this.#stretch = at
     if (step !== this.#last.step) this.#applications.note({ type: 'step', name: step })
     this.#last = { step, application: applications[1] ? undefined : applications[0] }
+    this.#showProgress()
     const [startMs, patienceMs] = [world.nowMs, patienceOf(this.#plan)]
     const performing = battery.schedule.performAt(atMs, 1_000 * seconds, signal)
     const isPerformed = await waits.event<true>(
@@ -425,7 +435,9 @@ class Run {
       faults: outcomesOf(this.#schedules, battery !== undefined),
       unjudgeable:
         (earlyEnd?.type === 'unjudgeable' && earlyEnd.reasons) ||
-        whyUnconnected(context.history, policy),
+        (isAtWork && servesOnly(context.history)
+          ? undefined
+          : whyUnconnected(context.history, policy)),
       inconclusive: [
         ...(unhealthy ? [unhealthy] : []),
         ...runners.flatMap(({ feeds }) => feeds.problems),

@@ -3,6 +3,7 @@
 import type { Plan } from '../../plan/plan.ts'
 import { foreseenDoubts } from '../checks/doubts.ts'
 import type { Doubt } from '../checks/finding.ts'
+import { openWork } from '../checks/ledger/work.ts'
 import { riskySends } from '../checks/weak-acks.ts'
 import { inputTopics } from '../facts/backlog.ts'
 import { chainOf } from '../facts/chain.ts'
@@ -19,8 +20,11 @@ import { progressAt } from './forecast.ts'
 import type { ApplicationRunner } from './runner.ts'
 
 const LOOK_MS = 500
-/** For output that is merely late, as of an application behind another one, or of a batch. */
-const LATE_MS = 8_000
+/**
+ * For output that is merely late: of an application behind another one, and of one that has yet to commit its input.
+ * Kafka Streams empties its caches at a commit, every 30 s.
+ */
+const LATE_MS = { usual: 8_000, uncommitted: 45_000 }
 
 /** Each application with its own expectations. `stages` are in the order of the runners. */
 export function seenOf(
@@ -41,23 +45,28 @@ export async function lookAtApplications(
   isPatient: boolean,
 ): Promise<SeenApplication[]> {
   const { applications, context } = runner
-  const withinMs = Math.max(LATE_MS, ...(plan.expect ?? []).map(({ within = 0 }) => within))
-  const endMs = context.world.nowMs + (isPatient ? withinMs : 0)
+  const beginMs = context.world.nowMs
   const accounts = totals.flatMap(({ account }) => account ?? [])
   for (;;) {
-    const { stages } = stagesOf(await watcher.wholes(plan))
+    // Logs that cannot be read leave the plan empty. They are read again at the end, which reports the cause.
+    const { stages } = stagesOf(await watcher.wholes(plan).catch(() => []))
     const seen = seenOf(
       applications.runners,
       stages.map((each) => ({ ...each, totals: accounts })),
     )
-    const isOver = context.world.nowMs >= endMs || applications.exit !== undefined
-    if (isOver || !seen.some(mayYetShow) || !(await context.waits.sleep(LOOK_MS))) return seen
+    const isAwaited = ({ evidence }: SeenApplication): boolean =>
+      context.world.nowMs < beginMs + lateMs(evidence) && foreseenDoubts(evidence).length > 0
+    if (!isPatient || applications.exit !== undefined || !seen.some(isAwaited)) return seen
+    if (!(await context.waits.sleep(LOOK_MS))) return seen
   }
 }
 
-/** Whether an application has input, and has yet to show what it does with it. */
-function mayYetShow({ evidence }: SeenApplication): boolean {
-  return inputTopics(evidence).size > 0 && foreseenDoubts(evidence).length > 0
+/** How long an application may yet take to show what it does with its input. */
+function lateMs(evidence: ApplicationEvidence): number {
+  if (inputTopics(evidence).size === 0) return 0
+  const withins = (evidence.plan.expect ?? []).map(({ within = 0 }) => within)
+  const isUncommitted = evidence.history.groups.size > 0 && openWork(evidence).length > 0
+  return Math.max(isUncommitted ? LATE_MS.uncommitted : LATE_MS.usual, ...withins)
 }
 
 /** Whether the requests show a setting that a fault is likely to turn into a violation, whatever the output is. */

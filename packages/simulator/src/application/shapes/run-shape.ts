@@ -8,6 +8,7 @@ import {
   type HttpOutcome,
   type HttpPort,
   type RunEvent,
+  type RunRequest,
   type RunStep,
   type RunWorld,
   type StoreReader,
@@ -37,6 +38,10 @@ const FIRST_NUMBER = 10_001
 /** What can be asked of a run. */
 export interface ShapeOptions {
   readonly step?: RunStep | undefined
+  /** Changes what the user is taken to have written. */
+  readonly changed?: (request: RunRequest) => RunRequest
+  /** Get the plan, and the progress of the faults. */
+  readonly shown?: Pick<RunWorld, 'planned' | 'progressed'>
   readonly told?: ((atMs: number, event: RunEvent) => void) | undefined
 }
 
@@ -51,7 +56,8 @@ export async function runShape(
   seed: number,
   options: ShapeOptions = {},
 ): Promise<ShapeRun> {
-  const setup = setUpRun(requestOf(shape, seed, options.step))
+  const request = requestOf(shape, seed, options.step)
+  const setup = setUpRun(options.changed?.(request) ?? request)
   // The invariants of the brokers have their own searches.
   const world = await SimWorld.open({ ...setup.plan, checks: [] })
   const over = new AbortController()
@@ -105,7 +111,7 @@ class BatteryRun {
     ]
   }
 
-  async toTheEnd({ told }: ShapeOptions): Promise<ShapeRun> {
+  async toTheEnd({ told, shown }: ShapeOptions): Promise<ShapeRun> {
     const [{ plan, policy }, world] = [this.#setup, this.#world]
     await this.#cluster.start(plan)
     world.onEvent(({ event, topic, partition, to, leaderEpoch }) => {
@@ -118,7 +124,7 @@ class BatteryRun {
       for (const { history } of this.#applications)
         history.note({ type: 'leader', topic, ...numbers })
     })
-    const judged = await conduct(this.#runWorld(told), policy)
+    const judged = await conduct(Object.assign(this.#runWorld(told), shown), policy)
     return { report: systemReport(plan, judged), outcome: await this.#model.outcome() }
   }
 
