@@ -38,6 +38,11 @@ export const NEEDS = {
     probe: 'hash psql sqlite3 && ls /usr/lib/postgresql/*/bin/initdb',
     debian: 'postgresql sqlite3',
   },
+  mysql: {
+    what: 'MySQL or MariaDB',
+    probe: 'hash mysqld || hash mariadbd || ls /usr/sbin/mariadbd',
+    debian: 'mariadb-server-core',
+  },
   kcat: { what: 'kcat', probe: 'hash kcat', debian: 'kcat' },
   cc: { what: 'a C compiler', probe: 'hash cc', debian: 'gcc libc6-dev' },
   curl: { what: 'curl', probe: 'hash curl', debian: 'curl' },
@@ -266,7 +271,7 @@ export const SUITES = [
 
   compatibility('all', 'gallery full 1', 'go java python', { minutesMax: 60 }),
   compatibility('all', 'libraries', 'go java python', { minutesMax: 90 }),
-  compatibility('all', 'databases', 'databases go java python', { minutesMax: 90 }),
+  compatibility('all', 'databases', 'databases mysql go java python', { minutesMax: 90 }),
   compatibility('all', 'verdicts', 'databases lsof', { minutesMax: 90 }),
   ...['test', 'ci'].map((tier) =>
     compatibility(

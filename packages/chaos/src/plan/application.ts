@@ -113,6 +113,8 @@ export type ServicePlan = {
   readonly env?: string
   /** The port of the proxy, for an application that has the address written into it. */
   readonly listen?: number
+  /** The user's commands that read this service, once the run has looked at their variables and ports. */
+  readonly readers?: readonly string[]
 }
 
 /** A database in which actorlog finds the tables itself. It has `env`, `address` or both. */

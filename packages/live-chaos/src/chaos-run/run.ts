@@ -196,6 +196,7 @@ async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<Appli
     variables: variablesOf(plan, known),
     ...(databases.finds && {
       markStores: (requests) => databases.markStart(requests).catch(world.failed),
+      lateOutputs: () => databases.late(),
       findStores: (wholes, isLast) => databases.find(wholes, isLast, stores.adopt),
     }),
     applications: [supervised(first, 0), ...others.map((each, at) => supervised(each, at + 1))],

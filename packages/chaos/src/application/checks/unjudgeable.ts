@@ -20,8 +20,8 @@ import { onlySetAside, untracedTopics } from './doubts.ts'
 import type { RecordHop } from './ledger/ledger.ts'
 import { inputsWith, inputsWithoutOutput, ledgerOf, tracedHops } from './ledger/ledger.ts'
 
-const STORED = `--stored 'psql "$DATABASE_URL" -Atc "select order_id from invoices"'`
-const TOTAL = `--total 'psql "$DATABASE_URL" -Atc "select sum(balance) from accounts"'`
+const DATABASE = 'PostgreSQL, MySQL or SQLite, add the variable of its URL: --database DATABASE_URL'
+const STORED = `--stored 'redis-cli hkeys invoices', or for a counter --total 'redis-cli get visits'`
 /** How applications complain of a record. */
 const COMPLAINT =
   /error|exception|invalid|reject|fail|skip|ignor|unknown|missing|cannot|could not|unable|malformed/i
@@ -119,8 +119,8 @@ export function whyUnjudgeable(given: ApplicationEvidence): readonly string[] | 
       ? undefined
       : [
           'the id of no accepted request is in any topic',
-          `  if it goes to a database, add: ${STORED}`,
-          `  if it adds to a balance or a counter, add: ${TOTAL}`,
+          `  if it goes to ${DATABASE}`,
+          `  for another kind of store, add: ${STORED}`,
           `  otherwise put {{id}} into a field that the application copies${unlessGiven(policy, '--body', ': --body JSON')}`,
         ]
   if (plan.stores || plan.totals || hasCommands(evidence)) return undefined
@@ -135,8 +135,8 @@ export function whyUnjudgeable(given: ApplicationEvidence): readonly string[] | 
   return (
     whyRejected(evidence) ?? [
       `no output was seen: the application ${history.counts.fetched > 0 ? 'read' : 'did not read'} ${fedTopics(evidence).join(', ')}, and sent no record`,
-      `  if it writes to a database, add: ${plan.services ? '' : '--service DATABASE_URL '}${STORED}`,
-      `  if it adds to a balance or a counter, add: ${TOTAL}`,
+      `  if it writes to ${DATABASE}`,
+      `  for another kind of store, add: ${STORED}`,
       '  if it calls an HTTP API, add the variable of its URL: --receiver API_URL',
       ...rejection(evidence),
     ]

@@ -60,7 +60,7 @@ export function databaseAddress(
   variable = '',
 ): DatabaseAddress | string {
   const text = given.trim()
-  if (SQLITE_URL.test(text)) return fileAddress(text)
+  if (SQLITE_URL.test(text) || text === ':memory:') return fileAddress(text)
   const parts = serverParts(text)
   if (parts === undefined)
     return /^[^=@]*([/\\]|\.[a-z]\w*$)/i.test(text) ? fileAddress(text) : FORMS

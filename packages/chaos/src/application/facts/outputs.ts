@@ -3,7 +3,6 @@
 import type { ServicePlan } from '../../plan/application.ts'
 import { isReceiver } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
-import { serviceAddress } from '../../scenario/parse-runner.ts'
 import { outputTopics } from './backlog.ts'
 import { deliveriesOf, isDeadLetter } from './compare.ts'
 import type { ApplicationEvidence } from './evidence.ts'
@@ -67,14 +66,5 @@ export function isChecked(plan: Plan, service: ServicePlan): boolean {
     ...expect.flatMap((it) => ('command' in it ? [it.command] : [])),
   ]
   const isOnly = services.every((it) => it === service || isOfReceiver(it))
-  return commands.some((command) => isOnly || namesService(command, service))
-}
-
-/** Whether a command has the variable of a service, or its port, also as in `-P3307`. */
-function namesService(
-  command: string | readonly string[],
-  { env, address = '' }: ServicePlan,
-): boolean {
-  const [text, port] = [String(command), serviceAddress(address)?.port]
-  return text.split(/\W+/).includes(env ?? ' ') || text.split(/\D+/).includes(String(port))
+  return commands.some((command) => isOnly || service.readers?.includes(String(command)))
 }

@@ -9,7 +9,7 @@ import type { Scenario } from '../../scenario/scenario.ts'
 import type { World } from '../../world/world.ts'
 import type { HarnessResults } from '../checks/finding.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import type { FoundStores, RunPlan, TrialProgress } from '../facts/run-plan.ts'
+import type { FoundStores, RunPlan, TrialProgress, Unfollowed } from '../facts/run-plan.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { RunEvent } from '../tap/events.ts'
 import type { FinalLogs } from '../tap/final-logs.ts'
@@ -131,6 +131,8 @@ export interface RunWorld extends ApplicationWorld, FaultWorld {
     wholes: readonly ApplicationEvidence[],
     isLast: boolean,
   ): Promise<FoundStores | undefined>
+  /** At the end: the tables that were written too late to be found. */
+  lateOutputs?(): Promise<readonly Unfollowed[]>
   /** Shows the plan, once, before any fault. */
   planned?(plan: RunPlan): void
   /** Shows how far the faults have come, once a second. */

@@ -7,7 +7,7 @@ import { isMadeUp } from '../facts/feed.ts'
 import { onlyStep } from '../facts/policy.ts'
 import type { RunWorld } from './application-world.ts'
 import { type Battery, batteryFeeds, standardBattery } from './battery.ts'
-import { unrelatedServices } from './proxied-commands.ts'
+import { unrelatedServices, withReaders } from './proxied-commands.ts'
 import type { ApplicationRunner } from './runner.ts'
 import { livePlan } from './scenario-plan.ts'
 
@@ -23,8 +23,12 @@ export function planWithFeeds(world: RunWorld, runner: ApplicationRunner): Plan 
   return numbered(world, livePlan({ ...scenario, workloads }, options))
 }
 
-/** With feeds whose ids are not those of earlier runs. The user's own values may be joined by their numbers. */
-export function numbered({ firstNumber }: RunWorld, plan: Plan): Plan {
+/**
+ * With the readers of each service, and with feeds whose ids are not those of earlier runs. The user's own values may
+ * be joined by their numbers.
+ */
+export function numbered({ firstNumber, variables }: RunWorld, given: Plan): Plan {
+  const plan = withReaders(given, variables)
   if (firstNumber === undefined) return plan
   const workloads = plan.workloads.map((each, at) => {
     if (each.kind !== FEED_WORKLOAD) return each
@@ -48,7 +52,7 @@ export function hasUnproxiedDatabase(
 
 /** For the applications as they have shown themselves so far. */
 export function batteryOf(
-  { written, variables }: RunWorld,
+  { written }: RunWorld,
   { applications, policy }: ApplicationRunner,
   plan: Plan,
 ): Battery {
@@ -64,7 +68,7 @@ export function batteryOf(
     isUnproxied:
       hasUnproxiedDatabase(plan, name) ||
       (own.called.size === 0 && stores.some((it) => 'stored' in it && it.writer === name)),
-    unrelatedServices: unrelatedServices(plan, variables),
+    unrelatedServices: unrelatedServices(plan),
     isCheckedOutside: (plan.expect ?? []).some((it) => 'command' in it) && services.length === 0,
   }))
   // In a file with faults of its own, the time is theirs.

@@ -439,6 +439,7 @@ class Run {
       unfollowed: [
         ...unfollowedOf(this.#plan, seenOf(runners, stages)),
         ...(this.#shown?.found?.unfollowed ?? []),
+        ...((await world.lateOutputs?.()) ?? []),
       ],
       isCutShort: earlyEnd?.type === 'decided',
       skipsCommands: !isFinished && world.runCommands !== undefined && checked !== undefined,

@@ -10,7 +10,9 @@ export interface GivenDatabase {
   readonly name: string
   readonly address: DatabaseAddress
   /** The proxy to add to the scenario's services. */
-  readonly service?: Omit<ServicePlan, 'name'>
+  readonly service?: ServicePlan
+  /** The name of the service that is its proxy. */
+  readonly proxy?: string
   /** Why a server has no proxy, as a clause. */
   readonly whyNoProxy?: string
 }
@@ -36,13 +38,13 @@ export function givenDatabases(plan: Parts, env: Environment): readonly GivenDat
       if (each.listen) throw new ScenarioError(subject, 'a file of SQLite has no port')
       return { name, address }
     }
-    const isListed = services.some(
+    const listed = services.find(
       (it) =>
         (holder !== undefined && it.env === holder) ||
         (!each.env &&
           serviceAddress(it.address ?? variables[it.env ?? ''] ?? '')?.port === address.port),
     )
-    if (isListed) return { name, address }
+    if (listed) return { name, address, proxy: listed.name }
     if (serviceAddress(text) === undefined)
       return {
         name,
@@ -53,7 +55,8 @@ export function givenDatabases(plan: Parts, env: Environment): readonly GivenDat
       const whyNoProxy = `no variable holds its address; if one holds its port, add --service with that variable`
       return { name, address, whyNoProxy }
     }
-    return { name, address, service: { ...each, ...(holder && { env: holder }) } }
+    const proxy = holder ?? `port ${each.listen}`
+    return { name, address, proxy, service: { ...each, name: proxy, ...(holder && { env: holder }) } }
   })
 }
 

@@ -12,6 +12,7 @@ import {
   type Survey,
   type Table,
   tableName,
+  type Unfollowed,
   whereLooked,
 } from '@actorlog/chaos/application'
 import type { Plan } from '@actorlog/chaos/plan'
@@ -51,6 +52,8 @@ export class RunDatabases {
   readonly #now: () => number
   /** For each start, the requests up to then. */
   readonly #before: ReadonlySet<string>[] = []
+  /** The tables that had changed when the search ended. */
+  #changed: ReadonlySet<string> | undefined
   #steady = { state: '', sinceMs: 0 }
 
   /** Throws a ScenarioError for a query that has no database. */
@@ -132,6 +135,7 @@ export class RunDatabases {
       if (stores.length + totals.length === 0)
         return { stores: [], totals: [], unjudgeable: whereLooked(survey, findings) }
       for (const store of stores) adopt(store, await this.#oldTest(store))
+      this.#changed = new Set(survey.tables.filter((it) => it.isChanged || it.rows[0]).map((it) => tableName(it.table)))
       return this.#found(survey, findings)
     } catch (error) {
       return {
@@ -139,6 +143,22 @@ export class RunDatabases {
         totals: [],
         unjudgeable: [`the database could not be searched: ${messageOf(error)}`],
       }
+    }
+  }
+
+  /** For `RunWorld.lateOutputs`. */
+  async late(): Promise<readonly Unfollowed[]> {
+    const known = this.#changed
+    if (known === undefined) return []
+    try {
+      const changed = (await this.#survey()).tables.filter(({ isChanged }) => isChanged)
+      const reason = 'it first changed after the run without faults'
+      return changed
+        .map(({ table }) => tableName(table))
+        .flatMap((name) => (known.has(name) ? [] : { output: `table ${name}`, reason }))
+    } catch (error) {
+      const reason = `they could not be read in the end: ${messageOf(error)}`
+      return [{ output: 'the other tables', reason }]
     }
   }
 
@@ -169,7 +189,7 @@ export class RunDatabases {
 
   #found(survey: Survey, { stores, totals, unfollowed }: DatabaseFindings): FoundStores {
     const tableOf = (tables: readonly Table[], columns: readonly string[]) => ({
-      service: tables[0]?.database ?? this.#given[0]?.name ?? '',
+      service: this.#given.find(({ name }) => name === (tables[0]?.database ?? name))?.proxy ?? '',
       name: tables.map(tableName).join(', '),
       columns,
     })
