@@ -135,7 +135,7 @@ export interface RunWorld extends ApplicationWorld, FaultWorld {
   lateOutputs?(): Promise<readonly Unfollowed[]>
   /** Shows the plan, once, before any fault. */
   planned?(plan: RunPlan): void
-  /** Shows how far the faults have come, once a second. */
+  /** Shows how far the faults have come, at each trial and once a second. */
   progressed?(progress: TrialProgress): void
   /** Shows an event. */
   told?(event: RunEvent): void
