@@ -17,8 +17,6 @@ export interface Given {
   readonly inputs: readonly Inputs[]
   /** For each start, the inputs since then. */
   readonly addends: readonly (readonly Addend[])[]
-  /** Several tables become one store, which has the ids that all of them have. */
-  readonly joins: boolean
 }
 
 /** What is checked in the databases of a run, and what is not. */
@@ -32,7 +30,7 @@ export interface DatabaseFindings {
 
 /** The same survey and inputs always give the same findings. */
 export function findingsIn({ tables }: Survey, given: Given): DatabaseFindings {
-  const found = followedTables(tables, given.inputs, given.joins)
+  const found = followedTables(tables, given.inputs)
   const stores = found.stores.slice(0, STORES_MAX)
   const followed = new Set(stores.flatMap(({ sources }) => sources.map(({ table }) => table)))
   const isRepeatable = new Set(

@@ -48,11 +48,10 @@ export function isAuxiliary(table: Table): boolean {
   return isQueue(table) || isLog(table)
 }
 
-/** With `joins`, several tables become one store, which has the ids that all of them have. */
+/** Each table that has ids is in a store, or is named as not followed. */
 export function followedTables(
   surveys: readonly TableSurvey[],
   inputs: readonly Inputs[],
-  joins: boolean,
 ): FollowedTables {
   const all = surveys.flatMap((survey) => candidatesOf(survey, inputs))
   const lasting = all.filter(({ traces }) => !traces.some((it) => it.hasLostIds))
@@ -93,19 +92,13 @@ export function followedTables(
         2 * own.count > own.rows.length &&
         !others.some((it) => it.traces.some(({ inputs }) => inputs === own.inputs)),
     )
-  const joined = joins ? whole.filter(({ traces }) => !traces[0].inputs.isOutput) : []
-  const isJoined = joined.length > 1 && isOneDatabase(joined)
-  const alone = [
-    ...whole.filter((it) => !isJoined || !joined.includes(it)),
-    ...rest.filter(isLastResort),
-  ]
+  const alone = [...whole, ...rest.filter(isLastResort)]
   const followed = [...others, ...alone]
   return {
     stores: [
-      ...(isJoined ? combined('all', joined.map(sourceOf)) : []),
       ...alone.map((each) => storeOf(sourceOf(each))),
       ...filtered.map(({ each, where }) => storeOf(sourceOf(each), where)),
-      ...shared.flatMap((group) => combined('any', group.map(sourceOf))),
+      ...shared.flatMap((group) => combined(group.map(sourceOf))),
     ],
     unfollowed: all
       .filter((each) => !followed.includes(each))
@@ -208,13 +201,12 @@ function storeOf(source: IdSource, where?: Where): FoundStore {
   }
 }
 
-function combined(how: 'any' | 'all', sources: readonly IdSource[]): FoundStore[] {
+function combined(sources: readonly IdSource[]): FoundStore[] {
   const [first, ...others] = sources
   if (first === undefined) return []
-  const word = how === 'any' ? ' or ' : ' and '
-  const rule = `${sources.map(({ count }) => countText(count)).join(word)} for each input`
-  const query = combinedQuery(how, [first, ...others])
-  return [{ name: `tables ${sources.map(labelOf).join(word)}`, query, sources, rule }]
+  const rule = `${sources.map(({ count }) => countText(count)).join(' or ')} for each input`
+  const query = combinedQuery([first, ...others])
+  return [{ name: `tables ${sources.map(labelOf).join(' or ')}`, query, sources, rule }]
 }
 
 function countText(count: RowCount): string {

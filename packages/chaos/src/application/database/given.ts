@@ -23,8 +23,6 @@ export function givenBy(
   return {
     inputs: isFed ? inputs : [...inputs, ...withOwnIds(wholes, addends)],
     addends: before.map((names) => addends.filter(({ name }) => !names.has(name))),
-    // A request is followed into one store. Of several applications, each writes a store of its own.
-    joins: !isFed && wholes.length === 1,
   }
 }
 

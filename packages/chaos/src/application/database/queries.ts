@@ -68,17 +68,11 @@ export function idsQuery(source: IdSource): string {
   return addressed(source.table, selection(source, idExpression(source)))
 }
 
-/** The query of the ids that are in `any` of several tables of one database, or in `all` of them. */
-export function combinedQuery(
-  how: 'any' | 'all',
-  [first, ...others]: readonly [IdSource, ...IdSource[]],
-): string {
-  const { table } = first
-  const asText = (source: IdSource): string =>
-    selection(source, `${cast(table.dialect, idExpression(source))} as id`)
-  if (how === 'any') return addressed(table, [first, ...others].map(asText).join(' union all '))
-  const conditions = others.map((each) => `id in (${asText(each)})`).join(' and ')
-  return addressed(table, `select id from (${asText(first)}) as ids where ${conditions}`)
+/** The query of the ids that are in any of several tables of one database. */
+export function combinedQuery(sources: readonly [IdSource, ...IdSource[]]): string {
+  const [{ table }] = sources
+  const parts = sources.map((each) => selection(each, cast(table.dialect, idExpression(each))))
+  return addressed(table, parts.join(' union all '))
 }
 
 function selection(source: IdSource, selected: string): string {

@@ -38,7 +38,7 @@ function setUp(t: Test) {
 
 const IDS = ['o-10001', 'o-10002', 'o-10003', 'o-10004', 'o-10005', 'o-10006']
 const texts = IDS.map((key) => ({ key, value: null, headers: [] }))
-const given = { inputs: [{ name: 'orders', texts }], addends: [], joins: false }
+const given = { inputs: [{ name: 'orders', texts }], addends: [] }
 const inserts = (table: string, ids = IDS) =>
   ids.map((id) => `insert into ${table} (ref) values ('${id}')`)
 const filled = (table: string) =>
@@ -83,7 +83,7 @@ t.test('of a large database a part is read, and the rest is named', async (t) =>
 })
 
 t.test(
-  'tables that share the inputs, or that a request must all reach, are one store',
+  'tables that share the inputs are one store',
   async (t) => {
     const { database, write } = setUp(t)
     const surveyor = new Surveyor(database)
@@ -95,16 +95,16 @@ t.test(
       ...inserts('c', IDS.slice(0, 2)),
       ...inserts('d', IDS.slice(2)),
     ])
-    const { stores } = findingsIn(await surveyor.survey(), { ...given, joins: true })
+    const { stores } = findingsIn(await surveyor.survey(), given)
     t.strictSame(
       stores.map(({ name }) => name),
-      ['tables a (ref) and b (ref)', 'tables c (ref) or d (ref)'],
+      ['table a (ref)', 'table b (ref)', 'tables c (ref) or d (ref)'],
     )
-    await write([...inserts('a', ['x']), ...inserts('c', ['y'])])
+    await write(inserts('c', ['y']))
     const ids = stores.map(({ query }) =>
       database.read(async (run) => (await run(query)).flat().sort()),
     )
-    t.strictSame(await Promise.all(ids), [IDS, [...IDS, 'y']])
+    t.strictSame(await Promise.all(ids), [IDS, IDS, [...IDS, 'y']])
   },
 )
 
