@@ -21,6 +21,8 @@ import { CALLS_MAX } from './single-inputs.ts'
 const USUAL_TIME_MS = 110_000
 /** A write that no proxy sees cannot be aimed at, so the work is interrupted this often. */
 const BLIND_CRASHES = 12
+/** What a crash shows does not depend on how long it lasts. The last request of the process takes this time. */
+const DOWN_MS = 250
 /** Longer than the usual limits of retries. */
 const OUTAGE_MS = 30_000
 /** A crash that is run alone is repeated, since not each one finds what it can. */
@@ -236,7 +238,7 @@ function plannedFor(
     params: { ...params, ...(application !== undefined && { application }) },
   })
   const crash = (after: Aim, name = `a crash ${aimClause(after)}`): ReturnType<typeof moment> =>
-    moment(name, 1, { ...own('crash-client'), after })
+    moment(name, 1, { ...own('crash-client', { downMs: DOWN_MS }), after })
   const counted = kinds[0] ? kinds.slice(0, KINDS_MAX) : [{ name: undefined, roundTrips }]
   const inputs = counted.flatMap(({ name, roundTrips: count }, kind) =>
     count ? { kind, count, of: name === undefined ? '' : ` (${name})` } : [],

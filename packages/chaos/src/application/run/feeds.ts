@@ -185,11 +185,16 @@ export class Feeds {
    * feed goes on from its step.
    */
   prepare(sources: readonly FeedSource[], holdsBack: boolean): void {
-    this.#states = sources.map((source, at) => ({
+    const earlier = [...this.#states]
+    const stateOf = ({ feed }: FeedSource): FeedState | undefined => {
+      const at = earlier.findIndex((each) => each.feed.topic === feed.topic)
+      return at < 0 ? undefined : earlier.splice(at, 1)[0]
+    }
+    this.#states = sources.map((source) => ({
       made: 0,
       byRate: 0,
       extra: 0,
-      ...this.#states[at],
+      ...stateOf(source),
       ...source,
       kinds: kindsOf(source.feed.values),
     }))

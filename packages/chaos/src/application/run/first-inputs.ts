@@ -103,7 +103,7 @@ async function discover(parts: RunParts): Promise<Baseline> {
   const acceptedBefore = history.http.accepted.length
   const hasInput = fed.workloads.length > 0 || needsFit(fed)
   const shown: Shown = hasInput
-    ? await showOutput(parts, fed)
+    ? await showOutputOfInputs(parts, fed)
     : { plan: fed, unjudgeable: undefined }
   const isCommitting = ({ context }: ApplicationRunner): boolean =>
     context.history.counts.commits === 0 &&
@@ -138,6 +138,22 @@ async function discover(parts: RunParts): Promise<Baseline> {
   }
   await prepareFeeds(world, runner, withBattery(world, plan, battery))
   return { plan, battery, found: shown.found }
+}
+
+/** Only its first output shows that the application writes a topic that it reads. That topic is then no longer fed. */
+async function showOutputOfInputs(parts: RunParts, fed: Plan): Promise<Shown> {
+  const { world, runner, watcher, totals } = parts
+  const written = totals.length
+  const shown = await showOutput(parts, fed)
+  const inputs = feedsOf(planWithFeeds(world, runner)).map(({ topic }) => topic)
+  const workloads = fed.workloads.filter(({ params }) => inputs.includes(String(params['topic'])))
+  const isRight = inputs.length === 0 || workloads.length === fed.workloads.length
+  if (isRight || runner.requests.isUsed || watcher.hasFinding || runner.applications.exit)
+    return shown
+  const plan = { ...fed, workloads }
+  totals.length = written
+  await prepareFeeds(world, runner, withBattery(world, plan, batteryOf(world, runner, plan)))
+  return await showOutput(parts, plan)
 }
 
 /** Feeds the first records, and follows them into the topics, the stores and the totals. */

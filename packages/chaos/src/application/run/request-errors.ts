@@ -296,9 +296,10 @@ export class RequestErrors {
     // After a join it is no retry, and a further join would cure a consumer that an error of this one has stopped.
     const isRetry = inARow > 0 && sinceMs < RECOVERY_MS && this.#joinedMs < (last?.atMs ?? 0)
     if (row.set === 'group' && isRetry) return inARow <= IN_A_ROW
-    // Many clients join their group again after any of these errors.
+    // Many clients join their group again after any of these errors, and then need no success before the next one.
+    const isOver = inARow === 0 || this.#joinedMs > (last?.atMs ?? 0)
     if (row.set === 'group')
-      return inARow === 0 && this.#recovery.isComplete && !this.#yieldsToHeartbeat(used)
+      return isOver && this.#recovery.isComplete && !this.#yieldsToHeartbeat(used)
     if (last === undefined) return true
     if (inARow > 0 || sinceMs < RETRY_MS) return false
     return !row.api.endsWith('Fetch') || this.#recovery.hasFetchedSince(last)
