@@ -45,7 +45,13 @@ if (values.help || !isValid) {
       console.log(`${mistake ? `WRONG (${mistake})` : 'ok'} ${line}`)
     return mistake === undefined
   }
-  const results = await Promise.all(Array.from({ length: count }, (_, at) => judge(first + at)))
+  const results: boolean[] = []
+  let next = first
+  // The queue of the pool does not keep the order of its tasks.
+  const work = async (): Promise<void> => {
+    while (next < first + count) results.push(await judge(next++))
+  }
+  await Promise.all(Array.from({ length: jobs }, work))
   await pool.destroy()
   const wrong = results.filter((isTrue) => !isTrue).length
   const { user, system } = process.cpuUsage()
