@@ -43,6 +43,8 @@ export function unfollowedOf(plan: Plan, applications: readonly SeenApplication[
   const reached = [...ofRequests, ...deliveries.flatMap(({ from, to }) => (from ? to : []))]
   const stores = (plan.workloads[0] ? (plan.stores ?? []) : [])
     .filter(({ name }) => !reached.includes(name))
+    // A found column may hold the ids that the application gives to its records, beside another with the test ids.
+    .filter(({ name, table }) => !table || !deliveries.some(({ from }) => from === name))
     // A store that only is a source has no input that it must get.
     .filter(({ name }) => outputTopics(plan).includes(name) || isReceiver(name))
     .map(({ name }) => ({ output: name, reason: 'it got the ids of few or none of the inputs' }))
