@@ -171,6 +171,7 @@ export const TESTS = [
       'packages/simulator/src/mutants/',
     ],
   },
+  { tier: 'test', paths: ['packages/simulator/src/application/shapes/shapes.'] },
   { tier: 'ci', paths: ['packages/simulator/src/application/'] },
   { tier: 'ci', paths: ['packages/actorlog/src/library/streams/'] },
   { tier: 'ci', paths: ['packages/actorlog/src/library/streams/processor'] },
@@ -271,8 +272,8 @@ export const SUITES = [
 
   compatibility('all', 'gallery full 1', 'go java python', { minutesMax: 60 }),
   compatibility('all', 'libraries', 'go java python', { minutesMax: 90 }),
+  compatibility('all', 'verdicts', 'databases lsof', { minutesMax: 30 }),
   compatibility('all', 'databases', 'databases mysql go java python', { minutesMax: 90 }),
-  compatibility('all', 'verdicts', 'databases lsof', { minutesMax: 90 }),
   ...['test', 'ci'].map((tier) =>
     compatibility(
       'all',
