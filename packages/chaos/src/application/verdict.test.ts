@@ -452,7 +452,7 @@ t.test(
       windows: [{ name: 'crash after commit', tried: 3 }],
     })
     const page = reportHtml(report)
-    t.match(page, /<svg.*crash-client.*<polyline class="lag".*&#60;img src=x&#62;.*tried 3 times/s)
+    t.match(page, /&#60;img src=x&#62;.*<svg.*crash-client.*<polyline class="lag".*tried 3 times/s)
     t.notMatch(page, /<img|long before|NaN/)
     t.equal(
       report.samples.reduce((sum, { sent }) => sum + sent, 0),

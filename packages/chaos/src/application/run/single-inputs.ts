@@ -128,7 +128,7 @@ export async function atNextInput(
   }
 }
 
-/** Sets `callsPerInput` and `callsByKind` of each application. `averages` are their round trips for each input so far. */
+/** Sets `callsPerInput` and `callsByKind` of each application. `averages` are their round trips for an input so far. */
 export async function countCalls(
   runner: ApplicationRunner,
   averages: readonly number[],

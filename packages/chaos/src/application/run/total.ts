@@ -50,7 +50,7 @@ export class Total {
     if (typeof value === 'number') this.#starts = [{ value, inputs }, ...this.#starts]
   }
 
-  /** For a total that was found by the first inputs: reads a value that has all of them, from which later ones count. */
+  /** For a total found by the first inputs: reads a value that has all of them, from which later ones count. */
   async markFound(look: Look, plan: Plan): Promise<void> {
     await this.#watch(look, plan, ({ value, addends, steadyMs }) => {
       if (steadyMs < STEADY_MS.doubled) return undefined

@@ -77,7 +77,7 @@ export function missingAfterEnds(
 
 /**
  * The longest time for which one successor of an instance has been sending, or else fetching or serving. A slow start
- * does not count, nor do the last sends of the instance itself or of its peers; and a timer begins anew with each start.
+ * does not count, nor do the last sends of the instance or of its peers; and a timer begins anew with each start.
  */
 export function longestWorkAfter(
   { history, endMs }: ApplicationEvidence,

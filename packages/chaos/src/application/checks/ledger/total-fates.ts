@@ -1,4 +1,4 @@
-// The rows of a total: what each reading says of the inputs since the one before. Pure; `run/total.ts` takes the readings.
+// The rows of a total: what each reading says of the inputs since the one before. `run/total.ts` takes the readings.
 
 import type { ApplicationEvidence } from '../../facts/evidence.ts'
 import {
