@@ -31,7 +31,17 @@ writeFileSync(
 function run(file: string, insert: string, ...flags: string[]) {
   const path = join(home.folder, file)
   const common = ['--step', 'redelivery', '--feed', `orders=${feed}`, '--database', path]
-  return home.run('chaos', 'run', ...common, ...flags, '--', process.execPath, application, path, insert)
+  return home.run(
+    'chaos',
+    'run',
+    ...common,
+    ...flags,
+    '--',
+    process.execPath,
+    application,
+    path,
+    insert,
+  )
 }
 
 t.test('the table is found, and its printed query finds the same bug among old rows', async (t) => {

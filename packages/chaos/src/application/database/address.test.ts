@@ -13,10 +13,16 @@ t.test('the address of a server is read in the forms of various drivers', async 
     ['postgres://app:p%40ss@db/shop', { ...postgres, tls: 'if-needed' }],
     ['postgresql+asyncpg://app:p@ss@db:5432/shop?ssl=require', { ...postgres, tls: 'always' }],
     ['postgresql://app:p%40ss@db/shop?schema=billing', { ...postgres, schemas: ['billing'] }],
-    ['jdbc:postgresql://db/shop?user=app&password=p@ss&sslmode=disable', { ...postgres, tls: 'never' }],
+    [
+      'jdbc:postgresql://db/shop?user=app&password=p@ss&sslmode=disable',
+      { ...postgres, tls: 'never' },
+    ],
     ["host=db dbname=shop user=app password='p@ss'", postgres],
     ['Host=db;Database=shop;Username=app;Password=p@ss', postgres],
-    ['postgres://[::1]:6543/shop?sslmode=verify-full&sslrootcert=ca.pem', { host: '::1', port: 6543, tls: 'verified', tlsFiles: { ca: 'ca.pem' } }],
+    [
+      'postgres://[::1]:6543/shop?sslmode=verify-full&sslrootcert=ca.pem',
+      { host: '::1', port: 6543, tls: 'verified', tlsFiles: { ca: 'ca.pem' } },
+    ],
     ['postgresql:///shop?host=/var/run/postgresql', { host: '/var/run/postgresql' }],
     ['mysql+pymysql://app:p%40ss@db/shop?charset=utf8mb4', mysql],
     ['jdbc:mariadb://db:3306/shop?user=app&password=p%40ss', mysql],

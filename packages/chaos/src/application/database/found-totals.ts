@@ -60,16 +60,14 @@ export function totalsOf(
         ? `the number of rows of ${tableName(table)}`
         : `the sum of ${tableName(table)}.${column}`
     const query = totalQuery(table, column)
-    return measures
-      .slice(0, 1)
-      .map((measure) => ({
-        name,
-        rule: `grows by ${measureText(measure)}`,
-        query,
-        table,
-        column,
-        measure,
-      }))
+    return measures.slice(0, 1).map((measure) => ({
+      name,
+      rule: `grows by ${measureText(measure)}`,
+      query,
+      table,
+      column,
+      measure,
+    }))
   }
   const ofColumns = [...sums.columns.keys()].flatMap(totalOf)
   if (isFollowed) return ofColumns.slice(0, 1)

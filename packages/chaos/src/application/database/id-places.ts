@@ -103,7 +103,9 @@ function agreementOf({ inputs, by, rows }: Trace): number {
   return inputs.texts.flatMap((text, at) =>
     pathsOf(text)
       .map((path) => fieldOf(text, path) ?? '')
-      .filter((value) => !value.includes(fieldOf(text, by) ?? '') && rows[at]?.[0]?.includes(value)),
+      .filter(
+        (value) => !value.includes(fieldOf(text, by) ?? '') && rows[at]?.[0]?.includes(value),
+      ),
   ).length
 }
 

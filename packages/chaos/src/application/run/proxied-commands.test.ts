@@ -6,7 +6,11 @@ import { unrelatedServices, withReaders } from './proxied-commands.ts'
 
 function isRelated(stored: string, port: number): boolean {
   const plan = compileScenario({ services: [{ env: 'DB' }], expect: [{ to: { stored } }] })
-  const variables = { DB: `jdbc:mysql://db:${port}/shop`, URL: 'postgres://db:6000/shop', N: '6000' }
+  const variables = {
+    DB: `jdbc:mysql://db:${port}/shop`,
+    URL: 'postgres://db:6000/shop',
+    N: '6000',
+  }
   return unrelatedServices(withReaders(plan, variables)).length === 0
 }
 

@@ -56,7 +56,12 @@ export function givenDatabases(plan: Parts, env: Environment): readonly GivenDat
       return { name, address, whyNoProxy }
     }
     const proxy = holder ?? `port ${each.listen}`
-    return { name, address, proxy, service: { ...each, name: proxy, ...(holder && { env: holder }) } }
+    return {
+      name,
+      address,
+      proxy,
+      service: { ...each, name: proxy, ...(holder && { env: holder }) },
+    }
   })
 }
 

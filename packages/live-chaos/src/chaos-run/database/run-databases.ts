@@ -135,7 +135,9 @@ export class RunDatabases {
       if (stores.length + totals.length === 0)
         return { stores: [], totals: [], unjudgeable: whereLooked(survey, findings) }
       for (const store of stores) adopt(store, await this.#oldTest(store))
-      this.#changed = new Set(survey.tables.filter((it) => it.isChanged || it.rows[0]).map((it) => tableName(it.table)))
+      this.#changed = new Set(
+        survey.tables.filter((it) => it.isChanged || it.rows[0]).map((it) => tableName(it.table)),
+      )
       return this.#found(survey, findings)
     } catch (error) {
       return {

@@ -82,31 +82,28 @@ t.test('of a large database a part is read, and the rest is named', async (t) =>
   ])
 })
 
-t.test(
-  'tables that share the inputs are one store',
-  async (t) => {
-    const { database, write } = setUp(t)
-    const surveyor = new Surveyor(database)
-    await write(['a', 'b', 'c', 'd'].map((table) => `create table ${table} (ref text)`))
-    await surveyor.markStart()
-    await write([
-      ...inserts('a'),
-      ...inserts('b'),
-      ...inserts('c', IDS.slice(0, 2)),
-      ...inserts('d', IDS.slice(2)),
-    ])
-    const { stores } = findingsIn(await surveyor.survey(), given)
-    t.strictSame(
-      stores.map(({ name }) => name),
-      ['table a (ref)', 'table b (ref)', 'tables c (ref) or d (ref)'],
-    )
-    await write(inserts('c', ['y']))
-    const ids = stores.map(({ query }) =>
-      database.read(async (run) => (await run(query)).flat().sort()),
-    )
-    t.strictSame(await Promise.all(ids), [IDS, IDS, [...IDS, 'y']])
-  },
-)
+t.test('tables that share the inputs are one store', async (t) => {
+  const { database, write } = setUp(t)
+  const surveyor = new Surveyor(database)
+  await write(['a', 'b', 'c', 'd'].map((table) => `create table ${table} (ref text)`))
+  await surveyor.markStart()
+  await write([
+    ...inserts('a'),
+    ...inserts('b'),
+    ...inserts('c', IDS.slice(0, 2)),
+    ...inserts('d', IDS.slice(2)),
+  ])
+  const { stores } = findingsIn(await surveyor.survey(), given)
+  t.strictSame(
+    stores.map(({ name }) => name),
+    ['table a (ref)', 'table b (ref)', 'tables c (ref) or d (ref)'],
+  )
+  await write(inserts('c', ['y']))
+  const ids = stores.map(({ query }) =>
+    database.read(async (run) => (await run(query)).flat().sort()),
+  )
+  t.strictSame(await Promise.all(ids), [IDS, IDS, [...IDS, 'y']])
+})
 
 t.test('a search without a result says where it has looked', async (t) => {
   const { database, write } = setUp(t)
