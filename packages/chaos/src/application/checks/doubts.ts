@@ -116,7 +116,8 @@ export function sharedRows(hops: readonly RecordHop[]): Doubt[] {
 function silenceOf({ history, policy, plan }: ApplicationEvidence): Doubt | undefined {
   const { requests, fetched } = history.counts
   if (history.sends.counts.sent > 0 || fetched > 0) return undefined
-  if (plan.applications?.[1] && servesOnly(history) && history.groups.size === 0) return undefined
+  const isOutOfGroup = history.groups.size > 0 && history.reads.length === 0
+  if (plan.applications?.[1] && servesOnly(history) && !isOutOfGroup) return undefined
   const order = plan.applications?.[1] ? '; if it only serves the HTTP requests, list it first' : ''
   if (requests === 0)
     return {
