@@ -26,6 +26,7 @@ import {
   standardBattery,
 } from './index.ts'
 import { batteryOf } from './run/battery-plan.ts'
+import { withReaders } from './run/proxied-commands.ts'
 import { serviceRule } from './run/services.ts'
 
 const to = { stored: 'list' }
@@ -443,7 +444,7 @@ t.test('the verdict says so if the checked database may have no proxy', async (t
   const runner = { policy, applications: { runners: [{ services, context: { history } }] } }
   const gaps = (service: object, stored: string) => {
     const plan = compileScenario({ services: [service], expect: [{ to: { stored } }] })
-    return gapsOf(batteryOf({} as never, runner as never, plan).inapplicable)
+    return gapsOf(batteryOf({} as never, runner as never, withReaders(plan)).inapplicable)
   }
   const psql = 'psql "$DATABASE_URL" -Atc "select id from invoices"'
   t.same(gaps({ env: 'REDIS_URL' }, psql), ['failures of any database other than REDIS_URL'])

@@ -134,7 +134,12 @@ export class RunDatabases {
         return undefined
       if (stores.length + totals.length === 0)
         return { stores: [], totals: [], unjudgeable: whereLooked(survey, findings) }
-      for (const store of stores) adopt(store, await this.#oldTest(store))
+      // The first request may have come before the first look into a table that a migration has just changed.
+      const requests = new Set(wholes[0]?.history.http.accepted.map(({ id }) => id))
+      for (const store of stores) {
+        const isOld = await this.#oldTest(store)
+        adopt(store, (id) => isOld(id) && !requests.has(id))
+      }
       this.#changed = new Set(
         survey.tables.filter((it) => it.isChanged || it.rows[0]).map((it) => tableName(it.table)),
       )
