@@ -11,6 +11,12 @@ export const LOADER = 'bundle-main.js'
 /** A module of this name is loaded when one of its exports is first used, and not when it is imported. */
 export const ON_DEMAND = 'on-demand.js'
 
+/**
+ * A megabyte of mysql2 that is never used: our sessions speak UTF-8, so they need no tables of Asian encodings, and
+ * they never ask for the built-in certificates of Amazon's servers.
+ */
+const UNUSED = /node_modules[\\/](iconv-lite[\\/]encodings[\\/]dbcs-data\.js$|aws-ssl-profiles[\\/])/
+
 /** The name in the bundle of a module that is run by its URL: `runtime-threads-worker-main`. */
 export function programName(module) {
   const parts = relative(ROOT, module).replace(/\.js$/, '').split(/[\\/]/)
@@ -47,6 +53,7 @@ export function bundlePlugin(programs, dependencies) {
         return isInstalled ? { id, external: true, moduleSideEffects: false } : null
       },
     },
+    load: { filter: { id: UNUSED }, handler: () => 'module.exports = {}' },
     transform: {
       filter: {
         id: { exclude: /node_modules/ },
