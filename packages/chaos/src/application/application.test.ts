@@ -1303,7 +1303,7 @@ t.test('the battery passes no producer whose sends never failed', async (t) => {
     const tallyOf = (entry: number) => ({
       fired: firedOf((battery.faults[entry] as { kind: string }).kind),
     })
-    const runner = { context: it, faults: { errors: { trials: [] } } }
+    const runner = { context: it, faults: { errors: { trials: [] }, outages: new Map() } }
     return batteryTrials(battery, { tallyOf, impossible: new Set() } as never, runner as never, '')
       .filter(({ state }) => state === 'open')
       .map(({ step }) => step)

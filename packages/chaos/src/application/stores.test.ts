@@ -371,7 +371,7 @@ t.test('the battery cuts each call, loses each response, and answers with 503', 
   const paramsOf = (kind: string) =>
     faults.flatMap((each) => ('kind' in each && each.kind === kind ? [each.params] : []))
   t.same(paramsOf('lose-service-response'), [{ skip: 0 }, { skip: 1 }, { skip: 2 }])
-  const cuts = [{}, { skip: 1 }, { skip: 2 }, { service: 'API', status: 503, skip: 0 }]
+  const cuts = [{ skip: 0 }, {}, { skip: 1 }, { skip: 2 }, { service: 'API', status: 503, skip: 0 }]
   t.same(paramsOf('cut-service'), cuts)
   const fates = (params: Record<string, string | number>) => {
     const services = [{ env: 'API' }]
@@ -439,7 +439,7 @@ t.test('an outbox whose sends are all refused is not told to send them again', a
 
 t.test('the verdict says so if the checked database may have no proxy', async (t) => {
   const { history } = modelRun(stated, (it) => void [it.store(), it.commit()]).evidence
-  const services = { callsPerInput: 2, called: new Set(['any']) }
+  const services = { callsPerInput: 2, callsByKind: [], called: new Set(['any']) }
   const policy = policyOf(compileScenario({}), 'battery')
   const runner = { policy, applications: { runners: [{ services, context: { history } }] } }
   const gaps = (service: object, stored: string) => {
