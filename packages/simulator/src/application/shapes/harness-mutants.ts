@@ -11,7 +11,11 @@ export interface HarnessMutant {
   readonly step: RunStep
 }
 
-const edit = (file: string, find: string, put: string): Edit => ({ in: `chaos/application/${file}`, find, put })
+const edit = (file: string, find: string, put: string): Edit => ({
+  in: `chaos/application/${file}`,
+  find,
+  put,
+})
 
 export const HARNESS_MUTANTS: readonly HarnessMutant[] = [
   {

@@ -45,12 +45,17 @@ export async function judgeShape({ shape, seed, step }: ShapeTask): Promise<Judg
   }
 }
 
-function mistakeOf({ bug }: Shape, { report: { verdict, findings }, outcome }: ShapeRun): string | undefined {
+function mistakeOf(
+  { bug }: Shape,
+  { report: { verdict, findings }, outcome }: ShapeRun,
+): string | undefined {
   const isDamaged = outcome.lost + outcome.doubled > 0 || outcome.stoodStill
   if (bug === 'none' && isDamaged) return 'the sound model has a bug'
   if (verdict === 'inconclusive') return 'no verdict'
   if (verdict === 'passed') return bug === 'none' ? undefined : 'false pass'
   if (!isDamaged) return 'false violation'
-  const isStall = findings.some((it) => it.severity === 'violation' && it.check === 'consumer-stalled')
+  const isStall = findings.some(
+    (it) => it.severity === 'violation' && it.check === 'consumer-stalled',
+  )
   return outcome.lost + outcome.doubled > 0 || isStall ? undefined : 'wrong finding'
 }
