@@ -134,7 +134,7 @@ async function judge(number) {
     `${isTrue ? 'ok' : 'FAILED'} ${number} ${SHAPES[number - 1]}: ${counted}: ${lines.at(-1)}`,
   )
   console.log(`    in virtual time: ${twin.line}`)
-  if (!isTrue || only[0]) console.log(lines.slice(-60).join('\n').replace(/^/gm, '    '))
+  if (!isTrue || only[0]) console.log(lines.slice(-100).join('\n').replace(/^/gm, '    '))
 }
 
 const numbers = only[0] ? only.map(Number) : SHAPES.map((_, at) => at + 1)
