@@ -15,6 +15,30 @@ export type {
   FaultOutcome,
   HarnessResults,
 } from './checks/finding.ts'
+export {
+  addressText,
+  type DatabaseAddress,
+  databaseAddress,
+  type FileAddress,
+  type ServerAddress,
+} from './database/address.ts'
+export { type DatabaseFindings, findingsIn, whereLooked } from './database/findings.ts'
+export type { FoundStore } from './database/followed-tables.ts'
+export { isSummable } from './database/found-totals.ts'
+export { givenBy } from './database/given.ts'
+export { idAt } from './database/id-places.ts'
+export { cellExpression, fromClause, quoted, sumExpression } from './database/queries.ts'
+export {
+  type Cells,
+  type Column,
+  type Cursor,
+  type Dialect,
+  type Sums,
+  type Survey,
+  type Table,
+  type TableSurvey,
+  tableName,
+} from './database/survey.ts'
 export { httpWorkloadsOf } from './facts/accepted.ts'
 export { backlogs, fedCount, inputTopics, judgedTopics, outputTopics } from './facts/backlog.ts'
 export type { ApplicationEvidence } from './facts/evidence.ts'
@@ -30,10 +54,12 @@ export {
 } from './facts/feed.ts'
 export { BATTERY_STEPS, FILE_STEP, policyOf, type RunStep } from './facts/policy.ts'
 export { whyKilledAtEnd } from './facts/progress.ts'
+export type { FoundStores, RunPlan, TrialProgress, Unfollowed } from './facts/run-plan.ts'
 export { eventText, seconds } from './facts/story.ts'
 export { idField } from './facts/unique-field.ts'
 export { type Judgement, judge } from './report/judge.ts'
 export { conclusiveCase, type JunitCase, junitXml } from './report/junit.ts'
+export { planLines, progressText } from './report/plan-text.ts'
 export { type ApplicationReport, type CheckOutcome, reportOf } from './report/report.ts'
 export { reportHtml, reportJunit } from './report/report-markup.ts'
 export { findingLines, headlineOf, reportLines, scenarioLines } from './report/report-text.ts'
@@ -50,7 +76,9 @@ export {
 } from './run/battery.ts'
 export { conduct } from './run/conduct.ts'
 export type { HttpPort, HttpRequest } from './run/http-requests.ts'
+export { hasBattery, type RunRequest, setUpRun } from './run/run-setup.ts'
 export { livePlan } from './run/scenario-plan.ts'
+export { followStore, type StoreReader } from './run/store-reader.ts'
 export {
   baselineState,
   commandsWaitEndMs,

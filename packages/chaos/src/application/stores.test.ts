@@ -1,4 +1,5 @@
 // Stores in the place of topics: what a scenario may say of them, and what is found in a model of a whole run.
+
 import t from 'tap'
 import {
   compileScenario,
@@ -8,8 +9,8 @@ import {
   whyNoAddress,
 } from '../scenario/index.ts'
 import { sharedRows } from './checks/doubts.ts'
+import { ledgerOf } from './checks/ledger/ledger.ts'
 import { whyBypassed, whyUnconnected, whyUnjudgeable } from './checks/unjudgeable.ts'
-import { compareAll } from './facts/compare.ts'
 import { fitted } from './facts/fit.ts'
 import { gapsOf } from './facts/trials.ts'
 import { type Handler, modelRun, type Work } from './fixtures/model-run.ts'
@@ -25,6 +26,7 @@ import {
   standardBattery,
 } from './index.ts'
 import { batteryOf } from './run/battery-plan.ts'
+import { withReaders } from './run/proxied-commands.ts'
 import { serviceRule } from './run/services.ts'
 
 const to = { stored: 'list' }
@@ -357,7 +359,7 @@ t.test('rows that count for two topics prove nothing', async (t) => {
     })
     const { workloads } = compileScenario({ workloads: feeds })
     const plan = fitted({ ...evidence, plan: { ...evidence.plan, workloads } })
-    return sharedRows(compareAll({ ...evidence, plan }))
+    return sharedRows(ledgerOf({ ...evidence, plan }).records)
   }
   t.match(doubtsWith(50_001), [{ reason: /^the same rows of the store count for order-50001 and/ }])
   t.strictSame(doubtsWith(50_011), [])
@@ -369,7 +371,7 @@ t.test('the battery cuts each call, loses each response, and answers with 503', 
   const paramsOf = (kind: string) =>
     faults.flatMap((each) => ('kind' in each && each.kind === kind ? [each.params] : []))
   t.same(paramsOf('lose-service-response'), [{ skip: 0 }, { skip: 1 }, { skip: 2 }])
-  const cuts = [{}, { skip: 1 }, { skip: 2 }, { service: 'API', status: 503, skip: 0 }]
+  const cuts = [{ skip: 0 }, {}, { skip: 1 }, { skip: 2 }, { service: 'API', status: 503, skip: 0 }]
   t.same(paramsOf('cut-service'), cuts)
   const fates = (params: Record<string, string | number>) => {
     const services = [{ env: 'API' }]
@@ -437,12 +439,12 @@ t.test('an outbox whose sends are all refused is not told to send them again', a
 
 t.test('the verdict says so if the checked database may have no proxy', async (t) => {
   const { history } = modelRun(stated, (it) => void [it.store(), it.commit()]).evidence
-  const services = { callsPerInput: 2, called: new Set(['any']) }
+  const services = { callsPerInput: 2, callsByKind: [], called: new Set(['any']) }
   const policy = policyOf(compileScenario({}), 'battery')
   const runner = { policy, applications: { runners: [{ services, context: { history } }] } }
   const gaps = (service: object, stored: string) => {
     const plan = compileScenario({ services: [service], expect: [{ to: { stored } }] })
-    return gapsOf(batteryOf({} as never, runner as never, plan).inapplicable)
+    return gapsOf(batteryOf({} as never, runner as never, withReaders(plan)).inapplicable)
   }
   const psql = 'psql "$DATABASE_URL" -Atc "select id from invoices"'
   t.same(gaps({ env: 'REDIS_URL' }, psql), ['failures of any database other than REDIS_URL'])

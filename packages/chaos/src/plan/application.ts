@@ -67,6 +67,9 @@ export type HttpParams = {
   readonly as: string
 }
 
+/** An output that the accepted requests of the `http` workload at this position must reach besides its `to`. */
+export type RequestOutput = { readonly workload: number; readonly to: string }
+
 /** What a feed can write besides its ordinary records. */
 export const EXTRA_KINDS = ['duplicate', 'aborted', 'tombstone', 'malformed'] as const
 
@@ -110,6 +113,26 @@ export type ServicePlan = {
   readonly env?: string
   /** The port of the proxy, for an application that has the address written into it. */
   readonly listen?: number
+  /** The user's commands that read this service, once the run has looked at their variables and ports. */
+  readonly readers?: readonly string[]
+}
+
+/** A database in which actorlog finds the tables itself. It has `env`, `address` or both. */
+export type DatabasePlan = {
+  /** The variable in which the application gets the address. */
+  readonly env?: string
+  /** A URL, or the path of a file of SQLite; absent: what the variable holds. */
+  readonly address?: string
+  /** The port of the proxy, for an application that has the address written into it. */
+  readonly listen?: number
+}
+
+/** Where a store or a total is, if it was found in a database and not given as a command. */
+export type TablePlan = {
+  /** The name of the service that is its database. */
+  readonly service: string
+  readonly name: string
+  readonly columns: readonly string[]
 }
 
 /** A number outside the cluster to which each input adds. */
@@ -118,6 +141,7 @@ export type TotalPlan = {
   readonly command: string | readonly string[]
   /** `count`, or the field whose sum it is; absent: the run without faults shows which. */
   readonly of?: string
+  readonly table?: TablePlan
 }
 
 /** An output outside the cluster. Its ids are judged as the keys of a topic with its name. */
@@ -125,6 +149,7 @@ export type StorePlan = {
   readonly name: string
   /** Of several applications, the one that writes it, once the run without faults has shown that. */
   readonly writer?: string
+  readonly table?: TablePlan
 } & ({ readonly stored: string | readonly string[] } | { readonly receiver: string })
 
 /** The name of a store has a space, which that of a topic cannot have. */
@@ -134,7 +159,7 @@ export function isStore(name: string | undefined): name is `${string} ${string}`
 
 /** Whether a store is the built-in receiver of HTTP calls. */
 export function isReceiver(name: string): boolean {
-  return isStore(name) && name.includes('receiver')
+  return /^(the receiver|receiver \d+)$/.test(name)
 }
 
 /** `{{n}}` fits 32 bits also in the extra records of a feed. */

@@ -3,7 +3,9 @@
 import type {
   Aim,
   ApplicationPlan,
+  DatabasePlan,
   Expectation,
+  RequestOutput,
   ServicePlan,
   StorePlan,
   TotalPlan,
@@ -40,8 +42,11 @@ export interface Plan {
   readonly applications?: readonly ApplicationPlan[]
   readonly services?: readonly ServicePlan[]
   /** Those that `expect` and the `http` workloads name. */
+  readonly databases?: readonly DatabasePlan[]
   readonly stores?: readonly StorePlan[]
   readonly totals?: readonly TotalPlan[]
+  /** Once the run without faults has shown them. */
+  readonly requestOutputs?: readonly RequestOutput[]
   /** The names of findings that do not fail the run. */
   readonly accept?: readonly string[]
   /** Whether its crashes and pauses are repeated in widened windows; absent: live, and not in a simulation. */
@@ -123,6 +128,18 @@ export interface PlannedFault {
   readonly forMs?: number
   /** A crash or pause of the user's application waits for its next request of this kind. */
   readonly after?: Aim
+  /** In the standard battery: the one input that it is aimed at. @internal */
+  readonly input?: AimedInput
+}
+
+/** One input that an idle application is given. @internal */
+export interface AimedInput {
+  /** The position of its kind among the kinds of records. */
+  readonly kind: number
+  /** Of a crash: after which of its calls, counted from 0. */
+  readonly call?: number
+  /** An outage ends before its time if the application gives the input up, or exits. */
+  readonly isLasting?: boolean
 }
 
 /** When a fault begins. */

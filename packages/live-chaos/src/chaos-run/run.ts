@@ -4,29 +4,31 @@ import { setMaxListeners } from 'node:events'
 import {
   ApplicationHistory,
   type ApplicationReport,
-  BATTERY_PROPERTIES,
   conduct,
   eventText,
   fedCount,
-  firstFaultMs,
   HARNESS_CLIENT_ID,
   inputStories,
   livePlan,
-  policyOf,
   type RunEvent,
-  type RunStep,
+  type RunPlan,
+  type RunRequest,
   type RunWorld,
   Secrets,
   type Supervised,
+  setUpRun,
   systemReport,
+  type TrialProgress,
   whyKilledAtEnd,
 } from '@actorlog/chaos/application'
 import { faultKind } from '@actorlog/chaos/faults'
 import type { Plan } from '@actorlog/chaos/plan'
 import type { ApplicationRunner } from '@actorlog/chaos/runner'
-import { type CompileOptions, type Scenario, ScenarioError } from '@actorlog/chaos/scenario'
+import { ScenarioError } from '@actorlog/chaos/scenario'
 import { advanceClocks, injectFault } from './cluster-faults.ts'
 import { commandWorld } from './command-world.ts'
+import { databasesAmong, givenDatabases, variablesOf } from './database/given-databases.ts'
+import { queriesOf, RunDatabases } from './database/run-databases.ts'
 import { resetStores, runExpectCommands } from './expect-command.ts'
 import { httpClient } from './http-client.ts'
 import { LogReader } from './log-reader.ts'
@@ -43,53 +45,36 @@ import { openStores } from './stores.ts'
 const LOOK_MS = 500
 const FAILURE_REMEDY =
   'handle the error; or pass --restart, if a supervisor starts the application again'
-/** The end of advice that `-v` makes needless. */
-const SEE_OUTPUT = '; -v shows its output'
 /** Elections and the catching up of replicas take seconds; the rest is for a busy machine. */
 const HEALTHY_MS = 60_000
 
 /** The input of a run. */
-export interface RunOptions {
-  /** What the file and the flags say. Without `faults`, or with `battery`, the standard battery is run. */
-  readonly scenario: Scenario
-  readonly hasFile: boolean
-  /** The only step of the battery to run. */
-  readonly step?: RunStep | undefined
-  /** Those that no advice may name, such as `--feed`. */
-  readonly givenOptions?: readonly string[]
+export interface RunOptions extends RunRequest {
   /** The application gets the address of one broker instead of the list. */
   readonly oneAddress?: boolean
   /** Progress has every event, and not only the steps. */
   readonly verbose?: boolean
-  /** Created before the application starts. */
-  readonly topics?: readonly string[]
-  readonly compile: CompileOptions
   readonly startTimeoutMs: number
-  /** No faults: only what the requests show. */
-  readonly quick?: boolean
   /** Empty if the scenario has `applications`. */
   readonly command: readonly string[]
   readonly env: Environment
   /** Further variables that get the brokers' address. */
   readonly addressVariables?: readonly string[]
-  /** Starts the application again whenever it ends by itself. */
-  readonly restart: boolean
   /** Starts the cluster, with ports. */
   readonly startCluster: (options: RunClusterOptions) => Promise<RunCluster>
   readonly signal: AbortSignal
   readonly progress: (atMs: number, text: string) => void
+  /** Gets the plan before any fault. */
+  readonly planned?: ((plan: RunPlan) => void) | undefined
+  /** Gets how far the faults have come, once a second. */
+  readonly progressed?: ((progress: TrialProgress) => void) | undefined
   readonly warn: (message: string) => void
   readonly copyOutput: ((text: string) => void) | undefined
 }
 
-/** Whether a scenario is run with the standard battery. */
-export function hasBattery({ battery, faults }: Scenario): boolean {
-  return battery ?? faults === undefined
-}
-
 /** Runs and judges. However it ends, the application's processes and the cluster have ended too. */
 export async function runApplication(options: RunOptions): Promise<ApplicationReport> {
-  const { env, scenario, command, warn, progress, copyOutput, verbose } = options
+  const { env, scenario, command, warn, progress, copyOutput } = options
   const secrets = new Secrets()
   secrets.add([env, scenario, command])
   try {
@@ -98,12 +83,16 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
         ...options,
         warn: (message) => warn(secrets.masked(message)),
         progress: (atMs, text) => progress(atMs, secrets.masked(text)),
+        planned: (plan) => {
+          secrets.spare(plan.nodes.flatMap(({ kind, name }) => (kind === 'topic' ? name : [])))
+          options.planned?.(secrets.maskedIn(plan))
+        },
         copyOutput: copyOutput && ((text) => copyOutput(secrets.masked(text))),
       },
       secrets,
     )
     secrets.spare([...report.topics, ...report.groups])
-    return secrets.maskedIn(report, (text) => (verbose ? text.replaceAll(SEE_OUTPUT, '') : text))
+    return secrets.maskedIn(report)
   } catch (error) {
     if (error instanceof ScenarioError) error.message = secrets.masked(error.message)
     throw error
@@ -111,27 +100,14 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
 }
 
 async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<ApplicationReport> {
-  const { scenario: written, hasFile, givenOptions } = options
-  const isBattery = hasBattery(written) && !(hasFile && options.quick)
-  const properties = { ...BATTERY_PROPERTIES, ...written.cluster?.properties }
-  // Mistakes are reported for what the user wrote.
-  livePlan(written, options.compile)
-  const given: Scenario = {
-    ...(hasFile ? {} : { name: options.quick ? 'quick check' : 'standard battery' }),
-    ...written,
-    ...(isBattery && { cluster: { ...written.cluster, properties } }),
-  }
-  const added = (options.topics ?? []).filter(
-    (name) => !given.topics?.some((it) => it.name === name),
-  )
-  const topics = [...(given.topics ?? []), ...added.map((name) => ({ name, partitions: 3 }))]
-  const scenario = added.length === 0 ? given : { ...given, topics }
-  const plan = livePlan(scenario, options.compile)
-  const policy = {
-    ...policyOf(plan, isBattery ? 'battery' : 'file', options.quick ? 'settings' : options.step),
-    hasFile,
-    givenOptions,
-  }
+  const { scenario: written, compile } = options
+  const listed = givenDatabases(livePlan(written, compile), options.env)
+  const proxies = listed.flatMap(({ service }) => service ?? [])
+  const services = proxies[0] && { services: [...(written.services ?? []), ...proxies] }
+  const { scenario, plan, policy, isBattery, restarts } = setUpRun({
+    ...options,
+    scenario: { ...written, ...services },
+  })
   let startMs = performance.now()
   const now = (): number => Math.round(performance.now() - startMs)
   const over = new AbortController()
@@ -155,8 +131,9 @@ async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<Appli
   schemas.connection = cluster.ownRegistry?.connection
   setMaxListeners(0, signal)
   // The user's checks reach the services directly.
-  const direct = (plan.services ?? []).flatMap(({ env, address }) =>
-    address === undefined || env === undefined ? [] : [[env, address] as const],
+  const direct = [...(plan.services ?? []), ...(plan.databases ?? [])].flatMap(
+    ({ env, address }) =>
+      address === undefined || env === undefined ? [] : [[env, address] as const],
   )
   const addresses = (options.addressVariables ?? []).map(
     (name) => [name, cluster.bootstrapServers] as const,
@@ -164,7 +141,14 @@ async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<Appli
   const known = { ...options.env, ...cluster.env, ...Object.fromEntries([...addresses, ...direct]) }
   // Also a run that fails before it has begun must close its receivers.
   using _ = { [Symbol.dispose]: () => over.abort() }
-  const stores = await openStores(plan, { env: known, signal, now })
+  const hasQueries = queriesOf(plan).length > 0
+  const databases = new RunDatabases(
+    listed[0] || !hasQueries ? listed : databasesAmong(plan, known),
+    plan,
+    { signal, now },
+  )
+  await databases.open()
+  const stores = await openStores(plan, { env: known, signal, now, databases })
   const env = { ...known, ...stores.env }
   const [first, ...others] = programs
   const context = { cluster, history: first.history, schemas, env, signal, now, warn: options.warn }
@@ -177,16 +161,7 @@ async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<Appli
   )
   const supervised = ({ name, slots, history }: Program, at: number): Supervised => ({
     ...{ name, slots, history, isReplicated: slots > 1 },
-    restarts: ({ isFailure }) => {
-      const isEarlyFailure = isFailure && firstFaultMs(history) > now()
-      if ((isBattery || isEarlyFailure) && missing[at]?.isRecent) return true
-      const hasWorked = history.sends.counts.sent + history.counts.fetched > 0
-      const hasMetFault = firstFaultMs(history) <= now()
-      const isHealed = history.events.some(({ type }) => type === 'healed')
-      if (!hasWorked || (isHealed && !isFailure)) return false
-      const isAccepted = isFailure && plan.accept?.includes('application-failed') === true
-      return options.restart || isAccepted || (isBattery && (!isFailure || hasMetFault))
-    },
+    restarts: (exit) => restarts(exit, history, now(), missing[at]?.isRecent),
   })
   const http = await httpClient(plan, signal)
   const proxied = new Map<string, Environment>()
@@ -218,6 +193,12 @@ async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<Appli
     ...{ plan, signal, startMs: options.startTimeoutMs, catchUpMs: 0, lookMs: LOOK_MS },
     written: { scenario, options: options.compile },
     firstNumber: stores.firstNumber,
+    variables: variablesOf(plan, known),
+    ...(databases.finds && {
+      markStores: (requests) => databases.markStart(requests).catch(world.failed),
+      lateOutputs: () => databases.late(),
+      findStores: (wholes, isLast) => databases.find(wholes, isLast, stores.adopt),
+    }),
     applications: [supervised(first, 0), ...others.map((each, at) => supervised(each, at + 1))],
     prepare: async (runners) => {
       started = runners
@@ -260,6 +241,8 @@ async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<Appli
     told: (event) => {
       if (options.verbose || isProgress(event, isBattery)) options.progress(now(), eventText(event))
     },
+    planned: (shown) => options.planned?.(shown),
+    progressed: (progress) => options.progressed?.(progress),
     noticed: (text) => options.progress(now(), text),
     failed: (error) => options.warn(`a part of the run has stopped: ${messageOf(error)}`),
   }

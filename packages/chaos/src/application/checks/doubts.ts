@@ -1,7 +1,7 @@
 // Why a run without violations is no pass: delivery was not checked, the faults met no traffic, or input is left.
 
 import { EXTRA_KINDS, isStore } from '../../plan/application.ts'
-import { httpWorkloadsOf } from '../facts/accepted.ts'
+import { httpWorkloadsOf, servesOnly } from '../facts/accepted.ts'
 import {
   backlogs,
   inputTopics,
@@ -9,25 +9,36 @@ import {
   outputTopics,
   unusedTopics,
 } from '../facts/backlog.ts'
-import { type Comparison, compareAll, isDeadLetter } from '../facts/compare.ts'
+import { deliveriesOf, isDeadLetter, type Pairing } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, firstFaultMs } from '../facts/exposure.ts'
-import { abortedRecords, feedsOf } from '../facts/feed.ts'
+import { abortedRecords, feedsOf, replacedHints } from '../facts/feed.ts'
 import { ofTopics } from '../facts/fit.ts'
-import { finalTopics } from '../facts/infer.ts'
-import { swapsOf } from '../facts/order.ts'
-import { FILE_STEP, isBattery, isQuick, onlyStep, unlessGiven } from '../facts/policy.ts'
-import { finalExit, healedMs, lastProgressMs, lastWorkMs, openWork } from '../facts/progress.ts'
+import { finalTopics, withInferredExpectations } from '../facts/infer.ts'
+import { FILE_STEP, isBattery, isQuick, onlyStep, seeOutput, unlessGiven } from '../facts/policy.ts'
+import { finalExit, healedMs } from '../facts/progress.ts'
 import { samplesOf } from '../facts/samples.ts'
 import { counted, eventText, firstOf } from '../facts/story.ts'
-import { isRejected } from '../facts/stuck.ts'
 import { openReasons } from '../facts/trials.ts'
 import { unmetFaults } from '../facts/unmet-faults.ts'
 import { partitionName } from '../tap/events.ts'
 import type { StoredRecord } from '../tap/final-logs.ts'
 import { CHECKS } from './all.ts'
-import { type ApplicationFinding, type Doubt, type HarnessResults, hasSent } from './finding.ts'
+import { applicationFailed } from './application-failed.ts'
+import {
+  type ApplicationFinding,
+  type Doubt,
+  type HarnessResults,
+  hasSent,
+  worded,
+} from './finding.ts'
+import type { RecordHop } from './ledger/ledger.ts'
+import { ledgerOf } from './ledger/ledger.ts'
+import { swapsOf } from './ledger/order.ts'
+import { isRejected } from './ledger/stuck.ts'
+import { lastProgressMs, lastWorkMs, openWork } from './ledger/work.ts'
 import { explainSwaps } from './output-reordered.ts'
+import { totalWrong } from './total-wrong.ts'
 import { riskySends } from './weak-acks.ts'
 
 /** An application that has repeated work so shortly before the end was still at it. */
@@ -47,9 +58,10 @@ export function doubtsOf(
   notes: readonly ApplicationFinding[],
 ): Doubt[] {
   if (harness.unjudgeable) return harness.unjudgeable.map((reason) => ({ reason }))
+  if (harness.foreseen?.[0]) return [...harness.foreseen]
   const silence = silenceOf(evidence)
   const { securityProtocol } = harness
-  const secured = `the cluster requires ${securityProtocol}; check that the application is set up for that; -v shows its output`
+  const secured = `the cluster requires ${securityProtocol}; check that the application is set up for that${seeOutput(evidence.policy)}`
   const ofChecks = CHECKS.flatMap((check) => check.doubts?.(evidence, harness) ?? [])
   if (silence !== undefined)
     return [...ofChecks, silence, ...(securityProtocol ? [{ reason: secured }] : [])]
@@ -63,15 +75,30 @@ export function doubtsOf(
   return [
     ...ofChecks,
     ...ofTraffic(evidence, notes),
-    ...sharedRows(compareAll(evidence)),
+    ...sharedRows(ledgerOf(evidence).records),
     ...reasons.map((reason) => ({ reason })),
   ]
 }
 
+/** Those that the run without faults shows, and that no fault is going to remove. */
+export function foreseenDoubts(given: ApplicationEvidence): Doubt[] {
+  const evidence = withInferredExpectations(given)
+  const { records } = ledgerOf(evidence)
+  return [
+    ...[applicationFailed, totalWrong].flatMap((check) => check.doubts?.(evidence, {}) ?? []),
+    ...(evidence.isInferred ? untraced(evidence) : []),
+    ...records.flatMap(({ comparison }) =>
+      comparison.obstacle ? [] : weaknesses(evidence, comparison),
+    ),
+    ...sharedRows(records),
+  ]
+}
+
 /** A row that counts for the records of two topics hides the loss of either. */
-export function sharedRows(comparisons: readonly Comparison[]): Doubt[] {
+export function sharedRows(hops: readonly RecordHop[]): Doubt[] {
   const inputs = new Map<StoredRecord, string>()
-  for (const { expectation, matches } of comparisons) {
+  for (const { comparison } of hops) {
+    const { expectation, matches } = comparison
     const { from = '' } = expectation
     for (const { topic, record } of matches.flatMap(({ outputs }) => outputs)) {
       if (!isStore(topic) || isStore(from)) continue
@@ -86,18 +113,20 @@ export function sharedRows(comparisons: readonly Comparison[]): Doubt[] {
 }
 
 /** For a run in which the application neither sent nor received a record. */
-function silenceOf({ history, policy }: ApplicationEvidence): Doubt | undefined {
+function silenceOf({ history, policy, plan }: ApplicationEvidence): Doubt | undefined {
   const { requests, fetched } = history.counts
   if (history.sends.counts.sent > 0 || fetched > 0) return undefined
+  const isOutOfGroup = history.groups.size > 0 && history.reads.length === 0
+  if (plan.applications?.[1] && servesOnly(history) && !isOutOfGroup) return undefined
+  const order = plan.applications?.[1] ? '; if it only serves the HTTP requests, list it first' : ''
   if (requests === 0)
     return {
-      reason:
-        'no traffic: the application never connected to the cluster, whose address is in KAFKA_BROKERS',
+      reason: `no traffic: the application never connected to the cluster, whose address is in KAFKA_BROKERS${order}`,
     }
   const [group] = history.groups
   if (group !== undefined && history.reads.length === 0)
     return {
-      reason: `no traffic: the application joined group ${group}, but never fetched: it got no partition, or its client is too old for the API versions of Kafka 4; -v shows its output`,
+      reason: `no traffic: the application joined group ${group}, but never fetched: it got no partition, or its client is too old for the API versions of Kafka 4${seeOutput(policy)}`,
       ...(isBattery(policy) && { needs: 'expect' }),
     }
   const reason = 'no traffic: the application connected, but neither sent nor received a record'
@@ -116,13 +145,11 @@ function ofTraffic(evidence: ApplicationEvidence, notes: readonly ApplicationFin
   return [
     ...unread(evidence),
     ...lateTopics(evidence),
-    ...compareAll(evidence).flatMap((each) => [
+    ...ledgerOf(evidence).records.flatMap(({ comparison: each }) => [
       ...weaknesses(evidence, each),
       ...onlySetAside(evidence, each),
     ]),
-    ...(evidence.policy.infersExpectations
-      ? [...untraced(evidence), ...undecided(evidence, notes)]
-      : []),
+    ...(evidence.isInferred ? [...untraced(evidence), ...undecided(evidence, notes)] : []),
     ...unmetFaults(evidence.history).map(
       (kind): Doubt => ({
         reason: `${kind} met no traffic: the application neither sent nor received a record at that time`,
@@ -134,6 +161,11 @@ function ofTraffic(evidence: ApplicationEvidence, notes: readonly ApplicationFin
 
 /** What may explain these doubts: the last line of an application that finished nothing, or a feed that is too fast. */
 export function hintsOf(evidence: ApplicationEvidence, doubts: readonly Doubt[]): string[] {
+  const isOfValues = doubts.some(({ needs }) => needs === 'expect') || finalExit(evidence.history)
+  return [...(isOfValues ? replacedHints(evidence.plan) : []), ...hintsOfTraffic(evidence, doubts)]
+}
+
+function hintsOfTraffic(evidence: ApplicationEvidence, doubts: readonly Doubt[]): string[] {
   const { history, plan, endMs } = evidence
   const line = history.lines.between(0, endMs).at(-1)
   const unnamed = mayLackTopic(evidence)
@@ -196,7 +228,7 @@ function lateTopics(evidence: ApplicationEvidence): Doubt[] {
 }
 
 /** What keeps a comparison from finding what it is meant to. */
-function weaknesses({ plan, logs }: ApplicationEvidence, comparison: Comparison): Doubt[] {
+function weaknesses({ plan, logs }: ApplicationEvidence, comparison: Pairing): Doubt[] {
   const { expectation, matches, aborted, obstacle } = comparison
   const { from = '', by, delivery } = expectation
   if (obstacle !== undefined) return [{ reason: obstacle }]
@@ -222,16 +254,16 @@ function weaknesses({ plan, logs }: ApplicationEvidence, comparison: Comparison)
 /** An application that dead-letters every record has delivered them all, and has shown nothing of its work. */
 export function onlySetAside(
   evidence: ApplicationEvidence,
-  { expectation, targets, matches }: Comparison,
+  { expectation, targets, matches }: Pairing,
 ): Doubt[] {
   const used = [...new Set(matches.flatMap(({ outputs }) => outputs.map(({ topic }) => topic)))]
   const isAside = (topic: string): boolean => isDeadLetter(topic, expectation.from)
   // A file with one topic in `to` says that this is the one.
-  const isRejecting = evidence.policy.infersExpectations
+  const isRejecting = evidence.isInferred
     ? used.every(isAside)
     : targets.length > 1 && !used.includes(targets[0] ?? '')
   if (used.length === 0 || !isRejecting) return []
-  const reason = `the records of ${expectation.from} reached only ${used.join(', ')}: the application may reject the values of the feed; -v shows its output`
+  const reason = `the records of ${expectation.from} reached only ${used.join(', ')}: the application may reject the values of the feed${seeOutput(evidence.policy)}`
   return [{ reason, needs: 'expect' }]
 }
 
@@ -239,14 +271,11 @@ export function onlySetAside(
 export function untracedTopics(
   evidence: ApplicationEvidence,
 ): Record<'inputs' | 'outputs', readonly string[]> {
-  const traced = [
-    ...outputTopics(evidence.plan),
-    ...compareAll(evidence).map(({ expectation }) => expectation.from),
-  ]
+  const traced = [...outputTopics(evidence.plan), ...deliveriesOf(evidence).map(({ from }) => from)]
   const recordsOf = (topic = ''): readonly StoredRecord[] =>
     evidence.logs.ofTopic(topic).flatMap(({ records }) => records)
-  const odd = compareAll(evidence).map(
-    ({ expectation, matches }) =>
+  const odd = ledgerOf(evidence).records.map(
+    ({ comparison: { expectation, matches } }) =>
       recordsOf(expectation.from).length - matches.flatMap(({ inputs }) => inputs).length,
   )
   // Such as a dead-letter topic for the malformed records, which need no output.
@@ -266,7 +295,7 @@ function untraced(evidence: ApplicationEvidence): Doubt[] {
   // A total stands for the output.
   if (evidence.plan.totals !== undefined) return []
   const isChosen = !evidence.policy.hasFile && httpWorkloadsOf(evidence.plan).length === 0
-  const { inputs, outputs } = untracedTopics(evidence)
+  const { inputs } = untracedTopics(evidence)
   const doubt = (text: string): Doubt[] => [
     { reason: `delivery was not checked: ${text}`, needs: 'expect' },
   ]
@@ -274,10 +303,7 @@ function untraced(evidence: ApplicationEvidence): Doubt[] {
     return isChosen
       ? doubt('the application reads no fed topic, so nothing shows what it had to send')
       : []
-  if (inputs.length === 0)
-    return outputs.length === 0
-      ? []
-      : doubt(`${outputs.join(', ')} got the ids of few or none of the fed records`)
+  if (inputs.length === 0) return []
   if (finalTopics(evidence).length > 0)
     return doubt(
       `no id of the records of ${inputs.join(', ')} is in ${finalTopics(evidence).join(', ')}`,
@@ -295,10 +321,10 @@ function undecided(evidence: ApplicationEvidence, notes: readonly ApplicationFin
   const isShared = evidence.history.reads.some((each) => each.isShared)
   const reordered = isShared
     ? []
-    : compareAll(evidence).flatMap((each) => explainSwaps(swapsOf(each)))
+    : ledgerOf(evidence).records.flatMap((each) => explainSwaps(swapsOf(each)))
   return [
     ...reordered.map(
-      ({ summary, remedy }) => `${summary} (${remedy}); say with ordered whether that is allowed`,
+      (it) => `${worded(it)} (${it.remedy}); say with ordered whether that is allowed`,
     ),
     ...notes.flatMap(({ check, summary, remedy, isAccepted }) =>
       check === 'output-duplicated' && !isAccepted
@@ -310,11 +336,12 @@ function undecided(evidence: ApplicationEvidence, notes: readonly ApplicationFin
 
 /** What a pass does not cover, and a user might take it to. */
 export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
-  const { history, plan, policy } = evidence
+  const { history, plan, policy, isInferred } = evidence
   if (isQuick(policy))
     return [
       ...(hasSent(evidence) ? [] : ['the producer, since the application sent nothing']),
       'delivery, and any fault; run without --quick',
+      ...(plan.totals ? ['totals, which --quick ignores'] : []),
     ]
   const acted = disturbancesOf(history)
   const [weak] = riskySends(evidence)
@@ -343,11 +370,11 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
         ]
       : []),
   ]
-  const comparisons = compareAll(evidence)
+  const comparisons = ledgerOf(evidence).records.map(({ comparison }) => comparison)
   const skipped = comparisons.flatMap(({ unnamed, expectation: { from, by } }) =>
     unnamed === 0 ? [] : `${counted(unnamed, 'record')} of ${from} without ${by}`,
   )
-  if (!policy.infersExpectations) {
+  if (!isInferred) {
     const hasCommand = (plan.expect ?? []).some((each) => 'command' in each)
     const ignored = hasCommand || plan.totals ? [] : untracedTopics(evidence).inputs
     const named = ignored.map((topic) => `what becomes of ${topic}; expect has no from for it`)
@@ -391,6 +418,7 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
   const unfed = EXTRA_KINDS.filter((kind) => !feedsOf(plan).some(({ every }) => every?.[kind]))
   const isAlone = (plan.instances ?? 1) === 1 && history.groups.size > 0
   return [
+    ...untracedTopics(evidence).outputs.map((it) => `${it}, which has no id of the input`),
     ...calm,
     ...skipped,
     ...(allowsCopies

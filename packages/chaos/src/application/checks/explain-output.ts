@@ -1,6 +1,6 @@
 // Finds in the history why the output for one input record is missing or doubled.
 
-import { type Comparison, type Match, outputAttempts, type SentRecord } from '../facts/compare.ts'
+import { type Match, outputAttempts, type Pairing, type SentRecord } from '../facts/compare.ts'
 import type { ApplicationEvidence, Located } from '../facts/evidence.ts'
 import { type Disturbance, disturbancesOf, within } from '../facts/exposure.ts'
 import { finalTopics } from '../facts/infer.ts'
@@ -163,16 +163,14 @@ export function stepsOf(disturbances: readonly Disturbance[]): Step[] {
 /** The topic outside `to` in which the application has left the record for good, such as a dead-letter topic. */
 export function divertedTo(
   evidence: ApplicationEvidence,
-  comparison: Comparison,
+  comparison: Pairing,
 ): (match: Match) => string | undefined {
   const stored = ({ attempts }: Match): string[] =>
     attempts.flatMap(({ send }) => (isAcknowledged(send) ? send.topic : []))
   // A topic that also gets the records with output is a copy, not another route.
   const delivered = comparison.matches.filter(({ outputs }) => outputs.length > 0)
   // Without a file, a topic that the application reads itself may be its dead-letter topic too.
-  const routes = (
-    evidence.policy.infersExpectations ? evidence.history.topics : finalTopics(evidence)
-  ).filter(
+  const routes = (evidence.isInferred ? evidence.history.topics : finalTopics(evidence)).filter(
     (topic) =>
       !comparison.targets.includes(topic) &&
       delivered.filter((match) => stored(match).includes(topic)).length <= delivered.length / 10,
@@ -190,7 +188,7 @@ export interface Circumstances {
 /** Why an input record has no output. */
 export function explainMissing(
   evidence: ApplicationEvidence,
-  comparison: Comparison,
+  comparison: Pairing,
   match: Match,
   { suspects, divertedTo }: Circumstances,
 ): Explanation {
@@ -310,7 +308,7 @@ export function explainMissing(
 /** Why an input record has more than one output. */
 export function explainDuplicated(
   evidence: ApplicationEvidence,
-  comparison: Comparison,
+  comparison: Pairing,
   match: Match,
 ): Explanation {
   const { history } = evidence

@@ -4,13 +4,13 @@ import { ANYWHERE, HTTP_WORKLOAD, type HttpParams } from '../../plan/application
 import type { Plan } from '../../plan/plan.ts'
 import { Field } from '../../scenario/field.ts'
 import { httpAt } from '../../scenario/parse-http.ts'
-import type { DroppedRecord } from '../tap/application-history.ts'
+import type { ApplicationHistory, DroppedRecord } from '../tap/application-history.ts'
 import type { HttpExchange } from '../tap/http-ledger.ts'
 import { fieldOf, idFinder } from '../tap/record-fields.ts'
 import type { RecordSummary } from '../tap/record-summary.ts'
 import { isAcknowledged } from '../tap/sends.ts'
 import type { SentRecord } from './compare.ts'
-import { type ApplicationEvidence, onceForEach } from './evidence.ts'
+import type { ApplicationEvidence } from './evidence.ts'
 
 /** A request with a 2xx response, and what became of its id. */
 export interface Accepted {
@@ -24,13 +24,19 @@ export interface Accepted {
 }
 
 /** The accepted requests of one workload. */
-export interface HttpComparison {
+export interface HttpPairing {
+  /** Its position among the `http` workloads. */
+  readonly workload: number
   readonly params: HttpParams
   readonly targets: readonly string[]
   readonly accepted: readonly Accepted[]
-  readonly missing: readonly Accepted[]
   /** Why the comparison says nothing, if so. */
   readonly obstacle: string | undefined
+}
+
+/** The same, with those that have no record. */
+export interface HttpComparison extends HttpPairing {
+  readonly missing: readonly Accepted[]
 }
 
 /** The `http` workloads of a plan. */
@@ -40,24 +46,13 @@ export function httpWorkloadsOf({ workloads }: Pick<Plan, 'workloads'>): readonl
     .map(({ params }) => httpAt(new Field(params)))
 }
 
-/** One comparison for each `http` workload. */
-export const compareAccepted: (evidence: ApplicationEvidence) => readonly HttpComparison[] =
-  onceForEach((evidence) =>
-    httpWorkloadsOf(evidence.plan).map((params, at) => compare(evidence, params, at)),
-  )
-
-/** When the record of an accepted request was last acknowledged for the first time; 0 if none was. */
-export function lastDeliveryMs(evidence: ApplicationEvidence): number {
-  return compareAccepted(evidence)
-    .flatMap(({ accepted }) => accepted)
-    .map(
-      ({ attempts, seenMs = 0 }) =>
-        attempts.find(({ send }) => isAcknowledged(send))?.send.atMs ?? seenMs,
-    )
-    .reduce((latest, atMs) => (atMs > evidence.endMs ? latest : Math.max(latest, atMs)), 0)
+/** Whether an application has accepted requests, and has neither sent nor received a record, like an outbox's API. */
+export function servesOnly({ http, sends, counts }: ApplicationHistory): boolean {
+  return http.accepted.length > 0 && sends.counts.sent + counts.fetched === 0
 }
 
-function compare(
+/** Pairs the requests of the `http` workload at this position. */
+export function compareRequests(
   { history, logs }: ApplicationEvidence,
   params: HttpParams,
   workload: number,
@@ -98,5 +93,5 @@ function compare(
   const accepted = [...byId.values()]
   const isJudged = obstacle === undefined && targets.length > 0
   const missing = isJudged ? accepted.filter(({ isStored }) => !isStored) : []
-  return { params, targets, accepted, missing, obstacle }
+  return { workload, params, targets, accepted, missing, obstacle }
 }

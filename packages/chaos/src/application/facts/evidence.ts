@@ -5,6 +5,7 @@ import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { TopicPartition } from '../tap/events.ts'
 import type { FinalLogs, StoredRecord } from '../tap/final-logs.ts'
 import type { Policy } from './policy.ts'
+import type { TotalHop } from './totals.ts'
 
 /** Everything that is known after a run. */
 export interface ApplicationEvidence {
@@ -14,8 +15,15 @@ export interface ApplicationEvidence {
   /** When the harness stopped waiting for the application. */
   readonly endMs: number
   readonly policy: Policy
+  /**
+   * The expectations follow from the traffic. What they forbid may be meant, so a violation needs more evidence. Absent
+   * until `withInferredExpectations` or `stagesOf` has had to decide that.
+   */
+  readonly isInferred?: boolean
   /** The topics that other applications write for it, in which a record may be several times. */
   readonly relayed?: readonly string[]
+  /** A total can be read only while the run goes on, so its rows of the ledger are entered then. */
+  readonly totals?: readonly TotalHop[]
 }
 
 /** A record of a log, and its partition. */

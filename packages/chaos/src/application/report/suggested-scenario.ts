@@ -10,14 +10,14 @@ import {
 import type { Scenario, ScenarioFault } from '../../scenario/scenario.ts'
 import { untracedTopics } from '../checks/doubts.ts'
 import type { Doubt } from '../checks/finding.ts'
+import { ledgerOf } from '../checks/ledger/ledger.ts'
+import { swapsOf } from '../checks/ledger/order.ts'
 import { riskySends } from '../checks/weak-acks.ts'
 import { httpWorkloadsOf } from '../facts/accepted.ts'
 import { mayLackTopic, outputTopics, unusedTopics } from '../facts/backlog.ts'
-import { compareAll } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { feedsOf, hasOwnValues } from '../facts/feed.ts'
 import { isInternalTopic, mainOutput } from '../facts/infer.ts'
-import { swapsOf } from '../facts/order.ts'
 import { longestWithinMs } from '../facts/progress.ts'
 import { unmetFaults } from '../facts/unmet-faults.ts'
 import { SECRET_NAME, withoutSecrets } from './secrets.ts'
@@ -108,8 +108,8 @@ export function suggestedScenario(
       isIdle && 'Name the topic that the application reads.',
     ],
     expect: [
-      evidence.policy.infersExpectations &&
-        compareAll(evidence).some((each) => swapsOf(each).length > 0) &&
+      evidence.isInferred &&
+        ledgerOf(evidence).records.some((each) => swapsOf(each).length > 0) &&
         'The application changed the order. If it must not, write ordered: true, or ordered: key.',
       expect.some((each) => 'command' in each && each.command === COMMAND) &&
         `Write ${COMMAND}: it exits with 0 if the result is right. ACTORLOG_FED is the number of fed records.`,
@@ -138,9 +138,8 @@ function expectationsOf(
   evidence: ApplicationEvidence,
   delivery: readonly DeliveryExpectation[],
 ): readonly object[] {
-  const { plan, policy } = evidence
-  if (!policy.infersExpectations)
-    return [...delivery, ...(plan.expect ?? []).filter((each) => 'command' in each)]
+  const { plan, isInferred } = evidence
+  if (!isInferred) return [...delivery, ...(plan.expect ?? []).filter((each) => 'command' in each)]
   if (httpWorkloadsOf(plan).length > 0 && feedsOf(plan).length === 0) return []
   const { inputs, outputs } = untracedTopics(evidence)
   const isSilent = outputs.length + outputTopics(plan).length === 0

@@ -9,6 +9,7 @@ import type { Scenario } from '../../scenario/scenario.ts'
 import type { World } from '../../world/world.ts'
 import type { HarnessResults } from '../checks/finding.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
+import type { FoundStores, RunPlan, TrialProgress, Unfollowed } from '../facts/run-plan.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { RunEvent } from '../tap/events.ts'
 import type { FinalLogs } from '../tap/final-logs.ts'
@@ -103,8 +104,12 @@ export interface RunWorld extends ApplicationWorld, FaultWorld {
   readonly catchUpMs: number | undefined
   /** The time between two reads of the logs. */
   readonly lookMs: number
+  /** In virtual time, which judging does not take: how long it would take now. */
+  judgingMs?(): number
   /** In a run with stores: a first `{{n}}` from which on the ids are not those of earlier runs. */
   readonly firstNumber?: number | undefined
+  /** The environment of the user's commands, which has the addresses of the services. */
+  readonly variables?: Readonly<Record<string, string | undefined>>
   /** Called before the applications are started. */
   prepare?(runners: readonly ApplicationRunner[]): Promise<void>
   /** Encodes the records of a feed. */
@@ -116,6 +121,22 @@ export interface RunWorld extends ApplicationWorld, FaultWorld {
   runCommands?(evidence: ApplicationEvidence, isFinished: boolean): Promise<CommandResults>
   /** What the command of a total prints now; a text is the reason why that is unknown. */
   readTotal?(total: TotalPlan): Promise<number | string>
+  /** Notes what the databases hold when the applications have started, and after these requests. */
+  markStores?(requests: ReadonlySet<string>): Promise<void>
+  /**
+   * Looks for the ids of the first inputs in the applications' databases. `wholes` have the history of each
+   * application, and the logs. It is asked twice a second until it has a result, which it must have if `isLast`.
+   */
+  findStores?(
+    wholes: readonly ApplicationEvidence[],
+    isLast: boolean,
+  ): Promise<FoundStores | undefined>
+  /** At the end: the tables that were written too late to be found. */
+  lateOutputs?(): Promise<readonly Unfollowed[]>
+  /** Shows the plan, once, before any fault. */
+  planned?(plan: RunPlan): void
+  /** Shows how far the faults have come, at each trial and once a second. */
+  progressed?(progress: TrialProgress): void
   /** Shows an event. */
   told?(event: RunEvent): void
   /** Shows what the requests have revealed, long before the report. */

@@ -2,6 +2,7 @@
 
 import { faultKind, isServiceFault } from '../../faults/index.ts'
 import type { Plan, PlannedFault } from '../../plan/plan.ts'
+import { servesOnly } from '../facts/accepted.ts'
 import { judgedTopics } from '../facts/backlog.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { weakSends } from '../facts/fault-purpose.ts'
@@ -61,6 +62,13 @@ export class Applications {
     )
   }
 
+  /** The kinds of records in the feeds. One input is a record of each feed, so the n-th kinds of all are one. */
+  get kindNames(): readonly string[] {
+    const all = this.runners.flatMap(({ feeds }) => feeds.kinds).filter((kinds) => kinds[1])
+    const length = Math.max(0, ...all.map((kinds) => kinds.length))
+    return Array.from({ length }, (_, at) => all.flatMap((it) => it[at]?.name ?? []).join(' and '))
+  }
+
   get eventCount(): number {
     return this.#histories.reduce((sum, { events }) => sum + events.length, 0)
   }
@@ -78,7 +86,7 @@ export class Applications {
   hadTraffic(fromMs: number, toMs: number): boolean {
     return this.#running.every(({ context }) => {
       const { fetched, sent } = context.history.activity.between(fromMs, toMs)
-      return fetched + sent > 0
+      return fetched + sent > 0 || servesOnly(context.history)
     })
   }
 
@@ -127,6 +135,12 @@ export class Applications {
       // Only its requests show which topics are its own.
       const { history, waits } = runner.context
       const isRead = (): boolean => fed.every((topic) => this.#readerOf(topic))
+      if (runner.requests.isUsed) {
+        // It may only write an outbox, whose records another application sends.
+        const isAnySending = (): boolean => this.#histories.some((it) => it.sends.counts.sent > 0)
+        await waits.until(() => isAnySending() || !!history.reads[0] || !!this.exit, ms)
+        if (servesOnly(history) && history.groups.size + history.reads.length === 0) return true
+      }
       if (await runner.awaitTraffic([], ms)) {
         await waits.until(() => isRead() || this.exit !== undefined, Math.min(ms, OTHERS_MS))
         await runner.awaitTraffic([...new Set(history.reads.map(({ topic }) => topic))], 0)

@@ -3,11 +3,11 @@
 import { FEED_WORKLOAD } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
 import { Field } from '../../scenario/field.ts'
-import { serviceAddress } from '../../scenario/parse-runner.ts'
 import { isMadeUp } from '../facts/feed.ts'
 import { onlyStep } from '../facts/policy.ts'
 import type { RunWorld } from './application-world.ts'
 import { type Battery, batteryFeeds, standardBattery } from './battery.ts'
+import { unrelatedServices, withReaders } from './proxied-commands.ts'
 import type { ApplicationRunner } from './runner.ts'
 import { livePlan } from './scenario-plan.ts'
 
@@ -23,8 +23,12 @@ export function planWithFeeds(world: RunWorld, runner: ApplicationRunner): Plan 
   return numbered(world, livePlan({ ...scenario, workloads }, options))
 }
 
-/** With feeds whose ids are not those of earlier runs. The user's own values may be joined by their numbers. */
-export function numbered({ firstNumber }: RunWorld, plan: Plan): Plan {
+/**
+ * With the readers of each service, and with feeds whose ids are not those of earlier runs. The user's own values may
+ * be joined by their numbers.
+ */
+export function numbered({ firstNumber, variables }: RunWorld, given: Plan): Plan {
+  const plan = withReaders(given, variables)
   if (firstNumber === undefined) return plan
   const workloads = plan.workloads.map((each, at) => {
     if (each.kind !== FEED_WORKLOAD) return each
@@ -46,26 +50,6 @@ export function hasUnproxiedDatabase(
   return hasDatabase && services.length === stores.filter((it) => 'receiver' in it).length
 }
 
-/**
- * The services with a proxy, if the command of a store or a total names none of them: the database that it reads may
- * be another one, as with a proxy in front of a cache.
- */
-function unrelatedServices({ stores = [], services = [], totals = [] }: Plan): readonly string[] {
-  const proxied = services.filter(
-    ({ env }) => !stores.some((it) => 'receiver' in it && it.receiver === env),
-  )
-  const marks = proxied.flatMap(({ env, address = '' }) => [env, serviceAddress(address)?.port])
-  const isRelated = (command: string | readonly string[]): boolean => {
-    const words = String(command).split(/\W+/)
-    return marks.some((mark) => mark !== undefined && words.includes(String(mark)))
-  }
-  const commands = [
-    ...stores.flatMap((it) => ('stored' in it ? [it.stored] : [])),
-    ...totals.map((it) => it.command),
-  ]
-  return commands.every(isRelated) ? [] : proxied.map(({ name }) => name)
-}
-
 /** For the applications as they have shown themselves so far. */
 export function batteryOf(
   { written }: RunWorld,
@@ -79,6 +63,10 @@ export function batteryOf(
     .map(({ name }) => name)
   const subjects = applications.runners.map(({ name, services: own, context: { history } }) => ({
     ...{ name, history, roundTrips: own.callsPerInput },
+    kinds: own.callsByKind.some(Boolean)
+      ? applications.kindNames.map((name, at) => ({ name, roundTrips: own.callsByKind[at] }))
+      : [],
+    services: [...own.called],
     receivers: receivers.filter((each) => own.called.has(each)),
     // Another application may be the one that uses the proxy.
     isUnproxied:
@@ -96,8 +84,17 @@ export function batteryOf(
 }
 
 /** The plan with the faults of the battery in the place of its own. */
-export function withBattery({ written }: RunWorld, plan: Plan, { faults, time }: Battery): Plan {
+export function withBattery(
+  { written }: RunWorld,
+  plan: Plan,
+  { faults, time, moments }: Battery,
+): Plan {
   if (faults.length === 0) return { ...plan, faults: [], troubleMs: 0 }
   const planned = livePlan({ ...written?.scenario, faults }, { ...written?.options, timeMs: time })
-  return { ...plan, faults: planned.faults, troubleMs: time }
+  const inputs = new Map(moments.map(({ atMs, input }) => [atMs, input]))
+  const aimed = planned.faults.map((fault) => {
+    const input = 'atMs' in fault.when ? inputs.get(fault.when.atMs) : undefined
+    return input === undefined ? fault : { ...fault, input }
+  })
+  return { ...plan, faults: aimed, troubleMs: time }
 }

@@ -5,19 +5,21 @@ import { whyBypassed } from '../checks/unjudgeable.ts'
 import { feedsOf } from '../facts/feed.ts'
 import { hasOnlyOpenStores, needsFit } from '../facts/fit.ts'
 import { FILE_STEP, isBattery, onlyStep } from '../facts/policy.ts'
+import type { FoundStores } from '../facts/run-plan.ts'
 import type { RunWorld } from './application-world.ts'
 import { awaitOutput, type Shown, whyNoTraffic, withWriters } from './baseline.ts'
 import { type Battery, withAbortedRecords } from './battery.ts'
 import { batteryOf, planWithFeeds, withBattery } from './battery-plan.ts'
+import { awaitStores, markStores, withStores } from './found-stores.ts'
 import type { EarlyEnd } from './run-machine.ts'
 import type { ApplicationRunner } from './runner.ts'
 import { countCalls } from './single-inputs.ts'
-import type { Total } from './total.ts'
+import { Total } from './total.ts'
 import type { Watcher } from './watcher.ts'
 
 /** For the other topics, after the first fetch or send. */
 export const SETTLE_MS = 1_000
-/** For the first commit of an application with transactions, which shows whether its offsets are in them. */
+/** For the first commit, which shows whether there are any, and whether the offsets are in transactions. */
 export const COMMIT_MS = 6_000
 
 /** The parts of a run. `runner` is its first application. */
@@ -25,13 +27,15 @@ export interface RunParts {
   readonly world: RunWorld
   readonly runner: ApplicationRunner
   readonly watcher: Watcher
-  readonly totals: readonly Total[]
+  /** Those that the world finds are added. */
+  readonly totals: Total[]
 }
 
 /** The plan with what the applications have shown, and their battery; or why no fault may begin. */
 export interface Baseline {
   readonly plan: Plan
   readonly battery?: Battery
+  readonly found?: FoundStores | undefined
   readonly end?: EarlyEnd
 }
 
@@ -45,22 +49,25 @@ export async function prepareFeeds(
   applications.prepareFeeds(await Promise.all(sources), plan.faults)
 }
 
+/** For faults that keep their times. The feeds wait, so that a consumer which starts at the end misses nothing. */
+export async function feedFromTraffic(
+  world: RunWorld,
+  runner: ApplicationRunner,
+  plan: Plan,
+): Promise<void> {
+  const topics = feedsOf(plan).map(({ topic }) => topic)
+  if (topics.length === 0) return
+  if (runner.instances.slots > 0) await runner.applications.awaitTraffic(topics, world.startMs)
+  await prepareFeeds(world, runner, plan)
+  await runner.feeds.run()
+}
+
 /** Up to the first fault. */
 export async function runWithoutFaults(parts: RunParts, plan: Plan): Promise<Baseline> {
   const { world, runner, watcher } = parts
   const { policy, applications } = runner
   const topics = feedsOf(plan).map(({ topic }) => topic)
   const traffic = (): Promise<boolean> => applications.awaitTraffic(topics, world.startMs)
-  if (!policy.followsApplication) {
-    // Faults keep their times. The workloads wait, so that a consumer which starts at the end misses nothing.
-    const feed = async (): Promise<void> => {
-      if (runner.instances.slots > 0) await traffic()
-      await prepareFeeds(world, runner, plan)
-      await runner.feeds.run()
-    }
-    if (topics.length > 0) feed().catch(world.failed)
-    return { plan }
-  }
   const started = new AbortController()
   const isAsked = isBattery(policy) && plan.applications === undefined
   const hopeless = isAsked ? [whyNoTraffic(runner, world.startMs, started.signal)] : []
@@ -68,7 +75,7 @@ export async function runWithoutFaults(parts: RunParts, plan: Plan): Promise<Bas
   if (hasTraffic !== true) return unjudgeable(plan, hasTraffic || undefined)
   if (isBattery(policy)) return await discover(parts)
   await prepareFeeds(world, runner, plan)
-  if (needsFit(plan)) {
+  if (needsFit(plan) || world.findStores) {
     const shown = await showOutput(parts, plan)
     return shown.unjudgeable ? unjudgeable(shown.plan, shown.unjudgeable) : shown
   }
@@ -95,10 +102,14 @@ async function discover(parts: RunParts): Promise<Baseline> {
   const before = runners.map(({ services }) => services.roundTrips)
   const acceptedBefore = history.http.accepted.length
   const hasInput = fed.workloads.length > 0 || needsFit(fed)
-  const shown = hasInput ? await showOutput(parts, fed) : { plan: fed, unjudgeable: undefined }
+  const shown: Shown = hasInput
+    ? await showOutputOfInputs(parts, fed)
+    : { plan: fed, unjudgeable: undefined }
   const isCommitting = ({ context }: ApplicationRunner): boolean =>
-    context.history.transactionalIds.size > 0 && context.history.counts.commits === 0
-  if (!requests.isUsed && !shown.unjudgeable)
+    context.history.counts.commits === 0 &&
+    ((context.history.transactionalIds.size > 0 && !requests.isUsed) ||
+      (context.history.groups.size > 0 && context.history.counts.fetched > 0))
+  if (!shown.unjudgeable)
     await waits.until(() => hasEnded() || !runners.some(isCommitting), COMMIT_MS)
   const isSilent = runners.every((it) => !it.context.history.topics[0])
   if (hasEnded() || shown.unjudgeable || isSilent) return unjudgeable(shown.plan, shown.unjudgeable)
@@ -126,22 +137,48 @@ async function discover(parts: RunParts): Promise<Baseline> {
     workloads: isChosen ? withAbortedRecords(history, workloads) : workloads,
   }
   await prepareFeeds(world, runner, withBattery(world, plan, battery))
-  return { plan, battery }
+  return { plan, battery, found: shown.found }
+}
+
+/** Only its first output shows that the application writes a topic that it reads. That topic is then no longer fed. */
+async function showOutputOfInputs(parts: RunParts, fed: Plan): Promise<Shown> {
+  const { world, runner, watcher, totals } = parts
+  const written = totals.length
+  const shown = await showOutput(parts, fed)
+  const inputs = feedsOf(planWithFeeds(world, runner)).map(({ topic }) => topic)
+  const workloads = fed.workloads.filter(({ params }) => inputs.includes(String(params['topic'])))
+  const isRight = inputs.length === 0 || workloads.length === fed.workloads.length
+  if (isRight || runner.requests.isUsed || watcher.hasFinding || runner.applications.exit)
+    return shown
+  const plan = { ...fed, workloads }
+  totals.length = written
+  await prepareFeeds(world, runner, withBattery(world, plan, batteryOf(world, runner, plan)))
+  return await showOutput(parts, plan)
 }
 
 /** Feeds the first records, and follows them into the topics, the stores and the totals. */
 async function showOutput(
   { world, runner, watcher, totals }: RunParts,
-  given: Plan,
+  written: Plan,
 ): Promise<Shown> {
   const { applications } = runner
-  const isFitted = needsFit(given)
+  const isFitted = needsFit(written) || world.findStores !== undefined
   if (isFitted) {
     applications.note({ type: 'baseline' })
     for (const total of totals) await total.markStart()
+    if (world.markStores) await markStores(world, runner)
     await watcher.feedFirst()
-  } else await watcher.baseline(given)
-  if (watcher.hasFinding) return { plan: given, unjudgeable: undefined }
+  } else await watcher.baseline(written)
+  if (watcher.hasFinding) return { plan: written, unjudgeable: undefined }
+  const found = world.findStores && (await awaitStores(world, runner, watcher, written))
+  const given = found ? withStores(written, found) : written
+  if (found?.unjudgeable) return { plan: given, unjudgeable: found.unjudgeable, found }
+  for (const each of found?.totals ?? []) {
+    const total = new Total(world, runner, each, totals.length)
+    totals.push(total)
+    await total.markFound(() => watcher.wholes(given), given)
+  }
+  if (found?.totals[0]) applications.giveInput('window')
   let shown = await awaitOutput(runner, watcher, given, world.startMs)
   if (!shown.unjudgeable && applications.runners[1] && hasOnlyOpenStores(given))
     shown = await awaitOutput(
@@ -154,5 +191,5 @@ async function showOutput(
   for (const total of totals) unjudgeable ??= await total.fit(() => watcher.wholes(plan), plan)
   if (isFitted) applications.note({ type: 'faults' })
   // An exit says more.
-  return { plan, unjudgeable: applications.exit === undefined ? unjudgeable : undefined }
+  return { plan, found, unjudgeable: applications.exit === undefined ? unjudgeable : undefined }
 }

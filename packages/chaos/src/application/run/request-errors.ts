@@ -1,5 +1,6 @@
 // The fault `request-errors`: gives the application's requests each error that a client must survive, once, and keeps
 // count of those that it has met.
+
 import { type Asked, altered, CallSocket, joined, responseIn } from '@actorlog/fault-effects'
 import { apiKeyOf, errorCodes, errorOf } from '@actorlog/protocol'
 import { forEachBatch, RecordBatch } from '@actorlog/records'
@@ -15,6 +16,7 @@ import {
 import type { JsonFields } from '../../plan/json.ts'
 import type { CallFate } from '../../world/calls.ts'
 import type { ErrorsMet } from '../checks/finding.ts'
+import { sendsOnlyAtStart } from '../facts/greetings.ts'
 import type { Trial, TrialState } from '../facts/trials.ts'
 import { HARNESS_CLIENT_ID } from '../tap/wire-tap.ts'
 import { AbandonedMembers } from './abandoned-members.ts'
@@ -139,8 +141,10 @@ export class RequestErrors {
    * Undefined if none is owed.
    */
   nextErrorMs(sets: readonly RequestSet[]): number | undefined {
+    const isRare = ({ api }: ApiOutcomes): boolean =>
+      api === 'Produce' && sendsOnlyAtStart(this.#context.history)
     const times = this.#owed(sets).map(([{ row, gapMsMax }]) =>
-      isSteady(row) ? Math.min(STEADY_MS.max, STEADY_MS.min + gapMsMax) : 0,
+      isSteady(row) && !isRare(row) ? Math.min(STEADY_MS.max, STEADY_MS.min + gapMsMax) : 0,
     )
     return times.length === 0 ? undefined : Math.max(...times)
   }
@@ -292,9 +296,10 @@ export class RequestErrors {
     // After a join it is no retry, and a further join would cure a consumer that an error of this one has stopped.
     const isRetry = inARow > 0 && sinceMs < RECOVERY_MS && this.#joinedMs < (last?.atMs ?? 0)
     if (row.set === 'group' && isRetry) return inARow <= IN_A_ROW
-    // Many clients join their group again after any of these errors.
+    // Many clients join their group again after any of these errors, and then need no success before the next one.
+    const isOver = inARow === 0 || this.#joinedMs > (last?.atMs ?? 0)
     if (row.set === 'group')
-      return inARow === 0 && this.#recovery.isComplete && !this.#yieldsToHeartbeat(used)
+      return isOver && this.#recovery.isComplete && !this.#yieldsToHeartbeat(used)
     if (last === undefined) return true
     if (inARow > 0 || sinceMs < RETRY_MS) return false
     return !row.api.endsWith('Fetch') || this.#recovery.hasFetchedSince(last)
