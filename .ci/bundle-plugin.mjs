@@ -12,10 +12,11 @@ export const LOADER = 'bundle-main.js'
 export const ON_DEMAND = 'on-demand.js'
 
 /**
- * A megabyte of mysql2 that is never used: our sessions speak UTF-8, so they need no tables of Asian encodings, and
- * they never ask for the built-in certificates of Amazon's servers.
+ * The tables of mysql2 that are never used. Our sessions speak UTF-8, show the server's message for an error instead of
+ * its name, and never ask for the built-in certificates of Amazon's servers.
  */
-const UNUSED = /node_modules[\\/](iconv-lite[\\/]encodings[\\/]dbcs-data\.js$|aws-ssl-profiles[\\/])/
+const UNUSED =
+  /node_modules.(iconv-lite.encodings.(dbcs-data|sbcs-data-generated)\.js$|mysql2.lib.constants.errors\.js$|aws-ssl-profiles.)/
 
 /** The name in the bundle of a module that is run by its URL: `runtime-threads-worker-main`. */
 export function programName(module) {
