@@ -4,9 +4,10 @@
 // its rate is level. `backlog.ts` says what is timed.
 //
 //   node bench/dist/windowed-count.bench.js [--loads by-key,by-new-key,map,lookup,join,not-ascii,json]
-//     [--records 1000000] [--rounds 3] [--warm-up 600] [--against HOST:PORT]
+//     [--records 1000000] [--rounds 3] [--warm-up 600] [--processes 1] [--against HOST:PORT]
 //
-// --warm-up is the most seconds for one load on one side.
+// --warm-up is the most seconds for one load on one side. --processes runs that many processes of ours in turn, each
+// with its own figures, since V8 may decide differently in each.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -35,6 +36,7 @@ const { values } = parseArgs({
     against: { type: 'string' },
     gate: { type: 'boolean' },
     loads: { type: 'string', default: LOADS.join() },
+    processes: { type: 'string', default: '1' },
     records: { type: 'string', default: '1000000' },
     rounds: { type: 'string', default: '3' },
     'warm-up': { type: 'string', default: '600' },
@@ -70,20 +72,32 @@ async function figuresOf(
   }
 }
 
+/** Tells the figures of our further processes from those of the first. */
+function suffixOf(at: number): string {
+  return at === 0 ? '' : ` (${at + 1})`
+}
+
 async function compare(servers: string, brokerPid: number | undefined): Promise<void> {
   const missing = ApacheKafka.missing()
   if (missing !== undefined) process.stderr.write(`skipped Kafka Streams: ${missing}\n`)
   using theirs = missing === undefined ? await kafkaStreams(servers, home) : undefined
-  using ours = await ProcessorProcess.start(servers)
+  const length = Number(values.processes)
+  const ours = await Promise.all(Array.from({ length }, () => ProcessorProcess.start(servers)))
+  using _ours = { [Symbol.dispose]: () => ours.forEach((it) => void it[Symbol.dispose]()) }
   await using backlog = await Backlog.write(servers, Number(values.records), loads)
-  const sides: Side[] = [{ name: 'ours', application: ours }]
+  const sides: Side[] = ours.map((application, at) => ({
+    name: `ours${suffixOf(at)}`,
+    application,
+  }))
   if (theirs !== undefined) sides.push({ name: 'theirs', application: theirs })
   const figures: Record<string, Figure> = {}
   const ratios: Record<string, readonly [string, string]> = {}
   for (const load of loads) {
     for (const side of sides)
       Object.assign(figures, await figuresOf(backlog, side, load, brokerPid))
-    for (const it of [load, `${load}, CPU`]) ratios[it] = [`ours ${it}`, `theirs ${it}`]
+    for (const suffix of [...ours.keys()].map(suffixOf))
+      for (const it of [load, `${load}, CPU`])
+        ratios[`${it}${suffix}`] = [`ours${suffix} ${it}`, `theirs ${it}`]
   }
   await bench({
     name: 'windowed-count',
