@@ -1,6 +1,7 @@
 // A deposed leader goes on answering as if it led, and lacks the records of its successor.
 
 import t from 'tap'
+import { PartitionFlow } from './consumer/partition-flow.ts'
 import { clientWorld } from './testing/client-world.ts'
 import { answerers } from './testing/memory-answers.ts'
 import { fill, reading } from './testing/reading.ts'
@@ -44,4 +45,13 @@ t.test('a seek beyond the end of a deposed leader is not reset', async (t) => {
   t.same(values, ['b', 'c'])
   t.same(events, [])
   await end()
+})
+
+t.test('an offset that is taken back commits no record whose handler still runs', async (t) => {
+  const flow = new PartitionFlow('orders', 0)
+  flow.begin(0)
+  flow.done(3, 1)
+  flow.restart('earliest', { reason: 'out-of-range', offset: 10, leaderEpoch: 1 })
+  flow.regain(10)
+  t.same([flow.fetchOffset, flow.doneOffset, flow.reset, flow.lost], [10, 3, undefined, undefined])
 })

@@ -112,11 +112,12 @@ export class PartitionFlow implements TopicPartition {
     this.buffered = 0
   }
 
-  /** Takes back a `restart`: another leader may have the lost offset. */
+  /** Takes back a `restart`: another leader may have the lost offset. Records that are still open are not done. */
   regain(offset: number): void {
-    const { topicId } = this
-    this.begin(offset, this.fetchEpoch)
-    this.topicId = topicId
+    this.rewind(offset)
+    this.checkedEpoch = this.fetchEpoch
+    this.reset = undefined
+    this.lost = undefined
   }
 
   /** The partition is no longer read: what was fetched, or still is being fetched, is void. */

@@ -25,6 +25,8 @@ import type { Compression } from './producer.ts'
 const unresolvedMax = 5
 /** After this long without an acknowledgement, expiry or retention may have made the broker forget the producer. */
 const rememberedMs = 500
+/** How long a broker is trusted to know a transactional producer id. Its `producer.id.expiration.ms` is a day. */
+const transactionalIdKnownMs = 60_000
 /** A record larger than this part of `batchBytes` gains little from company, and a broker may refuse it. */
 const smallPart = 1 / 8
 
@@ -60,6 +62,7 @@ export class PartitionQueue {
    * batch in flight could overtake the first.
    */
   #isRemembered = false
+  /** Undefined if the broker may not know the producer id at all. */
   #writtenAt: Millis | undefined
   /** A broker reported a gap: sequences restart once nothing is in flight. */
   #wantsNewEpoch = false
@@ -166,6 +169,7 @@ export class PartitionQueue {
     }
     if (this.#inFlight.length === 0 && now - (this.#writtenAt ?? 0) > rememberedMs) {
       this.#isRemembered = false
+      if (now - (this.#writtenAt ?? 0) > transactionalIdKnownMs) this.#writtenAt = undefined
     }
     this.#queued.splice(this.#queued.indexOf(batch), 1)
     if (batch.isOpen) {
@@ -274,6 +278,7 @@ export class PartitionQueue {
   }
 
   #setIdentity(identity: ProducerIdentity): void {
+    if (identity.producerId !== this.#identity.producerId) this.#writtenAt = undefined
     this.#identity = identity
     this.#nextSequence = 0
     this.#isRemembered = false
