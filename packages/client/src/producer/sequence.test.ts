@@ -86,30 +86,33 @@ t.test('a batch behind a gap that a repeated batch has left is not numbered anew
   t.equal(queue.beginEpoch({ producerId: 1, producerEpoch: 1 })[0], third, 'its outcome is unknown')
 })
 
-t.test("a transaction's first batches leave together only while the broker knows the producer", async (t) => {
-  const sentAtOnce = (now: number, producerId: number) => {
-    const queue = new PartitionQueue('orders', 0, {
-      idempotent: true,
-      transactional: true,
-      isAcknowledged: true,
-      batchBytes: 1000,
-      grownBytes: 1000,
-      inFlight: 5,
-      lingerMs: 0,
-      codec: 'none',
-      acquireBuilder: () => new BatchBuilder(),
-      releaseBuilder() {},
-    })
-    const send = (at: number, identity: { producerId: number; producerEpoch: number }) => {
-      const call = { ...NO_CALL, delivery: { delivered() {}, failed() {} }, timestamp: 0 }
-      const encoder = new RecordEncoder(rawTopic('orders'), call, new RepeatedHeaders())
-      queue.append(encoder.encode({ value: 'a' }, 0))
-      return queue.take(at, identity, true)
+t.test(
+  "a transaction's first batches leave together only while the broker knows the producer",
+  async (t) => {
+    const sentAtOnce = (now: number, producerId: number) => {
+      const queue = new PartitionQueue('orders', 0, {
+        idempotent: true,
+        transactional: true,
+        isAcknowledged: true,
+        batchBytes: 1000,
+        grownBytes: 1000,
+        inFlight: 5,
+        lingerMs: 0,
+        codec: 'none',
+        acquireBuilder: () => new BatchBuilder(),
+        releaseBuilder() {},
+      })
+      const send = (at: number, identity: { producerId: number; producerEpoch: number }) => {
+        const call = { ...NO_CALL, delivery: { delivered() {}, failed() {} }, timestamp: 0 }
+        const encoder = new RecordEncoder(rawTopic('orders'), call, new RepeatedHeaders())
+        queue.append(encoder.encode({ value: 'a' }, 0))
+        return queue.take(at, identity, true)
+      }
+      queue.written(send(0, { producerId: 1, producerEpoch: 0 }) as OutgoingBatch, 0)
+      return [1, 2, 3].filter(() => send(now, { producerId, producerEpoch: 1 })).length
     }
-    queue.written(send(0, { producerId: 1, producerEpoch: 0 }) as OutgoingBatch, 0)
-    return [1, 2, 3].filter(() => send(now, { producerId, producerEpoch: 1 })).length
-  }
-  t.equal(sentAtOnce(2000, 1), 3)
-  t.equal(sentAtOnce(2000, 2), 1, 'with a new producer id')
-  t.equal(sentAtOnce(61_000, 1), 1, 'after a long pause')
-})
+    t.equal(sentAtOnce(2000, 1), 3)
+    t.equal(sentAtOnce(2000, 2), 1, 'with a new producer id')
+    t.equal(sentAtOnce(61_000, 1), 1, 'after a long pause')
+  },
+)

@@ -80,7 +80,10 @@ export class StepContext extends TimerContext implements Cause {
     if (this.#tables !== undefined) return this.#tables
     const tables: Record<string, Table<unknown, unknown>> = {}
     for (const table of this.#host.tables)
-      tables[table.settings.name] = { ...TABLE_TEMPLATE, get: (key) => table.get(key, this.lookupTime) }
+      tables[table.settings.name] = {
+        ...TABLE_TEMPLATE,
+        get: (key) => table.get(key, this.lookupTime),
+      }
     this.#tables = tables
     return tables
   }
