@@ -1,6 +1,11 @@
 // TCP keeps every promise of the Sockets door; `localhost` is heard under all of its addresses.
 import { once } from 'node:events'
-import { connect, createServer } from 'node:net'
+import {
+  connect,
+  createServer,
+  getDefaultAutoSelectFamily,
+  setDefaultAutoSelectFamily,
+} from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { type Address, type Listener, socketsSuite } from '@actorlog/ports'
 import t from 'tap'
@@ -62,5 +67,29 @@ t.test(
     const { outcome } = listen(port, () => {})
     t.equal(await outcome, 'EADDRINUSE')
     other.close()
+  },
+)
+
+t.test(
+  'localhost is reached at ::1 also if the process tries only one address by default',
+  { skip: !hasIpv6 && 'no IPv6' },
+  async (t) => {
+    const before = getDefaultAutoSelectFamily()
+    setDefaultAutoSelectFamily(false)
+    const server = createServer((socket) => socket.destroy()).listen(0, '::1')
+    t.teardown(() => {
+      setDefaultAutoSelectFamily(before)
+      server.close()
+    })
+    await once(server, 'listening')
+    const { port } = server.address() as { port: number }
+    const outcome = await new Promise((resolve) => {
+      const connected = (socket: { destroy(): void }) => {
+        socket.destroy()
+        resolve('connected')
+      }
+      new NodeSockets().connect({ host: 'localhost', port }, { connected, failed: resolve })
+    })
+    t.equal(outcome, 'connected')
   },
 )
