@@ -15,6 +15,9 @@ const SETTING_RATE = 0.3
 const NEVER_WAITING = ['replica.fetch.min.bytes', 'replica.fetch.wait.max.ms']
 /** Nor do they wait if this is 0: as in Kafka, a leader waits for no more bytes than its response may have. */
 const RESPONSE_BYTES = 'replica.fetch.response.max.bytes'
+/** If this is 0, a follower gets one batch in a round trip, as in Kafka. On a slower network it could never catch up. */
+const PARTITION_BYTES = 'replica.fetch.max.bytes'
+const ONE_BATCH_DELAY_MS_MAX = 5
 const PACED = { delayMsMin: 5, delayMsMax: 15 }
 /** Without a session each such fetch is a message to every partition, and slower brokers would do nothing else. */
 const PACED_MESSAGE_US_MAX = 100
@@ -59,10 +62,13 @@ export function drawLimits(random: Random, cluster: ClusterPlan): ClusterPlan {
     ([name, value]) => NEVER_WAITING.includes(name) || (name === RESPONSE_BYTES && value === '0'),
   )
   const isTooSlow = neverWaits && (cluster.messageUs ?? 0) > PACED_MESSAGE_US_MAX
+  const getsOneBatch = drawn.some(([name, value]) => name === PARTITION_BYTES && value === '0')
+  const delayMsMax = Math.min(cluster.network.delayMsMax, ONE_BATCH_DELAY_MS_MAX)
+  const network = getsOneBatch ? { ...cluster.network, delayMsMax } : cluster.network
   return {
     ...cluster,
     ...(isTooSlow && { messageUs: PACED_MESSAGE_US_MAX }),
     properties: { ...cluster.properties, ...Object.fromEntries(drawn) },
-    network: neverWaits ? { ...cluster.network, ...PACED } : cluster.network,
+    network: neverWaits ? { ...cluster.network, ...PACED } : network,
   }
 }
