@@ -142,3 +142,21 @@ for (const minBytes of [1, 1000]) {
     await end()
   })
 }
+
+t.test('a fetch that leaves during an extra fetch watches its partitions too', async (t) => {
+  const { cluster, client, world, end } = await clientWorld(1)
+  cluster.createTopic('orders', 2)
+  const consumer = client.consumer({ topics: 'orders', from: 'earliest', maxWait: '10s' })
+  const { values } = reading(consumer)
+  await world.pass(1000)
+  // That opens the connection for extra fetches.
+  consumer.seek({ topic: 'orders', partition: 1 }, 0n)
+  await world.pass(12_000)
+  consumer.seek({ topic: 'orders', partition: 0 }, 0n)
+  fill(cluster.log('orders', 1), ['b'])
+  await world.pass(200)
+  fill(cluster.log('orders', 0), ['a'])
+  await world.pass(100)
+  t.same(values, ['b', 'a'])
+  await end()
+})

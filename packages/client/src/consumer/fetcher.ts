@@ -87,8 +87,8 @@ interface Leader {
   readonly session: FetchSession
   /** The session's fetch: none in flight, one whose response is due at once, or one that the broker may hold. */
   fetch: 'none' | 'prompt' | 'held'
-  /** The flows of the extra fetch in flight; empty while its connection is being opened. */
-  extra: ReadonlySet<PartitionFlow> | undefined
+  /** Whether an extra fetch is in flight, or its connection is being opened. */
+  hasExtra: boolean
   /** When all topics of the session were last marked as in use. */
   usedAt: number
   /** The lookups of offsets and epochs in flight. */
@@ -178,7 +178,7 @@ export class Fetcher {
     if (this.#bufferedBytes >= this.#options.prefetchBytes) return
     for (const leader of this.#leaders.values()) {
       if (leader.fetch === 'none' && leader.session.flows.size > 0) this.#fetch(leader)
-      else if (leader.fetch === 'held' && leader.extra === undefined) this.#fetchMissed(leader)
+      else if (leader.fetch === 'held' && !leader.hasExtra) this.#fetchMissed(leader)
     }
   }
 
@@ -255,13 +255,13 @@ export class Fetcher {
       id,
       session: new FetchSession(),
       fetch: 'none',
-      extra: undefined,
+      hasExtra: false,
       usedAt: now,
       lookups: 0,
       waiting: new Set(),
     }
     this.#leaders.set(id, leader)
-    return leader.extra?.has(flow) === true ? undefined : leader
+    return leader
   }
 
   #awaitBackoff(flow: PartitionFlow, now: number): void {
@@ -323,12 +323,12 @@ export class Fetcher {
     const asked = session.missed(this.#cluster.view)
     const link = asked.length > 0 ? this.#cluster.link(id, extraLane) : undefined
     if (link === undefined) return
-    // Until there is a connection the flows stay in the session, whose next request may leave sooner.
+    // The flows stay in the session, whose next request may leave sooner and be held for long. If both fetches bring
+    // the same records, `answersOf` skips the later answer.
     const flows = link.isOpen ? asked.map(({ flow }) => flow) : []
-    leader.extra = new Set(flows)
-    for (const flow of flows) this.#place(flow, undefined)
+    leader.hasExtra = true
     const ended = (): void => {
-      leader.extra = undefined
+      leader.hasExtra = false
       flows.forEach(this.#noteChange)
     }
     if (!link.isOpen) {
