@@ -18,9 +18,8 @@ type RareFields = Pick<RawRecord, 'timestampType' | 'rawTimestamp'>
 const NO_BYTES = new Uint8Array(0)
 
 /**
- * Spread it first in a literal that is made for each record. V8 then copies it, and keeps no statistics of that literal.
- * By those, a marking of the heap at the wrong moment makes it allocate all later records in the old generation, for the
- * life of the process. See "Object literals on a record's path" in the architecture.
+ * The literal of a record spreads this first, so that V8 copies it and does not pretenure the records. See "Object
+ * literals on a record's path" in the architecture.
  */
 const RECORD_TEMPLATE = {
   topic: null,

@@ -4,6 +4,7 @@
 import sortedBtree from 'sorted-btree'
 import type { Slot, TimeWindow } from '../records/windows.ts'
 
+/** A slot of a processor that has windows. */
 export interface WindowSlot extends Slot {
   readonly window: TimeWindow
 }
@@ -31,6 +32,7 @@ export function hasWindow(slot: Slot): slot is WindowSlot {
   return slot.window !== undefined
 }
 
+/** An index of slots; their states are elsewhere. */
 export class KeySlots {
   readonly #byKey = new Map<string | null, WindowSlot[] | Trees>()
 
