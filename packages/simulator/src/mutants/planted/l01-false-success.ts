@@ -8,7 +8,7 @@ export const falseSuccess: Mutant = {
   edits: [
     {
       in: 'client/producer/partition-queue',
-      find: 'now - this.#writtenAt > rememberedMs',
+      find: 'now - (this.#writtenAt ?? 0) > rememberedMs',
       put: 'false',
     },
     {
