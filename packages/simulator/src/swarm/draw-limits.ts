@@ -15,7 +15,7 @@ const SETTING_RATE = 0.3
 const NEVER_WAITING = ['replica.fetch.min.bytes', 'replica.fetch.wait.max.ms']
 /** Nor do they wait if this is 0: as in Kafka, a leader waits for no more bytes than its response may have. */
 const RESPONSE_BYTES = 'replica.fetch.response.max.bytes'
-/** If this is 0, a follower gets one batch in a round trip, as in Kafka. On a slower network it could never catch up. */
+/** If this is 0, a follower gets one batch in a round trip, as in Kafka. On a slow network it never catches up. */
 const PARTITION_BYTES = 'replica.fetch.max.bytes'
 const ONE_BATCH_DELAY_MS_MAX = 5
 const PACED = { delayMsMin: 5, delayMsMax: 15 }
