@@ -452,6 +452,24 @@ t.test('the verdict says so if the checked database may have no proxy', async (t
   t.same(gaps({ listen: 5432, address: 'localhost:5433' }, 'psql -p 5433 -Atc "select 1"'), [])
 })
 
+t.test('the verdict does not ask for a proxy in front of a file', async (t) => {
+  const { history } = modelRun(stated, (it) => void [it.store(), it.commit()]).evidence
+  const services = { callsPerInput: 0, callsByKind: [], called: new Set() }
+  const policy = policyOf(compileScenario({}), 'battery')
+  const runner = { policy, applications: { runners: [{ services, context: { history } }] } }
+  const world = { variables: { DB: 'sqlite:///shop.db' } }
+  const gaps = (databases: object[], stored = 'select id from invoices') => {
+    const plan = compileScenario({ databases, expect: [{ to: { stored } }] })
+    return gapsOf(batteryOf(world as never, runner as never, plan).inapplicable)
+  }
+  const [file, server] = [{ address: './shop.db' }, { address: 'postgres://localhost/shop' }]
+  t.same(gaps([file]), ['failures of the database, since SQLite is a file'])
+  t.same(gaps([{ env: 'DB' }]), gaps([file]))
+  t.same(gaps([server]), ['failures of the database, which need --service'])
+  t.same(gaps([file, server]), gaps([server]))
+  t.same(gaps([file], 'psql -Atc "select id from invoices"'), gaps([server]))
+})
+
 t.test('a proxy cannot have the port of its service on the same machine', async (t) => {
   const planOf = (address: string) => compileScenario({ services: [{ listen: 5432, address }] })
   t.throws(() => planOf('localhost:5432'), { message: /cannot both have port 5432/ })

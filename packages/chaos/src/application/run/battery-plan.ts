@@ -7,7 +7,7 @@ import { isMadeUp } from '../facts/feed.ts'
 import { onlyStep } from '../facts/policy.ts'
 import type { RunWorld } from './application-world.ts'
 import { type Battery, batteryFeeds, standardBattery } from './battery.ts'
-import { unrelatedServices, withReaders } from './proxied-commands.ts'
+import { checksOnlyFiles, unrelatedServices, withReaders } from './proxied-commands.ts'
 import type { ApplicationRunner } from './runner.ts'
 import { livePlan } from './scenario-plan.ts'
 
@@ -52,7 +52,7 @@ export function hasUnproxiedDatabase(
 
 /** For the applications as they have shown themselves so far. */
 export function batteryOf(
-  { written }: RunWorld,
+  { written, variables }: RunWorld,
   { applications, policy }: ApplicationRunner,
   plan: Plan,
 ): Battery {
@@ -72,6 +72,7 @@ export function batteryOf(
     isUnproxied:
       hasUnproxiedDatabase(plan, name) ||
       (own.called.size === 0 && stores.some((it) => 'stored' in it && it.writer === name)),
+    isInFiles: checksOnlyFiles(plan, variables),
     unrelatedServices: unrelatedServices(plan),
     isCheckedOutside: (plan.expect ?? []).some((it) => 'command' in it) && services.length === 0,
   }))

@@ -38,10 +38,17 @@ export const BATTERY_PROPERTIES: Readonly<Record<string, string>> = {
 }
 
 /** Why the calls to a database are not tried. */
-export const UNPROXIED = {
-  reason: 'no proxy is in front of the database',
-  gap: 'failures of the database, which need --service',
-} as const
+export function whyUnproxied(isFile = false): { readonly reason: string; readonly gap: string } {
+  return isFile
+    ? {
+        reason: 'SQLite is a file, so no proxy can be in front of it',
+        gap: 'failures of the database, since SQLite is a file',
+      }
+    : {
+        reason: 'no proxy is in front of the database',
+        gap: 'failures of the database, which need --service',
+      }
+}
 
 /** One trial as it is planned: faults that act together, and the most seconds that they take. */
 export interface Moment {
@@ -77,6 +84,8 @@ export interface Subject {
   readonly receivers?: readonly string[]
   /** It may write a database that no proxy stands in front of. */
   readonly isUnproxied?: boolean
+  /** All that is checked outside the cluster is in files of SQLite. */
+  readonly isInFiles?: boolean
   /** A command checks what it writes outside the cluster, and no service has a proxy. */
   readonly isCheckedOutside?: boolean
   /** The services with a proxy, if the checked database may be none of them. */
@@ -178,6 +187,7 @@ function plannedFor(
     services = [],
     receivers = [],
     isUnproxied,
+    isInFiles,
     isCheckedOutside,
     unrelatedServices = [],
   }: Subject,
@@ -212,7 +222,9 @@ function plannedFor(
     transaction: unless(aims.includes('transaction'), 'the application uses no transactions'),
     call: unless(
       roundTrips,
-      isUnproxied || isCheckedOutside ? UNPROXIED : 'the application calls no service',
+      isUnproxied || isCheckedOutside
+        ? whyUnproxied(isInFiles)
+        : 'the application calls no service',
     ),
     replica: unless(replicated[0], 'its topics have one replica'),
   }

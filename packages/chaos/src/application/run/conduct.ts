@@ -18,7 +18,7 @@ import { restartAcceptedStalls } from './accepted-stalls.ts'
 import { nameOf } from './application-faults.ts'
 import type { RunWorld } from './application-world.ts'
 import { Applications } from './applications.ts'
-import { type Battery, UNPROXIED } from './battery.ts'
+import { type Battery, whyUnproxied } from './battery.ts'
 import { hasUnproxiedDatabase, numbered, planWithFeeds, withBattery } from './battery-plan.ts'
 import {
   batteryTrials,
@@ -39,6 +39,7 @@ import {
 import type { Stretch } from './forecast.ts'
 import { batteryStretches, progressAt } from './forecast.ts'
 import { lookAtApplications, runPlanOf, seenOf, showsRisk } from './planning.ts'
+import { checksOnlyFiles } from './proxied-commands.ts'
 import { injectRemainingErrors } from './remaining-errors.ts'
 import { type Phase, type PhaseEnd, RunMachine } from './run-machine.ts'
 import { ApplicationRunner } from './runner.ts'
@@ -425,10 +426,11 @@ class Run {
     const commands =
       hasWorked && checked ? await world.runCommands?.(checked, isFinished) : undefined
     const ended = whyEnded(earlyEnd, exit?.text, policy)
+    const unproxied = whyUnproxied(checksOnlyFiles(this.#plan, world.variables))
     const ofFile = [
       ...fileTrials(outcomesOf(this.#file ? [this.#file] : [], false), ended),
       ...(this.#file && !battery && hasUnproxiedDatabase(this.#plan)
-        ? [{ step: FILE_STEP, name: 'cut-service', state: 'inapplicable', ...UNPROXIED } as const]
+        ? [{ step: FILE_STEP, name: 'cut-service', state: 'inapplicable', ...unproxied } as const]
         : []),
     ]
     const harness = {

@@ -4,6 +4,7 @@ import type { DatabasePlan, ServicePlan } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
 import { databaseName, queryOf } from '../../scenario/parse-databases.ts'
 import { serviceAddress } from '../../scenario/parse-runner.ts'
+import { databaseAddress } from '../database/address.ts'
 
 type Command = string | readonly string[]
 type Variables = Readonly<Record<string, string | undefined>>
@@ -64,6 +65,19 @@ export function unrelatedServices(plan: Plan): readonly string[] {
       ({ table }) => !table || proxied.some(({ name }) => name === table.service),
     )
   return isRelated ? [] : proxied.map(({ name }) => name)
+}
+
+/** Whether each database is a file of SQLite, and no command may read another one. */
+export function checksOnlyFiles(plan: Plan, variables: Variables = {}): boolean {
+  const isFile = ({ env = '', address = variables[env] ?? '' }: DatabasePlan): boolean => {
+    const found = databaseAddress(address)
+    return typeof found !== 'string' && found.dialect === 'sqlite'
+  }
+  return (
+    plan.databases?.every(isFile) === true &&
+    givenCommands(plan).every((it) => queryOf(it) !== undefined) &&
+    !plan.expect?.some((it) => 'command' in it)
+  )
 }
 
 /** Those of the stores and totals that were not found in a database. */
