@@ -1,6 +1,7 @@
 // What a total adds up, and whether it is right.
 
 import t from 'tap'
+import { type TotalAccount, withReading } from '../checks/ledger/total-fates.ts'
 import {
   type Addend,
   balanceOf,
@@ -64,3 +65,28 @@ t.test(
     t.equal(balanceOf(measure, [addend(0.01)], 5e12 + 0.11 - (5e12 + 0.1), 5e12).type, 'complete')
   },
 )
+
+t.test('what many unanswered requests have added does not hide a later loss', async (t) => {
+  const unanswered = Array.from({ length: 20 }, (_, at) => addend(100 + at, 'unknown'))
+  const lastRow = (factor: number, values: number[]) => {
+    const measure = { of: 'value.amount', factors: new Map([['in', factor]]) }
+    const known = { value: 0, inputs: new Set<string>() }
+    const start = { name: 'the total', measure, known, knownMs: 0, rightMs: 0, rows: [] }
+    const end = values.reduce<TotalAccount>(
+      (account, value, at) => {
+        const addends = [...unanswered, ...[7, 30, 50].slice(0, at + 1).map((it) => addend(it))]
+        const reading = { atMs: at, value: factor * value, addends, wholes: [], steadyMs: 60_000 }
+        const occasion = { step: undefined, application: undefined }
+        return withReading(account, reading, occasion, 60_000) ?? account
+      },
+      { ...start, unknown: new Map() },
+    )
+    return end.rows[values.length - 1]
+  }
+  for (const factor of [1, -1]) {
+    t.match(lastRow(factor, [107, 137, 187]), { fate: 'delivered' })
+    t.match(lastRow(factor, [107, 238, 288]), { fate: 'delivered' })
+    t.match(lastRow(factor, [107, 107]), { fate: 'lost', difference: -30 * factor })
+    t.match(lastRow(factor, [107, 238, 238]), { fate: 'lost', difference: -50 * factor })
+  }
+})

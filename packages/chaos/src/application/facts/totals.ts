@@ -229,12 +229,16 @@ export function measureText({ of, factors }: Measure): string {
   return parts.join(' ')
 }
 
-/** Compares the change of a total from the value `from` with the inputs since then. */
+/**
+ * Compares the change of a total from the value `from` with the inputs since then. `shown` is what those of unknown fate
+ * had added at an earlier comparison.
+ */
 export function balanceOf(
   measure: Measure,
   addends: readonly Addend[],
   change: number,
   from = 0,
+  shown = 0,
 ): Balance {
   const amounts = (state?: Addend['state']): number[] =>
     addends.flatMap((each) => ((state ?? each.state) === each.state ? amountOf(measure, each) : []))
@@ -243,10 +247,10 @@ export function balanceOf(
   const tolerance = TOLERANCE * smallest + 2 * Number.EPSILON * Math.abs(from)
   const beyond = change - sumOf(amounts('due'))
   const rest = beyond - sumOf(uncommitted)
-  if (isSubsetSum(unknown, rest, tolerance)) return { type: 'complete' }
-  if (isSubsetSum(unknown, beyond, tolerance)) return { type: 'committed' }
-  const outside = outsideOf([...uncommitted, ...unknown], beyond)
-  const difference = outsideOf(unknown, rest) || rest
+  if (isSubsetSum(unknown, rest, tolerance, shown)) return { type: 'complete' }
+  if (isSubsetSum(unknown, beyond, tolerance, shown)) return { type: 'committed' }
+  const outside = outsideOf([...uncommitted, ...unknown], beyond, shown)
+  const difference = outsideOf(unknown, rest, shown) || rest
   if (Math.abs(outside) <= tolerance && uncommitted.length > 0)
     return { type: 'pending', difference }
   return { type: difference * sumOf(amounts()) > 0 ? 'doubled' : 'lost', difference }
@@ -256,14 +260,20 @@ export function sumOf(amounts: readonly number[]): number {
   return amounts.reduce((sum, each) => sum + each, 0)
 }
 
-/** How far a sum lies outside of all that some of these amounts could add up to. */
-function outsideOf(amounts: readonly number[], sum: number): number {
-  const [low, high] = [sumOf(amounts.filter((it) => it < 0)), sumOf(amounts.filter((it) => it > 0))]
+/** How far a sum lies outside of all that some of these amounts could add up to, once they have added `shown`. */
+function outsideOf(amounts: readonly number[], sum: number, shown: number): number {
+  const low = sumOf([Math.max(0, shown), ...amounts.filter((it) => it < 0)])
+  const high = sumOf([Math.min(0, shown), ...amounts.filter((it) => it > 0)])
   return sum - Math.min(high, Math.max(low, sum))
 }
 
-function isSubsetSum(amounts: readonly number[], sum: number, tolerance: number): boolean {
-  if (amounts.length > SUBSET_MAX) return Math.abs(outsideOf(amounts, sum)) <= tolerance
+function isSubsetSum(
+  amounts: readonly number[],
+  sum: number,
+  tolerance: number,
+  shown: number,
+): boolean {
+  if (amounts.length > SUBSET_MAX) return Math.abs(outsideOf(amounts, sum, shown)) <= tolerance
   const sums = amounts.reduce((all, each) => all.flatMap((it) => [it, it + each]), [0])
   return sums.some((each) => Math.abs(each - sum) <= tolerance)
 }

@@ -29,6 +29,8 @@ export const STEADY_MS = {
 export interface Known {
   readonly value: number
   readonly inputs: ReadonlySet<string>
+  /** What inputs of unknown fate have added beyond `value`, while there are too many to tell which. */
+  readonly shown?: number
 }
 
 /** A total between two comparisons. Dead letters before `knownMs` are accounted for. */
@@ -86,7 +88,7 @@ export function withReading(
   const { measure, known, rows } = account
   const { value, steadyMs, atMs } = reading
   const own = inputsSince(account, reading)
-  const balance = balanceOf(measure, own, value - known.value, known.value)
+  const balance = balanceOf(measure, own, value - known.value, known.value, known.shown)
   if (!isFinal && steadyMs < steadyMsFor(measure, balance, own, withinMs)) return undefined
   return {
     ...account,
@@ -155,7 +157,15 @@ function knownAfter(
   const isTold = shown !== undefined || old.length === open.length
   const closed = isTold ? [...added, ...(shown ?? []), ...old] : added
   const inputs = new Set([...known.inputs, ...closed.map(({ name }) => name)])
-  return { unknown, known: { value: isTold ? value : sure, inputs } }
+  if (isTold) return { unknown, known: { value, inputs } }
+  // What they have added stays in the total, and must not make up for an input that is lost later.
+  const isLasting = balance.type === 'complete' && hasOneSign(measure, own)
+  const least = isLasting ? value - sure : (known.shown ?? 0)
+  return { unknown, known: { value: sure, inputs, shown: least } }
+}
+
+function hasOneSign(measure: Measure, addends: readonly Addend[]): boolean {
+  return new Set(addends.map((it) => Math.sign(amountOf(measure, it))).filter(Boolean)).size === 1
 }
 
 function steadyMsFor(
@@ -166,8 +176,7 @@ function steadyMsFor(
 ): number {
   if (type === 'complete') return 1
   if (type === 'committed') return STEADY_MS.committed
-  const signs = new Set(own.map((each) => Math.sign(amountOf(measure, each))).filter(Boolean))
-  if (type === 'doubled' && signs.size === 1) return STEADY_MS.doubled
+  if (type === 'doubled' && hasOneSign(measure, own)) return STEADY_MS.doubled
   // A retry, or a job that updates the total, may have a long timer.
   return withinMs
 }
