@@ -230,6 +230,15 @@ t.test('a poison record and a livelock are named; slow work is neither', async (
   )
 })
 
+t.test('a consumer that hangs is awaited until what it has fetched has had its time', async (t) => {
+  const { report } = modelRun({ ...toOut, time: '30s' }, (it) => {
+    if (it.n === 60) return 'hang'
+    it.later(200, () => it.send('out'))
+    return void (it.n % 20 === 0 && it.later(300, () => it.commit()))
+  })
+  t.match(report.findings, [{ check: 'consumer-stalled', record: { offset: 59 } }])
+})
+
 t.test('a consumer that waits to be let into its group has not stalled', async (t) => {
   const { evidence } = modelRun(toOut, (it) => (it.n === 50 ? 'hang' : correct()(it)))
   evidence.history.observe({ type: 'joining', request: 0 })

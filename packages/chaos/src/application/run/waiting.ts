@@ -12,8 +12,8 @@ import { hasCertainlyLost } from '../checks/ledger/certain-losses.ts'
 import { committedFailures } from '../checks/ledger/given-up-sends.ts'
 import { inputsWithoutOutput, ledgerOf, tracedHops } from '../checks/ledger/ledger.ts'
 import { producerSwaps } from '../checks/ledger/order.ts'
-import { repeatsOf, STALLED_SHARE, stuckWork } from '../checks/ledger/stuck.ts'
-import { lastProgressMs, lastWorkMs, openWork } from '../checks/ledger/work.ts'
+import { LOOK_MS, repeatsOf, STALLED_SHARE, stuckWork } from '../checks/ledger/stuck.ts'
+import { lastProgressMs, lastWorkMs, openWork, workInHandMs } from '../checks/ledger/work.ts'
 import { outputDuplicated } from '../checks/output-duplicated.ts'
 import { outputMissing } from '../checks/output-missing.ts'
 import { outputReordered } from '../checks/output-reordered.ts'
@@ -106,8 +106,17 @@ export function waitEndMs(given: ApplicationEvidence): number {
   const evidence = withInferredExpectations(given)
   const withinMs = longestWithinMs(evidence)
   const sinceMs = Math.min(readyMs(evidence) ?? evidence.endMs, healedMs(evidence) + withinMs)
+  const lastMs = sinceMs + EXTENSION * withinMs
   const idleEndMs = lastWorkMs(evidence) + STALLED_SHARE * withinMs
-  return Math.max(sinceMs + withinMs, Math.min(idleEndMs, sinceMs + EXTENSION * withinMs))
+  // A consumer that is behind counts as stalled only when the records in its hands have had their time.
+  const isBehind = openWork(evidence).some((work) => work.isBehind)
+  const workedMs = Math.max(sinceMs, lastWorkMs(evidence))
+  const stalledMs = isBehind ? workedMs + workInHandMs(evidence) + LOOK_MS : 0
+  return Math.max(
+    sinceMs + withinMs,
+    Math.min(idleEndMs, lastMs),
+    stalledMs > lastMs ? 0 : stalledMs,
+  )
 }
 
 /**
