@@ -3,8 +3,9 @@
 
 import { partitionName } from '../tap/events.ts'
 import type { RunnerContext } from './context.ts'
-import type { FedPartition, Feeds } from './feeds.ts'
+import type { FedPartition } from './feeds.ts'
 import type { Services } from './services.ts'
+import type { SharedFeeds } from './shared-feeds.ts'
 
 /** After a fault, a group can wait a whole session for a member that is gone: 45 s by the default of most clients. */
 export const REJOIN_MS = 50_000
@@ -42,21 +43,26 @@ export function committedOf({ commits }: FedPartition['reads']): number {
 /** Follows one application. */
 export class Recovery {
   readonly #context: RunnerContext
-  readonly #feeds: Feeds
+  readonly #feeds: SharedFeeds
   readonly #services: Services | undefined
   #last: Mark | undefined
 
-  constructor(context: RunnerContext, feeds: Feeds, services?: Services) {
+  constructor(context: RunnerContext, feeds: SharedFeeds, services?: Services) {
     this.#services = services
     this.#context = context
     this.#feeds = feeds
   }
 
-  /** It has fetched from every fed partition since the last fault, and has finished further records of each. */
+  /**
+   * It has fetched from every fed partition since the last fault, and has finished further records of each. It also goes
+   * on with what it writes for itself.
+   */
   get isComplete(): boolean {
     const mark = this.#last
     if (mark === undefined) return true
-    const { partitions } = this.#feeds
+    const { partitions, ownPartitions: own } = this.#feeds
+    if (!own.every((each) => this.#readsOwn(each, mark)) && !this.#isSlow(this.#followed, mark))
+      return false
     if (partitions.length > 0)
       return partitions.every((each) => this.#goesOn(each, mark)) || this.#isSlow(partitions, mark)
     return this.#context.history.sends.counts.acknowledged > mark.acknowledged || this.#isIdle(mark)
@@ -68,7 +74,7 @@ export class Recovery {
     // Output is seen late, so only that of a record which has not been fetched yet is certain to come after this.
     const doneOf = ({ reads, done, outputEnd }: FedPartition): number =>
       outputEnd === undefined ? done : reads.fetchedEnd
-    const done = new Map(this.#feeds.partitions.map((it) => [partitionName(it.reads), doneOf(it)]))
+    const done = new Map(this.#followed.map((it) => [partitionName(it.reads), doneOf(it)]))
     this.#last = { atMs: world.nowMs, done, acknowledged: history.sends.counts.acknowledged }
     return this.#last
   }
@@ -85,24 +91,38 @@ export class Recovery {
     const { waits } = this.#context
     while (!this.isComplete && !signal.aborted && !waits.isOver) {
       const mark = this.#last
-      const committed = new Map(
-        this.#feeds.partitions.map((it) => [it.reads, committedOf(it.reads)]),
-      )
-      const before = new Map(this.#feeds.partitions.map((it) => [it.reads, finishedOf(it)]))
+      const committed = new Map(this.#followed.map((it) => [it.reads, committedOf(it.reads)]))
+      const before = new Map(this.#followed.map((it) => [it.reads, finishedOf(it)]))
       // An error of a later request begins the time anew.
       const isOver = await waits.until(() => this.isComplete || this.#last !== mark, ms, signal)
       if (isOver || mark === undefined || signal.aborted) continue
-      const isStuck = (each: FedPartition): boolean =>
-        finishedOf(each) === before.get(each.reads) && !this.#goesOn(each, mark)
-      const { partitions } = this.#feeds
+      const isStuck = (each: FedPartition): boolean => finishedOf(each) === before.get(each.reads)
+      const waiting = [
+        ...this.#feeds.partitions.filter((each) => !this.#goesOn(each, mark)),
+        ...this.#feeds.ownPartitions.filter((each) => !this.#readsOwn(each, mark)),
+      ]
       const isBusy = (each: FedPartition): boolean =>
         finishedOf(each) === before.get(each.reads)
           ? // It has gone back, and is on its way to where it was.
             committedOf(each.reads) > (committed.get(each.reads) ?? 0)
           : each.endOffset - finishedOf(each) > BACKLOG_MIN
-      if (partitions.some(isStuck) && !partitions.some(isBusy)) return mark.atMs
+      if (waiting.some(isStuck) && !this.#followed.some(isBusy)) return mark.atMs
     }
     return undefined
+  }
+
+  get #followed(): readonly FedPartition[] {
+    return [...this.#feeds.partitions, ...this.#feeds.ownPartitions]
+  }
+
+  /** No output is traced to the records that it writes for itself, so its calls show its work before a commit does. */
+  #readsOwn(partition: FedPartition, mark: Mark): boolean {
+    const { callsPerInput = 0, respondedMs = 0 } = this.#services ?? {}
+    const lacksCalls = callsPerInput > 0 && respondedMs <= mark.atMs
+    const hasFinished = finishedOf(partition) >= partition.endOffset
+    return (
+      this.#fetches(partition, mark) && (!lacksCalls || hasFinished || hasWorked(partition, mark))
+    )
   }
 
   /** It is working off the backlog of one partition, and the others may be waiting for their turn. */

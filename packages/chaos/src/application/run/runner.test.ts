@@ -5,6 +5,7 @@ import t from 'tap'
 import { compileScenario } from '../../scenario/index.ts'
 import { policyOf } from '../facts/policy.ts'
 import { ApplicationHistory } from '../index.ts'
+import { partitionName } from '../tap/events.ts'
 import type { ApplicationWorld, RunWorld } from './application-world.ts'
 import { awaitOutput } from './baseline.ts'
 import { FaultSchedule } from './fault-schedule.ts'
@@ -416,6 +417,32 @@ t.test('the time in which a partition counts as stuck begins anew at each error'
   runner.recovery.disturbed()
   await pass(51_000)
   t.equal(await stuck, 30_000)
+})
+
+t.test('a consumer of what the application itself writes must resume too', async (t) => {
+  const outcome = async (after: 'nothing' | 'fetches' | 'calls', topic = 'jobs') => {
+    const { runner, signal, pass } = await started()
+    const { history, world } = runner.context
+    const place = { topic, partition: 0 }
+    const fetched = (from: number) =>
+      history.observe({ type: 'fetched', request: 0, ...place, from, to: from + 1 })
+    runner.services.callsPerInput = 1
+    fetched(0)
+    const offsets = [{ ...place, offset: 1 }]
+    history.observe({ type: 'commit', request: 1, group: 'g', isTransactional: false, offsets })
+    history.sends.ends.set(partitionName(place), 9)
+    runner.recovery.disturbed()
+    const stuck = runner.recovery.stuckSince(signal, 5_000)
+    await pass(100)
+    if (after !== 'nothing') fetched(1)
+    if (after === 'calls') runner.services.respondedMs = world.nowMs
+    await pass(6_000)
+    return await stuck
+  }
+  t.equal(await outcome('nothing'), 0)
+  t.equal(await outcome('fetches'), 0)
+  t.equal(await outcome('calls'), undefined)
+  t.equal(await outcome('nothing', 'jobs-retry'), undefined)
 })
 
 t.test('in turn, a fault of the application that met no traffic is repeated', async (t) => {

@@ -1,6 +1,7 @@
 // The feeds as one of several applications sees them. Each writes those of the topics that it is the first to read;
 // but a burst gives work to all of them, and so must wait for all.
 
+import { isInternalTopic, isRetryTopic } from '../facts/infer.ts'
 import { partitionName, type TopicPartition } from '../tap/events.ts'
 import type { PartitionReads } from '../tap/reads.ts'
 import { isAcknowledged } from '../tap/sends.ts'
@@ -38,6 +39,25 @@ export class SharedFeeds extends Feeds {
       return endOffset > 0 ? { place, endOffset } : []
     })
     return [...super.partitions, ...this.progressOf(ends)]
+  }
+
+  /**
+   * Those that only this application writes, and that it reads with commits. It may leave a retry topic unread for long,
+   * and so may a transaction that is open.
+   */
+  get ownPartitions(): readonly FedPartition[] {
+    const { reads, sends, transactionalIds } = this.#context.history
+    if (transactionalIds.size > 0) return []
+    const others = this.#all.filter((each) => each !== this)
+    const ends = this.#readsOfOthers.flatMap((place) => {
+      const { topic } = place
+      const endOffset = sends.ends.get(partitionName(place))
+      if (endOffset === undefined || isInternalTopic(topic) || isRetryTopic(topic)) return []
+      const isCommitted = reads.some((it) => it.topic === topic && it.commits.length > 0)
+      const isShared = others.some((other) => other.#writtenEndOf(place) > 0)
+      return isCommitted && !isShared ? { place, endOffset } : []
+    })
+    return this.progressOf(ends)
   }
 
   override burst(purpose: Parameters<Feeds['burst']>[0]): number {
