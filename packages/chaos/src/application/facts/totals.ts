@@ -230,8 +230,8 @@ export function measureText({ of, factors }: Measure): string {
 }
 
 /**
- * Compares the change of a total from the value `from` with the inputs since then. `shown` is what those of unknown fate
- * had added at an earlier comparison.
+ * Compares the change of a total from the value `from` with the inputs since then. `shown` is what those of unknown
+ * fate had added at an earlier comparison.
  */
 export function balanceOf(
   measure: Measure,

@@ -54,8 +54,8 @@ export class Recovery {
   }
 
   /**
-   * It has fetched from every fed partition since the last fault, and has finished further records of each. It also goes
-   * on with what it writes for itself.
+   * It has fetched from every fed partition since the last fault, and has finished further records of each. It also
+   * goes on with what it writes for itself.
    */
   get isComplete(): boolean {
     const mark = this.#last

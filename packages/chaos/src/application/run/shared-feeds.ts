@@ -42,8 +42,8 @@ export class SharedFeeds extends Feeds {
   }
 
   /**
-   * Those that only this application writes, and that it reads with commits. It may leave a retry topic unread for long,
-   * and so may a transaction that is open.
+   * Those that only this application writes, and that it reads with commits. It may leave a retry topic unread for
+   * long, and an open transaction may keep it from reading any.
    */
   get ownPartitions(): readonly FedPartition[] {
     const { reads, sends, transactionalIds } = this.#context.history
