@@ -8,6 +8,7 @@
 // may be retried, so nothing is reordered. If a broker refuses the sequence of the lowest one, sequences restart under
 // a higher epoch. A broker that has forgotten the producer takes any sequence for the first, so one batch's success
 // proves nothing about another: before the restart, each that may be written is sent once more with its old numbers.
+// In a transaction, batches that were certainly not written may be retried together.
 
 import { assert } from '@actorlog/assert'
 import type { Millis } from '@actorlog/ports'
@@ -147,9 +148,13 @@ export class PartitionQueue {
     const isOrdered = this.#isRemembered || (transactional && this.#writtenAt !== undefined)
     const inFlightMax = idempotent && !isOrdered ? 1 : Math.min(unresolvedMax, inFlight)
     if (this.#inFlight.length >= inFlightMax) return undefined
-    if (head.attempts > 0) return this.#mayRepeat(head) ? head.retryAt : undefined
+    if (head.attempts > 0 && this.#mayRepeat(head)) return head.retryAt
     const sinceOldest = this.#inFlight.length + (this.#inFlight[0]?.laterWritten ?? 0)
     if (sinceOldest >= unresolvedMax) return undefined
+    // While a coordinator ends the last transaction, all first batches of the next are refused. Once the broker has
+    // taken one, and so checks the sequence, the others are like new batches and need no round trip each.
+    if (head.attempts > 0)
+      return transactional && this.#isRemembered && !head.mayBeWritten ? head.retryAt : undefined
     const isFull = head.isFull || !head.isOpen || this.#queued.length > 1
     return isFlushing || isFull ? 0 : head.createdAt + this.#options.lingerMs
   }

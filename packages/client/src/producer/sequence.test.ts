@@ -85,3 +85,43 @@ t.test('a batch behind a gap that a repeated batch has left is not numbered anew
   queue.retry(third, 0)
   t.equal(queue.beginEpoch({ producerId: 1, producerEpoch: 1 })[0], third, 'its outcome is unknown')
 })
+
+t.test('refused batches of a transaction are repeated together once one is written', async (t) => {
+  /** How many leave at once: first, and after one of them is written. */
+  const repeated = (transactional: boolean, mayBeWritten: boolean): number[] => {
+    const queue = new PartitionQueue('orders', 0, {
+      idempotent: true,
+      transactional,
+      isAcknowledged: true,
+      batchBytes: 1000,
+      grownBytes: 1000,
+      inFlight: 5,
+      lingerMs: 0,
+      codec: 'none',
+      acquireBuilder: () => new BatchBuilder(),
+      releaseBuilder() {},
+    })
+    const takeAll = (producerEpoch: number): OutgoingBatch[] => {
+      const batch = queue.take(0, { producerId: 1, producerEpoch }, true)
+      return batch === undefined ? [] : [batch, ...takeAll(producerEpoch)]
+    }
+    const send = (producerEpoch: number): OutgoingBatch[] => {
+      const call = { ...NO_CALL, delivery: { delivered() {}, failed() {} }, timestamp: 0 }
+      const encoder = new RecordEncoder(rawTopic('orders'), call, new RepeatedHeaders())
+      queue.append(encoder.encode({ value: 'a' }, 0))
+      return takeAll(producerEpoch)
+    }
+    for (const batch of send(0)) queue.written(batch, 0)
+    const epoch = Number(transactional)
+    for (const batch of [1, 2, 3, 4, 5].flatMap(() => send(epoch))) {
+      batch.mayBeWritten = mayBeWritten
+      queue.retry(batch, 0)
+    }
+    const first = takeAll(epoch)
+    for (const batch of first) queue.written(batch, 0)
+    return [first.length, takeAll(epoch).length]
+  }
+  t.same(repeated(true, false), [1, 4])
+  t.same(repeated(true, true), [1, 1])
+  t.same(repeated(false, false), [1, 1])
+})
