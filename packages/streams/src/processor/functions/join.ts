@@ -26,6 +26,8 @@ interface Partner {
 /** A slot is read and stored whole, and must fit into a record of the changelog. */
 const SLOT_RECORDS_MAX = 32
 const SLOT_BYTES_MAX = 64 * 1024
+/** A slot that is stored with so many records takes no more, or each commit would write them again. */
+const STORED_RECORDS_MAX = 2
 
 export function joinRecord(
   keyed: KeyedSteps,
@@ -94,7 +96,11 @@ function keep(
 ): void {
   const last = state.windows?.byKey.partOf(key, window, 'last')
   const kept = last && state.find<Kept>(last)
-  if (last === undefined || kept === undefined || !hasRoom(kept, own.record)) {
+  if (
+    last === undefined ||
+    kept === undefined ||
+    !hasRoom(kept, own.record, state.isChanged(last))
+  ) {
     const part = last === undefined ? 0 : last.part + 1
     state.put(slotOf(windowing, key, window, part), { records: [own] })
     return
@@ -103,8 +109,8 @@ function keep(
   state.put(last, kept)
 }
 
-function hasRoom({ records }: Kept, added: PlainRecord): boolean {
-  if (records.length >= SLOT_RECORDS_MAX) return false
+function hasRoom({ records }: Kept, added: PlainRecord, isChanged: boolean): boolean {
+  if (records.length >= (isChanged ? SLOT_RECORDS_MAX : STORED_RECORDS_MAX)) return false
   let sizeBytes = sizeOf(added)
   for (const { record } of records) sizeBytes += sizeOf(record)
   return sizeBytes <= SLOT_BYTES_MAX

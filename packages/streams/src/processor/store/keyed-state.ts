@@ -86,6 +86,11 @@ export class KeyedState {
     return this.#changed.size * (this.#meanBytes || GUESSED_BYTES)
   }
 
+  /** Whether the next `flush` stores the slot in any case. */
+  isChanged({ id }: Slot): boolean {
+    return this.#changed.has(id)
+  }
+
   /** The state of a slot, created if need be. It counts as changed. */
   touch(slot: Slot): unknown {
     const changed = this.#changed.get(slot.id)?.state
