@@ -67,7 +67,7 @@ async function measureLoad(load: Load, meter: Meter): Promise<void> {
   add({ ...cell, condition: PLAIN.name, ...plain })
   if (plain.ms === undefined) return
   for (const { name, setting } of columns.filter((it) => it !== PLAIN)) {
-    const bound = boundMs(plain.ms, setting, load.needs(setting))
+    const bound = boundMs(load, setting, meter, plain.ms)
     const result = await measureCell({ ...cell, checkout, setting, limitMs: GIVE_UP_RATIO * bound })
     add({ ...cell, condition: name, boundMs: bound, ...result })
   }

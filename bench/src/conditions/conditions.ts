@@ -1,6 +1,6 @@
 // The columns of the table, each with the bound that it sets. A bound is the plain cell, plus the waiting that the
 // condition forces on what a load needs to do in sequence. No bound is derived from a result under its condition.
-import type { Load, Meter, Needs, Setting } from './load.ts'
+import type { Load, Meter, Setting } from './load.ts'
 
 /** One column. */
 export interface Condition {
@@ -46,11 +46,14 @@ export function applies(load: Load, { setting }: Condition, meter: Meter): boole
 }
 
 /** Idle partitions, the number of keys and the work of others on libuv's threads should cost nothing. */
-export function boundMs(plainMs: number, setting: Setting, needs: Needs): number {
+export function boundMs(load: Load, setting: Setting, meter: Meter, plainMs: number): number {
   const { delayMs = 0, slowBrokerMs = 0, handlerMs = 0, syncMs = 0 } = setting
-  const { roundTrips, writes, handlerCalls } = needs
+  const { roundTrips, writes, handlerCalls } = load.needs(setting)
+  // Round trips take time without a delay too. One key puts all of a producer's bytes on one of its three connections,
+  // so it needs more in sequence than the plain cell has paid for. The work stays the same.
+  const stretch = meter === 'virtual' ? Math.max(1, roundTrips / load.needs({}).roundTrips) : 1
   return (
-    plainMs +
+    plainMs * stretch +
     roundTrips * 2 * delayMs +
     // Any request may be for the slow broker, and each write waits for a round trip to its replica or from it.
     (roundTrips + writes) * 2 * slowBrokerMs +
