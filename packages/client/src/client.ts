@@ -5,6 +5,7 @@ import type { Address } from '@actorlog/ports'
 import type { Api } from '@actorlog/protocol'
 import type { Admin } from './admin/admin.ts'
 import { callsFor } from './admin/calls.ts'
+import { committedOffsetsOf, type NextOffset } from './admin/committed-offsets.ts'
 import { KafkaAdmin } from './admin/kafka-admin.ts'
 import {
   type Bootstrap,
@@ -124,6 +125,11 @@ export class Client implements AsyncDisposable {
   /** Sends a request for which `admin` has no method, to any broker. @internal */
   request<Q, QI, R, RI>(api: Api<Q, QI, R, RI>, request: QI): Promise<R> {
     return callsFor(this.#cluster, {}).any(api, () => request)
+  }
+
+  /** The offsets that a group has committed; none if it does not exist. @internal */
+  committedOffsets(group: string): Promise<NextOffset[]> {
+    return committedOffsetsOf(callsFor(this.#cluster, {}), group)
   }
 
   /** Reports an event of code that builds on the client, like the client's own: to `onEvent`, or as a warning. */

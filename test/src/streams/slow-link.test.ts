@@ -1,5 +1,5 @@
 // Processors, entities and workflows whose brokers are far away, in round trips of virtual time.
-import { Client, type ClientDoors } from '@actorlog/client'
+import { Client, type ClientDoors, readUpTo } from '@actorlog/client'
 import type { Socket } from '@actorlog/ports'
 import { runSystemTest } from '@actorlog/simulator/system-test'
 import { entity, processor, System, workflow } from '@actorlog/streams'
@@ -17,6 +17,8 @@ interface Far {
   /** A request waits for the whole round trip before it leaves. */
   readonly link: { roundTripMs: number }
   readonly warnings: string[]
+  /** The names of those that the system has sent. */
+  readonly requests: string[]
   /** The round trips that `work` takes. */
   roundTrips(work: () => Promise<unknown>): Promise<number>
 }
@@ -50,14 +52,16 @@ function far(roundTripMs: number, body: (far: Far) => Promise<void>): Promise<vo
   return runSystemTest({ topics }, async ({ cluster: near }) => {
     const link = { roundTripMs }
     const doors = farDoors(near.doors, link)
-    const cluster = await Client.connect(near.connection.bootstrap, { doors })
+    const requests: string[] = []
+    const onRequest = (api: string): void => void requests.push(api)
+    const cluster = await Client.connect(near.connection.bootstrap, { doors, onRequest })
     const system = await System.start({ workers: 0, cluster, askTimeout: '2m' })
     const roundTrips = async (work: () => Promise<unknown>): Promise<number> => {
       const beganAt = doors.clock.now()
       await work()
       return Math.round((doors.clock.now() - beganAt) / link.roundTripMs)
     }
-    await body({ system, near, link, warnings, roundTrips })
+    await body({ system, near, link, warnings, requests, roundTrips })
   })
 }
 
@@ -70,6 +74,16 @@ t.beforeEach(() => {
 t.afterEach(() => {
   process.emitWarning = emitWarning
 })
+
+/** Resolves when so many records are committed to `out`. */
+async function outputs(near: Client, count: number): Promise<void> {
+  let read = 0
+  const from = { topics: 'out', from: 'earliest', isolation: 'read_committed' } as const
+  for await (const batch of near.consumer(from).batches()) {
+    read += batch.records.length
+    if (read === count) break
+  }
+}
 
 /** Resolves with the round trips from the first handled record until all are committed. */
 async function copy(it: Far, count: number, handle: () => void): Promise<number> {
@@ -90,14 +104,7 @@ async function copy(it: Far, count: number, handle: () => void): Promise<number>
     }),
   )
   await first
-  return it.roundTrips(async () => {
-    let read = 0
-    const from = { topics: 'out', from: 'earliest', isolation: 'read_committed' } as const
-    for await (const batch of it.near.consumer(from).batches()) {
-      read += batch.records.length
-      if (read === count) break
-    }
-  })
+  return it.roundTrips(() => outputs(it.near, count))
 }
 
 t.test('the commits of a processor grow on a slow link', (t) =>
@@ -105,6 +112,112 @@ t.test('the commits of a processor grow on a slow link', (t) =>
     const roundTrips = await copy(it, 10_000, () => {})
     t.ok(roundTrips <= 14, `${roundTrips} round trips`)
     t.same(it.warnings, [])
+  }),
+)
+
+t.test('a processor looks its input up once for a backlog of ten fetches', (t) =>
+  far(1, async ({ near, system, requests }) => {
+    const value = 'x'.repeat(10_000)
+    await near.producer().sendAll('in', new Array(1000).fill({ value }))
+    await new Promise<void>((resolve, reject) => {
+      const reader = processor('reader', {
+        input: 'in',
+        process(_state, { offset }) {
+          if (offset === 200n) requests.length = 0
+          if (offset === 999n) resolve()
+        },
+      })
+      system.run(reader).catch(reject)
+    })
+    t.ok(requests.includes('Fetch'))
+    t.equal(requests.filter((api) => api === 'Metadata').length, 0)
+  }),
+)
+
+t.test('the commits of a join stay large and are not aborted', (t) =>
+  far(ROUND_TRIP_MS, async (it) => {
+    const { near, system } = it
+    await near.admin.createTopics({ name: 'left', partitions: 1 })
+    const recordsOf = (length: number) =>
+      Array.from({ length }, (_, at) => ({ key: `k-${at % 1000}`, value: VALUE }))
+    await near.producer().sendAll('left', recordsOf(1000))
+    await near.producer().sendAll('in', recordsOf(1))
+    const join = processor('join', {
+      input: ['left', 'in'],
+      window: { within: '1d' },
+      join(_left, { key, value }) {
+        this.send('out', { key, value })
+      },
+    })
+    await system.run(join)
+    await outputs(near, 1)
+    await near.producer().sendBatch('in', recordsOf(30_000))
+    const roundTrips = await it.roundTrips(() => outputs(near, 1 + 30_000))
+    t.ok(roundTrips <= 11, `${roundTrips} round trips`)
+    t.same(it.warnings, [])
+  }),
+)
+
+t.test('a join does not store the records of one key and time again with each commit', (t) =>
+  far(1, async ({ near, system }) => {
+    await near.admin.createTopics({ name: 'left', partitions: 1 })
+    const join = processor('join', {
+      input: ['left', 'in'],
+      window: { within: '1d' },
+      join(_left, { key }) {
+        this.send('out', { key, value: '' })
+      },
+    })
+    await system.run(join)
+    const [writer, timestamp] = [near.producer(), new Date(near.doors.clock.timestamp())]
+    await writer.send('left', { key: 'k', value: '', timestamp })
+    for (let count = 1; count <= 20; count++) {
+      await writer.send('in', { key: 'k', value: VALUE, timestamp })
+      await outputs(near, count)
+    }
+    const topic = 'join-changelog'
+    const [end] = await near.admin.listOffsets([{ topic, partition: 0 }], 'latest')
+    let copies = 0
+    const each = ({ value }: { value: Uint8Array | null }): void => {
+      copies +=
+        Buffer.from(value ?? [])
+          .toString('latin1')
+          .split(VALUE).length - 1
+    }
+    await readUpTo(near, { topic, partition: 0, from: 0n, end: end?.offset ?? 0n, each })
+    t.ok(copies >= 20 && copies <= 30, `${copies} copies of 20 records`)
+  }),
+)
+
+t.test('a new processor commits its first output within 40 round trips', (t) =>
+  far(ROUND_TRIP_MS, async (it) => {
+    const roundTrips = await it.roundTrips(() => copy(it, 1, () => {}))
+    t.ok(roundTrips <= 40, `${roundTrips} round trips`)
+  }),
+)
+
+t.test('the first call to a new kind of entity is answered within the default 30 s', (t) =>
+  far(ROUND_TRIP_MS, async ({ system, roundTrips }) => {
+    const counter = entity('counter', { on: { one: () => 1 } })
+    await system.run(counter)
+    const taken = await roundTrips(() => system.entity(counter, 'c').ask.one())
+    t.ok(taken * ROUND_TRIP_MS < 30_000, `${taken} round trips`)
+  }),
+)
+
+t.test('a workflow without running steps closes in time', (t) =>
+  far(2000, async ({ system, warnings }) => {
+    const one = workflow('one', {
+      run() {
+        return this.step('only', () => 1)
+      },
+    })
+    await system.run(one)
+    const ref = system.workflow(one, 'run')
+    await ref.start()
+    t.equal(await ref.result(), 1)
+    await system.close()
+    t.same(warnings, [])
   }),
 )
 

@@ -236,7 +236,8 @@ function inputsOf({ topology }: StreamsGroupDescribeResponseDescribedGroup): Map
   )
 }
 
-const committedOffsets: Ask<StoredOffset[]> = async (link, groups) => {
+/** Of groups that are no share groups. */
+export const committedOffsets: Ask<StoredOffset[]> = async (link, groups) => {
   const options = { maxVersion: lastVersionWithNames }
   const { versions } = await link.connection()
   const hasLists = versions.choose(offsetFetchApi, lastVersionWithNames) >= firstVersionWithGroups

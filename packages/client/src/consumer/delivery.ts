@@ -193,7 +193,9 @@ export class Delivery {
       if (queued === undefined) return undefined
       const { chunk, typed } = queued
       const { topic, partition, end } = chunk
-      const reader = hasRecordReader(typed) ? new RecordReader(chunk) : undefined
+      const reader = hasRecordReader(typed)
+        ? new RecordReader(chunk, queued.flow.topicId)
+        : undefined
       const records = this.#readUpTo(queued, reader ? 1 : Number.POSITIVE_INFINITY)
       const first = records[0]
       if (first === undefined) {

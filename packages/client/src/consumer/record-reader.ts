@@ -21,9 +21,12 @@ const readers = new WeakMap<object, RecordReader>()
 export class RecordReader {
   /** The offset after the last batch. */
   readonly endOffset: number
+  /** The id by which the records were fetched; undefined if the broker fetches by name. */
+  readonly topicId: string | undefined
   readonly #chunk: FetchedChunk
 
-  constructor(chunk: FetchedChunk) {
+  constructor(chunk: FetchedChunk, topicId?: string) {
+    this.topicId = topicId
     this.endOffset = chunk.endOffset()
     this.#chunk = chunk
   }

@@ -10,7 +10,12 @@ import {
   type Thread,
 } from '@actorlog/runtime/actors'
 import { allowingBreakpoints, clientOf } from '../../cluster/thread-client.ts'
-import { type Division, describeInputs, prepareTopics } from '../input/program-topics.ts'
+import {
+  type Division,
+  describeInputs,
+  notePrepared,
+  prepareTopics,
+} from '../input/program-topics.ts'
 import type { Program } from '../program/program.ts'
 import { HEARTBEAT_MS_MAX } from '../program/program-options.ts'
 import type { RunnableDefinition } from './partition-actor.ts'
@@ -224,10 +229,11 @@ export class Member implements RunningProcessor {
     if (partitions.length === 0) return
     const isPrepared =
       fresh !== undefined && partitions.every((it) => it.partition < fresh.partitions)
-    const { partitions: count } = isPrepared ? fresh : await prepareTopics(client, this.#program)
-    await this.#actors.start(
-      partitions.map(({ partition }) => partition).filter((it) => it < count),
-    )
+    const division = isPrepared ? fresh : await prepareTopics(client, this.#program)
+    const used = partitions.map((it) => it.partition).filter((it) => it < division.partitions)
+    const added = used.filter((it) => !this.#actors.has(it))
+    notePrepared(client, this.#program, division, added)
+    await this.#actors.start(used)
   }
 
   #pause({ doors }: Client): Promise<void> {

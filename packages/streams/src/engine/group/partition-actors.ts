@@ -42,6 +42,10 @@ export class PartitionActors {
     return [...this.#started.keys()].sort((a, b) => a - b)
   }
 
+  has(partition: number): boolean {
+    return this.#started.has(partition)
+  }
+
   /** Stops the actors of several members of one system together. They start none afterwards. */
   static close(all: readonly PartitionActors[], timeoutMs: number): Promise<void> {
     for (const actors of all) actors.#isClosed = true

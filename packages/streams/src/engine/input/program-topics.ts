@@ -13,6 +13,13 @@ const partitionChecks = new WeakMap<Client, Map<string, Promise<void>>>()
 
 /** The runs of `prepareForTask` that are under way. */
 const preparing = new WeakMap<Client, Map<Program, ReturnType<Program['prepare']>>>()
+/** For each program, the partitions whose next task needs no such run, and the result that stands for it. */
+const handedOver = new WeakMap<Client, Map<Program, HandedOver>>()
+
+interface HandedOver {
+  readonly partitions: Set<number>
+  readonly fixed: number | undefined
+}
 
 /** How a program's work is divided. */
 export interface Division {
@@ -22,14 +29,33 @@ export interface Division {
   readonly topic: string
   /** How many of them are in use. */
   readonly partitions: number
+  /** That number, if the program has fixed it. */
+  readonly fixed: number | undefined
 }
 
 export function describeInputs(client: Client, { inputs }: Program): Promise<TopicIdentity[]> {
   return Promise.all(inputs.map((name) => describeTopic(client, name)))
 }
 
+/** The member has just prepared the topics for these partitions, so their first tasks on its thread need not. */
+export function notePrepared(
+  client: Client,
+  program: Program,
+  { fixed }: Division,
+  partitions: readonly number[],
+): void {
+  const all = handedOver.get(client) ?? new Map<Program, HandedOver>()
+  handedOver.set(client, all.set(program, { partitions: new Set(partitions), fixed }))
+}
+
 /** The partitions that arrive together share one run, as each of its responses lists them all. */
-export function prepareForTask(client: Client, program: Program): ReturnType<Program['prepare']> {
+export function prepareForTask(
+  client: Client,
+  program: Program,
+  partition: number,
+): ReturnType<Program['prepare']> {
+  const known = handedOver.get(client)?.get(program)
+  if (known?.partitions.delete(partition) === true) return Promise.resolve(known.fixed)
   const running = preparing.get(client) ?? new Map<Program, ReturnType<Program['prepare']>>()
   const prepared =
     running.get(program) ??
@@ -41,12 +67,14 @@ export function prepareForTask(client: Client, program: Program): ReturnType<Pro
 /** Gives the changelog a partition for each that is in use. */
 export async function prepareTopics(client: Client, program: Program): Promise<Division> {
   const fixed = await program.prepare(client, program.topics)
-  const inputs = await describeInputs(client, program)
+  const [inputs, changelog] = await Promise.all([
+    describeInputs(client, program),
+    onceKnown(client, () => describeTopic(client, program.changelog)),
+  ])
   const [input] = inputs.toSorted((a, b) => b.partitions - a.partitions)
   if (input === undefined) throw invalid(`There is no input for ${program.owner}.`)
   const partitions = fixed ?? input.partitions
-  const division = { inputs, topic: input.name, partitions }
-  const changelog = await onceKnown(client, () => describeTopic(client, program.changelog))
+  const division = { inputs, topic: input.name, partitions, fixed }
   if (changelog.partitions >= partitions) return division
   // The task of a new partition could not know that its keys have a state elsewhere.
   if (program.hasState) {

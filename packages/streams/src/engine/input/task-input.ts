@@ -15,7 +15,6 @@ import {
   withSharedFetches,
 } from '@actorlog/client'
 import { invalid } from '@actorlog/runtime/actors'
-import { groupOffsetsOf } from '../../cluster/group-offsets.ts'
 import { plainTopic, type RawRecord } from '../../cluster/plain-bytes.ts'
 import { warn } from '../../cluster/thread-client.ts'
 import { describeTopic, describeTopicInTurn, type TopicIdentity } from '../../cluster/topics.ts'
@@ -63,6 +62,8 @@ export class TaskInput implements Input {
   #position: bigint | undefined
   /** The offset after the last batch that was fetched. */
   #fetchedTo: number | undefined
+  /** The records before this offset were written before the topic was last checked. */
+  #checkedTo = 0
   #isFetching = false
   #batchCount = 0
   /** The wait for the consumer to move on without a batch. */
@@ -72,11 +73,17 @@ export class TaskInput implements Input {
   /** Reports a position that is not simply the stored one. */
   static async open(host: InputHost, name: string, progress: InputProgress): Promise<TaskInput> {
     const { client, program, partition, changelog } = host
-    const described = await describeTopic(client, name)
-    const input = { ...described, partitions: host.partitions ?? described.partitions }
     const group = program.name
+    const [described, firstOffsets] = await Promise.all([
+      describeTopic(client, name),
+      progress.input === undefined ? client.committedOffsets(group) : undefined,
+    ])
+    const input = { ...described, partitions: host.partitions ?? described.partitions }
     // They count only for copies of the topics: a deposed coordinator would answer with old offsets.
-    const offsets = progress.input?.id === input.id ? [] : await groupOffsetsOf(client, group)
+    const offsets =
+      progress.input?.id === input.id
+        ? []
+        : (firstOffsets ?? (await client.committedOffsets(group)))
     const { from, isOfGroup, resetFrom, warning, stored } = inputPosition({
       group,
       owner: program.owner,
@@ -284,8 +291,12 @@ export class TaskInput implements Input {
         const first = reader.offset
         // A fixed number of partitions needs no watching, and a new topic shows by its offsets.
         const follows = this.#fetchedTo !== undefined && first >= this.#fetchedTo
-        if (this.#host.partitions === undefined || !follows)
+        // A backlog is checked once, or each of its fetches would cost two round trips.
+        const isChecked = reader.topicId === this.topic.id && reader.endOffset <= this.#checkedTo
+        if (!follows || (this.#host.partitions === undefined && !isChecked)) {
           await this.#checkTopic(reader.endOffset - first)
+          this.#checkedTo = reader.endOffset + Number(value.lag)
+        }
         this.#reader = reader
         this.#fetchedTo = reader.endOffset
         const repeats = first < (this.#offset ?? 0)

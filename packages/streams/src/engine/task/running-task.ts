@@ -71,7 +71,7 @@ export class RunningTask {
     let disk: Disk | undefined
     try {
       const client = await clientOf(thread)
-      const partitions = await prepareForTask(client, program)
+      const partitions = await prepareForTask(client, program, partition)
       const taken = await takeOver(client, {
         transactionalId: `${program.name}/${partition}`,
         transactionTimeoutMs: allowingBreakpoints(thread, program.transactionTimeoutMs),
@@ -85,11 +85,14 @@ export class RunningTask {
       const roundTripMs = this.#clock.now() - askedAt
       disk = await openDisk(client, thread, `${program.changelog}-${partition}`, signal)
       const restored = await restore(changelog, disk, program.owner)
-      await checkPartitions(client, program, partitions, restored.progress)
+      const checked = checkPartitions(client, program, partitions, restored.progress)
+      // Without a progress the check takes several round trips, and the task commits nothing until it runs.
+      if (restored.progress !== undefined) await checked
       const opened = { client, producer, changelog: changelog.topic, disk, partitions, signal }
       const onDrained = this.#onDrained
       const task = new PartitionTask({ ...options, ...restored, ...opened, roundTripMs, onDrained })
-      await task.open()
+      for (const result of await Promise.allSettled([checked, task.open()]))
+        if (result.status === 'rejected') throw result.reason
       signal.throwIfAborted()
       taken.recovered()
       this.#task = task

@@ -10,7 +10,6 @@ import {
   storableLimit,
   type Thread,
 } from '@actorlog/runtime/actors'
-import { groupOffsetsOf } from '../../cluster/group-offsets.ts'
 import { plainTopic } from '../../cluster/plain-bytes.ts'
 import {
   allowingBreakpoints,
@@ -339,7 +338,7 @@ export class Caller implements Sender {
     const asks = new QueuedAsks({
       doors: this.#doors,
       pollMs: Math.min(POLL_MS_MAX, this.#thread.askTimeoutMs / POLLS_PER_TIMEOUT),
-      readOffsets: () => groupOffsetsOf(client, group),
+      readOffsets: () => client.committedOffsets(group),
       closed: route.closed.signal,
     })
     const deliveryTimeout = allowingBreakpoints(this.#thread, DELIVERY_MS)

@@ -1,7 +1,8 @@
 // Notes when the queue ahead of a handler's ask gets shorter, since its timeout counts from then. Otherwise a backlog
 // would time out good asks, and their retries would lengthen it until none is answered in time.
 import type { Client } from '@actorlog/client'
-import type { GroupOffset } from '../../cluster/group-offsets.ts'
+
+type GroupOffsets = Awaited<ReturnType<Client['committedOffsets']>>
 
 /** An open ask from a handler. */
 export interface QueuedAsk {
@@ -20,7 +21,7 @@ export interface QueuedAsksOptions {
   readonly doors: Client['doors']
   /** The time between two looks at the offsets. */
   readonly pollMs: number
-  readonly readOffsets: () => Promise<GroupOffset[]>
+  readonly readOffsets: () => Promise<GroupOffsets>
   readonly closed: AbortSignal
 }
 
@@ -81,7 +82,7 @@ export class QueuedAsks {
     this.#pollLater()
   }
 
-  #moved(offsets: readonly GroupOffset[]): void {
+  #moved(offsets: GroupOffsets): void {
     const movedFrom = new Map<number, bigint>()
     for (const { partition, offset } of offsets) {
       const before = this.#offsets.get(partition)

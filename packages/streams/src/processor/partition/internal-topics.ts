@@ -52,9 +52,11 @@ export async function prepareTopics(
   options?: TopicOptions,
 ): Promise<void> {
   const { name, changelog, repartition, isStateful } = settings
-  const inputs = await Promise.all(settings.inputs.map((it) => describeGivenTopic(client, it.name)))
-  await Promise.all(settings.tables.map(({ topic }) => describeGivenTopic(client, topic.name)))
-  const check = await checkerOf(client, settings, options)
+  const [inputs, check] = await Promise.all([
+    Promise.all(settings.inputs.map((it) => describeGivenTopic(client, it.name))),
+    checkerOf(client, settings, options),
+    ...settings.tables.map(({ topic }) => describeGivenTopic(client, topic.name)),
+  ])
   const partitions = Math.max(...inputs.map((input) => input.partitions))
   if (repartition !== undefined) {
     await checkHistory(client, settings, repartition)

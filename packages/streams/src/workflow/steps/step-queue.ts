@@ -144,7 +144,7 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
     this.#isStopping = true
     this.#young.clear()
     for (const attempt of this.#running.keys()) attempt.interruptions = 0
-    this.#host.task.requestCommit()
+    if (this.#running.size > 0) this.#host.task.requestCommit()
   }
 
   #beginNext(): StepAttempt | undefined {
