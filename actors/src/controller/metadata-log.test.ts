@@ -1,7 +1,7 @@
 // A voter acknowledges everything in its log, so all of it must be durable, even records of a previous process.
 import { BrokerSettings, NO_LAYERS } from '@actorlog/config'
 import { encodeBatch } from '@actorlog/metadata'
-import { faultyFiles, MemoryFiles } from '@actorlog/ports'
+import { faultyFiles, MemoryFiles, replaceWhole } from '@actorlog/ports'
 import { type SnapshotId, snapshotBytes } from '@actorlog/raft'
 import t from 'tap'
 import { MetadataLog, type Synced } from './metadata-log.ts'
@@ -141,6 +141,17 @@ t.test(
     open().close()
     t.equal(writes, 2)
     memory.losePower()
-    t.equal(open().endOffset, 1)
+    const later = open()
+    t.equal(later.endOffset, 1)
+
+    // Version 0.4 does not know the marker, and leaves it in place when its own sync fails.
+    replaceWhole(memory, `${later.folder}/.flushed`, new TextEncoder().encode('1\n'))
+    later.appendLeaderChange({ ...change, baseOffset: 1 }, 1000)
+    isFailing = true
+    later.sync()
+    memory.endLife()
+    open().close()
+    memory.losePower()
+    t.equal(open().endOffset, 2)
   },
 )

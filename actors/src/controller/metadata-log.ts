@@ -33,8 +33,8 @@ import { WrittenTail } from './written-tail.ts'
 
 const FOLDER = '__cluster_metadata-0'
 /**
- * An empty file that says that the last run has synced the whole log, so that no record needs to be written again. It
- * is never synced itself: after a power failure, all that can be read is on the disk anyway.
+ * A file with the offset up to which the last run has synced the log, so that those records need not be written again.
+ * It is never synced itself: after a power failure, all that can be read is on the disk anyway.
  */
 const FLUSHED_MARKER = '.flushed'
 /** Committed batches are replayed from reads of this size. */
@@ -363,9 +363,28 @@ export class MetadataLog implements LogView {
     if (this.#isSyncing || this.#log.recoveryPoint < this.endOffset) return
     // Without the marker, the next start only takes longer.
     tryFiles(
-      () => this.#files.open(`${this.folder}/${FLUSHED_MARKER}`, 'create').close(),
+      () => this.#writeMarker(),
       () => {},
     )
+  }
+
+  #writeMarker(): void {
+    const file = this.#files.open(`${this.folder}/${FLUSHED_MARKER}`, 'create')
+    try {
+      file.write(new TextEncoder().encode(`${this.endOffset}\n`), 0)
+    } finally {
+      file.close()
+    }
+  }
+
+  /** Returns the marker's offset, or 0 without a whole marker. Version 0.4 leaves it in place and appends records. */
+  #takeMarker(): number {
+    const path = `${this.folder}/${FLUSHED_MARKER}`
+    const bytes = readWhole(this.#files, path)
+    if (bytes === undefined) return 0
+    this.#files.remove(path)
+    const text = new TextDecoder().decode(bytes)
+    return /^\d+\n$/.test(text) ? Number(text) : 0
   }
 
   /**
@@ -419,12 +438,9 @@ export class MetadataLog implements LogView {
 
   /** Clean shutdown or not, the quorum's log is always checked from its beginning. */
   #open(timestamp: number): Log {
-    const marker = `${this.folder}/${FLUSHED_MARKER}`
-    const wasFlushed = this.#files.exists(marker)
-    if (wasFlushed) this.#files.remove(marker)
     return Log.open(this.#files, {
       folder: this.folder,
-      wasFlushed,
+      rewriteFrom: this.#takeMarker(),
       topicId: METADATA_TOPIC_ID,
       config: configOf(this.#settings),
       isContiguous: true,

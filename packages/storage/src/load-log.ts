@@ -30,6 +30,7 @@ import {
 } from './recovery.ts'
 import { Segment } from './segment.ts'
 import { SegmentList } from './segment-list.ts'
+import { SyncMarker } from './sync-marker.ts'
 
 /** A log as loaded from its files. */
 export interface LoadedLog {
@@ -71,6 +72,7 @@ export function loadLog(files: Files, options: LogOptions): LoadedLog {
     snapshots: new ProducerSnapshots(place, names),
     dropped: new DroppedSegments(place),
     cleanPoint: new CleanPoint(options.firstDirtyOffset),
+    syncMarker: new SyncMarker(place, names),
     names: new FolderChanges({ isSynced: isSynced && leftoversRemoved === 0 }),
     parentNames,
     isIdentitySynced: isSynced,
@@ -173,7 +175,7 @@ class LogLoader {
         // could reappear behind the batches that replace them.
         this.#dropFrom(index + 1)
         segment.cutTo(segment.sizeBytes)
-        segment.sync()
+        this.#parts.syncMarker.sync(segment)
         this.#report.bytesCut += recovered.bytesToCut
         sometimes('recovery.tornTail')
       }
@@ -196,7 +198,7 @@ class LogLoader {
   }
 
   #recoverSegment(segment: Segment): RecoveredSegment {
-    const { producers, snapshots } = this.#parts
+    const { producers, snapshots, syncMarker } = this.#parts
     const isFirst = this.#report.segmentsScanned === 0
     if (this.#clean) sometimes('recovery.indexRebuilt')
     else if (segment.sizeBytes > 0) sometimes('recovery.unclean')
@@ -206,9 +208,10 @@ class LogLoader {
       snapshots.rewriteFrom(segment.baseOffset)
     }
     if (isFirst || producers.endOffset !== segment.baseOffset) this.#rebuild(segment.baseOffset)
-    const { isGapless = false, wasFlushed = this.#clean } = this.#options
-    const durableTo = wasFlushed ? Number.POSITIVE_INFINITY : this.#recoveryPoint
-    const recovered = recoverSegment(this.#parts, segment, { isGapless, durableTo })
+    const mayHaveFailed = !this.#clean && syncMarker.covers(segment)
+    const known = mayHaveFailed ? this.#recoveryPoint : Number.POSITIVE_INFINITY
+    const { isGapless = false, rewriteFrom = known } = this.#options
+    const recovered = recoverSegment(this.#parts, segment, { isGapless, rewriteFrom })
     snapshots.write(recovered.endOffset, producers.count, producers.entries())
     this.#report.segmentsScanned++
     this.#report.indexesRebuilt++

@@ -68,7 +68,7 @@ export class LogCuts {
       rebuildProducers(this.#parts, end, moment)
       this.#bounds.lowerEnd(end)
       // Otherwise bytes or names of the discarded history could reappear after a power failure.
-      segments.active.sync()
+      this.#parts.syncMarker.sync(segments.active)
       this.#syncNames()
     }
     epochs.truncateFromEnd(end)

@@ -36,7 +36,7 @@ export function* flushSteps(parts: LogParts, writer: LogWriter, upTo: number): F
   yield* rewriteSteps(parts, writer, upTo)
   for (let index = segments.indexOf(reached); index < segments.count && reached < upTo; index++) {
     const segment = segments.at(index)
-    pending.push(...segment.pendingSyncs())
+    pending.push(...recordSyncs(parts, segment))
     if (segment === segments.active) {
       reached = writer.endOffset
     } else {
@@ -63,9 +63,10 @@ export function* closeSteps(parts: LogParts, writer: LogWriter): FlushSteps {
   snapshots.write(endOffset, producers.count, producers.entries())
   const pending: PendingSync[] = []
   for (const segment of segments)
-    pending.push(...segment.pendingSyncs(), ...indexSyncs(parts, segment))
+    pending.push(...recordSyncs(parts, segment), ...indexSyncs(parts, segment))
   yield* nameSteps(parts, writer, pending)
   writer.recoveryPoint = endOffset
+  parts.syncMarker.clear()
 }
 
 /** Syncs `files`, and what must be durable before the recovery point advances: names, topic id, epochs, snapshots. */
@@ -99,6 +100,13 @@ function* rewriteSteps(parts: LogParts, writer: LogWriter, upTo: number): FlushS
     }
     sizeBytes += rewriteBatches(parts, segment)
   }
+}
+
+/** The segment's log file, if it has changed. The marker is written first, in case the sync fails. */
+function recordSyncs({ syncMarker }: LogParts, segment: Segment): PendingSync[] {
+  const pending = segment.pendingSyncs()
+  if (pending.length > 0) syncMarker.raise(segment)
+  return pending
 }
 
 /** The first write of an index creates its file. */

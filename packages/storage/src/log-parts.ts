@@ -8,6 +8,7 @@ import type { FolderChanges } from './pending-sync.ts'
 import type { ProducerSnapshots } from './producer-snapshot.ts'
 import type { ProducerState } from './producer-state.ts'
 import type { SegmentList } from './segment-list.ts'
+import type { SyncMarker } from './sync-marker.ts'
 
 /** The parts of one log, each with files of its own. */
 export interface LogParts {
@@ -18,6 +19,7 @@ export interface LogParts {
   readonly snapshots: ProducerSnapshots
   readonly dropped: DroppedSegments
   readonly cleanPoint: CleanPoint
+  readonly syncMarker: SyncMarker
   /** Of the log's folder. */
   readonly names: FolderChanges
   /** Of the data directory in which the log was opened. */

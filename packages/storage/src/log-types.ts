@@ -48,8 +48,11 @@ export interface LogOptions {
   readonly firstDirtyOffset?: number
   /** True only if the clean-shutdown marker was there: the files are then trusted. */
   readonly cleanShutdown?: boolean
-  /** All records are known to be on the disk, so none is written again. Default: `cleanShutdown`. */
-  readonly wasFlushed?: boolean
+  /**
+   * For a caller that syncs the active segment itself: the offset from which such a sync may have failed. The records
+   * from there on are written again. By default the log knows this from its own syncs.
+   */
+  readonly rewriteFrom?: number
   /** Shared by the logs of one data directory, so that one sync of it serves all new folders. */
   readonly parentNames?: FolderChanges
   /** Wall-clock time of the open. */

@@ -275,8 +275,8 @@ export class Log {
   }
 
   /**
-   * After an unclean shutdown, writes some of the batches beyond the recovery point again, since their sync may have
-   * failed. Returns their size: 0 when none is left, or while a flush runs, which does the same first.
+   * After an unclean shutdown, writes some of the batches again whose sync may have failed.
+   * Returns their size: 0 when none is left, or while a flush runs, which does the same first.
    */
   rewriteUnproven(): number {
     if (this.#writer.flushingTo !== undefined) return 0

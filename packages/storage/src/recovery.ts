@@ -24,12 +24,12 @@ export interface RecoveredSegment {
 
 /**
  * Checks and indexes all batches of a segment; the producer state must end at its base offset. The records from
- * `durableTo` on are not known to be on the disk.
+ * `rewriteFrom` on may have had a failed sync.
  */
 export function recoverSegment(
   parts: LogParts,
   segment: Segment,
-  { isGapless, durableTo }: { readonly isGapless: boolean; readonly durableTo: number },
+  { isGapless, rewriteFrom }: { readonly isGapless: boolean; readonly rewriteFrom: number },
 ): RecoveredSegment {
   const { epochs, place, producers } = parts
   const fileBytes = segment.sizeBytes
@@ -52,7 +52,7 @@ export function recoverSegment(
       throw new StorageError('SEGMENT_OFFSET_OVERFLOW', place.folder)
     }
     segment.add(bytes, at)
-    if (lastOffset < durableTo) durableBytes = segment.sizeBytes
+    if (lastOffset < rewriteFrom) durableBytes = segment.sizeBytes
     learnEpoch(epochs, scanner)
     const completed = producers.append(bytes, at)
     if (completed !== undefined) endTransaction(parts, segment, completed)

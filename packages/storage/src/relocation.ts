@@ -154,6 +154,7 @@ export class Relocation {
     for (const segment of segments) segment.markSynced()
     for (const { synced } of [...snapshots.pendingSyncs(), ...names.pendingSyncs(folder)]) synced()
     this.#parts.isIdentitySynced = true
+    this.#parts.syncMarker.clear()
     this.#writer.recoveryPoint = this.#writer.endOffset
     dropped.forget()
     cleanPoint.endRound()

@@ -23,6 +23,12 @@ function disk() {
   return { memory, files, seen }
 }
 
+/** The process is killed during a flush, so the outcome of its sync is unknown. */
+function killInFlush(memory: MemoryFiles, log: Log): void {
+  log.beginFlush().next()
+  memory.endLife()
+}
+
 function fill(log: Log, from: number, to: number): void {
   for (let sequence = from; sequence < to; sequence++)
     log.append(batch({ producerId: 7, sequence }), NOW)
@@ -66,7 +72,7 @@ t.test(
     const { log } = open(files)
     fill(log, 0, 8)
     const batchBytes = log.sizeBytes / 8
-    memory.endLife()
+    killInFlush(memory, log)
     seen.logBytes = 0
     const again = open(files, { recoveryPoint: 5 }).log
     t.equal(seen.logBytes, 0)
@@ -78,11 +84,48 @@ t.test(
   },
 )
 
+for (const [history, before] of Object.entries({
+  'no sync': () => {},
+  'a truncation': (log: Log) => log.truncateTo(7, NOW),
+  'a flush of the sealed segment': (log: Log) => {
+    log.roll(NOW.timestamp)
+    log.flush(8)
+  },
+})) {
+  t.test(`a kill after ${history} costs no second write`, async (t) => {
+    const { memory, files, seen } = disk()
+    const { log } = open(files, { config: LARGE })
+    fill(log, 0, 8)
+    before(log)
+    log.append(batch({}), NOW)
+    memory.endLife()
+    seen.logBytes = 0
+    const { recoveryPoint, endOffset } = log
+    open(files, { config: LARGE, recoveryPoint }).log.close()
+    t.equal(seen.logBytes, 0)
+    t.notOk(memory.exists(`${FOLDER}/.sync-begun`))
+    memory.losePower()
+    t.equal(open(memory, { config: LARGE }).log.endOffset, endOffset)
+  })
+}
+
+t.test('the failed sync of a truncation is not made good by the next sync', async (t) => {
+  const { memory, files, seen } = disk()
+  const { log } = open(files, { config: LARGE })
+  fill(log, 0, 8)
+  seen.failing = seen.syncs
+  t.throws(() => log.truncateTo(7, NOW), { code: 'EIO' })
+  memory.endLife()
+  open(files, { config: LARGE }).log.close()
+  memory.losePower()
+  t.equal(open(memory, { config: LARGE }).log.endOffset, 7)
+})
+
 t.test('a flush writes a long tail again in steps', async (t) => {
   const { memory, files, seen } = disk()
   const { log } = open(files, { config: LARGE })
   for (let count = 0; count < 20; count++) log.append(batch({ valueBytes: 1_000_000 }), NOW)
-  memory.endLife()
+  killInFlush(memory, log)
   const again = open(files, { config: LARGE }).log
   const flush = again.beginFlush()
   const steps: number[] = []
@@ -98,8 +141,9 @@ t.test('a flush writes a long tail again in steps', async (t) => {
 
 t.test('pages that the system has dropped since the start never count as durable', async (t) => {
   const { memory, files } = disk()
-  fill(open(files).log, 0, 3)
-  memory.endLife()
+  const first = open(files).log
+  fill(first, 0, 3)
+  killInFlush(memory, first)
   const { log } = open(files)
   memory.open(SEGMENT, 'update').patch(log.sizeBytes - 30, new Uint8Array(30).fill(9))
   t.throws(() => log.flush(), { code: 'LOST_WRITE' })

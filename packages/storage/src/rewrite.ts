@@ -1,6 +1,7 @@
 // Writes again what an earlier run may have failed to sync. Linux marks the pages of a failed sync as clean: they stay
 // readable, and a second sync succeeds without writing them. After a restart nothing tells them from durable pages, so
-// whatever lies beyond the recovery point is written again before a sync vouches for it.
+// the batches beyond the recovery point are written again before a sync vouches for them. Segments whose sync has never
+// begun are spared (`sync-marker.ts`).
 
 import { sometimes } from '@actorlog/assert'
 import { type Files, readWhole } from '@actorlog/ports'

@@ -67,7 +67,10 @@ t.test('after a kill, nothing beyond the recovery point counts as synced', async
   for (let count = 0; count < 30; count++) killed.append(batch(), NOW)
   killed.close(false)
   opened().close()
-  t.same(contents(memory.copy('durable')), contents(memory))
+  const durable = contents(memory.copy('durable'))
+  // The marker's removal is not synced: a marker that returns can only cause a second write.
+  durable.delete('.sync-begun')
+  t.same(durable, contents(memory))
 })
 
 t.test(
@@ -190,5 +193,7 @@ t.test('random work between the steps of flushes, with kills and stops', async (
 function kept(files: MemoryFiles) {
   const all = Array.from(contents(files), ([name, bytes]) => [name, crc32c(bytes)] as const)
   const newest = all.findLast(([name]) => name.endsWith('.snapshot'))
-  return all.filter((file) => file === newest || !/\.(snapshot|deleted|tmp)$/.test(file[0]))
+  return all.filter(
+    (file) => file === newest || !/\.(snapshot|deleted|tmp|sync-begun)$/.test(file[0]),
+  )
 }
