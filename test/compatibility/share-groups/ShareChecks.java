@@ -51,15 +51,18 @@ public class ShareChecks {
       // The client insists on an acknowledgement of each record, so the second is left to a member that stalls.
       try (var stalled = consumer("locks", Map.of("share.acquire.mode", "record_limit", "max.poll.records", 1))) {
         same("0#1", take(stalled, 1, null));
-        same("1#1", take(consumer, 1, (it, record) -> it.acknowledge(record, AcknowledgeType.RENEW)));
         var again = new ArrayList<String>();
+        BiConsumer<KafkaShareConsumer<String, String>, ConsumerRecord<String, String>> renewSecond = (it, record) -> {
+          var isRenewed = name(record).equals("1#1");
+          it.acknowledge(record, isRenewed ? AcknowledgeType.RENEW : AcknowledgeType.ACCEPT);
+          if (!isRenewed) again.add(name(record));
+        };
+        // The first lock may expire while this member joins. The member then gets both records.
+        var first = take(consumer, 1, renewSecond);
+        same("1#1", (first.equals("0#2") ? take(consumer, 1, renewSecond) : first).replace("0#2 ", ""));
         for (long end = System.nanoTime() + 4_000_000_000L; System.nanoTime() < end || again.isEmpty(); ) {
           // The expired record may go to either member.
-          take(consumer, 1, (it, record) -> {
-            var isRenewed = name(record).equals("1#1");
-            it.acknowledge(record, isRenewed ? AcknowledgeType.RENEW : AcknowledgeType.ACCEPT);
-            if (!isRenewed) again.add(name(record));
-          });
+          take(consumer, 1, renewSecond);
           other.poll(POLL).forEach(record -> again.add(name(record)));
           if (System.nanoTime() > end + 20_000_000_000L) break;
         }
