@@ -50,11 +50,14 @@ export function unreadText(total: string, unread: Unread): string {
 }
 
 function undecidedText(total: string, row: TotalRow & { readonly fate: 'undecided' }): string {
+  const after = row.step ? ` after the step ${row.step}` : ''
+  if (row.cause === 'ambiguous')
+    return `${total} could not be checked${after}: it has some of ${counted(row.unknown, 'input')} that failed or went to a dead-letter topic, and those may hide a lost or doubled input; check a table with the id of each input instead, with --stored or --database`
   if (!('difference' in row)) return unreadText(total, row)
   const off = `${total} was off by ${numberText(row.difference)}`
   return row.cause === 'rounding'
     ? `${off}, which is less than any input; if it is a floating-point number, feed whole amounts or sum an exact column`
-    : `${off}${row.step ? ` after the step ${row.step}` : ''}, while inputs were not committed and might yet have come`
+    : `${off}${after}, while inputs were not committed and might yet have come`
 }
 
 /** What the totals of a run that has passed leave open. */

@@ -2,14 +2,8 @@
 
 import t from 'tap'
 import { type TotalAccount, withReading } from '../checks/ledger/total-fates.ts'
-import {
-  type Addend,
-  balanceOf,
-  measuresOf,
-  measureText,
-  shownAmong,
-  withSetAside,
-} from './totals.ts'
+import { sumOf } from './subset-sums.ts'
+import { type Addend, balanceOf, measuresOf, measureText, withSetAside } from './totals.ts'
 
 const addend = (amount: number, state: Addend['state'] = 'due', source = 'in'): Addend => ({
   ...{ name: `${amount}`, source, state },
@@ -39,7 +33,9 @@ t.test('only inputs that are committed or accepted must be in a total', async (t
   const measure = { of: 'value.amount', factors: new Map([['in', 1]]) }
   const addends = [addend(100), addend(10, 'uncommitted'), addend(20, 'uncommitted')]
   const at = (change: number, all = addends) =>
-    Object.values(balanceOf(measure, all, change)).join()
+    Object.values(balanceOf(measure, all, change))
+      .filter((it) => !Array.isArray(it))
+      .join()
   t.same(
     [130, 100, 110, 30, 140].map((each) => at(each)),
     ['complete', 'committed', 'pending,-20', 'lost,-100', 'doubled,10'],
@@ -58,15 +54,21 @@ t.test(
     const states = withSetAside(clicks, [addend(1).text]).map(({ state }) => state)
     t.same(states, ['unknown', 'due', 'due'])
     const measure = { of: 'value.amount', factors: new Map([['in', 1]]) }
-    const shown = (all: Addend[], sum: number) =>
-      shownAmong(measure, all, sum)?.map((it) => it.name)
-    t.same(shown([addend(3), addend(5), addend(9)], 12), ['3', '9'])
-    t.same(shown(clicks, 2), ['1', '1'])
+    const shown = (amounts: number[], sum: number) => {
+      const balance = balanceOf(
+        measure,
+        amounts.map((it) => addend(it, 'unknown')),
+        sum,
+      )
+      return 'shown' in balance && balance.shown.map((it) => it.name)
+    }
+    t.same(shown([3, 5, 9], 12), ['3', '9'])
+    t.same(shown([1, 1, 1], 2), ['1', '1'])
     t.equal(balanceOf(measure, [addend(0.01)], 5e12 + 0.11 - (5e12 + 0.1), 5e12).type, 'complete')
   },
 )
 
-t.test('what many unanswered requests have added does not hide a later loss', async (t) => {
+t.test('what many unanswered requests have added hides no loss', async (t) => {
   const unanswered = Array.from({ length: 20 }, (_, at) => addend(100 + at, 'unknown'))
   const lastRow = (factor: number, values: number[]) => {
     const measure = { of: 'value.amount', factors: new Map([['in', factor]]) }
@@ -86,7 +88,31 @@ t.test('what many unanswered requests have added does not hide a later loss', as
   for (const factor of [1, -1]) {
     t.match(lastRow(factor, [107, 137, 187]), { fate: 'delivered' })
     t.match(lastRow(factor, [107, 238, 288]), { fate: 'delivered' })
+    // All 20 add up to 2,190.
+    t.match(lastRow(factor, [2_197, 2_227]), { fate: 'delivered' })
+    t.match(lastRow(factor, [2_190]), { fate: 'undecided', cause: 'ambiguous', unknown: 20 })
+    t.match(lastRow(factor, [1_000, 1_000]), { fate: 'lost', difference: -30 * factor })
     t.match(lastRow(factor, [107, 107]), { fate: 'lost', difference: -30 * factor })
     t.match(lastRow(factor, [107, 238, 238]), { fate: 'lost', difference: -50 * factor })
   }
+})
+
+t.test('a total that has some of many unanswered requests is not called right', async (t) => {
+  const measure = { of: 'value.amount', factors: new Map([['in', 1]]) }
+  const typeOf = (unknown: Addend[], change: number) =>
+    balanceOf(measure, [addend(500), ...unknown], change).type
+  for (const count of [11, 12, 13, 40, 2_000]) {
+    const amounts = Array.from({ length: count }, (_, at) => 100 + ((at * 7_919) % 899))
+    const unknown = amounts.map((it) => addend(it, 'unknown'))
+    const half = sumOf(amounts.slice(0, count / 2))
+    t.equal(typeOf(unknown, 500), 'complete')
+    t.equal(typeOf(unknown, 500 + sumOf(amounts)), 'complete')
+    t.equal(typeOf(unknown, 500 + half), 'ambiguous')
+    t.match(typeOf(unknown, half), /^(ambiguous|lost|doubled)$/)
+    const overdue = unknown.map((it) => ({ ...it, isOverdue: true }))
+    const recent = [401, 402, 403, 404].map((it) => addend(it, 'unknown'))
+    t.equal(typeOf([...overdue, ...recent], 500 + 401 + 403 + 404), 'complete')
+  }
+  const clicks = Array.from({ length: 20 }, () => addend(1, 'unknown'))
+  t.equal(typeOf(clicks, 510), 'ambiguous')
 })

@@ -6,13 +6,14 @@ import { isDeadLetter } from './compare.ts'
 import type { ApplicationEvidence, Located } from './evidence.ts'
 import { extrasOf, feedsOf } from './feed.ts'
 import { isGivenUp } from './progress.ts'
+import { mayAddUpTo, outsideOf, plainChoice, sumOf } from './subset-sums.ts'
 
 /** A total may also go down with its inputs, and may be kept in cents. */
 const FACTORS = [1, -1, 100, -100, 0.01, -0.01]
 /** Of so many topics, each may add, subtract or do nothing. More must all add. */
 const SOURCES_MAX = 4
-/** The sums of more inputs of unknown fate leave no gaps worth looking for. */
-const SUBSET_MAX = 12
+/** So many of the first and the last inputs are searched for their fields. */
+const SAMPLES = 12
 /** Of the smallest amount: what a column of floating-point numbers may be off by. */
 const TOLERANCE = 0.01
 const REQUESTS = 'the requests'
@@ -30,6 +31,8 @@ export interface Addend {
    * response, or a record in a dead-letter topic, which may have been added or not.
    */
   readonly state: 'due' | 'uncommitted' | 'unknown'
+  /** Its fate was unknown at the comparison before too. */
+  readonly isOverdue?: boolean
 }
 
 /** What a total adds up: `count` or a field, times a factor for each source. */
@@ -40,8 +43,10 @@ export interface Measure {
 
 /** How the change of a total compares with its inputs. */
 export type Balance =
-  /** `complete`: it has all of them. `committed`: it has just those that are committed. */
-  | { readonly type: 'complete' | 'committed' }
+  /** `complete`: it has all of them. `committed`: just those that are committed. `shown` are of unknown fate. */
+  | { readonly type: 'complete' | 'committed'; readonly shown: readonly Addend[] }
+  /** So many inputs are of unknown fate that those which it has may make up for one that it lacks. */
+  | { readonly type: 'ambiguous'; readonly unknown: number }
   /** `difference` is what it has beyond the nearest right value. `pending`: uncommitted inputs may explain that. */
   | { readonly type: 'doubled' | 'lost' | 'pending'; readonly difference: number }
 
@@ -58,6 +63,7 @@ export type TotalRow = {
 } & (
   | { readonly fate: 'delivered' }
   | ({ readonly fate: 'undecided' } & Unread)
+  | { readonly fate: 'undecided'; readonly cause: 'ambiguous'; readonly unknown: number }
   /** `uncommitted`: inputs may yet come. `rounding`: it is off by less than any input. */
   | {
       readonly fate: 'undecided'
@@ -156,22 +162,6 @@ export function withSetAside(
   return addends.map((each) => (aside.has(each) ? { ...each, state: 'unknown' } : each))
 }
 
-/** The inputs of unknown fate that make up this sum; undefined if there are too many to tell. */
-export function shownAmong(
-  measure: Measure,
-  unknown: readonly Addend[],
-  sum: number,
-): readonly Addend[] | undefined {
-  const amount = (addend: Addend): number => amountOf(measure, addend)
-  const [only, other] = new Set(unknown.map(amount))
-  if (other === undefined) return unknown.slice(0, only ? Math.round(sum / only) : undefined)
-  if (unknown.length > SUBSET_MAX) return undefined
-  const distance = (subset: readonly Addend[]): number => Math.abs(sumOf(subset.map(amount)) - sum)
-  return unknown
-    .reduce<Addend[][]>((all, each) => all.flatMap((it) => [it, [...it, each]]), [[]])
-    .reduce((best, each) => (distance(each) < distance(best) ? each : best))
-}
-
 /** Whether an application has yet to commit records that it, or another application, has written. */
 export function hasRelayedWork(wholes: readonly ApplicationEvidence[]): boolean {
   return wholes.some((each) =>
@@ -192,8 +182,8 @@ export function amountOf({ of, factors }: Measure, { source, text }: Addend): nu
 export function fieldsOf(addends: readonly Addend[]): string[] {
   const paths = new Set(
     addends
-      .slice(0, SUBSET_MAX)
-      .concat(addends.slice(-SUBSET_MAX))
+      .slice(0, SAMPLES)
+      .concat(addends.slice(-SAMPLES))
       .flatMap(({ text }) => pathsOf(text)),
   )
   return [
@@ -229,16 +219,12 @@ export function measureText({ of, factors }: Measure): string {
   return parts.join(' ')
 }
 
-/**
- * Compares the change of a total from the value `from` with the inputs since then. `shown` is what those of unknown
- * fate had added at an earlier comparison.
- */
+/** Compares the change of a total from the value `from` with the inputs since then. */
 export function balanceOf(
   measure: Measure,
   addends: readonly Addend[],
   change: number,
   from = 0,
-  shown = 0,
 ): Balance {
   const amounts = (state?: Addend['state']): number[] =>
     addends.flatMap((each) => ((state ?? each.state) === each.state ? amountOf(measure, each) : []))
@@ -247,35 +233,36 @@ export function balanceOf(
   const tolerance = TOLERANCE * smallest + 2 * Number.EPSILON * Math.abs(from)
   const beyond = change - sumOf(amounts('due'))
   const rest = beyond - sumOf(uncommitted)
-  if (isSubsetSum(unknown, rest, tolerance, shown)) return { type: 'complete' }
-  if (isSubsetSum(unknown, beyond, tolerance, shown)) return { type: 'committed' }
-  const outside = outsideOf([...uncommitted, ...unknown], beyond, shown)
-  const difference = outsideOf(unknown, rest, shown) || rest
+  for (const [type, sum] of [
+    ['complete', rest],
+    ['committed', beyond],
+  ] as const) {
+    const shown = shownAmong(measure, addends, sum, tolerance)
+    if (shown !== undefined) return { type, shown }
+  }
+  if ([rest, beyond].some((sum) => mayAddUpTo(unknown, sum, tolerance)))
+    return { type: 'ambiguous', unknown: unknown.length }
+  const outside = outsideOf([...uncommitted, ...unknown], beyond)
+  const difference = outsideOf(unknown, rest) || rest
   if (Math.abs(outside) <= tolerance && uncommitted.length > 0)
     return { type: 'pending', difference }
   return { type: difference * sumOf(amounts()) > 0 ? 'doubled' : 'lost', difference }
 }
 
-export function sumOf(amounts: readonly number[]): number {
-  return amounts.reduce((sum, each) => sum + each, 0)
-}
-
-/** How far a sum lies outside of all that some of these amounts could add up to, once they have added `shown`. */
-function outsideOf(amounts: readonly number[], sum: number, shown: number): number {
-  const low = sumOf([Math.max(0, shown), ...amounts.filter((it) => it < 0)])
-  const high = sumOf([Math.min(0, shown), ...amounts.filter((it) => it > 0)])
-  return sum - Math.min(high, Math.max(low, sum))
-}
-
-function isSubsetSum(
-  amounts: readonly number[],
+/** The inputs of unknown fate that make up this sum. Those that were missing before are seldom added later. */
+function shownAmong(
+  measure: Measure,
+  addends: readonly Addend[],
   sum: number,
   tolerance: number,
-  shown: number,
-): boolean {
-  if (amounts.length > SUBSET_MAX) return Math.abs(outsideOf(amounts, sum, shown)) <= tolerance
-  const sums = amounts.reduce((all, each) => all.flatMap((it) => [it, it + each]), [0])
-  return sums.some((each) => Math.abs(each - sum) <= tolerance)
+): readonly Addend[] | undefined {
+  const all = addends
+    .filter(({ state }) => state === 'unknown')
+    .map((addend) => ({ addend, amount: amountOf(measure, addend) }))
+    .filter(({ amount }) => amount !== 0)
+  const recent = all.filter(({ addend }) => !addend.isOverdue)
+  const choice = plainChoice(recent, sum, tolerance) ?? plainChoice(all, sum, tolerance)
+  return choice?.map(({ addend }) => addend)
 }
 
 /** Without the noise of floating-point sums. */

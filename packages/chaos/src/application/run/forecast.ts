@@ -2,7 +2,7 @@
 
 import { ERROR_STEPS, SURVIVABLE_ERRORS } from '../../faults/application/survivable-errors.ts'
 import type { TrialProgress } from '../facts/run-plan.ts'
-import { sumOf } from '../facts/totals.ts'
+import { sumOf } from '../facts/subset-sums.ts'
 import type { Battery } from './battery.ts'
 import type { ApplicationRunner } from './runner.ts'
 

@@ -11,8 +11,6 @@ import {
   type Measure,
   measuresOf,
   numberText,
-  shownAmong,
-  sumOf,
   type TotalHop,
   type TotalRow,
   withSetAside,
@@ -29,8 +27,6 @@ export const STEADY_MS = {
 export interface Known {
   readonly value: number
   readonly inputs: ReadonlySet<string>
-  /** What inputs of unknown fate have added beyond `value`, while there are too many to tell which. */
-  readonly shown?: number
 }
 
 /** A total between two comparisons. Dead letters before `knownMs` are accounted for. */
@@ -88,7 +84,7 @@ export function withReading(
   const { measure, known, rows } = account
   const { value, steadyMs, atMs } = reading
   const own = inputsSince(account, reading)
-  const balance = balanceOf(measure, own, value - known.value, known.value, known.shown)
+  const balance = balanceOf(measure, own, value - known.value, known.value)
   if (!isFinal && steadyMs < steadyMsFor(measure, balance, own, withinMs)) return undefined
   return {
     ...account,
@@ -105,7 +101,9 @@ function rowOf(
   balance: Balance,
   about: Pick<TotalRow, 'step' | 'application'>,
 ): TotalRow {
-  if (!('difference' in balance)) return { ...about, fate: 'delivered' }
+  if ('shown' in balance) return { ...about, fate: 'delivered' }
+  if (balance.type === 'ambiguous')
+    return { ...about, fate: 'undecided', cause: 'ambiguous', unknown: balance.unknown }
   const { difference } = balance
   if (balance.type === 'pending' || (balance.type === 'lost' && hasRelayedWork(wholes)))
     return { ...about, fate: 'undecided', cause: 'uncommitted', difference }
@@ -134,34 +132,35 @@ function inputsSince(
 ): Addend[] {
   const own = addends
     .filter(({ name }) => !known.inputs.has(name))
-    .map((each): Addend => (unknown.has(each.name) ? { ...each, state: 'unknown' } : each))
+    .map(
+      (each): Addend =>
+        unknown.has(each.name) ? { ...each, state: 'unknown', isOverdue: true } : each,
+    )
   return withSetAside(own, deadLettersOf(wholes, knownMs))
 }
 
 /** An input of unknown fate may still be on its way, as through an outbox, so it stays open for `withinMs`. */
 function knownAfter(
-  { measure, known, unknown: before }: TotalAccount,
+  { known, unknown: before }: TotalAccount,
   own: readonly Addend[],
   { value, atMs }: Reading,
   balance: Balance,
   withinMs: number,
 ): Pick<TotalAccount, 'known' | 'unknown'> {
-  const open = own.filter(({ state }) => state === 'unknown')
+  // An ambiguous total does not show whether it has the uncommitted inputs either.
+  const isOpen = ({ state }: Addend): boolean =>
+    state === 'unknown' || (state === 'uncommitted' && balance.type === 'ambiguous')
+  const open = own.filter(isOpen)
   const unknown = new Map([...open.map(({ name }) => [name, atMs] as const), ...before])
   const added = own.filter(
-    ({ state }) => state === 'due' || (state === 'uncommitted' && balance.type !== 'committed'),
+    ({ state }) =>
+      state === 'due' ||
+      (state === 'uncommitted' && !['committed', 'ambiguous'].includes(balance.type)),
   )
-  const sure = known.value + sumOf(added.map((each) => amountOf(measure, each)))
-  const shown = 'difference' in balance ? [] : shownAmong(measure, open, value - sure)
+  const shown = 'shown' in balance ? balance.shown : []
   const old = open.filter(({ name }) => atMs - (unknown.get(name) ?? 0) > withinMs)
-  const isTold = shown !== undefined || old.length === open.length
-  const closed = isTold ? [...added, ...(shown ?? []), ...old] : added
-  const inputs = new Set([...known.inputs, ...closed.map(({ name }) => name)])
-  if (isTold) return { unknown, known: { value, inputs } }
-  // What they have added stays in the total, and must not make up for an input that is lost later.
-  const isLasting = balance.type === 'complete' && hasOneSign(measure, own)
-  const least = isLasting ? value - sure : (known.shown ?? 0)
-  return { unknown, known: { value: sure, inputs, shown: least } }
+  const closed = [...added, ...shown, ...old].map(({ name }) => name)
+  return { unknown, known: { value, inputs: new Set([...known.inputs, ...closed]) } }
 }
 
 function hasOneSign(measure: Measure, addends: readonly Addend[]): boolean {
