@@ -21,6 +21,7 @@ export {
   databaseAddress,
   type FileAddress,
   type ServerAddress,
+  withoutPassword,
 } from './database/address.ts'
 export { type DatabaseFindings, findingsIn, whereLooked } from './database/findings.ts'
 export type { FoundStore } from './database/followed-tables.ts'

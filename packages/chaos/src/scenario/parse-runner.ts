@@ -179,12 +179,12 @@ export function variableAt(field: Field): string {
   return field.text()
 }
 
-/** Why `serviceAddress` refuses a text, without quoting it. */
-export function whyNoAddress(given: string): string {
-  return (
-    BYPASSES.find(([pattern]) => pattern.test(given))?.[1] ??
-    'must be host:port, a URL with a port, or a port; a file such as that of SQLite is no service'
-  )
+/** Why `serviceAddress` refuses a text, without quoting it. `otherwise` is for a text without a host and a port. */
+export function whyNoAddress(
+  given: string,
+  otherwise = 'must be host:port, a URL with a port, or a port; a file such as that of SQLite is no service',
+): string {
+  return BYPASSES.find(([pattern]) => pattern.test(given))?.[1] ?? otherwise
 }
 
 /** Where a service listens, and the same text with a proxy on this machine in its place. */

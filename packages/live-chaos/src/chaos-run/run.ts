@@ -102,6 +102,7 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
 async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<ApplicationReport> {
   const { scenario: written, compile } = options
   const listed = givenDatabases(livePlan(written, compile), options.env)
+  for (const { address } of listed) secrets.addDatabase(address)
   const proxies = listed.flatMap(({ service }) => service ?? [])
   const services = proxies[0] && { services: [...(written.services ?? []), ...proxies] }
   const { scenario, plan, policy, isBattery, restarts } = setUpRun({

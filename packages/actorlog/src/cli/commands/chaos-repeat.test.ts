@@ -21,6 +21,19 @@ t.test('the options take the place of those that were given', async (t) => {
   t.equal(repeated(['--quick', 'a.yaml'], ['--quick']), '--quick a.yaml')
 })
 
+t.test('the password of a database is masked in every form that the option takes', async (t) => {
+  for (const given of [
+    'DATABASE_URL=postgres://me@srv:hunter2@localhost/db',
+    '5432=postgres://me:$unter2@localhost/db',
+    'postgres://me:hun ter2@localhost/db',
+    'postgres://me:%24unter2@localhost/db',
+    'me:$unter2@tcp(localhost)/db',
+    'Host=localhost;Password=hun ter2;Database=db',
+    "host=localhost password='$un ter2' dbname=db",
+  ])
+    t.match(repeated(['--database', given], []), /^(?!.*ter2).*PASSWORD.*db/, given)
+})
+
 t.test('a secret becomes its variable, or is masked', async (t) => {
   for (const [given, shown] of [
     [`psql ${url} -c q`, `psql \${DB} -c q`],

@@ -1,8 +1,14 @@
 // The command that repeats a finding of `chaos run`.
 
-import { SECRET_LENGTH_MIN, SECRET_NAME, withoutSecrets } from '@actorlog/chaos/application'
+import {
+  SECRET_LENGTH_MIN,
+  SECRET_NAME,
+  withoutPassword,
+  withoutSecrets,
+} from '@actorlog/chaos/application'
 import { shellWord } from '../../library/text/printable.ts'
 import type { Io } from '../io.ts'
+import { databaseOf } from '../sim/service-options.ts'
 
 /** The user's words with these options in the place of its own and its `--step`, and without passwords. */
 export function repeatCommand(
@@ -37,7 +43,11 @@ export function repeatCommand(
 function withVariableName(word: string, env: Io['env']): string {
   const value = word.replace(/^--database=/, '')
   const name = Object.keys(env).find((each) => env[each] === value)
-  return name && withoutSecrets(value) !== value ? word.slice(0, -value.length) + name : word
+  const { address = '' } = databaseOf(value)
+  const masked = withoutSecrets(
+    value.slice(0, value.length - address.length) + withoutPassword(address),
+  )
+  return masked === value ? word : word.slice(0, -value.length) + (name ?? masked)
 }
 
 /** The user's shell may have filled in a secret, which the shell of the command can do as well. */

@@ -72,7 +72,7 @@ export function withServiceFlags(scenario: Scenario, flags: ServiceFlags): Scena
 }
 
 /** `VARIABLE`, an address, `VARIABLE=ADDRESS` or `PORT=ADDRESS`. */
-function databaseOf(word: string): NonNullable<Scenario['databases']>[number] {
+export function databaseOf(word: string): NonNullable<Scenario['databases']>[number] {
   if (/^[A-Za-z_]\w*$/.test(word)) return { env: word }
   const [, port, fixed = ''] = FIXED.exec(word) ?? []
   if (port !== undefined) return { listen: Number(port), address: fixed }

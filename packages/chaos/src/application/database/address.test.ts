@@ -28,6 +28,9 @@ t.test('the address of a server is read in the forms of various drivers', async 
     ['jdbc:mariadb://db:3306/shop?user=app&password=p%40ss', mysql],
     ['app:p@ss@tcp(db:3306)/shop?parseTime=true&tls=skip-verify', { ...mysql, tls: 'always' }],
     ['mysql://app:p@ss@tcp(db)/shop', mysql],
+    ['mysql://localhost/shop?socketPath=/tmp/my.sock', { host: '/tmp/my.sock' }],
+    ['mysql://db/shop?ssl={"rejectUnauthorized":true}', { tls: 'verified' }],
+    ['mysql://db/shop?ssl={"rejectUnauthorized":false}', { tls: 'always' }],
     ['app:p@ss@/shop', { ...mysql, host: 'localhost' }],
     ['Server=db;Port=3306;Database=shop;Uid=app;Pwd=p@ss', mysql],
   ]
@@ -37,6 +40,8 @@ t.test('the address of a server is read in the forms of various drivers', async 
   }
   const spring = { SPRING_DATASOURCE_USERNAME: 'app', SPRING_DATASOURCE_PASSWORD: 'p@ss' }
   t.match(databaseAddress('jdbc:mysql://db/shop', spring, 'SPRING_DATASOURCE_URL'), mysql)
+  const unrelated = { USER: 'root', PASSWORD: 'other', PGUSER: 'app', PGPASSWORD: 'p@ss' }
+  t.match(databaseAddress('postgres://db/shop', unrelated), postgres)
 })
 
 t.test('a file of SQLite is found by each meaning of its URL', async (t) => {

@@ -45,7 +45,8 @@ const KEYWORD = /(\w+)\s*=\s*(?:'((?:\\.|[^'\\])*)'|(\S*))/g
 const TLS_MODES: readonly (readonly [RegExp, ServerAddress['tls']])[] = [
   [/^(disabled?|false|0|none)$/i, 'never'],
   [/^(allow|prefer(red)?|)$/i, 'if-needed'],
-  [/^verify/i, 'verified'],
+  // The driver mysql2 takes the options of `tls.connect` as JSON, and checks the certificate unless they forbid it.
+  [/^verify|^\{(?!.*"rejectUnauthorized"\s*:\s*false)/i, 'verified'],
 ]
 const FORMS =
   'is no address of a database; write postgres://user@host:5432/name, mysql://user@host:3306/name, or the path of a file of SQLite, such as ./shop.db'
@@ -67,12 +68,15 @@ export function databaseAddress(
   if (typeof parts === 'string') return parts
   const { dialect, settings } = parts
   const beside = (...ends: string[]): string | undefined =>
-    ends.map((end) => variables[variable.replace(/(URL|URI|DSN)?$/, end)]).find(Boolean)
+    variable === ''
+      ? undefined
+      : ends.map((end) => variables[variable.replace(/(URL|URI|DSN)?$/, end)]).find(Boolean)
   const usual = (name: string): string | undefined =>
     dialect === 'postgres' ? variables[`PG${name}`] : undefined
   const setting = (...names: string[]): string | undefined =>
     names.map((name) => settings.get(name)).find(Boolean)
-  const host = setting('unixsocket', 'socket', 'host', 'server') ?? usual('HOST') ?? 'localhost'
+  const host =
+    setting('unixsocket', 'socket', 'socketpath', 'host', 'server') ?? usual('HOST') ?? 'localhost'
   const port = Number(setting('port') ?? usual('PORT') ?? USUAL_PORTS[dialect])
   const database = setting('dbname', 'database') ?? usual('DATABASE')
   if (host.includes(',')) return 'lists several hosts; give one'
@@ -95,6 +99,23 @@ export function databaseAddress(
     tls: TLS_MODES.find(([pattern]) => pattern.test(mode))?.[1] ?? 'always',
     tlsFiles: Object.fromEntries(tlsFiles.filter(([, file]) => file)),
   }
+}
+
+/**
+ * The text with `PASSWORD` in the place of its password. actorlog takes an address as it is, so a password may have a
+ * space, or begin with `$`, which in a command would be a variable.
+ */
+export function withoutPassword(text: string): string {
+  const address = databaseAddress(text)
+  if (typeof address === 'string' || address.dialect === 'sqlite') return text
+  const { password } = address
+  if (password === undefined) return text
+  const [, encoded = password] = /\/\/[^:/?]*:([^/?]*)@/.exec(text) ?? []
+  return text
+    .replace(`:${encoded}@`, ':PASSWORD@')
+    .replace(/((?:password|pwd)\s*=\s*'?)(.*)/is, (whole, before: string, rest: string) =>
+      rest.startsWith(password) ? `${before}PASSWORD${rest.slice(password.length)}` : whole,
+    )
 }
 
 /** `the PostgreSQL database shop at localhost:5432`. */

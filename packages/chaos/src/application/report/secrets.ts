@@ -1,8 +1,10 @@
 // Keeps passwords and tokens out of what a report repeats of the user's input, since reports end up in CI logs.
 
+import type { DatabaseAddress } from '../database/address.ts'
+
 const SECRETS = [
   // In a URL, and in the address of Go's MySQL driver.
-  /(:\/\/[^\s:/@]*:)[^\s$][^\s/]*(?=@)/g,
+  /(:\/\/[^\s:/]*:)[^\s$][^\s/]*(?=@)/g,
   /(\w:)[^\s$/]\S*(?=@(?:tcp|unix)?\(|@\/)/g,
   /((?:password|passwd|pwd|secret|token|_auth|api[_-]?key)=')[^$'][^']*(?=')/gi,
   /((?:password|passwd|pwd|secret|token|_auth|api[_-]?key)=")[^$"][^"]*(?=")/gi,
@@ -44,7 +46,7 @@ export class Secrets {
     // SSH_AUTH_SOCK and GIT_AUTHOR_NAME hold none.
     if (SECRET_NAME.test(name) && !value.startsWith('/') && !/author(?!iz)/i.test(name))
       for (const each of [value, value.replace(/^(Bearer|Basic) /i, '')]) this.#values.add(each)
-    for (const [, login = ''] of value.matchAll(/:\/\/([^\s:/@]*:[^\s$][^\s/]*)@/g))
+    for (const [, login = ''] of value.matchAll(/:\/\/([^\s:/]*:[^\s$][^\s/]*)@/g))
       this.#logins.add(login)
     for (const pattern of SECRETS)
       for (const [whole, before = ''] of value.matchAll(pattern)) {
@@ -53,6 +55,13 @@ export class Secrets {
         if (withoutSecrets(value).includes(secret)) continue
         this.#values.add(secret).add(new URLSearchParams(`s=${secret}`).get('s') ?? secret)
       }
+  }
+
+  /** Learns the password of a database, unless the rest of the address would tell it. */
+  addDatabase(address: DatabaseAddress): void {
+    if (address.dialect === 'sqlite' || address.password === undefined) return
+    const { password, user, database, dialect } = address
+    if (![user, database, dialect].some((it) => it?.includes(password))) this.#values.add(password)
   }
 
   /** A password that is also the name of a topic or group would be told by hiding each such name. */

@@ -49,7 +49,7 @@ export function givenDatabases(plan: Parts, env: Environment): readonly GivenDat
       return {
         name,
         address,
-        whyNoProxy: `its address ${whyNoAddress(text).replace(/;? a file .*/, '')}`,
+        whyNoProxy: `its address ${whyNoAddress(text, 'must be host:port, or a URL with a port')}`,
       }
     if (holder === undefined && each.listen === undefined) {
       const whyNoProxy = `no variable holds its address; if one holds its port, add --service with that variable`
