@@ -58,11 +58,15 @@ t.test('a topic without the ids of the input is not followed', async (t) => {
       work.send('out')
       work.send('metrics', 'rate', '1')
       work.send('out.dlq', 'x', 'y')
+      work.send('payment-failed', 'x', 'y')
+      if (work.n === 3) work.fault('kill')
+      if (work.n > 4) work.send('errors', 'x', 'y')
       return void work.commit()
     }),
   )
   t.same(unfollowedOf(evidence.plan, [{ name: undefined, evidence, called: [] }]), [
     { output: 'topic metrics', reason: 'it got the ids of few or none of the inputs' },
+    { output: 'topic payment-failed', reason: 'it got the ids of few or none of the inputs' },
   ])
   t.same(foreseenDoubts(evidence), [])
 })

@@ -3,9 +3,11 @@
 import type { ServicePlan } from '../../plan/application.ts'
 import { isReceiver } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
+import type { Send } from '../tap/sends.ts'
 import { outputTopics } from './backlog.ts'
 import { deliveriesOf, isDeadLetter } from './compare.ts'
 import type { ApplicationEvidence } from './evidence.ts'
+import { firstFaultMs } from './exposure.ts'
 import { isInternalTopic, isRetryTopic } from './infer.ts'
 import type { Unfollowed } from './run-plan.ts'
 
@@ -17,10 +19,17 @@ export interface SeenApplication {
   readonly called: readonly string[]
 }
 
-/** The topics that an application writes, without those of its framework, its retries and its dead letters. */
+/**
+ * The topics that an application writes, without those of its framework, its retries and its dead letters. A name such
+ * as `payment-failed` may be that of an ordinary output, so it means dead letters only if a fault came before its use.
+ */
 export function writtenTopics({ history }: ApplicationEvidence): string[] {
-  return [...new Set(history.sends.all.map(({ topic }) => topic))].filter(
-    (topic) => !isInternalTopic(topic) && !isRetryTopic(topic) && !isDeadLetter(topic),
+  const faultMs = firstFaultMs(history)
+  const topicsOf = (sends: readonly Send[]): Set<string> => new Set(sends.map(({ topic }) => topic))
+  const early = topicsOf(history.sends.all.filter(({ atMs }) => atMs < faultMs))
+  return [...topicsOf(history.sends.all)].filter(
+    (topic) =>
+      !isInternalTopic(topic) && !isRetryTopic(topic) && (early.has(topic) || !isDeadLetter(topic)),
   )
 }
 
