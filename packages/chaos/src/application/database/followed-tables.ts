@@ -63,7 +63,7 @@ export function followedTables(
     )
   const sourceOf = (each: Candidate): IdSource => {
     const { table, cursor } = each.survey
-    const isLoose = isQueue(table) || (isLog(table) && isCovered(each))
+    const isLoose = isLog(table) && isCovered(each)
     const count = isLoose ? ({ type: 'at-least-one' } as const) : rowCountOf(each)
     return { table, cursor, place: each.traces[0].place, count }
   }

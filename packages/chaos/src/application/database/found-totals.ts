@@ -32,14 +32,21 @@ export function isSummable({ name, type, isGenerated }: Column): boolean {
 }
 
 /**
+ * How a table is followed by its ids. With `varying-rows`, the inputs have different numbers of rows, so the ids alone
+ * cannot show that an input lacks some of its rows.
+ */
+export type Following = 'none' | 'same-rows' | 'varying-rows'
+
+/**
  * The totals of one table. `inputs` has, for each start, the inputs since then. In a table whose ids are followed, a
  * count says nothing new, and a number that every row has by chance would be taken for one.
  */
 export function totalsOf(
   { table, sums, startSums }: TableSurvey,
   inputs: readonly (readonly Addend[])[],
-  isFollowed: boolean,
+  following: Following,
 ): FoundTotal[] {
+  const isFollowed = following !== 'none'
   if (sums === undefined || isAuxiliary(table) || BOOKKEEPING.test(wordsOf(table.name))) return []
   const totalOf = (column: string | undefined): FoundTotal[] => {
     const valueIn = (each: Sums): number =>
@@ -49,7 +56,7 @@ export function totalsOf(
       const own = inputs[at] ?? []
       if (start === undefined || start === value || own.length < INPUTS_MIN) return []
       if (Math.abs(value) > Number.MAX_SAFE_INTEGER) return []
-      return measuresOf(own, column === undefined ? 'count' : undefined).filter(
+      return measuresOf(own, column === undefined && !isFollowed ? 'count' : undefined).filter(
         (each) =>
           balanceOf(each, own, value - start, value).type === 'complete' &&
           (!isFollowed || isCopied(each, own, column ?? '')),
@@ -70,7 +77,8 @@ export function totalsOf(
     }))
   }
   const ofColumns = [...sums.columns.keys()].flatMap(totalOf)
-  if (isFollowed) return ofColumns.slice(0, 1)
+  const ofRows = following === 'varying-rows' ? totalOf(undefined) : []
+  if (isFollowed) return [...ofRows, ...ofColumns].slice(0, 1)
   return ofColumns.length > 0 ? ofColumns : totalOf(undefined)
 }
 

@@ -94,7 +94,7 @@ function idExpression({ table: { dialect }, place }: IdSource): string {
   const text = textExpression(dialect, column)
   switch (place.form) {
     case 'plain':
-      return column.type === 'bytes' ? text : quoted(dialect, column.name)
+      return column.type === 'bytes' || column.isPadded ? text : quoted(dialect, column.name)
     case 'within':
       return cellExpression(dialect, column)
     case 'json':

@@ -9,6 +9,8 @@ export interface Column {
   readonly type: 'text' | 'json' | 'number' | 'bytes' | 'time'
   /** The database fills it with a counter or with the time. */
   readonly isGenerated: boolean
+  /** PostgreSQL fills a value of `char(n)` up with spaces. A cast removes them. */
+  readonly isPadded?: boolean
 }
 
 /** A table, as the catalogue describes it. */
@@ -57,6 +59,8 @@ export interface TableSurvey {
 /** One look into the databases of a run. */
 export interface Survey {
   readonly tables: readonly TableSurvey[]
+  /** How many further tables there are, beyond the limits of a search. */
+  readonly omitted: number
   /** Where it has looked: `the PostgreSQL database shop at localhost:5432`. */
   readonly places: readonly string[]
   /** What it has left out, as sentences. */

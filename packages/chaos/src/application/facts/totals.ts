@@ -178,7 +178,7 @@ export function amountOf({ of, factors }: Measure, { source, text }: Addend): nu
   return (factors.get(source) ?? 0) * (of === 'count' ? 1 : Number(fieldOf(text, of)) || 0)
 }
 
-/** `count`, and the fields that hold numbers. */
+/** `count`, the fields that hold numbers, and the lengths of lists, such as `value.items.length`. */
 export function fieldsOf(addends: readonly Addend[]): string[] {
   const paths = new Set(
     addends
@@ -189,6 +189,9 @@ export function fieldsOf(addends: readonly Addend[]): string[] {
   return [
     'count',
     ...[...paths].filter((it) => addends.some(({ text }) => Number(fieldOf(text, it)))),
+    ...new Set(
+      [...paths].flatMap((it) => /^(.+?)\.0(\.|$)/.exec(it)?.[1]?.concat('.length') ?? []),
+    ),
   ]
 }
 

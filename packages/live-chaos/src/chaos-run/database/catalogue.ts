@@ -53,7 +53,9 @@ export async function tablesOf(dialect: Dialect, query: Query): Promise<Table[]>
     }
     tables.set(key, own)
     const type = typeOf(dialect, typeName?.toLowerCase() ?? '')
-    if (type) own.columns.push({ name: name ?? '', type, isGenerated: isGenerated === '1' })
+    const padded = dialect === 'postgres' && typeName === 'character' && { isPadded: true }
+    if (type)
+      own.columns.push({ name: name ?? '', type, isGenerated: isGenerated === '1', ...padded })
   }
   return [...tables.values()].filter(({ columns }) => columns.length > 0)
 }

@@ -22,7 +22,7 @@ import { messageOf } from '../run-context.ts'
 import { shellWord } from '../shell-word.ts'
 import { Database } from './database.ts'
 import type { GivenDatabase } from './given-databases.ts'
-import { Surveyor } from './surveyor.ts'
+import { type Depth, Surveyor } from './surveyor.ts'
 
 /** As many as a command may print. */
 const IDS_MAX = 1_000_000
@@ -121,17 +121,12 @@ export class RunDatabases {
   ): Promise<FoundStores | undefined> {
     try {
       const given = givenBy(wholes, this.#before)
+      const isDecided = (survey: Survey): boolean => this.#isSteady(findingsIn(survey, given))
+      if (!isLast && !isDecided(await this.#survey('quick'))) return undefined
       const survey = await this.#survey()
+      if (!isLast && !isDecided(survey)) return undefined
       const findings = findingsIn(survey, given)
-      const { stores, totals, unfollowed, isComplete } = findings
-      const state = JSON.stringify([
-        [...stores, ...totals].map(({ query }) => query),
-        unfollowed.map(({ output }) => output),
-        isComplete,
-      ])
-      if (state !== this.#steady.state) this.#steady = { state, sinceMs: this.#now() }
-      if (!isLast && !(isComplete && this.#now() - this.#steady.sinceMs >= STEADY_MS))
-        return undefined
+      const { stores, totals } = findings
       if (stores.length + totals.length === 0)
         return { stores: [], totals: [], unjudgeable: whereLooked(survey, findings) }
       // The first request may have come before the first look into a table that a migration has just changed.
@@ -169,9 +164,21 @@ export class RunDatabases {
     }
   }
 
-  async #survey(): Promise<Survey> {
-    const all = await Promise.all(this.#surveyors.map((each) => each.survey()))
+  /** Notes the findings of a look. True if every input has shown, and the findings have long been the same. */
+  #isSteady({ stores, totals, unfollowed, isComplete }: DatabaseFindings): boolean {
+    const state = JSON.stringify([
+      [...stores, ...totals].map(({ query }) => query),
+      unfollowed.map(({ output }) => output),
+      isComplete,
+    ])
+    if (state !== this.#steady.state) this.#steady = { state, sinceMs: this.#now() }
+    return isComplete && this.#now() - this.#steady.sinceMs >= STEADY_MS
+  }
+
+  async #survey(depth?: Depth): Promise<Survey> {
+    const all = await Promise.all(this.#surveyors.map((each) => each.survey(depth)))
     return {
+      omitted: all.reduce((sum, { omitted }) => sum + omitted, 0),
       tables: all.flatMap(({ tables }) => tables),
       places: all.flatMap(({ places }) => places),
       skipped: all.flatMap(({ skipped }) => skipped),

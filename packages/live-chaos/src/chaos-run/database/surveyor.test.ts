@@ -80,6 +80,72 @@ t.test('of a large database a part is read, and the rest is named', async (t) =>
     /^table b: it is too large to be searched/,
     /^1 of 3 tables were not searched, from c on/,
   ])
+  t.strictSame(
+    findingsIn(survey, given).unfollowed.map(({ output }) => output),
+    ['table b', '1 further table'],
+  )
+})
+
+t.test('a table that is filled after the first look is bounded too', async (t) => {
+  const { database, write } = setUp(t)
+  const surveyor = new Surveyor(database, undefined, { ...LIMITS, characters: 500 })
+  await write(['create table a (ref text)'])
+  await surveyor.markStart()
+  await write([filled('a'), filled('a'), filled('a')])
+  t.match((await surveyor.survey()).tables, [{ rows: [], skipped: /more text than the limit/ }])
+})
+
+t.test('an update of text is found in a table with thousands of rows', async (t) => {
+  const { database, write } = setUp(t)
+  const surveyor = new Surveyor(database)
+  await write([
+    'create table seats (id integer primary key, ref text)',
+    ...Array(30).fill(filled('seats')),
+  ])
+  await surveyor.markStart()
+  const book = (id: string, at: number) => `update seats set ref = '${id}' where id = ${at + 1}`
+  await write(IDS.map(book).slice(0, 3))
+  t.equal((await surveyor.survey()).tables[0]?.rows.length, 3)
+  await write(IDS.map(book))
+  t.match(findingsIn(await surveyor.survey('quick'), given).stores, [
+    { name: 'table seats (ref)', rule: '1 row for each input' },
+  ])
+})
+
+t.test('the only table with the ids is checked, also if it is named like a queue', async (t) => {
+  const { database, write } = setUp(t)
+  const surveyor = new Surveyor(database)
+  await write(['create table print_jobs (ref text)'])
+  await surveyor.markStart()
+  await write(inserts('print_jobs'))
+  t.match(findingsIn(await surveyor.survey(), given).stores, [{ rule: '1 row for each input' }])
+})
+
+t.test('a varying number of rows is checked as a total, or named as not followed', async (t) => {
+  const { database, write } = setUp(t)
+  const surveyor = new Surveyor(database)
+  await write(['lines', 'notes'].map((table) => `create table ${table} (ref text)`))
+  await surveyor.markStart()
+  const itemsOf = (at: number) => ['a', 'b', 'c'].slice(at % 2)
+  await write([
+    ...IDS.flatMap((id, at) => itemsOf(at).flatMap(() => inserts('lines', [id]))),
+    ...inserts('notes', [...IDS, ...IDS.slice(5)]),
+  ])
+  const orders = texts.map((it, at) => ({ ...it, value: JSON.stringify({ items: itemsOf(at) }) }))
+  const addends = orders.map(
+    (text) => ({ name: text.key, source: 'orders', text, state: 'due' }) as const,
+  )
+  const { totals, unfollowed } = findingsIn(await surveyor.survey(), {
+    inputs: [{ name: 'orders', texts: orders }],
+    addends: [addends],
+  })
+  t.match(totals, [
+    {
+      query: 'select count(*) from "lines"',
+      rule: 'grows by the sum of value.items.length of orders',
+    },
+  ])
+  t.match(unfollowed, [{ output: 'the number of rows for each input in table notes' }])
 })
 
 t.test('tables that share the inputs are one store', async (t) => {

@@ -38,10 +38,16 @@ export const LIMITS: Limits = {
   ...{ tables: 500, columns: 100, rows: 50_000, characters: 50_000_000 },
   ...{ summedRows: 1_000_000, ms: 20_000 },
 }
-/** A larger table is read again only when its count or one of its sums has changed. */
+/** A quick look skips a larger table, as long as that has never changed and its count and its sums are the same. */
 const SMALL_ROWS = 1_000
+/** The size of a table's text is measured again when it has got so many more rows. */
+const GROWTH_ROWS = 100
 const NO_SUMS: Sums = { rows: 0, columns: new Map() }
+const NO_SIZE: Known['size'] = { rows: 0, characters: 0 }
 const CREATION_TIME = /creat|insert/i
+
+/** `quick` may miss an update of text, so it only tells when a `whole` look is worth its cost. */
+export type Depth = 'quick' | 'whole'
 
 /** What is read of a table, which its size at the first look has decided. */
 interface Scope {
@@ -64,6 +70,8 @@ interface Known {
   /** One for each start. */
   readonly starts: Look[]
   last: Look
+  /** The text that is read of it, when that was last measured. */
+  size: { readonly rows: number; readonly characters: number }
   /** Every row that has been new in some look. */
   readonly seen: Set<string>
 }
@@ -75,7 +83,6 @@ export class Surveyor {
   readonly #limits: Limits
   readonly #known = new Map<string, Known>()
   #starts = 0
-  #characters = 0
 
   /** `label` is the name of the database, if the run has several. */
   constructor(database: Database, label?: string, limits: Limits = LIMITS) {
@@ -99,7 +106,7 @@ export class Surveyor {
   }
 
   /** Rejects if the catalogue cannot be read. */
-  survey(): Promise<Survey> {
+  survey(depth: Depth = 'whole'): Promise<Survey> {
     const { address } = this.database
     const limits = this.#limits
     return this.database.read(async (query) => {
@@ -111,7 +118,7 @@ export class Surveyor {
         if (performance.now() > endMs) break
         const columns = listed.columns.slice(0, limits.columns)
         const table = { ...listed, columns, ...(this.#label && { database: this.#label }) }
-        const known = await this.#looked(query, table)
+        const known = await this.#looked(query, table, depth)
         tables.push(surveyOf(known))
         const notes = [
           ...notesOf(known.scope, limits),
@@ -126,12 +133,17 @@ export class Surveyor {
         skipped.push(
           `${all.length - tables.length} of ${all.length} tables were not searched, from ${tableName(next)} on: the limits are ${limits.tables} tables and ${limits.ms / 1000} s`,
         )
-      return { tables, places: [addressText(address)], skipped }
+      return {
+        tables,
+        omitted: all.length - tables.length,
+        places: [addressText(address)],
+        skipped,
+      }
     })
   }
 
   /** A table whose columns have changed, as by a migration, is a new one whose rows are all old. */
-  async #looked(query: Query, table: Table): Promise<Known> {
+  async #looked(query: Query, table: Table, depth: Depth): Promise<Known> {
     const key = JSON.stringify([table.schema, table.name])
     const before = this.#known.get(key)
     const isSame = JSON.stringify(before?.table) === JSON.stringify(table)
@@ -139,11 +151,18 @@ export class Surveyor {
     const known: Known =
       before && isSame
         ? before
-        : { table, scope: { isSummed: true }, starts: [], last: empty, seen: new Set() }
+        : {
+            table,
+            scope: { isSummed: true },
+            starts: [],
+            last: empty,
+            size: NO_SIZE,
+            seen: new Set(),
+          }
     this.#known.set(key, known)
     try {
-      if (!isSame) known.scope = await this.#scopeOf(query, table)
-      known.last = await this.#look(query, known)
+      if (!isSame) known.scope = await this.#scopeOf(query, known)
+      known.last = await this.#look(query, known, depth)
     } catch (error) {
       // A table that is being made or dropped is tried again. One that was too slow or is forbidden is not.
       const stillExists = await tablesOf(table.dialect, query).then((all) =>
@@ -158,8 +177,9 @@ export class Surveyor {
     return known
   }
 
-  async #scopeOf(query: Query, table: Table): Promise<Scope> {
-    const { rows: rowsMax, summedRows, characters } = this.#limits
+  async #scopeOf(query: Query, known: Known): Promise<Scope> {
+    const { rows: rowsMax, summedRows } = this.#limits
+    const { table } = known
     const { dialect, columns } = table
     const from = fromClause(table)
     const first = async (sql: string): Promise<string> => (await query(sql))[0]?.[0] ?? '0'
@@ -168,15 +188,7 @@ export class Surveyor {
     )
     const isSummed = rows <= summedRows
     if (rows === 0) return { isSummed }
-    if (rows <= rowsMax) {
-      const lengths = columns.map((it) => `coalesce(length(${cellExpression(dialect, it)}), 0)`)
-      const size = Number(await first(`select sum(${lengths.join(' + ')}) ${from}`))
-      // Many small tables must fit beside a few large ones.
-      if (size <= Math.max(characters - this.#characters, characters / this.#limits.tables)) {
-        this.#characters += size
-        return { isSummed }
-      }
-    }
+    if (rows <= rowsMax && (await this.#fits(query, known))) return { isSummed }
     const column =
       columns.find((it) => it.isGenerated && it.type === 'number') ??
       (dialect === 'sqlite' ? { name: 'rowid' } : undefined) ??
@@ -188,10 +200,36 @@ export class Surveyor {
     return { isSummed, cursor: { column: column.name, from: last } }
   }
 
-  async #look(query: Query, { table, scope, last }: Known): Promise<Look> {
+  /** Measures the text that a look at the table would read, and reserves room for that text if there is room. */
+  async #fits(query: Query, known: Known): Promise<boolean> {
+    const { table, scope } = known
+    const lengths = table.columns.map(
+      (it) => `coalesce(length(${cellExpression(table.dialect, it)}), 0)`,
+    )
+    const [[rows, characters] = []] = await query(
+      `select count(*), sum(${lengths.join(' + ')}) ${fromClause(table, scope.cursor)}`,
+    )
+    const size = { rows: Number(rows), characters: Number(characters) }
+    const others = [...this.#known.values()].filter((each) => each !== known)
+    const used = others.reduce((sum, each) => sum + each.size.characters, 0)
+    const { characters: all, tables } = this.#limits
+    // Many small tables must fit beside a few large ones.
+    const fits = size.characters <= Math.max(all - used, all / tables)
+    known.size = fits ? size : NO_SIZE
+    return fits
+  }
+
+  async #look(query: Query, known: Known, depth: Depth): Promise<Look> {
+    const { table, scope, last, seen, size } = known
     const sums = scope.isSummed ? await sumsOf(query, table) : undefined
-    const isLarge = last.rows.size > SMALL_ROWS && sums !== undefined
-    if (scope.skipped || (isLarge && isSameSums(sums, last.sums))) return { rows: last.rows, sums }
+    const isQuiet = last.rows.size > SMALL_ROWS && seen.size === 0 && sums !== undefined
+    if (scope.skipped || (depth === 'quick' && isQuiet && isSameSums(sums, last.sums)))
+      return { rows: last.rows, sums }
+    const mayHaveGrown = scope.cursor || (sums?.rows ?? 0) > size.rows + GROWTH_ROWS
+    if (mayHaveGrown && !(await this.#fits(query, known)))
+      throw new Error(
+        `its new rows have more text than the limit of ${this.#limits.characters} characters leaves room for`,
+      )
     const cells = table.columns.map((column) => cellExpression(table.dialect, column))
     const limit = 2 * this.#limits.rows
     const read = await query(
