@@ -17,7 +17,8 @@ interface Followed {
 export class LogReader implements LogSource {
   readonly logs: FinalLogs
   readonly #context: RunContext
-  readonly #topics = new Map<string, Followed>()
+  /** Reads may overlap, so a topic is entered before its consumer exists. A second consumer would double its records. */
+  readonly #topics = new Map<string, Promise<Followed>>()
   readonly #stores: Stores
 
   constructor(context: RunContext, stores: Stores) {
@@ -36,7 +37,7 @@ export class LogReader implements LogSource {
     const isolation = isFinal ? 'read_uncommitted' : 'read_committed'
     for (const topic of topics) {
       if (!existing.has(topic)) continue
-      const { consumer, logs } = this.#topics.get(topic) ?? (await this.#follow(topic))
+      const { consumer, logs } = await this.#followed(topic)
       const places = logs.map(({ partition }) => ({ topic, partition }))
       const ends = await cluster.admin.listOffsets(places, 'latest', {
         isolation,
@@ -61,7 +62,19 @@ export class LogReader implements LogSource {
   }
 
   async close(): Promise<void> {
-    await Promise.all([...this.#topics.values()].map(({ consumer }) => consumer.close()))
+    const all = await Promise.allSettled(this.#topics.values())
+    await Promise.all(all.map((each) => each.status === 'fulfilled' && each.value.consumer.close()))
+  }
+
+  #followed(topic: string): Promise<Followed> {
+    const followed =
+      this.#topics.get(topic) ??
+      this.#follow(topic).catch((error: unknown) => {
+        this.#topics.delete(topic)
+        throw error
+      })
+    this.#topics.set(topic, followed)
+    return followed
   }
 
   async #follow(topic: string): Promise<Followed> {
@@ -102,8 +115,6 @@ export class LogReader implements LogSource {
     copy().catch((error: unknown) => {
       if (!signal.aborted) warn(`cannot read ${topic}: ${messageOf(error)}`)
     })
-    const followed = { consumer, logs }
-    this.#topics.set(topic, followed)
-    return followed
+    return { consumer, logs }
   }
 }
