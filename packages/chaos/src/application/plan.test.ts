@@ -27,7 +27,7 @@ t.test('a pass needs every row settled and no trial open, whatever the checks sa
   }
   const verdict = (grounds: Partial<Grounds>) => verdictOf({ ...none, ...grounds }).verdict
   const rows = (...rows: Grounds['ledger']['rows']) => ({ ledger: { rows, totals: [] } })
-  const accepted = [{ severity: 'note', isAccepted: true }] as const
+  const accepted = [{ check: 'duplicated-by-retry', severity: 'note', isAccepted: true }] as const
   const about = { step: undefined, application: undefined }
   const total = {
     ...{ name: 'the total', measure: { of: 'count', factors: new Map() }, unknown: new Map() },
@@ -36,6 +36,9 @@ t.test('a pass needs every row settled and no trial open, whatever the checks sa
   t.equal(verdict(rows({ fate: 'delivered' }, { fate: 'set-aside' })), 'passed')
   t.equal(verdict(rows({ fate: 'doubled' })), 'inconclusive')
   t.equal(verdict({ ...rows({ fate: 'doubled' }), findings: accepted }), 'passed')
+  const lost = rows({ fate: 'lost', cause: 'requests', isCertain: false })
+  t.equal(verdict({ ...lost, findings: accepted }), 'inconclusive')
+  t.equal(verdict({ ...lost, findings: [{ ...accepted[0], check: 'output-missing' }] }), 'passed')
   t.equal(
     verdict({ ...rows({ fate: 'pending', cause: 'in-time' }), findings: accepted }),
     'inconclusive',
@@ -46,7 +49,11 @@ t.test('a pass needs every row settled and no trial open, whatever the checks sa
     'inconclusive',
   )
   t.equal(
-    verdict({ findings: [{ severity: 'violation' }], doubts: ['x'], isPlanOnly: true }),
+    verdict({
+      findings: [{ check: 'output-missing', severity: 'violation' }],
+      doubts: ['x'],
+      isPlanOnly: true,
+    }),
     'violated',
   )
   t.equal(verdict({ isPlanOnly: true }), 'planned')

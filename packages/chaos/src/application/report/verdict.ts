@@ -12,13 +12,20 @@ export type Verdict = 'passed' | 'violated' | 'inconclusive' | 'planned'
 export interface Grounds {
   readonly ledger: Pick<Ledger, 'rows' | 'totals'>
   readonly trials: readonly Trial[]
-  readonly findings: readonly Pick<ApplicationFinding, 'severity' | 'isAccepted'>[]
+  readonly findings: readonly Pick<ApplicationFinding, 'check' | 'severity' | 'isAccepted'>[]
   /** What the checks and the harness could not show. */
   readonly doubts: readonly string[]
   readonly isPlanOnly: boolean
 }
 
 const SETTLED: readonly string[] = ['delivered', 'set-aside']
+/** Accepting one of these checks allows copies or another order, and no loss. */
+const LOSSLESS: readonly string[] = [
+  'duplicated-by-retry',
+  'reordered-by-retry',
+  'output-duplicated',
+  'output-reordered',
+]
 
 /** A pass needs every row settled and no trial open, whatever the checks have left unsaid. */
 export function verdictOf({ ledger, trials, findings, doubts, isPlanOnly }: Grounds): {
@@ -29,7 +36,9 @@ export function verdictOf({ ledger, trials, findings, doubts, isPlanOnly }: Grou
     return { verdict: 'violated', reasons: [] }
   if (doubts.length > 0) return { verdict: 'inconclusive', reasons: doubts }
   if (isPlanOnly) return { verdict: 'planned', reasons: [] }
-  const excused = findings.some(({ isAccepted }) => isAccepted) ? ['lost', 'doubled'] : []
+  const excused = findings
+    .filter(({ isAccepted }) => isAccepted)
+    .flatMap(({ check }) => (LOSSLESS.includes(check) ? ['doubled'] : ['lost', 'doubled']))
   const fates = [...ledger.rows, ...ledger.totals.flatMap(({ rows }) => rows)]
     .map(({ fate }) => fate)
     .filter((fate) => !SETTLED.includes(fate) && !excused.includes(fate))
