@@ -15,6 +15,7 @@ import {
   hasFinding,
   inputStories,
   judge,
+  policyOf,
   printedId,
   reportHtml,
   reportLines,
@@ -542,7 +543,7 @@ t.test('records that were held for long and lost in a crash are not called filte
 t.test('a quick run does not pass an application that has failed at made-up values', async (t) => {
   const { evidence } = modelRun({}, () => 'hang', { isBattery: true })
   evidence.history.note({ type: 'exited', isFailure: true, text: 'exited with code 1' })
-  const policy = { ...evidence.policy, steps: ['discover', 'settings'] as const }
+  const policy = policyOf(evidence.plan, 'battery', 'settings')
   t.match(judge({ ...evidence, policy }), { verdict: 'inconclusive', inconclusive: [/code 1/] })
 })
 

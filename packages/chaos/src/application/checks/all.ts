@@ -1,7 +1,7 @@
 // The checks, in the order of the report.
 
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { isQuick, type Policy } from '../facts/policy.ts'
+import type { Policy } from '../facts/policy.ts'
 import { abortedDelivered } from './aborted-delivered.ts'
 import { acknowledgedLost } from './acknowledged-lost.ts'
 import { applicationFailed } from './application-failed.ts'
@@ -65,7 +65,7 @@ export const CHECKS: readonly Check[] = [
 
 /** Those that a run has. */
 export function checksOf(policy: Policy): readonly Check[] {
-  return CHECKS.filter((check) => !isQuick(policy) || check.isQuick)
+  return CHECKS.filter((check) => !policy.isQuick || check.isQuick)
 }
 
 /** The findings of these checks. */

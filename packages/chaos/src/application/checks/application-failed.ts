@@ -5,7 +5,7 @@ import { mayLackTopic } from '../facts/backlog.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, firstFaultMs, within } from '../facts/exposure.ts'
 import { extrasOf, isMadeUp, replacedHints } from '../facts/feed.ts'
-import { isBattery, seeOutput } from '../facts/policy.ts'
+import { seeOutput } from '../facts/policy.ts'
 import { finalExit, healedMs } from '../facts/progress.ts'
 import { eventText, storyOf } from '../facts/story.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
@@ -105,10 +105,10 @@ function unprovoked(evidence: ApplicationEvidence, { failureRemedy }: HarnessRes
     !policy.followsApplication ||
     (policy.hasFile &&
       ((suspected.length > 0 && !isGuessed) ||
-        (!isBattery(policy) &&
+        (!policy.discovers &&
           plan.faults.length === 0 &&
           history.sends.counts.sent + history.counts.fetched > 0)))
-  const isBlamed = isBeforeFaults ? isTested : !(isGuessed && isBattery(policy))
+  const isBlamed = isBeforeFaults ? isTested : !(isGuessed && policy.discovers)
   const times = failures.length > 1 ? `, ${failures.length} times in all` : ''
   return [
     {

@@ -15,7 +15,7 @@ import { disturbancesOf, firstFaultMs } from '../facts/exposure.ts'
 import { abortedRecords, feedsOf, replacedHints } from '../facts/feed.ts'
 import { ofTopics } from '../facts/fit.ts'
 import { finalTopics, withInferredExpectations } from '../facts/infer.ts'
-import { FILE_STEP, isBattery, isQuick, onlyStep, seeOutput, unlessGiven } from '../facts/policy.ts'
+import { seeOutput, unlessGiven } from '../facts/policy.ts'
 import { finalExit, healedMs } from '../facts/progress.ts'
 import { samplesOf } from '../facts/samples.ts'
 import { counted, eventText, firstOf } from '../facts/story.ts'
@@ -65,7 +65,7 @@ export function doubtsOf(
   const ofChecks = CHECKS.flatMap((check) => check.doubts?.(evidence, harness) ?? [])
   if (silence !== undefined)
     return [...ofChecks, silence, ...(securityProtocol ? [{ reason: secured }] : [])]
-  if (isQuick(evidence.policy))
+  if (evidence.policy.isQuick)
     return [...ofChecks, ...(harness.inconclusive ?? []).map((reason) => ({ reason }))]
   const reasons = [
     ...(harness.inconclusive ?? []),
@@ -127,10 +127,10 @@ function silenceOf({ history, policy, plan }: ApplicationEvidence): Doubt | unde
   if (group !== undefined && history.reads.length === 0)
     return {
       reason: `no traffic: the application joined group ${group}, but never fetched: it got no partition, or its client is too old for the API versions of Kafka 4${seeOutput(policy)}`,
-      ...(isBattery(policy) && { needs: 'expect' }),
+      ...(policy.discovers && { needs: 'expect' }),
     }
   const reason = 'no traffic: the application connected, but neither sent nor received a record'
-  return isBattery(policy)
+  return policy.discovers
     ? { reason: `${reason}; name its topics and feeds in a file`, needs: 'expect' }
     : { reason }
 }
@@ -337,7 +337,7 @@ function undecided(evidence: ApplicationEvidence, notes: readonly ApplicationFin
 /** What a pass does not cover, and a user might take it to. */
 export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
   const { history, plan, policy, isInferred } = evidence
-  if (isQuick(policy))
+  if (policy.isQuick)
     return [
       ...(hasSent(evidence) ? [] : ['the producer, since the application sent nothing']),
       'delivery, and any fault; run without --quick',
@@ -345,7 +345,7 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
     ]
   const acted = disturbancesOf(history)
   const [weak] = riskySends(evidence)
-  const step = onlyStep(policy)
+  const step = policy.onlyStep
   const addStore =
     plan.stores || plan.totals ? '' : '; add --stored or --total, or a command to expect'
   const calm = [
@@ -358,7 +358,7 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
     ...(plan.stores?.some((each) => 'stored' in each && /\bdistinct\b/i.test(`${each.stored}`))
       ? ['doubled rows, which the DISTINCT of the query hides']
       : []),
-    ...(plan.totals && policy.steps.includes(FILE_STEP) && acted.length > 1
+    ...(plan.totals && policy.hasFileFaults && acted.length > 1
       ? [
           'whether a loss and a double cancel out in a total, which is compared once for the faults of a file',
         ]

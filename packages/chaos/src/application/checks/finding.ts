@@ -2,7 +2,6 @@
 
 import type { Scenario } from '../../scenario/scenario.ts'
 import type { ApplicationEvidence, Located } from '../facts/evidence.ts'
-import { isQuick } from '../facts/policy.ts'
 import type { RunPlan, Unfollowed } from '../facts/run-plan.ts'
 import { counted } from '../facts/story.ts'
 import type { Trial } from '../facts/trials.ts'
@@ -183,5 +182,5 @@ export function hasSent({ history }: ApplicationEvidence): boolean {
 
 /** A setting that can lose or double records. A run with faults goes on to show whether it does. */
 export function riskSeverity({ policy }: ApplicationEvidence): ApplicationFinding['severity'] {
-  return isQuick(policy) ? 'violation' : 'note'
+  return policy.isQuick ? 'violation' : 'note'
 }

@@ -3,7 +3,7 @@
 import { isStore } from '../../plan/application.ts'
 import { servesOnly } from '../facts/accepted.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { isQuick, seeOutput } from '../facts/policy.ts'
+import { seeOutput } from '../facts/policy.ts'
 import { finalExit, healedMs, whyKilledAtEnd } from '../facts/progress.ts'
 import { counted, firstOf, storyOf } from '../facts/story.ts'
 import { isAcknowledged } from '../tap/sends.ts'
@@ -64,7 +64,7 @@ function doubts(evidence: ApplicationEvidence): Doubt[] {
     const { workload, params, targets, accepted, obstacle } = hop.comparison
     const last = history.http.lastFailures.get(workload) ?? `${params.url} got no response`
     if (accepted.length === 0) return [{ reason: `the application accepted no request: ${last}` }]
-    if (isQuick(policy) || targets.length === 0) return []
+    if (policy.isQuick || targets.length === 0) return []
     if (obstacle !== undefined) return [{ reason: obstacle }]
     const to = targets.join(' or ')
     if (inputsWith(hop, 'pending', 'silent')[0]) {

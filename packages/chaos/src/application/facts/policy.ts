@@ -1,5 +1,5 @@
-// What a run is to do, as a list of steps, and what it decides by itself. The standard battery, a file, `--step` and
-// `--quick` differ only in their steps.
+// What a run is to do, as a list of steps, and what it decides by itself. Only this file knows the kinds of runs: other
+// code asks for the fact that it depends on.
 import type { Plan } from '../../plan/plan.ts'
 
 /** The steps of the battery, in their order: first what applications most often get wrong. */
@@ -37,27 +37,66 @@ export type BatteryStep = (typeof BATTERY_STEPS)[number]
 /** The step after those of the battery, with the faults that a file lists. */
 export const FILE_STEP = 'file-faults'
 
-/**
- * `discover`: feeds and faults follow from the traffic. `plan`: the run ends at its plan, which lists the steps after
- * it. `settings`: the requests are observed without faults. `timed-faults`: those of a simulation, at their very times.
- */
-export type RunStep =
-  | 'discover'
-  | 'plan'
-  | 'settings'
-  | 'timed-faults'
-  | BatteryStep
-  | typeof FILE_STEP
+/** `settings`: the requests are observed without faults. `timed-faults`: those of a simulation, at their very times. */
+export type RunStep = 'settings' | 'timed-faults' | BatteryStep | typeof FILE_STEP
 
-/** How a run is conducted and judged. */
-export interface Policy {
-  readonly steps: readonly RunStep[]
-  /** A file describes the application, so what it leaves out is meant to be left out. */
-  readonly hasFile: boolean
-  /** Crashes and pauses are repeated in one window after another, which bursts of input widen. */
-  readonly searches: boolean
+/** The facts in which the kinds of runs differ. */
+interface Conduct {
+  /** The feeds and the faults follow from the traffic. Otherwise a file names them. */
+  readonly discovers: boolean
+  /** Each window, call and error is a trial, aimed at once and owed by a pass. Otherwise faults take them in turn. */
+  readonly hasTrials: boolean
+  /** A fault begins only when the application has got over the one before. */
+  readonly awaitsRecovery: boolean
   /** Real time: faults wait for the application, and end at the first finding. Otherwise they keep the plan's times. */
   readonly followsApplication: boolean
+  /** Crashes and pauses are repeated in one window after another, which bursts of input widen. */
+  readonly searches: boolean
+  /** A file describes the application, so what it leaves out is meant to be left out. */
+  readonly hasFile: boolean
+}
+
+type RunKind = 'battery' | 'file' | 'simulation'
+
+const KINDS: Record<RunKind, Conduct> = {
+  battery: {
+    discovers: true,
+    hasTrials: true,
+    awaitsRecovery: true,
+    followsApplication: true,
+    searches: true,
+    hasFile: false,
+  },
+  file: {
+    discovers: false,
+    hasTrials: false,
+    awaitsRecovery: false,
+    followsApplication: true,
+    searches: true,
+    hasFile: true,
+  },
+  simulation: {
+    discovers: false,
+    hasTrials: false,
+    awaitsRecovery: false,
+    followsApplication: false,
+    searches: false,
+    hasFile: true,
+  },
+}
+
+/** How a run is conducted and judged. */
+export interface Policy extends Conduct {
+  /** For `RunMachine`. */
+  readonly steps: readonly RunStep[]
+  /** The step of `--step`. */
+  readonly onlyStep: RunStep | undefined
+  /** No fault is injected, and the verdict is about the settings that the requests show. */
+  readonly isQuick: boolean
+  /** The run ends at its plan. */
+  readonly isPlanOnly: boolean
+  /** It has the step with the faults of a file, which may overlap. */
+  readonly hasFileFaults: boolean
   /** The options of the command line that no advice may name, such as `--feed`. */
   readonly givenOptions?: readonly string[] | undefined
 }
@@ -65,40 +104,33 @@ export interface Policy {
 /** The policy for a plan. `only` is its single step, such as `settings` for `--quick`. */
 export function policyOf(
   plan: Plan,
-  mode: 'battery' | 'file' | 'simulation',
+  kind: RunKind,
   only?: RunStep,
-  isPlanOnly = false,
+  given: Partial<Pick<Policy, 'isPlanOnly' | 'hasFile' | 'givenOptions'>> = {},
 ): Policy {
+  const conduct = KINDS[kind]
+  const { isPlanOnly = false, hasFile = conduct.hasFile, givenOptions } = given
   const ofFile: RunStep[] = plan.faults.length > 0 ? [FILE_STEP] : []
-  const all: Record<typeof mode, RunStep[]> = {
+  const all: Record<RunKind, RunStep[]> = {
     battery: [...BATTERY_STEPS, ...ofFile],
     file: [FILE_STEP],
     simulation: ['timed-faults'],
   }
-  const first: RunStep[] = mode === 'battery' ? ['discover'] : []
-  if (isPlanOnly) first.push('plan')
+  const steps = only ? [only] : all[kind]
+  const isQuick = only === 'settings'
   return {
-    steps: [...first, ...(only ? [only] : all[mode])],
-    hasFile: mode !== 'battery',
-    searches: plan.search ?? mode !== 'simulation',
-    followsApplication: mode !== 'simulation',
+    ...conduct,
+    ...{ steps, isQuick, isPlanOnly, hasFile, givenOptions },
+    onlyStep: conduct.discovers ? only : undefined,
+    hasTrials: conduct.hasTrials && !isQuick,
+    searches: plan.search ?? conduct.searches,
+    hasFileFaults: steps.includes(FILE_STEP),
   }
 }
 
-/** Whether the feeds and the faults follow from the traffic. Otherwise a file names them. */
-export function isBattery({ steps }: Policy): boolean {
-  return steps.includes('discover')
-}
-
-/** Whether no fault is injected, and the verdict is about the settings that the requests show. */
-export function isQuick({ steps }: Policy): boolean {
-  return steps.includes('settings')
-}
-
-/** The step of `--step`. */
-export function onlyStep(policy: Policy): RunStep | undefined {
-  const [first, other] = policy.steps.filter((it) => it !== 'discover' && it !== 'plan')
-  return isBattery(policy) && other === undefined ? first : undefined
+/** By which a run that is over would be judged if a file had described it. */
+export function asOfFile(plan: Plan, { followsApplication, givenOptions }: Policy): Policy {
+  return { ...policyOf(plan, 'file'), followsApplication, givenOptions }
 }
 
 /** The end of a sentence about what the application may have printed. */

@@ -10,7 +10,7 @@ import { fittingExpectations } from '../checks/output-missing.ts'
 import { uncheckedByTotals } from '../checks/total-wrong.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { withInferredExpectations } from '../facts/infer.ts'
-import { FILE_STEP, isBattery, unlessGiven } from '../facts/policy.ts'
+import { asOfFile, unlessGiven } from '../facts/policy.ts'
 import { gapsOf } from '../facts/trials.ts'
 import { COMMAND, suggestedScenario } from './suggested-scenario.ts'
 import type { Verdict } from './verdict.ts'
@@ -62,8 +62,7 @@ export function judge(
     const untried = (harness.windows ?? []).filter(({ tried }) => tried === 0).length
     const longer = `; give the faults more time${unlessGiven(evidence.policy, '--time', ' with --time')}`
     const windows = untried === 0 ? [] : [`${untried} of the windows for a crash${longer}`]
-    // The battery has a trial for each error.
-    const unmet = (isBattery(evidence.policy) ? [] : (harness.errors ?? [])).flatMap(
+    const unmet = (evidence.policy.hasTrials ? [] : (harness.errors ?? [])).flatMap(
       (it) => it.unmet,
     )
     const errors = unmet.length === 0 ? [] : [`${unmet.length} of the errors of requests${longer}`]
@@ -104,12 +103,12 @@ function checked(evidence: ApplicationEvidence, harness: HarnessResults, scenari
   const again = withInferredExpectations({
     ...seen,
     plan: { ...evidence.plan, expect },
-    policy: { ...evidence.policy, steps: [FILE_STEP], hasFile: true },
+    policy: asOfFile(evidence.plan, evidence.policy),
   })
   const all = findingsOf(again, harness)
   if (all.some(({ severity }) => severity === 'violation')) return scenario
   // The faults of the battery are not those of the file.
-  const ofFile = { ...harness, foreseen: [], ...(isBattery(evidence.policy) && { trials: [] }) }
+  const ofFile = { ...harness, foreseen: [], ...(evidence.policy.hasTrials && { trials: [] }) }
   // Only another run can show what more time, or other moments for the faults, settle.
   const left = doubtsOf(again, ofFile, all).find(({ needs = 'expect' }) => needs === 'expect')
   return left === undefined ? scenario : draft(left.reason)

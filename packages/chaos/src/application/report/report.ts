@@ -14,7 +14,7 @@ import { httpWorkloadsOf } from '../facts/accepted.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf } from '../facts/exposure.ts'
 import { withInferredExpectations } from '../facts/infer.ts'
-import { FILE_STEP, isQuick } from '../facts/policy.ts'
+import { FILE_STEP } from '../facts/policy.ts'
 import type { RunPlan, Unfollowed } from '../facts/run-plan.ts'
 import { type Sample, samplesOf } from '../facts/samples.ts'
 import { eventText } from '../facts/story.ts'
@@ -183,7 +183,7 @@ function windowLabel(type: string, window: Aim): string {
 /** Whether nothing shows what became of the records that the application has read. */
 function isOutputUnchecked({ plan, history, policy }: ApplicationEvidence): boolean {
   const isChecked = plan.expect?.[0] ?? plan.totals ?? plan.stores
-  return !isQuick(policy) && !isChecked && history.counts.fetched > 0
+  return !policy.isQuick && !isChecked && history.counts.fetched > 0
 }
 
 function timesOf({ history, endMs }: ApplicationEvidence): ApplicationReport['times'] {

@@ -6,7 +6,6 @@ import { createPartitionsApi } from '@actorlog/protocol/client/37-create-partiti
 import { faultKind } from '../../faults/index.ts'
 import type { Aim } from '../../plan/application.ts'
 import type { PlannedFault } from '../../plan/plan.ts'
-import { isBattery } from '../facts/policy.ts'
 import type { Outage } from '../facts/trials.ts'
 import type { Origin } from '../tap/events.ts'
 import { AIM_WAIT_MS } from './aim.ts'
@@ -157,7 +156,7 @@ export class ApplicationFaults {
       return hasActed
     }
     if (after !== undefined) {
-      const waitMs = isBattery(policy) ? this.#momentMs(after) : undefined
+      const waitMs = policy.hasTrials ? this.#momentMs(after) : undefined
       if (waitMs === 0) return false
       const { input } = fault
       const open = (): Promise<boolean> => windows.open({ ...attempt, aim: after, waitMs, input })
@@ -329,7 +328,7 @@ export class ApplicationFaults {
   /** Without `for` it goes on beside the later faults, since some requests are made only after those. */
   async #requestErrors({ params, forMs }: PlannedFault, fired: Fired): Promise<void> {
     if (this.closed.aborted) return
-    const { isDone, end } = this.errors.begin(params, fired, isBattery(this.#runner.policy))
+    const { isDone, end } = this.errors.begin(params, fired, this.#runner.policy.hasTrials)
     if (forMs === undefined) return this.closed.addEventListener('abort', end)
     await this.#runner.context.waits.until(isDone, forMs, this.closed)
     end()

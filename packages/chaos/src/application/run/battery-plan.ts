@@ -4,7 +4,6 @@ import { FEED_WORKLOAD } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
 import { Field } from '../../scenario/field.ts'
 import { isMadeUp } from '../facts/feed.ts'
-import { onlyStep } from '../facts/policy.ts'
 import type { RunWorld } from './application-world.ts'
 import { type Battery, batteryFeeds, standardBattery } from './battery.ts'
 import { checksOnlyFiles, unrelatedServices, withReaders } from './proxied-commands.ts'
@@ -80,7 +79,7 @@ export function batteryOf(
   const ofFile = time === undefined || faults !== undefined ? undefined : new Field(time).ms()
   return standardBattery(subjects, {
     timeMs: written?.options.timeMs ?? ofFile,
-    step: onlyStep(policy),
+    step: policy.onlyStep,
   })
 }
 

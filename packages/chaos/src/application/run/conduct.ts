@@ -10,7 +10,7 @@ import { httpWorkloadsOf, servesOnly } from '../facts/accepted.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { feedsOf } from '../facts/feed.ts'
 import { unfollowedOf } from '../facts/outputs.ts'
-import { FILE_STEP, isBattery, isQuick, type Policy } from '../facts/policy.ts'
+import { FILE_STEP, type Policy } from '../facts/policy.ts'
 import type { RunPlan } from '../facts/run-plan.ts'
 import { hasCommands, type Stages, stagesOf, stopOrder } from '../facts/stages.ts'
 import type { Judged } from '../report/system-report.ts'
@@ -99,7 +99,7 @@ class Run {
     for (const each of others) new ApplicationRunner(world, { ...each, ...shared })
     this.#watcher = new Watcher(world, this.#runner)
     this.#plan = numbered(world, world.plan)
-    const totals = isQuick(policy) ? [] : (world.plan.totals ?? [])
+    const totals = policy.isQuick ? [] : (world.plan.totals ?? [])
     this.#totals = totals.map((each, at) => new Total(world, this.#runner, each, at))
   }
 
@@ -135,8 +135,7 @@ class Run {
     const { runners } = this.#applications
     await world.prepare?.(runners)
     const hasErrors = this.#plan.faults.some((fault) => nameOf(fault) === 'request-errors')
-    if (hasErrors || (isBattery(policy) && !isQuick(policy)))
-      for (const { faults } of runners) faults.errors.intercept()
+    if (hasErrors || policy.hasTrials) for (const { faults } of runners) faults.errors.intercept()
     for (const total of this.#totals) await total.markStart()
     await this.#applications.start()
     requests.run(httpWorkloadsOf(this.#plan), world.firstNumber).catch(world.failed)
@@ -152,7 +151,7 @@ class Run {
     const hasEnded = (): boolean => applications.exit !== undefined
     const topics = feedsOf(this.#plan).map(({ topic }) => topic)
     if (!this.#machine.earlyEnd && (await applications.awaitTraffic(topics, world.startMs))) {
-      if (isBattery(runner.policy)) {
+      if (runner.policy.discovers) {
         await waits.until(hasEnded, SETTLE_MS)
         this.#plan = planWithFeeds(this.#world, this.#runner)
       }
@@ -201,7 +200,7 @@ class Run {
     this.#shown = await runWithoutFaults(this.#parts, this.#plan)
     const { plan, end } = this.#shown
     this.#plan = plan
-    if (this.#runner.policy.steps.includes(FILE_STEP))
+    if (this.#runner.policy.hasFileFaults)
       this.#file = this.#scheduled(plan, world.written?.scenario.faults)
     return end ?? DONE
   }
@@ -212,7 +211,7 @@ class Run {
     if (shown === undefined) return DONE
     const isEnded = shown.end !== undefined
     const isOpen = !isEnded && !this.#isDecided()
-    const isPlanOnly = isOpen && this.#runner.policy.steps.includes('plan')
+    const isPlanOnly = isOpen && this.#runner.policy.isPlanOnly
     // A file with faults of its own gets them in any case. Without any, its records have not been fed yet.
     const isAsked =
       isOpen && (shown.battery !== undefined || (isPlanOnly && !!shown.plan.faults[0]))

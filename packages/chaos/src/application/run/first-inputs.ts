@@ -4,7 +4,7 @@ import type { Plan } from '../../plan/plan.ts'
 import { whyBypassed } from '../checks/unjudgeable.ts'
 import { feedsOf } from '../facts/feed.ts'
 import { hasOnlyOpenStores, needsFit } from '../facts/fit.ts'
-import { FILE_STEP, isBattery, onlyStep } from '../facts/policy.ts'
+import { FILE_STEP } from '../facts/policy.ts'
 import type { FoundStores } from '../facts/run-plan.ts'
 import type { RunWorld } from './application-world.ts'
 import { awaitOutput, type Shown, whyNoTraffic, withWriters } from './baseline.ts'
@@ -69,11 +69,11 @@ export async function runWithoutFaults(parts: RunParts, plan: Plan): Promise<Bas
   const topics = feedsOf(plan).map(({ topic }) => topic)
   const traffic = (): Promise<boolean> => applications.awaitTraffic(topics, world.startMs)
   const started = new AbortController()
-  const isAsked = isBattery(policy) && plan.applications === undefined
+  const isAsked = policy.discovers && plan.applications === undefined
   const hopeless = isAsked ? [whyNoTraffic(runner, world.startMs, started.signal)] : []
   const hasTraffic = await Promise.race([traffic(), ...hopeless]).finally(() => started.abort())
   if (hasTraffic !== true) return unjudgeable(plan, hasTraffic || undefined)
-  if (isBattery(policy)) return await discover(parts)
+  if (policy.discovers) return await discover(parts)
   await prepareFeeds(world, runner, plan)
   if (needsFit(plan) || world.findStores) {
     const shown = await showOutput(parts, plan)
@@ -123,7 +123,7 @@ async function discover(parts: RunParts): Promise<Baseline> {
     return (services.roundTrips - (before[at] ?? 0)) / (inputs || Number.POSITIVE_INFINITY)
   })
   if (!watcher.hasFinding) await countCalls(runner, averages)
-  const [battery, step] = [batteryOf(world, runner, shown.plan), onlyStep(policy)]
+  const [battery, step] = [batteryOf(world, runner, shown.plan), policy.onlyStep]
   if (battery.faults.length === 0 && step !== FILE_STEP) {
     const why = battery.inapplicable.flatMap((each) => ('reason' in each ? `: ${each.reason}` : []))
     return unjudgeable(shown.plan, [

@@ -69,16 +69,9 @@ export function setUpRun(request: RunRequest): RunSetup {
   const topics = [...(given.topics ?? []), ...added.map((name) => ({ name, partitions: 3 }))]
   const scenario = added.length === 0 ? given : { ...given, topics }
   const plan = livePlan(scenario, compile)
-  const policy = {
-    ...policyOf(
-      plan,
-      isBattery ? 'battery' : 'file',
-      quick ? 'settings' : request.step,
-      request.planOnly,
-    ),
-    hasFile,
-    givenOptions,
-  }
+  const only = quick ? 'settings' : request.step
+  const asked = { hasFile, givenOptions, isPlanOnly: request.planOnly === true }
+  const policy = policyOf(plan, isBattery ? 'battery' : 'file', only, asked)
   const restarts: RunSetup['restarts'] = ({ isFailure }, history, nowMs, lacksTopic) => {
     const hasMetFault = firstFaultMs(history) <= nowMs
     if ((isBattery || (isFailure && !hasMetFault)) && lacksTopic) return true

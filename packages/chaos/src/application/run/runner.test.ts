@@ -235,7 +235,7 @@ t.test(
   "the battery's crash in the middle of a record comes earlier if that was done",
   async (t) => {
     const { runner, signal, pass, commit } = await started()
-    Object.assign(runner.policy, { steps: ['discover'] })
+    Object.assign(runner.policy, policyOf(compileScenario({}), 'battery'))
     const { history } = runner.context
     const answer = (request: number) =>
       history.observe({ type: 'committed', request, group: 'g', refused: [], accepted: 1 })

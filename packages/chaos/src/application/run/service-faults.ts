@@ -2,7 +2,6 @@
 
 import type { PlannedFault } from '../../plan/plan.ts'
 import type { Removal } from '../../world/hook.ts'
-import { isBattery } from '../facts/policy.ts'
 import { seconds } from '../facts/story.ts'
 import { type Outage, outageText } from '../facts/trials.ts'
 import type { ApplicationRunner } from './runner.ts'
@@ -27,7 +26,7 @@ export async function disturbService(
   const planned = input?.isLasting ? `for up to ${seconds(forMs)}` : `for ${seconds(forMs)}`
   const note = (): void => context.note({ type: 'fault', kind, forMs, text: `${what}, ${planned}` })
   // It is meant for a certain call of a record, so the count begins with a record, and the time at that call.
-  const isAimed = isBattery(policy) && params['skip'] !== undefined
+  const isAimed = policy.hasTrials && params['skip'] !== undefined
   let acted: { readonly firstMs: number; lastMs: number } | undefined
   let hasExited = false
   const ruleOf = (): ReturnType<typeof serviceRule> =>

@@ -4,7 +4,6 @@
 import type { Aim } from '../../plan/application.ts'
 import type { AimedInput } from '../../plan/plan.ts'
 import type { Removal, Rule } from '../../world/hook.ts'
-import { isBattery } from '../facts/policy.ts'
 import type { Origin } from '../tap/events.ts'
 import type { Gate } from '../tap/gate.ts'
 import type { Commit, PartitionReads } from '../tap/reads.ts'
@@ -88,8 +87,7 @@ export class Windows {
   /** How often each window was tried; with a search also those of a crash that it did not get to. */
   get tried(): readonly { readonly name: string; readonly tried: number }[] {
     const { policy } = this.#runner
-    // The battery has a trial for each.
-    if (isBattery(policy)) return []
+    if (policy.hasTrials) return []
     const aims = policy.searches && this.#doneAtCrash ? this.#aimsOf('crash') : []
     const names = new Set([...this.#tried.keys(), ...aims.map((aim) => nameOf('crash', aim))])
     return [...names].map((name) => ({ name, tried: this.#tried.get(name) ?? 0 }))
@@ -133,10 +131,8 @@ export class Windows {
   /** Resolves to whether it has acted. */
   async open(attempt: Attempt): Promise<boolean> {
     const { aim, action, signal } = attempt
-    const { policy } = this.#runner
-    const { searches } = policy
-    // The battery has waited before its step.
-    const isTimed = searches && !isBattery(policy) && action === 'crash' && LOSING.includes(aim)
+    const { searches, awaitsRecovery } = this.#runner.policy
+    const isTimed = searches && !awaitsRecovery && action === 'crash' && LOSING.includes(aim)
     if (isTimed && this.#isRepeating())
       await this.#runner.context.waits.until(() => !this.#isRepeating(), REPEATS_MS, signal)
     const hasActed = await this.#open(attempt)
@@ -298,7 +294,7 @@ export class Windows {
       // Several commits without any gap between them come from no timer.
       const { commits } = history.counts
       // The battery has waited for a first commit, in the run without faults.
-      const isPossible = commits > 0 || !isBattery(this.#runner.policy)
+      const isPossible = commits > 0 || !this.#runner.policy.discovers
       const mayHaveTimer = history.groups.size > 0 && commits < UNTIMED_COMMITS && isPossible
       const { commitMs = mayHaveTimer ? AIM_WAIT_MS : 0 } = this.#pace
       const limit = { waitMs: Math.min(commitMs, AIM_WAIT_MS) + TIMER_MS_MIN, signal }
@@ -332,7 +328,7 @@ export class Windows {
       await context.waits.until(() => hasActed, waitMs, signal)
       return remove
     }
-    const remove = isBattery(policy)
+    const remove = policy.hasTrials
       ? await atNextInput(this.#runner, ruleOf, () => hasActed, signal, input?.kind)
       : await amidInput()
     remove()
@@ -360,7 +356,7 @@ export class Windows {
   async #betweenCommits({ action, signal }: Attempt, firstMs: number): Promise<Origin | undefined> {
     const { context, instances, policy } = this.#runner
     const { history, world, waits } = context
-    const isSweeping = action === 'crash' && isBattery(policy)
+    const isSweeping = action === 'crash' && policy.hasTrials
     const share = WORK_SHARES[(this.#tried.get(nameOf(action, 'work')) ?? 0) % WORK_SHARES.length]
     let delayMs = firstMs
     const { commitMs = TIMER_MS_MIN } = this.#pace

@@ -5,7 +5,6 @@ import type { Accepted, HttpPairing } from '../../facts/accepted.ts'
 import type { Match, Pairing } from '../../facts/compare.ts'
 import type { Located } from '../../facts/evidence.ts'
 import { type ApplicationEvidence, onceForEach } from '../../facts/evidence.ts'
-import { isQuick } from '../../facts/policy.ts'
 import type { TotalHop } from '../../facts/totals.ts'
 import type { TopicPartition } from '../../tap/events.ts'
 import { partitionName } from '../../tap/events.ts'
@@ -78,7 +77,7 @@ export interface Ledger {
 /** The ledger as it stands at the end of this evidence. */
 export const ledgerOf: (evidence: ApplicationEvidence) => Ledger = onceForEach((evidence) => {
   // A run without faults does not wait for any output, so its records have no fate.
-  const records = isQuick(evidence.policy)
+  const records = evidence.policy.isQuick
     ? []
     : compareAll(evidence).map((each) => recordHop(evidence, each))
   const requests = compareAccepted(evidence).map((each) => requestHop(evidence, each))

@@ -10,7 +10,6 @@ import {
   failsCalls,
   within,
 } from '../../facts/exposure.ts'
-import { isBattery, isQuick } from '../../facts/policy.ts'
 import { finalExit, healedMs, whyKilledAtEnd } from '../../facts/progress.ts'
 import { isAcknowledged } from '../../tap/sends.ts'
 import { EXPLAINED_MAX } from '../explain-output.ts'
@@ -50,8 +49,8 @@ export function requestHop(evidence: ApplicationEvidence, comparison: HttpCompar
     const end = endAfter(evidence, each.request.instance, each.request.atMs)
     // An application may hold its last records back until it shuts down.
     if (isOver && !end && whyKilledAtEnd(history)) return { fate: 'pending', cause: 'shutdown' }
-    // In the battery, the next process has passed it, and may have had the time of an outbox too.
-    const isPassed = isBattery(policy) && end !== undefined && lastMs > end.toMs
+    // The next process has passed it, and may have had the time of an outbox too.
+    const isPassed = policy.awaitsRecovery && end !== undefined && lastMs > end.toMs
     const isCertain = isPassed && longestWorkAfter(evidence, end.event) >= timerMs(evidence)
     if (isOver || isCertain)
       return { fate: 'lost', cause: 'application', isCertain, loss: lossOf(each) }
@@ -65,7 +64,7 @@ export function requestHop(evidence: ApplicationEvidence, comparison: HttpCompar
     return { fate: 'pending', cause: isSuspected ? 'suspected' : 'in-time' }
   }
   const fates = new Map(missing.map((each, at) => [each, fateOf(each, at)]))
-  const isJudged = !isQuick(policy) && !comparison.obstacle && comparison.targets.length > 0
+  const isJudged = !policy.isQuick && !comparison.obstacle && comparison.targets.length > 0
   const rows = (isJudged ? accepted : []).map((input) => ({
     input,
     ...(fates.get(input) ?? ({ fate: 'delivered' } as const)),
