@@ -101,7 +101,8 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
 
 async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<ApplicationReport> {
   const { scenario: written, compile } = options
-  const listed = givenDatabases(livePlan(written, compile), options.env)
+  // A fault of services is checked only when the proxies of the databases are among the services.
+  const listed = givenDatabases(livePlan({ ...written, faults: [] }, compile), options.env)
   for (const { address } of listed) secrets.addDatabase(address)
   const proxies = listed.flatMap(({ service }) => service ?? [])
   const services = proxies[0] && { services: [...(written.services ?? []), ...proxies] }
