@@ -31,11 +31,23 @@ export const outputRepeated: Check = {
   name: 'output-repeated',
   promise: 'faults repeat little of the output',
   applies: () => undefined,
-  find: (evidence) =>
-    ledgerOf(evidence)
+  find: (evidence) => {
+    const remarks = ledgerOf(evidence)
       .records.map(({ comparison }) => comparison)
       .filter(({ expectation }) => expectation.delivery === 'at-least-once')
-      .flatMap((each) => remark(evidence, each)),
+      .flatMap((each) => remark(evidence, each))
+    return remarks.length > 0 ? remarks : rereading(evidence)
+  },
+}
+
+/** An idempotent output has no repeats, although each start of a group that never commits reads its whole input again. */
+function rereading({ history: { counts, groups, reads } }: ApplicationEvidence): Found[] {
+  const records = reads.reduce((sum, { fetchedEnd }) => sum + fetchedEnd, 0)
+  const count = counts.fetched - records
+  if (counts.commits > 0 || groups.size === 0 || count < Math.max(REPEATS_MIN, 2 * records))
+    return []
+  const summary = `${counted(records, 'record')} were fetched ${counted(counts.fetched, 'time')} in all, and no offset was committed`
+  return [{ severity: 'note', blame: 'application', summary, count, story: [], remedy: NO_COMMITS }]
 }
 
 /** A fault repeats the work in hand. When most of the output is repeats, far more than that is done again. */
