@@ -388,6 +388,28 @@ t.test('the battery cuts each call, loses each response, and answers with 503', 
   t.same(fates({ status: 503 }), [undefined, 'answer', 'answer', undefined])
 })
 
+t.test('with connections, only the first connection that gets a response is slow', async (t) => {
+  const [fault] = compileScenario({
+    services: [{ env: 'DB' }],
+    faults: [{ at: 0, kind: 'slow-service', params: { ms: 1_200, connections: 1 } }],
+  }).faults
+  const rule = fault && serviceRule('slow-service', fault, () => {})
+  const [login, first, second] = [{}, {}, {}]
+  const fates = [login, first, second, first].map((from) =>
+    rule?.({ service: 'DB', type: 'response', isUncounted: from === login, origin: () => from }),
+  )
+  const delay = { type: 'delay', ms: 1_200 }
+  t.same(fates, [undefined, delay, undefined, delay])
+})
+
+t.test('a group that never commits gets a note, also if its writes are idempotent', async (t) => {
+  const { report } = modelRun(stated, (it) => {
+    if (it.delivery === 1) it.store()
+    return it.delivery === 1 && it.n % 20 === 0 ? 'rewind' : undefined
+  })
+  t.match(report.findings, [{ severity: 'note', summary: /and no offset was committed$/ }])
+})
+
 t.test('a batch that is dropped for a record that came again is no early commit', async (t) => {
   const findings = found(stated, (it) => {
     if (it.n < 40 || it.n > 43) it.store()

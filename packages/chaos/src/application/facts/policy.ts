@@ -16,6 +16,7 @@ export const BATTERY_STEPS = [
   'deployment',
   'service-outage',
   'lost-response',
+  'slow-connection',
   'backlog',
   'more-crashes',
   'start-errors',

@@ -26,7 +26,7 @@ export async function disturbService(
   const planned = input?.isLasting ? `for up to ${seconds(forMs)}` : `for ${seconds(forMs)}`
   const note = (): void => context.note({ type: 'fault', kind, forMs, text: `${what}, ${planned}` })
   // It is meant for a certain call of a record, so the count begins with a record, and the time at that call.
-  const isAimed = policy.hasTrials && params['skip'] !== undefined
+  const isAimed = policy.hasTrials && (params['skip'] ?? params['connections']) !== undefined
   let acted: { readonly firstMs: number; lastMs: number } | undefined
   let hasExited = false
   const ruleOf = (): ReturnType<typeof serviceRule> =>
@@ -49,6 +49,8 @@ export async function disturbService(
   const remove = isAimed
     ? await atNextInput(runner, ruleOf, () => acted !== undefined, faults.closed, input?.kind)
     : atOnce()
+  // One slow connection shows something only if other inputs pass it.
+  if (isAimed && params['connections'] !== undefined) runner.applications.giveInput('window')
   const sinceMs = acted?.firstMs ?? world.nowMs
   const hasFinished = finishedTest(runner)
   const hasGivenUp = (): boolean =>

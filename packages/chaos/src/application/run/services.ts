@@ -90,9 +90,10 @@ export function serviceRule(
   { params }: PlannedFault,
   fired: (where: string) => void,
 ): Rule<ServiceEvent, ServiceFate> {
-  const { skip = 0, status } = params
+  const { skip = 0, status, connections } = params
+  const slowed = new Set<Origin>()
   let [calls, responses] = [0, 0]
-  return ({ service, type, isUncounted }) => {
+  return ({ service, type, isUncounted, origin }) => {
     if ((params['service'] ?? service) !== service) return undefined
     if (name !== 'cut-service' && type !== 'response') return undefined
     if (name === 'cut-service' && type === 'response') return undefined
@@ -102,6 +103,10 @@ export function serviceRule(
     if (type === 'call' && skip !== 0 && calls <= Number(skip)) return undefined
     if (type === 'connect' && (status !== undefined || (skip !== 0 && calls <= Number(skip))))
       return undefined
+    if (connections !== undefined) {
+      if (!isUncounted && slowed.size < Number(connections)) slowed.add(origin())
+      if (!slowed.has(origin())) return undefined
+    }
     fired(service)
     if (status !== undefined) return { type: 'answer', status: Number(status) }
     return name === 'slow-service' ? { type: 'delay', ms: Number(params['ms']) } : { type: 'reset' }

@@ -26,7 +26,7 @@ const BURST_LEAD_MS = 250
 const AHEAD_MS = 3_000
 /** One commit beyond the fetched records may be a seek. */
 const SKIPS_MIN = 2
-/** How long the first connection that sends is held alone. */
+/** How long the first connection that sends or calls is held alone. */
 const ALONE_MS = 1_500
 /** A pause that comes later than `max` would find most applications idle again. */
 const WORK_MS = { unknown: 20, max: 150 }
@@ -268,10 +268,10 @@ export class Windows {
     const exited = new AbortController()
     const signal = AbortSignal.any([attempt.signal, exited.signal])
     const { unsent } = this.#runner.feeds
-    // Workers commit past each other only if some of their sends get through. A filter is ahead anyway.
+    // Workers commit past each other only if some of their sends or calls get through. A filter is ahead anyway.
     const isTelling = !unsent.wasAhead || (this.#tried.get(nameOf(action, aim)) ?? 0) % 2 === 1
     let isAlone =
-      aim === 'held-send' && this.#runner.policy.searches && unsent.keepsKeys && isTelling
+      this.#runner.policy.searches && (aim === 'held-call' || (unsent.keepsKeys && isTelling))
     let held: Origin | undefined
     const end = gate.hold((origin) => {
       held ??= origin

@@ -57,8 +57,13 @@ export const applicationFaults: readonly AnyFaultKind[] = [
     ...OF_SERVICE,
     id: 'A04',
     name: 'slow-service',
-    summary: 'The responses of a service arrive `ms` late.',
+    summary:
+      'The responses of a service arrive `ms` late; with `connections`, only on so many connections, so that the work on others overtakes theirs.',
     params: { ms: { type: 'number', min: 100, max: 10000, mild: 100 } },
+    optionalParams: {
+      ...OF_SERVICE.optionalParams,
+      connections: { type: 'number', min: 1, max: 4, mild: 1 },
+    },
   },
   {
     ...OF_SERVICE,
