@@ -43,7 +43,7 @@ export const flushDiscipline: Invariant = {
       },
       sampled() {
         for (const log of scene.durable()) {
-          const breach = lost(log) ?? misplacedTrust(log, scene)
+          const breach = (endsInGap(log, scene) ? undefined : lost(log)) ?? misplacedTrust(log, scene)
           if (breach !== undefined) found(breach)
         }
       },
@@ -81,6 +81,16 @@ function lost({
   if (durableOffset >= syncedOffset) return undefined
   const sentence = `broker ${broker} considers ${name} durable up to ${syncedOffset}, but after a power failure it would end at ${durableOffset}`
   return { sentence, broker, offset: durableOffset }
+}
+
+/**
+ * A follower may be truncated to an offset in a gap that compaction has left. After a restart its log ends behind its
+ * last batch, as in Apache Kafka, and no record is missing.
+ */
+function endsInGap({ view, durableOffset }: DurableLog, scene: Scene): boolean {
+  if (durableOffset >= view.syncedOffset || !('topicId' in view && scene.isCompacted(view)))
+    return false
+  return scene.log(view).batches(durableOffset, view.syncedOffset).length === 0
 }
 
 /** Recovery never checks what it trusts, so it must not trust records that were truncated since. */
