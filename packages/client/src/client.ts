@@ -32,6 +32,7 @@ import type { AnyTopic, KeyOf, ValueOf } from './topic.ts'
 import { TransactionalProducer } from './transactions/transactional-producer.ts'
 import { warnOfUnknownOptions } from './unknown-options.ts'
 import { Cluster } from './wire/cluster.ts'
+import type { FetchLimits } from './wire/fetch-window.ts'
 import { wireMs } from './wire-number.ts'
 
 const defaultClientId = 'actorlog'
@@ -130,6 +131,11 @@ export class Client implements AsyncDisposable {
   /** The offsets that a group has committed; none if it does not exist. @internal */
   committedOffsets(group: string): Promise<NextOffset[]> {
     return committedOffsetsOf(callsFor(this.#cluster, {}), group)
+  }
+
+  /** Has its consumers fetch less at once where other responses would wait too long behind theirs. @internal */
+  limitFetches(limits: FetchLimits): void {
+    this.#cluster.fetchWindows.limit(limits)
   }
 
   /** Reports an event of code that builds on the client, like the client's own: to `onEvent`, or as a warning. */

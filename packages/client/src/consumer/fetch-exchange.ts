@@ -98,6 +98,13 @@ export function* answersOf(
   }
 }
 
+/** The bytes of the records for these positions. A shared response has others too. */
+export function recordBytesOf(...args: Parameters<typeof answersOf>): number {
+  let bytes = 0
+  for (const [, { records }] of answersOf(...args)) bytes += records?.length ?? 0
+  return bytes
+}
+
 /**
  * The positions that a session's response leaves out: the broker accepts them, and has no news of them. This goes by
  * topic id, as the view may no longer know the name of an id that the broker refuses.

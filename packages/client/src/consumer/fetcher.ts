@@ -36,6 +36,7 @@ import {
   fetchRequest,
   lastVersionWithNames,
   noSession,
+  recordBytesOf,
 } from './fetch-exchange.ts'
 import { FetchSession } from './fetch-session.ts'
 import { FetchedChunk } from './fetched-chunk.ts'
@@ -89,6 +90,8 @@ interface Leader {
   fetch: 'none' | 'prompt' | 'held'
   /** Whether an extra fetch is in flight, or its connection is being opened. */
   hasExtra: boolean
+  /** Whether a fetch has had a response. */
+  hasAnswered: boolean
   /** When all topics of the session were last marked as in use. */
   usedAt: number
   /** The lookups of offsets and epochs in flight. */
@@ -256,6 +259,7 @@ export class Fetcher {
       session: new FetchSession(),
       fetch: 'none',
       hasExtra: false,
+      hasAnswered: false,
       usedAt: now,
       lookups: 0,
       waiting: new Set(),
@@ -299,8 +303,9 @@ export class Fetcher {
       for (const { topic } of session.flows) this.#cluster.use(topic)
       leader.usedAt = now
     }
-    const fetched = this.#request(leader, content).then(
+    const fetched = this.#requestInTurn(leader, content).then(
       (answer) => {
+        leader.hasAnswered = true
         // The loop may read and plan meanwhile.
         leader.fetch = 'prompt'
         this.#fetched(session, content, answer)
@@ -338,7 +343,7 @@ export class Fetcher {
       }
       return this.#planAfter(link.connection().then(undefined, postpone).then(ended))
     }
-    const limits = { maxWaitMs: 0, maxBytes: this.#spaceBytes }
+    const limits = { maxWaitMs: 0, maxBytes: this.#spaceBytes(id) }
     const fetched = this.#send(link, { ...noSession, asked }, limits).then(
       (answer) => this.#missedFetched(session, asked, answer),
       (error: ActorlogError) => {
@@ -393,9 +398,10 @@ export class Fetcher {
   }
 
   /** How many bytes the next response may have. */
-  get #spaceBytes(): number {
+  #spaceBytes(leaderId: number): number {
     const { fetch, prefetchBytes } = this.#options
-    return Math.max(fetch.partitionBytes, prefetchBytes - this.#bufferedBytes)
+    const freeBytes = Math.max(fetch.partitionBytes, prefetchBytes - this.#bufferedBytes)
+    return Math.min(freeBytes, this.#cluster.fetchWindows.of(leaderId)?.limitBytes ?? freeBytes)
   }
 
   #send(
@@ -415,13 +421,39 @@ export class Fetcher {
     })
   }
 
-  #request({ id, session }: Leader, own: FetchContent): Promise<FetchResponse> {
+  /** A fetch that the broker may hold takes no room in the window, unless nothing is known of the backlog yet. */
+  #requestInTurn(leader: Leader, content: FetchContent): Promise<FetchResponse> {
+    const { id, session, hasAnswered } = leader
+    const window = this.#cluster.fetchWindows.of(id)
+    if (window === undefined || (leader.fetch === 'held' && hasAnswered))
+      return this.#request(leader, content)
+    const { fetch, prefetchBytes } = this.#options
+    const hasMoved = (): boolean =>
+      this.#isClosed || flowsAskedIn(session).every((flow) => this.#leaderOf(flow) !== id)
+    const moved = (): Promise<never> => Promise.reject(refused(errorCodes.LEADER_NOT_AVAILABLE, {}))
+    return window.fetch({
+      wantedBytes: Math.min(fetch.partitionBytes * session.positions.size, prefetchBytes),
+      isFirst: !hasAnswered,
+      probe: () =>
+        (hasMoved() ? undefined : this.#cluster.link(id, extraLane))?.roundTripMs() ?? moved(),
+      send: (limitBytes) => (hasMoved() ? moved() : this.#request(leader, content, limitBytes)),
+      bytesOf: (answer) => recordBytesOf(session.positions, answer, this.#cluster.view),
+    })
+  }
+
+  #request(
+    { id, session }: Leader,
+    own: FetchContent,
+    limitBytes = Number.POSITIVE_INFINITY,
+  ): Promise<FetchResponse> {
     const { fetch, lane, sharedFetches } = this.#options
-    const spaceBytes = this.#spaceBytes
+    const spaceBytes = Math.min(this.#spaceBytes(id), limitBytes)
+    // Others may be waiting for its room in the window.
+    const maxWaitMs = Number.isFinite(limitBytes) ? 0 : fetch.maxWaitMs
     const send = (content: FetchContent, lane: Lane, maxBytes: number): Promise<FetchResponse> => {
       const link = this.#cluster.link(id, lane)
       if (link === undefined) return Promise.reject(refused(errorCodes.LEADER_NOT_AVAILABLE, {}))
-      return this.#send(link, content, { maxWaitMs: fetch.maxWaitMs, maxBytes })
+      return this.#send(link, content, { maxWaitMs, maxBytes })
     }
     const [asked] = own.asked
     const emptyResponses = this.#emptyResponses

@@ -3,6 +3,7 @@
 import { TLS_FAILURE } from '@actorlog/node-ports'
 import type { Address, Socket } from '@actorlog/ports'
 import type { Api } from '@actorlog/protocol'
+import { apiVersionsApi } from '@actorlog/protocol/client/18-api-versions'
 import type { ClientDoors } from '../doors.ts'
 import { ActorlogError } from '../errors.ts'
 import { backoffMs } from '../retry.ts'
@@ -86,6 +87,15 @@ export class BrokerLink {
     const answer = await connection.call(api, request, { timeoutMs, ...options })
     this.#failures = 0
     return answer
+  }
+
+  /** The time of a small request, without that of connecting. */
+  async roundTripMs(): Promise<number> {
+    const { doors, requestTimeoutMs: timeoutMs } = this.#options
+    const connection = await this.connection()
+    const beganAt = doors.clock.now()
+    await connection.call(apiVersionsApi, () => ({}), { timeoutMs, maxVersion: 0 })
+    return doors.clock.now() - beganAt
   }
 
   /** The open connection, or the one being opened, which concurrent callers share. */

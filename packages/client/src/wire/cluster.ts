@@ -17,6 +17,7 @@ import { retrying } from '../retry.ts'
 import { openTelemetry, type Telemetry } from '../telemetry/telemetry.ts'
 import { BrokerLink, type LinkOptions } from './broker-link.ts'
 import { ClusterView, type LeaderHint, type TopicView } from './cluster-view.ts'
+import { FetchWindows } from './fetch-window.ts'
 import { firstAnswer, staggerMs } from './first-answer.ts'
 import { refused } from './refused.ts'
 import { UnresponsiveBrokers } from './unresponsive-brokers.ts'
@@ -102,6 +103,7 @@ export class Cluster {
   readonly events: EventReporter
   readonly isTraced: boolean
   readonly unresponsive: UnresponsiveBrokers
+  readonly fetchWindows: FetchWindows
   readonly #bootstrap: readonly Address[]
   readonly #options: ClusterOptions
   readonly #links = new Map<string, BrokerLink>()
@@ -133,6 +135,7 @@ export class Cluster {
     this.#options = options
     this.doors = options.doors
     this.unresponsive = new UnresponsiveBrokers(options.doors.clock)
+    this.fetchWindows = new FetchWindows(options.doors.clock)
     this.events = new EventReporter(options.doors, options.onEvent)
     this.isTraced = options.isTraced === true
   }

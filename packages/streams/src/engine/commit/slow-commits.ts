@@ -50,6 +50,6 @@ export class SlowCommits {
   }
 }
 
-function seconds(ms: number): string {
+export function seconds(ms: number): string {
   return `${Number((ms / 1000).toFixed(1))} s`
 }

@@ -4,6 +4,7 @@ import type { Thread } from '@actorlog/runtime/actors'
 import { takeOver } from '../../cluster/recovery.ts'
 import { allowingBreakpoints, clientOf, doorsOfThread } from '../../cluster/thread-client.ts'
 import { discard } from '../../cluster/transactions.ts'
+import { limitFetches } from '../input/fetch-limits.ts'
 import { checkPartitions, prepareForTask } from '../input/program-topics.ts'
 import type { Program } from '../program/program.ts'
 import { openDisk } from '../store/disk.ts'
@@ -83,6 +84,7 @@ export class RunningTask {
       const askedAt = this.#clock.now()
       const changelog = await taken.partition('changelog')
       const roundTripMs = this.#clock.now() - askedAt
+      limitFetches(client, program, roundTripMs)
       disk = await openDisk(client, thread, `${program.changelog}-${partition}`, signal)
       const restored = await restore(changelog, disk, program.owner)
       const checked = checkPartitions(client, program, partitions, restored.progress)
