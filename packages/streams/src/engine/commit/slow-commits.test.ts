@@ -7,7 +7,12 @@ const NEAR = { isCramped: false, latencyMs: 2, timeoutMs: 10_000 }
 function reports(tookMs: number, count: number, size = NEAR, isBehind = (_at: number) => true) {
   const commits = new SlowCommits()
   return Array.from({ length: count }, (_, at) => at).flatMap(
-    (at) => commits.committed({ bytes: 65_536, tookMs, leftBacklog: isBehind(at) }, size) ?? [],
+    (at) =>
+      commits.committed(
+        { bytes: 65_536, tookMs, leftBacklog: isBehind(at) },
+        size,
+        (at + 1) * tookMs,
+      ) ?? [],
   )
 }
 
@@ -24,11 +29,34 @@ t.test('a backlog that waits for slow commits for 30 s is reported with its caus
   ])
 })
 
+t.test('quick probes and single commits without a backlog do not hide one', async (t) => {
+  const commits = new SlowCommits()
+  let now = 0
+  const causes = [1400, 1600, 1900, 3900, 3900, 40].flatMap((_, __, round) =>
+    round.flatMap((tookMs) => {
+      now += tookMs
+      return commits.committed({ bytes: 1024, tookMs, leftBacklog: true }, NEAR, now)?.cause ?? []
+    }),
+  )
+  t.same(causes, ['bandwidth', 'bandwidth'])
+  t.match(
+    reports(3000, 20, NEAR, (at) => at % 5 > 0),
+    [{ cause: 'bandwidth' }],
+  )
+})
+
+t.test('short backlogs with pauses between them do not add up', async (t) => {
+  const commits = new SlowCommits()
+  const slow = { bytes: 1024, tookMs: 20_000, leftBacklog: true }
+  for (const now of [60_000, 120_000, 180_000])
+    t.equal(commits.committed(slow, NEAR, now), undefined)
+})
+
 t.test('quick commits, a short backlog and one that keeps ending are not reported', async (t) => {
   t.same(reports(100, 1000), [])
   t.same(reports(3000, 9), [])
   t.same(
-    reports(3000, 100, NEAR, (at) => at % 5 > 0),
+    reports(3000, 100, NEAR, (at) => at % 2 > 0),
     [],
   )
 })

@@ -22,18 +22,34 @@ export interface Slowness {
   readonly text: string
 }
 
+const NO_RUN = { count: 0, bytes: 0, ms: 0, behindMs: 0, endedAt: 0 }
+
 /** One for each task. */
 export class SlowCommits {
-  /** The commits in a row that were slow and have left a backlog. */
-  #run = { count: 0, bytes: 0, ms: 0 }
+  /**
+   * The commits that were slow and have left a backlog. `behindMs` is their time less the time between them, so a quick
+   * probe takes little away, and a pause ends the run.
+   */
+  #run = NO_RUN
 
-  /** Gives the cause whenever such commits have gone on for `BEHIND_MS`. */
-  committed({ bytes, tookMs, leftBacklog }: Committed, size: Size): Slowness | undefined {
-    const { count, ms } = this.#run
-    const run = { count: count + 1, bytes: this.#run.bytes + bytes, ms: ms + tookMs }
-    const goesOn = leftBacklog && tookMs >= SLOW_MS
-    this.#run = goesOn && run.ms < BEHIND_MS ? run : { count: 0, bytes: 0, ms: 0 }
-    if (!goesOn || run.ms < BEHIND_MS) return undefined
+  /** Gives the cause whenever such commits are ahead by `BEHIND_MS`. `now` is by the monotonic clock. */
+  committed(
+    { bytes, tookMs, leftBacklog }: Committed,
+    size: Size,
+    now: number,
+  ): Slowness | undefined {
+    if (!leftBacklog || tookMs < SLOW_MS) return undefined
+    const keptMs = this.#run.behindMs - Math.max(0, now - tookMs - this.#run.endedAt)
+    const before = keptMs > 0 ? this.#run : NO_RUN
+    const run = {
+      count: before.count + 1,
+      bytes: before.bytes + bytes,
+      ms: before.ms + tookMs,
+      behindMs: Math.max(0, keptMs) + tookMs,
+      endedAt: now,
+    }
+    this.#run = run.behindMs < BEHIND_MS ? run : NO_RUN
+    if (run.behindMs < BEHIND_MS) return undefined
     const kib = Math.round(run.bytes / run.count / 1024)
     const facts = `has had a backlog for ${seconds(run.ms)}, as it waits for the brokers: a commit takes ${seconds(run.ms / run.count)} for ${kib} KiB.`
     const least = `Even a small one takes ${seconds(size.latencyMs)}`

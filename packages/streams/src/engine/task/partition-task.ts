@@ -356,7 +356,7 @@ export class PartitionTask implements Task, Work {
       this.#size.ended({ ...ended, isAppend: this.#writer.wasAppended }, now)
       if (written.outcome === 'committed') {
         this.store.committed(commit.changes)
-        this.#warnOf(this.#slowCommits.committed({ ...ended, leftBacklog }, this.#size))
+        this.#warnOf(this.#slowCommits.committed({ ...ended, leftBacklog }, this.#size, now))
       }
     } catch (error) {
       written = { outcome: 'not-written', error }
