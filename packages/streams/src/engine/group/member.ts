@@ -1,6 +1,6 @@
 // A system's membership in the consumer group of a program. It reads no records: it starts and stops the actors of
 // the partitions that it is assigned. It lives on the main thread, so the death of a worker causes no rebalance.
-import type { Client, Duration, TopicPartition } from '@actorlog/client'
+import { ActorlogError, type Client, type Duration, type TopicPartition } from '@actorlog/client'
 import {
   type ActorEvent,
   checkKeys,
@@ -149,6 +149,13 @@ export class Member implements RunningProcessor {
     const sessionTimeoutMs = allowingBreakpoints(this.#host.thread, this.#program.sessionTimeoutMs)
     let cancel: (() => void) | undefined
     let fresh: Division | undefined = division
+    let isStarting = false
+    const left = new AbortController()
+    const rebalanceMs = Math.max(
+      REBALANCE_MS_MIN,
+      sessionTimeoutMs,
+      this.stopTimeoutMs + REBALANCE_MARGIN_MS,
+    )
     const consumer = client.consumer({
       group: name,
       topics: division.topic,
@@ -159,17 +166,17 @@ export class Member implements RunningProcessor {
       groupOffsets: 'ignore',
       discoveryInterval: DISCOVERY_MS,
       sessionTimeout: sessionTimeoutMs,
-      maxPollInterval: Math.max(
-        REBALANCE_MS_MIN,
-        sessionTimeoutMs,
-        this.stopTimeoutMs + REBALANCE_MARGIN_MS,
-      ),
+      maxPollInterval: rebalanceMs,
       heartbeatInterval: Math.min(HEARTBEAT_MS_MAX, Math.ceil(sessionTimeoutMs / 3)),
       signal: this.#closed.signal,
       onAssigned: async (partitions) => {
         const known = fresh
         fresh = undefined
-        await this.#startActors(client, partitions, known)
+        isStarting = true
+        await this.#startActors(client, partitions, known, left.signal).finally(() => {
+          isStarting = false
+        })
+        if (left.signal.aborted) return
         // Partitions that others have to give up come with the next generation, which a spare member never sees.
         if (partitions.length > 0) assigned()
         else cancel ??= client.doors.timer(HANDOVER_MS, assigned)
@@ -189,14 +196,33 @@ export class Member implements RunningProcessor {
     })
     try {
       await consumer[Symbol.asyncIterator]().next()
+    } catch (error) {
+      // The consumer has given up on `onAssigned`, and names options that a program does not have.
+      throw isStarting && codeOf(error) === 'TIMED_OUT' ? this.#lateStart(rebalanceMs) : error
     } finally {
+      left.abort()
       cancel?.()
       stopWatching()
       // It commits nothing, and the group evicts a member that could not leave.
       await consumer.close().catch(() => {})
+      await this.#actors.cancelSpawns()
       await this.#actors.stop(this.partitions, this.stopTimeoutMs)
     }
     return hasChanged
+  }
+
+  #lateStart(limitMs: number): ActorlogError {
+    const { name, owner } = this.#program
+    const late = `The partitions of ${owner} did not start within ${Math.round(limitMs)} ms`
+    const longer = `raise 'stopTimeout', as a start may take ${REBALANCE_MARGIN_MS / 1000} s longer than that`
+    const [why, cure] = this.#actors.isSpawning
+      ? [
+          'a worker thread is busy, or is still importing its modules',
+          "imports wait for other work on libuv's thread pool, such as password hashes: begin that work after system.run(), or use 'workers: 0'",
+        ]
+      : ['the brokers were slow to describe or create its topics', 'check the brokers']
+    const detail = { group: name, hint: `${cure}; or ${longer}` }
+    return new ActorlogError('TIMED_OUT', `${late}: ${why}`, detail)
   }
 
   /**
@@ -225,11 +251,13 @@ export class Member implements RunningProcessor {
     client: Client,
     partitions: readonly TopicPartition[],
     fresh: Division | undefined,
+    left: AbortSignal,
   ): Promise<void> {
     if (partitions.length === 0) return
     const isPrepared =
       fresh !== undefined && partitions.every((it) => it.partition < fresh.partitions)
     const division = isPrepared ? fresh : await prepareTopics(client, this.#program)
+    if (left.aborted) return
     const used = partitions.map((it) => it.partition).filter((it) => it < division.partitions)
     const added = used.filter((it) => !this.#actors.has(it))
     notePrepared(client, this.#program, division, added)

@@ -28,6 +28,8 @@ export class PartitionActors {
   readonly #definition: ActorDefinition<unknown, number>
   readonly #host: Host
   readonly #started = new Map<number, Started>()
+  /** The spawns that their threads have yet to answer. None rejects. */
+  readonly #spawning = new Map<number, Promise<unknown>>()
   #isClosed = false
 
   constructor(definition: RunnableDefinition, host: Host) {
@@ -40,6 +42,10 @@ export class PartitionActors {
 
   get partitions(): number[] {
     return [...this.#started.keys()].sort((a, b) => a - b)
+  }
+
+  get isSpawning(): boolean {
+    return this.#spawning.size > 0
   }
 
   has(partition: number): boolean {
@@ -58,7 +64,9 @@ export class PartitionActors {
       .filter((partition) => !this.#isClosed && !this.#started.has(partition))
       .map(async (partition) => {
         const options = { input: partition }
-        const ref = await this.#host.system.spawn(this.#definition, `${partition}`, options)
+        const spawned = this.#host.system.spawn(this.#definition, `${partition}`, options)
+        this.#spawning.set(partition, Promise.allSettled([spawned]))
+        const ref = await spawned.finally(() => this.#spawning.delete(partition))
         let onDrained = (): void => {}
         const drained = new Promise<void>((resolve) => {
           onDrained = resolve
@@ -69,6 +77,17 @@ export class PartitionActors {
     // All are awaited, so that none is left running after a failure.
     for (const start of await Promise.allSettled(starts))
       if (start.status === 'rejected') throw start.reason
+  }
+
+  /** Ends the actors that have not started yet. They would otherwise start later, without a membership. */
+  async cancelSpawns(): Promise<void> {
+    const { system } = this.#host
+    const ends = [...this.#spawning].map(async ([partition, settled]) => {
+      const ref = system.lookup(this.#definition, `${partition}`)
+      if (ref !== undefined) await system.stop(ref, { timeout: 0 })
+      await settled
+    })
+    await Promise.all(ends)
   }
 
   /** Those that are stopping already keep the time that they were given. */
