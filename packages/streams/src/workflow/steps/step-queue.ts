@@ -18,13 +18,9 @@ import type { WorkflowSettings } from '../settings.ts'
 import type { RunMessages } from '../store/kind.ts'
 import { thrownOutcome } from '../store/records.ts'
 import { INTERRUPTIONS_MAX } from './interruptions.ts'
+import { ownedMs } from './owned-time.ts'
 import { type AttemptEnd, type RunnableStep, StepAttempt } from './step-attempt.ts'
 
-/**
- * For so long after a commit has begun, its owner is taken to have the partition still. On a slow link that is longer,
- * by the time of two commits, but at most half of the session after which the partition would move.
- */
-const OWNED_MS = 1000
 /** Steps that run for longer are no backlog, and a test's clock does not wait for them. Nor do they look fatal. */
 const SLOW_MS = 1000
 /** Beyond this, runs wait in the store. */
@@ -173,8 +169,7 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
 
   get #ownedMs(): number {
     const { pace, program } = this.#host.task
-    const mostMs = Math.max(OWNED_MS, program.sessionTimeoutMs / 2)
-    return Math.min(OWNED_MS + 2 * pace.usualMs, mostMs)
+    return ownedMs(pace.usualMs, program.sessionTimeoutMs)
   }
 
   /** `mayRepeat`: a commit that is confirmed late, as after a pause of the process, may be that of a former owner. */
