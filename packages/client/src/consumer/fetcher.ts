@@ -328,13 +328,9 @@ export class Fetcher {
     const asked = session.missed(this.#cluster.view)
     const link = asked.length > 0 ? this.#cluster.link(id, extraLane) : undefined
     if (link === undefined) return
-    // The flows stay in the session, whose next request may leave sooner and be held for long. If both fetches bring
-    // the same records, `answersOf` skips the later answer.
-    const flows = link.isOpen ? asked.map(({ flow }) => flow) : []
     leader.hasExtra = true
     const ended = (): void => {
       leader.hasExtra = false
-      flows.forEach(this.#noteChange)
     }
     if (!link.isOpen) {
       // The session's fetch reports a broker that is in trouble.
@@ -343,6 +339,9 @@ export class Fetcher {
       }
       return this.#planAfter(link.connection().then(undefined, postpone).then(ended))
     }
+    // The flows stay in the session, whose next request may leave sooner and be held for long. If both fetches bring
+    // the same records, `answersOf` skips the later answer.
+    const flows = asked.map(({ flow }) => flow)
     const limits = { maxWaitMs: 0, maxBytes: this.#spaceBytes(id) }
     const fetched = this.#send(link, { ...noSession, asked }, limits).then(
       (answer) => this.#missedFetched(session, asked, answer),
@@ -351,7 +350,12 @@ export class Fetcher {
         this.#fetchFailed(flows, error)
       },
     )
-    this.#planAfter(fetched.then(ended))
+    this.#planAfter(
+      fetched.then(() => {
+        ended()
+        flows.forEach(this.#noteChange)
+      }),
+    )
   }
 
   #missedFetched(session: FetchSession, asked: readonly Asked[], answer: FetchResponse): void {
