@@ -3,7 +3,9 @@
 import type { DeliveryExpectation } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
 import type { FoundStores } from '../facts/run-plan.ts'
+import { sumOf } from '../facts/subset-sums.ts'
 import type { RunWorld } from './application-world.ts'
+import { committedOf } from './recovery.ts'
 import type { ApplicationRunner } from './runner.ts'
 import type { Watcher } from './watcher.ts'
 
@@ -47,7 +49,7 @@ async function withoutRequests<Result>(
   }
 }
 
-/** The time counts from when no application is joining its group any more. */
+/** The time counts from when no application is joining its group or committing further records any more. */
 async function lookForStores(
   world: RunWorld,
   { applications, context, feeds }: ApplicationRunner,
@@ -56,11 +58,14 @@ async function lookForStores(
 ): Promise<FoundStores> {
   const beginMs = world.nowMs
   let [sinceMs, hasBurst] = [beginMs, false]
+  const committed = (): number =>
+    sumOf(applications.runners.flatMap((it) => it.context.history.reads.map(committedOf)))
+  let worked = { offsets: committed(), atMs: beginMs }
   while (await context.waits.sleep(LOOK_MS)) {
+    if (committed() > worked.offsets) worked = { offsets: committed(), atMs: world.nowMs }
     if (applications.runners.some((it) => it.context.history.isJoining)) sinceMs = world.nowMs
-    const isLast =
-      applications.exit !== undefined ||
-      world.nowMs >= Math.min(sinceMs, beginMs + world.startMs) + WAIT_MS.end
+    const idleMs = Math.min(Math.max(sinceMs, worked.atMs), beginMs + world.startMs)
+    const isLast = applications.exit !== undefined || world.nowMs >= idleMs + WAIT_MS.end
     const found = await world.findStores?.(await watcher.wholes(plan), isLast)
     if (found !== undefined || isLast) return found ?? NOTHING
     if (hasBurst || world.nowMs < sinceMs + WAIT_MS.burst) continue
