@@ -43,7 +43,8 @@ export const flushDiscipline: Invariant = {
       },
       sampled() {
         for (const log of scene.durable()) {
-          const breach = (endsInGap(log, scene) ? undefined : lost(log)) ?? misplacedTrust(log, scene)
+          const breach =
+            (endsInGap(log, scene) ? undefined : lost(log)) ?? misplacedTrust(log, scene)
           if (breach !== undefined) found(breach)
         }
       },
