@@ -11,6 +11,8 @@ import type { PartitionFlow } from './partition-flow.ts'
 /** A broker has a limited number of sessions, which few partitions or a short read would take for no gain. */
 const partitionsMin = 32
 const fetchesWithoutSession = 2
+/** With so many partitions, a second request that names them all costs more than a session. */
+const partitionsForSessionAtOnce = 128
 const epochMax = 2 ** 31 - 1
 
 /** One consumer's fetches from one broker, of which one is in flight at a time. */
@@ -100,7 +102,7 @@ export class FetchSession {
     this.#epoch = 0
     this.#fullFetches += 1
     const opens =
-      this.#fullFetches > fetchesWithoutSession &&
+      (this.#fullFetches > fetchesWithoutSession || asked.length >= partitionsForSessionAtOnce) &&
       asked.length >= partitionsMin &&
       asked.every(({ topicId }) => topicId !== ZERO_UUID)
     return { ...noSession, sessionId: this.#id, ...(opens && { sessionEpoch: 0 }), asked }
