@@ -90,3 +90,14 @@ t.test('behind a quota that is also far away, no transaction times out', async (
     t.ok(committed > 0.9 * bytesPerMs * RUN_MS)
   }
 })
+
+t.test('a slow commit of nothing but offsets does not make the next ones small', async (t) => {
+  const limitAfter = (bytes: number, outcome: 'committed' | 'unknown'): number => {
+    const size = new TransactionSize(TIMEOUT_MS)
+    size.ended({ bytes, tookMs: 3000, outcome }, 3000)
+    return size.limitBytes / 1024
+  }
+  t.equal(limitAfter(0, 'committed'), 64)
+  t.equal(limitAfter(100, 'committed'), 1)
+  t.equal(limitAfter(0, 'unknown'), 1)
+})

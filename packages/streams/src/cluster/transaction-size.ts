@@ -119,6 +119,8 @@ export class TransactionSize {
     const allowedMs = Math.min(this.#targetMs + this.latencyMs / 2, this.#spareMs)
     if (waitedMs > allowedMs) {
       const probing = this.#probing
+      // A commit of nothing but offsets says nothing of sizes, and probes would hold up the work behind it.
+      if (bytes === 0 && isCommitted && probing === undefined) return
       this.#probing ??= { formerBytes: bytes, tookMs: [] }
       // One that has failed would have taken longer still.
       if (probing === undefined || !isCommitted)
