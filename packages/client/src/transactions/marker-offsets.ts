@@ -29,15 +29,24 @@ interface Fetched extends TopicPartition {
   readonly records: Uint8Array | null
 }
 
-/** Commits an empty transaction on the partitions. The session's epoch must not have ended a transaction yet. */
+/**
+ * Commits an empty transaction on the partitions. `initialized` resolves when the session has an epoch that has not
+ * ended a transaction yet.
+ */
 export async function writeMarkers(
   cluster: Cluster,
   session: TransactionSession,
+  initialized: Promise<void>,
   partitions: readonly TopicPartition[],
   deadline: Deadline,
 ): Promise<MarkerOffset[]> {
-  // Even a deposed leader's end lies at or before the marker.
-  const starts = await leaderOffsets(cluster, partitions, { timestamp: latestTimestamp, deadline })
+  // Even a deposed leader's end lies at or before the marker, and so does an end from before the fencing.
+  const ends = leaderOffsets(cluster, partitions, { timestamp: latestTimestamp, deadline })
+  ends.catch(() => {
+    // It is reported below, unless the fencing has failed too.
+  })
+  await initialized
+  const starts = await ends
   const { identity } = session
   await session.addPartitions(partitions, deadline)
   const attempts: EndAttempts = { unanswered: 0, hasDoubtfulAnswer: false }

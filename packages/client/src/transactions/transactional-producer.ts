@@ -136,9 +136,11 @@ export class TransactionalProducer implements Producer {
   async mark(partitions: readonly TopicPartition[], options: MarkOptions): Promise<MarkerOffset[]> {
     if (this.#isInitialized) throw new ActorlogError('INVALID_ARGUMENT', 'the producer is in use')
     const deadline = new Deadline(this.#cluster.doors, options, coordinatorTimeoutMs)
-    await this.#initialize(deadline)
-    this.#session.needsSameProducerId = true
-    const markers = await writeMarkers(this.#cluster, this.#session, partitions, deadline)
+    const session = this.#session
+    const initialized = this.#initialize(deadline).then(() => {
+      session.needsSameProducerId = true
+    })
+    const markers = await writeMarkers(this.#cluster, session, initialized, partitions, deadline)
     if (options.renewsId !== undefined) this.#renewWhile(options.renewsId)
     return markers
   }
