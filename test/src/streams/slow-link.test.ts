@@ -1,5 +1,5 @@
 // Processors, entities and workflows whose brokers are far away, in round trips of virtual time.
-import { Client, type ClientDoors, readUpTo } from '@actorlog/client'
+import { Client, type ClientDoors, fenceAndMark, readUpTo } from '@actorlog/client'
 import type { Socket } from '@actorlog/ports'
 import { runSystemTest } from '@actorlog/simulator/system-test'
 import { entity, processor, System, workflow } from '@actorlog/streams'
@@ -12,6 +12,8 @@ const VALUE = 'x'.repeat(100)
 
 interface Far {
   readonly system: System
+  /** That of the system. */
+  readonly client: Client
   /** Beside the brokers. */
   readonly near: Client
   /** A request waits for the whole round trip before it leaves. */
@@ -61,7 +63,7 @@ function far(roundTripMs: number, body: (far: Far) => Promise<void>): Promise<vo
       await work()
       return Math.round((doors.clock.now() - beganAt) / link.roundTripMs)
     }
-    await body({ system, near, link, warnings, requests, roundTrips })
+    await body({ system, client: cluster, near, link, warnings, requests, roundTrips })
   })
 }
 
@@ -193,6 +195,30 @@ t.test('a new processor commits its first output within 40 round trips', (t) =>
   far(ROUND_TRIP_MS, async (it) => {
     const roundTrips = await it.roundTrips(() => copy(it, 1, () => {}))
     t.ok(roundTrips <= 40, `${roundTrips} round trips`)
+  }),
+)
+
+t.test('a take-over asks for the end of its partition while it fences', (t) =>
+  far(ROUND_TRIP_MS, async ({ client, requests, roundTrips }) => {
+    const places = [{ topic: 'in', partition: 0 }]
+    const mark = () => fenceAndMark(client.producer({ transactionalId: 'owner' }), places)
+    await mark()
+    requests.length = 0
+    t.equal(await roundTrips(mark), requests.length - 1, requests.join())
+    t.ok(requests.indexOf('ListOffsets') < requests.indexOf('InitProducerId'))
+  }),
+)
+
+t.test('100 idle partitions of a processor cost 100 fetches a second', (t) =>
+  far(1, async ({ near, system, requests }) => {
+    const pause = (ms: number) => new Promise<void>((resolve) => near.doors.timer(ms, resolve))
+    await near.admin.createTopics({ name: 'wide', partitions: 100 })
+    await system.run(processor('idle', { input: 'wide', process() {} }))
+    await pause(3000)
+    requests.length = 0
+    await pause(5000)
+    const fetches = requests.filter((api) => api === 'Fetch').length
+    t.ok(fetches >= 400 && fetches <= 500, `${fetches} fetches in 5 s`)
   }),
 )
 

@@ -34,6 +34,8 @@ export interface InputHost
 const PREFETCH_BYTES = 2 * 1024 * 1024
 /** A request costs little beside so many records, and a wait for its turn would limit a backlog to 20 MB a second. */
 const LARGE_FETCH_OFFSETS = 2000
+/** Each idle partition costs a fetch for each wait, so with many the wait is longer. A record ends it at once. */
+const WAIT = { msPerPartition: 10, msMin: 500, msMax: 10_000 }
 /** Keeps the literal in `place` from being pretenured, as in `FetchedRecord`. */
 const PLACE_TEMPLATE = { fetch: null, offset: 0 }
 
@@ -149,6 +151,7 @@ export class TaskInput implements Input {
       outOfRange: isLossless ? 'error' : 'reset',
       isolation: 'read_committed',
       prefetchBytes: PREFETCH_BYTES,
+      maxWait: Math.min(WAIT.msMax, Math.max(WAIT.msMin, topic.partitions * WAIT.msPerPartition)),
       signal: host.signal,
     })
     this.#batches = this.#consumer.batches()[Symbol.asyncIterator]()
