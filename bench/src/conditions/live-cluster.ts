@@ -1,4 +1,4 @@
-// Three brokers in the application's process, for the cells whose cost is work or real waiting.
+// One broker in the application's process, for the cells whose cost is work or real waiting.
 import { join } from 'node:path'
 import { cpuUsage } from 'node:process'
 import type { StartCluster } from './cell.ts'

@@ -36,7 +36,7 @@ export interface Needs {
 /** Does the measured work, and calls `reached` with the share of it that is done. */
 export type Work = (reached: (share: number) => void) => Promise<unknown>
 
-/** Three brokers under one condition. */
+/** A cluster under one condition. */
 export interface Stage {
   readonly product: Product
   readonly setting: Setting
