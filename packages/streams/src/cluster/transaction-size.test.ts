@@ -91,13 +91,15 @@ t.test('behind a quota that is also far away, no transaction times out', async (
   }
 })
 
-t.test('a slow commit of nothing but offsets does not make the next ones small', async (t) => {
-  const limitAfter = (bytes: number, outcome: 'committed' | 'unknown'): number => {
+t.test('a slow commit of nothing but offsets does not make appends small', async (t) => {
+  const limitAfter = (bytes: number, outcome: 'committed' | 'unknown', isAppend = true): number => {
     const size = new TransactionSize(TIMEOUT_MS)
+    size.ended({ bytes: 100, tookMs: 10, outcome: 'committed', isAppend }, 0)
     size.ended({ bytes, tookMs: 3000, outcome }, 3000)
     return size.limitBytes / 1024
   }
   t.equal(limitAfter(0, 'committed'), 64)
   t.equal(limitAfter(100, 'committed'), 1)
   t.equal(limitAfter(0, 'unknown'), 1)
+  t.equal(limitAfter(0, 'committed', false), 1)
 })

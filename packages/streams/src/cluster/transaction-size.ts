@@ -68,6 +68,7 @@ export class TransactionSize {
   #busyAt = Number.NEGATIVE_INFINITY
   readonly #all: ReadonlyMap<string, TransactionSize>
   readonly #recentMs: number[] = []
+  #wasAppend = false
   #probing: Probing | undefined
 
   /** One that outlives a task, which may have failed because its transaction was too large. */
@@ -112,6 +113,8 @@ export class TransactionSize {
   ended({ bytes, tookMs, outcome, isAppend = false }: EndedCommit, now: number): void {
     this.age(now)
     const isCommitted = outcome === 'committed'
+    const followsAppend = this.#wasAppend
+    this.#wasAppend = isAppend
     if (isCommitted && this.#recentMs.push(tookMs) > RECENT_COMMITS) this.#recentMs.shift()
     if (isCommitted && !isAppend) this.latencyMs = Math.min(this.latencyMs, tookMs)
     const waitedMs = Math.max(0, tookMs - this.latencyMs)
@@ -119,8 +122,8 @@ export class TransactionSize {
     const allowedMs = Math.min(this.#targetMs + this.latencyMs / 2, this.#spareMs)
     if (waitedMs > allowedMs) {
       const probing = this.#probing
-      // A commit of nothing but offsets says nothing of sizes, and probes would hold up the work behind it.
-      if (bytes === 0 && isCommitted && probing === undefined) return
+      // Between appends, a commit of nothing but offsets says nothing of sizes, and probes would hold up the calls.
+      if (followsAppend && bytes === 0 && isCommitted && probing === undefined) return
       this.#probing ??= { formerBytes: bytes, tookMs: [] }
       // One that has failed would have taken longer still.
       if (probing === undefined || !isCommitted)
