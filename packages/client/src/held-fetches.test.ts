@@ -103,6 +103,21 @@ t.test('a partition with a new leader does not wait for the fetch held there', a
   await end()
 })
 
+t.test('a record that comes after a move does not wait for the fetch held there', async (t) => {
+  const { cluster, world, end, consumer } = await withBacklog(2, 2)
+  const { values } = reading(consumer)
+  await world.pass(1000)
+  cluster.log('orders').elect(2)
+  fill(cluster.log('orders'), ['moved'])
+  for (const pauseMs of [500, 3000]) {
+    await world.pass(pauseMs)
+    fill(cluster.log('orders'), [`after ${pauseMs}`])
+    await world.pass(300)
+    t.equal(values.at(-1), `after ${pauseMs}`)
+  }
+  t.equal(await end(), 0)
+})
+
 t.test('a blocked partition stops no other, and causes no polling', async (t) => {
   const { cluster, world, end, consumer, sleep } = await withBacklog(2)
   const values: string[] = []
@@ -132,7 +147,9 @@ for (const minBytes of [1, 1000]) {
     cluster.seen.length = 0
     consumer.seek(busy, BigInt(RECORDS - 1))
     await world.pass(1000)
-    t.equal(cluster.requests('Fetch').length, minBytes === 1 ? 2 : 1, 'the extra fetches')
+    // The record, the end, and seven further looks at growing intervals.
+    t.equal(cluster.requests('Fetch').length, minBytes === 1 ? 9 : 1, 'the extra fetches')
+    await world.pass(9000)
     cluster.seen.length = 0
     await world.pass(100_000)
     t.same(

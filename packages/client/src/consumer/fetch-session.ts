@@ -76,6 +76,12 @@ export class FetchSession {
     this.#postponed.set(asked.flow, asked)
   }
 
+  /** The postponed positions count as missed again. */
+  endPostponing(): void {
+    for (const flow of this.#postponed.keys()) if (this.#flows.has(flow)) this.#late.add(flow)
+    this.#postponed.clear()
+  }
+
   /** The content of the next request. */
   next(view: ClusterView): FetchContent {
     const content = (this.#epoch > 0 ? this.#changes(view) : undefined) ?? this.#all(view)

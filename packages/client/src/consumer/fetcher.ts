@@ -63,6 +63,8 @@ const sessionErrors = new Set<number>([
 ])
 /** All consumers of a client share this lane, as no fetch is held in it. */
 const extraLane: Lane = 'extra-fetch'
+/** A partition that the held fetch lacks is polled until that fetch ends. The pause doubles from poll to poll. */
+const pollMs = { first: 10, max: 250 }
 const nobody = { leaderId: -1, leaderEpoch: -1 }
 
 /** What a fetcher needs from its consumer. */
@@ -90,6 +92,8 @@ interface Leader {
   fetch: 'none' | 'prompt' | 'held'
   /** Whether an extra fetch is in flight, or its connection is being opened. */
   hasExtra: boolean
+  /** The pause before the next poll, and the end of its timer if that runs. */
+  poll: { readonly afterMs: number; readonly cancel?: () => void }
   /** Whether a fetch has had a response. */
   hasAnswered: boolean
   /** When all topics of the session were last marked as in use. */
@@ -189,6 +193,7 @@ export class Fetcher {
   close(): Promise<unknown> {
     this.#unsubscribe()
     this.#cancelBackoff?.()
+    for (const { poll } of this.#leaders.values()) poll.cancel?.()
     this.#closing ??= Promise.allSettled(
       Array.from(this.#leaders.values(), (leader) => this.#closeSession(leader)),
     )
@@ -259,6 +264,7 @@ export class Fetcher {
       session: new FetchSession(),
       fetch: 'none',
       hasExtra: false,
+      poll: { afterMs: pollMs.first },
       hasAnswered: false,
       usedAt: now,
       lookups: 0,
@@ -295,6 +301,8 @@ export class Fetcher {
 
   #fetch(leader: Leader): void {
     const { session } = leader
+    leader.poll.cancel?.()
+    leader.poll = { afterMs: pollMs.first }
     const content = session.next(this.#cluster.view)
     leader.fetch = content.asked.some(({ flow }) => flow.isBehind) ? 'prompt' : 'held'
     for (const { flow } of content.asked) this.#cluster.use(flow.topic)
@@ -344,7 +352,7 @@ export class Fetcher {
     const flows = asked.map(({ flow }) => flow)
     const limits = { maxWaitMs: 0, maxBytes: this.#spaceBytes(id) }
     const fetched = this.#send(link, { ...noSession, asked }, limits).then(
-      (answer) => this.#missedFetched(session, asked, answer),
+      (answer) => this.#missedFetched(leader, asked, answer),
       (error: ActorlogError) => {
         for (const flow of flows) flow.unreachableLeader = id
         this.#fetchFailed(flows, error)
@@ -358,7 +366,7 @@ export class Fetcher {
     )
   }
 
-  #missedFetched(session: FetchSession, asked: readonly Asked[], answer: FetchResponse): void {
+  #missedFetched(leader: Leader, asked: readonly Asked[], answer: FetchResponse): void {
     const { view, doors } = this.#cluster
     const flows = asked.map(({ flow }) => flow)
     for (const flow of flows) flow.unreachableLeader = -1
@@ -374,8 +382,20 @@ export class Fetcher {
       const { flow, round } = each
       const mayHaveMore = (hasRecords && flow.isBehind) || (wantsAny && hasMoved(each))
       if (mayHaveMore || flow.round !== round || flow.pausedUntil > now) continue
-      session.postpone({ ...each, offset: flow.fetchOffset ?? each.offset })
+      leader.session.postpone({ ...each, offset: flow.fetchOffset ?? each.offset })
+      if (wantsAny) this.#pollLater(leader)
     }
+  }
+
+  #pollLater(leader: Leader): void {
+    const { afterMs, cancel } = leader.poll
+    if (cancel !== undefined || this.#isClosed) return
+    const due = (): void => {
+      leader.poll = { afterMs: Math.min(2 * afterMs, pollMs.max) }
+      leader.session.endPostponing()
+      this.plan()
+    }
+    leader.poll = { afterMs, cancel: this.#cluster.doors.timer(afterMs, due) }
   }
 
   #fetched(session: FetchSession, content: FetchContent, answer: FetchResponse): void {
