@@ -2,7 +2,7 @@
 // written before a sync begins, since a process may be killed before it can record a failure. It is never synced
 // itself: after a power failure, all that can be read is on the disk anyway.
 
-import { readWhole } from '@actorlog/ports'
+import { FileError, readWhole } from '@actorlog/ports'
 import { type LogPlace, offsetFileName } from './format.ts'
 import type { Segment } from './segment.ts'
 
@@ -29,7 +29,7 @@ export class SyncMarker {
     return segment.baseOffset <= this.#baseOffset
   }
 
-  /** Called before a sync of the segment begins. A log that syncs after each append writes the marker once a segment. */
+  /** Called before a sync of the segment begins. The marker is written at most once for each segment. */
   raise(segment: Segment): void {
     if (!this.covers(segment)) this.#set(segment.baseOffset)
   }
@@ -54,14 +54,22 @@ export class SyncMarker {
   #set(baseOffset: number): void {
     if (baseOffset === this.#baseOffset) return
     const { files } = this.#place
-    if (baseOffset !== NONE) {
-      const file = files.open(this.#path, 'create')
-      try {
-        file.write(new TextEncoder().encode(offsetFileName(baseOffset, '')), 0)
-      } finally {
-        file.close()
-      }
-    } else if (files.exists(this.#path)) files.remove(this.#path)
-    this.#baseOffset = baseOffset
+    if (baseOffset === NONE) {
+      if (files.exists(this.#path)) files.remove(this.#path)
+      this.#baseOffset = NONE
+      return
+    }
+    const file = files.open(this.#path, 'create')
+    try {
+      file.write(new TextEncoder().encode(offsetFileName(baseOffset, '')), 0)
+      this.#baseOffset = baseOffset
+    } catch (error) {
+      if (!(error instanceof FileError && error.code === 'ENOSPC')) throw error
+      // A sync needs no space, so a full disk must not prevent it. An empty marker covers every segment.
+      file.truncate(0)
+      this.#baseOffset = Number.POSITIVE_INFINITY
+    } finally {
+      file.close()
+    }
   }
 }
