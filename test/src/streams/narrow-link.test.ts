@@ -8,6 +8,7 @@ import t from 'tap'
 t.setTimeout(240_000)
 
 const VALUE = 'x'.repeat(10_000)
+const FETCH = 1
 const NARROW = { bytesPerMs: 100, delayMs: 0 }
 const WAITS_FOR_INPUT = /has waited for its input .* little bandwidth.*'batchBytes'/
 
@@ -15,6 +16,8 @@ const WAITS_FOR_INPUT = /has waited for its input .* little bandwidth.*'batchByt
 interface Link {
   bytesPerMs: number
   delayMs: number
+  /** How long the broker takes for the nth fetch, as with a slow disk. */
+  fetchMs?: (count: number) => number
 }
 
 interface Stage {
@@ -26,7 +29,7 @@ interface Stage {
 }
 
 function doorsBehind(doors: ClientDoors, link: Link): ClientDoors {
-  let freeAt = 0
+  let [freeAt, fetches] = [0, 0]
   const queued = (socket: Socket): Socket => {
     const start = socket.start.bind(socket)
     const memory = new Uint8Array(65_536)
@@ -54,7 +57,13 @@ function doorsBehind(doors: ClientDoors, link: Link): ClientDoors {
       }
       start({ buffer: () => memory, received }, { drained: () => events.drained(), closed })
     }
-    return Object.assign(socket, { start: startQueued })
+    const write = socket.write.bind(socket)
+    const writeLate: Socket['write'] = (parts) => {
+      const request = Buffer.concat(parts)
+      if (link.fetchMs === undefined || request.readInt16BE(4) !== FETCH) return write(parts)
+      doors.timer(link.fetchMs(++fetches), () => isClosed || write([request]))
+    }
+    return Object.assign(socket, { start: startQueued, write: writeLate })
   }
   const connect: ClientDoors['sockets']['connect'] = (to, events) =>
     doors.sockets.connect(to, {
@@ -119,8 +128,10 @@ t.test('a processor that cannot get past a batch says why', (t) =>
     const producer = near.producer({ batchBytes: 1_000_000 })
     await producer.sendAll('in', new Array(1000).fill({ value: VALUE }))
     await system.run(processor('reader', { input: 'in', process() {} }))
-    await seconds(90, () => warnings.length > 0)
-    t.match(warnings, [WAITS_FOR_INPUT])
+    // Its commits wait behind those batches, and may be reported first.
+    const ofInput = (): string[] => warnings.filter((text) => text.includes('its input'))
+    await seconds(90, () => ofInput().length > 0)
+    t.match(ofInput(), [WAITS_FOR_INPUT])
   }),
 )
 
@@ -177,6 +188,20 @@ t.test('fetches grow again when the link becomes wide', (t) => {
     t.ok(widenedAt > 0 && seconds <= 20, `${seconds} s`)
   })
 })
+
+// No other response waits for such a fetch, so a smaller fetch would only get less in the same time.
+for (const [name, fetchMs, limit] of [
+  ['takes 4 s for each fetch', () => 4000, 21 * 4 + 4],
+  ['stalls once, and then takes 1.5 s', (count: number) => (count === 2 ? 8000 : 1500), 45],
+] as const) {
+  t.test(`fetches stay large if a broker ${name}`, (t) =>
+    behind({ bytesPerMs: Number.POSITIVE_INFINITY, delayMs: 0, fetchMs }, 1, async (it) => {
+      const seconds = await read(it, 2000)
+      t.ok(seconds <= limit, `${seconds} s for 20 fetches`)
+      t.notMatch(warnings.join(), WAITS_FOR_INPUT)
+    }),
+  )
+}
 
 t.test('fetches stay large when a wide link becomes long', (t) => {
   const link = { bytesPerMs: Number.POSITIVE_INFINITY, delayMs: 0 }

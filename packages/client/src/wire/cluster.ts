@@ -135,7 +135,7 @@ export class Cluster {
     this.#options = options
     this.doors = options.doors
     this.unresponsive = new UnresponsiveBrokers(options.doors.clock)
-    this.fetchWindows = new FetchWindows(options.doors.clock)
+    this.fetchWindows = new FetchWindows(options.doors)
     this.events = new EventReporter(options.doors, options.onEvent)
     this.isTraced = options.isTraced === true
   }

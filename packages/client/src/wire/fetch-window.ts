@@ -1,10 +1,13 @@
 // Limits the bytes that a client's consumers have on their way from one broker. On a link with little bandwidth, the
 // responses to heartbeats and commits wait behind those of fetches, and would come too late.
 //
-// There is no limit until a fetch has been slow. A small request then measures the round trip, which a smaller fetch
-// would take too. Only the time beyond that lowers the limit, and quick fetches raise it again.
+// There is no limit until a fetch has been slow. While a fetch takes its time, a small request is sent beside it. If
+// that gets through, as with a broker whose disk is slow, the fetch holds nothing up, and the limit may grow. Otherwise
+// another small request measures the round trip of the idle link, which a smaller fetch would take too. Only the time
+// beyond that lowers the limit, and quick fetches raise it again.
 
 import type { Clock } from '@actorlog/ports'
+import type { ClientDoors } from '../doors.ts'
 
 /** Smaller responses say nothing about the bandwidth. A broker returns a larger batch all the same. */
 const bytesMin = 16 * 1024
@@ -48,6 +51,8 @@ export interface LargeFetch<Answer> {
   bytesOf(answer: Answer): number
 }
 
+type Time = Pick<ClientDoors, 'timer'> & { readonly clock: Pick<Clock, 'now'> }
+
 interface Sample {
   /** Those of the response, and an estimate for the others that were under way. */
   readonly bytes: number
@@ -58,6 +63,7 @@ interface Sample {
 export class FetchWindow {
   limitBytes: number = Number.POSITIVE_INFINITY
   readonly #clock: Pick<Clock, 'now'>
+  readonly #timer: Time['timer']
   readonly #limits: () => FetchLimits
   #roundTripMs: number
   /** The most that the fetches under way may bring. */
@@ -67,9 +73,14 @@ export class FetchWindow {
   /** The slow fetches since the last probe, which is due if there are any. */
   #slow: Sample[] = []
   #held = { ms: 0, until: 0 }
+  /** Whether a small request is under way beside the fetches. */
+  #isOvertaking = false
+  /** When the last such request left that got through in time. */
+  #overtakenAt = Number.NEGATIVE_INFINITY
 
-  constructor(clock: Pick<Clock, 'now'>, limits: () => FetchLimits) {
-    this.#clock = clock
+  constructor(time: Time, limits: () => FetchLimits) {
+    this.#clock = time.clock
+    this.#timer = (afterMs, due) => time.timer(afterMs, due)
     this.#limits = limits
     this.#roundTripMs = limits().roundTripMs
   }
@@ -107,10 +118,23 @@ export class FetchWindow {
       this.#release(0)
       return sent
     }
-    return fetch.probe().then(probed, (error: unknown) => {
-      this.#release(1)
-      throw error
-    })
+    // A broker may refuse the further connection. If it is down, the fetch reports that.
+    return fetch.probe().then(probed, () => probed(this.#roundTripMs))
+  }
+
+  #tryOvertaking(fetch: LargeFetch<unknown>): void {
+    if (this.#isOvertaking) return
+    this.#isOvertaking = true
+    const sentAt = this.#clock.now()
+    const limitMs = this.#timeoutMs * targetPart + connectRoundTrips * this.#roundTripMs
+    const ended = (hasResponse: boolean): void => {
+      this.#isOvertaking = false
+      if (hasResponse && this.#clock.now() - sentAt <= limitMs) this.#overtakenAt = sentAt
+    }
+    fetch.probe().then(
+      () => ended(true),
+      () => ended(false),
+    )
   }
 
   #probed(roundTripMs: number): void {
@@ -129,19 +153,24 @@ export class FetchWindow {
     const [reservedBytes, beganAt] = [this.#reservedBytes, this.#clock.now()]
     const connectMs = fetch.isFirst ? connectRoundTrips * this.#roundTripMs : 0
     const sent = fetch.send(freeBytes)
+    const lateMs = this.#roundTripMs + this.#timeoutMs * targetPart
+    const cancel = this.#timer(lateMs, () => this.#tryOvertaking(fetch))
+    const wasOvertaken = (): boolean => this.#overtakenAt > beganAt
     const answered = (answer: Answer): void => {
+      cancel()
       const [bytes, tookMs] = [fetch.bytesOf(answer), this.#clock.now() - beganAt]
       this.#roundTripMs = Math.min(this.#roundTripMs, tookMs)
       if (bytes >= bytesMin / 2) {
         const share = ownBytes / Math.max(reservedBytes, this.#reservedBytes)
         if (ownBytes < fetch.wantedBytes) this.#noteHeld(bytes, tookMs)
-        this.#measured({ bytes: bytes / share, tookMs: tookMs - connectMs })
+        this.#measured({ bytes: bytes / share, tookMs: wasOvertaken() ? 0 : tookMs - connectMs })
       }
       this.#release(ownBytes)
     }
     // A response that is late enough never arrives: the request times out, or its consumer is closed.
     const failed = (): void => {
-      if (this.#isSlow(this.#clock.now() - beganAt - connectMs)) {
+      cancel()
+      if (!wasOvertaken() && this.#isSlow(this.#clock.now() - beganAt - connectMs)) {
         this.limitBytes = Math.min(this.limitBytes, afterFailureBytes)
         // It measures nothing, but makes a probe due.
         this.#slow.push({ bytes: 0, tookMs: 0 })
@@ -187,12 +216,12 @@ export class FetchWindow {
 
 /** Those of one client, which has none until it is given limits. */
 export class FetchWindows {
-  readonly #clock: Pick<Clock, 'now'>
+  readonly #time: Time
   readonly #windows = new Map<number, FetchWindow>()
   #limits: FetchLimits | undefined
 
-  constructor(clock: Pick<Clock, 'now'>) {
-    this.#clock = clock
+  constructor(time: Time) {
+    this.#time = time
   }
 
   /** The shortest times of all calls count. */
@@ -209,7 +238,7 @@ export class FetchWindows {
     const first = this.#limits
     if (first === undefined) return undefined
     const window =
-      this.#windows.get(broker) ?? new FetchWindow(this.#clock, () => this.#limits ?? first)
+      this.#windows.get(broker) ?? new FetchWindow(this.#time, () => this.#limits ?? first)
     this.#windows.set(broker, window)
     return window
   }

@@ -1,4 +1,5 @@
 // Notices when a partition's backlog waits for its commits, and says why. Pure.
+import { seconds } from '../../cluster/seconds.ts'
 import type { TransactionSize } from '../../cluster/transaction-size.ts'
 
 /** Quicker commits are not what limits a partition. */
@@ -64,8 +65,4 @@ export class SlowCommits {
     const text = `${facts} Look for a quota, a link with little bandwidth or a long delay, or a slow broker.`
     return { cause: 'bandwidth', text }
   }
-}
-
-export function seconds(ms: number): string {
-  return `${Number((ms / 1000).toFixed(1))} s`
 }

@@ -1,8 +1,8 @@
 // Keeps the fetches of a thread from delaying the heartbeats and commits of its programs, and says when they lag.
 import type { Client } from '@actorlog/client'
+import { seconds } from '../../cluster/seconds.ts'
 import { isFirst, warn } from '../../cluster/thread-client.ts'
 import { TRANSACTION_TIMEOUT_MS } from '../../cluster/transactions.ts'
-import { seconds } from '../commit/slow-commits.ts'
 import type { Program } from '../program/program.ts'
 
 /** Applies to all that the client reads from now on: inputs, changelogs and tables. */
