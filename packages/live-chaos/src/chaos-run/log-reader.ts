@@ -17,7 +17,7 @@ interface Followed {
 export class LogReader implements LogSource {
   readonly logs: FinalLogs
   readonly #context: RunContext
-  /** Reads may overlap, so a topic is entered before its consumer exists. A second consumer would double its records. */
+  /** Reads may overlap, so a topic is entered before its consumer exists. Two consumers would double its records. */
   readonly #topics = new Map<string, Promise<Followed>>()
   readonly #stores: Stores
 

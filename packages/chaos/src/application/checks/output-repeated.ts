@@ -40,7 +40,7 @@ export const outputRepeated: Check = {
   },
 }
 
-/** An idempotent output has no repeats, although each start of a group that never commits reads its whole input again. */
+/** An idempotent output has no repeats, although a group that never commits reads all its input at each start. */
 function rereading({ history: { counts, groups, reads } }: ApplicationEvidence): Found[] {
   const records = reads.reduce((sum, { fetchedEnd }) => sum + fetchedEnd, 0)
   const count = counts.fetched - records

@@ -376,7 +376,7 @@ function plannedFor(
         input,
       })),
     ),
-    // Transactions then commit in another order than they began, which an outbox that is read by its counter gets wrong.
+    // Transactions then commit out of order, which a relay gets wrong that reads its outbox by a counter.
     step(
       'slow-connection',
       no.call ?? unless(roundTrips > 1, 'the application makes one call for an input'),
