@@ -102,6 +102,8 @@ export type ApplicationPlan = {
   readonly command: string | readonly string[]
   readonly instances: number
   readonly env?: { readonly [name: string]: string }
+  /** The nearest application without which it has no output, if the run without faults has shown one. */
+  readonly follows?: string
 }
 
 /** A database or another TCP service, which the application reaches through a proxy. */
@@ -141,6 +143,8 @@ export type TotalPlan = {
   readonly command: string | readonly string[]
   /** `count`, or the field whose sum it is; absent: the run without faults shows which. */
   readonly of?: string
+  /** Of several applications, the one that adds to it, once the run without faults has shown that. */
+  readonly writer?: string
   readonly table?: TablePlan
 }
 

@@ -88,11 +88,13 @@ export function whyUnjudgeable(given: ApplicationEvidence): readonly string[] | 
     comparison.accepted.some((each) => each.isStored),
   )
   const used = [...traced, ...served].flatMap(({ comparison }) => comparison.targets)
-  const unused = (plan.stores ?? []).find(
+  const unused = (plan.stores ?? []).filter(
     ({ name }) =>
       !used.includes(name) && !traced.some((it) => it.comparison.expectation.from === name),
   )
-  if (unused !== undefined) return unusedStore(evidence, unused.name)
+  // An empty store keeps the writers of the others from being found.
+  const empty = unused.find(({ name }) => logs.ofTopic(name).every(({ records }) => !records[0]))
+  if (unused[0] !== undefined) return unusedStore(evidence, (empty ?? unused[0]).name)
   const unfit = traced.flatMap((each) => unfitStore(each, evidence))
   if (unfit.length > 0) return unfit
   const [ignored] =

@@ -10,6 +10,9 @@ import { type Column, type Sums, type Table, type TableSurvey, tableName } from 
 /** These count deliveries, updates or offsets, which a sound application does not keep equal to its inputs. */
 const BOOKKEEPING =
   /\b(version|rev(ision)?|attempts?|tries|retr(y|ies)|deliver(y|ies)|offsets?|position|seq(uence)?|checkpoints?|epoch)\b/
+/** How far a relay has come. `pos_total` and `last_month` may be sums, so these count only at the end of a name. */
+const CURSOR =
+  /\b(pos|cursors?|watermarks?|lsn|last( (sent|seen|read|processed|published|relayed))?)\s*$/
 /** The amounts of one input do not tell a count from a sum. */
 const INPUTS_MIN = 3
 
@@ -28,7 +31,11 @@ export interface FoundTotal {
 
 /** Whether the sum of a column could be a total. */
 export function isSummable({ name, type, isGenerated }: Column): boolean {
-  return type === 'number' && !isGenerated && !isIdName(name) && !BOOKKEEPING.test(wordsOf(name))
+  return type === 'number' && !isGenerated && !isIdName(name) && !isBookkeeping(name)
+}
+
+function isBookkeeping(name: string): boolean {
+  return [BOOKKEEPING, CURSOR].some((each) => each.test(wordsOf(name)))
 }
 
 /**
@@ -47,7 +54,7 @@ export function totalsOf(
   following: Following,
 ): FoundTotal[] {
   const isFollowed = following !== 'none'
-  if (sums === undefined || isAuxiliary(table) || BOOKKEEPING.test(wordsOf(table.name))) return []
+  if (sums === undefined || isAuxiliary(table) || isBookkeeping(table.name)) return []
   const totalOf = (column: string | undefined): FoundTotal[] => {
     const valueIn = (each: Sums): number =>
       column === undefined ? each.rows : (each.columns.get(column) ?? 0)

@@ -2,14 +2,14 @@
 
 import { type HttpParams, isReceiver, isStore, type TablePlan } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
-import { httpWorkloadsOf } from './accepted.ts'
+import { httpWorkloadsOf, servesOnly } from './accepted.ts'
 import { inputTopics, outputTopics } from './backlog.ts'
 import { deliveriesOf } from './compare.ts'
 import { isInternalTopic, isRetryTopic } from './infer.ts'
 import type { SeenApplication } from './outputs.ts'
 import { isChecked, writtenTopics } from './outputs.ts'
 import type { PlanNode, RunPlan } from './run-plan.ts'
-import { stopOrder } from './stages.ts'
+import { wayOrder } from './stages.ts'
 import { totalName } from './totals.ts'
 
 /** `plan` is that of the whole run. The nodes are in the order in which they are first named, inputs first. */
@@ -25,9 +25,12 @@ export function chainOf(
     const own = nodeOf(application)
     const requests = at === 0 ? httpWorkloadsOf(plan).map(requestsNode) : []
     const inputs = [...requests, ...inputsOf(plan, application, applications)]
+    const relays = at === 0 ? relaysOf(plan, application, applications).map(nodeOf) : []
     return [
       ...inputs.map((each) => [each, own] as const),
-      ...outputsOf(plan, application, applications).map((each) => [own, each] as const),
+      ...[...relays, ...outputsOf(plan, application, applications)].map(
+        (each) => [own, each] as const,
+      ),
     ]
   })
   const keyOf = (node: PlanNode): string => JSON.stringify(node)
@@ -41,6 +44,19 @@ export function chainOf(
     nodes: [...nodes.values()],
     edges: [...new Map(edges.map((it) => [`${it.from} ${it.to}`, it])).values()],
   }
+}
+
+/** The applications that send the records of this one's requests, from an outbox that no store shows. */
+function relaysOf(
+  plan: Plan,
+  { evidence }: SeenApplication,
+  all: readonly SeenApplication[],
+): SeenApplication[] {
+  const targets = servesOnly(evidence.history) ? httpWorkloadsOf(plan).flatMap(({ to }) => to) : []
+  return all.filter(
+    ({ evidence: { history } }) =>
+      !history.reads[0] && history.sends.all.some(({ topic }) => targets.includes(topic)),
+  )
 }
 
 /** The query is left out, since it may hold a token. */
@@ -88,11 +104,10 @@ function outputsOf(
 ): PlanNode[] {
   const { evidence, called } = application
   const { stores = [], totals = [], services = [] } = plan
-  // No request shows who adds to a total: it is taken to be the last on the way.
-  const isLast =
-    stopOrder(all, (each) => each.evidence.history)
-      .flat()
-      .at(-1) === application
+  // Until the run without faults has shown who adds to a total, it is taken to be the last on the way.
+  const last = wayOrder(plan, all, (each) => each.evidence.history)
+    .flat()
+    .at(-1)
   const sent = new Set(evidence.history.sends.all.map(({ topic }) => topic))
   const topics = [
     ...writtenTopics(evidence),
@@ -102,10 +117,10 @@ function outputsOf(
     ...stores.flatMap(({ name }) =>
       writes(plan, name, application, all) ? storeNode(plan, name) : [],
     ),
-    ...(isLast ? totals : []).map(
-      ({ table }, at): PlanNode =>
-        table ? tableNode(table) : { kind: 'total', name: totalName(at) },
-    ),
+    ...totals.flatMap(({ table, writer = last?.name }, at): PlanNode[] => {
+      if (writer !== application.name) return []
+      return [table ? tableNode(table) : { kind: 'total', name: totalName(at) }]
+    }),
     ...topics.map(topicNode),
     ...services
       .filter((each) => called.includes(each.name) && !isChecked(plan, each))

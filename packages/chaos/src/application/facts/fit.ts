@@ -26,7 +26,7 @@ import {
   MAIN_SHARE,
   ownTopics,
 } from './infer.ts'
-import { stageOf } from './stages.ts'
+import { stageOf, wayOrder } from './stages.ts'
 
 /** A shorter id is found by chance within other text. */
 const WORD_LENGTH_MIN = 5
@@ -40,8 +40,14 @@ export function needsFit(plan: Plan): boolean {
 }
 
 /** Whether a plan names its stores, and nothing else about what must reach them. */
-export function hasOnlyOpenStores({ expect = [] }: Plan): boolean {
+function hasOnlyOpenStores({ expect = [] }: Plan): boolean {
   return expect.length > 0 && expect.every((it) => 'to' in it && !it.from && isToStore(it))
+}
+
+/** Whether such a plan has several applications, and does not say yet which of them writes each store. */
+export function lacksWriters(plan: Plan): boolean {
+  const { applications = [], stores = [] } = plan
+  return applications.length > 1 && hasOnlyOpenStores(plan) && stores.every((it) => !it.writer)
 }
 
 /** The plan, completed as far as the evidence of its first application goes. `wholes` are those of all. */
@@ -99,7 +105,10 @@ function ofRelay(
   const { evidence } = stageOf(whole, wholes)
   if (whole.history.http.accepted.length > 0) return []
   const ofInputs = feedsOf(evidence.plan).flatMap(({ topic }) => routesFrom(evidence, topic))
-  const ofRows = stores.flatMap(({ name, writer }) => {
+  // Every store on the way has the same ids, and only those of the application before it are its input.
+  const { follows } = applications.find(({ name }) => name === application) ?? {}
+  const near = stores.filter(({ writer }) => writer === (follows ?? writer))
+  const ofRows = near.flatMap(({ name, writer }) => {
     const stage = stages[applications.findIndex((each) => each.name === writer)]
     if (stage === undefined || writer === application || isReceiver(name)) return []
     const sources = stage.evidence.history.http.accepted[0] ? [] : [...stage.reads]
@@ -206,13 +215,15 @@ function fitRequests(
   const hasIds = (to: string): boolean =>
     compareRequests(evidence, { ...params, to }, at).accepted.some(({ isStored }) => isStored)
   // An application that only writes an outbox leaves the sends to another one.
-  const relayed = servesOnly(evidence.history) ? wholes.flatMap(finalTopics) : []
+  const relayed = servesOnly(evidence.history)
+    ? wayOrder(plan, wholes, (it) => it.history).flat()
+    : []
   const found = [
     ...ownStores(plan),
+    ...relayed.flatMap(finalTopics),
     ...(plan.stores ?? []).map(({ name }) => name),
     ...finalTopics(evidence),
     ...evidence.history.topics,
-    ...relayed,
   ].find(hasIds)
   return found === undefined ? workload : leadingTo(found)
 }

@@ -9,9 +9,9 @@ import {
   HTTP_WORKLOAD,
   isStore,
 } from '../../plan/application.ts'
-import type { WorkloadPlan } from '../../plan/plan.ts'
+import type { Plan, WorkloadPlan } from '../../plan/plan.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
-import { httpWorkloadsOf } from './accepted.ts'
+import { httpWorkloadsOf, servesOnly } from './accepted.ts'
 import { outputTopics } from './backlog.ts'
 import type { ApplicationEvidence } from './evidence.ts'
 import { feedsOf } from './feed.ts'
@@ -34,15 +34,31 @@ export function hasCommands({ plan }: ApplicationEvidence): boolean {
 export function stopOrder<Item>(
   items: readonly Item[],
   historyOf: (item: Item) => ApplicationHistory,
+  isRelay: (writer: Item, reader: Item) => boolean = () => false,
 ): readonly (readonly Item[])[] {
   const feeds = (writer: Item, reader: Item): boolean =>
-    writer !== reader && sharedTopics(historyOf(writer), historyOf(reader)).length > 0
+    writer !== reader &&
+    (isRelay(writer, reader) || sharedTopics(historyOf(writer), historyOf(reader)).length > 0)
   const first = items.filter(
     (item) => items.some((it) => feeds(item, it)) && !items.some((it) => feeds(it, item)),
   )
   if (first.length === 0) return [items]
   const rest = items.filter((item) => !first.includes(item))
-  return [first, ...stopOrder(rest, historyOf)]
+  return [first, ...stopOrder(rest, historyOf, isRelay)]
+}
+
+/** The same, with each relay behind the writer of its outbox. `items` are in the order of the plan's applications. */
+export function wayOrder<Item>(
+  { applications = [] }: Pick<Plan, 'applications'>,
+  items: readonly Item[],
+  historyOf: (item: Item) => ApplicationHistory,
+): readonly (readonly Item[])[] {
+  return stopOrder(items, historyOf, (writer, reader) => {
+    const follows = applications[items.indexOf(reader)]?.follows
+    if (follows !== undefined) return follows === applications[items.indexOf(writer)]?.name
+    const { reads, sends } = historyOf(reader)
+    return servesOnly(historyOf(writer)) && reads.length === 0 && sends.counts.sent > 0
+  })
 }
 
 /** `wholes` have the plan of the whole run, and each the history of one application. */

@@ -1,10 +1,12 @@
 // One report from those of a run's applications, in which each finding and doubt names its own.
 
+import { isStore } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
 import { traceOf } from '../checks/explain-output.ts'
 import type { ApplicationFinding, HarnessResults } from '../checks/finding.ts'
 import { ledgerOf } from '../checks/ledger/ledger.ts'
 import { servesOnly } from '../facts/accepted.ts'
+import { outputTopics } from '../facts/backlog.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf } from '../facts/exposure.ts'
 import { samplesOf } from '../facts/samples.ts'
@@ -168,8 +170,8 @@ function told(finding: ApplicationFinding, part: Part, parts: readonly Part[]): 
   const own = finding.story.map((step) => (events.has(step.text) ? step : by(name, step)))
   const story = [...stepsBefore(finding.record, part, parts), ...own]
   // Without the rows of the outbox, nothing tells a loss of its writer from one of its relay.
-  if (finding.check === 'request-lost' && servesOnly(evidence.history) && !evidence.plan.stores)
-    return { ...finding, story }
+  const isRelayed = servesOnly(evidence.history) && !outputTopics(evidence.plan).some(isStore)
+  if (finding.check === 'request-lost' && isRelayed) return { ...finding, story }
   if (finding.check !== 'command-failed') return { ...finding, application: name, story }
   // A command knows only the store. Its records may have been lost or doubled before, or belong to another store.
   const { record, remedy: _, ...bare } = finding

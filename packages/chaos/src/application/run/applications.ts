@@ -18,6 +18,8 @@ import type { Waits } from './waits.ts'
 
 /** How long one application is awaited for the sake of the others: it may have no input, and never get to work. */
 const OTHERS_MS = 20_000
+/** A consumer names its group sooner after it has connected. */
+const CONNECTED_MS = 10_000
 /** As many as a feed has in a burst. */
 const REQUESTS_BURST = 20
 /** Leaves a sixth of the input. */
@@ -133,7 +135,7 @@ export class Applications {
     const ready = async (runner: ApplicationRunner): Promise<boolean> => {
       if (this.runners.length === 1) return await runner.awaitTraffic(fed, ms)
       // Only its requests show which topics are its own.
-      const { history, waits } = runner.context
+      const { history, waits, world } = runner.context
       const isRead = (): boolean => fed.every((topic) => this.#readerOf(topic))
       if (runner.requests.isUsed) {
         // It may only write an outbox, whose records another application sends.
@@ -141,11 +143,16 @@ export class Applications {
         await waits.until(() => isAnySending() || !!history.reads[0] || !!this.exit, ms)
         if (servesOnly(history) && history.groups.size + history.reads.length === 0) return true
       }
-      if (await runner.awaitTraffic([], ms)) {
+      // The relay of an outbox has nothing to send before the feed begins, and may not even connect.
+      const mayRelay = (): boolean =>
+        fed.length > 0 && isRead() && history.groups.size === 0 && runner.services.hasCalls
+      const isIdleRelay = (): boolean =>
+        mayRelay() && world.nowMs - (history.connectedAtMs ?? world.nowMs) > CONNECTED_MS
+      if (await runner.awaitTraffic([], ms, isIdleRelay)) {
         await waits.until(() => isRead() || this.exit !== undefined, Math.min(ms, OTHERS_MS))
         await runner.awaitTraffic([...new Set(history.reads.map(({ topic }) => topic))], 0)
       }
-      return history.counts.requests > 0
+      return history.counts.requests > 0 || mayRelay()
     }
     return (await Promise.all(this.runners.map(ready))).every(Boolean) && this.exit === undefined
   }

@@ -7,11 +7,9 @@ import { servesOnly } from '../facts/accepted.ts'
 import { fedCount, outputTopics } from '../facts/backlog.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { feedsOf } from '../facts/feed.ts'
-import { fitted, needsFit } from '../facts/fit.ts'
+import { fitted, lacksWriters, needsFit } from '../facts/fit.ts'
 import { finalTopics, ownTopics } from '../facts/infer.ts'
 import type { FoundStores } from '../facts/run-plan.ts'
-import { stopOrder } from '../facts/stages.ts'
-import type { StoredRecord } from '../tap/final-logs.ts'
 import type { ApplicationRunner } from './runner.ts'
 import type { Watcher } from './watcher.ts'
 
@@ -26,8 +24,6 @@ const QUIET_MS = { batch: 4_000, end: 8_000 }
 const REQUESTS_MS = { min: 1_500, max: 12_000 }
 /** Of the time for a start: after so much with an open port and no sign of Kafka, it is waiting for requests. */
 const LISTENING_SHARE = 0.2
-/** An application is frozen this long to see whether a store still grows: less than the shortest session of a group. */
-const FROZEN_MS = 4_500
 /** A client may complain of one address, and go on to the next. */
 const COMPLAINT_MS = 3_000
 
@@ -104,6 +100,10 @@ export async function awaitOutput(
     const isAsked = !plan.applications || plan.stores !== undefined || servesOnly(history)
     shown = { plan, unjudgeable: isAsked ? whyUnjudgeable(evidence) : undefined }
     if (logs.all.some(({ problem }) => problem !== undefined && !NO_TABLE.test(problem))) break
+    // What must reach a store depends on its writer, which shows only in a store that grows.
+    const hasRows = (name: string): boolean => logs.ofTopic(name).some(({ records }) => records[0])
+    if (lacksWriters(given) && given.stores?.every(({ name }) => hasRows(name)))
+      return { plan: given, unjudgeable: undefined }
     const hops = ledgerOf(evidence).records
     // Records that are fetched again and again are no change.
     const [fed, { fetched, commits }] = [fedCount(evidence), history.counts]
@@ -135,40 +135,4 @@ export async function awaitOutput(
     (await waits.sleep(LOOK_MS))
   )
   return shown
-}
-
-/**
- * The plan with the application that writes each store. No request shows that, so each application is frozen in turn:
- * the writer is the last one on the way without which the store gets no row.
- */
-export async function withWriters(
-  runner: ApplicationRunner,
-  watcher: Watcher,
-  plan: Plan,
-): Promise<Plan> {
-  const { applications, context, requests } = runner
-  const { waits, world } = context
-  const order = stopOrder(applications.runners, (each) => each.context.history).flat()
-  const names = (plan.stores ?? []).map(({ name }) => name)
-  const canFreeze = world.missingSignals?.SIGSTOP === undefined
-  const usual = (canFreeze ? order[0] : requests.isUsed ? runner : order.at(-1))?.name
-  const writers = new Map(names.map((name) => [name, usual]))
-  for (const { name, instances } of canFreeze ? order.slice(1) : []) {
-    for (const { process } of instances.running) process.pause(2 * FROZEN_MS)
-    const sinceMs = world.nowMs
-    let idle = names
-    while (idle.length > 0 && world.nowMs < sinceMs + FROZEN_MS && (await waits.sleep(LOOK_MS))) {
-      applications.giveInput('window')
-      const [seen] = await watcher.wholes(plan)
-      const isNew = ({ absentMs = 0 }: StoredRecord): boolean => absentMs > sinceMs
-      idle = idle.filter((it) => !seen?.logs.ofTopic(it).some(({ records }) => records.some(isNew)))
-    }
-    await instances.recover()
-    for (const store of idle) writers.set(store, name)
-  }
-  const stores = (plan.stores ?? []).map((each) => ({
-    ...each,
-    writer: writers.get(each.name) ?? '',
-  }))
-  return { ...plan, stores }
 }

@@ -45,7 +45,8 @@ export function hasUnproxiedDatabase(
 ): boolean {
   const isOwn = (writer = application): boolean => writer === (application ?? writer)
   const hasDatabase =
-    totals !== undefined || stores.some((it) => 'stored' in it && isOwn(it.writer))
+    totals?.some((it) => isOwn(it.writer)) ||
+    stores.some((it) => 'stored' in it && isOwn(it.writer))
   return hasDatabase && services.length === stores.filter((it) => 'receiver' in it).length
 }
 

@@ -12,7 +12,7 @@ import { feedsOf } from '../facts/feed.ts'
 import { unfollowedOf } from '../facts/outputs.ts'
 import { FILE_STEP, type Policy } from '../facts/policy.ts'
 import type { RunPlan } from '../facts/run-plan.ts'
-import { hasCommands, type Stages, stagesOf, stopOrder } from '../facts/stages.ts'
+import { hasCommands, type Stages, stagesOf, wayOrder } from '../facts/stages.ts'
 import type { Judged } from '../report/system-report.ts'
 import { restartAcceptedStalls } from './accepted-stalls.ts'
 import { nameOf } from './application-faults.ts'
@@ -401,7 +401,7 @@ class Run {
       !applications.exit?.isFailure
     if (isCompared()) await this.#compareTotals(() => look(false))
     // An application has all its input only when those before it have stopped: they may send until their last moment.
-    for (const group of stopOrder(runners, ({ context }) => context.history)) {
+    for (const group of wayOrder(this.#plan, runners, ({ context }) => context.history)) {
       if (waitedMs.size > 0) await context.waits.sleep(SETTLE_MS)
       if (isAwaited()) await this.#awaitCatchUp(group, async () => stagesOf(await look(false)))
       for (const each of group) waitedMs.set(each, world.nowMs)
@@ -457,11 +457,13 @@ class Run {
       isCutShort: earlyEnd?.type === 'decided',
       skipsCommands: !isFinished && world.runCommands !== undefined && checked !== undefined,
     }
-    // A total that is wrong after a fault of the cluster is put down to the last application on the way.
-    const last = stopOrder(runners, (each) => each.context.history)
+    // A total that is wrong after a fault of the cluster is put down to its writer, or else to the last on the way.
+    const last = wayOrder(this.#plan, runners, (each) => each.context.history)
       .flat()
       .at(-1)?.name
-    const accounts = this.#totals.flatMap(({ account }) => account ?? [])
+    const accounts = this.#totals.flatMap(({ account }, at) =>
+      account ? { account, writer: this.#plan.totals?.[at]?.writer ?? last } : [],
+    )
     this.#judged = runners.flatMap((runner, at) => {
       const [evidence, application] = [stages[at], runner.name]
       const own = {
@@ -473,10 +475,10 @@ class Run {
         ],
         findings: (evidence === checked && commands?.findings) || [],
       }
-      const totals = accounts.map((each) => ({
-        ...each,
-        rows: each.rows.filter(
-          (it) => ((it.fate === 'lost' && it.application) || last) === application,
+      const totals = accounts.map(({ account, writer }) => ({
+        ...account,
+        rows: account.rows.filter(
+          (it) => ((it.fate === 'lost' && it.application) || writer) === application,
         ),
       }))
       if (evidence === undefined) return []

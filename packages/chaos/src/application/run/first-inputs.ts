@@ -3,11 +3,11 @@
 import type { Plan } from '../../plan/plan.ts'
 import { whyBypassed } from '../checks/unjudgeable.ts'
 import { feedsOf } from '../facts/feed.ts'
-import { hasOnlyOpenStores, needsFit } from '../facts/fit.ts'
+import { lacksWriters, needsFit } from '../facts/fit.ts'
 import { FILE_STEP } from '../facts/policy.ts'
 import type { FoundStores } from '../facts/run-plan.ts'
 import type { RunWorld } from './application-world.ts'
-import { awaitOutput, type Shown, whyNoTraffic, withWriters } from './baseline.ts'
+import { awaitOutput, type Shown, whyNoTraffic } from './baseline.ts'
 import { type Battery, withAbortedRecords } from './battery.ts'
 import { batteryOf, planWithFeeds, withBattery } from './battery-plan.ts'
 import { awaitStores, markStores, withStores } from './found-stores.ts'
@@ -16,6 +16,7 @@ import type { ApplicationRunner } from './runner.ts'
 import { countCalls } from './single-inputs.ts'
 import { Total } from './total.ts'
 import type { Watcher } from './watcher.ts'
+import { drain, whyMisordered, withWriters } from './writers.ts'
 
 /** For the other topics, after the first fetch or send. */
 export const SETTLE_MS = 1_000
@@ -68,6 +69,8 @@ export async function runWithoutFaults(parts: RunParts, plan: Plan): Promise<Bas
   const { policy, applications } = runner
   const topics = feedsOf(plan).map(({ topic }) => topic)
   const traffic = (): Promise<boolean> => applications.awaitTraffic(topics, world.startMs)
+  const misordered = whyMisordered(runner, plan)
+  if (misordered) return unjudgeable(plan, misordered)
   const started = new AbortController()
   const isAsked = policy.discovers && plan.applications === undefined
   const hopeless = isAsked ? [whyNoTraffic(runner, world.startMs, started.signal)] : []
@@ -118,11 +121,15 @@ async function discover(parts: RunParts): Promise<Baseline> {
     runners.flatMap(({ services }) => [...services.called]),
   )
   if (bypassed) return unjudgeable(shown.plan, bypassed)
+  // Calls for the inputs that are still on their way would be counted as those for the next one.
+  const resume = applications.pauseInput()
+  if (runners[1] && shown.plan.services) await drain(runner, watcher, shown.plan)
   const averages = runners.map(({ services, context }, at) => {
     const inputs = context.history.counts.fetched || history.http.accepted.length - acceptedBefore
     return (services.roundTrips - (before[at] ?? 0)) / (inputs || Number.POSITIVE_INFINITY)
   })
   if (!watcher.hasFinding) await countCalls(runner, averages)
+  resume()
   const [battery, step] = [batteryOf(world, runner, shown.plan), policy.onlyStep]
   if (battery.faults.length === 0 && step !== FILE_STEP) {
     const why = battery.inapplicable.flatMap((each) => ('reason' in each ? `: ${each.reason}` : []))
@@ -180,15 +187,15 @@ async function showOutput(
   }
   if (found?.totals[0]) applications.giveInput('window')
   let shown = await awaitOutput(runner, watcher, given, world.startMs)
-  if (!shown.unjudgeable && applications.runners[1] && hasOnlyOpenStores(given))
-    shown = await awaitOutput(
-      runner,
-      watcher,
-      await withWriters(runner, watcher, given),
-      world.startMs,
-    )
+  if (!shown.unjudgeable && lacksWriters(given)) {
+    const known = await withWriters(world, runner, watcher, given, true)
+    await drain(runner, watcher, known)
+    shown = await awaitOutput(runner, watcher, known, world.startMs)
+  }
   let { plan, unjudgeable } = shown
   for (const total of totals) unjudgeable ??= await total.fit(() => watcher.wholes(plan), plan)
+  if (!unjudgeable && totals[0] && applications.runners[1] && !lacksWriters(given))
+    plan = await withWriters(world, runner, watcher, plan, false)
   if (isFitted) applications.note({ type: 'faults' })
   // An exit says more.
   return { plan, found, unjudgeable: applications.exit === undefined ? unjudgeable : undefined }

@@ -6,6 +6,7 @@ import type { FoundStores } from '../facts/run-plan.ts'
 import type { RunWorld } from './application-world.ts'
 import type { ApplicationRunner } from './runner.ts'
 import type { Watcher } from './watcher.ts'
+import { drain } from './writers.ts'
 
 const LOOK_MS = 500
 /** After `burst`, a batch may be waiting for more input. After `end`, nothing more is going to come. */
@@ -30,7 +31,11 @@ export async function awaitStores(
   plan: Plan,
 ): Promise<FoundStores> {
   runner.requests.burst(REQUESTS)
-  return await withoutRequests(runner, () => lookForStores(world, runner, watcher, plan))
+  return await withoutRequests(runner, async () => {
+    // The table of the first application has every input long before that of the last.
+    if (runner.applications.runners[1]) await drain(runner, watcher, plan)
+    return await lookForStores(world, runner, watcher, plan)
+  })
 }
 
 /** Rows and sums can be compared with the requests only while none is on its way. */

@@ -97,9 +97,14 @@ export class ApplicationRunner {
 
   /**
    * Waits at most `ms` until the application reads one of these topics, so that a consumer which starts at the latest
-   * offset misses nothing; without topics, for any traffic. False if it has ended, or has not connected.
+   * offset misses nothing; without topics, for any traffic. `isIdle` ends the wait for traffic that cannot come yet.
+   * False if it has ended, or has not connected.
    */
-  async awaitTraffic(inputs: readonly string[], ms: number): Promise<boolean> {
+  async awaitTraffic(
+    inputs: readonly string[],
+    ms: number,
+    isIdle: () => boolean = () => false,
+  ): Promise<boolean> {
     const { history, waits, world } = this.context
     const hasEnded = (): boolean => this.instances.exit !== undefined
     const readOf = (topic: string): number =>
@@ -111,7 +116,7 @@ export class ApplicationRunner {
     }
     const isRead = (topic: string): boolean =>
       readOf(topic) >= Math.max(1, this.feeds.partitionCountOf(topic))
-    await waits.until(() => isReady() || hasEnded(), ms)
+    await waits.until(() => isReady() || isIdle() || hasEnded(), ms)
     const haveJoined = (): boolean =>
       history.groups.size === 0 || history.members.size >= this.instances.slots
     await waits.until(() => haveJoined() || hasEnded(), Math.min(ms, JOIN_MS))

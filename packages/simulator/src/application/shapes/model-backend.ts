@@ -46,6 +46,8 @@ export class ModelBackend {
   readonly values: Map<string, number> = new Map()
   /** The rows of the table, the additions to the total, or the calls of the API that had an effect. */
   readonly effects: Order[] = []
+  /** The table of a pipeline's last program, by its unique id. */
+  readonly invoices: Map<string, Order> = new Map()
   /** The rows whose record is still to be sent. */
   readonly outbox: Set<Order> = new Set()
   /** What the receiver has got. */

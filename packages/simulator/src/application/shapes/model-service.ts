@@ -24,7 +24,7 @@ export interface Surroundings {
   readonly process: ModelProcess
   readonly backend: ModelBackend
   readonly connections: ModelConnections
-  /** Of a chain. */
+  /** Of a chain or a pipeline. */
   readonly role: string | undefined
   readonly port: number
   /** An id that no other call has. */
@@ -67,7 +67,8 @@ export class ModelService {
 
   async start(): Promise<void> {
     const [shape, { process, role }] = [this.#shape, this.#around]
-    const [isFront, isBack] = [role !== 'back', role !== 'front']
+    const plays = (name: string): boolean => (role ?? name) === name
+    const [isFront, isBack] = [plays('front'), plays('back')]
     const take = (work: Work, isLast: boolean): void =>
       shape.input === 'http' ? this.#serve(work, isLast) : this.#consume(TOPICS.input, work, isLast)
     await process.sleep(shape.startMs)
@@ -85,6 +86,16 @@ export class ModelService {
     if (isBack && shape.output === 'outbox' && !isDual) process.run(() => this.#relay())
     if (isBack && (shape.listens || (isDual && role !== undefined)))
       this.#consume(TOPICS.output, async () => {}, false)
+    if (shape.layout === 'pipeline' && plays('billing'))
+      this.#consume(TOPICS.output, (inputs) => this.#bill(inputs), false)
+  }
+
+  async #bill(inputs: readonly Input[]): Promise<void> {
+    const { backend, connections } = this.#around
+    const written = connections.use(async (ask) => {
+      for (const { order } of inputs) await ask(() => backend.invoices.set(order.id, order))
+    })
+    await (this.#shape.bug === 'skips-invoice' ? written.catch(() => {}) : written)
   }
 
   get #last(): Work {

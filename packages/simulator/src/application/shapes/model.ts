@@ -77,7 +77,9 @@ export class Model {
       const sent = new Set(isSent ? await idsOf(client, TOPICS.output) : [])
       const done = new Set(backend.effects.map(({ id }) => id))
       const isDone = (id: string): boolean =>
-        (!isSent || sent.has(id)) && (shape.output === 'topic' || done.has(id))
+        (!isSent || sent.has(id)) &&
+        (shape.output === 'topic' || done.has(id)) &&
+        (shape.layout !== 'pipeline' || backend.invoices.has(id))
       const lost = [...new Set([...inputs, ...done])].filter((id) => !isDone(id)).length
       if (lost !== last.lost || process.joining > 0) last = { lost, atMs: process.nowMs }
       if (lost > 0 && process.nowMs < Math.min(endMs, last.atMs + REST_MS.quiet)) continue

@@ -4,6 +4,9 @@ import { wholeCatalogue } from '../../swarm/index.ts'
 import { hasTopicBetween, kindName, TOPICS } from './model-service.ts'
 import type { Shape } from './shape.ts'
 
+/** The command that reads the table of a pipeline's last program. */
+export const INVOICES = 'psql "$DATABASE_URL" -f invoices.sql'
+
 /** The variable of the service that a shape calls. */
 export function variableOf({ output }: Shape): string {
   return output === 'api' ? 'PAYMENTS_URL' : 'DATABASE_URL'
@@ -19,8 +22,11 @@ export function requestOf(shape: Shape, seed: number, step?: RunStep): RunReques
     (_, at) => `{"id":"o-{{n}}","type":"${kindName(at)}","amount":{{random}}}`,
   )
   const body = '{"id":"{{id}}","n":{{n}},"amount":{{random}}}'
-  const applications = ['front', 'back'].map((name) => ({ name, command: name, instances }))
-  const file = layout === 'chain' ? { applications } : instances > 1 && { instances }
+  const isPipeline = layout === 'pipeline'
+  const names = ['front', 'back', ...(isPipeline ? ['billing'] : [])]
+  const applications = names.map((name) => ({ name, command: name, instances }))
+  const queries = [query, ...(isPipeline ? [INVOICES] : [])]
+  const file = layout !== 'alone' ? { applications } : instances > 1 && { instances }
   const scenario: RunRequest['scenario'] = {
     ...file,
     cluster: { brokers: shape.brokers },
@@ -31,7 +37,7 @@ export function requestOf(shape: Shape, seed: number, step?: RunStep): RunReques
       accept: ['duplicated-by-retry'],
     }),
     ...((hasRows || output === 'total') && { services: [{ env: variableOf(shape) }] }),
-    ...(hasRows && { expect: [{ to: { stored: query } }] }),
+    ...(hasRows && { expect: queries.map((stored) => ({ to: { stored } })) }),
     ...(output === 'total' && { totals: [{ command: query }] }),
     ...(output === 'api' && { expect: [{ to: { receiver: variableOf(shape) } }] }),
   }

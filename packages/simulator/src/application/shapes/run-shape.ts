@@ -22,7 +22,8 @@ import { SimWorld } from '../../world/sim-world.ts'
 import { BatteryCluster } from './battery-cluster.ts'
 import { readOn } from './followed-logs.ts'
 import { FIRST_PORT, Model, type Outcome } from './model.ts'
-import { requestOf, variableOf } from './request.ts'
+import type { Order } from './model-client.ts'
+import { INVOICES, requestOf, variableOf } from './request.ts'
 import type { Shape } from './shape.ts'
 
 /** As in a live run. */
@@ -201,7 +202,8 @@ class BatteryRun {
           },
         }
       },
-      readTotal: () => this.#command(() => effects.reduce((sum, { amount }) => sum + amount, 0)),
+      readTotal: ({ command }) =>
+        this.#command(() => this.#rowsOf(command).reduce((sum, { amount }) => sum + amount, 0)),
       told: (event) => told?.(world.nowMs, event),
       failed: (error) => {
         if (this.#signal.aborted) return
@@ -213,15 +215,21 @@ class BatteryRun {
   }
 
   #stores(): ReadonlyMap<string, StoreReader> {
-    const { effects, calls } = this.#model.backend
-    const ids = (): Promise<string[]> => this.#command(() => effects.map(({ id }) => id))
+    const { calls } = this.#model.backend
+    const ids = (command: unknown): Promise<string[]> =>
+      this.#command(() => this.#rowsOf(command).map(({ id }) => id))
     const now = (): number => Math.round(this.#world.nowMs)
     return new Map(
       (this.#setup.plan.stores ?? []).map((store) => [
         store.name,
-        'receiver' in store ? async () => calls : followStore([], ids, now),
+        'receiver' in store ? async () => calls : followStore([], () => ids(store.stored), now),
       ]),
     )
+  }
+
+  #rowsOf(command: unknown): readonly Order[] {
+    const { effects, invoices } = this.#model.backend
+    return command === INVOICES ? [...invoices.values()] : effects
   }
 
   async #command<Result>(query: () => Result): Promise<Result> {

@@ -10,6 +10,7 @@ export const BUGS = {
   'marks-first': 'it commits the mark of an input before its row',
   'dual-write': 'it commits its row, and nothing repeats the send',
   'marks-before-send': 'its relay marks a row before the send',
+  'skips-invoice': 'the last program of its pipeline ignores the error of its work',
   hangs: 'its handler never returns after an error',
   stops: 'its consumer ends when OffsetFetch gets NOT_COORDINATOR, and the process goes on',
 } as const
@@ -23,8 +24,11 @@ export interface Shape {
   readonly output: 'topic' | 'rows' | 'total' | 'api' | 'outbox' | 'none'
   readonly connections: 'lasting' | 'pooled' | 'each'
   readonly work: 'single' | 'batched'
-  /** `chain`: two programs. The second takes the first one's records, or is the relay of its outbox. */
-  readonly layout: 'alone' | 'chain'
+  /**
+   * `chain`: two programs. The second takes the first one's records, or is the relay of its outbox. `pipeline`, which
+   * no seed has: the chain of an outbox, and a third program that writes an invoice for each record of the relay.
+   */
+  readonly layout: 'alone' | 'chain' | 'pipeline'
   readonly instances: number
   /** Committed after each piece of work, committed by a timer, or kept with the rows. */
   readonly offsets: 'committed' | 'timed' | 'stored'
