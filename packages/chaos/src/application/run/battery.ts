@@ -25,8 +25,8 @@ const BLIND_CRASHES = 12
 const DOWN_MS = 250
 /** Longer than the usual limits of retries. */
 const OUTAGE_MS = 30_000
-/** A response is later than the usual poll of an outbox, and the first three calls for an input are slow. */
-const SLOW_MS = { response: 1_200, all: 3_000 }
+/** A response is later than the usual poll of an outbox, as long as all those for an input stay within `all`. */
+const SLOW_MS = { response: 1_200, least: 100, all: 6_000 }
 /** A crash that is run alone is repeated, since not each one finds what it can. */
 const STEP_REPEATS = 3
 /** One a second, at the default rate. */
@@ -382,13 +382,14 @@ function plannedFor(
       no.call ?? unless(roundTrips > 1, 'the application makes one call for an input'),
       ...inputs
         .filter(({ count }) => count > 1)
-        .map(({ kind, of }) => ({
-          ...moment(`a slow connection${of}`, SLOW_MS.all / 1_000, {
-            ...own('slow-service', { ms: SLOW_MS.response, connections: 1 }),
-            for: SLOW_MS.all,
-          }),
-          input: { kind },
-        })),
+        .map(({ kind, count, of }) => {
+          const share = Math.max(SLOW_MS.least, Math.floor(SLOW_MS.all / count))
+          const ms = Math.min(SLOW_MS.response, share)
+          // The response to the last call comes after the commit.
+          const forMs = Math.min(ms * (count - 1), SLOW_MS.all)
+          const slow = { ...own('slow-service', { ms, connections: 1 }), for: forMs }
+          return { ...moment(`a slow connection${of}`, forMs / 1_000, slow), input: { kind } }
+        }),
     ),
     step('backlog', no.input, moment('a backlog after a crash', 2, backlog)),
     extra < 1

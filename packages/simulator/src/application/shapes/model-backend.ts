@@ -50,6 +50,8 @@ export class ModelBackend {
   readonly invoices: Map<string, Order> = new Map()
   /** The rows whose record is still to be sent. */
   readonly outbox: Set<Order> = new Set()
+  /** The counter of each row of the outbox, which it gets before its commit. */
+  readonly counters: Map<Order, number> = new Map()
   /** What the receiver has got. */
   readonly calls: Row[] = []
   /** The ids of the requests that have had a 2xx. */

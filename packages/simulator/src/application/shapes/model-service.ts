@@ -16,6 +16,8 @@ export const TOPICS = {
 
 const RETRY_MS = 1_000
 const POLL_MS = 300
+/** The key of the highest counter that the relay has sent. */
+const CURSOR = 'cursor'
 /** What the last kind of record reads before it writes. */
 const FURTHER_CALLS = 2
 
@@ -144,7 +146,10 @@ export class ModelService {
       for (const order of fresh) {
         await ask(() => open.atCommit(() => backend.effects.push(order)))
         if (hasOutbox && this.#shape.bug !== 'dual-write')
-          await ask(() => open.atCommit(() => backend.outbox.add(order)))
+          await ask(() => {
+            backend.counters.set(order, backend.counters.size + 1)
+            open.atCommit(() => backend.outbox.add(order))
+          })
       }
       await commit()
     })
@@ -162,11 +167,17 @@ export class ModelService {
     const isEarly = this.#shape.bug === 'marks-before-send'
     const query = <Result>(execute: () => Result): Promise<Result> =>
       this.#retried(() => connections.use((ask) => ask(execute)))
+    const counterOf = (order: Order): number => backend.counters.get(order) ?? 0
+    const isDue = (order: Order): boolean =>
+      this.#shape.bug !== 'reads-by-counter' || counterOf(order) > (backend.values.get(CURSOR) ?? 0)
     for (; ; await process.sleep(POLL_MS)) {
-      const orders = await query(() => [...backend.outbox])
+      const orders = await query(() => [...backend.outbox].filter(isDue))
       if (orders.length === 0) continue
       const mark = (): Promise<unknown> =>
-        query(() => orders.map((it) => backend.outbox.delete(it)))
+        query(() => {
+          for (const order of orders) backend.outbox.delete(order)
+          backend.values.set(CURSOR, Math.max(...orders.map(counterOf)))
+        })
       if (isEarly) await mark()
       for (const order of orders) await this.#producer.send(TOPICS.output, order)
       if (!isEarly) await mark()
@@ -236,7 +247,10 @@ export class ModelService {
             mark: offsets === 'stored' ? [keyOf(partition), offset + 1] : [order.id, 1],
           }),
         )
-        return this.#handle(inputs, work, isLast, offsets === 'committed' ? commit : () => {})
+        const handle = (): Promise<void> =>
+          this.#handle(inputs, work, isLast, offsets === 'committed' ? commit : () => {})
+        if (!isLast || shape.bug !== 'commits-past') return handle()
+        return Promise.resolve(process.run(handle))
       },
     })
     process.run(() => consumer.run())

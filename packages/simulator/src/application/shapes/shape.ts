@@ -11,6 +11,8 @@ export const BUGS = {
   'dual-write': 'it commits its row, and nothing repeats the send',
   'marks-before-send': 'its relay marks a row before the send',
   'skips-invoice': 'the last program of its pipeline ignores the error of its work',
+  'reads-by-counter': 'its relay goes on from the highest counter that it has sent',
+  'commits-past': 'each of its workers commits its own record, whatever the others still hold',
   hangs: 'its handler never returns after an error',
   stops: 'its consumer ends when OffsetFetch gets NOT_COORDINATOR, and the process goes on',
 } as const

@@ -24,6 +24,22 @@ t.test('a mark that is committed before its row is a violation', async (t) => {
   t.ok(report?.trials.some(({ name }) => name === 'a crash after call 8 of 8 (type paid)'))
 })
 
+for (const [shape, bug, step] of [
+  ['input=http output=outbox connections=pooled', 'reads-by-counter', 'slow-connection'],
+  ['connections=pooled', 'commits-past', 'crash-before-call'],
+] as const) {
+  t.test(`other work overtakes one slow call, which finds ${bug}`, async (t) => {
+    for (const [planted, verdict] of [
+      [bug, 'violated'],
+      ['none', 'passed'],
+    ])
+      t.match(await judged(`${shape} bug=${planted}`, step), {
+        mistake: undefined,
+        report: { verdict },
+      })
+  })
+}
+
 t.test('an outage lasts for 30 s, unless the application exits', async (t) => {
   const outageOf = async (text: string) =>
     (await judged(text, 'service-outage')).details.find((line) => line.includes('long outage'))
