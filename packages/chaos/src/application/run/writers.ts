@@ -1,4 +1,4 @@
-// Finds out which of several applications writes each store and total. No request shows that, so they are frozen in turn.
+// Finds out which of several applications writes each store and total. No request shows that, so each is frozen.
 
 import type { Plan } from '../../plan/plan.ts'
 import { httpWorkloadsOf } from '../facts/accepted.ts'
@@ -28,7 +28,7 @@ interface Output {
   stateIn(seen: ApplicationEvidence | undefined, sinceMs: number): unknown
 }
 
-/** Waits without input until the inputs so far have passed all applications. No offset shows what waits in an outbox. */
+/** Waits without input until the inputs have passed all applications. No offset shows what waits in an outbox. */
 export async function drain(
   { applications, context }: ApplicationRunner,
   watcher: Watcher,
@@ -54,7 +54,7 @@ export async function drain(
   resume()
 }
 
-/** The plan with the writer of each total and, with `ofStores`, of each store; and with the order of the applications. */
+/** The plan with the order of the applications, and the writer of each total and, with `ofStores`, of each store. */
 export async function withWriters(
   world: RunWorld,
   runner: ApplicationRunner,
