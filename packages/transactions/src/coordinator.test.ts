@@ -191,6 +191,19 @@ t.test('the next transaction waits for the markers of the last, but not for long
   t.same(world.markers[1]?.topics, [{ topic: 'orders', partitions: [1] }])
 })
 
+t.test('a partition waits for the slow write of another one, but not for ever', async (t) => {
+  const world = new World(2, {})
+  world.holdsWrites = true
+  const add = (index: number) => world.add(100, 0, [{ topic: 'orders', partitions: [index] }])
+  const replicate = () =>
+    world.run(world.coordinator.written(world.heldWrites.shift() ?? -1, world.time))
+  for (const index of [0, 1, 2]) add(index)
+  t.same([world.pass(200), replicate()], ['', '100/0'])
+  add(3)
+  t.same([world.pass(999), world.pass(1)], ['', 'CONCURRENT_TRANSACTIONS'])
+  t.equal(replicate(), '100/0,100/0')
+})
+
 t.test('partitions that are added during a write share the next one', async (t) => {
   const world = new World(2, {})
   world.holdsWrites = true

@@ -43,6 +43,8 @@ import {
 const WAITING_MAX = 10_000
 /** A new broker first has to get a block of ids from the controller. */
 const PRODUCER_ID_WAIT_MS = 2_000
+/** How long a partition waits to be added while the record of another one of its transaction is replicated. */
+const ADD_WAIT_MS = 1_000
 /** The pause before a retry doubles up to this. */
 const RETRY_MS_MAX = 500
 /** Keeps a batch far below any limit on its size: an id has at most 32 KiB. */
@@ -453,8 +455,12 @@ export class TransactionCoordinator<Waiter> {
     }
   }
 
-  #deadlineOf({ since, needsProducerId }: Waiting<Waiter>): number {
-    return since + (needsProducerId ? PRODUCER_ID_WAIT_MS : this.#settings.concurrentWaitMs)
+  #deadlineOf({ call, since, needsProducerId }: Waiting<Waiter>): number {
+    if (needsProducerId) return since + PRODUCER_ID_WAIT_MS
+    // With a slow replica, refused partitions would come back one by one, and each would need a record of its own.
+    const isAdding = this.#changes.get(call.transactionalId)?.transaction?.state === 'Ongoing'
+    const leastMs = isAdding && call.api === 'addPartitions' ? ADD_WAIT_MS : 0
+    return since + Math.max(leastMs, this.#settings.concurrentWaitMs)
   }
 
   #allocate(): void {
