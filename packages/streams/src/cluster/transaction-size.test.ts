@@ -71,6 +71,11 @@ t.test('on a slow link, transactions reach their full size in a few commits', as
   }
 })
 
+t.test('with synced writes, ten commits grow to 13 times the first size', async (t) => {
+  for (const latencyMs of [12, 35])
+    t.equal(Math.round((runFar(latencyMs)[9] ?? 0) / 64), 13, `${latencyMs} ms`)
+})
+
 t.test('when a link becomes slow, three small commits show that it is no queue', async (t) => {
   for (const latencyMs of [2400, 4000, 8000]) {
     const kibs = runFar(latencyMs, { fromMs: 1000 })

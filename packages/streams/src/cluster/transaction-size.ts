@@ -25,6 +25,9 @@ const BYTES_MAX = 8 * 1024 * 1024
 /** Commits that take this long double. Quicker ones grow by less, and slower ones by more. */
 const DOUBLING_MS = 250
 const FACTOR_MAX = 4
+/** Commits that take this long, as with synced writes, grow by at least a third. A quota then holds one up for 3 s. */
+const GROWING_MS = 10
+const GROWTH_MIN = 1 / 3
 const RECENT_COMMITS = 3
 /** They follow the commit that was filled meanwhile. The first may still wait behind the large ones of others. */
 const PROBES = 2
@@ -150,11 +153,11 @@ export class TransactionSize {
     this.#floorBytes = Math.min(FIRST_BYTES, this.#floorBytes + BYTES_MIN)
     this.#recentBytes += bytes
     // The rest matters only to commits that are large and take long.
-    if (bytes < this.#floorBytes / 2 || this.usualMs < DOUBLING_MS / 10) return
+    if (bytes < this.#floorBytes / 2 || this.usualMs < GROWING_MS) return
     this.#busyAt = this.#endedAt
     let busy = 0
     for (const other of this.#all.values()) if (other.#busyAt > this.#busyAt - WINDOW_MS) busy++
-    const factor = 1 + this.usualMs / DOUBLING_MS / Math.max(1, busy)
+    const factor = 1 + Math.max(GROWTH_MIN, this.usualMs / DOUBLING_MS) / Math.max(1, busy)
     this.#grownBytes = Math.max(this.#grownBytes, bytes * Math.min(FACTOR_MAX, factor, 2 * fit))
   }
 
