@@ -16,6 +16,8 @@ export interface Work {
   readonly offsets: Offsets
   /** Records are fetched, and not taken yet. */
   readonly hasBacklog: boolean
+  /** More records follow the last fetch of an input. They may be prefetched already. */
+  readonly isBehind: boolean
   /** A handler is running, which a stop waits for. */
   readonly isRunning: boolean
   /** Messages are not done, and the next owner would begin them again. */

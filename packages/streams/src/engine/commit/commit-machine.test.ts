@@ -8,6 +8,7 @@ const IDLE: Work = {
   isFull: false,
   offsets: [0n],
   hasBacklog: false,
+  isBehind: false,
   isRunning: false,
   isWaiting: false,
   mustSave: false,
@@ -197,4 +198,18 @@ story('a kill warns at once, as the commit may never return', {}, [
   [1, 'stepped', 'closing: '],
   [3000, 'killed', 'killed: warn uncommitted'],
   [9000, 'in doubt', 'ended: reply unknown, finish killed'],
+])
+
+const BEHIND = { hasChanges: true, isBehind: true, pace: { ...IDLE.pace, usualMs: 1000 } }
+
+story('a slow commit of a processor waits briefly for its next fetch', { backlogCommitMs: 100 }, [
+  [0, 'started', 'running: step'],
+  [0, 'stepped', 'running: wake 100', BEHIND],
+  [100, 'woken', 'running: step', BEHIND],
+  [100, 'stepped', 'running: write withOffsets', BEHIND],
+])
+
+story('a commit that callers wait for does not wait for a fetch', {}, [
+  [0, 'started', 'running: step'],
+  [0, 'stepped', 'running: write withOffsets', BEHIND],
 ])

@@ -5,7 +5,7 @@
 //
 // A commit begins as soon as there is something to commit and none is under way. So a lone record waits for nothing,
 // and under load all that is done during one commit shares the next. Only on a slow link does it wait briefly for
-// running handlers.
+// running handlers, and for the next fetch of a backlog.
 import { HEARTBEAT_MS_MAX } from '../program/program-options.ts'
 import type { CommitEffect, CommitEvent, Failure, Offsets, Work } from './commit-events.ts'
 
@@ -237,8 +237,10 @@ export class CommitMachine {
   /** What ends just after a commit has begun would wait for that one, and then for its own. */
   #lingerLeftMs(work: Work, now: number): number {
     const ms = Math.min(LINGER.msMax, work.pace.usualMs * LINGER.part)
-    if (ms < LINGER.msMin || !work.isRunning || work.isFull || this.#state.name !== 'running')
-      return 0
+    // The steps also pause between two fetches, even if the second is prefetched.
+    const expectsMore =
+      work.isRunning || (this.#options.backlogCommitMs !== undefined && work.isBehind)
+    if (ms < LINGER.msMin || !expectsMore || work.isFull || this.#state.name !== 'running') return 0
     this.#lingersSince ??= now
     return this.#lingersSince + ms - now
   }

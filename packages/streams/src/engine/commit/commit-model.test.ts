@@ -95,6 +95,10 @@ class Owner implements Work {
   get offsets() {
     return [BigInt(this.#offset)]
   }
+  get isBehind() {
+    return false
+  }
+
   get hasBacklog() {
     return this.#offset < this.#world.inboxEnd
   }

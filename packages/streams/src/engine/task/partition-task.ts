@@ -199,6 +199,10 @@ export class PartitionTask implements Task, Work {
     return this.inputs.some((input) => input.peek() !== undefined)
   }
 
+  get isBehind(): boolean {
+    return this.inputs.some((input) => input.isBehind)
+  }
+
   get isRunning(): boolean {
     return !this.#logic.isDrained
   }
@@ -348,7 +352,7 @@ export class PartitionTask implements Task, Work {
     let written: Transacted<bigint>
     try {
       // Not if the handlers are what the records wait for.
-      const leftBacklog = this.hasBacklog ? this.isFull : this.inputs.some((it) => it.isBehind)
+      const leftBacklog = this.hasBacklog ? this.isFull : this.isBehind
       const commit = this.#takeCommit(withOffsets)
       written = await this.#writer.write(commit)
       const now = clock.now()
