@@ -95,6 +95,25 @@ t.test('a held call reaches the service only if it is released', async (t) => {
   t.same(executed, ['release'])
 })
 
+t.test('a refused connection is reset at its first bytes, or after a time', async (t) => {
+  let accepted = () => {}
+  const remove = runner.services.rules.add(() => {
+    setImmediate(accepted)
+    return { type: 'reset' }
+  })
+  for (const trigger of ['bytes', 'time']) {
+    timers.length = 0
+    const socket = connect({ host: '127.0.0.1', port: Number(ECHO) })
+    const failed = once(socket, 'error')
+    await new Promise<void>((resolve) => (accepted = resolve))
+    t.equal(timers.length, 1, 'the reset waits')
+    if (trigger === 'bytes') socket.write('call')
+    else timers.shift()?.()
+    t.match(await failed, [{ code: 'ECONNRESET' }])
+  }
+  remove()
+})
+
 t.test('a fixed port is refused if another program has it at the IPv6 address', async (t) => {
   const other = createServer().listen({ host: '::1', port: 0, signal })
   const hasIpv6 = await once(other, 'listening').then(Boolean, () => false)

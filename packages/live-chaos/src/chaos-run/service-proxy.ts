@@ -14,6 +14,8 @@ import { messageOf } from './run-context.ts'
 const HOST = '127.0.0.1'
 const CONNECTIONS_MAX = 1_024
 const CONNECT_MS = 10_000
+/** A connection that a fault refuses is reset at its first bytes, or after this time, as MySQL speaks first. */
+const FIRST_CALL_MS = 500
 /** What a machine without IPv6 answers. */
 const NO_IPV6: readonly unknown[] = ['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EPROTONOSUPPORT']
 const OPTIONS = { allowHalfOpen: true, noDelay: true }
@@ -125,7 +127,11 @@ function forward(runner: Runner, slot: number, service: string, own: Socket, tar
   const peer = { host: HOST, port: own.remotePort ?? 0 }
   const reset = (): void => void (own.destroyed || own.resetAndDestroy())
   const carry = serviceConnection(runner, slot, service, peer)
-  if (carry === undefined) return reset()
+  if (carry === undefined) {
+    // Node's `fetch` can hang for good if its connection is reset before its first write.
+    const cancel = runner.context.world.later(FIRST_CALL_MS, reset)
+    return void own.once('data', reset).on('error', reset).once('close', cancel)
+  }
   const upstream = target.open()
   const cut = (): void => {
     reset()
