@@ -422,6 +422,21 @@ t.test('a batch that is dropped for a record that came again is no early commit'
   t.match(findings, [['output-missing', 4, /its batch came again/]])
 })
 
+t.test(
+  'a record that is passed over is no early commit, however soon the next crash is',
+  async (t) => {
+    const findings = found(stated, (it) => {
+      if ((it.n === 40 || it.n === 41) && it.delivery === 1) return 'crash'
+      if (it.n !== 40) it.store()
+      it.commit()
+      // As for a record of another partition.
+      it.spend(10)
+      return void it.commit()
+    })
+    t.match(findings, [['output-missing', 1, /came again, and was passed over/]])
+  },
+)
+
 t.test('two rows for each record without any fault are no violation', async (t) => {
   const { evidence } = modelRun(stated, (it) => void [it.store(), it.store(), it.commit()])
   const unjudgeable = whyUnjudgeable(evidence)

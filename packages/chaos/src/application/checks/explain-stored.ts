@@ -72,8 +72,19 @@ export function explainNoRow(
   const earlier = fetches.flatMap((it) =>
     it.instance === commit.instance ? [] : (endOf(it.instance) ?? []),
   )
+  // The next crash may come soon after a process has passed over a repeated record and gone on to others.
+  const hasGoneOn = ({ fromMs }: Disturbance): boolean =>
+    earlier.length > 0 &&
+    evidence.history.reads.some(({ fetches, commits }) =>
+      [...fetches, ...commits].some(
+        (it) => it.instance === commit.instance && it.atMs > commit.atMs && it.atMs <= fromMs,
+      ),
+    )
   const isAtCommit =
-    end !== undefined && end.fromMs - commit.atMs <= AFTER_COMMIT_MS && !isPassed(end)
+    end !== undefined &&
+    end.fromMs - commit.atMs <= AFTER_COMMIT_MS &&
+    !isPassed(end) &&
+    !hasGoneOn(end)
   const isOwnCommit = 'offset' in commit && commit.offset === input.record.offset + 1
   if (isAtCommit && (earlier.length === 0 || isOwnCommit)) return told(early, end)
   // A failure after the commit explains the loss only if no earlier process had the record.
