@@ -426,14 +426,15 @@ t.test(
   'a record that is passed over is no early commit, however soon the next crash is',
   async (t) => {
     const findings = found(stated, (it) => {
-      if ((it.n === 40 || it.n === 41) && it.delivery === 1) return 'crash'
-      if (it.n !== 40) it.store()
-      it.commit()
-      // As for a record of another partition.
-      it.spend(10)
+      if ((it.n === 40 || it.n === 42) && it.delivery === 1) return 'crash'
+      if (it.n !== 40 && it.n !== 41) it.store()
       return void it.commit()
     })
-    t.match(findings, [['output-missing', 1, /came again, and was passed over/]])
+    // No earlier process had the second of the two records, and the crash follows its commit.
+    t.match(findings, [
+      ['output-missing', 1, /came again, and was passed over/],
+      ['output-missing', 1, /committed before the record is processed/],
+    ])
   },
 )
 
