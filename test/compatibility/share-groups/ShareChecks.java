@@ -46,28 +46,16 @@ public class ShareChecks {
   }
 
   static void locks() throws Exception {
-    queue("locks", 1, 2, "share.record.lock.duration.ms=3000");
-    try (var consumer = consumer("locks", EXPLICIT); var other = consumer("locks", Map.of())) {
-      // The client insists on an acknowledgement of each record, so the second is left to a member that stalls.
-      try (var stalled = consumer("locks", Map.of("share.acquire.mode", "record_limit", "max.poll.records", 1))) {
-        same("0#1", take(stalled, 1, null));
-        var again = new ArrayList<String>();
-        BiConsumer<KafkaShareConsumer<String, String>, ConsumerRecord<String, String>> renewSecond = (it, record) -> {
-          var isRenewed = name(record).equals("1#1");
-          it.acknowledge(record, isRenewed ? AcknowledgeType.RENEW : AcknowledgeType.ACCEPT);
-          if (!isRenewed) again.add(name(record));
-        };
-        // The first lock may expire while this member joins. The member then gets both records.
-        var first = take(consumer, 1, renewSecond);
-        same("1#1", (first.equals("0#2") ? take(consumer, 1, renewSecond) : first).replace("0#2 ", ""));
-        for (long end = System.nanoTime() + 4_000_000_000L; System.nanoTime() < end || again.isEmpty(); ) {
-          // The expired record may go to either member.
-          take(consumer, 1, renewSecond);
-          other.poll(POLL).forEach(record -> again.add(name(record)));
-          if (System.nanoTime() > end + 20_000_000_000L) break;
-        }
-        same(List.of("0#2"), again);
+    // One record, since a member that stalls may have fetched a second one ahead.
+    queue("locks", 1, 1, "share.record.lock.duration.ms=5000");
+    try (var stalled = consumer("locks", Map.of()); var consumer = consumer("locks", EXPLICIT); var other = consumer("locks", Map.of())) {
+      same("0#1", take(stalled, 1, null));
+      same("0#2", take(consumer, 1, (it, record) -> it.acknowledge(record, AcknowledgeType.RENEW)));
+      for (long end = System.nanoTime() + 7_000_000_000L; System.nanoTime() < end; ) {
+        same(0, other.poll(POLL).count());
+        same("0#2", take(consumer, 1, (it, record) -> it.acknowledge(record, AcknowledgeType.RENEW)));
       }
+      same("0#2", take(consumer, 1, (it, record) -> it.acknowledge(record, AcknowledgeType.ACCEPT)));
     }
   }
 
