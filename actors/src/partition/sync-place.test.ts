@@ -23,7 +23,7 @@ function thread(logCount = 8) {
 }
 
 t.test('a quick disk is synced in place after eight syncs', async (t) => {
-  t.same(thread()(100, 0.25), { inPlace: 792, background: 8 })
+  t.same(thread(4)(100, 0.125), { inPlace: 392, background: 8 })
 })
 
 t.test('a slow disk never blocks the thread', async (t) => {
@@ -60,8 +60,8 @@ t.test('the pause in the background doubles while the disk keeps turning slow', 
   t.same(pauses, [1, 2, 4])
 })
 
-t.test('of a thousand logs in a row, those beyond 4 ms overlap', async (t) => {
+t.test('of a thousand logs in a row, those beyond half a millisecond overlap', async (t) => {
   const run = thread(1000)
   run(1, 0.25)
-  t.same(run(3, 0.25), { inPlace: 48, background: 2952 })
+  t.same(run(3, 0.25), { inPlace: 6, background: 2994 })
 })

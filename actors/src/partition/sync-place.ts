@@ -17,8 +17,11 @@ const PAUSE_MS_MIN = 250
 const PAUSE_MS_MAX = 60_000
 /** After so long in place, a slow sync counts as an accident, and the pause is the shortest again. */
 const SETTLED_MS = 2_000
-/** The syncs of different logs in a row block for this long; those of further logs overlap in the background. */
-const ROUND_MS_MAX = 4
+/**
+ * The syncs of different logs in a row block for this long; those of further logs overlap in the background. Beyond a
+ * few syncs, the wait of all clients costs more than the handing over.
+ */
+const ROUND_MS_MAX = 0.5
 
 type State =
   | { readonly place: 'background'; readonly pausedUntil: number; quickSyncs: number }
