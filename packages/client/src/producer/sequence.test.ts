@@ -53,23 +53,10 @@ t.test('a broker that rejects every sequence number gets few retries', async (t)
 })
 
 t.test('a batch behind a gap that a repeated batch has left is not numbered anew', async (t) => {
-  const queue = new PartitionQueue('orders', 0, {
-    idempotent: true,
-    isAcknowledged: true,
-    batchBytes: 1000,
-    grownBytes: 1000,
-    inFlight: 5,
-    lingerMs: 0,
-    codec: 'none',
-    acquireBuilder: () => new BatchBuilder(),
-    releaseBuilder() {},
-  })
+  const queue = queueOf(false)
   const take = () => queue.take(0, { producerId: 1, producerEpoch: 0 }, true) as OutgoingBatch
   const send = () => {
-    const delivery = { delivered() {}, failed() {} }
-    const call = { ...NO_CALL, delivery, timestamp: 0 }
-    const encoder = new RecordEncoder(rawTopic('orders'), call, new RepeatedHeaders())
-    queue.append(encoder.encode({ value: 'a' }, 0))
+    appendTo(queue)
     return take()
   }
   queue.written(send(), 0)
