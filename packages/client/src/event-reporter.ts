@@ -92,7 +92,7 @@ function deservesWarning(event: ClientEvent): boolean {
 function subjectOf(event: ClientEvent): string {
   if (event.type === 'retry') return ''
   if (event.type === 'commitFailed') return ` ${event.group}`
-  return ` ${event.topic} ${event.type === 'recordsLate' ? event.processor : (event.group ?? '')}`
+  return ` ${event.topic} ${'processor' in event ? event.processor : (event.group ?? '')}`
 }
 
 function codeOf({ type }: ClientEvent): string {

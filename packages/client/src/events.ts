@@ -96,6 +96,20 @@ export interface RecordsLateEvent {
   readonly count: number
 }
 
+/** A processor has looked up values at times that lie further back than the `history` of its table. */
+export interface LookupsLateEvent {
+  /** Tells this event from the others. */
+  readonly type: 'lookupsLate'
+  /** Describes the event for a log, and names the first of the records. */
+  readonly message: string
+  /** The name of the processor. */
+  readonly processor: string
+  /** The name of the table's topic. */
+  readonly topic: string
+  /** The number of such lookups. */
+  readonly count: number
+}
+
 /** Every event has a `type` and a `message` for logs. Later versions may add types. */
 export type ClientEvent =
   | RetryEvent
@@ -103,3 +117,4 @@ export type ClientEvent =
   | OffsetResetEvent
   | RecordsSkippedEvent
   | RecordsLateEvent
+  | LookupsLateEvent

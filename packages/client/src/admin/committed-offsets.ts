@@ -9,6 +9,7 @@ import { committedOffsets } from './group-descriptions.ts'
 /** The next record that a group reads from a partition. */
 export interface NextOffset extends TopicPartition {
   readonly offset: bigint
+  readonly metadata: string | undefined
 }
 
 /** None if the group does not exist. */
@@ -20,7 +21,9 @@ export async function committedOffsetsOf(calls: Calls, group: string): Promise<N
   const results = await askCoordinators(calls.cluster, [group], calls.deadline, ask)
   const stored = results.get(group) ?? []
   if (stored instanceof ActorlogError) throw stored
-  return stored.flatMap(({ topic, partition, offset }) =>
-    offset === undefined ? [] : { topic, partition, offset: BigInt(offset) },
+  return stored.flatMap(({ topic, partition, offset, metadata }) =>
+    offset === undefined
+      ? []
+      : { topic, partition, offset: BigInt(offset), metadata: metadata ?? undefined },
   )
 }

@@ -26,6 +26,8 @@ export interface TopicLimits {
   readonly bytesMax: number
   readonly needsKey: boolean
   readonly afterMsMax: number
+  /** Whether the broker replaces the timestamps of its records. */
+  readonly hasAppendTime: boolean
 }
 
 interface TopicRules extends TopicLimits {
@@ -72,6 +74,12 @@ export class Destinations {
 
   isPrepared(topic: string): boolean {
     return this.#topics.has(topic)
+  }
+
+  /** The topic must be prepared. True without the right to read its settings, too. */
+  mayReplaceTimestamps(topic: string): boolean {
+    const rules = this.#topics.get(topic)
+    return rules?.isDescribed !== true || rules.hasAppendTime
   }
 
   /** The kind must be prepared. */
@@ -148,6 +156,7 @@ async function rulesOf(client: Client, given: AnyTopic | string): Promise<TopicR
     isDescribed: settings.length > 0,
     bytesMax: limit('max.message.bytes'),
     needsKey: setting('cleanup.policy')?.includes('compact') === true,
+    hasAppendTime: setting('message.timestamp.type') === 'LogAppendTime',
     beforeMsMax: limit('message.timestamp.before.max.ms'),
     afterMsMax: limit('message.timestamp.after.max.ms'),
   }

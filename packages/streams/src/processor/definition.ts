@@ -19,7 +19,7 @@ import { prepareTopics } from './partition/internal-topics.ts'
 import { ProcessorLogic } from './partition/processor-logic.ts'
 import type { RepartitionKey } from './records/repartition-record.ts'
 import type { Windowing } from './records/windows.ts'
-import type { ProcessorSettings, Steps, TableSettings } from './settings.ts'
+import type { KnownProcessor, ProcessorSettings, Steps, TableSettings } from './settings.ts'
 
 /** What `processor` returns and `system.run` takes. `Key` and `Result` are those of `get`. */
 export interface ProcessorDefinition<Key = unknown, Result = unknown> extends RunnableDefinition {
@@ -45,8 +45,14 @@ export interface ProcessorDefinition<Key = unknown, Result = unknown> extends Ru
 type TableOption =
   | AnyTopic
   | string
-  | (Pick<TableSettings, 'timestamp'> & { topic: AnyTopic | string })
+  | {
+      readonly topic: AnyTopic | string
+      readonly timestamp?: TableSettings['timestamp'] | typeof CARRIED
+      readonly history?: Duration
+      readonly filledBy?: Partial<ProcessorDefinition> | readonly Partial<ProcessorDefinition>[]
+    }
 
+const CARRIED = 'carried'
 const FUNCTIONS = [
   'timestamp',
   'keyBy',
@@ -121,13 +127,15 @@ export function processor<
   if (typeof (options?.process ?? options?.join) !== 'function')
     throw invalid(`${subject} needs the function 'process'.`)
   checkKeys(options, KEYS, subject)
+  const { timestamp } = options
+  const takesAnyCarriedTime = timestamp === CARRIED
+  const steps = stepsOf(options, timestamp === CARRIED ? undefined : timestamp)
   for (const key of FUNCTIONS) {
-    if (options[key] !== undefined && typeof options[key] !== 'function')
+    if (steps[key] !== undefined && typeof steps[key] !== 'function')
       throw invalid(`'${key}' of ${owner} must be a function.`)
-    checkNoGenerator(options[key], `'${key}' of ${owner}`)
+    checkNoGenerator(steps[key], `'${key}' of ${owner}`)
   }
   const { module, window, expireAfter, idleTimeout = '5s', maxClockSkew = '1h' } = options
-  const steps: Steps = options
   const windowing = window && windowingOf(window)
   checkSteps(steps, windowing, subject)
   const hasState = steps.state !== undefined
@@ -166,6 +174,7 @@ export function processor<
     checksJumps: !isPlain || window === undefined,
     versioning: versioningOf(options, subject),
     steps,
+    takesAnyCarriedTime,
     handlers,
     expireMs: expireAfter === undefined ? undefined : wholeMs(expireAfter, 'expireAfter'),
     retry: retryOf(options.retry, RETRY),
@@ -198,6 +207,11 @@ export function processor<
     settings,
     processor: { input: settings.inputs[0].name, changelog, sessionTimeoutMs, hasState },
   }
+}
+
+/** The options stay the prototype, since they may have their functions from one. */
+function stepsOf(options: Omit<Steps, 'timestamp'>, timestamp: Steps['timestamp']): Steps {
+  return Object.create(options, { timestamp: { value: timestamp } })
 }
 
 function checkSteps(steps: Steps, windowing: Windowing | undefined, subject: string): void {
@@ -246,13 +260,27 @@ function tablesOf(tables: object, owner: string): TableSettings[] {
     )
   return entries.map(([name, table]) => {
     const what = `The table '${name}' of ${owner}`
-    if (typeof table !== 'object' || table === null || !('topic' in table))
-      return { name, topic: topicOf(table, what) }
-    checkKeys(table, ['topic', 'timestamp'], what)
-    if (table.timestamp !== undefined && typeof table.timestamp !== 'function')
+    const given = typeof table === 'object' && table !== null && 'topic' in table
+    const options = given ? table : { topic: table }
+    checkKeys(options, ['topic', 'timestamp', 'history', 'filledBy'], what)
+    const { timestamp, history, filledBy = [] } = options
+    if (timestamp !== undefined && timestamp !== CARRIED && typeof timestamp !== 'function')
       throw invalid(`${what} has a 'timestamp' that is not a function.`)
-    return { ...table, name, topic: topicOf(table.topic, what) }
+    return {
+      name,
+      topic: topicOf(options.topic, what),
+      ...(typeof timestamp === 'function' && { timestamp }),
+      takesAnyCarriedTime: timestamp === CARRIED,
+      historyMs: history === undefined ? undefined : wholeMs(history, 'history'),
+      fillers: [filledBy].flat().map((each) => fillerOf(each, what)),
+    }
   })
+}
+
+function fillerOf(definition: Partial<ProcessorDefinition>, what: string): KnownProcessor {
+  const program = definition?.processor && definition.program
+  if (program !== undefined) return { name: program.name, inputs: program.inputs }
+  throw invalid(`${what} has a 'filledBy' that is not what processor() returns, or a list of such.`)
 }
 
 function topicOf(topic: AnyTopic | string, what: string): AnyTopic {

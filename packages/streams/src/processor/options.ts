@@ -48,15 +48,28 @@ export type WindowOptions = {
 
 type Without<Names extends string> = { readonly [Name in Names]?: undefined }
 
-/** A topic to look values up in. `timestamp` gives the time from which a value holds; default: its record's. */
+/** A topic to look values up in, alone or with options. */
 export type TableOptions<T> =
   | T
   | {
       /** The topic that holds the values. */
       readonly topic: T
-      /** Returns the time from which a value holds. The default is the timestamp of its record. */
-      readonly timestamp?: (record: RecordOf<T>) => number | Date
+      /** Returns the time from which a value holds. The default, and `'carried'`, are as for the processor's input. */
+      readonly timestamp?: ((record: RecordOf<T>) => number | Date) | 'carried'
+      /**
+       * Makes a lookup go by its record's own event time, even if the record is out of order by up to this long. By
+       * default a lookup goes by the highest event time that the record's partition has had.
+       */
+      readonly history?: Duration
+      /** The processors that write to the topic. Lookups then wait for them even before their first output. */
+      readonly filledBy?: NamedProcessor | readonly NamedProcessor[]
     }
+
+/** What `processor` returns. */
+interface NamedProcessor {
+  /** The name of the processor. */
+  readonly name: string
+}
 
 /** The type of the keys that are sent to a topic. */
 type SentKey<T> = T extends string
@@ -112,7 +125,7 @@ export interface ProcessorContext<Tables = unknown> {
   }
   /**
    * Sends a record in the transaction that commits the state and the input's offset. Its default timestamp is that of
-   * the current input record.
+   * the current input record, and later processors go by that record's event time.
    */
   send<K, V>(topic: Topic<K, V, unknown, unknown>, record: ProducerRecord<K, V>): void
   send(topic: string, record: RawRecord): void
@@ -185,8 +198,11 @@ interface OtherOptions<
   ) => Key | Promise<Key>
   /** Windows of event time. One closes when every source of its records is `grace` (default 0) past its end. */
   readonly window?: Window
-  /** The event time of a record. Default: its timestamp. */
-  readonly timestamp?: (record: RecordOf<TopicsOf<Input>>) => number | Date
+  /**
+   * The event time of a record. Default: the event time that an earlier processor has given it, or else its timestamp.
+   * `'carried'` gives that default also in a chain that a release before 0.5.0 has begun.
+   */
+  readonly timestamp?: ((record: RecordOf<TopicsOf<Input>>) => number | Date) | 'carried'
   /** Creates the state of a key, in each window: an object that structuredClone copies without loss. */
   readonly state?: () => State
   /** The handlers of timers. Each takes the state of its key, and then the arguments that the timer was set with. */

@@ -25,6 +25,18 @@ export interface TableSettings {
   readonly name: string
   readonly topic: AnyTopic
   timestamp?(record: unknown): number | Date
+  /** Whether its option `timestamp` is `'carried'`. */
+  readonly takesAnyCarriedTime: boolean
+  /** How far back lookups go by their record's own time; undefined if they go by the stream time. */
+  readonly historyMs: number | undefined
+  /** From the option `filledBy`. */
+  readonly fillers: readonly KnownProcessor[]
+}
+
+/** A processor whose inputs are known before its group has any offset. */
+export interface KnownProcessor {
+  readonly name: string
+  readonly inputs: readonly string[]
 }
 
 /** What the tasks of one processor share. */
@@ -44,6 +56,8 @@ export interface ProcessorSettings {
   readonly checksJumps: boolean
   readonly versioning: Versioning
   readonly steps: Steps
+  /** Whether the option `timestamp` is `'carried'`. */
+  readonly takesAnyCarriedTime: boolean
   /** Those of timers, by name. */
   readonly handlers: ReadonlyMap<string, (state: unknown, ...args: unknown[]) => unknown>
   readonly expireMs: number | undefined

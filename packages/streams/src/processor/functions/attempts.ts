@@ -10,7 +10,6 @@ import {
 import { type HandlerOrigin, invalid, isThenable, traceHandler } from '@actorlog/runtime/actors'
 import {
   type DecodedRecord,
-  eventTimeOf,
   inputNamed,
   invalidRecord,
   prepareDecode,
@@ -183,8 +182,8 @@ export class Attempts {
     try {
       record = this.#keyed.decode(step)
       // It was invalid, and other code may know better.
-      if (!Number.isFinite(step.time) && this.#settings.usesTime)
-        context.time = eventTimeOf(this.#settings.steps.timestamp?.(record) ?? step.raw.timestamp)
+      if (!Number.isFinite(step.time))
+        context.time = this.#keyed.host.eventTimes.of(step.raw, record)
     } catch (error) {
       return this.#invalid(context, step, error)
     }

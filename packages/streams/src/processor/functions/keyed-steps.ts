@@ -60,6 +60,7 @@ export class KeyedSteps {
     context.key = record.key
     if (!this.settings.isStateful && windowing === undefined)
       return steps.process?.call(context, undefined, record)
+    this.host.eventTimes.see(step.raw.timestampMs, time)
     if (windowing === undefined)
       return this.#process(context, record, slotOf(windowing, key, undefined))
     const handled = new Handled(step, record, time)
@@ -97,7 +98,7 @@ export class KeyedSteps {
     context.window = window
     context.time = context.lookupTime = last
     // A result belongs to its window in the next processor too. An own event time may be none that a topic accepts.
-    if (steps.timestamp === undefined) context.timestamp = Math.max(0, last)
+    if (!this.host.eventTimes.isOwn) context.timestamp = Math.max(0, last)
     if ('gapMs' in windowing && steps.join) return closeJoined(this, context, slot, windowing)
     const state = this.state.take(slot)
     return this.#withKey(context, slot.key, (key) =>

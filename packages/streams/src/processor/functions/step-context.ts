@@ -18,12 +18,14 @@ import type { Step } from '../records/steps.ts'
 import type { TimeWindow } from '../records/windows.ts'
 import type { KeyTimers } from '../store/key-timers.ts'
 import type { Table, TableReader } from '../tables/table-reader.ts'
+import type { EventTimes } from '../time/event-times.ts'
 import type { Cause, StepEffects } from './step-effects.ts'
 
 /** What the contexts of a task share. */
 export interface ContextHost {
   readonly task: Task
   readonly tables: readonly TableReader[]
+  readonly eventTimes: EventTimes
   readonly effects: StepEffects
   readonly timers: KeyTimers | undefined
 }
@@ -50,7 +52,7 @@ export class StepContext extends TimerContext implements Cause {
   pair: Pick<FetchedRecord, 'topic' | 'partition' | 'offset'> | undefined
   isClosing = false
   time: number = Number.NaN
-  /** The time at which tables are looked up. */
+  /** The time at which tables without `history` are looked up. */
   lookupTime: number = Number.NEGATIVE_INFINITY
   /** The default timestamp of outputs, if a topic would accept it. */
   timestamp: number = Number.NaN
@@ -82,7 +84,7 @@ export class StepContext extends TimerContext implements Cause {
     for (const table of this.#host.tables)
       tables[table.settings.name] = {
         ...TABLE_TEMPLATE,
-        get: (key) => table.get(key, this.lookupTime),
+        get: (key) => table.get(key, this.#timeIn(table), this.lookupTime),
       }
     this.#tables = tables
     return tables
@@ -112,6 +114,7 @@ export class StepContext extends TimerContext implements Cause {
     if (step.kind === 'closed') return
     this.time = this.timestamp = step.at
     if (step.kind === 'timer') {
+      this.time = this.#host.eventTimes.ofTimer(step.at, this.#host.effects.frontier)
       this.#beganAt = this.#host.task.client.doors.clock.timestamp()
       return
     }
@@ -162,6 +165,15 @@ export class StepContext extends TimerContext implements Cause {
       tell: (message, args) => this.#sender().tell({ kind: definition.entity, id }, message, args),
       newToken: () => randomId(this.#host.task.client.doors.random, TOKEN_LENGTH),
     })
+  }
+
+  /** Reports a lookup that the table's history does not reach. A timer has no event time of its own. */
+  #timeIn(table: TableReader): number {
+    const { raw, time, lookupTime } = this
+    if (table.settings.historyMs === undefined || (raw === undefined && !this.isClosing))
+      return lookupTime
+    if (!table.hasHistoryAt(time, lookupTime)) this.#host.effects.lookedUpLate(table.settings, this)
+    return time
   }
 
   #sender(): Sender {

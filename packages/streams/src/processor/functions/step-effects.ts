@@ -19,10 +19,12 @@ import { BATCH_HEADER_BYTES, Destinations } from '../../handlers/destinations.ts
 import { Outputs } from '../../handlers/outputs.ts'
 import type { Told } from '../../messages/tells.ts'
 import { hashOf } from '../../state/byte-strings.ts'
-import { CLOSED, encodeOrigin, ORIGIN, type Origin, OriginReader } from '../records/origin.ts'
+import { CLOSED, encodeOrigin, ORIGIN, type Origin } from '../records/origin.ts'
 import type { Queue, Step } from '../records/steps.ts'
-import type { ProcessorSettings } from '../settings.ts'
-import { sourceName } from '../time/watermark.ts'
+import type { ProcessorSettings, TableSettings } from '../settings.ts'
+import type { EventTimes } from '../time/event-times.ts'
+import type { Progress } from '../time/progress.ts'
+import { LateReports } from './late-reports.ts'
 
 type Header = readonly [name: string, value: Uint8Array | null]
 
@@ -36,12 +38,10 @@ interface OriginHeader {
   readonly encoded: Uint8Array
 }
 
-/** The late records of one source that a transaction drops. */
-interface Dropped {
-  readonly topic: string
-  readonly partition: number
-  readonly offset: bigint
-  count: number
+/** The event time of an output, and whether the sender has given the output a timestamp that counts in its place. */
+interface OutputTime {
+  readonly time: number
+  readonly isReplaced: boolean
 }
 
 /** Where the outputs of a step come from. */
@@ -60,35 +60,41 @@ const OVERHEAD_BYTES = 48
 const BATCH_BYTES_MAX = 512 * 1024
 /** The two lengths of a header. */
 const HEADER_BYTES = 10
+/** A later processor that reads a further topic learns of `unmatched` from the first such record. */
+const TOPICS_MAX = 8
 
 /** One for each task. */
 export class StepEffects {
   readonly destinations: Destinations
   /** Whether anything was sent to a topic, in this task or before. */
   hasSent: boolean
+  /** For a join with `unmatched`: the topics that this function has sent to, in this task or before. */
+  readonly unmatchedTo: Set<string> | undefined
   /** The wall clock as it was last read. A reading for each record would cost too much. */
   now: number = NEVER
   /** As of the last `settle`, for the outputs of records and for those of windows. */
   #frontiers = { time: NEVER, closing: NEVER }
   readonly #settings: ProcessorSettings
   readonly #task: Task
-  readonly #origins = new OriginReader()
+  readonly #eventTimes: EventTimes
   /** Of the step that is running. */
   #outputs: Outputs
   /** The event time of each of its records, which in a join differs from pair to pair. */
-  readonly #times: number[] = []
+  readonly #times: OutputTime[] = []
   #late: FetchedRecord | undefined
   /** The places of outputs that may be taken back: first those that have a queue, then the running step's. */
   readonly #places: number[] = []
   #placeCount = 0
   #queues: Queue[] = []
   #dropped: [queue: Queue, raw: FetchedRecord][] = []
-  /** In this transaction. */
-  readonly #reports = new Map<string, Dropped>()
+  readonly #reports: LateReports
   #last: OriginHeader | undefined
 
-  constructor(settings: ProcessorSettings, task: Task, hasSent: boolean) {
-    this.hasSent = hasSent
+  constructor(settings: ProcessorSettings, task: Task, eventTimes: EventTimes, stored: Progress) {
+    this.hasSent = stored.hasSent === true
+    this.unmatchedTo = settings.steps.unmatched && new Set(stored.unmatchedTo)
+    this.#eventTimes = eventTimes
+    this.#reports = new LateReports(settings, task)
     this.destinations = new Destinations(task.client, task.signal)
     this.#settings = settings
     this.#task = task
@@ -98,6 +104,11 @@ export class StepEffects {
   /** Between steps: whether a function has sent something after it returned. */
   get isPending(): boolean {
     return this.#outputs.records.length > 0 || this.#outputs.hasTells
+  }
+
+  /** The event time that later processors were last told of. */
+  get frontier(): number {
+    return this.#frontiers.time
   }
 
   readClock(): number {
@@ -123,14 +134,14 @@ export class StepEffects {
     if (!isPart(key) || !isPart(value)) return false
     const keySize = sizeOfPart(key)
     const valueSize = sizeOfPart(value)
-    const { encoded } = this.#originOf(cause, cause.time, timestamp)
+    const { encoded } = this.#originOf(cause, cause.time, timestamp, limits.hasAppendTime, false)
     const sizeBytes = OVERHEAD_BYTES + encoded.length + keySize + valueSize
     if (sizeBytes + BATCH_HEADER_BYTES > limits.bytesMax) return false
     if ((key === null && limits.needsKey) || timestamp - this.now > limits.afterMsMax) return false
     const writer = this.#task.outputs.topic(name)
     writer.batchBytes = Math.min(limits.bytesMax, BATCH_BYTES_MAX)
     this.#add(writer.write(timestamp, key, value, encoded, undefined, keySize, valueSize))
-    this.hasSent = true
+    this.#sentTo(name, cause)
     return true
   }
 
@@ -142,7 +153,9 @@ export class StepEffects {
     cause: Cause,
   ): void {
     this.#outputs.add(topic, record, timestamp, trace)
-    this.#times[this.#outputs.records.length - 1] = cause.time
+    const own = record.timestamp ?? undefined
+    const isReplaced = own !== undefined && Number(own) !== timestamp
+    this.#times[this.#outputs.records.length - 1] = { time: cause.time, isReplaced }
   }
 
   tell(told: Told, message: string): void {
@@ -167,6 +180,10 @@ export class StepEffects {
 
   drop(late: FetchedRecord): void {
     this.#late = late
+  }
+
+  lookedUpLate(table: TableSettings, { raw }: Cause): void {
+    this.#reports.countLookup(table, raw)
   }
 
   /** Undefined if `apply` can be called now. */
@@ -206,7 +223,7 @@ export class StepEffects {
   settle(): void {
     this.#placeCount = 0
     this.#queues = []
-    for (const [, raw] of this.#dropped) this.#count(raw)
+    for (const [, raw] of this.#dropped) this.#reports.countRecord(raw)
     this.#dropped = []
   }
 
@@ -221,11 +238,19 @@ export class StepEffects {
     this.#places[this.#placeCount++] = place
   }
 
+  #sentTo(topic: string, { isClosing }: Cause): void {
+    this.hasSent = true
+    if (isClosing && (this.unmatchedTo?.size ?? TOPICS_MAX) < TOPICS_MAX)
+      this.unmatchedTo?.add(topic)
+  }
+
   #handOver(cause: Cause): void {
     for (const [at, [topic, record]] of this.#outputs.records.splice(0).entries()) {
-      const origin = this.#originOf(cause, this.#times[at] ?? cause.time, record.timestamp)
+      const { time = cause.time, isReplaced = false } = this.#times[at] ?? {}
+      const mayChange = !isReplaced && this.destinations.mayReplaceTimestamps(topic)
+      const origin = this.#originOf(cause, time, record.timestamp, mayChange, isReplaced)
       this.#add(this.#task.send(topic, this.#checked(topic, record, origin)))
-      this.hasSent = true
+      this.#sentTo(topic, cause)
     }
     for (const [inbox, record] of this.#outputs.takeTells())
       this.#add(this.#task.send(inbox, record))
@@ -240,9 +265,20 @@ export class StepEffects {
     return { ...record, headers: [...own.filter(([name]) => name !== ORIGIN), [ORIGIN, value]] }
   }
 
-  #originOf({ raw, isClosing }: Cause, given: number, timestamp: unknown): OriginHeader {
-    const time = Number(timestamp) === given || !Number.isFinite(given) ? undefined : given
-    const from = raw && this.#origins.read(raw.headers)
+  /** `mayChange`: the broker may replace the timestamp, which then cannot stand for the time. */
+  #originOf(
+    { raw, isClosing }: Cause,
+    given: number,
+    timestamp: unknown,
+    mayChange: boolean,
+    isReplaced: boolean,
+  ): OriginHeader {
+    const { marksOutputs } = this.#eventTimes
+    const isTimestamp = Number(timestamp) === given && !(mayChange && marksOutputs)
+    const time = isTimestamp || !Number.isFinite(given) ? undefined : given
+    let mark: Origin['mark']
+    if (time !== undefined) mark = isReplaced ? 'replaced' : marksOutputs ? 'carried' : undefined
+    const from = raw && this.#eventTimes.originOf(raw)
     const last = this.#last
     const isSamePath =
       last !== undefined &&
@@ -250,34 +286,18 @@ export class StepEffects {
       last.raw?.partition === raw?.partition &&
       last.raw?.topic === raw?.topic &&
       last.from === from
-    if (isSamePath && last.origin.time === time) return last
+    if (isSamePath && last.origin.time === time && last.origin.mark === mark) return last
     const origin = {
       processor: this.#settings.name,
       partition: this.#task.partition,
       path: isSamePath ? last.origin.path : isClosing ? CLOSED : pathOf(raw, from),
       frontier: isClosing ? this.#frontiers.closing : this.#frontiers.time,
       time,
+      mark,
     }
     const value = Buffer.from(encodeOrigin(origin))
     this.#last = { raw, from, origin, value, encoded: encodeHeaders([{ key: ORIGIN, value }]) }
     return this.#last
-  }
-
-  #count({ topic, partition, offset }: FetchedRecord): void {
-    const name = sourceName(topic, partition)
-    const known = this.#reports.get(name)
-    if (known !== undefined) return void known.count++
-    const dropped = { topic, partition, offset, count: 1 }
-    this.#reports.set(name, dropped)
-    // Not before, since the records are handled again if the commit fails.
-    this.#task.afterCommit(() => this.#report(dropped))
-  }
-
-  #report(dropped: Dropped): void {
-    const { topic, partition, offset, count } = dropped
-    const { name: processor, owner } = this.#settings
-    const message = `${owner} dropped ${count} late record${count === 1 ? '' : 's'} of ${topic}-${partition}, from offset ${offset} on; raise the window's grace, or take them with the function 'late'`
-    this.#task.client.emit({ type: 'recordsLate', message, processor, ...dropped })
   }
 }
 

@@ -9,6 +9,7 @@ import { KeyedSteps } from '../functions/keyed-steps.ts'
 import { StepEffects } from '../functions/step-effects.ts'
 import type { ProcessorContext } from '../options.ts'
 import { KeyedState, shapeOf } from '../store/keyed-state.ts'
+import { EventTimes } from '../time/event-times.ts'
 import { KeyQueues } from './key-queues.ts'
 
 const text = (name: string) => ({ name, key: codec.string, value: codec.string })
@@ -111,7 +112,8 @@ async function run(window: object, inputs: Input[], { seed = 0, faults = 0 } = {
     },
   } as never
   const start = (closedUpTo: number) => {
-    const effects = new StepEffects(settings, task, true)
+    const eventTimes = new EventTimes(settings, {} as never, true, Number.NaN)
+    const effects = new StepEffects(settings, task, eventTimes, { hasSent: true })
     Object.assign(effects.destinations, {
       prepareTopic() {},
       // Some records are written at once, and some when their step has succeeded.
@@ -127,7 +129,8 @@ async function run(window: object, inputs: Input[], { seed = 0, faults = 0 } = {
       cost.statesRead++
       return find(slot)
     }
-    const keyed = new KeyedSteps(settings, state, { task, tables: [], effects, timers: undefined })
+    const host = { task, tables: [], eventTimes, effects, timers: undefined }
+    const keyed = new KeyedSteps(settings, state, host)
     const attempts = new Attempts(keyed, { partitions: 1, streamTime: () => 0 })
     return new KeyQueues({ keyed, attempts, clock: undefined, coversTime: () => true }, closedUpTo)
   }

@@ -10,17 +10,21 @@ import { wakeAt } from '../../handlers/timers.ts'
 import { Attempts } from '../functions/attempts.ts'
 import { KeyedSteps } from '../functions/keyed-steps.ts'
 import { StepEffects } from '../functions/step-effects.ts'
+import { carriesTime } from '../records/carried-time.ts'
 import { encodeFrontier } from '../records/origin.ts'
-import type { ProcessorSettings } from '../settings.ts'
+import { timeOf } from '../records/windows.ts'
+import type { ProcessorSettings, TableSettings } from '../settings.ts'
 import { KeyTimers } from '../store/key-timers.ts'
 import { KeyedState, shapeOf } from '../store/keyed-state.ts'
 import { TableReader } from '../tables/table-reader.ts'
+import { EventTimes } from '../time/event-times.ts'
 import { IdleCheck } from '../time/idle-check.ts'
 import { checkLayout, type Layout, layoutOf, type Progress } from '../time/progress.ts'
 import { ReadAhead } from '../time/read-ahead.ts'
 import { RecordClock } from '../time/record-clock.ts'
 import { Source } from '../time/source.ts'
 import { SourceReports } from '../time/source-reports.ts'
+import { TableFillers } from '../time/table-fillers.ts'
 import { sourceName, Watermark } from '../time/watermark.ts'
 import { KeyQueues, type Stepped } from './key-queues.ts'
 import { RecordLoop } from './record-loop.ts'
@@ -38,6 +42,7 @@ export class ProcessorLogic implements Logic {
   readonly #settings: ProcessorSettings
   readonly #task: Task
   readonly #layout: Layout
+  readonly #eventTimes: EventTimes
   readonly #sources: readonly Source[]
   /** The repartition topic; undefined without `keyBy`. */
   readonly #keyed: Input | undefined
@@ -59,7 +64,8 @@ export class ProcessorLogic implements Logic {
   #isDraining = false
 
   static async start(settings: ProcessorSettings, task: Task): Promise<ProcessorLogic> {
-    const logic = new ProcessorLogic(settings, task)
+    const carries = await carriesTime(task.client, settings.name, task.progress)
+    const logic = new ProcessorLogic(settings, task, carries)
     const { destinations } = logic.#effects
     await Promise.all([
       settings.isStateful && destinations.prepareTopic(settings.changelog),
@@ -68,8 +74,8 @@ export class ProcessorLogic implements Logic {
     return logic
   }
 
-  private constructor(settings: ProcessorSettings, task: Task) {
-    const { inputs, repartition, windowing, owner } = settings
+  private constructor(settings: ProcessorSettings, task: Task, carries: boolean) {
+    const { name, inputs, repartition, windowing, owner } = settings
     const { client, partition, signal, store } = task
     const progress: Progress = task.progress ?? {}
     this.#settings = settings
@@ -77,31 +83,37 @@ export class ProcessorLogic implements Logic {
     this.#keyed = task.inputs.find(({ topic }) => topic.name === repartition)
     this.#layout = layoutOf(windowing, this.#keyed?.topic.partitions)
     if (task.progress !== undefined) checkLayout(progress, this.#layout)
+    const eventTimes = new EventTimes(settings, client, carries, progress.timeLagMs ?? Number.NaN)
+    this.#eventTimes = eventTimes
     const sources = inputs.flatMap((topic, index) => {
       const input = task.inputs[index]
       if (input === undefined || partition >= input.topic.partitions) return []
-      return new Source(settings, { task, input, topic }, progress)
+      return new Source(settings, { task, input, topic }, eventTimes, progress)
     })
     this.#sources = sources
     const watermark = this.#restoreWatermark(progress)
     this.#watermark = watermark
-    const floor = Math.min(watermark.time, progress.heldTime ?? LATER)
-    const tables = settings.tables.map(
-      (it) => new TableReader(it, { client, signal, owner }, floor),
-    )
-    this.#tables = tables
-    const readAhead = new ReadAhead(task, tables)
-    this.#readAhead = readAhead
-    this.#idleCheck = new IdleCheck(settings, { task, sources, watermark, readAhead })
-    const effects = new StepEffects(settings, task, progress.hasSent === true)
-    this.#effects = effects
     const state = new KeyedState(store, windowing, shapeOf(settings), (it) => this.#checkSize(it))
     this.#state = state
+    const floor = Math.min(watermark.time, progress.heldTime ?? LATER)
+    const tableHost = { client, signal, name, owner, takesCarriedTime: eventTimes.marksOutputs }
+    const tables = settings.tables.map(
+      (it) => new TableReader(it, tableHost, this.#floorOf(it, floor)),
+    )
+    this.#tables = tables
+    const isNew = watermark.time === NEVER
+    const fillers = tables.map((table) => new TableFillers(settings, task, table, isNew))
+    const readAhead = new ReadAhead(task, fillers)
+    this.#readAhead = readAhead
+    this.#idleCheck = new IdleCheck(settings, { task, sources, watermark, readAhead })
+    const effects = new StepEffects(settings, task, eventTimes, progress)
+    this.#effects = effects
     if (settings.handlers.size > 0 || settings.expireMs !== undefined || progress.clock) {
       this.#timers = new KeyTimers(settings, state, store, progress.isExpiring === true)
       this.#clock = new RecordClock(settings, { task, sources, watermark }, progress.clock)
     }
-    const keyed = new KeyedSteps(settings, state, { task, tables, effects, timers: this.#timers })
+    const contextHost = { task, tables, eventTimes, effects, timers: this.#timers }
+    const keyed = new KeyedSteps(settings, state, contextHost)
     const attempts = new Attempts(keyed, {
       partitions: this.#layout.keyPartitions ?? 1,
       streamTime: (name) => this.#reports.streamTime(name),
@@ -164,8 +176,9 @@ export class ProcessorLogic implements Logic {
     const hasKeys = this.#task.partition < (this.#layout.keyPartitions ?? LATER)
     const ownTime = Math.min(...this.#sources.map(({ time }) => time))
     const time = Math.min(hasKeys ? watermark.time : ownTime, blockedTime)
-    for (const table of this.#tables) table.prune(time)
-    this.#publish(time, blockedTime < LATER)
+    for (const table of this.#tables) table.prune(this.#floorOf(table.settings, time))
+    this.#publish(time, blockedTime)
+    if (this.#settings.usesTime || this.#effects.hasSent) this.#eventTimes.reportIgnored()
     return {
       ...this.#layout,
       streamTime: watermark.time,
@@ -180,6 +193,9 @@ export class ProcessorLogic implements Logic {
             ),
       heldTime: blockedTime,
       hasSent: this.#effects.hasSent,
+      carriesTime: this.#eventTimes.carries,
+      timeLagMs: this.#eventTimes.lagMs,
+      unmatchedTo: this.#unmatchedTo,
       isExpiring: this.#timers?.isExpiring,
       clock: this.#clock?.stored,
       nextTimerAt: this.#timers?.due.nextAt ?? null,
@@ -218,8 +234,27 @@ export class ProcessorLogic implements Logic {
     return this.#loop.run(RUN_STEPS)
   }
 
+  get #unmatchedTo(): string[] | undefined {
+    const topics = this.#effects.unmatchedTo
+    return topics && [...topics]
+  }
+
+  /** No lookup needs an earlier time. With `history`, a window that closes looks up its own time, however far back. */
+  #floorOf({ historyMs }: TableSettings, time: number): number {
+    return historyMs === undefined ? time : Math.min(time, this.#state.windows?.firstTime ?? LATER)
+  }
+
+  /** Whether the window with this time waits only for slower sources, which catch up or turn out to be idle. */
+  #isClosing(open: number): boolean {
+    const { windowing } = this.#settings
+    if (windowing === undefined) return false
+    const times = [...this.#watermark.sources.values(), ...this.#sources.map((it) => it.streamTime)]
+    const fastest = times.reduce((most, { time }) => Math.max(most, time), NEVER)
+    return open <= timeOf(windowing, fastest - windowing.graceMs)
+  }
+
   /** For the processors that read our outputs. */
-  #publish(time: number, isBlocked: boolean): void {
+  #publish(time: number, blocked: number): void {
     const open = this.#state.windows?.firstTime ?? LATER
     this.#effects.flush(time, open)
     const isKeyedWaiting = this.#keyed !== undefined && this.#watermark.isWaiting
@@ -227,9 +262,14 @@ export class ProcessorLogic implements Logic {
     this.offsetMetadata = encodeFrontier({
       time,
       open,
-      isWaiting: isBlocked || isKeyedWaiting || this.#sources.some((it) => it.isWaiting),
+      isWaiting: blocked < LATER || isKeyedWaiting || this.#sources.some((it) => it.isWaiting),
       inputs: this.#task.inputs.map(({ topic }) => topic.name),
       upstream: [...new Set([...known.flatMap((it) => it.before), ...known.map((it) => it.name)])],
+      fillers: [...new Set(this.#tables.flatMap(({ fillers }) => [...fillers.keys()]))],
+      carriesTime: this.#eventTimes.carries,
+      blocked,
+      closing: this.#isClosing(open) ? open : LATER,
+      unmatchedTo: this.#unmatchedTo,
     })
   }
 

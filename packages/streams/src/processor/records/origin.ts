@@ -2,6 +2,8 @@
 //
 //   a header of each output     `<processor> <partition> <path> <frontier>`, and ` <time>` unless that is its timestamp
 //   the metadata of its offsets a Frontier, as JSON
+//
+// The time ends with its mark. A mark has the form of an exponent, so that earlier releases still read the number.
 import type { RecordHeaders } from '@actorlog/client'
 
 export const ORIGIN = 'actorlog.origin'
@@ -18,6 +20,11 @@ export interface Origin {
   readonly frontier: number
   /** Its event time in that processor; undefined if that is its timestamp. */
   readonly time: number | undefined
+  /**
+   * `carried`: later processors go by `time`. `replaced`: the sender has set the timestamp, which counts in its place.
+   * Undefined without `time`, and from a processor that a release before 0.5.0 has begun.
+   */
+  readonly mark: keyof typeof MARKS | undefined
 }
 
 /** How far a partition of a processor has come with a commit. */
@@ -31,16 +38,31 @@ export interface Frontier {
   readonly inputs: readonly string[]
   /** The processors before it, the furthest first. */
   readonly upstream: readonly string[]
+  /** The processors that fill its tables. */
+  readonly fillers: readonly string[]
+  /** False if a release before 0.5.0 has begun the processor. */
+  readonly carriesTime: boolean
+  /** The earliest event time of a key that is retried, and that time still waits for; infinite without one. */
+  readonly blocked: number
+  /** `open` if the fastest source has passed that window, so that it closes without a further record; else infinite. */
+  readonly closing: number
+  /** For a join with `unmatched`: the topics that this function has sent to. Undefined for any other processor. */
+  readonly unmatchedTo: readonly string[] | undefined
 }
 
 const NEVER = Number.NEGATIVE_INFINITY
+const LATER = Number.POSITIVE_INFINITY
+const MARKS = { carried: 'e+0', replaced: 'e-0' } as const
+/** A smaller number is written with an exponent of its own. */
+const TIME_MIN = 1e-6
 const HEADER = /^([\w.-]{1,239}) (\d{1,9}) (\w{1,9}) (\S{1,30})(?: (\S{1,30}))?$/
 /** Well below the brokers' offset.metadata.max.bytes. */
 const METADATA_LENGTH_MAX = 1000
 
-export function encodeOrigin({ processor, partition, path, frontier, time }: Origin): string {
+export function encodeOrigin({ processor, partition, path, frontier, time, mark }: Origin): string {
   const text = `${processor} ${partition} ${path} ${frontier === NEVER ? '-' : frontier}`
-  return time === undefined ? text : `${text} ${time}`
+  if (time === undefined) return text
+  return `${text} ${Math.abs(time) < TIME_MIN ? 0 : time}${mark === undefined ? '' : MARKS[mark]}`
 }
 
 /** Reads the header, which is mostly that of the record before. */
@@ -61,9 +83,11 @@ export class OriginReader {
   }
 }
 
-export function encodeFrontier({ inputs, upstream, ...times }: Frontier): string {
-  const text = JSON.stringify({ ...times, inputs, upstream })
-  return text.length <= METADATA_LENGTH_MAX ? text : JSON.stringify(times)
+/** JSON has no infinity, so such a time becomes null. */
+export function encodeFrontier({ inputs, upstream, fillers, ...times }: Frontier): string {
+  const text = JSON.stringify({ ...times, inputs, upstream, fillers })
+  if (text.length <= METADATA_LENGTH_MAX) return text
+  return JSON.stringify({ ...times, unmatchedTo: times.unmatchedTo && [] })
 }
 
 /** Undefined for the offsets of anything but a processor, and those of earlier releases. */
@@ -74,14 +98,20 @@ export function decodeFrontier(metadata: string | undefined): Frontier | undefin
   } catch {
     return undefined
   }
-  const { time, open, isWaiting, inputs, upstream } = fields ?? {}
+  const { time, open, isWaiting, inputs, upstream, fillers } = fields ?? {}
+  const { carriesTime, blocked, closing, unmatchedTo } = fields ?? {}
   if (typeof isWaiting !== 'boolean') return undefined
   return {
     time: typeof time === 'number' ? time : NEVER,
-    open: typeof open === 'number' ? open : Number.POSITIVE_INFINITY,
+    open: typeof open === 'number' ? open : LATER,
     isWaiting,
     inputs: namesIn(inputs),
     upstream: namesIn(upstream),
+    fillers: namesIn(fillers),
+    carriesTime: carriesTime === true,
+    blocked: typeof blocked === 'number' ? blocked : LATER,
+    closing: typeof closing === 'number' ? closing : LATER,
+    unmatchedTo: unmatchedTo === undefined ? undefined : namesIn(unmatchedTo),
   }
 }
 
@@ -94,7 +124,13 @@ function decodeOrigin(text: string): Origin | undefined {
     path,
     frontier: finite(frontier) ?? NEVER,
     time: finite(time),
+    mark: markOf(time),
   }
+}
+
+function markOf(time = ''): Origin['mark'] {
+  if (time.endsWith(MARKS.carried)) return 'carried'
+  return time.endsWith(MARKS.replaced) ? 'replaced' : undefined
 }
 
 function finite(text: string | undefined): number | undefined {

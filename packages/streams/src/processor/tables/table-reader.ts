@@ -11,11 +11,20 @@ import {
   textDecoderOf,
 } from '@actorlog/client'
 import { codeOf, invalid, messageOf } from '@actorlog/runtime/actors'
-import { warn } from '../../cluster/thread-client.ts'
+import { describeSettings } from '../../cluster/own-topics.ts'
+import { isFirst, warn } from '../../cluster/thread-client.ts'
 import { describeTopic, partitionsOf, type TopicIdentity } from '../../cluster/topics.ts'
 import { bytesOf, isAscii, latin1, utf8Of } from '../../state/byte-strings.ts'
+import {
+  type CarriedRule,
+  carriedRuleOf,
+  carriedTimeOf,
+  isTimeIgnored,
+  warnOfIgnoredTime,
+} from '../records/carried-time.ts'
 import { eventTimeOf, prepareDecode } from '../records/decoding.ts'
-import type { TableSettings } from '../settings.ts'
+import { CLOSED, type Origin, OriginReader } from '../records/origin.ts'
+import type { KnownProcessor, TableSettings } from '../settings.ts'
 import { TableVersions } from './table-versions.ts'
 
 type Bytes = Uint8Array | null
@@ -28,6 +37,10 @@ const HISTORY_BYTES = 32 * MIB
 const PREFETCH_BYTES = 2 * MIB
 /** The leader may have been replaced since it named its end, so that is asked for again after this long. */
 const RELIST_MS = 2000
+/** Further processors count like any producer. */
+const FILLERS_MAX = 32
+/** Pruning visits each key that has a history, so it waits until this share of the history can go. */
+const PRUNED_SHARE = 1 / 8
 /** An abort without a reason makes an error, which takes longer than a batch. */
 const CANCELED = Symbol('canceled')
 
@@ -44,7 +57,11 @@ export interface Table<Key, Value> {
 export interface TableHost {
   readonly client: Client
   readonly signal: AbortSignal
+  /** Of the processor. */
+  readonly name: string
   readonly owner: string
+  /** As `EventTimes.marksOutputs`. */
+  readonly takesCarriedTime: boolean
 }
 
 interface Opened {
@@ -58,35 +75,58 @@ export class TableReader {
   /** Lookups before this time find all that was committed when `read` was last called. */
   completeBefore: number = Number.NEGATIVE_INFINITY
   readonly settings: TableSettings
+  /** The processors that write to the table, by name. */
+  readonly fillers: Map<string, KnownProcessor>
+  /** Whether a filler has sent a record when a window closed. */
+  hasWindowResults = false
+  isEmpty = true
   readonly #host: TableHost
   readonly #versions: TableVersions
+  readonly #rule: CarriedRule
+  readonly #origins = new OriginReader()
   /** By partition: the next offset, and the time of the last record. */
   readonly #positions: bigint[] = []
   readonly #times: number[] = []
   readonly #warned = new Set<string>()
   #earliest = Number.POSITIVE_INFINITY
+  #hasCheckedRule = false
+  /** The latest time that was looked up, and when the table had last been read by then, by the wall clock. */
+  #lookedUp = { time: Number.NEGATIVE_INFINITY, readAt: Number.NEGATIVE_INFINITY }
+  #readAt = Number.NEGATIVE_INFINITY
   #opened: Opened | undefined
   #next: Promise<IteratorResult<Batch>> | undefined
 
   constructor(settings: TableSettings, host: TableHost, floor: number) {
     this.settings = settings
     this.#host = host
-    this.#versions = new TableVersions(floor)
+    this.fillers = new Map(settings.fillers.map((it) => [it.name, it]))
+    this.#versions = new TableVersions(this.#keptFrom(floor), settings.historyMs !== undefined)
+    this.#rule = carriedRuleOf(settings.takesAnyCarriedTime, host.takesCarriedTime)
   }
 
-  /** Decodes anew each time, so that the caller may change the value. */
-  get(key: unknown, time: number): unknown {
-    const { topic } = this.settings
+  /** Whether the history reaches back to `time`, for a record whose source has come to `streamTime`. */
+  hasHistoryAt(time: number, streamTime: number): boolean {
+    return time >= Math.max(streamTime - (this.settings.historyMs ?? 0), this.#versions.floor)
+  }
+
+  /** `time` counts only with `history`. Decodes anew each time, so that the caller may change the value. */
+  get(key: unknown, time: number, streamTime: number): unknown {
+    const { topic, historyMs } = this.settings
+    if (streamTime > this.#lookedUp.time) this.#lookedUp.time = streamTime
+    this.#lookedUp.readAt = this.#readAt
     if (key instanceof Promise)
       throw invalid('get() was given a promise as its key. Await it first.')
     const encoded = key === null || key === undefined ? null : encodeToText(topic.key, key)
     const stored = typeof encoded === 'string' ? utf8Of(encoded) : encoded && latin1(encoded)
-    const value = stored === null ? undefined : this.#versions.get(stored, time)
+    let value: string | undefined
+    if (stored !== null && historyMs === undefined) value = this.#versions.get(stored, streamTime)
+    else if (stored !== null)
+      value = this.#versions.getWithin(stored, time, streamTime - (historyMs ?? 0))
     if (value !== undefined) {
       const read = isAscii(value) ? textDecoderOf(topic.value) : undefined
       return read === undefined ? topic.value.decode(bytesOf(value)) : read(value)
     }
-    if (time < this.#earliest && Number.isFinite(this.#earliest))
+    if (streamTime < this.#earliest && Number.isFinite(this.#earliest))
       this.#warn(
         "has only records that are later than the one being processed, so the lookup finds nothing. For values that hold at all times, give the table 'timestamp: () => 0'.",
       )
@@ -94,13 +134,16 @@ export class TableReader {
   }
 
   prune(floor: number): void {
-    this.#versions.prune(floor)
+    this.#versions.prune(this.#keptFrom(floor))
   }
 
-  /** Reads to the end of the committed records, or at least past `time`. One call at a time. */
-  async read(time: number): Promise<void> {
+  /**
+   * Reads to the end of the committed records, or at least past `time`. One call at a time. `awaitsOpen`: it waits for
+   * open transactions too, since a filler's group may show a commit before the table does.
+   */
+  async read(time: number, awaitsOpen: boolean): Promise<void> {
     let opened = await this.#open()
-    let ends = await this.#listEnds(opened)
+    let ends = await this.#listEnds(opened, awaitsOpen)
     for (;;) {
       const behind = ends.flatMap((end, partition) =>
         (this.#positions[partition] ?? 0n) < end
@@ -110,12 +153,33 @@ export class TableReader {
       const reached = Math.min(...behind)
       if (behind.length === 0 || (reached > time && this.#versions.historyBytes > HISTORY_BYTES)) {
         this.completeBefore = reached
+        this.#readAt = this.#host.client.doors.clock.timestamp()
         return
       }
       if (await this.#readOn(opened, ends)) continue
       opened = await this.#open()
-      ends = await this.#listEnds(opened)
+      ends = await this.#listEnds(opened, awaitsOpen)
     }
+  }
+
+  #keptFrom(floor: number): number {
+    const { historyMs } = this.settings
+    if (historyMs === undefined) return floor
+    const stepMs = historyMs * PRUNED_SHARE
+    return Math.floor((floor - historyMs) / stepMs) * stepMs
+  }
+
+  /** A task that starts reads the table anew, and compaction must not have removed the history by then. */
+  async #checkCompaction(): Promise<void> {
+    const { topic, historyMs } = this.settings
+    if (historyMs === undefined) return
+    const described = await describeSettings(this.#host.client, topic.name)
+    const setting = (name: string): string => described?.find((it) => it.name === name)?.value ?? ''
+    if (!setting('cleanup.policy').includes('compact')) return
+    if (Number(setting('min.compaction.lag.ms')) >= historyMs) return
+    this.#warn(
+      `has a 'history', but compaction may remove its former values earlier. Set min.compaction.lag.ms of the topic to at least ${historyMs}.`,
+    )
   }
 
   async #open(): Promise<Opened> {
@@ -123,6 +187,7 @@ export class TableReader {
     const topic = await describeTopic(client, this.settings.topic.name)
     if (this.#opened === undefined) {
       await this.settings.topic.key.prepareEncode?.(signal)
+      await this.#checkCompaction()
       const consumer = client.consumer({
         topics: topic.name,
         partitions: partitionsOf(topic).map(({ partition }) => partition),
@@ -141,9 +206,10 @@ export class TableReader {
     throw new ActorlogError('UNKNOWN_TOPIC_ID', text, { topic: topic.name })
   }
 
-  async #listEnds({ topic }: Opened): Promise<bigint[]> {
+  async #listEnds({ topic }: Opened, awaitsOpen: boolean): Promise<bigint[]> {
     const { client, signal } = this.#host
-    const options = { isolation: 'read_committed', confirmLeaders: true, signal } as const
+    const isolation = awaitsOpen ? 'read_uncommitted' : 'read_committed'
+    const options = { isolation, confirmLeaders: true, signal } as const
     const ends: bigint[] = []
     for (const each of await client.admin.listOffsets(partitionsOf(topic), 'latest', options))
       ends[each.partition] = each.offset ?? 0n
@@ -176,6 +242,8 @@ export class TableReader {
   async #apply({ records, partition }: Batch): Promise<void> {
     const { settings } = this
     for (const raw of records) {
+      this.isEmpty = false
+      const origin = this.#origins.read(raw.headers)
       if (raw.key === null) {
         this.#warn('has records without a key, which no lookup can find.')
         continue
@@ -187,7 +255,8 @@ export class TableReader {
       if (lookup) await lookup
       let time: number
       try {
-        if (settings.timestamp === undefined) time = eventTimeOf(raw.timestamp)
+        if (settings.timestamp === undefined)
+          time = eventTimeOf(this.#carriedIn(origin) ?? raw.timestamp)
         // A tombstone has no value to take a time from.
         else if (raw.value === null) time = this.#times[partition] ?? Number.NEGATIVE_INFINITY
         else
@@ -202,8 +271,15 @@ export class TableReader {
       }
       this.#times[partition] = time
       this.#earliest = Math.min(this.#earliest, time)
+      if (origin !== undefined) this.#seeFiller(origin, time, raw.timestamp)
       const value = bytesToDecode(settings.topic.value, raw.value, raw)
-      this.#versions.put(latin1(key), {
+      const stored = latin1(key)
+      if (value !== null && this.#versions.mayUndoDeletion(stored, time))
+        this.#warn(
+          "has a record that is further out of order than its 'history'. If its key was deleted later, the key is now back",
+          `${raw.topic}-${partition} at offset ${raw.offset}`,
+        )
+      this.#versions.put(stored, {
         time,
         partition,
         value: value && latin1(value),
@@ -212,6 +288,29 @@ export class TableReader {
     if (this.#versions.sizeBytes <= SIZE_BYTES_MAX) return
     throw invalid(
       `The table '${settings.topic.name}' of ${this.#host.owner} needs more than ${SIZE_BYTES_MAX / MIB} MiB of memory. Make it an input, and keep its values in the state.`,
+    )
+  }
+
+  #carriedIn(origin: Origin | undefined): number | undefined {
+    if (!this.#hasCheckedRule && isTimeIgnored(origin, this.#rule)) {
+      this.#hasCheckedRule = true
+      const { client, owner } = this.#host
+      const subject = `the table '${this.settings.topic.name}' of ${owner}`
+      warnOfIgnoredTime({ client, subject }, origin)
+    }
+    return carriedTimeOf(origin, this.#rule)
+  }
+
+  /** The timestamp of an output tells about when the filler's input was written. */
+  #seeFiller({ processor, path }: Origin, time: number, timestamp: Date): void {
+    this.hasWindowResults ||= path === CLOSED
+    if (this.fillers.has(processor) || this.fillers.size >= FILLERS_MAX) return
+    this.fillers.set(processor, { name: processor, inputs: [] })
+    const lookedUp = this.#lookedUp
+    if (processor === this.#host.name) return
+    if (time > lookedUp.time || timestamp.getTime() > lookedUp.readAt) return
+    this.#warn(
+      `was looked up before the processor '${processor}' had written to it, so those lookups may have missed values. To make them wait from the start, give the table that processor as 'filledBy'.`,
     )
   }
 
@@ -233,8 +332,7 @@ export class TableReader {
   #warn(text: string, detail?: string): void {
     if (this.#warned.has(text)) return
     this.#warned.add(text)
-    warn(
-      `The table '${this.settings.topic.name}' of ${this.#host.owner} ${text}${detail ? `: ${detail}` : ''}`,
-    )
+    const message = `The table '${this.settings.topic.name}' of ${this.#host.owner} ${text}`
+    if (isFirst(this.#host.client, message)) warn(`${message}${detail ? `: ${detail}` : ''}`)
   }
 }

@@ -36,6 +36,35 @@ t.test('a lookup finds the last record up to its time, whatever was pruned', asy
   t.doesNotThrow(() => fc.assert(property, { seed: 39, numRuns: 200 }))
 })
 
+t.test('ordered by time, a lookup finds the value of its time, or nothing', async (t) => {
+  const HISTORY = 8
+  const property = fc.property(fc.array(action, { maxLength: 40, size: 'max' }), (actions) => {
+    const table = new TableVersions(-HISTORY, true)
+    const log: { key: string; time: number; value: string | null }[] = []
+    const latest = (key: string, time: number) =>
+      log.toSorted((a, b) => a.time - b.time).findLast((it) => it.key === key && it.time <= time)
+    let streamTime = 0
+    for (const each of actions) {
+      if ('floor' in each) {
+        streamTime = Math.max(streamTime, each.floor)
+        table.prune(streamTime - HISTORY)
+      } else if (!table.mayUndoDeletion(each.key, each.time)) {
+        log.push(each)
+        table.put(each.key, { ...each, partition: 0 })
+      } else if (each.time >= streamTime - HISTORY) return false
+      const horizon = streamTime - HISTORY
+      for (const key of ['a', 'b', ''])
+        for (let time = 0; time <= 30; time++) {
+          const isKnown = time >= horizon || latest(key, time) === latest(key, horizon)
+          const expected = isKnown ? (latest(key, time)?.value ?? undefined) : undefined
+          if (table.getWithin(key, time, horizon) !== expected) return false
+        }
+    }
+    return true
+  })
+  t.doesNotThrow(() => fc.assert(property, { seed: 89, numRuns: 300 }))
+})
+
 t.test('a key that has moved to another partition is ordered by time', async (t) => {
   const table = new TableVersions(0)
   table.put('k', { time: 20, partition: 1, value: 'new' })

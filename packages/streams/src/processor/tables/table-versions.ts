@@ -22,11 +22,28 @@ export class TableVersions {
   readonly #keys = new Map<string, TableVersion[]>()
   /** The keys with several versions, or with a tombstone. */
   readonly #prunable = new Set<string>()
+  readonly #isOrderedByTime: boolean
   #floor: number
+  /** The time of the latest tombstone that is forgotten. */
+  #deletedUpTo = Number.NEGATIVE_INFINITY
 
-  /** No lookup needs a time before `floor`. */
-  constructor(floor: number) {
+  /**
+   * No lookup needs a time before `floor`. With `isOrderedByTime`, a record that is out of order is put before the
+   * later versions of its key, as in a versioned store of Kafka Streams. Otherwise it replaces them.
+   */
+  constructor(floor: number, isOrderedByTime = false) {
     this.#floor = floor
+    this.#isOrderedByTime = isOrderedByTime
+  }
+
+  get floor(): number {
+    return this.#floor
+  }
+
+  /** Whether a version could bring back a key that a later tombstone has deleted. */
+  mayUndoDeletion(key: string, time: number): boolean {
+    if (!this.#isOrderedByTime || time >= this.#deletedUpTo) return false
+    return countUpTo(this.#keys.get(key) ?? [], this.#floor) === 0
   }
 
   /** Takes the records of each partition in their order. */
@@ -44,7 +61,8 @@ export class TableVersions {
     versions.push(version)
     let droppedBytes = 0
     for (const each of later) {
-      if (each.partition === version.partition) droppedBytes += sizeOf(key, each)
+      if (each.partition === version.partition && !this.#isOrderedByTime)
+        droppedBytes += sizeOf(key, each)
       else versions.push(each)
     }
     this.sizeBytes -= droppedBytes
@@ -60,6 +78,13 @@ export class TableVersions {
     return versions?.[countUpTo(versions, Math.max(time, this.#floor)) - 1]?.value ?? undefined
   }
 
+  /** As `get`, but undefined if the key has changed after `time` and up to `horizon`, whatever is still kept. */
+  getWithin(key: string, time: number, horizon: number): string | undefined {
+    const versions = this.#keys.get(key)
+    const version = versions?.[countUpTo(versions, Math.max(time, horizon, this.#floor)) - 1]
+    return version === undefined || version.time > time ? undefined : (version.value ?? undefined)
+  }
+
   /** Forgets what only a lookup before `floor` could find. */
   prune(floor: number): void {
     if (floor <= this.#floor) return
@@ -72,6 +97,7 @@ export class TableVersions {
       if (only.value === null) {
         if (only.time > floor) continue
         this.#keys.delete(key)
+        this.#deletedUpTo = Math.max(this.#deletedUpTo, only.time)
         this.sizeBytes -= sizeOf(key, only)
       }
       this.#prunable.delete(key)

@@ -44,6 +44,12 @@ export interface Progress extends Layout {
   readonly heldTime?: number | null
   /** Whether it has had outputs, whose readers need its event time. */
   readonly hasSent?: boolean
+  /** Whether release 0.5.0 or a later one has begun the processor. */
+  readonly carriesTime?: boolean
+  /** As `EventTimes.lagMs`. */
+  readonly timeLagMs?: number | null
+  /** As in `Frontier`. */
+  readonly unmatchedTo?: readonly string[] | undefined
   /** Whether every state has its expiry. */
   readonly isExpiring?: boolean | undefined
   /** Once it has had timers. */

@@ -1,19 +1,19 @@
 // Before a record is processed, finds out where the task's inputs end, and reads its tables. Since that happens after
 // the record was written, all that was committed before it is known. A backlog needs it once.
 import type { Input, Task } from '../../engine/program/program.ts'
-import type { TableReader } from '../tables/table-reader.ts'
+import type { TableFillers } from './table-fillers.ts'
 
 /** Works beside the steps, and wakes the task. */
 export class ReadAhead {
   readonly #task: Task
-  readonly #tables: readonly TableReader[]
+  readonly #tables: readonly TableFillers[]
   /** The ends of the committed records. */
   readonly #ends = new Map<Input, bigint>()
   /** The records before these offsets were written before the last read. */
   readonly #covered = new Map<Input, number>()
   #reading: Promise<void> | undefined
 
-  constructor(task: Task, tables: readonly TableReader[]) {
+  constructor(task: Task, tables: readonly TableFillers[]) {
     this.#task = task
     this.#tables = tables
   }
@@ -55,12 +55,18 @@ export class ReadAhead {
     const places = inputs.map(({ topic }) => ({ topic: topic.name, partition }))
     const options = { isolation: 'read_committed', signal } as const
     const listed = await client.admin.listOffsets(places, 'latest', options)
-    await Promise.all(this.#tables.map((table) => table.read(time)))
-    for (const [index, input] of inputs.entries()) {
+    const ends = inputs.map((input, index) => {
       const end = listed.find(({ topic }) => topic === input.topic.name)?.offset ?? 0n
-      const next = fetched[index] ?? 0n
+      return { input, end, covered: Math.max(Number(end), Number(fetched[index] ?? 0n)) }
+    })
+    const hasRecords = ends.some(
+      ({ input, covered }) =>
+        covered > Math.max(this.#covered.get(input) ?? 0, Number(input.position)),
+    )
+    await Promise.all(this.#tables.map((table) => table.read(time, hasRecords)))
+    for (const { input, end, covered } of ends) {
       this.#ends.set(input, end)
-      this.#covered.set(input, Number(end > next ? end : next))
+      this.#covered.set(input, covered)
     }
   }
 }

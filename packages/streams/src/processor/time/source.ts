@@ -4,10 +4,10 @@ import { warn } from '../../cluster/thread-client.ts'
 import { describeTopic, partitionsOf } from '../../cluster/topics.ts'
 import type { Input, Task } from '../../engine/program/program.ts'
 import { latin1 } from '../../state/byte-strings.ts'
-import { type DecodedRecord, eventTimeOf } from '../records/decoding.ts'
-import { type Origin, OriginReader } from '../records/origin.ts'
+import type { Origin } from '../records/origin.ts'
 import { FetchedStep } from '../records/steps.ts'
 import type { ProcessorSettings } from '../settings.ts'
+import type { EventTimes } from './event-times.ts'
 import type { Progress, StoredSource } from './progress.ts'
 import { StreamTime } from './stream-time.ts'
 import { Upstream } from './upstream.ts'
@@ -53,16 +53,18 @@ export class Source {
   checkedPosition: bigint | undefined
   readonly #settings: ProcessorSettings
   readonly #task: Task
-  readonly #origins = new OriginReader()
+  readonly #eventTimes: EventTimes
   #hasWarned = false
 
   constructor(
     settings: ProcessorSettings,
     place: { readonly task: Task; readonly input: Input; readonly topic: AnyTopic },
+    eventTimes: EventTimes,
     { times, streamTime }: Progress,
   ) {
     this.#settings = settings
     this.#task = place.task
+    this.#eventTimes = eventTimes
     this.input = place.input
     this.topic = place.topic
     this.looksUp = (place.topic.key.prepareDecode ?? place.topic.value.prepareDecode) !== undefined
@@ -90,7 +92,7 @@ export class Source {
   decode(raw: FetchedRecord): void {
     try {
       const record = raw.decoded(this.topic)
-      this.#setHead(raw, this.#keyOf(raw, record.key), record, this.#timeOf(record))
+      this.#setHead(raw, this.#keyOf(raw, record.key), record, this.#eventTimes.of(raw, record))
     } catch {
       this.leaveEncoded(raw)
     }
@@ -102,7 +104,7 @@ export class Source {
   }
 
   originOf(raw: FetchedRecord): Origin | undefined {
-    return this.#origins.read(raw.headers)
+    return this.#eventTimes.originOf(raw)
   }
 
   /** The stream time has seen the next record. Doing so again changes nothing. */
@@ -167,17 +169,6 @@ export class Source {
     if (isText && decodedKey.length === raw.keySizeBytes) return decodedKey
     const bytes = bytesToDecode(this.topic.key, raw.key, raw)
     return bytes && latin1(bytes)
-  }
-
-  /** Throws if it is invalid, and the processor needs it. */
-  #timeOf(record: DecodedRecord): number {
-    const { steps, usesTime } = this.#settings
-    try {
-      return eventTimeOf(steps.timestamp === undefined ? record.timestamp : steps.timestamp(record))
-    } catch (error) {
-      if (usesTime) throw error
-      return NEVER
-    }
   }
 
   #add(name: string, stored: StoredUpstream): Upstream | undefined {

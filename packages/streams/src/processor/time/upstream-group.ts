@@ -5,6 +5,7 @@ import { sleep, warn } from '../../cluster/thread-client.ts'
 import { findTopic, partitionsOf } from '../../cluster/topics.ts'
 import type { Task } from '../../engine/program/program.ts'
 import { decodeFrontier, type Frontier } from '../records/origin.ts'
+import type { KnownProcessor } from '../settings.ts'
 import { sourceName } from './watermark.ts'
 
 /** The offsets of a processor. */
@@ -16,6 +17,19 @@ export interface UpstreamGroup {
   readonly inputs: readonly string[]
   /** The processors before it, the furthest first. */
   readonly upstream: readonly string[]
+  /** The processors that fill its tables. */
+  readonly fillers: readonly string[]
+  /** Whether it may not be described. */
+  readonly isRefused?: boolean
+}
+
+/** A processor that waits for another. */
+export interface Waiter {
+  readonly owner: string
+  /** For the warning: what of it waits, in the plural. */
+  readonly what: string
+  /** Whether the other processor waits for this one too. That may show only while this one waits. */
+  isCircular?(): Promise<boolean>
 }
 
 /** The end of a partition of a processor's input, with its open transactions. */
@@ -27,11 +41,19 @@ export interface InputEnd {
 
 /** The shortest pause between two questions about a group. */
 export const POLL_MS = 200
+/** A processor that keeps up needs about so long for a record, and a lookup holds up all records behind it. */
+const FIRST_POLL_MS = 10
 
 /** So long a processor may be behind without a commit, as in a restart. */
 const STANDSTILL_MS = 60_000
 
-const NO_GROUP: UpstreamGroup = { frontiers: [], offsets: new Map(), inputs: [], upstream: [] }
+const NO_GROUP: UpstreamGroup = {
+  frontiers: [],
+  offsets: new Map(),
+  inputs: [],
+  upstream: [],
+  fillers: [],
+}
 
 /** All tasks of a thread ask for the same, and an older answer only promises less. */
 const asked = new WeakMap<Client, Map<string, { at: number; group: Promise<UpstreamGroup> }>>()
@@ -44,32 +66,42 @@ export function warnOfStandstill(
   client: Client,
   name: string,
   { offsets }: UpstreamGroup,
-  owner: string,
+  { owner, what }: Waiter,
 ): void {
   const known = standstills.get(client) ?? new Map<string, never>()
   standstills.set(client, known)
-  const position = [...offsets.values()].reduce((sum, offset) => sum + offset, 0n)
+  const position = sumOf(offsets)
   const now = client.doors.clock.now()
   const last = known.get(`${name} ${owner}`)
   if (last?.position !== position) known.set(`${name} ${owner}`, { position, since: now })
   else if (now - last.since >= STANDSTILL_MS) {
     last.since = Number.POSITIVE_INFINITY
+    const cure =
+      offsets.size === 0
+        ? "take it out of 'filledBy'."
+        : `delete its group: actorlog group delete ${name}`
     warn(
-      `The processor '${name}' is behind and makes no progress, and the windows and timers of ${owner} wait for it. Start it; or, if it will not run again, delete its group: actorlog group delete ${name}`,
+      `The processor '${name}' is behind and makes no progress, and the ${what} of ${owner} wait for it. Start it; or, if it will not run again, ${cure}`,
     )
   }
 }
 
 /** One that does not exist, or may not be described, has no partitions. `owner` is who asks. */
-export function readGroup(client: Client, name: string, owner: string): Promise<UpstreamGroup> {
+export function readGroup(
+  client: Client,
+  name: string,
+  owner: string,
+  ageMsMax: number = POLL_MS,
+): Promise<UpstreamGroup> {
   const groups = asked.get(client) ?? new Map<string, never>()
   asked.set(client, groups)
   const at = client.doors.clock.now()
   const last = groups.get(name)
-  if (last !== undefined && at - last.at < POLL_MS) return last.group
+  if (last !== undefined && at - last.at < ageMsMax) return last.group
   const group = describe(client, name).catch((error: unknown) => {
-    if (codeOf(error) !== 'GROUP_ID_NOT_FOUND') warnIfRefused(client, name, owner, error)
-    return NO_GROUP
+    if (codeOf(error) === 'GROUP_ID_NOT_FOUND') return NO_GROUP
+    warnIfRefused(client, name, owner, error)
+    return { ...NO_GROUP, isRefused: true }
   })
   groups.set(name, { at, group })
   return group
@@ -79,7 +111,7 @@ export function readGroup(client: Client, name: string, owner: string): Promise<
 export async function listEnds(
   { client, signal }: Pick<Task, 'client' | 'signal'>,
   name: string,
-  { inputs }: UpstreamGroup,
+  { inputs }: Pick<UpstreamGroup, 'inputs'>,
   owner: string,
 ): Promise<InputEnd[]> {
   const lists = inputs.map(async (input) => {
@@ -96,12 +128,8 @@ export async function listEnds(
 }
 
 /** The partitions that have not committed up to these ends. */
-export function behind({ offsets }: UpstreamGroup, ends: readonly InputEnd[]): Set<number> {
-  const lagging = ends.filter(
-    ({ topic, partition, offset = 0n }) =>
-      (offsets.get(sourceName(topic, partition)) ?? 0n) < offset,
-  )
-  return new Set(lagging.map(({ partition }) => partition))
+export function behind(group: UpstreamGroup, ends: readonly InputEnd[]): Set<number> {
+  return new Set(unreached(group, ends).map(({ partition }) => partition))
 }
 
 /** Resolves when a processor, and those before it, have processed what their inputs have now. */
@@ -111,22 +139,76 @@ export async function caughtUp(
   self: string,
   owner: string,
 ): Promise<void> {
-  const { client, signal } = task
-  const { upstream } = await readGroup(client, name, owner)
+  const { upstream } = await readGroup(task.client, name, owner)
   if ([...upstream, name].includes(self)) return
-  for (const each of [...upstream, name]) {
-    let group = await readGroup(client, each, owner)
-    // With `keyBy`, the first round fills the input of the second.
-    for (let round = group.inputs.includes(`${each}-repartition`) ? 2 : 1; round > 0; round--) {
-      const ends = await listEnds(task, each, group, owner)
-      while (group.inputs.length > 0 && behind(group, ends).size > 0) {
-        warnOfStandstill(client, each, group, owner)
-        await sleep(client.doors, POLL_MS)
-        signal.throwIfAborted()
-        group = await readGroup(client, each, owner)
-      }
+  for (const each of [...upstream, name])
+    await catchUp(task, { name: each, inputs: [] }, { owner, what: 'windows and timers' })
+}
+
+/** Resolves with its group when a processor has processed what its inputs have now; undefined in a circle. */
+export async function catchUp(
+  task: Task,
+  { name, inputs: known }: KnownProcessor,
+  waiter: Waiter,
+): Promise<UpstreamGroup | undefined> {
+  const { client, signal } = task
+  const { owner } = waiter
+  let group = await readGroup(client, name, owner)
+  const inputs = [...new Set([...known, ...group.inputs])]
+  // With `keyBy`, the first round fills the input of the second.
+  for (let round = inputs.includes(`${name}-repartition`) ? 2 : 1; round > 0; round--) {
+    let ends = unreached(group, await listEnds(task, name, { inputs }, owner))
+    for (let polls = 0; ends.length > 0; polls++) {
+      // A group that is gone, or may not be described, tells nothing more.
+      if (group.isRefused === true || group.inputs.length + known.length === 0) return group
+      if (await waiter.isCircular?.()) return undefined
+      warnOfStandstill(client, name, group, waiter)
+      const pauseMs = Math.min(POLL_MS, FIRST_POLL_MS * 2 ** polls)
+      await sleep(client.doors, pauseMs)
+      signal.throwIfAborted()
+      const position = sumOf(group.offsets)
+      group = await readGroup(client, name, owner, pauseMs)
+      ends = unreached(group, ends)
+      // At the polls 0, 1, 3, 7 and so on, since it reads records.
+      if (ends.length > 0 && sumOf(group.offsets) === position && (polls & (polls + 1)) === 0)
+        ends = unreached(group, await withoutMarkers(task, ends))
     }
   }
+  return group
+}
+
+function unreached({ offsets }: UpstreamGroup, ends: readonly InputEnd[]): InputEnd[] {
+  return ends.filter(
+    ({ topic, partition, offset = 0n }) =>
+      (offsets.get(sourceName(topic, partition)) ?? 0n) < offset,
+  )
+}
+
+function sumOf(offsets: UpstreamGroup['offsets']): bigint {
+  return [...offsets.values()].reduce((sum, offset) => sum + offset, 0n)
+}
+
+/**
+ * A processor passes the transaction markers behind its last record only once in each `idleTimeout`, so an end is
+ * moved back to that record. That needs the permission `Read`; without it the wait takes longer.
+ */
+async function withoutMarkers(
+  { client, signal }: Task,
+  ends: readonly InputEnd[],
+): Promise<readonly InputEnd[]> {
+  const places = ends.map(({ topic, partition }) => ({ topic, partition }))
+  const lasts = await client.admin
+    .listOffsets(places, { last: 1 }, { signal })
+    .catch((error: unknown) => (isRefusal(error) ? [] : Promise.reject(error)))
+  const offsets = new Map(lasts.map((it) => [sourceName(it.topic, it.partition), it.offset]))
+  return ends.map((end) => {
+    const last = offsets.get(sourceName(end.topic, end.partition))
+    return last !== undefined && last < (end.offset ?? 0n) ? { ...end, offset: last + 1n } : end
+  })
+}
+
+function isRefusal(error: unknown): boolean {
+  return codeOf(error)?.endsWith('_AUTHORIZATION_FAILED') === true
 }
 
 async function describe(client: Client, name: string): Promise<UpstreamGroup> {
@@ -136,23 +218,25 @@ async function describe(client: Client, name: string): Promise<UpstreamGroup> {
   const offsets = new Map<string, bigint>()
   const inputs = new Set<string>()
   const upstream = new Set<string>()
+  const fillers = new Set<string>()
   for (const { topic, partition, committed, metadata } of all) {
     const frontier = decodeFrontier(metadata)
     frontiers[partition] ??= frontier
     offsets.set(sourceName(topic, partition), committed ?? 0n)
     for (const input of [topic, ...(frontier?.inputs ?? [])]) inputs.add(input)
     for (const each of frontier?.upstream ?? []) upstream.add(each)
+    for (const each of frontier?.fillers ?? []) fillers.add(each)
   }
-  return { frontiers, offsets, inputs: [...inputs], upstream: [...upstream] }
+  return { frontiers, offsets, inputs: [...inputs], upstream: [...upstream], fillers: [...fillers] }
 }
 
 /** Throws any other error. */
 function warnIfRefused(client: Client, name: string, owner: string, error: unknown): void {
-  if (codeOf(error)?.endsWith('_AUTHORIZATION_FAILED') !== true) throw error
+  if (!isRefusal(error)) throw error
   const names = warned.get(client) ?? new Set()
   if (names.has(name)) return
   warned.set(client, names.add(name))
   warn(
-    `The records of the processor '${name}' can be late in ${owner}, which cannot see how far it has come. Allow Describe on the group '${name}' and on its inputs: ${messageOf(error)}`,
+    `The records of the processor '${name}' can be late in ${owner}, or missed by its lookups, since it cannot see how far it has come. Allow Describe on the group '${name}' and on its inputs: ${messageOf(error)}`,
   )
 }

@@ -46,7 +46,8 @@ export class UpstreamTime {
   readonly #watermark = new Watermark(NEVER, [])
   /** The number of partitions; until it is known, none can be called the slowest. */
   #count = 0
-  #hasWindows: boolean
+  /** Whether results of its windows come here. `expected`: none has, but the other processor may send one. */
+  #windowResults: 'none' | 'expected' | 'seen'
   /** Their time of a record less ours; NaN once it has varied. */
   #lag: number | undefined
   /** Ascending in both times. */
@@ -61,14 +62,15 @@ export class UpstreamTime {
 
   constructor({ time, hasWindows, lag, last }: StoredUpstream) {
     this.time = time ?? NEVER
-    this.#hasWindows = hasWindows
+    this.#windowResults = hasWindows ? 'seen' : 'none'
     this.#lag = lag === null ? Number.NaN : lag
     this.#points = last === undefined ? [] : [last]
   }
 
   get stored(): StoredUpstream {
     const { time } = this
-    return { time, hasWindows: this.#hasWindows, lag: this.#lag, last: this.#points.at(-1) }
+    const hasWindows = this.#windowResults === 'seen'
+    return { time, hasWindows, lag: this.#lag, last: this.#points.at(-1) }
   }
 
   /** Takes the next record, with its time there and here. Doing so again changes nothing. */
@@ -78,7 +80,7 @@ export class UpstreamTime {
     if (origin !== this.#last) {
       this.#last = origin
       this.#seen.add(partition)
-      this.#hasWindows ||= path === CLOSED
+      if (path === CLOSED) this.#windowResults = 'seen'
       if (partition < this.#count && this.#hasWindows === (path === CLOSED)) {
         const before = this.#watermark.time
         this.#watermark.advance(`${partition}`, frontier)
@@ -98,6 +100,11 @@ export class UpstreamTime {
   /** The other processor has so many partitions. */
   expect(count: number): void {
     for (; this.#count < count; this.#count++) this.#watermark.expect(`${this.#count}`)
+  }
+
+  /** Says whether the other processor may send results of its windows here. Once it has, that stays so. */
+  expectWindowResults(maySend: boolean): void {
+    if (this.#windowResults !== 'seen') this.#windowResults = maySend ? 'expected' : 'none'
   }
 
   /** All that these partitions had written is taken. */
@@ -147,7 +154,11 @@ export class UpstreamTime {
 
   /** The start or the end of a window differs from its time by a constant. Otherwise that would be chance. */
   get #isExact(): boolean {
-    return this.#lag === 0 || (this.#hasWindows && !Number.isNaN(this.#lag))
+    return this.#lag === 0 || (this.#windowResults === 'seen' && !Number.isNaN(this.#lag))
+  }
+
+  get #hasWindows(): boolean {
+    return this.#windowResults !== 'none'
   }
 
   #hasMore({ frontier }: UpstreamTask): boolean {

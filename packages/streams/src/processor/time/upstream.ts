@@ -10,6 +10,7 @@ import {
   listEnds,
   POLL_MS,
   readGroup,
+  type UpstreamGroup,
   warnOfStandstill,
 } from './upstream-group.ts'
 import { type StoredUpstream, type UpstreamTask, UpstreamTime } from './upstream-time.ts'
@@ -118,7 +119,7 @@ export class Upstream {
     const ends = this.#ends ?? []
     const [lagging, unfinished] = [behind(group, this.#endsBefore), behind(group, ends)]
     if (lagging.size > 0 && this.#settings.windowing !== undefined && !this.isCircular)
-      warnOfStandstill(client, this.name, group, owner)
+      warnOfStandstill(client, this.name, group, { owner, what: 'windows and timers' })
     const length = ends.reduce(
       (most, it) => Math.max(most, it.partition + 1),
       group.frontiers.length,
@@ -132,6 +133,7 @@ export class Upstream {
       isCaughtUp: !lagging.has(at),
       isAtEnd: !unfinished.has(at),
     }))
+    this.times.expectWindowResults(maySendUnmatchedTo(group, this.#input.topic.name))
     this.times.expect(length)
     const place = { topic: this.#input.topic.name, partition }
     const [end] = await client.admin.listOffsets([place], 'latest', {
@@ -149,4 +151,11 @@ export class Upstream {
       `Partition ${stalled} of the processor '${this.name}' gets no records, and ${this.#settings.owner} waits for its open window. With 'keyBy: (record) => record.key' in '${this.name}', its other partitions close that window.`,
     )
   }
+}
+
+/** Until a join has sent its first record from `unmatched`, any of its readers may be the one that gets it. */
+function maySendUnmatchedTo({ frontiers }: UpstreamGroup, topic: string): boolean {
+  if (!frontiers.some((it) => it?.unmatchedTo !== undefined)) return false
+  const topics = frontiers.flatMap((it) => it?.unmatchedTo ?? [])
+  return topics.length === 0 || topics.includes(topic)
 }

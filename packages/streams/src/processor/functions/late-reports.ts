@@ -1,0 +1,53 @@
+// Counts the late records and late lookups of a transaction, and reports each kind once when it is committed. Not
+// before, since the records are handled again if the commit fails.
+import type { FetchedRecord } from '@actorlog/client'
+import type { Task } from '../../engine/program/program.ts'
+import { placeOfRecord } from '../records/steps.ts'
+import type { ProcessorSettings, TableSettings } from '../settings.ts'
+import { sourceName } from '../time/watermark.ts'
+
+/** One for each task. */
+export class LateReports {
+  readonly #settings: ProcessorSettings
+  readonly #task: Task
+  /** In this transaction, by source or table. */
+  readonly #tallies = new Map<string | TableSettings, { count: number }>()
+
+  constructor(settings: ProcessorSettings, task: Task) {
+    this.#settings = settings
+    this.#task = task
+  }
+
+  countRecord({ topic, partition, offset }: FetchedRecord): void {
+    const { name: processor, owner } = this.#settings
+    this.#count(sourceName(topic, partition), (count) => {
+      const message = `${owner} dropped ${count} late record${count === 1 ? '' : 's'} of ${topic}-${partition}, from offset ${offset} on; raise the window's grace, or take them with the function 'late'`
+      const dropped = { topic, partition, offset, count }
+      this.#task.client.emit({ type: 'recordsLate', message, processor, ...dropped })
+    })
+  }
+
+  /** `raw` is undefined when a window closes. */
+  countLookup(table: TableSettings, raw: FetchedRecord | undefined): void {
+    const { name: processor, owner } = this.#settings
+    const topic = table.topic.name
+    const first = raw === undefined ? 'a window that closed' : placeOfRecord(raw)
+    this.#count(table, (count) => {
+      const message = `${owner} made ${count} lookup${count === 1 ? '' : 's'} further back than the history of the table '${topic}', the first for ${first}; such a lookup finds nothing if its key has changed since, so raise 'history'`
+      this.#task.client.emit({ type: 'lookupsLate', message, processor, topic, count })
+    })
+  }
+
+  /** A new transaction begins. */
+  clear(): void {
+    this.#tallies.clear()
+  }
+
+  #count(subject: string | TableSettings, report: (count: number) => void): void {
+    const known = this.#tallies.get(subject)
+    if (known !== undefined) return void known.count++
+    const tally = { count: 1 }
+    this.#tallies.set(subject, tally)
+    this.#task.afterCommit(() => report(tally.count))
+  }
+}

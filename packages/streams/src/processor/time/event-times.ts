@@ -1,0 +1,97 @@
+// Where the event times of a task come from: the function `timestamp`, an earlier processor, or the records' timestamps.
+import type { Client, FetchedRecord } from '@actorlog/client'
+import { messageOf } from '@actorlog/runtime/actors'
+import { isFirst, warn } from '../../cluster/thread-client.ts'
+import {
+  type CarriedRule,
+  carriedRuleOf,
+  carriedTimeOf,
+  isTimeIgnored,
+  warnOfIgnoredTime,
+} from '../records/carried-time.ts'
+import { type DecodedRecord, eventTimeOf } from '../records/decoding.ts'
+import { type Origin, OriginReader } from '../records/origin.ts'
+import { placeOfRecord } from '../records/steps.ts'
+import type { ProcessorSettings } from '../settings.ts'
+
+const NEVER = Number.NEGATIVE_INFINITY
+
+/** One for each task. */
+export class EventTimes {
+  /** False in a processor that a release before 0.5.0 has begun. */
+  readonly carries: boolean
+  /** Whether the outputs tell later processors to go by their event time. */
+  readonly marksOutputs: boolean
+  /** The timestamp of the last handled record less its event time; NaN for as long as the two have been the same. */
+  lagMs: number
+  readonly #settings: ProcessorSettings
+  readonly #client: Client
+  readonly #rule: CarriedRule
+  readonly #origins = new OriginReader()
+  /** The earlier processors that a warning has named. */
+  readonly #ignored = new Set<string>()
+  #unreported: Origin | undefined
+
+  constructor(settings: ProcessorSettings, client: Client, carries: boolean, lagMs: number) {
+    this.carries = carries
+    this.lagMs = lagMs
+    this.#rule = carriedRuleOf(settings.takesAnyCarriedTime, carries)
+    this.marksOutputs = this.#rule !== 'none'
+    this.#settings = settings
+    this.#client = client
+  }
+
+  /** Whether event time differs from the timestamps, so that it may be none that a topic would keep or accept. */
+  get isOwn(): boolean {
+    return this.#settings.steps.timestamp !== undefined || !Number.isNaN(this.lagMs)
+  }
+
+  originOf(raw: FetchedRecord): Origin | undefined {
+    return this.#origins.read(raw.headers)
+  }
+
+  /** Throws if the time is invalid, and the processor needs it. */
+  of(raw: FetchedRecord, record: DecodedRecord): number {
+    const { steps, usesTime, owner } = this.#settings
+    try {
+      if (steps.timestamp !== undefined) return eventTimeOf(steps.timestamp(record))
+      return eventTimeOf(this.#carriedBy(raw) ?? record.timestamp)
+    } catch (error) {
+      if (usesTime) throw error
+      if (steps.timestamp !== undefined && isFirst(this.#client, `${owner} has no event time`))
+        warn(
+          `'timestamp' of ${owner} has failed for ${placeOfRecord(raw)}: ${messageOf(error)}. Later processors take the timestamp of such a record's outputs as their event time.`,
+        )
+      return NEVER
+    }
+  }
+
+  /** A record is handled that may open a window or set a timer. */
+  see(timestampMs: number, time: number): void {
+    const lagMs = timestampMs - time
+    if (lagMs === 0 && Number.isNaN(this.lagMs)) return
+    if (timestampMs >= 0 && Number.isFinite(lagMs)) this.lagMs = lagMs
+  }
+
+  /** Timers go by the clock. In a backlog, that time would close the windows of later processors far too early. */
+  ofTimer(at: number, frontier: number): number {
+    if (Number.isNaN(this.lagMs) || !this.marksOutputs) return at
+    return Math.max(at - this.lagMs, frontier)
+  }
+
+  /** Call it once event time matters to the processor, or to the readers of its outputs. */
+  reportIgnored(): void {
+    const origin = this.#unreported
+    if (origin === undefined) return
+    this.#unreported = undefined
+    this.#ignored.add(origin.processor)
+    warnOfIgnoredTime({ client: this.#client, subject: this.#settings.owner }, origin)
+  }
+
+  #carriedBy(raw: FetchedRecord): number | undefined {
+    const origin = this.originOf(raw)
+    if (isTimeIgnored(origin, this.#rule) && !this.#ignored.has(origin.processor))
+      this.#unreported = origin
+    return carriedTimeOf(origin, this.#rule)
+  }
+}

@@ -1,0 +1,258 @@
+// A lookup waits for the processor that fills its table, and with `history` goes by its record's own time. In virtual
+// time.
+import type { Topic } from '@actorlog/client'
+import { runSystemTest, type TestSystem } from '@actorlog/simulator/system-test'
+import { processor } from '@actorlog/streams'
+import t from 'tap'
+import { DAY, EVENING, jsonTopic, MINUTE, warningsOf } from './fixtures/chain-parts.ts'
+
+t.setTimeout(240_000)
+
+const Signups = jsonTopic<string>('signups', 2)
+const Tidied = jsonTopic<string>('tidied')
+const Customers = jsonTopic<string>('customers')
+const Orders = jsonTopic<string>('orders')
+const Routes = jsonTopic<string>('routes')
+const topics = [Signups, Tidied, Customers, Orders, Routes]
+
+function tidying(name = 'tidy', input = Signups, output = Customers, more = {}) {
+  return processor(name, {
+    input,
+    process(_, { key, value }) {
+      this.send(output, { key, value: value.toUpperCase() })
+    },
+    ...more,
+  })
+}
+
+function routing(table = {}, more = {}) {
+  return processor('route', {
+    input: Orders,
+    tables: { customers: { topic: Customers, ...table } },
+    process(_, { key }) {
+      this.send(Routes, { key, value: this.tables.customers.get(key) ?? 'unknown' })
+    },
+    ...more,
+  })
+}
+
+function pause({ cluster }: TestSystem, ms: number): Promise<void> {
+  return new Promise((resolve) => cluster.doors.timer(ms, resolve))
+}
+
+async function signUpAndOrder({ cluster }: TestSystem, ...keys: string[]): Promise<void> {
+  for (const key of keys) {
+    await cluster.producer().send(Signups, { key, value: 'north' })
+    await cluster.producer().send(Orders, { key, value: '' })
+  }
+}
+
+async function firstOf({ cluster }: TestSystem, count: number, topic = Routes): Promise<string[]> {
+  const values: string[] = []
+  const options = { topics: topic, from: 'earliest', isolation: 'read_committed' } as const
+  await using consumer = cluster.consumer(options)
+  for await (const { value } of consumer) if (values.push(value) === count) break
+  return values
+}
+
+const north = (count: number) => Array(count).fill('NORTH')
+
+const FILLERS = {
+  'a map': [tidying()],
+  'a new key': [tidying('tidy', Signups, Customers, { keyBy: ({ key }: { key: string }) => key })],
+  'the first of two': [tidying('tidy', Signups, Tidied), tidying('second', Tidied, Customers)],
+}
+for (const [name, [first = tidying(), ...others]] of Object.entries(FILLERS))
+  t.test(`a lookup waits while its table's processor is down: ${name}`, (t) => {
+    const warnings = warningsOf(t)
+    return runSystemTest({ run: [routing(), ...others], topics }, async (test) => {
+      const job = await test.system.run(first)
+      await signUpAndOrder(test, 'first')
+      t.same(await firstOf(test, 1), north(1), 'the table is empty at the start')
+      await job.close()
+      await signUpAndOrder(test, 'a', 'b', 'c')
+      await pause(test, 50_000)
+      t.same(warnings, [])
+      await pause(test, 20_000)
+      t.match(warnings[0], /'tidy' is behind and makes no progress, and the lookups of .*'route'/)
+      await test.system.run(first)
+      t.same(await firstOf(test, 4), north(4))
+
+      const { clock } = test.cluster.doors
+      const beganAt = clock.now()
+      await signUpAndOrder(test, 'live')
+      t.same(await firstOf(test, 5), north(5))
+      t.ok(clock.now() - beganAt < 2000, 'it does not wait for transaction markers to be passed')
+    })
+  })
+
+t.test('a lookup goes on when the group of a retired processor is deleted', (t) =>
+  runSystemTest({ run: [routing()], topics }, async (test) => {
+    const job = await test.system.run(tidying())
+    await signUpAndOrder(test, 'first')
+    await firstOf(test, 1)
+    await job.close()
+    await signUpAndOrder(test, 'second')
+    await pause(test, 10_000)
+    await test.cluster.admin.deleteGroups(['tidy'])
+    t.same(await firstOf(test, 2), ['NORTH', 'unknown'])
+  }),
+)
+
+t.test('a lookup waits for a key that its processor tries again', (t) => {
+  const flaky = processor('tidy', {
+    input: Signups,
+    process(_, { key, value }) {
+      if (key === 'flaky' && this.attempt < 5) throw new Error('not yet')
+      this.send(Customers, { key, value: value.toUpperCase() })
+    },
+  })
+  return runSystemTest({ run: [flaky, routing()], topics }, async (test) => {
+    await signUpAndOrder(test, 'first', 'flaky')
+    t.same(await firstOf(test, 2), north(2))
+  })
+})
+
+t.test('a lookup waits for a window that only an idle partition holds open', (t) => {
+  const counting = processor('tidy', {
+    input: Signups,
+    keyBy: () => 'ada',
+    window: { size: '1m' },
+    state: () => ({ count: 0 }),
+    process: (state) => state.count++,
+    closed({ count }, { key }) {
+      this.send(Customers, { key, value: `${count}` })
+    },
+  })
+  return runSystemTest({ run: [counting, routing()], topics, now: EVENING }, async (test) => {
+    const send = (topic: Topic<string, string>, minute: number) =>
+      test.cluster
+        .producer()
+        .send(topic, { key: 'ada', value: '', partition: 0, timestamp: DAY + minute * MINUTE })
+    for (const minute of [0, 1, 1]) await send(Signups, minute)
+    await firstOf(test, 1, Customers)
+    await send(Signups, 2)
+    await send(Orders, 2)
+    t.same(await firstOf(test, 1), ['2'])
+  })
+})
+
+t.test('a processor that starts long after the lookups', async (t) => {
+  const tidy = tidying()
+  const routes = async (table: object) => {
+    let found: string[] = []
+    await runSystemTest({ run: [routing(table)], topics }, async (test) => {
+      await signUpAndOrder(test, 'a', 'b')
+      await pause(test, 30_000)
+      await test.system.run(tidy)
+      await pause(test, 30_000)
+      found = await firstOf(test, 2)
+    })
+    return found
+  }
+  const warnings = warningsOf(t)
+  t.same(await routes({ filledBy: tidy }), north(2), "is waited for with 'filledBy'")
+  t.same(warnings, [])
+  t.same(await routes({}), ['unknown', 'unknown'])
+  t.match(warnings, [/was looked up before the processor 'tidy' had written to it.*'filledBy'/])
+})
+
+t.test('an empty table does not delay a processor that is alone', (t) =>
+  runSystemTest({ run: [routing()], topics }, async (test) => {
+    const { clock } = test.cluster.doors
+    const beganAt = clock.now()
+    await signUpAndOrder(test, 'a')
+    t.same(await firstOf(test, 1), ['unknown'])
+    t.ok(clock.now() - beganAt < 2000)
+  }),
+)
+
+t.test("processors that fill each other's tables do not wait for each other", (t) => {
+  const crossing = (input: typeof Orders, table: typeof Orders, output: typeof Orders) =>
+    processor(`from-${input.name}`, {
+      input,
+      tables: { other: table },
+      process(_, { key }) {
+        this.send(output, { key, value: this.tables.other.get(key) ?? 'unknown' })
+      },
+    })
+  const run = [crossing(Signups, Routes, Customers), crossing(Orders, Customers, Routes)]
+  return runSystemTest({ run, topics }, async (test) => {
+    for (const key of 'abcdef') {
+      const record = { key, value: '' }
+      await Promise.all([Signups, Orders].map((it) => test.cluster.producer().send(it, record)))
+      await pause(test, 3000)
+    }
+    t.equal((await test.records(Routes)).length + (await test.records(Customers)).length, 12)
+  })
+})
+
+t.test('the values of a table hold from the event time that its processor gives them', (t) => {
+  const byValue = { timestamp: ({ value }: { value: string }) => DAY + Number(value) * MINUTE }
+  const run = [tidying('tidy', Signups, Customers, byValue), routing({}, byValue)]
+  return runSystemTest({ run, topics, now: EVENING }, async ({ cluster, records }) => {
+    const sendAll = (topic: typeof Orders, values: string[]) =>
+      cluster.producer().sendAll(
+        topic,
+        values.map((value) => ({ key: 'ada', value })),
+      )
+    await sendAll(Signups, ['1', '5'])
+    await sendAll(Orders, ['2', '4', '6'])
+    t.same(
+      (await records(Routes)).map(({ value }) => value),
+      ['1', '1', '5'],
+    )
+  })
+})
+
+/** The price of tea is 5 from second 0, 8 from second 30, and 9 from second 100. They are written out of order. */
+async function bills(table: object, orders: number[][], config = {}): Promise<string[]> {
+  const Prices = jsonTopic<string>('customers', 1, config)
+  const at = (second: number) => DAY + second * 1000
+  const options = { run: [routing(table)], topics: [Prices, Orders, Routes], now: at(200) }
+  let found: string[] = []
+  await runSystemTest(options, async ({ cluster, records, restart }) => {
+    const producer = cluster.producer()
+    for (const [second, price] of Object.entries({ ' 0': 5, ' 100': 9, ' 30': 8 }))
+      await producer.send(Prices, { key: 'tea', value: `${price}`, timestamp: at(Number(second)) })
+    for (const seconds of orders) {
+      for (const second of seconds)
+        await producer.send(Orders, { key: 'tea', value: '', timestamp: at(second) })
+      await restart({ downFor: 1 })
+    }
+    found = (await records(Routes)).map(({ value }) => value)
+  })
+  await new Promise(setImmediate)
+  return found
+}
+
+t.test('an order that is out of order', async (t) => {
+  const warnings = warningsOf(t)
+  const orders = [
+    [10, 31, 29],
+    [20, 110, 99],
+  ]
+  t.same(await bills({}, orders), ['5', '8', '8', '8', '8', '8'], 'goes by the stream time')
+  t.same(await bills({ history: '1m' }, orders), ['5', '8', '5', '5', '9', '8'], 'or by its own')
+  t.same(warnings, [])
+  t.same(await bills({ history: '1m' }, [[0, 110, 40, 20]]), ['5', '9', '8', 'unknown'])
+  t.match(
+    warnings[0],
+    /further back than the history of the table 'customers'.*orders-0 at offset 2/,
+  )
+})
+
+t.test('a table whose history compaction may remove is reported', async (t) => {
+  const warnings = warningsOf(t)
+  const compacted = { 'cleanup.policy': 'compact' }
+  await bills({ history: '1m' }, [[10]], { ...compacted, 'min.compaction.lag.ms': 60_000 })
+  t.same(warnings, [])
+  await bills({ history: '1m' }, [[10]], compacted)
+  t.match(warnings[0], /Set min.compaction.lag.ms of the topic to at least 60000/)
+})
+
+t.test('options that make no sense are refused', async (t) => {
+  t.throws(() => routing({ history: 0 }), /'history' is a whole number of ms/)
+  t.throws(() => routing({ filledBy: 'tidy' }), /'filledBy' that is not what processor\(\) returns/)
+  t.throws(() => routing({}, { timestamp: 'header' }), /'timestamp' of .* must be a function/)
+})
