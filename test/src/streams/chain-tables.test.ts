@@ -99,6 +99,20 @@ t.test('a lookup goes on when the group of a retired processor is deleted', (t) 
   }),
 )
 
+t.test("a lookup goes on when its processor's input is created again", (t) =>
+  runSystemTest({ run: [routing()], topics }, async (test) => {
+    const job = await test.system.run(tidying())
+    await signUpAndOrder(test, 'first')
+    await firstOf(test, 1)
+    await job.close()
+    await signUpAndOrder(test, 'second')
+    await pause(test, 10_000)
+    await test.cluster.admin.deleteTopics([Signups.name])
+    await test.cluster.admin.createTopics([Signups])
+    t.same(await firstOf(test, 2), ['NORTH', 'unknown'])
+  }),
+)
+
 t.test('a lookup waits for a key that its processor tries again', (t) => {
   const flaky = processor('tidy', {
     input: Signups,

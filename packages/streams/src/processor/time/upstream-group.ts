@@ -44,6 +44,9 @@ export const POLL_MS = 200
 /** A processor that keeps up needs about so long for a record, and a lookup holds up all records behind it. */
 const FIRST_POLL_MS = 10
 
+/** An end may never be reached, if its topic was created again or its log has become shorter. */
+const RELIST_POLLS = 25
+
 /** So long a processor may be behind without a commit, as in a restart. */
 const STANDSTILL_MS = 60_000
 
@@ -169,9 +172,11 @@ export async function catchUp(
       const position = sumOf(group.offsets)
       group = await readGroup(client, name, owner, pauseMs)
       ends = unreached(group, ends)
-      // At the polls 0, 1, 3, 7 and so on, since it reads records.
-      if (ends.length > 0 && sumOf(group.offsets) === position && (polls & (polls + 1)) === 0)
-        ends = unreached(group, await withoutMarkers(task, ends))
+      if (ends.length === 0 || sumOf(group.offsets) !== position) continue
+      // Ever more seldom, since it reads records: at the polls 0, 1, 3, 7 and so on.
+      if ((polls & (polls + 1)) === 0) ends = unreached(group, await withoutMarkers(task, ends))
+      else if (polls % RELIST_POLLS === 0)
+        ends = unreached(group, lowerOf(ends, await listEnds(task, name, { inputs }, owner)))
     }
   }
   return group
@@ -182,6 +187,16 @@ function unreached({ offsets }: UpstreamGroup, ends: readonly InputEnd[]): Input
     ({ topic, partition, offset = 0n }) =>
       (offsets.get(sourceName(topic, partition)) ?? 0n) < offset,
   )
+}
+
+/** Leaves out the ends that no longer exist. */
+function lowerOf(ends: readonly InputEnd[], listed: readonly InputEnd[]): InputEnd[] {
+  const before = new Map(ends.map((it) => [sourceName(it.topic, it.partition), it.offset ?? 0n]))
+  return listed.flatMap((end) => {
+    const offset = before.get(sourceName(end.topic, end.partition))
+    if (offset === undefined) return []
+    return (end.offset ?? 0n) < offset ? end : { ...end, offset }
+  })
 }
 
 function sumOf(offsets: UpstreamGroup['offsets']): bigint {
