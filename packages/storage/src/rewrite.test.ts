@@ -121,23 +121,27 @@ t.test('the failed sync of a truncation is not made good by the next sync', asyn
   t.equal(open(memory, { config: LARGE }).log.endOffset, 7)
 })
 
-t.test('a full disk takes a flush, and a failed one is still written again', async (t) => {
-  const { memory, files, seen } = disk()
-  const full = faultyFiles(files, ({ operation, path }) =>
-    operation === 'write' && path.endsWith('.sync-begun') ? { code: 'ENOSPC' } : undefined,
+for (const code of ['ENOSPC', 'EDQUOT'])
+  t.test(
+    `a full disk takes a flush, and a failed one is still written again (${code})`,
+    async (t) => {
+      const { memory, files, seen } = disk()
+      const full = faultyFiles(files, ({ operation, path }) =>
+        operation === 'write' && path.endsWith('.sync-begun') ? { code } : undefined,
+      )
+      const { log } = open(full, { config: LARGE })
+      fill(log, 0, 4)
+      log.flush()
+      log.roll(NOW.timestamp)
+      fill(log, 4, 8)
+      seen.failing = seen.syncs
+      t.throws(() => log.flush(), { code: 'EIO' })
+      memory.endLife()
+      open(files, { config: LARGE, recoveryPoint: 4 }).log.close()
+      memory.losePower()
+      t.equal(open(memory, { config: LARGE }).log.endOffset, 8)
+    },
   )
-  const { log } = open(full, { config: LARGE })
-  fill(log, 0, 4)
-  log.flush()
-  log.roll(NOW.timestamp)
-  fill(log, 4, 8)
-  seen.failing = seen.syncs
-  t.throws(() => log.flush(), { code: 'EIO' })
-  memory.endLife()
-  open(files, { config: LARGE, recoveryPoint: 4 }).log.close()
-  memory.losePower()
-  t.equal(open(memory, { config: LARGE }).log.endOffset, 8)
-})
 
 t.test('a flush writes a long tail again in steps', async (t) => {
   const { memory, files, seen } = disk()

@@ -10,6 +10,7 @@ import type { Segment } from './segment.ts'
 export const SYNC_MARKER: string = '.sync-begun'
 
 const NONE = -1
+const NO_SPACE: readonly string[] = ['ENOSPC', 'EDQUOT']
 
 /** The marker of one log. */
 export class SyncMarker {
@@ -64,7 +65,7 @@ export class SyncMarker {
       file.write(new TextEncoder().encode(offsetFileName(baseOffset, '')), 0)
       this.#baseOffset = baseOffset
     } catch (error) {
-      if (!(error instanceof FileError && error.code === 'ENOSPC')) throw error
+      if (!(error instanceof FileError && NO_SPACE.includes(error.code))) throw error
       // A sync needs no space, so a full disk must not prevent it. An empty marker covers every segment.
       file.truncate(0)
       this.#baseOffset = Number.POSITIVE_INFINITY
