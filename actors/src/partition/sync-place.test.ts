@@ -1,6 +1,7 @@
 // Syncs happen in place while they are quick, and a slow disk blocks the thread only briefly.
 import t from 'tap'
 import { SyncPlace } from './sync-place.ts'
+import { SyncQueue } from './sync-queue.ts'
 
 /** A thread in virtual time, which reads requests for 0.5 ms between two rounds of syncs. */
 function thread(logCount = 8) {
@@ -28,6 +29,34 @@ t.test('a quick disk is synced in place after eight syncs', async (t) => {
 
 t.test('a slow disk never blocks the thread', async (t) => {
   t.same(thread()(1000, 5), { inPlace: 0, background: 8000 })
+})
+
+t.test('nor does it beside a quick disk', async (t) => {
+  let now = 0
+  const inPlace = { '/quick/a-0': 0, '/slow/b-0': 0 }
+  const sync = (path: string) => {
+    now += path.startsWith('/slow') ? 15 : 0.1
+  }
+  const files = {
+    syncInBackground([path = '']: readonly string[], done: (error: undefined) => void) {
+      sync(path)
+      done(undefined)
+    },
+  }
+  const queue = new SyncQueue(files, { now: () => now })
+  const logOf = (folder: keyof typeof inPlace) => ({
+    folder,
+    syncNow(path: string) {
+      inPlace[folder]++
+      sync(path)
+    },
+  })
+  const [quick, slow] = [logOf('/quick/a-0'), logOf('/slow/b-0')]
+  for (let at = 1; at <= 1000; at++) {
+    const log = at % 50 === 0 ? slow : quick
+    queue.syncSoon(log, [log.folder], () => {})
+  }
+  t.same(inPlace, { '/quick/a-0': 972, '/slow/b-0': 0 })
 })
 
 t.test('a disk that turns slow blocks five syncs, and one that stalls only one', async (t) => {

@@ -36,7 +36,7 @@ export interface EndedSync {
   readonly endedAt: number
 }
 
-/** The decision for one thread. It begins in the background, as nothing is known of the disk. */
+/** The decision for one data directory of a thread. It begins in the background, as nothing is known of the disk. */
 export class SyncPlace {
   #state: State = { place: 'background', pausedUntil: Number.NEGATIVE_INFINITY, quickSyncs: 0 }
   #pauseMs = 0

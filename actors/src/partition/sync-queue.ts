@@ -13,15 +13,16 @@ type Done = (error: FileError | undefined) => void
 interface Entry {
   readonly paths: readonly string[]
   readonly done: Done
-  /** Its duration says how long a sync in place would take. */
-  readonly isTimed: boolean
+  /** Given if its duration says how long a sync in place would take. */
+  readonly place: SyncPlace | undefined
 }
 
 /** A log has one flush at a time, so no more entries wait than there are logs. */
 export class SyncQueue {
   readonly #files: Pick<Files, 'syncInBackground'>
   readonly #clock: Pick<Clock, 'now'>
-  readonly #place = new SyncPlace()
+  /** By data directory: the quick syncs of one disk say nothing of another. */
+  readonly #places = new Map<string, SyncPlace>()
   /** Oldest first. */
   readonly #waiting = new Set<Entry>()
   #running = 0
@@ -35,22 +36,33 @@ export class SyncQueue {
 
   /** As `Files.syncInBackground`. */
   sync(paths: readonly string[], done: Done): void {
-    this.#waiting.add({ paths, done, isTimed: false })
+    this.#waiting.add({ paths, done, place: undefined })
     this.#start()
   }
 
   /** The same for a few new records that an answer waits for. It may block the thread, and call `done` at once. */
-  syncSoon(log: Pick<Log, 'syncNow'>, paths: readonly string[], done: Done): void {
+  syncSoon(log: Pick<Log, 'syncNow' | 'folder'>, paths: readonly string[], done: Done): void {
     const begunAt = this.#clock.now()
-    if (!this.#place.isInPlace(log, begunAt)) {
-      this.#waiting.add({ paths, done, isTimed: true })
+    const place = this.#placeOf(log.folder)
+    if (!place.isInPlace(log, begunAt)) {
+      this.#waiting.add({ paths, done, place })
       return this.#start()
     }
     tryFiles(() => {
       for (const path of paths) log.syncNow(path)
       const endedAt = this.#clock.now()
-      this.#place.ended({ isInPlace: true, paths: paths.length, begunAt, endedAt })
+      place.ended({ isInPlace: true, paths: paths.length, begunAt, endedAt })
     }, done)
+  }
+
+  #placeOf(folder: string): SyncPlace {
+    const directory = folder.slice(0, folder.lastIndexOf('/'))
+    let place = this.#places.get(directory)
+    if (place === undefined) {
+      place = new SyncPlace()
+      this.#places.set(directory, place)
+    }
+    return place
   }
 
   #start(): void {
@@ -67,12 +79,12 @@ export class SyncQueue {
     }
   }
 
-  #run({ paths, done, isTimed }: Entry): void {
+  #run({ paths, done, place }: Entry): void {
     const begunAt = this.#clock.now()
     this.#running++
     this.#files.syncInBackground(paths, (error) => {
       const endedAt = this.#clock.now()
-      if (isTimed) this.#place.ended({ isInPlace: false, paths: paths.length, begunAt, endedAt })
+      place?.ended({ isInPlace: false, paths: paths.length, begunAt, endedAt })
       this.#running--
       this.#start()
       done(error)
