@@ -133,6 +133,11 @@ export class Client implements AsyncDisposable {
     return committedOffsetsOf(callsFor(this.#cluster, {}), group)
   }
 
+  /** Until when a quota has last held back any of its writes, by the monotonic clock. @internal */
+  get writesThrottledUntil(): number {
+    return this.#cluster.writesThrottledUntil
+  }
+
   /** Has its consumers fetch less at once where other responses would wait too long behind theirs. @internal */
   limitFetches(limits: FetchLimits): void {
     this.#cluster.fetchWindows.limit(limits)

@@ -9,6 +9,7 @@ t.setTimeout(240_000)
 
 const VALUE = 'x'.repeat(10_000)
 const FETCH = 1
+const PACKET_BYTES = 1500
 const NARROW = { bytesPerMs: 100, delayMs: 0 }
 const WAITS_FOR_INPUT = /has waited for its input .* little bandwidth.*'batchBytes'/
 
@@ -18,6 +19,8 @@ interface Link {
   delayMs: number
   /** How long the broker takes for the nth fetch, as with a slow disk. */
   fetchMs?: (count: number) => number
+  /** Each connection has a queue of its own instead, and an equal share of the bandwidth, as with TCP. */
+  isFair?: boolean
 }
 
 interface Stage {
@@ -30,6 +33,15 @@ interface Stage {
 
 function doorsBehind(doors: ClientDoors, link: Link): ClientDoors {
   let [freeAt, fetches] = [0, 0]
+  /** Each passes one packet of a connection, and returns whether another waits. */
+  const turns: (() => boolean)[] = []
+  const nextTurn = (): void => {
+    doors.timer(PACKET_BYTES / link.bytesPerMs, () => {
+      const [turn] = turns
+      if (turn?.()) turns.push(turn)
+      if (turns.shift() && turns.length > 0) nextTurn()
+    })
+  }
   const queued = (socket: Socket): Socket => {
     const start = socket.start.bind(socket)
     const memory = new Uint8Array(65_536)
@@ -46,6 +58,17 @@ function doorsBehind(doors: ClientDoors, link: Link): ClientDoors {
         }
       }
       const received = (length: number): void => {
+        if (link.isFair) {
+          const wasIdle = waiting.length === 0
+          for (let at = 0; at < length; at += PACKET_BYTES)
+            waiting.push(memory.slice(at, Math.min(length, at + PACKET_BYTES)))
+          const turn = (): boolean => {
+            pass()
+            return waiting.length > 0 && !isClosed
+          }
+          if (wasIdle && turns.push(turn) === 1) nextTurn()
+          return
+        }
         const now = doors.clock.now()
         waiting.push(memory.slice(0, length))
         freeAt = Math.max(freeAt, now) + length / link.bytesPerMs
@@ -119,6 +142,41 @@ for (const partitions of [1, 8]) {
         warnings.filter((text) => text.includes('its input')),
         [WAITS_FOR_INPUT],
       )
+    }),
+  )
+}
+
+t.test('so it does on a link that its connections share fairly', (t) =>
+  behind({ ...NARROW, isFair: true }, 8, async (it) => {
+    const seconds = await read(it, 1000)
+    t.ok(seconds <= 250, `${seconds} s`)
+    t.match(warnings.join(), WAITS_FOR_INPUT)
+  }),
+)
+
+for (const [partitions, rate] of [
+  [8, 100_000],
+  [6, 50_000],
+] as const) {
+  t.test(`${partitions} partitions under one quota abort no transaction`, (t) =>
+    behind({ bytesPerMs: Number.POSITIVE_INFINITY, delayMs: 6 }, partitions, async (it) => {
+      const { near, system } = it
+      const records = Array.from({ length: 1000 }, (_, at) => ({ key: `k-${at}`, value: '' }))
+      await near.producer().sendAll('in', records)
+      await near.admin.alterQuotas({ clientId: null }, { producer_byte_rate: rate })
+      const keys: string[] = []
+      await system.run(
+        processor('copy', {
+          input: 'in',
+          process(_, { key }) {
+            keys.push(String(key))
+            this.send('out', { key, value: VALUE })
+          },
+        }),
+      )
+      await it.seconds(400, () => new Set(keys).size === records.length)
+      t.equal(keys.length, records.length, 'each record is handled once')
+      t.notMatch(warnings.join(), /far away/)
     }),
   )
 }

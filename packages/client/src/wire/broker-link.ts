@@ -32,6 +32,8 @@ export interface LinkOptions {
 export interface LinkEvents {
   /** An open connection was lost, not closed by us. */
   readonly lost: () => void
+  /** As in `ConnectionOptions`. */
+  readonly writesThrottled?: (until: number) => void
 }
 
 /** A connection to one broker that is reopened when lost. */
@@ -188,6 +190,7 @@ export class BrokerLink {
     const connection = new Connection(this.address, socket, {
       doors,
       clientId,
+      writesThrottled: this.#events.writesThrottled,
       closed: () => {
         if (connection === this.#connection) this.#lost()
       },

@@ -107,6 +107,8 @@ export class Cluster {
   readonly #bootstrap: readonly Address[]
   readonly #options: ClusterOptions
   readonly #links = new Map<string, BrokerLink>()
+  /** Until when a quota has last held back any of the client's writes, by the monotonic clock. */
+  writesThrottledUntil: number = Number.NEGATIVE_INFINITY
   readonly #interests = new Map<string, Interest>()
   readonly #listeners = new Set<ViewListener>()
   /** The number of unanswered metadata requests on each link that has any. */
@@ -135,7 +137,7 @@ export class Cluster {
     this.#options = options
     this.doors = options.doors
     this.unresponsive = new UnresponsiveBrokers(options.doors.clock)
-    this.fetchWindows = new FetchWindows(options.doors)
+    this.fetchWindows = new FetchWindows(options.doors, options.requestTimeoutMs)
     this.events = new EventReporter(options.doors, options.onEvent)
     this.isTraced = options.isTraced === true
   }
@@ -456,7 +458,11 @@ export class Cluster {
     known?.close(gone(known.address))
     // The cluster may have changed. With `acks=0` there is no other sign that a leader has been replaced.
     const lost = (): void => this.refreshSoon()
-    const link = new BrokerLink({ host: address.host, port: address.port }, this.#options, { lost })
+    const writesThrottled = (until: number): void => {
+      this.writesThrottledUntil = Math.max(this.writesThrottledUntil, until)
+    }
+    const events = { lost, writesThrottled }
+    const link = new BrokerLink({ host: address.host, port: address.port }, this.#options, events)
     if (this.#closed === undefined) this.#links.set(key, link)
     else link.close(this.#closed)
     return link

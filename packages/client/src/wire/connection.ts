@@ -55,6 +55,8 @@ export interface ConnectionOptions {
   readonly clientId: string
   /** Called once, when the connection has ended for any reason. */
   readonly closed: () => void
+  /** A quota holds back its writes until this time, by the monotonic clock. */
+  readonly writesThrottled?: ((until: number) => void) | undefined
 }
 
 /** An open connection. */
@@ -165,7 +167,10 @@ export class Connection {
           const reader = new Reader(frame)
           readResponseHeader(reader, api.responseHeaderVersion(version))
           const response = api.response.decode(reader, version)
-          this.#throttle(throttleTimeOf(response))
+          const throttleMs = throttleTimeOf(response)
+          this.#throttle(throttleMs)
+          if (throttleMs > 0 && api.name === 'Produce')
+            this.#options.writesThrottled?.(this.#throttledUntil)
           resolve(response)
         },
       })

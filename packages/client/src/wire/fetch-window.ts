@@ -2,9 +2,10 @@
 // responses to heartbeats and commits wait behind those of fetches, and would come too late.
 //
 // There is no limit until a fetch has been slow. While a fetch takes its time, a small request is sent beside it. If
-// that gets through, as with a broker whose disk is slow, the fetch holds nothing up, and the limit may grow. Otherwise
-// another small request measures the round trip of the idle link, which a smaller fetch would take too. Only the time
-// beyond that lowers the limit, and quick fetches raise it again.
+// that gets through, as with a broker whose disk is slow or a link that connections share fairly, the fetch holds
+// nothing up. The limit may then grow for as long as a fetch stays well within the request timeout. Otherwise another
+// small request measures the round trip of the idle link, which a smaller fetch would take too. Only the time beyond
+// that lowers the limit, and quick fetches raise it again.
 
 import type { Clock } from '@actorlog/ports'
 import type { ClientDoors } from '../doors.ts'
@@ -16,6 +17,8 @@ const growthMax = 4
 /** The parts of the timeout after which a fetch is slow, and that it should take. A commit may wait behind several. */
 const slowPart = 1 / 3
 const targetPart = 1 / 8
+/** The part of the request timeout that a fetch should take if it holds nothing up. */
+const overtakenPart = 2 / 5
 /** A shorter timeout counts as this, as a broker may hold a fetch for a part of it. */
 const timeoutMsMin = 4000
 /** Those of TCP, TLS, ApiVersions and SASL. */
@@ -65,6 +68,7 @@ export class FetchWindow {
   readonly #clock: Pick<Clock, 'now'>
   readonly #timer: Time['timer']
   readonly #limits: () => FetchLimits
+  readonly #requestTimeoutMs: number
   #roundTripMs: number
   /** The most that the fetches under way may bring. */
   #reservedBytes = 0
@@ -78,7 +82,8 @@ export class FetchWindow {
   /** When the last such request left that got through in time. */
   #overtakenAt = Number.NEGATIVE_INFINITY
 
-  constructor(time: Time, limits: () => FetchLimits) {
+  constructor(time: Time, limits: () => FetchLimits, requestTimeoutMs: number) {
+    this.#requestTimeoutMs = requestTimeoutMs
     this.#clock = time.clock
     this.#timer = (afterMs, due) => time.timer(afterMs, due)
     this.#limits = limits
@@ -87,11 +92,11 @@ export class FetchWindow {
 
   /** Sends the fetch when there is room, in the order of the calls. */
   fetch<Answer>(fetch: LargeFetch<Answer>): Promise<Answer> {
-    if (this.#waiting.length === 0 && this.#hasRoom(fetch)) return this.#begin(fetch)
+    if (this.#waiting.length === 0 && this.#hasRoom(fetch)) return this.#begin(fetch, false)
     return new Promise((resolve) => {
       this.#waiting.push(() => {
         const hasRoom = this.#hasRoom(fetch)
-        if (hasRoom) resolve(this.#begin(fetch))
+        if (hasRoom) resolve(this.#begin(fetch, true))
         return hasRoom
       })
     })
@@ -108,13 +113,13 @@ export class FetchWindow {
     return this.#slow.length === 0 && freeBytes >= Math.min(wantedBytes, this.limitBytes / 4)
   }
 
-  #begin<Answer>(fetch: LargeFetch<Answer>): Promise<Answer> {
-    if (this.#slow.length === 0) return this.#send(fetch)
+  #begin<Answer>(fetch: LargeFetch<Answer>, hasWaited: boolean): Promise<Answer> {
+    if (this.#slow.length === 0) return this.#send(fetch, hasWaited)
     this.#reservedBytes += 1
     const probed = (roundTripMs: number): Promise<Answer> => {
       this.#probed(roundTripMs)
       this.#reservedBytes -= 1
-      const sent = this.#send(fetch)
+      const sent = this.#send(fetch, hasWaited)
       this.#release(0)
       return sent
     }
@@ -146,7 +151,7 @@ export class FetchWindow {
     }
   }
 
-  #send<Answer>(fetch: LargeFetch<Answer>): Promise<Answer> {
+  #send<Answer>(fetch: LargeFetch<Answer>, hasWaited: boolean): Promise<Answer> {
     const freeBytes = this.limitBytes - this.#reservedBytes
     const ownBytes = Math.max(1, Math.min(fetch.wantedBytes, freeBytes))
     this.#reservedBytes += ownBytes
@@ -162,15 +167,18 @@ export class FetchWindow {
       this.#roundTripMs = Math.min(this.#roundTripMs, tookMs)
       if (bytes >= bytesMin / 2) {
         const share = ownBytes / Math.max(reservedBytes, this.#reservedBytes)
-        if (ownBytes < fetch.wantedBytes) this.#noteHeld(bytes, tookMs)
-        this.#measured({ bytes: bytes / share, tookMs: wasOvertaken() ? 0 : tookMs - connectMs })
+        if (hasWaited || ownBytes < fetch.wantedBytes) this.#noteHeld(bytes, tookMs)
+        const sample = { bytes: bytes / share, tookMs: tookMs - connectMs }
+        if (wasOvertaken()) this.#growTo(sample, this.#fittingTimeout(sample))
+        else if (this.#isSlow(sample.tookMs)) this.#slow.push(sample)
+        else this.#growTo(sample, this.#fitting(sample))
       }
       this.#release(ownBytes)
     }
     // A response that is late enough never arrives: the request times out, or its consumer is closed.
     const failed = (): void => {
       cancel()
-      if (!wasOvertaken() && this.#isSlow(this.#clock.now() - beganAt - connectMs)) {
+      if (this.#isSlow(this.#clock.now() - beganAt - connectMs)) {
         this.limitBytes = Math.min(this.limitBytes, afterFailureBytes)
         // It measures nothing, but makes a probe due.
         this.#slow.push({ bytes: 0, tookMs: 0 })
@@ -190,10 +198,14 @@ export class FetchWindow {
     return tookMs - this.#roundTripMs > this.#timeoutMs * slowPart
   }
 
-  #measured(sample: Sample): void {
-    if (this.#isSlow(sample.tookMs)) return void this.#slow.push(sample)
-    const grown = Math.min(Math.floor(sample.bytes * growthMax), this.#fitting(sample))
+  #growTo({ bytes }: Sample, fittingBytes: number): void {
+    const grown = Math.min(Math.floor(bytes * growthMax), fittingBytes)
     this.limitBytes = Math.max(this.limitBytes, grown)
+  }
+
+  #fittingTimeout({ bytes, tookMs }: Sample): number {
+    const targetMs = this.#requestTimeoutMs * overtakenPart
+    return Math.floor((bytes * targetMs) / Math.max(1, tookMs - this.#roundTripMs))
   }
 
   /** The bytes that would have taken their time. On a long link that is a round trip, or it would mostly be idle. */
@@ -218,9 +230,11 @@ export class FetchWindow {
 export class FetchWindows {
   readonly #time: Time
   readonly #windows = new Map<number, FetchWindow>()
+  readonly #requestTimeoutMs: number
   #limits: FetchLimits | undefined
 
-  constructor(time: Time) {
+  constructor(time: Time, requestTimeoutMs: number) {
+    this.#requestTimeoutMs = requestTimeoutMs
     this.#time = time
   }
 
@@ -238,7 +252,8 @@ export class FetchWindows {
     const first = this.#limits
     if (first === undefined) return undefined
     const window =
-      this.#windows.get(broker) ?? new FetchWindow(this.#time, () => this.#limits ?? first)
+      this.#windows.get(broker) ??
+      new FetchWindow(this.#time, () => this.#limits ?? first, this.#requestTimeoutMs)
     this.#windows.set(broker, window)
     return window
   }

@@ -11,6 +11,9 @@
 //
 //   sizing ── a slow commit ──▶ probing ── a quick commit ──▶ sizing, with a size that would have been quick
 //                                  └── two small, slow ones ──▶ sizing, with that latency and the former size
+//
+// The queue of a quota does not drain so soon. While the brokers throttle the client, a slow commit therefore says
+// nothing of the latency, and no size grows by a factor.
 import type { Thread } from '@actorlog/runtime/actors'
 import { TRANSACTION_TIMEOUT_MS, type Transacted } from './transactions.ts'
 
@@ -42,6 +45,8 @@ export interface EndedCommit {
   readonly outcome: Transacted<unknown>['outcome']
   /** It was one write, which is quicker than any transaction. */
   readonly isAppend?: boolean
+  /** As `Client.writesThrottledUntil`. */
+  readonly throttledUntil?: number
 }
 
 interface Probing {
@@ -113,7 +118,9 @@ export class TransactionSize {
   }
 
   /** `now` is by the monotonic clock. */
-  ended({ bytes, tookMs, outcome, isAppend = false }: EndedCommit, now: number): void {
+  ended(commit: EndedCommit, now: number): void {
+    const { bytes, tookMs, outcome, isAppend = false } = commit
+    const isThrottled = (commit.throttledUntil ?? Number.NEGATIVE_INFINITY) > now - WINDOW_MS
     this.age(now)
     const isCommitted = outcome === 'committed'
     const followsAppend = this.#wasAppend
@@ -131,8 +138,8 @@ export class TransactionSize {
       // One that has failed would have taken longer still.
       if (probing === undefined || !isCommitted)
         this.#shrink(bytes, allowedMs / waitedMs / (isCommitted ? 1 : 2))
-      else this.#probe(probing, tookMs)
-    } else if (isCommitted) this.#quick(bytes, allowedMs / waitedMs)
+      else if (!isThrottled) this.#probe(probing, tookMs)
+    } else if (isCommitted) this.#quick(bytes, allowedMs / waitedMs, isThrottled)
     this.age(now)
   }
 
@@ -148,12 +155,12 @@ export class TransactionSize {
   }
 
   /** `fit` times as many bytes would still have been quick. */
-  #quick(bytes: number, fit: number): void {
+  #quick(bytes: number, fit: number, isThrottled: boolean): void {
     this.#probing = undefined
     this.#floorBytes = Math.min(FIRST_BYTES, this.#floorBytes + BYTES_MIN)
     this.#recentBytes += bytes
     // The rest matters only to commits that are large and take long.
-    if (bytes < this.#floorBytes / 2 || this.usualMs < GROWING_MS) return
+    if (isThrottled || bytes < this.#floorBytes / 2 || this.usualMs < GROWING_MS) return
     this.#busyAt = this.#endedAt
     let busy = 0
     for (const other of this.#all.values()) if (other.#busyAt > this.#busyAt - WINDOW_MS) busy++

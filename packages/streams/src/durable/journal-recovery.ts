@@ -37,6 +37,7 @@ interface Recovered {
 
 /** A journal that an instance has taken over. */
 export interface OpenedJournal extends Recovered {
+  readonly client: Client
   readonly producer: Producer
   readonly events: string
   readonly snapshots: string
@@ -83,6 +84,7 @@ export async function recoverJournal(
     taken.recovered()
     return {
       ...recovered,
+      client,
       producer,
       events,
       snapshots,

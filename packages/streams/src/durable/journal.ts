@@ -308,7 +308,8 @@ export class LogJournal implements Journal {
         return last
       })
       const now = clock.now()
-      this.#size.ended({ bytes: batch.sizeBytes, tookMs: now - beganAt, ...written }, now)
+      const [tookMs, throttledUntil] = [now - beganAt, opened.client.writesThrottledUntil]
+      this.#size.ended({ bytes: batch.sizeBytes, tookMs, throttledUntil, ...written }, now)
       if (written.outcome !== 'committed') {
         this.#failure = { cause: written.error, isFenced: await isReplaced(opened, written.error) }
         throw this.#errorOf(this.#failure, written.outcome)

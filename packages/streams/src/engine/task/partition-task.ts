@@ -357,7 +357,8 @@ export class PartitionTask implements Task, Work {
       written = await this.#writer.write(commit)
       const now = clock.now()
       const ended = { bytes: commit.sizeBytes, tookMs: now - beganAt, outcome: written.outcome }
-      this.#size.ended({ ...ended, isAppend: this.#writer.wasAppended }, now)
+      const throttledUntil = this.client.writesThrottledUntil
+      this.#size.ended({ ...ended, isAppend: this.#writer.wasAppended, throttledUntil }, now)
       if (written.outcome === 'committed') {
         this.store.committed(commit.changes)
         this.#warnOf(this.#slowCommits.committed({ ...ended, leftBacklog }, this.#size, now))
