@@ -67,6 +67,8 @@ export async function writeBundle(folder, programs) {
       exports: 'named',
       strict: true,
       keepNames: true,
+      // Doc comments would be a tenth of the code. Editors take them from the type declarations.
+      comments: { legal: true, annotation: true, jsdoc: false },
       dynamicImportInCjs: false,
       chunkFileNames: '[name].js',
     },
