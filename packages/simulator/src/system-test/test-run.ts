@@ -254,7 +254,11 @@ export class TestRun implements RunState {
     const { clock } = this
     const { emitWarning } = process
     const isQuiet = this.#settings.faults.length > 0
+    const warn = (...all: unknown[]): void => {
+      if (!isQuiet) Reflect.apply(emitWarning, process, all)
+    }
     return {
+      warn: (message, code) => warn(message, { type: 'ActorlogWarning', code }),
       get nowUs() {
         return world.kernel.nowUs
       },
@@ -273,9 +277,6 @@ export class TestRun implements RunState {
         return { ...parts, doors: { ...parts.doors, clock: { ...own, now } } }
       },
       turns: (client, doors) => {
-        const warn = (...all: unknown[]): void => {
-          if (!isQuiet) Reflect.apply(emitWarning, process, all)
-        }
         this.#own ??= client
         const queue = this.#turns.of(clock.doorsOf(client, doors, client === this.#own), warn)
         return (work) => {

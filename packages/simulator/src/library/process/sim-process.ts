@@ -21,7 +21,10 @@ export type ProcessStage = Pick<
   | 'tell'
   | 'caught'
   | 'onClose'
->
+> & {
+  /** Gets the warnings of each process's client, to show them to the user. */
+  readonly warn?: ClientDoors['warn']
+}
 
 /** What a process reports to whoever started it. */
 export interface ProcessEvents {
@@ -67,7 +70,10 @@ export class SimProcess {
           cancel()
         }
       },
-      warn,
+      warn: (message, code) => {
+        warn(message)
+        stage.warn?.(message, code)
+      },
     }
     this.#turn = stage.turns(client, this.#doors, warn)
     onCrash((forMs) => {
