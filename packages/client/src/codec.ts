@@ -60,6 +60,7 @@ interface Codecs {
   /**
    * JSON, validated in both directions if a Standard Schema is given. A bigint is written with all its digits, and an
    * integer whose digits a number would change is read as a bigint, unless the schema or the option says otherwise.
+   * Null is written as the text `null`, which is no tombstone. To delete keys, use `codec.nullable(codec.json())`.
    */
   json<S extends StandardSchemaV1>(
     schema: S,

@@ -17,6 +17,7 @@ import { wireBytes } from '../wire-number.ts'
 import { CodecLookups, type DeferredRecord, deferredOf, encodeAfter } from './codec-lookups.ts'
 import { BatchDelivery, SendDelivery, Tally } from './deliveries.ts'
 import { expectArray, expectRecords, expectTopic, invalidAt } from './given-record.ts'
+import { NullValues } from './null-values.ts'
 import type { Delivery, OutgoingRecord } from './outgoing-batch.ts'
 import type {
   BatchMetadata,
@@ -67,6 +68,7 @@ export class KafkaProducer implements Producer {
   readonly #deliveryTimeoutMs: number
   readonly #createsTopics: boolean
   readonly #lookups: CodecLookups
+  readonly #nullValues: NullValues
   readonly #lanes = new Map<string, TopicLane>()
   /** The lane of the previous call, which is usually that of the next. */
   #lastLane: TopicLane | undefined
@@ -105,6 +107,7 @@ export class KafkaProducer implements Producer {
     this.#stickyBytes = senderOptions.batchBytes
     this.#deliveryTimeoutMs = senderOptions.deliveryTimeoutMs
     this.#lookups = new CodecLookups(cluster, this.#deliveryTimeoutMs)
+    this.#nullValues = NullValues.of(cluster)
     this.#sender = new Sender(cluster, {
       ...senderOptions,
       transactional,
@@ -232,7 +235,8 @@ export class KafkaProducer implements Producer {
 
   #callOf(delivery: Delivery, trace: TraceHeaders | undefined): SendCall {
     const { clock } = this.#cluster.doors
-    return { delivery, sentAt: clock.now(), timestamp: clock.timestamp(), trace }
+    const nullValues = this.#nullValues
+    return { delivery, sentAt: clock.now(), timestamp: clock.timestamp(), trace, nullValues }
   }
 
   /** For records that a later call of `sendWritten` sends. */
@@ -376,6 +380,9 @@ export class KafkaProducer implements Producer {
     if (this.#closed !== undefined) return
     this.#closed = new ActorlogError('CLOSED', 'the producer is closed')
     await this.#flush()
+    // A short program would end before its warning.
+    const { pending } = this.#nullValues
+    if (pending !== undefined) await pending
     this.abandon(this.#closed)
   }
 

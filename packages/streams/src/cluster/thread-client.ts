@@ -61,12 +61,16 @@ interface ErrorFields extends ErrorDetail {
   readonly message: string
 }
 
+type Warner = (cause: string, message: string) => void
+
 const CLOSE_TIMEOUT = '1s'
 const ID_LENGTH = 21
 
 const clients = new WeakMap<Thread, ThreadClient>()
 /** The warnings and changes that a client has made. */
 const done = new WeakMap<Client, Set<string>>()
+/** How each client's warnings reach the main thread. */
+const warners = new WeakMap<Client, Warner>()
 
 /** What the threads of a system need to connect. */
 export function accessOf(
@@ -107,12 +111,18 @@ export function connectMainThread(main: Thread, { options }: ClusterConnection):
     const error = fields && new ActorlogError(fields.code, fields.message, fields)
     events.emit(error !== undefined && 'error' in event ? { ...event, error } : event)
   })
+  const warned = new Set<string>()
+  const warner: Warner = (cause, message) => {
+    if (warned.size < warned.add(cause).size) warn(message)
+  }
+  main.serve('client.warning', (_, cause: string, message: string) => warner(cause, message))
   const { relaysMetrics } = accessIn(main)
   watchWorkerSdks(main, relaysMetrics, warn)
   if (relaysMetrics) serveMetrics(main, doorsOf(options))
   const { doors = {} } = options
   if (doors.sockets !== undefined) serveSockets(main, doors.sockets)
-  clients.set(main, new ThreadClient(main, { doors, onEvent: (event) => events.emit(event) }))
+  const onEvent = (event: ClientEvent): void => events.emit(event)
+  clients.set(main, new ThreadClient(main, { doors, onEvent }, warner))
 }
 
 /** The client of a thread; connects at the first call, and again after a failure to connect. */
@@ -175,6 +185,14 @@ export function warn(message: string): void {
   process.emitWarning(message, 'ActorWarning')
 }
 
+/** As `warn`, but once for each cause in the whole system, whichever of its threads finds that cause. */
+export function warnOnce(client: Client, cause: string, message: string): void {
+  if (!isFirst(client, cause)) return
+  const warner = warners.get(client)
+  if (warner === undefined) warn(message)
+  else warner(cause, message)
+}
+
 /** For what a client does only once. */
 export function isFirst(client: Client, action: string): boolean {
   const actions = done.get(client) ?? new Set<string>()
@@ -207,7 +225,9 @@ function workerClient(thread: Thread): ThreadClient {
     if (!('error' in event)) return thread.notify(MAIN, 'client.event', event)
     thread.notify(MAIN, 'client.event', { ...event, error: undefined }, event.error.toJSON())
   }
-  const client = new ThreadClient(thread, { doors, onEvent })
+  const client = new ThreadClient(thread, { doors, onEvent }, (cause, message) =>
+    thread.notify(MAIN, 'client.warning', cause, message),
+  )
   if (accessIn(thread).relaysMetrics) relayMetrics(thread, client.doors)
   thread.onClose(() => flushTelemetry(client.doors))
   return client
@@ -217,10 +237,12 @@ class ThreadClient {
   readonly doors: ClientDoors
   spanClient: SpanClient
   readonly #connect: () => Promise<Client>
+  readonly #warner: Warner
   readonly #closed = new AbortController()
   #client: Promise<Client> | undefined
 
-  constructor(thread: Thread, own: Pick<ClientOptions, 'doors' | 'onEvent'>) {
+  constructor(thread: Thread, own: Pick<ClientOptions, 'doors' | 'onEvent'>, warner: Warner) {
+    this.#warner = warner
     const { bootstrap, options } = accessIn(thread)
     const { signal } = this.#closed
     this.doors = doorsOf(own)
@@ -238,6 +260,7 @@ class ThreadClient {
     this.#client ??= this.#connect().then(
       (client) => {
         this.spanClient = client.spanClient
+        warners.set(client, this.#warner)
         return client
       },
       (error: unknown) => {

@@ -121,6 +121,8 @@ export class StepEffects {
     const key = isNamed ? (record.key ?? null) : encodeToText(topic.key, record.key ?? null)
     const value = isNamed ? record.value : encodeToText(topic.value, record.value ?? null)
     if (!isPart(key) || !isPart(value)) return false
+    if (!isNamed && value !== null && (record.value ?? null) === null)
+      this.destinations.noteNullValue(topic)
     const keySize = sizeOfPart(key)
     const valueSize = sizeOfPart(value)
     const { encoded } = this.#originOf(cause, cause.time, timestamp)
