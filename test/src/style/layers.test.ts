@@ -184,6 +184,7 @@ t.test('in streams, no import runs sideways or up', async (t) => {
     'handlers/',
     'entity/settings entity/store/ entity/calls/ processor/records/',
     'entity/mailbox/ entity/tools/ processor/settings',
+    'processor/keys/',
     'entity/time/ entity/handler/ processor/tables/ processor/store/',
     'entity/partition/ processor/time/',
     'entity/definition processor/functions/',

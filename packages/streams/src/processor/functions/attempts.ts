@@ -8,6 +8,7 @@ import {
   type TraceHeaders,
 } from '@actorlog/client'
 import { type HandlerOrigin, invalid, isThenable, traceHandler } from '@actorlog/runtime/actors'
+import { KeyCheck } from '../keys/key-check.ts'
 import {
   type DecodedRecord,
   eventTimeOf,
@@ -70,6 +71,7 @@ export class Attempts {
   readonly #keyed: KeyedSteps
   readonly #repartitioning: Repartitioning
   readonly #writer = new RepartitionWriter()
+  readonly #keyCheck: KeyCheck | undefined
   #context: StepContext
   /** Of the last attempt. */
   #operation: Operation | undefined
@@ -78,6 +80,7 @@ export class Attempts {
     this.#settings = keyed.settings
     this.#keyed = keyed
     this.#repartitioning = repartitioning
+    this.#keyCheck = KeyCheck.of(keyed.settings, keyed.host.task)
     this.#context = new StepContext(keyed.host)
   }
 
@@ -192,7 +195,10 @@ export class Attempts {
   }
 
   #handle(context: StepContext, step: RecordStep, record: DecodedRecord): unknown {
-    if (step.kind === 'record') return this.#keyed.handle(context, step, record)
+    if (step.kind === 'record') {
+      this.#keyCheck?.see(step.raw, step.key)
+      return this.#keyed.handle(context, step, record)
+    }
     return context.nextWith(
       this.#settings.steps.keyBy?.call(context, record),
       this.#repartition,
@@ -208,6 +214,7 @@ export class Attempts {
       return this.#invalid(context, step, error)
     }
     const { raw } = step
+    this.#keyCheck?.see(raw, key)
     const { partitions } = this.#repartitioning
     const partition = partitionOfKey(key, partitions)
     const streamTime = this.#repartitioning.streamTime(raw.topic)

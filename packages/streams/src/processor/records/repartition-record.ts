@@ -54,7 +54,7 @@ export function keyText(key: unknown): string {
   if (isText ? key.length > KEY_LENGTH_MAX : !Number.isFinite(key)) {
     const given = isText ? `a string of ${key.length} characters` : describe(key)
     throw new TypeError(
-      `the key of 'keyBy' is ${given}, not a finite number or a string of up to ${KEY_LENGTH_MAX} characters`,
+      `the key of 'keyBy' is ${given}, not a finite number or a string of up to ${KEY_LENGTH_MAX} characters${typeof key === 'bigint' ? ', so return String(key)' : ''}`,
     )
   }
   if (isText && PLAIN.test(key)) return `"${key}"`

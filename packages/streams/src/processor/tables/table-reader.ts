@@ -14,6 +14,7 @@ import { codeOf, invalid, messageOf } from '@actorlog/runtime/actors'
 import { warn } from '../../cluster/thread-client.ts'
 import { describeTopic, partitionsOf, type TopicIdentity } from '../../cluster/topics.ts'
 import { bytesOf, isAscii, latin1, utf8Of } from '../../state/byte-strings.ts'
+import { TableCheck } from '../keys/table-check.ts'
 import { eventTimeOf, prepareDecode } from '../records/decoding.ts'
 import type { TableSettings } from '../settings.ts'
 import { TableVersions } from './table-versions.ts'
@@ -63,6 +64,7 @@ export class TableReader {
   /** By partition: the next offset, and the time of the last record. */
   readonly #positions: bigint[] = []
   readonly #times: number[] = []
+  readonly #check: TableCheck
   readonly #warned = new Set<string>()
   #earliest = Number.POSITIVE_INFINITY
   #opened: Opened | undefined
@@ -71,6 +73,8 @@ export class TableReader {
   constructor(settings: TableSettings, host: TableHost, floor: number) {
     this.settings = settings
     this.#host = host
+    const has = (key: string, time: number): boolean => this.#versions.get(key, time) !== undefined
+    this.#check = new TableCheck(settings.topic, host, has)
     this.#versions = new TableVersions(floor)
   }
 
@@ -86,6 +90,7 @@ export class TableReader {
       const read = isAscii(value) ? textDecoderOf(topic.value) : undefined
       return read === undefined ? topic.value.decode(bytesOf(value)) : read(value)
     }
+    this.#check.missed(key, time)
     if (time < this.#earliest && Number.isFinite(this.#earliest))
       this.#warn(
         "has only records that are later than the one being processed, so the lookup finds nothing. For values that hold at all times, give the table 'timestamp: () => 0'.",
@@ -203,6 +208,7 @@ export class TableReader {
       this.#times[partition] = time
       this.#earliest = Math.min(this.#earliest, time)
       const value = bytesToDecode(settings.topic.value, raw.value, raw)
+      this.#check.read(key, value)
       this.#versions.put(latin1(key), {
         time,
         partition,
