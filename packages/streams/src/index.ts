@@ -40,7 +40,11 @@ export type {
   ToldEntity,
   WindowState,
 } from './processor/options.ts'
-export type { ProcessorReader } from './processor/reading/state-reader.ts'
+export type {
+  ProcessorReader,
+  ProcessorState,
+  ProcessorStatesOptions,
+} from './processor/reading/state-reader.ts'
 export type { TimeWindow } from './processor/records/windows.ts'
 export type { Table } from './processor/tables/table-reader.ts'
 export { System, type SystemOptions } from './system.ts'

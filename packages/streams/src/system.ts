@@ -91,9 +91,9 @@ export class System extends ActorSystem {
    * assigns to this system.
    * Resolves after the first assignment.
    */
-  run<Key, Result>(
-    definition: ProcessorDefinition<Key, Result>,
-  ): Promise<RunningProcessor & ProcessorReader<Key, Result>>
+  run<Key, Result, ListedKey = unknown>(
+    definition: ProcessorDefinition<Key, Result, ListedKey>,
+  ): Promise<RunningProcessor & ProcessorReader<Key, Result, ListedKey>>
   run(definition: RunnableDefinition): Promise<RunningProcessor>
   async run(definition: RunnableDefinition | ProcessorDefinition): Promise<RunningProcessor> {
     this.checkOpen()
@@ -126,7 +126,9 @@ export class System extends ActorSystem {
   }
 
   /** Reads the committed state of a processor, wherever it runs, and also if it does not. */
-  processor<Key, Result>(definition: ProcessorDefinition<Key, Result>): ProcessorReader<Key, Result>
+  processor<Key, Result, ListedKey = unknown>(
+    definition: ProcessorDefinition<Key, Result, ListedKey>,
+  ): ProcessorReader<Key, Result, ListedKey>
   processor(definition: ProcessorDefinition): ProcessorReader {
     if (definition?.processor === undefined)
       throw invalid('processor() of a system takes a definition, as processor() returns it.')
@@ -137,6 +139,10 @@ export class System extends ActorSystem {
       get: async (key, options) => {
         this.checkOpen()
         return reader.get(key, options)
+      },
+      states: (options) => {
+        this.checkOpen()
+        return reader.states(options)
       },
     }
   }

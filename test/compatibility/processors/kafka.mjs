@@ -1,9 +1,10 @@
 // A processor in two processes on Apache Kafka, killed in turn; then a durable actor that moves between processes.
-import { equal, rejects } from 'node:assert/strict'
+import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { Cluster } from 'actorlog'
 import { System } from 'actorlog/actors'
 import { drive, report } from '../../dist/driver/driver.js'
 import { Members } from '../../dist/driver/members.js'
+import { clickCounts } from '../../dist/processors/click-counts.js'
 import { ClickLoad } from '../../dist/processors/click-load.js'
 import { account, deposit } from './account.mjs'
 
@@ -30,6 +31,16 @@ report(`exact totals on Apache Kafka across ${kills} kills of two processes: ${f
 
 const system = await System.start({ workers: 1, cluster })
 system.watch(() => {})
+// The last record of each partition has closed all windows but its own.
+const open = []
+for await (const { key, state, partition } of system.processor(clickCounts).states())
+  open.push([partition, key, state])
+const last = [{ start: 1e12, end: 1e12 + 1000, state: { count: 1 } }]
+deepEqual(
+  open,
+  [0, 1, 2, 3].map((partition) => [partition, 'end', last]),
+)
+report('the states that are listed on Apache Kafka are those of the open windows')
 const ref = await system.spawn(account, 'ada')
 for (let i = 0; i < 25; i++) await ref.ask.deposit(1n)
 await system.killWorker(1)

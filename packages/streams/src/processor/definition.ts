@@ -14,15 +14,23 @@ import { PROGRAM_OPTIONS, programSettings } from '../engine/program/program-opti
 import { retryOf } from '../handlers/retry.ts'
 import { isPlainObject } from '../state/storable.ts'
 import { versioningOf } from '../state/versions.ts'
-import type { GivenOptions, Inputs, StateKey, StateResult, WindowOptions } from './options.ts'
+import type {
+  GivenOptions,
+  Inputs,
+  ReceivedKey,
+  StateKey,
+  StateResult,
+  WindowOptions,
+} from './options.ts'
 import { prepareTopics } from './partition/internal-topics.ts'
 import { ProcessorLogic } from './partition/processor-logic.ts'
 import type { RepartitionKey } from './records/repartition-record.ts'
 import type { Windowing } from './records/windows.ts'
 import type { ProcessorSettings, Steps, TableSettings } from './settings.ts'
 
-/** What `processor` returns and `system.run` takes. `Key` and `Result` are those of `get`. */
-export interface ProcessorDefinition<Key = unknown, Result = unknown> extends RunnableDefinition {
+/** What `processor` returns and `system.run` takes. The type parameters are those of its `ProcessorReader`. */
+export interface ProcessorDefinition<Key = unknown, Result = unknown, ListedKey = unknown>
+  extends RunnableDefinition {
   /** The topics and limits that the system runs the processor with. @internal */
   readonly processor: {
     /** The first of the inputs. */
@@ -39,6 +47,8 @@ export interface ProcessorDefinition<Key = unknown, Result = unknown> extends Ru
     readonly key: Key
     /** The type of what `get` returns. */
     readonly result: Result
+    /** The type of the keys that `states` gives. */
+    readonly listedKey?: ListedKey
   }
 }
 
@@ -110,7 +120,8 @@ export function processor<
   options: GivenOptions<Input, State, Key, Tables, Window, On>,
 ): ProcessorDefinition<
   StateKey<NoInfer<Input>, NoInfer<Key>>,
-  StateResult<NoInfer<State>, NoInfer<Window>>
+  StateResult<NoInfer<State>, NoInfer<Window>>,
+  ReceivedKey<NoInfer<Input>, NoInfer<Key>>
 > {
   if (typeof name !== 'string' || !NAME.test(name))
     throw invalid(

@@ -79,7 +79,7 @@ type Rekeyed<T, Key> = T extends unknown
 type Unless<Key, Without, With> = [Key] extends [never] ? Without : With
 type KeyedRecord<Input, Key> = Unless<Key, RecordOf<TopicsOf<Input>>, Rekeyed<TopicsOf<Input>, Key>>
 type InputAt<Input, At extends number> = Input extends readonly unknown[] ? Input[At] : Input
-type ReceivedKey<Input, Key> = Unless<Key, KeyOf<TopicsOf<Input>>, Key>
+export type ReceivedKey<Input, Key> = Unless<Key, KeyOf<TopicsOf<Input>>, Key>
 
 /** What `get` of a processor takes. */
 export type StateKey<Input, Key> = Unless<Key, SentKey<TopicsOf<Input>>, Key>

@@ -117,6 +117,10 @@ export async function check(): Promise<void> {
   ref.tell.deposit('2')
   const job = await system.run(counts)
   expectTypeOf((await job.get('home'))[0]?.state).toEqualTypeOf<{ n: number } | undefined>()
+  for await (const { key, state } of system.processor(byRegion).states()) {
+    expectTypeOf(key).toEqualTypeOf<number>()
+    expectTypeOf(state[0]?.state).toEqualTypeOf<{ n: number } | undefined>()
+  }
   // @ts-expect-error the new keys are numbers
   await system.processor(byRegion).get('north')
   // @ts-expect-error an actor is no processor

@@ -42,6 +42,8 @@ export {
   type ProcessorDefinition,
   type ProcessorOptions,
   type ProcessorReader,
+  type ProcessorState,
+  type ProcessorStatesOptions,
   processor,
   type RunningProcessor,
   System,

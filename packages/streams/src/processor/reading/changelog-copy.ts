@@ -98,7 +98,8 @@ export class ChangelogCopy {
   }
 }
 
-function checkWindows({ value }: Stored, windowing: Windowing | undefined): void {
+/** Throws if the stored progress has other windows than today's definition. */
+export function checkWindows({ value }: Stored, windowing: Windowing | undefined): void {
   const progress: Progress = JSON.parse(value)
   checkLayout(progress, layoutOf(windowing, progress.keyPartitions))
 }

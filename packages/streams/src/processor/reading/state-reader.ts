@@ -1,4 +1,4 @@
-// `get`: reads the committed state of a key from the changelog, so that no process has to run the processor or answer.
+// `get` and `states`: read committed states from the changelog, so that no process has to run the processor or answer.
 import { partitionOfKey } from '@actorlog/bytes'
 import type { Client } from '@actorlog/client'
 import { checkInteger, checkKeys, invalid, messageOf, type Thread } from '@actorlog/runtime/actors'
@@ -6,14 +6,38 @@ import { clientOf } from '../../cluster/thread-client.ts'
 import { findTopic, partitionsOf, type TopicIdentity } from '../../cluster/topics.ts'
 import type { Stored } from '../../engine/program/program.ts'
 import { bytesOf, latin1 } from '../../state/byte-strings.ts'
+import type { CurrentShape } from '../../state/versions.ts'
 import { keyText } from '../records/repartition-record.ts'
 import { parseSlot } from '../records/windows.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import { shapeOf, stateOf } from '../store/keyed-state.ts'
 import { ChangelogCopy } from './changelog-copy.ts'
+import { scanChangelog } from './changelog-scan.ts'
+import type { KeyStates } from './key-range.ts'
+import { ListedKeys } from './listed-keys.ts'
 
-/** Reads a processor's committed state. */
-export interface ProcessorReader<Key = unknown, Result = unknown> {
+/** Which keys `states` lists. */
+export interface ProcessorStatesOptions {
+  /** Only the keys that begin with this text. A number is compared by its digits. */
+  readonly prefix?: string | undefined
+  /** Only the keys of this partition. */
+  readonly partition?: number | undefined
+  /** Ends the loop with the signal's reason, also during a long read. */
+  readonly signal?: AbortSignal | undefined
+}
+
+/** A key that has a committed state. */
+export interface ProcessorState<Key = unknown, State = unknown> {
+  /** The key, as the processor's functions get it. */
+  readonly key: Key
+  /** What `get` gives for the key: its state, or with windows its open windows. */
+  readonly state: State
+  /** The partition of the processor that has the key. */
+  readonly partition: number
+}
+
+/** Reads a processor's committed state. `get` takes a `Key`, and `states` gives a `ListedKey`. */
+export interface ProcessorReader<Key = unknown, Result = unknown, ListedKey = unknown> {
   /**
    * The state of a key, or undefined; with windows, its open windows, oldest first. It includes every commit before the
    * call. Without `keyBy`, `partition` names the partition of the input that has the key's records.
@@ -25,6 +49,24 @@ export interface ProcessorReader<Key = unknown, Result = unknown> {
       readonly partition?: number
     },
   ): Promise<Result>
+  /**
+   * All keys that have a state, or those with a prefix, in bounded memory. They come partition by partition, and within
+   * a partition in the order of their bytes. Each state includes every commit before the loop began.
+   *
+   * @example
+   * ```ts
+   * const views = processor('views', {
+   *   input: topic('pages', { key: codec.string, value: codec.bytes }),
+   *   state: () => ({ count: 0 }),
+   *   process: (state) => state.count++,
+   * })
+   * for await (const { key, state } of system.processor(views).states({ prefix: '/shop' }))
+   *   console.log(key, state.count)
+   * ```
+   */
+  states(
+    options?: ProcessorStatesOptions,
+  ): AsyncIterableIterator<ProcessorState<ListedKey, Exclude<Result, undefined>>>
 }
 
 /** Of all partitions of one processor. */
@@ -44,13 +86,43 @@ export class StateReader implements ProcessorReader {
 
   async get(key: unknown, options: { readonly partition?: number } = {}): Promise<unknown> {
     const settings = this.#settings
-    const { windowing, steps, owner } = settings
+    const { steps, owner } = settings
     checkKeys(options, ['partition'], 'get()')
     if (steps.state === undefined) throw invalid(`There is no 'state' in ${owner} to get.`)
     const client = await clientOf(this.#thread)
     const found = await this.#find(client, await this.#encoded(key), options.partition)
+    return this.#resultOf([...found], shapeOf(settings))
+  }
+
+  async *states(options: ProcessorStatesOptions = {}): AsyncGenerator<ProcessorState> {
+    const settings = this.#settings
+    const { changelog: topic, windowing, steps, owner } = settings
+    checkKeys(options, ['prefix', 'partition', 'signal'], 'states()')
+    const { prefix = '', partition: only, signal } = options
+    if (typeof prefix !== 'string') throw invalid("'prefix' takes a string.")
+    if (steps.state === undefined) throw invalid(`There is no 'state' in ${owner} to list.`)
+    signal?.throwIfAborted()
+    const client = await clientOf(this.#thread)
+    const changelog = await findTopic(client, topic)
+    // It has never run.
+    if (changelog === undefined) return
+    if (only !== undefined) checkInteger(only, 'partition', 0, changelog.partitions - 1)
     const shape = shapeOf(settings)
-    const states = [...found].map(([id, stored]) => ({
+    const keys = new ListedKeys(settings, prefix)
+    for (const { partition } of partitionsOf(changelog)) {
+      if (only !== undefined && partition !== only) continue
+      const scan = { topic, partition, windowing, signal, mayMatch: keys.mayMatch }
+      for await (const found of scanChangelog(client, scan)) {
+        signal?.throwIfAborted()
+        const key = await keys.decode(found.key, signal)
+        if (keys.matches(key)) yield { key, state: this.#resultOf(found.slots, shape), partition }
+      }
+    }
+  }
+
+  #resultOf(slots: KeyStates['slots'], shape: CurrentShape): unknown {
+    const { windowing } = this.#settings
+    const states = slots.map(([id, stored]) => ({
       ...parseSlot(windowing, id).window,
       state: stateOf(stored, shape),
     }))
