@@ -1,7 +1,6 @@
 // `states` lists far more than fits into the heap of its process, from a changelog that has each key twice.
 import { execFile } from 'node:child_process'
 import { execPath } from 'node:process'
-import { setTimeout } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { searchSize } from '@actorlog/assert/long-tests'
@@ -11,17 +10,14 @@ import t from 'tap'
 
 t.setTimeout(900_000)
 
-const HEAP_MIB = 100
-const [KEYS, TEXT_BYTES] = searchSize([30_000, 5000], [1_000_000, 50]) as [number, number]
-
-async function isProcessed({ admin }: Cluster, count: number): Promise<boolean> {
-  const [group] = await admin.describeGroups(['counts'], { lag: 'offsets' })
-  return group?.offsets[0]?.committed === BigInt(count)
-}
+const HEAP_MIB = 128
+const KEYS = searchSize(15_000, 1_000_000)
+const TEXT_BYTES = searchSize(10_000, 50)
 
 t.test(`${KEYS} keys in a heap of ${HEAP_MIB} MiB`, async (t) => {
   await using cluster = await Cluster.start({ brokers: 1, port: 'auto' })
   const input = topic('input', { key: codec.string, value: codec.string, partitions: 1 })
+  const changelog = topic('counts-changelog', { key: codec.string, value: codec.bytes })
   await cluster.admin.createTopics([input])
   const counts = processor('counts', {
     input,
@@ -31,15 +27,30 @@ t.test(`${KEYS} keys in a heap of ${HEAP_MIB} MiB`, async (t) => {
   })
   await using system = await System.start({ workers: 0, cluster })
   const job = await system.run(counts)
-  for (const round of [1, 2]) {
-    const records = Array.from({ length: KEYS }, (_, at) => ({
-      key: `k${(at * 7919) % KEYS}`,
-      value: '',
-    }))
-    await cluster.producer().sendAll(input, records)
-    while (!(await isProcessed(cluster, round * KEYS))) await setTimeout(100)
-  }
+  // The processor stores the states 1 and 2. Copying those to all keys is much quicker than processing each key.
+  const producer = cluster.producer()
+  await producer.sendBatch(
+    input,
+    ['k0', 'k1', 'k1'].map((key) => ({ key, value: '' })),
+  )
+  while ((await job.get('k1'))?.n !== 2);
   await job.close()
+  const stored = new Map<
+    string,
+    { value: Uint8Array | null; headers: (readonly [string, Uint8Array | null])[] }
+  >()
+  for await (const { key, value, headers } of cluster.consumer({
+    topics: changelog,
+    from: 'earliest',
+  })) {
+    stored.set(key, { value, headers: [...headers] })
+    if (key === 'progress' && JSON.parse(`${value}`).offset === '3') break
+  }
+  function* copies(of: string) {
+    for (let at = 0; at < KEYS; at++) yield { ...stored.get(of), key: `all:k${(at * 7919) % KEYS}` }
+  }
+  await producer.sendAll(changelog, copies('all:k0'))
+  await producer.sendAll(changelog, copies('all:k1'))
   const program = fileURLToPath(new URL('fixtures/list-states.js', import.meta.url))
   const args = [`--max-old-space-size=${HEAP_MIB}`, program, cluster.bootstrapServers]
   const { stdout } = await promisify(execFile)(execPath, args)

@@ -149,5 +149,8 @@ for (const [name, writer, reader, value, isReported] of [
     })
     const warnings = await warningsOf(ADVICE, run)
     t.strictSame(found, [value, value])
-    t.match(warnings, isReported ? [/^The table 'users' of the processor 'known'.*`(ada|bob)`/] : [])
+    t.match(
+      warnings,
+      isReported ? [/^The table 'users' of the processor 'known'.*`(ada|bob)`/] : [],
+    )
   })

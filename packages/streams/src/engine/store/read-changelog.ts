@@ -49,17 +49,21 @@ export interface Progress extends InputProgress, Readonly<Record<string, unknown
 const TAIL_OFFSETS = 8n
 const EMPTY = new Uint8Array()
 
-/** Passes the committed records from the offset `from` on; resolves with the offset to continue from. */
+/**
+ * Passes the committed records from the offset `from` on; resolves with the offset to continue from. `isWanted` is asked
+ * for the key of each record, and spares decoding the others.
+ */
 export async function readChangelog(
   client: Client,
   place: TopicPartition,
   from: bigint,
   each: (key: string, stored: Stored | null) => void,
   signal?: AbortSignal,
+  isWanted?: (key: string) => boolean,
 ): Promise<bigint> {
   // Not the last stable offset: a commit is acknowledged before its marker is written.
   const end = await endOf(client, place, { confirmLeaders: true })
-  const decode = changelogDecoder()
+  const decode = changelogDecoder(isWanted)
   await readUpTo(client, { ...place, from, end, signal, each: (record) => decode(record, each) })
   return end > from ? end : from
 }
@@ -106,10 +110,9 @@ export function progressByInput(
 }
 
 /** Makes entries of records. Neighbours with the same headers share them. */
-export function changelogDecoder(): (
-  record: RawRecord,
-  each: (key: string, stored: Stored | null) => void,
-) => void {
+export function changelogDecoder(
+  isWanted?: (key: string) => boolean,
+): (record: RawRecord, each: (key: string, stored: Stored | null) => void) => void {
   let shared: Record<string, string> = {}
   let last: [name: string, byteString: string][] = []
   const headersOf = (headers: RecordHeaders): Stored['headers'] => {
@@ -127,7 +130,9 @@ export function changelogDecoder(): (
   }
   return ({ key, value, headers }, each) => {
     if (key === null) return
-    each(latin1(key), value && { value: latin1(value), headers: headersOf(headers) })
+    const text = latin1(key)
+    if (isWanted?.(text) === false) return
+    each(text, value && { value: latin1(value), headers: headersOf(headers) })
   }
 }
 

@@ -62,7 +62,10 @@ export class TableCheck {
     const encoded = [text, ...numbers.filter((it) => String(it) === text)].map((each) =>
       attempt(() => encodeToText(this.#topic.key, each)),
     )
-    return [...texts, ...encoded.flatMap((part) => (part instanceof Uint8Array ? latin1(part) : []))]
+    return [
+      ...texts,
+      ...encoded.flatMap((part) => (part instanceof Uint8Array ? latin1(part) : [])),
+    ]
   }
 
   #warn(cause: string, text: string): void {

@@ -28,7 +28,7 @@ export async function* scanChangelog(
   for (let from: string | undefined = ''; from !== undefined; ) {
     const range: KeyRange = new KeyRange(from, RANGE_BYTES_MAX)
     await fill(client, options, range)
-    yield* range.keys()
+    yield* range.takeKeys()
     from = range.next
   }
 }
@@ -40,21 +40,24 @@ async function fill(client: Client, options: ScanOptions, range: KeyRange): Prom
   const place = { topic, partition }
   let progress: Stored | null = null
   let isAtCommit = true
-  const take = (id: string, stored: Stored | null): void => {
+  const isWanted = (id: string): boolean => {
     isAtCommit = id === PROGRESS
-    if (isAtCommit) progress = stored
-    else if (!id.startsWith(OWN) && range.covers(id) && mayMatch(parseSlot(undefined, id).key))
-      range.apply(id, stored)
+    if (isAtCommit) return true
+    return range.covers(id) && !id.startsWith(OWN) && mayMatch(parseSlot(undefined, id).key)
+  }
+  const take = (id: string, stored: Stored | null): void => {
+    if (id === PROGRESS) progress = stored
+    else range.apply(id, stored)
   }
   let offset = 0n
   // During a read, compaction may remove a state whose successor lies behind the end of that read.
   for (let reads = 0; reads <= CATCH_UPS_MAX; reads++) {
     const beganAt = clock.now()
-    offset = await readChangelog(client, place, offset, take, signal)
+    offset = await readChangelog(client, place, offset, take, signal, isWanted)
     if (clock.now() - beganAt < SHORT_READ_MS) break
   }
   // The end may have been in the middle of a transaction. As its first records were read, it is committed by now.
-  const takeRest: typeof take = (id, stored) => (isAtCommit ? undefined : take(id, stored))
-  if (!isAtCommit) await readChangelog(client, place, offset, takeRest, signal)
+  const isOfCommit = (id: string): boolean => !isAtCommit && isWanted(id)
+  if (!isAtCommit) await readChangelog(client, place, offset, take, signal, isOfCommit)
   if (progress !== null) checkWindows(progress, windowing)
 }

@@ -33,7 +33,7 @@ for (const order of ['random', 'ascending', 'descending'])
         if (range.covers(id)) range.apply(id, stored)
         mostBytes = Math.max(mostBytes, range.sizeBytes)
       }
-      for (const { key, slots } of range.keys())
+      for (const { key, slots } of range.takeKeys())
         listed.push({ key, slots: Object.fromEntries(slots) })
       from = range.next
     }
@@ -47,7 +47,7 @@ t.test('the windows of one key stay together, however many they are', async (t) 
     for (const id of [`${start}:b`, `${start}:a`])
       if (range.covers(id)) range.apply(id, { value: '' })
   t.same(
-    [...range.keys()].map(({ key, slots }) => [key, slots.length]),
+    [...range.takeKeys()].map(({ key, slots }) => [key, slots.length]),
     [['a', 1000]],
   )
   t.equal(range.next, ':b')

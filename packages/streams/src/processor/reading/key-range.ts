@@ -43,15 +43,16 @@ export class KeyRange {
     if (this.sizeBytes > this.#fullAtBytes) this.#giveUpLastKeys()
   }
 
-  /** In the order of their bytes. */
-  *keys(): Generator<KeyStates> {
+  /** In the order of their bytes. It empties the range, which may still be referred to while the next one fills. */
+  *takeKeys(): Generator<KeyStates> {
     let slots: [string, Stored][] = []
-    const ids = this.#sortedIds()
-    for (const [at, id] of ids.entries()) {
+    const ids = this.#sortedIds().reverse()
+    for (let id = ids.pop(); id !== undefined; id = ids.pop()) {
       const stored = this.#byId.get(id)
+      this.#byId.delete(id)
       if (stored !== undefined) slots.push([id, stored])
       const position = positionOf(id)
-      const following = ids[at + 1]
+      const following = ids.at(-1)
       if (following !== undefined && positionOf(following) === position) continue
       yield { key: position === '' ? null : position.slice(1), slots }
       slots = []
@@ -78,9 +79,7 @@ export class KeyRange {
   }
 
   #sortedIds(): string[] {
-    const entries = Array.from(this.#byId.keys(), (id) => ({ id, position: positionOf(id) }))
-    entries.sort((a, b) => (a.position < b.position ? -1 : Number(a.position > b.position)))
-    return entries.map(({ id }) => id)
+    return [...this.#byId.keys()].sort(byPosition)
   }
 }
 
@@ -88,6 +87,17 @@ export class KeyRange {
 function positionOf(id: string): string {
   const colon = id.indexOf(':')
   return colon < 0 ? '' : id.slice(colon)
+}
+
+/** Compares in place, since a copy of each position would take much of the limit again. */
+function byPosition(a: string, b: string): number {
+  let [atA, atB] = [a.indexOf(':'), b.indexOf(':')]
+  if (atA < 0 || atB < 0) return Math.min(atA, 0) - Math.min(atB, 0)
+  for (; atA < a.length && atB < b.length; atA++, atB++) {
+    const difference = a.charCodeAt(atA) - b.charCodeAt(atB)
+    if (difference !== 0) return difference
+  }
+  return a.length - atA - (b.length - atB)
 }
 
 function sizeOf(id: string, stored: Stored | null | undefined): number {
