@@ -50,8 +50,8 @@ const TAIL_OFFSETS = 8n
 const EMPTY = new Uint8Array()
 
 /**
- * Passes the committed records from the offset `from` on; resolves with the offset to continue from. `isWanted` is asked
- * for the key of each record, and spares decoding the others.
+ * Passes the committed records from the offset `from` on; resolves with the offset to continue from. `isWanted` is
+ * asked for the key of each record, and spares decoding the others.
  */
 export async function readChangelog(
   client: Client,
