@@ -2,6 +2,7 @@
 
 import type { Client } from '../client.ts'
 import { ActorlogError } from '../errors.ts'
+import type { Topic } from '../topic.ts'
 import { placeOf } from './assigned.ts'
 import type { ConsumedBatch, ConsumedRecord, Consumer, TopicPartition } from './consumer.ts'
 import { recordListsOf } from './record-reader.ts'
@@ -27,6 +28,8 @@ export interface ReadOptions extends ReadRange {
   /** Default 'read_committed', which waits for other writers' open transactions before `end`. */
   readonly isolation?: 'read_committed' | 'read_uncommitted'
   readonly signal?: AbortSignal | undefined
+  /** The topic with codecs of its own, as from `withRecordReader`. By default its codecs are raw. */
+  readonly typed?: Topic<Bytes, Bytes> | undefined
   readonly each: (record: ConsumedRecord<Bytes, Bytes>) => void
 }
 
@@ -94,7 +97,7 @@ export async function readUpTo(client: Client, options: ReadOptions): Promise<vo
   const from = skip?.(options.from) ?? options.from
   if (end <= from) return
   const consumer = client.consumer({
-    topics: topic,
+    topics: options.typed ?? topic,
     partitions: [partition],
     from: from === 0n ? 'earliest' : from,
     isolation,

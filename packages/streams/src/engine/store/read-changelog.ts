@@ -2,9 +2,15 @@
 //
 //   key `progress`   a Progress as JSON; the last record of each commit
 //   any other key    an entry of the store; null once it is deleted
-import { type Client, type RecordHeaders, readUpTo, type TopicPartition } from '@actorlog/client'
+import {
+  type Client,
+  type RecordHeaders,
+  readUpTo,
+  type TopicPartition,
+  withRecordReader,
+} from '@actorlog/client'
 import { invalid } from '@actorlog/runtime/actors'
-import type { RawRecord } from '../../cluster/plain-bytes.ts'
+import { plainTopic, type RawRecord } from '../../cluster/plain-bytes.ts'
 import type { TopicIdentity } from '../../cluster/topics.ts'
 import { latin1 } from '../../state/byte-strings.ts'
 import type { Program, Stored } from '../program/program.ts'
@@ -64,7 +70,9 @@ export async function readChangelog(
   // Not the last stable offset: a commit is acknowledged before its marker is written.
   const end = await endOf(client, place, { confirmLeaders: true })
   const decode = changelogDecoder(isWanted)
-  await readUpTo(client, { ...place, from, end, signal, each: (record) => decode(record, each) })
+  // Most records are then dropped at once, and are cheapest if they are made a few at a time.
+  const typed = isWanted && withRecordReader(plainTopic(place.topic))
+  await readUpTo(client, { ...place, from, end, signal, typed, each: (it) => decode(it, each) })
   return end > from ? end : from
 }
 
