@@ -3,7 +3,7 @@
 // Up to release 0.4.0 it was always the timestamp. The stream time of a processor never goes back, so the earlier
 // times would be late there. A processor that such a release has begun therefore neither takes nor marks them.
 import type { Client } from '@actorlog/client'
-import { isFirst, warn } from '../../cluster/thread-client.ts'
+import { warnOnce } from '../../cluster/thread-client.ts'
 import { decodeFrontier, type Origin } from './origin.ts'
 
 /** Which times of an origin count: `any` with `timestamp: 'carried'`, `none` in a processor of an earlier release. */
@@ -48,5 +48,5 @@ export function isTimeIgnored(origin: Origin | undefined, rule: CarriedRule): or
 
 export function warnOfIgnoredTime({ client, subject }: TimeReader, { processor }: Origin): void {
   const text = `The records of the processor '${processor}' have an event time that is not their timestamp, but ${subject} goes by the timestamp, since a release before 0.5.0 has begun this chain. To change over, give it "timestamp: 'carried'", and give the later processor a new name, so that it starts again and no record is late. To keep the timestamps without this warning, give it 'timestamp: (record) => record.timestamp'.`
-  if (isFirst(client, text)) warn(text)
+  warnOnce(client, text, text)
 }

@@ -12,9 +12,10 @@ import {
 } from '@actorlog/client'
 import { codeOf, invalid, messageOf } from '@actorlog/runtime/actors'
 import { describeSettings } from '../../cluster/own-topics.ts'
-import { isFirst, warn } from '../../cluster/thread-client.ts'
+import { warnOnce } from '../../cluster/thread-client.ts'
 import { describeTopic, partitionsOf, type TopicIdentity } from '../../cluster/topics.ts'
 import { bytesOf, isAscii, latin1, utf8Of } from '../../state/byte-strings.ts'
+import { TableCheck } from '../keys/table-check.ts'
 import {
   type CarriedRule,
   carriedRuleOf,
@@ -87,6 +88,7 @@ export class TableReader {
   /** By partition: the next offset, and the time of the last record. */
   readonly #positions: bigint[] = []
   readonly #times: number[] = []
+  readonly #check: TableCheck
   readonly #warned = new Set<string>()
   #earliest = Number.POSITIVE_INFINITY
   #hasCheckedRule = false
@@ -102,6 +104,8 @@ export class TableReader {
     this.fillers = new Map(settings.fillers.map((it) => [it.name, it]))
     this.#versions = new TableVersions(this.#keptFrom(floor), settings.historyMs !== undefined)
     this.#rule = carriedRuleOf(settings.takesAnyCarriedTime, host.takesCarriedTime)
+    const has = (key: string, time: number): boolean => this.#versions.get(key, time) !== undefined
+    this.#check = new TableCheck(settings.topic, host, has)
   }
 
   /** Whether the history reaches back to `time`, for a record whose source has come to `streamTime`. */
@@ -126,6 +130,7 @@ export class TableReader {
       const read = isAscii(value) ? textDecoderOf(topic.value) : undefined
       return read === undefined ? topic.value.decode(bytesOf(value)) : read(value)
     }
+    this.#check.missed(key, streamTime)
     if (streamTime < this.#earliest && Number.isFinite(this.#earliest))
       this.#warn(
         "has only records that are later than the one being processed, so the lookup finds nothing. For values that hold at all times, give the table 'timestamp: () => 0'.",
@@ -273,6 +278,7 @@ export class TableReader {
       this.#earliest = Math.min(this.#earliest, time)
       if (origin !== undefined) this.#seeFiller(origin, time, raw.timestamp)
       const value = bytesToDecode(settings.topic.value, raw.value, raw)
+      this.#check.read(key, value)
       const stored = latin1(key)
       if (value !== null && this.#versions.mayUndoDeletion(stored, time))
         this.#warn(
@@ -333,6 +339,6 @@ export class TableReader {
     if (this.#warned.has(text)) return
     this.#warned.add(text)
     const message = `The table '${this.settings.topic.name}' of ${this.#host.owner} ${text}`
-    if (isFirst(this.#host.client, message)) warn(`${message}${detail ? `: ${detail}` : ''}`)
+    warnOnce(this.#host.client, message, `${message}${detail ? `: ${detail}` : ''}`)
   }
 }

@@ -1,7 +1,7 @@
 // Where the event times of a task come from: the function `timestamp`, an earlier processor, or the records' timestamps.
 import type { Client, FetchedRecord } from '@actorlog/client'
 import { messageOf } from '@actorlog/runtime/actors'
-import { isFirst, warn } from '../../cluster/thread-client.ts'
+import { warnOnce } from '../../cluster/thread-client.ts'
 import {
   type CarriedRule,
   carriedRuleOf,
@@ -58,8 +58,10 @@ export class EventTimes {
       return eventTimeOf(this.#carriedBy(raw) ?? record.timestamp)
     } catch (error) {
       if (usesTime) throw error
-      if (steps.timestamp !== undefined && isFirst(this.#client, `${owner} has no event time`))
-        warn(
+      if (steps.timestamp !== undefined)
+        warnOnce(
+          this.#client,
+          `${owner} has no event time`,
           `'timestamp' of ${owner} has failed for ${placeOfRecord(raw)}: ${messageOf(error)}. Later processors take the timestamp of such a record's outputs as their event time.`,
         )
       return NEVER
