@@ -26,13 +26,13 @@ public class Chains {
 
   final JsonNode stage;
   final String name;
-  /** The ids to which a documented difference applies. chains.mjs has checked each. */
-  final Set<String> excepted = new HashSet<>();
+  /** The ids that the processor has called late. chains.mjs checks that each is late in its own partition. */
+  final Set<String> late = new HashSet<>();
 
   Chains(JsonNode stage) {
     this.stage = stage;
     name = stage.get("name").asText();
-    stage.path("excepted").forEach(id -> excepted.add(id.asText()));
+    stage.path("late").forEach(id -> late.add(id.asText()));
   }
 
   static int hash(String text, int bound) {
@@ -102,7 +102,7 @@ public class Chains {
     boolean isDirect = stage.path("lateness").asText().equals("same"), isSession = stage.get("window").has("gap");
     var all = stage.get("inputs").size() == 1 ? input(0) : input(0).merge(input(1));
     var records = isDirect ? read(stage.get("inputs").get(0))
-        : repartition(all.filterNot((key, id) -> excepted.contains(id)), "in");
+        : repartition(all.filterNot((key, id) -> late.contains(id)), "in");
     Duration grace = isDirect ? window("grace") : GRACE;
     var grouped = records.processValues(WithTime::new).groupByKey(Grouped.with(Serdes.String(), Serdes.String()));
     Aggregator<String, String, String> collect = (key, id, ids) -> ids + " " + id;
@@ -149,6 +149,18 @@ public class Chains {
     };
   }
 
+  /** A record that is older than the history finds its row only if that still holds where the history begins. */
+  class WithinHistory extends ContextualFixedKeyProcessor<String, String, String> {
+    public void process(FixedKeyRecord<String, String> it) {
+      var words = it.value().split(" ");
+      var horizon = stage.path("horizons").path(words[1]);
+      VersionedKeyValueStore<String, String> rows = context().getStateStore(name);
+      var row = horizon.isNumber() ? rows.get(it.key(), horizon.asLong()) : null;
+      boolean isGone = horizon.isNumber() && (row == null || row.timestamp() > it.timestamp());
+      context().forward(isGone ? it.withValue(words[0] + " " + words[1] + " none") : it);
+    }
+  }
+
   KStream<String, String> lookup() {
     read(stage.get("table")).filterNot((key, id) -> PAD.equals(id)).to(name + "-streams-table");
     var versions = Stores.persistentVersionedKeyValueStore(name, GRACE.multipliedBy(2));
@@ -158,9 +170,10 @@ public class Chains {
         .leftJoin(table, (record, row) -> record + " " + (row == null ? "none" : row),
             Joined.with(Serdes.String(), Serdes.String(), Serdes.String()).withGracePeriod(GRACE))
         .filterNot((key, joined) -> joined.startsWith(PAD))
+        .processValues(WithinHistory::new, name)
         .map((key, joined) -> {
           var words = joined.split(" ");
-          return KeyValue.pair(words[0], "(" + words[1] + "=" + (excepted.contains(words[1]) ? "none" : words[2]) + ")");
+          return KeyValue.pair(words[0], "(" + words[1] + "=" + words[2] + ")");
         });
   }
 

@@ -27,30 +27,35 @@ function surplus(list, other) {
   return list.filter((line) => counts.set(line, (counts.get(line) ?? 0) - 1).get(line) < 0)
 }
 
-/** The ids of the records of a stage's source for which `test` holds, given the stream time of their partition. */
-function idsWhere(stage, test) {
+/** The records of the source that a stage reads, each with the stream time of its partition. */
+function withStreamTimes(stage) {
   let source = stage
   while (source.kind !== undefined) source = source.inputs[0]
   const times = []
-  const found = source.records.filter(({ partition, time }) => {
+  return source.records.map(({ id, partition, time }) => {
     times[partition] = Math.max(times[partition] ?? time, time)
-    return test(time, times[partition])
+    return { id, time, streamTime: times[partition] }
   })
-  return found.map(({ id }) => id)
 }
 
-/** Finds the records to which a row of "Beside Kafka Streams" applies. No other record may be late. */
+/** For Chains.java: the records to which a row of "Beside Kafka Streams" applies. */
+function noteDifferences(stage, late) {
+  if (stage.lateness === 'slowest source') stage.late = late
+  if (stage.lateness !== 'history') return
+  const old = withStreamTimes(stage).filter((it) => it.time < it.streamTime - stage.history)
+  stage.horizons = Object.fromEntries(
+    old.map((it) => [it.id, base + it.streamTime - stage.history]),
+  )
+}
+
+/** Unless Kafka Streams decides by itself, a record may be late only if it was made late in its own partition. */
 function checkLate(stage, late, findings) {
-  const { lateness, window, history } = stage
+  const { lateness, window } = stage
   if (lateness === 'same') return
-  let allowed = []
-  if (lateness === 'history')
-    stage.excepted = idsWhere(stage, (time, streamTime) => time < streamTime - history)
-  if (lateness === 'slowest source') {
-    const endOf = (time) => (Math.floor(time / window.size) + 1) * window.size
-    allowed = idsWhere(stage, (time, streamTime) => endOf(time) + window.grace <= streamTime)
-    stage.excepted = late
-  }
+  const isLate = ({ time, streamTime }) =>
+    (Math.floor(time / window.size) + 1) * window.size + window.grace <= streamTime
+  const records = lateness === 'slowest source' ? withStreamTimes(stage) : []
+  const allowed = records.filter(isLate).map(({ id }) => id)
   // Each map has added a mark to the id.
   const wrong = late.filter((id) => !allowed.includes(id.replaceAll("'", '')))
   if (wrong.length > 0)
@@ -96,7 +101,7 @@ function report(chain, ours, theirs) {
   const figures = [
     `${stages.map((it) => lines(ours.of(it.name)).length).join('+')} equal results`,
     `${sum((it) => compared(ours.of(`${it.name}-late`)).length)} late`,
-    `${sum((it) => (it.lateness === 'history' ? it.excepted.length : 0))} older than history`,
+    `${sum((it) => Object.keys(it.horizons ?? {}).length)} older than history`,
     `${restarts} restarts`,
   ]
   console.log(`ok ${title}: ${figures.join(', ')}: ${describe(chain)}`)
@@ -136,7 +141,7 @@ async function judge(seeds) {
   const ran = [...jobs.keys()]
   const lateOf = ({ name }) => compared(results.of(`${name}-late`)).map(({ value }) => value)
   await results.catchUp()
-  for (const stage of ran.flatMap(({ stages }) => stages)) checkLate(stage, lateOf(stage), [])
+  for (const stage of ran.flatMap(({ stages }) => stages)) noteDifferences(stage, lateOf(stage))
   const stages = ran.flatMap((chain) => chain.stages)
   const theirs =
     ran.length > 0 ? await runStreams(cluster, stages, { base, folder, java }) : new Map()
