@@ -227,10 +227,10 @@ export class StepEffects {
     this.#dropped = []
   }
 
-  /** Before each commit, after `settle`. `open` is the time of the first open window. */
-  flush(time: number, open: number): void {
+  /** Before each commit, after `settle`. The times are those of `Frontier`. */
+  flush(time: number, closed: number): void {
     this.#reports.clear()
-    this.#frontiers = { time, closing: Math.min(time, open) }
+    this.#frontiers = { time, closing: closed }
     this.#last = undefined
   }
 

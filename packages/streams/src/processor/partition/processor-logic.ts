@@ -105,9 +105,10 @@ export class ProcessorLogic implements Logic {
     const fillers = tables.map((table) => new TableFillers(settings, task, table, isNew))
     const readAhead = new ReadAhead(task, fillers)
     this.#readAhead = readAhead
-    this.#idleCheck = new IdleCheck(settings, { task, sources, watermark, readAhead })
     const effects = new StepEffects(settings, task, eventTimes, progress)
     this.#effects = effects
+    const needsTime = (): boolean => this.#needsTime
+    this.#idleCheck = new IdleCheck(settings, { task, sources, watermark, readAhead, needsTime })
     if (settings.handlers.size > 0 || settings.expireMs !== undefined || progress.clock) {
       this.#timers = new KeyTimers(settings, state, store, progress.isExpiring === true)
       this.#clock = new RecordClock(settings, { task, sources, watermark }, progress.clock)
@@ -178,7 +179,7 @@ export class ProcessorLogic implements Logic {
     const time = Math.min(hasKeys ? watermark.time : ownTime, blockedTime)
     for (const table of this.#tables) table.prune(this.#floorOf(table.settings, time))
     this.#publish(time, blockedTime)
-    if (this.#settings.usesTime || this.#effects.hasSent) this.#eventTimes.reportIgnored()
+    if (this.#needsTime) this.#eventTimes.reportIgnored()
     return {
       ...this.#layout,
       streamTime: watermark.time,
@@ -234,6 +235,11 @@ export class ProcessorLogic implements Logic {
     return this.#loop.run(RUN_STEPS)
   }
 
+  /** Whether event time matters to the processor, or to the readers of its outputs. */
+  get #needsTime(): boolean {
+    return this.#settings.usesTime || this.#effects.hasSent
+  }
+
   get #unmatchedTo(): string[] | undefined {
     const topics = this.#effects.unmatchedTo
     return topics && [...topics]
@@ -256,12 +262,16 @@ export class ProcessorLogic implements Logic {
   /** For the processors that read our outputs. */
   #publish(time: number, blocked: number): void {
     const open = this.#state.windows?.firstTime ?? LATER
-    this.#effects.flush(time, open)
+    const { windowing } = this.#settings
+    const opening = windowing ? timeOf(windowing, time - windowing.graceMs + 1) : time
+    const closed = Math.min(open, opening)
+    this.#effects.flush(time, closed)
     const isKeyedWaiting = this.#keyed !== undefined && this.#watermark.isWaiting
     const known = this.#sources.flatMap(({ upstream }) => upstream)
     this.offsetMetadata = encodeFrontier({
       time,
       open,
+      closed,
       isWaiting: blocked < LATER || isKeyedWaiting || this.#sources.some((it) => it.isWaiting),
       inputs: this.#task.inputs.map(({ topic }) => topic.name),
       upstream: [...new Set([...known.flatMap((it) => it.before), ...known.map((it) => it.name)])],
@@ -301,7 +311,7 @@ export class ProcessorLogic implements Logic {
 
   /** Returns whether a time has moved. */
   #followUpstream(): boolean {
-    if (!this.#settings.usesTime && !this.#effects.hasSent) return false
+    if (!this.#needsTime) return false
     for (const source of this.#sources) {
       if (!source.follow()) continue
       if (this.#keyed === undefined) this.#watermark.advance(source.name, source.time)

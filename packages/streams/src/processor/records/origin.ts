@@ -33,6 +33,8 @@ export interface Frontier {
   readonly time: number
   /** The time of the first window that is open; infinite without one. */
   readonly open: number
+  /** No later result of a window has an earlier time, not even of one that a record opens within its grace. */
+  readonly closed: number
   /** More may follow though its inputs get no record: a key is retried, or a processor before it is behind. */
   readonly isWaiting: boolean
   readonly inputs: readonly string[]
@@ -99,11 +101,16 @@ export function decodeFrontier(metadata: string | undefined): Frontier | undefin
     return undefined
   }
   const { time, open, isWaiting, inputs, upstream, fillers } = fields ?? {}
-  const { carriesTime, blocked, closing, unmatchedTo } = fields ?? {}
+  const { carriesTime, blocked, closed, closing, unmatchedTo } = fields ?? {}
   if (typeof isWaiting !== 'boolean') return undefined
-  return {
+  const times = {
     time: typeof time === 'number' ? time : NEVER,
     open: typeof open === 'number' ? open : LATER,
+  }
+  return {
+    ...times,
+    // Releases before 0.5.0 do not write it.
+    closed: typeof closed === 'number' ? closed : Math.min(times.time, times.open),
     isWaiting,
     inputs: namesIn(inputs),
     upstream: namesIn(upstream),

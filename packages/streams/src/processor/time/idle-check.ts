@@ -3,6 +3,7 @@ import type { Task } from '../../engine/program/program.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import type { ReadAhead } from './read-ahead.ts'
 import { listSourceEnds, type Source } from './source.ts'
+import { UpstreamWait } from './upstream-wait.ts'
 import type { Watermark } from './watermark.ts'
 
 /** What a check works on. */
@@ -11,19 +12,29 @@ export interface IdleParts {
   readonly sources: readonly Source[]
   readonly watermark: Watermark
   readonly readAhead: ReadAhead
+  /** Whether event time matters to the processor, or to the readers of its outputs. */
+  needsTime(): boolean
+}
+
+interface Listed {
+  readonly ends: ReadonlyMap<string, bigint>
+  /** Whether they were listed after the earlier processors had caught up with the previous pass. */
+  readonly mayPass: boolean
 }
 
 /** Asks the brokers beside the steps, and changes the times between two of them. */
 export class IdleCheck {
   readonly #settings: ProcessorSettings
   readonly #parts: IdleParts
+  readonly #upstreamWait: UpstreamWait
   /** Infinite while the brokers are asked. */
   #dueAt: number
-  #ends: ReadonlyMap<string, bigint> | undefined
+  #listed: Listed | undefined
 
   constructor(settings: ProcessorSettings, parts: IdleParts) {
     this.#settings = settings
     this.#parts = parts
+    this.#upstreamWait = new UpstreamWait(settings, parts.task)
     this.#dueAt = parts.task.client.doors.clock.now()
   }
 
@@ -38,18 +49,19 @@ export class IdleCheck {
   step(): boolean {
     const { task } = this.#parts
     const now = task.client.doors.clock.now()
-    const ends = this.#ends
-    if (ends === undefined && now < this.#dueAt) return false
+    const listed = this.#listed
+    if (listed === undefined && now < this.#dueAt) return false
     this.#dueAt = now + this.#settings.idleMs
-    this.#ends = undefined
-    if (ends !== undefined) return this.#apply(ends)
+    this.#listed = undefined
+    if (listed !== undefined) return this.#apply(listed)
     // Others take a source for idle by its offset, which must pass the transaction markers at the end of its log.
     for (const input of task.inputs) input.passMarkers()
     if (!this.#isNeeded()) return false
     this.#dueAt = Number.POSITIVE_INFINITY
+    const mayPass = this.#upstreamWait.isOver
     this.#listEnds().then(
-      (listed) => {
-        this.#ends = listed
+      (ends) => {
+        this.#listed = { ends, mayPass }
         task.wake()
       },
       (error: unknown) => task.fail(error),
@@ -73,7 +85,7 @@ export class IdleCheck {
     return listSourceEnds(task, this.#settings, sources)
   }
 
-  #apply(ends: ReadonlyMap<string, bigint>): boolean {
+  #apply({ ends, mayPass }: Listed): boolean {
     const { task, sources, watermark, readAhead } = this.#parts
     const { repartition, clockSkewMs } = this.#settings
     const latest = task.client.doors.clock.timestamp() + clockSkewMs
@@ -94,7 +106,16 @@ export class IdleCheck {
       watermark.moved(name, input.position, source.isWaiting)
       watermark.advance(name, source.time)
     }
-    watermark.passIdle(ends)
+    if (mayPass) this.#passIdle(ends)
     return hasSettled || watermark.time > before
+  }
+
+  /** The task's own offsets name the earlier processors of the other partitions too. */
+  #passIdle(ends: ReadonlyMap<string, bigint>): void {
+    const { sources, watermark } = this.#parts
+    watermark.passIdle(ends)
+    if (!watermark.hasSourceAhead || !this.#parts.needsTime()) return
+    const known = sources.flatMap(({ upstream }) => upstream.map(({ name }) => name))
+    this.#upstreamWait.begin(this.#settings.name, known)
   }
 }

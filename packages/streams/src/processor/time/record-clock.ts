@@ -116,7 +116,8 @@ export class RecordClock {
   async #listEnds(time: number): Promise<void> {
     const { task, sources } = this.#parts
     const { name, owner } = this.#settings
-    await Promise.all([...this.#upstream].map((each) => caughtUp(task, each, name, owner)))
+    const waiter = { owner, what: 'windows and timers' }
+    await Promise.all([...this.#upstream].map((each) => caughtUp(task, each, name, waiter)))
     this.#ends = { time, offsets: await listSourceEnds(task, this.#settings, sources) }
   }
 }

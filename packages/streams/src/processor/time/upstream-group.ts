@@ -26,8 +26,8 @@ export interface UpstreamGroup {
 /** A processor that waits for another. */
 export interface Waiter {
   readonly owner: string
-  /** For the warning: what of it waits, in the plural. */
-  readonly what: string
+  /** For the warning: what of it waits, in the plural. Undefined if no warning is due. */
+  readonly what: string | undefined
   /** Whether the other processor waits for this one too. That may show only while this one waits. */
   isCircular?(): Promise<boolean>
 }
@@ -68,6 +68,7 @@ export function warnOfStandstill(
   { offsets }: UpstreamGroup,
   { owner, what }: Waiter,
 ): void {
+  if (what === undefined) return
   const known = standstills.get(client) ?? new Map<string, never>()
   standstills.set(client, known)
   const position = sumOf(offsets)
@@ -137,12 +138,11 @@ export async function caughtUp(
   task: Task,
   name: string,
   self: string,
-  owner: string,
+  waiter: Waiter,
 ): Promise<void> {
-  const { upstream } = await readGroup(task.client, name, owner)
+  const { upstream } = await readGroup(task.client, name, waiter.owner)
   if ([...upstream, name].includes(self)) return
-  for (const each of [...upstream, name])
-    await catchUp(task, { name: each, inputs: [] }, { owner, what: 'windows and timers' })
+  for (const each of [...upstream, name]) await catchUp(task, { name: each, inputs: [] }, waiter)
 }
 
 /** Resolves with its group when a processor has processed what its inputs have now; undefined in a circle. */

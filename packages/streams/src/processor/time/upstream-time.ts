@@ -30,6 +30,7 @@ export interface StoredUpstream {
 type Point = readonly [theirs: number, ours: number]
 
 const NEVER = Number.NEGATIVE_INFINITY
+const LATER = Number.POSITIVE_INFINITY
 const POINTS_MAX = 512
 const PATHS_MAX = 10_000
 
@@ -114,8 +115,8 @@ export class UpstreamTime {
       // What its backlog has for us may be of any time by our measure.
       if (frontier === undefined || !(this.#isExact || isCaughtUp || this.#seen.has(partition)))
         continue
-      const { time, open } = frontier
-      this.#watermark.advance(`${partition}`, this.#hasWindows ? Math.min(time, open) : time)
+      const { time, closed } = frontier
+      this.#watermark.advance(`${partition}`, this.#hasWindows ? closed : time)
     }
     this.isWaiting = tasks.some((task) => !task.isCaughtUp || this.#hasMore(task))
     this.#translate()
@@ -133,7 +134,11 @@ export class UpstreamTime {
     const isIdle = tasks.map((task, at) => isQuiet[at] === true && !this.#hasMore(task))
     watermark.pass((name) => isIdle[Number(name)] !== false)
     const stalled = tasks.findIndex(
-      ({ frontier }, at) => isQuiet[at] && (frontier?.open ?? NEVER) === watermark.time,
+      ({ frontier }, at) =>
+        isQuiet[at] &&
+        (frontier === undefined
+          ? watermark.time === NEVER
+          : frontier.open < LATER && frontier.closed <= watermark.time),
     )
     const isOvertaken = this.#hasWindows && watermark.hasSourceAhead && isQuiet.includes(false)
     this.stalled = stalled >= 0 && isOvertaken ? stalled : undefined

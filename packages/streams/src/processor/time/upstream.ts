@@ -14,11 +14,12 @@ import {
   warnOfStandstill,
 } from './upstream-group.ts'
 import { type StoredUpstream, type UpstreamTask, UpstreamTime } from './upstream-time.ts'
+import { UpstreamWait } from './upstream-wait.ts'
 import { sourceName } from './watermark.ts'
 
 interface Answer {
   readonly tasks: readonly UpstreamTask[]
-  /** Whether it has the ends of that processor's inputs, which tell idle partitions. */
+  /** Whether it tells idle partitions: it has the ends of that processor's inputs, and those before it have caught up. */
   readonly isCheck: boolean
   /** Of our input. */
   readonly end: bigint
@@ -33,6 +34,7 @@ export class Upstream {
   readonly #settings: ProcessorSettings
   readonly #task: Task
   readonly #input: Input
+  readonly #waitBefore: UpstreamWait
   #answer: Answer | undefined
   #isAsking = false
   #askedAt = Number.NEGATIVE_INFINITY
@@ -52,6 +54,7 @@ export class Upstream {
     this.#settings = settings
     this.#task = place.task
     this.#input = place.input
+    this.#waitBefore = new UpstreamWait(settings, place.task)
   }
 
   /** In a circle each would wait for the other. */
@@ -69,7 +72,10 @@ export class Upstream {
     this.#answer = undefined
     const { time, floor, isWaiting } = times
     times.advance(answer.tasks)
-    if (answer.isCheck) times.check(answer.tasks, streamTime)
+    if (answer.isCheck) {
+      times.check(answer.tasks, streamTime)
+      if (this.before.length > 0 && !this.isCircular) this.#waitBefore.begin(this.name, [])
+    }
     this.#pauseMs = times.time > time ? POLL_MS : 1.5 * this.#pauseMs
     this.#warnIfStalled()
     const hasMoved = Math.min(times.time, streamTime) > time || times.floor > floor
@@ -109,6 +115,7 @@ export class Upstream {
   async #ask(isCheck: boolean): Promise<void> {
     const { client, partition, signal } = this.#task
     const { owner } = this.#settings
+    const hasCaughtUp = this.#waitBefore.isOver
     const group = await readGroup(client, this.name, owner)
     this.before = group.upstream
     if (isCheck) {
@@ -140,7 +147,7 @@ export class Upstream {
       confirmLeaders: true,
       signal,
     })
-    this.#answer = { tasks, isCheck, end: end?.offset ?? 0n }
+    this.#answer = { tasks, isCheck: isCheck && hasCaughtUp, end: end?.offset ?? 0n }
   }
 
   #warnIfStalled(): void {
