@@ -94,7 +94,8 @@ public class Chains {
       if (members.get(0)[0].equals(PAD)) return;
       String key = it.key().key(), ids = members.stream().map(each -> each[0]).sorted().collect(Collectors.joining(","));
       long start = it.key().window().start(), end = it.key().window().end();
-      context().forward(new Record<>(key, "[" + key + ":" + start + "-" + end + ":" + ids + "]", isSession ? end : end - 1));
+      String span = start % 60_000 + "-" + end % 60_000;
+      context().forward(new Record<>(key, "[" + key + ":" + span + ":" + ids + "]", isSession ? end : end - 1));
     }
   }
 

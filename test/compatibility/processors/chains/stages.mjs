@@ -53,7 +53,9 @@ export function processorOf(stage) {
       ...(window.gap && { merge: (earlier, later) => earlier.ids.push(...later.ids) }),
       closed({ ids }, { key, start, end }) {
         const isPad = ids.every((id) => id === PAD)
-        send(this, key, isPad ? PAD : `[${key}:${start}-${end}:${ids.sort()}]`)
+        // Within the minute, so that a seed gives the same new keys whenever it runs.
+        const span = `${start % 60_000}-${end % 60_000}`
+        send(this, key, isPad ? PAD : `[${key}:${span}:${ids.sort()}]`)
       },
       late,
     }),
