@@ -19,7 +19,7 @@ import { sourceName } from './watermark.ts'
 
 interface Answer {
   readonly tasks: readonly UpstreamTask[]
-  /** Whether it tells idle partitions: it has the ends of that processor's inputs, and those before it have caught up. */
+  /** Whether it tells idle partitions: it has the ends of their inputs, and earlier processors have caught up. */
   readonly isCheck: boolean
   /** Of our input. */
   readonly end: bigint
