@@ -1,4 +1,4 @@
-// Where the event times of a task come from: the function `timestamp`, an earlier processor, or the records' timestamps.
+// Where the event times of a task come from: its `timestamp` option, an earlier processor, or the record timestamps.
 import type { Client, FetchedRecord } from '@actorlog/client'
 import { messageOf } from '@actorlog/runtime/actors'
 import { isFirst, warn } from '../../cluster/thread-client.ts'
