@@ -14,7 +14,7 @@ export type Statement = { readonly tag: string } & (
   | { readonly type: 'uuid' | 'random' | 'throw' }
   | { readonly type: 'step'; readonly name: string; readonly isAwaited: boolean }
   | {
-      readonly type: 'signal' | 'start' | 'child'
+      readonly type: 'signal' | 'start' | 'cancel' | 'child'
       readonly target: string
       readonly value: number
       readonly isAwaited: boolean
@@ -25,7 +25,7 @@ export type Statement = { readonly tag: string } & (
 
 /**
  * A generated function. Its handler refuses amounts above `most` with an error of the code `refusal`, and adds `weight`
- * times each other one to a total.
+ * times each other one to a total. Before that it makes the call `added`, under the tag that `callTagOf` gives.
  */
 export interface Code {
   readonly statements: readonly Statement[]
@@ -34,6 +34,7 @@ export interface Code {
     readonly weight: number
     readonly refusal: string
     readonly hasStep: boolean
+    readonly added?: Statement
   }
 }
 
@@ -47,6 +48,8 @@ export interface ReleasedRun {
   readonly edit: string
   /** The edit is behind the pause, or there is none. */
   readonly isUnreached: boolean
+  /** The operator accepts added sends before the release. */
+  readonly acceptsSends: boolean
   /** For the handler. They come before the release. */
   readonly messages: readonly {
     readonly tag: string
@@ -60,6 +63,14 @@ export interface ReleasedRun {
   isPredicted?: boolean
   isHeld?: boolean
   result?: Beliefs | string
+}
+
+/** A message that the handler gets after the release, if the edit has added a call to it. */
+export const LATE_MESSAGE: ReleasedRun['messages'][number] = { tag: 'm9', amount: 0, isAsk: true }
+
+/** The tag of the call that the handler makes for a message. */
+export function callTagOf(messageTag: string): string {
+  return `t90${messageTag.slice(1)}`
 }
 
 /** `sent` has the messages in the inbox, by the run that has sent them. */
@@ -90,11 +101,31 @@ function faultsOf(run: ReleasedRun, sent: readonly [string, string][]): string[]
       faults.push(`has ${tag} as '${result[tag]}', though '${value}' has left it`)
   for (const tag of [...run.keys.keys(), ...sent.map(([its]) => its)])
     if (!(tag in result)) faults.push(`has gone on without ${tag}, which it had made`)
-  for (const { tag, type } of run.codes[isHeld ? 0 : 1].statements) {
-    const isMessage = type === 'signal' || type === 'start' || type === 'child'
-    const times = isMessage ? sent.filter(([its]) => its === tag).length : run.keys.get(tag)?.size
-    if ((isMessage || type === 'step') && times !== 1)
-      faults.push(`has made ${tag} ${times ?? 0} times`)
+  for (const [{ tag, type }, isPast] of callsOf(run)) {
+    const times =
+      type === 'step' ? (run.keys.get(tag)?.size ?? 0) : sent.filter(([its]) => its === tag).length
+    const isAccepted = run.acceptsSends && type !== 'step' && type !== 'child'
+    if (isPast && times > 0) faults.push(`has made ${tag} for a part that it had passed`)
+    else if (isPast && !isAccepted) faults.push(`has left out ${tag} without a hold`)
+    else if (!isPast && times !== 1) faults.push(`has made ${tag} ${times} times`)
   }
   return [...new Set(faults)]
+}
+
+/** The steps and messages of the code that has ended the run, and whether the release has added each to its past. */
+function callsOf({ codes, isHeld, messages }: ReleasedRun): [Statement, isPast: boolean][] {
+  const passedIn = ({ statements }: Code): string[] => {
+    const pause = statements.findIndex(({ type }) => type === 'pause')
+    return statements.slice(0, pause).map(({ tag }) => tag)
+  }
+  const code = codes[isHeld ? 0 : 1]
+  const [before, now] = [passedIn(codes[0]), passedIn(code)]
+  const calls = code.statements.flatMap((it): [Statement, boolean][] =>
+    'isAwaited' in it ? [[it, now.includes(it.tag) && !before.includes(it.tag)]] : [],
+  )
+  const { added } = code.handler
+  if (added === undefined) return calls
+  for (const message of [...messages, LATE_MESSAGE])
+    calls.push([{ ...added, tag: callTagOf(message.tag) }, message !== LATE_MESSAGE])
+  return calls
 }

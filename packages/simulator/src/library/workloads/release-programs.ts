@@ -2,7 +2,7 @@
 import { pick } from '@actorlog/chaos/plan'
 import type { Random } from '@actorlog/ports'
 import type { WorkflowContext, WorkflowDefinition, WorkflowStepContext } from '@actorlog/streams'
-import type { Beliefs, Code, ReleasedRun, Statement } from '../checkers/c99-workflow-releases.ts'
+import { type Beliefs, type Code, callTagOf, type ReleasedRun, type Statement } from '../checkers/c99-workflow-releases.ts'
 
 const TYPES = [
   'uuid',
@@ -15,7 +15,13 @@ const TYPES = [
   'start',
   'child',
 ] as const
+/** What the edits 'call' and 'handlerCall' add. */
+const ADDED_TYPES = ['signal', 'start', 'cancel', 'signal', 'start', 'child', 'step'] as const
 const EDITS = [
+  'call',
+  'call',
+  'handlerCall',
+  'handlerCall',
   'add',
   'add',
   'twin',
@@ -46,13 +52,13 @@ export interface CodeHost {
   pause(step: WorkflowStepContext): Promise<void>
 }
 
-export function drawRun(id: string, random: Random): ReleasedRun {
+export function drawRun(id: string, random: Random, acceptsSends: boolean): ReleasedRun {
   let count = 0
-  const statement = (like?: Statement): Statement => {
-    const [type, tag] = [like?.type ?? pick(TYPES, random), `t${++count}`]
+  const statement = (like?: Statement, types: readonly Statement['type'][] = TYPES): Statement => {
+    const [type, tag] = [like?.type ?? pick(types, random), `t${++count}`]
     const isAwaited = like === undefined && random.next() < 1 / 2
     if (type === 'uuid' || type === 'random') return { type, tag }
-    if (type === 'signal' || type === 'start' || type === 'child')
+    if (type === 'signal' || type === 'start' || type === 'cancel' || type === 'child')
       return { type, tag, isAwaited, target: tag, value: 1 }
     return {
       type: 'step',
@@ -82,7 +88,7 @@ export function drawRun(id: string, random: Random): ReleasedRun {
     const at = random.below(before.statements.length)
     const after = edited(before, edit, at, statement, random)
     if (after === undefined) continue
-    const isOfHandler = edit === 'most' || edit === 'weight' || edit === 'refusal'
+    const isOfHandler = after.handler !== before.handler
     const isUnreached =
       edit === 'none' || (isOfHandler ? messages.length === 0 : at > reached.length)
     const seen = { seen: [], keys: new Map() }
@@ -91,6 +97,7 @@ export function drawRun(id: string, random: Random): ReleasedRun {
       codes: edit === 'move' && random.next() < 1 / 2 ? [after, before] : [before, after],
       edit: `has the edit '${edit}' at ${at}`,
       isUnreached,
+      acceptsSends,
       messages,
       ...seen,
     }
@@ -102,7 +109,7 @@ function edited(
   code: Code,
   edit: (typeof EDITS)[number],
   at: number,
-  statement: (like?: Statement) => Statement,
+  statement: (like?: Statement, types?: readonly Statement['type'][]) => Statement,
   random: Random,
 ): Code | undefined {
   const [it, next] = code.statements.slice(at)
@@ -114,6 +121,10 @@ function edited(
   switch (edit) {
     case 'add':
       return replaced(0, statement())
+    case 'call':
+      return replaced(0, statement(undefined, ADDED_TYPES))
+    case 'handlerCall':
+      return { ...code, handler: { ...code.handler, added: statement(undefined, ADDED_TYPES) } }
     case 'twin':
       return replaced(0, statement(it))
     case 'throw':
@@ -166,9 +177,31 @@ export async function runCode(run: WorkflowContext, code: Code, host: CodeHost):
   const progress: Beliefs = {}
   let handled = 0
   let total = 0
+  const perform = (it: Extract<Statement, { isAwaited: boolean }>): Promise<unknown> => {
+    const { tag } = it
+    if (it.type === 'step') {
+      const work = (step: WorkflowStepContext): string => {
+        host.performed(tag, step, drawn)
+        return tag
+      }
+      return run.step(it.name, work).then((its) => Object.assign(beliefs, { [tag]: its }))
+    }
+    const [id, value] = [`${run.id}.${it.target}`, `${run.id} ${tag} ${it.value}`]
+    const other = run.workflow(host.definition, id)
+    beliefs[tag] = `${id} ${it.value}`
+    if (it.type === 'child') return run.child('other', host.definition, value, { id })
+    if (it.type === 'cancel') return other.cancel()
+    return it.type === 'start' ? other.start(value) : other.signal('note', value)
+  }
   run.on('add', async ({ tag, amount, isAsk }: ReleasedRun['messages'][number]) => {
-    const { most, weight, refusal, hasStep } = code.handler
+    const { most, weight, refusal, hasStep, added } = code.handler
     if (hasStep) await run.step('weigh', () => {})
+    if (added !== undefined && 'isAwaited' in added) {
+      const own = { tag: callTagOf(tag), target: callTagOf(tag) }
+      const call = perform({ ...added, ...own })
+      if (added.isAwaited) await call
+      else open.push(call)
+    }
     beliefs[tag] = amount > most ? refusal : 'taken'
     if (!isAsk) progress[tag] = beliefs[tag]
     run.setProgress({ ...progress, handled: ++handled })
@@ -178,36 +211,14 @@ export async function runCode(run: WorkflowContext, code: Code, host: CodeHost):
     return total
   })
   for (const it of code.statements) {
-    const { tag } = it
-    let call: Promise<unknown> | undefined
-    switch (it.type) {
-      case 'throw':
-        throw new TypeError('the release is broken')
-      case 'uuid':
-      case 'random':
-        drawn[tag] = `${run[it.type]()}`
-        break
-      case 'pause':
-        await (it.isStep ? run.step('pause', host.pause) : run.receive('go'))
-        break
-      case 'step': {
-        const work = (step: WorkflowStepContext): string => {
-          host.performed(tag, step, drawn)
-          return tag
-        }
-        call = run.step(it.name, work).then((its) => Object.assign(beliefs, { [tag]: its }))
-        break
-      }
-      default: {
-        const [id, value] = [`${run.id}.${it.target}`, `${run.id} ${tag} ${it.value}`]
-        const other = run.workflow(host.definition, id)
-        beliefs[tag] = `${id} ${it.value}`
-        if (it.type === 'child') call = run.child('other', host.definition, value, { id })
-        else call = it.type === 'start' ? other.start(value) : other.signal('note', value)
-      }
-    }
-    if ('isAwaited' in it && it.isAwaited) await call
-    else if (call !== undefined) open.push(call)
+    if ('isAwaited' in it) {
+      const call = perform(it)
+      if (it.isAwaited) await call
+      else open.push(call)
+    } else if (it.type === 'pause')
+      await (it.isStep ? run.step('pause', host.pause) : run.receive('go'))
+    else if (it.type === 'throw') throw new TypeError('the release is broken')
+    else drawn[it.tag] = `${run[it.type]()}`
   }
   await Promise.all(open)
   return { ...beliefs, ...drawn }

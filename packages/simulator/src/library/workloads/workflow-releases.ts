@@ -5,7 +5,7 @@ import { OFFSETS_TOPIC } from '@actorlog/chaos/plan'
 import type { Client } from '@actorlog/client'
 import { codeOf, messageOf } from '@actorlog/runtime/actors'
 import { type System, type WorkflowRef, workflow } from '@actorlog/streams'
-import { type Beliefs, checkReleases, type ReleasedRun } from '../checkers/c99-workflow-releases.ts'
+import { type Beliefs, checkReleases, LATE_MESSAGE, type ReleasedRun } from '../checkers/c99-workflow-releases.ts'
 import type {
   LibraryKind,
   LibraryStage,
@@ -115,7 +115,7 @@ class Releases implements RunningLibraryWorkload {
     if (this.#tasks.length > 0) return
     const random = this.#stage.random(`op/${ordinal}`)
     const runs = Array.from({ length: this.#params.runs }, (_, at) =>
-      drawRun(`r${ordinal}-${at}`, random),
+      drawRun(`r${ordinal}-${at}`, random, false),
     )
     for (const run of runs) this.#runs.set(run.id, run)
     const ids = new Set(runs.map(({ id }) => id))
@@ -157,7 +157,10 @@ class Releases implements RunningLibraryWorkload {
     const sent = new Map<string, [string, string][]>()
     for (const { records } of this.#stage.logs(`entity.workflow.${id}.inbox`))
       for (const { key, value } of records.filter(isVisible)) {
-        const [, run = '', tag = '', number] = /"value":"(r\S+) (t\d+) (\d)"/.exec(value) ?? []
+        // A cancellation has no value, so its target tells whose it is.
+        const isCancel = value.includes('"cancel","args":[null]')
+        const text = isCancel ? `"value":"${key.replace('.', ' ')} 1"` : value
+        const [, run = '', tag = '', number] = /"value":"(r\S+) (t\d+) (\d)"/.exec(text) ?? []
         if (number !== undefined)
           sent.set(run, [...(sent.get(run) ?? []), [tag, `${key} ${number}`]])
       }
@@ -240,6 +243,8 @@ class Releases implements RunningLibraryWorkload {
 
   async #finish(run: ReleasedRun, ref: WorkflowRef<string | undefined, Beliefs>): Promise<void> {
     if (run.result !== undefined) return
+    if (run.codes[1].handler.added !== undefined)
+      await ref.with({ idempotencyKey: LATE_MESSAGE.tag }).ask('add', LATE_MESSAGE)
     this.#freed.add(run.id)
     await ref.with({ idempotencyKey: 'go' }).signal('go')
     run.result = await ref.result().catch((error: unknown) => {
