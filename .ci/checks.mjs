@@ -174,6 +174,7 @@ export const TESTS = [
   { tier: 'test', paths: ['packages/simulator/src/application/shapes/shapes.'] },
   { tier: 'ci', paths: ['packages/simulator/src/application/'] },
   { tier: 'ci', paths: ['packages/actorlog/src/library/streams/'] },
+  { tier: 'ci', paths: ['packages/streams/src/workflow/replay/added-calls.'] },
   { tier: 'ci', paths: ['packages/actorlog/src/library/streams/processor'] },
   { tier: 'ci', paths: ['packages/actorlog/src/cli/'] },
   { tier: 'ci', paths: ['packages/actorlog/src/cli/s'] },

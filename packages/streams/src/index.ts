@@ -54,12 +54,14 @@ export type { WorkflowOptions } from './workflow/definition.ts'
 export type { WorkflowRef } from './workflow/ref.ts'
 export { kindOfWorkflow, workflowOfKind } from './workflow/store/kind.ts'
 export { isEndedEntry } from './workflow/store/records.ts'
+export { acceptDifferences, type WorkflowAcceptance } from './workflow/tools/accept.ts'
 export {
   checkWorkflow,
   type WorkflowCheck,
   type WorkflowCheckOptions,
 } from './workflow/tools/check.ts'
 export type { WorkflowRun, WorkflowStatus, WorkflowStep } from './workflow/tools/descriptions.ts'
+export type { WorkflowDifference } from './workflow/tools/difference-list.ts'
 export {
   acceptWorkflowRuns,
   cancelWorkflowRun,

@@ -2,7 +2,7 @@
 import { accessSync, constants, mkdirSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { Duration } from '@actorlog/client'
+import type { CallOptions, Duration } from '@actorlog/client'
 import {
   System as ActorSystem,
   type SystemOptions as ActorSystemOptions,
@@ -24,6 +24,7 @@ import * as onDemand from './on-demand.ts'
 import type { ProcessorDefinition } from './processor/definition.ts'
 import type { ProcessorReader, StateReader } from './processor/reading/state-reader.ts'
 import type { WorkflowRef } from './workflow/ref.ts'
+import type { WorkflowAcceptance } from './workflow/tools/accept.ts'
 import type { WorkflowCheck, WorkflowCheckOptions } from './workflow/tools/check.ts'
 import type { WorkflowStatus } from './workflow/tools/descriptions.ts'
 import type { WorkflowRuns } from './workflow/tools/stored-runs.ts'
@@ -193,6 +194,20 @@ export class System extends ActorSystem {
   ): Promise<WorkflowCheck> {
     this.checkOpen()
     return await onDemand.checkWorkflow(await onDemand.clientOf(this.thread), definition, options)
+  }
+
+  /**
+   * Accepts differences that `checkWorkflow` has found with this code, in all runs that have them. Those runs are not
+   * held when the code is deployed. `differences` has the ids from the check. The earlier code may still be running.
+   */
+  async acceptWorkflow(
+    definition: WorkflowDefinition<unknown, unknown, unknown>,
+    differences: readonly string[],
+    options: CallOptions = {},
+  ): Promise<WorkflowAcceptance> {
+    this.checkOpen()
+    const client = await onDemand.clientOf(this.thread)
+    return await onDemand.acceptWorkflow(client, definition, differences, options)
   }
 
   /**

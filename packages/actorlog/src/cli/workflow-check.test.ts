@@ -41,6 +41,7 @@ const [old, doubled] = [
   release('old', 'count'),
   release('doubled', 'count > 19 ? 2 * count : count'),
 ]
+const tripled = release('tripled', 'count > 19 ? 3 * count : count')
 const broken = release('broken', 'count', "void Promise.reject(new Error('stray')); this.id.a.b")
 const definitionOf = async (file: string): Promise<WorkflowDefinition> =>
   (await import(`${pathToFileURL(file)}`)).cart
@@ -67,7 +68,7 @@ t.test('the runs that would be held are listed by cause', async (t) => {
   t.match(await run('check', doubled, '--limit', '2'), {
     code: 4,
     stdout:
-      /10 would be held\n\n10 runs: .*another answer to the ask 'add'\n {2}c-2\d, c-2\d and 8 more\n$/,
+      /10 would be held\n\n10 runs: .*another answer to the ask 'add'\n {2}c-2\d, c-2\d and 8 more\n {2}difference \w{8}, in 10 runs\n( {4}c-2\d: \d\d in place of 2\d\n){3}$/,
   })
   const { stdout } = await run('check', broken, '--json')
   t.match(JSON.parse(stdout), { checked: 30, causes: [{ count: 30, cause: /TypeError.*'b'/ }] })
@@ -78,15 +79,45 @@ t.test('the runs that would be held are listed by cause', async (t) => {
 
 t.test('a person accepts a difference', async (t) => {
   const cart = await definitionOf(doubled)
-  await system.run(cart)
+  const running = await system.run(cart)
   t.match(await run('accept', 'cart'), { code: 2 })
-  t.match(await run('accept', 'cart', 'c-20'), { code: 4, stderr: /is not held/ })
+  t.match(await run('accept', 'cart', 'c-0'), { code: 4, stderr: /is not held/ })
   const refs = IDS.slice(20, 23).map((id) => system.workflow(cart, id))
   for (const ref of refs) await ref.signal('checkout', ref.id)
   while (((await system.workflowRuns(cart)).counts.held ?? 0) < refs.length);
   t.match(await run('get', 'cart', 'c-20'), { stdout: /40 in place of 20.*workflow accept/ })
   t.match(await run('accept', 'cart', 'c-20'), { code: 0, stdout: /cart\/c-20 will go on/ })
   t.equal(await refs[0]?.result(), 'c-20')
-  t.match(await run('accept', 'cart', '--all'), { code: 0 })
+  const { code, stdout } = await run('accept', 'cart', '--all')
+  t.same([code, stdout.match(/c-\d+(?= will go on)/g)], [0, IDS.slice(21)], 'held or not')
+  t.match(stdout, /^Accepted: .*another answer to the ask 'add'\n.*in 9 runs\n.* in place of 2\d\n/)
   t.same(await Promise.all(refs.map((ref) => ref.result())), IDS.slice(20, 23))
+  t.equal(await system.workflow(cart, 'c-23').ask('add', 1), 1)
+  t.match(await run('check', doubled), { code: 0, stdout: /none would be held, 6 with accepted/ })
+  await running.close()
+})
+
+t.test('a difference is accepted by its id, before its code runs', async (t) => {
+  const running = await system.run(await definitionOf(doubled))
+  const { held, differences } = JSON.parse((await run('check', tripled, '--json')).stdout)
+  t.equal(held, 7, 'the earlier acceptance does not cover other values')
+  const accept = (id: string, ...words: string[]) =>
+    run('accept', 'cart', '--difference', id, ...words)
+  t.match(await accept('none', '--module', tripled), { code: 4, stderr: /none was not found/ })
+  t.match(await run('accept', 'cart', '--all', '--module', broken), {
+    code: 4,
+    stderr: /cannot be/,
+  })
+  t.match(await run('accept', 'shop', '--all', '--module', old), { code: 2, stderr: /no workflow/ })
+  const { code, stdout, stderr } = await accept(differences[0].id, '--module', tripled, '--json')
+  const ids = stdout
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line).id)
+  t.same([code, ids], [0, IDS.slice(23)])
+  t.match(stderr, /Accepted: .* in place of 2\d/)
+  await running.close()
+  const cart = await definitionOf(tripled)
+  await system.run(cart)
+  for (const id of ids) t.equal(await system.workflow(cart, id).ask('add', 30), 90)
 })

@@ -82,6 +82,7 @@ import { missingCall } from './planted/l37-missing-call.ts'
 import { blindCheck } from './planted/l38-blind-check.ts'
 import { otherError } from './planted/l39-other-error.ts'
 import { ignoredSeek } from './planted/l40-ignored-seek.ts'
+import { pastCalls } from './planted/l41-past-calls.ts'
 import { unchangedLeader } from './planted/q01-unchanged-leader.ts'
 import { lateDivergence } from './planted/q02-late-divergence.ts'
 import { lonelyController } from './planted/q07-lonely-controller.ts'
@@ -166,6 +167,7 @@ export const mutants: readonly Mutant[] = [
   blindCheck,
   otherError,
   ignoredSeek,
+  pastCalls,
   earlyAnswer,
   noTruncation,
   noComparison,

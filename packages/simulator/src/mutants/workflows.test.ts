@@ -24,7 +24,7 @@ const releases: ReturnType<typeof bank> = {
   workloads: [{ kind: 'workflow-releases', params: { runs: 16, members: 1, partitions: 1 } }],
 }
 
-for (const mutant of ['L30', 'L31', 'L32', 'L33', 'L34', 'L35', 'L36', 'L37', 'L38', 'L39'])
+for (const mutant of ['L30', 'L31', 'L32', 'L33', 'L34', 'L35', 'L36', 'L37', 'L38', 'L39', 'L41'])
   t.test(`C99 finds ${mutant}`, LONG, async (t) => {
     t.same(await findingsWithout(mutant, ['C99', releases]), [])
   })

@@ -49,6 +49,14 @@ export interface Command {
   readonly sequence: number
   /** With 'retry': the `fingerprint` of the hold, whose differences are accepted. */
   readonly accepts?: number
+  /** With the sequence 0, which no message has. So releases up to 0.4.0 ignore the command. */
+  readonly acceptance?: Acceptance
+}
+
+/** Differences that a person accepts ahead: in this run of a workflow, and in any run of its partition. */
+export interface Acceptance {
+  readonly ownKeys?: readonly number[]
+  readonly laterKeys?: readonly number[]
 }
 
 /** An entity, and where its messages go. */
@@ -82,7 +90,7 @@ export function decodeEnvelope(encoded: string): Invocation | Probe | Deadlock |
   const { message, args, reply = '', idempotencyKey = '', chain = NO_LABELS } = envelope
   const { attempt = 0, causedAt = 0, probe, visited, deadlock, cycle, command, sequence } = envelope
   const hasTexts = typeof reply === 'string' && typeof idempotencyKey === 'string'
-  const { sentAt = 0, askLog, waiting, followed, accepts } = envelope
+  const { sentAt = 0, askLog, waiting, followed, accepts, acceptance } = envelope
   const hasNumbers =
     Number.isSafeInteger(attempt) && Number.isFinite(causedAt) && Number.isFinite(sentAt)
   const isShort = hasTexts && reply.length + idempotencyKey.length <= NAMES_LENGTH_MAX
@@ -90,6 +98,7 @@ export function decodeEnvelope(encoded: string): Invocation | Probe | Deadlock |
     if (typeof message === 'string' && Array.isArray(args)) return { ...envelope, message, args }
     if (isProbeOrigin(probe) && areLabels(visited) && areLabels([waiting ?? '', followed ?? '']))
       return { probe, chain, visited, waiting, followed }
+    if (command === 'retry' && isAcceptance(acceptance)) return { command, sequence: 0, acceptance }
     if ((command === 'retry' || command === 'skip') && typeof sequence === 'number')
       return { command, sequence, ...(typeof accepts === 'number' && { accepts }) }
     if (typeof deadlock === 'number' && Number.isSafeInteger(deadlock) && areLabels(cycle))
@@ -113,6 +122,12 @@ function areLabels(labels: unknown): labels is readonly string[] {
   if (!Array.isArray(labels)) return false
   for (const label of labels) if (typeof label !== 'string') return false
   return true
+}
+
+function isAcceptance(acceptance: Acceptance | undefined): acceptance is Acceptance {
+  if (typeof acceptance !== 'object' || acceptance === null) return false
+  const { ownKeys = [], laterKeys = [] } = acceptance
+  return [ownKeys, laterKeys].every((keys) => Array.isArray(keys) && keys.every(Number.isInteger))
 }
 
 function isProbeOrigin(place: Probe['probe'] | undefined): place is Probe['probe'] {

@@ -18,6 +18,7 @@ import type { WorkflowDefinition } from '../messages/workflow-tells.ts'
 import type { WorkflowContext } from './context.ts'
 import { scheduleOf, type WorkflowSchedule } from './decisions/schedule.ts'
 import { isPermanent, Runs } from './partition/runs.ts'
+import { PROBE } from './replay/findings.ts'
 import { SETTINGS, type WorkflowSettings } from './settings.ts'
 import { CHANGES, kindOfWorkflow, type RunMessage } from './store/kind.ts'
 import { FORMAT_VERSION, newRunState, type RunState } from './store/records.ts'
@@ -144,7 +145,9 @@ const KIND = {
     ),
     schedule: handlerOf((runs, call, state) => runs.schedule(call, state)),
     tick: handlerOf((runs, call, state) => runs.tick(call, state)),
-    status: handlerOf((runs, call, state) => runs.status(call, state)),
+    status: handlerOf((runs, call, state, [what]) =>
+      what === PROBE ? runs.probe(call, state) : runs.status(call, state),
+    ),
     result: handlerOf((runs, call, state, [ms]) => runs.result(call, state, Number(ms))),
   },
   handlers: { status: { readOnly: true }, result: { readOnly: true } },

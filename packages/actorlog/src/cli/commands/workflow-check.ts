@@ -11,6 +11,7 @@ import { exitCodes } from '../exit-codes.ts'
 import type { Globals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { warner } from '../output/warning.ts'
+import { differenceLines, runsText } from '../output/workflow-differences.ts'
 import { withClient } from '../session.ts'
 
 type Definition = WorkflowDefinition<unknown, unknown, unknown>
@@ -57,12 +58,15 @@ export async function checkRelease(
   throw new CommandError(`this code does not fit ${runsText(held)}`, {
     code: 'RUNS_DO_NOT_FIT',
     exitCode: exitCodes.foundWanting,
-    why: ["raise the workflow's 'version', and keep the old way for the runs of lower versions"],
+    why: [
+      "raise the workflow's 'version', and keep the old way for the runs of lower versions",
+      "if a difference is harmless, 'workflow accept NAME --difference ID --module FILE' lets its runs go on",
+    ],
   })
 }
 
 /** Those that the modules export: by a name, as the default, or in an exported list or object. */
-async function workflowsIn(io: Io, files: readonly string[]): Promise<Definition[]> {
+export async function workflowsIn(io: Io, files: readonly string[]): Promise<Definition[]> {
   const found = new Map<string, Definition>()
   for (const file of files) {
     const exported = Object.values(await moduleOf(io, file))
@@ -120,17 +124,26 @@ function progressOf(io: Io, { quiet, json }: Globals) {
   }
 }
 
-function checkText({ workflow, checked, held, causes }: WorkflowCheck): string {
+function checkText(check: WorkflowCheck): string {
+  const { workflow, checked, held, accepted, causes, differences } = check
   const verdict = held === 0 ? 'none would be held' : `${held} would be held`
+  const linesOf = (cause: string): string[] =>
+    differences.filter((it) => it.cause === cause).flatMap(differenceLines)
   const lines = causes.flatMap(({ cause, count, ids }) => [
     '',
     `${runsText(count)}: ${cause}`,
     `  ${ids.join(', ')}${count > ids.length ? ` and ${count - ids.length} more` : ''}`,
+    ...linesOf(cause),
   ])
-  const head = `${workflow}: ${runsText(checked, 'open ')} replayed, ${verdict}`
-  return [head, ...lines].map((line) => `${printable(line)}\n`).join('')
-}
-
-function runsText(count: number, kind = ''): string {
-  return `${count} ${kind}${count === 1 ? 'run' : 'runs'}`
+  const further = new Set(differences.map(({ cause }) => cause))
+  for (const { cause } of causes) further.delete(cause)
+  for (const cause of further) lines.push('', `Also: ${cause}`, ...linesOf(cause))
+  const goOn = accepted === 0 ? '' : `, ${accepted} with accepted differences`
+  const head = `${workflow}: ${runsText(checked, 'open ')} replayed, ${verdict}${goOn}`
+  return [head, ...lines]
+    .map(
+      (line) => `${printable(line)}
+`,
+    )
+    .join('')
 }

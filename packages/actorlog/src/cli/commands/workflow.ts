@@ -3,7 +3,7 @@
 import { parseJsonExactly } from '@actorlog/bytes'
 import type { Client } from '@actorlog/client'
 import {
-  acceptWorkflowRuns,
+  acceptDifferences,
   cancelWorkflowRun,
   listWorkflowRuns,
   listWorkflows,
@@ -31,6 +31,7 @@ import { warner } from '../output/warning.ts'
 import { runsTable, runText, workflowsTable } from '../output/workflow-runs.ts'
 import { withPartialAnswer } from '../partial-answer.ts'
 import { withClient } from '../session.ts'
+import { type AcceptArguments, releaseToAccept, reportAcceptance } from './workflow-accept.ts'
 import { checkRelease } from './workflow-check.ts'
 
 interface ListOptions {
@@ -49,6 +50,7 @@ interface Decision {
 
 const LIMIT = 100
 const IDS_LIMIT = 20
+const PROCESS_WAIT_MS = 5000
 
 export function workflowCommand(io: Io): Command {
   const root = withGlobals(
@@ -133,19 +135,20 @@ export function workflowCommand(io: Io): Command {
       return checkRelease(io, globals(its), files, limit)
     })
   const accepting = withGlobals(
-    command('accept', 'let a held run go on with the code that differs'),
+    command('accept', 'let runs go on with code that differs, before or after they are held'),
   )
     .argument('<workflow>')
     .argument('[id]')
-    .option('--all', 'all runs of the workflow that are held now')
-    .action((workflow: string, id: string | undefined, own: { all?: true }, its: Command) => {
-      if ((id === undefined) === (own.all === undefined))
-        throw usageError(
-          'give either the id of a run or --all',
-          `actorlog workflow list ${workflow} --status held`,
-        )
-      return accept(io, globals(its), workflow, id)
-    })
+    .option('--all', 'all runs of the workflow that have a difference')
+    .option(
+      '--difference <id>',
+      "only this difference, as 'workflow check' has named it (repeatable)",
+      (id: string, before: readonly string[] = []) => [...before, id],
+    )
+    .option('--module <file>', 'the code of a release that does not run yet')
+    .action((workflow: string, id: string | undefined, own: object, its: Command) =>
+      accept(io, globals(its), { ...own, workflow, id }),
+    )
   const all = [listing, getting, signalling, cancelling, retrying, checking, accepting]
   for (const each of all) root.addCommand(each)
   return root
@@ -196,37 +199,17 @@ async function decide(io: Io, globals: Globals, decision: Decision): Promise<voi
   else if (!globals.quiet) io.stdout.write(`${printable(text)}\n`)
 }
 
-async function accept(
-  io: Io,
-  globals: Globals,
-  workflow: string,
-  id: string | undefined,
-): Promise<void> {
-  const { accepted, refused } = await withClient(io, globals, async (client) => {
+async function accept(io: Io, globals: Globals, given: AcceptArguments): Promise<void> {
+  const { workflow, id, difference: differences } = given
+  const definition = await releaseToAccept(io, given)
+  const acceptance = await withClient(io, globals, async (client) => {
     if (id !== undefined) await knownRun(client, globals, workflow, id)
-    const told = acceptWorkflowRuns(client, workflow, id, { timeout: globals.timeoutMs })
+    // Holds are accepted after the wait for a process, so that wait must leave time for them.
+    const options = { waitMs: Math.min(PROCESS_WAIT_MS, globals.timeoutMs / 3) }
+    const told = acceptDifferences(client, workflow, { definition, id, differences }, options)
     return await ofKnownWorkflow(client, workflow, told)
   })
-  for (const its of accepted) {
-    const text = `${workflow}/${its} will go on; follow it with 'workflow get'`
-    if (globals.json) io.stdout.write(jsonLine({ workflow, id: its, action: 'accept' }))
-    else if (!globals.quiet) io.stdout.write(`${printable(text)}\n`)
-  }
-  const code = 'WRONG_RUN_STATUS'
-  const [first] = refused
-  if (first === undefined && accepted.length > 0) return
-  if (first === undefined) {
-    const text =
-      id === undefined ? `no run of ${workflow} is held` : `${workflow}/${id} is not held`
-    throw new CommandError(text, { code, exitCode: exitCodes.foundWanting })
-  }
-  const others = refused.length > 1 ? ` and ${refused.length - 1} more` : ''
-  throw new CommandError(`the hold of ${workflow}/${first}${others} cannot be accepted`, {
-    code,
-    exitCode: accepted.length > 0 ? exitCodes.partly : exitCodes.foundWanting,
-    why: ['this code cannot bring the run to where it was, so deploy code that does'],
-    tries: [`actorlog workflow list ${workflow} --status held`],
-  })
+  reportAcceptance(io, globals, given, acceptance)
 }
 
 /** Throws if there is no such run, or the action would do nothing to it. */

@@ -228,15 +228,19 @@ export const workflowsHelp: HelpSection = {
     'workflow check': {
       examples: ['actorlog workflow check ./dist/order.js -b kafka:9092'],
       notes: [
-        'It imports each module, and replays the open runs of the workflows that it exports. No step is run, and nothing is written. The runs that would be held are grouped by their first difference.',
+        'It imports each module, and replays the open runs of the workflows that it exports. No step is run, and nothing is written. The runs that would be held are grouped by their first difference. Each difference is shown with its id for `workflow accept`, and with the new and the stored value.',
         'The exit code is 4 if any run would be held. There is no time limit unless you give `--timeout`.',
       ],
     },
     'workflow accept': {
-      examples: ['actorlog workflow accept order o-17', 'actorlog workflow accept order --all'],
+      examples: [
+        'actorlog workflow accept order --difference 5c0e71ab --module ./dist/order.js  # before the deployment',
+        'actorlog workflow accept order --all  # after it',
+        'actorlog workflow accept order o-17',
+      ],
       notes: [
-        'It accepts the differences that `workflow get` shows for the run. Any later difference holds the run again.',
-        'The exit code is 4 if the run is not held, or if its hold cannot be accepted, as when the code throws. With `--all` it is 6 if only some holds can.',
+        'With `--module`, the command replays the open runs with that code. Without it, the processes that run the workflow replay them. It prints the differences that it accepts, and any other difference still holds a run.',
+        'The exit code is 4 if nothing was accepted, and 6 if some runs would still be held, as when the code throws. There is no time limit unless you give `--timeout`.',
       ],
     },
   },

@@ -9,8 +9,8 @@ export const otherValue: Mutant = {
   edits: [
     {
       in: 'streams/workflow/replay/differences',
-      find: 'entry.sent, sentDigestOf(call)',
-      put: 'undefined, 0',
+      find: 'stored: entry.sent,',
+      put: 'stored: undefined,',
     },
   ],
 }

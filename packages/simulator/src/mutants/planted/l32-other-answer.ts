@@ -9,8 +9,8 @@ export const otherAnswer: Mutant = {
   edits: [
     {
       in: 'streams/workflow/replay/differences',
-      find: 'entry, stored.answer, answer',
-      put: 'entry, undefined, answer',
+      find: 'stored.answer, found: digestOf',
+      put: 'undefined, found: digestOf',
     },
   ],
 }

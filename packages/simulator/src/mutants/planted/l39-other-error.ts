@@ -9,8 +9,8 @@ export const otherError: Mutant = {
   edits: [
     {
       in: 'streams/workflow/replay/differences',
-      find: 'stored.answer, errorDigestOf(outcome)',
-      put: 'undefined, 0',
+      find: 'stored.answer, found: errorDigestOf',
+      put: 'undefined, found: errorDigestOf',
     },
   ],
 }

@@ -1,5 +1,6 @@
 // What a kind with work outside its mailboxes adds to each of its partitions. Workflows are such a kind.
 import type { TraceHeaders } from '../../cluster/tracing.ts'
+import type { Acceptance } from '../../messages/envelopes.ts'
 import type { Hold } from '../store/records.ts'
 import type { AskHost } from './asks.ts'
 
@@ -48,6 +49,8 @@ export interface Extension {
   step(isStopping: boolean): boolean | Promise<boolean>
   /** A person has accepted the differences of a hold. */
   accept(id: string, fingerprint: number): void
+  /** A person has accepted differences that need not have held the entity yet. */
+  acceptAhead(id: string, acceptance: Acceptance): void
   /** The entity's state is about to be deleted. */
   deleted(id: string): void
 }

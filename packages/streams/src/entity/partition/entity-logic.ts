@@ -105,7 +105,11 @@ function assemble(task: Task, settings: EntitySettings, extend: Extend | undefin
   const listener: AdmissionListener = {
     command(id, command) {
       if (command.accepts !== undefined) extension?.accept(id, command.accepts)
-      failures.obey(id, command)
+      if (command.acceptance === undefined) return failures.obey(id, command)
+      extension?.acceptAhead(id, command.acceptance)
+      // The entity may have been held since its differences were found.
+      const hold = holds.of(id)
+      if (hold !== undefined) holds.release(hold)
     },
     added(mail, invocation) {
       dispatcher.decoded = { mail, invocation }

@@ -39,22 +39,43 @@ export async function askEntity(
   kind: string,
   id: string,
   invocation: Invocation,
-  { waitMs = WAIT_MS, ...options }: ToolAskOptions = {},
+  options: ToolAskOptions = {},
 ): Promise<ToolAnswer> {
+  checkName(id, 'The id of an entity', ID_BYTES_MAX)
+  const partitions = await withinLimits(client, options, () => partitionCount(client, kind))
+  const place = { kind, partition: partitionOf(id, partitions) }
+  const answers = await askEntities(client, place, [id], invocation, options)
+  return answers.has(id) ? { isAnswered: true, result: answers.get(id) } : { isAnswered: false }
+}
+
+/**
+ * Asks entities of one partition, and resolves with the results by id. Each answer begins `waitMs` again. Rejects with
+ * the first error of a handler.
+ */
+export async function askEntities(
+  client: Client,
+  { kind, partition }: { readonly kind: string; readonly partition: number },
+  ids: readonly string[],
+  invocation: Invocation,
+  { waitMs = WAIT_MS, ...options }: ToolAskOptions = {},
+): Promise<Map<string, unknown>> {
   const { inbox, replies: topic } = namesOf(kind)
-  const reply = randomId(client.doors.random, REPLY_LENGTH)
-  const { partition, from } = await withinLimits(client, options, async (signal) => {
-    checkName(id, 'The id of an entity', ID_BYTES_MAX)
-    const envelope = encodeValue({ ...invocation, reply })
-    checkSize(envelope.length, 'The message')
-    const partition = partitionOf(id, await partitionCount(client, kind))
+  const open = new Map(ids.map((id) => [randomId(client.doors.random, REPLY_LENGTH), id]))
+  const from = await withinLimits(client, options, async (signal) => {
+    const records = [...open].map(([reply, key]) => {
+      const envelope = encodeValue({ ...invocation, reply })
+      checkSize(envelope.length, 'The message')
+      return { partition, key, value: recordPartOf(envelope) }
+    })
     const [end] = await client.admin.listOffsets([{ topic, partition }], 'latest', { signal })
     await using producer = client.producer({ allowAutoTopicCreation: false })
-    await producer.send(inbox, { partition, key: id, value: recordPartOf(envelope) }, { signal })
-    return { partition, from: end?.offset ?? 0n }
+    await producer.sendAll(inbox, records, { signal })
+    return end?.offset ?? 0n
   })
+  const results = new Map<string, unknown>()
   const waited = new AbortController()
-  const cancelTimer = client.doors.timer(waitMs, () => waited.abort())
+  const wait = (): (() => void) => client.doors.timer(waitMs, () => waited.abort())
+  let cancelTimer = wait()
   const consumer = client.consumer({
     topics: plainTopic(topic),
     partitions: [partition],
@@ -64,10 +85,13 @@ export async function askEntity(
   })
   try {
     for await (const { key, value } of consumer) {
-      if (key === null || value === null || latin1(key) !== reply) continue
+      const id = key === null ? undefined : open.get(latin1(key))
+      if (id === undefined || value === null) continue
       const result = decodeOutcome(latin1(value))
       if (isFailure(latin1(value))) throw result
-      return { isAnswered: true, result }
+      if (results.set(id, result).size === open.size) break
+      cancelTimer()
+      cancelTimer = wait()
     }
   } catch (error) {
     if (!waited.signal.aborted) throw error
@@ -75,5 +99,5 @@ export async function askEntity(
     cancelTimer()
     await consumer.close()
   }
-  return { isAnswered: false }
+  return results
 }

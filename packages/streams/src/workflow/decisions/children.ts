@@ -2,7 +2,7 @@
 import { ActorError } from '@actorlog/runtime/actors'
 import { decodeValue } from '../../state/values.ts'
 import { type Call, keyOf, targetOf } from '../function/calls.ts'
-import { sentDigestOf } from '../replay/differences.ts'
+import { recordOf, sentValueOf } from '../replay/differences.ts'
 import { PARENTS_MAX } from '../store/limits.ts'
 import { type Entry, type Outcome, type Parent, thrownOutcome } from '../store/records.ts'
 import type { Changes } from './changes.ts'
@@ -17,7 +17,10 @@ export function callRun(
   const { token } = changes.run.state
   const id = targetOf({ id: changes.run.id, token }, call)
   entry.child ??= { workflow, id, partitions: kind.partitions }
-  entry.sent ??= sentDigestOf(call)
+  if (entry.sent === undefined) {
+    const { digest, texts } = recordOf(sentValueOf(call))
+    Object.assign(entry, { sent: digest }, texts && { texts })
+  }
   if (call.type === 'send')
     changes.tells.push({ kind, id, message: call.message, args: decodeValue(call.args) })
   else {

@@ -103,6 +103,8 @@ export class Execution implements CallTaker {
   readonly #conditions = new Set<Call>()
   readonly #runningHandlers = new Set<Entry>()
   readonly #unread = new Unread(this.races)
+  /** The sends since the last report or `takeSends`. */
+  readonly #sends: Call[] = []
   #changed: Call[] = []
   #answers: [Entry, Outcome][] = []
   #reportedProgress: Outcome | undefined
@@ -169,6 +171,18 @@ export class Execution implements CallTaker {
     this.#unread.advanced()
   }
 
+  takeSends(): Call[] {
+    return this.#sends.splice(0)
+  }
+
+  /** For a replay: the function goes on as if these sends had been made. They get no entry. */
+  skip(sends: readonly Call[]): Promise<void> {
+    for (const call of sends) this.calls.delete(callId(call))
+    return this.#advance(() => {
+      for (const call of sends) this.#settle(call, {})
+    })
+  }
+
   takeAnswers(): [Entry, Outcome][] {
     return this.#answers.splice(0)
   }
@@ -196,6 +210,7 @@ export class Execution implements CallTaker {
       drawn: this.drawn,
     }
     this.calls.clear()
+    this.#sends.length = 0
     this.#changed = []
     this.#answers = []
     this.#reportedProgress = this.progress
@@ -239,6 +254,7 @@ export class Execution implements CallTaker {
     this.calls.set(callId(call), call)
     this.#promises.set(call, [promise, resolve])
     if (type === 'condition') this.#conditions.add(call)
+    if (type === 'send') this.#sends.push(call)
     this.stepCount++
     this.#unread.called(call)
     this.observer?.called(call)

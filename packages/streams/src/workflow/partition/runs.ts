@@ -14,7 +14,7 @@ import { stateKey } from '../../entity/store/records.ts'
 import { firstDelayMs } from '../../entity/store/ticks.ts'
 import { holdError, holdReasonOf } from '../../handlers/holds.ts'
 import { withoutCredentials } from '../../messages/credentials.ts'
-import { labelOf } from '../../messages/envelopes.ts'
+import { type Acceptance, labelOf } from '../../messages/envelopes.ts'
 import { resultOutcome, summaryOf } from '../../messages/outcomes.ts'
 import { inboxRecordOf } from '../../messages/tells.ts'
 import { partitionOf } from '../../messages/topics.ts'
@@ -33,6 +33,8 @@ import { watchChance } from '../function/chance.ts'
 import { afterMicrotasks, CONTINUED } from '../function/execution.ts'
 import { checkDeterminism } from '../mistakes/determinism.ts'
 import { LateVariables } from '../mistakes/late-variables.ts'
+import { withLaterKeys } from '../replay/acceptance.ts'
+import { findingOf, type Probed, unfit } from '../replay/findings.ts'
 import { checkReplayable, type LiveRun } from '../replay/replay.ts'
 import type { WorkflowSettings } from '../settings.ts'
 import { StepQueue } from '../steps/step-queue.ts'
@@ -40,6 +42,8 @@ import type { RunMessage } from '../store/kind.ts'
 import { WAITERS_MAX } from '../store/limits.ts'
 import {
   CONFIRMATION,
+  LATER_KEYS,
+  type LaterKeys,
   newRunState,
   type Outcome,
   type Parent,
@@ -142,6 +146,16 @@ export class Runs implements Extension {
       store.put(new RunKeys(id).acceptance, { value: encodeValue(fingerprint) })
   }
 
+  acceptAhead(id: string, { ownKeys, laterKeys }: Acceptance): void {
+    const { store, client } = this.#host.task
+    if (ownKeys !== undefined && store.get(stateKey(id)) !== undefined)
+      store.put(new RunKeys(id).acceptedAhead, { value: encodeValue(ownKeys) })
+    if (laterKeys === undefined) return
+    const before = decodeValue<LaterKeys>(store.get(LATER_KEYS)?.value ?? '[]')
+    const all = withLaterKeys(before, laterKeys, client.doors.clock.timestamp())
+    store.put(LATER_KEYS, { value: encodeValue(all) })
+  }
+
   /** The handler of each message that changes a run. A start resolves with whether it is the first. */
   handle(call: HandlerCall, state: RunState, message: RunMessage): Promise<boolean> | undefined {
     const { id } = call.mail
@@ -157,12 +171,15 @@ export class Runs implements Extension {
       count(this.#host, 'runsHeld')
       throw holdError('journal', error)
     })
-    const settled = async (): Promise<void> => {
-      await afterMicrotasks()
-      this.settling = undefined
-    }
-    this.settling = handled.then(settled, settled)
-    return handled
+    return this.#settle(handled)
+  }
+
+  /** Replays the run only to tell how this code differs from it. */
+  probe(call: HandlerCall, state: RunState): Probed | Promise<Probed> {
+    if (state.status === 'notStarted' || state.endedAt !== null) return { finding: null }
+    if (call.isRefused) return { finding: unfit(fatalError().message) }
+    const changes = new Changes(this.#inputOf(call.mail.id, state, undefined))
+    return this.#settle(findingOf(changes).then((finding) => ({ finding })))
   }
 
   /** The handler of the schedule's messages. Each brings its timer in line with this code. */
@@ -226,6 +243,16 @@ export class Runs implements Extension {
         })
     }
     return undefined
+  }
+
+  /** Nothing else changes the store until the handler has ended. */
+  #settle<Result>(handled: Promise<Result>): Promise<Result> {
+    const settled = async (): Promise<void> => {
+      await afterMicrotasks()
+      this.settling = undefined
+    }
+    this.settling = handled.then(settled, settled)
+    return handled
   }
 
   async #handle(call: HandlerCall, state: RunState, message: RunMessage): Promise<boolean> {

@@ -34,13 +34,14 @@ export async function takeTurn(
 ): Promise<Turn> {
   const machine = new RunMachine(run)
   const { changes } = machine
-  const hadFailed = run.state.status === 'failed'
+  const { status, endedAfter, outcomes } = run.state
+  const failedAt = status === 'failed' ? (endedAfter ?? outcomes) : undefined
   if (machine.decide(message) === undefined) return { changes, live: undefined }
   if (refusal !== undefined) {
     machine.decide({ type: 'refused', error: refusal })
     return { changes, live: undefined }
   }
-  const live = kept ?? (await load(changes, hadFailed, test?.newObserver()))
+  const live = kept ?? (await load(changes, failedAt, test?.newObserver()))
   const { execution, open } = live
   let hasFailure = false
   for (let need: ReturnType<RunMachine['decide']> = 'load'; need !== undefined; ) {

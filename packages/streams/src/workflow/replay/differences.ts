@@ -7,14 +7,32 @@ import { isPlainObject } from '../../state/storable.ts'
 import { decodeValue } from '../../state/values.ts'
 import { type Call, callId, type Origin, targetOf } from '../function/calls.ts'
 import type { Execution } from '../function/execution.ts'
-import type { Digest, Draws, Entry, Handled, Outcome } from '../store/records.ts'
+import type { Digest, Draws, Entry, Handled, Outcome, ValueTexts } from '../store/records.ts'
+import { bothValues, storedTextsOf, textOf } from './value-texts.ts'
 
 /** One way in which the code does not fit a run. */
 export interface Difference {
-  readonly kind: 'call' | 'target' | 'value' | 'refusal' | 'draws' | 'addedCall' | 'end'
+  /**
+   * Three kinds are calls that are added to the run's past. If the run goes on, it leaves out a 'pastSend' and makes a
+   * 'pastCall'. An 'unclearSend' could be either.
+   */
+  readonly kind:
+    | 'call'
+    | 'target'
+    | 'value'
+    | 'refusal'
+    | 'draws'
+    | 'addedCall'
+    | 'pastSend'
+    | 'pastCall'
+    | 'unclearSend'
+    | 'end'
   readonly entry: Entry | undefined
-  /** The field of a value, or the method of a draw. */
+  /** The field of a value, the method of a draw, or the name and the place of calls in the past. */
   readonly field?: string
+  /** Of a value: what has become of the field, and its digest in the journal. */
+  readonly change?: 'added' | 'removed' | 'changed'
+  readonly stored?: number | string | undefined
   /** What the replay has in place of the journal's. With `kind`, it is stored when a person accepts it. */
   readonly found?: string
   /** A sentence without its period. It is the same for all runs that differ in this way. */
@@ -28,13 +46,15 @@ export interface Difference {
 const FIELDS_MAX = 20
 const NAMES_LENGTH_MAX = 400
 const ERROR_FIELD_MAX = 100
+const NO_VALUE = 'nothing'
+const UNKNOWN_VALUE = 'a value that an earlier actorlog has stored only as a hash'
 
 export function signatureOf({ kind, found = '' }: Pick<Difference, 'kind' | 'found'>): string {
   return `${kind} ${found}`
 }
 
 /** By fields, so that a time in one field does not keep the others from being checked. */
-export function digestOf(value: unknown): Digest {
+function digestOf(value: unknown): Digest {
   const fields = isPlainObject(value)
     ? Object.entries(value).filter(([, it]) => it !== undefined)
     : []
@@ -50,23 +70,34 @@ function wholeDigestOf(value: unknown): number | string {
   return isPlain ? String(value) : canonicalHash(value)
 }
 
-/** Of the input of a child or a start, or the value of a signal. Not of a start's token, which is ours. */
-export function sentDigestOf({ type, args }: Extract<Call, { args: string }>): Digest {
+/** What the journal keeps of a value that leaves the run. There are no texts if the digest is readable. */
+export function recordOf(value: unknown): { digest: Digest; texts?: ValueTexts } {
+  const digest = digestOf(value)
+  const hashed = [...fieldsOf(digest)]
+    .filter(([, it]) => typeof it === 'number')
+    .map(([field]): [string, unknown] => [field, fieldIn(value, digest, field)])
+  return hashed.length === 0 ? { digest } : { digest, texts: storedTextsOf(hashed) }
+}
+
+/** The input of a child or a start, or the value of a signal. Not a start's token, which is ours. */
+export function sentValueOf({ type, args }: Extract<Call, { args: string }>): unknown {
   const decoded = decodeValue<Outcome[]>(args)
-  return digestOf(Object(type === 'child' ? decoded : decoded[1]).value)
+  return Object(type === 'child' ? decoded : decoded[1]).value
 }
 
 /** What callers tell errors apart by. A message is left out, as it may be reworded, also by Node or a library. */
 function errorDigestOf(outcome: Extract<Outcome, { error: unknown }>): Digest {
   const fields = Object(unpackThrown(outcome.error))
-  const textOf = (it: unknown): string =>
+  const fieldOf = (it: unknown): string =>
     ['string', 'number'].includes(typeof it) ? `${it}`.slice(0, ERROR_FIELD_MAX) : 'none'
-  return { name: textOf(fields.name), code: textOf(fields.code) }
+  return { name: fieldOf(fields.name), code: fieldOf(fields.code) }
 }
 
 export function handledOf({ request }: Entry, outcome: Outcome, after: number): Handled {
   if ('error' in outcome) return { after, isRefused: true, answer: errorDigestOf(outcome) }
-  return request === undefined ? { after } : { after, answer: digestOf(outcome.value) }
+  if (request === undefined) return { after }
+  const { digest: answer, texts } = recordOf(outcome.value)
+  return texts === undefined ? { after, answer } : { after, answer, texts }
 }
 
 /** The journal has the entry, and the code has not called it by then. */
@@ -90,12 +121,14 @@ export function compareCall(origin: Origin, entry: Entry, call: Call): Differenc
     return [...draws, { kind: 'target', entry, found, cause, detail }]
   }
   const cause = `This code sends another value with ${nameOf(entry)}`
-  return [...draws, ...compareValues(entry, entry.sent, sentDigestOf(call), cause)]
+  const value = sentValueOf(call)
+  const digests = { stored: entry.sent, found: digestOf(value) }
+  return [...draws, ...compareValues(entry, digests, cause, entry.texts, value)]
 }
 
 /** `outcome` is undefined if the handler has not ended in the replay. */
 export function compareHandler(entry: Entry, stored: Handled, outcome?: Outcome): Difference[] {
-  const what = `the ${entry.request === undefined ? 'signal' : 'ask'} '${entry.name}'`
+  const what = messageNameOf(entry)
   if (outcome === undefined) {
     const cause = `The handler has finished with ${what}, but in this code it still waits`
     return [{ kind: 'refusal', entry, found: 'waits', cause }]
@@ -104,12 +137,13 @@ export function compareHandler(entry: Entry, stored: Handled, outcome?: Outcome)
     const cause = `The handler has not refused ${what}, but in this code it throws`
     if (!stored.isRefused) return [throwing('refusal', entry, cause, outcome)]
     const other = `This code refuses ${what} with another error`
-    return compareValues(entry, stored.answer, errorDigestOf(outcome), other)
+    return compareValues(entry, { stored: stored.answer, found: errorDigestOf(outcome) }, other)
   }
   const cause = `The handler has refused ${what}, but in this code it takes it`
   if (stored.isRefused) return [{ kind: 'refusal', entry, found: 'taken', cause }]
-  const answer = digestOf(outcome.value)
-  return compareValues(entry, stored.answer, answer, `This code gives another answer to ${what}`)
+  const digests = { stored: stored.answer, found: digestOf(outcome.value) }
+  const other = `This code gives another answer to ${what}`
+  return compareValues(entry, digests, other, stored.texts, outcome.value)
 }
 
 /** A value follows from the number of earlier draws, so with the same numbers each place has the same values. */
@@ -133,13 +167,13 @@ export function compareDraws(
  * added call has got. Not so if a failed run is retried, and goes on from where it has failed.
  */
 export function compareAddedCalls(
-  { calls }: Execution,
+  calls: readonly Call[],
   entries: readonly Entry[],
   isRetried: boolean,
   differences: readonly Difference[],
 ): Difference[] {
-  const byId = new Map(calls.size === 0 ? [] : entries.map((it) => [callId(it), it]))
-  return [...calls.values()].flatMap((call): Difference[] => {
+  const byId = new Map(calls.length === 0 ? [] : entries.map((it) => [callId(it), it]))
+  return calls.flatMap((call): Difference[] => {
     const entry = byId.get(callId({ ...call, count: call.count - 1 }))
     if (entry === undefined) return []
     // The target and the value of a send or a child show which one it is, if they are the same.
@@ -169,26 +203,45 @@ export function throwing(
   return { kind, entry, found: 'throws', cause: `${text}: ${name}${summaryOf(error)}`, error }
 }
 
+/** `texts` are those of the stored value, and `value` is the one that was found. Readable digests need neither. */
 function compareValues(
   entry: Entry,
-  stored: Digest | undefined,
-  found: Digest,
+  { stored, found }: { readonly stored: Digest | undefined; readonly found: Digest },
   cause: string,
+  texts: ValueTexts = {},
+  value: unknown = undefined,
 ): Difference[] {
   if (stored === undefined) return []
-  const [before, now] = [stored, found].map(
-    (it) => new Map(typeof it === 'object' ? Object.entries(it) : [['', it]]),
-  )
-  const fields = new Set([...(before?.keys() ?? []), ...(now?.keys() ?? [])])
-  return [...fields].flatMap((field): Difference[] => {
-    const [was, is] = [before?.get(field), now?.get(field)]
+  const [before, now] = [fieldsOf(stored), fieldsOf(found)]
+  return [...new Set([...before.keys(), ...now.keys()])].flatMap((field): Difference[] => {
+    const [was, is] = [before.get(field), now.get(field)]
     if (was === is) return []
-    const values = typeof was === 'string' && typeof is === 'string' && `${is} in place of ${was}`
-    const detail = [field && `the field '${field}'`, values].filter(Boolean).join(': ')
-    return [{ kind: 'value', entry, field, found: `${field} ${is}`, cause, detail }]
+    const hashed = (Object.hasOwn(texts, field) && texts[field]) || UNKNOWN_VALUE
+    const values = bothValues(
+      field,
+      typeof was === 'number' ? hashed : (was ?? NO_VALUE),
+      typeof is === 'number' ? textOf(fieldIn(value, found, field)) : (is ?? NO_VALUE),
+    )
+    const detail = field === '' ? values : `the field '${field}': ${values}`
+    const change = was === undefined ? 'added' : is === undefined ? 'removed' : 'changed'
+    const place = { entry, field, change, stored: was } as const
+    return [{ kind: 'value', ...place, found: `${field} ${is}`, cause, detail }]
   })
 }
 
-function nameOf({ type, name }: Pick<Entry, 'type' | 'name'>): string {
+function fieldsOf(digest: Digest): Map<string, number | string> {
+  return new Map(typeof digest === 'object' ? Object.entries(digest) : [['', digest]])
+}
+
+function fieldIn(value: unknown, digest: Digest, field: string): unknown {
+  return typeof digest === 'object' ? Object(value)[field] : value
+}
+
+export function nameOf({ type, name }: Pick<Entry, 'type' | 'name'>): string {
   return `the ${type} '${name}'`
+}
+
+/** For the entry of a handler. */
+export function messageNameOf({ request, name }: Entry): string {
+  return `the ${request === undefined ? 'signal' : 'ask'} '${name}'`
 }

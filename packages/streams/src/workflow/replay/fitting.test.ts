@@ -111,6 +111,7 @@ t.test('each difference holds the run, is named, and is gone after a rollback', 
       notify(['b', 1], ['a', 1]),
       /another target \(other\/b in place of other\/a\)/,
     ],
+    appended: [notify(['a', 1]), notify(['a', 1], ['b', 1]), /adds the send 'signal note'/],
     value: [
       notify(['a', { n: 1 }]),
       notify(['a', { n: 2 }]),
@@ -152,7 +153,6 @@ t.test('code that throws after it has made all calls holds the run too', async (
 t.test('edits that change nothing which has left the run hold nothing', async (t) => {
   const cases: Record<string, [Code, Code, ((run: StoredRun) => Promise<void>)?]> = {
     firstDraw: [drawing('uuid', 0, 0), drawing('uuid', 1, 1)],
-    appended: [notify(['a', 1]), (run) => void notify(['a', 1], ['b', 1])(run)],
     fieldOrder: [notify(['a', { x: 1, y: 2 }]), notify(['a', { y: 2, x: 1 }])],
     sameChecks: [cart(60), cart(70), asked],
     reworded: [refusing(() => new Error('no')), refusing(() => new Error('sorry')), asked],

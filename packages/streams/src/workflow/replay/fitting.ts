@@ -7,6 +7,8 @@ import { abandon } from '../decisions/lifecycle.ts'
 import { handlerAbandoned, isUnanswered } from '../decisions/signals.ts'
 import { DISTORTIONS, UPTIME_DISTORTIONS, watchChance } from '../function/chance.ts'
 import type { Observer } from '../function/execution.ts'
+import { acceptedAhead } from './acceptance.ts'
+import { type Past, withSkipped } from './added-calls.ts'
 import {
   compareAddedCalls,
   type Difference,
@@ -22,18 +24,33 @@ const DISTORTED_MAX = 20_000
 
 /** A replay, with the differences that hold its run, and those that do not. */
 export interface Fit extends Replayed {
-  /** Values that differ in each replay. */
+  /** Whether a person can let the run go on with its `differences`. */
+  readonly isAcceptable: boolean
+  /** Values and added calls that differ in each replay. */
   readonly unchecked: readonly Difference[]
   /** Draws that are added to a run which has made none, so that no value has changed. */
   readonly harmless: readonly Difference[]
 }
 
-export async function fit(changes: Changes, isRetried = false, observer?: Observer): Promise<Fit> {
+/** `failedAt`, if a failed run is retried: the number of outcomes with which its function has failed. */
+export async function fit(changes: Changes, failedAt?: number, observer?: Observer): Promise<Fit> {
   const { settings, state } = changes.run
-  const replayed = await replay(settings, storedRunOf(changes), { observer })
-  const { execution, entries, differences: all } = replayed
+  const isRetried = failedAt !== undefined
+  const hasWaited = !isRetried && (state.entries > 0 || state.status === 'waiting')
+  // A signal may have begun a new run in place of the failed one.
+  const passed = state.entries > 0 ? (failedAt ?? 0) : 0
+  let past: Past = { outcomes: hasWaited ? Number.POSITIVE_INFINITY : passed, skipsSends: true }
+  let replayed = await replay(settings, storedRunOf(changes), { observer, past })
+  if (replayed.skipped.length > 0 && replayed.uncalled.length > 0) {
+    // The code lacks a wait of the journal, so the sends may lie behind it, where the run has not been.
+    past = { ...past, skipsSends: false }
+    replayed = await replay(settings, storedRunOf(changes), { observer, past })
+  }
+  const { execution, entries, skipped, uncalled, differences: all } = replayed
   const { end } = execution
-  const unchecked = await ofChance(changes, all.filter(isOfValue))
+  const mayVary = (it: Difference): boolean =>
+    isOfValue(it) || (uncalled.length === 0 && (it.kind === 'pastSend' || it.kind === 'pastCall'))
+  const unchecked = await ofChance(changes, past, all.filter(mayVary))
   const recorded = [
     state.drawn?.token === state.token && state.drawn,
     ...entries.map((it) => it.drawn),
@@ -46,51 +63,81 @@ export async function fit(changes: Changes, isRetried = false, observer?: Observ
   const harmless = all.filter(({ kind, field }) => kind === 'draws' && !drawn.has(field))
   const excused = new Set([...unchecked, ...harmless])
   const differences = all.filter((it) => !excused.has(it))
-  differences.push(...compareAddedCalls(execution, entries, isRetried, all))
-  const hasWaited = !isRetried && (state.entries > 0 || state.status === 'waiting')
+  const added = [...skipped, ...execution.calls.values()]
+  differences.push(...compareAddedCalls(added, entries, isRetried, all))
   if (state.endedAfter !== undefined && end === undefined) {
     const cause = 'The function has ended, but this code goes on'
     differences.push({ kind: 'end', entry: undefined, cause })
   } else if (state.endedAfter === undefined && hasWaited && end !== undefined && 'error' in end)
     differences.push(throwing('end', undefined, 'This code throws where the run waits', end))
-  return { ...replayed, differences, unchecked, harmless }
+  const isAcceptable = mayBeAccepted(replayed, differences)
+  return { ...replayed, differences, isAcceptable, unchecked, harmless }
 }
 
-/** Rejects with the error of a hold, unless the code fits, or a person has accepted exactly these differences. */
-export async function load(
-  changes: Changes,
-  isRetried: boolean,
-  observer?: Observer,
-): Promise<LiveRun> {
-  const replayed = await fit(changes, isRetried, observer)
-  const { differences, uncalled, execution } = replayed
-  const accepted = changes.read<number | undefined>(changes.keys.acceptance)
-  if (accepted !== undefined) changes.writes.set(changes.keys.acceptance, null)
-  for (const difference of replayed.harmless) accept(changes, difference)
-  for (const cause of new Set(replayed.unchecked.map((it) => it.cause))) {
-    const text = `${cause} in each replay, so that cannot be checked. Use this.now, this.random() and this.uuid(), or get the value from a step. Put that change behind 'this.version'.`
-    if (!changes.run.state.warnings?.includes(text)) changes.warn(text, 'warning')
-  }
-  if (differences.length === 0) return replayed
+function mayBeAccepted({ execution, uncalled }: Replayed, all: readonly Difference[]): boolean {
   // The code may be waiting for a new call before it makes those, and they would then be made again. So might
   // a send or a child that an added one has displaced.
   const mayRepeat =
     execution.calls.size > 0 &&
     uncalled.some(({ type, end }) => end !== undefined || type === 'child')
-  const isAcceptable =
+  return (
     !mayRepeat &&
-    !differences.some(({ kind, entry }) => kind === 'addedCall' && entry?.child !== undefined) &&
-    !differences.some(({ kind, error }) => kind === 'end' || (kind === 'call' && error))
-  const all = differences.map((it) => `${it.entry?.number} ${signatureOf(it)}`)
-  const fingerprint = isAcceptable ? hashOf(`${changes.run.state.token} ${all}`) : undefined
-  if (fingerprint === undefined || fingerprint !== accepted)
-    throw holdError('journal', misfitError(differences, isAcceptable), fingerprint)
+    !all.some(({ kind, entry }) => kind === 'addedCall' && entry?.child !== undefined) &&
+    !all.some(({ kind, error }) => kind === 'end' || (kind === 'call' && error)) &&
+    !all.some(({ kind }) => kind === 'unclearSend')
+  )
+}
+
+/** Rejects with the error of a hold, unless the code fits, or a person has accepted exactly these differences. */
+export async function load(
+  changes: Changes,
+  failedAt: number | undefined,
+  observer?: Observer,
+): Promise<LiveRun> {
+  const replayed = await fit(changes, failedAt, observer)
+  const { differences, uncalled, skipped } = replayed
+  const accepted = changes.read<number | undefined>(changes.keys.acceptance)
+  if (accepted !== undefined) changes.writes.set(changes.keys.acceptance, null)
+  for (const difference of replayed.harmless) accept(changes, difference)
+  for (const text of new Set(replayed.unchecked.map(chanceWarningOf)))
+    if (!changes.run.state.warnings?.includes(text)) changes.warn(text, 'warning')
+  if (differences.length > 0) checkAccepted(changes, replayed, accepted)
+  if (skipped.length > 0)
+    changes.write(changes.keys.skippedSends, withSkipped(storedRunOf(changes), skipped))
   for (const difference of differences) accept(changes, difference)
   for (const entry of uncalled) {
     if (isUnanswered(changes, entry)) handlerAbandoned(changes, entry)
     else if (entry.end === undefined) abandon(changes, entry)
   }
   return replayed
+}
+
+/** Throws the error of a hold, unless a person has accepted the hold with this fingerprint, or each difference ahead. */
+function checkAccepted(changes: Changes, replayed: Fit, accepted: number | undefined): void {
+  const { differences, isAcceptable } = replayed
+  if (!isAcceptable) throw holdError('journal', misfitError(differences, false))
+  const all = differences.map((it) => `${it.entry?.number} ${signatureOf(it)}`)
+  const fingerprint = hashOf(`${changes.run.state.token} ${all}`)
+  const acceptedBy = acceptedAhead(changes)
+  const left = differences.filter((it) => acceptedBy(it) === undefined)
+  if (left.length > 0 && fingerprint !== accepted)
+    throw holdError('journal', misfitError(left, true), fingerprint)
+  if (differences.some((it) => acceptedBy(it) === 'own'))
+    changes.writes.set(changes.keys.acceptedAhead, null)
+  // Nobody has seen these in this run.
+  const later = differences.filter((it) => acceptedBy(it) === 'later')
+  for (const cause of new Set(later.map((it) => it.cause)))
+    changes.warn(
+      `${cause}. The run goes on, as that was accepted for the whole workflow.`,
+      'status',
+    )
+}
+
+function chanceWarningOf({ kind, cause }: Difference): string {
+  const cure = 'Use this.now, this.random() and this.uuid(), or get the value from a step.'
+  if (kind !== 'pastSend' && kind !== 'pastCall')
+    return `${cause} in each replay, so that cannot be checked. ${cure} Put that change behind 'this.version'.`
+  return `${cause}. That depends on the clock or on chance, so the run goes on, and ${kind === 'pastSend' ? 'leaves the send out' : 'makes the call'}. ${cure}`
 }
 
 function accept(changes: Changes, difference: Difference): void {
@@ -105,7 +152,11 @@ function accept(changes: Changes, difference: Difference): void {
  * A value that is made of the clock or of chance differs in each replay, also with unchanged code. Released programs
  * send such values, so they get a warning. Replays with other times and numbers tell them from what code has changed.
  */
-async function ofChance(changes: Changes, values: readonly Difference[]): Promise<Difference[]> {
+async function ofChance(
+  changes: Changes,
+  past: Past,
+  values: readonly Difference[],
+): Promise<Difference[]> {
   const placeOf = ({ entry, kind, field }: Difference): string =>
     `${entry?.number} ${kind} ${field}`
   const varying = new Set<Difference>()
@@ -115,9 +166,10 @@ async function ofChance(changes: Changes, values: readonly Difference[]): Promis
     const distort = (its: string, real: number): number =>
       its === source && reads < DISTORTED_MAX ? distorted(real, reads++) : real
     const restore = watchChance()
-    const again = await replay(changes.run.settings, storedRunOf(changes), { distort }).finally(
-      restore,
-    )
+    const again = await replay(changes.run.settings, storedRunOf(changes), {
+      distort,
+      past,
+    }).finally(restore)
     const others = new Map(again.differences.map((it) => [placeOf(it), it.found]))
     // A replay that has gone another way may not have come to the value.
     const isWhole = !again.differences.some(({ kind }) => kind === 'call' || kind === 'refusal')

@@ -7,7 +7,8 @@ import { type Call, callId, isMet, type Origin } from '../function/calls.ts'
 import { Execution, type Observer } from '../function/execution.ts'
 import type { Races } from '../function/waits.ts'
 import type { WorkflowSettings } from '../settings.ts'
-import type { Entry, Handled, Outcome, Request, RunState } from '../store/records.ts'
+import type { Entry, Handled, Outcome, Request, RunState, SkippedSends } from '../store/records.ts'
+import { AddedSends, comparePastCalls, type Past } from './added-calls.ts'
 import {
   compareCall,
   compareDraws,
@@ -32,6 +33,8 @@ export interface Replayed extends LiveRun {
   readonly differences: readonly Difference[]
   /** The entries among them that the code has not called at all. */
   readonly uncalled: readonly Entry[]
+  /** The sends among them, which the code has added to the run's past. They were left out. */
+  readonly skipped: readonly Call[]
 }
 
 /** What is stored of a run. The outcomes become the function's own. */
@@ -39,6 +42,7 @@ export interface StoredRun extends Origin {
   readonly entries: readonly Entry[]
   readonly state: Pick<RunState, 'drawn' | 'warnings'>
   requestOf(id: string): Request | undefined
+  skippedSends(): SkippedSends | undefined
 }
 
 /** For a replay that only finds out what the function would do. */
@@ -48,6 +52,8 @@ export interface Trial {
   readonly testsConditions?: boolean
   /** It sees only what the journal does not have. */
   readonly observer?: Observer | undefined
+  /** Without it, no new call is a difference. */
+  readonly past?: Past
 }
 
 const FOREIGN =
@@ -59,7 +65,7 @@ const NOT_CALLED = signatureOf({ kind: 'call' })
 export async function replay(
   settings: WorkflowSettings,
   stored: StoredRun,
-  { distort, testsConditions, observer }: Trial = {},
+  { distort, testsConditions, observer, past }: Trial = {},
 ): Promise<Replayed> {
   if (stored.version > settings.version) {
     const text = `The run was started with version ${stored.version}, and this code has version ${settings.version}. Run the newer code.`
@@ -93,8 +99,14 @@ export async function replay(
     if (drawn?.after === position && drawn.token === stored.token)
       found.push(...compareDraws(undefined, drawn, execution.drawn))
   }
+  const added = new AddedSends(stored, past)
+  const skipAdded = async (first: readonly Call[]): Promise<void> => {
+    for (let sends = first; sends.length > 0; sends = added.next(execution, entries))
+      await execution.skip(sends)
+  }
   if (entries.length === 0) execution.observer = observer
   await execution.begin(stored)
+  await skipAdded(added.next(execution, entries))
   advanced(0)
   // An entry waits here if the code calls it later than the journal has it, or never.
   const due: typeof ended = []
@@ -110,6 +122,8 @@ export async function replay(
       if (testsConditions && call?.type === 'condition' && 'value' in outcome && !isMet(call))
         found.push(missingCall(execution, entry))
       await execution.deliver({ entry, calls, outcome, at })
+      const sends = added.next(execution, entries)
+      if (sends.length > 0) await skipAdded(sends)
       advanced(position)
     }
   }
@@ -127,13 +141,14 @@ export async function replay(
   }
   // This code may end a handler sooner, whose caller still waits.
   if (entries.length > 0) execution.forgetPast([...answers].filter(([it]) => isAsking(stored, it)))
-  return {
-    execution,
-    open,
-    entries,
-    differences: found.filter((it) => !it.entry?.accepted?.includes(signatureOf(it))),
+  const differences = found.filter((it) => !it.entry?.accepted?.includes(signatureOf(it)))
+  const calls = {
+    skipped: added.found,
     uncalled: uncalled.filter((it) => !it.accepted?.includes(NOT_CALLED)),
   }
+  for (const it of past ? comparePastCalls(stored, execution, past, calls) : [])
+    differences.push(it)
+  return { execution, open, entries, differences, ...calls }
 }
 
 /** For a trial: undefined if the function has not made the calls of the journal. */
@@ -152,6 +167,7 @@ export function storedRunOf(changes: Changes): StoredRun {
     input: changes.read(changes.keys.input),
     entries: changes.readEntries(),
     requestOf: (request) => changes.read(changes.keys.request(request)),
+    skippedSends: () => changes.read(changes.keys.skippedSends),
   }
 }
 

@@ -12,8 +12,11 @@
 //   j:<id>NULr              the Outcome of the run
 //   j:<id>NULw              the callers that wait for it, as Waiter[]
 //   j:<id>NULo              the fingerprint of the differences that a person has accepted, until the next replay
+//   j:<id>NULp              the keys of the differences that were accepted ahead, until a replay has those
+//   j:<id>NULu              the SkippedSends
 //   j:<id>NULt              the ScheduleState, under the id of the schedule
 //   r:<id>                  the run has a step to attempt, so a new owner must replay it
+//   a:                      the LaterKeys of the partition
 import { messageOf, packThrown, type Thrown, unpackThrown } from '@actorlog/runtime/actors'
 import { numberedKey } from '../../entity/store/records.ts'
 import { withoutCredentials } from '../../messages/credentials.ts'
@@ -25,6 +28,7 @@ import { encodeValue } from '../../state/values.ts'
 /** A release holds the runs that are stored in a later format than its own. */
 export const FORMAT_VERSION = 1
 export const RUNNABLE = 'r:'
+export const LATER_KEYS = 'a:'
 
 /** A value, or what was thrown. */
 export type Outcome = { readonly value?: unknown } | { readonly error: Thrown }
@@ -78,12 +82,31 @@ export interface Draws {
  */
 export type Digest = number | string | Readonly<Record<string, number | string>>
 
+/** A value as a person reads it. Of a long one, only the beginning and the end are stored. */
+export type ValueText = string | readonly [head: string, tail: string]
+
+/** For the fields that a `Digest` has as a hash. The name of a whole value is empty. Stored since 0.5.0. */
+export type ValueTexts = Readonly<Record<string, ValueText>>
+
+/**
+ * The sends that new code has added to the past of the run with this token, and that every replay leaves out. By their
+ * workflow and name: the `count` and the `after` of the last one.
+ */
+export interface SkippedSends {
+  readonly token: string
+  readonly sends: readonly (readonly [name: string, readonly [count: number, after: number]])[]
+}
+
+/** Differences that are accepted for any run, in what it has done until a time (`replay/acceptance.ts`). */
+export type LaterKeys = readonly (readonly [key: number, until: number])[]
+
 /** How a call of a handler has ended. `after` is the number of outcomes by then. */
 export interface Handled {
   readonly after?: number
   readonly isRefused?: true
   /** Of the answer to an ask, or of the name and the code of the error. */
   readonly answer?: Digest
+  readonly texts?: ValueTexts
 }
 
 /**
@@ -121,6 +144,8 @@ export interface Entry {
   readonly handled?: Handled
   /** The differences from those that a person has accepted. */
   accepted?: string[]
+  /** Of the value that `sent` stands for. */
+  texts?: ValueTexts
   /** Of a lost receive whose timeout has passed: the serial of the last signal that came before it. */
   lastSerial?: number
   /** The child was told to cancel, or has ended since. */
@@ -255,6 +280,14 @@ export class RunKeys {
     this.waiters = `${this.prefix}w`
     this.acceptance = `${this.prefix}o`
     this.runnable = RUNNABLE + bytes
+  }
+
+  get acceptedAhead(): string {
+    return `${this.prefix}p`
+  }
+
+  get skippedSends(): string {
+    return `${this.prefix}u`
   }
 
   entry(number: number): string {

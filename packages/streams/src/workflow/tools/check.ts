@@ -1,13 +1,6 @@
 // The check of a release: replays the open runs of a workflow against code that does not run yet. It only reads.
 import type { CallOptions, Client } from '@actorlog/client'
-import {
-  checkInteger,
-  checkKeys,
-  codeOf,
-  invalid,
-  messageOf,
-  traceHandler,
-} from '@actorlog/runtime/actors'
+import { checkInteger, checkKeys, codeOf, invalid, messageOf } from '@actorlog/runtime/actors'
 import { sleep } from '../../cluster/thread-client.ts'
 import { describeGivenTopic } from '../../cluster/topics.ts'
 import { withinLimits } from '../../entity/tools/reading.ts'
@@ -15,14 +8,13 @@ import { summaryOf } from '../../messages/outcomes.ts'
 import { namesOf } from '../../messages/topics.ts'
 import { checkRun, type WorkflowDefinition } from '../../messages/workflow-tells.ts'
 import { Changes } from '../decisions/changes.ts'
-import { SCHEDULE_ID } from '../decisions/schedule.ts'
-import { fit } from '../replay/fitting.ts'
-import { checkReplayable } from '../replay/replay.ts'
+import { type Finding, findingOf, unfit } from '../replay/findings.ts'
 import { SETTINGS, type WorkflowSettings } from '../settings.ts'
 import { kindOfWorkflow } from '../store/kind.ts'
-import { RunKeys } from '../store/records.ts'
+import { RunKeys, type RunState } from '../store/records.ts'
+import { DifferenceList, type WorkflowDifference } from './difference-list.ts'
 import { type RunRecords, readRuns } from './open-runs.ts'
-import { stateIn } from './stored-runs.ts'
+import { isOpenRun, stateIn } from './stored-runs.ts'
 
 /** How far a check has come, and at its end what it has found. */
 export interface WorkflowCheck {
@@ -36,6 +28,8 @@ export interface WorkflowCheck {
   readonly checked: number
   /** Those of them that this code would hold. */
   readonly held: number
+  /** Those that go on only because their differences have been accepted. */
+  readonly accepted: number
   /** Those that go on with a value which cannot be compared, as it differs in each replay. */
   readonly unchecked: number
   /** Those that go on with entries of an earlier release of actorlog, which has stored less to compare with. */
@@ -49,6 +43,8 @@ export interface WorkflowCheck {
     /** Their ids, up to `limit`. */
     readonly ids: readonly string[]
   }[]
+  /** The differences of the held runs, the most frequent first. Of a run that cannot be accepted, it has only the first. */
+  readonly differences: readonly WorkflowDifference[]
 }
 
 /** Options of `system.checkWorkflow`. */
@@ -72,15 +68,12 @@ export async function checkWorkflow(
   options: WorkflowCheckOptions = {},
   bytesMax: number = BYTES_MAX,
 ): Promise<WorkflowCheck> {
-  checkRun(definition)
+  const settings = settingsOf(definition)
   checkKeys(options, ['limit', 'onProgress', 'timeout', 'signal'], 'checkWorkflow()')
   const { workflow } = definition
   const { limit = 100, onProgress = () => {} } = options
-  const settings: WorkflowSettings | undefined = Reflect.get(definition, SETTINGS)
   checkInteger(limit, 'limit', 0)
   if (typeof onProgress !== 'function') throw invalid("'onProgress' takes a function.")
-  if (settings === undefined)
-    throw invalid(`The workflow '${workflow}' is defined with an earlier release of actorlog.`)
   return await withinLimits(client, options, async (signal) => {
     const topic = namesOf(kindOfWorkflow(workflow)).changelog
     const partitions = await partitionsOf(client, topic)
@@ -89,29 +82,33 @@ export async function checkWorkflow(
       partitionsDone: 0,
       checked: 0,
       held: 0,
+      accepted: 0,
       unchecked: 0,
       partlyChecked: 0,
     }
     const causes = new Map<string, { cause: string; count: number; ids: string[] }>()
+    const list = new DifferenceList()
     const soFar = (): WorkflowCheck => {
       const all = [...causes.values()].map((it) => ({ ...it, ids: it.ids.toSorted() }))
-      return { workflow, ...counts, causes: all.sort((a, b) => b.count - a.count) }
+      all.sort((a, b) => b.count - a.count)
+      return { workflow, ...counts, causes: all, differences: list.all }
     }
     for (let partition = 0; partition < partitions; partition++) {
-      for await (const [id, records] of readRuns(client, { topic, partition }, bytesMax, signal)) {
-        const found = await causeOf(settings, id, records, counts)
-        if (found === undefined) continue
-        if (found !== null) {
+      for await (const [id, finding] of findingsOf(client, settings, partition, signal, bytesMax)) {
+        const { cause: found, differences, isAcceptable } = finding
+        if (found === undefined) {
+          if (differences.length > 0) counts.accepted++
+          if (finding.isUnchecked) counts.unchecked++
+          if (finding.isPartlyChecked) counts.partlyChecked++
+        } else {
           const cause = causes.has(found) || causes.size < CAUSES_MAX ? found : OTHER_CAUSES
           const group = causes.get(cause) ?? { cause, count: 0, ids: [] }
           causes.set(cause, group)
           if (group.count++ < limit) group.ids.push(id)
+          for (const it of differences) if (!it.isAccepted) list.add(id, it, isAcceptable)
           counts.held++
         }
-        if (++counts.checked % RUNS_IN_A_ROW > 0) continue
-        onProgress(soFar())
-        await sleep(client.doors, 0)
-        signal.throwIfAborted()
+        if (++counts.checked % RUNS_IN_A_ROW === 0) onProgress(soFar())
       }
       counts.partitionsDone++
       onProgress(soFar())
@@ -120,41 +117,57 @@ export async function checkWorkflow(
   })
 }
 
-/** Null if the code fits the run, and undefined if that is not open. */
-async function causeOf(
+export function settingsOf(
+  definition: WorkflowDefinition<unknown, unknown, unknown>,
+): WorkflowSettings {
+  checkRun(definition)
+  const settings: WorkflowSettings | undefined = Reflect.get(definition, SETTINGS)
+  if (settings !== undefined) return settings
+  throw invalid(
+    `The workflow '${definition.workflow}' is defined with an earlier release of actorlog.`,
+  )
+}
+
+/** Replays each open run of the partition. */
+export async function* findingsOf(
+  client: Client,
+  settings: WorkflowSettings,
+  partition: number,
+  signal: AbortSignal,
+  bytesMax: number = BYTES_MAX,
+): AsyncGenerator<[id: string, Finding]> {
+  const topic = namesOf(kindOfWorkflow(settings.name)).changelog
+  let count = 0
+  for await (const [id, records] of readRuns(client, { topic, partition }, bytesMax, signal)) {
+    const finding = await findingIn(records, settings, id)
+    if (finding === undefined) continue
+    yield [id, finding]
+    if (++count % RUNS_IN_A_ROW > 0) continue
+    await sleep(client.doors, 0)
+    signal.throwIfAborted()
+  }
+}
+
+/** Undefined if the run is not open. */
+async function findingIn(
+  records: RunRecords,
   settings: WorkflowSettings,
   id: string,
-  records: RunRecords,
-  counts: { unchecked: number; partlyChecked: number },
-): Promise<string | null | undefined> {
-  const find = async (): Promise<string | null | undefined> => {
-    const state = stateIn(records, settings.name, id)
-    if (id === SCHEDULE_ID || state.status === 'notStarted' || state.endedAt !== null)
-      return undefined
-    const keys = new RunKeys(id)
-    for (let number = 1; number <= state.entries; number++)
-      if (!records.has(keys.entry(number)))
-        return 'Compaction has removed records during the check: check again'
-    const store = { get: (key: string) => records.get(key), range: () => [] }
-    const idle = { now: 0, partition: 0, isAttempting: () => false, nextSequence: () => 0 }
-    // The changes are never performed.
-    const replayed = await fit(
-      new Changes({ settings, id, state, store, reply: undefined, ...idle }),
-    )
-    const [first] = replayed.differences
-    if (first !== undefined) return first.cause
-    checkReplayable(replayed)
-    if (replayed.unchecked.length > 0) counts.unchecked++
-    if (replayed.entries.some(({ drawn }) => drawn === undefined)) counts.partlyChecked++
-    return null
-  }
+): Promise<Finding | undefined> {
+  let state: RunState
   try {
-    // A rejection that the function leaves unhandled holds no run, and must not end this process.
-    const origin = { name: settings.name, id, handler: 'check', input: '' }
-    return await (traceHandler({ report() {} }, origin, find) as ReturnType<typeof find>)
+    state = stateIn(records, settings.name, id)
   } catch (error) {
-    return summaryOf(messageOf(error))
+    return unfit(summaryOf(messageOf(error)))
   }
+  if (!isOpenRun(id, state)) return undefined
+  const keys = new RunKeys(id)
+  for (let number = 1; number <= state.entries; number++)
+    if (!records.has(keys.entry(number)))
+      return unfit('Compaction has removed records during the check: check again')
+  const store = { get: (key: string) => records.get(key), range: () => [] }
+  const idle = { now: 0, partition: 0, isAttempting: () => false, nextSequence: () => 0 }
+  return await findingOf(new Changes({ settings, id, state, store, reply: undefined, ...idle }))
 }
 
 async function partitionsOf(client: Client, topic: string): Promise<number> {

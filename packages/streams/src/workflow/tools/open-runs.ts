@@ -5,8 +5,9 @@ import type { Stored } from '../../engine/program/program.ts'
 import { PROGRESS, readChangelog } from '../../engine/store/read-changelog.ts'
 import { stateKey } from '../../entity/store/records.ts'
 import { hashOf, textIn } from '../../state/byte-strings.ts'
+import { LATER_KEYS } from '../store/records.ts'
 
-/** The records of one run, by their keys. */
+/** The records of one run by their keys, and the differences that its partition has accepted. */
 export type RunRecords = Map<string, Stored>
 
 const STATE = stateKey('')
@@ -25,6 +26,7 @@ export async function* readRuns(
 ): AsyncGenerator<[id: string, RunRecords]> {
   for (let [from, width] = [0, HASHES]; from < HASHES; from += width) {
     const runs = new Map<string, RunRecords>()
+    const shared = new Map<string, Stored>()
     let bytes = 0
     const isTaken = (id: string): boolean =>
       hashOf(id) >>> 0 >= from && hashOf(id) >>> 0 < from + width
@@ -33,6 +35,7 @@ export async function* readRuns(
       runs.delete(id)
     }
     await readCommits(client, place, signal, (key, stored) => {
+      if (key === LATER_KEYS && stored !== null) shared.set(key, stored)
       const isState = key.startsWith(STATE)
       if (!isState && !key.startsWith('j:')) return
       const id = key.slice(STATE.length, isState ? undefined : key.indexOf('\0'))
@@ -49,6 +52,7 @@ export async function* readRuns(
     })
     for (const [id, records] of runs) {
       runs.delete(id)
+      for (const [key, stored] of shared) records.set(key, stored)
       yield [textIn(id), records]
     }
   }

@@ -218,7 +218,7 @@ export function acceptWorkflowRuns(
   client: Client,
   workflow: string,
   id: string | undefined,
-  options: CallOptions = {},
+  { except, ...options }: CallOptions & { readonly except?: ReadonlySet<string> } = {},
 ): Promise<{ accepted: string[]; refused: string[] }> {
   return withinLimits(client, options, async (signal) => {
     const kind = kindOfWorkflow(workflow)
@@ -230,6 +230,7 @@ export function acceptWorkflowRuns(
       const found = await readKeys(client, workflow, partition, isWanted, signal)
       const records = [...found.values()].flatMap(({ value }) => {
         const { id: key, sequence, fingerprint: accepts } = decodeValue<Hold>(value)
+        if (except?.has(key)) return []
         const list = accepts === undefined ? refused : accepted
         list.push(key)
         if (accepts === undefined) return []
@@ -240,6 +241,29 @@ export function acceptWorkflowRuns(
     }
     return { accepted, refused }
   })
+}
+
+/** The ids of the partition's runs that have started and not ended. */
+export async function openRunIds(
+  client: Client,
+  workflow: string,
+  partition: number,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const ids = new Set<string>()
+  const each = (key: string, stored: Stored | null): void => {
+    if (!key.startsWith(STATE)) return
+    const id = textIn(key.slice(STATE.length))
+    const isOpen = stored !== null && isOpenRun(id, stateIn(new Map([[key, stored]]), workflow, id))
+    ids[isOpen ? 'add' : 'delete'](id)
+  }
+  const topic = namesOf(kindOfWorkflow(workflow)).changelog
+  await readChangelog(client, { topic, partition }, 0n, each, signal)
+  return [...ids]
+}
+
+export function isOpenRun(id: string, { status, endedAt }: RunState): boolean {
+  return id !== SCHEDULE_ID && status !== 'notStarted' && endedAt === null
 }
 
 function tell<Message extends keyof RunMessages>(

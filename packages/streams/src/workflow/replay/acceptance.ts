@@ -1,0 +1,66 @@
+// The differences that a person accepts before they hold a run. Each is stored as a key, and a replay goes on only if
+// all its differences have such a key. Pure.
+//
+// A run's own key stands for one difference of one entry, with the value that the new code has. The old code goes on
+// until the deployment, so a partition also has later keys: each stands for the same difference in any of its runs.
+import { hashOf, utf8Of } from '../../state/byte-strings.ts'
+import type { Changes } from '../decisions/changes.ts'
+import { LATER_KEYS, type LaterKeys } from '../store/records.ts'
+import { type Difference, signatureOf } from './differences.ts'
+
+/** A later key covers what runs do for so long after the acceptance. */
+const LATER_MS = 24 * 3_600_000
+export const LATER_KEYS_MAX = 1000
+
+export function ownKeyOf({ run }: Changes, difference: Difference): number {
+  return keyOf([run.state.token, difference.entry?.number, signatureOf(difference)])
+}
+
+/**
+ * Undefined if the difference is particular to its run, or if the next release could give the same key to a difference
+ * that is not harmless, as with a handler that refuses more and more.
+ */
+export function laterKeyOf({
+  kind,
+  entry,
+  field,
+  change,
+  stored,
+  found,
+}: Difference): number | undefined {
+  if (!['value', 'call', 'pastSend', 'pastCall'].includes(kind)) return undefined
+  const values = change === 'changed' ? [stored, found] : []
+  return keyOf([
+    kind,
+    entry?.type,
+    entry?.name,
+    entry?.handled?.isRefused,
+    field,
+    change,
+    ...values,
+  ])
+}
+
+/** Tells by which kind of key each difference of the run is accepted, if it is. */
+export function acceptedAhead(changes: Changes): (it: Difference) => 'own' | 'later' | undefined {
+  const { continuedAt, startedAt } = changes.run.state
+  const own = new Set(changes.read<number[] | undefined>(changes.keys.acceptedAhead))
+  const later = new Map<number | undefined, number>(changes.read<LaterKeys | undefined>(LATER_KEYS))
+  return (difference) => {
+    if (own.has(ownKeyOf(changes, difference))) return 'own'
+    const until = later.get(laterKeyOf(difference))
+    const at = difference.entry?.startedAt ?? continuedAt ?? startedAt ?? 0
+    return until !== undefined && at <= until ? 'later' : undefined
+  }
+}
+
+/** A key does not expire, since a run may wake long afterwards. The oldest make room. */
+export function withLaterKeys(before: LaterKeys, keys: readonly number[], now: number): LaterKeys {
+  const added = new Set(keys)
+  const all = [...added].map((key) => [key, now + LATER_MS] as const)
+  return [...before.filter(([key]) => !added.has(key)), ...all].slice(-LATER_KEYS_MAX)
+}
+
+function keyOf(parts: readonly unknown[]): number {
+  return hashOf(utf8Of(JSON.stringify(parts)))
+}

@@ -1,0 +1,228 @@
+// A call that new code adds to a run's past is a difference, and any other new call is made. Without a cluster.
+import t from 'tap'
+import { holdFingerprintOf } from '../../handlers/holds.ts'
+import type { WorkflowDefinition } from '../../messages/workflow-tells.ts'
+import type { WorkflowContext } from '../context.ts'
+import type { Changes } from '../decisions/changes.ts'
+import { workflow } from '../definition.ts'
+import { storedRun } from '../fixtures/stored-run.ts'
+import { ENTRIES_MAX } from '../store/limits.ts'
+
+type Add = (run: WorkflowContext, id: string) => unknown
+type Code = (run: WorkflowContext, at: (place: string, id?: unknown) => unknown) => unknown
+
+const other: WorkflowDefinition<unknown> = workflow('other', { run: (_: unknown) => {} })
+const nothing = () => {}
+const SENDS: Record<string, Add> = {
+  start: (run, id) => run.workflow(other, id).start(1),
+  signal: (run, id) => run.workflow(other, id).signal('note', 1),
+  cancel: (run, id) => run.workflow(other, id).cancel(),
+}
+const start: Add = (run, id) => run.workflow(other, id).start(1)
+const targets = ({ tells }: Changes) => tells.map(({ id }) => id)
+const errorOf = (turn: Promise<unknown>) => turn.then(nothing, (error: Error) => error)
+
+const member: Code = async (run, at) => {
+  run.on('renew', async (month) => void (await at('signal', month)))
+  run.on('ask', async (month) => {
+    await at('ask', month)
+    return run.uuid()
+  })
+  run.on('slow', async (month) => {
+    await run.step('price', nothing)
+    await at('slow', month)
+  })
+  await at('first')
+  await run.step('a', nothing)
+  await at('between')
+  await Promise.race([run.step('b', nothing), run.receive('never')])
+  await at('last')
+  await run.receive('end')
+  await at('future')
+}
+const PASSED = ['first', 'between', 'last', 'signal', 'ask', 'slow']
+
+/** A run that has handled two messages of each name, and whose code then gets `add` at one place. */
+async function released(place: string, add: Add, code = member) {
+  let isNew = false
+  const run = storedRun(function () {
+    return code(this, (its, id = '') => isNew && its === place && add(this, `${its}${id}`))
+  })
+  const finishSteps = async (): Promise<string[]> => {
+    const step = run.firstStep()
+    return step === undefined ? [] : [...targets(await run.finish(step)), ...(await finishSteps())]
+  }
+  const month = async (value: number) => [
+    ...targets(await run.signal('renew', value)),
+    ...targets(await run.send('request', 'ask', { value }, null)),
+    ...targets(await run.signal('slow', value)),
+    ...(await finishSteps()),
+  ]
+  await run.start()
+  await finishSteps()
+  for (const value of [1, 2]) await month(value)
+  isNew = true
+  const hold = () => errorOf(run.signal('wake'))
+  const accept = async () => run.accept(holdFingerprintOf(await hold()))
+  return { ...run, month, hold, accept, deploy: (its: boolean) => (isNew = its) }
+}
+
+t.test('an added send holds the run, and once accepted goes out only for the future', async (t) => {
+  for (const place of PASSED)
+    for (const [name, send] of Object.entries(SENDS))
+      for (const add of [send, ((run, id) => void send(run, id)) satisfies Add]) {
+        const run = await released(place, add)
+        const label = `${name} at ${place}, ${add === send ? '' : 'not '}awaited`
+        const isHandler = ['signal', 'ask', 'slow'].includes(place)
+        const detail = isHandler
+          ? `2 calls, the first to other/${place}1; if the run goes on, it leaves them out`
+          : `1 call, to other/${place}; if the run goes on, it leaves it out`
+        t.match(await run.hold(), { message: RegExp(`^This code adds the send.*${detail}`) }, label)
+        await run.accept()
+        t.same(await run.month(3), isHandler ? [`${place}3`] : [], label)
+        t.same(await run.month(4), isHandler ? [`${place}4`] : [], label)
+        t.same([targets(await run.signal('end')), run.state.status], [[], 'completed'], label)
+      }
+})
+
+t.test('a send in a part that the run has not passed goes out', async (t) => {
+  const run = await released('future', start)
+  t.same(targets(await run.signal('end')), ['future'])
+  const stored = await released('new', start, async (run, at) => {
+    if (at('new', 0) !== false) run.on('renew', (month) => at('new', month))
+    await run.receive('end')
+  })
+  await stored.accept()
+  t.same(targets(await stored.signal('wake')), ['new1', 'new2'], 'for signals that had no handler')
+})
+
+t.test('a run without any entry has passed its beginning, unless it is new', async (t) => {
+  let isNew = false
+  const run = storedRun(async function () {
+    if (isNew) void start(this, 'a')
+    await new Promise((resolve) => this.on('next', resolve))
+    return this.continueAsNew(undefined)
+  })
+  await run.start()
+  isNew = true
+  t.match(await errorOf(run.signal('wake')), { message: /adds the send 'start' at the beginning/ })
+  isNew = false
+  await run.signal('next')
+  isNew = true
+  t.same(targets(await run.send('resume')), ['a'])
+})
+
+t.test('the code can be rolled back, and a further send holds the run again', async (t) => {
+  let times = 1
+  const run = await released('signal', (run, id) => {
+    for (let i = 0; i < times; i++) void start(run, id)
+  })
+  await run.accept()
+  t.equal(await run.hold(), undefined)
+  run.deploy(false)
+  t.equal(await run.hold(), undefined)
+  run.deploy(true)
+  times = 2
+  t.match(await run.hold(), { message: /adds the send 'start' in the handler of the signal/ })
+})
+
+t.test('an added step or child holds the run, and is made once that is accepted', async (t) => {
+  const step: Add = (run) => void run.step('mail', nothing)
+  const child: Add = (run, id) => void run.child('pack', other, 1, { id })
+  for (const place of PASSED)
+    for (const add of [step, child]) {
+      const run = await released(place, add)
+      t.match(await run.hold(), {
+        message: /^This code adds the (step|child).*makes (it|them) now/,
+      })
+      await run.accept()
+      const { attempts, tells } = await run.signal('wake')
+      const count = ['signal', 'ask', 'slow'].includes(place) ? 2 : 1
+      t.equal([...attempts.values()].filter(Boolean).length + tells.length, count)
+      t.equal(await run.hold(), undefined)
+    }
+})
+
+t.test('an added wait holds the run only in a handler', async (t) => {
+  const remind: Add = (run, id) => void run.sleep('day', '1d').then(() => start(run, id))
+  for (const place of ['signal', 'ask', 'slow'])
+    t.match(await (await released(place, remind)).hold(), { message: /adds the sleep 'day'/ })
+  for (const place of ['first', 'last'])
+    t.equal(await (await released(place, remind)).hold(), undefined)
+})
+
+t.test('a send behind a removed wait goes out once that is accepted', async (t) => {
+  const run = await released(
+    'edit',
+    () => true,
+    async (run, at) => {
+      if (!at('edit')) await run.sleep('trial', '7d')
+      await start(run, 'bill')
+      await run.receive('end')
+    },
+  )
+  t.match(await run.hold(), { message: /has the sleep 'trial'.*adds the send 'start'/ })
+  await run.accept()
+  t.same(targets(await run.signal('wake')), ['bill'])
+})
+
+t.test('added sends cannot be accepted beside a missing wait, or without end', async (t) => {
+  const renamed = await released(
+    'edit',
+    () => true,
+    async (run, at) => {
+      run.on('renew', (month) => void (at('edit') && start(run, `${month}`)))
+      await run.receive(at('edit') ? 'stop' : 'end')
+    },
+  )
+  const endless = await released('first', async (run) => {
+    for (;;) await start(run, 'a')
+  })
+  for (const run of [renamed, endless]) {
+    const error = await run.hold()
+    t.same([error instanceof Error, holdFingerprintOf(error)], [true, undefined])
+  }
+})
+
+t.test('a retry makes the sends from the failure on, and holds for an earlier one', async (t) => {
+  let [isBroken, hasFirst] = [true, false]
+  const run = storedRun(async function () {
+    if (hasFirst) void start(this, 'first')
+    await this.step('a', nothing)
+    if (isBroken) throw new TypeError('broken')
+    await this.workflow(other, 'mended').signal('note')
+  })
+  await run.start()
+  await run.finish(1)
+  isBroken = false
+  hasFirst = true
+  const error = await errorOf(run.send('retry'))
+  t.match(error, { message: /adds the send 'start' at the beginning/ })
+  run.accept(holdFingerprintOf(error))
+  t.same([targets(await run.send('retry')), run.state.status], [['mended'], 'completed'])
+})
+
+t.test('unchanged code is not held for the sends that a full journal has refused', async (t) => {
+  const run = storedRun(async function () {
+    const sends = Array.from({ length: ENTRIES_MAX + 1 }, () => start(this, 'a'))
+    const [first] = await Promise.allSettled(sends)
+    await this.receive('end')
+    return first?.status
+  })
+  await run.start()
+  t.match(await run.signal('end'), { tells: [], result: { value: 'rejected' } })
+})
+
+t.test('unchanged code whose send depends on the clock warns, and sends nothing', async (t) => {
+  let due = Number.POSITIVE_INFINITY
+  const run = storedRun(async function () {
+    this.on('renew', () => void (Date.now() >= due && start(this, 'late')))
+    await this.receive('end')
+  })
+  await run.start()
+  await run.signal('renew')
+  due = Date.now()
+  t.same(targets(await run.signal('wake')), [])
+  t.match(run.state.warnings, [/depends on the clock or on chance.*leaves the send out/])
+  t.same(targets(await run.signal('renew')), ['late'])
+})

@@ -1,0 +1,99 @@
+// What a replay finds in a run without changing it, as plain data. The check makes it with the code of a release, and
+// a run's partition with the code that runs.
+import { messageOf, traceHandler } from '@actorlog/runtime/actors'
+import { summaryOf } from '../../messages/outcomes.ts'
+import type { Changes } from '../decisions/changes.ts'
+import { keyOf } from '../function/calls.ts'
+import { acceptedAhead, laterKeyOf, ownKeyOf } from './acceptance.ts'
+import type { Difference } from './differences.ts'
+import { fit } from './fitting.ts'
+import { checkReplayable } from './replay.ts'
+
+/** The differences of one run that have the same cause and field. */
+export interface FoundDifference {
+  /** What a person names them by. It is the same in all runs. */
+  readonly id: string
+  readonly cause: string
+  /** Of the first that is not accepted, if there is one. */
+  detail: string
+  isAccepted: boolean
+  /** See `acceptance.ts`. */
+  readonly ownKeys: number[]
+  readonly laterKeys: number[]
+}
+
+/** Of one open run. */
+export interface Finding {
+  /** Why the code would hold the run. */
+  readonly cause: string | undefined
+  /** Unless `isAcceptable`, it has at most the first. */
+  readonly differences: readonly FoundDifference[]
+  readonly isAcceptable: boolean
+  readonly isUnchecked?: boolean
+  readonly isPartlyChecked?: boolean
+}
+
+/** The argument of a `status` that asks for a `Probed`. Releases up to 0.4.0 ignore it, and answer with the status. */
+export const PROBE = 'finding'
+
+/** The finding is null if the run is not open. */
+export interface Probed {
+  readonly finding: Finding | null
+}
+
+/** They keep a finding within one reply, and its keys within one record. */
+const DIFFERENCES_MAX = 20_000
+const IDS_MAX = 100
+const ID_LENGTH = 8
+
+/** The changes are never performed. */
+export async function findingOf(changes: Changes): Promise<Finding> {
+  const { settings, id } = changes.run
+  // A rejection that the function leaves unhandled holds no run, and must not end this process.
+  const origin = { name: settings.name, id, handler: 'check', input: '' }
+  try {
+    return await (traceHandler({ report() {} }, origin, () => find(changes)) as Promise<Finding>)
+  } catch (error) {
+    return unfit(summaryOf(messageOf(error)))
+  }
+}
+
+export function unfit(cause: string): Finding {
+  return { cause, differences: [], isAcceptable: false }
+}
+
+async function find(changes: Changes): Promise<Finding> {
+  const replayed = await fit(changes)
+  const all = replayed.differences
+  const acceptedBy = replayed.isAcceptable && all.length > 0 ? acceptedAhead(changes) : undefined
+  const groups = new Map<string, FoundDifference>()
+  for (const difference of all) {
+    const { cause, field, change, detail = '' } = difference
+    const name = JSON.stringify([cause, field, change])
+    const isAccepted = acceptedBy?.(difference) !== undefined
+    const group = groups.get(name) ?? groupOf(name, difference)
+    groups.set(name, group)
+    if (group.isAccepted && !isAccepted) Object.assign(group, { isAccepted, detail })
+    const laterKey = laterKeyOf(difference)
+    group.ownKeys.push(ownKeyOf(changes, difference))
+    if (laterKey !== undefined) group.laterKeys.push(laterKey)
+  }
+  const differences = [...groups.values()]
+  const first = differences.find(({ isAccepted }) => !isAccepted)
+  if (first === undefined) checkReplayable(replayed)
+  const isSmall = all.length <= DIFFERENCES_MAX && groups.size <= IDS_MAX
+  const isAcceptable = replayed.isAcceptable && isSmall
+  const shown = first === undefined ? [] : [{ ...first, ownKeys: [], laterKeys: [] }]
+  return {
+    cause: first?.cause,
+    differences: isAcceptable ? differences : shown,
+    isAcceptable,
+    isUnchecked: replayed.unchecked.length > 0,
+    isPartlyChecked: replayed.entries.some(({ drawn }) => drawn === undefined),
+  }
+}
+
+function groupOf(name: string, { cause, detail = '' }: Difference): FoundDifference {
+  const id = keyOf('difference', name).slice(0, ID_LENGTH)
+  return { id, cause, detail, isAccepted: true, ownKeys: [], laterKeys: [] }
+}

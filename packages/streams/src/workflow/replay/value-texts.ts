@@ -1,0 +1,82 @@
+// The text of a value that has left a run, so that a difference can show both values. Only digests decide whether
+// values differ. Pure.
+import { inspect } from 'node:util'
+import { textWithoutCredentials } from '../../messages/credentials.ts'
+import { textIn } from '../../state/byte-strings.ts'
+import { HEADER } from '../../state/value-format.ts'
+import { encodeValue } from '../../state/values.ts'
+import type { ValueText, ValueTexts } from '../store/records.ts'
+
+/** The characters that are stored of one value, for all its fields together. */
+const STORED_MAX = 2000
+const HEAD_SHARE = 3 / 4
+/** The characters that are shown of a long value, and how many of those come before the difference. */
+const SHOWN_MAX = 80
+const SHOWN_BEFORE = 30
+const WHOLE = {
+  depth: 32,
+  sorted: true,
+  compact: true,
+  breakLength: Number.POSITIVE_INFINITY,
+  maxArrayLength: STORED_MAX,
+  maxStringLength: null,
+}
+
+export function textOf(value: unknown): string {
+  const encoded = encodeValue(value)
+  return encoded.charCodeAt(0) === HEADER ? inspect(value, WHOLE) : textIn(encoded)
+}
+
+/** Short fields are stored whole. Long fields share the rest of the room, and keep their beginning and their end. */
+export function storedTextsOf(fields: readonly [name: string, unknown][]): ValueTexts {
+  const texts = fields.map(([name, value]) => [name, textOf(value)] as const)
+  texts.sort((a, b) => a[1].length - b[1].length)
+  let room = STORED_MAX
+  const cut = (text: string, at: number): ValueText => {
+    const share = Math.floor(room / (texts.length - at))
+    const head = Math.floor(share * HEAD_SHARE)
+    room -= Math.min(share, text.length)
+    return text.length <= share ? text : [text.slice(0, head), text.slice(head - share)]
+  }
+  return Object.fromEntries(texts.map(([name, text], at) => [name, cut(text, at)]))
+}
+
+/** "2 in place of 1". Of long values it shows the part that differs. */
+export function bothValues(field: string, stored: ValueText, found: string): string {
+  const [head, tail] = typeof stored === 'string' ? [stored] : stored
+  if (tail === undefined || !found.startsWith(head)) {
+    const was = withoutSecret(field, head)
+    const is = withoutSecret(field, found.slice(0, 2 * STORED_MAX))
+    let same = 0
+    while (same < was.length && was[same] === is[same]) same++
+    const isShort = Math.max(was.length, is.length) <= SHOWN_MAX
+    const from = isShort ? 0 : Math.max(0, same - SHOWN_BEFORE)
+    return `${partOf(is, from)} in place of ${partOf(was, from, tail !== undefined)}`
+  }
+  if (found.endsWith(tail)) {
+    const text = partOf(withoutSecret(field, head), 0, true)
+    return `both values begin with ${text} and differ in a middle part that is too long to be stored`
+  }
+  const [was, is] = [endOf(field, tail), endOf(field, found.slice(-2 * STORED_MAX))]
+  let same = 0
+  while (same < was.length && was.at(-1 - same) === is.at(-1 - same)) same++
+  const lastPart = (text: string): string =>
+    `…${partOf(text.slice(Math.max(0, text.length - same + SHOWN_BEFORE - SHOWN_MAX)), 0)}`
+  return `${lastPart(is)} in place of ${lastPart(was)}`
+}
+
+function partOf(text: string, from: number, goesOn = false): string {
+  const to = from + SHOWN_MAX
+  return `${from > 0 ? '…' : ''}${text.slice(from, to)}${goesOn || text.length > to ? '…' : ''}`
+}
+
+/** Before a text is cut for showing, since half a credential would not be recognized. The field's name may give it away. */
+function withoutSecret(field: string, text: string): string {
+  const name = `"${field.replace(/\W/g, '')}":`
+  return textWithoutCredentials(name + text).slice(name.length)
+}
+
+/** The end of a text lacks the quote that shows where a secret field begins. */
+function endOf(field: string, end: string): string {
+  return withoutSecret(field, `"${end}`).slice(1)
+}
