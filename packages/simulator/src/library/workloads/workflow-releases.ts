@@ -1,11 +1,16 @@
 // Generated workflows whose code is edited in the middle of their runs. An operator takes batches of runs through:
 //
-//   start ──▶ check ──▶ release ──▶ look ──▶ finish those that fit ──▶ roll back ──▶ finish those that were held
+//   start ──▶ accept ──▶ check ──▶ release ──▶ look ──▶ finish those that fit ──▶ roll back ──▶ finish the held ones
 import { OFFSETS_TOPIC } from '@actorlog/chaos/plan'
 import type { Client } from '@actorlog/client'
 import { codeOf, messageOf } from '@actorlog/runtime/actors'
 import { type System, type WorkflowRef, workflow } from '@actorlog/streams'
-import { type Beliefs, checkReleases, LATE_MESSAGE, type ReleasedRun } from '../checkers/c99-workflow-releases.ts'
+import {
+  type Beliefs,
+  checkReleases,
+  LATE_MESSAGE,
+  type ReleasedRun,
+} from '../checkers/c99-workflow-releases.ts'
 import type {
   LibraryKind,
   LibraryStage,
@@ -45,6 +50,7 @@ type Act = (
 
 const SESSION_MS = 6_000
 const CALL_MS = 30_000
+const ACCEPT_MS = 90_000
 const LOOK_MS = 300
 const STOP_MS = 1000
 const CLEAN_SHARE = 0.75
@@ -85,6 +91,8 @@ class Releases implements RunningLibraryWorkload {
   /** The runs whose step may end its pause. */
   readonly #freed = new Set<string>()
   readonly #tasks: [what: string, Task][] = []
+  /** For the whole simulation, since an acceptance also covers the runs of later batches. */
+  readonly #acceptsSends: boolean
   /** The runs that a process which starts now has the edited code for. */
   #edited: ReadonlySet<string> = new Set()
   #doneAtUs = 0
@@ -92,6 +100,7 @@ class Releases implements RunningLibraryWorkload {
   constructor(stage: LibraryStage, params: ReleaseParams) {
     this.#stage = stage
     this.#params = params
+    this.#acceptsSends = stage.random('accepts').next() < 1 / 2
     const join = (client: Client, process: SimProcess) => this.#join(client, process)
     this.#members = Array.from({ length: params.members }, () => new Service(stage, join))
     void new Service(stage, async (client, process) => {
@@ -115,7 +124,7 @@ class Releases implements RunningLibraryWorkload {
     if (this.#tasks.length > 0) return
     const random = this.#stage.random(`op/${ordinal}`)
     const runs = Array.from({ length: this.#params.runs }, (_, at) =>
-      drawRun(`r${ordinal}-${at}`, random, false),
+      drawRun(`r${ordinal}-${at}`, random, this.#acceptsSends),
     )
     for (const run of runs) this.#runs.set(run.id, run)
     const ids = new Set(runs.map(({ id }) => id))
@@ -135,6 +144,7 @@ class Releases implements RunningLibraryWorkload {
     }
     this.#tasks.push(
       ['start its runs', each((run, ref, process) => this.#start(run, ref, process))],
+      ['accept the added sends', (system) => this.#accept(system, ids)],
       ['check the release', (system) => this.#check(system, runs, ids)],
       ['release', (_, process) => this.#deploy(ids, process, random.next() < CLEAN_SHARE)],
       ['see which runs are held', each((run, ref, process) => this.#look(run, ref, process))],
@@ -204,6 +214,19 @@ class Releases implements RunningLibraryWorkload {
     }
     for (const [tag, end] of Object.entries(Object((await ref.status()).progress)))
       if (tag !== 'handled') run.seen.push([tag, `${end}`])
+  }
+
+  /** While the old code runs. */
+  async #accept(system: System, ids: Set<string>): Promise<void> {
+    if (!this.#acceptsSends) return
+    const [definition, options] = [this.#define(ids), { timeout: ACCEPT_MS }]
+    const { differences } = await system.checkWorkflow(definition, options)
+    const harmless = differences.filter(({ examples }) =>
+      /leaves \w+ out/.test(`${examples[0]?.detail}`),
+    )
+    const chosen = harmless.flatMap(({ id }) => id ?? [])
+    // An acceptance of an earlier attempt may still be on its way, and this one is taken behind it.
+    while (!(await system.acceptWorkflow(definition, chosen, options)).isTaken);
   }
 
   async #check(system: System, runs: readonly ReleasedRun[], ids: Set<string>): Promise<void> {
