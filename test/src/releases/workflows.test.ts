@@ -3,6 +3,8 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { Client } from '@actorlog/client'
+import { retryWorkflowRun } from '@actorlog/streams'
 import { Cluster } from 'actorlog'
 import { entity, System, workflow } from 'actorlog/actors'
 import t from 'tap'
@@ -11,6 +13,7 @@ import { temporaryFolder } from '../scenarios/temporary-folder.ts'
 import { definitionsOf, VALUE } from './workflow-definitions.ts'
 import { finishShops, shopOf } from './workflow-handler-definitions.ts'
 import { RACES, racesOf } from './workflow-race-definitions.ts'
+import { clubOf, finishClubs } from './workflow-send-definitions.ts'
 
 t.setTimeout(300_000)
 
@@ -66,6 +69,24 @@ t.test(
     t.strictSame(await finishShops(system, shop), expected)
   },
 )
+
+t.test('runs of 0.4.0 whose handlers have sent are checked, and end alike', async (t) => {
+  await using cluster = await clusterOf('sends.tar.gz', temporaryFolder(t))
+  await using system = await System.start({ workers: 0, cluster })
+  await using client = await Client.connect(cluster.bootstrapServers)
+  const club = clubOf(workflow, { isMended: true })
+  t.match(await system.checkWorkflow(club), { checked: 7, held: 0, partlyChecked: 0 })
+  t.match(await system.checkWorkflow(clubOf(workflow, { hasBonus: true })), {
+    differences: [{ count: 3, cause: /adds the send 'signal bonus' in the handler/ }],
+  })
+  t.match(await system.checkWorkflow(clubOf(workflow, { place: 'van' })), {
+    differences: [{ count: 3, examples: [{ detail: /"van" in place of .* only as a hash/ }] }],
+  })
+  await system.run(club)
+  const expected = JSON.parse(readFileSync(join(folder, 'sends.expected.json'), 'utf8'))
+  const retry = (id: string) => retryWorkflowRun(client, 'club', id)
+  t.strictSame(await finishClubs(system, club, retry), expected)
+})
 
 t.test('the runs of format 1', async (t) => {
   const { key } = JSON.parse(readFileSync(join(folder, 'workflows.expected.json'), 'utf8'))
