@@ -4,7 +4,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { Client } from '@actorlog/client'
-import { checkWorkflow, System, type WorkflowDefinition } from '@actorlog/streams'
+import {
+  acceptDifferences,
+  checkWorkflow,
+  readEntity,
+  System,
+  type WorkflowDefinition,
+} from '@actorlog/streams'
 import t from 'tap'
 import { Cluster } from '../index.ts'
 import { runCommand } from './testing/command-in-process.ts'
@@ -118,6 +124,33 @@ t.test('a difference is accepted by its id, before its code runs', async (t) => 
   t.match(stderr, /Accepted: .* in place of 2\d/)
   await running.close()
   const cart = await definitionOf(tripled)
-  await system.run(cart)
+  const next = await system.run(cart)
   for (const id of ids) t.equal(await system.workflow(cart, id).ask('add', 30), 90)
+  await next.close()
+})
+
+t.test('a process that has not answered accepts later, unless it has begun since', async (t) => {
+  const cart = await definitionOf(old)
+  const warnings: string[] = []
+  system.watch((it) => it.type === 'workflowWarning' && warnings.push(Object(it.error).message))
+  t.match(await run('accept', 'cart', '--all'), { code: 4, stderr: /no process .* 27 open runs/ })
+  const running = await system.run(cart)
+  await using client = await Client.connect(cluster.bootstrapServers)
+  // Its timers fire before any answer can come.
+  const options = { waitMs: 0 }
+  const told = await acceptDifferences(client, 'cart', { id: 'c-24' }, options)
+  t.match(told, { deferred: 1, accepted: [] })
+  t.equal(await system.workflow(cart, 'c-24').ask('add', 30), 30)
+  t.match((await system.workflow(cart, 'c-24').status()).warnings, [/accepted this.*in place of/])
+  await running.close()
+  // Another definition is other code, and begins after the command.
+  const command = { command: 'retry', acceptance: { ofCodeAt: Date.now() - 1 } }
+  await system.run((await import(`${pathToFileURL(old)}?again`)).cart)
+  await using producer = client.producer()
+  const { partition } = await readEntity(client, 'workflow.cart', 'c-25')
+  const record = { partition, key: 'c-25', value: JSON.stringify(command) }
+  await producer.send('entity.workflow.cart.inbox', record)
+  await system.workflow(cart, 'c-25').signal('checkout', 1)
+  while (((await system.workflowRuns(cart)).counts.held ?? 0) === 0);
+  t.match(warnings, [/c-24: A person has accepted/, /c-25: An acceptance is ignored/])
 })

@@ -57,6 +57,10 @@ export interface Command {
 export interface Acceptance {
   readonly ownKeys?: readonly number[]
   readonly laterKeys?: readonly number[]
+  /** In place of keys, for a process that has not answered: the differences of the code that has run at this time. */
+  readonly ofCodeAt?: number
+  /** Limits those to the differences with these ids. */
+  readonly ids?: readonly string[] | undefined
 }
 
 /** An entity, and where its messages go. */
@@ -126,7 +130,8 @@ function areLabels(labels: unknown): labels is readonly string[] {
 
 function isAcceptance(acceptance: Acceptance | undefined): acceptance is Acceptance {
   if (typeof acceptance !== 'object' || acceptance === null) return false
-  const { ownKeys = [], laterKeys = [] } = acceptance
+  const { ownKeys = [], laterKeys = [], ofCodeAt = 0, ids = [] } = acceptance
+  if (!Number.isFinite(ofCodeAt) || !areLabels(ids)) return false
   return [ownKeys, laterKeys].every((keys) => Array.isArray(keys) && keys.every(Number.isInteger))
 }
 

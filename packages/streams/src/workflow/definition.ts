@@ -101,6 +101,7 @@ export function workflow(
     name,
     run,
     version,
+    definedAt: Date.now(),
     retry: retryOf(retry, RETRY),
     stepTimeoutMs: millisOf(stepTimeout, 'stepTimeout'),
     keepMs: keep === Number.POSITIVE_INFINITY ? keep : millisOf(keep, 'keep'),

@@ -9,6 +9,8 @@ export interface WorkflowSettings {
   /** A method rather than a function, so that functions of any types fit. */
   run(this: WorkflowContext, input: unknown): unknown
   readonly version: number
+  /** When this thread has loaded the code, in ms since 1970. */
+  readonly definedAt: number
   readonly retry: Retry
   readonly stepTimeoutMs: number
   readonly keepMs: number

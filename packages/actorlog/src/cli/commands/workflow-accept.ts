@@ -46,7 +46,7 @@ export function reportAcceptance(
   acceptance: WorkflowAcceptance,
 ): void {
   const { workflow } = given
-  const { accepted, differences, unlisted, unanswered, isTaken } = acceptance
+  const { accepted, differences, unlisted, unanswered, deferred, isTaken } = acceptance
   const warn = warner(io, globals)
   for (const it of differences) {
     const lines = [`Accepted: ${it.cause}`, ...differenceLines(it)]
@@ -64,6 +64,10 @@ export function reportAcceptance(
     warn(
       `no process with actorlog 0.5.0 or later has replayed ${runsText(unanswered, 'open ')}; to accept their differences, name the code with --module`,
     )
+  if (deferred > 0)
+    warn(
+      `the process of ${runsText(deferred, 'open ')} has not answered yet; it will accept what its code finds, and put that into the warnings of each run; see the outcome with 'workflow check'`,
+    )
   if (!isTaken)
     warn(`no process has taken the acceptance yet; the next one that runs ${workflow} will`)
   const error = errorOf(given, acceptance)
@@ -72,13 +76,13 @@ export function reportAcceptance(
 
 function errorOf(
   { workflow, id, module, difference }: AcceptArguments,
-  { accepted, refused, unknown, differences }: WorkflowAcceptance,
+  { accepted, refused, unknown, differences, deferred }: WorkflowAcceptance,
 ): CommandError | undefined {
-  const hasAny = accepted.length + differences.length > 0
+  const hasAny = accepted.length + differences.length + deferred > 0
   const exitCode = hasAny ? exitCodes.partly : exitCodes.foundWanting
   const hint = 'if the new code does not run yet, name its file with --module'
   const why = module === undefined ? [hint] : []
-  if (unknown.length > 0) {
+  if (unknown.length > 0 && deferred === 0) {
     const text = `the difference ${unknown.join(', ')} was not found in ${id === undefined ? `a run of ${workflow} that can be accepted` : `${workflow}/${id}`}`
     return new CommandError(text, { code, exitCode, why })
   }

@@ -50,7 +50,7 @@ interface Decision {
 
 const LIMIT = 100
 const IDS_LIMIT = 20
-const PROCESS_WAIT_MS = 5000
+const PROCESS_WAIT_MS = 3000
 
 export function workflowCommand(io: Io): Command {
   const root = withGlobals(

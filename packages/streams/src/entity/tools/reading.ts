@@ -239,7 +239,7 @@ export async function partitionCount(client: Client, kind: string): Promise<numb
 }
 
 /** Undefined if no process has run the kind yet; null if its coordinator is unavailable. */
-async function describeGroup(
+export async function describeGroup(
   client: Client,
   group: string,
   options: PartialOptions,

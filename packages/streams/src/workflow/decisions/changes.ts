@@ -26,6 +26,8 @@ export interface RunInput {
   readonly partition: number
   /** If the message is an ask. */
   readonly reply: string | undefined
+  /** Whether a person has accepted the difference with this id, for this message's replay only. */
+  readonly accepts?: ((id: string) => boolean) | undefined
   /** Whether an attempt at any of the run's steps is running. */
   isAttempting(): boolean
   nextSequence(): number

@@ -33,7 +33,6 @@ import { watchChance } from '../function/chance.ts'
 import { afterMicrotasks, CONTINUED } from '../function/execution.ts'
 import { checkDeterminism } from '../mistakes/determinism.ts'
 import { LateVariables } from '../mistakes/late-variables.ts'
-import { withLaterKeys } from '../replay/acceptance.ts'
 import { findingOf, type Probed, unfit } from '../replay/findings.ts'
 import { checkReplayable, type LiveRun } from '../replay/replay.ts'
 import type { WorkflowSettings } from '../settings.ts'
@@ -42,8 +41,6 @@ import type { RunMessage } from '../store/kind.ts'
 import { WAITERS_MAX } from '../store/limits.ts'
 import {
   CONFIRMATION,
-  LATER_KEYS,
-  type LaterKeys,
   newRunState,
   type Outcome,
   type Parent,
@@ -56,6 +53,7 @@ import {
   type Waiter,
 } from '../store/records.ts'
 import { describeRun, type WorkflowRun } from '../tools/descriptions.ts'
+import { Acceptances } from './acceptances.ts'
 import { AwaitedFailures } from './awaited-failures.ts'
 import { KeptFunctions } from './kept-functions.ts'
 import { count, reportMistake, reportTurn } from './reports.ts'
@@ -71,6 +69,7 @@ export class Runs implements Extension {
   readonly #steps: StepQueue
   readonly #kept: KeptFunctions
   readonly #failures: AwaitedFailures
+  readonly #acceptances: Acceptances
   /** Tells this owner of the partition from earlier ones. */
   readonly #owner: number
   /** The messages that the partition owes itself, by id. */
@@ -93,6 +92,7 @@ export class Runs implements Extension {
     this.#steps = new StepQueue(host, settings)
     this.#kept = new KeptFunctions(partitions)
     this.#failures = new AwaitedFailures(host)
+    this.#acceptances = new Acceptances(host, settings)
     const isScheduled = settings.schedule !== undefined || store.get(SCHEDULE_KEY) !== undefined
     if (isScheduled && partitionOf(SCHEDULE_ID, partitions) === partition)
       this.#owed.set(SCHEDULE_ID, 'schedule')
@@ -137,6 +137,7 @@ export class Runs implements Extension {
     }
     for (const key of [...changes.keysOf(keys.prefix), keys.runnable]) task.store.delete(key)
     this.#kept.take(id)
+    this.#acceptances.take(id)
     this.#steps.abort(id, () => this.#abortError(id, 'was deleted'))
   }
 
@@ -146,14 +147,8 @@ export class Runs implements Extension {
       store.put(new RunKeys(id).acceptance, { value: encodeValue(fingerprint) })
   }
 
-  acceptAhead(id: string, { ownKeys, laterKeys }: Acceptance): void {
-    const { store, client } = this.#host.task
-    if (ownKeys !== undefined && store.get(stateKey(id)) !== undefined)
-      store.put(new RunKeys(id).acceptedAhead, { value: encodeValue(ownKeys) })
-    if (laterKeys === undefined) return
-    const before = decodeValue<LaterKeys>(store.get(LATER_KEYS)?.value ?? '[]')
-    const all = withLaterKeys(before, laterKeys, client.doors.clock.timestamp())
-    store.put(LATER_KEYS, { value: encodeValue(all) })
+  acceptAhead(id: string, acceptance: Acceptance): void {
+    this.#acceptances.add(id, acceptance)
   }
 
   /** The handler of each message that changes a run. A start resolves with whether it is the first. */
@@ -263,7 +258,12 @@ export class Runs implements Extension {
     const strayed = this.#strayed.get(id)
     this.#strayed.delete(id)
     if (strayed?.token === state.token && state.endedAt === null) checkReplayable(strayed.live)
-    const input = this.#inputOf(id, state, call.attempt.invocation.reply)
+    const input = this.#inputOf(
+      id,
+      state,
+      call.attempt.invocation.reply,
+      this.#acceptances.take(id),
+    )
     const refusal = call.isRefused ? fatalError() : undefined
     const restore = isKilledByTest(task.thread) ? watchChance() : undefined
     const test: TestChecks | undefined = restore && {
@@ -306,11 +306,16 @@ export class Runs implements Extension {
     if (codeOf(error) !== 'ACTOR_CANCELLED') this.#strays.get(id)?.push(text)
   }
 
-  #inputOf(id: string, state: RunState, reply: string | undefined): RunInput {
+  #inputOf(
+    id: string,
+    state: RunState,
+    reply: string | undefined,
+    accepts?: RunInput['accepts'],
+  ): RunInput {
     const { task, sequences } = this.#host
     const { store, partition } = task
     return {
-      ...{ settings: this.#settings, id, state, store, partition, reply },
+      ...{ settings: this.#settings, id, state, store, partition, reply, accepts },
       now: Math.floor(task.client.doors.clock.timestamp()),
       isAttempting: () => this.#steps.isRunning(id),
       nextSequence: () => sequences.next(),

@@ -5,12 +5,19 @@
 // until the deployment, so a partition also has later keys: each stands for the same difference in any of its runs.
 import { hashOf, utf8Of } from '../../state/byte-strings.ts'
 import type { Changes } from '../decisions/changes.ts'
+import { keyOf as hexKeyOf } from '../function/calls.ts'
 import { LATER_KEYS, type LaterKeys } from '../store/records.ts'
 import { type Difference, signatureOf } from './differences.ts'
 
 /** A later key covers what runs do for so long after the acceptance. */
 const LATER_MS = 24 * 3_600_000
 export const LATER_KEYS_MAX = 1000
+const ID_LENGTH = 8
+
+/** What a person names a difference by. It is the same in all runs that the check shows with this cause and field. */
+export function differenceIdOf({ cause, field, change }: Difference): string {
+  return hexKeyOf('difference', JSON.stringify([cause, field, change])).slice(0, ID_LENGTH)
+}
 
 export function ownKeyOf({ run }: Changes, difference: Difference): number {
   return keyOf([run.state.token, difference.entry?.number, signatureOf(difference)])

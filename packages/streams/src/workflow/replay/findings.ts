@@ -3,9 +3,7 @@
 import { messageOf, traceHandler } from '@actorlog/runtime/actors'
 import { summaryOf } from '../../messages/outcomes.ts'
 import type { Changes } from '../decisions/changes.ts'
-import { keyOf } from '../function/calls.ts'
-import { acceptedAhead, laterKeyOf, ownKeyOf } from './acceptance.ts'
-import type { Difference } from './differences.ts'
+import { acceptedAhead, differenceIdOf, laterKeyOf, ownKeyOf } from './acceptance.ts'
 import { fit } from './fitting.ts'
 import { checkReplayable } from './replay.ts'
 
@@ -44,7 +42,6 @@ export interface Probed {
 /** They keep a finding within one reply, and its keys within one record. */
 const DIFFERENCES_MAX = 20_000
 const IDS_MAX = 100
-const ID_LENGTH = 8
 
 /** The changes are never performed. */
 export async function findingOf(changes: Changes): Promise<Finding> {
@@ -68,11 +65,12 @@ async function find(changes: Changes): Promise<Finding> {
   const acceptedBy = replayed.isAcceptable && all.length > 0 ? acceptedAhead(changes) : undefined
   const groups = new Map<string, FoundDifference>()
   for (const difference of all) {
-    const { cause, field, change, detail = '' } = difference
-    const name = JSON.stringify([cause, field, change])
+    const { cause, detail = '' } = difference
+    const id = differenceIdOf(difference)
     const isAccepted = acceptedBy?.(difference) !== undefined
-    const group = groups.get(name) ?? groupOf(name, difference)
-    groups.set(name, group)
+    const empty = { id, cause, detail, isAccepted, ownKeys: [], laterKeys: [] }
+    const group: FoundDifference = groups.get(id) ?? empty
+    groups.set(id, group)
     if (group.isAccepted && !isAccepted) Object.assign(group, { isAccepted, detail })
     const laterKey = laterKeyOf(difference)
     group.ownKeys.push(ownKeyOf(changes, difference))
@@ -91,9 +89,4 @@ async function find(changes: Changes): Promise<Finding> {
     isUnchecked: replayed.unchecked.length > 0,
     isPartlyChecked: replayed.entries.some(({ drawn }) => drawn === undefined),
   }
-}
-
-function groupOf(name: string, { cause, detail = '' }: Difference): FoundDifference {
-  const id = keyOf('difference', name).slice(0, ID_LENGTH)
-  return { id, cause, detail, isAccepted: true, ownKeys: [], laterKeys: [] }
 }

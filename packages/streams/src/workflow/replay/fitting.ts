@@ -7,7 +7,7 @@ import { abandon } from '../decisions/lifecycle.ts'
 import { handlerAbandoned, isUnanswered } from '../decisions/signals.ts'
 import { DISTORTIONS, UPTIME_DISTORTIONS, watchChance } from '../function/chance.ts'
 import type { Observer } from '../function/execution.ts'
-import { acceptedAhead } from './acceptance.ts'
+import { acceptedAhead, differenceIdOf } from './acceptance.ts'
 import { type Past, withSkipped } from './added-calls.ts'
 import {
   compareAddedCalls,
@@ -120,8 +120,12 @@ function checkAccepted(changes: Changes, replayed: Fit, accepted: number | undef
   const fingerprint = hashOf(`${changes.run.state.token} ${all}`)
   const acceptedBy = acceptedAhead(changes)
   const left = differences.filter((it) => acceptedBy(it) === undefined)
-  if (left.length > 0 && fingerprint !== accepted)
+  const unseen = fingerprint === accepted ? [] : left
+  if (!unseen.every((it) => changes.run.accepts?.(differenceIdOf(it))))
     throw holdError('journal', misfitError(left, true), fingerprint)
+  // The command that has accepted these could not show them.
+  for (const { cause, detail } of new Map(unseen.map((it) => [differenceIdOf(it), it])).values())
+    changes.warn(`A person has accepted this: ${cause}${detail ? ` (${detail})` : ''}.`, 'warning')
   if (differences.some((it) => acceptedBy(it) === 'own'))
     changes.writes.set(changes.keys.acceptedAhead, null)
   // Nobody has seen these in this run.

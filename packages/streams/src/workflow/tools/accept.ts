@@ -3,7 +3,7 @@
 import type { CallOptions, Client, Producer } from '@actorlog/client'
 import { checkKeys, codeOf, invalid } from '@actorlog/runtime/actors'
 import { askEntities, type ToolAskOptions } from '../../entity/tools/asking.ts'
-import { partitionCount, withinLimits } from '../../entity/tools/reading.ts'
+import { describeGroup, partitionCount, withinLimits } from '../../entity/tools/reading.ts'
 import { type Acceptance, encodeCommand } from '../../messages/envelopes.ts'
 import { namesOf, partitionOf } from '../../messages/topics.ts'
 import type { WorkflowDefinition } from '../../messages/workflow-tells.ts'
@@ -32,6 +32,8 @@ export interface WorkflowAcceptance {
   readonly unlisted: number
   /** The open runs that no process has replayed. @internal */
   readonly unanswered: number
+  /** The open runs whose process has not answered in time, and was told to accept what it finds. @internal */
+  readonly deferred: number
 }
 
 /** What is to be accepted. */
@@ -45,7 +47,7 @@ export interface AcceptanceChoice {
 }
 
 /** How long a partition may give no answer, before it counts as having no process. */
-const WAIT_MS = 5000
+const WAIT_MS = 3000
 const PROBES_AT_ONCE = 200
 const SENDS_AT_ONCE = 200
 const PROBING = { message: 'status', args: [PROBE] }
@@ -104,6 +106,7 @@ class Accepting {
   /** The partitions that have been sent an acceptance. */
   readonly #told = new Set<number>()
   #unanswered = 0
+  #deferred = 0
 
   constructor(place: Place, choice: AcceptanceChoice) {
     this.#place = place
@@ -122,23 +125,45 @@ class Accepting {
       await this.#tell(this.#idIn(partition), { laterKeys: [...this.#laterKeys] })
   }
 
-  /** All partitions at once, so that those without a process are waited for together. */
+  /** All partitions at once, so that silent processes are waited for together. */
   async askProcesses(): Promise<void> {
     const { client, workflow, signal } = this.#place
     const only = this.#choice.id
+    const hasProcess = await this.#hasProcess()
     const ask = async (partition: number): Promise<void> => {
       const open = await openRunIds(client, workflow, partition, signal)
       const ids = open.filter((id) => id === (only ?? id))
-      for (let at = 0; at < ids.length; at += PROBES_AT_ONCE) {
-        const answers = await this.#probe(partition, ids.slice(at, at + PROBES_AT_ONCE))
-        const probed = [...answers].filter(([, it]) => it !== undefined)
-        for (const [id, its] of probed) if (its?.finding) await this.#decide(id, its.finding)
-        if (probed.length === Math.min(PROBES_AT_ONCE, ids.length - at)) continue
-        this.#unanswered += ids.length - at - probed.length
-        return
-      }
+      if (hasProcess) await this.#askProcess(partition, ids)
+      else this.#unanswered += ids.length
     }
     await Promise.all(this.#chosenPartitions().map(ask))
+  }
+
+  async #askProcess(partition: number, ids: readonly string[]): Promise<void> {
+    const ofCodeAt = this.#place.client.doors.clock.timestamp()
+    const left = new Set(ids)
+    for (let at = 0; at < ids.length && left.size === ids.length - at; at += PROBES_AT_ONCE) {
+      const answers = await this.#probe(partition, ids.slice(at, at + PROBES_AT_ONCE))
+      for (const [id, probed] of answers) {
+        left.delete(id)
+        if (probed === undefined) this.#unanswered++
+        else if (probed.finding !== null) await this.#decide(id, probed.finding)
+      }
+    }
+    this.#deferred += left.size
+    for (const id of left) await this.#queue(id, { ofCodeAt, ids: this.#choice.differences })
+  }
+
+  async #hasProcess(): Promise<boolean> {
+    const { client, workflow, signal } = this.#place
+    try {
+      const group = await describeGroup(client, namesOf(kindOfWorkflow(workflow)).group, { signal })
+      return group !== undefined && group?.members.length !== 0
+    } catch (error) {
+      // The answers will tell.
+      if (codeOf(error) === 'GROUP_AUTHORIZATION_FAILED') return true
+      throw error
+    }
   }
 
   async finish(): Promise<WorkflowAcceptance> {
@@ -154,6 +179,7 @@ class Accepting {
       isTaken: taken.every(Boolean),
       unlisted: this.#list.unlisted,
       unanswered: this.#unanswered,
+      deferred: this.#deferred,
     }
   }
 
@@ -211,10 +237,15 @@ class Accepting {
     }
   }
 
-  async #tell(key: string, acceptance: Acceptance): Promise<void> {
+  /** As `#queue`, and `finish` waits until the partition has taken it. */
+  #tell(key: string, acceptance: Acceptance): Promise<void> {
+    this.#told.add(partitionOf(key, this.#place.partitions))
+    return this.#queue(key, acceptance)
+  }
+
+  async #queue(key: string, acceptance: Acceptance): Promise<void> {
     const partition = partitionOf(key, this.#place.partitions)
     const value = recordPartOf(encodeCommand({ command: 'retry', sequence: 0, acceptance }))
-    this.#told.add(partition)
     if (this.#unsent.push({ partition, key, value }) >= SENDS_AT_ONCE) await this.#send()
   }
 

@@ -1,0 +1,53 @@
+// Takes the differences that a person accepts before they have held a run (`tools/accept.ts`).
+import { ActorError } from '@actorlog/runtime/actors'
+import type { ExtensionHost } from '../../entity/handler/extension.ts'
+import { stateKey } from '../../entity/store/records.ts'
+import { type Acceptance, labelOf } from '../../messages/envelopes.ts'
+import { decodeValue, encodeValue } from '../../state/values.ts'
+import type { RunInput } from '../decisions/changes.ts'
+import { withLaterKeys } from '../replay/acceptance.ts'
+import type { WorkflowSettings } from '../settings.ts'
+import { LATER_KEYS, type LaterKeys, RunKeys } from '../store/records.ts'
+
+/** Of one partition. */
+export class Acceptances {
+  readonly #host: ExtensionHost
+  readonly #name: string
+  readonly #codeSince: number
+  /** By run, until its next message. They are not stored, since the next owner may have other code. */
+  readonly #ofThisCode = new Map<string, RunInput['accepts']>()
+
+  constructor(host: ExtensionHost, settings: WorkflowSettings) {
+    this.#host = host
+    this.#name = settings.name
+    this.#codeSince = settings.definedAt
+  }
+
+  add(id: string, { ownKeys, laterKeys, ofCodeAt, ids }: Acceptance): void {
+    const { task, kind, deliver } = this.#host
+    const { store, client } = task
+    if (laterKeys !== undefined) {
+      const before = decodeValue<LaterKeys>(store.get(LATER_KEYS)?.value ?? '[]')
+      const all = withLaterKeys(before, laterKeys, client.doors.clock.timestamp())
+      store.put(LATER_KEYS, { value: encodeValue(all) })
+    }
+    if (store.get(stateKey(id)) === undefined) return
+    if (ownKeys !== undefined)
+      store.put(new RunKeys(id).acceptedAhead, { value: encodeValue(ownKeys) })
+    if (ofCodeAt === undefined) return
+    if (ofCodeAt >= this.#codeSince) {
+      this.#ofThisCode.set(id, (its) => ids?.includes(its) ?? true)
+      return deliver(id, 'resume', [])
+    }
+    const text = `${labelOf(this.#name, id)}: An acceptance is ignored, as it was given before this process began, and so perhaps for other code. Check, and accept again.`
+    const error = new ActorError('ACTOR_FAILED', text)
+    task.thread.report({ type: 'workflowWarning', name: kind.name, id, error })
+  }
+
+  /** For the message that the run handles now. */
+  take(id: string): RunInput['accepts'] {
+    const accepts = this.#ofThisCode.get(id)
+    if (accepts !== undefined) this.#ofThisCode.delete(id)
+    return accepts
+  }
+}
