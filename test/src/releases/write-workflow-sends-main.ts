@@ -1,5 +1,6 @@
 // Has a built checkout of a release leave runs whose handlers send, and then finish them for the expected results:
-// `node test/dist/releases/write-workflow-sends-main.js CHECKOUT FOLDER [OTHER]`. With OTHER, that checkout finishes them.
+// `node test/dist/releases/write-workflow-sends-main.js CHECKOUT FOLDER [OTHER]`.
+// With OTHER, that checkout finishes them.
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'

@@ -234,7 +234,7 @@ export const workflowsHelp: HelpSection = {
     },
     'workflow accept': {
       examples: [
-        'actorlog workflow accept order --difference 5c0e71ab --module ./dist/order.js  # before the deployment',
+        'actorlog workflow accept order --difference gdmwtz08 --module ./dist/order.js  # before the deployment',
         'actorlog workflow accept order --all  # after it',
         'actorlog workflow accept order o-17',
       ],

@@ -2,7 +2,13 @@
 import { pick } from '@actorlog/chaos/plan'
 import type { Random } from '@actorlog/ports'
 import type { WorkflowContext, WorkflowDefinition, WorkflowStepContext } from '@actorlog/streams'
-import { type Beliefs, type Code, callTagOf, type ReleasedRun, type Statement } from '../checkers/c99-workflow-releases.ts'
+import {
+  type Beliefs,
+  type Code,
+  callTagOf,
+  type ReleasedRun,
+  type Statement,
+} from '../checkers/c99-workflow-releases.ts'
 
 const TYPES = [
   'uuid',

@@ -16,7 +16,8 @@ const ID_LENGTH = 8
 
 /** What a person names a difference by. It is the same in all runs that the check shows with this cause and field. */
 export function differenceIdOf({ cause, field, change }: Difference): string {
-  return hexKeyOf('difference', JSON.stringify([cause, field, change])).slice(0, ID_LENGTH)
+  const hex = hexKeyOf('difference', JSON.stringify([cause, field, change]))
+  return BigInt(`0x${hex}`).toString(36).slice(-ID_LENGTH)
 }
 
 export function ownKeyOf({ run }: Changes, difference: Difference): number {

@@ -112,7 +112,7 @@ export async function load(
   return replayed
 }
 
-/** Throws the error of a hold, unless a person has accepted the hold with this fingerprint, or each difference ahead. */
+/** Throws the error of a hold, unless a person has accepted the hold with this fingerprint, or each difference. */
 function checkAccepted(changes: Changes, replayed: Fit, accepted: number | undefined): void {
   const { differences, isAcceptable } = replayed
   if (!isAcceptable) throw holdError('journal', misfitError(differences, false))

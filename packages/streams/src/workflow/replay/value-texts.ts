@@ -70,7 +70,7 @@ function partOf(text: string, from: number, goesOn = false): string {
   return `${from > 0 ? '…' : ''}${text.slice(from, to)}${goesOn || text.length > to ? '…' : ''}`
 }
 
-/** Before a text is cut for showing, since half a credential would not be recognized. The field's name may give it away. */
+/** Before a text is cut, since half a credential would not be recognized. The field's name may mark a secret. */
 function withoutSecret(field: string, text: string): string {
   const name = `"${field.replace(/\W/g, '')}":`
   return textWithoutCredentials(name + text).slice(name.length)

@@ -43,7 +43,7 @@ export interface WorkflowCheck {
     /** Their ids, up to `limit`. */
     readonly ids: readonly string[]
   }[]
-  /** The differences of the held runs, the most frequent first. Of a run that cannot be accepted, it has only the first. */
+  /** The differences of the held runs, the most frequent first. A run that cannot be accepted gives only its first. */
   readonly differences: readonly WorkflowDifference[]
 }
 
