@@ -8,5 +8,7 @@ export const addedCall: Mutant = {
   workloads: ['workflow-releases'],
   edits: [
     { in: 'streams/workflow/replay/differences', find: 'entry.sent !== undefined', put: 'true' },
+    // Or the step would still hold the run, as one that is added to its past.
+    { in: 'streams/workflow/replay/added-calls', find: "type === 'step' ||", put: '' },
   ],
 }
