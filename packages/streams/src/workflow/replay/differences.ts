@@ -73,9 +73,10 @@ function wholeDigestOf(value: unknown): number | string {
 /** What the journal keeps of a value that leaves the run. There are no texts if the digest is readable. */
 export function recordOf(value: unknown): { digest: Digest; texts?: ValueTexts } {
   const digest = digestOf(value)
-  const hashed = [...fieldsOf(digest)]
-    .filter(([, it]) => typeof it === 'number')
-    .map(([field]): [string, unknown] => [field, fieldIn(value, digest, field)])
+  const hashed: [string, unknown][] = typeof digest === 'number' ? [['', value]] : []
+  if (typeof digest === 'object')
+    for (const field of Object.keys(digest))
+      if (typeof digest[field] === 'number') hashed.push([field, Object(value)[field]])
   return hashed.length === 0 ? { digest } : { digest, texts: storedTextsOf(hashed) }
 }
 

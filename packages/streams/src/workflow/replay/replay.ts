@@ -106,7 +106,8 @@ export async function replay(
   }
   if (entries.length === 0) execution.observer = observer
   await execution.begin(stored)
-  await skipAdded(added.next(execution, entries))
+  const firstSends = added.next(execution, entries)
+  if (firstSends.length > 0) await skipAdded(firstSends)
   advanced(0)
   // An entry waits here if the code calls it later than the journal has it, or never.
   const due: typeof ended = []

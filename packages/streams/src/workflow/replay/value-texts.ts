@@ -23,6 +23,7 @@ const WHOLE = {
 }
 
 export function textOf(value: unknown): string {
+  if (typeof value === 'string') return JSON.stringify(value)
   const encoded = encodeValue(value)
   return encoded.charCodeAt(0) === HEADER ? inspect(value, WHOLE) : textIn(encoded)
 }
@@ -30,6 +31,8 @@ export function textOf(value: unknown): string {
 /** Short fields are stored whole. Long fields share the rest of the room, and keep their beginning and their end. */
 export function storedTextsOf(fields: readonly [name: string, unknown][]): ValueTexts {
   const texts = fields.map(([name, value]) => [name, textOf(value)] as const)
+  const length = texts.reduce((sum, [, text]) => sum + text.length, 0)
+  if (length <= STORED_MAX) return Object.fromEntries(texts)
   texts.sort((a, b) => a[1].length - b[1].length)
   let room = STORED_MAX
   const cut = (text: string, at: number): ValueText => {
