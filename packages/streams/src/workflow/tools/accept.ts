@@ -154,15 +154,17 @@ class Accepting {
     for (const id of left) await this.#queue(id, { ofCodeAt, ids: this.#choice.differences })
   }
 
+  /** False too while the group's coordinator is unavailable, so that holds can still be accepted. */
   async #hasProcess(): Promise<boolean> {
     const { client, workflow, signal } = this.#place
+    const options = { signal, timeout: WAIT_MS }
     try {
-      const group = await describeGroup(client, namesOf(kindOfWorkflow(workflow)).group, { signal })
-      return group !== undefined && group?.members.length !== 0
+      const group = await describeGroup(client, namesOf(kindOfWorkflow(workflow)).group, options)
+      return (group?.members.length ?? 0) > 0
     } catch (error) {
-      // The answers will tell.
-      if (codeOf(error) === 'GROUP_AUTHORIZATION_FAILED') return true
-      throw error
+      signal.throwIfAborted()
+      // Without that right, the answers will tell.
+      return codeOf(error) === 'GROUP_AUTHORIZATION_FAILED'
     }
   }
 
