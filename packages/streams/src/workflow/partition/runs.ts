@@ -14,7 +14,7 @@ import { stateKey } from '../../entity/store/records.ts'
 import { firstDelayMs } from '../../entity/store/ticks.ts'
 import { holdError, holdReasonOf } from '../../handlers/holds.ts'
 import { withoutCredentials } from '../../messages/credentials.ts'
-import { labelOf } from '../../messages/envelopes.ts'
+import { type Acceptance, labelOf } from '../../messages/envelopes.ts'
 import { resultOutcome, summaryOf } from '../../messages/outcomes.ts'
 import { inboxRecordOf } from '../../messages/tells.ts'
 import { partitionOf } from '../../messages/topics.ts'
@@ -33,6 +33,7 @@ import { watchChance } from '../function/chance.ts'
 import { afterMicrotasks, CONTINUED } from '../function/execution.ts'
 import { checkDeterminism } from '../mistakes/determinism.ts'
 import { LateVariables } from '../mistakes/late-variables.ts'
+import { findingOf, type Probed, unfit } from '../replay/findings.ts'
 import { checkReplayable, type LiveRun } from '../replay/replay.ts'
 import type { WorkflowSettings } from '../settings.ts'
 import { StepQueue } from '../steps/step-queue.ts'
@@ -52,6 +53,7 @@ import {
   type Waiter,
 } from '../store/records.ts'
 import { describeRun, type WorkflowRun } from '../tools/descriptions.ts'
+import { Acceptances } from './acceptances.ts'
 import { AwaitedFailures } from './awaited-failures.ts'
 import { KeptFunctions } from './kept-functions.ts'
 import { count, reportMistake, reportTurn } from './reports.ts'
@@ -67,6 +69,7 @@ export class Runs implements Extension {
   readonly #steps: StepQueue
   readonly #kept: KeptFunctions
   readonly #failures: AwaitedFailures
+  readonly #acceptances: Acceptances
   /** Tells this owner of the partition from earlier ones. */
   readonly #owner: number
   /** The messages that the partition owes itself, by id. */
@@ -89,6 +92,7 @@ export class Runs implements Extension {
     this.#steps = new StepQueue(host, settings)
     this.#kept = new KeptFunctions(partitions)
     this.#failures = new AwaitedFailures(host)
+    this.#acceptances = new Acceptances(host, settings)
     const isScheduled = settings.schedule !== undefined || store.get(SCHEDULE_KEY) !== undefined
     if (isScheduled && partitionOf(SCHEDULE_ID, partitions) === partition)
       this.#owed.set(SCHEDULE_ID, 'schedule')
@@ -133,6 +137,7 @@ export class Runs implements Extension {
     }
     for (const key of [...changes.keysOf(keys.prefix), keys.runnable]) task.store.delete(key)
     this.#kept.take(id)
+    this.#acceptances.take(id)
     this.#steps.abort(id, () => this.#abortError(id, 'was deleted'))
   }
 
@@ -140,6 +145,10 @@ export class Runs implements Extension {
     const { store } = this.#host.task
     if (store.get(stateKey(id)) !== undefined)
       store.put(new RunKeys(id).acceptance, { value: encodeValue(fingerprint) })
+  }
+
+  acceptAhead(id: string, acceptance: Acceptance): void {
+    this.#acceptances.add(id, acceptance)
   }
 
   /** The handler of each message that changes a run. A start resolves with whether it is the first. */
@@ -157,12 +166,15 @@ export class Runs implements Extension {
       count(this.#host, 'runsHeld')
       throw holdError('journal', error)
     })
-    const settled = async (): Promise<void> => {
-      await afterMicrotasks()
-      this.settling = undefined
-    }
-    this.settling = handled.then(settled, settled)
-    return handled
+    return this.#settle(handled)
+  }
+
+  /** Replays the run only to tell how this code differs from it. */
+  probe(call: HandlerCall, state: RunState): Probed | Promise<Probed> {
+    if (state.status === 'notStarted' || state.endedAt !== null) return { finding: null }
+    if (call.isRefused) return { finding: unfit(fatalError().message) }
+    const changes = new Changes(this.#inputOf(call.mail.id, state, undefined))
+    return this.#settle(findingOf(changes).then((finding) => ({ finding })))
   }
 
   /** The handler of the schedule's messages. Each brings its timer in line with this code. */
@@ -228,6 +240,16 @@ export class Runs implements Extension {
     return undefined
   }
 
+  /** Nothing else changes the store until the handler has ended. */
+  #settle<Result>(handled: Promise<Result>): Promise<Result> {
+    const settled = async (): Promise<void> => {
+      await afterMicrotasks()
+      this.settling = undefined
+    }
+    this.settling = handled.then(settled, settled)
+    return handled
+  }
+
   async #handle(call: HandlerCall, state: RunState, message: RunMessage): Promise<boolean> {
     const { task } = this.#host
     const { id } = call.mail
@@ -236,7 +258,12 @@ export class Runs implements Extension {
     const strayed = this.#strayed.get(id)
     this.#strayed.delete(id)
     if (strayed?.token === state.token && state.endedAt === null) checkReplayable(strayed.live)
-    const input = this.#inputOf(id, state, call.attempt.invocation.reply)
+    const input = this.#inputOf(
+      id,
+      state,
+      call.attempt.invocation.reply,
+      this.#acceptances.take(id),
+    )
     const refusal = call.isRefused ? fatalError() : undefined
     const restore = isKilledByTest(task.thread) ? watchChance() : undefined
     const test: TestChecks | undefined = restore && {
@@ -279,11 +306,16 @@ export class Runs implements Extension {
     if (codeOf(error) !== 'ACTOR_CANCELLED') this.#strays.get(id)?.push(text)
   }
 
-  #inputOf(id: string, state: RunState, reply: string | undefined): RunInput {
+  #inputOf(
+    id: string,
+    state: RunState,
+    reply: string | undefined,
+    accepts?: RunInput['accepts'],
+  ): RunInput {
     const { task, sequences } = this.#host
     const { store, partition } = task
     return {
-      ...{ settings: this.#settings, id, state, store, partition, reply },
+      ...{ settings: this.#settings, id, state, store, partition, reply, accepts },
       now: Math.floor(task.client.doors.clock.timestamp()),
       isAttempting: () => this.#steps.isRunning(id),
       nextSequence: () => sequences.next(),
