@@ -78,11 +78,17 @@ function errorOf(
   { workflow, id, module, difference }: AcceptArguments,
   { accepted, refused, unknown, differences, deferred }: WorkflowAcceptance,
 ): CommandError | undefined {
-  const hasAny = accepted.length + differences.length + deferred > 0
+  const hasAny = accepted.length + differences.length > 0
   const exitCode = hasAny ? exitCodes.partly : exitCodes.foundWanting
   const hint = 'if the new code does not run yet, name its file with --module'
   const why = module === undefined ? [hint] : []
-  if (unknown.length > 0 && deferred === 0) {
+  if (deferred > 0)
+    return new CommandError(`it is not known yet what is accepted in ${runsText(deferred)}`, {
+      code,
+      exitCode,
+      why: ["'workflow check' shows the outcome, and --module needs no process to answer"],
+    })
+  if (unknown.length > 0) {
     const text = `the difference ${unknown.join(', ')} was not found in ${id === undefined ? `a run of ${workflow} that can be accepted` : `${workflow}/${id}`}`
     return new CommandError(text, { code, exitCode, why })
   }

@@ -82,6 +82,48 @@ t.test('only the chosen difference is accepted, with the values that were found'
   })()
 })
 
+t.test('an acceptance for the next release leaves that of the running release', async (t) => {
+  const [old, running, next] = [1, 2, 3].map((total) => orderOf(() => total)) as [
+    Order,
+    Order,
+    Order,
+  ]
+  await withSystem({ run: [old] }, async (test) => {
+    for (const id of ['a', 'b']) await ask(test, old, id)
+    for (const release of [running, next]) await accept(test, release)
+    for (const release of [running, next]) {
+      await test.restart({ run: [release] })
+      t.match(await test.system.checkWorkflow(release), { held: 0 })
+      await test.system.workflow(old, 'a').signal('wake')
+      await test.advance('1m')
+    }
+    t.same(await statuses(test, next, ['a', 'b']), ['completed', 'completed'])
+  })()
+})
+
+t.test('a call that one release may skip holds other runs under the next release', async (t) => {
+  const approvingFrom = (least: number) =>
+    workflow('order', {
+      partitions: 1,
+      async run(total: number) {
+        if (total >= least) await this.receive('approved')
+        await this.receive('delivered')
+      },
+    })
+  const old = approvingFrom(0)
+  await withSystem({ run: [old] }, async (test) => {
+    await test.system.workflow(old, 'small').start(5)
+    await test.system.workflow(old, 'large').start(1_000_000)
+    await test.advance('1m')
+    t.match(await accept(test, approvingFrom(10)), { accepted: ['small'] })
+    const check = await test.system.checkWorkflow(approvingFrom(Number.POSITIVE_INFINITY))
+    t.same(
+      check.causes.flatMap(({ ids }) => ids),
+      ['large'],
+    )
+  })()
+})
+
 t.test('the name of a minified error is shown, and can be accepted', async (t) => {
   const buildOf = (name: string) =>
     orderOf(() => Promise.reject(Object.assign(new Error('tea'), { name })))

@@ -18,7 +18,7 @@ export function callRun(
   const id = targetOf({ id: changes.run.id, token }, call)
   entry.child ??= { workflow, id, partitions: kind.partitions }
   if (entry.sent === undefined) {
-    const { digest, texts } = recordOf(sentValueOf(call))
+    const { digest, texts } = recordOf(sentValueOf(call), changes.run.state)
     Object.assign(entry, { sent: digest }, texts && { texts })
   }
   if (call.type === 'send')

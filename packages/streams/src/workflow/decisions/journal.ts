@@ -109,6 +109,7 @@ export function clearJournal(changes: Changes): void {
       changes.writes.set(keys[kind](number), null)
   Object.assign(run.state, { entries: 0, outcomes: 0, size: 'small' })
   delete run.state.fullAt
+  delete run.state.textLength
 }
 
 function markFull(state: RunState): void {

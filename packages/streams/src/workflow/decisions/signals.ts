@@ -120,7 +120,8 @@ export function storeRequest(
 /** A handler has ended. The error of one without a caller is a warning. */
 export function handlerEnded(changes: Changes, entry: Entry, outcome: Outcome): void {
   const { name, request } = entry
-  changes.amend(entry, { handled: handledOf(entry, outcome, changes.run.state.outcomes) })
+  const { state } = changes.run
+  changes.amend(entry, { handled: handledOf(entry, outcome, state.outcomes, state) })
   const cause = 'error' in outcome ? unpackThrown(outcome.error) : undefined
   if (request === undefined) {
     if ('error' in outcome)

@@ -6,7 +6,7 @@ import { type ChanceSource, currentRaces } from './waits.ts'
 const SHIFT_MS = 3_244_687_000
 
 /** What is read, and what it gives in place of the real value. */
-type Distortion = [ChanceSource, (real: number, reads: number) => number]
+export type Distortion = [ChanceSource, (real: number, reads: number) => number]
 
 const earlier = (real: number): number => real - 11 * SHIFT_MS
 const later = (real: number, reads: number): number => real + (reads + 1) * SHIFT_MS

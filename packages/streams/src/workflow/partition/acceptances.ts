@@ -5,7 +5,7 @@ import { stateKey } from '../../entity/store/records.ts'
 import { type Acceptance, labelOf } from '../../messages/envelopes.ts'
 import { decodeValue, encodeValue } from '../../state/values.ts'
 import type { RunInput } from '../decisions/changes.ts'
-import { withLaterKeys } from '../replay/acceptance.ts'
+import { withLaterKeys, withOwnKeys } from '../replay/acceptance.ts'
 import type { WorkflowSettings } from '../settings.ts'
 import { LATER_KEYS, type LaterKeys, RunKeys } from '../store/records.ts'
 
@@ -32,8 +32,11 @@ export class Acceptances {
       store.put(LATER_KEYS, { value: encodeValue(all) })
     }
     if (store.get(stateKey(id)) === undefined) return
-    if (ownKeys !== undefined)
-      store.put(new RunKeys(id).acceptedAhead, { value: encodeValue(ownKeys) })
+    if (ownKeys !== undefined) {
+      const key = new RunKeys(id).acceptedAhead
+      const before = decodeValue<number[]>(store.get(key)?.value ?? '[]')
+      store.put(key, { value: encodeValue(withOwnKeys(before, ownKeys)) })
+    }
     if (ofCodeAt === undefined) return
     if (ofCodeAt >= this.#codeSince) {
       this.#ofThisCode.set(id, (its) => ids?.includes(its) ?? true)

@@ -12,6 +12,8 @@ import { type Difference, signatureOf } from './differences.ts'
 /** A later key covers what runs do for so long after the acceptance. */
 const LATER_MS = 24 * 3_600_000
 export const LATER_KEYS_MAX = 1000
+/** Of one run: they fit into a record, and hold the differences of two releases. */
+const OWN_KEYS_MAX = 40_000
 const ID_LENGTH = 8
 
 /** What a person names a difference by. It is the same in all runs that the check shows with this cause and field. */
@@ -26,7 +28,8 @@ export function ownKeyOf({ run }: Changes, difference: Difference): number {
 
 /**
  * Undefined if the difference is particular to its run, or if the next release could give the same key to a difference
- * that is not harmless, as with a handler that refuses more and more.
+ * that is not harmless. That is so for a handler that refuses more and more, and for each call that is made or skipped:
+ * a release may skip an approval for small orders, and the next one for all.
  */
 export function laterKeyOf({
   kind,
@@ -36,7 +39,7 @@ export function laterKeyOf({
   stored,
   found,
 }: Difference): number | undefined {
-  if (!['value', 'call', 'pastSend', 'pastCall'].includes(kind)) return undefined
+  if (kind !== 'value' && kind !== 'pastSend') return undefined
   const values = change === 'changed' ? [stored, found] : []
   return keyOf([
     kind,
@@ -57,9 +60,25 @@ export function acceptedAhead(changes: Changes): (it: Difference) => 'own' | 'la
   return (difference) => {
     if (own.has(ownKeyOf(changes, difference))) return 'own'
     const until = later.get(laterKeyOf(difference))
-    const at = difference.entry?.startedAt ?? continuedAt ?? startedAt ?? 0
+    const at = difference.entry?.startedAt ?? difference.at ?? continuedAt ?? startedAt ?? 0
     return until !== undefined && at <= until ? 'later' : undefined
   }
+}
+
+/** The running release may still need the keys that it was given. The oldest make room. */
+export function withOwnKeys(before: readonly number[], keys: readonly number[]): number[] {
+  const added = new Set(keys)
+  return [...before.filter((key) => !added.has(key)), ...added].slice(-OWN_KEYS_MAX)
+}
+
+/** These differences are now accepted in the journal itself. The other keys may be those of the next release. */
+export function removeOwnKeys(changes: Changes, used: readonly Difference[]): void {
+  const keys = new Set(used.map((it) => ownKeyOf(changes, it)))
+  const before = changes.read<number[] | undefined>(changes.keys.acceptedAhead) ?? []
+  const left = before.filter((key) => !keys.has(key))
+  if (left.length === before.length) return
+  if (left.length === 0) changes.writes.set(changes.keys.acceptedAhead, null)
+  else changes.write(changes.keys.acceptedAhead, left)
 }
 
 /** A key does not expire, since a run may wake long afterwards. The oldest make room. */

@@ -143,12 +143,36 @@ t.test('an added step or child holds the run, and is made once that is accepted'
     }
 })
 
-t.test('an added wait holds the run only in a handler', async (t) => {
+t.test('an added wait holds the run, unless it has lost or joins the present wait', async (t) => {
   const remind: Add = (run, id) => void run.sleep('day', '1d').then(() => start(run, id))
-  for (const place of ['signal', 'ask', 'slow'])
-    t.match(await (await released(place, remind)).hold(), { message: /adds the sleep 'day'/ })
-  for (const place of ['first', 'last'])
-    t.equal(await (await released(place, remind)).hold(), undefined)
+  const held = { message: /adds the sleep 'day'/ }
+  for (const place of ['signal', 'ask', 'slow', 'first', 'between'])
+    t.match(await (await released(place, remind)).hold(), held, place)
+  const waiting: Code = async (run, at) => {
+    run.on('renew', async (month) => {
+      at('handler', month)
+      await run.sleep('year', '365d')
+    })
+    const limited = (place: string, wait: Promise<unknown>) =>
+      Promise.race([wait, ...(at(place) ? [run.sleep('limit', '1d')] : [])])
+    await limited('lost', run.step('a', nothing))
+    await limited('present', run.receive('end'))
+  }
+  t.match(await (await released('handler', remind, waiting)).hold(), held, 'a handler that waits')
+  for (const place of ['lost', 'present'])
+    t.equal(await (await released(place, () => true, waiting)).hold(), undefined, place)
+  const loop: Code = async (run, at) => {
+    for (;;) at('loop', await run.receive('renew'))
+  }
+  t.match(await (await released('loop', remind, loop)).hold(), held, 'a loop of receives')
+})
+
+t.test('an added child holds the run, though it depends on the clock', async (t) => {
+  const launch = Date.now() - 1000
+  const run = await released('signal', (run, id) => {
+    if (Date.now() >= launch) void run.child('pack', other, 1, { id })
+  })
+  t.match(await run.hold(), { message: /adds the child 'pack'/ })
 })
 
 t.test('a send behind a removed wait goes out once that is accepted', async (t) => {
@@ -199,7 +223,27 @@ t.test('a retry makes the sends from the failure on, and holds for an earlier on
   const error = await errorOf(run.send('retry'))
   t.match(error, { message: /adds the send 'start' at the beginning/ })
   run.accept(holdFingerprintOf(error))
-  t.same([targets(await run.send('retry')), run.state.status], [['mended'], 'completed'])
+  t.same([targets(await run.send('retry')), run.state.status], [['first', 'mended'], 'completed'])
+})
+
+t.test('a retry makes the send of a branch that has thrown while another went on', async (t) => {
+  let isBroken = true
+  const run = storedRun(async function () {
+    const charge = async () => {
+      await this.step('charge', nothing)
+      if (isBroken) throw new TypeError('broken')
+      await start(this, 'ship')
+    }
+    const [charged] = await Promise.allSettled([charge(), this.step('mail', nothing)])
+    if (charged.status === 'rejected') throw charged.reason
+  })
+  await run.start()
+  for (const number of [1, 2]) await run.finish(number)
+  isBroken = false
+  const error = await errorOf(run.send('retry'))
+  t.match(error, { message: /adds the send 'start' after the step 'charge'.*makes it now/ })
+  run.accept(holdFingerprintOf(error))
+  t.same([targets(await run.send('retry')), run.state.status], [['ship'], 'completed'])
 })
 
 t.test('unchanged code is not held for the sends that a full journal has refused', async (t) => {

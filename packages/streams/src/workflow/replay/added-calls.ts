@@ -7,13 +7,23 @@ import type { Execution } from '../function/execution.ts'
 import { CALLS_MAX } from '../store/limits.ts'
 import type { Entry, SkippedSends } from '../store/records.ts'
 import { type Difference, messageNameOf, nameOf } from './differences.ts'
+import type { OpenEntries } from './open-entries.ts'
 import type { StoredRun } from './replay.ts'
 
 /** How far a run has come, and what the replay does with the sends that are added before that. */
 export interface Past {
   /** A call is in the past if the function makes it with fewer outcomes than this. */
   readonly outcomes: number
-  readonly skipsSends: boolean
+  /** 'unclear': the replay does not skip them, and cannot tell whether they should go out. */
+  readonly sends: 'skipped' | 'made' | 'unclear'
+}
+
+/** The added calls of one name at one place. `after` is that of the last. */
+interface Group {
+  readonly kind: Difference['kind']
+  readonly first: Call
+  count: number
+  after: number
 }
 
 /** The names of skipped sends share one record. */
@@ -59,7 +69,7 @@ export class AddedSends {
 
   /** Returns whether the send is skipped. The bounds end a loop that awaits only sends. */
   #note(call: Call): boolean {
-    if (this.#past?.skipsSends !== true || call.after >= this.#past.outcomes) return false
+    if (this.#past?.sends !== 'skipped' || call.after >= this.#past.outcomes) return false
     const names = this.#names.add(sendNameOf(call)).size + (this.#accepted?.size ?? 0)
     if (this.found.length === CALLS_MAX || names > NAMES_MAX) return false
     this.found.push(call)
@@ -83,41 +93,51 @@ export function comparePastCalls(
   execution: Execution,
   past: Past,
   { skipped, uncalled }: { skipped: readonly Call[]; uncalled: readonly Entry[] },
+  open: OpenEntries,
 ): Difference[] {
   if (skipped.length + execution.calls.size === 0 || past.outcomes === 0) return []
   const byPosition = new Map(stored.entries.map((it) => [it.end?.position, it]))
   const ofHandlers = new Set(
     stored.entries
-      .filter((it) => it.type === 'handler' && !execution.unendedHandlers.has(it))
+      .filter((it) => it.type === 'handler')
       .flatMap(({ end, handled }) => [end?.position, handled?.after]),
+  )
+  /** At these positions, the run has begun what it still waits for. */
+  const waitsSince = new Set(
+    [...open.all.values()].flatMap(({ entry, call }) => (call.hasLost ? [] : entry.after)),
   )
   /** From these positions on, the code takes a way that the run has not passed. */
   const forks = new Set(uncalled.map(({ after }) => after))
-  const kindOf = ({ type, after }: Call): Difference['kind'] | undefined => {
+  const kindOf = ({ type, after, hasLost }: Call): Difference['kind'] | undefined => {
     if (after >= past.outcomes) return undefined
-    if (type === 'send') return forks.has(after) ? 'pastCall' : 'unclearSend'
-    // A wait has no effect of its own. Added to a handler, it would begin work for each old message.
-    const hasEffect = type === 'step' || type === 'child' || ofHandlers.has(after)
+    const isMade = forks.has(after) || (past.sends === 'made' && !ofHandlers.has(after))
+    if (type === 'send') return isMade ? 'pastCall' : 'unclearSend'
+    // A wait has no effect of its own, but the code behind it may have. That is so for the past, unless the wait has
+    // lost its race already, or joins the present wait.
+    const isOfPast = ofHandlers.has(after) || !(hasLost || waitsSince.has(after))
+    const hasEffect = type === 'step' || type === 'child' || isOfPast
     return hasEffect && !forks.has(after) ? 'pastCall' : undefined
   }
-  const groups = new Map<string, { kind: Difference['kind']; first: Call; count: number }>()
+  const groups = new Map<string, Group>()
   const add = (first: Call, kind: Difference['kind'] | undefined): void => {
     if (kind === undefined) return
     const { type = '', name = '' } = byPosition.get(first.after) ?? {}
     const field = [kind, first.type, sendNameOf(first), type, name].join('\0')
-    const group = groups.get(field) ?? { kind, first, count: 0 }
+    const group = groups.get(field) ?? { kind, first, count: 0, after: 0 }
     groups.set(field, group)
+    group.after = Math.max(group.after, first.after)
     group.count++
   }
   for (const call of skipped) add(call, 'pastSend')
   for (const call of execution.calls.values()) add(call, kindOf(call))
-  return [...groups].map(([field, { kind, first, count }]): Difference => {
+  return [...groups].map(([field, { kind, first, count, after }]): Difference => {
     const place = placeOf(byPosition.get(first.after))
     const cause = `This code adds ${nameOf(first)} ${place}, which the run has passed`
     const to = 'args' in first && `to ${first.definition.workflow}/${targetOf(stored, first)}`
     const calls = count === 1 ? ['1 call', to] : [`${count} calls`, to && `the first ${to}`]
     const detail = `${calls.filter(Boolean).join(', ')}; ${effectOf(kind, count)}`
-    return { kind, entry: undefined, field, found: `${field} ${count}`, cause, detail }
+    const at = byPosition.get(after)?.end?.at
+    return { kind, entry: undefined, field, found: `${field} ${count}`, at, cause, detail }
   })
 }
 

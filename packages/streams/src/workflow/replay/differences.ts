@@ -8,7 +8,7 @@ import { decodeValue } from '../../state/values.ts'
 import { type Call, callId, type Origin, targetOf } from '../function/calls.ts'
 import type { Execution } from '../function/execution.ts'
 import type { Digest, Draws, Entry, Handled, Outcome, ValueTexts } from '../store/records.ts'
-import { bothValues, storedTextsOf, textOf } from './value-texts.ts'
+import { bothValues, hasRoom, storedTextsOf, type TextRoom, textOf } from './value-texts.ts'
 
 /** One way in which the code does not fit a run. */
 export interface Difference {
@@ -37,6 +37,8 @@ export interface Difference {
   readonly found?: string
   /** A sentence without its period. It is the same for all runs that differ in this way. */
   readonly cause: string
+  /** Of calls in the past: when the function had got to the last of them, unless that was at its beginning. */
+  readonly at?: number | undefined
   /** What is particular to this run. */
   readonly detail?: string | undefined
   /** What the code has thrown. */
@@ -47,7 +49,7 @@ const FIELDS_MAX = 20
 const NAMES_LENGTH_MAX = 400
 const ERROR_FIELD_MAX = 100
 const NO_VALUE = 'nothing'
-const UNKNOWN_VALUE = 'a value that an earlier actorlog has stored only as a hash'
+const UNKNOWN_VALUE = 'a value that is stored only as a hash'
 
 export function signatureOf({ kind, found = '' }: Pick<Difference, 'kind' | 'found'>): string {
   return `${kind} ${found}`
@@ -70,14 +72,18 @@ function wholeDigestOf(value: unknown): number | string {
   return isPlain ? String(value) : canonicalHash(value)
 }
 
-/** What the journal keeps of a value that leaves the run. There are no texts if the digest is readable. */
-export function recordOf(value: unknown): { digest: Digest; texts?: ValueTexts } {
+/**
+ * What the journal keeps of a value that leaves the run. There are no texts if the digest is readable, or if the run has
+ * stored enough of them, which `room` counts.
+ */
+export function recordOf(value: unknown, room: TextRoom): { digest: Digest; texts?: ValueTexts } {
   const digest = digestOf(value)
+  if (!hasRoom(room)) return { digest }
   const hashed: [string, unknown][] = typeof digest === 'number' ? [['', value]] : []
   if (typeof digest === 'object')
     for (const field of Object.keys(digest))
       if (typeof digest[field] === 'number') hashed.push([field, Object(value)[field]])
-  return hashed.length === 0 ? { digest } : { digest, texts: storedTextsOf(hashed) }
+  return hashed.length === 0 ? { digest } : { digest, texts: storedTextsOf(hashed, room) }
 }
 
 /** The input of a child or a start, or the value of a signal. Not a start's token, which is ours. */
@@ -94,10 +100,15 @@ function errorDigestOf(outcome: Extract<Outcome, { error: unknown }>): Digest {
   return { name: fieldOf(fields.name), code: fieldOf(fields.code) }
 }
 
-export function handledOf({ request }: Entry, outcome: Outcome, after: number): Handled {
+export function handledOf(
+  { request }: Entry,
+  outcome: Outcome,
+  after: number,
+  room: TextRoom = {},
+): Handled {
   if ('error' in outcome) return { after, isRefused: true, answer: errorDigestOf(outcome) }
   if (request === undefined) return { after }
-  const { digest: answer, texts } = recordOf(outcome.value)
+  const { digest: answer, texts } = recordOf(outcome.value, room)
   return texts === undefined ? { after, answer } : { after, answer, texts }
 }
 

@@ -5,9 +5,14 @@ import { hashOf } from '../../state/byte-strings.ts'
 import type { Changes } from '../decisions/changes.ts'
 import { abandon } from '../decisions/lifecycle.ts'
 import { handlerAbandoned, isUnanswered } from '../decisions/signals.ts'
-import { DISTORTIONS, UPTIME_DISTORTIONS, watchChance } from '../function/chance.ts'
+import {
+  DISTORTIONS,
+  type Distortion,
+  UPTIME_DISTORTIONS,
+  watchChance,
+} from '../function/chance.ts'
 import type { Observer } from '../function/execution.ts'
-import { acceptedAhead, differenceIdOf } from './acceptance.ts'
+import { acceptedAhead, differenceIdOf, removeOwnKeys } from './acceptance.ts'
 import { type Past, withSkipped } from './added-calls.ts'
 import {
   compareAddedCalls,
@@ -21,6 +26,7 @@ import { type LiveRun, type Replayed, replay, storedRunOf } from './replay.ts'
 const CAUSES_SHOWN = 3
 /** Later values are real, or a loop that draws until it gets a certain one would never end. */
 const DISTORTED_MAX = 20_000
+const FORMER_TIMES_MAX = 3
 
 /** A replay, with the differences that hold its run, and those that do not. */
 export interface Fit extends Replayed {
@@ -34,22 +40,17 @@ export interface Fit extends Replayed {
 
 /** `failedAt`, if a failed run is retried: the number of outcomes with which its function has failed. */
 export async function fit(changes: Changes, failedAt?: number, observer?: Observer): Promise<Fit> {
-  const { settings, state } = changes.run
+  const { state } = changes.run
   const isRetried = failedAt !== undefined
   const hasWaited = !isRetried && (state.entries > 0 || state.status === 'waiting')
   // A signal may have begun a new run in place of the failed one.
   const passed = state.entries > 0 ? (failedAt ?? 0) : 0
-  let past: Past = { outcomes: hasWaited ? Number.POSITIVE_INFINITY : passed, skipsSends: true }
-  let replayed = await replay(settings, storedRunOf(changes), { observer, past })
-  if (replayed.skipped.length > 0 && replayed.uncalled.length > 0) {
-    // The code lacks a wait of the journal, so the sends may lie behind it, where the run has not been.
-    past = { ...past, skipsSends: false }
-    replayed = await replay(settings, storedRunOf(changes), { observer, past })
-  }
+  const outcomes = hasWaited ? Number.POSITIVE_INFINITY : passed
+  const { past, replayed } = await replayPast(changes, outcomes, isRetried, observer)
   const { execution, entries, skipped, uncalled, differences: all } = replayed
   const { end } = execution
   const mayVary = (it: Difference): boolean =>
-    isOfValue(it) || (uncalled.length === 0 && (it.kind === 'pastSend' || it.kind === 'pastCall'))
+    isOfValue(it) || (uncalled.length === 0 && it.kind === 'pastSend')
   const unchecked = await ofChance(changes, past, all.filter(mayVary))
   const recorded = [
     state.drawn?.token === state.token && state.drawn,
@@ -72,6 +73,30 @@ export async function fit(changes: Changes, failedAt?: number, observer?: Observ
     differences.push(throwing('end', undefined, 'This code throws where the run waits', end))
   const isAcceptable = mayBeAccepted(replayed, differences)
   return { ...replayed, differences, isAcceptable, unchecked, harmless }
+}
+
+/** Chooses what becomes of the sends that the code adds before `outcomes`. */
+async function replayPast(
+  changes: Changes,
+  outcomes: number,
+  isRetried: boolean,
+  observer: Observer | undefined,
+): Promise<{ past: Past; replayed: Replayed }> {
+  const replayWith = async (sends: Past['sends']): Promise<{ past: Past; replayed: Replayed }> => {
+    const past = { outcomes, sends }
+    const replayed = await replay(changes.run.settings, storedRunOf(changes), { observer, past })
+    return { past, replayed }
+  }
+  const skipping = await replayWith('skipped')
+  if (skipping.replayed.skipped.length === 0) return skipping
+  // The code lacks a wait of the journal, so the sends may lie behind it, where the run has not been.
+  if (skipping.replayed.uncalled.length > 0) return await replayWith('unclear')
+  if (!isRetried) return skipping
+  // One branch may have thrown before its send while another went on, and the retry is meant to make that send.
+  const making = await replayWith('made')
+  const { uncalled, differences } = making.replayed
+  const isClear = uncalled.length === 0 && differences.every((it) => it.kind !== 'unclearSend')
+  return isClear ? making : await replayWith('skipped')
 }
 
 function mayBeAccepted({ execution, uncalled }: Replayed, all: readonly Difference[]): boolean {
@@ -126,8 +151,7 @@ function checkAccepted(changes: Changes, replayed: Fit, accepted: number | undef
   // The command that has accepted these could not show them.
   for (const { cause, detail } of new Map(unseen.map((it) => [differenceIdOf(it), it])).values())
     changes.warn(`A person has accepted this: ${cause}${detail ? ` (${detail})` : ''}.`, 'warning')
-  if (differences.some((it) => acceptedBy(it) === 'own'))
-    changes.writes.set(changes.keys.acceptedAhead, null)
+  removeOwnKeys(changes, differences)
   // Nobody has seen these in this run.
   const later = differences.filter((it) => acceptedBy(it) === 'later')
   for (const cause of new Set(later.map((it) => it.cause)))
@@ -139,9 +163,9 @@ function checkAccepted(changes: Changes, replayed: Fit, accepted: number | undef
 
 function chanceWarningOf({ kind, cause }: Difference): string {
   const cure = 'Use this.now, this.random() and this.uuid(), or get the value from a step.'
-  if (kind !== 'pastSend' && kind !== 'pastCall')
+  if (kind !== 'pastSend')
     return `${cause} in each replay, so that cannot be checked. ${cure} Put that change behind 'this.version'.`
-  return `${cause}. That depends on the clock or on chance, so the run goes on, and ${kind === 'pastSend' ? 'leaves the send out' : 'makes the call'}. ${cure}`
+  return `${cause}. That depends on the clock or on chance, so the run goes on, and leaves the send out. ${cure}`
 }
 
 function accept(changes: Changes, difference: Difference): void {
@@ -164,7 +188,10 @@ async function ofChance(
   const placeOf = ({ entry, kind, field }: Difference): string =>
     `${entry?.number} ${kind} ${field}`
   const varying = new Set<Difference>()
-  for (const [source, distorted] of [...DISTORTIONS, ...UPTIME_DISTORTIONS]) {
+  // The clock as it was, for a send that depends on the weekday or the like.
+  const times = values.flatMap(({ at }) => at ?? []).slice(0, FORMER_TIMES_MAX)
+  const former = times.map((at): Distortion => ['clock', () => at])
+  for (const [source, distorted] of [...DISTORTIONS, ...UPTIME_DISTORTIONS, ...former]) {
     if (varying.size === values.length) break
     let reads = 0
     const distort = (its: string, real: number): number =>

@@ -147,7 +147,7 @@ export async function replay(
     skipped: added.found,
     uncalled: uncalled.filter((it) => !it.accepted?.includes(NOT_CALLED)),
   }
-  for (const it of past ? comparePastCalls(stored, execution, past, calls) : [])
+  for (const it of past ? comparePastCalls(stored, execution, past, calls, open) : [])
     differences.push(it)
   return { execution, open, entries, differences, ...calls }
 }

@@ -1,7 +1,7 @@
 // A difference shows both values, and of long values the part that differs.
 import t from 'tap'
 import { storedRun } from '../fixtures/stored-run.ts'
-import { storedTextsOf } from './value-texts.ts'
+import { bothValues, hasRoom, storedTextsOf, textOf } from './value-texts.ts'
 
 /** What the hold says about the two answers. */
 async function shown(before: unknown, after: unknown): Promise<string | undefined> {
@@ -60,4 +60,14 @@ t.test('the stored texts of a value have a bound, and short fields stay whole', 
     ['c', 'y'.repeat(9000)],
   ])
   t.same([texts['b'], Object.values(texts).flat().join('').length], ['"short"', 2000])
+})
+
+t.test('a run stores a bounded length of texts, and none of a value with many parts', async (t) => {
+  const room = {}
+  let stored = 0
+  for (; hasRoom(room); stored++) storedTextsOf([['', 'x'.repeat(5000)]], room)
+  t.equal(stored, 100)
+  const product = { tags: Array.from({ length: 100 }, () => new Date(0)) }
+  const large = textOf(Array.from({ length: 2000 }, () => product))
+  t.equal(bothValues('', large, large), 'both have too many parts to be shown')
 })

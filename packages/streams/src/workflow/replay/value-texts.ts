@@ -5,10 +5,18 @@ import { textWithoutCredentials } from '../../messages/credentials.ts'
 import { textIn } from '../../state/byte-strings.ts'
 import { HEADER } from '../../state/value-format.ts'
 import { encodeValue } from '../../state/values.ts'
-import type { ValueText, ValueTexts } from '../store/records.ts'
+import type { RunState, ValueText, ValueTexts } from '../store/records.ts'
+
+/** Counts the characters that a run has stored. */
+export type TextRoom = Pick<RunState, 'textLength'>
 
 /** The characters that are stored of one value, for all its fields together. */
 const STORED_MAX = 2000
+/** Those of a whole journal. Once they are used, later values are stored as hashes alone. */
+const RUN_STORED_MAX = 200_000
+/** `inspect` takes long for a value that has more, with each repeat of a shared object counted. */
+const PARTS_MAX = 500
+const TOO_LARGE = 'a value with too many parts to be shown'
 const HEAD_SHARE = 3 / 4
 /** The characters that are shown of a long value, and how many of those come before the difference. */
 const SHOWN_MAX = 80
@@ -25,13 +33,22 @@ const WHOLE = {
 export function textOf(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value)
   const encoded = encodeValue(value)
-  return encoded.charCodeAt(0) === HEADER ? inspect(value, WHOLE) : textIn(encoded)
+  if (encoded.charCodeAt(0) !== HEADER) return textIn(encoded)
+  return isSmall(value) ? inspect(value, WHOLE) : TOO_LARGE
+}
+
+export function hasRoom({ textLength = 0 }: TextRoom): boolean {
+  return textLength < RUN_STORED_MAX
 }
 
 /** Short fields are stored whole. Long fields share the rest of the room, and keep their beginning and their end. */
-export function storedTextsOf(fields: readonly [name: string, unknown][]): ValueTexts {
+export function storedTextsOf(
+  fields: readonly [name: string, unknown][],
+  run: TextRoom = {},
+): ValueTexts {
   const texts = fields.map(([name, value]) => [name, textOf(value)] as const)
   const length = texts.reduce((sum, [, text]) => sum + text.length, 0)
+  run.textLength = (run.textLength ?? 0) + Math.min(length, STORED_MAX)
   if (length <= STORED_MAX) return Object.fromEntries(texts)
   texts.sort((a, b) => a[1].length - b[1].length)
   let room = STORED_MAX
@@ -46,6 +63,7 @@ export function storedTextsOf(fields: readonly [name: string, unknown][]): Value
 
 /** "2 in place of 1". Of long values it shows the part that differs. */
 export function bothValues(field: string, stored: ValueText, found: string): string {
+  if (stored === TOO_LARGE && found === TOO_LARGE) return 'both have too many parts to be shown'
   const [head, tail] = typeof stored === 'string' ? [stored] : stored
   if (tail === undefined || !found.startsWith(head)) {
     const was = withoutSecret(field, head)
@@ -66,6 +84,17 @@ export function bothValues(field: string, stored: ValueText, found: string): str
   const lastPart = (text: string): string =>
     `…${partOf(text.slice(Math.max(0, text.length - same + SHOWN_BEFORE - SHOWN_MAX)), 0)}`
   return `${lastPart(is)} in place of ${lastPart(was)}`
+}
+
+function isSmall(value: unknown): boolean {
+  const all = [value]
+  for (const each of all) {
+    if (typeof each !== 'object' || each === null || ArrayBuffer.isView(each)) continue
+    const isList = each instanceof Map || each instanceof Set || Array.isArray(each)
+    for (const part of isList ? each : Object.values(each))
+      if (all.push(part) > PARTS_MAX) return false
+  }
+  return true
 }
 
 function partOf(text: string, from: number, goesOn = false): string {

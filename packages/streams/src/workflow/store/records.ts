@@ -213,6 +213,8 @@ export interface RunState {
   bytes: number
   /** 'warned': half of a limit is used. 'full': the function has got the error. */
   size: 'small' | 'warned' | 'full'
+  /** The characters of the `ValueTexts` in its journal, which do not count in `bytes`. */
+  textLength?: number
   /** The number of entries at that error. */
   fullAt?: number
   /** 'requested' until the function has got the error. */

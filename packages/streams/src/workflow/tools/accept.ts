@@ -1,6 +1,6 @@
 // Accepts differences before they hold their runs. They are found either with the code of a release, which need not
 // run yet, or by the processes that run the workflow.
-import type { CallOptions, Client, Producer } from '@actorlog/client'
+import { ActorlogError, type CallOptions, type Client, type Producer } from '@actorlog/client'
 import { checkKeys, codeOf, invalid } from '@actorlog/runtime/actors'
 import { askEntities, type ToolAskOptions } from '../../entity/tools/asking.ts'
 import { describeGroup, partitionCount, withinLimits } from '../../entity/tools/reading.ts'
@@ -198,7 +198,6 @@ class Accepting {
       for (const key of difference.laterKeys)
         if (this.#laterKeys.size < LATER_KEYS_MAX) this.#laterKeys.add(key)
     }
-    // The keys replace those that the run has.
     const all = differences.filter((it) => it.isAccepted || chosen.includes(it))
     const outcome = all.length === differences.length ? this.#accepted : this.#refused
     outcome.add(id)
@@ -218,7 +217,8 @@ class Accepting {
   async #isTakenIn(partition: number): Promise<boolean> {
     const answers = await this.#probe(partition, [this.#idIn(partition)])
     if (![...answers.values()].includes(undefined)) return answers.size > 0
-    throw invalid(
+    throw new ActorlogError(
+      'UNSUPPORTED_VERSION',
       `A process of '${this.#place.workflow}' runs actorlog 0.4.0 or earlier, and has ignored the acceptance. Upgrade actorlog first, and then accept again.`,
     )
   }
