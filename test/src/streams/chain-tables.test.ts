@@ -1,6 +1,6 @@
 // A lookup waits for the processor that fills its table, and with `history` goes by its record's own time. In virtual
 // time.
-import type { Topic } from '@actorlog/client'
+import { codec, type Topic, topic } from '@actorlog/client'
 import { runSystemTest, type TestSystem } from '@actorlog/simulator/system-test'
 import { processor } from '@actorlog/streams'
 import t from 'tap'
@@ -124,6 +124,23 @@ t.test('a lookup waits for a key that its processor tries again', (t) => {
   return runSystemTest({ run: [flaky, routing()], topics }, async (test) => {
     await signUpAndOrder(test, 'first', 'flaky')
     t.same(await firstOf(test, 2), north(2))
+  })
+})
+
+t.test('keys that keep failing are named as the cause of the wait', (t) => {
+  const warnings = warningsOf(t)
+  let isDown = true
+  const failing = tidying('tidy', Orders, Customers, {
+    process() {
+      if (isDown) throw new Error('down')
+    },
+  })
+  return runSystemTest({ run: [failing, routing({ filledBy: failing })], topics }, async (test) => {
+    await signUpAndOrder(test, 'a', 'b')
+    await pause(test, 70_000)
+    t.match(warnings.join(), /'tidy' has keys that keep failing, and the lookups of .*'route' wait/)
+    isDown = false
+    t.equal((await test.records(Routes)).length, 2)
   })
 })
 
@@ -254,6 +271,85 @@ t.test('an order that is out of order', async (t) => {
     warnings[0],
     /further back than the history of the table 'customers'.*orders-0 at offset 2/,
   )
+})
+
+/** Each row is a key, its value, and the minute of its timestamp. A value is the minute from which it holds. */
+async function lookups(table: object, rows: [string, number | null, number?][], minutes: number[]) {
+  const value = codec.nullable(codec.json<number>())
+  const Rows = topic('customers', { key: codec.string, value, partitions: 1 })
+  const byValue = ({ value }: { value: string }) => DAY + Number(value) * MINUTE
+  const run = [routing({ topic: Rows, ...table }, { timestamp: byValue })]
+  let found: unknown[] = []
+  await runSystemTest({ run, topics: [Rows, Orders, Routes], now: EVENING }, async (test) => {
+    const producer = test.cluster.producer()
+    for (const [key, value, minute = 600] of rows)
+      await producer.send(Rows, { key, value, timestamp: DAY + minute * MINUTE })
+    for (const minute of minutes) await producer.send(Orders, { key: 'a', value: `${minute}` })
+    found = (await test.records(Routes)).map(({ value }) => value)
+  })
+  await new Promise(setImmediate)
+  return found.join(' ')
+}
+
+t.test('a tombstone in a table with times in its payload', async (t) => {
+  const warnings = warningsOf(t)
+  type Row = { value: number | null; timestamp: Date }
+  const timestamp = ({ value }: Row) => DAY + (value as number).valueOf() * MINUTE
+  const table = { history: '1h', timestamp }
+  const deleted = await lookups(
+    table,
+    [
+      ['a', 10],
+      ['b', 5],
+      ['a', null],
+    ],
+    [20],
+  )
+  t.equal(deleted, 'unknown', 'deletes a value that is later than the record before it')
+  const again = await lookups(
+    table,
+    [
+      ['a', 0],
+      ['b', 100],
+      ['a', null],
+      ['a', 30],
+    ],
+    [40, 110],
+  )
+  t.equal(again, '30 30', 'does not delete a value that is written after it')
+  const own = {
+    ...table,
+    timestamp: (it: Row) => (it.value === null ? it.timestamp : timestamp(it)),
+  }
+  const timed = await lookups(
+    own,
+    [
+      ['b', 0],
+      ['a', 5],
+      ['a', null, 10],
+    ],
+    [7, 12, 3],
+  )
+  t.equal(timed, '5 unknown unknown', 'has the time that the function gives it')
+  t.same(warnings, [], 'and a key that has a value at another time is no mistake')
+})
+
+t.test('a table that goes by another clock than the input is reported', async (t) => {
+  const warnings = warningsOf(t)
+  t.equal(
+    await lookups(
+      {},
+      [
+        ['old', 1, 0],
+        ['a', 1, 600],
+      ],
+      [20],
+    ),
+    'unknown',
+  )
+  t.match(warnings, [
+    /goes by the timestamps of its records, but the input has earlier event times/,
+  ])
 })
 
 t.test('a table whose history compaction may remove is reported', async (t) => {

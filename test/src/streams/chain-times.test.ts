@@ -211,11 +211,12 @@ t.test("a join's first unmatched record is not late behind its pairs", (t) => {
 
 t.test('a timestamp function that fails is reported, though only later processors need it', (t) => {
   const warnings = warningsOf(t)
-  const run = [passing('a', Sales, Middle, { timestamp: () => Number.NaN }), hourly()]
+  const timestamp = ({ value }: { value: Sale }) => (value.at > DAY + 9 * HOUR ? NaN : value.at)
+  const run = [passing('a', Sales, Middle, { timestamp }), hourly()]
   return runSystemTest({ run, topics, now: EVENING }, async (test) => {
     await upload(test, 1)
-    t.same(await totalsOf(test), { 20: 2 })
-    t.match(warnings, [/^'timestamp' of the processor 'a' has failed for sales-0 at offset 0/])
+    t.same(await totalsOf(test), { 9: 2 })
+    t.match(warnings, [/^'timestamp' of the processor 'a' has failed for sales-0 at offset 1/])
     t.equal(warnings.length, 1)
   })
 })

@@ -84,7 +84,8 @@ export class StepContext extends TimerContext implements Cause {
     for (const table of this.#host.tables)
       tables[table.settings.name] = {
         ...TABLE_TEMPLATE,
-        get: (key) => table.get(key, this.#timeIn(table), this.lookupTime),
+        get: (key) =>
+          table.get(key, this.#timeIn(table), this.lookupTime, this.raw?.timestampMs ?? -1),
       }
     this.#tables = tables
     return tables

@@ -42,6 +42,8 @@ const RELIST_MS = 2000
 const FILLERS_MAX = 32
 /** Pruning visits each key that has a history, so it waits until this share of the history can go. */
 const PRUNED_SHARE = 1 / 8
+/** An event time that is so far behind its record's timestamp is no delay of the network. */
+const OTHER_CLOCK_MS = 60_000
 /** An abort without a reason makes an error, which takes longer than a batch. */
 const CANCELED = Symbol('canceled')
 
@@ -92,6 +94,8 @@ export class TableReader {
   readonly #warned = new Set<string>()
   #earliest = Number.POSITIVE_INFINITY
   #hasCheckedRule = false
+  /** Whether the time of any record differs from its timestamp. */
+  #hasOwnTimes = false
   /** The latest time that was looked up, and when the table had last been read by then, by the wall clock. */
   #lookedUp = { time: Number.NEGATIVE_INFINITY, readAt: Number.NEGATIVE_INFINITY }
   #readAt = Number.NEGATIVE_INFINITY
@@ -113,8 +117,11 @@ export class TableReader {
     return time >= Math.max(streamTime - (this.settings.historyMs ?? 0), this.#versions.floor)
   }
 
-  /** `time` counts only with `history`. Decodes anew each time, so that the caller may change the value. */
-  get(key: unknown, time: number, streamTime: number): unknown {
+  /**
+   * `time` counts only with `history`, and `timestampMs`, that of the current record, only for a warning. Decodes anew
+   * each time, so that the caller may change the value.
+   */
+  get(key: unknown, time: number, streamTime: number, timestampMs: number): unknown {
     const { topic, historyMs } = this.settings
     if (streamTime > this.#lookedUp.time) this.#lookedUp.time = streamTime
     this.#lookedUp.readAt = this.#readAt
@@ -130,7 +137,12 @@ export class TableReader {
       const read = isAscii(value) ? textDecoderOf(topic.value) : undefined
       return read === undefined ? topic.value.decode(bytesOf(value)) : read(value)
     }
-    this.#check.missed(key, streamTime)
+    if (stored === null || this.#versions.lastTimeOf(stored) === undefined)
+      this.#check.missed(key, streamTime)
+    else if (this.#isOfOtherClock(stored, streamTime, timestampMs))
+      this.#warn(
+        "goes by the timestamps of its records, but the input has earlier event times. So a lookup has missed a value that was written before its record. Give the table, or the processor that fills it, a 'timestamp' function too; 'timestamp: () => 0' makes the values hold at all times.",
+      )
     if (streamTime < this.#earliest && Number.isFinite(this.#earliest))
       this.#warn(
         "has only records that are later than the one being processed, so the lookup finds nothing. For values that hold at all times, give the table 'timestamp: () => 0'.",
@@ -165,6 +177,12 @@ export class TableReader {
       opened = await this.#open()
       ends = await this.#listEnds(opened, awaitsOpen)
     }
+  }
+
+  /** A table that is later as a whole has a warning of its own. */
+  #isOfOtherClock(key: string, streamTime: number, timestampMs: number): boolean {
+    const isBehind = timestampMs - streamTime > OTHER_CLOCK_MS && streamTime >= this.#earliest
+    return isBehind && !this.#hasOwnTimes && this.#versions.get(key, timestampMs) !== undefined
   }
 
   #keptFrom(floor: number): number {
@@ -258,43 +276,54 @@ export class TableReader {
       if (key === null) continue
       const lookup = raw.value && prepareDecode(settings.topic, raw, this.#host.signal)
       if (lookup) await lookup
-      let time: number
-      try {
-        if (settings.timestamp === undefined)
-          time = eventTimeOf(this.#carriedIn(origin) ?? raw.timestamp)
-        // A tombstone has no value to take a time from.
-        else if (raw.value === null) time = this.#times[partition] ?? Number.NEGATIVE_INFINITY
-        else
-          time = eventTimeOf(
-            settings.timestamp(FetchedRecord.of(raw, raw.headers).decoded(settings.topic)),
-          )
-      } catch (cause) {
-        // If it cannot be decoded either, only the lookups of its key fail.
-        time = this.#times[partition] ?? Number.NEGATIVE_INFINITY
-        const place = `${raw.topic}-${partition} at offset ${raw.offset}: ${messageOf(cause)}`
-        this.#warn('has a record without a valid time, which gets that of the one before it', place)
-      }
+      const stored = latin1(key)
+      const ownTime = this.#timeOf(raw, origin)
+      const time = ownTime ?? this.#timeAfter(partition, stored)
       this.#times[partition] = time
       this.#earliest = Math.min(this.#earliest, time)
+      this.#hasOwnTimes ||= time !== raw.timestamp.getTime()
       if (origin !== undefined) this.#seeFiller(origin, time, raw.timestamp)
       const value = bytesToDecode(settings.topic.value, raw.value, raw)
       this.#check.read(key, value)
-      const stored = latin1(key)
       if (value !== null && this.#versions.mayUndoDeletion(stored, time))
         this.#warn(
           "has a record that is further out of order than its 'history'. If its key was deleted later, the key is now back",
           `${raw.topic}-${partition} at offset ${raw.offset}`,
         )
-      this.#versions.put(stored, {
-        time,
-        partition,
-        value: value && latin1(value),
-      })
+      const version = { time, partition, value: value && latin1(value) }
+      this.#versions.put(stored, ownTime === undefined ? { ...version, isUntimed: true } : version)
     }
     if (this.#versions.sizeBytes <= SIZE_BYTES_MAX) return
     throw invalid(
       `The table '${settings.topic.name}' of ${this.#host.owner} needs more than ${SIZE_BYTES_MAX / MIB} MiB of memory. Make it an input, and keep its values in the state.`,
     )
+  }
+
+  /** Undefined for a record without a valid time. If it cannot be decoded either, only the lookups of its key fail. */
+  #timeOf(raw: Batch['records'][number], origin: Origin | undefined): number | undefined {
+    const { settings } = this
+    const isTombstone = raw.value === null
+    try {
+      if (settings.timestamp === undefined)
+        return eventTimeOf(this.#carriedIn(origin) ?? raw.timestamp)
+      // Released programs have functions that were never given a tombstone.
+      if (isTombstone && settings.historyMs === undefined) return undefined
+      const record = FetchedRecord.of(raw, raw.headers).decoded(settings.topic)
+      return eventTimeOf(settings.timestamp(record))
+    } catch (cause) {
+      // It has no value to take a time from.
+      if (isTombstone && settings.timestamp !== undefined) return carriedTimeOf(origin, this.#rule)
+      const place = `${raw.topic}-${raw.partition} at offset ${raw.offset}: ${messageOf(cause)}`
+      this.#warn('has a record without a valid time, which gets that of the one before it', place)
+      return undefined
+    }
+  }
+
+  /** For a record without a time. With `history`, it would not replace a later version of its key. */
+  #timeAfter(partition: number, key: string): number {
+    const before = this.#times[partition] ?? Number.NEGATIVE_INFINITY
+    if (this.settings.historyMs === undefined) return before
+    return Math.max(before, this.#versions.lastTimeOf(key) ?? before)
   }
 
   #carriedIn(origin: Origin | undefined): number | undefined {

@@ -7,6 +7,8 @@ export interface TableVersion {
   readonly partition: number
   /** Null for a tombstone. */
   readonly value: string | null
+  /** The record has no time of its own, so only its place in the partition says what it comes before and after. */
+  readonly isUntimed?: boolean
 }
 
 /** About what V8 needs for a version, beside its text. */
@@ -40,6 +42,11 @@ export class TableVersions {
     return this.#floor
   }
 
+  /** Undefined if the key has no version at any time. */
+  lastTimeOf(key: string): number | undefined {
+    return this.#keys.get(key)?.at(-1)?.time
+  }
+
   /** Whether a version could bring back a key that a later tombstone has deleted. */
   mayUndoDeletion(key: string, time: number): boolean {
     if (!this.#isOrderedByTime || time >= this.#deletedUpTo) return false
@@ -61,7 +68,10 @@ export class TableVersions {
     versions.push(version)
     let droppedBytes = 0
     for (const each of later) {
-      if (each.partition === version.partition && !this.#isOrderedByTime)
+      if (
+        each.partition === version.partition &&
+        (!this.#isOrderedByTime || each.isUntimed === true)
+      )
         droppedBytes += sizeOf(key, each)
       else versions.push(each)
     }

@@ -50,8 +50,8 @@ export class EventTimes {
     return this.#origins.read(raw.headers)
   }
 
-  /** Throws if the time is invalid, and the processor needs it. */
-  of(raw: FetchedRecord, record: DecodedRecord): number {
+  /** Throws if the time is invalid, and the processor needs it. Otherwise the time of the records `before` counts. */
+  of(raw: FetchedRecord, record: DecodedRecord, before: number = NEVER): number {
     const { steps, usesTime, owner } = this.#settings
     try {
       if (steps.timestamp !== undefined) return eventTimeOf(steps.timestamp(record))
@@ -62,9 +62,9 @@ export class EventTimes {
         warnOnce(
           this.#client,
           `${owner} has no event time`,
-          `'timestamp' of ${owner} has failed for ${placeOfRecord(raw)}: ${messageOf(error)}. Later processors take the timestamp of such a record's outputs as their event time.`,
+          `'timestamp' of ${owner} has failed for ${placeOfRecord(raw)}: ${messageOf(error)}. For later processors, such a record has the event time of the records before it.`,
         )
-      return NEVER
+      return steps.timestamp !== undefined && this.marksOutputs ? before : NEVER
     }
   }
 

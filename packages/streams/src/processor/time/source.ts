@@ -92,7 +92,10 @@ export class Source {
   decode(raw: FetchedRecord): void {
     try {
       const record = raw.decoded(this.topic)
-      this.#setHead(raw, this.#keyOf(raw, record.key), record, this.#eventTimes.of(raw, record))
+      const { streamTime } = this
+      const before = streamTime.time === NEVER ? streamTime.jump : streamTime.time
+      const time = this.#eventTimes.of(raw, record, before)
+      this.#setHead(raw, this.#keyOf(raw, record.key), record, time)
     } catch {
       this.leaveEncoded(raw)
     }

@@ -68,7 +68,7 @@ const standstills = new WeakMap<Client, Map<string, { position: bigint; since: n
 export function warnOfStandstill(
   client: Client,
   name: string,
-  { offsets }: UpstreamGroup,
+  { offsets, frontiers }: UpstreamGroup,
   { owner, what }: Waiter,
 ): void {
   if (what === undefined) return
@@ -80,6 +80,10 @@ export function warnOfStandstill(
   if (last?.position !== position) known.set(`${name} ${owner}`, { position, since: now })
   else if (now - last.since >= STANDSTILL_MS) {
     last.since = Number.POSITIVE_INFINITY
+    if (frontiers.some((it) => it !== undefined && Number.isFinite(it.blocked)))
+      return warn(
+        `The processor '${name}' has keys that keep failing, and the ${what} of ${owner} wait for it. Mend the cause, or give it 'retry: { attempts }', so that those records become dead letters.`,
+      )
     const cure =
       offsets.size === 0
         ? "take it out of 'filledBy'."
