@@ -168,6 +168,46 @@ t.test('a lookup waits for a window that only an idle partition holds open', (t)
   })
 })
 
+t.test('a lookup does not wait for a window that needs further records', (t) => {
+  const counting = (name: string, input: typeof Orders, output: typeof Orders) =>
+    processor(name, {
+      input,
+      window: { size: '1m' },
+      state: () => ({ count: 0 }),
+      process: (state) => state.count++,
+      closed({ count }, { key }) {
+        this.send(output, { key, value: `${count}` })
+      },
+    })
+  const run = [counting('a', Signups, Tidied), counting('b', Tidied, Customers), routing()]
+  return runSystemTest({ run, topics, now: EVENING }, async (test) => {
+    const producer = test.cluster.producer()
+    for (let minute = 0; minute < 10; minute++)
+      for (const partition of minute < 5 ? [0, 1] : [0]) {
+        const timestamp = DAY + minute * MINUTE
+        await producer.send(Signups, { key: `${partition}`, value: '', partition, timestamp })
+      }
+    await pause(test, 30_000)
+    await producer.send(Orders, { key: '0', value: '' })
+    t.same(await firstOf(test, 1), ['1'])
+  })
+})
+
+t.test("a lookup does not wait for an aborted transaction in its processor's input", (t) => {
+  const run = [tidying('tidy', Signups, Customers, { idleTimeout: '1h' }), routing()]
+  return runSystemTest({ run, topics }, async (test) => {
+    await signUpAndOrder(test, 'a')
+    await firstOf(test, 1)
+    const aborted = test.cluster.producer({ transactionalId: 'x' }).transaction(async (it) => {
+      await it.send(Signups, { key: 'a', value: 'south' })
+      throw new Error('aborted')
+    })
+    await t.rejects(aborted)
+    await test.cluster.producer().send(Orders, { key: 'a', value: '' })
+    t.same(await firstOf(test, 2), north(2))
+  })
+})
+
 t.test('a processor that starts long after the lookups', async (t) => {
   const tidy = tidying()
   const routes = async (table: object) => {
@@ -188,8 +228,8 @@ t.test('a processor that starts long after the lookups', async (t) => {
   t.match(warnings, [/was looked up before the processor 'tidy' had written to it.*'filledBy'/])
 })
 
-t.test('an empty table does not delay a processor that is alone', (t) =>
-  runSystemTest({ run: [routing()], topics }, async (test) => {
+t.test('an empty table is not waited for while the other processors have nothing to do', (t) =>
+  runSystemTest({ run: [routing(), tidying('other', Tidied, Signups)], topics }, async (test) => {
     const { clock } = test.cluster.doors
     const beganAt = clock.now()
     await signUpAndOrder(test, 'a')
@@ -199,16 +239,18 @@ t.test('an empty table does not delay a processor that is alone', (t) =>
 )
 
 t.test("processors that fill each other's tables do not wait for each other", (t) => {
+  // Their names do not fit into the metadata of an offset.
+  const unused = [...'abcde'].map((letter) => jsonTopic<string>(letter.repeat(240)))
   const crossing = (input: typeof Orders, table: typeof Orders, output: typeof Orders) =>
     processor(`from-${input.name}`, {
-      input,
+      input: [input, ...unused],
       tables: { other: table },
       process(_, { key }) {
         this.send(output, { key, value: this.tables.other.get(key) ?? 'unknown' })
       },
     })
   const run = [crossing(Signups, Routes, Customers), crossing(Orders, Customers, Routes)]
-  return runSystemTest({ run, topics }, async (test) => {
+  return runSystemTest({ run, topics: [...topics, ...unused] }, async (test) => {
     for (const key of 'abcdef') {
       const record = { key, value: '' }
       await Promise.all([Signups, Orders].map((it) => test.cluster.producer().send(it, record)))
@@ -359,6 +401,34 @@ t.test('a table whose history compaction may remove is reported', async (t) => {
   t.same(warnings, [])
   await bills({ history: '1m' }, [[10]], compacted)
   t.match(warnings[0], /Set min.compaction.lag.ms of the topic to at least 60000/)
+})
+
+t.test('a table with a large history is read behind a record that is dated ahead', (t) => {
+  const run = [routing({ history: '1d' })]
+  return runSystemTest({ run, topics, now: EVENING }, async ({ cluster, records }) => {
+    const producer = cluster.producer()
+    const bulk = { key: 'other', value: 'x'.repeat(900_000) }
+    for (let count = 0; count < 40; count++) await producer.send(Customers, bulk)
+    await producer.send(Customers, { key: 'ahead', value: '', timestamp: EVENING + 30 * MINUTE })
+    for (const value of ['5', '8']) {
+      await producer.send(Customers, { key: 'tea', value })
+      await producer.send(Customers, { key: 'ahead', value, timestamp: EVENING + 30 * MINUTE })
+      await producer.send(Orders, { key: 'tea', value: '' })
+      t.equal((await records(Routes)).at(-1)?.value, value)
+    }
+  })
+})
+
+t.test('the options may be an instance of a class', async (t) => {
+  class Options {
+    readonly #count = 7
+    input = Orders
+    state() {
+      return { count: this.#count }
+    }
+    process() {}
+  }
+  t.same(processor('counting', new Options()).settings.steps.state?.(), { count: 7 })
 })
 
 t.test('options that make no sense are refused', async (t) => {

@@ -145,6 +145,18 @@ t.test('a record that is passed on with its timestamp and headers keeps its even
   })
 })
 
+t.test('a time without a mark counts once its processor has marked one', (t) =>
+  runSystemTest({ run: [hourly()], topics, now: EVENING }, async (test) => {
+    // As from a processor that is rolled back to 0.4.0 after its first output.
+    for (const mark of ['e+0', '']) {
+      const headers = { 'actorlog.origin': `a 0 1 - ${DAY + 9 * HOUR}${mark}` }
+      await test.cluster.producer().send(Middle, { key: 'k', value: { at: 0, amount: 1 }, headers })
+      await test.restart({ downFor: 1 })
+    }
+    t.same(await totalsOf(test), { 9: 2 })
+  }),
+)
+
 t.test("the later processor's own timestamp function comes first", (t) => {
   const own = { timestamp: ({ timestamp }: { timestamp: Date }) => timestamp }
   const run = [passing('a', Sales, Middle, byPayload), hourly(Middle, own)]

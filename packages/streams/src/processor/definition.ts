@@ -62,6 +62,10 @@ type TableOption =
       readonly filledBy?: Partial<ProcessorDefinition> | readonly Partial<ProcessorDefinition>[]
     }
 
+type GivenSteps = Omit<Steps, 'timestamp'> & {
+  readonly timestamp?: Steps['timestamp'] | typeof CARRIED
+}
+
 const CARRIED = 'carried'
 const FUNCTIONS = [
   'timestamp',
@@ -138,9 +142,8 @@ export function processor<
   if (typeof (options?.process ?? options?.join) !== 'function')
     throw invalid(`${subject} needs the function 'process'.`)
   checkKeys(options, KEYS, subject)
-  const { timestamp } = options
-  const takesAnyCarriedTime = timestamp === CARRIED
-  const steps = stepsOf(options, timestamp === CARRIED ? undefined : timestamp)
+  const takesAnyCarriedTime = options.timestamp === CARRIED
+  const steps = stepsOf(options)
   for (const key of FUNCTIONS) {
     if (steps[key] !== undefined && typeof steps[key] !== 'function')
       throw invalid(`'${key}' of ${owner} must be a function.`)
@@ -220,9 +223,13 @@ export function processor<
   }
 }
 
-/** The options stay the prototype, since they may have their functions from one. */
-function stepsOf(options: Omit<Steps, 'timestamp'>, timestamp: Steps['timestamp']): Steps {
-  return Object.create(options, { timestamp: { value: timestamp } })
+/** The options themselves if they can be, since they may be an instance of a class, with private fields. */
+function stepsOf(options: GivenSteps): Steps {
+  return isOfFunctions(options) ? options : Object.create(options, { timestamp: {} })
+}
+
+function isOfFunctions(options: GivenSteps): options is Steps {
+  return options.timestamp !== CARRIED
 }
 
 function checkSteps(steps: Steps, windowing: Windowing | undefined, subject: string): void {

@@ -112,7 +112,7 @@ async function run(window: object, inputs: Input[], { seed = 0, faults = 0 } = {
     },
   } as never
   const start = (closedUpTo: number) => {
-    const eventTimes = new EventTimes(settings, {} as never, true, Number.NaN)
+    const eventTimes = new EventTimes(settings, {} as never, true, {})
     const effects = new StepEffects(settings, task, eventTimes, { hasSent: true })
     Object.assign(effects.destinations, {
       prepareTopic() {},

@@ -75,7 +75,7 @@ export class ProcessorLogic implements Logic {
   }
 
   private constructor(settings: ProcessorSettings, task: Task, carries: boolean) {
-    const { name, inputs, repartition, windowing, owner } = settings
+    const { inputs, repartition, windowing, owner } = settings
     const { client, partition, signal, store } = task
     const progress: Progress = task.progress ?? {}
     this.#settings = settings
@@ -83,7 +83,7 @@ export class ProcessorLogic implements Logic {
     this.#keyed = task.inputs.find(({ topic }) => topic.name === repartition)
     this.#layout = layoutOf(windowing, this.#keyed?.topic.partitions)
     if (task.progress !== undefined) checkLayout(progress, this.#layout)
-    const eventTimes = new EventTimes(settings, client, carries, progress.timeLagMs ?? Number.NaN)
+    const eventTimes = new EventTimes(settings, client, carries, progress)
     this.#eventTimes = eventTimes
     const sources = inputs.flatMap((topic, index) => {
       const input = task.inputs[index]
@@ -96,7 +96,7 @@ export class ProcessorLogic implements Logic {
     const state = new KeyedState(store, windowing, shapeOf(settings), (it) => this.#checkSize(it))
     this.#state = state
     const floor = Math.min(watermark.time, progress.heldTime ?? LATER)
-    const tableHost = { client, signal, name, owner, takesCarriedTime: eventTimes.marksOutputs }
+    const tableHost = { client, signal, owner, takesCarriedTime: eventTimes.marksOutputs }
     const tables = settings.tables.map(
       (it) => new TableReader(it, tableHost, this.#floorOf(it, floor)),
     )
@@ -194,8 +194,7 @@ export class ProcessorLogic implements Logic {
             ),
       heldTime: blockedTime,
       hasSent: this.#effects.hasSent,
-      carriesTime: this.#eventTimes.carries,
-      timeLagMs: this.#eventTimes.lagMs,
+      ...this.#eventTimes.stored,
       unmatchedTo: this.#unmatchedTo,
       isExpiring: this.#timers?.isExpiring,
       clock: this.#clock?.stored,
@@ -254,8 +253,9 @@ export class ProcessorLogic implements Logic {
   #isClosing(open: number): boolean {
     const { windowing } = this.#settings
     if (windowing === undefined) return false
-    const times = [...this.#watermark.sources.values(), ...this.#sources.map((it) => it.streamTime)]
-    const fastest = times.reduce((most, { time }) => Math.max(most, time), NEVER)
+    const reported = [...this.#watermark.sources.values()].map(({ time }) => time)
+    const times = [...reported, ...this.#sources.map(({ reachableTime }) => reachableTime)]
+    const fastest = times.reduce((most, time) => Math.max(most, time), NEVER)
     return open <= timeOf(windowing, fastest - windowing.graceMs)
   }
 

@@ -7,7 +7,9 @@ import { warnOnce } from '../../cluster/thread-client.ts'
 import { decodeFrontier, type Origin } from './origin.ts'
 
 /** Which times of an origin count: `any` with `timestamp: 'carried'`, `none` in a processor of an earlier release. */
-export type CarriedRule = 'any' | 'marked' | 'none'
+type CarriedRule = 'any' | 'marked' | 'none'
+
+const MARKING_MAX = 32
 
 /** Who reads the records, for the warning. */
 export interface TimeReader {
@@ -22,28 +24,39 @@ export async function carriesTime(
   name: string,
   progress: { readonly carriesTime?: boolean } | undefined,
 ): Promise<boolean> {
-  if (progress !== undefined) return progress.carriesTime === true
+  if (progress?.carriesTime !== undefined) return progress.carriesTime
   const offsets = await client.committedOffsets(name)
-  return offsets.every(({ metadata }) => decodeFrontier(metadata)?.carriesTime !== false)
+  const others = offsets.flatMap(({ metadata }) => decodeFrontier(metadata)?.carriesTime ?? [])
+  // An earlier release may have run some partitions in between, and has dropped their flag.
+  return others.includes(true) || (progress === undefined && others.length === 0)
 }
 
-export function carriedRuleOf(takesAny: boolean, carries: boolean): CarriedRule {
-  if (takesAny) return 'any'
-  return carries ? 'marked' : 'none'
-}
+/** For the inputs of one task, or for one of its tables. */
+export class CarriedTimes {
+  /** The processors that have sent a marked time. Their records count without a mark too, as after a rollback. */
+  readonly marking: Set<string>
+  readonly #rule: CarriedRule
 
-/** Undefined if the record goes by its timestamp. */
-export function carriedTimeOf(origin: Origin | undefined, rule: CarriedRule): number | undefined {
-  if (origin === undefined || origin.mark === 'replaced') return undefined
-  return rule === 'any' || (rule === 'marked' && origin.mark === 'carried')
-    ? origin.time
-    : undefined
-}
+  constructor(takesAny: boolean, carries: boolean, marking: readonly string[] = []) {
+    this.marking = new Set(marking)
+    this.#rule = takesAny ? 'any' : carries ? 'marked' : 'none'
+  }
 
-/** Whether the record has an event time that only the age of its chain keeps from counting. */
-export function isTimeIgnored(origin: Origin | undefined, rule: CarriedRule): origin is Origin {
-  if (origin?.time === undefined || origin.mark === 'replaced') return false
-  return carriedTimeOf(origin, rule) === undefined
+  /** Undefined if the record goes by its timestamp. */
+  of(origin: Origin | undefined): number | undefined {
+    if (origin === undefined || origin.mark === 'replaced' || this.#rule === 'none')
+      return undefined
+    const { processor, mark, time } = origin
+    if (this.#rule === 'any' || this.marking.has(processor)) return time
+    if (mark !== 'carried') return undefined
+    if (this.marking.size < MARKING_MAX) this.marking.add(processor)
+    return time
+  }
+
+  /** Whether the record has an event time that only the age of its chain keeps from counting. */
+  ignores(origin: Origin | undefined): origin is Origin {
+    return origin?.time !== undefined && origin.mark !== 'replaced' && this.of(origin) === undefined
+  }
 }
 
 export function warnOfIgnoredTime({ client, subject }: TimeReader, { processor }: Origin): void {

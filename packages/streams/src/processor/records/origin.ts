@@ -10,6 +10,9 @@ export const ORIGIN = 'actorlog.origin'
 /** The path of what is sent when a window closes. */
 export const CLOSED = 'closed'
 
+/** Among the `fillers`, in place of names that are too many. No processor has this name. */
+export const ANY_PROCESSOR = '*'
+
 /** Where an output comes from. */
 export interface Origin {
   readonly processor: string
@@ -85,11 +88,20 @@ export class OriginReader {
   }
 }
 
-/** JSON has no infinity, so such a time becomes null. */
+/** JSON has no infinity, so such a time becomes null. The inputs go first if it is too long: the offsets name most. */
 export function encodeFrontier({ inputs, upstream, fillers, ...times }: Frontier): string {
-  const text = JSON.stringify({ ...times, inputs, upstream, fillers })
-  if (text.length <= METADATA_LENGTH_MAX) return text
-  return JSON.stringify({ ...times, unmatchedTo: times.unmatchedTo && [] })
+  for (const lists of [
+    { inputs, upstream, fillers },
+    { upstream, fillers },
+  ]) {
+    const text = JSON.stringify({ ...times, ...lists })
+    if (text.length <= METADATA_LENGTH_MAX) return text
+  }
+  return JSON.stringify({
+    ...times,
+    unmatchedTo: times.unmatchedTo && [],
+    fillers: [ANY_PROCESSOR],
+  })
 }
 
 /** Undefined for the offsets of anything but a processor, and those of earlier releases. */

@@ -16,13 +16,7 @@ import { warnOnce } from '../../cluster/thread-client.ts'
 import { describeTopic, partitionsOf, type TopicIdentity } from '../../cluster/topics.ts'
 import { bytesOf, isAscii, latin1, utf8Of } from '../../state/byte-strings.ts'
 import { TableCheck } from '../keys/table-check.ts'
-import {
-  type CarriedRule,
-  carriedRuleOf,
-  carriedTimeOf,
-  isTimeIgnored,
-  warnOfIgnoredTime,
-} from '../records/carried-time.ts'
+import { CarriedTimes, warnOfIgnoredTime } from '../records/carried-time.ts'
 import { eventTimeOf, prepareDecode } from '../records/decoding.ts'
 import { CLOSED, type Origin, OriginReader } from '../records/origin.ts'
 import type { KnownProcessor, TableSettings } from '../settings.ts'
@@ -60,8 +54,6 @@ export interface Table<Key, Value> {
 export interface TableHost {
   readonly client: Client
   readonly signal: AbortSignal
-  /** Of the processor. */
-  readonly name: string
   readonly owner: string
   /** As `EventTimes.marksOutputs`. */
   readonly takesCarriedTime: boolean
@@ -80,12 +72,14 @@ export class TableReader {
   readonly settings: TableSettings
   /** The processors that write to the table, by name. */
   readonly fillers: Map<string, KnownProcessor>
+  /** The fillers whose first record came after a lookup that it may have been meant for. */
+  readonly missedFillers: Set<string> = new Set()
   /** Whether a filler has sent a record when a window closed. */
   hasWindowResults = false
   isEmpty = true
   readonly #host: TableHost
   readonly #versions: TableVersions
-  readonly #rule: CarriedRule
+  readonly #carried: CarriedTimes
   readonly #origins = new OriginReader()
   /** By partition: the next offset, and the time of the last record. */
   readonly #positions: bigint[] = []
@@ -107,7 +101,7 @@ export class TableReader {
     this.#host = host
     this.fillers = new Map(settings.fillers.map((it) => [it.name, it]))
     this.#versions = new TableVersions(this.#keptFrom(floor), settings.historyMs !== undefined)
-    this.#rule = carriedRuleOf(settings.takesAnyCarriedTime, host.takesCarriedTime)
+    this.#carried = new CarriedTimes(settings.takesAnyCarriedTime, host.takesCarriedTime)
     const has = (key: string, time: number): boolean => this.#versions.get(key, time) !== undefined
     this.#check = new TableCheck(settings.topic, host, has)
   }
@@ -168,7 +162,10 @@ export class TableReader {
           : [],
       )
       const reached = Math.min(...behind)
-      if (behind.length === 0 || (reached > time && this.#versions.historyBytes > HISTORY_BYTES)) {
+      // With `history`, records may be out of order, and the former values may always take that much.
+      const isLarge =
+        this.settings.historyMs === undefined && this.#versions.historyBytes > HISTORY_BYTES
+      if (behind.length === 0 || (reached > time && isLarge)) {
         this.completeBefore = reached
         this.#readAt = this.#host.client.doors.clock.timestamp()
         return
@@ -312,7 +309,7 @@ export class TableReader {
       return eventTimeOf(settings.timestamp(record))
     } catch (cause) {
       // It has no value to take a time from.
-      if (isTombstone && settings.timestamp !== undefined) return carriedTimeOf(origin, this.#rule)
+      if (isTombstone && settings.timestamp !== undefined) return this.#carried.of(origin)
       const place = `${raw.topic}-${raw.partition} at offset ${raw.offset}: ${messageOf(cause)}`
       this.#warn('has a record without a valid time, which gets that of the one before it', place)
       return undefined
@@ -327,13 +324,13 @@ export class TableReader {
   }
 
   #carriedIn(origin: Origin | undefined): number | undefined {
-    if (!this.#hasCheckedRule && isTimeIgnored(origin, this.#rule)) {
+    if (!this.#hasCheckedRule && this.#carried.ignores(origin)) {
       this.#hasCheckedRule = true
       const { client, owner } = this.#host
       const subject = `the table '${this.settings.topic.name}' of ${owner}`
       warnOfIgnoredTime({ client, subject }, origin)
     }
-    return carriedTimeOf(origin, this.#rule)
+    return this.#carried.of(origin)
   }
 
   /** The timestamp of an output tells about when the filler's input was written. */
@@ -342,11 +339,8 @@ export class TableReader {
     if (this.fillers.has(processor) || this.fillers.size >= FILLERS_MAX) return
     this.fillers.set(processor, { name: processor, inputs: [] })
     const lookedUp = this.#lookedUp
-    if (processor === this.#host.name) return
-    if (time > lookedUp.time || timestamp.getTime() > lookedUp.readAt) return
-    this.#warn(
-      `was looked up before the processor '${processor}' had written to it, so those lookups may have missed values. To make them wait from the start, give the table that processor as 'filledBy'.`,
-    )
+    if (time <= lookedUp.time && timestamp.getTime() <= lookedUp.readAt)
+      this.missedFillers.add(processor)
   }
 
   /** A key whose schema a header names has other bytes than the codec gives the key of a lookup. */

@@ -2,17 +2,12 @@
 import type { Client, FetchedRecord } from '@actorlog/client'
 import { messageOf } from '@actorlog/runtime/actors'
 import { warnOnce } from '../../cluster/thread-client.ts'
-import {
-  type CarriedRule,
-  carriedRuleOf,
-  carriedTimeOf,
-  isTimeIgnored,
-  warnOfIgnoredTime,
-} from '../records/carried-time.ts'
+import { CarriedTimes, warnOfIgnoredTime } from '../records/carried-time.ts'
 import { type DecodedRecord, eventTimeOf } from '../records/decoding.ts'
 import { type Origin, OriginReader } from '../records/origin.ts'
 import { placeOfRecord } from '../records/steps.ts'
 import type { ProcessorSettings } from '../settings.ts'
+import type { Progress } from './progress.ts'
 
 const NEVER = Number.NEGATIVE_INFINITY
 
@@ -26,19 +21,25 @@ export class EventTimes {
   lagMs: number
   readonly #settings: ProcessorSettings
   readonly #client: Client
-  readonly #rule: CarriedRule
+  readonly #carried: CarriedTimes
   readonly #origins = new OriginReader()
   /** The earlier processors that a warning has named. */
   readonly #ignored = new Set<string>()
   #unreported: Origin | undefined
 
-  constructor(settings: ProcessorSettings, client: Client, carries: boolean, lagMs: number) {
+  constructor(settings: ProcessorSettings, client: Client, carries: boolean, stored: Progress) {
     this.carries = carries
-    this.lagMs = lagMs
-    this.#rule = carriedRuleOf(settings.takesAnyCarriedTime, carries)
-    this.marksOutputs = this.#rule !== 'none'
+    this.lagMs = stored.timeLagMs ?? Number.NaN
+    this.#carried = new CarriedTimes(settings.takesAnyCarriedTime, carries, stored.marking)
+    this.marksOutputs = carries || settings.takesAnyCarriedTime
     this.#settings = settings
     this.#client = client
+  }
+
+  get stored(): Pick<Progress, 'carriesTime' | 'timeLagMs' | 'marking'> {
+    const { marking } = this.#carried
+    const names = marking.size === 0 ? undefined : [...marking]
+    return { carriesTime: this.carries, timeLagMs: this.lagMs, marking: names }
   }
 
   /** Whether event time differs from the timestamps, so that it may be none that a topic would keep or accept. */
@@ -92,8 +93,9 @@ export class EventTimes {
 
   #carriedBy(raw: FetchedRecord): number | undefined {
     const origin = this.originOf(raw)
-    if (isTimeIgnored(origin, this.#rule) && !this.#ignored.has(origin.processor))
+    const time = this.#carried.of(origin)
+    if (time === undefined && this.#carried.ignores(origin) && !this.#ignored.has(origin.processor))
       this.#unreported = origin
-    return carriedTimeOf(origin, this.#rule)
+    return time
   }
 }

@@ -48,6 +48,8 @@ export interface Progress extends Layout {
   readonly carriesTime?: boolean
   /** As `EventTimes.lagMs`. */
   readonly timeLagMs?: number | null
+  /** As in `CarriedTimes`. */
+  readonly marking?: readonly string[] | undefined
   /** As in `Frontier`. */
   readonly unmatchedTo?: readonly string[] | undefined
   /** Whether every state has its expiry. */

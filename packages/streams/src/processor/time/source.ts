@@ -88,6 +88,11 @@ export class Source {
     return this.upstream.some(({ times, isCircular }) => times.isWaiting && !isCircular)
   }
 
+  /** How far `time` will come without a further record for the processors that write to it. */
+  get reachableTime(): number {
+    return Math.min(this.streamTime.time, ...this.upstream.map(({ times }) => times.reachable))
+  }
+
   /** The codecs must be prepared for the record. */
   decode(raw: FetchedRecord): void {
     try {

@@ -3,8 +3,10 @@
 // Nothing declares where a processor writes, so a filler is known from its first record in the table, or from the
 // option `filledBy`.
 import type { Client } from '@actorlog/client'
-import { sleep } from '../../cluster/thread-client.ts'
+import { codeOf } from '@actorlog/runtime/actors'
+import { sleep, warnOnce } from '../../cluster/thread-client.ts'
 import type { Task } from '../../engine/program/program.ts'
+import { ANY_PROCESSOR } from '../records/origin.ts'
 import type { KnownProcessor, ProcessorSettings } from '../settings.ts'
 import type { TableReader } from '../tables/table-reader.ts'
 import { catchUp, POLL_MS, readGroup, warnOfStandstill } from './upstream-group.ts'
@@ -12,6 +14,9 @@ import { catchUp, POLL_MS, readGroup, warnOfStandstill } from './upstream-group.
 const NEVER = Number.NEGATIVE_INFINITY
 const LATER = Number.POSITIVE_INFINITY
 const CHANGELOG = '-changelog'
+/** The longest wait for the first record of a table, and how many processors are asked whether they are busy. */
+const FIRST_RECORD_MS_MAX = 5000
+const OTHERS_MAX = 100
 /** Of the processors that one filler waits for, however indirectly. */
 const DEPENDENCIES_MAX = 1000
 
@@ -42,21 +47,33 @@ export class TableFillers {
     const { table } = this
     const awaited = new Set<string>()
     let pendingFrom = LATER
+    let hasWaited = false
     const waits = hasRecords || time >= this.#pendingFrom
     for (let isRead = false; ; isRead = true) {
       const fillers = [...table.fillers.values()].filter(({ name }) => !awaited.has(name))
       if (isRead && (fillers.length === 0 || !waits)) break
       for (const filler of waits ? fillers : []) {
         awaited.add(filler.name)
+        if (await this.#isCircular(filler.name)) continue
+        hasWaited = true
         pendingFrom = Math.min(pendingFrom, await this.#await(filler, time))
       }
       const count = table.fillers.size
-      await table.read(time, awaited.size > 0)
+      await table.read(time, hasWaited)
       if (hasRecords && this.#mayAwaitFirstRecord) await this.#awaitFirstRecord(time)
       // The filler may look up a table that we fill. It learns from our offsets that it must not wait for us too.
       if (table.fillers.size > count) this.#task.requestCommit()
     }
     if (waits) this.#pendingFrom = pendingFrom
+    for (const name of table.missedFillers) await this.#reportMissed(name)
+  }
+
+  async #reportMissed(filler: string): Promise<void> {
+    const { table } = this
+    table.missedFillers.delete(filler)
+    if (await this.#isCircular(filler, 0)) return
+    const text = `The table '${table.settings.topic.name}' of ${this.#settings.owner} was looked up before the processor '${filler}' had written to it, so those lookups may have missed values. To make them wait from the start, give the table that processor as 'filledBy'.`
+    warnOnce(this.#task.client, text, text)
   }
 
   /** When processors start together, the table is still empty, and so its filler is unknown. */
@@ -64,12 +81,16 @@ export class TableFillers {
     this.#mayAwaitFirstRecord = false
     const { table } = this
     const { client, signal } = this.#task
-    if (!table.isEmpty || !(await hasOtherProcessors(client, this.#settings.changelog))) return
+    const others = table.isEmpty ? await otherProcessors(client, this.#settings.name) : []
     const { clock } = client.doors
-    for (const end = clock.now() + this.#settings.idleMs; table.isEmpty && clock.now() < end; ) {
-      await sleep(client.doors, Math.min(POLL_MS, end - clock.now()))
+    const end = clock.now() + Math.min(this.#settings.idleMs, FIRST_RECORD_MS_MAX)
+    // Twice, since the records of a commit may be on their way from one processor to the next.
+    for (let quiet = 0; others.length > 0 && quiet < 2 && table.isEmpty && clock.now() < end; ) {
+      if (quiet === 0) await sleep(client.doors, Math.min(POLL_MS, end - clock.now()))
       signal.throwIfAborted()
-      await table.read(time, false)
+      const areBusy = await Promise.all(others.map((name) => isBusy(client, name)))
+      quiet = areBusy.includes(true) ? 0 : quiet + 1
+      await table.read(time, true)
     }
   }
 
@@ -79,7 +100,6 @@ export class TableFillers {
     const { client, signal } = task
     const { owner } = this.#settings
     const waiter = { owner, what: 'lookups', isCircular: () => this.#isCircular(filler.name) }
-    if (await waiter.isCircular()) return LATER
     const { upstream } = await readGroup(client, filler.name, owner)
     const chain = [...upstream.map((name) => ({ name, inputs: [] })), filler]
     for (;;) {
@@ -105,20 +125,36 @@ export class TableFillers {
   }
 
   /** Whether the filler waits for this processor, through inputs or tables. */
-  async #isCircular(filler: string): Promise<boolean> {
+  async #isCircular(filler: string, ageMsMax: number = POLL_MS): Promise<boolean> {
     const { name, owner } = this.#settings
     const names = new Set([filler])
     for (const each of names) {
-      if (names.has(name) || names.size > DEPENDENCIES_MAX) return true
-      const { upstream, fillers } = await readGroup(this.#task.client, each, owner)
+      if (names.has(name) || names.has(ANY_PROCESSOR) || names.size > DEPENDENCIES_MAX) return true
+      const { upstream, fillers } = await readGroup(this.#task.client, each, owner, ageMsMax)
       for (const other of [...upstream, ...fillers]) names.add(other)
     }
     return false
   }
 }
 
-/** Each processor creates its changelog before it runs. Without another one, a table that is empty stays so. */
-async function hasOtherProcessors(client: Client, ownChangelog: string): Promise<boolean> {
+/** Each processor creates its changelog before it joins its group. */
+async function otherProcessors(client: Client, own: string): Promise<string[]> {
   const topics = await client.admin.listTopics()
-  return topics.some(({ name }) => name.endsWith(CHANGELOG) && name !== ownChangelog)
+  const names = topics.flatMap(({ name }) =>
+    name.endsWith(CHANGELOG) ? name.slice(0, -CHANGELOG.length) : [],
+  )
+  return names.filter((name) => name !== own).slice(0, OTHERS_MAX)
+}
+
+/** Whether a processor is starting, or has unread records. One that is down is neither. */
+async function isBusy(client: Client, name: string): Promise<boolean> {
+  try {
+    const [group] = await client.admin.describeGroups([name], { allPartitions: true })
+    if (group?.state === 'Empty') return false
+    return group?.state !== 'Stable' || group.offsets.some(({ lag }) => lag !== 0n)
+  } catch (error) {
+    if (codeOf(error) === 'GROUP_ID_NOT_FOUND') return true
+    if (codeOf(error)?.endsWith('_AUTHORIZATION_FAILED') === true) return false
+    throw error
+  }
 }

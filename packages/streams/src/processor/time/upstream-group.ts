@@ -208,18 +208,31 @@ function sumOf(offsets: UpstreamGroup['offsets']): bigint {
 }
 
 /**
- * A processor passes the transaction markers behind its last record only once in each `idleTimeout`, so an end is
+ * A processor passes the markers and aborted records behind its last record only once in each `idleTimeout`, so an end is
  * moved back to that record. That needs the permission `Read`; without it the wait takes longer.
  */
 async function withoutMarkers(
   { client, signal }: Task,
   ends: readonly InputEnd[],
 ): Promise<readonly InputEnd[]> {
-  const places = ends.map(({ topic, partition }) => ({ topic, partition }))
-  const lasts = await client.admin
-    .listOffsets(places, { last: 1 }, { signal })
-    .catch((error: unknown) => (isRefusal(error) ? [] : Promise.reject(error)))
-  const offsets = new Map(lasts.map((it) => [sourceName(it.topic, it.partition), it.offset]))
+  const list = async (
+    given: readonly InputEnd[],
+    at: 'latest' | { last: number },
+  ): Promise<Map<string, bigint | undefined>> => {
+    const places = given.map(({ topic, partition }) => ({ topic, partition }))
+    const listed = await client.admin
+      .listOffsets(places, at, { isolation: 'read_committed', signal })
+      .catch((error: unknown) => (isRefusal(error) ? [] : Promise.reject(error)))
+    return new Map(listed.map((it) => [sourceName(it.topic, it.partition), it.offset]))
+  }
+  const stable = await list(ends, 'latest')
+  // The records of a transaction that is open before the end may still come.
+  const settled = ends.filter(
+    ({ topic, partition, offset = 0n }) =>
+      (stable.get(sourceName(topic, partition)) ?? 0n) >= offset,
+  )
+  if (settled.length === 0) return ends
+  const offsets = await list(settled, { last: 1 })
   return ends.map((end) => {
     const last = offsets.get(sourceName(end.topic, end.partition))
     return last !== undefined && last < (end.offset ?? 0n) ? { ...end, offset: last + 1n } : end

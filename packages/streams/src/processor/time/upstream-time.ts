@@ -44,6 +44,8 @@ export class UpstreamTime {
   isWaiting = true
   /** A partition without records whose open window holds the time back. */
   stalled: number | undefined
+  /** `time` stays before this until a quiet partition, which has an open window, gets a record. */
+  reachable: number = LATER
   readonly #watermark = new Watermark(NEVER, [])
   /** The number of partitions; until it is known, none can be called the slowest. */
   #count = 0
@@ -78,6 +80,7 @@ export class UpstreamTime {
   see(origin: Origin, theirs: number, ours: number): void {
     const { partition, path, frontier } = origin
     this.#isSilent = false
+    this.reachable = LATER
     if (origin !== this.#last) {
       this.#last = origin
       this.#seen.add(partition)
@@ -117,6 +120,15 @@ export class UpstreamTime {
         continue
       const { time, closed } = frontier
       this.#watermark.advance(`${partition}`, this.#hasWindows ? closed : time)
+    }
+    this.reachable = LATER
+    for (const [at, { frontier, isAtEnd, position }] of this.#hasWindows ? tasks.entries() : []) {
+      const isQuiet = isAtEnd && position === this.#positions[at]
+      if (isQuiet && frontier !== undefined && frontier.open < LATER && frontier.closing === LATER)
+        this.reachable = Math.min(
+          this.reachable,
+          this.#isExact ? frontier.closed - (this.#lag ?? 0) : NEVER,
+        )
     }
     this.isWaiting = tasks.some((task) => !task.isCaughtUp || this.#hasMore(task))
     this.#translate()

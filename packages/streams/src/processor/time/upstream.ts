@@ -70,7 +70,7 @@ export class Upstream {
     if (answer === undefined) return this.#askIfDue(streamTime > times.time)
     if (!this.#input.hasReached(answer.end)) return false
     this.#answer = undefined
-    const { time, floor, isWaiting } = times
+    const { time, floor, isWaiting, reachable } = times
     times.advance(answer.tasks)
     if (answer.isCheck) {
       times.check(answer.tasks, streamTime)
@@ -79,7 +79,8 @@ export class Upstream {
     this.#pauseMs = times.time > time ? POLL_MS : 1.5 * this.#pauseMs
     this.#warnIfStalled()
     const hasMoved = Math.min(times.time, streamTime) > time || times.floor > floor
-    return hasMoved || times.isWaiting !== isWaiting || this.#askIfDue(streamTime > times.time)
+    const hasChanged = times.isWaiting !== isWaiting || times.reachable !== reachable
+    return hasMoved || hasChanged || this.#askIfDue(streamTime > times.time)
   }
 
   /** A record has come, so the other processor is at work. */
