@@ -145,6 +145,26 @@ t.test('a record that is passed on with its timestamp and headers keeps its even
   })
 })
 
+t.test('two processors that start together with a third are both waited for', (t) =>
+  runSystemTest({ topics, now: EVENING }, async (test) => {
+    await upload(test)
+    const value = { amount: 100, at: DAY + 9 * HOUR }
+    await test.cluster.producer().send(Further, { key: 'till', value })
+    const slow = processor('slow', {
+      input: Further,
+      ...byPayload,
+      async process(_, { key, value }) {
+        await new Promise<void>((resolve) => test.cluster.doors.timer(2000, resolve))
+        this.send(Middle, { key, value })
+      },
+    })
+    const all = [passing('a', Sales, Middle, byPayload), slow, hourly()]
+    await Promise.all(all.map((definition) => test.system.run(definition)))
+    await new Promise<void>((resolve) => test.cluster.doors.timer(10_000, resolve))
+    t.same(await totalsOf(test), { ...MORNING, 9: 160, 12: 1 })
+  }),
+)
+
 t.test('a time without a mark counts once its processor has marked one', (t) =>
   runSystemTest({ run: [hourly()], topics, now: EVENING }, async (test) => {
     // As from a processor that is rolled back to 0.4.0 after its first output.

@@ -183,7 +183,7 @@ export class Source {
     if (this.upstream.length === UPSTREAM_MAX) return undefined
     const upstream = new Upstream(
       this.#settings,
-      { task: this.#task, input: this.input, name },
+      { task: this.#task, input: this.input, name, writers: this.upstream },
       stored,
     )
     this.upstream.push(upstream)

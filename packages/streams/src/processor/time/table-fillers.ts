@@ -2,21 +2,16 @@
 //
 // Nothing declares where a processor writes, so a filler is known from its first record in the table, or from the
 // option `filledBy`.
-import type { Client } from '@actorlog/client'
-import { codeOf } from '@actorlog/runtime/actors'
 import { sleep, warnOnce } from '../../cluster/thread-client.ts'
 import type { Task } from '../../engine/program/program.ts'
 import { ANY_PROCESSOR } from '../records/origin.ts'
 import type { KnownProcessor, ProcessorSettings } from '../settings.ts'
 import type { TableReader } from '../tables/table-reader.ts'
+import { awaitOtherProcessors } from './other-processors.ts'
 import { catchUp, POLL_MS, readGroup, warnOfStandstill } from './upstream-group.ts'
 
 const NEVER = Number.NEGATIVE_INFINITY
 const LATER = Number.POSITIVE_INFINITY
-const CHANGELOG = '-changelog'
-/** The longest wait for the first record of a table, and how many processors are asked whether they are busy. */
-const FIRST_RECORD_MS_MAX = 5000
-const OTHERS_MAX = 100
 /** Of the processors that one filler waits for, however indirectly. */
 const DEPENDENCIES_MAX = 1000
 
@@ -80,18 +75,9 @@ export class TableFillers {
   async #awaitFirstRecord(time: number): Promise<void> {
     this.#mayAwaitFirstRecord = false
     const { table } = this
-    const { client, signal } = this.#task
-    const others = table.isEmpty ? await otherProcessors(client, this.#settings.name) : []
-    const { clock } = client.doors
-    const end = clock.now() + Math.min(this.#settings.idleMs, FIRST_RECORD_MS_MAX)
-    // Twice, since the records of a commit may be on their way from one processor to the next.
-    for (let quiet = 0; others.length > 0 && quiet < 2 && table.isEmpty && clock.now() < end; ) {
-      if (quiet === 0) await sleep(client.doors, Math.min(POLL_MS, end - clock.now()))
-      signal.throwIfAborted()
-      const areBusy = await Promise.all(others.map((name) => isBusy(client, name)))
-      quiet = areBusy.includes(true) ? 0 : quiet + 1
-      await table.read(time, true)
-    }
+    if (!table.isEmpty) return
+    const hasCome = (): Promise<boolean> => table.read(time, true).then(() => !table.isEmpty)
+    await awaitOtherProcessors(this.#task, this.#settings, { isKnown: () => false, hasCome })
   }
 
   /** Resolves, once that is after `time`, with the time from which the filler's outputs are still missing. */
@@ -134,27 +120,5 @@ export class TableFillers {
       for (const other of [...upstream, ...fillers]) names.add(other)
     }
     return false
-  }
-}
-
-/** Each processor creates its changelog before it joins its group. */
-async function otherProcessors(client: Client, own: string): Promise<string[]> {
-  const topics = await client.admin.listTopics()
-  const names = topics.flatMap(({ name }) =>
-    name.endsWith(CHANGELOG) ? name.slice(0, -CHANGELOG.length) : [],
-  )
-  return names.filter((name) => name !== own).slice(0, OTHERS_MAX)
-}
-
-/** Whether a processor is starting, or has unread records. One that is down is neither. */
-async function isBusy(client: Client, name: string): Promise<boolean> {
-  try {
-    const [group] = await client.admin.describeGroups([name], { allPartitions: true })
-    if (group?.state === 'Empty') return false
-    return group?.state !== 'Stable' || group.offsets.some(({ lag }) => lag !== 0n)
-  } catch (error) {
-    if (codeOf(error) === 'GROUP_ID_NOT_FOUND') return true
-    if (codeOf(error)?.endsWith('_AUTHORIZATION_FAILED') === true) return false
-    throw error
   }
 }

@@ -208,8 +208,8 @@ function sumOf(offsets: UpstreamGroup['offsets']): bigint {
 }
 
 /**
- * A processor passes the markers and aborted records behind its last record only once in each `idleTimeout`, so an end is
- * moved back to that record. That needs the permission `Read`; without it the wait takes longer.
+ * A processor passes the markers and aborted records behind its last record only once in each `idleTimeout`, so an end
+ * is moved back to that record. That needs the permission `Read`; without it the wait takes longer.
  */
 async function withoutMarkers(
   { client, signal }: Task,

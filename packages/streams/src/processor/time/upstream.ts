@@ -4,6 +4,7 @@ import { ActorlogError } from '@actorlog/client'
 import { warn } from '../../cluster/thread-client.ts'
 import type { Input, Task } from '../../engine/program/program.ts'
 import type { ProcessorSettings } from '../settings.ts'
+import { awaitOtherProcessors } from './other-processors.ts'
 import {
   behind,
   type InputEnd,
@@ -23,7 +24,21 @@ interface Answer {
   readonly isCheck: boolean
   /** Of our input. */
   readonly end: bigint
+  /** From this offset on, the headers of the records move the time, and not only the answers. */
+  readonly trustedFrom: bigint
 }
+
+/** Where the records of that processor arrive. */
+interface Place {
+  readonly task: Task
+  readonly input: Input
+  readonly name: string
+  /** All processors that are known to write there. */
+  readonly writers: readonly Upstream[]
+}
+
+/** Before time first moves, so many offsets are read for the first record of a further processor. */
+const FIRST_OFFSETS = 100_000n
 
 /** Asks the brokers beside the steps, and changes the times between two of them. */
 export class Upstream {
@@ -35,6 +50,9 @@ export class Upstream {
   readonly #task: Task
   readonly #input: Input
   readonly #waitBefore: UpstreamWait
+  readonly #writers: readonly Upstream[]
+  /** Until the first answer for an input whose time has never moved: further writers may be unknown. */
+  #isNew: boolean
   #answer: Answer | undefined
   #isAsking = false
   #askedAt = Number.NEGATIVE_INFINITY
@@ -44,16 +62,14 @@ export class Upstream {
   #endsBefore: readonly InputEnd[] = []
   #hasWarned = false
 
-  constructor(
-    settings: ProcessorSettings,
-    place: { readonly task: Task; readonly input: Input; readonly name: string },
-    stored: StoredUpstream,
-  ) {
+  constructor(settings: ProcessorSettings, place: Place, stored: StoredUpstream) {
     this.name = place.name
     this.times = new UpstreamTime(stored)
     this.#settings = settings
     this.#task = place.task
     this.#input = place.input
+    this.#writers = place.writers
+    this.#isNew = this.times.time === Number.NEGATIVE_INFINITY
     this.#waitBefore = new UpstreamWait(settings, place.task)
   }
 
@@ -68,6 +84,7 @@ export class Upstream {
     const { times } = this
     const answer = this.#answer
     if (answer === undefined) return this.#askIfDue(streamTime > times.time)
+    if (this.#input.position >= answer.trustedFrom) times.expect(answer.tasks.length)
     if (!this.#input.hasReached(answer.end)) return false
     this.#answer = undefined
     const { time, floor, isWaiting, reachable } = times
@@ -116,6 +133,7 @@ export class Upstream {
   async #ask(isCheck: boolean): Promise<void> {
     const { client, partition, signal } = this.#task
     const { owner } = this.#settings
+    if (this.#isNew) await this.#awaitFurtherWriters()
     const hasCaughtUp = this.#waitBefore.isOver
     const group = await readGroup(client, this.name, owner)
     this.before = group.upstream
@@ -142,13 +160,23 @@ export class Upstream {
       isAtEnd: !unfinished.has(at),
     }))
     this.times.expectWindowResults(maySendUnmatchedTo(group, this.#input.topic.name))
-    this.times.expect(length)
+    if (!this.#isNew) this.times.expect(length)
     const place = { topic: this.#input.topic.name, partition }
     const [end] = await client.admin.listOffsets([place], 'latest', {
       confirmLeaders: true,
       signal,
     })
-    this.#answer = { tasks, isCheck: isCheck && hasCaughtUp, end: end?.offset ?? 0n }
+    const trustedFrom = this.#isNew ? this.#input.position + FIRST_OFFSETS : 0n
+    this.#isNew = false
+    this.#answer = { tasks, isCheck: isCheck && hasCaughtUp, end: end?.offset ?? 0n, trustedFrom }
+  }
+
+  async #awaitFurtherWriters(): Promise<void> {
+    const { upstream } = await readGroup(this.#task.client, this.name, this.#settings.owner)
+    this.before = upstream
+    const isKnown = (name: string): boolean =>
+      this.#writers.some((it) => it.name === name || it.before.includes(name))
+    await awaitOtherProcessors(this.#task, this.#settings, { isKnown, hasCome: () => false })
   }
 
   #warnIfStalled(): void {
