@@ -21,6 +21,7 @@ export interface AcceptArguments {
 }
 
 const code = 'WRONG_RUN_STATUS'
+const RUNS_LISTED_MAX = 20
 
 /** Checks the arguments, and resolves with the workflow of `--module`. */
 export async function releaseToAccept(
@@ -54,11 +55,10 @@ export function reportAcceptance(
     if (globals.json) warn(lines.map((line) => line.trim()).join('; '))
     else if (!globals.quiet) io.stdout.write(lines.map((line) => `${printable(line)}\n`).join(''))
   }
-  for (const id of accepted) {
-    const text = `${workflow}/${id} will go on; follow it with 'workflow get'`
-    if (globals.json) io.stdout.write(jsonLine({ workflow, id, action: 'accept' }))
-    else if (!globals.quiet) io.stdout.write(`${printable(text)}\n`)
-  }
+  if (globals.json)
+    for (const id of accepted) io.stdout.write(jsonLine({ workflow, id, action: 'accept' }))
+  else if (!globals.quiet)
+    for (const line of runLines(workflow, accepted)) io.stdout.write(`${printable(line)}\n`)
   if (unlisted > 0) warn(`${unlisted} further differences were accepted, and are not listed`)
   if (unanswered > 0)
     warn(
@@ -72,6 +72,13 @@ export function reportAcceptance(
     warn(`no process has taken the acceptance yet; the next one that runs ${workflow} will`)
   const error = errorOf(given, acceptance)
   if (error !== undefined) throw error
+}
+
+function runLines(workflow: string, ids: readonly string[]): string[] {
+  if (ids.length <= RUNS_LISTED_MAX)
+    return ids.map((id) => `${workflow}/${id} will go on; follow it with 'workflow get'`)
+  const some = `${ids.slice(0, RUNS_LISTED_MAX).join(', ')} and ${ids.length - RUNS_LISTED_MAX} more`
+  return [`${runsText(ids.length)} of ${workflow} will go on: ${some}`]
 }
 
 function errorOf(
@@ -107,6 +114,15 @@ function errorOf(
       code,
       exitCode,
       why: ["'workflow check' shows the further differences"],
+    })
+  if (module !== undefined)
+    return new CommandError(`the differences of ${runs} cannot be accepted`, {
+      code,
+      exitCode,
+      why: [
+        "this code cannot bring the run to where it is, so keep the old way behind 'this.version'",
+      ],
+      tries: [`actorlog workflow check ${module}`],
     })
   return new CommandError(`the hold of ${runs} cannot be accepted`, {
     code,

@@ -192,6 +192,12 @@ function expireLater({ timers, run }: Changes): void {
 }
 
 function unreceivedText({ status, signals }: RunState): string {
-  const why = status === 'notStarted' ? "was not started within 'keep'" : "has ended 'keep' ago"
-  return `It ${why}, so ${signals.length} signals that it has not received are deleted, the first being '${signals[0]?.name}'.`
+  const why =
+    status === 'notStarted'
+      ? "It was not started within the time that 'keep' gives"
+      : "It has ended, and the time that 'keep' gives is over"
+  const first = `'${signals[0]?.name}'`
+  return signals.length === 1
+    ? `${why}, so the signal ${first}, which it has not received, is deleted.`
+    : `${why}, so ${signals.length} signals that it has not received are deleted, the first being ${first}.`
 }

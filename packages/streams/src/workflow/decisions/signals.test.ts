@@ -348,3 +348,14 @@ t.test('the exception is deprecated only where a receive goes on by it', async (
     t.equal(run.usesException(), isLost)
   }
 })
+
+t.test('a signal that is deleted with its run is named', async (t) => {
+  const run = storedRun(() => {})
+  await run.start()
+  await run.signal('late')
+  await run.send('expire')
+  t.equal(
+    run.state.warnings?.at(-1),
+    "It has ended, and the time that 'keep' gives is over, so the signal 'late', which it has not received, is deleted.",
+  )
+})
