@@ -74,7 +74,7 @@ t.test('the runs that would be held are listed by cause', async (t) => {
   t.match(await run('check', doubled, '--limit', '2'), {
     code: 4,
     stdout:
-      /10 would be held\n\n10 runs: .*another answer to the ask 'add'\n {2}c-2\d, c-2\d and 8 more\n {2}difference \w{8}, in 10 runs\n( {4}c-2\d: \d\d in place of 2\d\n){3}$/,
+      /10 would be held\n\n10 runs: .*another answer to the ask 'add'\n {2}c-2\d, c-2\d and 8 more\n {2}difference \w{8}, in 10 runs, with 10 distinct pairs of values\n( {4}c-2\d: \d\d in place of 2\d\n){3}$/,
   })
   const { stdout } = await run('check', broken, '--json')
   t.match(JSON.parse(stdout), { checked: 30, causes: [{ count: 30, cause: /TypeError.*'b'/ }] })
@@ -96,7 +96,10 @@ t.test('a person accepts a difference', async (t) => {
   t.equal(await refs[0]?.result(), 'c-20')
   const { code, stdout } = await run('accept', 'cart', '--all')
   t.same([code, stdout.match(/c-\d+(?= will go on)/g)], [0, IDS.slice(21)], 'held or not')
-  t.match(stdout, /^Accepted: .*another answer to the ask 'add'\n.*in 9 runs\n.* in place of 2\d\n/)
+  t.match(
+    stdout,
+    /^Accepted: .*another answer to the ask 'add'\n.*in 9 runs.*\n.* in place of 2\d\n/,
+  )
   t.same(await Promise.all(refs.map((ref) => ref.result())), IDS.slice(20, 23))
   t.equal(await system.workflow(cart, 'c-23').ask('add', 1), 1)
   t.match(await run('check', doubled), { code: 0, stdout: /none would be held, 6 with accepted/ })
@@ -112,7 +115,7 @@ t.test('a difference is accepted by its id, before its code runs', async (t) => 
   t.match(await accept('none', '--module', tripled), { code: 4, stderr: /none was not found/ })
   t.match(await run('accept', 'cart', '--all', '--module', broken), {
     code: 4,
-    stderr: /cannot be/,
+    stderr: /the differences of cart\/c-\d+ and \d+ more cannot be accepted/,
   })
   t.match(await run('accept', 'shop', '--all', '--module', old), { code: 2, stderr: /no workflow/ })
   const { code, stdout, stderr } = await accept(differences[0].id, '--module', tripled, '--json')
@@ -153,4 +156,12 @@ t.test('a process that has not answered accepts later, unless it has begun since
   await system.workflow(cart, 'c-25').signal('checkout', 1)
   while (((await system.workflowRuns(cart)).counts.held ?? 0) === 0);
   t.match(warnings, [/c-24: A person has accepted/, /c-25: An acceptance is ignored/])
+})
+
+t.test('many accepted runs share one line, except in JSON', async (t) => {
+  const accept = ['accept', 'cart', '--all', '--module', release('wrapped', '({ count })')]
+  const { code, stdout } = await run(...accept)
+  t.equal(code, 0)
+  t.match(stdout, /\n27 runs of cart will go on: (c-\d+, ){19}c-\d+ and 7 more\n$/)
+  t.equal((await run(...accept, '--json')).stdout.trim().split('\n').length, 27)
 })

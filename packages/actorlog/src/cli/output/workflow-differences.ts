@@ -2,11 +2,19 @@
 
 import type { WorkflowDifference } from '@actorlog/streams'
 
+/** `WorkflowDifference.pairs` goes no higher. */
+const PAIRS_COUNTED = 100
+
 /** The lines below a difference's cause: its id, and its examples with both values. */
-export function differenceLines({ id, count, examples }: WorkflowDifference): string[] {
+export function differenceLines({ id, count, pairs, examples }: WorkflowDifference): string[] {
   const head = id === undefined ? 'cannot be accepted' : `difference ${id}`
   const lines = examples.flatMap(({ run, detail }) => (detail ? `    ${run}: ${detail}` : []))
-  return [`  ${head}, in ${runsText(count)}`, ...lines]
+  const more = pairs < PAIRS_COUNTED ? '' : ' or more'
+  const values = pairs === 1 ? '1 pair' : `${pairs}${more} distinct pairs`
+  return [
+    `  ${head}, in ${runsText(count)}${pairs === 0 ? '' : `, with ${values} of values`}`,
+    ...lines,
+  ]
 }
 
 export function runsText(count: number, kind = ''): string {

@@ -172,3 +172,112 @@ t.test('an added send goes out only for new signals, through crashes', async (t)
     t.same([[...new Set(paid)], test.events], [[4, 5], []])
   })()
 })
+
+t.test('a harmless difference has another id than a harmful one beside it', async (t) => {
+  const old = orderOf((total) => ({ cart: { total } }))
+  const next = orderOf((total) => ({ cart: { total: total > 30 ? 0 : total, currency: 'EUR' } }))
+  const rounded = orderOf((total) => ({ cart: { total: total > 40 ? 0 : total * (1 + 2 ** -52) } }))
+  await withSystem({ run: [old] }, async (test) => {
+    for (const id of ['a', 'b', 'c', 'd']) await ask(test, old, id, 1)
+    for (const total of [40, 50, 50]) await ask(test, old, 'd', total)
+    const added = `the field 'cart.currency': "EUR" in place of nothing`
+    t.match((await test.system.checkWorkflow(next)).differences, [
+      { count: 4, pairs: 0, examples: [{ detail: added }] },
+      {
+        count: 1,
+        pairs: 2,
+        examples: [{ detail: `the field 'cart.total': 0 in place of 40; ${added}` }],
+      },
+    ])
+    t.match((await test.system.checkWorkflow(rounded)).differences, [
+      { count: 4, pairs: 2, examples: [{ detail: /within rounding error/ }] },
+      { count: 1, pairs: 1, examples: [{ detail: /0 in place of 50$/ }] },
+    ])
+    t.match(await accept(test, next), { accepted: ['a', 'b', 'c'], refused: ['d'] })
+    await ask(test, old, 'small', 7)
+    await ask(test, old, 'large', 70)
+    await test.restart({ run: [next] })
+    const ids = ['a', 'small', 'd', 'large']
+    t.same(await statuses(test, next, ids), ['completed', 'completed', 'held', 'held'])
+  })()
+})
+
+t.test('an added field is covered for later asks at any depth, and nothing else is', async (t) => {
+  const wide = (count: number, n: number) =>
+    Object.fromEntries(Array.from({ length: count }, (_, at) => [`f${at}`, n]))
+  const shapes: Record<string, (n: number, more: object, count: number) => unknown> = {
+    nested: (n, more) => ({ cart: { n, at: new Date(0), ...more } }),
+    items: (n, more, count) => ({ items: Array(count).fill({ n, ...more }) }),
+    list: (n, more) => [{ n, ...more }],
+    twenty: (n, more) => ({ ...wide(20, n), ...more }),
+    wide: (n, more) => ({ ...wide(25, n), ...more }),
+  }
+  for (const [name, shape] of Object.entries(shapes)) {
+    const old = orderOf((n) => shape(n, {}, n))
+    const next = orderOf((n) => shape(n === 3 ? 0 : n, { days: n }, n))
+    await withSystem({ run: [old] }, async (test) => {
+      await ask(test, old, 'a', 1)
+      await accept(test, next)
+      await ask(test, old, 'b', 2)
+      await ask(test, old, 'broken', 3)
+      t.match(
+        await test.system.checkWorkflow(next),
+        { accepted: 2, held: 1, causes: [{ ids: ['broken'] }] },
+        name,
+      )
+    })()
+  }
+})
+
+t.test('a value that is not stored whole has an id of its own, which says so', async (t) => {
+  const old = orderOf((n) => ({ cart: { note: 'x'.repeat(n) } }))
+  const next = orderOf((n) => ({ cart: { note: 'x'.repeat(n), days: 2 } }))
+  await withSystem({ run: [old] }, async (test) => {
+    for (const [id, n] of Object.entries({ a: 1, b: 2, long: 5000 })) await ask(test, old, id, n)
+    t.match((await test.system.checkWorkflow(next)).differences, [
+      { count: 2 },
+      { count: 1, examples: [{ run: 'long', detail: /too little is stored/ }] },
+    ])
+    t.match(await accept(test, next), { accepted: ['a', 'b'] })
+  })()
+})
+
+t.test('a second start behind a step of each item is one difference, also later', async (t) => {
+  const started: string[] = []
+  const mail = workflow('mail', {
+    partitions: 1,
+    async run() {
+      await this.step('send', () => void started.push(this.id))
+    },
+  })
+  const memberOf = (hasBonus: boolean) =>
+    workflow('member', {
+      partitions: 1,
+      async run() {
+        this.on('renewed', async (month: number) => {
+          await this.step(`book ${month}`, () => {})
+          void this.workflow(mail, `receipt ${month}`).start()
+          if (hasBonus) void this.workflow(mail, `bonus ${month}`).start()
+        })
+        await this.receive('quit')
+      },
+    })
+  const [old, next] = [memberOf(false), memberOf(true)]
+  await withSystem({ run: [old, mail] }, async (test) => {
+    const renew = async (month: number) => {
+      await test.system.workflow(old, 'ada').signal('renewed', month)
+      await test.advance('1h')
+    }
+    await test.system.workflow(old, 'ada').start()
+    for (const month of [1, 2]) await renew(month)
+    const cause = /adds the send 'start' after a step in the handler of the signal 'renewed'/
+    t.match(await accept(test, next), { accepted: ['ada'], differences: [{ cause }] })
+    await renew(3)
+    for (const month of [4, 5]) {
+      await test.restart({ run: [next, mail] })
+      await renew(month)
+    }
+    const receipts = [1, 2, 3, 4, 5].map((month) => `receipt ${month}`)
+    t.same([started.sort(), test.events], [['bonus 4', 'bonus 5', ...receipts], []])
+  })()
+})

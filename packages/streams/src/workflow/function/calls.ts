@@ -58,7 +58,8 @@ export type Work =
 /** What the function has called, and has no outcome of yet. */
 export type Call = Work & {
   readonly name: string
-  readonly count: number
+  /** That of a send is lowered if a replay skips an earlier one. */
+  count: number
   /** It has lost a race, and nothing else waits for it. */
   hasLost: boolean
   /** It has a `then` with a callback. Known once it has lost. */

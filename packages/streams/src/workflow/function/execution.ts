@@ -172,12 +172,30 @@ export class Execution implements CallTaker {
   }
 
   takeSends(): Call[] {
-    return this.#sends.splice(0)
+    return this.#sends.splice(0).filter((it) => this.calls.get(callId(it)) === it)
   }
 
-  /** For a replay: the function goes on as if these sends had been made. They get no entry. */
-  skip(sends: readonly Call[]): Promise<void> {
+  /**
+   * For a replay: the function goes on as if `sends` had been made. They get no entry and no number, so the others of
+   * `taken`, the last result of `takeSends`, move up.
+   */
+  skip(sends: ReadonlySet<Call>, taken: readonly Call[]): Promise<void> {
+    const gaps = new Map<string, number>()
+    let hasMoved = false
     for (const call of sends) this.calls.delete(callId(call))
+    for (const call of taken) {
+      const name = `${call.type}\0${call.name}`
+      const gap = gaps.get(name) ?? 0
+      call.count -= gap
+      if (sends.has(call)) gaps.set(name, gap + 1)
+      else hasMoved ||= gap > 0
+    }
+    for (const [name, gap] of gaps) this.#counts.set(name, (this.#counts.get(name) ?? 0) - gap)
+    if (hasMoved) {
+      const calls = [...this.calls.values()]
+      this.calls.clear()
+      for (const call of calls) this.calls.set(callId(call), call)
+    }
     return this.#advance(() => {
       for (const call of sends) this.#settle(call, {})
     })

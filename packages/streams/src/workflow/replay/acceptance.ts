@@ -16,9 +16,9 @@ export const LATER_KEYS_MAX = 1000
 const OWN_KEYS_MAX = 40_000
 const ID_LENGTH = 8
 
-/** What a person names a difference by. It is the same in all runs that the check shows with this cause and field. */
-export function differenceIdOf({ cause, field, change }: Difference): string {
-  const hex = hexKeyOf('difference', JSON.stringify([cause, field, change]))
+/** What a person names a difference by. It is the same in all runs that the check shows with this cause and pattern. */
+export function differenceIdOf({ cause, field, pattern }: Difference): string {
+  const hex = hexKeyOf('difference', JSON.stringify([cause, pattern ?? field]))
   return BigInt(`0x${hex}`).toString(36).slice(-ID_LENGTH)
 }
 
@@ -35,21 +35,12 @@ export function laterKeyOf({
   kind,
   entry,
   field,
-  change,
-  stored,
-  found,
+  pattern,
+  pairs = [],
 }: Difference): number | undefined {
   if (kind !== 'value' && kind !== 'pastSend') return undefined
-  const values = change === 'changed' ? [stored, found] : []
-  return keyOf([
-    kind,
-    entry?.type,
-    entry?.name,
-    entry?.handled?.isRefused,
-    field,
-    change,
-    ...values,
-  ])
+  const place = [kind, entry?.type, entry?.name, entry?.handled?.isRefused, pattern ?? field]
+  return keyOf([...place, ...[...new Set(pairs)].sort()])
 }
 
 /** Tells by which kind of key each difference of the run is accepted, if it is. */
@@ -88,6 +79,6 @@ export function withLaterKeys(before: LaterKeys, keys: readonly number[], now: n
   return [...before.filter(([key]) => !added.has(key)), ...all].slice(-LATER_KEYS_MAX)
 }
 
-function keyOf(parts: readonly unknown[]): number {
+export function keyOf(parts: readonly unknown[]): number {
   return hashOf(utf8Of(JSON.stringify(parts)))
 }

@@ -270,3 +270,84 @@ t.test('unchanged code whose send depends on the clock warns, and sends nothing'
   t.match(run.state.warnings, [/depends on the clock or on chance.*leaves the send out/])
   t.same(targets(await run.signal('renew')), ['late'])
 })
+
+t.test('nor is it held if its send depends on the weekday', async (t) => {
+  // The distortions of the clock miss some days of the week, and the journal's own time does not.
+  for (let days = 1; days < 7; days++) {
+    const then = Date.now() - days * 86_400_000
+    let isReplay = false
+    const run = storedRun(async function () {
+      this.on('renew', () => {
+        const day = new Date(isReplay ? Date.now() : then).getUTCDay()
+        if (day !== new Date(then).getUTCDay()) void start(this, 'call')
+      })
+      await this.receive('end')
+    })
+    run.advance(then)
+    await run.start()
+    await run.signal('renew')
+    isReplay = true
+    t.same(targets(await run.signal('wake')), [])
+  }
+})
+
+t.test('a send beside stored ones of its name goes out only for the future', async (t) => {
+  const note: Add = (run, id) => run.workflow(other, 'ledger').signal('note', id)
+  const sent = ({ tells }: Changes) =>
+    tells.map((it) => /(fee|bonus|bill)\d/.exec(JSON.stringify([it.id, it.args]))?.[0])
+  for (const send of [start, note])
+    for (const isAwaited of [false, true])
+      for (const next of [
+        ['fee', 'bonus'],
+        ['bonus', 'fee'],
+        ['bonus', 'fee', 'bonus'],
+      ]) {
+        let names = ['fee']
+        const run = storedRun(async function () {
+          this.on('renew', async (month) => {
+            for (const name of names) {
+              const sending = send(this, `${name}${month}`)
+              if (isAwaited) await sending
+            }
+          })
+          for (;;) await send(this, `bill${await this.receive('bill')}`)
+        })
+        const label = `${next}, ${send === start ? 'start' : 'signal'}, awaited: ${isAwaited}`
+        await run.start()
+        for (const month of [1, 2]) for (const it of ['renew', 'bill']) await run.signal(it, month)
+        names = next
+        const error = await errorOf(run.signal('wake'))
+        t.match(error, { message: /^This code adds the send.*leaves them out/ }, label)
+        run.accept(holdFingerprintOf(error))
+        t.same(sent(await run.signal('wake')), [], label)
+        names = ['fee']
+        t.same(sent(await run.signal('renew', 3)), ['fee3'], `${label}: after a rollback`)
+        names = next
+        run.accept(holdFingerprintOf(await errorOf(run.signal('wake'))))
+        for (const month of [4, 5]) {
+          t.same(
+            sent(await run.signal('renew', month)),
+            next.map((it) => it + month),
+            label,
+          )
+          t.same(sent(await run.signal('bill', month)), [`bill${month}`], label)
+        }
+      }
+})
+
+t.test(
+  'sends behind the steps of items are one difference, and a moved send another',
+  async (t) => {
+    const run = await released('item', start, async (run, at) => {
+      for (const item of ['ada', 'bob']) {
+        await run.step(`book ${item}`, nothing)
+        at('item', item)
+      }
+      await run.step('approve', nothing)
+      at('item', 'moved')
+      await run.receive('end')
+    })
+    const message = /after a step 'book…'.*2 calls.*Further differences \(1\).*the step 'approve'/
+    t.match(await run.hold(), { message })
+  },
+)

@@ -8,7 +8,15 @@ import { decodeValue } from '../../state/values.ts'
 import { type Call, callId, type Origin, targetOf } from '../function/calls.ts'
 import type { Execution } from '../function/execution.ts'
 import type { Digest, Draws, Entry, Handled, Outcome, ValueTexts } from '../store/records.ts'
-import { bothValues, hasRoom, storedTextsOf, type TextRoom, textOf } from './value-texts.ts'
+import { type Change, changeOf, changesOf, detailOf, NO_VALUE, patternOf } from './value-changes.ts'
+import {
+  bothValues,
+  hasRoom,
+  storedTextsOf,
+  type TextRoom,
+  textOf,
+  valueIn,
+} from './value-texts.ts'
 
 /** One way in which the code does not fit a run. */
 export interface Difference {
@@ -30,9 +38,10 @@ export interface Difference {
   readonly entry: Entry | undefined
   /** The field of a value, the method of a draw, or the name and the place of calls in the past. */
   readonly field?: string
-  /** Of a value: what has become of the field, and its digest in the journal. */
-  readonly change?: 'added' | 'removed' | 'changed'
-  readonly stored?: number | string | undefined
+  /** Of a value: the paths that differ, each with the kind of its change. */
+  readonly pattern?: string
+  /** Of a value: one text for each part that has changed, and none for a field that is added or removed. */
+  readonly pairs?: readonly string[]
   /** What the replay has in place of the journal's. With `kind`, it is stored when a person accepts it. */
   readonly found?: string
   /** A sentence without its period. It is the same for all runs that differ in this way. */
@@ -45,10 +54,18 @@ export interface Difference {
   readonly error?: unknown
 }
 
+/** See `likenessOf`. */
+export type Likeness = 'number' | 'target' | 'value'
+
 const FIELDS_MAX = 20
 const NAMES_LENGTH_MAX = 400
 const ERROR_FIELD_MAX = 100
-const NO_VALUE = 'nothing'
+const READABLE: Readonly<Record<string, unknown>> = {
+  true: true,
+  false: false,
+  null: null,
+  undefined,
+}
 const UNKNOWN_VALUE = 'a value that is stored only as a hash'
 
 export function signatureOf({ kind, found = '' }: Pick<Difference, 'kind' | 'found'>): string {
@@ -119,6 +136,10 @@ export function missingCall({ calls, end }: Execution, entry: Entry, thrown?: Ou
   const failure = end !== undefined && 'error' in end ? end : thrown
   if (failure !== undefined) return throwing('call', entry, `${has} throws before that`, failure)
   const waits = last === undefined ? 'does not get there' : `calls ${nameOf(last)}`
+  if (end !== undefined && 'next' in end) {
+    const detail = entry.end && 'what the run has received or done since then would be lost'
+    return { kind: 'call', entry, cause: `${has} continues as new before that`, detail }
+  }
   return { kind: 'call', entry, cause: `${has} ${end === undefined ? waits : 'ends before that'}` }
 }
 
@@ -135,7 +156,18 @@ export function compareCall(origin: Origin, entry: Entry, call: Call): Differenc
   const cause = `This code sends another value with ${nameOf(entry)}`
   const value = sentValueOf(call)
   const digests = { stored: entry.sent, found: digestOf(value) }
-  return [...draws, ...compareValues(entry, digests, cause, entry.texts, value)]
+  return [...draws, ...compareValues(entry, digests, cause, { texts: entry.texts, value })]
+}
+
+/** What the send has in common with the entry of its number: nothing else, its time and target, or its value too. */
+export function likenessOf(origin: Origin, entry: Entry, call: Call): Likeness {
+  if (!('args' in call) || entry.child === undefined) return 'value'
+  const found = `${call.definition.workflow}/${targetOf(origin, call)}`
+  const isAccepted = entry.accepted?.includes(signatureOf({ kind: 'target', found }))
+  const isTarget = isAccepted || found === `${entry.child.workflow}/${entry.child.id}`
+  if (!isTarget || entry.after > call.after) return 'number'
+  const isSame = canonicalHash(entry.sent) === canonicalHash(digestOf(sentValueOf(call)))
+  return isSame ? 'value' : 'target'
 }
 
 /** `outcome` is undefined if the handler has not ended in the replay. */
@@ -155,7 +187,7 @@ export function compareHandler(entry: Entry, stored: Handled, outcome?: Outcome)
   if (stored.isRefused) return [{ kind: 'refusal', entry, found: 'taken', cause }]
   const digests = { stored: stored.answer, found: digestOf(outcome.value) }
   const other = `This code gives another answer to ${what}`
-  return compareValues(entry, digests, other, stored.texts, outcome.value)
+  return compareValues(entry, digests, other, { texts: stored.texts, value: outcome.value })
 }
 
 /** A value follows from the number of earlier draws, so with the same numbers each place has the same values. */
@@ -215,38 +247,70 @@ export function throwing(
   return { kind, entry, found: 'throws', cause: `${text}: ${name}${summaryOf(error)}`, error }
 }
 
-/** `texts` are those of the stored value, and `value` is the one that was found. Readable digests need neither. */
+/** The digests of a stored value and of the one that was found. */
+interface Digests {
+  readonly stored: Digest
+  readonly found: Digest
+}
+
+/** The texts of the stored value, and the value that was found. The digest of an error has neither. */
+interface Values {
+  readonly texts: ValueTexts | undefined
+  readonly value: unknown
+}
+
+/** One difference for each field of the digests, as their signatures are stored. */
 function compareValues(
   entry: Entry,
   { stored, found }: { readonly stored: Digest | undefined; readonly found: Digest },
   cause: string,
-  texts: ValueTexts = {},
-  value: unknown = undefined,
+  values?: Values,
 ): Difference[] {
   if (stored === undefined) return []
   const [before, now] = [fieldsOf(stored), fieldsOf(found)]
   return [...new Set([...before.keys(), ...now.keys()])].flatMap((field): Difference[] => {
-    const [was, is] = [before.get(field), now.get(field)]
-    if (was === is) return []
-    const hashed = (Object.hasOwn(texts, field) && texts[field]) || UNKNOWN_VALUE
-    const values = bothValues(
-      field,
-      typeof was === 'number' ? hashed : (was ?? NO_VALUE),
-      typeof is === 'number' ? textOf(fieldIn(value, found, field)) : (is ?? NO_VALUE),
-    )
-    const detail = field === '' ? values : `the field '${field}': ${values}`
-    const change = was === undefined ? 'added' : is === undefined ? 'removed' : 'changed'
-    const place = { entry, field, change, stored: was } as const
-    return [{ kind: 'value', ...place, found: `${field} ${is}`, cause, detail }]
+    if (before.get(field) === now.get(field)) return []
+    const changes = changesIn({ stored, found }, field, values)
+    const pairs = changes.flatMap(({ path, pair }) => (pair ? JSON.stringify([path, pair]) : []))
+    const how = { pattern: patternOf(changes), pairs, detail: detailOf(changes) }
+    return [{ kind: 'value', entry, field, found: `${field} ${now.get(field)}`, cause, ...how }]
   })
+}
+
+function changesIn({ stored, found }: Digests, field: string, values?: Values): Change[] {
+  const { texts = {}, value } = values ?? {}
+  const textIn = (name: string) => (Object.hasOwn(texts, name) ? texts[name] : undefined)
+  const storedIn = (name: string, digest: number | string): { value: unknown } | undefined => {
+    if (typeof digest === 'number') return valueIn(textIn(name), digest)
+    return { value: Object.hasOwn(READABLE, digest) ? READABLE[digest] : Number(digest) }
+  }
+  // Only the stored value has a digest for each field, so the two are compared as wholes.
+  if (typeof stored === 'object' && typeof found !== 'object') {
+    const fields = Object.entries(stored).map(([name, it]) => [name, storedIn(name, it)] as const)
+    if (fields.every(([, it]) => it !== undefined))
+      return changesOf([], Object.fromEntries(fields.map(([name, it]) => [name, it?.value])), value)
+    const both = () => bothValues('', UNKNOWN_VALUE, textOf(value))
+    return [{ path: [], kind: 'unknown', pair: JSON.stringify([stored, found]), values: both }]
+  }
+  const [path, name] = typeof stored === 'object' ? [[field], field] : [[], '']
+  const was = fieldsOf(stored).get(name)
+  const is = typeof stored === 'object' ? fieldsOf(found).get(name) : found
+  const part: unknown = typeof stored === 'object' ? Object(value)[name] : value
+  if (was === undefined) return [changeOf(path, 'added', undefined, part)]
+  const pair = JSON.stringify([was, is])
+  if (values === undefined)
+    return [{ path, kind: 'changed', pair, values: () => bothValues(name, `${was}`, `${is}`) }]
+  const whole = storedIn(name, was)
+  if (whole !== undefined && is !== undefined) return changesOf(path, whole.value, part)
+  if (whole !== undefined) return [changeOf(path, 'removed', whole.value, undefined)]
+  const text = textIn(name) ?? UNKNOWN_VALUE
+  const both = () => bothValues(name, text, is === undefined ? NO_VALUE : textOf(part))
+  if (is === undefined) return [{ path, kind: 'removed', values: both }]
+  return [{ path, kind: 'unknown', pair, values: both }]
 }
 
 function fieldsOf(digest: Digest): Map<string, number | string> {
   return new Map(typeof digest === 'object' ? Object.entries(digest) : [['', digest]])
-}
-
-function fieldIn(value: unknown, digest: Digest, field: string): unknown {
-  return typeof digest === 'object' ? Object(value)[field] : value
 }
 
 export function nameOf({ type, name }: Pick<Entry, 'type' | 'name'>): string {

@@ -3,11 +3,11 @@
 import { messageOf, traceHandler } from '@actorlog/runtime/actors'
 import { summaryOf } from '../../messages/outcomes.ts'
 import type { Changes } from '../decisions/changes.ts'
-import { acceptedAhead, differenceIdOf, laterKeyOf, ownKeyOf } from './acceptance.ts'
+import { acceptedAhead, differenceIdOf, keyOf, laterKeyOf, ownKeyOf } from './acceptance.ts'
 import { fit } from './fitting.ts'
 import { checkReplayable } from './replay.ts'
 
-/** The differences of one run that have the same cause and field. */
+/** The differences of one run that have the same id. */
 export interface FoundDifference {
   /** What a person names them by. It is the same in all runs. */
   readonly id: string
@@ -18,6 +18,8 @@ export interface FoundDifference {
   /** See `acceptance.ts`. */
   readonly ownKeys: number[]
   readonly laterKeys: number[]
+  /** A hash for each distinct pair of a stored and a new value, up to `PAIRS_MAX`. */
+  readonly pairs: number[]
 }
 
 /** Of one open run. */
@@ -42,6 +44,7 @@ export interface Probed {
 /** They keep a finding within one reply, and its keys within one record. */
 const DIFFERENCES_MAX = 20_000
 const IDS_MAX = 100
+export const PAIRS_MAX = 100
 
 /** The changes are never performed. */
 export async function findingOf(changes: Changes): Promise<Finding> {
@@ -68,13 +71,15 @@ async function find(changes: Changes): Promise<Finding> {
     const { cause, detail = '' } = difference
     const id = differenceIdOf(difference)
     const isAccepted = acceptedBy?.(difference) !== undefined
-    const empty = { id, cause, detail, isAccepted, ownKeys: [], laterKeys: [] }
+    const empty = { id, cause, detail, isAccepted, ownKeys: [], laterKeys: [], pairs: [] }
     const group: FoundDifference = groups.get(id) ?? empty
     groups.set(id, group)
     if (group.isAccepted && !isAccepted) Object.assign(group, { isAccepted, detail })
     const laterKey = laterKeyOf(difference)
     group.ownKeys.push(ownKeyOf(changes, difference))
     if (laterKey !== undefined) group.laterKeys.push(laterKey)
+    for (const pair of (difference.pairs ?? []).map((it) => keyOf([it])))
+      if (group.pairs.length < PAIRS_MAX && !group.pairs.includes(pair)) group.pairs.push(pair)
   }
   const differences = [...groups.values()]
   const first = differences.find(({ isAccepted }) => !isAccepted)

@@ -109,7 +109,7 @@ t.test('each difference holds the run, is named, and is gone after a rollback', 
     added: [
       notify(['a', 1]),
       notify(['b', 1], ['a', 1]),
-      /another target \(other\/b in place of other\/a\)/,
+      /adds the send 'signal note' at the beginning.*to other\/b/,
     ],
     appended: [notify(['a', 1]), notify(['a', 1], ['b', 1]), /adds the send 'signal note'/],
     value: [
@@ -259,10 +259,29 @@ t.test('the first draws of a run can be added, and then count', async (t) => {
 })
 
 t.test('a hold cannot be accepted if a message would be sent twice', async (t) => {
-  const after: Code = (run) => void notify(['audit', 1], ['stock', 2])(run)
+  const after: Code = (run) => void notify(['audit', 1], ['store', 2])(run)
   const error = await (await released(notify(['stock', 2]), after)).hold()
   t.match(error?.message, /another target/)
   t.equal(holdFingerprintOf(error), undefined)
+})
+
+t.test('an added continueAsNew cannot be accepted if it loses received signals', async (t) => {
+  const counting =
+    (most: number): Code =>
+    async (run) => {
+      for (let count = 0; count < most; count++) await run.receive('add')
+      return run.continueAsNew(undefined)
+    }
+  const twice = async (run: StoredRun) => {
+    for (const value of [1, 2]) await run.signal('add', value)
+  }
+  const error = await (await released(counting(9), counting(1), twice)).hold()
+  t.match(error?.message, /continues as new before that.*would be lost/)
+  t.equal(holdFingerprintOf(error), undefined)
+  t.type(
+    holdFingerprintOf(await (await released(counting(9), counting(2), twice)).hold()),
+    'number',
+  )
 })
 
 t.test('accepted differences stay accepted, and further ones do not', async (t) => {

@@ -13,11 +13,12 @@ import {
 } from '../function/chance.ts'
 import type { Observer } from '../function/execution.ts'
 import { acceptedAhead, differenceIdOf, removeOwnKeys } from './acceptance.ts'
-import { type Past, withSkipped } from './added-calls.ts'
+import type { Past } from './added-calls.ts'
 import {
   compareAddedCalls,
   type Difference,
   isOfValue,
+  type Likeness,
   signatureOf,
   throwing,
 } from './differences.ts'
@@ -64,7 +65,7 @@ export async function fit(changes: Changes, failedAt?: number, observer?: Observ
   const harmless = all.filter(({ kind, field }) => kind === 'draws' && !drawn.has(field))
   const excused = new Set([...unchecked, ...harmless])
   const differences = all.filter((it) => !excused.has(it))
-  const added = [...skipped, ...execution.calls.values()]
+  const added = [...(past.likeness === 'number' ? skipped : []), ...execution.calls.values()]
   differences.push(...compareAddedCalls(added, entries, isRetried, all))
   if (state.endedAfter !== undefined && end === undefined) {
     const cause = 'The function has ended, but this code goes on'
@@ -82,13 +83,20 @@ async function replayPast(
   isRetried: boolean,
   observer: Observer | undefined,
 ): Promise<{ past: Past; replayed: Replayed }> {
-  const replayWith = async (sends: Past['sends']): Promise<{ past: Past; replayed: Replayed }> => {
-    const past = { outcomes, sends }
+  const replayWith = async (
+    sends: Past['sends'],
+    likeness: Likeness = 'number',
+  ): Promise<{ past: Past; replayed: Replayed }> => {
+    const past = { outcomes, sends, likeness }
     const replayed = await replay(changes.run.settings, storedRunOf(changes), { observer, past })
     return { past, replayed }
   }
-  const skipping = await replayWith('skipped')
-  if (skipping.replayed.skipped.length === 0) return skipping
+  const byNumber = await replayWith('skipped')
+  if (byNumber.replayed.skipped.length === 0) return byNumber
+  const trial = async (likeness: Likeness): Promise<Replayed> =>
+    (await replayWith('skipped', likeness)).replayed
+  const likeness = await likenessFor(byNumber.replayed, trial)
+  const skipping = await replayWith('skipped', likeness)
   // The code lacks a wait of the journal, so the sends may lie behind it, where the run has not been.
   if (skipping.replayed.uncalled.length > 0) return await replayWith('unclear')
   if (!isRetried) return skipping
@@ -96,7 +104,26 @@ async function replayPast(
   const making = await replayWith('made')
   const { uncalled, differences } = making.replayed
   const isClear = uncalled.length === 0 && differences.every((it) => it.kind !== 'unclearSend')
-  return isClear ? making : await replayWith('skipped')
+  return isClear ? making : await replayWith('skipped', likeness)
+}
+
+/**
+ * By their numbers, the added sends are the last of their name. If they lie between stored ones, their targets or values
+ * tell them apart, provided that the code then makes each stored send.
+ */
+async function likenessFor(
+  { skipped, entries }: Replayed,
+  trial: (likeness: Likeness) => Promise<Replayed>,
+): Promise<Likeness> {
+  const names = new Set(skipped.map(({ name }) => name))
+  if (!entries.some(({ type, name }) => type === 'send' && names.has(name))) return 'number'
+  for (const likeness of ['value', 'target'] as const) {
+    const { differences, uncalled } = await trial(likeness)
+    const isDisplaced = ({ kind, entry }: Difference): boolean =>
+      entry?.type === 'send' && (kind === 'call' || kind === 'target')
+    if (uncalled.length === 0 && !differences.some(isDisplaced)) return likeness
+  }
+  return 'number'
 }
 
 function mayBeAccepted({ execution, uncalled }: Replayed, all: readonly Difference[]): boolean {
@@ -105,8 +132,12 @@ function mayBeAccepted({ execution, uncalled }: Replayed, all: readonly Differen
   const mayRepeat =
     execution.calls.size > 0 &&
     uncalled.some(({ type, end }) => end !== undefined || type === 'child')
+  // The next call of the function would lack the signals that this one has received since, and repeat its steps.
+  const losesOutcomes =
+    'next' in (execution.end ?? {}) && uncalled.some(({ end }) => end !== undefined)
   return (
     !mayRepeat &&
+    !losesOutcomes &&
     !all.some(({ kind, entry }) => kind === 'addedCall' && entry?.child !== undefined) &&
     !all.some(({ kind, error }) => kind === 'end' || (kind === 'call' && error)) &&
     !all.some(({ kind }) => kind === 'unclearSend')
@@ -127,8 +158,7 @@ export async function load(
   for (const text of new Set(replayed.unchecked.map(chanceWarningOf)))
     if (!changes.run.state.warnings?.includes(text)) changes.warn(text, 'warning')
   if (differences.length > 0) checkAccepted(changes, replayed, accepted)
-  if (skipped.length > 0)
-    changes.write(changes.keys.skippedSends, withSkipped(storedRunOf(changes), skipped))
+  if (skipped.length > 0) changes.write(changes.keys.skippedSends, replayed.skippedSends)
   for (const difference of differences) accept(changes, difference)
   for (const entry of uncalled) {
     if (isUnanswered(changes, entry)) handlerAbandoned(changes, entry)

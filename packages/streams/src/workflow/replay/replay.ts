@@ -35,6 +35,8 @@ export interface Replayed extends LiveRun {
   readonly uncalled: readonly Entry[]
   /** The sends among them, which the code has added to the run's past. They were left out. */
   readonly skipped: readonly Call[]
+  /** What is to be stored if the run goes on without those. */
+  readonly skippedSends: SkippedSends
 }
 
 /** What is stored of a run. The outcomes become the function's own. */
@@ -100,14 +102,14 @@ export async function replay(
       found.push(...compareDraws(undefined, drawn, execution.drawn))
   }
   const added = new AddedSends(stored, past)
-  const skipAdded = async (first: readonly Call[]): Promise<void> => {
-    for (let sends = first; sends.length > 0; sends = added.next(execution, entries))
-      await execution.skip(sends)
+  const skipAdded = async (first: Promise<void>): Promise<void> => {
+    let skipping: Promise<void> | undefined = first
+    for (; skipping !== undefined; skipping = added.skip(execution, entries)) await skipping
   }
   if (entries.length === 0) execution.observer = observer
   await execution.begin(stored)
-  const firstSends = added.next(execution, entries)
-  if (firstSends.length > 0) await skipAdded(firstSends)
+  const atFirst = added.skip(execution, entries)
+  if (atFirst !== undefined) await skipAdded(atFirst)
   advanced(0)
   // An entry waits here if the code calls it later than the journal has it, or never.
   const due: typeof ended = []
@@ -123,8 +125,8 @@ export async function replay(
       if (testsConditions && call?.type === 'condition' && 'value' in outcome && !isMet(call))
         found.push(missingCall(execution, entry))
       await execution.deliver({ entry, calls, outcome, at })
-      const sends = added.next(execution, entries)
-      if (sends.length > 0) await skipAdded(sends)
+      const skipping = added.skip(execution, entries)
+      if (skipping !== undefined) await skipAdded(skipping)
       advanced(position)
     }
   }
@@ -149,7 +151,7 @@ export async function replay(
   }
   for (const it of past ? comparePastCalls(stored, execution, past, calls, open) : [])
     differences.push(it)
-  return { execution, open, entries, differences, ...calls }
+  return { execution, open, entries, differences, ...calls, skippedSends: added.record }
 }
 
 /** For a trial: undefined if the function has not made the calls of the journal. */

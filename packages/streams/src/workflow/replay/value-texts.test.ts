@@ -22,8 +22,24 @@ t.test('short values are shown whole', async (t) => {
     [{ place: 'depot' }, { place: 'depot', days: 2 }, "the field 'days': 2 in place of nothing"],
     [{ a: 1, b: 'x' }, { a: 1 }, `the field 'b': nothing in place of "x"`],
     ['old', 'new', '"new" in place of "old"'],
-    [1.2762815625000001, 1.2762815625000004, '1.2762815625000004 in place of 1.2762815625000001'],
-    [[{ a: 1 }], [{ a: 1, b: 2 }], '[{"a":1,"b":2}] in place of [{"a":1}]'],
+    [
+      1.2762815625000001,
+      1.2762815625000004,
+      '1.2762815625000004 in place of 1.2762815625000001, within rounding error',
+    ],
+    [[{ a: 1 }], [{ a: 1, b: 2 }], `the field '[].b': 2 in place of nothing`],
+    [[1], [1, 2], '[1,2] in place of [1]'],
+    [{ a: 1 }, null, 'null in place of {"a":1}'],
+    [
+      { a: { at: new Date(0), n: 1 } },
+      { a: { at: new Date(0), n: 2 } },
+      "the field 'a.n': 2 in place of 1",
+    ],
+    [
+      { a: { password: 'a' } },
+      { a: { password: 'b' } },
+      `the field 'a.password': "[redacted]" in place of "[redacted]"`,
+    ],
     [{ n: 1n }, { n: 2n }, "the field 'n': 2n in place of 1n"],
     [new Set([1]), new Set([2]), 'Set(1) { 2 } in place of Set(1) { 1 }'],
     [
@@ -48,7 +64,10 @@ t.test('of long values, the part that differs is shown', async (t) => {
   ] as const
   for (const [before, after] of sizes) {
     const text = await shown(long(before, ':870', after), long(before, ':1912', after))
-    t.match(text, /^the field 'stack': .{0,80}:1912.{0,80} in place of .{0,80}:870.{0,80}$/)
+    t.match(
+      text,
+      /^the field 'stack': .{0,80}:1912.{0,80} in place of .{0,80}:870.{0,80}(; too little.*)?$/,
+    )
   }
   t.match(await shown(long(5000, '1', 5000), long(5000, '2', 5000)), /differ in a middle part/)
 })

@@ -3,8 +3,9 @@
 import { inspect } from 'node:util'
 import { textWithoutCredentials } from '../../messages/credentials.ts'
 import { textIn } from '../../state/byte-strings.ts'
+import { canonicalHash } from '../../state/fingerprint.ts'
 import { HEADER } from '../../state/value-format.ts'
-import { encodeValue } from '../../state/values.ts'
+import { decodeValue, encodeValue } from '../../state/values.ts'
 import type { RunState, ValueText, ValueTexts } from '../store/records.ts'
 
 /** Counts the characters that a run has stored. */
@@ -31,10 +32,31 @@ const WHOLE = {
 }
 
 export function textOf(value: unknown): string {
+  if (value === undefined) return 'undefined'
+  const whole = wholeOf(value)
+  return typeof whole === 'string' ? whole : readableOf(value)
+}
+
+function readableOf(value: unknown): string {
+  return isSmall(value) ? inspect(value, WHOLE) : TOO_LARGE
+}
+
+function wholeOf(value: unknown): string | { encoded: string } {
   if (typeof value === 'string') return JSON.stringify(value)
   const encoded = encodeValue(value)
-  if (encoded.charCodeAt(0) !== HEADER) return textIn(encoded)
-  return isSmall(value) ? inspect(value, WHOLE) : TOO_LARGE
+  return encoded.charCodeAt(0) === HEADER ? { encoded } : textIn(encoded)
+}
+
+/** The stored value with this hash, if all of it is stored. */
+export function valueIn(text: ValueText | undefined, hash: number): { value: unknown } | undefined {
+  if (text === undefined || (typeof text !== 'string' && !('encoded' in text))) return undefined
+  try {
+    const value: unknown = typeof text === 'string' ? JSON.parse(text) : decodeValue(text.encoded)
+    return canonicalHash(value) === hash ? { value } : undefined
+  } catch {
+    // The text is only for a person to read.
+    return undefined
+  }
 }
 
 export function hasRoom({ textLength = 0 }: TextRoom): boolean {
@@ -46,23 +68,35 @@ export function storedTextsOf(
   fields: readonly [name: string, unknown][],
   run: TextRoom = {},
 ): ValueTexts {
-  const texts = fields.map(([name, value]) => [name, textOf(value)] as const)
-  const length = texts.reduce((sum, [, text]) => sum + text.length, 0)
+  const all = fields.map(([name, value]) => {
+    const whole = wholeOf(value)
+    return {
+      name,
+      value,
+      whole,
+      length: (typeof whole === 'string' ? whole : whole.encoded).length,
+    }
+  })
+  const length = all.reduce((sum, it) => sum + it.length, 0)
   run.textLength = (run.textLength ?? 0) + Math.min(length, STORED_MAX)
-  if (length <= STORED_MAX) return Object.fromEntries(texts)
-  texts.sort((a, b) => a[1].length - b[1].length)
+  if (length <= STORED_MAX) return Object.fromEntries(all.map((it) => [it.name, it.whole]))
+  all.sort((a, b) => a.length - b.length)
   let room = STORED_MAX
-  const cut = (text: string, at: number): ValueText => {
-    const share = Math.floor(room / (texts.length - at))
+  const cut = ({ value, whole, length }: (typeof all)[number], at: number): ValueText => {
+    const share = Math.floor(room / (all.length - at))
     const head = Math.floor(share * HEAD_SHARE)
-    room -= Math.min(share, text.length)
+    room -= Math.min(share, length)
+    if (length <= share) return whole
+    const text = typeof whole === 'string' ? whole : readableOf(value)
     return text.length <= share ? text : [text.slice(0, head), text.slice(head - share)]
   }
-  return Object.fromEntries(texts.map(([name, text], at) => [name, cut(text, at)]))
+  return Object.fromEntries(all.map((it, at) => [it.name, cut(it, at)]))
 }
 
 /** "2 in place of 1". Of long values it shows the part that differs. */
 export function bothValues(field: string, stored: ValueText, found: string): string {
+  if (typeof stored !== 'string' && 'encoded' in stored)
+    return bothValues(field, textOf(decodeValue(stored.encoded)), found)
   if (stored === TOO_LARGE && found === TOO_LARGE) return 'both have too many parts to be shown'
   const [head, tail] = typeof stored === 'string' ? [stored] : stored
   if (tail === undefined || !found.startsWith(head)) {

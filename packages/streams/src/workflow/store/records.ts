@@ -82,19 +82,25 @@ export interface Draws {
  */
 export type Digest = number | string | Readonly<Record<string, number | string>>
 
-/** A value as a person reads it. Of a long one, only the beginning and the end are stored. */
-export type ValueText = string | readonly [head: string, tail: string]
+/**
+ * A value as JSON, or encoded if JSON would lose something. Of a long one, only the beginning and the end of its text
+ * are stored.
+ */
+export type ValueText =
+  | string
+  | { readonly encoded: string }
+  | readonly [head: string, tail: string]
 
 /** For the fields that a `Digest` has as a hash. The name of a whole value is empty. Stored since 0.5.0. */
 export type ValueTexts = Readonly<Record<string, ValueText>>
 
 /**
- * The sends that new code has added to the past of the run with this token, and that every replay leaves out. By their
- * workflow and name: the `count` and the `after` of the last one.
+ * The sends that new code has added to the past of the run with this token, and that every replay leaves out. They do
+ * not count in the `count` of an entry. Each has a key for its place (`replay/added-calls.ts`), which several may share.
  */
 export interface SkippedSends {
   readonly token: string
-  readonly sends: readonly (readonly [name: string, readonly [count: number, after: number]])[]
+  readonly keys: readonly number[]
 }
 
 /** Differences that are accepted for any run, in what it has done until a time (`replay/acceptance.ts`). */

@@ -1,5 +1,5 @@
 // Sums up the differences of many runs for a person. Pure.
-import type { FoundDifference } from '../replay/findings.ts'
+import { type FoundDifference, PAIRS_MAX } from '../replay/findings.ts'
 
 /** One way in which code differs from what runs have done. */
 export interface WorkflowDifference {
@@ -9,6 +9,8 @@ export interface WorkflowDifference {
   readonly cause: string
   /** The number of runs with this difference. */
   readonly count: number
+  /** How many distinct pairs of a stored and a new value it stands for, counted up to 100. 0 if no value has changed. */
+  readonly pairs: number
   /** Up to three runs in which it looks different. */
   readonly examples: readonly {
     /** The id of the run. */
@@ -18,7 +20,11 @@ export interface WorkflowDifference {
   }[]
 }
 
-type Listed = WorkflowDifference & { count: number; examples: { run: string; detail: string }[] }
+interface Listed extends Pick<WorkflowDifference, 'id' | 'cause'> {
+  count: number
+  readonly pairs: Set<number>
+  readonly examples: { run: string; detail: string }[]
+}
 
 const DIFFERENCES_MAX = 200
 const EXAMPLES_MAX = 3
@@ -31,17 +37,28 @@ export class DifferenceList {
 
   /** The most frequent first. */
   get all(): WorkflowDifference[] {
-    const all = [...this.#all.values()].map((it) => ({ ...it, examples: [...it.examples] }))
+    const all = [...this.#all.values()].map((it) => ({
+      ...it,
+      pairs: it.pairs.size,
+      examples: [...it.examples],
+    }))
     return all.sort((a, b) => b.count - a.count)
   }
 
-  add(run: string, { id, cause, detail }: FoundDifference, isAcceptable: boolean): void {
+  add(run: string, { id, cause, detail, pairs }: FoundDifference, isAcceptable: boolean): void {
     const key = `${id} ${isAcceptable}`
     if (!this.#all.has(key) && this.#all.size === DIFFERENCES_MAX) return void this.unlisted++
-    const empty = { id: isAcceptable ? id : undefined, cause, count: 0, examples: [] }
+    const empty = {
+      id: isAcceptable ? id : undefined,
+      cause,
+      count: 0,
+      pairs: new Set<number>(),
+      examples: [],
+    }
     const listed: Listed = this.#all.get(key) ?? empty
     this.#all.set(key, listed)
     listed.count++
+    for (const pair of pairs) if (listed.pairs.size < PAIRS_MAX) listed.pairs.add(pair)
     const { examples } = listed
     if (examples.length < EXAMPLES_MAX && examples.every((it) => it.detail !== detail))
       examples.push({ run, detail })
