@@ -94,7 +94,7 @@ export class AddedSends {
     return skipped.size === 0 ? undefined : execution.skip(skipped, taken)
   }
 
-  /** Returns whether the send is skipped. The bound ends a loop that awaits only sends, and fits the keys in a record. */
+  /** Returns whether the send is skipped. The bound ends a loop of awaited sends, and fits the keys in a record. */
   #note(call: Call, key: number, accepted: number): boolean {
     if (this.#past?.sends !== 'skipped' || call.after >= this.#past.outcomes) return false
     if (this.found.length + accepted >= CALLS_MAX) return false

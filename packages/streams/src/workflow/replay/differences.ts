@@ -90,7 +90,7 @@ function wholeDigestOf(value: unknown): number | string {
 }
 
 /**
- * What the journal keeps of a value that leaves the run. There are no texts if the digest is readable, or if the run has
+ * What the journal keeps of a value that leaves the run. There are no texts if the digest is readable, or the run has
  * stored enough of them, which `room` counts.
  */
 export function recordOf(value: unknown, room: TextRoom): { digest: Digest; texts?: ValueTexts } {
@@ -159,7 +159,7 @@ export function compareCall(origin: Origin, entry: Entry, call: Call): Differenc
   return [...draws, ...compareValues(entry, digests, cause, { texts: entry.texts, value })]
 }
 
-/** What the send has in common with the entry of its number: nothing else, its time and target, or its value too. */
+/** What the send shares with the entry of its number: nothing else, its time and target, or its value too. */
 export function likenessOf(origin: Origin, entry: Entry, call: Call): Likeness {
   if (!('args' in call) || entry.child === undefined) return 'value'
   const found = `${call.definition.workflow}/${targetOf(origin, call)}`

@@ -108,7 +108,7 @@ async function replayPast(
 }
 
 /**
- * By their numbers, the added sends are the last of their name. If they lie between stored ones, their targets or values
+ * By their numbers, the added sends are the last of their name. If they lie among stored ones, their targets or values
  * tell them apart, provided that the code then makes each stored send.
  */
 async function likenessFor(

@@ -96,7 +96,7 @@ export type ValueTexts = Readonly<Record<string, ValueText>>
 
 /**
  * The sends that new code has added to the past of the run with this token, and that every replay leaves out. They do
- * not count in the `count` of an entry. Each has a key for its place (`replay/added-calls.ts`), which several may share.
+ * not count in the `count` of an entry. Each has a key for its place (`replay/added-calls.ts`).
  */
 export interface SkippedSends {
   readonly token: string

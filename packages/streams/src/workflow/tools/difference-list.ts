@@ -9,7 +9,7 @@ export interface WorkflowDifference {
   readonly cause: string
   /** The number of runs with this difference. */
   readonly count: number
-  /** How many distinct pairs of a stored and a new value it stands for, counted up to 100. 0 if no value has changed. */
+  /** How many distinct pairs of a stored and a new value it stands for, up to 100. 0 if no value has changed. */
   readonly pairs: number
   /** Up to three runs in which it looks different. */
   readonly examples: readonly {
