@@ -60,6 +60,7 @@ export interface ProcessorReader<Key = unknown, Result = unknown, ListedKey = un
    *   state: () => ({ count: 0 }),
    *   process: (state) => state.count++,
    * })
+   * await using system = await System.start({ cluster })
    * for await (const { key, state } of system.processor(views).states({ prefix: '/shop' }))
    *   console.log(key, state.count)
    * ```
