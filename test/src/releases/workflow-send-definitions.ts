@@ -56,6 +56,7 @@ export async function beginClubs(system: System, club: Club): Promise<void> {
     await run.ask('where')
     await eventually(`${id} waits`, waits, 60_000)
     await run.signal('go')
+    // That run is meant to fail, and its result only tells when it has.
     await (id === 'failed' ? run.result().catch(() => {}) : run.ask('where'))
   }
 }

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import t from 'tap'
 import { codec, topic } from '../../index.ts'
-import { processor, type System } from '../actors/index.ts'
+import { type ProcessorDefinition, processor, type System } from '../actors/index.ts'
 import { withSystem } from '../test/index.ts'
 
 t.setTimeout(300_000)
@@ -85,6 +85,19 @@ async function behind(
   return { taken, late }
 }
 
+/** The record of second 85 comes after that of second 101. */
+function behindDisorder(earlier: ProcessorDefinition) {
+  return behind(
+    (system) => system.run(earlier),
+    [
+      [a, 1],
+      [a, 101],
+      [a, 85],
+      [a, 201],
+    ],
+  )
+}
+
 for (const window of [
   { size: '10s', grace: '30s' },
   { gap: '5s', grace: '30s' },
@@ -102,18 +115,7 @@ for (const window of [
           this.send(b, { key, value: last })
         },
       })
-      t.same(
-        await behind(
-          (system) => system.run(earlier),
-          [
-            [a, 1],
-            [a, 101],
-            [a, 85],
-            [a, 201],
-          ],
-        ),
-        { taken: ['1', '85', '101'], late: [] },
-      )
+      t.same(await behindDisorder(earlier), { taken: ['1', '85', '101'], late: [] })
     },
   )
 
@@ -128,18 +130,7 @@ t.test(
         this.send(b, { key, value })
       },
     })
-    t.same(
-      await behind(
-        (system) => system.run(earlier),
-        [
-          [a, 1],
-          [a, 101],
-          [a, 85],
-          [a, 201],
-        ],
-      ),
-      { taken: ['1', '85', '101'], late: [] },
-    )
+    t.same(await behindDisorder(earlier), { taken: ['1', '85', '101'], late: [] })
   },
 )
 

@@ -73,7 +73,7 @@ export class StepEffects {
   /** The wall clock as it was last read. A reading for each record would cost too much. */
   now: number = NEVER
   /** As of the last `settle`, for the outputs of records and for those of windows. */
-  #frontiers = { time: NEVER, closing: NEVER }
+  #frontiers = { time: NEVER, closed: NEVER }
   readonly #settings: ProcessorSettings
   readonly #task: Task
   readonly #eventTimes: EventTimes
@@ -232,7 +232,7 @@ export class StepEffects {
   /** Before each commit, after `settle`. The times are those of `Frontier`. */
   flush(time: number, closed: number): void {
     this.#reports.clear()
-    this.#frontiers = { time, closing: closed }
+    this.#frontiers = { time, closed }
     this.#last = undefined
   }
 
@@ -293,7 +293,7 @@ export class StepEffects {
       processor: this.#settings.name,
       partition: this.#task.partition,
       path: isSamePath ? last.origin.path : isClosing ? CLOSED : pathOf(raw, from),
-      frontier: isClosing ? this.#frontiers.closing : this.#frontiers.time,
+      frontier: isClosing ? this.#frontiers.closed : this.#frontiers.time,
       time,
       mark,
     }

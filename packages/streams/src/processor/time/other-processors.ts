@@ -5,7 +5,7 @@ import { codeOf } from '@actorlog/runtime/actors'
 import { sleep } from '../../cluster/thread-client.ts'
 import type { Task } from '../../engine/program/program.ts'
 import type { ProcessorSettings } from '../settings.ts'
-import { POLL_MS } from './upstream-group.ts'
+import { isRefusal, POLL_MS } from './upstream-group.ts'
 
 /** What a wait is for. */
 export interface FirstOutputs {
@@ -62,7 +62,7 @@ async function hasWork(client: Client, name: string): Promise<boolean> {
     return group?.state !== 'Stable' || group.offsets.some(({ lag }) => lag !== 0n)
   } catch (error) {
     if (codeOf(error) === 'GROUP_ID_NOT_FOUND') return true
-    if (codeOf(error)?.endsWith('_AUTHORIZATION_FAILED') === true) return false
+    if (isRefusal(error)) return false
     throw error
   }
 }

@@ -24,7 +24,7 @@ export class TableFillers {
   #pendingFrom = LATER
   #mayAwaitFirstRecord: boolean
 
-  /** `isNew`: the task's partition has never been committed. */
+  /** `isNew`: event time has never moved in the task's partition. */
   constructor(settings: ProcessorSettings, task: Task, table: TableReader, isNew: boolean) {
     this.table = table
     this.#settings = settings

@@ -239,7 +239,8 @@ async function withoutMarkers(
   })
 }
 
-function isRefusal(error: unknown): boolean {
+/** Whether an ACL has refused the call. */
+export function isRefusal(error: unknown): boolean {
   return codeOf(error)?.endsWith('_AUTHORIZATION_FAILED') === true
 }
 
