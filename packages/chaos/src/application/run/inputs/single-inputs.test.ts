@@ -6,7 +6,7 @@ import type { ApplicationRunner } from '../runner/runner.ts'
 import { Waits } from '../runner/waits.ts'
 import { type ServiceEvent, Services } from '../services/services.ts'
 import { InputTimes } from './input-times.ts'
-import { atNextInput, countCalls } from './single-inputs.ts'
+import { atNextInput, countCalls, timeInputs } from './single-inputs.ts'
 
 const [LOGIN, WORK, POLL] = [
   ['auth', 'select'],
@@ -16,8 +16,7 @@ const [LOGIN, WORK, POLL] = [
 const JOB = ['claim job', 'pay', 'finish job']
 const ROUND_TRIP_MS = 2
 
-/** The calls that get their turn, when each number is tried once. A call that is hit costs its connection. */
-async function hitCalls({ connectsEachTime = false, pollMs = 0, inputMs = 5, hasWorker = false }) {
+function modelOf({ connectsEachTime = false, pollMs = 0, inputMs = 5, hasWorker = false }) {
   const jobs: string[] = []
   let [nowMs, isConnected, inputs, current] = [0, false, 0, '']
   const timers = new Set<{ atMs: number; due: () => void }>()
@@ -72,6 +71,25 @@ async function hitCalls({ connectsEachTime = false, pollMs = 0, inputMs = 5, has
   const context = { world, history: {}, waits: new Waits(world, signal) }
   const runner = { applications, services, context } as unknown as ApplicationRunner
   applications.runners.push(runner)
+  const finish = async (work: Promise<void>) => {
+    let isOver = false
+    const ended = work.finally(() => {
+      isOver = true
+    })
+    for (await turn(); !isOver; await turn()) {
+      const next = [...timers].reduce((first, each) => (each.atMs < first.atMs ? each : first))
+      timers.delete(next)
+      nowMs = next.atMs
+      next.due()
+    }
+    await ended
+  }
+  return { runner, services, signal, handle, finish, current: () => current }
+}
+
+/** The calls that get their turn, when each number is tried once. A call that is hit costs its connection. */
+async function hitCalls(options: Parameters<typeof modelOf>[0]) {
+  const { runner, services, signal, handle, finish, current } = modelOf(options)
   const hit: string[] = []
   const tryAll = async () => {
     await handle()
@@ -80,7 +98,7 @@ async function hitCalls({ connectsEachTime = false, pollMs = 0, inputMs = 5, has
       const ruleOf = () => {
         let skip = number
         return ({ type }: ServiceEvent) =>
-          type === 'response' && skip-- === 0 && hit.push(current)
+          type === 'response' && skip-- === 0 && hit.push(current())
             ? ({ type: 'reset' } as const)
             : undefined
       }
@@ -88,17 +106,7 @@ async function hitCalls({ connectsEachTime = false, pollMs = 0, inputMs = 5, has
       remove()
     }
   }
-  let isOver = false
-  const tried = tryAll().finally(() => {
-    isOver = true
-  })
-  for (await turn(); !isOver; await turn()) {
-    const next = [...timers].reduce((first, each) => (each.atMs < first.atMs ? each : first))
-    timers.delete(next)
-    nowMs = next.atMs
-    next.due()
-  }
-  await tried
+  await finish(tryAll())
   return hit
 }
 
@@ -129,3 +137,19 @@ t.test('each call of a polling worker gets its turn, also behind a slow handler'
       )
     }
 })
+
+t.test(
+  'only calls after the commit show a worker, however slowly the stores are read',
+  async (t) => {
+    for (const hasWorker of [false, true]) {
+      const model = modelOf({ inputMs: 500, pollMs: hasWorker ? 1_000 : 0, hasWorker })
+      const { applications, context } = model.runner
+      // The output of the first input shows in the third read after it.
+      const counts = [0, 1, 1]
+      applications.times.undelivered = () =>
+        context.waits.sleep(1_500).then(() => counts.shift() ?? 0)
+      await model.finish(timeInputs(model.runner))
+      t.equal(applications.times.hasWorker, hasWorker)
+    }
+  },
+)

@@ -80,9 +80,12 @@ async function timeInput(runner: ApplicationRunner): Promise<void> {
   const startMs = world.nowMs
   const isCalling = runners.some(({ services }) => services.called.size > 0)
   let [calledMs, pauseMs, busyMs, missingMs, hasCalled] = [startMs, 0, startMs, startMs, false]
+  let handledMs = startMs
   const removals = runners.map(({ services }) =>
     services.rules.add(({ type }) => {
       if (type !== 'call') return undefined
+      // A slow read of the stores delays the next look, and this call would then pass for a worker's.
+      if (!applications.hasFinishedInput) handledMs = world.nowMs
       ;[pauseMs, calledMs, hasCalled] = [
         Math.max(pauseMs, world.nowMs - calledMs),
         world.nowMs,
@@ -113,7 +116,7 @@ async function timeInput(runner: ApplicationRunner): Promise<void> {
   const spanMs = endMs - startMs
   times.spanMs = Math.max(times.spanMs, spanMs)
   times.pauseMs = Math.max(times.pauseMs, Math.min(pauseMs, spanMs))
-  times.hasWorker ||= endMs - busyMs >= PROMPT_MS
+  times.hasWorker ||= endMs - Math.max(busyMs, handledMs) >= PROMPT_MS
 }
 
 /** Gives one input, and bursts only if that is not enough. Resolves to whether the condition has come to hold. */
