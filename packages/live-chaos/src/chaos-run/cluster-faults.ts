@@ -28,7 +28,10 @@ export async function injectFault(
   )
   const words = Object.entries(injected.params).map(([name, value]) => `${name}=${String(value)}`)
   acted([injected.target, ...words].join(', '))
-  return { heal: () => injected.heal().then(() => injected.fired) }
+  return {
+    hasFired: () => injected.fired > 0,
+    heal: () => injected.heal().then(() => injected.fired),
+  }
 }
 
 /** Moves the clocks of all brokers ahead, until the result is called. */

@@ -46,11 +46,13 @@ export class BatteryCluster {
     this.#active.add(injector)
     await waits.event<void>((done) => world.later(0, () => done(injector.inject(fault))))
     acted(JSON.stringify(fault.target))
+    const fired = (): number => injector.fired[0]?.count ?? 0
     return {
+      hasFired: () => fired() > 0,
       heal: async () => {
         await this.#heal(injector)
         await waits.until(() => this.#isRunning, HEALTHY_MS)
-        return injector.fired[0]?.count ?? 0
+        return fired()
       },
     }
   }

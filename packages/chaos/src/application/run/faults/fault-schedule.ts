@@ -33,6 +33,8 @@ export interface Tally {
 
 /** A fault of the cluster that has begun. */
 export interface InjectedFault {
+  /** Whether it has acted yet. A fault that acts as it begins needs none. */
+  hasFired?(): boolean
   /** Resolves to how often it has acted. */
   heal(): Promise<number>
 }
@@ -259,9 +261,9 @@ export class FaultSchedule {
     const { context, policy, applications } = this.#runner
     const { world } = context
     const { when, forMs = Number.POSITIVE_INFINITY } = fault
-    const attempt = async (): Promise<boolean> => {
+    const attempt = async (renewUntilMs = 0): Promise<boolean> => {
       const { fired } = tally
-      const atMs = await this.#injectAndHeal(fault, tally, broker)
+      const atMs = await this.#injectAndHeal(fault, tally, renewUntilMs, broker)
       const why = whyMissed(applications.sender, fault, atMs, world.nowMs)
       if (why === undefined) this.#effective.add(tally)
       if (why === undefined || this.#effective.has(tally)) delete tally.ineffective
@@ -279,12 +281,10 @@ export class FaultSchedule {
       when.atMs + forMs <= this.#plan.troubleMs
     if (!isRepeatable) return void (await attempt())
     const repeated = async (): Promise<void> => {
-      // A short refusal may fall between two requests of a slow application again and again.
+      if (await attempt()) return
       const endMs = world.nowMs + OVERDUE_MS.each
-      const isUnseen = (): boolean => tally.fired === 0 && world.nowMs < endMs
-      for (let tries = 1; !(await attempt()) && (tries < TRIES || isUnseen()); tries++) {
-        if (!(await this.#nextTraffic())) return
-      }
+      for (let tries = 1; tries < TRIES && (await this.#nextTraffic()); tries++)
+        if (await attempt(tally.fired === 0 ? endMs : 0)) return
     }
     await this.#whileOverdue(repeated())
   }
@@ -327,33 +327,51 @@ export class FaultSchedule {
     return aim !== undefined
   }
 
-  /** Resolves to when it began. */
-  async #injectAndHeal(fault: PlannedFault, tally: Tally, broker?: number): Promise<number> {
+  /**
+   * Resolves to when the fault began, or was last renewed. A fault that has not fired is renewed without a gap until
+   * `renewUntilMs`. Injecting it anew would not do: the burst of input that comes with it keeps a slow application from
+   * fetching, so a short refusal would fall between two fetches every time.
+   */
+  async #injectAndHeal(
+    fault: PlannedFault,
+    tally: Tally,
+    renewUntilMs: number,
+    broker?: number,
+  ): Promise<number> {
     const { context, applications, policy, windows } = this.#runner
     const { world, waits } = context
     const { when, forMs } = fault
     const kind = nameOf(fault)
     const lasting = forMs === undefined ? '' : `, for ${seconds(forMs)}`
-    const acted = (text: string): void =>
+    let target = ''
+    const acted = (text: string): void => {
+      target = text
       applications.note({
         type: 'fault',
         kind,
         text: `${kind}: ${text}${lasting}`,
         ...(forMs !== undefined && { forMs }),
       })
+    }
     const { sender } = applications
     const inject = (): Promise<InjectedFault> => this.#world.inject(fault, acted, broker)
     const needsSends = policy.searches && 'atMs' in when && strandsSends(sender, fault)
     const injected = await this.#whileOverdue(
       needsSends ? windows.beforeSends(sender.tap.sends, inject) : inject(),
     )
-    const atMs = world.nowMs
+    let atMs = world.nowMs
     const plannedMs = 'atMs' in when ? this.#plan.troubleMs - when.atMs : 0
     const endMs = world.nowMs + Math.min(forMs ?? plannedMs, plannedMs)
     this.#lastEndMs = Math.max(this.#lastEndMs, endMs)
     windows.widen()
+    const isRenewed = (): boolean =>
+      injected.hasFired?.() === false && world.nowMs < renewUntilMs && !this.#closed.signal.aborted
     if (forMs === undefined) await waits.sleep(Number.POSITIVE_INFINITY, this.#closed.signal)
-    else await waits.sleep(forMs, this.#healed.signal)
+    else
+      while ((await waits.sleep(forMs, this.#healed.signal)) && isRenewed()) {
+        atMs = world.nowMs
+        acted(target)
+      }
     if (waits.isOver) return atMs
     const fired = await injected.heal()
     tally.fired += fired

@@ -293,15 +293,30 @@ t.test('a fault of the cluster that met no traffic is repeated', async (t) => {
   t.same([await fired(500), await fired(2_000), await fired(4_200)], [1, 1, 2])
 })
 
-t.test('a short fault that has met no request is repeated until it has', async (t) => {
-  const { runner, pass, send } = await started()
-  const plan = compileScenario({ time: '9s', faults: [{ at: 0, for: '1s', kind: 'kill' }] })
-  let tries = 0
-  const inject = async () => ({ heal: async () => Number(++tries === 5) })
-  const schedule = new FaultSchedule(runner, plan, { ...noCluster, inject })
-  schedule.begin()
-  for (let step = 0; step < 24; step++) await pass(500).then(() => send())
-  t.same([tries, schedule.tallyOf(0)], [5, { fired: 1 }])
+t.test('a short fault that has met no request is renewed until it has', async (t) => {
+  // The burst of each injection keeps the application from fetching for `busyMs`.
+  const outcome = async (busyMs: number) => {
+    const { runner, pass, send } = await started()
+    const { world } = runner.context
+    const plan = compileScenario({ time: '9s', faults: [{ at: 0, for: '1s', kind: 'kill' }] })
+    const lasted: number[] = []
+    const inject = async () => {
+      const atMs = world.nowMs
+      const hasFired = () => world.nowMs >= atMs + busyMs
+      const heal = async () => {
+        lasted.push(world.nowMs - atMs)
+        return Number(hasFired())
+      }
+      return { hasFired, heal }
+    }
+    const schedule = new FaultSchedule(runner, plan, { ...noCluster, inject })
+    schedule.begin()
+    for (let step = 0; step < 60; step++) await pass(500).then(() => send())
+    return { lasted, fired: schedule.tallyOf(0).fired }
+  }
+  t.same(await outcome(500), { lasted: [1_000], fired: 1 })
+  t.same(await outcome(3_500), { lasted: [1_000, 4_000], fired: 1 })
+  t.same(await outcome(60_000), { lasted: [1_000, 20_000, 1_000], fired: 0 })
 })
 
 t.test('time passes after a crashed process has ended, and before the next starts', async (t) => {
