@@ -1123,6 +1123,11 @@ t.test('an error explains a jump until the consumer has gone on', async (t) => {
     foundAfter((it) => [it.handle(30, 31), it.fetch(31)]),
     [],
   )
+  t.same(
+    foundAfter((it) => it.handle(30, 31)),
+    [],
+    'a client that fetches only when it is asked shows that by its commit',
+  )
 })
 
 t.test('a start at the end is explained by what OffsetFetch returned', async (t) => {

@@ -195,6 +195,9 @@ export class PartitionReads implements TopicPartition {
     const commit = { ...fields, fetchedEnd: this.fetchedEnd, isRefused: false, isAhead: false }
     append(this.commits, commit)
     this.#groups.add(fields.group)
+    // The application has handled the records of the repeated fetch, so it is past the error.
+    if (fields.offset > this.position && fields.offset <= this.fetchedEnd)
+      this.#fetchError = undefined
     return commit
   }
 }
