@@ -13,13 +13,16 @@ const INTERNAL_TABLES: readonly (readonly [module: RegExp, suffixes: readonly st
 ]
 /** A full-text index has its documents in a table of its own, unless `content=` says where they are. */
 const OWN_DOCUMENTS = /\busing\s+\W?fts\d(?!.*\bcontent\s*=)/is
-/** Each row: the schema, the table, the column, its type, 1 if the database fills it, 1 for a key, and its default. */
+/**
+ * Each row: the schema, the table, the column, its type, 1 if the database fills it, 1 for part of a unique key, 1 for
+ * part of a foreign key, and its default.
+ */
 const QUERIES: Readonly<Record<Dialect, string>> = {
   // A partition is read through its parent.
   postgres: `select n.nspname, c.relname, a.attname, format_type(coalesce(nullif(t.typbasetype, 0), t.oid), null),
       (a.attidentity <> '' or coalesce(pg_get_expr(d.adbin, d.adrelid), '') ~* 'nextval|now\\(|_timestamp')::int,
-      (exists (select from pg_index where indrelid = c.oid and indisunique and a.attnum = any (indkey[0:indnkeyatts - 1]))
-        or exists (select from pg_constraint where conrelid = c.oid and contype = 'f' and a.attnum = any (conkey)))::int,
+      (exists (select from pg_index where indrelid = c.oid and indisunique and a.attnum = any (indkey[0:indnkeyatts - 1])))::int,
+      (exists (select from pg_constraint where conrelid = c.oid and contype = 'f' and a.attnum = any (conkey)))::int,
       pg_get_expr(d.adbin, d.adrelid)
     from pg_class c join pg_namespace n on n.oid = c.relnamespace
       join pg_attribute a on a.attrelid = c.oid and a.attnum > 0 and not a.attisdropped
@@ -30,7 +33,9 @@ const QUERIES: Readonly<Record<Dialect, string>> = {
   mysql: `select null, c.table_name, c.column_name, c.data_type,
       c.extra like '%auto_increment%' or coalesce(c.column_default, '') like '%current_timestamp%',
       (binary c.table_name, c.column_name) in (select binary table_name, column_name
-        from information_schema.key_column_usage where table_schema = database()),
+        from information_schema.key_column_usage where table_schema = database() and referenced_table_name is null),
+      (binary c.table_name, c.column_name) in (select binary table_name, column_name
+        from information_schema.key_column_usage where table_schema = database() and referenced_table_name is not null),
       c.column_default
     from information_schema.columns c join information_schema.tables t
       on binary t.table_name = binary c.table_name and t.table_schema = database()
@@ -39,8 +44,9 @@ const QUERIES: Readonly<Record<Dialect, string>> = {
   sqlite: `select null, t.name, c.name, c.type,
       (lower(c.type) = 'integer' and (select group_concat(name) from pragma_table_info(t.name) where pk) = c.name)
         or coalesce(c.dflt_value, '') like '%current_timestamp%',
-      c.pk > 0 or c.name in (select "from" from pragma_foreign_key_list(t.name)) or c.name in
+      c.pk > 0 or c.name in
         (select k.name from pragma_index_list(t.name) i join pragma_index_info(i.name) k where i."unique"),
+      c.name in (select "from" from pragma_foreign_key_list(t.name)),
       c.dflt_value
     from (select name from sqlite_master where rootpage > 0 and type = 'table' and substr(name, 1, 7) <> 'sqlite_') t
       join pragma_table_info(t.name) c
@@ -61,7 +67,9 @@ const TYPES: readonly (readonly [RegExp, Column['type']])[] = [
 export async function tablesOf(dialect: Dialect, query: Query): Promise<Table[]> {
   const tables = new Map<string, Table & { readonly columns: Column[] }>()
   for (const row of await query(`${QUERIES[dialect]} limit ${COLUMNS_READ_MAX}`)) {
-    const [schema, table, name, typeName, isGenerated, isKey] = row.map((cell) => cell ?? '')
+    const [schema, table, name, typeName, isGenerated, isUnique, isForeign] = row.map(
+      (cell) => cell ?? '',
+    )
     const key = JSON.stringify([schema, table])
     const own = tables.get(key) ?? {
       dialect,
@@ -72,10 +80,11 @@ export async function tablesOf(dialect: Dialect, query: Query): Promise<Table[]>
     tables.set(key, own)
     const type = typeOf(dialect, typeName?.toLowerCase() ?? '')
     const padded = dialect === 'postgres' && typeName === 'character' && { isPadded: true }
-    const initial = defaultOf(row[6] ?? 'NULL')
+    const initial = defaultOf(row[7] ?? 'NULL')
     own.columns.push({
       ...{ name: name ?? '', type, isGenerated: isGenerated === '1', ...padded },
-      ...(isKey === '1' && { isKey: true }),
+      ...(isUnique === '1' && { isKey: true }),
+      ...(isForeign === '1' && { isKey: true, isForeignKey: true }),
       ...(initial !== undefined && { initial }),
     })
   }

@@ -5,6 +5,7 @@ import { firstOf } from '../facts/story.ts'
 import { jsonOf } from '../tap/record-fields.ts'
 import type { EndValues, FirstRows } from './end-values.ts'
 import { asRecord, placeText } from './id-places.ts'
+import { CELL_LENGTH_MAX } from './queries.ts'
 import { type TableSurvey, tableName } from './survey.ts'
 
 /** `ends` has the rules of the table, and `now` is its latest survey. */
@@ -24,13 +25,20 @@ export function jsonGaps(
   ])
   const rows = [...survey.changedRows, ...now.changedRows]
   return table.columns.flatMap(({ name }, at) => {
+    const output = `some fields of ${tableName(table)}.${name}`
+    if (rows.some((cells) => isCutJson(cells[at] ?? ''))) {
+      const length = CELL_LENGTH_MAX.toLocaleString('en-US')
+      return { output, reason: `only the first ${length} characters of its JSON are read` }
+    }
     const fields = new Set(rows.flatMap((cells) => uncovered(name, cells[at] ?? null, covered)))
     if (fields.size === 0) return []
-    return {
-      output: `some fields of ${tableName(table)}.${name}`,
-      reason: `its JSON has too many or irregular keys (${firstOf([...fields])})`,
-    }
+    return { output, reason: `its JSON has too many or irregular keys (${firstOf([...fields])})` }
   })
+}
+
+function isCutJson(text: string): boolean {
+  if (text.length < CELL_LENGTH_MAX || !/^\s*[[{]/.test(text)) return false
+  return jsonOf(asRecord(text), 'value') === undefined
 }
 
 function uncovered(column: string, text: string | null, covered: ReadonlySet<string>): string[] {

@@ -16,6 +16,7 @@ export interface Column {
   readonly initial?: string
   /** It is part of the primary key, of a unique index, or of a foreign key. */
   readonly isKey?: boolean
+  readonly isForeignKey?: boolean
 }
 
 /** A table, as the catalogue describes it. */

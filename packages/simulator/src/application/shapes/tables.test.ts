@@ -314,11 +314,12 @@ t.test('a new row of sums may have a new name, but no balance that stays held', 
 })
 
 t.test(
-  'a date tells two rows apart, and a unique key or the time of writing does not',
+  'a date or a foreign key tells two rows apart, and a unique key or the time of writing does not',
   async (t) => {
     const columns = {
       cuids: ['text unique', "'ckx' || new.rowid", "'cky' || new.rowid"],
       instalments: ['date', "'2030-01-01'", "'2030-02-01'"],
+      seats: ['text references places', "'a' || new.rowid", "'b' || new.rowid"],
       stamped: ['timestamp', "'2030-01-01 00:00:00'", "'2030-01-01 00:00:01'"],
       uuids: [
         'text unique',
@@ -689,6 +690,17 @@ t.test('a pass names the JSON that has fields without a rule', async (t) => {
   t.match(text, /\(wide.k63, wide.k64\)/)
   const ignore = ['notes.wide.k63', 'notes.wide.k64', 'notes.rare']
   t.match(await run('tables=plain', { schema, ignore }), { verdict: 'passed', unfollowed: [] })
+})
+
+t.test('a pass names the JSON that is too long to be read whole', async (t) => {
+  const doc = "json_object('text', hex(zeroblob(8000)), 'state', 'DONE')"
+  const schema = [
+    'create table notes (order_id text, doc text)',
+    afterInsert('payments', `insert into notes values (new.order_id, ${doc})`),
+  ]
+  const { text } = await run('tables=plain', { schema })
+  t.match(text, /^PASSED .*; not checked: some fields of notes.doc$/m)
+  t.match(text, /only the first 16,000 characters of its JSON are read/)
 })
 
 t.test('a query that fails costs only its table', async (t) => {
