@@ -51,7 +51,7 @@ export function withClusterFlags(to: Command, { port, registryPort }: FlagDefaul
     .option('--properties <file>', "take broker settings from Apache Kafka's server.properties")
     .option(
       '--topic <name:partitions:replicas>',
-      'create a topic at startup (repeatable)',
+      'create a topic at startup (repeatable); default: num.partitions, and default.replication.factor up to the number of brokers',
       repeated,
       [],
     )

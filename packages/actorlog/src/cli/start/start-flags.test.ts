@@ -93,3 +93,14 @@ t.test("Kafka's folder without Kafka's settings: nothing is deleted for its age"
     'quota.window.num has no effect here: a client may exceed its quota for one window\n',
   )
 })
+
+t.test("--topic takes the counts that it leaves out from the brokers' settings", async (t) => {
+  const counts = async (set: string[], brokers = '3') => {
+    const flags = { memory: true, brokers, set, topic: ['a', 'b:2', 'c:2:1'] }
+    return (await startOptions(io, flags)).topics.map((it) => `${it.partitions}:${it.replicas}`)
+  }
+  const settings = ['num.partitions=10', 'default.replication.factor=2']
+  t.same(await counts([]), ['1:3', '2:3', '2:1'])
+  t.same(await counts(settings), ['10:2', '2:2', '2:1'])
+  t.same(await counts(settings, '1'), ['10:1', '2:1', '2:1'])
+})

@@ -113,7 +113,7 @@ export async function startOptions(
     properties,
     ...(flags['racks'] === undefined ? {} : { racks: racksFor(String(flags['racks'])) }),
     warnings: settings.warnings,
-    topics: topicWords.map((word) => topicFor(word, count)),
+    topics: topicWords.map((word) => topicFor(word, count, properties)),
     ...(found === 0 ? {} : { askedTopics: askedTopics(topicWords, config, settings) }),
     ...schemaRegistryPorts(flags),
     ...(consolePort === undefined ? {} : { consolePort }),
@@ -320,8 +320,12 @@ function fsyncFor(typed: string): StartOptions['fsync'] {
   throw usageError(`--fsync must be os, group or always, not '${typed}'`)
 }
 
-/** Parses `name:partitions:replicas`; the last two may be omitted. */
-function topicFor(word: string, brokers: number): StartTopic {
+/** Parses `name:partitions:replicas`; the brokers' settings give a count that is left out. */
+function topicFor(
+  word: string,
+  brokers: number,
+  properties: Readonly<Record<string, string>>,
+): StartTopic {
   const match = /^([A-Za-z0-9._-]{1,249})(?::(\d+))?(?::(\d+))?$/.exec(word)
   if (match === null) {
     const fault =
@@ -329,14 +333,12 @@ function topicFor(word: string, brokers: number): StartTopic {
       "expected name:partitions:replicas, with a name of letters, digits, '.', '-' and '_'"
     throw usageError(`invalid topic '${word}': ${fault}`)
   }
-  const partitions = wholeNumber(match[2] ?? '1', '--topic partitions', { min: 1, max: 10_000 })
-  const replicas = wholeNumber(match[3] ?? String(Math.min(3, brokers)), '--topic replicas', {
-    min: 1,
-    max: brokers,
-  })
+  const partitions = wholeNumber(match[2], '--topic partitions', { min: 1, max: 10_000 })
+  const replicas = wholeNumber(match[3], '--topic replicas', { min: 1, max: brokers })
   return {
     name: match[1] as string,
-    partitions: partitions as number,
-    replicas: replicas as number,
+    partitions: partitions ?? Number(properties['num.partitions'] ?? 1),
+    // The settings of a larger cluster must not keep a single broker from starting.
+    replicas: replicas ?? Math.min(Number(properties['default.replication.factor'] ?? 3), brokers),
   }
 }
