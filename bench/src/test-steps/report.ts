@@ -37,7 +37,7 @@ export function reportOf(results: readonly SideResult[], steps: readonly string[
 
 /** The steps in the form of other benchmarks' results. */
 export interface Summary {
-  /** The seconds of each step on each side, where the range is over the clients, and each side's sum. */
+  /** The seconds of each step on each side, where the range is over the clients, and each side's sums. */
   readonly readings: Readonly<Record<string, Reading>>
   /** What has failed or not ended. Such a step of a client is in no side's readings. */
   readonly untimed: readonly string[]
@@ -47,14 +47,18 @@ export function summaryOf(results: readonly SideResult[], steps: readonly string
   const readings: Record<string, Reading> = {}
   const untimed: string[] = []
   for (const [at, { side, cells }] of results.entries()) {
-    let sum = 0
+    let [sum, sumWithoutKills] = [0, 0]
     for (const step of steps) {
       const rows = rowsOf(results, [step]).filter(isTimed)
       const seconds = rows.map(({ outcomes }) => secondsOf(outcomes[at]))
       if (seconds.length > 0) readings[`${step} ${side}`] = summarize('s', seconds)
-      for (const each of seconds) sum += each
+      const total = seconds.reduce((all, each) => all + each, 0)
+      sum += total
+      // That step waits for a session timeout, and would hide all the other steps.
+      if (step !== 'after-kill') sumWithoutKills += total
     }
     readings[`sum ${side}`] = summarize('s', [sum])
+    readings[`sum without kills ${side}`] = summarize('s', [sumWithoutKills])
     for (const { step, client, outcome } of cells)
       if (outcome.kind !== 'timed')
         untimed.push(`${step} with ${client} on ${side} (${outcome.kind})`)

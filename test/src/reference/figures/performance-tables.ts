@@ -24,6 +24,11 @@ const STEPS: Labels = {
   delete: 'Delete a topic',
 }
 
+const STEP_SUMS: Labels = {
+  sum: 'All steps of all clients',
+  'sum without kills': 'The same without killed consumers',
+}
+
 const START: Labels = {
   import: "`import 'actorlog'`",
   importKafkajs: "`import 'kafkajs'`, for comparison",
@@ -81,10 +86,10 @@ function rowsOf(labels: Labels, cellsOf: (name: string) => readonly string[]): s
 function testSteps(run: StoredRun): string {
   const sides = ['fast', 'apache-kafka']
   const rows = rowsOf(STEPS, (step) => sides.map((side) => run.range(`${step} ${side}`)))
-  const sum = ['All steps of all clients', ...sides.map((side) => run.figure(`sum ${side}`))]
+  const sums = rowsOf(STEP_SUMS, (sum) => sides.map((side) => run.figure(`${sum} ${side}`)))
   const { untimed = [] } = run.result
   const note = untimed.length === 0 ? '' : `\n\nLeft out on both sides: ${untimed.join('; ')}.`
-  return table(['Step', 'actorlog', 'Apache Kafka'], [...rows, sum]) + note
+  return table(['Step', 'actorlog', 'Apache Kafka'], [...rows, ...sums]) + note
 }
 
 function start(run: StoredRun): string {

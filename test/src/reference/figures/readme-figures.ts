@@ -37,9 +37,14 @@ function clusterRows(): string[][] {
     ['Start of three brokers; idle memory', `${start.figure('disk')}; ${start.figure('idle')}`, ''],
     ['Gap in writes when a broker is killed', StoredRun.read('failover').figure('brokerGap'), ''],
     [
-      "Six clients' test steps, kills included, with `--timing fast`",
-      steps.figure('sum fast'),
-      `Apache Kafka: ${steps.figure('sum apache-kafka')}`,
+      "Six clients' test steps, with `--timing fast`",
+      steps.figure('sum without kills fast'),
+      `Apache Kafka: ${steps.figure('sum without kills apache-kafka')}`,
+    ],
+    [
+      'Replacing a killed consumer, with `--timing fast`',
+      steps.range('after-kill fast'),
+      `Apache Kafka: ${steps.range('after-kill apache-kafka')}`,
     ],
     loadRow('Raw produce of 100 bytes, three replicas, page cache', 'connectionsBig'),
     loadRow('Raw consume', 'consume'),
