@@ -15,6 +15,10 @@ function workersMax(): number {
   return constantOf('runtime/src/threads/topology.ts', 'THREADS_MAX', { SOURCES_MAX }) - 1
 }
 
+const SURVEYOR = 'packages/chaos/src/stores/surveyor.ts'
+const FINDINGS = 'packages/chaos/src/application/database/findings.ts'
+const SESSION = 'packages/live-chaos/src/chaos-run/database/session.ts'
+
 export function limitSections(): Section[] {
   return [
     {
@@ -853,6 +857,54 @@ export function limitSections(): Section[] {
           'Unread events of an HTTP client',
           size('packages/actorlog/src/server/control/json-lines.ts', 'unreadBytesMax'),
           'The connection is closed',
+        ],
+      ],
+    },
+    {
+      title: 'The search of a database',
+      introduction:
+        'These limits hold for [`chaos run --database`](chaos-run.md#the-cost-of-a-search).',
+      rows: [
+        [
+          'Rows of a table',
+          count(SURVEYOR, 'LIMITS.rows'),
+          'Only new rows are read. An auto-increment column or a time of creation must tell which rows are new, or the table needs an excuse. An update of an old row is not seen',
+        ],
+        [
+          'Characters of all tables',
+          count(SURVEYOR, 'LIMITS.characters'),
+          'Further large tables are treated in the same way',
+        ],
+        [
+          'Rows that are added up',
+          count(SURVEYOR, 'LIMITS.summedRows'),
+          'The table is not searched for totals',
+        ],
+        [
+          'Tables',
+          `${count(SURVEYOR, 'LIMITS.tables')}, or as many as take ${time(SURVEYOR, 'LIMITS.ms')}`,
+          'The other tables need an excuse',
+        ],
+        [
+          'Checks',
+          `${count(FINDINGS, 'STORES_MAX')} tables and ${count(FINDINGS, 'TOTALS_MAX')} sums`,
+          'The other tables need an excuse',
+        ],
+        ['Columns of a table', count(SURVEYOR, 'LIMITS.columns'), 'The other columns are skipped'],
+        [
+          'Characters of one value',
+          count('packages/chaos/src/application/database/queries.ts', 'CELL_LENGTH_MAX'),
+          'An id further on is not found, and JSON is not checked by field',
+        ],
+        [
+          'One query',
+          `${time(SESSION, 'STATEMENT_MS')}; for SQLite ${time(SESSION, 'RESPONSE_MS')}`,
+          'The table needs an excuse',
+        ],
+        [
+          'A file of SQLite',
+          size('packages/live-chaos/src/chaos-run/database/sqlite-image.ts', 'BYTES_MAX'),
+          'The run ends with an error. Use `--stored` with the program `sqlite3`',
         ],
       ],
     },
