@@ -308,7 +308,12 @@ t.test('under a debugger, only the time in which a thread runs counts as stuck',
 
 t.test(
   "a thread's wait for a CPU is read",
-  { skip: !existsSync('/proc/self/schedstat') && 'the system has no /proc/self/schedstat' },
+  // Wine shows the /proc of its host.
+  {
+    skip:
+      (process.platform !== 'linux' || !existsSync('/proc/self/schedstat')) &&
+      'the system has no /proc/self/schedstat',
+  },
   (t) => {
     t.equal(ownTaskId(), process.pid)
     t.ok(Number(cpuWaitOf(process.pid)) >= 0)

@@ -13,10 +13,14 @@ export const WITH_SIGNALS: { readonly skip: string | false } = {
   skip: process.platform === 'win32' && 'Windows has no signals',
 }
 
+/** A start or a stop prints these lines only if it takes 5 s, which depends on the machine. */
+const PROGRESS = /^ {2}(starting|stopping): .*\n/gm
+
 /** The result of a finished command. */
 export interface Finished {
   readonly code: number | null
   readonly stdout: string
+  /** Without the lines of progress of a start or a stop. */
   readonly stderr: string
 }
 
@@ -65,7 +69,7 @@ export class CommandHome {
     })
     child.stdin?.end()
     const finished = new Promise<Finished>((resolve) => {
-      child.on('close', (code) => resolve({ code, stdout, stderr }))
+      child.on('close', (code) => resolve({ code, stdout, stderr: stderr.replace(PROGRESS, '') }))
     })
     const shows = (text: string, times = 1): Promise<void> =>
       new Promise((resolve, reject) => {
