@@ -4,7 +4,7 @@ import { kinds } from '@actorlog/actors'
 import { LONG } from '@actorlog/assert/long-tests'
 import { PLAN_VERSION, type Plan, type WorkloadPlan } from '@actorlog/chaos/plan'
 import type { MetadataImage } from '@actorlog/metadata'
-import { LogRegion } from '@actorlog/storage'
+import { Log, LogRegion } from '@actorlog/storage'
 import t from 'tap'
 import {
   type FetcherView,
@@ -23,21 +23,13 @@ type Create = (
   thread: never,
 ) => {
   inspect(depth?: 'whole'): object
-  receive(message: Received, context: Answering): unknown
-}
-interface Received {
-  readonly type: string
-  readonly replyTo?: unknown
-}
-interface Answering {
-  reply(to: unknown, answer: object): void
 }
 
 /** The false state reported by actors of one kind. */
 interface Lie {
   readonly kind: string
   readonly told: (view: never) => object
-  /** They report closed logs that are still open. */
+  /** Their logs count as closed without any sync. */
   readonly isHasty?: boolean
   /** A region changes once it is held beyond its response. */
   readonly changesRegions?: boolean
@@ -187,14 +179,15 @@ async function whileLying({ kind, told, isHasty, changesRegions }: Lie, plan: Pl
   liar.create = (props, thread) => {
     const actor = create(props, thread)
     const inspect = actor.inspect.bind(actor)
-    const receive = actor.receive.bind(actor)
     return Object.assign(actor, {
       inspect: (depth?: 'whole') => told(inspect(depth) as never),
-      receive: (message: Received, context: Answering) =>
-        isHasty && message.type === 'close'
-          ? context.reply(message.replyTo, { endOffset: 0, highWatermark: 0 })
-          : receive(message, context),
     })
+  }
+  const { beginClose } = Log.prototype
+  if (isHasty) {
+    Log.prototype.beginClose = function () {
+      return Object.assign(beginClose.call(this), { next: () => undefined })
+    }
   }
   const { retain } = LogRegion.prototype
   if (changesRegions) {
@@ -206,6 +199,7 @@ async function whileLying({ kind, told, isHasty, changesRegions }: Lie, plan: Pl
     return await simulate(plan)
   } finally {
     liar.create = create
+    Log.prototype.beginClose = beginClose
     LogRegion.prototype.retain = retain
   }
 }
