@@ -167,6 +167,14 @@ export class ApplicationHistory {
     if (begun?.type === 'fault') this.events[at] = { ...begun, forMs, text }
   }
 
+  /** The last fault that was noted with this text stays in effect for `ms` more. */
+  faultRenewed(text: string, ms: number): void {
+    const at = this.events.findLastIndex((it) => it.type === 'fault' && it.text === text)
+    const begun = this.events[at]
+    if (begun?.type === 'fault')
+      this.events[at] = { ...begun, forMs: this.#now() + ms - begun.atMs }
+  }
+
   /** Records a line of an instance's stdout or stderr. */
   printed(instance: number, line: string): void {
     this.lines.add({ atMs: this.#now(), instance, text: line })

@@ -282,9 +282,10 @@ export class FaultSchedule {
     if (!isRepeatable) return void (await attempt())
     const repeated = async (): Promise<void> => {
       if (await attempt()) return
-      const endMs = world.nowMs + OVERDUE_MS.each
-      for (let tries = 1; tries < TRIES && (await this.#nextTraffic()); tries++)
-        if (await attempt(tally.fired === 0 ? endMs : 0)) return
+      for (let tries = 1; tries < TRIES && (await this.#nextTraffic()); tries++) {
+        const isRenewable = tries === 1 && tally.fired === 0
+        if (await attempt(isRenewable ? world.nowMs + OVERDUE_MS.each : 0)) return
+      }
     }
     await this.#whileOverdue(repeated())
   }
@@ -343,15 +344,10 @@ export class FaultSchedule {
     const { when, forMs } = fault
     const kind = nameOf(fault)
     const lasting = forMs === undefined ? '' : `, for ${seconds(forMs)}`
-    let target = ''
+    let noted = ''
     const acted = (text: string): void => {
-      target = text
-      applications.note({
-        type: 'fault',
-        kind,
-        text: `${kind}: ${text}${lasting}`,
-        ...(forMs !== undefined && { forMs }),
-      })
+      noted = `${kind}: ${text}${lasting}`
+      applications.note({ type: 'fault', kind, text: noted, ...(forMs !== undefined && { forMs }) })
     }
     const { sender } = applications
     const inject = (): Promise<InjectedFault> => this.#world.inject(fault, acted, broker)
@@ -370,7 +366,7 @@ export class FaultSchedule {
     else
       while ((await waits.sleep(forMs, this.#healed.signal)) && isRenewed()) {
         atMs = world.nowMs
-        acted(target)
+        applications.faultRenewed(noted, forMs)
       }
     if (waits.isOver) return atMs
     const fired = await injected.heal()

@@ -136,6 +136,10 @@ export class Applications {
     this.#told?.(event)
   }
 
+  faultRenewed(text: string, ms: number): void {
+    for (const history of this.#histories) history.faultRenewed(text, ms)
+  }
+
   /** Rejects if a process cannot be started. */
   async start(): Promise<void> {
     for (const { instances } of this.runners) await instances.start()

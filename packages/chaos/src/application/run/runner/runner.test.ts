@@ -300,7 +300,8 @@ t.test('a short fault that has met no request is renewed until it has', async (t
     const { world } = runner.context
     const plan = compileScenario({ time: '9s', faults: [{ at: 0, for: '1s', kind: 'kill' }] })
     const lasted: number[] = []
-    const inject = async () => {
+    const inject: RunWorld['inject'] = async (_, acted) => {
+      acted('Fetch')
       const atMs = world.nowMs
       const hasFired = () => world.nowMs >= atMs + busyMs
       const heal = async () => {
@@ -312,6 +313,10 @@ t.test('a short fault that has met no request is renewed until it has', async (t
     const schedule = new FaultSchedule(runner, plan, { ...noCluster, inject })
     schedule.begin()
     for (let step = 0; step < 60; step++) await pass(500).then(() => send())
+    const noted = runner.context.history.events.flatMap((it) =>
+      it.type === 'fault' ? it.forMs : [],
+    )
+    t.same(noted, lasted, 'the history has each injection once, with its whole length')
     return { lasted, fired: schedule.tallyOf(0).fired }
   }
   t.same(await outcome(500), { lasted: [1_000], fired: 1 })
