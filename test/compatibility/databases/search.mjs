@@ -84,8 +84,10 @@ for (const { name, url, client, empty, large, slow, bytes, mark, covering } of s
     const { tables } = await new Surveyor(database).survey()
     const keys = tables[0].table.columns.flatMap((it) => (it.isKey ? it.name : []))
     deepStrictEqual(keys, ['id', 'x', 'y', 'parent'])
-    const foreign = tables[0].table.columns.flatMap((it) => (it.isForeignKey ? it.name : []))
-    deepStrictEqual(foreign, ['parent'])
+    const foreign = tables[0].table.columns.flatMap((it) =>
+      it.references ? [it.name, it.references] : [],
+    )
+    deepStrictEqual(foreign, ['parent', 'a'])
   })
   await check(`${name}: of a million rows, only the new ones are read`, async () => {
     await write([...empty, ...large])

@@ -50,6 +50,7 @@ export {
   type Table,
   type TableSurvey,
   tableName,
+  withOldReferences,
 } from './database/survey.ts'
 export { httpWorkloadsOf } from './facts/accepted.ts'
 export { backlogs, fedCount, inputTopics, judgedTopics, outputTopics } from './facts/backlog.ts'

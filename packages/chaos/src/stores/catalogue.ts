@@ -14,15 +14,16 @@ const INTERNAL_TABLES: readonly (readonly [module: RegExp, suffixes: readonly st
 /** A full-text index has its documents in a table of its own, unless `content=` says where they are. */
 const OWN_DOCUMENTS = /\busing\s+\W?fts\d(?!.*\bcontent\s*=)/is
 /**
- * Each row: the schema, the table, the column, its type, 1 if the database fills it, 1 for part of a unique key, 1 for
- * part of a foreign key, and its default.
+ * Each row: the schema, the table, the column, its type, 1 if the database fills it, 1 for a key, the
+ * table that its foreign key refers to, and its default.
  */
 const QUERIES: Readonly<Record<Dialect, string>> = {
   // A partition is read through its parent.
   postgres: `select n.nspname, c.relname, a.attname, format_type(coalesce(nullif(t.typbasetype, 0), t.oid), null),
       (a.attidentity <> '' or coalesce(pg_get_expr(d.adbin, d.adrelid), '') ~* 'nextval|now\\(|_timestamp')::int,
       (exists (select from pg_index where indrelid = c.oid and indisunique and a.attnum = any (indkey[0:indnkeyatts - 1])))::int,
-      (exists (select from pg_constraint where conrelid = c.oid and contype = 'f' and a.attnum = any (conkey)))::int,
+      (select min(p.relname::text) from pg_constraint join pg_class p on p.oid = confrelid
+        where conrelid = c.oid and contype = 'f' and a.attnum = any (conkey)),
       pg_get_expr(d.adbin, d.adrelid)
     from pg_class c join pg_namespace n on n.oid = c.relnamespace
       join pg_attribute a on a.attrelid = c.oid and a.attnum > 0 and not a.attisdropped
@@ -32,13 +33,14 @@ const QUERIES: Readonly<Record<Dialect, string>> = {
     order by n.nspname <> all (current_schemas(false)), 1, 2, a.attnum`,
   mysql: `select null, c.table_name, c.column_name, c.data_type,
       c.extra like '%auto_increment%' or coalesce(c.column_default, '') like '%current_timestamp%',
-      (binary c.table_name, c.column_name) in (select binary table_name, column_name
-        from information_schema.key_column_usage where table_schema = database() and referenced_table_name is null),
-      (binary c.table_name, c.column_name) in (select binary table_name, column_name
-        from information_schema.key_column_usage where table_schema = database() and referenced_table_name is not null),
+      f.child is not null,
+      f.parent,
       c.column_default
     from information_schema.columns c join information_schema.tables t
       on binary t.table_name = binary c.table_name and t.table_schema = database()
+      left join (select binary table_name as child, column_name, min(referenced_table_name) as parent
+        from information_schema.key_column_usage where table_schema = database() group by 1, 2) f
+      on f.child = binary c.table_name and f.column_name = c.column_name
     where c.table_schema = database() and t.table_type in ('BASE TABLE', 'SYSTEM VERSIONED')
     order by binary c.table_name, c.ordinal_position`,
   sqlite: `select null, t.name, c.name, c.type,
@@ -46,7 +48,7 @@ const QUERIES: Readonly<Record<Dialect, string>> = {
         or coalesce(c.dflt_value, '') like '%current_timestamp%',
       c.pk > 0 or c.name in
         (select k.name from pragma_index_list(t.name) i join pragma_index_info(i.name) k where i."unique"),
-      c.name in (select "from" from pragma_foreign_key_list(t.name)),
+      (select min("table") from pragma_foreign_key_list(t.name) where "from" = c.name),
       c.dflt_value
     from (select name from sqlite_master where rootpage > 0 and type = 'table' and substr(name, 1, 7) <> 'sqlite_') t
       join pragma_table_info(t.name) c
@@ -67,7 +69,7 @@ const TYPES: readonly (readonly [RegExp, Column['type']])[] = [
 export async function tablesOf(dialect: Dialect, query: Query): Promise<Table[]> {
   const tables = new Map<string, Table & { readonly columns: Column[] }>()
   for (const row of await query(`${QUERIES[dialect]} limit ${COLUMNS_READ_MAX}`)) {
-    const [schema, table, name, typeName, isGenerated, isUnique, isForeign] = row.map(
+    const [schema, table, name, typeName, isGenerated, isKey, references] = row.map(
       (cell) => cell ?? '',
     )
     const key = JSON.stringify([schema, table])
@@ -83,8 +85,8 @@ export async function tablesOf(dialect: Dialect, query: Query): Promise<Table[]>
     const initial = defaultOf(row[7] ?? 'NULL')
     own.columns.push({
       ...{ name: name ?? '', type, isGenerated: isGenerated === '1', ...padded },
-      ...(isUnique === '1' && { isKey: true }),
-      ...(isForeign === '1' && { isKey: true, isForeignKey: true }),
+      ...(isKey === '1' && { isKey: true }),
+      ...(references && { isKey: true, references }),
       ...(initial !== undefined && { initial }),
     })
   }

@@ -14,6 +14,7 @@ import {
   type Table,
   type TableSurvey,
   tableName,
+  withOldReferences,
   withoutExcused,
 } from '../application/index.ts'
 import { tablesOf } from './catalogue.ts'
@@ -159,7 +160,7 @@ export class Surveyor {
         if (notes.length > 0) skipped.push(`table ${tableName(table)}: ${notes.join('; ')}`)
       }
       const excused = listed.flatMap(({ used }) => used)
-      return { tables, excused, places: [addressText(address)], skipped }
+      return { tables: withOldReferences(tables), excused, places: [addressText(address)], skipped }
     })
   }
 

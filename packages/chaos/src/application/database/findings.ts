@@ -70,7 +70,7 @@ export function findingsIn({ tables }: Pick<Survey, 'tables'>, given: Given): Da
       const doubled = own ? doubledCount(own) : 0
       const reason =
         doubled > 0
-          ? `it has the same row more than once for ${counted(doubled, 'input')} without any fault (apart from unique keys and times), so the application may do its work twice`
+          ? `it has the same row more than once for ${counted(doubled, 'input')} without any fault (apart from keys and times), so the application may do its work twice`
           : 'the number of rows for each input varies, and no field of the inputs tells it'
       return [unchecked(table, reason, ANY_COUNT)]
     }

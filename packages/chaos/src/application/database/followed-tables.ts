@@ -127,11 +127,12 @@ function rowsOf({ traces }: Candidate): (readonly Cells[])[] {
 /** How many inputs have several rows that are all alike, but for a unique key and the times of their writing. */
 export function doubledCount(candidate: Candidate): number {
   const [{ survey }, groups] = [candidate, rowsOf(candidate)]
-  const isOwn = survey.table.columns.map(({ name, isGenerated, isKey, isForeignKey }, at) => {
+  const isOwn = survey.table.columns.map(({ name, isGenerated, isKey }, at) => {
     const valuesIn = (rows: readonly Cells[]): string[] => rows.map((it) => it[at] ?? '')
     if (isGenerated) return true
     if (isClock(survey, name)) return !groups.map(valuesIn).some(areFarApart)
-    if (isForeignKey) return false
+    // A reference to a new row shows nothing: work that is done twice makes that row twice too.
+    if (survey.oldReferences?.includes(name)) return false
     // The application may have generated such a key, in any form, so it does not show that two rows differ.
     return isKey && new Set(valuesIn(survey.rows)).size === survey.rows.length
   })

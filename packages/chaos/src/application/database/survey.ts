@@ -16,7 +16,8 @@ export interface Column {
   readonly initial?: string
   /** It is part of the primary key, of a unique index, or of a foreign key. */
   readonly isKey?: boolean
-  readonly isForeignKey?: boolean
+  /** The name of the table that its foreign key refers to. */
+  readonly references?: string
 }
 
 /** A table, as the catalogue describes it. */
@@ -76,6 +77,8 @@ export interface TableSurvey {
   readonly sums: Sums | undefined
   /** The sums at each start, the earliest first. A table that did not exist then has no rows. */
   readonly startSums: readonly (Sums | undefined)[]
+  /** The foreign keys into tables that have as many rows as before the application started. */
+  readonly oldReferences?: readonly string[]
   /** Why its rows were not searched, as a clause. */
   readonly skipped?: string
 }
@@ -94,6 +97,24 @@ export interface Survey {
 /** The name of a table in reports, with its database and its schema where those are needed. */
 export function tableName({ database, schema, name }: Table): string {
   return [database, schema === 'public' ? undefined : schema, name].filter(Boolean).join('.')
+}
+
+/** The surveys of one database, with their `oldReferences`. */
+export function withOldReferences(all: readonly TableSurvey[]): TableSurvey[] {
+  const hasOnlyOldRows = (name: string): boolean => {
+    // Several schemas may have a table of that name.
+    const named = all.filter(({ table }) => table.name === name)
+    return (
+      named.length > 0 &&
+      named.every(({ sums, startSums }) => sums && sums.rows === startSums[0]?.rows)
+    )
+  }
+  return all.map((survey) => ({
+    ...survey,
+    oldReferences: survey.table.columns.flatMap(({ name, references }) =>
+      references && hasOnlyOldRows(references) ? name : [],
+    ),
+  }))
 }
 
 /** A date, or the seconds or ms since 1970. */

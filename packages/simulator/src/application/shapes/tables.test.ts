@@ -314,12 +314,11 @@ t.test('a new row of sums may have a new name, but no balance that stays held', 
 })
 
 t.test(
-  'a date or a foreign key tells two rows apart, and a unique key or the time of writing does not',
+  'a date tells two rows apart, and a unique key or the time of writing does not',
   async (t) => {
     const columns = {
       cuids: ['text unique', "'ckx' || new.rowid", "'cky' || new.rowid"],
       instalments: ['date', "'2030-01-01'", "'2030-02-01'"],
-      seats: ['text references places', "'a' || new.rowid", "'b' || new.rowid"],
       stamped: ['timestamp', "'2030-01-01 00:00:00'", "'2030-01-01 00:00:01'"],
       uuids: [
         'text unique',
@@ -340,6 +339,30 @@ t.test(
     ])
   },
 )
+
+t.test('a reference tells two rows apart only if it is to an old row', async (t) => {
+  const linking = (table: string, parent: string) => [
+    `create table ${parent} (id integer primary key)`,
+    `create table ${table} (order_id text, other integer references ${parent})`,
+    afterInsert(
+      'payments',
+      `insert into ${table} values (new.order_id, 2 * new.rowid), (new.order_id, 2 * new.rowid - 1)`,
+    ),
+  ]
+  const schema = [
+    ...linking('booked', 'seats'),
+    'insert into seats with recursive n(id) as (select 1 union select id + 1 from n limit 999) select id from n',
+    ...linking('filed', 'docs'),
+    afterInsert('payments', 'insert into docs values (null), (null)'),
+  ]
+  for (const ignore of [[], ['docs']]) {
+    const { ignoreTables } = await run('tables=plain', { schema, ignore })
+    t.same(
+      ignoreTables?.filter((it) => it !== 'docs'),
+      ['filed:count'],
+    )
+  }
+})
 
 t.test('a copy of a field must stay a copy', async (t) => {
   const { violations } = await run('tables=plain', {
