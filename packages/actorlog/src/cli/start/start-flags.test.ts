@@ -103,4 +103,5 @@ t.test("--topic takes the counts that it leaves out from the brokers' settings",
   t.same(await counts([]), ['1:3', '2:3', '2:1'])
   t.same(await counts(settings), ['10:2', '2:2', '2:1'])
   t.same(await counts(settings, '1'), ['10:1', '2:1', '2:1'])
+  await t.rejects(counts(['num.partitions=20000']), /num.partitions, which --topic a uses, must/)
 })

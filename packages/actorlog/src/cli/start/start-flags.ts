@@ -335,10 +335,12 @@ function topicFor(
   }
   const partitions = wholeNumber(match[2], '--topic partitions', { min: 1, max: 10_000 })
   const replicas = wholeNumber(match[3], '--topic replicas', { min: 1, max: brokers })
+  const setting = (key: string, max: number): number | undefined =>
+    wholeNumber(properties[key]?.trim(), `${key}, which --topic ${word} uses,`, { min: 1, max })
   return {
     name: match[1] as string,
-    partitions: partitions ?? Number(properties['num.partitions'] ?? 1),
+    partitions: partitions ?? setting('num.partitions', 10_000) ?? 1,
     // The settings of a larger cluster must not keep a single broker from starting.
-    replicas: replicas ?? Math.min(Number(properties['default.replication.factor'] ?? 3), brokers),
+    replicas: replicas ?? Math.min(setting('default.replication.factor', 32_767) ?? 3, brokers),
   }
 }
