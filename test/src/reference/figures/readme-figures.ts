@@ -37,7 +37,7 @@ function clusterRows(): string[][] {
     ['Start of three brokers; idle memory', `${start.figure('disk')}; ${start.figure('idle')}`, ''],
     ['Gap in writes when a broker is killed', StoredRun.read('failover').figure('brokerGap'), ''],
     [
-      "Six clients' test steps, with `--timing fast`",
+      "Six clients' test steps without kills, with `--timing fast`",
       steps.figure('sum without kills fast'),
       `Apache Kafka: ${steps.figure('sum without kills apache-kafka')}`,
     ],
