@@ -314,7 +314,10 @@ export const SUITES = [
   compatibility('all', 'readme full', 'history python', { isAlone: true, minutesMax: 40 }),
   compatibility('all', 'package-managers'),
   compatibility('all', 'debugger'),
-  compatibility('all', 'timing clients', 'curl go java kcat namespaces openssl python'),
+  // It is thirteen suites, one after another.
+  compatibility('all', 'timing clients', 'curl go java kcat namespaces openssl python', {
+    minutesMax: 60,
+  }),
   compatibility('all', 'live-faults full', 'java python'),
   compatibility('all', 'listeners full', 'go java kcat namespaces openssl'),
 ]
