@@ -90,6 +90,7 @@ export type {
   RunOptions,
 } from './consumer/run-options.ts'
 export { withSharedFetches } from './consumer/shared-fetch.ts'
+export { withTopicId } from './consumer/topic-ids.ts'
 export { Deadline } from './deadline.ts'
 export type { ClientDoors } from './doors.ts'
 export { type CallOptions, type Duration, durationMs } from './duration.ts'

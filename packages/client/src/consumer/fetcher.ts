@@ -472,8 +472,11 @@ export class Fetcher {
   ): Promise<FetchResponse> {
     const { fetch, lane, sharedFetches } = this.#options
     const spaceBytes = Math.min(this.#spaceBytes(id), limitBytes)
-    // Others may be waiting for its room in the window.
-    const maxWaitMs = Number.isFinite(limitBytes) ? 0 : fetch.maxWaitMs
+    // Only a fetch that waits can collect `minBytes`.
+    const probes = fetch.minBytes <= 1 ? own.asked.filter(needsTopicId) : []
+    for (const { flow, topicId } of probes) flow.probedId = topicId
+    // With a limit, others may be waiting for its room in the window.
+    const maxWaitMs = Number.isFinite(limitBytes) || probes.length > 0 ? 0 : fetch.maxWaitMs
     const send = (content: FetchContent, lane: Lane, maxBytes: number): Promise<FetchResponse> => {
       const link = this.#cluster.link(id, lane)
       if (link === undefined) return Promise.reject(refused(errorCodes.LEADER_NOT_AVAILABLE, {}))
@@ -699,6 +702,16 @@ export class Fetcher {
 
 function flowsAskedIn(session: FetchSession): PartitionFlow[] {
   return Array.from(session.positions.values(), ({ flow }) => flow)
+}
+
+/**
+ * Whether the leader is to respond at once, and so show which topic an offset belongs to. If the topic were deleted
+ * while that fetch is held, the offset would skip records of its successor. Asked once, as old versions name no id.
+ */
+function needsTopicId({ flow, offset, topicId }: Asked): boolean {
+  return (
+    flow.topicId === undefined && offset > 0 && topicId !== ZERO_UUID && topicId !== flow.probedId
+  )
 }
 
 /** Whether the topic was deleted and recreated: its leader accepts a different id. The old position is then void. */

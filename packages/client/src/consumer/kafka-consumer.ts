@@ -36,6 +36,7 @@ import { placeOf, type Settings, settingsOf } from './settings.ts'
 import { sharedFetchesOf } from './shared-fetch.ts'
 import { alone, type OffsetsToCommit, type Source } from './source.ts'
 import { Subscription } from './subscription.ts'
+import { topicIdOf } from './topic-ids.ts'
 
 type AnyRecord = ConsumedRecord<unknown, unknown>
 type AnyBatch = ConsumedBatch<unknown, unknown>
@@ -254,7 +255,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
       throw new ActorlogError('INVALID_ARGUMENT', message, { topic, partition: index })
     }
     const place = placeOf(offset)
-    if (typeof place === 'number') flow.begin(place)
+    if (typeof place === 'number') flow.begin(place, -1, topicIdOf(this.#subscription.typed(topic)))
     else flow.restart(place)
     this.#delivery.offer(flow)
     this.#fetcher.planSoon()

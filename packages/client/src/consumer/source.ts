@@ -12,6 +12,7 @@ import type { AnyConsumerOptions } from './consumer.ts'
 import { PartitionFlow } from './partition-flow.ts'
 import type { Settings } from './settings.ts'
 import type { Subscription } from './subscription.ts'
+import { topicIdOf } from './topic-ids.ts'
 
 const findTopicMs = 30_000
 
@@ -74,7 +75,8 @@ export function alone(cluster: Cluster, hooks: SourceHooks): Source {
         if (known !== undefined) return known
         const flow = new PartitionFlow(topic, partition)
         if (!isFirst) flow.restart('earliest')
-        else if (typeof settings.from === 'number') flow.begin(settings.from)
+        else if (typeof settings.from === 'number')
+          flow.begin(settings.from, -1, topicIdOf(subscription.typed(topic)))
         else flow.restart(settings.from)
         return flow
       })

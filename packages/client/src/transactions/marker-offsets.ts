@@ -15,6 +15,7 @@ import type { BrokerLink } from '../wire/broker-link.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { askLeaders, type LeaderAnswer } from '../wire/leader-calls.ts'
 import { latestTimestamp, leaderOffsets } from '../wire/leader-offsets.ts'
+import { refused } from '../wire/refused.ts'
 import type { EndAttempts, TransactionSession } from './session.ts'
 
 const fetchBytes = 1024 * 1024
@@ -23,6 +24,8 @@ const emptyFetchesPerRefresh = 4
 /** The offset of a transaction marker. */
 export interface MarkerOffset extends TopicPartition {
   readonly offset: bigint
+  /** That of the topic before the marker was written, if the client knew it. */
+  readonly topicId: string | undefined
 }
 
 interface Fetched extends TopicPartition {
@@ -46,7 +49,7 @@ export async function writeMarkers(
     // It is reported below, unless the fencing has failed too.
   })
   await initialized
-  const starts = await ends
+  const starts = (await ends).map((end) => ({ ...end, topicId: cluster.view.topic(end.topic)?.id }))
   const { identity } = session
   await session.addPartitions(partitions, deadline)
   const attempts: EndAttempts = { unanswered: 0, hasDoubtfulAnswer: false }
@@ -54,16 +57,17 @@ export async function writeMarkers(
   // In the old protocol, a request that is still on its way would commit the next transaction.
   if (attempts.unanswered > 0 && !session.hasEpochPerTransaction) await session.initialize(deadline)
   return Promise.all(
-    starts.map(async ({ topic, partition, offset: from }) => {
-      const offset = await findMarker(cluster, { topic, partition }, from, identity, deadline)
-      return { topic, partition, offset: BigInt(offset) }
+    starts.map(async ({ topic, partition, topicId, offset: from }) => {
+      const place = { topic, partition, topicId }
+      const offset = await findMarker(cluster, place, from, identity, deadline)
+      return { ...place, offset: BigInt(offset) }
     }),
   )
 }
 
 async function findMarker(
   cluster: Cluster,
-  place: TopicPartition,
+  { topicId, ...place }: Omit<MarkerOffset, 'offset'>,
   from: number,
   { producerId, producerEpoch }: ProducerIdentity,
   deadline: Deadline,
@@ -86,6 +90,10 @@ async function findMarker(
       next = Math.max(next, RecordBatch.nextOffset(bytes, at))
       at += size
     }
+    const idNow = cluster.view.topic(place.topic)?.id ?? topicId
+    // The marker was deleted with its topic.
+    if (topicId !== undefined && idNow !== topicId)
+      throw refused(errorCodes.UNKNOWN_TOPIC_ID, place)
     if (next > before) continue
     if (++emptyFetches % emptyFetchesPerRefresh === 0) cluster.refreshSoon()
     // The coordinator writes markers just after its response, so the first pauses are short.

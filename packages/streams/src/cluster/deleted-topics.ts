@@ -1,5 +1,5 @@
 // Notices that a write waits for a topic that was deleted. A producer that creates no topics would wait until its
-// delivery timeout, and write to a new topic of that name if one came.
+// delivery timeout, and write to a new topic of that name if one came. A read up to an offset would wait likewise.
 import type { Client } from '@actorlog/client'
 import { invalid } from '@actorlog/runtime/actors'
 import { findTopic } from './topics.ts'
@@ -12,12 +12,16 @@ export interface WrittenTopic {
 
 const LOOK_MS = 1000
 
-/** Settles as the write does, or rejects once one of the topics is found to be gone. */
+export function deletedError(topic: string, owner: string): Error {
+  return invalid(`'${topic}' was deleted, or has lost records, while ${owner} ran.`)
+}
+
+/** Settles as the work does, or rejects once one of the topics is found to be gone. */
 export function unlessDeleted<Result>(
   client: Client,
   topics: () => readonly WrittenTopic[],
   owner: string,
-  write: Promise<Result>,
+  work: Promise<Result>,
 ): Promise<Result> {
   return new Promise((resolve, reject) => {
     let isSettled = false
@@ -26,17 +30,17 @@ export function unlessDeleted<Result>(
       cancel()
     }
     const check = async ({ name, id }: WrittenTopic): Promise<void> => {
-      // Other errors say nothing about the topic; the write reports them if they last.
+      // Other errors say nothing about the topic; the work reports them if they last.
       const found = await findTopic(client, name).catch(() => ({ id }))
       if (found !== undefined && found.id === (id ?? found.id)) return
       end()
-      reject(invalid(`'${name}' was deleted, or has lost records, while ${owner} ran.`))
+      reject(deletedError(name, owner))
     }
     const look = async (): Promise<void> => {
       await Promise.all(topics().map(check))
       if (!isSettled) cancel = client.doors.timer(LOOK_MS, () => void look())
     }
     let cancel = client.doors.timer(LOOK_MS, () => void look())
-    void write.then(resolve, reject).then(end)
+    void work.then(resolve, reject).then(end)
   })
 }

@@ -13,6 +13,7 @@ import {
   type TopicPartition,
 } from '@actorlog/client'
 import { codeOf, invalid } from '@actorlog/runtime/actors'
+import { deletedError, unlessDeleted } from './deleted-topics.ts'
 import type { RawRecord } from './plain-bytes.ts'
 import { describeTopic, type TopicIdentity } from './topics.ts'
 import { discard, transactionalProducer } from './transactions.ts'
@@ -20,11 +21,12 @@ import { discard, transactionalProducer } from './transactions.ts'
 const ATTEMPTS_MAX = 3
 /** How long after a recovery the id is still renewed, for the first write. */
 const RENEWAL_MS = 10_000
-/** A take-over that another one, the transaction's timeout or a deposed leader has interrupted. */
+/** A take-over that another one, the transaction's timeout, a deposed leader or a new topic has interrupted. */
 const INTERRUPTED: readonly unknown[] = [
   'PRODUCER_FENCED',
   'INVALID_TXN_STATE',
   'OFFSET_OUT_OF_RANGE',
+  'UNKNOWN_TOPIC_ID',
 ]
 
 /** A partition with all that was committed before the take-over. */
@@ -84,15 +86,23 @@ export async function takeOver<Name extends string>(
       signal.throwIfAborted()
       const partition = async (name: Name): Promise<RecoveredPartition> => {
         const place = partitions[name]
-        const end = markers.find(
+        const marker = markers.find(
           (each) => each.topic === place.topic && each.partition === place.partition,
-        )?.offset
-        if (end === undefined) throw invalid(`${place.topic}-${place.partition} has no marker.`)
+        )
+        if (marker === undefined) throw invalid(`${place.topic}-${place.partition} has no marker.`)
+        const topic = await describeTopic(client, place.topic)
+        const { offset: end, topicId = topic.id } = marker
+        const owner = `the recovery of '${transactionalId}'`
+        // A new topic of that name may never reach the marker's offset.
+        if (topicId !== topic.id) throw deletedError(topic.name, owner)
         return {
-          topic: await describeTopic(client, place.topic),
+          topic,
           partition: place.partition,
           end,
-          read: (from, each, skip) => readUpTo(client, { ...place, from, end, signal, each, skip }),
+          read: (from, each, skip) => {
+            const read = readUpTo(client, { ...place, from, end, signal, each, skip })
+            return unlessDeleted(client, () => [topic], owner, read)
+          },
         }
       }
       return { producer, partition, recovered }

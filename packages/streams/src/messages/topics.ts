@@ -4,7 +4,7 @@ import type { Client } from '@actorlog/client'
 import { checkOwnTopic, ensureOwnTopic } from '../cluster/own-topics.ts'
 import { BATCH_BYTES, SMALL_COMPACTED_SEGMENTS, type TopicNeeds } from '../cluster/topic-needs.ts'
 import { optionsFor, type TopicOptions } from '../cluster/topic-options.ts'
-import { findTopic } from '../cluster/topics.ts'
+import { findTopic, type TopicIdentity } from '../cluster/topics.ts'
 
 /** What a caller knows of a kind. */
 export interface Kind {
@@ -27,6 +27,12 @@ export interface KindNames {
   readonly changelog: string
   readonly replies: string
   readonly deadLetters: string
+}
+
+interface PreparedKind {
+  readonly partitions: number
+  /** The id of the topic of the replies. */
+  readonly repliesId: string
 }
 
 type Role = Exclude<keyof KindNames, 'group'>
@@ -79,20 +85,29 @@ export function partitionOf(id: string, partitions: number): number {
 }
 
 /** Creates the topics that are missing. Resolves with the number of partitions that the ids are spread over. */
-export function prepareKind(client: Client, kind: Kind): Promise<number> {
+export async function prepareKind(client: Client, kind: Kind): Promise<number> {
+  return (await prepareForCalls(client, kind)).partitions
+}
+
+/** Like `prepareKind`, for a process that reads the replies. */
+export function prepareForCalls(client: Client, kind: Kind): Promise<PreparedKind> {
   return prepare(client, kind, ensureOwnTopic)
 }
 
 /** Like `prepareKind`, for a process that runs the kind: it checks the topics' settings too. */
-export function checkKind(client: Client, kind: Kind): Promise<number> {
-  return prepare(client, kind, checkOwnTopic)
+export async function checkKind(client: Client, kind: Kind): Promise<number> {
+  return (await prepare(client, kind, checkOwnTopic)).partitions
 }
 
-async function prepare(client: Client, kind: Kind, ensure: typeof ensureOwnTopic): Promise<number> {
+async function prepare(
+  client: Client,
+  kind: Kind,
+  ensure: typeof ensureOwnTopic,
+): Promise<PreparedKind> {
   const names = namesOf(kind.name)
-  const prepared = async (role: Role, partitions: number): Promise<number> => {
+  const prepared = (role: Role, partitions: number): Promise<TopicIdentity> => {
     const own = { name: names[role], partitions, needs: NEEDS[role] }
-    return (await ensure(client, { ...own, ...optionsFor(kind.topics, role) })).partitions
+    return ensure(client, { ...own, ...optionsFor(kind.topics, role) })
   }
   // A topic that was deleted comes back with the partitions of the others, whatever the definition says by now.
   const found = await Promise.all(
@@ -101,12 +116,15 @@ async function prepare(client: Client, kind: Kind, ensure: typeof ensureOwnTopic
   const counts = found.flatMap((topic) => topic?.partitions ?? [])
   const used = counts.length === 0 ? kind.partitions : Math.min(...counts)
   // First and alone: of two processes that name different numbers, one decides.
-  const partitions = Math.min(await prepared('changelog', used), ...counts)
+  const partitions = Math.min((await prepared('changelog', used)).partitions, ...counts)
   const [inbox, replies] = await Promise.all([
     prepared('inbox', partitions),
     prepared('replies', partitions),
     prepared('deadLetters', 1),
   ])
   // So partitions that are added to some of the topics move no id.
-  return Math.min(partitions, inbox, replies)
+  return {
+    partitions: Math.min(partitions, inbox.partitions, replies.partitions),
+    repliesId: replies.id,
+  }
 }

@@ -13,6 +13,7 @@ import {
   withProducerBatches,
   withRecordReader,
   withSharedFetches,
+  withTopicId,
 } from '@actorlog/client'
 import { invalid } from '@actorlog/runtime/actors'
 import { plainTopic, type RawRecord } from '../../cluster/plain-bytes.ts'
@@ -141,7 +142,7 @@ export class TaskInput implements Input {
     this.#end = new InputEnd(host, this)
     this.#leaderEpoch = stored.leaderEpoch
     const isLossless = host.program.lossless?.includes(topic.name) === true
-    const plain = withRecordReader(plainTopic(topic.name))
+    const plain = withRecordReader(withTopicId(plainTopic(topic.name), topic.id))
     // Callers wait for each small commit, so the number of requests decides the rate.
     if (host.program.replies !== undefined) withSharedFetches(plain)
     this.#consumer = host.client.consumer({

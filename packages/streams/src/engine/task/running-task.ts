@@ -1,6 +1,7 @@
 // A task from its take-over to its end, as its actor sees it.
 import type { Client, Producer } from '@actorlog/client'
 import type { Thread } from '@actorlog/runtime/actors'
+import { unlessDeleted } from '../../cluster/deleted-topics.ts'
 import { takeOver } from '../../cluster/recovery.ts'
 import { allowingBreakpoints, clientOf, doorsOfThread } from '../../cluster/thread-client.ts'
 import { discard } from '../../cluster/transactions.ts'
@@ -87,7 +88,8 @@ export class RunningTask {
       limitFetches(client, program, roundTripMs)
       disk = await openDisk(client, thread, `${program.changelog}-${partition}`, signal)
       const restored = await restore(changelog, disk, program.owner)
-      const checked = checkPartitions(client, program, partitions, restored.progress)
+      const check = checkPartitions(client, program, partitions, restored.progress)
+      const checked = unlessDeleted(client, () => [changelog.topic], program.owner, check)
       // Without a progress the check takes several round trips, and the task commits nothing until it runs.
       if (restored.progress !== undefined) await checked
       const opened = { client, producer, changelog: changelog.topic, disk, partitions, signal }

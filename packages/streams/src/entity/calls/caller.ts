@@ -1,7 +1,7 @@
 // The calls of one thread to entities: it writes them to the inboxes, and reads the replies.
 //
 //   waiting for the kind's route ──▶ sent ──▶ stored (a tell is done) ──▶ replied
-import { ActorlogError, type Client, onAbort, type Producer } from '@actorlog/client'
+import { ActorlogError, type Client, onAbort, type Producer, withTopicId } from '@actorlog/client'
 import {
   ActorError,
   type ActorOutcome,
@@ -27,7 +27,13 @@ import { callStart } from '../../messages/operations.ts'
 import { decodeOutcome, isFailure } from '../../messages/outcomes.ts'
 import type { Sender, Target } from '../../messages/ref.ts'
 import { envelopeOf } from '../../messages/tells.ts'
-import { type Kind, namesOf, partitionOf, prepareKind } from '../../messages/topics.ts'
+import {
+  type Kind,
+  namesOf,
+  partitionOf,
+  prepareForCalls,
+  prepareKind,
+} from '../../messages/topics.ts'
 import { latin1, recordPartOf } from '../../state/byte-strings.ts'
 import { type QueuedAsk, QueuedAsks } from './queued-asks.ts'
 
@@ -317,7 +323,7 @@ export class Caller implements Sender {
   /** Opens the route, and reads its replies until that fails. */
   async #serve(kind: Kind, route: Route): Promise<never> {
     const client = await clientOf(this.#thread)
-    const partitions = await prepareKind(client, kind)
+    const { partitions, repliesId } = await prepareForCalls(client, kind)
     const { replies: topic, group } = namesOf(kind.name)
     const numbers = Array.from({ length: partitions }, (_, partition) => partition)
     // Before the first call, so that every reply lies behind these offsets.
@@ -326,7 +332,7 @@ export class Caller implements Sender {
       'latest',
     )
     const consumer = client.consumer({
-      topics: plainTopic(topic),
+      topics: withTopicId(plainTopic(topic), repliesId),
       partitions: numbers,
       from: 'earliest',
       isolation: 'read_committed',
