@@ -48,7 +48,8 @@ const QUERIES: Readonly<Record<Dialect, string>> = {
         or coalesce(c.dflt_value, '') like '%current_timestamp%',
       c.pk > 0 or c.name in
         (select k.name from pragma_index_list(t.name) i join pragma_index_info(i.name) k where i."unique"),
-      (select min("table") from pragma_foreign_key_list(t.name) where "from" = c.name),
+      (select min(coalesce(p.name, f."table")) from pragma_foreign_key_list(t.name) f
+        left join sqlite_master p on p.name = f."table" collate nocase where f."from" = c.name),
       c.dflt_value
     from (select name from sqlite_master where rootpage > 0 and type = 'table' and substr(name, 1, 7) <> 'sqlite_') t
       join pragma_table_info(t.name) c

@@ -343,7 +343,7 @@ t.test(
 t.test('a reference tells two rows apart only if it is to an old row', async (t) => {
   const linking = (table: string, parent: string) => [
     `create table ${parent} (id integer primary key)`,
-    `create table ${table} (order_id text, other integer references ${parent})`,
+    `create table ${table} (order_id text, other integer references ${parent.toUpperCase()})`,
     afterInsert(
       'payments',
       `insert into ${table} values (new.order_id, 2 * new.rowid), (new.order_id, 2 * new.rowid - 1)`,
