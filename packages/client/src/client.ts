@@ -118,6 +118,11 @@ export class Client implements AsyncDisposable {
     return { clientId: options.clientId ?? defaultClientId, addressOf: () => first }
   }
 
+  /** The id by which its consumers now fetch from a topic. It sends no request. @internal */
+  knownTopicId(topic: string): string | undefined {
+    return this.#cluster.view.topic(topic)?.id
+  }
+
   /** What spans say of this client. @internal */
   get spanClient(): SpanClient {
     return this.#cluster

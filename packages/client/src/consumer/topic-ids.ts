@@ -6,7 +6,10 @@ import type { AnyTopic } from '../topic.ts'
 
 const ids = new WeakMap<AnyTopic, string>()
 
-/** The same topic, for a consumer without a group whose offsets in `from` and `seek` belong to this id. */
+/**
+ * The same topic, for a consumer without a group whose offsets in `from` and `seek` belong to this id. It marks the
+ * object, so no other consumer may get that object.
+ */
 export function withTopicId<T extends AnyTopic>(topic: T, id: string): T {
   if (id !== ZERO_UUID) ids.set(topic, id)
   return topic

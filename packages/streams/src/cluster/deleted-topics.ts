@@ -1,8 +1,8 @@
 // Notices that a write waits for a topic that was deleted. A producer that creates no topics would wait until its
 // delivery timeout, and write to a new topic of that name if one came. A read up to an offset would wait likewise.
-import type { Client } from '@actorlog/client'
+import { type Client, onAbort, type ReadOptions, readUpTo } from '@actorlog/client'
 import { invalid } from '@actorlog/runtime/actors'
-import { findTopic } from './topics.ts'
+import { findTopic, type TopicIdentity } from './topics.ts'
 
 /** With an id, a new topic of that name does not count. */
 export interface WrittenTopic {
@@ -43,4 +43,26 @@ export function unlessDeleted<Result>(
     let cancel = client.doors.timer(LOOK_MS, () => void look())
     void work.then(resolve, reject).then(end)
   })
+}
+
+/** Like `readUpTo`, but it rejects if the topic is deleted meanwhile, and then passes no further record. */
+export async function readUnlessDeleted(
+  client: Client,
+  topic: TopicIdentity,
+  owner: string,
+  options: ReadOptions,
+): Promise<void> {
+  options.signal?.throwIfAborted()
+  const ended = new AbortController()
+  const unlisten = onAbort(options.signal, () => ended.abort(options.signal?.reason))
+  try {
+    const read = readUpTo(client, { ...options, signal: ended.signal })
+    await unlessDeleted(client, () => [topic], owner, read)
+  } finally {
+    unlisten()
+    ended.abort()
+  }
+  // A new topic of that name can reach the end between two looks.
+  if (client.knownTopicId(topic.name) === topic.id) return
+  if ((await findTopic(client, topic.name))?.id !== topic.id) throw deletedError(topic.name, owner)
 }

@@ -9,11 +9,10 @@ import {
   fenceAndMark,
   type Producer,
   type ReadOptions,
-  readUpTo,
   type TopicPartition,
 } from '@actorlog/client'
 import { codeOf, invalid } from '@actorlog/runtime/actors'
-import { deletedError, unlessDeleted } from './deleted-topics.ts'
+import { deletedError, readUnlessDeleted } from './deleted-topics.ts'
 import type { RawRecord } from './plain-bytes.ts'
 import { describeTopic, type TopicIdentity } from './topics.ts'
 import { discard, transactionalProducer } from './transactions.ts'
@@ -99,10 +98,8 @@ export async function takeOver<Name extends string>(
           topic,
           partition: place.partition,
           end,
-          read: (from, each, skip) => {
-            const read = readUpTo(client, { ...place, from, end, signal, each, skip })
-            return unlessDeleted(client, () => [topic], owner, read)
-          },
+          read: (from, each, skip) =>
+            readUnlessDeleted(client, topic, owner, { ...place, from, end, signal, each, skip }),
         }
       }
       return { producer, partition, recovered }

@@ -3,7 +3,7 @@ import { EventEmitter, once } from 'node:events'
 import { Client } from '@actorlog/client'
 import t, { type Test } from 'tap'
 import { Cluster } from '../../index.ts'
-import { entity, System } from '../actors/index.ts'
+import { actor, entity, System } from '../actors/index.ts'
 
 const cluster = await Cluster.start({ brokers: 1, onEvent() {} })
 t.teardown(() => cluster.close())
@@ -58,3 +58,33 @@ for (const role of ['inbox', 'changelog']) {
     t.same(await added, [1])
   })
 }
+
+t.test('a recovery fails if it has read a new topic up to the offset of its marker', async (t) => {
+  const counter = actor('counter', {
+    journal: 'events',
+    state: () => ({ n: 0 }),
+    apply: (state) => void ++state.n,
+    on: {
+      add() {
+        this.persist(1)
+      },
+    },
+  })
+  const create = () => cluster.admin.createTopics([{ name: 'events', partitions: 1 }])
+  await create()
+  const first = await start(t)
+  await (await first.spawn(counter, 'a')).ask.add()
+  await first.close()
+  const paused = pauseNextReader(t, 'events')
+  const refused = t.rejects((await start(t)).spawn(counter, 'a'), /'events' was deleted/)
+  const reader = await paused
+  await cluster.admin.deleteTopics(['events'])
+  await create()
+  await using producer = cluster.producer()
+  await producer.sendBatch(
+    'events',
+    Array.from({ length: 20 }, () => ({ key: 'other', value: '' })),
+  )
+  reader.resume()
+  await refused
+})

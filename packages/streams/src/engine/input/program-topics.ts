@@ -95,9 +95,11 @@ export async function checkPartitions(
   { changelog: topic, owner }: Program,
   partitions: number | undefined,
   progress: Progress | undefined,
+  signal: AbortSignal,
 ): Promise<void> {
   if (partitions === undefined) return
-  const stored = (progress ?? (await readProgress(client, { topic, partition: 0 })))?.partitions
+  const stored = (progress ?? (await readProgress(client, { topic, partition: 0 }, signal)))
+    ?.partitions
   // Earlier releases could store 0, from stale metadata.
   if (stored === undefined || stored === 0 || stored === partitions) return
   throw invalid(

@@ -88,8 +88,11 @@ export class RunningTask {
       limitFetches(client, program, roundTripMs)
       disk = await openDisk(client, thread, `${program.changelog}-${partition}`, signal)
       const restored = await restore(changelog, disk, program.owner)
-      const check = checkPartitions(client, program, partitions, restored.progress)
+      const check = checkPartitions(client, program, partitions, restored.progress, signal)
       const checked = unlessDeleted(client, () => [changelog.topic], program.owner, check)
+      checked.catch(() => {
+        // It is reported below, unless the task has failed before that.
+      })
       // Without a progress the check takes several round trips, and the task commits nothing until it runs.
       if (restored.progress !== undefined) await checked
       const opened = { client, producer, changelog: changelog.topic, disk, partitions, signal }
