@@ -19,12 +19,14 @@ threads.Worker = class extends threads.Worker {
   }
 }
 
-// Nor does a process that is started without NODE_OPTIONS, as many tests do.
+// Nor does a process that is started without NODE_OPTIONS, as many tests do. A test of NODE_OPTIONS itself, whose
+// program opens no socket, sets KEEPS_NODE_OPTIONS.
 const { spawn } = childProcess.ChildProcess.prototype
 childProcess.ChildProcess.prototype.spawn = function (options) {
   const isOptions = (pair) => pair.startsWith('NODE_OPTIONS=')
   const given = options.envPairs.find(isOptions) ?? 'NODE_OPTIONS='
-  if (given.includes('wine-gaps')) return spawn.call(this, options)
+  if (given.includes('wine-gaps') || options.envPairs.includes('KEEPS_NODE_OPTIONS=1'))
+    return spawn.call(this, options)
   const others = options.envPairs.filter((pair) => !isOptions(pair))
   const envPairs = [...others, `${given} --require ${JSON.stringify(__filename)}`]
   return spawn.call(this, { ...options, envPairs })
