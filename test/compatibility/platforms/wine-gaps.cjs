@@ -1,5 +1,4 @@
 // Loaded into every Node process and thread under Wine 8, for what that lacks and Windows has.
-const childProcess = require('node:child_process')
 const modules = require('node:module')
 const net = require('node:net')
 const threads = require('node:worker_threads')
@@ -17,19 +16,6 @@ threads.Worker = class extends threads.Worker {
     const execArgv = options.execArgv && [...options.execArgv, '--require', __filename]
     super(file, { ...options, execArgv })
   }
-}
-
-// Nor does a process that is started without NODE_OPTIONS, as many tests do. A test of NODE_OPTIONS itself, whose
-// program opens no socket, sets KEEPS_NODE_OPTIONS.
-const { spawn } = childProcess.ChildProcess.prototype
-childProcess.ChildProcess.prototype.spawn = function (options) {
-  const isOptions = (pair) => pair.startsWith('NODE_OPTIONS=')
-  const given = options.envPairs.find(isOptions) ?? 'NODE_OPTIONS='
-  if (given.includes('wine-gaps') || options.envPairs.includes('KEEPS_NODE_OPTIONS=1'))
-    return spawn.call(this, options)
-  const others = options.envPairs.filter((pair) => !isOptions(pair))
-  const envPairs = [...others, `${given} --require ${JSON.stringify(__filename)}`]
-  return spawn.call(this, { ...options, envPairs })
 }
 
 // Wine shows a symbolic link as its target, so the packages of a checkout would be loaded under two names.
@@ -60,11 +46,29 @@ if (process.env.WINE_CHECKOUT !== undefined && !threads.isInternalThread) {
   }
 }
 
-// Windows has tar.exe, with which tests unpack their fixtures. npm has a library for it.
-const { execFileSync } = childProcess
-childProcess.execFileSync = (program, words, options) => {
-  if (program !== 'tar' || words[0] !== '-xzf') return execFileSync(program, words, options)
-  const tar = require(`${process.env.WINE_NPM}/node_modules/tar`)
-  return tar.extract({ sync: true, file: words[1], cwd: words[3] })
+// A test checks that a thread does not load this module.
+if (threads.isMainThread) {
+  const childProcess = require('node:child_process')
+
+  // Many tests start a process without NODE_OPTIONS, and so without this file. A test of NODE_OPTIONS itself, whose
+  // program opens no socket, sets KEEPS_NODE_OPTIONS.
+  const { spawn } = childProcess.ChildProcess.prototype
+  childProcess.ChildProcess.prototype.spawn = function (options) {
+    const isOptions = (pair) => pair.startsWith('NODE_OPTIONS=')
+    const given = options.envPairs.find(isOptions) ?? 'NODE_OPTIONS='
+    if (given.includes('wine-gaps') || options.envPairs.includes('KEEPS_NODE_OPTIONS=1'))
+      return spawn.call(this, options)
+    const others = options.envPairs.filter((pair) => !isOptions(pair))
+    const envPairs = [...others, `${given} --require ${JSON.stringify(__filename)}`]
+    return spawn.call(this, { ...options, envPairs })
+  }
+
+  // Windows has tar.exe, with which tests unpack their fixtures. npm has a library for it.
+  const { execFileSync } = childProcess
+  childProcess.execFileSync = (program, words, options) => {
+    if (program !== 'tar' || words[0] !== '-xzf') return execFileSync(program, words, options)
+    const tar = require(`${process.env.WINE_NPM}/node_modules/tar`)
+    return tar.extract({ sync: true, file: words[1], cwd: words[3] })
+  }
 }
 modules.syncBuiltinESMExports()
