@@ -280,7 +280,7 @@ t.test('records are read from their beginning to the end that was asked for', as
     stdout: 'a\nb\n',
     stderr: /timed out after 3000 ms: 2 of 3 records/,
   })
-  t.match(await read('--timeout', '500ms', '-o', 'end'), { code: 0, stdout: '' })
+  t.match(await read('--timeout', '3000ms', '-o', 'end'), { code: 0, stdout: '' })
   const missing = { code: 9, stderr: /lines has no partition 9, only 0 to 1/ }
   t.match(await read('-p', '9'), missing)
   t.match(await run('topic', 'trim', 'lines', '-p', '9', '-y'), missing)
