@@ -64,14 +64,14 @@ if (chosen[0].tier !== 'test')
   await run({ name: 'build', command: ['node', '.ci/test.mjs', '--build'], isOneCheck: true })
 for (const suite of chosen.filter(({ tier }) => tier === 'test')) await run(suite)
 await prepared
-for (const suite of chosen.filter(({ tier, isAlone }) => tier !== 'test' && isAlone))
-  await run(suite)
-const queue = chosen.filter(({ isAlone }) => !isAlone)
-if (queue.some(({ folder }) => folder !== undefined)) {
+if (chosen.some(({ folder }) => folder !== undefined)) {
   await run({ name: 'the copy', command: ['cp', '-a', '.', unchanged], isOneCheck: true })
   const command = ['npm', 'pack', '--silent', '-w', 'actorlog', '--pack-destination', shared]
   await run({ name: 'the tarball', command, isOneCheck: true, changesCheckout: true })
 }
+for (const suite of chosen.filter(({ tier, isAlone }) => tier !== 'test' && isAlone))
+  await run(suite)
+const queue = chosen.filter(({ isAlone }) => !isAlone)
 await sideBySide(queue, AT_ONCE, run)
 
 const failures = results.filter(({ failed }) => failed > 0).map(({ name }) => name)
