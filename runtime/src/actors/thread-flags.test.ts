@@ -26,7 +26,7 @@ const cwd = t.testdir({
 
 async function views(words: string[], NODE_OPTIONS?: string) {
   const { NODE_OPTIONS: _, NODE_TEST_CONTEXT: __, ...inherited } = process.env
-  // Under Wine, wine-gaps.cjs would otherwise add itself to NODE_OPTIONS.
+  // The stand-ins for Windows and macOS would otherwise add themselves to NODE_OPTIONS.
   const env = { ...inherited, KEEPS_NODE_OPTIONS: '1', ...(NODE_OPTIONS && { NODE_OPTIONS }) }
   const { stdout, stderr } = await promisify(execFile)(process.execPath, words, { cwd, env })
   return { ...JSON.parse(/views (.*)/.exec(stdout)?.[1] ?? stdout), stderr }

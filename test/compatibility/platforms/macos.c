@@ -11,9 +11,10 @@
 #include <unistd.h>
 
 // Tests clear NODE_OPTIONS for their children, so macos.cjs is added here, and removes itself from it again.
+// A test of NODE_OPTIONS itself sets KEEPS_NODE_OPTIONS: the added option would override those of an --env-file.
 __attribute__((constructor)) static void preload(void) {
   char *options, *before = getenv("NODE_OPTIONS");
-  if (strcmp(program_invocation_short_name, "node") != 0) return;
+  if (strcmp(program_invocation_short_name, "node") != 0 || getenv("KEEPS_NODE_OPTIONS")) return;
   if (asprintf(&options, "--require \"%s\"%s%s", PRELOAD, before ? " " : "", before ? before : "") > 0)
     setenv("NODE_OPTIONS", options, 1);
 }
