@@ -1,8 +1,8 @@
 // Notices that a journal was deleted while its actor runs. A producer would go on writing to a new topic of that name,
 // and the actor would acknowledge events that no recovery accepts.
 import type { Client } from '@actorlog/client'
-import { codeOf, invalid } from '@actorlog/runtime/actors'
-import { unlessDeleted, type WrittenTopic } from '../cluster/deleted-topics.ts'
+import { codeOf } from '@actorlog/runtime/actors'
+import { deletedError, unlessDeleted, type WrittenTopic } from '../cluster/deleted-topics.ts'
 
 /** After a shorter pause the offsets tell, which costs no request. */
 const IDLE_MS = 1000
@@ -51,6 +51,6 @@ export class JournalWatch {
   }
 
   #deleted(): Error {
-    return invalid(`'${this.#name}' was deleted, or has lost records, while the actor ran.`)
+    return deletedError(this.#name, 'the actor')
   }
 }

@@ -16,8 +16,7 @@ import {
   type TransactionOffset,
 } from '@actorlog/client'
 import { exponentialBackoffMs } from '@actorlog/ports'
-import { invalid } from '@actorlog/runtime/actors'
-import { unlessDeleted } from '../../cluster/deleted-topics.ts'
+import { deletedError, unlessDeleted } from '../../cluster/deleted-topics.ts'
 import { sleep } from '../../cluster/thread-client.ts'
 import type { TopicIdentity } from '../../cluster/topics.ts'
 import { type Transacted, transact } from '../../cluster/transactions.ts'
@@ -214,7 +213,7 @@ export class CommitWriter {
 
   #lost(): Error {
     const { changelog, owner } = this.#host.program
-    return invalid(`'${changelog}' was deleted, or has lost records, while ${owner} ran.`)
+    return deletedError(changelog, owner)
   }
 }
 
