@@ -1,32 +1,127 @@
 // An offset is not applied to a topic that was created again before the first response for that offset.
 import t from 'tap'
 import { withTopicId } from './consumer/topic-ids.ts'
-import { clientWorld } from './testing/client-world.ts'
-import { fill, reading } from './testing/reading.ts'
+import { type ClientWorld, clientWorld } from './testing/client-world.ts'
+import { fill, type RawConsumer, reading } from './testing/reading.ts'
 import { rawTopic } from './topic.ts'
 import { fenceAndMark } from './transactions/transactional-producer.ts'
 
 const place = { topic: 'orders', partition: 0 }
 
 async function ordersWorld() {
-  const made = await clientWorld()
-  const create = (value: string): string => {
+  const resets: string[] = []
+  const made = await clientWorld(1, {
+    onEvent: (event) => void (event.type === 'offsetReset' && resets.push(event.reason)),
+  })
+  const create = (...values: string[]): string => {
     const { id } = made.cluster.createTopic('orders')
-    fill(made.cluster.log('orders'), [value])
+    fill(made.cluster.log('orders'), values)
+    made.cluster.group('g').offsets.clear()
     return id
   }
-  return { ...made, create, id: create('old') }
+  return { ...made, resets, create, id: create('old') }
 }
 
-for (const from of [1n, 'latest'] as const) {
-  t.test(`a consumer from ${from} notices a new topic within its first maxWait`, async (t) => {
-    const { client, world, create, end } = await ordersWorld()
-    const { values } = reading(client.consumer({ topics: 'orders', from, maxWait: '5s' }))
-    await world.pass(1000)
-    create('new')
-    await world.pass(15_000)
-    t.same(values, ['new'])
-    await end()
+/** Ways to reach offset 1 of a topic with one record. */
+const starts = {
+  'an offset': { from: 1n },
+  latest: { from: 'latest' },
+  'a time': { from: new Date(5000) },
+  'a trimmed start': { from: 'earliest' },
+  'a seek': { from: 'earliest' },
+  'a commit': { group: 'g' },
+  'an offset in a group': { group: 'g', from: 1n },
+  'latest in a group': { group: 'g', from: 'latest' },
+} as const
+
+function startAt(start: keyof typeof starts, { client, cluster }: ClientWorld, minBytes = 1) {
+  if (start === 'a trimmed start') cluster.log('orders').startOffset = 1
+  if (start === 'a commit')
+    cluster.group('g').offsets.set('orders-0', { offset: 1, leaderEpoch: -1 })
+  const consumer: RawConsumer = client.consumer({
+    topics: 'orders',
+    ...starts[start],
+    minBytes,
+    maxWait: '5s',
+    onAssigned: () => void (start === 'a seek' && consumer.seek(place, 1n)),
+  })
+  return { consumer, ...reading(consumer) }
+}
+
+for (const start of Object.keys(starts) as (keyof typeof starts)[]) {
+  for (const hindrance of ['minBytes', 'a pause', 'lost fetches']) {
+    t.test(`${start} skips nothing of a new topic, in spite of ${hindrance}`, async (t) => {
+      const made = await ordersWorld()
+      const { cluster, world } = made
+      const { consumer, values } = startAt(start, made, hindrance === 'minBytes' ? 2 : 1)
+      cluster.intercept = ({ api, body }) => {
+        // No record is as late as the time, so the lookup of an end follows.
+        const isLastLookup = api === 'ListOffsets' && body.topics[0].partitions[0].timestamp < 0
+        if (hindrance === 'a pause' && isLastLookup) consumer.pause()
+        return hindrance === 'lost fetches' && api === 'Fetch' ? 'cut' : undefined
+      }
+      if (hindrance === 'a pause' && /offset|commit|seek/.test(start)) consumer.pause()
+      await world.pass(4000)
+      t.equal(consumer.position(place), 1n)
+      cluster.intercept = () => undefined
+      made.create('a', 'b')
+      consumer.resume()
+      await world.pass(30_000)
+      t.same(values, ['a', 'b'])
+      await made.end()
+    })
+  }
+
+  t.test(`${start} counts for a topic that is newer than the client's metadata`, async (t) => {
+    const made = await ordersWorld()
+    await made.until(made.client.admin.listOffsets([place], 'latest'))
+    made.create('a')
+    const { values } = startAt(start, made)
+    await made.world.pass(4000)
+    fill(made.cluster.log('orders'), ['b'])
+    await made.world.pass(30_000)
+    t.same([values, made.resets], [['b'], []])
+    await made.end()
+  })
+}
+
+for (const [start, lookup] of [
+  ['latest', 'ListOffsets'],
+  ['a commit', 'OffsetFetch'],
+] as const) {
+  t.test(`a topic that is created right after ${lookup} is read from its start`, async (t) => {
+    const made = await ordersWorld()
+    const { cluster } = made
+    cluster.intercept = () => {
+      if (cluster.seen.at(-2)?.api !== lookup) return
+      cluster.intercept = () => undefined
+      made.create('a', 'b')
+    }
+    const { values } = startAt(start, made)
+    await made.world.pass(30_000)
+    t.same(values, ['a', 'b'])
+    await made.end()
+  })
+}
+
+for (const [target, expected] of [
+  [1n, ['old', 'b']],
+  ['earliest', ['old', 'a', 'b']],
+  ['latest', ['old']],
+] as const) {
+  t.test(`a seek to ${target} counts for the topic that has the name by then`, async (t) => {
+    const made = await ordersWorld()
+    const consumer = made.client.consumer({ topics: 'orders', from: 'earliest' })
+    const { values } = reading(consumer)
+    await made.world.pass(1000)
+    consumer.pause()
+    await made.world.pass(5000)
+    made.create('a', 'b')
+    consumer.seek(place, target)
+    consumer.resume()
+    await made.world.pass(30_000)
+    t.same([values, made.resets], [expected, []])
+    await made.end()
   })
 }
 

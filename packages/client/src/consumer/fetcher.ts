@@ -42,6 +42,7 @@ import { FetchSession } from './fetch-session.ts'
 import { FetchedChunk } from './fetched-chunk.ts'
 import type { LostPosition, PartitionFlow, Reset } from './partition-flow.ts'
 import { EMPTY_RESPONSES_MAX, type SharedFetches } from './shared-fetch.ts'
+import { askWithTopicIds, type TopicIds } from './topic-ids.ts'
 
 /** A partition with this many undelivered chunks is not fetched. */
 const bufferedMax = 2
@@ -472,11 +473,8 @@ export class Fetcher {
   ): Promise<FetchResponse> {
     const { fetch, lane, sharedFetches } = this.#options
     const spaceBytes = Math.min(this.#spaceBytes(id), limitBytes)
-    // Only a fetch that waits can collect `minBytes`.
-    const probes = fetch.minBytes <= 1 ? own.asked.filter(needsTopicId) : []
-    for (const { flow, topicId } of probes) flow.probedId = topicId
     // With a limit, others may be waiting for its room in the window.
-    const maxWaitMs = Number.isFinite(limitBytes) || probes.length > 0 ? 0 : fetch.maxWaitMs
+    const maxWaitMs = Number.isFinite(limitBytes) ? 0 : fetch.maxWaitMs
     const send = (content: FetchContent, lane: Lane, maxBytes: number): Promise<FetchResponse> => {
       const link = this.#cluster.link(id, lane)
       if (link === undefined) return Promise.reject(refused(errorCodes.LEADER_NOT_AVAILABLE, {}))
@@ -632,32 +630,55 @@ export class Fetcher {
 
   #locate(link: BrokerLink, flows: readonly PartitionFlow[], timestamp: number): Promise<void> {
     const rounds = flows.map((flow) => flow.round)
-    const { isolation } = this.#options.fetch
     // A deposed leader refuses the offsets that only its successor has.
     const refusedFlows = flows.filter(({ lost }) => lost?.leaderEpoch !== undefined)
     const confirmed = confirmLeaders(this.#cluster, refusedFlows)
-    return Promise.all([offsetsFrom(link, flows, { timestamp, isolation }), confirmed]).then(
-      ([answers]) => {
+    return Promise.all([this.#offsetsAt(link, flows, timestamp), confirmed]).then(
+      ([[answers, ids]]) => {
         const found = new Map(answers.map((answer) => [placeOf(answer), answer]))
         for (const [index, flow] of flows.entries()) {
-          if (flow.round === rounds[index]) this.#located(flow, found.get(placeOf(flow)))
+          if (flow.round === rounds[index]) this.#located(flow, found.get(placeOf(flow)), ids)
         }
       },
       (error: ActorlogError) => this.#fetchFailed(flows, error),
     )
   }
 
-  #located(flow: PartitionFlow, answer: LeaderAnswer<LeaderOffset> | undefined): void {
+  async #offsetsAt(
+    link: BrokerLink,
+    flows: readonly PartitionFlow[],
+    timestamp: number,
+  ): Promise<[LeaderAnswer<LeaderOffset>[], TopicIds]> {
+    const { isolation } = this.#options.fetch
+    const ask = (): Promise<LeaderAnswer<LeaderOffset>[]> =>
+      offsetsFrom(link, flows, { timestamp, isolation })
+    if (timestamp === earliestTimestamp) {
+      // Most logs start at 0, which skips nothing in any topic.
+      const answers = await ask()
+      if (answers.every(({ offset }) => offset <= 0)) return [answers, new Map()]
+    }
+    return await askWithTopicIds(this.#cluster, link, flows, ask)
+  }
+
+  #located(
+    flow: PartitionFlow,
+    answer: LeaderAnswer<LeaderOffset> | undefined,
+    ids: TopicIds,
+  ): void {
     if (this.#isClosed) return
     const { lost } = flow
-    if (lost?.leaderEpoch !== undefined && lost.leaderEpoch < this.#leaderEpochOf(flow))
+    const topicId = ids.get(flow.topic)
+    const isOtherTopic = topicId !== undefined && topicId !== (flow.topicId ?? topicId)
+    if (lost?.reason === 'out-of-range' && isOtherTopic) flow.beginAnew(lost.offset)
+    else if (lost?.leaderEpoch !== undefined && lost.leaderEpoch < this.#leaderEpochOf(flow))
       flow.regain(lost.offset)
     else if (answer === undefined) this.#pause(flow)
     else if (answer.errorCode !== 0)
       this.#partitionFailed(flow, { ...answer, currentLeader: nobody })
     // Every record is older than the requested time.
     else if (answer.offset < 0) flow.restart('latest', flow.lost)
-    else if (this.#mayContinue(flow, flow.lost, answer.offset)) flow.begin(answer.offset)
+    else if (this.#mayContinue(flow, flow.lost, answer.offset))
+      flow.begin(answer.offset, -1, topicId)
   }
 
   #leaderEpochOf({ topic, partition }: PartitionFlow): number {
@@ -704,16 +725,6 @@ function flowsAskedIn(session: FetchSession): PartitionFlow[] {
   return Array.from(session.positions.values(), ({ flow }) => flow)
 }
 
-/**
- * Whether the leader is to respond at once, and so show which topic an offset belongs to. If the topic were deleted
- * while that fetch is held, the offset would skip records of its successor. Asked once, as old versions name no id.
- */
-function needsTopicId({ flow, offset, topicId }: Asked): boolean {
-  return (
-    flow.topicId === undefined && offset > 0 && topicId !== ZERO_UUID && topicId !== flow.probedId
-  )
-}
-
 /** Whether the topic was deleted and recreated: its leader accepts a different id. The old position is then void. */
 function isRecreated(
   flow: PartitionFlow,
@@ -721,7 +732,12 @@ function isRecreated(
   topicId: Uuid,
 ): boolean {
   const isTaken = errorCode === errorCodes.NONE || errorCode === errorCodes.OFFSET_OUT_OF_RANGE
-  if (!isTaken || topicId === ZERO_UUID) return false
+  if (!isTaken) return false
+  if (topicId === ZERO_UUID) {
+    // Kafka 2.8 and 3.0 have ids in their metadata, but fetch by name: the records may be of any topic of that name.
+    flow.topicId = undefined
+    return false
+  }
   flow.topicId ??= topicId
   if (flow.topicId === topicId) return false
   flow.beginAnew()

@@ -6,7 +6,10 @@ import {
   type OffsetCommitRequestInput,
   offsetCommitApi,
 } from '@actorlog/protocol/client/08-offset-commit'
-import { offsetFetchApi } from '@actorlog/protocol/client/09-offset-fetch'
+import {
+  type OffsetFetchRequestInput,
+  offsetFetchApi,
+} from '@actorlog/protocol/client/09-offset-fetch'
 import type { Deadline } from '../deadline.ts'
 import { groupBy } from '../group-by.ts'
 import { withOutcome } from '../outcome.ts'
@@ -15,6 +18,7 @@ import type { Cluster, Lane } from '../wire/cluster.ts'
 import { type Coordinators, mayFollowWrite, movesCoordinator } from '../wire/coordinators.ts'
 import { expectNone, refused } from '../wire/refused.ts'
 import type { TopicPartition } from './consumer.ts'
+import { askWithTopicIds } from './topic-ids.ts'
 
 /** From version 10 on topics are identified by id, which is known only for a topic that has been fetched. */
 const lastVersionWithNames = 9
@@ -62,17 +66,17 @@ export class GroupOffsets {
       partitionIndexes: its.map((each) => each.partition),
     }))
     const groupId = this.#group
+    const request = (version: number): OffsetFetchRequestInput => ({
+      ...(version >= firstVersionWithGroups
+        ? { groups: [{ groupId, topics }] }
+        : { groupId, topics }),
+      ...(version >= firstVersionWithStable ? { requireStable: true } : {}),
+    })
     return retrying(deadline, this.#cluster, async () => {
-      const answer = await this.#coordinators.call(
-        groupId,
-        offsetFetchApi,
-        (version) => ({
-          ...(version >= firstVersionWithGroups
-            ? { groups: [{ groupId, topics }] }
-            : { groupId, topics }),
-          ...(version >= firstVersionWithStable ? { requireStable: true } : {}),
-        }),
-        { maxVersion: lastVersionWithNames, lane: this.#lane },
+      const [answer, ids] = await this.#coordinators.use(groupId, this.#lane, (link) =>
+        askWithTopicIds(this.#cluster, link, partitions, () =>
+          link.call(offsetFetchApi, request, { maxVersion: lastVersionWithNames }),
+        ),
       )
       const whole = answer.groups[0] ?? answer
       this.#expectNone(whole.errorCode)
@@ -82,7 +86,7 @@ export class GroupOffsets {
           expectNone(each.errorCode, { topic, partition })
           if (each.committedOffset < 0) continue
           const { committedOffset: offset, committedLeaderEpoch: leaderEpoch } = each
-          found.push({ topic, partition, offset, leaderEpoch })
+          found.push({ topic, partition, offset, leaderEpoch, topicId: ids.get(topic) })
         }
       }
       return found

@@ -219,7 +219,7 @@ export class GroupSource implements Source {
   }
 
   async #taken(partitions: readonly TopicPartition[]): Promise<void> {
-    const { callbacks, settings, options } = this.#hooks
+    const { callbacks, givenOffsets, settings, options } = this.#hooks
     const flows = partitions.map(({ topic, partition }) => new PartitionFlow(topic, partition))
     const { signal } = this.#stopped
     const deadline = new Deadline(this.#cluster.doors, { signal }, this.#cluster.requestTimeoutMs)
@@ -231,16 +231,17 @@ export class GroupSource implements Source {
       const former = this.#former.get(placeOf(flow))
       this.#former.delete(placeOf(flow))
       if (known !== undefined) {
-        flow.begin(known.offset, known.leaderEpoch)
+        flow.begin(known.offset, known.leaderEpoch, known.topicId)
         flow.committedOffset = known.offset
       } else if (former !== undefined && !this.#isOfCurrentTopic(former)) {
         flow.beginAnew(former.position)
       } else if (settings.from === 'latest' && this.#wasAdded(flow)) flow.restart('earliest')
-      else if (typeof settings.from === 'number') flow.begin(settings.from)
+      else if (typeof settings.from === 'number') givenOffsets.begin(flow, settings.from)
       else flow.restart(settings.from)
     }
     this.#countPartitions()
-    if (committed.length > 0) this.#identifyTopics(flows)
+    // A leader may have assigned by an old view. It rebalances once the view shows further partitions.
+    this.#cluster.refreshSoon()
     // Assigned before the callback, so that `onAssigned` may seek; fetched only after it.
     const kept = this.#hooks.assigned.flows
     const all = [...kept, ...flows]
@@ -264,22 +265,6 @@ export class GroupSource implements Source {
       const count = this.#cluster.view.topic(name)?.count
       if (count !== undefined && !this.#firstCounts.has(name)) this.#firstCounts.set(name, count)
     }
-  }
-
-  /** The first fetch names the topic's id too, but a callback or a pause may put that off until it is another topic. */
-  #identifyTopics(flows: readonly PartitionFlow[]): void {
-    const { view } = this.#cluster
-    this.#cluster.refresh().then(
-      () => {
-        for (const flow of flows) {
-          const topic = view.topic(flow.topic)
-          if (flow.position !== undefined && topic?.hasId === true) flow.topicId ??= topic.id
-        }
-      },
-      () => {
-        // Left to the first fetch.
-      },
-    )
   }
 
   async #given(isLost: boolean, only?: readonly TopicPartition[]): Promise<void> {

@@ -36,7 +36,7 @@ import { placeOf, type Settings, settingsOf } from './settings.ts'
 import { sharedFetchesOf } from './shared-fetch.ts'
 import { alone, type OffsetsToCommit, type Source } from './source.ts'
 import { Subscription } from './subscription.ts'
-import { topicIdOf } from './topic-ids.ts'
+import { GivenOffsets } from './topic-ids.ts'
 
 type AnyRecord = ConsumedRecord<unknown, unknown>
 type AnyBatch = ConsumedBatch<unknown, unknown>
@@ -60,6 +60,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   readonly #callbacks: Callbacks
   readonly #delivery: Delivery
   readonly #fetcher: Fetcher
+  readonly #givenOffsets: GivenOffsets
   readonly #source: Source
   readonly #waits: PositionWaits
   readonly #lane: string
@@ -96,6 +97,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
     this.#group = options.group
     this.#subscription = subscription
     this.#assigned = new Assigned()
+    this.#givenOffsets = new GivenOffsets(cluster, (name) => subscription.typed(name))
     const isAssignmentFixed = options.group === undefined && !subscription.hasPatterns
     this.#waits = new PositionWaits(cluster, this.#assigned, isAssignmentFixed)
     this.#callbacks = new Callbacks(options, cluster.doors, this.#settings.maxPollIntervalMs)
@@ -126,6 +128,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
       options,
       assigned: this.#assigned,
       callbacks: this.#callbacks,
+      givenOffsets: this.#givenOffsets,
       flows: (flows: readonly PartitionFlow[]) => this.#read(flows),
       added: (flows: readonly PartitionFlow[]) => {
         this.#assigned.flows = flows
@@ -255,7 +258,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
       throw new ActorlogError('INVALID_ARGUMENT', message, { topic, partition: index })
     }
     const place = placeOf(offset)
-    if (typeof place === 'number') flow.begin(place, -1, topicIdOf(this.#subscription.typed(topic)))
+    if (typeof place === 'number') this.#givenOffsets.begin(flow, place)
     else flow.restart(place)
     this.#delivery.offer(flow)
     this.#fetcher.planSoon()

@@ -24,10 +24,8 @@ export interface LostPosition {
 export class PartitionFlow implements TopicPartition {
   readonly topic: string
   readonly partition: number
-  /** The topic id that the positions refer to; undefined until a leader accepts one, unless it was declared. */
+  /** The topic id that the positions refer to; undefined until a broker has shown it, unless it was declared. */
   topicId: string | undefined
-  /** While that is unknown: the id for which a leader was last asked to respond at once. */
-  probedId: string | undefined
   /** Incremented when fetched data becomes void: answers of an older round are stale and dropped. */
   round = 0
   /** The next offset to fetch; undefined until it is looked up. */
@@ -75,7 +73,6 @@ export class PartitionFlow implements TopicPartition {
   begin(offset: number, epoch = -1, topicId?: string): void {
     this.#nextRound()
     this.topicId = topicId
-    this.probedId = undefined
     this.fetchOffset = offset
     this.fetchEpoch = epoch
     // The committed record existed in that epoch; the current leader may never have had it.

@@ -2,10 +2,11 @@
 
 import type { Client } from '../client.ts'
 import { ActorlogError } from '../errors.ts'
-import type { Topic } from '../topic.ts'
+import { rawTopic, type Topic } from '../topic.ts'
 import { placeOf } from './assigned.ts'
 import type { ConsumedBatch, ConsumedRecord, Consumer, TopicPartition } from './consumer.ts'
 import { recordListsOf } from './record-reader.ts'
+import { withTopicId } from './topic-ids.ts'
 
 type Bytes = Uint8Array | null
 
@@ -30,6 +31,8 @@ export interface ReadOptions extends ReadRange {
   readonly signal?: AbortSignal | undefined
   /** The topic with codecs of its own, as from `withRecordReader`. By default its codecs are raw. */
   readonly typed?: Topic<Bytes, Bytes> | undefined
+  /** The id of the topic that the offsets were taken from. Without it, `from` and each skip look the id up. */
+  readonly topicId?: string | undefined
   readonly each: (record: ConsumedRecord<Bytes, Bytes>) => void
 }
 
@@ -96,8 +99,9 @@ export async function readUpTo(client: Client, options: ReadOptions): Promise<vo
   const { topic, partition, end, isolation = 'read_committed', signal, skip, each } = options
   const from = skip?.(options.from) ?? options.from
   if (end <= from) return
+  const { typed = rawTopic(topic), topicId } = options
   const consumer = client.consumer({
-    topics: options.typed ?? topic,
+    topics: topicId === undefined ? typed : withTopicId(typed, topicId),
     partitions: [partition],
     from: from === 0n ? 'earliest' : from,
     isolation,

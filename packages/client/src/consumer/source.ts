@@ -12,7 +12,7 @@ import type { AnyConsumerOptions } from './consumer.ts'
 import { PartitionFlow } from './partition-flow.ts'
 import type { Settings } from './settings.ts'
 import type { Subscription } from './subscription.ts'
-import { topicIdOf } from './topic-ids.ts'
+import type { GivenOffsets } from './topic-ids.ts'
 
 const findTopicMs = 30_000
 
@@ -24,6 +24,7 @@ export interface SourceHooks {
   readonly options: AnyConsumerOptions
   readonly assigned: Assigned
   readonly callbacks: Callbacks
+  readonly givenOffsets: GivenOffsets
   /** Replaces the set of partitions to read. */
   flows(flows: readonly PartitionFlow[]): void
   /** Adds partitions to those being read. */
@@ -75,8 +76,7 @@ export function alone(cluster: Cluster, hooks: SourceHooks): Source {
         if (known !== undefined) return known
         const flow = new PartitionFlow(topic, partition)
         if (!isFirst) flow.restart('earliest')
-        else if (typeof settings.from === 'number')
-          flow.begin(settings.from, -1, topicIdOf(subscription.typed(topic)))
+        else if (typeof settings.from === 'number') hooks.givenOffsets.begin(flow, settings.from)
         else flow.restart(settings.from)
         return flow
       })

@@ -56,15 +56,20 @@ export class Coordinators {
   }
 
   /** Calls the group's coordinator. If it does not answer, the next call looks it up again. */
-  async call<Q, QI, R, RI>(
+  call<Q, QI, R, RI>(
     group: string,
     api: Api<Q, QI, R, RI>,
     request: RequestFor<QI>,
     { lane = 'main', ...options }: Partial<RequestOptions> & { readonly lane?: Lane } = {},
   ): Promise<R> {
+    return this.use(group, lane, (link) => link.call(api, request, options))
+  }
+
+  /** Like `call`, for requests that must share a connection. */
+  async use<R>(group: string, lane: Lane, calls: (link: BrokerLink) => Promise<R>): Promise<R> {
     const link = await this.#linkFor(group, lane)
     try {
-      return await link.call(api, request, options)
+      return await calls(link)
     } catch (error) {
       this.forget(group)
       this.#cluster.refreshSoon()

@@ -56,7 +56,7 @@ export async function readUnlessDeleted(
   const ended = new AbortController()
   const unlisten = onAbort(options.signal, () => ended.abort(options.signal?.reason))
   try {
-    const read = readUpTo(client, { ...options, signal: ended.signal })
+    const read = readUpTo(client, { ...options, topicId: topic.id, signal: ended.signal })
     await unlessDeleted(client, () => [topic], owner, read)
   } finally {
     unlisten()
