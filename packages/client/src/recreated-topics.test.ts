@@ -8,9 +8,9 @@ import { fenceAndMark } from './transactions/transactional-producer.ts'
 
 const place = { topic: 'orders', partition: 0 }
 
-async function ordersWorld() {
+async function ordersWorld(brokers = 1) {
   const resets: string[] = []
-  const made = await clientWorld(1, {
+  const made = await clientWorld(brokers, {
     onEvent: (event) => void (event.type === 'offsetReset' && resets.push(event.reason)),
   })
   const create = (...values: string[]): string => {
@@ -104,18 +104,69 @@ for (const [start, lookup] of [
   })
 }
 
+async function pausedAtEnd(brokers = 1) {
+  const made = await ordersWorld(brokers)
+  const consumer = made.client.consumer({ topics: 'orders', from: 'earliest' })
+  const { values } = reading(consumer)
+  await made.world.pass(1000)
+  consumer.pause()
+  await made.world.pass(5000)
+  return { ...made, consumer, values }
+}
+
+for (const during of ['a long outage', 'a deletion', 'a deletion that the client has seen']) {
+  t.test(`a seek during ${during} skips nothing of a later topic`, async (t) => {
+    const { client, cluster, consumer, values, world, create, until, end } = await pausedAtEnd()
+    if (during === 'a long outage') cluster.kill(1)
+    else cluster.topics.delete('orders')
+    if (during.endsWith('seen')) await until(client.admin.describeCluster())
+    consumer.seek(place, 1n)
+    await world.pass(100_000)
+    if (during === 'a long outage') cluster.start(1)
+    await world.pass(10_000)
+    create('a', 'b')
+    consumer.resume()
+    await world.pass(30_000)
+    t.same(values, ['old', 'a', 'b'])
+    await end()
+  })
+}
+
+t.test('a seek asks only the leader for the id, as other brokers may lag', async (t) => {
+  const { cluster, consumer, world, end } = await pausedAtEnd(3)
+  cluster.seen.length = 0
+  for (let turn = 0; turn < 3; turn++) {
+    consumer.seek(place, 1n)
+    await world.pass(100)
+  }
+  t.same(
+    cluster.requests('Metadata').map(({ broker }) => broker),
+    [1, 1, 1],
+  )
+  await end()
+})
+
+t.test('the lookup of an id ends with its consumer', async (t) => {
+  const { cluster, consumer, world, until, end } = await pausedAtEnd()
+  cluster.kill(1)
+  consumer.seek(place, 1n)
+  await world.pass(3000)
+  await until(consumer.close())
+  await world.pass(10_000)
+  cluster.seen.length = 0
+  cluster.start(1)
+  await world.pass(30_000)
+  t.same(cluster.seen, [])
+  t.equal(await end(), 0)
+})
+
 for (const [target, expected] of [
   [1n, ['old', 'b']],
   ['earliest', ['old', 'a', 'b']],
   ['latest', ['old']],
 ] as const) {
   t.test(`a seek to ${target} counts for the topic that has the name by then`, async (t) => {
-    const made = await ordersWorld()
-    const consumer = made.client.consumer({ topics: 'orders', from: 'earliest' })
-    const { values } = reading(consumer)
-    await made.world.pass(1000)
-    consumer.pause()
-    await made.world.pass(5000)
+    const { consumer, values, ...made } = await pausedAtEnd()
     made.create('a', 'b')
     consumer.seek(place, target)
     consumer.resume()

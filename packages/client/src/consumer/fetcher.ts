@@ -42,7 +42,7 @@ import { FetchSession } from './fetch-session.ts'
 import { FetchedChunk } from './fetched-chunk.ts'
 import type { LostPosition, PartitionFlow, Reset } from './partition-flow.ts'
 import { EMPTY_RESPONSES_MAX, type SharedFetches } from './shared-fetch.ts'
-import { askWithTopicIds, type TopicIds } from './topic-ids.ts'
+import { type TopicIds, topicIdsFrom } from './topic-ids.ts'
 
 /** A partition with this many undelivered chunks is not fetched. */
 const bufferedMax = 2
@@ -634,7 +634,7 @@ export class Fetcher {
     const refusedFlows = flows.filter(({ lost }) => lost?.leaderEpoch !== undefined)
     const confirmed = confirmLeaders(this.#cluster, refusedFlows)
     return Promise.all([this.#offsetsAt(link, flows, timestamp), confirmed]).then(
-      ([[answers, ids]]) => {
+      ([[ids, answers]]) => {
         const found = new Map(answers.map((answer) => [placeOf(answer), answer]))
         for (const [index, flow] of flows.entries()) {
           if (flow.round === rounds[index]) this.#located(flow, found.get(placeOf(flow)), ids)
@@ -648,16 +648,17 @@ export class Fetcher {
     link: BrokerLink,
     flows: readonly PartitionFlow[],
     timestamp: number,
-  ): Promise<[LeaderAnswer<LeaderOffset>[], TopicIds]> {
+  ): Promise<[TopicIds, LeaderAnswer<LeaderOffset>[]]> {
     const { isolation } = this.#options.fetch
     const ask = (): Promise<LeaderAnswer<LeaderOffset>[]> =>
       offsetsFrom(link, flows, { timestamp, isolation })
     if (timestamp === earliestTimestamp) {
       // Most logs start at 0, which skips nothing in any topic.
       const answers = await ask()
-      if (answers.every(({ offset }) => offset <= 0)) return [answers, new Map()]
+      if (answers.every(({ offset }) => offset <= 0)) return [new Map(), answers]
     }
-    return await askWithTopicIds(this.#cluster, link, flows, ask)
+    // Not one after the other: a record that is sent right after a seek to the end must come behind that end.
+    return await Promise.all([topicIdsFrom(this.#cluster, link, flows), ask()])
   }
 
   #located(

@@ -18,7 +18,7 @@ import type { Cluster, Lane } from '../wire/cluster.ts'
 import { type Coordinators, mayFollowWrite, movesCoordinator } from '../wire/coordinators.ts'
 import { expectNone, refused } from '../wire/refused.ts'
 import type { TopicPartition } from './consumer.ts'
-import { askWithTopicIds } from './topic-ids.ts'
+import { topicIdsFrom } from './topic-ids.ts'
 
 /** From version 10 on topics are identified by id, which is known only for a topic that has been fetched. */
 const lastVersionWithNames = 9
@@ -73,10 +73,11 @@ export class GroupOffsets {
       ...(version >= firstVersionWithStable ? { requireStable: true } : {}),
     })
     return retrying(deadline, this.#cluster, async () => {
-      const [answer, ids] = await this.#coordinators.use(groupId, this.#lane, (link) =>
-        askWithTopicIds(this.#cluster, link, partitions, () =>
+      const [ids, answer] = await this.#coordinators.use(groupId, this.#lane, (link) =>
+        Promise.all([
+          topicIdsFrom(this.#cluster, link, partitions),
           link.call(offsetFetchApi, request, { maxVersion: lastVersionWithNames }),
-        ),
+        ]),
       )
       const whole = answer.groups[0] ?? answer
       this.#expectNone(whole.errorCode)

@@ -25,6 +25,7 @@ import { DeadLetters } from './dead-letters.ts'
 import { Delivery } from './delivery.ts'
 import type { FetchedChunk } from './fetched-chunk.ts'
 import { Fetcher } from './fetcher.ts'
+import { GivenOffsets } from './given-offsets.ts'
 import { GroupSource } from './group-source.ts'
 import { lagGauges } from './lag-gauges.ts'
 import { reportLostPosition } from './lost-positions.ts'
@@ -36,7 +37,6 @@ import { placeOf, type Settings, settingsOf } from './settings.ts'
 import { sharedFetchesOf } from './shared-fetch.ts'
 import { alone, type OffsetsToCommit, type Source } from './source.ts'
 import { Subscription } from './subscription.ts'
-import { GivenOffsets } from './topic-ids.ts'
 
 type AnyRecord = ConsumedRecord<unknown, unknown>
 type AnyBatch = ConsumedBatch<unknown, unknown>
@@ -471,6 +471,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
     this.#run?.fail(error)
     this.#waits.fail(error)
     this.#subscription.stop()
+    this.#givenOffsets.close()
     void this.#fetcher.close()
     this.#idle?.()
     this.#serve()
@@ -517,6 +518,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
     this.#delivery.takeBack()
     this.#idle?.()
     this.#serve()
+    this.#givenOffsets.close()
     const sessionsClosed = this.#fetcher.close()
     try {
       if (this.#isSourceStarted) await this.#source.stop()

@@ -9,10 +9,10 @@ import type { Cluster } from '../wire/cluster.ts'
 import type { Assigned } from './assigned.ts'
 import { CallbackFailure, type Callbacks } from './callbacks.ts'
 import type { AnyConsumerOptions } from './consumer.ts'
+import type { GivenOffsets } from './given-offsets.ts'
 import { PartitionFlow } from './partition-flow.ts'
 import type { Settings } from './settings.ts'
 import type { Subscription } from './subscription.ts'
-import type { GivenOffsets } from './topic-ids.ts'
 
 const findTopicMs = 30_000
 

@@ -4,12 +4,10 @@
 
 import { ZERO_UUID } from '@actorlog/bytes'
 import { metadataApi } from '@actorlog/protocol/client/03-metadata'
-import { Deadline } from '../deadline.ts'
 import type { AnyTopic } from '../topic.ts'
 import type { BrokerLink } from '../wire/broker-link.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import type { TopicPartition } from './consumer.ts'
-import type { PartitionFlow } from './partition-flow.ts'
 
 /** By name. It lacks the topics that have no id. */
 export type TopicIds = ReadonlyMap<string, string>
@@ -25,75 +23,39 @@ export function withTopicId<T extends AnyTopic>(topic: T, id: string): T {
   return topic
 }
 
+/** Undefined unless the topic was given to `withTopicId`. */
+export function topicIdOf(topic: AnyTopic): string | undefined {
+  return declared.get(topic)
+}
+
 /**
- * Sends a request for offsets, which names its topics, behind one for their ids. A broker answers a connection in
- * order, so no id is of a later topic than its offsets.
+ * The ids that one broker has for these topics. Requests for offsets name no id, so this request goes right before
+ * them, to the same broker. If a topic is replaced between the two, the consumer starts again and skips nothing.
  */
-export async function askWithTopicIds<Answer>(
+export async function topicIdsFrom(
   cluster: Cluster,
   link: BrokerLink,
   partitions: readonly TopicPartition[],
-  ask: () => Promise<Answer>,
-): Promise<[Answer, TopicIds]> {
+): Promise<TopicIds> {
   const { view } = cluster
   const names = [...new Set(partitions.map(({ topic }) => topic))].filter(
     (name) => view.topic(name)?.hasId !== false,
   )
-  const ids = new Map<string, string>()
-  if (names.length === 0) return [await ask(), ids]
-  // For a broker that lacks the topic: a coordinator drops the offsets only some time after a deletion.
-  for (const name of names) {
-    const known = view.topic(name)
-    if (known !== undefined) ids.set(name, known.id)
-  }
+  if (names.length === 0) return new Map()
+  const before = names.flatMap((name) => view.topic(name) ?? [])
   const request = { topics: names.map((name) => ({ name })), allowAutoTopicCreation: false }
-  const [{ topics }, answer] = await Promise.all([link.call(metadataApi, () => request), ask()])
+  const { topics } = await link.call(metadataApi, () => request)
+  const ids = new Map<string, string>()
   for (const { name, topicId } of topics)
     if (name !== null && topicId !== ZERO_UUID) ids.set(name, topicId)
+  const stale = before.filter(({ name, id }) => id !== ids.get(name))
+  if (stale.length === 0) return ids
   // A commit takes an id that differs from the view's for that of a deleted topic.
-  const stale = names.filter((name) => (view.topic(name)?.id ?? ids.get(name)) !== ids.get(name))
-  if (stale.length > 0) await cluster.refresh(false, stale)
-  return [answer, ids]
-}
-
-/** Starts flows at offsets that the application gives. These belong to the topic that has the name at the time. */
-export class GivenOffsets {
-  readonly #cluster: Cluster
-  readonly #typed: (name: string) => AnyTopic
-  /** The flows that wait for the next lookup, each with the round in which it got its offset. */
-  #waiting = new Map<PartitionFlow, number>()
-  #lookups: Promise<void> = Promise.resolve()
-
-  constructor(cluster: Cluster, typed: (name: string) => AnyTopic) {
-    this.#cluster = cluster
-    this.#typed = typed
-  }
-
-  begin(flow: PartitionFlow, offset: number): void {
-    flow.begin(offset, -1, declared.get(this.#typed(flow.topic)))
-    // Offset 0 skips nothing in any topic.
-    if (offset === 0 || flow.topicId !== undefined) return
-    if (this.#cluster.view.topic(flow.topic)?.hasId === false) return
-    if (this.#waiting.size === 0) this.#lookups = this.#lookups.then(() => this.#lookUp())
-    this.#waiting.set(flow, flow.round)
-  }
-
-  async #lookUp(): Promise<void> {
-    const cluster = this.#cluster
-    const rounds = this.#waiting
-    this.#waiting = new Map()
-    const names = [...new Set(Array.from(rounds.keys(), ({ topic }) => topic))]
-    const { doors, closeSignal: signal, requestTimeoutMs } = cluster
-    try {
-      for (const name of names) cluster.use(name)
-      await cluster.refreshWithin(new Deadline(doors, { signal }, requestTimeoutMs), names)
-    } catch {
-      // No broker responds. The fetcher reports that, and its first response shows the id.
-      return
-    }
-    for (const [flow, round] of rounds) {
-      const topic = cluster.view.topic(flow.topic)
-      if (flow.round === round && topic?.hasId === true) flow.topicId ??= topic.id
-    }
-  }
+  await cluster.refresh(
+    false,
+    stale.map(({ name }) => name),
+  )
+  // A broker that lacks a topic may lag. If not, the topic is deleted, and a coordinator may still have its offsets.
+  for (const { name, id } of stale) if (!ids.has(name)) ids.set(name, view.topic(name)?.id ?? id)
+  return ids
 }

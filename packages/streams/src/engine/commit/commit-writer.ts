@@ -123,7 +123,8 @@ export class CommitWriter {
     const each = ({ offset }: { readonly offset: bigint }): void => {
       isFound ||= offset === from
     }
-    await readUpTo(client, { topic: changelog.name, partition, from, end: from + 1n, each })
+    const { name: topic, id: topicId } = changelog
+    await readUpTo(client, { topic, topicId, partition, from, end: from + 1n, each })
     return isFound
   }
 
