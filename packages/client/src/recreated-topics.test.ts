@@ -120,6 +120,7 @@ for (const during of ['a long outage', 'a deletion', 'a deletion that the client
     if (during === 'a long outage') cluster.kill(1)
     else cluster.topics.delete('orders')
     if (during.endsWith('seen')) await until(client.admin.describeCluster())
+    consumer.seek(place, 0n)
     consumer.seek(place, 1n)
     await world.pass(100_000)
     if (during === 'a long outage') cluster.start(1)
@@ -143,6 +144,19 @@ t.test('a seek asks only the leader for the id, as other brokers may lag', async
     cluster.requests('Metadata').map(({ broker }) => broker),
     [1, 1, 1],
   )
+  await end()
+})
+
+t.test('a seek asks another broker for the id if the leader is silent', async (t) => {
+  const { cluster, consumer, values, world, create, end } = await pausedAtEnd(3)
+  cluster.freeze(1)
+  consumer.seek(place, 1n)
+  await world.pass(5000)
+  create('a', 'b')
+  cluster.thaw(1)
+  consumer.resume()
+  await world.pass(30_000)
+  t.same(values, ['old', 'a', 'b'])
   await end()
 })
 

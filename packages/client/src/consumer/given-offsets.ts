@@ -4,10 +4,10 @@
 import { groupBy } from '../group-by.ts'
 import { backoffMs } from '../retry.ts'
 import type { AnyTopic } from '../topic.ts'
-import type { BrokerLink } from '../wire/broker-link.ts'
 import type { Cluster } from '../wire/cluster.ts'
+import { firstAnswer, staggerMs } from '../wire/first-answer.ts'
 import type { PartitionFlow } from './partition-flow.ts'
-import { topicIdOf, topicIdsFrom } from './topic-ids.ts'
+import { type TopicIds, topicIdOf, topicIdsFrom } from './topic-ids.ts'
 
 /** A response lists all partitions of its topics, so frequent seeks in a large topic share their lookups. */
 const gapMsPerHundredPartitions = 10
@@ -16,8 +16,6 @@ const gapMsPerHundredPartitions = 10
 interface Given {
   readonly flow: PartitionFlow
   readonly round: number
-  /** The topic that was read before. The offset belongs to it if no topic has the name. */
-  readonly formerId: string | undefined
 }
 
 /** The given offsets of one consumer. */
@@ -25,6 +23,8 @@ export class GivenOffsets {
   readonly #cluster: Cluster
   readonly #typed: (name: string) => AnyTopic
   readonly #waiting = new Map<PartitionFlow, Given>()
+  /** The topic that each flow has last read. An offset belongs to it if no topic has the name. */
+  readonly #formerIds = new WeakMap<PartitionFlow, string>()
   #state: 'idle' | 'busy' | 'closed' = 'idle'
   #cancelGap: (() => void) | undefined
 
@@ -34,11 +34,11 @@ export class GivenOffsets {
   }
 
   begin(flow: PartitionFlow, offset: number): void {
-    const formerId = flow.topicId ?? this.#waiting.get(flow)?.formerId
+    if (flow.topicId !== undefined) this.#formerIds.set(flow, flow.topicId)
     flow.begin(offset, -1, topicIdOf(this.#typed(flow.topic)))
     // Offset 0 skips nothing in any topic.
     if (offset === 0 || flow.topicId !== undefined) return
-    this.#waiting.set(flow, { flow, round: flow.round, formerId })
+    this.#waiting.set(flow, { flow, round: flow.round })
     if (this.#state !== 'idle') return
     this.#state = 'busy'
     queueMicrotask(() => void this.#lookUp(0))
@@ -65,10 +65,9 @@ export class GivenOffsets {
     }
     const cluster = this.#cluster
     const { view, doors } = cluster
-    // Another broker than the leader may still name a deleted topic, and the consumer would start again for nothing.
     const byLeader = groupBy(due, ({ flow }) => view.leader(flow.topic, flow.partition))
     const results = await Promise.allSettled(
-      Array.from(byLeader, ([id, its]) => this.#ask(cluster.link(id) ?? cluster.anyLink(), its)),
+      Array.from(byLeader, ([id, its]) => this.#ask(id, its)),
     )
     if (this.#isClosed) return
     if (results.some(({ status }) => status === 'rejected')) {
@@ -85,12 +84,25 @@ export class GivenOffsets {
     else this.#cancelGap = this.#cluster.doors.timer(ms, () => void this.#lookUp(failures))
   }
 
-  async #ask(link: BrokerLink, due: readonly Given[]): Promise<void> {
+  /**
+   * The leader comes first: another broker may still name a deleted topic, and the consumer would start again for
+   * nothing. That is reported, though, while an offset that waits for a silent leader could skip records unnoticed.
+   */
+  async #ask(leader: number, due: readonly Given[]): Promise<void> {
     const flows = due.map(({ flow }) => flow)
-    const ids = await topicIdsFrom(this.#cluster, link, flows)
-    for (const { flow, round, formerId } of due) {
+    const cluster = this.#cluster
+    const others = cluster.view.brokers.map(({ id }) => id).filter((id) => id !== leader)
+    const asks = [leader, ...others].map(
+      (id) => async (): Promise<TopicIds> =>
+        this.#isClosed
+          ? new Map()
+          : await topicIdsFrom(cluster, cluster.link(id) ?? cluster.anyLink(), flows),
+    )
+    const ids = await firstAnswer(cluster.doors, asks, staggerMs)
+    if (this.#isClosed) return
+    for (const { flow, round } of due) {
       if (flow.round !== round) continue
-      flow.topicId ??= ids.get(flow.topic) ?? formerId
+      flow.topicId ??= ids.get(flow.topic) ?? this.#formerIds.get(flow)
       this.#waiting.delete(flow)
     }
   }
