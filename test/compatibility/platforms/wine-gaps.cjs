@@ -18,6 +18,37 @@ threads.Worker = class extends threads.Worker {
   }
 }
 
+/**
+ * Follows the links of a checkout. The imports of compiled files by each other are resolved without the disk: Node
+ * calls `stat` for each import statement, and Wine asks another process for each `stat`.
+ * Its text also runs in the thread of module hooks, so it uses nothing else of this file.
+ */
+function resolverOf(links) {
+  const isCompiled = (url) =>
+    url.endsWith('.js') &&
+    !url.includes('/fixtures/') &&
+    links.some(([, to]) => url.startsWith(`${to}dist/`))
+  const isOwnImport = ({ parentURL = '', conditions }) =>
+    isCompiled(parentURL) && [...conditions].includes('import')
+  const workspaces = new Map()
+  return {
+    known(name, context) {
+      if (!isOwnImport(context)) return undefined
+      const url = name.startsWith('.')
+        ? new URL(name, context.parentURL).href
+        : workspaces.get(name)
+      return url && isCompiled(url) ? { url, format: 'module', shortCircuit: true } : undefined
+    },
+    followed(name, context, found) {
+      const link = links.find(([from]) => found.url.startsWith(from))
+      if (link === undefined) return found
+      const url = found.url.replace(...link)
+      if (isOwnImport(context)) workspaces.set(name, url)
+      return { ...found, url }
+    },
+  }
+}
+
 // Wine shows a symbolic link as its target, so the packages of a checkout would be loaded under two names.
 if (process.env.WINE_CHECKOUT !== undefined && !threads.isInternalThread) {
   const { readFileSync } = require('node:fs')
@@ -28,18 +59,17 @@ if (process.env.WINE_CHECKOUT !== undefined && !threads.isInternalThread) {
   const links = Object.entries(lock.packages)
     .filter(([, { link }]) => link)
     .map(([path, { resolved }]) => [urlOf(path), urlOf(resolved)])
-  const followed = (found) => {
-    const link = links.find(([from]) => found.url.startsWith(from))
-    return link === undefined ? found : { ...found, url: found.url.replace(...link) }
-  }
+  const { known, followed } = resolverOf(links)
   const hooks = modules.registerHooks({
-    resolve: (specifier, context, next) => followed(next(specifier, context)),
+    resolve: (name, context, next) =>
+      known(name, context) ?? followed(name, context, next(name, context)),
   })
   // Node 22 cannot combine that hook with those of `register`, so it then becomes one of them.
   const { register } = modules
   modules.register = (...given) => {
-    const source = `const links = ${JSON.stringify(links)}
-      export const resolve = async (specifier, context, next) => (${followed})(await next(specifier, context))`
+    const source = `const { known, followed } = (${resolverOf})(${JSON.stringify(links)})
+      export const resolve = async (name, context, next) =>
+        known(name, context) ?? followed(name, context, await next(name, context))`
     hooks.deregister()
     register(`data:text/javascript,${encodeURIComponent(source)}`)
     return register(...given)
