@@ -217,7 +217,11 @@ expect: [{ command: 'echo missing 9007199255740995 && exit 1', by: value.id, wit
       story: [{ text: /^fetched/ }, { text: 'the check misses it' }],
     },
   ]
-  const inconclusive = [/missing 9007199255740995/, /not checked: .*Windows has no SIGTERM/]
+  const inconclusive = [
+    /missing 9007199255740995/,
+    /not checked: .*Windows has no SIGTERM/,
+    /new ids into the field id/,
+  ]
   t.match(JSON.parse(done.stdout), isWindows ? { inconclusive } : { findings })
   t.match(await run('orders'), { code: 2, stderr: /TOPIC=FILE/ })
   t.match(await run(`orders=${file('empty.jsonl', '\n')}`), { code: 2, stderr: /is empty/ })
