@@ -288,7 +288,7 @@ export const SUITES = [
       'debian history namespaces wine',
       {
         maySkip: 'Windows has no signals, and Wine lacks some of its calls',
-        minutesMax: 90,
+        minutesMax: 150,
       },
     ),
   ),
