@@ -160,6 +160,30 @@ t.test('a seek asks another broker for the id if the leader is silent', async (t
   await end()
 })
 
+t.test(
+  'a paused consumer commits a seek into a new topic, although a refresh has failed',
+  async (t) => {
+    const made = await ordersWorld()
+    const { cluster, world } = made
+    const { consumer } = startAt('a commit', made)
+    consumer.pause()
+    await world.pass(5000)
+    made.create('a', 'b', 'c')
+    let requests = 0
+    cluster.intercept = ({ api }) =>
+      (api === 'Metadata' ? ++requests > 1 : api === 'ApiVersions' && requests > 0)
+        ? 'cut'
+        : undefined
+    consumer.seek(place, 2n)
+    await world.pass(3000)
+    cluster.intercept = () => undefined
+    await world.pass(20_000)
+    await made.until(consumer.commit())
+    t.equal(cluster.group('g').offsets.get('orders-0')?.offset, 2)
+    t.equal(await made.end(), 0)
+  },
+)
+
 t.test('the lookup of an id ends with its consumer', async (t) => {
   const { cluster, consumer, world, until, end } = await pausedAtEnd()
   cluster.kill(1)

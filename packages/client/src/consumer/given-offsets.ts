@@ -23,7 +23,7 @@ export class GivenOffsets {
   readonly #cluster: Cluster
   readonly #typed: (name: string) => AnyTopic
   readonly #waiting = new Map<PartitionFlow, Given>()
-  /** The topic that each flow has last read. An offset belongs to it if no topic has the name. */
+  /** The last topic id that each flow had. An offset belongs to it if no topic has the name. */
   readonly #formerIds = new WeakMap<PartitionFlow, string>()
   #state: 'idle' | 'busy' | 'closed' = 'idle'
   #cancelGap: (() => void) | undefined

@@ -52,9 +52,8 @@ export async function topicIdsFrom(
   if (stale.length === 0) return ids
   // A commit takes an id that differs from the view's for that of a deleted topic.
   const staleNames = stale.map(({ name }) => name)
-  await cluster.refresh(false, staleNames).catch(() => {
-    // The ids hold all the same. A fetch by the old id is refused, and refreshes the view.
-  })
+  // The ids hold even if the refresh fails. It is then repeated, as a paused consumer would not cause another.
+  await cluster.refresh(false, staleNames).catch(() => cluster.seekLeaders())
   // A broker that lacks a topic may lag. If not, the topic is deleted, and a coordinator may still have its offsets.
   for (const { name, id } of stale) if (!ids.has(name)) ids.set(name, view.topic(name)?.id ?? id)
   return ids

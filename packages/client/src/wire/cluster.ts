@@ -311,7 +311,7 @@ export class Cluster {
     return await answer.finally(() => cancel())
   }
 
-  /** Refreshes the view repeatedly, because a partition has no leader in it, or one that does not respond. */
+  /** Refreshes the view repeatedly, because a partition has no leader in it, a silent one, or that of a deleted topic. */
   seekLeaders(): void {
     if (this.isClosed || this.#cancelSeek !== undefined) return
     const now = this.doors.clock.now()
