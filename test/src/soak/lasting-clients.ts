@@ -7,6 +7,11 @@ const PARTITIONS = 12
 /** Sends to `UNTOUCHED` in a round, one after another, each with a batch for every partition. */
 const SENDS = 35
 const VALUE = 'v'.repeat(200)
+/**
+ * Each partition of `DELETED` gets longer values than the one before, so that they roll their segments in different
+ * rounds. Together they would open 108 files every sixth round, which samples of nearly that period show as growth.
+ */
+const STEP_BYTES = 50
 const CATCH_UP_MS_MAX = 120_000
 const [DELETED, COMPACTED] = ['deleted', 'compacted']
 /** Only ever appended to. Retention renews a replica's state, and so frees what would pile up on a quiet topic. */
@@ -81,14 +86,14 @@ export class LastingClients {
   }
 
   async #produce(): Promise<void> {
-    const records = Array.from({ length: PARTITIONS }, (_, partition) => {
-      return { partition, value: VALUE }
-    })
-    const send = async (producer: Producer, topic: string): Promise<void> => {
+    const send = async (producer: Producer, topic: string, stepBytes = 0): Promise<void> => {
+      const records = Array.from({ length: PARTITIONS }, (_, partition) => {
+        return { partition, value: VALUE + 'v'.repeat(stepBytes * partition) }
+      })
       await producer.sendBatch(topic, records)
       this.#sent += records.length
     }
-    for (const producer of this.#producers) await send(producer, DELETED)
+    for (const producer of this.#producers) await send(producer, DELETED, STEP_BYTES)
     for (let sent = 0; sent < SENDS; sent++) await send(this.#plain, UNTOUCHED)
   }
 

@@ -11,7 +11,7 @@ const LIMITS = {
   'heap KiB': { noise: 192, perRound: 0.1, settling: 12_000 },
   'external KiB': { noise: 4_096, perRound: 0.1 },
   'resident KiB': { noise: 65_536, perRound: 4 },
-  // The replicas of a topic roll their segments together.
+  // The replicas of a partition roll their segments together.
   descriptors: { noise: 96, perRound: 0 },
   actors: { noise: 24, perRound: 0 },
   'arena blocks': { noise: 24, perRound: 0 },
