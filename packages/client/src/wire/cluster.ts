@@ -311,7 +311,7 @@ export class Cluster {
     return await answer.finally(() => cancel())
   }
 
-  /** Refreshes the view repeatedly, because a partition has no leader in it, a silent one, or that of a deleted topic. */
+  /** Refreshes the view repeatedly, because a partition has no leader in it, a silent one, or a stale one. */
   seekLeaders(): void {
     if (this.isClosed || this.#cancelSeek !== undefined) return
     const now = this.doors.clock.now()
