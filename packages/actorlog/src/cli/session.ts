@@ -15,7 +15,7 @@ import type { Globals } from './globals.ts'
 import type { Io } from './io.ts'
 import { claimsOfOtherProjects, type FoundLife, notRunning, stateText } from './life/find-life.ts'
 import { warner } from './output/warning.ts'
-import { expectOwnInVariables } from './project/ownership.ts'
+import { expectOwnInVariables } from './project/inherited-variables.ts'
 import { namingFile } from './project/project-name.ts'
 
 const standardAddress = 'localhost:9092'
@@ -74,7 +74,8 @@ async function settingsFor(io: Io, globals: Globals): Promise<Target> {
   const own = mayNameOtherBrokers(globals) ? await read(undefined) : undefined
   if (own?.bootstrap !== undefined) return own
   const bootstrap = brokersInVariables(io.env)
-  if (bootstrap !== undefined) await expectOwnInVariables(io, bootstrap)
+  const variable = variables.find((name) => io.env[name])
+  if (variable !== undefined) await expectOwnInVariables(io, variable)
   // Credentials in the environment go only to the addresses in it.
   const beside = bootstrap === undefined ? undefined : propertiesInVariables(io.env)
   if (beside !== undefined) return { ...(await read(beside)), bootstrap }

@@ -6,6 +6,7 @@ import { changesOf } from '../../library/operations/settings.ts'
 import { usageError } from '../command-error.ts'
 import { runningClusters } from '../control/run-file.ts'
 import { command, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
+import { type DeclaredHarm, harmOfSettings } from '../harm.ts'
 import type { Io } from '../io.ts'
 import { showSettings } from '../output/settings-table.ts'
 import { warner } from '../output/warning.ts'
@@ -64,7 +65,9 @@ async function anyBroker(
 }
 
 function setCommand(io: Io): Command {
-  return ownedSettings(command('set', 'change settings of the running cluster', 'deletes'))
+  const harm: DeclaredHarm = (options, words) =>
+    harmOfSettings([...words, ...options['delete']], options['topic'] && [options['topic']])
+  return ownedSettings(command('set', 'change settings of the running cluster', harm))
     .argument('[key=value...]')
     .option('--delete <key>', 'reset to the default (repeatable)', repeated, [])
     .option('-d, --dry-run', 'validate only')

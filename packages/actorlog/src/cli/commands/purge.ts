@@ -22,28 +22,36 @@ import { forget } from '../life/end-cluster.ts'
 import { lifeOf, stateText } from '../life/find-life.ts'
 import { answer } from '../life/life-cycle.ts'
 import { confirmed } from '../output/confirmed.ts'
-import { warner } from '../output/warning.ts'
+import { warnAlways } from '../output/warning.ts'
 import { releasePorts } from '../project/checkout-ports.ts'
-import { ownerOfData } from '../project/data-owner.ts'
-import { expectNoEarlierCluster } from '../project/earlier-clusters.ts'
+import { originOfData, ownerOfData } from '../project/data-owner.ts'
+import { warnOfInheritedName } from '../project/inherited-variables.ts'
 import { expectOwnData } from '../project/ownership.ts'
-import { isOtherProject } from '../project/project-folder.ts'
+import { hasStartedBesideRoot, warnOfPackageData } from '../project/package-clusters.ts'
+import { isInPackage, isOtherProject } from '../project/project-folder.ts'
 import { namingFile } from '../project/project-name.ts'
+import { expectPackageData } from '../project/root-data.ts'
+import { forgetStarters } from '../project/starters.ts'
 import { forgetLastStart } from '../restart/last-start.ts'
 
 export function purgeCommand(io: Io): Command {
   return withGlobals(
-    command('purge', "delete a stopped cluster's data; a folder given as --dir stays", 'deletes'),
+    command('purge', "delete a stopped cluster's data; a folder given as --dir stays", 'empties'),
     { talks: false },
   )
     .option('-y, --yes', 'do not ask')
     .action(async (options: Record<string, unknown>) => {
       const globals = globalsOf(options)
-      const file = globals.name === undefined ? await namingFile(io) : undefined
+      const nearest = globals.name === undefined ? await namingFile(io) : undefined
+      const file = nearest && hasStartedBesideRoot(io.env, nearest.name) ? undefined : nearest
       const name = checkedName(globals.name ?? file?.name ?? 'default')
       const folder = dataFolder(io.env, name)
-      if (file !== undefined) await expectNoEarlierCluster(io, file, name)
       if (globals.name === undefined) expectOwnData(io, name, folder, file)
+      else warnOfInheritedName(io, name, originOfData(folder))
+      if (file !== undefined && isInPackage(file.path)) {
+        warnOfPackageData(io, name)
+        if (existsSync(folder)) expectPackageData(io, folder, file)
+      }
       await expectStopped(io, name)
       const isPurged = existsSync(folder)
       const owner = ownerOfData(folder)
@@ -56,9 +64,9 @@ export function purgeCommand(io: Io): Command {
         ) {
           const foreign = `the data of cluster "${name}" belongs to the project ${shortPath(owner)}`
           // Elsewhere a script for 0.4.0 may rely on the deletion.
-          if (file !== undefined)
+          if (nearest !== undefined)
             throw usageError(`${foreign}; nothing was deleted`, `actorlog purge --name ${name}`)
-          warner(io, globals)(foreign)
+          warnAlways(io, foreign)
         }
         const question = `delete all topics, records and groups in ${shortPath(folder)}${whose}`
         if (!(await confirmed(io, options['yes'] === true, question))) return
@@ -69,6 +77,7 @@ export function purgeCommand(io: Io): Command {
         rmSync(logFile(io.env, name), { force: true })
       }
       forgetLastStart(io.env, name)
+      forgetStarters(io.env, name)
       releasePorts(io.env, name)
       rmSync(browsersFile(io.env, name), { force: true })
       const text = isPurged

@@ -13,7 +13,7 @@ import { command, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { readClaim } from '../life/claim.ts'
 import { confirmed } from '../output/confirmed.ts'
-import { expectOwnInVariables } from '../project/ownership.ts'
+import { expectOwnInVariables } from '../project/inherited-variables.ts'
 import { isOtherProject } from '../project/project-folder.ts'
 
 export function resetCommand(io: Io): Command {
@@ -21,7 +21,7 @@ export function resetCommand(io: Io): Command {
     command(
       'reset',
       'heal all faults, delete all topics and groups, and create again what the start created',
-      'deletes',
+      'empties',
     ),
     { talks: false },
   )
@@ -53,7 +53,7 @@ async function targetIn(io: Io): Promise<ControlTarget | undefined> {
   const { env } = io
   const target = controlInVariables(env)
   if (target !== undefined) {
-    await expectOwnInVariables(io, target.name)
+    await expectOwnInVariables(io, 'ACTORLOG_URL')
     return (await runningClusters(env)).find((run) => isNamedBy(env, target, run)) ?? target
   }
   if (!env['ACTORLOG_URL']) return undefined

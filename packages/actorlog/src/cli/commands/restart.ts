@@ -14,7 +14,7 @@ export function restartCommand(io: Io): Command {
   const restart = command(
     'restart',
     'stop the cluster, and start it again as it was started',
-    'disrupts',
+    'stops',
   )
   return withGlobals(restart, { talks: false })
     .option('--now', 'stop as with `stop --now`')

@@ -12,12 +12,15 @@ import { type Claim, OwnClaim } from '../life/claim.ts'
 import { claimName, nameTaken } from '../life/claim-name.ts'
 import type { FoundLife } from '../life/find-life.ts'
 import { copyProgram } from '../life/program-copy.ts'
-import { warner } from '../output/warning.ts'
+import { warnAlways, warner } from '../output/warning.ts'
 import { foreignDataWarning, ownNameAdvice } from '../project/data-owner.ts'
 import { nameInFile } from '../project/name-in-file.ts'
+import { noteNewRun, noteRunningCluster, type StartCall } from '../project/note-start.ts'
+import { startsBesideRoot, warnOfPackageData } from '../project/package-clusters.ts'
 import { fileOfStart } from '../project/project-file.ts'
-import { projectFolder } from '../project/project-folder.ts'
+import { isInPackage, projectFolder } from '../project/project-folder.ts'
 import { recordName } from '../project/recorded-name.ts'
+import { ownClusterAdvice } from '../project/root-data.ts'
 import { changedFileWarning, startedConfig } from '../project/started-config.ts'
 import { recordStart } from '../restart/last-start.ts'
 import { attended, showReady } from '../start/attended.ts'
@@ -56,9 +59,11 @@ export async function claimAndStart(
   globals: Globals,
   flags: Options,
   exit: (code: number) => void,
+  { isBesideRoot = false }: { readonly isBesideRoot?: boolean } = {},
 ): Promise<void> {
   const warn = warner(io, globals)
-  const file = await fileOfStart(flags['config'], io.env, warn)
+  const found = await fileOfStart(flags, io.env, warn)
+  const file = found.used
   const fileName = file && (await nameInFile(file, io.env))
   if (file !== undefined) {
     await recordName(io.env, file, fileName).catch((error: unknown) =>
@@ -68,19 +73,36 @@ export async function claimAndStart(
   const name = checkedName(globals.name ?? fileName ?? 'default')
   const config = await startedConfig(file, name === fileName)
   const wanted = { name, command: 'start', project: projectFolder(file), config } as const
+  const isChosen = globals.name !== undefined || typeof flags['config'] === 'string'
+  const rootFile = file && !isChosen && isInPackage(file) ? { path: file, name } : undefined
+  const call: StartCall = { io, globals, project: wanted.project, rootFile, isBesideRoot }
   const optionsOf = async (): Promise<StartOptions> => {
-    const options = await startOptions(io, { ...flags, name }, warn)
+    const options = await startOptions(io, { ...flags, name }, warn, { file: found })
     return { ...options, http: httpOptions({ consolePort: options.consolePort, ...flags }) }
   }
   const ensuring = flags['ifNotRunning'] === true && (await import('../life/ensure-running.ts'))
   const own = await (ensuring
     ? ensuring.claimOrAwait(io, globals, wanted)
     : claimName(io.env, wanted))
+  const isTaken = !(own instanceof OwnClaim) && !ensuring
+  if (isTaken && rootFile !== undefined && (await startsBesideRoot(rootFile, own))) {
+    // If this start fails, its script may go on, and would then reach the root's cluster.
+    await noteRunningCluster({ ...call, globals: { ...globals, quiet: true } }, own)
+    const what = `another folder runs cluster "${name}", so this package starts "default"`
+    warnAlways(io, `${what}. To use "${name}", add --if-not-running`)
+    return await claimAndStart(io, globals, { ...flags, config: false }, exit, {
+      isBesideRoot: true,
+    })
+  }
+  if (rootFile !== undefined) warnOfPackageData(io, name)
   if (!(own instanceof OwnClaim)) {
     // Wrong arguments are reported whether the cluster runs or not.
     const options = await optionsOf()
     const foreign = foreignLines(io, own, options, wanted)
-    if (!ensuring) throw nameTaken(own, foreign)
+    // A script may go on after this error, and the data of the root must be guarded then too.
+    if (ensuring || name !== 'default') await noteRunningCluster(call, own)
+    if (!ensuring)
+      throw nameTaken(own, rootFile ? [...foreign, ownClusterAdvice(rootFile)] : foreign)
     const changed = own.claim && changedFileWarning(own.claim, config)
     if (foreign.length > 0) warn(foreign.join('. '))
     else if (changed !== undefined) warn(changed)
@@ -89,6 +111,7 @@ export async function claimAndStart(
   const options = await prepared(io, globals, own, async () => {
     const options = await optionsOf()
     await expectFreePorts(options, 'start', io.env)
+    await noteNewRun(call, own.claim, options)
     return options
   })
   try {

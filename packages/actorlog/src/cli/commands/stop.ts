@@ -19,13 +19,13 @@ import {
 } from '../life/find-life.ts'
 import { answer, hasProcesses } from '../life/life-cycle.ts'
 import { warner } from '../output/warning.ts'
-import { belongsText, otherCheckout } from '../project/ownership.ts'
+import { belongsText, expectOwn, otherCheckout } from '../project/ownership.ts'
 import { projectFolder } from '../project/project-folder.ts'
 import { namingFile } from '../project/project-name.ts'
 import { ProgressWatch } from '../start/progress.ts'
 
 export function stopCommand(io: Io): Command {
-  return withGlobals(command('stop', 'shut the cluster down cleanly', 'disrupts'), { talks: false })
+  return withGlobals(command('stop', 'shut the cluster down cleanly', 'stops'), { talks: false })
     .option('--now', 'stop as in a crash, and kill the processes if they do not respond')
     .option('--if-running', 'succeed if the cluster is stopped already')
     .action(async (options: Record<string, unknown>) => {
@@ -44,7 +44,10 @@ export function stopCommand(io: Io): Command {
         else if (!globals.quiet) io.stderr.write(`${text}\n`)
       }
       if (owner !== undefined) {
-        warner(io, globals)(`${belongsText(name, owner)}, and is left running`)
+        warner(
+          io,
+          globals,
+        )(`${belongsText(name, owner)}, and is left running: to stop it, add --name ${name}`)
         return say('this checkout has no running cluster', false, 0, [])
       }
       if (verdict === 'done') {
@@ -73,7 +76,7 @@ export function stopCommand(io: Io): Command {
 
 interface Meant {
   readonly life: FoundLife | undefined
-  /** The other checkout for which that cluster runs. */
+  /** The other checkout for which that named cluster runs. */
   readonly owner?: string | undefined
 }
 
@@ -82,7 +85,9 @@ async function findOwnLife(io: Io): Promise<Meant> {
   const file = await namingFile(io)
   const life = await (file === undefined ? unnamedLife(io) : namedLife(io, file))
   const isRunning = life.claim !== undefined && hasProcesses(life.state)
-  return { life, owner: isRunning ? otherCheckout(life.claim, file) : undefined }
+  const owner = isRunning && life.name !== 'default' ? otherCheckout(life.claim, file) : undefined
+  if (owner === undefined) await expectOwn(io, life, file)
+  return { life, owner }
 }
 
 async function unnamedLife({ env }: Io): Promise<FoundLife> {

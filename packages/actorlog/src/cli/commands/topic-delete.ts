@@ -7,6 +7,7 @@ import { explained } from '../../library/topics/deletions.ts'
 import { CommandError, usageError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
+import type { DeclaredHarm } from '../harm.ts'
 import type { Io } from '../io.ts'
 import { confirmed } from '../output/confirmed.ts'
 import { eachOf } from '../output/outcomes.ts'
@@ -14,7 +15,8 @@ import { table } from '../output/table.ts'
 import { withClient } from '../session.ts'
 
 export function topicDeleteCommand(io: Io, exit: (code: number) => void): Command {
-  return withGlobals(command('delete', 'delete topics and all their records', 'deletes'))
+  const harm: DeclaredHarm = ({ regex }, topics) => (regex ? 'empties' : { topics })
+  return withGlobals(command('delete', 'delete topics and all their records', harm))
     .argument('<topic...>')
     .option('-r, --regex', "the topics are regular expressions for whole names: 'test-.*'")
     .option('-d, --dry-run', 'only show what would be deleted')

@@ -5,7 +5,7 @@ import { changesOf } from '../../library/operations/settings.ts'
 import { alterTopic } from '../../library/topics/alter-topic.ts'
 import { usageError } from '../command-error.ts'
 import { command, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
-import type { Harm } from '../harm.ts'
+import { harmOfSettings } from '../harm.ts'
 import type { Io } from '../io.ts'
 import { eachOf } from '../output/outcomes.ts'
 import { showSettings } from '../output/settings-table.ts'
@@ -19,9 +19,10 @@ export function topicAlterCommand(io: Io, exit: (code: number) => void): Command
     command(
       'alter',
       'add partitions, or change settings',
-      (options) =>
-        harmOfChanges(
+      (options, topics) =>
+        harmOfSettings(
           [options['topicConfig'], options['config'], options['deleteConfig']].flat(),
+          topics,
         ) ?? (options['partitions'] === undefined ? undefined : 'disrupts'),
     ),
   )
@@ -52,7 +53,10 @@ export function topicAlterCommand(io: Io, exit: (code: number) => void): Command
 export function topicConfigCommand(io: Io): Command {
   return withGlobals(
     command('config', "show or change a topic's settings", (options, words) =>
-      harmOfChanges([...words.filter((it) => it.includes('=')), ...options['delete']]),
+      harmOfSettings(
+        [...words.filter((it) => it.includes('=')), ...options['delete']],
+        words.slice(0, 1),
+      ),
     ),
   )
     .argument('<topic>')
@@ -74,9 +78,4 @@ export function topicConfigCommand(io: Io): Command {
         })
       })
     })
-}
-
-/** A setting such as `retention.ms` or `cleanup.policy` deletes records, and so can its return to the default. */
-function harmOfChanges(changes: readonly string[]): Harm | undefined {
-  return changes.length > 0 ? 'deletes' : undefined
 }

@@ -7,7 +7,7 @@ import type { Globals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { readClaim } from '../life/claim.ts'
 import { type FoundLife, notRunning } from '../life/find-life.ts'
-import { expectOwnInVariables } from '../project/ownership.ts'
+import { expectOwnInVariables } from '../project/inherited-variables.ts'
 import { nearestFile } from '../project/project-file.ts'
 import { projectFolder } from '../project/project-folder.ts'
 import { askStatus, type ControlTarget, isAbsent } from './control-client.ts'
@@ -82,7 +82,7 @@ export function isNamedBy(
 async function enclosing(io: Io, { name, timeoutMs }: Choice): Promise<FoundCluster | undefined> {
   const target = name === undefined ? controlInVariables(io.env) : undefined
   if (target === undefined) return undefined
-  await expectOwnInVariables(io, target.name)
+  await expectOwnInVariables(io, 'ACTORLOG_URL')
   const running = await runningClusters(io.env)
   const started = running.find((run) => isNamedBy(io.env, target, run))
   if (started !== undefined) return started

@@ -12,8 +12,10 @@ import {
   startedLives,
 } from '../life/find-life.ts'
 import { hasProcesses } from '../life/life-cycle.ts'
-import { earlierLives, expectNoEarlierCluster } from '../project/earlier-clusters.ts'
+import { warnOfInheritedName } from '../project/inherited-variables.ts'
 import { expectOwn } from '../project/ownership.ts'
+import { lifeInPackage } from '../project/package-clusters.ts'
+import { isInPackage } from '../project/project-folder.ts'
 import { type NamingFile, namingFile } from '../project/project-name.ts'
 import type { RunFile } from './run-file.ts'
 
@@ -23,8 +25,10 @@ export async function findLife(
   given: string | undefined,
   look?: ProcessLook,
 ): Promise<FoundLife | undefined> {
-  if (given !== undefined) return await lifeOf(io.env, given, look)
-  return await findProjectLife(io, await namingFile(io), look)
+  if (given === undefined) return await findProjectLife(io, await namingFile(io), look)
+  const life = await lifeOf(io.env, given, look)
+  if (hasProcesses(life.state)) warnOfInheritedName(io, given, life.claim)
+  return life
 }
 
 /** For a command that names no cluster. Throws if the command would end or empty that of another checkout. */
@@ -34,22 +38,14 @@ export async function findProjectLife(
   look: ProcessLook = 'sure',
 ): Promise<FoundLife | undefined> {
   const life = await (file === undefined ? unnamedLife(io, look) : namedLife(io, file, look))
-  if (life !== undefined) expectOwn(io, life, file)
+  if (life !== undefined) await expectOwn(io, life, file)
   return life
 }
 
-/**
- * The cluster that a file names. Release 0.5.0 ignored that file in a package of a workspace, and started another
- * cluster there. While only that cluster runs, commands in the package still mean it, so that `stop` ends it after an
- * upgrade.
- */
+/** The cluster that a command means where a file has a name. */
 export async function namedLife(io: Io, file: NamingFile, look?: ProcessLook): Promise<FoundLife> {
   const life = await lifeOf(io.env, file.name, look)
-  const meant = hasProcesses(life.state)
-    ? life
-    : (soleOrDefault(await earlierLives(io.env, file)) ?? life)
-  await expectNoEarlierCluster(io, file, meant.name)
-  return meant
+  return isInPackage(file.path) ? await lifeInPackage(io, life) : life
 }
 
 async function unnamedLife(io: Io, look: ProcessLook): Promise<FoundLife | undefined> {

@@ -115,6 +115,11 @@ export function soleOrDefault<Named extends { readonly name: string }>(
   })
 }
 
+/** The data directory; undefined if the cluster is in memory. */
+export function folderOfLife({ run, claim }: FoundLife): string | undefined {
+  return run?.folder ?? claim?.folder
+}
+
 /** `pid 7`, or `pids 7, 5`. */
 export function pidsText(pids: readonly number[]): string {
   return `${pids.length === 1 ? 'pid' : 'pids'} ${pids.join(', ')}`
@@ -160,15 +165,16 @@ export function notRunning(env: Io['env'], life: FoundLife | undefined): Command
   })
 }
 
-/** Such a cluster was started before the project's file had its name, or before that file applied in this folder. */
+/** The clusters that a command meant before the project's file had its name, or before that file applied here. */
 function othersOfProject(env: Io['env']): string[] {
   const project = projectFolder(undefined)
   return claimedNames(env)
     .flatMap((name) => readClaim(env, name) ?? [])
-    .filter((it) => it.command === 'start' && it.project === project)
+    .filter((it) => it.command === 'start' && (it.project === project || it.name === 'default'))
     .filter((it) => observe(it, 'quick').state === 'running')
     .map(
-      ({ name }) => `cluster "${name}" was started in this project: to use it, add --name ${name}`,
+      (it) =>
+        `cluster "${it.name}" was started in ${it.project === project ? 'this project' : shortPath(it.project)}: to use it, add --name ${it.name}`,
     )
 }
 

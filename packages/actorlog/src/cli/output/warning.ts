@@ -31,3 +31,14 @@ export function warner(io: Io, flags: { readonly json: boolean; readonly quiet: 
     )
   }
 }
+
+/** A command may look for its cluster many times, and warns once. */
+const warners = new WeakMap<Io, Warn>()
+
+/** Warns also with `-q`, as the command may change a cluster that was not meant. */
+export function warnAlways(io: Io, message: string): void {
+  const warn =
+    warners.get(io) ?? warner(io, { json: io.words?.includes('--json') === true, quiet: false })
+  warners.set(io, warn)
+  warn(message)
+}

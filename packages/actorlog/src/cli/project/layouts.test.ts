@@ -22,8 +22,11 @@ const FILE = 'actorlog.config.yaml'
 const NAMED = 'name: shop'
 const START = ['start', '-d', '-n', '1', '-p', 'auto', '--topic', 'orders', '--json']
 
-/** `own`: commands work on the cluster. `shared`: they read it, but neither end nor empty it. `apart`: they miss it. */
-type Relation = 'own' | 'shared' | 'apart'
+/**
+ * `own`: commands work on the cluster. `shared`: they read it, but neither end nor empty it. `default`: they do not
+ * empty it. `apart`: they miss it.
+ */
+type Relation = 'own' | 'shared' | 'default' | 'apart'
 
 interface Layout {
   readonly files: Record<string, string>
@@ -66,9 +69,9 @@ const LAYOUTS: Record<string, Layout> = {
       'a/vendor/nested': 'apart',
       'a/services/bank': 'apart',
       elsewhere: 'apart',
-      'a/test': 'own',
       'a/services/go': 'own',
       'a/packages/api/src': 'own',
+      'a/test': 'own',
     },
   },
   'a named file without Git, started in a package': {
@@ -93,7 +96,7 @@ const LAYOUTS: Record<string, Layout> = {
       ...repository('bank'),
       ...npm('a/packages/api'),
     },
-    from: { worktree: 'shared', bank: 'shared', 'a/packages/api': 'own', elsewhere: 'own' },
+    from: { worktree: 'default', bank: 'default', 'a/packages/api': 'own', elsewhere: 'own' },
   },
   'no name, started outside any repository': {
     files: { ...npm('a'), ...repository('bank'), ...config('brokers: 1', 'a', 'plain') },
@@ -116,7 +119,7 @@ const LAYOUTS: Record<string, Layout> = {
       ...config(`${NAMED}\nperCheckout: true`, 'a', 'worktree', 'export'),
       ...npm('a/packages/api'),
     },
-    from: { worktree: 'apart', export: 'apart', 'a/packages/api': 'own' },
+    from: { worktree: 'apart', export: 'apart', 'a/packages/api': 'own', a: 'own' },
   },
   'a moved project': {
     files: { ...repository('a'), ...config(NAMED, 'a') },
@@ -174,7 +177,7 @@ for (const [title, layout] of Object.entries(LAYOUTS)) {
     for (const [folder, relation] of folders) {
       const { code } = await run(folder, 'status')
       t.equal(code === 0, relation !== 'apart', `status in ${folder}`)
-      const lines = relation === 'own' ? ['reset -y'] : ['reset -y', 'stop']
+      const lines = ['own', 'default'].includes(relation) ? ['reset -y'] : ['reset -y', 'stop']
       await Promise.all(lines.map((line) => run(folder, line)))
       t.equal(await state(), relation === 'own' ? 'emptied' : 'whole', `${lines} in ${folder}`)
       await mark()
@@ -306,7 +309,7 @@ t.test(
       join(dir, '.actorlog-project.json'),
       JSON.stringify({ project: join(root, 'a/api') }),
     )
-    const refusal = { code: 2, stderr: /two clusters.*--name default.*--name shop/s }
+    const refusal = { code: 2, stderr: /data of the workspace.*--name default.*--name shop/s }
     for (const line of ['reset -y', 'topic delete mark -y'])
       t.match(await run('a/api', line), refusal)
     t.equal(await state(), 'whole')
@@ -314,7 +317,7 @@ t.test(
     t.match(await run('a/api', 'purge -y'), refusal)
     t.equal(await state(), 'stopped')
     await run('a/api', 'purge -y --name default')
-    await run('a/api', 'purge -y')
+    await run('a/api', 'purge -y --name shop')
     t.equal(await state(), 'purged')
   },
 )
@@ -362,3 +365,113 @@ t.test(
     for (const name of Object.keys(old)) delete variables[name]
   },
 )
+
+const WORKSPACE = {
+  files: { ...repository('a'), ...npm('a/api'), ...npm('a/web'), ...config(NAMED, 'a') },
+}
+const OF_ROOT = { code: 2, stderr: /data of the workspace.*--name default.*--name shop/s }
+
+t.test("a package that starts the root's cluster deletes only its own topics", async (t) => {
+  const { run } = await started(t, WORKSPACE)
+  await run('a', 'stop')
+  t.match(await run('a/api', [...START, '--set', 'log.retention.ms=1']), OF_ROOT)
+  t.match(await run('a/api', [...START, '--topic', 'mine']), { code: 0 })
+  const lines = [
+    'reset -y',
+    'snapshot restore empty -y',
+    'topic delete mine mark -y',
+    'topic delete -r m.* -y',
+    'topic trim mark -y',
+    'topic config mark retention.ms=1',
+    'topic alter mark -c cleanup.policy=compact',
+    'config set -t mark --delete retention.ms',
+    'config set log.retention.bytes=1',
+  ]
+  for (const line of lines) t.match(await run('a/api', line), OF_ROOT, line)
+  await run('a/api', 'stop')
+  t.match(await run('a/api', 'purge -y'), OF_ROOT)
+  await run('a/api', START)
+  t.match(await run('a/api', 'topic delete mine -y'), { code: 0 }, 'also in its next run')
+  t.match(await run('a', 'topic describe mark'), { code: 0 })
+})
+
+t.test('a package empties the data that it has made, until the root starts it', async (t) => {
+  const { run, mark, state } = await started(t, { ...WORKSPACE, startIn: 'a/api' })
+  t.match(await run('a/api', 'reset -y -q'), { code: 0, stderr: '' })
+  await mark()
+  await run('a', [...START, '--if-not-running'])
+  t.match(await run('a/api', 'reset -y'), OF_ROOT)
+  await run('a/api', 'stop')
+  t.match(await run('a/api', 'purge -y'), OF_ROOT)
+  await run('a', 'purge -y')
+  for (const line of [START, 'stop']) await run('a/api', line)
+  t.match(await run('a/web', 'purge -y'), OF_ROOT, 'another package')
+  t.match(await run('a/api', 'purge -y'), { code: 0 })
+  t.equal(await state(), 'purged')
+})
+
+t.test("a package's script runs beside the root's cluster in memory", async (t) => {
+  const { run, state } = await started(t, { ...WORKSPACE, flags: ['--memory'] })
+  t.match(await run('a/api', 'stop --if-running'), OF_ROOT)
+  for (const line of [START, 'reset -y --json', 'stop --json', 'purge -y --json'])
+    t.match(await run('a/api', line), { code: 0, stdout: containing('"name":"default"') })
+  t.equal(await state(), 'whole')
+})
+
+t.test("the root's file reaches no other name or directory in a package", async (t) => {
+  const text = `${NAMED}\nproperties: { log.retention.ms: 7000000 }`
+  const files = { ...WORKSPACE.files, ...config(text, 'a') }
+  const { run } = await started(t, { files, flags: ['--name', 'ci'] })
+  await run('a', 'stop --name ci')
+  const retention = async (folder: string, ...flags: string[]) => {
+    const { name } = JSON.parse((await run(folder, [...START, ...flags])).stdout)
+    const { stdout } = await run(folder, `topic config orders retention.ms --name ${name}`)
+    await run(folder, `stop --name ${name}`)
+    return Number(/retention\.ms +(\S+)/.exec(stdout)?.[1])
+  }
+  const WEEK = 604_800_000
+  t.equal(await retention('a/api', '--name', 'default'), WEEK)
+  t.equal(await retention('a/api', '--name', 'shop'), 7_000_000)
+  t.equal(await retention('a/test', '--name', 'ci'), 7_000_000, 'a plain subfolder')
+  t.equal(await retention('a/api', '--name', 'ci'), -1, 'data that was made with the file')
+  await retention('a/api', '--dir', 'data', '--no-config')
+  t.equal(await retention('a/api', '--dir', 'data'), WEEK)
+})
+
+t.test('whoever has started default may change it, with a warning', async (t) => {
+  const files = { ...repository('a'), ...repository('b') }
+  const { run, state } = await started(t, { files })
+  const warned = { code: 0, stderr: /warning: .*belongs to the (checkout|project) .*src.a\b/ }
+  const refused = { code: 2, stderr: containing('--name default') }
+  t.match(await run('b', 'stop --if-running'), warned)
+  t.equal(await state(), 'stopped')
+  t.match(await run('b', 'purge -y'), refused)
+  await run('b', START)
+  for (const line of ['config set -t mark retention.ms=1', 'topic delete mark -y', 'reset -y -q'])
+    t.match(await run('b', line), warned, line)
+  await run('b', 'stop')
+  t.match(await run('b', 'purge -y -q'), warned)
+  t.equal(await state(), 'purged')
+  await run('a', [...START, '--memory'])
+  t.match(await run('b', 'stop --if-running'), refused, 'that stop would lose the data')
+  await run('b', [...START, '--if-not-running'])
+  t.match(await run('b', 'stop'), warned)
+})
+
+t.test("a command says that a variable leads it to another checkout's cluster", async (t) => {
+  const { variables, run } = await started(t, WORKTREES)
+  const all = { ...JSON.parse((await run('a', 'env --json')).stdout), ACTORLOG_NAME: 'shop' }
+  for (const [line = '', ...names] of [
+    ['topic list -q', 'KAFKA_BROKERS'],
+    ['status -q', 'ACTORLOG_URL', 'ACTORLOG_TOKEN'],
+    ['schema list -q', 'SCHEMA_REGISTRY_URL'],
+    ['topic list -q', 'ACTORLOG_NAME'],
+  ]) {
+    for (const name of names) variables[name] = all[name]
+    const stderr = new RegExp(`^warning: cluster "shop" .*src.a, and ${names[0]} leads .*\n$`)
+    t.match(await run('b', line), { code: 0, stderr })
+    t.match(await run('a', line), { code: 0, stderr: '' })
+    t.match(await run('b', `${line} --name shop`), { code: 0, stderr: '' })
+    for (const name of names) delete variables[name]
+  }
+})

@@ -1,73 +1,84 @@
 // One checkout never ends or empties the cluster of another, unless the command names that cluster. A cluster belongs
 // to the checkout that started it, and its data to the checkout that made the data. What was started outside any
 // checkout, or in a folder that is gone, belongs to nobody. A command outside any checkout is never refused.
+//
+// All projects without a name share `default`. So each of them may end it if no data is lost, and whoever has started
+// it may empty it. Both get a warning.
 
 import { existsSync } from 'node:fs'
 import { shortPath } from '../../library/state-folder.ts'
 import { CommandError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
-import { harmOf } from '../harm.ts'
+import { harmOf, losesData } from '../harm.ts'
 import type { Io } from '../io.ts'
-import type { FoundLife } from '../life/find-life.ts'
+import { type FoundLife, folderOfLife } from '../life/find-life.ts'
 import { hasProcesses } from '../life/life-cycle.ts'
 import { sameCommand } from '../output/suggestion.ts'
+import { warnAlways } from '../output/warning.ts'
 import { configFilesIn } from '../start/config-file-path.ts'
-import { startedClusterAt } from '../start/port-owner.ts'
 import { checkoutOfFile, repositoryOf } from './checkout.ts'
 import { type Origin, originOfData, perCheckoutAdvice } from './data-owner.ts'
-import { type NamingFile, namingFile } from './project-name.ts'
+import { isInPackage } from './project-folder.ts'
+import type { NamingFile } from './project-name.ts'
+import { expectRootDataKept } from './root-data.ts'
+import { type Run, startersOf } from './starters.ts'
 
 /**
  * Throws if the running command would end or empty what belongs to another checkout. `file` is that of the current
  * directory, if it has a name.
  */
-export function expectOwn(
+export async function expectOwn(
   io: Io,
   life: FoundLife,
   file: NamingFile | undefined,
   advice: string = adviceFor(file),
-): void {
+): Promise<void> {
   const harm = harmOf(io.command?.())
   if (harm === undefined || !hasProcesses(life.state)) return
-  const { name, claim, run } = life
+  const { name, claim } = life
+  const folder = folderOfLife(life)
+  const isLoss = losesData(harm, folder)
   const starter = claim && otherCheckout(claim, file)
-  const borrowed = borrowedDataLines(life, file)
-  if (starter !== undefined)
-    throw refusal(io, belongsText(name, starter), name, [...borrowed, advice])
-  const folder = run?.folder ?? claim?.folder
-  if (
-    harm === 'deletes' &&
-    folder !== undefined &&
-    originOfData(folder)?.project !== claim?.project
-  )
-    expectOwnData(io, name, folder, file, borrowed)
-}
-
-/**
- * The same for a command that takes `addresses` from the variables of `actorlog env`, which a shell keeps in another
- * checkout. A token shows that they are those variables, and not a KAFKA_BROKERS of the user's own. It does not show
- * the cluster, because each start has a new token.
- */
-export async function expectOwnInVariables(io: Io, addresses: string): Promise<void> {
-  if (!io.env['ACTORLOG_TOKEN'] || harmOf(io.command?.()) === undefined) return
-  const advice = "The variables of 'actorlog env' in this shell name that cluster"
-  for (const address of addresses.split(',')) {
-    const life = await startedClusterAt(io.env, address)
-    if (life !== undefined) expectOwn(io, life, await namingFile(io), advice)
+  const origin = folder === undefined ? undefined : originOfData(folder)
+  const isBorrowed = origin !== undefined && origin.project !== claim?.project
+  const maker = isLoss && isBorrowed ? otherCheckout(origin, file) : undefined
+  const owner = starter ?? maker
+  if (owner !== undefined) {
+    const whose = `${starter === undefined ? 'the data of ' : ''}${belongsText(name, owner)}`
+    const isAllowed = name === 'default' && (!isLoss || hasStarted(io, life, origin, file))
+    if (!isAllowed) throw refusal(io, whose, name, [...borrowedDataLines(life, file), advice])
+    warnAlways(io, `${whose}. ${advice}`)
   }
+  if (name === file?.name && isInPackage(file.path)) await expectRootDataKept(io, life, file)
 }
 
+/** The same for the data of a stopped cluster. */
 export function expectOwnData(
   io: Io,
   name: string,
   folder: string,
   file: NamingFile | undefined,
-  why: readonly string[] = [],
 ): void {
   const origin = originOfData(folder)
   const maker = origin && otherCheckout(origin, file)
-  if (maker !== undefined)
-    throw refusal(io, `the data of ${belongsText(name, maker)}`, name, [...why, adviceFor(file)])
+  if (maker === undefined || (name === 'default' && hasStarted(io, { name }, origin, file))) return
+  throw refusal(io, `the data of ${belongsText(name, maker)}`, name, [adviceFor(file)])
+}
+
+/** Whether the current checkout has run `start` for this run, or for the run that made the data. */
+function hasStarted(
+  { env }: Io,
+  run: Run,
+  data: Origin | undefined,
+  file: NamingFile | undefined,
+): boolean {
+  const here = currentCheckout(file)
+  const starts = [...startersOf(env, run), ...(data === undefined ? [] : [data])]
+  return starts.flatMap((it) => checkoutsOf(it, file)).some((checkout) => checkout === here)
+}
+
+function currentCheckout(file: Pick<NamingFile, 'path'> | undefined): string | undefined {
+  return file === undefined ? repositoryOf('.') : checkoutOfFile(file.path)
 }
 
 /** The checkout that a cluster or its data belongs to; undefined if that is the current one, or there is none. */
@@ -75,7 +86,7 @@ export function otherCheckout(
   origin: Origin,
   file: Pick<NamingFile, 'path'> | undefined,
 ): string | undefined {
-  const here = file === undefined ? repositoryOf('.') : checkoutOfFile(file.path)
+  const here = currentCheckout(file)
   const owners = checkoutsOf(origin, file)
   return here === undefined || owners.includes(here) ? undefined : owners[0]
 }

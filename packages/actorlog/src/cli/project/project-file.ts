@@ -1,14 +1,17 @@
 // Which configuration file applies: the nearest one, from the current directory up to the root of the repository. A
 // file above the current directory applies only if it has a `name`. Release 0.4.0 read no file above and refused that
-// key, so its scripts keep their cluster.
+// key, so its scripts keep their cluster. A file above the current package applies only to the cluster that it names.
 
 import { statSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
+import { dataFolder, homesIn, shortPath } from '../../library/state-folder.ts'
 import type { Warn } from '../../library/warn.ts'
 import type { Io } from '../io.ts'
 import { configFilePath, configFilesIn } from '../start/config-file-path.ts'
 import { isRepository, repositoryOf, upwards } from './checkout.ts'
-import { knownName } from './name-in-file.ts'
+import { ownerOfData } from './data-owner.ts'
+import { knownName, nameInFile } from './name-in-file.ts'
+import { isInPackage, projectFolder } from './project-folder.ts'
 
 /** A file that may apply. */
 export interface NearestFile {
@@ -31,21 +34,53 @@ export function nearestFile(): NearestFile | undefined {
   return undefined
 }
 
-/** The file that `start` and `exec` read, given their flag `--config`. */
+/** The file of a start. At most one of the fields is set. */
+export interface FileOfStart {
+  readonly used?: string | undefined
+  /** A file above the package, which is for another cluster or other data. */
+  readonly ofOtherCluster?: string
+}
+
+/** The file that `start` and `exec` read, given their flags. The name of `exec` chooses no data, and is left out. */
 export async function fileOfStart(
-  flag: unknown,
+  flags: Readonly<Record<string, unknown>>,
   env: Io['env'],
   warn: Warn,
-): Promise<string | undefined> {
-  const own = configFilePath(flag, warn)
-  if (own !== undefined || flag === false) return own
+): Promise<FileOfStart> {
+  const own = configFilePath(flags['config'], warn)
+  if (own !== undefined || flags['config'] === false) return { used: own }
   const above = nearestFile()
-  if (above === undefined) return undefined
-  const why = above.isUntrusted ? 'it belongs to another user' : await whyUnnamed(above.path, env)
-  if (why === undefined) return above.path
-  const path = relative('.', above.path)
-  warn(`${path} is not used, because ${why}: give --config ${path}, or --no-config`)
-  return undefined
+  if (above === undefined) return {}
+  const { path, isUntrusted } = above
+  const unusable = isUntrusted ? 'it belongs to another user' : await whyUnnamed(path, env)
+  const why = unusable ?? (await whyOfOtherCluster(path, flags, env))
+  if (why === undefined) return { used: path }
+  const shown = relative('.', path)
+  warn(`${shown} is not used, because ${why}: give --config ${shown}, or --no-config`)
+  return unusable === undefined ? { ofOtherCluster: path } : {}
+}
+
+/** The root's settings, such as its retention, must not reach the data of a package. */
+async function whyOfOtherCluster(
+  path: string,
+  { name, dir, useLogDirs }: Readonly<Record<string, unknown>>,
+  env: Io['env'],
+): Promise<string | undefined> {
+  if (!isInPackage(path)) return undefined
+  if (name !== undefined) {
+    const known = await knownName(path, env)
+    const isStale = known.doubt !== undefined && known.error === undefined
+    const named = isStale ? await nameInFile(path, env) : known.name
+    if (name !== named) return `it is for cluster "${named}"`
+  }
+  if (useLogDirs === true) return '--use-log-dirs may name the data of another cluster'
+  const [given] = typeof dir === 'string' ? dir.split(',') : []
+  const folder = given ?? (typeof name === 'string' ? dataFolder(env, name) : undefined)
+  if (folder === undefined || homesIn(folder).brokers === 0) return undefined
+  const owner = ownerOfData(folder)
+  const isOther =
+    given === undefined ? owner === projectFolder(undefined) : owner !== projectFolder(path)
+  return isOther ? `the data in ${shortPath(folder)} was not made with it` : undefined
 }
 
 async function whyUnnamed(path: string, env: Io['env']): Promise<string | undefined> {

@@ -19,7 +19,16 @@ const MARKERS = [
 
 /** The nearest folder with one of the markers, from the configuration file or the current directory upwards. */
 export function projectFolder(configFile: string | undefined): string {
-  const folders = upwards(configFile === undefined ? '.' : dirname(configFile))
+  return projectOf(configFile === undefined ? '.' : dirname(configFile))
+}
+
+/** Whether the current directory is in a project of its own below that file, such as a package of a workspace. */
+export function isInPackage(configFile: string): boolean {
+  return projectFolder(undefined) !== projectFolder(configFile)
+}
+
+export function projectOf(directory: string): string {
+  const folders = upwards(directory)
   const isMarked = (folder: string): boolean => MARKERS.some((it) => existsSync(join(folder, it)))
   return folders.slice(0, -1).find(isMarked) ?? folders[0] ?? '.'
 }

@@ -1,15 +1,11 @@
 // The cluster that the project's configuration file names, which every command needs to know before it begins.
 
-import type { Warn } from '../../library/warn.ts'
 import { CommandError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { Io } from '../io.ts'
-import { warner } from '../output/warning.ts'
+import { warnAlways } from '../output/warning.ts'
 import { hasNameKey, knownName } from './name-in-file.ts'
 import { nearestFile } from './project-file.ts'
-
-/** A command may look for its cluster many times, and warns once. */
-const warners = new WeakMap<Io, Warn>()
 
 /** A configuration file that names a cluster. */
 export interface NamingFile {
@@ -36,19 +32,11 @@ export async function namingFile(io: Io): Promise<NamingFile | undefined> {
       name === undefined
         ? 'a name in it is not used; to choose a cluster, give --name'
         : `using "${name}", the name that it gave at the last start`
-    warnerOf(io)(`${doubt}: ${outcome}`)
+    warnAlways(io, `${doubt}: ${outcome}`)
   }
   return name === undefined ? undefined : { path, name }
 }
 
 export async function projectName(io: Io): Promise<string | undefined> {
   return (await namingFile(io))?.name
-}
-
-/** Also with `-q`, as the command may delete the data of a cluster that was not meant. */
-function warnerOf(io: Io): Warn {
-  const warn =
-    warners.get(io) ?? warner(io, { json: io.words?.includes('--json') === true, quiet: false })
-  warners.set(io, warn)
-  return warn
 }

@@ -4,7 +4,6 @@ import { execFileSync, spawn } from 'node:child_process'
 import {
   existsSync,
   mkdirSync,
-  readdirSync,
   readFileSync,
   realpathSync,
   renameSync,
@@ -316,16 +315,11 @@ t.test('a cluster from before the name of the file is named in the error', async
   })
 })
 
-t.test('stop in a package ends the cluster that 0.5.0 has started there', async (t) => {
-  const { home, project } = projects(t)
+t.test('stop in a package ends the cluster that was started there', async (t) => {
+  const { project } = projects(t)
   const api = project('shop/api', '{}', 'package.json')
   project('shop', 'name: shop')
   await api.run(...START, '--no-config')
-  t.match(await api.run('stop'), { code: 9 }, 'this release has started it')
-  const folder = join(home.folder, 'run', 'default.claim')
-  const path = join(folder, readdirSync(folder)[0] ?? '')
-  const { startedIn: _, ...claim } = JSON.parse(readFileSync(path, 'utf8'))
-  writeFileSync(path, JSON.stringify(claim))
   t.match(await api.json('stop'), { name: 'default', stopped: true })
 })
 

@@ -9,7 +9,7 @@ import { type RunFile, runningClusters } from '../control/run-file.ts'
 import type { Globals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { warner } from '../output/warning.ts'
-import { expectOwnInVariables } from '../project/ownership.ts'
+import { expectOwnInVariables } from '../project/inherited-variables.ts'
 import { brokersInVariables, mayNameOtherBrokers } from '../session.ts'
 
 /**
@@ -34,7 +34,7 @@ export async function findRegistry(
   const variable = io.env['SCHEMA_REGISTRY_URL']
   // Credentials in the environment go only to the address in it.
   if (variable && globals.name === undefined) {
-    await expectOwnInVariables(io, variable)
+    await expectOwnInVariables(io, 'SCHEMA_REGISTRY_URL')
     return at(variable, { ...propertiesInVariables(io.env), ...typed })
   }
   if (globals.brokers !== undefined) return undefined

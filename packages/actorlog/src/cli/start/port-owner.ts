@@ -17,22 +17,27 @@ export async function clusterAt(env: Io['env'], port: number): Promise<FoundLife
   )
 }
 
-/** The cluster of `start` that a URL or a `host:port` leads to. */
+/** The cluster of `start` that one of the addresses leads to. Each is a URL or a `host:port`. */
 export async function startedClusterAt(
   env: Io['env'],
-  address: string,
+  addresses: readonly string[],
 ): Promise<FoundLife | undefined> {
-  const [, host = '', port] = /^(?:\w+:\/\/)?\[?(.*?)\]?:(\d+)\/?$/.exec(address.trim()) ?? []
-  const life = await clusterAt(env, Number(port))
-  if (life?.run === undefined || life.claim?.command === 'exec') return undefined
-  const { bootstrapServers, listeners = [], schemaRegistry } = life.run
-  const told = [
-    bootstrapServers,
-    ...listeners.map((it) => it.bootstrapServers),
-    schemaRegistry?.url,
-  ]
+  const { startedLives } = await import('../life/find-life.ts')
   const { isLoopback } = await import('../../library/listeners/addresses.ts')
-  return isLoopback(host) || told.join(',').split(',').includes(address.trim()) ? life : undefined
+  const leadsTo = (address: string, run: RunFile): boolean => {
+    const [, host = '', port] = /^(?:\w+:\/\/)?\[?(.*?)\]?:(\d+)\/?$/.exec(address) ?? []
+    if (!portsOf(run).includes(Number(port))) return false
+    const { bootstrapServers, listeners = [], schemaRegistry } = run
+    const told = [
+      bootstrapServers,
+      ...listeners.map((it) => it.bootstrapServers),
+      schemaRegistry?.url,
+    ]
+    return isLoopback(host) || told.join(',').split(',').includes(address)
+  }
+  return (await startedLives(env, 'quick')).find(
+    ({ run }) => run !== undefined && addresses.some((it) => leadsTo(it.trim(), run)),
+  )
 }
 
 function portsOf({ brokers = [], listeners = [], control, schemaRegistry }: RunFile): number[] {

@@ -10,8 +10,11 @@ import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
 import { wholeNumber } from '../globals.ts'
 import type { Io } from '../io.ts'
+import { warnAlways } from '../output/warning.ts'
 import { checkoutOfFile } from '../project/checkout.ts'
-import { fileOfStart } from '../project/project-file.ts'
+import { ownerOfData } from '../project/data-owner.ts'
+import { type FileOfStart, fileOfStart } from '../project/project-file.ts'
+import { isInPackage, projectFolder } from '../project/project-folder.ts'
 import { schemaRegistryPorts } from '../schemas/registry-flags.ts'
 import type { ConfigFile } from './config-file.ts'
 import { warnOfMisspelledFile } from './config-file-path.ts'
@@ -43,15 +46,16 @@ type Flags = Readonly<Record<string, unknown>>
 /**
  * Validates all flags and fills in the defaults; `warn` hears what is not taken from the properties file. With
  * `isExec`, the ports are free ones unless a flag, the file or a listener names one, and the variables are also those
- * of an application.
+ * of an application. `file` is given if the caller has looked for it already.
  */
 export async function startOptions(
   io: Io,
   typedFlags: Flags,
   warn: Warn = () => {},
-  { isExec = false }: { readonly isExec?: boolean } = {},
+  { isExec = false, file }: { readonly isExec?: boolean; readonly file?: FileOfStart } = {},
 ): Promise<StartOptions> {
-  const configFile = await fileOfStart(typedFlags['config'], io.env, warn)
+  const { used: configFile, ofOtherCluster } =
+    file ?? (await fileOfStart({ ...typedFlags, name: undefined }, io.env, warn))
   if (configFile === undefined && typedFlags['config'] !== false) warnOfMisspelledFile(warn)
   const config =
     configFile === undefined
@@ -69,7 +73,7 @@ export async function startOptions(
     const { port: _, ...others } = flags
     flags = others
   }
-  if (isExec && (await yieldsRegistryPort(io, typedFlags, flags)))
+  if (isExec && (await yieldsRegistryPort(io, typedFlags, flags, config)))
     flags = { ...flags, schemaRegistryPort: 'auto' }
   if (isExec && !hasListeners) flags = { port: 'auto', ...flags }
   if (flags['useLogDirs'] === true && !settings.logDirs)
@@ -90,6 +94,12 @@ export async function startOptions(
   if (isKept && !hasSettings && isMadeByKafka(folder)) {
     properties['log.retention.ms'] = '-1'
     io.stderr.write(KEEPS_ALL)
+  }
+  const mayNeedFile =
+    ofOtherCluster !== undefined && ownerOfData(folder) === projectFolder(ofOtherCluster)
+  if (isKept && !hasSettings && mayNeedFile) {
+    properties['log.retention.ms'] = '-1'
+    warn('this data may have been made with the retention of that file, so no record expires')
   }
   if (config?.isPerCheckout && !isExec && !hasListeners && typedFlags['port'] === undefined)
     flags = await withCheckoutPorts(io, flags, { name, file: config.path, brokers: count })
@@ -162,22 +172,41 @@ export function scenarioStartOptions(
 
 /**
  * Whether `exec` leaves the file's port to the cluster of `start`. A plain command may have that port written into it,
- * and would reach the wrong cluster, so it gets an error. A fixture always hands its addresses on.
+ * and would reach the wrong cluster, so it gets an error. A fixture always hands its addresses on. In a package,
+ * release 0.5.0 took free ports.
  */
 async function yieldsPort(io: Io, flags: Flags, config: ConfigFile | undefined): Promise<boolean> {
   if (config?.isPerCheckout) return true
-  if (flags['fixture'] !== true || flags['port'] === undefined) return false
+  if (flags['port'] === undefined || !(flags['fixture'] === true || isRootFile(config, flags)))
+    return false
   const { clusterAt } = await import('./port-owner.ts')
-  return (await clusterAt(io.env, Number(flags['port']))) !== undefined
+  const holder = await clusterAt(io.env, Number(flags['port']))
+  if (holder !== undefined && flags['fixture'] !== true)
+    warnAlways(
+      io,
+      `cluster "${holder.name}" has the file's port ${flags['port']}: using --port auto`,
+    )
+  return holder !== undefined
 }
 
 /** The same for the file's port of the schema registry. With `--port auto`, a command reads its addresses too. */
-async function yieldsRegistryPort(io: Io, typed: Flags, flags: Flags): Promise<boolean> {
+async function yieldsRegistryPort(
+  io: Io,
+  typed: Flags,
+  flags: Flags,
+  config: ConfigFile | undefined,
+): Promise<boolean> {
   const port = flags['schemaRegistryPort']
   if (port === undefined || typed['schemaRegistryPort'] !== undefined) return false
-  if (typed['fixture'] !== true && typed['port'] !== 'auto') return false
+  if (typed['fixture'] !== true && typed['port'] !== 'auto' && !isRootFile(config, typed))
+    return false
   const { clusterAt } = await import('./port-owner.ts')
   return (await clusterAt(io.env, Number(port))) !== undefined
+}
+
+/** Whether the file was found above the current package. */
+function isRootFile(config: ConfigFile | undefined, flags: Flags): boolean {
+  return config !== undefined && typeof flags['config'] !== 'string' && isInPackage(config.path)
 }
 
 /** The file's `port` is then where the search for a block of ports begins. */

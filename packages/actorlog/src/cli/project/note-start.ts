@@ -1,0 +1,96 @@
+// What `start` notes for the guards of later commands: who has started the cluster, and what a package has found in it.
+
+import { join } from 'node:path'
+import { homesIn } from '../../library/state-folder.ts'
+import type { Globals } from '../globals.ts'
+import { isRetentionSetting } from '../harm.ts'
+import type { Io } from '../io.ts'
+import { type Claim, listed } from '../life/claim.ts'
+import { type FoundLife, folderOfLife } from '../life/find-life.ts'
+import { warner } from '../output/warning.ts'
+import type { StartOptions } from '../start/start-options.ts'
+import type { NamingFile } from './project-name.ts'
+import { knownRootTopics, rootDataRefusal, rootDataWarning } from './root-data.ts'
+import { forgetStarters, type RootTopics, recordStarter, startersOf } from './starters.ts'
+
+/** A call of `start`. */
+export interface StartCall {
+  readonly io: Io
+  readonly globals: Globals
+  readonly project: string
+  /** Set if the call is in a package, and only this file of the root has chosen the cluster. */
+  readonly rootFile: NamingFile | undefined
+  readonly isBesideRoot: boolean
+}
+
+/** For a start that has taken the name. Throws if the settings of a package could delete the root's records. */
+export async function noteNewRun(
+  call: StartCall,
+  claim: Claim,
+  options: StartOptions,
+): Promise<void> {
+  const { io, rootFile } = call
+  const rootTopics = rootFile && storedRootTopics(io.env, options)
+  if (rootFile !== undefined && rootTopics !== 'unused') {
+    for (const [setting, origin] of Object.entries(options.origins ?? {})) {
+      if (origin !== rootFile.path && isRetentionSetting(setting))
+        throw rootDataRefusal(io, rootFile, `${setting} of ${origin} could delete its records`)
+    }
+  }
+  forgetStarters(io.env, claim.name)
+  await note(call, claim, options.folder, rootTopics)
+}
+
+/** For a start that has found its cluster running. */
+export async function noteRunningCluster(call: StartCall, life: FoundLife): Promise<void> {
+  if (life.claim?.command !== 'start') return
+  const rootTopics = call.rootFile && (await servedRootTopics(call, life))
+  await note(call, life.claim, folderOfLife(life), rootTopics)
+}
+
+async function note(
+  { io, globals, project, rootFile, isBesideRoot }: StartCall,
+  claim: Claim,
+  folder: string | undefined,
+  rootTopics: RootTopics | undefined,
+): Promise<void> {
+  const warn = warner(io, globals)
+  if (rootFile !== undefined && rootTopics !== 'unused') warn(rootDataWarning(rootFile))
+  try {
+    await recordStarter(io.env, claim, { project, folder, rootTopics, isBesideRoot })
+  } catch (error) {
+    // Without its record, the rest of a package's script could delete the root's data.
+    if (rootFile !== undefined || isBesideRoot) throw error
+    warn(`this start was not recorded for other commands: ${error}`)
+  }
+}
+
+function storedRootTopics(env: Io['env'], options: StartOptions): RootTopics {
+  const { name, folder, moreFolders = [] } = options
+  if (folder === undefined || homesIn(folder).brokers === 0) return 'unused'
+  const known = knownRootTopics(startersOf(env, { name, folder }), folder)
+  if (known !== 'unknown') return known
+  // A data directory is the log directory of a single broker, or has a log directory for each broker.
+  const entries = [folder, ...moreFolders].flatMap((data) =>
+    listed(data).flatMap((entry) => [entry, ...listed(join(data, entry))]),
+  )
+  return [...new Set(entries.flatMap((entry) => /^(.+)-\d+$/.exec(entry)?.[1] ?? []))]
+}
+
+async function servedRootTopics({ io, globals }: StartCall, life: FoundLife): Promise<RootTopics> {
+  const starters = startersOf(io.env, life)
+  const known = knownRootTopics(starters, folderOfLife(life))
+  // While the root uses the cluster too, it may have made further topics.
+  if (known !== 'unknown' && starters.every((it) => it.rootTopics !== undefined)) return known
+  const { withClient } = await import('../session.ts')
+  try {
+    return await withClient(
+      io,
+      { ...globals, name: life.name, brokers: undefined },
+      async ({ admin }) => (await admin.listTopics({ internal: true })).map(({ name }) => name),
+    )
+  } catch {
+    // The brokers are down or still starting. Then every topic counts as the root's.
+    return 'unknown'
+  }
+}
