@@ -1,5 +1,6 @@
 // Prints what a reader of the README and then of getting-started.md types, one command on each line. A program of the
 // pages is saved in the folder that the argument names, and becomes the commands that copy it from there and run it.
+// A program that another block names is only copied.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { argv } from 'node:process'
@@ -8,15 +9,20 @@ import { FILE } from '../../dist/docs/project.js'
 
 const programs = argv[2]
 
-function commandsOf({ language, text }) {
+function commandsOf({ language, text, before }, _, blocks) {
   const lines = text.trimEnd().split('\n')
   if (language === 'sh') return lines
-  if (language === 'console') return lines.flatMap((line) => /^\$ (.*)/.exec(line)?.[1] ?? [])
+  if (language === 'console') {
+    const commands = lines.flatMap((line) => /^\$ (.*)/.exec(line)?.[1] ?? [])
+    const code = /<!-- run, exit (\d+) -->\s*$/.exec(before)?.[1]
+    return code === undefined ? commands : commands.with(-1, `${commands.at(-1)}; [ $? = ${code} ]`)
+  }
   if (language === 'text') return []
   const name = FILE.exec(text)?.[1]
   if (name === undefined) throw new Error(`this block is neither commands nor a program:\n${text}`)
   writeFileSync(join(programs, name), text)
-  return [`cp "$programs/${name}" . && node ${name}`]
+  const isUsed = blocks.some((other) => other.text.includes(`./${name}`))
+  return [`cp "$programs/${name}" .${isUsed ? '' : ` && node ${name}`}`]
 }
 
 for (const path of ['README.md', 'packages/docs/getting-started.md']) {

@@ -95,8 +95,12 @@ function checkSessions(t: Test, folder: string, sessions: readonly Block[]): voi
   const { status, stdout, stderr } = runSession(folder, sessions)
   t.equal(status, 0, 'the commands succeed', { stdout, stderr })
   for (const shown of lines.filter((line) => line !== '' && !line.startsWith('$ '))) {
-    t.match(stdout + stderr, containing(shown))
+    t.match(withoutPorts(stdout + stderr), containing(withoutPorts(shown)))
   }
+}
+
+function withoutPorts(text: string): string {
+  return text.replace(/localhost:\d+/g, 'localhost')
 }
 
 const all = pages()
@@ -136,7 +140,12 @@ for (const readme of ['README.md', 'packages/actorlog/README.md']) {
     async (t) => {
       const sessions = [readme, 'packages/docs/getting-started.md'].map(sessionsOf)
       t.ok(sessions.every(({ length }) => length > 0))
-      checkSessions(t, projectOf(t), sessions.flat())
+      // `chaos run` leaves nothing in the home.
+      checkSessions(
+        t,
+        projectOf(t),
+        sessions.flat().filter(({ text }) => !text.includes('chaos run')),
+      )
     },
   )
 }

@@ -1,8 +1,10 @@
 // The figures of the README and of the performance page are those of the runs in bench/results.
+
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { figurePages, withRegions } from '../reference/figures/pages.ts'
+import { summaryOf } from '../reference/figures/readme-figures.ts'
 import { StoredRun } from '../reference/figures/stored-run.ts'
 import { ROOT } from '../style/repository.ts'
 
@@ -35,4 +37,18 @@ t.test('a figure keeps its mark, and a missing figure is an error', async (t) =>
   t.equal(run.ratio('cold', 'DBOS'), '0.46 × the rate of DBOS `NOT LEVEL`')
   t.equal(run.figure('cold'), '0.457 ms `NOT LEVEL`')
   t.throws(() => run.figure('other'), /load.json has no figure "other"/)
+})
+
+t.test('the README says in one sentence which warm-ups were unfinished', async (t) => {
+  const warm = ['reads', '2 s', '']
+  const text = summaryOf([warm, ['writes', '1 s', '3 × `NOT LEVEL`']], '')
+  t.match(text, /\| 3 × \|\n.*For writes, a side had not finished its warm-up/s)
+  t.notMatch(summaryOf([warm], ''), /warm-up/)
+})
+
+t.test('each README has under 1,000 words', async (t) => {
+  for (const path of ['README.md', 'packages/actorlog/README.md']) {
+    const words = readFileSync(join(ROOT, path), 'utf8').trim().split(/\s+/).length
+    t.ok(words < 1000, `${path} has ${words}`)
+  }
 })

@@ -5,9 +5,9 @@ import { StoredRun } from './stored-run.ts'
 /** The labels of rows, by the name that the benchmark gives them. */
 type Labels = Readonly<Record<string, string>>
 
-export const CALLS_AT_A_TIME: readonly string[] = ['1', '50', '500']
+const CALLS_AT_A_TIME: readonly string[] = ['1', '50', '500']
 
-export const PROCESSOR_LOADS: Labels = {
+const PROCESSOR_LOADS: Labels = {
   lookup: 'Look up each record in a table',
   'by-key': 'Count by key and minute',
   join: 'Join two inputs',

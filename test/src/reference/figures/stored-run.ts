@@ -70,12 +70,6 @@ export class StoredRun {
     return marked(`${medianOf(reading, RATIO_DIGITS)} (${rangeOf(reading, RATIO_DIGITS)})`, reading)
   }
 
-  /** The item whose ratio is the lowest. */
-  worst<Item>(items: readonly Item[], ratioOf: (item: Item) => string): Item {
-    const median = (item: Item): number => this.#find('ratios', ratioOf(item)).median
-    return items.reduce((worst, item) => (median(item) < median(worst) ? item : worst))
-  }
-
   #find(kind: 'readings' | 'ratios', name: string): Reading {
     const reading = this.result[kind][name]
     if (reading === undefined) throw new Error(`${this.entry}.json has no figure "${name}"`)
