@@ -84,6 +84,10 @@ class Pair {
     this.#log = open(this.#files).log
   }
 
+  get endOffset(): number {
+    return this.#log.endOffset
+  }
+
   take(step: Step): unknown {
     switch (step.kind) {
       case 'append':
@@ -183,6 +187,7 @@ class Pair {
   }
 
   #open(cleanShutdown: boolean): void {
+    const activeBase = this.#log.segments().at(-1)?.baseOffset ?? 0
     const { log, report } = open(this.#files, {
       cleanShutdown,
       recoveryPoint: this.#recoveryPoint,
@@ -191,9 +196,10 @@ class Pair {
     this.#log = log
     assert(report.bytesCut === 0, 'recovery finds no damage')
     if (cleanShutdown) this.#recoveryPoint = log.recoveryPoint
-    // A gap left by compaction at the very end is not on disk: the next append follows the last batch.
+    // A gap at the very end is on disk only as the name of an empty segment. Kafka's LogLoader too takes the end from
+    // the last segment: the offset after its last batch, or else its base offset.
     const last = this.#batches.at(-1)
-    const known = last === undefined ? log.endOffset : RecordBatch.nextOffset(last, 0)
+    const known = Math.max(activeBase, last === undefined ? 0 : RecordBatch.nextOffset(last, 0))
     if (known >= this.#logStart) this.#end = known
     else {
       // Nothing readable is left: the log restarts at its start offset.
@@ -217,6 +223,26 @@ const ENDS_IN_GAP: Step[] = [
   { kind: 'kill' },
 ]
 
+/** The log has the offset 0, lacks the offset 1, and is cut at 2. */
+const CUT_AFTER_GAP: Step[] = [
+  { kind: 'append', counts: [1], valueBytes: 0 },
+  { kind: 'follow', gap: 1, count: 2 },
+  { kind: 'truncate', at: 334, size: 0 },
+]
+const ROLLS_AFTER_GAP: Step[] = [...CUT_AFTER_GAP, { kind: 'roll' }, { kind: 'stop' }]
+
+t.test('a reopened log keeps a gap at its end only if it has rolled there', async (t) => {
+  const endAfter = (...steps: Step[]) => {
+    const pair = new Pair()
+    for (const one of [...CUT_AFTER_GAP, ...steps]) pair.take(one)
+    return pair.endOffset
+  }
+  for (const kind of ['stop', 'kill'] as const) {
+    t.equal(endAfter({ kind }), 1)
+    t.equal(endAfter({ kind: 'roll' }, { kind }), 2)
+  }
+})
+
 t.test('any history of operations leaves the batches of a plain list', async (t) => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
@@ -226,7 +252,7 @@ t.test('any history of operations leaves the batches of a plain list', async (t)
         pair.check()
       }
     }),
-    { numRuns: RUNS, examples: [[ENDS_IN_GAP]] },
+    { numRuns: RUNS, examples: [[ENDS_IN_GAP], [ROLLS_AFTER_GAP]] },
   )
   t.pass(`${RUNS} runs`)
 })
@@ -264,6 +290,6 @@ for (const model of ['case-insensitive', 'windows'] as const) {
         pair.check()
       }
     })
-    fc.assert(property, { numRuns: 40, seed: 26 })
+    fc.assert(property, { numRuns: 40 })
   })
 }
