@@ -8,6 +8,7 @@ import { join, resolve } from 'node:path'
 import process, { argv, cpuUsage, env, exit, getActiveResourcesInfo, stdout } from 'node:process'
 import { pathToFileURL } from 'node:url'
 import root, { boundNames } from 'tap'
+import { takeDraws } from './draws.mjs'
 import { ROOT } from './workspaces.mjs'
 
 /** The methods of tap's root that act on the current file instead: subtests, hooks, fixtures and assertions. */
@@ -63,7 +64,8 @@ for (const file of argv.splice(2)) {
   ]
   const result = { pass, fail, skipped, isOk, ms: Date.now() - startedMs, cpuMs: cpuMs() - usedMs }
   usedMs += result.cpuMs
-  await new Promise((written) => stdout.write(`\n# result ${JSON.stringify(result)}\n`, written))
+  const line = JSON.stringify({ ...result, ...takeDraws() })
+  await new Promise((written) => stdout.write(`\n# result ${line}\n`, written))
   if (!isOk) exit(1)
 }
 setTimeout(() => {

@@ -1,12 +1,14 @@
 // npm test: compiles, then runs test files in a few processes side by side (test-process.mjs). Tap's own runner starts
 // a process with a loader hook for each file; it is used where the hook is needed: `npm run coverage`.
 import { spawn } from 'node:child_process'
+import { randomInt } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import process, { env, execPath, exit, stderr, stdout } from 'node:process'
 import { createInterface } from 'node:readline'
 import { parseArgs } from 'node:util'
+import { seedOf } from '../test/tap/seed-of.js'
 import { SUITES, TESTS } from './checks.mjs'
 import { ready } from './ready.mjs'
 import { say, sideBySide } from './running.mjs'
@@ -19,11 +21,12 @@ npm test -- --tier ci       those of the tier \`ci\`
 npm test -- records raft    the files of both whose path contains one of the words
 npm test -- --except raft   not the files whose path contains the word
 npm test -- --full          the files of both tiers, with long searches in full
-npm test -- --long          only the files with long searches, in full
+npm test -- --long          only the files with long searches or properties, in full and with a fresh seed
 npm test -- --verbose       a line for each file, with its time
 npm test -- --isolate       each file in a process of its own
 npm test -- --processes 2   that many processes at once
 npm test -- --build         only installs and compiles
+TEST_SEED=7 npm test        that seed for all properties, also with --long
 `
 const OUTPUT_BYTES_MAX = 4_194_304
 /** More than there are cores, as tests of live clusters wait for much of their time. */
@@ -43,6 +46,7 @@ const { values: flags, positionals: words } = orUsage(() =>
   }),
 )
 const isFull = flags.full || flags.long
+const seed = orUsage(() => seedOf(env, flags.long ? randomInt(2 ** 31) : undefined))
 /** A test file that takes longer hangs. A busy machine may need twenty times the usual. */
 const TIMEOUT_MS = (isFull ? 60 : 20) * 60_000
 /** Lets tap report a timeout, with the test that hangs, before the process is killed. */
@@ -66,13 +70,14 @@ if (flags.build) exit(0)
 // With a filter of tap's, the tests that it leaves out would not be reported.
 const { NODE_EXTRA_CA_CERTS: _, TAP_GREP: __, ...testEnv } = env
 testEnv.TAP_TIMEOUT = `${TIMEOUT_MS / 1000}`
+testEnv.TEST_SEED = String(seed)
 if (isFull) testEnv.FULL_TESTS = '1'
 const startedMs = Date.now()
-const sum = { files: 0, pass: 0, fail: 0, later: 0, cpuMs: 0 }
+const sum = { files: 0, pass: 0, fail: 0, later: 0, cpuMs: 0, draws: 0, checksum: 0 }
 const skips = []
 const failed = []
 
-say(`running ${files.length} test files …`)
+say(`running ${files.length} test files with TEST_SEED=${seed} …`)
 await runRows(
   chosen.filter(({ isAlone }) => !isAlone),
   Math.max(1, Number(flags.processes) || PROCESSES),
@@ -83,6 +88,7 @@ await runRows(
 )
 
 say(`\n${files.length} files in ${seconds(Date.now() - startedMs)} (${seconds(sum.cpuMs)} of CPU)`)
+if (sum.draws > 0) say(`TEST_SEED=${seed}: ${drawsText(sum)}`)
 for (const skip of skips) say(`skipped: ${skip}`)
 if (tier === 'test') {
   const more = rows.filter((row) => row.tier === 'ci').flatMap((row) => row.files).length
@@ -103,7 +109,9 @@ process.exitCode = sum.fail === 0 && sum.pass > 0 ? 0 : 1
 function isChosen(/** @type {string} */ path) {
   if (words.length > 0 && !words.some((word) => path.includes(word))) return false
   if (flags.except !== undefined && path.includes(flags.except)) return false
-  return !flags.long || readFileSync(join(ROOT, path), 'utf8').includes('assert/long-tests')
+  return (
+    !flags.long || /assert\/long-tests|'fast-check'/.test(readFileSync(join(ROOT, path), 'utf8'))
+  )
 }
 
 function compiled(/** @type {string} */ source) {
@@ -169,10 +177,11 @@ async function runGroup(group) {
 }
 
 /** Adds up a file's counts; a file that has not passed has failed at least once. */
-function report(file, { isOk, ms, cpuMs, pass = 0, fail = 0, skipped = [] }, output) {
+function report(file, result, output) {
+  const { isOk, ms, cpuMs, pass = 0, fail = 0, skipped = [], draws = 0, checksum = 0 } = result
   const later = skipped.filter(({ reason }) => OF_TIER_ALL.includes(reason))
   const counts = { files: 1, pass, fail: Math.max(fail, isOk ? 0 : 1), later: later.length, cpuMs }
-  for (const [name, count] of Object.entries(counts)) sum[name] += count
+  for (const [name, count] of Object.entries({ ...counts, draws, checksum })) sum[name] += count
   for (const { name, reason } of skipped.filter((skip) => !later.includes(skip))) {
     skips.push(`${file}: ${name} (${reason})`)
   }
@@ -181,6 +190,7 @@ function report(file, { isOk, ms, cpuMs, pass = 0, fail = 0, skipped = [] }, out
     say(
       `${isOk ? 'ok    ' : 'not ok'} ${seconds(ms).padStart(7)} ${seconds(cpuMs).padStart(7)} CPU  ${file}`,
     )
+    if (flags.verbose && draws > 0) say(`       ${file}: ${drawsText(result)}`)
     if (!isOk) stdout.write(failures(output))
   } else if (sum.files % Math.ceil(files.length / PROGRESS_LINES) === 0) {
     say(
@@ -203,6 +213,10 @@ function orUsage(read) {
     stderr.write(`${error.message}\n${USAGE}`)
     exit(2)
   }
+}
+
+function drawsText({ draws, checksum }) {
+  return `${draws} draws, checksum ${(checksum >>> 0).toString(16)}`
 }
 
 function seconds(ms) {

@@ -10,6 +10,7 @@ tap.TestBase.prototype.sub = function (kind, options, caller) {
 
 // Not `test` and the other bound functions, whose tests the runner would neither count nor check.
 export { default, Test } from 'node-tap'
+export { seededBytes } from './seed.js'
 
 /** For the runner: the names of those functions. */
 export const boundNames = Object.keys(tap)

@@ -36,6 +36,6 @@ t.test('a bigint is found at any place in a text, and written back', (t) => {
       stringifyBigints(parseJsonExactly(JSON.stringify(rest))) === JSON.stringify(rest)
     )
   })
-  t.doesNotThrow(() => fc.assert(property, { seed: 1 }))
+  t.doesNotThrow(() => fc.assert(property))
   t.end()
 })

@@ -55,7 +55,7 @@ t.test('it reports and writes what a send for each record does', async (t) => {
     )
     t.strictSame(together, singly)
   })
-  await fc.assert(same, { seed: 1, numRuns: 15 })
+  await fc.assert(same, { numRuns: 15 })
 })
 
 t.test(

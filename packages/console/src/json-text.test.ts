@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import t from 'tap'
 import { isJson, jsonLines, jsonTokens } from './json-text.ts'
 
-const options = { seed: Number(process.env['SEED'] ?? 86), numRuns: 300 }
+const options = { numRuns: 300 }
 const textOf = (tokens: readonly { text: string }[]) => tokens.map((it) => it.text).join('')
 const indented = (json: string) =>
   jsonLines(json)

@@ -11,7 +11,7 @@ import {
   typedTime,
 } from './typed-values.ts'
 
-const options = { seed: Number(process.env['SEED'] ?? 86), numRuns: 100 }
+const options = { numRuns: 100 }
 
 t.test('a printed number is typed back', async (t) => {
   for (const number of [9641n, ...fc.sample(fc.bigInt(0n, 2n ** 63n), options)]) {

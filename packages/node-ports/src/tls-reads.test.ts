@@ -1,14 +1,13 @@
 // Over TLS, whose reads take another way than those of TCP, no byte is lost or moved, however the receiver pauses.
-import { randomBytes } from 'node:crypto'
 import { connect } from 'node:tls'
 import type { Socket } from '@actorlog/ports'
-import t from 'tap'
+import t, { seededBytes } from 'tap'
 import { newAuthority, serverCertificate } from './local-authority.ts'
 import { NodeSockets } from './sockets.ts'
 
 const authority = newAuthority()
 const tls = { ...serverCertificate(authority, ['127.0.0.1']), clientAuth: 'none' } as const
-const sent = randomBytes(1_000_003)
+const sent = seededBytes(1_000_003)
 
 /** Reads into small, unaligned pieces of shared memory, and pauses after each. */
 function readAll(socket: Socket, done: (bytes: Uint8Array) => void): void {

@@ -334,7 +334,7 @@ t.test('mutated input ends in a value or a MalformedError', async (t) => {
         attempt(bytes)
         attempt(source.subarray(0, cut % (source.length + 1)))
       }),
-      { numRuns: 12, seed: 7 },
+      { numRuns: 12 },
     )
   }
   t.comment(`${read} read, ${refused} refused`)

@@ -75,7 +75,7 @@ for (const codec of CODECS) {
       const isReadable = found.errorCode !== 0 || readRecords(compressed, 0).fault === undefined
       return isReadable && JSON.stringify(found) === JSON.stringify(expected)
     })
-    fc.assert(property, { seed: 26, numRuns: 400 })
+    fc.assert(property, { numRuns: 400 })
   })
 
   t.test(`${codec}: a header cannot hide the timestamps of its records`, async (t) => {

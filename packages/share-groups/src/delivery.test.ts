@@ -326,6 +326,6 @@ t.test(
       }
       return new Set([...accepted(), ...unconfirmed]).size === world.logEnd
     })
-    t.doesNotThrow(() => fc.assert(property, { seed: 932, numRuns: 300 }))
+    t.doesNotThrow(() => fc.assert(property, { numRuns: 300 }))
   },
 )

@@ -129,7 +129,7 @@ t.test(
         )
       })
     })
-    t.doesNotThrow(() => fc.assert(property, { seed: 932, numRuns: 300 }))
+    t.doesNotThrow(() => fc.assert(property, { numRuns: 300 }))
   },
 )
 

@@ -219,7 +219,7 @@ t.test('a field that does not fit is refused by name', (t) => {
     }
     t.throws(encode, { code: 'ACTOR_NOT_ENCODABLE' }, Object.keys(body).join())
   }
-  const whole = fc.sample(everything, { numRuns: 1, seed: 7 })[0] as Everything
+  const whole = fc.sample(everything, { numRuns: 1 })[0] as Everything
   for (const name of Object.keys(whole)) {
     refused('everything', { type: 'everything', ...whole, [name]: Symbol.iterator })
     if (!/^(absent|optional|any|named)/.test(name))
@@ -231,7 +231,7 @@ t.test('a field that does not fit is refused by name', (t) => {
   refused('branch', { ...branch, leaves: [null] }, cornersCodec)
   refused('branch', { ...branch, crown: undefined }, cornersCodec)
   refused('branch', { ...branch, crown: { name: '', counts: [2 ** 53] } }, cornersCodec)
-  const named = fc.sample(names, { numRuns: 1, seed: 7 })[0]
+  const named = fc.sample(names, { numRuns: 1 })[0]
   for (const wrong of [
     { at: 2 ** 31 },
     { at: '5' },

@@ -31,7 +31,7 @@ t.test('any plain value arrives unchanged', async (t) => {
   const property = fc.property(any, (value) => {
     deepStrictEqual(through(message, { type: 'any', value }), { type: 'any', value })
   })
-  t.doesNotThrow(() => fc.assert(property, { seed: 27, numRuns: 500 }))
+  t.doesNotThrow(() => fc.assert(property, { numRuns: 500 }))
 })
 
 t.test('a field named __proto__ stays a field', async (t) => {

@@ -1,11 +1,10 @@
 // One broker on several real threads: its data outlives kills, and its directory opens with any number of threads.
-import { randomBytes } from 'node:crypto'
 import type { Cluster } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
 import { nodeFiles } from '@actorlog/node-ports'
 import { OFFSET_CHECKPOINTS, readOffsetCheckpoint } from '@actorlog/storage'
 import { Cluster as Library } from 'actorlog'
-import t from 'tap'
+import t, { seededBytes } from 'tap'
 import { startThreads } from '../bundled-threads.ts'
 import { endsOf, readBack } from '../driver/read-back.ts'
 import { eventually } from '../eventually.ts'
@@ -13,7 +12,7 @@ import { temporaryFolder } from './temporary-folder.ts'
 
 const PARTITIONS = [0, 1, 2, 3, 4, 5]
 /** One is copied into the ring, the other travels as a descriptor. */
-const VALUES = ['small', randomBytes(300_000).toString('hex')]
+const VALUES = ['small', seededBytes(300_000).toString('hex')]
 
 t.setTimeout(120_000)
 

@@ -118,7 +118,7 @@ t.test('no damaged message throws, authenticates or is quoted', async (t) => {
       return !isQuoted && (!session.isAuthenticated || meaning(sent) === meaning(messages))
     },
   )
-  t.doesNotThrow(() => fc.assert(property, { seed: 30, numRuns: 3000 }))
+  t.doesNotThrow(() => fc.assert(property, { numRuns: 3000 }))
 })
 
 t.test('principal mapping rules', async (t) => {
@@ -145,7 +145,7 @@ t.test('principal mapping rules', async (t) => {
   t.doesNotThrow(() =>
     fc.assert(
       fc.property(text, (it) => void map(it, 'CN=a')),
-      { seed: 30, numRuns: 2000 },
+      { numRuns: 2000 },
     ),
   )
 })

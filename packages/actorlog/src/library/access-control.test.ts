@@ -11,7 +11,7 @@ import {
   findCoordinatorApi,
   metadataApi,
 } from '@actorlog/protocol/client'
-import t, { type Test } from 'tap'
+import t, { seededBytes, type Test } from 'tap'
 import { Cluster } from '../index.ts'
 import { ask } from './raw-request.test.kit.ts'
 
@@ -102,7 +102,7 @@ t.test('without SASL, only the own client is a super user', async (t) => {
   await cluster.admin.createAcls([{ ...READ, principal: 'User:ANONYMOUS', operation: 'write' }])
   await cluster.admin.alterQuotas({ user: 'ANONYMOUS' }, { producer_byte_rate: 10_000 })
   const producer = anonymous.producer()
-  await producer.send('orders', { value: crypto.getRandomValues(new Uint8Array(11_000)) })
+  await producer.send('orders', { value: seededBytes(11_000) })
   t.match(await producer.send('orders', { value: 'after the throttle time' }), { offset: 1 })
 })
 

@@ -50,7 +50,7 @@ t.test('refused calls among others change neither the log nor what is reported',
       )
     return plain(actual) === plain(expected)
   })
-  await t.resolves(fc.assert(property, { seed: 1, numRuns: 20 }))
+  await t.resolves(fc.assert(property, { numRuns: 20 }))
 })
 
 t.test('a refused call gives its memory back', async (t) => {

@@ -25,7 +25,7 @@ const previous = fc.array(
 const members = fc
   .array(fc.tuple(fc.subarray(TOPICS), previous), { minLength: 1, maxLength: 8 })
   .map((all) => all.map(([topics, held], at) => member(`m${at}`, topics, held)))
-const seeded = { seed: 848, numRuns: 300 }
+const runs = { numRuns: 300 }
 
 for (const assign of [uniformAssignor, rangeAssignor]) {
   t.test(`${assign.name} gives every partition to one of its subscribers`, async (t) => {
@@ -40,7 +40,7 @@ for (const assign of [uniformAssignor, rangeAssignor]) {
       )
       return areSubscribed && given.sort().join() === expected.sort().join()
     })
-    t.doesNotThrow(() => fc.assert(isComplete, seeded))
+    t.doesNotThrow(() => fc.assert(isComplete, runs))
   })
 }
 
@@ -56,7 +56,7 @@ t.test('uniform leaves no move that would improve the balance', async (t) => {
       ),
     )
   })
-  t.doesNotThrow(() => fc.assert(isBalanced, seeded))
+  t.doesNotThrow(() => fc.assert(isBalanced, runs))
 })
 
 t.test('uniform moves only what a new member gets, and what a member leaves', async (t) => {
@@ -79,7 +79,7 @@ t.test('uniform moves only what a new member gets, and what a member leaves', as
       ids.slice(1).every((id) => isWithin(before.get(id), shrunk.get(id)))
     )
   })
-  t.doesNotThrow(() => fc.assert(isSticky, seeded))
+  t.doesNotThrow(() => fc.assert(isSticky, runs))
 })
 
 t.test(

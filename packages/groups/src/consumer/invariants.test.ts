@@ -202,5 +202,5 @@ t.test('one owner for each partition, whatever fails', async (t) => {
       loaded.replay(record, { offset, producerId: -1 })
     return textOf(loaded.records()) === textOf(world.coordinator.records())
   })
-  t.doesNotThrow(() => fc.assert(holds, { seed: 848, numRuns: searchSize(60, 300) }))
+  t.doesNotThrow(() => fc.assert(holds, { numRuns: searchSize(60, 300) }))
 })

@@ -185,7 +185,7 @@ t.test(
         ) === String(sizes.toSorted())
       return isBalanced && isKept && new Set(own.flat()).size === partitionCount
     })
-    t.doesNotThrow(() => fc.assert(property, { seed: 932, numRuns: 300 }))
+    t.doesNotThrow(() => fc.assert(property, { numRuns: 300 }))
     const members = ['a', 'b'].map((id, at) => ({
       id,
       topicIds: new Set([TOPIC_ID]),

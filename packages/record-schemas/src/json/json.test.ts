@@ -363,6 +363,6 @@ t.test('a compatible reader accepts every document that the writer accepts', asy
     },
   )
   const numRuns = searchSize(400, 6_000)
-  fc.assert(property, { seed: 1, numRuns })
+  fc.assert(property, { numRuns })
   t.ok(compatible > numRuns / 10, `${compatible} compatible pairs`)
 })

@@ -243,7 +243,7 @@ t.test(
       },
     )
     const numRuns = searchSize(300, 4_000)
-    fc.assert(property, { seed: 1, numRuns })
+    fc.assert(property, { numRuns })
     t.ok(compatible > numRuns / 10, `${compatible} compatible pairs`)
   },
 )

@@ -183,7 +183,7 @@ t.test('a pattern matches what a RegExp does', async (t) => {
     const wanted = new RegExp(`^[^]*(?:${source})`, 'u').test(it)
     return new Pattern(source).test(it, () => undefined) === wanted
   })
-  t.doesNotThrow(() => fc.assert(property, { seed: 1, numRuns: searchSize(300, 5_000) }))
+  t.doesNotThrow(() => fc.assert(property, { numRuns: searchSize(300, 5_000) }))
 })
 
 t.test("up to draft 7, a pointer below an $id also finds the document's definitions", async (t) => {

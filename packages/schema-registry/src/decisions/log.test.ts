@@ -97,7 +97,7 @@ t.test('an answered id names one schema for ever, and every replay agrees', asyn
     }
     decide(() => ({ records: [], reply: undefined }))
   })
-  fc.assert(property, { seed: 1, endOnFailure: true, numRuns: searchSize(200, 4_000) })
+  fc.assert(property, { endOnFailure: true, numRuns: searchSize(200, 4_000) })
   t.ok(rejections > 100, `${rejections} records were rejected`)
 })
 

@@ -245,7 +245,7 @@ for (const model of ['case-insensitive', 'windows'] as const) {
       }
       rounds += history.rounds
     })
-    fc.assert(property, { numRuns: 20, seed: 26 })
+    fc.assert(property, { numRuns: 20 })
     t.ok(rounds > 20, `${rounds} rounds`)
   })
 }

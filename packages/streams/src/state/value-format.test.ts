@@ -59,7 +59,7 @@ function thrownBy(bytes: Uint8Array): unknown {
 
 t.test('V8 reads what we write, and we read what V8 writes', async (t) => {
   for (const [at, value] of unusual().entries()) t.ok(agrees(value), `value ${at}`)
-  fc.assert(fc.property(anything, agrees), { seed: 1, numRuns: 300 })
+  fc.assert(fc.property(anything, agrees), { numRuns: 300 })
 })
 
 t.test('the bytes are fixed', async (t) => {

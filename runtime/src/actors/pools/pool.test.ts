@@ -276,7 +276,7 @@ t.test(
       () => new Uint8Array(200_000),
       () => transfer(new ArrayBuffer(1000)),
     ]
-    const draws = fc.sample(fc.noBias(fc.nat(399)), { seed: 5, numRuns: 1500 })
+    const draws = fc.sample(fc.noBias(fc.nat(399)), { numRuns: 1500 })
     const exits = draws.filter((draw) => draw === 0).length
     const results = await Promise.allSettled(
       draws.map((draw, index) => {

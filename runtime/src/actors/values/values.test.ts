@@ -120,13 +120,13 @@ for (const workers of [2, 0]) {
         compared++
       })
       const numRuns = searchSize(60, 3000)
-      await fc.assert(property, { seed: 77, numRuns, endOnFailure: true })
+      await fc.assert(property, { numRuns, endOnFailure: true })
       t.equal(compared, numRuns)
     })
 
     await t.test('messages of all sizes keep their order, and are copied when sent', async (t) => {
       const ref: Ref = await system.spawn(jobs, 'ordered', { mailbox: { capacity: 8 } })
-      const sizes = fc.sample(size, { seed: 3, numRuns: 200 })
+      const sizes = fc.sample(size, { numRuns: 200 })
       const bytes = new Uint8Array(300_000)
       for (const [index, length] of sizes.entries())
         void ref.tell.note(bytes.fill(index).subarray(0, length))

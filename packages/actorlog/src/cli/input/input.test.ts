@@ -78,7 +78,7 @@ t.test('pieces do not depend on how the input is cut into chunks', async (t) => 
       return JSON.stringify(found) === JSON.stringify(expected)
     },
   )
-  await t.resolves(fc.assert(property, { seed: 1, numRuns: 500 }))
+  await t.resolves(fc.assert(property, { numRuns: 500 }))
 })
 
 t.test('a line without an end is refused after 64 MiB', async (t) => {

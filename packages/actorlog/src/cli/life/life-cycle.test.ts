@@ -142,7 +142,7 @@ const moves = fc.array(
   ),
   { maxLength: 80, size: 'max' },
 )
-const parameters = { seed: 86_011, numRuns: searchSize(2_000, 100_000) }
+const parameters = { numRuns: searchSize(2_000, 100_000) }
 
 t.test('one cluster at most, each command finds it, and stop ends it', async (t) => {
   const seen = new Set<State>()

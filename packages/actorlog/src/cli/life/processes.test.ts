@@ -33,6 +33,6 @@ t.test('generated rounds', WITH_SIGNALS, async (t) => {
     actions: fc.array(fc.constantFrom(...ACTIONS), { minLength: 1, maxLength: 3 }),
     duringStart: fc.boolean(),
   })
-  const rounds = fc.sample(round, { seed: 86_012, numRuns: searchSize(8, 200) })
+  const rounds = fc.sample(round, { numRuns: searchSize(8, 200) })
   t.equal(await judge(program, [{ actions: ['start'] }, ...rounds]), undefined)
 })

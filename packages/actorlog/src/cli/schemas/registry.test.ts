@@ -1,5 +1,5 @@
 // The schema registry of a cluster, through HTTP and the commands: the API, its storage, and who may use it.
-import { generateKeyPairSync, randomBytes, sign } from 'node:crypto'
+import { generateKeyPairSync, sign } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, request } from 'node:http'
@@ -10,7 +10,7 @@ import { pathToFileURL } from 'node:url'
 import { Client } from '@actorlog/client'
 import { listen, Registry } from '@actorlog/schema-registry'
 import { SchemaRegistryClient } from '@actorlog/schema-registry/client'
-import t from 'tap'
+import t, { seededBytes } from 'tap'
 import { Cluster } from '../../library/cluster/cluster.ts'
 import { writeRunFile } from '../control/run-file.ts'
 import { readContents } from '../snapshots/contents.ts'
@@ -264,7 +264,7 @@ t.test('a schema that the topic refuses as too large is known not to be stored',
   const config = { 'cleanup.policy': 'compact', 'max.message.bytes': 2_000 }
   await cluster.admin.createTopics({ name: '_schemas', partitions: 1, config })
   t.equal(
-    await call('POST /subjects/s/versions', avro(randomBytes(9_000).toString('hex'))),
+    await call('POST /subjects/s/versions', avro(seededBytes(9_000).toString('hex'))),
     'error 42209',
   )
   t.match(await call('POST /subjects/s/versions', avro('')), { version: 1 })

@@ -29,7 +29,7 @@ t.test('a line is the JSON of its record, and is read as that record or left to 
       isDeepStrictEqual(read ?? record, record)
     )
   })
-  fc.assert(property, { seed: 1, numRuns: 300 })
+  fc.assert(property, { numRuns: 300 })
   t.ok(usual > 20)
   t.end()
 })

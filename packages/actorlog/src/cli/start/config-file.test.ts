@@ -102,7 +102,7 @@ t.test('a damaged file is read or refused, and its password is not quoted', asyn
       (error: unknown) => error instanceof ExplainedError && !error.message.includes('hunter2'),
     )
   })
-  await t.resolves(fc.assert(property, { seed: 30, numRuns: 500 }))
+  await t.resolves(fc.assert(property, { numRuns: 500 }))
 })
 
 t.test('text keeps its spelling, and a list gets the separator of its setting', async (t) => {

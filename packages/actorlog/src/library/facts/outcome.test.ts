@@ -43,7 +43,7 @@ t.test('the unread records are those that no consumer got, in any order of steps
   })
   let written = 0
   for (const [at, steps] of fc
-    .sample(fc.array(step, { minLength: 4, maxLength: 12 }), { seed: 86, numRuns: 12 })
+    .sample(fc.array(step, { minLength: 4, maxLength: 12 }), { numRuns: 12 })
     .entries()) {
     const topic = `topic-${at}`
     await world.cluster.admin.createTopics({ name: topic, partitions: 3 })

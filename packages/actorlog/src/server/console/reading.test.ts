@@ -6,7 +6,6 @@ import { runCommand } from '../../cli/testing/command-in-process.ts'
 import { Cluster } from '../../index.ts'
 
 t.setTimeout(600_000)
-const seed = Number(process.env['SEED'] ?? 86)
 const cluster = await Cluster.start({
   brokers: 1,
   console: true,
@@ -58,10 +57,7 @@ const WRITERS = {
 t.test('a text is found however JSON has escaped it, by each filter and route', async (t) => {
   const letter = fc.constantFrom(...'&<>\'"+=/\\`\n\t*?.$üÜßéЖ日😀\u2028xXyz ')
   const text = fc.array(letter, { minLength: 1, maxLength: 5 }).map((it) => `x${it.join('')}y`)
-  const texts = [
-    ...['AT&T', "O'Brien", 'ann+shop', 'München'],
-    ...fc.sample(text, { seed, numRuns: 20 }),
-  ]
+  const texts = [...['AT&T', "O'Brien", 'ann+shop', 'München'], ...fc.sample(text, { numRuns: 20 })]
   const written = texts.flatMap((text) =>
     Object.values(WRITERS).map((write) => ({ text, json: `{"w":${write(text)}}` })),
   )
@@ -168,7 +164,6 @@ t.test('the older pages hold each record once, newest first', async (t) => {
     end: fc.constantFrom('none', 'commit', 'abort'),
   })
   const histories = fc.sample(fc.array(step, { minLength: 12, maxLength: 12 }), {
-    seed,
     numRuns: 4,
   })
   for (const [round, steps] of histories.entries()) {

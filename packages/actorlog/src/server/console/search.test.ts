@@ -34,7 +34,6 @@ const consume = (...words: string[]) =>
 t.test('each record has the mark of its transaction, however they interleave', async (t) => {
   const step = fc.tuple(fc.nat(3), fc.constantFrom('send', 'send', 'large', 'commit', 'abort'))
   const histories = fc.sample(fc.array(step, { minLength: 25, maxLength: 25 }), {
-    seed: 80,
     numRuns: 4,
   })
   for (const [round, steps] of histories.entries()) {

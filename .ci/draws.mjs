@@ -1,0 +1,29 @@
+// Counts the numbers that fast-check draws in this process, and keeps their checksum, so that two runs can be compared.
+import fc from 'fast-check'
+
+let draws = 0
+let checksum = 0
+
+for (const name of ['next', 'nextBoolean', 'nextInt', 'nextBigInt', 'nextDouble']) {
+  const draw = fc.Random.prototype[name]
+  fc.Random.prototype[name] = function (...range) {
+    const value = draw.apply(this, range)
+    draws++
+    // A sum, because concurrent tests draw in any order.
+    checksum = (checksum + bitsOf(value)) >>> 0
+    return value
+  }
+}
+
+/** What has been drawn since the last call. */
+export function takeDraws() {
+  const taken = { draws, checksum }
+  draws = 0
+  checksum = 0
+  return taken
+}
+
+function bitsOf(/** @type {number | bigint | boolean} */ value) {
+  if (typeof value === 'bigint') return Number(BigInt.asIntN(32, value))
+  return Number(value) ^ ((Number(value) % 1) * 2 ** 32)
+}
