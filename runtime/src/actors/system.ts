@@ -441,7 +441,10 @@ export class System implements AsyncDisposable {
       await starting
       if (!isStopped) directory.started(order)
     })
-    endpoint.watch(address, () => directory.remove(address))
+    endpoint.watch(address, () => {
+      directory.remove(address)
+      for (const { worker } of targets) this.#workers.imports?.actorEnded(worker)
+    })
     // The threads must have their orders before another thread can look the address up.
     endpoint.peers.flush()
     const failure = (await Promise.allSettled(starts)).find((each) => each.status === 'rejected')

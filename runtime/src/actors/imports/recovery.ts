@@ -130,6 +130,14 @@ export class ImportRecovery {
     this.#endWaits()
   }
 
+  /** A thread whose last actor has ended can be replaced at no cost, so a watcher's trials go on. */
+  actorEnded(worker: number): void {
+    if (!this.#host.isEmpty(worker)) return
+    for (const it of this.#imports.values())
+      if (it.worker === worker && it.state.is === 'failed')
+        queueMicrotask(() => void this.#recover(it.source.module))
+  }
+
   /** What a thread that starts now is to import. */
   dueOn(worker: number): Source[] {
     return [...this.#imports.values()]

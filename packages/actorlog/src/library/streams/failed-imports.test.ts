@@ -95,8 +95,7 @@ for (const fault of ['throws', 'exits'])
 
       writeFileSync(join(folder, 'fault'), fault)
       await system.killWorker(1)
-      // Once the partitions have moved, nothing needs that worker, so no further attempt need follow.
-      await until(() => failures.length > 0)
+      await until(() => failures.filter((it) => it === 'import').length >= 2)
       t.same(await add(), [2, 2, 2, 2])
       t.same(member.partitions, [0, 1])
       t.notOk(failures.includes('join'))
