@@ -109,7 +109,6 @@ class Pair {
         this.#recoveryPoint = this.#log.recoveryPoint
         return undefined
       case 'stop':
-        this.#log.close()
         return this.#open(true)
       case 'kill':
         return this.#open(false)
@@ -188,6 +187,7 @@ class Pair {
 
   #open(cleanShutdown: boolean): void {
     const activeBase = this.#log.segments().at(-1)?.baseOffset ?? 0
+    if (cleanShutdown) this.#log.close()
     const { log, report } = open(this.#files, {
       cleanShutdown,
       recoveryPoint: this.#recoveryPoint,
