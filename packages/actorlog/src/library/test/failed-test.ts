@@ -1,7 +1,5 @@
 // Learns from a test runner that a test has failed, and adds text to the report of that test.
 
-import { createRequire } from 'node:module'
-
 /** What a runner has passed to a hook: its `this`, and its first argument. */
 export interface HookCall {
   readonly self: unknown
@@ -14,32 +12,28 @@ export type Attach = (text: string) => void
 /** The global to which a Jest environment passes its events. */
 const JEST_LISTENER = 'actorlogTestEvent'
 
-/** It comes with the user's Jest. */
-const JEST_RUNNER = 'jest-circus'
+/** The global in which all copies of jest-circus share their listeners, since Jest 30. */
+const JEST_HANDLERS = Symbol.for('EVENT_HANDLERS')
 
-/** The test that Jest has started last. */
-let jestTest: unknown
+/** The global with the test that Jest has started last. After `jest.resetModules()` this module exists twice. */
+const JEST_TEST = Symbol.for('actorlog.jestTest')
 
 /**
  * Jest tells a hook nothing about its test. It has events for that, which jest-circus offers to test files since
  * Jest 30, and before only to an environment.
  */
 export function listenToJest(): void {
-  const isJest = process.env['JEST_WORKER_ID'] !== undefined
+  const isJest = process.env['JEST_WORKER_ID'] !== undefined || JEST_HANDLERS in globalThis
   if (!isJest || JEST_LISTENER in globalThis) return
   const listener = (event: unknown): void => {
-    if (field(event, 'name') === 'test_start') jestTest = field(event, 'test')
+    if (field(event, 'name') === 'test_start')
+      Reflect.set(globalThis, JEST_TEST, field(event, 'test'))
   }
   Reflect.set(globalThis, JEST_LISTENER, listener)
-  const load = createRequire(import.meta.url)
-  try {
-    load.resolve(JEST_RUNNER)
-  } catch {
-    // A package manager may hide the dependencies of Jest. The environment still works then.
-    return
-  }
-  const addEventHandler = field(load(JEST_RUNNER), 'addEventHandler')
-  if (typeof addEventHandler === 'function') addEventHandler(listener)
+  // This is all that its `addEventHandler` does. Requiring jest-circus would run a second copy of it, under the test
+  // file's mocks, and that copy would put back the matchers that the file has replaced.
+  const handlers: unknown = Reflect.get(globalThis, JEST_HANDLERS)
+  if (Array.isArray(handlers)) handlers.push(listener)
 }
 
 /** For a call of `afterEach`. Undefined if the test has passed, or the runner does not say. */
@@ -64,7 +58,7 @@ export function failureOf(
   const mocha = field(self, 'currentTest')
   if (field(mocha, 'state') === 'failed') return (text) => void appendToCopy(mocha, 'err', text)
   // Among concurrent tests, the one that Jest has started last need not be that of the hook.
-  const errors = field(jestTest, 'errors')
+  const errors = field(Reflect.get(globalThis, JEST_TEST), 'errors')
   if (haveOverlapped || !Array.isArray(errors) || errors.length === 0) return undefined
   // Jest does not support changing its state, and lists the error of a hook under the test's own.
   return (text) => {

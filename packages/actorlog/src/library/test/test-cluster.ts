@@ -5,6 +5,8 @@ import type { AnyTopic, NewTopic } from '@actorlog/client'
 import { Cluster } from '../cluster/cluster.ts'
 import type { ClusterOptions } from '../cluster/cluster-options.ts'
 import { notesOf } from '../facts/cluster-notes.ts'
+import { outcomeOf } from '../facts/outcome.ts'
+import { testText } from '../facts/outcome-text.ts'
 import { appendTo } from './failed-test.ts'
 
 /** The options of `Cluster.start`, where `port` defaults to 'auto', and the topics to create. */
@@ -48,14 +50,10 @@ export function hasRealTimers(): boolean {
   return timers().every((timer, at) => timer === REAL_TIMERS[at])
 }
 
-/** For the report of a failed test. The code that derives facts is loaded only then. */
+/** For the report of a failed test. It loads no module, because the test may have mocked modules by then. */
 export async function factsSinceMark(cluster: Cluster): Promise<string> {
   if (!hasRealTimers()) return ''
   const notes = await notesOf(cluster.ownBrokers).read('mark')
-  const [{ outcomeOf }, { testText }] = await Promise.all([
-    import('../facts/outcome.ts'),
-    import('../facts/outcome-text.ts'),
-  ])
   return testText(outcomeOf(notes, 'first'))
 }
 

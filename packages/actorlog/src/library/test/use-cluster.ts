@@ -3,6 +3,8 @@
 import { ActorlogError } from '@actorlog/client'
 import { Cluster } from '../cluster/cluster.ts'
 import { type Notes, notesOf } from '../facts/cluster-notes.ts'
+import { outcomeOf } from '../facts/outcome.ts'
+import { setUpText } from '../facts/outcome-text.ts'
 import { afterTest, failureOf, fullNameOf, type HookCall, listenToJest } from './failed-test.ts'
 import { hooksOf, type TestHooks } from './hooks.ts'
 import { RunningTests } from './running-tests.ts'
@@ -87,7 +89,7 @@ export function useCluster(options: UseClusterOptions = {}): Cluster {
   const facts = async (): Promise<string> => {
     if (running.haveOverlapped) return OVERLAP_TEXT
     if (!isMarked || cluster === undefined || !hasRealTimers()) return ''
-    const texts = [await factsSinceMark(cluster), setUp && (await factsOfSetUp(setUp))]
+    const texts = [await factsSinceMark(cluster), setUp && setUpText(outcomeOf(setUp, 'first'))]
     return texts.filter(Boolean).join('\n')
   }
   let isInSetUp = per === 'file'
@@ -123,15 +125,6 @@ export function useCluster(options: UseClusterOptions = {}): Cluster {
   }
   hooks.afterEach(end)
   return standIn(() => cluster)
-}
-
-/** The code that derives facts is loaded only when a test fails. */
-async function factsOfSetUp(notes: Notes): Promise<string> {
-  const [{ outcomeOf }, { setUpText }] = await Promise.all([
-    import('../facts/outcome.ts'),
-    import('../facts/outcome-text.ts'),
-  ])
-  return setUpText(outcomeOf(notes, 'first'))
 }
 
 /** An object that passes everything on to the current cluster. */

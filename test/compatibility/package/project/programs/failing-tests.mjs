@@ -25,8 +25,9 @@ function expectOwnFacts(failures, names) {
   )
 }
 
-const jest = ['node_modules/jest/bin/jest.js', '--json', 'failing/jest.test.js']
-expectOwnFacts(failuresOf(run(...jest)), FAILING)
+const jest = ['node_modules/jest/bin/jest.js', '--json']
+for (const file of ['failing/jest.test.js', 'failing/jest-mocks.test.js'])
+  expectOwnFacts(failuresOf(run(...jest, file)), FAILING)
 const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--reporter=json', 'failing/vitest']
 expectOwnFacts(failuresOf(run(...vitest)), FAILING)
 const ofNode = run('--test-reporter=./failing/node-reporter.mjs', 'failing/node.mjs')

@@ -1,0 +1,24 @@
+// useCluster loads nothing under the mocks of a test file, and leaves its matchers alone.
+jest.mock('path')
+jest.mock('util', () => ({ promisify: () => jest.fn() }))
+jest.mock('chalk', () => ({ green: (text) => text }))
+expect.extend({ toBeCloseTo: (a, b) => ({ pass: Math.abs(a - b) < 1 }) })
+
+const { useCluster, withCluster } = require('actorlog/test')
+
+const cluster = useCluster({ brokers: 1 })
+
+test('the cluster stores a record', async () => {
+  expect((await cluster.producer().send('orders', { value: 'paid' })).offset).toBe(0n)
+})
+
+test('a replaced matcher stays replaced', () => expect(1.5).toBeCloseTo(1))
+
+test('an error has its facts after the test has mocked all modules', async () => {
+  const body = withCluster({ brokers: 1 }, async (own) => {
+    await own.producer().send('unread', { value: 'paid' })
+    jest.enableAutomock()
+    throw new Error('its own')
+  })
+  await expect(body()).rejects.toThrow(/^its own.*"unread" reached no consumer/s)
+})
