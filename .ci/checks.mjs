@@ -13,6 +13,7 @@
  * @property {readonly string[]} command
  * @property {readonly (keyof typeof NEEDS)[]} needs
  * @property {string} [folder] Its folder in test/compatibility.
+ * @property {Tier} [testTier] It stands for the test files of that tier, which join the queue in groups.
  * @property {boolean} [isOneCheck] It prints no counts, and its exit code decides.
  * @property {boolean} [isAlone] It compiles or fills both cores, so nothing runs beside it.
  * @property {boolean} [changesCheckout] `npm pack` replaces a package.json for a moment, so it runs in a copy.
@@ -71,162 +72,93 @@ export const NEEDS = {
 }
 
 /**
- * The test files. The files of a row share a process, and the rows start in this order, so the longest stand first.
- * A file belongs to the longest beginning of its path that a row has; a file without a row is an error.
+ * The tiers of the test files. A file belongs to the longest beginning of its path that a row has; a file without a row is
+ * an error. Files of different rows never share a process.
  *
  * @type {readonly { tier: Tier, paths: readonly string[], isAlone?: boolean }[]}
  */
 export const TESTS = [
-  // The three uses from end to end: chaos run, the command line, the library.
-  { tier: 'test', paths: ['packages/actorlog/src/cli/first-chaos-run.'] },
+  // The packages' own tests, and the three uses once from end to end.
   {
     tier: 'test',
     paths: [
-      'packages/actorlog/src/cli/start.',
-      'packages/actorlog/src/cli/produce-consume.',
-      'packages/actorlog/src/library/cluster.',
-      'packages/actorlog/src/library/streams/processor.',
-      'packages/actorlog/src/library/streams/entity-repeats.',
-    ],
-  },
-
-  // The packages' own tests.
-  { tier: 'ci', paths: ['runtime/src/actors/imports/'] },
-  { tier: 'test', paths: ['runtime/src/threads/'] },
-  { tier: 'test', paths: ['runtime/'] },
-  { tier: 'test', paths: ['packages/chaos/', 'packages/live-chaos/'] },
-  { tier: 'test', paths: ['packages/simulator/'] },
-  { tier: 'test', paths: ['packages/client/', 'packages/streams/'] },
-  // V8 counts calls exactly only in a process that has not optimized them yet.
-  { tier: 'test', paths: ['packages/client/src/growth.'] },
-  { tier: 'test', paths: ['actors/', 'packages/broker/', 'packages/access/'] },
-  {
-    tier: 'test',
-    paths: [
-      'packages/storage/',
-      'packages/ports/',
-      'packages/node-ports/',
-      'packages/sharedarraybuffer-ringbuffer/',
-    ],
-  },
-  {
-    tier: 'test',
-    paths: [
-      'packages/raft/',
-      'packages/metadata/',
-      'packages/replication/',
-      'packages/groups/',
-      'packages/share-groups/',
-      'packages/transactions/',
-    ],
-  },
-  {
-    tier: 'test',
-    paths: [
-      'packages/record-schemas/',
-      'packages/schema-registry/',
-      'packages/records/',
-      'packages/protocol/',
-      'packages/schema/',
-      'packages/config/',
-      'packages/bytes/',
-      'packages/telemetry/',
-      'packages/assert/',
-      'packages/console/',
-    ],
-  },
-  { tier: 'test', paths: ['packages/actorlog/'] },
-  { tier: 'test', paths: ['test/src/messages/'] },
-  { tier: 'test', paths: ['test/src/style/', 'test/src/soak/', 'test/src/docs/'] },
-  // The command line's own tests, which need no cluster or a small one.
-  {
-    tier: 'test',
-    paths: [
+      'actors/',
+      'packages/',
       'packages/actorlog/src/cli/commands/',
       'packages/actorlog/src/cli/control/',
+      'packages/actorlog/src/cli/first-chaos-run.',
       'packages/actorlog/src/cli/help/',
       'packages/actorlog/src/cli/input/',
       'packages/actorlog/src/cli/life/life-cycle.',
       'packages/actorlog/src/cli/output',
+      'packages/actorlog/src/cli/produce-consume.',
       'packages/actorlog/src/cli/records',
+      'packages/actorlog/src/cli/start.',
       'packages/actorlog/src/cli/start/',
       'packages/actorlog/src/cli/windows.',
+      'packages/actorlog/src/library/streams/entity-repeats.',
+      'packages/actorlog/src/library/streams/processor.',
+      'packages/simulator/src/application/shapes/shapes.',
+      'runtime/',
+      'test/src/docs/',
+      'test/src/messages/',
+      'test/src/soak/',
+      'test/src/style/',
     ],
   },
-
+  // V8 counts calls exactly only in a process that has not optimized them yet.
+  { tier: 'test', paths: ['packages/client/src/growth.'] },
   // Whole clusters, live and simulated.
   {
     tier: 'ci',
     paths: [
-      'test/src/docs/examples.',
-      'test/src/docs/commands.',
-      'test/src/docs/pasted.',
-      'test/src/docs/started-twice.',
-    ],
-  },
-  {
-    tier: 'ci',
-    paths: [
-      'packages/simulator/src/application/application.',
-      'packages/simulator/src/hosted/',
-      'packages/simulator/src/mutants/',
-    ],
-  },
-  { tier: 'test', paths: ['packages/simulator/src/application/shapes/shapes.'] },
-  { tier: 'ci', paths: ['packages/simulator/src/application/'] },
-  { tier: 'test', paths: ['packages/simulator/src/library/chains/'] },
-  { tier: 'ci', paths: ['packages/simulator/src/library/chains/search.'] },
-  { tier: 'ci', paths: ['packages/actorlog/src/library/streams/'] },
-  { tier: 'ci', paths: ['packages/streams/src/workflow/replay/added-calls.'] },
-  { tier: 'ci', paths: ['packages/actorlog/src/library/streams/processor'] },
-  { tier: 'ci', paths: ['packages/actorlog/src/cli/'] },
-  { tier: 'ci', paths: ['packages/actorlog/src/cli/s'] },
-  { tier: 'ci', paths: ['packages/actorlog/src/cli/life/', 'packages/actorlog/src/cli/project/'] },
-  {
-    tier: 'ci',
-    paths: ['packages/actorlog/src/cli/chaos-run.', 'packages/actorlog/src/library/faults/'],
-  },
-  { tier: 'ci', paths: ['test/src/scenarios/'] },
-  { tier: 'ci', paths: ['test/src/scenarios/s', 'test/src/scenarios/t'] },
-  {
-    tier: 'ci',
-    paths: [
-      'packages/simulator/src/system-test/',
-      'packages/simulator/src/library/library.',
-      'packages/simulator/src/run/simulate.',
-      'test/src/simulation/',
-    ],
-  },
-  { tier: 'ci', paths: ['test/', 'test/src/style/generated.'] },
-  {
-    tier: 'ci',
-    paths: [
+      'packages/actorlog/src/cli/',
       'packages/actorlog/src/library/cluster/actors.',
       'packages/actorlog/src/library/cluster/broker-changes.',
       'packages/actorlog/src/library/cluster/reset.',
       'packages/actorlog/src/library/facts/',
+      'packages/actorlog/src/library/faults/',
       'packages/actorlog/src/library/large-integers.',
       'packages/actorlog/src/library/listeners/',
+      'packages/actorlog/src/library/streams/',
       'packages/actorlog/src/server/console/reading.',
       'packages/actorlog/src/server/console/search.',
       'packages/actorlog/src/server/metrics/',
+      'packages/simulator/src/application/',
+      'packages/simulator/src/hosted/',
+      'packages/simulator/src/library/chains/search.',
+      'packages/simulator/src/library/library.',
+      'packages/simulator/src/mutants/',
+      'packages/simulator/src/run/simulate.',
+      'packages/simulator/src/system-test/',
+      'packages/streams/src/workflow/replay/added-calls.',
+      'runtime/src/actors/imports/',
+      'test/',
+      'test/src/docs/commands.',
+      'test/src/docs/examples.',
+      'test/src/docs/pasted.',
+      'test/src/docs/started-twice.',
+      'test/src/style/generated.',
     ],
   },
   // Its rows tell a silent broker from a slow one by the clock.
   { tier: 'ci', paths: ['packages/actorlog/src/cli/outages.'], isAlone: true },
 ]
 
+/** Only the tests in these folders can reach the bundle. */
+export const WITH_BUNDLE = ['packages/actorlog/', 'packages/console/', 'test/']
+
 /**
- * What `.ci/run` runs: those that are alone in this order, then the others side by side, the longest first.
+ * What `.ci/run` runs: those that are alone in this order, then the others side by side, the longest of times.json first.
  *
  * @type {readonly Suite[]}
  */
 export const SUITES = [
   command('test', 'npm test', { isAlone: true }),
-  command('ci', 'npm test -- --tier ci', { isAlone: true, minutesMax: 40, needs: ['shells'] }),
-  command('ci', 'npm run generate -- --check', { isAlone: true, isOneCheck: true }),
-  compatibility('ci', 'node-versions 24', 'debian', { isAlone: true }),
-  ...[20, 22, 26].map((major) =>
+  command('ci', 'npm test -- --tier ci', { testTier: 'ci', needs: ['shells'] }),
+  command('ci', 'npm run generate -- --check', { isOneCheck: true }),
+  compatibility('ci', 'node-versions 24 quick', 'debian'),
+  ...[20, 22, 24, 26].map((major) =>
     compatibility('all', `node-versions ${major}`, 'debian', { isAlone: true }),
   ),
   command('all', 'npm test -- --long --except mutants/', { isAlone: true, minutesMax: 180 }),

@@ -27,12 +27,17 @@ const LAST = 'last-build'
  * @param {...string} projects
  */
 export async function ready(...projects) {
+  compile(...projects)
+  await bundle()
+}
+
+/** The same without the bundle. */
+export function compile(/** @type {string[]} */ ...projects) {
   for (const folder of ['', ...workspaceFolders()]) restoreCheckout(folder)
   if (!isInstalled()) install()
   const inputs = inputTimes()
   const stale = projects.filter((project) => !isBuilt(project, inputs))
   if (stale.length > 0) build(stale, inputs)
-  await bundle()
 }
 
 /** Files under a folder of the repository, from the root; none if it is not there. */

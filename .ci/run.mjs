@@ -4,6 +4,7 @@
 //   .ci/run --all                 the tier `all` too
 //   .ci/run --all gallery soak    a part: the suites whose name contains one of the words
 //   .ci/run --all --list          only their names, tiers and needs
+//   .ci/run --store-times         also writes the suites' times to times.json
 import { spawn, spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -11,14 +12,16 @@ import { join } from 'node:path'
 import process, { chdir, env, exit, stderr } from 'node:process'
 import { rootCertificates } from 'node:tls'
 import { parseArgs } from 'node:util'
-import { NEEDS, SUITES } from './checks.mjs'
+import { NEEDS, SUITES, TESTS } from './checks.mjs'
 import { missing, reasonOf } from './missing.mjs'
 import { outcomeOf } from './outcome.mjs'
 import { say, sideBySide } from './running.mjs'
+import { GROUPS, groupsOf, testFiles, withFiles } from './test-files.mjs'
+import { longestFirst, storedTimes, storeTimes } from './times.mjs'
 import { ROOT } from './workspaces.mjs'
 
 /** Most suites wait for much of their time. The same on every machine. */
-const AT_ONCE = 3
+const AT_ONCE = 4
 const LOGS = '.tap/logs'
 
 const { values: flags, positionals: words } = readArguments()
@@ -45,6 +48,7 @@ const scratch = mkdtempSync(join(tmpdir(), 'actorlog-ci.'))
 const unchanged = join(scratch, 'checkout')
 const running = new Set()
 const results = []
+const measured = {}
 process.on('exit', () => {
   for (const child of running) child.kill()
   rmSync(scratch, { recursive: true, force: true, maxRetries: 3 })
@@ -69,10 +73,15 @@ if (chosen.some(({ folder }) => folder !== undefined)) {
   const command = ['npm', 'pack', '--silent', '-w', 'actorlog', '--pack-destination', shared]
   await run({ name: 'the tarball', command, isOneCheck: true, changesCheckout: true })
 }
-for (const suite of chosen.filter(({ tier, isAlone }) => tier !== 'test' && isAlone))
-  await run(suite)
-const queue = chosen.filter(({ isAlone }) => !isAlone)
-await sideBySide(queue, AT_ONCE, run)
+const work = chosen.filter(({ tier }) => tier !== 'test').flatMap(workOf)
+for (const suite of work.filter(({ isAlone }) => isAlone)) await run(suite)
+await sideBySide(longestFirst(work.filter(({ isAlone }) => !isAlone)), AT_ONCE, run)
+if (flags['store-times'])
+  storeTimes(
+    'suites',
+    SUITES.map(({ name }) => name),
+    measured,
+  )
 
 const failures = results.filter(({ failed }) => failed > 0).map(({ name }) => name)
 const later = SUITES.filter((suite) => !inTier.includes(suite)).map(({ name }) => name)
@@ -84,6 +93,20 @@ if (later.length > 0) say(`left to .ci/run --all: ${later.join(', ')}`)
 if (failures.length > 0) say(`failed: ${failures.join(', ')}`)
 say(`${total('passed')} passed, ${total('failed')} failed`)
 process.exitCode = failures.length > 0 ? 1 : 0
+
+/** A suite with its stored time, or the groups of its test files. A suite without a time may be long, and begins early. */
+function workOf(/** @type {import('./checks.mjs').Suite} */ suite) {
+  const { suites, files } = storedTimes()
+  if (suite.testTier === undefined)
+    return [{ ...suite, seconds: suites[suite.name] ?? Number.MAX_SAFE_INTEGER }]
+  const rows = withFiles(TESTS, testFiles()).filter(({ tier }) => tier === suite.testTier)
+  return groupsOf(rows, files, GROUPS).map((group, at, { length }) => ({
+    ...suite,
+    ...group,
+    name: `${suite.name}, group ${at + 1} of ${length}`,
+    command: [...suite.command, '--verbose', '--processes', '1', ...group.files],
+  }))
+}
 
 /** Runs a suite, and prints its line; its output too if it fails. */
 async function run(/** @type {import('./checks.mjs').Suite} */ suite) {
@@ -99,6 +122,7 @@ async function run(/** @type {import('./checks.mjs').Suite} */ suite) {
   rmSync(copy, { recursive: true, force: true })
   const { passed, failed, why } = outcomeOf(suite, status, output)
   results.push({ name: suite.name, passed, failed })
+  if (failed === 0) measured[suite.name] = (Date.now() - begunMs) / 1000
   const times = `${Math.round((Date.now() - begunMs) / 1000)} s, ${Math.round(cpuSeconds)} s of CPU`
   say(
     `${failed > 0 ? 'FAILED' : 'ok    '} ${suite.name}: ${passed} passed, ${failed} failed${why ? `, ${why}` : ''} (${times})`,
@@ -153,10 +177,14 @@ function moveCertificatesToNpm() {
 
 function readArguments() {
   try {
-    const options = { all: { type: 'boolean' }, list: { type: 'boolean' } }
+    const options = {
+      all: { type: 'boolean' },
+      list: { type: 'boolean' },
+      'store-times': { type: 'boolean' },
+    }
     return parseArgs({ options, allowPositionals: true })
   } catch (error) {
-    stderr.write(`${error.message}\nusage: .ci/run [--all] [--list] [WORD...]\n`)
+    stderr.write(`${error.message}\nusage: .ci/run [--all] [--list] [--store-times] [WORD...]\n`)
     exit(2)
   }
 }

@@ -1,9 +1,16 @@
 // The test files of the checkout, in the rows of checks.mjs.
 import { filesUnder } from './ready.mjs'
+import { longestFirst } from './times.mjs'
 import { workspaceFolders } from './workspaces.mjs'
 
 /** Only `src` is compiled. A test in one of the others is found, so that it fails. */
 const FOLDERS = ['src', 'test', 'tests', 'web']
+/** The stored times lack their fractions. */
+const UNSTORED_SECONDS = 0.3
+/** A shorter group is not worth the start of a process. */
+const GROUP_SECONDS_MIN = 20
+/** The same on every machine, so that the same files meet in a process. */
+export const GROUPS = 16
 
 /** @returns {string[]} Their sources, from the root. */
 export function testFiles() {
@@ -32,4 +39,31 @@ export function withFiles(rows, files) {
     ...row,
     files: files.filter((file) => row.paths.includes(pathOf.get(file))),
   }))
+}
+
+/**
+ * Cuts the rows into about `count` groups of the same time, the longest first. The files of a group share a process.
+ * They are neighbors, which load the same modules.
+ *
+ * @param {ReturnType<typeof withFiles>} rows
+ * @param {Record<string, number>} times
+ * @param {number} count
+ */
+export function groupsOf(rows, times, count) {
+  const secondsOf = (file) => (times[file] ?? 0) + UNSTORED_SECONDS
+  const total = rows.flatMap(({ files }) => files).reduce((sum, file) => sum + secondsOf(file), 0)
+  const limit = Math.max(total / count, GROUP_SECONDS_MIN)
+  const groups = []
+  for (const { files, isAlone = false } of rows) {
+    let group
+    for (const file of files) {
+      if (group === undefined || group.seconds >= limit) {
+        group = { files: [], seconds: 0, isAlone }
+        groups.push(group)
+      }
+      group.files.push(file)
+      group.seconds += secondsOf(file)
+    }
+  }
+  return longestFirst(groups)
 }

@@ -9,10 +9,11 @@ import process, { env, execPath, exit, stderr, stdout } from 'node:process'
 import { createInterface } from 'node:readline'
 import { parseArgs } from 'node:util'
 import { seedOf } from '../test/tap/seed-of.js'
-import { SUITES, TESTS } from './checks.mjs'
-import { ready } from './ready.mjs'
+import { SUITES, TESTS, WITH_BUNDLE } from './checks.mjs'
+import { compile, ready } from './ready.mjs'
 import { say, sideBySide } from './running.mjs'
-import { testFiles, withFiles } from './test-files.mjs'
+import { GROUPS, groupsOf, testFiles, withFiles } from './test-files.mjs'
+import { storedTimes, storeTimes } from './times.mjs'
 import { ROOT } from './workspaces.mjs'
 
 const USAGE = `
@@ -26,6 +27,7 @@ npm test -- --verbose       a line for each file, with its time
 npm test -- --isolate       each file in a process of its own
 npm test -- --processes 2   that many processes at once
 npm test -- --build         only installs and compiles
+npm test -- --store-times   writes the files' times to .ci/times.json
 TEST_SEED=7 npm test        that seed for all properties, also with --long
 `
 const OUTPUT_BYTES_MAX = 4_194_304
@@ -40,7 +42,10 @@ const { values: flags, positionals: words } = orUsage(() =>
   parseArgs({
     options: Object.fromEntries([
       ...['tier', 'except', 'processes'].map((name) => [name, { type: 'string' }]),
-      ...['full', 'long', 'verbose', 'isolate', 'build'].map((name) => [name, { type: 'boolean' }]),
+      ...['full', 'long', 'verbose', 'isolate', 'build', 'store-times'].map((name) => [
+        name,
+        { type: 'boolean' },
+      ]),
     ]),
     allowPositionals: true,
   }),
@@ -63,7 +68,8 @@ orUsage(() => {
     throw new Error(`no test file of this run has '${unknown}' in its path`)
   if (files.length === 0) throw new Error('no test file is chosen')
 })
-await ready('test', 'bench')
+const needsBundle = files.some((file) => WITH_BUNDLE.some((folder) => file.startsWith(folder)))
+await (needsBundle ? ready : compile)('test', 'bench')
 if (flags.build) exit(0)
 
 // No test connects to a public host, and reading extra CA certificates takes every process 50 ms.
@@ -76,6 +82,7 @@ const startedMs = Date.now()
 const sum = { files: 0, pass: 0, fail: 0, later: 0, cpuMs: 0, draws: 0, checksum: 0 }
 const skips = []
 const failed = []
+const measured = {}
 
 say(`running ${files.length} test files with TEST_SEED=${seed} …`)
 await runRows(
@@ -86,6 +93,7 @@ await runRows(
   chosen.filter(({ isAlone }) => isAlone),
   1,
 )
+if (flags['store-times']) storeTimes('files', testFiles(), measured)
 
 say(`\n${files.length} files in ${seconds(Date.now() - startedMs)} (${seconds(sum.cpuMs)} of CPU)`)
 if (sum.draws > 0) say(`TEST_SEED=${seed}: ${drawsText(sum)}`)
@@ -119,7 +127,9 @@ function compiled(/** @type {string} */ source) {
 }
 
 async function runRows(rows, /** @type {number} */ processes) {
-  const groups = rows.map((row) => row.files.filter(isCompiled))
+  const groups = groupsOf(rows, storedTimes().files, processes === 1 ? 1 : GROUPS).map((group) =>
+    group.files.filter(isCompiled),
+  )
   const queue = flags.isolate || flags.long ? groups.flat().map((file) => [file]) : groups
   await sideBySide(queue, processes, async (group) => {
     for (let left = group; left.length > 0; ) left = await runGroup(left)
@@ -185,7 +195,8 @@ function report(file, result, output) {
   for (const { name, reason } of skipped.filter((skip) => !later.includes(skip))) {
     skips.push(`${file}: ${name} (${reason})`)
   }
-  if (!isOk) failed.push(file)
+  if (isOk) measured[file] = ms / 1000
+  else failed.push(file)
   if (!isOk || flags.verbose || files.length <= 2 * PROGRESS_LINES) {
     say(
       `${isOk ? 'ok    ' : 'not ok'} ${seconds(ms).padStart(7)} ${seconds(cpuMs).padStart(7)} CPU  ${file}`,

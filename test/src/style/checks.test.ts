@@ -9,7 +9,7 @@ import { FILES, namesIn, ROOT } from './repository.ts'
 const load = (name: string) => import(pathToFileURL(join(ROOT, `.ci/${name}.mjs`)).href)
 const { NEEDS, SUITES } = await load('checks')
 const { outcomeOf } = await load('outcome')
-const { withFiles } = await load('test-files')
+const { groupsOf, withFiles } = await load('test-files')
 const suites: { tier: string; name: string; folder?: string; needs: string[] }[] = SUITES
 
 t.test('every suite has a row, with needs that are known', async (t) => {
@@ -38,6 +38,16 @@ t.test('a test file belongs to one row', async (t) => {
   t.throws(() => withFiles(rows, [...files, 'c/d.test.ts']), /c\/d.test.ts has no row/)
   t.throws(() => withFiles(rows, files.slice(0, 2)), /b\/ has no test file/)
   t.throws(() => withFiles([...rows, { paths: ['b/'] }], files), /b\/ has two rows/)
+})
+
+t.test('groups have every file once, keep rows apart, and begin with the longest', async (t) => {
+  const rows = [{ files: ['a', 'b', 'c', 'new'] }, { files: ['d'], isAlone: true }]
+  t.match(groupsOf(rows, { a: 30, b: 40, c: 100, d: 5 }, 3), [
+    { files: ['c'], isAlone: false },
+    { files: ['a', 'b'] },
+    { files: ['d'], isAlone: true },
+    { files: ['new'] },
+  ])
 })
 
 t.test('a suite that skips, counts nothing or ends badly has failed', async (t) => {
