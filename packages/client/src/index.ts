@@ -19,6 +19,7 @@ export type {
   LogDirectory,
   LogStart,
   MemberDescription,
+  MetadataChange,
   NewTopic,
   PartialOptions,
   PartitionDescription,

@@ -4,6 +4,7 @@ import type { Overview } from '@actorlog/console'
 import { render, type VNode } from 'preact'
 import { useEffect, useErrorBoundary, useState } from 'preact/hooks'
 import { rememberBrowser, takeToken } from './api.ts'
+import { ChangeWarnings } from './change-warnings.tsx'
 import { ClusterContext } from './cluster.ts'
 import { link } from './format.ts'
 import icon from './icon.svg'
@@ -129,6 +130,7 @@ function App(): VNode {
           The cluster does not respond. This is its last known state; the console keeps trying.
         </p>
       )}
+      <ChangeWarnings />
       <main class={isLost && data ? 'stale' : undefined}>{content()}</main>
     </ClusterContext.Provider>
   )

@@ -912,6 +912,11 @@ export function limitSections(): Section[] {
       title: 'The command line',
       rows: [
         [
+          'The wait until all brokers show a change that is read back, also in the console',
+          time('packages/actorlog/src/library/operations/read-back.ts', 'READ_BACK_MS'),
+          'A warning names the brokers that lag',
+        ],
+        [
           'A line or record of `produce` or `bench`',
           size('packages/actorlog/src/cli/input/split.ts', 'PIECE_BYTES_MAX'),
           'Exit code 2',

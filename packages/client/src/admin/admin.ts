@@ -153,6 +153,32 @@ export interface ConfigDescription {
   readonly synonyms?: readonly Pick<ConfigDescription, 'name' | 'value' | 'source'>[]
 }
 
+/** A change that the controller has committed. @internal */
+export type MetadataChange =
+  | {
+      readonly type: 'settings'
+      readonly resource: ConfigResource
+      readonly changes: readonly ConfigChange[]
+    }
+  | {
+      readonly type: 'created' | 'deleted'
+      readonly topic: string
+      readonly id: string | undefined
+    }
+  | { readonly type: 'partitions'; readonly topic: string; readonly count: number }
+
+/** Which brokers show a change. @internal */
+export interface ChangeVisibility {
+  /** Whether at least one broker does. */
+  readonly isShown: boolean
+  /** That broker's description, after a change of settings. */
+  readonly settings: readonly ConfigDescription[] | undefined
+  /** The brokers whose last response lacked the change. */
+  readonly lagging: readonly number[]
+  /** The first error of a read. */
+  readonly failure: unknown
+}
+
 /** Only groups of the consumer protocol have epochs of their own, and of their members. @internal */
 export interface GroupEpochs {
   readonly groupEpoch: number | undefined
@@ -457,6 +483,8 @@ export interface Admin extends SecurityAdmin, TransactionAdmin {
    * away. It reads up to about 16 MiB from each broker; an offset that it has not read counts as a record.
    */
   countRecords(topics: readonly string[], options?: PartialOptions): Promise<TopicRecordCount[]>
+  /** Waits until every broker that responds shows the change, or until the timeout. @internal */
+  awaitChange(change: MetadataChange, options?: CallOptions): Promise<ChangeVisibility>
   /** As `countRecords`, for at most one range of each partition. @internal */
   countRanges(ranges: readonly RecordRange[], options?: CallOptions): Promise<RecordTotal[]>
   /** For the record at a position, and some after it. @internal */

@@ -30,6 +30,7 @@ export async function describeConfigs(
   resource: ConfigResource,
   names: readonly string[] | null = null,
   includeSynonyms = false,
+  broker: number | undefined = brokerOf(resource),
 ): Promise<ConfigDescription[]> {
   const request = () => ({
     resources: [
@@ -42,7 +43,6 @@ export async function describeConfigs(
     includeDocumentation: true,
     includeSynonyms,
   })
-  const broker = brokerOf(resource)
   const answer =
     broker === undefined
       ? await calls.any(describeConfigsApi, request)
@@ -134,7 +134,7 @@ function askedOf({ type, name }: ConfigResource): { topic?: string; group?: stri
 }
 
 /** The broker that must answer; defaults for all brokers have no name, and any broker can return them. */
-function brokerOf({ type, name }: ConfigResource): number | undefined {
+export function brokerOf({ type, name }: ConfigResource): number | undefined {
   if (type !== 'broker' || name === '') return undefined
   const id = Number(name)
   if (Number.isInteger(id) && id >= 0) return id

@@ -9,6 +9,7 @@ import { refused } from '../wire/refused.ts'
 import type {
   Admin,
   ApiVersionRange,
+  ChangeVisibility,
   ClusterDescription,
   ConfigChange,
   ConfigDescription,
@@ -23,6 +24,7 @@ import type {
   ListedOffset,
   LogDirectory,
   LogStart,
+  MetadataChange,
   NewTopic,
   PartialOptions,
   PartitionReassignment,
@@ -47,6 +49,7 @@ import {
   invalid,
 } from './arguments.ts'
 import { type Calls, callsFor, destructiveCalls } from './calls.ts'
+import { awaitChange } from './change-visibility.ts'
 import { alterConfigs, describeConfigs } from './config-calls.ts'
 import { describeDirectories, moveReplicas } from './directory-calls.ts'
 import { describeFeatures, upgradeFeatures } from './feature-calls.ts'
@@ -186,6 +189,10 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
       changes,
       options.validateOnly ?? false,
     )
+  }
+
+  async awaitChange(change: MetadataChange, options: CallOptions = {}): Promise<ChangeVisibility> {
+    return await awaitChange(this.#calls(options), change)
   }
 
   async listGroups(options: PartialOptions = {}): Promise<GroupListing[]> {

@@ -4,6 +4,7 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { ActionDialog } from '../actions.tsx'
 import { ApiError, apiErrorOf, request, withQuery } from '../api.ts'
+import { requestChange } from '../change-warnings.tsx'
 import { useCommand } from '../cluster.ts'
 import { link, plural } from '../format.ts'
 import { Field, Loaded } from '../parts.tsx'
@@ -15,7 +16,7 @@ type DialogProps = { topic: string; onClose: () => void }
 
 export function DeleteTopic({ topic, onClose }: DialogProps): VNode {
   const run = async (): Promise<void> => {
-    await request('DELETE', withQuery(PATH, { topic }))
+    await requestChange('DELETE', withQuery(PATH, { topic }))
     location.hash = link('topics')
   }
   return (
@@ -60,7 +61,7 @@ export function DeleteMatching({ onClose }: { onClose: () => void }): VNode {
   const run = async (): Promise<void> => {
     if (names.length === 0) throw new ApiError(400, 'No topic matches, so nothing was deleted.')
     for (const [done, topic] of names.entries()) {
-      await request('DELETE', withQuery(PATH, { topic })).catch((cause: unknown) => {
+      await requestChange('DELETE', withQuery(PATH, { topic })).catch((cause: unknown) => {
         const { status, message, hint } = apiErrorOf(cause)
         throw new ApiError(
           status,

@@ -16,6 +16,7 @@ import { typedSetting } from '../../src/typed-values.ts'
 import { ActionDialog, Opener } from '../actions.tsx'
 import { useAddressed } from '../address.ts'
 import { request, withQuery } from '../api.ts'
+import { requestChange } from '../change-warnings.tsx'
 import { useCluster, useCommand } from '../cluster.ts'
 import { atMost, count, link, pairsOf, size } from '../format.ts'
 import {
@@ -318,7 +319,7 @@ function Create({ onClose }: { onClose: () => void }): VNode {
       label="Create"
       onClose={onClose}
       command={useCommand()('topic create', [name || 'NAME'], flags)}
-      run={() => request('POST', PATH, body)}
+      run={() => requestChange('POST', PATH, body)}
     >
       <Field label="Name" required {...field('name')} />
       <div class="row">
@@ -343,7 +344,7 @@ function Grow({ topic, total, onClose }: DialogProps & { total: number }): VNode
       label="Add"
       onClose={onClose}
       command={useCommand()('topic alter', [topic], ['-p', value])}
-      run={() => request('PUT', PATH, { topic, partitions: Number(value) })}
+      run={() => requestChange('PUT', PATH, { topic, partitions: Number(value) })}
     >
       <Field
         label="New number of partitions"
@@ -370,7 +371,7 @@ function Change({ topic, setting, onClose }: DialogProps & { setting: SettingVie
       label="Save"
       onClose={onClose}
       command={useCommand()('topic alter', [topic], flags)}
-      run={() => request('PUT', PATH, { topic, config })}
+      run={() => requestChange('PUT', PATH, { topic, config })}
     >
       {!resets && <Field label={setting.name} value={text} onValue={onValue} />}
       {!resets && words && <p>That is {words}.</p>}

@@ -2,6 +2,7 @@
 
 import type { Admin, ConfigResource } from '@actorlog/client'
 import type { Command } from 'commander'
+import { readBack } from '../../library/operations/read-back.ts'
 import { changesOf } from '../../library/operations/settings.ts'
 import { usageError } from '../command-error.ts'
 import { runningClusters } from '../control/run-file.ts'
@@ -76,11 +77,13 @@ function setCommand(io: Io): Command {
       const changes = await changesOf(resource.type, words, options['delete'], warner(io, globals))
       if (changes.length === 0) throw usageError('nothing to set: use key=value or --delete KEY')
       const validateOnly = options['dryRun'] === true
-      await withClient(io, globals, async ({ admin }) => {
+      await withClient(io, globals, async ({ admin }, cutoff) => {
         await admin.alterConfigs(resource, changes, { timeout, validateOnly })
         if (validateOnly) return
         const names = changes.map(({ name }) => name)
-        const settings = await admin.describeConfigs(resource, { timeout })
+        const wait = { warn: warner(io, globals), remainingMs: cutoff.remainingMs }
+        const settings = await readBack(admin, { type: 'settings', resource, changes }, wait)
+        if (settings === undefined) return
         // A deleted default is no longer listed.
         const left = names.filter((name) => settings.some((setting) => setting.name === name))
         if (left.length > 0) await showSettings(io, globals, settings, { names: left, all: true })

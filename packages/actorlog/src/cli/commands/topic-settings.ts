@@ -1,6 +1,7 @@
 // `actorlog topic alter` and `actorlog topic config`: adds partitions, changes settings, and shows them.
 
 import type { Command } from 'commander'
+import { readBack } from '../../library/operations/read-back.ts'
 import { changesOf } from '../../library/operations/settings.ts'
 import { alterTopic } from '../../library/topics/alter-topic.ts'
 import { usageError } from '../command-error.ts'
@@ -65,10 +66,16 @@ export function topicConfigCommand(io: Io): Command {
       const timeout = globals.timeoutMs
       const sets = words.filter((word) => word.includes('='))
       const changes = await changesOf('topic', sets, options['delete'], warner(io, globals))
-      await withClient(io, globals, async ({ admin }) => {
+      await withClient(io, globals, async ({ admin }, cutoff) => {
         const resource = { type: 'topic', name } as const
         await alterTopic(admin, name, { changes }, { timeout })
-        await showSettings(io, globals, await admin.describeConfigs(resource, { timeout }), {
+        const wait = { warn: warner(io, globals), remainingMs: cutoff.remainingMs }
+        const settings =
+          changes.length === 0
+            ? await admin.describeConfigs(resource, { timeout })
+            : await readBack(admin, { type: 'settings', resource, changes }, wait)
+        if (settings === undefined) return
+        await showSettings(io, globals, settings, {
           names: words.filter((word) => !word.includes('=')),
           all: options['all'] === true,
         })

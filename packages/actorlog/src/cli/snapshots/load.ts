@@ -7,10 +7,12 @@ import {
   type Admin,
   type Client,
   type ConfigChange,
+  type MetadataChange,
   type Producer,
   type RawRecord,
 } from '@actorlog/client'
 import { runningBrokers } from '../../library/cluster/cordon.ts'
+import { readBack } from '../../library/operations/read-back.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import { unlessDeleted } from '../../library/partitions/throttling.ts'
 import { type MeasuredTopic, type SnapshotContents, sizeBound } from './contents.ts'
@@ -53,10 +55,16 @@ export async function loadTopics(
   const changes: string[] = []
   const borrowedNames = new Map<string, readonly string[]>()
   const replicasOf = ({ replicas }: MeasuredTopic): number => Math.min(replicas, brokers)
+  let newest: MetadataChange | undefined
   for (const target of targets) {
     signal.throwIfAborted()
-    borrowedNames.set(target.name, await create(admin, target, replicasOf(target.topic)))
+    const { id, settings } = await create(admin, target, replicasOf(target.topic))
+    borrowedNames.set(target.name, settings)
+    newest = { type: 'created', topic: target.name, id }
   }
+  // A coordinator refuses offsets of a topic that it does not know. Brokers learn of topics in the order of creation.
+  const warn = (text: string): void => void changes.push(text)
+  if (newest !== undefined) await readBack(admin, newest, { warn, signal })
   await sendRecords(client, path, targets, signal)
   const schemas = targets.find(({ name }) => name === SCHEMAS_TOPIC)
   // A registry's write that was under way can land before the saved ones, and would make it reject them all. It
@@ -153,12 +161,12 @@ function loadSettings({ recordBytesMax, config }: MeasuredTopic): Record<string,
   }
 }
 
-/** Resolves with the names of the settings that the topic was given. */
+/** Resolves with the topic's id, and the names of the settings that it was given. */
 async function create(
   admin: Admin,
   { topic, name, replaces }: LoadTarget,
   replicas: number,
-): Promise<string[]> {
+): Promise<{ readonly id: string | undefined; readonly settings: string[] }> {
   let config = { ...topic.config, ...loadSettings(topic) }
   for (let attempt = 1; ; attempt++) {
     if (replaces) await admin.deleteTopics([name]).catch(unlessDeleted)
@@ -170,7 +178,7 @@ async function create(
         config,
       })
       await awaitTopic(admin, name, created?.id)
-      return Object.keys(config)
+      return { id: created?.id, settings: Object.keys(config) }
     } catch (error) {
       // A producer that still runs has had the topic created again.
       const isBack = replaces && hasCode(error, 'TOPIC_ALREADY_EXISTS')

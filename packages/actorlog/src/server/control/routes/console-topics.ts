@@ -1,5 +1,6 @@
 // The console's routes for topics.
 
+import type { Admin, MetadataChange } from '@actorlog/client'
 import type {
   Page,
   PartitionView,
@@ -9,8 +10,10 @@ import type {
 } from '@actorlog/console'
 import * as v from 'valibot'
 import { ExplainedError } from '../../../library/explained-error.ts'
+import { readBack } from '../../../library/operations/read-back.ts'
 import { changesOf, settingsOf } from '../../../library/operations/settings.ts'
 import { withoutUnfenced } from '../../../library/operations/stale-metadata.ts'
+import { unlessDeleted } from '../../../library/partitions/throttling.ts'
 import { alterTopic } from '../../../library/topics/alter-topic.ts'
 import { trimTopics } from '../../../library/topics/deletions.ts'
 import { pageOf } from '../../console/paging.ts'
@@ -114,7 +117,9 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
     handle: (request) =>
       withOwnClient(request, async ({ admin }, call) => {
         const config = await settingsOf('topic', wordsOf(request.body.config)).catch(invalidConfig)
-        return await admin.createTopics({ ...request.body, config }, call)
+        const [created] = await admin.createTopics({ ...request.body, config }, call)
+        const change = { type: 'created', topic: request.body.name, id: created?.id } as const
+        return [{ ...created, ...(await warningsAfter(admin, change, request.signal)) }]
       }),
   }),
   route({
@@ -135,8 +140,13 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
           warnings.push(it),
         ).catch(invalidConfig)
         await alterTopic(admin, name, { changes, partitions }, call)
-        if (warnings.length > 0) return { done: true, warnings }
-        return { done: true }
+        // A broker that shows the later change has the earlier change too.
+        const last: MetadataChange =
+          partitions === undefined
+            ? { type: 'settings', resource: { type: 'topic', name }, changes }
+            : { type: 'partitions', topic: name, count: partitions }
+        if (partitions === undefined && changes.length === 0) return { done: true }
+        return { done: true, ...(await warningsAfter(admin, last, request.signal, warnings)) }
       }),
   }),
   route({
@@ -146,8 +156,13 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
     query: v.strictObject({ topic }),
     handle: (request) =>
       withOwnClient(request, async ({ admin }, call) => {
-        await admin.deleteTopics([request.query.topic], call)
-        return { done: true }
+        const name = request.query.topic
+        const known = await admin
+          .describeTopics([name], { ...call, offsets: false })
+          .catch(unlessDeleted)
+        await admin.deleteTopics([name], call)
+        const change = { type: 'deleted', topic: name, id: known?.[0]?.id } as const
+        return { done: true, ...(await warningsAfter(admin, change, request.signal)) }
       }),
   }),
   route({
@@ -211,4 +226,16 @@ function invalidConfig(error: unknown): never {
   throw error instanceof ExplainedError
     ? new HttpError(400, 'INVALID_CONFIG', error.message)
     : error
+}
+
+/** The page reads the new state as soon as it has the response, and from any broker. */
+async function warningsAfter(
+  admin: Admin,
+  change: MetadataChange,
+  signal: AbortSignal,
+  earlier: readonly string[] = [],
+): Promise<{ readonly warnings?: readonly string[] }> {
+  const warnings = [...earlier]
+  await readBack(admin, change, { signal, warn: (text) => warnings.push(text) })
+  return warnings.length > 0 ? { warnings } : {}
 }
