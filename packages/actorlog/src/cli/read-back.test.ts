@@ -24,7 +24,7 @@ async function route(method: string, path: string, body?: object) {
   return await (await fetch(`${cluster.http.url}/v1/console/${path}`, options)).json()
 }
 
-/** A broker's root actor applies the metadata. While it is stalled, the quorum commits and clients get the old state. */
+/** A broker's root actor applies the metadata. While it is stalled, clients get the old state. */
 async function holdBack(...brokers: number[]) {
   await awaitMetadata(cluster.ownBrokers)
   const stalls = await Promise.all(brokers.map((id) => cluster.actors.stall(`broker-${id}`, '1m')))
