@@ -50,6 +50,12 @@ export function hasRealTimers(): boolean {
   return timers().every((timer, at) => timer === REAL_TIMERS[at])
 }
 
+const REAL_NOW = Date.now
+
+export function hasRealClock(): boolean {
+  return Date.now === REAL_NOW
+}
+
 /** For the report of a failed test. It loads no module, because the test may have mocked modules by then. */
 export async function factsSinceMark(cluster: Cluster): Promise<string> {
   if (!hasRealTimers()) return ''

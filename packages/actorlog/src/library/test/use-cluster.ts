@@ -11,6 +11,7 @@ import { RunningTests } from './running-tests.ts'
 import {
   createTopics,
   factsSinceMark,
+  hasRealClock,
   hasRealTimers,
   startTestCluster,
   type TestClusterOptions,
@@ -98,6 +99,7 @@ export function useCluster(options: UseClusterOptions = {}): Cluster {
     if (isMarked && cluster !== undefined && hasRealTimers())
       setUp = await notesOf(cluster.ownBrokers).read('mark')
   }
+  let marksAhead = per === 'file' && !reset
   const ended = new WeakSet<object>()
   let prepared = Promise.resolve()
   listenToJest()
@@ -109,6 +111,13 @@ export function useCluster(options: UseClusterOptions = {}): Cluster {
     if (running.count === 1 && (per === 'test' || reset))
       prepared = per === 'test' ? start() : clean()
     await prepared
+    // A mark reads the clock, and would use up a value that a spy on `Date.now` has ready for the test. The mark at the
+    // end of the previous test stands in.
+    marksAhead &&= running.count === 1 && !hasRealClock()
+    if (marksAhead) {
+      isInSetUp = false
+      return
+    }
     if (isInSetUp) await endSetUp()
     await mark()
   })
@@ -119,7 +128,7 @@ export function useCluster(options: UseClusterOptions = {}): Cluster {
     const attach = failureOf(call, haveOverlapped)
     const text = attach && (await facts())
     // The test around a subtest goes on.
-    if (count > 0) await mark()
+    if (count > 0 || marksAhead) await mark()
     else if (per === 'test') await close()
     if (text) attach?.(text)
   }

@@ -14,6 +14,14 @@ test('the cluster stores a record', async () => {
 
 test('a replaced matcher stays replaced', () => expect(1.5).toBeCloseTo(1))
 
+describe('with a spy on the clock', () => {
+  beforeEach(() => void jest.spyOn(Date, 'now').mockReturnValue(Date.parse(new Date())))
+  afterEach(() => jest.restoreAllMocks())
+  useCluster({ brokers: 1 })
+
+  test('the hooks do not call the spy', () => expect(Date.now).not.toHaveBeenCalled())
+})
+
 test('an error has its facts after the test has mocked all modules', async () => {
   const body = withCluster({ brokers: 1 }, async (own) => {
     await own.producer().send('unread', { value: 'paid' })
