@@ -10,8 +10,8 @@ export type Harm =
   | 'stops'
   /** Can lose what the command names, other than a topic: offsets, users, schemas or settings. */
   | 'deletes'
-  /** Can lose records of these topics. */
-  | { readonly topics: readonly string[] }
+  /** Can lose records of the topics with these names or patterns. */
+  | { readonly topics: readonly (string | Pick<RegExp, 'test'>)[] }
   /** Can lose records of any topic. */
   | 'empties'
 

@@ -17,6 +17,7 @@ import { claimsOfOtherProjects, type FoundLife, notRunning, stateText } from './
 import { warner } from './output/warning.ts'
 import { expectOwnInVariables } from './project/inherited-variables.ts'
 import { namingFile } from './project/project-name.ts'
+import { noteUseByRoot } from './project/root-data.ts'
 
 const standardAddress = 'localhost:9092'
 const CONNECT_MS = 10_000
@@ -82,7 +83,10 @@ async function settingsFor(io: Io, globals: Globals): Promise<Target> {
   if (bootstrap !== undefined) return { ...(own ?? (await read(undefined))), bootstrap }
   const naming = await namingFile(io)
   const life = await findProjectLife(io, naming)
-  if (life?.run !== undefined) return await of(life.run)
+  if (life?.run !== undefined) {
+    if (naming !== undefined) await noteUseByRoot(io.env, life, naming)
+    return await of(life.run)
+  }
   // Whatever listens on Kafka's default port is not the cluster that the project names, and may be another project's.
   if (naming !== undefined || claimsOfOtherProjects(io.env).length > 0)
     throw notRunning(io.env, life)

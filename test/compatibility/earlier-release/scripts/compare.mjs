@@ -1,6 +1,6 @@
 // Runs the scripts with an installed package, and compares what they do with the stored results of the releases.
 //
-//   node compare.mjs INSTALLED          the cells in which the releases differ
+//   node compare.mjs INSTALLED          the first script, and the cells in which the releases differ
 //   node compare.mjs INSTALLED full     all cells
 //   node compare.mjs INSTALLED TEXT     the cells that have the text in their name
 import { readdirSync, readFileSync } from 'node:fs'
@@ -19,9 +19,12 @@ function storedCell({ version, cells }, name) {
   throw new Error(`${version} has no result for "${name}": store it with "run record"`)
 }
 
-function isChosen({ name }) {
+function isChosen({ name, script }) {
   if (choice !== undefined) return choice === 'full' || name.includes(choice)
-  return new Set(releases.map((it) => storedCell(it, name).outcome)).size > 1
+  return (
+    script === CELLS[0].script ||
+    new Set(releases.map((it) => storedCell(it, name).outcome)).size > 1
+  )
 }
 
 function* outcomeFaults(name, { outcome, messages }, stated) {

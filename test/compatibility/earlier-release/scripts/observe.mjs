@@ -92,7 +92,11 @@ export function observer(installed) {
         .flatMap(([verb, words]) => (words.length === 0 ? [] : `${verb} ${words.join(' ')}`))
         .join(', '),
       fields: steps.filter(({ status }) => status === 0).map(({ stdout }) => fieldsIn(stdout)),
-      messages: steps.map(({ stderr }) => stderr).join(''),
+      // A refusal must have its cure itself.
+      messages: steps
+        .slice(steps.at(-1).status === 2 ? -1 : 0)
+        .map(({ stderr }) => stderr)
+        .join(''),
     }
   }
 }

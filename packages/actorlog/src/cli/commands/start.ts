@@ -87,7 +87,7 @@ export async function claimAndStart(
   const isTaken = !(own instanceof OwnClaim) && !ensuring
   if (isTaken && rootFile !== undefined && (await startsBesideRoot(rootFile, own))) {
     // If this start fails, its script may go on, and would then reach the root's cluster.
-    await noteRunningCluster({ ...call, globals: { ...globals, quiet: true } }, own)
+    await noteRunningCluster({ ...call, isBesideRoot: true }, own)
     const what = `another folder runs cluster "${name}", so this package starts "default"`
     warnAlways(io, `${what}. To use "${name}", add --if-not-running`)
     return await claimAndStart(io, globals, { ...flags, config: false }, exit, {
@@ -102,7 +102,7 @@ export async function claimAndStart(
     // A script may go on after this error, and the data of the root must be guarded then too.
     if (ensuring || name !== 'default') await noteRunningCluster(call, own)
     if (!ensuring)
-      throw nameTaken(own, rootFile ? [...foreign, ownClusterAdvice(rootFile)] : foreign)
+      throw nameTaken(own, rootFile ? [...foreign, ownClusterAdvice(io.env, rootFile)] : foreign)
     const changed = own.claim && changedFileWarning(own.claim, config)
     if (foreign.length > 0) warn(foreign.join('. '))
     else if (changed !== undefined) warn(changed)

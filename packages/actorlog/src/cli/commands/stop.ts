@@ -20,8 +20,9 @@ import {
 import { answer, hasProcesses } from '../life/life-cycle.ts'
 import { warner } from '../output/warning.ts'
 import { belongsText, expectOwn, otherCheckout } from '../project/ownership.ts'
-import { projectFolder } from '../project/project-folder.ts'
+import { isInPackage, projectFolder } from '../project/project-folder.ts'
 import { namingFile } from '../project/project-name.ts'
+import { isLeftToRoot } from '../project/root-data.ts'
 import { ProgressWatch } from '../start/progress.ts'
 
 export function stopCommand(io: Io): Command {
@@ -48,7 +49,7 @@ export function stopCommand(io: Io): Command {
           io,
           globals,
         )(`${belongsText(name, owner)}, and is left running: to stop it, add --name ${name}`)
-        return say('this checkout has no running cluster', false, 0, [])
+        return say('this folder has no running cluster', false, 0, [])
       }
       if (verdict === 'done') {
         const unknown = unknownText(life.claim)
@@ -76,7 +77,7 @@ export function stopCommand(io: Io): Command {
 
 interface Meant {
   readonly life: FoundLife | undefined
-  /** The other checkout for which that named cluster runs. */
+  /** The other checkout, or the root of the workspace, for which that named cluster runs. */
   readonly owner?: string | undefined
 }
 
@@ -85,6 +86,8 @@ async function findOwnLife(io: Io): Promise<Meant> {
   const file = await namingFile(io)
   const life = await (file === undefined ? unnamedLife(io) : namedLife(io, file))
   const isRunning = life.claim !== undefined && hasProcesses(life.state)
+  const isOfRoot = isRunning && life.name === file?.name && isInPackage(file.path)
+  if (isOfRoot && isLeftToRoot(io.env, life)) return { life, owner: life.claim.project }
   const owner = isRunning && life.name !== 'default' ? otherCheckout(life.claim, file) : undefined
   if (owner === undefined) await expectOwn(io, life, file)
   return { life, owner }

@@ -15,7 +15,9 @@ import { table } from '../output/table.ts'
 import { withClient } from '../session.ts'
 
 export function topicDeleteCommand(io: Io, exit: (code: number) => void): Command {
-  const harm: DeclaredHarm = ({ regex }, topics) => (regex ? 'empties' : { topics })
+  const harm: DeclaredHarm = ({ regex }, words) => ({
+    topics: regex ? words.map(wholeName) : words,
+  })
   return withGlobals(command('delete', 'delete topics and all their records', harm))
     .argument('<topic...>')
     .option('-r, --regex', "the topics are regular expressions for whole names: 'test-.*'")

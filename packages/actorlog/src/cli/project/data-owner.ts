@@ -22,12 +22,21 @@ export interface Origin {
   readonly startedIn?: string | undefined
 }
 
+interface DataOrigin extends Origin {
+  /** Another project had the data before, or this project under another path. */
+  readonly isTakenOver: boolean
+}
+
 /** Undefined if the directory does not say, as one of 0.4.0. */
-export function originOfData(folder: string): Origin | undefined {
+export function originOfData(folder: string): DataOrigin | undefined {
   try {
-    const { project, startedIn } = JSON.parse(readFileSync(join(folder, FILE), 'utf8'))
+    const { project, startedIn, isTakenOver } = JSON.parse(readFileSync(join(folder, FILE), 'utf8'))
     if (typeof project !== 'string') return undefined
-    return { project, startedIn: typeof startedIn === 'string' ? startedIn : undefined }
+    return {
+      project,
+      startedIn: typeof startedIn === 'string' ? startedIn : undefined,
+      isTakenOver: isTakenOver === true,
+    }
   } catch {
     return undefined
   }
@@ -35,6 +44,13 @@ export function originOfData(folder: string): Origin | undefined {
 
 export function ownerOfData(folder: string): string | undefined {
   return originOfData(folder)?.project
+}
+
+/** A project that has moved cannot be told from another project. */
+export function mayBeMadeBy(folder: string, project: string): boolean {
+  const origin = originOfData(folder)
+  if (origin === undefined) return false
+  return origin.project === project || origin.isTakenOver || !existsSync(origin.project)
 }
 
 /** Gives the directory to `project`, unless it has an owner that still exists. */
@@ -50,7 +66,8 @@ export function rememberProject(
   if (owner === project || isMadeByKafka(folder)) return
   // `--dir` may name a folder with the user's own files, so only a file that names an owner is replaced.
   const flag = owner === undefined ? 'wx' : 'w'
-  writeFileSync(join(folder, FILE), `${JSON.stringify({ project, startedIn })}\n`, { flag })
+  const origin = { project, startedIn, ...(owner !== undefined && { isTakenOver: true }) }
+  writeFileSync(join(folder, FILE), `${JSON.stringify(origin)}\n`, { flag })
 }
 
 /** The warning for a start of `project` on the data of another one. */
@@ -97,7 +114,7 @@ function lineFor(file: string, key: string, value: string | true): string {
 }
 
 /** After the project's folder, and not that of another project's data. */
-function freeName(env: Io['env'], taken: string, project: string): string {
+export function freeName(env: Io['env'], taken: string, project: string): string {
   const plain = basename(project)
     .replace(/[^A-Za-z0-9._-]+/g, '-')
     .replace(/^[._-]+|[._-]+$/g, '')

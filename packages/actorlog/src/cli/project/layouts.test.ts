@@ -391,13 +391,13 @@ t.test("a package that starts the root's cluster deletes only its own topics", a
   await run('a/api', 'stop')
   t.match(await run('a/api', 'purge -y'), OF_ROOT)
   await run('a/api', START)
-  t.match(await run('a/api', 'topic delete mine -y'), { code: 0 }, 'also in its next run')
+  t.match(await run('a/api', 'topic delete -r mi.* -y'), { code: 0 }, 'also in its next run')
   t.match(await run('a', 'topic describe mark'), { code: 0 })
 })
 
 t.test('a package empties the data that it has made, until the root starts it', async (t) => {
   const { run, mark, state } = await started(t, { ...WORKSPACE, startIn: 'a/api' })
-  t.match(await run('a/api', 'reset -y -q'), { code: 0, stderr: '' })
+  t.match(await run('a/api', 'reset -y -q'), { code: 0, stderr: /^warning: .*of the workspace/ })
   await mark()
   await run('a', [...START, '--if-not-running'])
   t.match(await run('a/api', 'reset -y'), OF_ROOT)
@@ -412,7 +412,8 @@ t.test('a package empties the data that it has made, until the root starts it', 
 
 t.test("a package's script runs beside the root's cluster in memory", async (t) => {
   const { run, state } = await started(t, { ...WORKSPACE, flags: ['--memory'] })
-  t.match(await run('a/api', 'stop --if-running'), OF_ROOT)
+  const left = { code: 0, stderr: /left running.*--name shop/ }
+  t.match(await run('a/api', 'stop --if-running'), left)
   for (const line of [START, 'reset -y --json', 'stop --json', 'purge -y --json'])
     t.match(await run('a/api', line), { code: 0, stdout: containing('"name":"default"') })
   t.equal(await state(), 'whole')
@@ -421,7 +422,7 @@ t.test("a package's script runs beside the root's cluster in memory", async (t) 
 t.test("the root's file reaches no other name or directory in a package", async (t) => {
   const text = `${NAMED}\nproperties: { log.retention.ms: 7000000 }`
   const files = { ...WORKSPACE.files, ...config(text, 'a') }
-  const { run } = await started(t, { files, flags: ['--name', 'ci'] })
+  const { root, run } = await started(t, { files, flags: ['--name', 'ci'] })
   await run('a', 'stop --name ci')
   const retention = async (folder: string, ...flags: string[]) => {
     const { name } = JSON.parse((await run(folder, [...START, ...flags])).stdout)
@@ -436,6 +437,11 @@ t.test("the root's file reaches no other name or directory in a package", async 
   t.equal(await retention('a/api', '--name', 'ci'), -1, 'data that was made with the file')
   await retention('a/api', '--dir', 'data', '--no-config')
   t.equal(await retention('a/api', '--dir', 'data'), WEEK)
+  t.equal(await retention('a/api', '--dir', 'other'), 7_000_000)
+  for (const turn of ['the first time', 'again'])
+    t.equal(await retention('a/api', '--dir', 'other', '--name', 'x'), -1, turn)
+  writeFileSync(join(root, 'a', FILE), text.replace('shop', 'default'))
+  t.equal(await retention('a/api'), WEEK, "the package's data, under the file's name")
 })
 
 t.test('whoever has started default may change it, with a warning', async (t) => {
@@ -474,4 +480,25 @@ t.test("a command says that a variable leads it to another checkout's cluster", 
     t.match(await run('b', `${line} --name shop`), { code: 0, stderr: '' })
     for (const name of names) delete variables[name]
   }
+})
+
+t.test("a package's script leaves what the root has used, or runs", async (t) => {
+  const { variables, run, state } = await started(t, { ...WORKSPACE, startIn: 'a/api' })
+  await run('a', 'topic create of-root')
+  variables['KAFKA_BROKERS'] = JSON.parse((await run('a', 'env --json')).stdout).KAFKA_BROKERS
+  t.match(await run('a/api', 'topic delete of-root -y'), OF_ROOT, 'also by its address')
+  delete variables['KAFKA_BROKERS']
+  for (const line of [START, 'stop', 'stop --if-running'])
+    t.match(await run('a/web', line), { code: 0 })
+  t.equal(await state(), 'whole')
+  await run('a/api', 'stop')
+  const stderr = containing('add --name api to each command')
+  t.match(await run('a/api', 'purge -y'), { code: 2, stderr }, 'default has the data of web')
+})
+
+t.test("a package hears that the root's file keeps nothing", async (t) => {
+  const files = { ...WORKSPACE.files, ...config(`${NAMED}\nstorage: memory`, 'a') }
+  const { run } = await started(t, { files })
+  await run('a', 'stop')
+  t.match(await run('a/api', START), { code: 0, stderr: /storage: memory.*--name default/ })
 })

@@ -1,16 +1,16 @@
 // What `start` notes for the guards of later commands: who has started the cluster, and what a package has found in it.
 
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
 import { homesIn } from '../../library/state-folder.ts'
 import type { Globals } from '../globals.ts'
 import { isRetentionSetting } from '../harm.ts'
 import type { Io } from '../io.ts'
 import { type Claim, listed } from '../life/claim.ts'
 import { type FoundLife, folderOfLife } from '../life/find-life.ts'
-import { warner } from '../output/warning.ts'
+import { warnAlways, warner } from '../output/warning.ts'
 import type { StartOptions } from '../start/start-options.ts'
 import type { NamingFile } from './project-name.ts'
-import { knownRootTopics, rootDataRefusal, rootDataWarning } from './root-data.ts'
+import { knownRootTopics, ownClusterAdvice, rootDataRefusal, warnOfRootData } from './root-data.ts'
 import { forgetStarters, type RootTopics, recordStarter, startersOf } from './starters.ts'
 
 /** A call of `start`. */
@@ -31,12 +31,7 @@ export async function noteNewRun(
 ): Promise<void> {
   const { io, rootFile } = call
   const rootTopics = rootFile && storedRootTopics(io.env, options)
-  if (rootFile !== undefined && rootTopics !== 'unused') {
-    for (const [setting, origin] of Object.entries(options.origins ?? {})) {
-      if (origin !== rootFile.path && isRetentionSetting(setting))
-        throw rootDataRefusal(io, rootFile, `${setting} of ${origin} could delete its records`)
-    }
-  }
+  if (rootFile !== undefined) checkSettings(io, rootFile, options, rootTopics !== 'unused')
   forgetStarters(io.env, claim.name)
   await note(call, claim, options.folder, rootTopics)
 }
@@ -54,15 +49,35 @@ async function note(
   folder: string | undefined,
   rootTopics: RootTopics | undefined,
 ): Promise<void> {
-  const warn = warner(io, globals)
-  if (rootFile !== undefined && rootTopics !== 'unused') warn(rootDataWarning(rootFile))
+  if (rootFile !== undefined && rootTopics !== 'unused' && !isBesideRoot)
+    warnOfRootData(io, rootFile)
   try {
     await recordStarter(io.env, claim, { project, folder, rootTopics, isBesideRoot })
   } catch (error) {
     // Without its record, the rest of a package's script could delete the root's data.
     if (rootFile !== undefined || isBesideRoot) throw error
-    warn(`this start was not recorded for other commands: ${error}`)
+    warner(io, globals)(`this start was not recorded for other commands: ${error}`)
   }
+}
+
+/** The package's retention must not reach the root's records. The package hears if the root's file limits its own. */
+function checkSettings(
+  io: Io,
+  file: NamingFile,
+  options: StartOptions,
+  hasRootData: boolean,
+): void {
+  const isMemoryOfFile = options.folder === undefined && io.command?.().opts()['memory'] !== true
+  const ofFile = isMemoryOfFile ? ['storage: memory'] : []
+  for (const [setting, origin] of Object.entries(options.origins ?? {})) {
+    if (!isRetentionSetting(setting)) continue
+    if (origin === file.path) ofFile.push(setting)
+    else if (hasRootData)
+      throw rootDataRefusal(io, file, `${setting} of ${origin} could delete its records`)
+  }
+  if (ofFile.length === 0) return
+  const what = `${relative('.', file.path)} decides how long records are kept (${ofFile.join(', ')})`
+  warnAlways(io, `${what}. ${ownClusterAdvice(io.env, file)}`)
 }
 
 function storedRootTopics(env: Io['env'], options: StartOptions): RootTopics {

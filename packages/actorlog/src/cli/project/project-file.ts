@@ -63,24 +63,26 @@ export async function fileOfStart(
 /** The root's settings, such as its retention, must not reach the data of a package. */
 async function whyOfOtherCluster(
   path: string,
-  { name, dir, useLogDirs }: Readonly<Record<string, unknown>>,
+  { name, dir, useLogDirs, memory }: Readonly<Record<string, unknown>>,
   env: Io['env'],
 ): Promise<string | undefined> {
   if (!isInPackage(path)) return undefined
+  const known = await knownName(path, env)
   if (name !== undefined) {
-    const known = await knownName(path, env)
     const isStale = known.doubt !== undefined && known.error === undefined
     const named = isStale ? await nameInFile(path, env) : known.name
     if (name !== named) return `it is for cluster "${named}"`
   }
+  if (memory === true) return undefined
   if (useLogDirs === true) return '--use-log-dirs may name the data of another cluster'
   const [given] = typeof dir === 'string' ? dir.split(',') : []
-  const folder = given ?? (typeof name === 'string' ? dataFolder(env, name) : undefined)
+  const meant = name ?? known.name
+  const folder = given ?? (typeof meant === 'string' ? dataFolder(env, meant) : undefined)
   if (folder === undefined || homesIn(folder).brokers === 0) return undefined
   const owner = ownerOfData(folder)
   const isOther =
     given === undefined ? owner === projectFolder(undefined) : owner !== projectFolder(path)
-  return isOther ? `the data in ${shortPath(folder)} was not made with it` : undefined
+  return isOther ? `the data in ${shortPath(folder)} may have been made without it` : undefined
 }
 
 async function whyUnnamed(path: string, env: Io['env']): Promise<string | undefined> {

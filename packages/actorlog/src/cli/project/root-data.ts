@@ -2,20 +2,21 @@
 // cluster of its own, and 0.6.0 gave it the root's. A script that only uses the root's running cluster is of the second
 // kind, and may delete. A script that starts, stops if running, or purges may be of either kind.
 
+import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { shortPath } from '../../library/state-folder.ts'
+import { dataFolder, shortPath } from '../../library/state-folder.ts'
 import { CommandError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { type Harm, harmOf, losesData } from '../harm.ts'
 import type { Io } from '../io.ts'
+import { readClaim } from '../life/claim.ts'
 import { type FoundLife, folderOfLife, lifeOf } from '../life/find-life.ts'
-import { sameCommand } from '../output/suggestion.ts'
 import { warnAlways } from '../output/warning.ts'
-import { originOfData } from './data-owner.ts'
+import { freeName, originOfData } from './data-owner.ts'
 import { hasPackageData } from './package-clusters.ts'
-import { projectFolder, projectOf } from './project-folder.ts'
+import { isInPackage, projectFolder, projectOf } from './project-folder.ts'
 import type { NamingFile } from './project-name.ts'
-import { ownStart, type RootTopics, type Starter, startersOf } from './starters.ts'
+import { ownStart, type RootTopics, recordStarter, type Starter, startersOf } from './starters.ts'
 
 /** For a command in a package, on the running cluster of `file`. */
 export async function expectRootDataKept(io: Io, life: FoundLife, file: NamingFile): Promise<void> {
@@ -27,9 +28,10 @@ export async function expectRootDataKept(io: Io, life: FoundLife, file: NamingFi
   if (!isLoss && starters.every(({ rootTopics }) => rootTopics !== undefined)) return
   if (!(await mayMeanOwnCluster(io, starters))) return
   const topics = knownRootTopics(starters, folder)
-  if (topics === 'unused') return
-  if (isLoss && deletesRecordsOf(harm, topics)) throw rootDataRefusal(io, file)
-  warnAlways(io, rootDataWarning(file))
+  if (topics !== 'unused' && isLoss && deletesRecordsOf(harm, topics))
+    throw rootDataRefusal(io, file)
+  // An application of the root may have written to stored data without any command.
+  if (topics !== 'unused' || folder !== undefined) warnOfRootData(io, file)
 }
 
 /** For `purge` in a package. */
@@ -37,8 +39,8 @@ export function expectPackageData(io: Io, folder: string, file: NamingFile): voi
   const starters = startersOf(io.env, { name: file.name, folder })
   const madeIn = originOfData(folder)?.startedIn
   const isMadeHere = madeIn !== undefined && projectOf(madeIn) === projectFolder(undefined)
-  if (isMadeHere && knownRootTopics(starters, folder) === 'unused') return
-  throw rootDataRefusal(io, file)
+  if (!isMadeHere || knownRootTopics(starters, folder) !== 'unused') throw rootDataRefusal(io, file)
+  warnOfRootData(io, file)
 }
 
 /** What a package has found holds until the root starts the cluster again. */
@@ -50,29 +52,60 @@ export function knownRootTopics(
   return latest?.folder === folder ? (latest?.rootTopics ?? 'unknown') : 'unknown'
 }
 
-export function rootDataWarning(file: NamingFile): string {
-  return `${rootDataText(file)}. If you mean that cluster, add --name ${file.name}. ${ownClusterAdvice(file)}`
+/** Whether `stop --if-running` in a package leaves the root's cluster alone, as 0.5.0 did. */
+export function isLeftToRoot(env: Io['env'], life: FoundLife): boolean {
+  const starters = startersOf(env, life)
+  if (ownStart(starters)?.isBesideRoot === true) return true
+  const isOfRoot = (it: Starter): boolean =>
+    it.rootTopics === undefined && it !== ownStart(starters)
+  return folderOfLife(life) === undefined && starters.some(isOfRoot)
+}
+
+/** A command of the root that connects to the cluster of a package's start may write to that cluster. */
+export async function noteUseByRoot(
+  env: Io['env'],
+  life: FoundLife,
+  file: NamingFile,
+): Promise<void> {
+  if (life.claim === undefined || isInPackage(file.path)) return
+  const starters = startersOf(env, life)
+  if (starters.some(({ rootTopics }) => rootTopics === undefined)) return
+  const { project } = life.claim
+  await recordStarter(env, life.claim, {
+    project,
+    folder: folderOfLife(life),
+    rootTopics: undefined,
+  })
+}
+
+export function warnOfRootData(io: Io, file: NamingFile): void {
+  const cures = `If you mean that cluster, add --name ${file.name}. ${ownClusterAdvice(io.env, file)}`
+  warnAlways(io, `${rootDataText(file)}. ${cures}`)
 }
 
 export function rootDataRefusal(io: Io, file: NamingFile, ...why: string[]): CommandError {
   return new CommandError(`${rootDataText(file)}; nothing was changed`, {
     code: 'USAGE',
     exitCode: exitCodes.usage,
-    why: [...why, ownClusterAdvice(file), `If you do mean that data, add --name ${file.name}`],
-    tries: [sameCommand(io, { add: ['--name', ownName(file)] })],
+    why: [
+      ...why,
+      ownClusterAdvice(io.env, file),
+      `If you do mean that data, add --name ${file.name}`,
+    ],
   })
 }
 
-export function ownClusterAdvice(file: NamingFile): string {
-  return `For a cluster of this package, add --name ${ownName(file)} to each command`
-}
-
-function ownName({ name }: NamingFile): string {
-  return name === 'default' ? 'other' : 'default'
+/** A name lifts the guards, so the advice never has the name of another project's data. */
+export function ownClusterAdvice(env: Io['env'], file: NamingFile): string {
+  const isUnused =
+    !existsSync(dataFolder(env, 'default')) && readClaim(env, 'default') === undefined
+  const isFree = file.name !== 'default' && (isUnused || hasPackageData(env))
+  const name = isFree ? 'default' : freeName(env, file.name, projectFolder(undefined))
+  return `For a cluster of this package, add --name ${name} to each command`
 }
 
 function rootDataText({ name, path }: NamingFile): string {
-  return `cluster "${name}" has data of the workspace ${shortPath(dirname(path))}`
+  return `cluster "${name}" holds the data of the workspace ${shortPath(dirname(path))}`
 }
 
 /** Whether this command would have found a cluster, or succeeded without one, on 0.5.0. */
@@ -87,5 +120,8 @@ async function mayMeanOwnCluster(io: Io, starters: readonly Starter[]): Promise<
 
 function deletesRecordsOf(harm: Harm, topics: readonly string[] | 'unknown'): boolean {
   if (typeof harm === 'string') return harm !== 'deletes'
-  return topics === 'unknown' || harm.topics.some((it) => topics.includes(it))
+  if (topics === 'unknown') return true
+  return harm.topics.some((it) =>
+    topics.some((name) => (typeof it === 'string' ? it === name : it.test(name))),
+  )
 }

@@ -8,7 +8,7 @@ import type { Io } from '../io.ts'
 import { type Claim, listed } from '../life/claim.ts'
 import { readLastStart } from '../restart/last-start.ts'
 import { realFolder } from './checkout.ts'
-import { type Origin, originOfData } from './data-owner.ts'
+import type { Origin } from './data-owner.ts'
 import { projectOf } from './project-folder.ts'
 import { digestOf } from './recorded-name.ts'
 
@@ -23,7 +23,7 @@ export interface Starter extends Origin {
   readonly folder: string | undefined
   /** Set if the start was in a package, and only the root's file has chosen the cluster. */
   readonly rootTopics: RootTopics | undefined
-  /** The start was in a package, and took this cluster because the root was running its own. */
+  /** The start was in a package, and took `default` because the root was running its cluster. */
   readonly isBesideRoot?: boolean
 }
 
@@ -84,19 +84,15 @@ function firstStarter(env: Io['env'], run: Run): Starter | undefined {
   if (origin === undefined) return undefined
   const { project, startedIn = project } = origin
   const { folder } = run.claim ?? run
-  const isMadeInPackage = folder === undefined || isOfPackage(originOfData(folder))
-  const found = isMadeInPackage ? 'unused' : 'unknown'
-  const rootTopics = isOfPackage(origin) ? found : undefined
+  // Nothing shows whether the root has used stored data between two starts of a package.
+  const found = folder === undefined ? 'unused' : 'unknown'
+  const rootTopics = projectOf(startedIn) !== project ? found : undefined
   return { project, startedIn, atMs: 0, folder, rootTopics }
 }
 
 function lastOrigin(env: Io['env'], name: string): Origin | undefined {
   const last = readLastStart(env, name)
   return last && { project: last.project, startedIn: realFolder(last.directory) }
-}
-
-function isOfPackage(origin: Origin | undefined): boolean {
-  return origin?.startedIn !== undefined && projectOf(origin.startedIn) !== origin.project
 }
 
 function readStarter(path: string): StarterFile | undefined {

@@ -12,7 +12,7 @@ import { wholeNumber } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { warnAlways } from '../output/warning.ts'
 import { checkoutOfFile } from '../project/checkout.ts'
-import { ownerOfData } from '../project/data-owner.ts'
+import { mayBeMadeBy } from '../project/data-owner.ts'
 import { type FileOfStart, fileOfStart } from '../project/project-file.ts'
 import { isInPackage, projectFolder } from '../project/project-folder.ts'
 import { schemaRegistryPorts } from '../schemas/registry-flags.ts'
@@ -96,7 +96,7 @@ export async function startOptions(
     io.stderr.write(KEEPS_ALL)
   }
   const mayNeedFile =
-    ofOtherCluster !== undefined && ownerOfData(folder) === projectFolder(ofOtherCluster)
+    ofOtherCluster !== undefined && mayBeMadeBy(folder, projectFolder(ofOtherCluster))
   if (isKept && !hasSettings && mayNeedFile) {
     properties['log.retention.ms'] = '-1'
     warn('this data may have been made with the retention of that file, so no record expires')
