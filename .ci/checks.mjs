@@ -28,6 +28,7 @@ export const NEEDS = {
     debian: 'default-jdk-headless maven',
   },
   go: { what: 'Go', probe: 'hash go' },
+  rust: { what: 'Rust', probe: 'hash cargo' },
   python: {
     what: 'Python 3.10 with venv',
     probe: 'python3 -c "import ensurepip, sys; sys.exit(sys.version_info < (3, 10))"',
@@ -125,6 +126,7 @@ export const TESTS = [
     paths: [
       'packages/record-schemas/',
       'packages/schema-registry/',
+      'packages/testcontainers/',
       'packages/records/',
       'packages/protocol/',
       'packages/schema/',
@@ -262,6 +264,7 @@ export const SUITES = [
   compatibility('ci', 'authentication', 'java openssl'),
   compatibility('ci', 'listeners', 'go java kcat namespaces openssl'),
   command('ci', 'npm run check', { isOneCheck: true }),
+  compatibility('ci', 'testcontainers', 'java namespaces python'),
   compatibility('ci', 'kafka-python', 'python'),
   compatibility('ci', 'container', 'curl kcat namespaces'),
   compatibility('ci', 'kafka-scripts'),
@@ -302,6 +305,7 @@ export const SUITES = [
   compatibility('all', 'soak', '', { isAlone: true, minutesMax: 40 }),
   compatibility('all', 'entities full', 'java', { minutesMax: 60 }),
   compatibility('all', 'workflows full', 'java', { minutesMax: 40 }),
+  compatibility('all', 'testcontainers full', 'go java namespaces python rust', { minutesMax: 40 }),
   compatibility('all', 'workflow-patterns', 'java'),
   compatibility('all', 'hosted-kafka full', 'java', { minutesMax: 60 }),
   compatibility('all', 'earlier-release', 'history'),

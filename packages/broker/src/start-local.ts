@@ -75,7 +75,11 @@ export async function startLocal(options: LocalClusterOptions): Promise<LocalClu
   const { kinds } = await import('./thread-module.ts')
   const shared = options.folder === undefined ? undefined : options.openDisk?.(nodeName(1))
   const found = findHomes(shared ?? nodeFiles, options)
-  const { clusterId = uuidFromBytes(randomBytes(16), 0), homes, changed } = found
+  const {
+    clusterId = options.clusterId ?? uuidFromBytes(randomBytes(16), 0),
+    homes,
+    changed,
+  } = found
   // Files outlive their node, so that a killed broker finds its disk again; its locks and open files do not.
   const disks = new Map<string, Files>(shared && [[nodeName(1), shared]])
   const owned = new Map<string, { readonly files: OwnedFiles; readonly sockets: OwnedSockets }>()

@@ -1,7 +1,7 @@
 // The dependency law: an import points to a package of a lower rank, or stays inside its own.
 //
 //   6  people      actorlog   docs
-//   5  around      console   simulator   live-chaos   connect
+//   5  around      console   simulator   live-chaos   connect   testcontainers
 //   4  assembled   broker   chaos   schema-registry   streams
 //   3  rooms       actors   client
 //   2  decisions   storage   raft   metadata   replication   groups   transactions   access ┆ runtime
@@ -47,6 +47,7 @@ const RANKS: Readonly<Record<string, number>> = {
   '@actorlog/schema-registry': 4,
   '@actorlog/streams': 4,
   '@actorlog/console': 5,
+  '@actorlog/testcontainers': 5,
   '@actorlog/connect': 5,
   '@actorlog/simulator': 5,
   '@actorlog/live-chaos': 5,

@@ -10,8 +10,9 @@ import { plural } from '../../library/text/plural.ts'
 import { printable } from '../../library/text/printable.ts'
 import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
+import { clusterFlagWarnings } from '../exec/container-lines.ts'
 import { exitCodes } from '../exit-codes.ts'
-import { command } from '../globals.ts'
+import { command, repeated } from '../globals.ts'
 import { type Io, stylesFor } from '../io.ts'
 import { temporaryScripts } from '../kafka-scripts/script-files.ts'
 import { claimForExec } from '../life/exec-claim.ts'
@@ -42,6 +43,16 @@ export function execCommand(io: Io, exit: (code: number) => void): Command {
     'run no command: print the variables as JSON, and stop when stdin closes',
   )
   return withClusterFlags(exec, DEFAULTS)
+    .option(
+      '--testcontainers',
+      'stand in for Docker: each Kafka container of Testcontainers becomes a cluster',
+    )
+    .option(
+      '--testcontainers-image <own=known>',
+      'treat an image of your own as a known one, such as acme/kafka=apache/kafka (repeatable)',
+      repeated,
+      [],
+    )
     .option('--name <name>', 'the name by which other terminals reach it; default: exec-PID')
     .option('--console-port <port>', 'serve the web console, on this port or auto')
     .option('--no-console', 'serve only the HTTP API on that port')
@@ -66,6 +77,8 @@ export function execCommand(io: Io, exit: (code: number) => void): Command {
           '--keep-on-failure and --all-facts need a command',
           'actorlog exec --keep-on-failure -- npm test',
         )
+      if (flags['testcontainers'] !== true && imagesIn(flags).length > 0)
+        throw usageError('--testcontainers-image needs --testcontainers')
       exit(await execute(io, words, flags))
     })
 }
@@ -125,6 +138,15 @@ async function execute(
   }
   await using cluster = await startInProcess({ ...options, http }, onLog, claim?.name)
   if (io.interrupted.aborted) return exitCodes.interrupted
+  await using engine =
+    flags['testcontainers'] === true
+      ? await (await import('../testcontainers/start-engine.ts')).startEngine({
+          ...{ io, onLog, warn },
+          shared: options,
+          images: imagesIn(flags),
+          name: flags['name'] === undefined ? undefined : claim?.name,
+        })
+      : undefined
   claim?.announce(cluster)
   if (isVerbose) void showEvents(io, cluster, json)
   if (options.folder !== undefined) await warnOfData(io, cluster, options, warn)
@@ -144,6 +166,10 @@ async function execute(
     )
   if (options.configFile !== undefined) say(`configured by ${printable(options.configFile)}`)
   if (options.timing !== undefined) say(`with the timing ${options.timing}`)
+  if (engine !== undefined) {
+    say(printable(`Testcontainers finds actorlog at DOCKER_HOST=${engine.env['DOCKER_HOST']}`))
+    for (const message of clusterFlagWarnings(flags)) warn(message)
+  }
   if (http.hasConsole) say(`console at ${cluster.consoleUrl}`)
   const addresses = Object.fromEntries(names.map((name) => [name, bootstrapServers]))
   const kept = { name: claim?.name, consoleUrl: http.hasConsole ? cluster.consoleUrl : undefined }
@@ -154,17 +180,17 @@ async function execute(
     keep: keepsOnFailure ? kept : undefined,
   })
   if (flags['fixture'] === true) {
-    io.stdout.write(jsonLine({ ...cluster.env, ...addresses }))
+    io.stdout.write(jsonLine({ ...cluster.env, ...addresses, ...engine?.env }))
     await stdinClosed(io)
     warnings.flush()
-    await tellOutcome()
+    await tellOutcome(undefined, await engine?.finish())
     return exitCodes.done
   }
   const isForeground = io.stdin.isTTY === true
   // The name would win over the addresses, and send a `topic delete` of the command to another cluster.
   const { ACTORLOG_NAME: _, ...inherited } = io.env
   using scripts = temporaryScripts(inherited, warn)
-  const env = { ...inherited, ...scripts.env, ...cluster.env, ...addresses }
+  const env = { ...inherited, ...scripts.env, ...cluster.env, ...addresses, ...engine?.env }
   const running = await ProcessGroup.start(words, { env, stdio: 'inherit', isForeground })
   if (running.child.pid !== undefined) claim?.commandStarted(running.child.pid)
   // A terminal sends Ctrl-C to the command too, which may use it for something else than ending.
@@ -175,8 +201,12 @@ async function execute(
   const { code } = await running.exited
   process.off('SIGTERM', stop)
   warnings.flush()
-  await tellOutcome(code)
+  await tellOutcome(code, await engine?.finish())
   return code
+}
+
+function imagesIn({ testcontainersImage: words }: Readonly<Record<string, unknown>>): string[] {
+  return Array.isArray(words) ? words : []
 }
 
 /** Ends with the cluster. */

@@ -3,6 +3,7 @@
 
 import { parseProperties } from '@actorlog/config'
 import { ConfigProviders, isProviderParameter } from '../../library/input/config-providers.ts'
+import type { HostPath } from '../../library/input/host-path.ts'
 import { warnOfLiteral } from '../../library/input/literal-value.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
 import { Environment } from '../../library/input/variables.ts'
@@ -14,9 +15,21 @@ const OF_JAVA = /^\s*(sasl\.jaas\.config|ssl\.truststore\.|ssl\.keystore\.(type|
 /** It needs several lines, which only Java's format can give it. */
 const PEM = /^\s*ssl\.\w+\.pem\b/
 
+/** Whose files and variables are meant: those of this process, or of a container. */
+interface Surroundings {
+  readonly env: Readonly<NodeJS.ProcessEnv>
+  readonly hostPath: HostPath
+}
+
+const OWN: Surroundings = { env: process.env, hostPath: (path) => path }
+
 /** Names and values, with all placeholders filled in. White space around a value is not a part of it. */
-export function readClientProperties(path: string, warn: Warn): [string, string][] {
-  const lines = readTextFile(path, warn).split('\n')
+export function readClientProperties(
+  path: string,
+  warn: Warn,
+  { env, hostPath }: Surroundings = OWN,
+): [string, string][] {
+  const lines = readTextFile(hostPath(path), warn).split('\n')
   const has = (names: RegExp): boolean => lines.some((line) => names.test(line))
   const isOfLibrdkafka = has(OF_LIBRDKAFKA) && !has(OF_JAVA)
   const isLiteral = (line: string): boolean =>
@@ -29,22 +42,27 @@ export function readClientProperties(path: string, warn: Warn): [string, string]
   )
   if (given.length === 0) warn(`${path}: it contains no settings`)
   for (const [name, value] of given) warnOfLiteral(path, name, value, warn)
-  const own = withVariables(given, path, warn)
-  const filled = new ConfigProviders(own, process.env, warn).resolveAll(own, path)
+  const own = withVariables(given, path, warn, env)
+  const filled = new ConfigProviders(own, env, warn, hostPath).resolveAll(own, path)
   return [...filled].filter(([name]) => name !== 'config.providers' && !isProviderParameter(name))
 }
 
 /** A file for Java alone, in which white space at the end of a value counts, as in a separator. */
-export function readJavaProperties(path: string, warn: Warn): [string, string][] {
-  return withVariables([...parseProperties(readTextFile(path, warn))], path, warn)
+export function readJavaProperties(
+  path: string,
+  warn: Warn,
+  { env, hostPath }: Surroundings = OWN,
+): [string, string][] {
+  return withVariables([...parseProperties(readTextFile(hostPath(path), warn))], path, warn, env)
 }
 
 function withVariables(
   given: readonly (readonly [string, string])[],
   path: string,
   warn: Warn,
+  env: Surroundings['env'],
 ): [string, string][] {
-  const environment = new Environment(process.env, warn)
+  const environment = new Environment(env, warn)
   return given.map(([name, value]) => [
     name,
     environment.fill(name, value, `${path}: ${name.slice(0, 100)}`),

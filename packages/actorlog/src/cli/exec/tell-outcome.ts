@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import type { Cluster } from '../../library/cluster/cluster.ts'
 import { avoidableWaitMs } from '../../library/facts/avoidable-waits.ts'
 import { notesOf } from '../../library/facts/cluster-notes.ts'
-import { outcomeOf } from '../../library/facts/outcome.ts'
+import { outcomeOf, sumOfOutcomes } from '../../library/facts/outcome.ts'
 import {
   failureLines,
   outcomeJson,
@@ -14,6 +14,14 @@ import { ownCommand } from '../../library/own-command.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import type { Warn } from '../../library/warn.ts'
 import type { Io } from '../io.ts'
+import { warner } from '../output/warning.ts'
+import type { ContainersResult } from '../testcontainers/container-outcomes.ts'
+import {
+  BOTH_USED_WARNING,
+  containerFields,
+  imagesLine,
+  NO_CONTAINER_WARNING,
+} from './container-lines.ts'
 
 /** Less is not worth a line. */
 const WAIT_MS_TOLD = 3_000
@@ -42,23 +50,34 @@ export function outcomeTeller(
   io: Io,
   cluster: Cluster,
   { json, quiet, showsAllFacts, hasTiming, print, warn, keep }: Output,
-): (exitCode?: number) => Promise<void> {
+): (exitCode?: number, containers?: ContainersResult) => Promise<void> {
   const notes = notesOf(cluster.ownBrokers)
-  return async (exitCode) => {
+  return async (exitCode, containers) => {
+    // Many suites turn such a failure into a skip, so even -q shows it.
+    for (const message of containers?.failures ?? []) warner(io, { json, quiet: false })(message)
     // Whoever has interrupted the command wants everything to end.
     const kept = exitCode && !io.interrupted.aborted ? keep : undefined
     if (quiet && !json && kept === undefined) return
-    const choice = showsAllFacts ? 'all' : 'first'
+    const choice = exitCode ? (showsAllFacts ? 'all' : 'first') : 'none'
     const noted = await notes.read('run')
-    const outcome = outcomeOf(noted, exitCode ? choice : 'none')
-    const waitMs = hasTiming ? 0 : avoidableWaitMs(noted.brokers.map(({ waits = [] }) => waits))
+    const own = outcomeOf(noted, containers ? 'all' : choice)
+    const outcome = containers ? sumOfOutcomes([own, containers.outcome], choice) : own
+    const waitMs = hasTiming
+      ? 0
+      : avoidableWaitMs(noted.brokers.map(({ waits = [] }) => waits)) + (containers?.waitMs ?? 0)
     const isSlow = waitMs >= WAIT_MS_TOLD
     const fields = {
       exitCode: exitCode ?? null,
       ...outcomeJson(outcome),
+      ...(containers && containerFields(containers)),
       ...(isSlow && { avoidableWaitMs: waitMs }),
     }
-    if (outcome.isUnused) warn(UNUSED_WARNING)
+    if (containers === undefined) {
+      if (outcome.isUnused) warn(UNUSED_WARNING)
+    } else if (containers.images.size > 0) {
+      if (exitCode && !own.isUnused) warn(BOTH_USED_WARNING)
+      if (!json && !quiet) print(imagesLine(containers))
+    } else if (containers.failures.length === 0) warn(NO_CONTAINER_WARNING)
     if (isSlow && !json && !quiet)
       print(
         `clients waited up to ${Math.round(waitMs / 1_000)} s for timers that --timing fast shortens`,

@@ -98,13 +98,13 @@ function entitiesOf(flags: Flags): [Entity, ...Entity[]] {
   return all
 }
 
-function changesOf({ flags, warn }: Call): Changes {
+function changesOf({ flags, warn, container }: Call): Changes {
   const deleted = flags.all('delete-config').flatMap((list) => list.split(','))
   const changes = new Map<string, string | null>(deleted.map((key) => [key.trim(), null]))
   const file = flags.one('add-config-file')
   if (file !== undefined && flags.has('add-config'))
     throw usageError('--alter takes only one of --add-config, --add-config-file')
-  for (const [key, value] of file === undefined ? [] : readJavaProperties(file, warn)) {
+  for (const [key, value] of file === undefined ? [] : readJavaProperties(file, warn, container)) {
     warnOfLiteral(file ?? '', key, value, warn)
     changes.set(key, value)
   }

@@ -17,7 +17,13 @@ export class Flags {
   /** In the order of the command line. A switch has no value. */
   readonly given: { readonly name: string; readonly value: string | undefined }[] = []
 
-  constructor(script: string, names: FlagNames, words: readonly string[], warn: Warn) {
+  constructor(
+    script: string,
+    names: FlagNames,
+    words: readonly string[],
+    warn: Warn,
+    onUnknown?: (flag: string) => void,
+  ) {
     const { switches, valued, optional = [] } = names
     const known = [...switches, ...valued, ...optional]
     const left = [...words]
@@ -28,6 +34,7 @@ export class Flags {
         continue
       }
       if (!known.includes(name)) {
+        onUnknown?.(`--${name}`)
         const instead = /^(zookeeper|bootstrap-controller)$/.test(name)
           ? ': use --bootstrap-server HOST:PORT'
           : ''

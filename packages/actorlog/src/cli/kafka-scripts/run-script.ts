@@ -13,7 +13,12 @@ import { scriptTable } from './script-table.ts'
 const KAFKA_VERSION = '4.3.1'
 
 /** Every failure has the exit code 1, and a signal that of a JVM which it has ended. */
-export async function runScript(file: string, words: readonly string[], io: Io): Promise<number> {
+export async function runScript(
+  file: string,
+  words: readonly string[],
+  io: Io,
+  container?: Call['container'],
+): Promise<number> {
   const name = file.replace(/\.sh$/, '')
   const script = await scriptTable.get(name)?.()
   if (script === undefined) {
@@ -29,11 +34,16 @@ export async function runScript(file: string, words: readonly string[], io: Io):
   const terminated = (): void => {
     signalCode = 143
   }
-  process.once('SIGTERM', terminated)
+  if (container === undefined) process.once('SIGTERM', terminated)
   const warn = warner(io, { json: false, quiet: false })
   let call: Call | undefined
   try {
-    call = { io, warn, flags: new Flags(name, names, words, warn) }
+    call = {
+      io,
+      warn,
+      container,
+      flags: new Flags(name, names, words, warn, container?.unsupported),
+    }
     // Kafka's tools fail after printing their help.
     if (words.length === 0 || call.flags.has('help')) {
       io.stderr.write(helpOf(name, names))

@@ -3,6 +3,8 @@
 import { lookup } from 'node:dns/promises'
 import { ActorlogError, type Client } from '@actorlog/client'
 import { closestName } from '@actorlog/config'
+import type { ScriptCall } from '@actorlog/testcontainers'
+import { withHostPaths } from '../../library/input/host-path.ts'
 import { printableLines } from '../../library/text/printable.ts'
 import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
@@ -24,6 +26,8 @@ export interface Call {
   readonly io: Io
   readonly flags: Flags
   readonly warn: Warn
+  /** Given if the script runs in a container of `exec --testcontainers`, which has its own files and addresses. */
+  readonly container?: ScriptCall | undefined
 }
 
 /** One of Kafka's scripts. */
@@ -45,7 +49,7 @@ interface Connection {
 
 /** Runs `use` with a client of the cluster that `--bootstrap-server` names. */
 export async function connected<T>(
-  { io, flags }: Call,
+  { io, flags, warn, container }: Call,
   use: (client: Client, cutoff: Cutoff) => Promise<T>,
   { properties, connectMs = API_TIMEOUT_MS, endsItself = false }: Connection = {},
 ): Promise<T> {
@@ -54,24 +58,44 @@ export async function connected<T>(
   const brokers = servers
     .replace(/(^|,)\s*[\w.-]+:\/\//g, '$1')
     .replace(/(^|,)\s*(?=:\d+\s*(,|$))/g, '$1localhost')
-  await expectResolvable(brokers)
-  const globals = globalsOf({
-    brokers,
-    commandConfig: properties === undefined ? flags.one('command-config') : undefined,
-    commandProperty: [...(properties ?? [])].map((pair) => pair.join('=')),
-  })
+  if (container === undefined) await expectResolvable(brokers)
+  const commandConfig = properties === undefined ? flags.one('command-config') : undefined
+  const given = { brokers, commandConfig, pairs: [...(properties ?? [])] }
+  const { pairs, ...target } = container ? await fromContainer(container, given, warn) : given
+  const globals = globalsOf({ ...target, commandProperty: pairs.map((pair) => pair.join('=')) })
   return await withClient(io, { ...globals, timeoutMs: connectMs }, use, { connectMs, endsItself })
+}
+
+interface Target {
+  readonly brokers: string
+  readonly commandConfig?: string | undefined
+  readonly pairs: readonly (readonly [string, string])[]
+}
+
+/** Turns the addresses and the files of a container into those of this machine. */
+async function fromContainer(
+  container: ScriptCall,
+  { brokers, commandConfig, pairs }: Target,
+  warn: Warn,
+): Promise<Target> {
+  const { servers, properties = {} } = await container.route(brokers)
+  const given =
+    commandConfig === undefined ? pairs : readClientProperties(commandConfig, warn, container)
+  return {
+    brokers: servers,
+    pairs: [...withHostPaths(given, container.hostPath), ...Object.entries(properties)],
+  }
 }
 
 /** The client properties of a console tool: its default client id, then its file, then its flags. */
 export function consoleProperties(
-  { flags, warn }: Call,
+  { flags, warn, container }: Call,
   tool: 'producer' | 'consumer',
 ): Map<string, string> {
   const file = flags.one('command-config', `${tool}.config`)
   const properties = new Map([
     ['client.id', `console-${tool}`],
-    ...(file === undefined ? [] : readClientProperties(file, warn)),
+    ...(file === undefined ? [] : readClientProperties(file, warn, container)),
     ...flags.pairs('command-property', `${tool}-property`),
   ])
   // Kafka's tools put their own in place of these.
@@ -113,14 +137,14 @@ export interface FormatProperties {
 
 /** From the file, then `ofFlags`, then `--property`. Kafka ignores unknown ones; here they get a warning. */
 export function formatProperties(
-  { flags, warn }: Call,
+  { flags, warn, container }: Call,
   part: 'formatter' | 'reader',
   known: readonly string[],
   ofFlags: Iterable<readonly [string, string]> = [],
 ): FormatProperties {
   const file = flags.one(`${part}-config`)
   const given = new Map([
-    ...(file === undefined ? [] : readJavaProperties(file, warn)),
+    ...(file === undefined ? [] : readJavaProperties(file, warn, container)),
     ...ofFlags,
     ...flags.pairs(`${part}-property`, 'property'),
   ])

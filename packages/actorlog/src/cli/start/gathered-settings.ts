@@ -13,6 +13,7 @@ import {
   whyIgnored,
 } from '@actorlog/config'
 import { ConfigProviders, isProviderParameter } from '../../library/input/config-providers.ts'
+import type { HostPath } from '../../library/input/host-path.ts'
 import { isLoopback } from '../../library/listeners/addresses.ts'
 import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
@@ -44,6 +45,8 @@ export interface SettingFlags {
   readonly advertise?: string | undefined
   readonly racks?: string | undefined
   readonly useLogDirs?: boolean | undefined
+  /** For a container of `exec --testcontainers`: its files, and the variables that need no warning. */
+  readonly container?: { readonly hostPath: HostPath; readonly routine: readonly string[] }
 }
 
 /** The settings of a cluster, and what came with them. */
@@ -93,13 +96,15 @@ export function gatherSettings(
     ...named.map(({ name, value }) => [name, value] as const),
     ...set,
   ])
-  const providers = new ConfigProviders(given, io.env, warn)
+  const providers = new ConfigProviders(given, io.env, warn, flags.container?.hostPath)
   const block = new Block(
     new Map([...(file?.variables ?? []), ...env]),
     providers,
     warn,
     new Set(isShared ? env.keys() : []),
+    flags.container?.hostPath,
   )
+  for (const variable of flags.container?.routine ?? []) block.exclude(variable)
   const logDirsName = flags.useLogDirs
     ? ['log.dirs', 'log.dir'].find((it) => given.has(it))
     : undefined

@@ -47,7 +47,7 @@ export async function provide(
 /** Creates what the flags, the variables and the file name. A topic of the flags wins over one of the file. */
 export async function createAtStart(
   admin: Admin,
-  { topics, provision }: StartOptions,
+  { topics, provision }: Pick<StartOptions, 'topics' | 'provision'>,
 ): Promise<void> {
   if (topics.length > 0) await admin.createTopics([...topics], { ifNotExists: true })
   if (provision !== undefined) await createProvision(admin, provision)

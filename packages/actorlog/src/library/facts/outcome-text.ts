@@ -76,7 +76,10 @@ function factLines(outcome: Outcome, heading: string, howToSeeAll: string): stri
   const { incomplete, facts, factsOmitted } = outcome
   return [
     ...(facts.length === 0 ? [] : [heading]),
-    ...facts.map((fact) => `- ${timeOfDay(fact.timestamp)} ${printable(factText(fact))}`),
+    ...facts.map((fact) => {
+      const place = fact.container === undefined ? '' : ` (container ${fact.container})`
+      return `- ${timeOfDay(fact.timestamp)} ${printable(factText(fact) + place)}`
+    }),
     ...(factsOmitted === 0 ? [] : [`- and ${plural(factsOmitted, 'more fact')}${howToSeeAll}`]),
     ...(incomplete ? [`facts may be missing, because ${INCOMPLETE[incomplete]}`] : []),
   ]

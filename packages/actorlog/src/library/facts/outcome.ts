@@ -29,7 +29,11 @@ const KINDS: readonly Fact['kind'][] = [
 export type FactChoice = 'none' | 'first' | 'all'
 
 /** A fact with the time at which it last happened, in ms since 1970. */
-export type TimedFact = Fact & { readonly timestamp: number }
+export type TimedFact = Fact & {
+  readonly timestamp: number
+  /** The name of the container of `exec --testcontainers` whose broker saw it. */
+  readonly container?: string
+}
 
 /** The counts and the facts of a run or a test. */
 export interface Outcome {
@@ -65,6 +69,26 @@ export function outcomeOf(notes: Notes, choice: FactChoice): Outcome {
     isUnused: isComplete && !isUsed,
     facts,
     factsOmitted: found.length - facts.length,
+  }
+}
+
+/** The outcome of several clusters, from outcomes that have all their facts. */
+export function sumOfOutcomes(all: readonly Outcome[], choice: FactChoice): Outcome {
+  const told = choice === 'none' ? [] : all
+  const found = told.flatMap((it) => it.facts)
+  const facts =
+    choice === 'all'
+      ? found.sort((a, b) => a.timestamp - b.timestamp)
+      : firstOf(found.sort((a, b) => rankOf(a) - rankOf(b) || b.timestamp - a.timestamp))
+  return {
+    clients: sum(all, (it) => it.clients),
+    topics: sum(all, (it) => it.topics),
+    records: sum(all, (it) => it.records),
+    groups: sum(all, (it) => it.groups),
+    incomplete: all.find((it) => it.incomplete)?.incomplete,
+    isUnused: all.every((it) => it.isUnused),
+    facts,
+    factsOmitted: sum(told, (it) => it.factsOmitted) + found.length - facts.length,
   }
 }
 

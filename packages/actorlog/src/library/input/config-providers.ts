@@ -1,10 +1,11 @@
 // Kafka's config providers, which fill in placeholders such as `${env:NAME}`. Kafka leaves a placeholder that nothing
 // fills in as it is, so that its text may become a password; here that is an error.
 
-import { isAbsolute, join, relative } from 'node:path'
+import { isAbsolute, relative } from 'node:path'
 import { parseProperties } from '@actorlog/config'
 import { ExplainedError, usageError } from '../explained-error.ts'
 import type { Warn } from '../warn.ts'
+import type { HostPath } from './host-path.ts'
 import { readTextFile } from './text-file.ts'
 
 const PACKAGE = 'org.apache.kafka.common.config.provider'
@@ -32,12 +33,15 @@ export class ConfigProviders {
   readonly #settings: ReadonlyMap<string, string>
   readonly #env: Readonly<NodeJS.ProcessEnv>
   readonly #warn: Warn
+  readonly #hostPath: HostPath
 
   constructor(
     settings: Iterable<readonly [string, string]>,
     env: Readonly<NodeJS.ProcessEnv>,
     warn: Warn,
+    hostPath: HostPath = (path) => path,
   ) {
+    this.#hostPath = hostPath
     this.#settings = new Map(settings)
     this.#env = env
     this.#warn = warn
@@ -115,14 +119,14 @@ export class ConfigProviders {
   }
 
   #property(path: string, key: string): string {
-    const value = parseProperties(readTextFile(path, this.#warn)).get(key)
+    const value = parseProperties(readTextFile(this.#hostPath(path), this.#warn)).get(key)
     if (value === undefined) throw usageError(`${path} has no ${key}`)
     return value
   }
 
   #content(folder: string, name: string): string {
     if (/[\\/]/.test(name)) throw usageError(`${name} is not the name of a file in ${folder}`)
-    return readTextFile(join(folder, name), this.#warn).replace(/\n+$/, '')
+    return readTextFile(this.#hostPath(`${folder}/${name}`), this.#warn).replace(/\n+$/, '')
   }
 }
 

@@ -1,7 +1,7 @@
 // What Bitnami's image adds to the settings: lists of users, certificates under fixed names, and its own defaults.
 
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { posix } from 'node:path'
 import type { StaticUser } from '@actorlog/access'
 import { readTextFile } from '../../../library/input/text-file.ts'
 import { usageError } from '../../command-error.ts'
@@ -41,7 +41,7 @@ export function applyBitnamiTls(block: Block): void {
   const type = given(block, 'KAFKA_TLS_TYPE')
   const isPem = type?.value.toUpperCase() === 'PEM'
   const mountedStore = (name: string): string | undefined =>
-    mounted(block, join('certs', `kafka.${name}.${isPem ? 'pem' : 'jks'}`))
+    mounted(block, posix.join('certs', `kafka.${name}.${isPem ? 'pem' : 'jks'}`))
   const keyStore = mountedStore('keystore')
   const derive = (setting: string, variable: Given | undefined, usual?: string): void => {
     const value = variable?.value ?? (keyStore === undefined ? undefined : usual)
@@ -49,7 +49,7 @@ export function applyBitnamiTls(block: Block): void {
   }
   const isOwn = keyStore !== undefined && !block.hasListenerSetting(/^ssl\.keystore\.(loc|key)/)
   if (isOwn && isPem) {
-    const read = (path: string): string => readTextFile(path, block.warn)
+    const read = (path: string): string => readTextFile(block.hostPath(path), block.warn)
     derive('ssl.keystore.certificate.chain', undefined, read(keyStore))
     derive('ssl.keystore.key', undefined, read(keyStore.replace(/pem$/, 'key')))
   } else if (isOwn) derive('ssl.keystore.location', undefined, keyStore)
@@ -83,7 +83,8 @@ export function applyBitnamiSasl(block: Block, hasUsers: boolean): ScramUsers {
   const named = namedJaasFile(block)
   const usual = mounted(block, 'kafka_jaas.conf')
   // The image writes the file of that name itself, or does without it.
-  const isLeftToImage = named?.path.endsWith('/kafka_jaas.conf') && !existsSync(named.path)
+  const isLeftToImage =
+    named?.path.endsWith('/kafka_jaas.conf') && !existsSync(block.hostPath(named.path))
   const file =
     named !== undefined && !isLeftToImage
       ? named
@@ -157,7 +158,7 @@ function given(block: Block, name: string): Given | undefined {
   const file = block.variable(`${name}_FILE`)
   if (file === undefined) return block.variable(name)
   block.skip(name, 'the content of a file counts instead')
-  const content = block.read(file.name, () => readTextFile(file.value, block.warn))
+  const content = block.read(file.name, () => readTextFile(block.hostPath(file.value), block.warn))
   return { name: file.name, value: content.trim() }
 }
 
@@ -169,12 +170,12 @@ function secret(block: Block, name: string): Given | undefined {
 /** The two places where the image looks for a file. */
 export function bitnamiPaths(block: Block, name: string): string[] {
   const folder = block.variable('KAFKA_MOUNTED_CONF_DIR')?.value ?? '/bitnami/kafka/config'
-  return [folder, '/opt/bitnami/kafka/config'].map((each) => join(each, name))
+  return [folder, '/opt/bitnami/kafka/config'].map((each) => posix.join(each, name))
 }
 
 function mounted(block: Block, name: string): string | undefined {
   const folder = block.variable('KAFKA_MOUNTED_CONF_DIR')
-  const found = bitnamiPaths(block, name).find((path) => existsSync(path))
+  const found = bitnamiPaths(block, name).find((path) => existsSync(block.hostPath(path)))
   if (found !== undefined && folder !== undefined) block.use(folder.name)
   return found
 }

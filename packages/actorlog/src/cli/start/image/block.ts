@@ -4,6 +4,7 @@
 import { isListenerSetting } from '@actorlog/config'
 import { ExplainedError } from '../../../library/explained-error.ts'
 import type { ConfigProviders } from '../../../library/input/config-providers.ts'
+import type { HostPath } from '../../../library/input/host-path.ts'
 import type { Warn } from '../../../library/warn.ts'
 import { CommandError, usageError } from '../../command-error.ts'
 import { exitCodes } from '../../exit-codes.ts'
@@ -33,6 +34,8 @@ export class Block {
   readonly variables: Variables
   readonly providers: ConfigProviders
   readonly warn: Warn
+  /** Files are read through this. The settings keep the paths as they are written. */
+  readonly hostPath: HostPath
   /** Protection that is missing. */
   readonly warnings: string[] = []
   readonly #used = new Set<string>()
@@ -47,7 +50,9 @@ export class Block {
     providers: ConfigProviders,
     warn: Warn,
     shared: ReadonlySet<string>,
+    hostPath: HostPath = (path) => path,
   ) {
+    this.hostPath = hostPath
     this.#shared = shared
     this.variables = variables
     this.providers = providers
@@ -102,7 +107,7 @@ export class Block {
     this.#used.add(variable)
   }
 
-  /** Leaves out of the account a variable that is accounted for as a line of a file. */
+  /** Leaves out of the account a variable that is accounted for elsewhere, such as a line of a file. */
   exclude(variable: string): void {
     this.#excluded.add(variable)
   }

@@ -49,7 +49,8 @@ export function applyImageVariables(block: Block, context: ImageContext): ImageR
   const mounted = [MOUNTED_PROPERTIES, ...bitnamiPaths(block, 'server.properties')]
   for (const path of context.hasPropertiesFile ? [] : new Set(mounted)) {
     // It may hold the authorizer or the passwords.
-    if (existsSync(path)) block.warnings.push(`${path} is not read without --properties ${path}`)
+    if (existsSync(block.hostPath(path)))
+      block.warnings.push(`${path} is not read without --properties ${path}`)
   }
   return {
     ...users,

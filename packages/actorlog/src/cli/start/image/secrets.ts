@@ -1,7 +1,7 @@
 // The key stores of the Apache and Confluent images: variables name files in one folder, for the stores and for their
 // passwords.
 
-import { resolve } from 'node:path'
+import { isAbsolute, posix } from 'node:path'
 import { readPasswordFile } from '../../input/password-file.ts'
 import type { Block } from './block.ts'
 
@@ -27,9 +27,11 @@ export function applySecrets(block: Block): void {
       block.skip(name, `another value of ${setting} counts`)
       continue
     }
-    const path = resolve(FOLDER, variable.value)
+    const path = isAbsolute(variable.value) ? variable.value : posix.join(FOLDER, variable.value)
     const isStore = name.endsWith('FILENAME')
-    const value = isStore ? path : block.read(name, () => readPasswordFile(path, block.warn))
+    const value = isStore
+      ? path
+      : block.read(name, () => readPasswordFile(block.hostPath(path), block.warn))
     block.set(setting, block.providers.resolve(setting, value, name), name)
   }
 }

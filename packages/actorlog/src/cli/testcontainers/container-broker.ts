@@ -1,0 +1,158 @@
+// The cluster of one broker that stands in for a Kafka container. It runs on this thread, with its data in memory.
+import { isEnabled, type LogLine } from '@actorlog/telemetry'
+import type { Broker, BrokerRequest, Registry, RegistrySettings } from '@actorlog/testcontainers'
+import { Cluster } from '../../library/cluster/cluster.ts'
+import { type Notes, notesOf } from '../../library/facts/cluster-notes.ts'
+import { EXEC_CLIENT_ID, OWN_CLIENT_IDS } from '../../library/facts/own-clients.ts'
+import { withHostPaths } from '../../library/input/host-path.ts'
+import { resolveListeners } from '../../library/listeners/listeners.ts'
+import { type OwnClient, ownConnection, ownProperties } from '../../library/listeners/own-client.ts'
+import type { Io } from '../io.ts'
+import { plainLogText } from '../output/log-text.ts'
+import { gatherSettings } from '../start/gathered-settings.ts'
+import { createAtStart } from '../start/provision.ts'
+import type { StartOptions } from '../start/start-options.ts'
+import type { ContainerOutcomes } from './container-outcomes.ts'
+
+/** A broker forgets its notes when it stops, so those of each run are kept here, up to this many. */
+const RUNS_KEPT = 100
+
+/** What all containers of an `exec` share. */
+export interface BrokerContext {
+  readonly io: Io
+  /** The options of the cluster of `exec` that apply to containers too. */
+  readonly shared: Pick<StartOptions, 'timing'>
+  readonly onLog: (line: LogLine) => void
+  readonly outcomes: ContainerOutcomes
+}
+
+/** Closing it adds its counts and facts to those of `exec`. */
+export class ContainerBroker implements Broker {
+  readonly id: number
+  readonly #cluster: Cluster
+  readonly #ownClient: OwnClient
+  readonly #onClosed: (notes: Notes) => void
+  #earlierRuns: Notes['brokers'] = []
+  #notes: Notes | undefined
+  #isPaused = false
+
+  static async start(
+    request: BrokerRequest,
+    { io, shared, onLog, outcomes }: BrokerContext,
+  ): Promise<Broker> {
+    const { env, hostPath, routine, clusterId, warn } = request
+    const flags = { properties: request.propertiesFile, container: { hostPath, routine } }
+    const { properties, origins, variables, image, warnings } = gatherSettings(
+      { ...io, env },
+      flags,
+      undefined,
+      warn,
+    )
+    const resolved = resolveListeners({
+      properties: {
+        ...Object.fromEntries(withHostPaths(Object.entries(properties), hostPath)),
+        ...(await request.placeListeners(properties)),
+      },
+      brokers: 1,
+      loopback: '127.0.0.1',
+      defaultPort: 0,
+      ...{
+        port: undefined,
+        host: undefined,
+        advertise: undefined,
+        authority: undefined,
+        superUser: undefined,
+      },
+      users: image.defaultUsers,
+      needsSuperUser: Boolean(properties['authorizer.class.name']?.trim()),
+      nameOf: (name) => variables.find((it) => it === origins[name]) ?? name,
+    })
+    for (const message of [...warnings, ...resolved.notes, ...resolved.warnings]) warn(message)
+    const {
+      ownClient,
+      cluster: { properties: config, ...addresses },
+    } = resolved
+    const users = [
+      ...image.users,
+      ...request.users.map((it) => ({ ...it, mechanisms: [it.mechanism] })),
+    ]
+    const activity = { ignoredClients: OWN_CLIENT_IDS }
+    const cluster = await Cluster.start(
+      { port: 'auto', timing: shared.timing ?? 'default', config },
+      {
+        client: { clientId: EXEC_CLIENT_ID },
+        secure: (plain) => ({
+          brokerOptions: { ...plain, ...addresses, activity, clusterId },
+          ownClient,
+        }),
+        prepare: (admin) =>
+          createAtStart(admin, {
+            topics: [],
+            provision: { topics: image.topics, users, acls: [] },
+          }),
+        onLog(line) {
+          if (isEnabled(line.level, 'info')) request.log(plainLogText(line))
+          onLog(line)
+        },
+      },
+    )
+    return new ContainerBroker(cluster, ownClient, (notes) =>
+      outcomes.add(request.container, notes),
+    )
+  }
+
+  private constructor(cluster: Cluster, ownClient: OwnClient, onClosed: (notes: Notes) => void) {
+    this.id = cluster.ownBrokers.brokers[0]?.id ?? 1
+    this.#cluster = cluster
+    this.#ownClient = ownClient
+    this.#onClosed = onClosed
+    notesOf(cluster.ownBrokers)
+  }
+
+  get ownRoute(): Broker['ownRoute'] {
+    const [servers] = ownConnection(this.#ownClient, this.#cluster.ownBrokers.listeners)
+    return { servers, properties: ownProperties(this.#ownClient) }
+  }
+
+  portOf(listener: string): number {
+    return Number(ownConnection({ listener }, this.#cluster.listeners)[0].split(':').at(-1))
+  }
+
+  async pause(): Promise<void> {
+    await this.#takeNotes()
+    await this.#cluster.ownBrokers.pause(this.id)
+    this.#isPaused = true
+  }
+
+  async resume(): Promise<void> {
+    await this.#cluster.ownBrokers.resume(this.id)
+    this.#isPaused = false
+  }
+
+  async stop(how: 'stop' | 'kill'): Promise<void> {
+    if (how === 'stop') await this.resume()
+    if (!this.#isPaused) await this.#takeNotes()
+    await this.#cluster.ownBrokers[how](this.id)
+    this.#isPaused = false
+  }
+
+  async restart(): Promise<void> {
+    this.#earlierRuns = this.#notes?.brokers.slice(-RUNS_KEPT) ?? []
+    await this.#cluster.ownBrokers.restart(this.id)
+  }
+
+  async close(): Promise<void> {
+    if (this.#notes !== undefined) this.#onClosed(this.#notes)
+    await this.#cluster.close()
+  }
+
+  async startRegistry(settings: RegistrySettings, log: (text: string) => void): Promise<Registry> {
+    const { startRegistry } = await import('./container-registry.ts')
+    return await startRegistry(this.#cluster.ownBrokers, this.#ownClient, settings, log)
+  }
+
+  async #takeNotes(): Promise<void> {
+    const notes = await notesOf(this.#cluster.ownBrokers).read('run')
+    this.#notes = { ...notes, brokers: [...this.#earlierRuns, ...notes.brokers] }
+  }
+}

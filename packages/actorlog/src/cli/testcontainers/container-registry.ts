@@ -1,0 +1,52 @@
+// The schema registry that stands in for a cp-schema-registry container.
+import type { Cluster as Brokers } from '@actorlog/broker'
+import type { Registry, RegistrySettings } from '@actorlog/testcontainers'
+import { notesOf } from '../../library/facts/cluster-notes.ts'
+import { EXEC_CLIENT_ID } from '../../library/facts/own-clients.ts'
+import type { OwnClient } from '../../library/listeners/own-client.ts'
+import { OwnRegistry } from '../../library/schemas/own-registry.ts'
+
+const READY_MS_MAX = 30_000
+
+export async function startRegistry(
+  brokers: Brokers,
+  ownClient: OwnClient,
+  { compatibility }: RegistrySettings,
+  log: (text: string) => void,
+): Promise<Registry> {
+  const registry = await OwnRegistry.open({ host: '127.0.0.1', ports: [0] }, (text) =>
+    log(`${text}\n`),
+  )
+  const { url, token } = registry.connection
+  try {
+    await registry.connect(brokers.listeners, {
+      ownClient,
+      clientId: EXEC_CLIENT_ID,
+      properties: {},
+    })
+    // The registry answers once it has read its topic.
+    const response = await fetch(`${url}/config`, {
+      headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
+      signal: AbortSignal.timeout(READY_MS_MAX),
+      ...(compatibility && { method: 'PUT', body: JSON.stringify({ compatibility }) }),
+    })
+    const text = await response.text()
+    if (!response.ok) throw new Error(`the schema registry did not start: ${text}`)
+  } catch (error) {
+    await registry.close()
+    throw error
+  }
+  registry.onAnswer(notesOf(brokers).registryAnswered)
+  let resume = (): void => {}
+  return {
+    port: Number(new URL(url).port),
+    async pause() {
+      const resumed = new Promise<true>((resolve) => {
+        resume = () => resolve(true)
+      })
+      registry.setGate(() => resumed)
+    },
+    resume: async () => resume(),
+    stop: () => registry.close(),
+  }
+}

@@ -1,0 +1,25 @@
+// Runs one of Kafka's scripts in this process, for a command of a container.
+import type { ScriptCall } from '@actorlog/testcontainers'
+import type { Out } from '../io.ts'
+import { runScript } from '../kafka-scripts/run-script.ts'
+
+export function runInContainer(call: ScriptCall): Promise<number> {
+  const { name, args, env, stdin, signal, stdout, stderr } = call
+  return runScript(
+    name,
+    args,
+    { env, stdin, stdout: outOf(stdout), stderr: outOf(stderr), interrupted: signal },
+    call,
+  )
+}
+
+/** The engine bounds unread output itself, so a script never waits for 'drain'. */
+function outOf(write: ScriptCall['stdout']): Out {
+  return {
+    write(data) {
+      write(data)
+      return true
+    },
+    once() {},
+  }
+}

@@ -1,0 +1,17 @@
+// Under `exec --testcontainers`, settings and flags name files of a container, which are elsewhere on this machine.
+import { pathToFileURL } from 'node:url'
+
+/** Returns where the file of this name is on this machine. */
+export type HostPath = (path: string) => string
+
+/** The settings of a broker or a client, with their stores and token files where this machine has them. */
+export function withHostPaths(
+  settings: Iterable<readonly [string, string]>,
+  hostPath: HostPath,
+): [string, string][] {
+  return Array.from(settings, ([name, value]) => {
+    if (name.endsWith('.location') && value.trim() !== '') return [name, hostPath(value.trim())]
+    const file = name.endsWith('.endpoint.url') ? /^file:(.*)/.exec(value)?.[1] : undefined
+    return [name, file === undefined ? value : pathToFileURL(hostPath(file)).href]
+  })
+}

@@ -1,0 +1,129 @@
+// The programs of Kafka's images: those that prepare and start the service, and Kafka's scripts.
+import { randomBytes } from 'node:crypto'
+import { posix } from 'node:path'
+import { scramUserOf } from '../decisions/broker-variables.ts'
+import { Refusal } from '../decisions/errors.ts'
+import { runWords } from '../shell/interpreter.ts'
+import { Exit, environmentOf, type Process, type Program, pathIn } from '../shell/process.ts'
+import type { Container } from './container.ts'
+import { runKafkaScript } from './kafka-script.ts'
+
+type ImageProgram = (container: Container, ...call: Parameters<Program>) => ReturnType<Program>
+
+/** Each program under its path, or under its name without `.sh` if it is on the images' PATH. */
+const PROGRAMS: readonly (readonly [RegExp, ImageProgram])[] = [
+  [/^\/etc\/(confluent|kafka)\/docker\/run$/, configureAndLaunch],
+  [
+    /^\/etc\/(confluent|kafka)\/docker\/launch$|^(\/opt\/bitnami\/scripts\/kafka)?\/run\.sh$/,
+    (container, _, process) => launch(container, process),
+  ],
+  // These turn the variables into settings and check them, which the launch does here.
+  [
+    /^\/etc\/(confluent|kafka)\/docker\/(bash-config|configure|configureDefaults|ensure)$|^\/opt\/bitnami\/scripts\/kafka\/setup\.sh$/,
+    () => 0,
+  ],
+  [
+    /^(\/opt\/bitnami\/scripts\/kafka\/|\/|\/__cacert_)entrypoint\.sh$/,
+    (_, words, process) => runWords(words, process),
+  ],
+  [/^kafka-server-start$/, startServer],
+  [/^kafka-storage$/, formatStorage],
+  [/^zookeeper-server-start$/, startZooKeeper],
+  [/^sed$/, removeZooKeeperCheck],
+]
+
+export function imageProgram(container: Container, path: string): Program | undefined {
+  const name = posix.basename(path, '.sh')
+  if (container.engine.services.scriptNames.includes(name))
+    return (args, process) => runKafkaScript(container, name, args, process)
+  const program = PROGRAMS.find(([names]) => names.test(path) || names.test(name))?.[1]
+  return program && ((args, process) => program(container, args, process))
+}
+
+/** The modules append lines to the image's own scripts, for example to add a SCRAM user. */
+async function configureAndLaunch(
+  container: Container,
+  _: readonly string[],
+  process: Process,
+): Promise<number> {
+  for (const name of ['configure', 'ensure']) {
+    const path = posix.join(container.spec.image.command, '..', name)
+    const code = container.files.read(path) === undefined ? 0 : await runWords([path], process)
+    if (code !== 0) return code
+  }
+  return await launch(container, process)
+}
+
+/** Like the real server, it ends only with the container. */
+async function launch(
+  container: Container,
+  process: Process,
+  propertiesFile?: string,
+): Promise<number> {
+  try {
+    await container.service.launch(environmentOf(process), propertiesFile, process.signal)
+  } catch (error) {
+    if (error instanceof Exit) throw error
+    process.stderr(`${container.fail(error)}\n`)
+    return 1
+  }
+  await process.machine.sleep(Number.POSITIVE_INFINITY, process.signal, false)
+  return 0
+}
+
+function startServer(
+  container: Container,
+  [file = '', ...others]: readonly string[],
+  process: Process,
+): Promise<number> {
+  if (others.length > 0)
+    throw new Refusal('options of kafka-server-start', 'give the settings as KAFKA_* variables')
+  const path = pathIn(process, file)
+  if (container.files.read(path) !== undefined) return launch(container, process, path)
+  container.warn(
+    `${path} is not in the container, so the broker has only the settings of the variables`,
+  )
+  return launch(container, process)
+}
+
+function formatStorage(
+  container: Container,
+  [action, ...args]: readonly string[],
+  { stdout }: Process,
+): number {
+  if (action === 'random-uuid') {
+    stdout(`${randomBytes(16).toString('base64url')}\n`)
+    return 0
+  }
+  if (action !== 'format') throw new Refusal(`kafka-storage ${action}`)
+  const { storage } = container.service
+  const words = args.flatMap((it) => (it.startsWith('--') ? it.split(/=(.*)/s, 2) : it))
+  for (let flag = words.shift(); flag !== undefined; flag = words.shift()) {
+    if (flag === '--add-scram' || flag === '-S') {
+      const user = scramUserOf(words.shift() ?? '')
+      storage.users.set(`${user.mechanism} ${user.name}`, user)
+    } else if (flag === '--cluster-id' || flag === '-t') storage.clusterId = words.shift()
+    else if (flag === '--config' || flag === '-c') words.shift()
+    else if (/^-(?!(g|s|-ignore-formatted|-standalone)$)/.test(flag))
+      container.warn(`kafka-storage format ${flag} has no effect here`)
+  }
+  return 0
+}
+
+/** No ZooKeeper starts, as the broker needs none. The modules check its port, so that port is noted. */
+async function startZooKeeper(
+  { service, files }: Container,
+  args: readonly string[],
+  process: Process,
+): Promise<number> {
+  const settings = files.read(pathIn(process, args.at(-1) ?? ''))?.toString() ?? ''
+  service.zooKeeperPort = Number(/^clientPort=(\d+)/m.exec(settings)?.[1] ?? 2181)
+  if (!args.includes('-daemon'))
+    await process.machine.sleep(Number.POSITIVE_INFINITY, process.signal, false)
+  return 0
+}
+
+function removeZooKeeperCheck(_: Container, args: readonly string[]): number {
+  if (args.join(' ') === '-i /KAFKA_ZOOKEEPER_CONNECT/d /etc/confluent/docker/configure') return 0
+  throw new Refusal(`the command sed, for ${args.at(-1)}`)
+}

@@ -1,0 +1,241 @@
+// The broker or the schema registry of a container, from its launch by the start script to the container's removal.
+import { isDeepStrictEqual } from 'node:util'
+import { brokerVariables, type ScramUser } from '../decisions/broker-variables.ts'
+import { EngineError, Refusal } from '../decisions/errors.ts'
+import {
+  advertisesSame,
+  boundEndpoints,
+  type Endpoint,
+  listenerSettings,
+  type PlannedListener,
+  planListeners,
+} from '../decisions/listeners.ts'
+import { brokerReadyLines, LISTENERS_CONFIRMED, REGISTRY_READY } from '../decisions/ready-lines.ts'
+import { registrySettings } from '../decisions/registry-settings.ts'
+import type { Texts } from '../decisions/requests.ts'
+import type { Container } from './container.ts'
+import type { Broker, Route, Service } from './services.ts'
+
+/** Tests may start their containers in parallel. Confluent's registry waits this long for Kafka. */
+const BROKER_WAIT_MS = 40_000
+
+interface FoundBroker {
+  readonly owner: ContainerService
+  readonly broker: Broker
+  /** The port in the broker's container. */
+  readonly port: number
+}
+
+/** A broker keeps its data while its container is stopped. */
+export class ContainerService {
+  /** For each port of the container, the loopback port that serves it. Empty until the service is ready. */
+  readonly ports: Map<number, number> = new Map()
+  /** What `kafka-storage format` was given. */
+  readonly storage: { readonly users: Map<string, ScramUser>; clusterId?: string | undefined } = {
+    users: new Map(),
+  }
+  zooKeeperPort: number | undefined
+  readonly #container: Container
+  #launched: Promise<Service> | undefined
+  #broker: Broker | undefined
+  #env: Texts | undefined
+  #settings: Texts = {}
+  #listeners: readonly PlannedListener[] = []
+
+  constructor(container: Container) {
+    this.#container = container
+  }
+
+  get isLaunched(): boolean {
+    return this.#launched !== undefined
+  }
+
+  /** The ports whose checks succeed. The broker does the work of ZooKeeper and the controller, so theirs count too. */
+  get checkedPorts(): number[] {
+    if (this.ports.size === 0) return []
+    const controllers = boundEndpoints(this.#settings).controllers.map(({ port }) => port)
+    return [
+      ...this.ports.keys(),
+      ...controllers,
+      ...(this.zooKeeperPort ? [this.zooKeeperPort] : []),
+    ]
+  }
+
+  async launch(env: Texts, propertiesFile: string | undefined, signal: AbortSignal): Promise<void> {
+    if (this.isLaunched) throw new Refusal('a second server in one container')
+    const { spec, engine } = this.#container
+    this.#launched =
+      spec.image.service === 'kafka'
+        ? this.#launchBroker(env, propertiesFile)
+        : this.#launchRegistry(env, signal)
+    await this.#launched
+    engine.changes.announce()
+  }
+
+  async setPaused(isPaused: boolean): Promise<void> {
+    const service = await this.#running()
+    await (isPaused ? service?.pause() : service?.resume())
+  }
+
+  async stop(how: 'stop' | 'kill'): Promise<void> {
+    const service = await this.#running()
+    this.#launched = undefined
+    this.ports.clear()
+    await service?.stop(how)
+  }
+
+  async close(): Promise<void> {
+    // Only now is it known that no module corrects the address after the start.
+    for (const { name, replaced } of this.#listeners) {
+      if (replaced !== undefined)
+        this.#container.warn(
+          `${name} advertised its published port, not ${replaced}, which does not lead to the container`,
+        )
+    }
+    await this.#broker?.close()
+  }
+
+  /** Waits for the broker that this container reaches at one of the addresses. */
+  async findBroker(addresses: readonly Endpoint[], signal: AbortSignal): Promise<FoundBroker> {
+    const from = this.#container
+    const { engine } = from
+    const shown = addresses.map(({ host, port }) => `${host}:${port}`).join()
+    const refusal = new Refusal(
+      `the address ${shown} in a container`,
+      'name a listener of a Kafka container on the same network',
+    )
+    const find = (): FoundBroker | undefined => {
+      const reached = addresses.flatMap(({ host, port }) => engine.resolve(from, host, port) ?? [])
+      for (const {
+        container: { service: owner },
+        port,
+      } of reached) {
+        const isServed =
+          owner.ports.has(port) || (owner.ports.size > 0 && port === owner.zooKeeperPort)
+        if (isServed && owner.#broker) return { owner, broker: owner.#broker, port }
+      }
+      const isStarting = reached.some(
+        ({ container: it }) => it.spec.image.service === 'kafka' && it.service.ports.size === 0,
+      )
+      const mayCome =
+        reached.length === 0 &&
+        this.ports.size === 0 &&
+        [...from.networks.keys()].some(({ name }) => name !== 'bridge')
+      if (isStarting || mayCome) return undefined
+      throw refusal
+    }
+    const found = await engine.changes.until(find, signal, BROKER_WAIT_MS)
+    if (found === undefined) throw refusal
+    return found
+  }
+
+  /** A script that talks to ZooKeeper passes by SASL and ACLs, so it connects as a super user. */
+  routeTo(broker: Broker, port: number): Route {
+    const listener = this.#listeners.find((it) => it.port === port)
+    if (listener === undefined) return broker.ownRoute
+    if (!listener.leadsElsewhere) return { servers: `localhost:${broker.portOf(listener.name)}` }
+    throw new Refusal(
+      `a script on the listener ${listener.name}, which advertises an address outside the container`,
+      'use another listener',
+    )
+  }
+
+  /** Some modules set `advertised.listeners` after the start, to the published ports that are advertised already. */
+  confirmAdvertised(advertised: string): void {
+    const wanted = this.#plan({ ...this.#settings, 'advertised.listeners': advertised })
+    if (!advertisesSame(wanted, this.#listeners))
+      throw new Refusal(
+        'a change of advertised.listeners on a running broker',
+        'set KAFKA_ADVERTISED_LISTENERS',
+      )
+    this.#listeners = wanted
+    this.#say(LISTENERS_CONFIRMED)
+  }
+
+  /** The script that launched the service has reported a failure of the launch. */
+  async #running(): Promise<Service | undefined> {
+    return await this.#launched?.catch(() => undefined)
+  }
+
+  async #launchBroker(env: Texts, propertiesFile: string | undefined): Promise<Broker> {
+    this.#env ??= env
+    if (this.#broker && !isDeepStrictEqual(env, this.#env))
+      this.#container.warn(
+        'changed variables have no effect here: a broker restarts with its first settings',
+      )
+    await this.#broker?.restart()
+    this.#broker ??= await this.#startBroker(env, propertiesFile)
+    for (const { name, port } of this.#listeners) this.ports.set(port, this.#broker.portOf(name))
+    this.#say(
+      ...brokerReadyLines(
+        this.#broker.id,
+        [...this.ports.keys()],
+        this.zooKeeperPort !== undefined,
+      ),
+    )
+    return this.#broker
+  }
+
+  #startBroker(env: Texts, propertiesFile: string | undefined): Promise<Broker> {
+    const container = this.#container
+    const {
+      engine,
+      files,
+      log,
+      spec: { image },
+    } = container
+    const variables = brokerVariables(env, image, this.zooKeeperPort !== undefined)
+    const file = propertiesFile ?? image.propertiesFiles.find((it) => files.read(it) !== undefined)
+    return engine.services.startBroker({
+      ...variables,
+      clusterId: variables.clusterId ?? this.storage.clusterId,
+      container: container.name,
+      isBeforeKafka4: image.isBeforeKafka4,
+      users: [...this.storage.users.values()],
+      propertiesFile: file && files.hostPath(file),
+      hostPath: (path) => files.hostPath(path),
+      placeListeners: async (settings) => {
+        const ports = boundEndpoints(settings).clients.map(({ port }) => port)
+        if (new Set(ports).size < ports.length)
+          throw new EngineError(400, 'two listeners have the same port')
+        await this.#publishOnHostNetwork(ports)
+        this.#settings = settings
+        this.#listeners = this.#plan(settings)
+        return listenerSettings(this.#listeners)
+      },
+      warn: (message) => container.warn(message),
+      log: (text) => log.write(1, text),
+    })
+  }
+
+  async #launchRegistry(env: Texts, signal: AbortSignal): Promise<Service> {
+    const settings = registrySettings(env)
+    for (const name of settings.ignored) this.#container.warn(`${name} has no effect here`)
+    const { broker } = await this.findBroker([settings.kafka], signal)
+    await this.#publishOnHostNetwork(settings.ports)
+    const registry = await broker.startRegistry(settings, (text) =>
+      this.#container.log.write(2, text),
+    )
+    for (const port of settings.ports) this.ports.set(port, registry.port)
+    this.#say(REGISTRY_READY)
+    return registry
+  }
+
+  async #publishOnHostNetwork(ports: readonly number[]): Promise<void> {
+    if (this.#container.spec.networkMode === 'host')
+      await this.#container.publish(ports.map((port) => ({ port, hostPort: port })))
+  }
+
+  #plan(settings: Texts): PlannedListener[] {
+    const container = this.#container
+    return planListeners(settings, {
+      bindings: container.bindings,
+      names: container.namesFor(container),
+    })
+  }
+
+  #say(...lines: readonly string[]): void {
+    for (const line of lines)
+      this.#container.log.write(1, `[${new Date().toISOString()}] INFO ${line}\n`)
+  }
+}

@@ -1,0 +1,65 @@
+// Prepares a container's variables for the code that reads those of Kafka's images.
+import { Refusal } from './errors.ts'
+import type { Image } from './images.ts'
+import type { Texts } from './requests.ts'
+
+/** The modules set these to make one node a whole cluster, which it is here anyway. */
+const ROUTINE =
+  /^(KAFKA_(CFG_)?(PROCESS_ROLES|CONTROLLER_QUORUM_VOTERS|INTER_BROKER_LISTENER_NAME|REST_BOOTSTRAP_SERVERS|CONFLUENT_SUPPORT_METRICS_ENABLE|ENABLE_KRAFT)|ALLOW_PLAINTEXT_LISTENER)$/
+const CLUSTER_IDS = ['CLUSTER_ID', 'KAFKA_CLUSTER_ID', 'KAFKA_KRAFT_CLUSTER_ID']
+
+/** The variables of a broker. */
+export interface BrokerVariables {
+  readonly env: Texts
+  /** The variables that need no warning if they become no setting. */
+  readonly routine: readonly string[]
+  readonly clusterId: string | undefined
+}
+
+/** `hasZooKeeper`: the start script has asked for a ZooKeeper in the same container. */
+export function brokerVariables(
+  given: Texts,
+  image: Image,
+  hasZooKeeper: boolean,
+): BrokerVariables {
+  const kafka = (suffix: string): string | undefined =>
+    given[`KAFKA_${suffix}`] || given[`KAFKA_CFG_${suffix}`] || undefined
+  const roles = kafka('PROCESS_ROLES') ?? 'broker,controller'
+  const quorum = kafka('CONTROLLER_QUORUM_VOTERS') ?? kafka('CONTROLLER_QUORUM_BOOTSTRAP_SERVERS')
+  if (quorum?.includes(',') || !roles.includes('broker') || !roles.includes('controller'))
+    throw new Refusal(
+      'a cluster of several containers',
+      'use one container, or the KAFKA_BROKERS of exec --brokers 3',
+    )
+  // The images keep the hyphens of a name such as KAFKA_LISTENER_NAME_A_SCRAM-SHA-512_SASL_JAAS_CONFIG.
+  const spelled = Object.entries(given).map(([name, value]) => [name.replaceAll('-', '___'), value])
+  const defaults = kafka('LISTENERS') === undefined ? image.listenerDefaults : undefined
+  const env: Texts = { ...defaults, ...Object.fromEntries(spelled) }
+  return {
+    env,
+    routine: [
+      ...Object.keys(env).filter((name) => ROUTINE.test(name)),
+      ...CLUSTER_IDS,
+      ...(hasZooKeeper ? ['KAFKA_ZOOKEEPER_CONNECT'] : []),
+    ],
+    clusterId: CLUSTER_IDS.map((name) => given[name]).find(Boolean),
+  }
+}
+
+/** A user of `kafka-storage format --add-scram`. */
+export interface ScramUser {
+  readonly name: string
+  readonly password: string
+  readonly mechanism: 'SCRAM-SHA-256' | 'SCRAM-SHA-512'
+}
+
+export function scramUserOf(word: string): ScramUser {
+  const [, bits, name, password] =
+    /^SCRAM-SHA-(256|512)=\[name="?([^,"]+)"?,password="?([^,"]+)"?\]$/.exec(word) ?? []
+  if (name === undefined || password === undefined)
+    throw new Refusal(
+      'this form of --add-scram',
+      'write SCRAM-SHA-512=[name=NAME,password=PASSWORD]',
+    )
+  return { name, password, mechanism: bits === '256' ? 'SCRAM-SHA-256' : 'SCRAM-SHA-512' }
+}

@@ -1,0 +1,7 @@
+export { serveEngine } from './api/server.ts'
+export { Engine } from './containers/engine.ts'
+export type { Broker, BrokerRequest, Registry, ScriptCall } from './containers/services.ts'
+export { EngineError } from './decisions/errors.ts'
+export { declaredImages } from './decisions/images.ts'
+export { engineVariables, OTHER_ENGINE_VARIABLES } from './decisions/library-variables.ts'
+export type { RegistrySettings } from './decisions/registry-settings.ts'

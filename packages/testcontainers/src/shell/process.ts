@@ -1,0 +1,116 @@
+// What a command in a container can see and do. Nothing in this folder reaches the host but through `Machine`.
+import { posix } from 'node:path'
+import type { Readable } from 'node:stream'
+import type { Refusal } from '../decisions/errors.ts'
+
+/** Takes output. It throws if too much of it is unread. */
+export type Write = (data: string | Uint8Array) => void
+
+/** A command; it resolves to its exit code. */
+export type Program = (args: readonly string[], process: Process) => number | Promise<number>
+
+/** The container, as its shell sees it. Paths are absolute. */
+export interface Machine {
+  readonly hostname: string
+  readonly address: string
+  read(path: string): Buffer | undefined
+  write(path: string, data: string | Uint8Array, mode: 'replace' | 'append'): void
+  accepts(host: string, port: number): boolean
+  /** The image's own program of this name or path. */
+  program(name: string): Program | undefined
+  /** With `endsAtChange`, it also resolves when a file is written or a service becomes ready. */
+  sleep(ms: number, signal: AbortSignal, endsAtChange: boolean): Promise<void>
+  /** Runs a background job, and reports its failure. */
+  spawn(process: Process, run: () => Promise<number>): Promise<number>
+}
+
+/** The state of one shell, which its commands change. */
+export interface Scope {
+  readonly variables: Map<string, string>
+  readonly exported: Set<string>
+  readonly options: Set<'errexit' | 'pipefail'>
+  readonly jobs: Set<Promise<number>>
+  /** `$0`, `$1` and so on. */
+  readonly args: readonly string[]
+  workingDir: string
+  exitCode: number
+}
+
+/** The surroundings of one command. */
+export interface Process {
+  readonly machine: Machine
+  readonly scope: Scope
+  readonly stdin: Readable | undefined
+  readonly stdout: Write
+  readonly stderr: Write
+  readonly signal: AbortSignal
+  readonly depth: number
+  /** The command is in a `while` loop, which waits for something. */
+  readonly isPolling?: boolean
+  /** The exit code is tested, so `set -e` does not apply. */
+  readonly isCondition?: boolean
+  /** Given in a start script, which goes on after a line that cannot be run. */
+  readonly skip?: ((refusal: Refusal) => void) | undefined
+}
+
+/** Thrown to end a shell. */
+export class Exit extends Error {
+  readonly code: number
+
+  constructor(code: number) {
+    super(`exit ${code}`)
+    this.code = code
+  }
+}
+
+export function newScope(
+  env: Readonly<Record<string, string>>,
+  workingDir: string,
+  args: readonly string[] = [],
+): Scope {
+  const variables = new Map(Object.entries(env))
+  return {
+    variables,
+    exported: new Set(variables.keys()),
+    options: new Set(),
+    jobs: new Set(),
+    args,
+    workingDir,
+    exitCode: 0,
+  }
+}
+
+export function copyOf(scope: Scope): Scope {
+  const { variables, exported, options } = scope
+  return {
+    ...scope,
+    variables: new Map(variables),
+    exported: new Set(exported),
+    options: new Set(options),
+    jobs: new Set(),
+  }
+}
+
+export function environmentOf({ scope }: Process): Record<string, string> {
+  return Object.fromEntries([...scope.variables].filter(([name]) => scope.exported.has(name)))
+}
+
+export function pathIn({ scope }: Process, path: string): string {
+  return posix.resolve('/', scope.workingDir, path)
+}
+
+/** Runs `run` with a signal that also aborts with `parent`. On Node 20, `AbortSignal.any` keeps what it has made. */
+export async function withChildSignal<T>(
+  parent: AbortSignal,
+  run: (child: AbortController) => Promise<T>,
+): Promise<T> {
+  parent.throwIfAborted()
+  const child = new AbortController()
+  const abort = (): void => child.abort(parent.reason)
+  parent.addEventListener('abort', abort)
+  try {
+    return await run(child)
+  } finally {
+    parent.removeEventListener('abort', abort)
+  }
+}

@@ -1,0 +1,157 @@
+// The commands that print and filter text, with the options that port checks and lines around Kafka's scripts use.
+import { StringDecoder } from 'node:string_decoder'
+import { type ParseArgsConfig, parseArgs } from 'node:util'
+import { Refusal } from '../decisions/errors.ts'
+import { type Process, type Program, pathIn } from './process.ts'
+import { bounded } from './words.ts'
+
+const ESCAPES: Readonly<Record<string, string>> = {
+  n: '\n',
+  t: '\t',
+  r: '\r',
+  '\\': '\\',
+  '"': '"',
+}
+
+export const TEXT_TOOLS: Readonly<Record<string, Program>> = {
+  echo(args, { stdout }) {
+    const count = [...args, ''].findIndex((it) => !/^-[ne]+$/.test(it))
+    const flags = args.slice(0, count).join()
+    const text = args.slice(count).join(' ')
+    stdout((flags.includes('e') ? unescaped(text) : text) + (flags.includes('n') ? '' : '\n'))
+    return 0
+  },
+  printf([format = '', ...args], { stdout }) {
+    const count = args.length
+    const filled = (directive: string): string => {
+      if (directive === '%%') return '%'
+      if (directive === '%s' || directive === '%d') return args.shift() ?? ''
+      throw new Refusal(`printf ${directive}`)
+    }
+    do stdout(unescaped(format).replace(/%.?/g, filled))
+    while (args.length > 0 && args.length < count)
+    return 0
+  },
+  async cat(args, process) {
+    const input = inputOf(optionsOf('cat', args, '').operands, process)
+    for await (const chunk of input ?? []) process.stdout(chunk)
+    return Number(input === undefined)
+  },
+  async grep(args, process) {
+    const { flags, operands } = optionsOf('grep', args, 'ivqcwxEF')
+    const [written = '', ...files] = operands
+    const pattern = patternOf(written, flags)
+    let count = 0
+    const code = await eachLine(files, process, (line) => {
+      if (pattern.test(line) === 'v' in flags) return true
+      count++
+      if (!('q' in flags || 'c' in flags)) process.stdout(`${line}\n`)
+      return !('q' in flags)
+    })
+    if ('c' in flags) process.stdout(`${count}\n`)
+    return code === 0 ? Number(count === 0) : 2
+  },
+  awk([program = '', ...files], process) {
+    const field = /^\{\s*print \$([1-9])\s*\}$/.exec(program)?.[1]
+    if (field === undefined) throw new Refusal("the command awk, other than awk '{print $N}'")
+    return printEach(files, process, (line) => line.trim().split(/\s+/)[Number(field) - 1])
+  },
+  cut(args, process) {
+    const { flags, operands } = optionsOf('cut', args, '', 'df')
+    const [delimiter, field] = [String(flags['d'] ?? '\t'), Number(flags['f'])]
+    if (!(field > 0)) throw new Refusal('the command cut, other than with one field')
+    return printEach(operands, process, (line) =>
+      line.includes(delimiter) ? line.split(delimiter)[field - 1] : line,
+    )
+  },
+  head(args, process) {
+    const { flags, operands } = optionsOf(
+      'head',
+      args.map((it) => it.replace(/^-(?=\d)/, '-n')),
+      '',
+      'n',
+    )
+    let left = Number(flags['n'] ?? 10)
+    return eachLine(operands, process, (line) => {
+      if (left > 0) process.stdout(`${line}\n`)
+      return --left > 0
+    })
+  },
+}
+
+function unescaped(text: string): string {
+  return text.replace(/\\(.)/g, (all, letter: string) => {
+    if (/[0-9abcefuvx]/.test(letter)) throw new Refusal(`the escape ${all} in a script`)
+    return ESCAPES[letter] ?? all
+  })
+}
+
+/** `switches` and `valued` have a letter for each option. */
+function optionsOf(
+  name: string,
+  args: readonly string[],
+  switches: string,
+  valued = '',
+): { flags: Record<string, unknown>; operands: string[] } {
+  const options: ParseArgsConfig['options'] = {}
+  for (const short of switches + valued)
+    options[short] = { short, type: valued.includes(short) ? 'string' : 'boolean' }
+  const { values, positionals } = parseArgs({ args: [...args], options, strict: false })
+  const unknown = Object.keys(values).find((it) => !Object.hasOwn(options, it))
+  if (unknown !== undefined) throw new Refusal(`the option ${unknown} of ${name}`)
+  return { flags: values, operands: positionals }
+}
+
+function patternOf(written: string, flags: Readonly<Record<string, unknown>>): RegExp {
+  if (written.includes('[[:')) throw new Refusal(`the pattern ${written} of grep`)
+  let source = written
+  if ('F' in flags) source = written.replace(/\W/g, '\\$&')
+  // In a basic expression, these signs are operators only after a backslash.
+  else if (!('E' in flags))
+    source = written.replace(/(\\?)([|+?(){}])/g, (_, slash, sign) => (slash ? sign : `\\${sign}`))
+  if ('w' in flags) source = `(?<!\\w)(?:${source})(?!\\w)`
+  return new RegExp('x' in flags ? `^(?:${source})$` : source, 'i' in flags ? 'i' : '')
+}
+
+/** The content of the files, or else the standard input. Undefined if a file is missing. */
+function inputOf(
+  files: readonly string[],
+  process: Process,
+): AsyncIterable<Buffer> | Buffer[] | undefined {
+  if (files.length === 0) return process.stdin ?? []
+  const contents = files.map((file) => process.machine.read(pathIn(process, file)))
+  if (contents.every((it) => it !== undefined)) return contents
+  process.stderr(
+    `${files[contents.indexOf(undefined)]}: No such file; actorlog has only the files that were put into the container\n`,
+  )
+  return undefined
+}
+
+/** Reads for as long as `take` returns true. */
+async function eachLine(
+  files: readonly string[],
+  process: Process,
+  take: (line: string) => boolean,
+): Promise<number> {
+  const input = inputOf(files, process)
+  const decoder = new StringDecoder()
+  let rest = ''
+  for await (const chunk of input ?? []) {
+    const lines = (rest + decoder.write(chunk)).split('\n')
+    rest = bounded(lines.pop() ?? '')
+    if (!lines.every(take)) return 0
+  }
+  if (rest !== '') take(rest)
+  return Number(input === undefined)
+}
+
+function printEach(
+  files: readonly string[],
+  process: Process,
+  change: (line: string) => string | undefined,
+): Promise<number> {
+  return eachLine(files, process, (line) => {
+    process.stdout(`${change(line) ?? ''}\n`)
+    return true
+  })
+}
