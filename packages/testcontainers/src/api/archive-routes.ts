@@ -12,7 +12,10 @@ export const ARCHIVE_ROUTES: Routes = {
   async 'PUT /containers/*/archive'(exchange) {
     const { engine, key, query } = exchange
     const entries = await entriesOf(await bodyOf(exchange, FILE_BYTES_MAX))
-    const { files } = engine.container(key)
+    const container = engine.container(key)
+    const { files } = container
+    const awaited = files.lastMissed
+    let isAwaited = false
     for (const { header, data } of entries) {
       if (header.type === 'directory') continue
       const path = posix.join('/', query.get('path') ?? '', header.name)
@@ -22,9 +25,11 @@ export const ARCHIVE_ROUTES: Routes = {
       // Node's module copies its start script again after a restart, when the script has run already.
       const wasRead = !files.unread.has(path) && files.read(path)?.equals(content)
       files.write(path, content, 'replace')
+      isAwaited ||= path === awaited
       if (!wasRead) files.unread.add(path)
     }
     engine.changes.announce()
+    if (isAwaited) await container.awaitReady(exchange.signal)
     return [200]
   },
   async 'GET /containers/*/archive'({ engine, key, query, response }) {

@@ -55,8 +55,11 @@ export const CONTAINER_ROUTES: Routes = {
   },
 }
 
-async function perform({ engine, key }: Exchange, action: Action): Promise<Reply> {
-  return [(await engine.container(key).perform(action)) ? 204 : 304]
+async function perform({ engine, key, signal }: Exchange, action: Action): Promise<Reply> {
+  const container = engine.container(key)
+  const hasChanged = await container.perform(action)
+  if (container.service.isLaunched) await container.awaitReady(signal)
+  return [hasChanged ? 204 : 304]
 }
 
 async function logs(exchange: Exchange): Promise<undefined> {

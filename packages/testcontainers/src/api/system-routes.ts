@@ -44,13 +44,16 @@ export const SYSTEM_ROUTES: Routes = {
   // No image is stored, but each known image is there under any tag when a library asks for it.
   'GET /images/json': () => [200, []],
   'GET /images/*/json'({ engine, key }) {
-    const { command, port } = imageOf(key, engine.declared)
+    // Java's library also asks for a container's image by its id.
+    const used = [...engine.containers].map(({ spec }) => spec.image)
+    const { command, port, reference } =
+      used.find((it) => imageId(it.reference) === key) ?? imageOf(key, engine.declared)
     const Config = { Cmd: [command], Env: [], Labels: {}, ExposedPorts: { [`${port}/tcp`]: {} } }
     return [
       200,
       {
-        Id: imageId(key),
-        RepoTags: [key],
+        Id: imageId(reference),
+        RepoTags: [reference],
         Created: new Date(),
         Os: 'linux',
         Architecture: ARCH,

@@ -13,6 +13,8 @@ import { ContainerService } from './service.ts'
 /** The exit codes of a JVM after SIGTERM and SIGKILL. */
 const EXIT_CODES = { stop: 143, kill: 137 }
 
+const READY_WAIT_MS = 1000
+
 interface Identity {
   readonly id: string
   readonly name: string
@@ -88,6 +90,15 @@ export class Container implements Listed {
       for (const step of steps) await this.#step(step)
       return steps.length > 0
     })
+  }
+
+  /**
+   * Holds back the response to a request that launches the service. A library looks for the ready line right after that
+   * response, and if it is too early, it sleeps for up to a second.
+   */
+  async awaitReady(signal: AbortSignal): Promise<void> {
+    const isOver = (): true | undefined => !this.isUp || this.service.ports.size > 0 || undefined
+    await this.engine.changes.until(isOver, signal, READY_WAIT_MS)
   }
 
   /** Opens these ports in place of the earlier ports. */

@@ -9,6 +9,8 @@ import type { Mount } from '../decisions/requests.ts'
 export class ContainerFiles {
   /** The copied files and the mounts that nothing has asked for. */
   readonly unread: Set<string>
+  /** The file that was looked for in vain most recently. A start command may be waiting for it. */
+  lastMissed: string | undefined
   readonly #folder: string
   readonly #mounts: readonly Mount[]
   readonly #sizes = new Map<string, number>()
@@ -41,7 +43,10 @@ export class ContainerFiles {
   read(path: string): Buffer | undefined {
     const file = this.hostPath(path)
     const stats = existsSync(file) ? statSync(file) : undefined
-    if (!stats?.isFile()) return undefined
+    if (!stats?.isFile()) {
+      this.lastMissed = path
+      return undefined
+    }
     if (stats.size > FILE_BYTES_MAX) throw new LimitError(FILE_BYTES_MAX, `bytes in ${path}`)
     return readFileSync(file)
   }

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { posix } from 'node:path'
 import { scramUserOf } from '../decisions/broker-variables.ts'
 import { Refusal } from '../decisions/errors.ts'
+import { endpointsOf } from '../decisions/listeners.ts'
 import { runWords } from '../shell/interpreter.ts'
 import { Exit, environmentOf, type Process, type Program, pathIn } from '../shell/process.ts'
 import type { Container } from './container.ts'
@@ -29,6 +30,7 @@ const PROGRAMS: readonly (readonly [RegExp, ImageProgram])[] = [
   [/^kafka-server-start$/, startServer],
   [/^kafka-storage$/, formatStorage],
   [/^zookeeper-server-start$/, startZooKeeper],
+  [/^cub$/, awaitKafka],
   [/^sed$/, removeZooKeeperCheck],
 ]
 
@@ -120,6 +122,19 @@ async function startZooKeeper(
   service.zooKeeperPort = Number(/^clientPort=(\d+)/m.exec(settings)?.[1] ?? 2181)
   if (!args.includes('-daemon'))
     await process.machine.sleep(Number.POSITIVE_INFINITY, process.signal, false)
+  return 0
+}
+
+/** Scripts that create topics begin with Confluent's `cub kafka-ready -b ADDRESS BROKERS SECONDS`. */
+async function awaitKafka(
+  { service }: Container,
+  args: readonly string[],
+  { signal }: Process,
+): Promise<number> {
+  const address = /^kafka-ready -b (\S+) 1 \d+$/.exec(args.join(' '))?.[1]
+  if (address === undefined)
+    throw new Refusal('the command cub, other than cub kafka-ready -b ADDRESS 1 SECONDS')
+  await service.findBroker(endpointsOf(address), signal)
   return 0
 }
 
