@@ -142,7 +142,8 @@ function recordOf<W>(
   const value: OffsetCommitValue = {
     offset: partition.committedOffset,
     metadata: partition.committedMetadata ?? '',
-    commitTimestamp: shard.timestamp,
+    // Only version 1 can give the time, from which the offset's retention counts.
+    commitTimestamp: partition.commitTimestamp === -1 ? shard.timestamp : partition.commitTimestamp,
     leaderEpoch: partition.committedLeaderEpoch,
     expireTimestamp: -1,
     topicId: id,

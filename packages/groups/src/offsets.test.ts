@@ -73,7 +73,12 @@ t.test('a commit counts as a heartbeat', async (t) => {
 
 t.test('a commit returns an error per partition', async (t) => {
   const world = new ShardWorld()
-  const partition = { partitionIndex: 0, committedOffset: 1, committedLeaderEpoch: -1 }
+  const partition = {
+    partitionIndex: 0,
+    committedOffset: 1,
+    commitTimestamp: -1,
+    committedLeaderEpoch: -1,
+  }
   const topics = [
     {
       name: 'orders',

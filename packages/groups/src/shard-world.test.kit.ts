@@ -307,6 +307,7 @@ export function committing(
     partitionIndex: 0,
     committedOffset: offset,
     committedLeaderEpoch: 3,
+    commitTimestamp: -1,
     committedMetadata: metadata,
   }
   return {

@@ -6,7 +6,7 @@ import { API_KEYS } from './generated/api-keys.ts'
 export interface ApiKey {
   readonly key: number
   readonly name: string
-  /** The versions that the codec supports. */
+  /** The versions of Kafka 4 that the codec supports. */
   readonly versions: readonly [min: number, max: number]
   /** The newest finished version of Kafka 4.3; -1 for an API that came after it. */
   readonly latestStable: number

@@ -22,6 +22,7 @@ export interface MessageCodec<T, I = T> {
 export interface Api<Q, QI, R, RI> {
   readonly key: number
   readonly name: string
+  /** The versions of Kafka 4. `request` and `response` also have those that 4.0 has removed. */
   readonly versions: readonly [min: number, max: number]
   /** The newest finished version of Kafka 4.3; -1 for an API that came after it. */
   readonly latestStable: number

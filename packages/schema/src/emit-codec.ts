@@ -1,7 +1,9 @@
 // Message → its codec: constants, the functions of all its structs, and the object that names them.
+
 import { emitDecode, emitDefault } from './emit-decode.ts'
 import { emitEncode } from './emit-encode.ts'
 import { emitSize } from './emit-size.ts'
+import type { ApiKeyRow } from './emit-tables.ts'
 import { inputName, isOptional } from './emit-types.ts'
 import { differs, functionName, givenText, holdsRecords, local } from './expressions.ts'
 import type { Message, Struct } from './language.ts'
@@ -23,7 +25,7 @@ export function emitCodec(message: Message): string {
 }
 
 /** Emits an API: request and response codecs, and header versions. */
-export function emitApi(request: Message, response: Message, latestStable: number): string {
+export function emitApi(request: Message, response: Message, row: ApiKeyRow | undefined): string {
   const name = pairName(request)
   const types = [request, response].flatMap(({ root }) => [root.name, inputName(root)])
   const header = (plain: number) => headerVersion(request, plain)
@@ -33,8 +35,8 @@ export function emitApi(request: Message, response: Message, latestStable: numbe
     lines.add(
       `key: ${request.apiKey},`,
       `name: '${name}',`,
-      `versions: [${request.versions.min}, ${request.versions.max}],`,
-      `latestStable: ${latestStable},`,
+      `versions: [${(row?.validVersions ?? request.versions).min}, ${request.versions.max}],`,
+      `latestStable: ${row?.stableMax ?? -1},`,
       `listeners: [${request.listeners.map((listener) => `'${listener}'`).join(', ')}],`,
       `request: ${lowerFirst(request.name)},`,
       `response: ${lowerFirst(response.name)},`,

@@ -1,5 +1,7 @@
 // One generated TypeScript file: header, the imports it needs, types and codecs.
+
 import { emitApi, emitCodec } from './emit-codec.ts'
+import type { ApiKeyRow } from './emit-tables.ts'
 import { emitTypes } from './emit-types.ts'
 import type { GeneratedFile } from './layout.ts'
 
@@ -25,18 +27,20 @@ const IMPORTS: Readonly<Record<string, readonly string[]>> = {
   '../../unwritable-error.ts': ['refuseField', 'refuseNull'],
 }
 
-/** The text of one file; `stable` has the newest stable version of each API by key. */
-export function emitFile(
-  file: GeneratedFile,
-  folder: string,
-  stable: ReadonlyMap<number, number>,
-): string {
+/** The text of one file. */
+export function emitFile(file: GeneratedFile, folder: string, rows: readonly ApiKeyRow[]): string {
   const { messages } = file
   const parts = messages.map((message) => `${emitTypes(message)}\n${emitCodec(message)}`)
   const request = messages.find(({ type }) => type === 'request')
   const response = messages.find(({ type }) => type === 'response')
   if (request !== undefined && response !== undefined) {
-    parts.push(emitApi(request, response, stable.get(request.apiKey ?? -1) ?? -1))
+    parts.push(
+      emitApi(
+        request,
+        response,
+        rows.find(({ apiKey }) => apiKey === request.apiKey),
+      ),
+    )
   }
   const body = parts.join('\n')
   const sources = messages.map(({ name }) => `schemas/${folder}/${name}.json`).join(' and ')

@@ -11,6 +11,7 @@ import { isEmpty, VERSION_MAX } from './versions.ts'
 /** One row of schemas/api-keys.json, as far as it is used. */
 export interface ApiKeyRow {
   readonly apiKey: number
+  readonly validVersions: { readonly min: number } | null
   readonly stableMax: number | null
   readonly clusterAction: boolean
   readonly forwardedToController: boolean
@@ -41,7 +42,7 @@ export function emitApiKeys(files: readonly GeneratedFile[], rows: readonly ApiK
     const cells = [
       `key: ${request.apiKey}`,
       `name: '${pairName(request)}'`,
-      `versions: ${range(request.versions)}`,
+      `versions: [${(row?.validVersions ?? request.versions).min}, ${request.versions.max}]`,
       `latestStable: ${row?.stableMax ?? -1}`,
       `flexibleFrom: ${isEmpty(request.flexible) ? VERSION_MAX + 1 : request.flexible.min}`,
       `listeners: [${listeners}]`,

@@ -1,4 +1,5 @@
 // Reads all schemas; returns the contents of packages/protocol/src/generated, and violations of the evolution rules.
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { checkEvolution, checkMessage } from './check.ts'
@@ -14,6 +15,7 @@ import {
 } from './emit-tables.ts'
 import type { Message, SchemaFile } from './language.ts'
 import { layOut } from './layout.ts'
+import { type RemovedVersions, withRemovedVersions } from './removed-versions.ts'
 import { type Hints, resolve } from './resolve.ts'
 import { isEmpty } from './versions.ts'
 
@@ -33,15 +35,15 @@ export interface Generated {
 export function generate(folder: string): Generated {
   const hints = readJson<Hints>(folder, 'hints.json')
   const { apis } = readJson<{ apis: ApiKeyRow[] }>(folder, 'api-keys.json')
-  const stable = new Map(apis.map(({ apiKey, stableMax }) => [apiKey, stableMax ?? -1]))
+  const removed = readJson<RemovedVersions>(folder, 'removed-in-4.0.json')
   const texts = new Map<string, string>()
   const problems: string[] = []
   const kept: Message[] = []
   let schemaCount = 0
   let messageCount = 0
   for (const name of FOLDERS) {
-    const current = readMessages(folder, name, hints)
-    const next = readMessages(folder, join(NEXT, name), hints)
+    const current = readMessages(folder, name, hints, removed)
+    const next = readMessages(folder, join(NEXT, name), hints, removed)
     schemaCount += current.size + next.size
     const messages = new Map([...current, ...next])
     for (const message of messages.values()) problems.push(...checkMessage(message))
@@ -53,7 +55,7 @@ export function generate(folder: string): Generated {
     for (const file of files) {
       messageCount += file.messages.length
       kept.push(...file.messages.filter((message) => isKept(message, name)))
-      texts.set(`${name}/${file.name}.ts`, emitFile(file, name, stable))
+      texts.set(`${name}/${file.name}.ts`, emitFile(file, name, apis))
     }
     const exports = files.map((file) => `export * from './${file.name}.ts'\n`)
     if (RECORD_FOLDERS.has(name)) {
@@ -80,7 +82,12 @@ function readErrors(folder: string): ErrorRow[] {
   return [...current, ...readJson<{ errors: ErrorRow[] }>(folder, `${NEXT}/errors.json`).errors]
 }
 
-function readMessages(folder: string, name: string, hints: Hints): Map<string, Message> {
+function readMessages(
+  folder: string,
+  name: string,
+  hints: Hints,
+  removed: RemovedVersions,
+): Map<string, Message> {
   const path = join(folder, name)
   const names = existsSync(path)
     ? readdirSync(path)
@@ -89,7 +96,7 @@ function readMessages(folder: string, name: string, hints: Hints): Map<string, M
     : []
   return new Map(
     names.map((file) => {
-      const message = resolve(readJson<SchemaFile>(path, file), hints)
+      const message = resolve(withRemovedVersions(readJson<SchemaFile>(path, file), removed), hints)
       return [message.name, message]
     }),
   )

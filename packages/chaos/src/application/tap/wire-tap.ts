@@ -214,7 +214,7 @@ function tokenCountOf(handshake: Reader): number {
 }
 
 function isKnown(apiKey: number, version: number): boolean {
-  const [min, max] = apis.get(apiKey)?.versions ?? [0, -1]
+  const [min, max] = apis.get(apiKey)?.request.versions ?? [0, -1]
   return version >= min && version <= max
 }
 

@@ -3,9 +3,9 @@ import { bytesSize, compactBytesSize, compactCountSize, compactNullableStringSiz
 import { type Api, type MessageCodec, NONE, noRecords } from '../../codec.ts'
 import { refuseField } from '../../unwritable-error.ts'
 
-/** ProduceRequest, versions 3-13. */
+/** ProduceRequest, versions 0-13. */
 export interface ProduceRequest {
-  /** default null; a transactionalId */
+  /** v3-13; default null; a transactionalId */
   readonly transactionalId: string | null
   readonly acks: number
   readonly timeoutMs: number
@@ -21,7 +21,7 @@ export interface ProduceRequestInput {
 
 /** Part of {@link ProduceRequest}. */
 export interface ProduceRequestTopicProduceData {
-  /** v3-12; a topicName; unique in its list */
+  /** v0-12; a topicName; unique in its list */
   readonly name: string
   /** v13; unique in its list */
   readonly topicId: Uuid
@@ -136,7 +136,10 @@ function decodeProduceRequestTopicProduceData(reader: Reader, version: number): 
 function sizeOfProduceRequest(message: ProduceRequestInput, version: number): number {
   let size = 6
   const transactionalId = message.transactionalId ?? null
-  size += version >= 9 ? compactNullableStringSize(transactionalId) : nullableStringSize(transactionalId)
+  if (version < 3 && transactionalId !== null) refuseField('ProduceRequest.transactionalId', version)
+  if (version >= 3) {
+    size += version >= 9 ? compactNullableStringSize(transactionalId) : nullableStringSize(transactionalId)
+  }
   const topicData = message.topicData
   size += version >= 9 ? compactCountSize(topicData.length) : 4
   for (const element of topicData) size += sizeOfProduceRequestTopicProduceData(element, version)
@@ -153,8 +156,10 @@ function recordsSizeOfProduceRequest(message: ProduceRequestInput, version: numb
 }
 function encodeProduceRequest(message: ProduceRequestInput, version: number, writer: Writer): void {
   const transactionalId = message.transactionalId ?? null
-  if (version >= 9) writer.compactNullableString(transactionalId)
-  else writer.nullableString(transactionalId)
+  if (version >= 3) {
+    if (version >= 9) writer.compactNullableString(transactionalId)
+    else writer.nullableString(transactionalId)
+  }
   const acks = message.acks
   writer.int16(acks)
   const timeoutMs = message.timeoutMs
@@ -170,7 +175,7 @@ function encodeProduceRequest(message: ProduceRequestInput, version: number, wri
   }
 }
 function decodeProduceRequest(reader: Reader, version: number): ProduceRequest {
-  const transactionalId: string | null = version >= 9 ? reader.compactNullableString() : reader.nullableString()
+  const transactionalId: string | null = version >= 3 ? (version >= 9 ? reader.compactNullableString() : reader.nullableString()) : null
   const acks: number = reader.int16()
   const timeoutMs: number = reader.int32()
   const topicData: ProduceRequestTopicProduceData[] = []
@@ -184,7 +189,7 @@ function decodeProduceRequest(reader: Reader, version: number): ProduceRequest {
 export const produceRequest: MessageCodec<ProduceRequest, ProduceRequestInput> = {
   name: 'ProduceRequest',
   key: 0,
-  versions: [3, 13],
+  versions: [0, 13],
   flexibleFrom: 9,
   size: sizeOfProduceRequest,
   recordsSize: recordsSizeOfProduceRequest,
@@ -192,10 +197,10 @@ export const produceRequest: MessageCodec<ProduceRequest, ProduceRequestInput> =
   decode: decodeProduceRequest,
 }
 
-/** ProduceResponse, versions 3-13. */
+/** ProduceResponse, versions 0-13. */
 export interface ProduceResponse {
   readonly responses: readonly ProduceResponseTopicProduceResponse[]
-  /** default 0 */
+  /** v1-13; default 0 */
   readonly throttleTimeMs: number
   /** v10-13 */
   readonly nodeEndpoints: readonly ProduceResponseNodeEndpoint[]
@@ -226,7 +231,7 @@ export interface ProduceResponseNodeEndpointInput {
 
 /** Part of {@link ProduceResponse}. */
 export interface ProduceResponseTopicProduceResponse {
-  /** v3-12; a topicName; unique in its list */
+  /** v0-12; a topicName; unique in its list */
   readonly name: string
   /** v13; unique in its list */
   readonly topicId: Uuid
@@ -244,7 +249,7 @@ export interface ProduceResponsePartitionProduceResponse {
   readonly index: number
   readonly errorCode: number
   readonly baseOffset: number
-  /** default -1 */
+  /** v2-13; default -1 */
   readonly logAppendTimeMs: number
   /** v5-13; default -1 */
   readonly logStartOffset: number
@@ -348,7 +353,10 @@ function decodeProduceResponseLeaderIdAndEpoch(reader: Reader, _version: number)
   return { leaderId, leaderEpoch }
 }
 function sizeOfProduceResponsePartitionProduceResponse(message: ProduceResponsePartitionProduceResponseInput, version: number): number {
-  let size = 22
+  let size = 14
+  if (version >= 2) {
+    size += 8
+  }
   if (version >= 5) {
     size += 8
   }
@@ -387,7 +395,9 @@ function encodeProduceResponsePartitionProduceResponse(message: ProduceResponseP
   const baseOffset = message.baseOffset
   writer.int64(baseOffset)
   const logAppendTimeMs = message.logAppendTimeMs ?? -1
-  writer.int64(logAppendTimeMs)
+  if (version >= 2) {
+    writer.int64(logAppendTimeMs)
+  }
   const logStartOffset = message.logStartOffset ?? -1
   if (version >= 5) {
     writer.int64(logStartOffset)
@@ -421,7 +431,7 @@ function decodeProduceResponsePartitionProduceResponse(reader: Reader, version: 
   const index: number = reader.int32()
   const errorCode: number = reader.int16()
   const baseOffset: number = reader.int64()
-  const logAppendTimeMs: number = reader.int64()
+  const logAppendTimeMs: number = version >= 2 ? reader.int64() : -1
   const logStartOffset: number = version >= 5 ? reader.int64() : -1
   let recordErrors: readonly ProduceResponseBatchIndexAndErrorMessage[] = NONE
   if (version >= 8) {
@@ -486,7 +496,7 @@ function decodeProduceResponseTopicProduceResponse(reader: Reader, version: numb
   const name: string = version <= 12 ? (version >= 9 ? reader.compactString() : reader.string()) : ''
   const topicId: Uuid = version >= 13 ? reader.uuid() : ZERO_UUID
   const partitionResponses: ProduceResponsePartitionProduceResponse[] = []
-  for (let left = version >= 9 ? reader.compactArrayLength(22) : reader.arrayLength(22); left > 0; left--) partitionResponses.push(decodeProduceResponsePartitionProduceResponse(reader, version))
+  for (let left = version >= 9 ? reader.compactArrayLength(14) : reader.arrayLength(14); left > 0; left--) partitionResponses.push(decodeProduceResponsePartitionProduceResponse(reader, version))
   if (version >= 9) {
     reader.skipTags()
   }
@@ -520,10 +530,13 @@ function decodeProduceResponseNodeEndpoint(reader: Reader, _version: number): Pr
   return { nodeId, host, port, rack }
 }
 function sizeOfProduceResponse(message: ProduceResponseInput, version: number): number {
-  let size = 4
+  let size = 0
   const responses = message.responses
   size += version >= 9 ? compactCountSize(responses.length) : 4
   for (const element of responses) size += sizeOfProduceResponseTopicProduceResponse(element, version)
+  if (version >= 1) {
+    size += 4
+  }
   const nodeEndpoints = message.nodeEndpoints ?? NONE
   if (version < 10 && nodeEndpoints.length > 0) refuseField('ProduceResponse.nodeEndpoints', version)
   if (version >= 9) {
@@ -551,7 +564,9 @@ function encodeProduceResponse(message: ProduceResponseInput, version: number, w
     encodeProduceResponseTopicProduceResponse(element, version, writer)
   }
   const throttleTimeMs = message.throttleTimeMs ?? 0
-  writer.int32(throttleTimeMs)
+  if (version >= 1) {
+    writer.int32(throttleTimeMs)
+  }
   const nodeEndpoints = message.nodeEndpoints ?? NONE
   if (version >= 9) {
     let tags = 0
@@ -570,7 +585,7 @@ function encodeProduceResponse(message: ProduceResponseInput, version: number, w
 function decodeProduceResponse(reader: Reader, version: number): ProduceResponse {
   const responses: ProduceResponseTopicProduceResponse[] = []
   for (let left = version >= 9 ? reader.compactArrayLength(3) : reader.arrayLength(3); left > 0; left--) responses.push(decodeProduceResponseTopicProduceResponse(reader, version))
-  const throttleTimeMs: number = reader.int32()
+  const throttleTimeMs: number = version >= 1 ? reader.int32() : 0
   let nodeEndpoints: readonly ProduceResponseNodeEndpoint[] = NONE
   if (version >= 9) {
     let tag = -1
@@ -592,7 +607,7 @@ function decodeProduceResponse(reader: Reader, version: number): ProduceResponse
 export const produceResponse: MessageCodec<ProduceResponse, ProduceResponseInput> = {
   name: 'ProduceResponse',
   key: 0,
-  versions: [3, 13],
+  versions: [0, 13],
   flexibleFrom: 9,
   size: sizeOfProduceResponse,
   recordsSize: noRecords,

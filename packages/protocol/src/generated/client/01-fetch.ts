@@ -3,19 +3,19 @@ import { bytesSize, compactBytesSize, compactCountSize, compactNullableStringSiz
 import { type Api, type MessageCodec, NONE, noRecords } from '../../codec.ts'
 import { refuseField } from '../../unwritable-error.ts'
 
-/** FetchRequest, versions 4-18. */
+/** FetchRequest, versions 0-18. */
 export interface FetchRequest {
   /** v12-18; default null */
   readonly clusterId: string | null
-  /** v4-14; default -1; a brokerId */
+  /** v0-14; default -1; a brokerId */
   readonly replicaId: number
   /** v15-18 */
   readonly replicaState: FetchRequestReplicaState
   readonly maxWaitMs: number
   readonly minBytes: number
-  /** default 2147483647 */
+  /** v3-18; default 2147483647 */
   readonly maxBytes: number
-  /** default 0 */
+  /** v4-18; default 0 */
   readonly isolationLevel: number
   /** v7-18; default 0 */
   readonly sessionId: number
@@ -60,7 +60,7 @@ export interface FetchRequestForgottenTopicInput {
 
 /** Part of {@link FetchRequest}. */
 export interface FetchRequestFetchTopic {
-  /** v4-12; a topicName */
+  /** v0-12; a topicName */
   readonly topic: string
   /** v13-18 */
   readonly topicId: Uuid
@@ -330,7 +330,7 @@ function decodeFetchRequestForgottenTopic(reader: Reader, version: number): Fetc
   return { topic, topicId, partitions }
 }
 function sizeOfFetchRequest(message: FetchRequestInput, version: number): number {
-  let size = 13
+  let size = 8
   const clusterId = message.clusterId ?? null
   const replicaId = message.replicaId ?? -1
   if (version > 14 && replicaId !== -1) refuseField('FetchRequest.replicaId', version)
@@ -339,6 +339,12 @@ function sizeOfFetchRequest(message: FetchRequestInput, version: number): number
   }
   const replicaState = message.replicaState ?? DEFAULT_FetchRequestReplicaState
   if (version < 15 && replicaState !== DEFAULT_FetchRequestReplicaState && !isDefaultFetchRequestReplicaState(replicaState)) refuseField('FetchRequest.replicaState', version)
+  if (version >= 3) {
+    size += 4
+  }
+  if (version >= 4) {
+    size += 1
+  }
   if (version >= 7) {
     size += 4
   }
@@ -396,9 +402,13 @@ function encodeFetchRequest(message: FetchRequestInput, version: number, writer:
   const minBytes = message.minBytes
   writer.int32(minBytes)
   const maxBytes = message.maxBytes ?? 2147483647
-  writer.int32(maxBytes)
+  if (version >= 3) {
+    writer.int32(maxBytes)
+  }
   const isolationLevel = message.isolationLevel ?? 0
-  writer.int8(isolationLevel)
+  if (version >= 4) {
+    writer.int8(isolationLevel)
+  }
   const sessionId = message.sessionId ?? 0
   if (version >= 7) {
     writer.int32(sessionId)
@@ -449,8 +459,8 @@ function decodeFetchRequest(reader: Reader, version: number): FetchRequest {
   let replicaState: FetchRequestReplicaState = DEFAULT_FetchRequestReplicaState
   const maxWaitMs: number = reader.int32()
   const minBytes: number = reader.int32()
-  const maxBytes: number = reader.int32()
-  const isolationLevel: number = reader.int8()
+  const maxBytes: number = version >= 3 ? reader.int32() : 2147483647
+  const isolationLevel: number = version >= 4 ? reader.int8() : 0
   const sessionId: number = version >= 7 ? reader.int32() : 0
   const sessionEpoch: number = version >= 7 ? reader.int32() : -1
   const topics: FetchRequestFetchTopic[] = []
@@ -483,7 +493,7 @@ function decodeFetchRequest(reader: Reader, version: number): FetchRequest {
 export const fetchRequest: MessageCodec<FetchRequest, FetchRequestInput> = {
   name: 'FetchRequest',
   key: 1,
-  versions: [4, 18],
+  versions: [0, 18],
   flexibleFrom: 12,
   size: sizeOfFetchRequest,
   recordsSize: noRecords,
@@ -491,8 +501,9 @@ export const fetchRequest: MessageCodec<FetchRequest, FetchRequestInput> = {
   decode: decodeFetchRequest,
 }
 
-/** FetchResponse, versions 4-18. */
+/** FetchResponse, versions 0-18. */
 export interface FetchResponse {
+  /** v1-18 */
   readonly throttleTimeMs: number
   /** v7-18 */
   readonly errorCode: number
@@ -530,7 +541,7 @@ export interface FetchResponseNodeEndpointInput {
 
 /** Part of {@link FetchResponse}. */
 export interface FetchResponseFetchableTopicResponse {
-  /** v4-12; a topicName */
+  /** v0-12; a topicName */
   readonly topic: string
   /** v13-18 */
   readonly topicId: Uuid
@@ -548,7 +559,7 @@ export interface FetchResponsePartitionData {
   readonly partitionIndex: number
   readonly errorCode: number
   readonly highWatermark: number
-  /** default -1 */
+  /** v4-18; default -1 */
   readonly lastStableOffset: number
   /** v5-18; default -1 */
   readonly logStartOffset: number
@@ -558,6 +569,7 @@ export interface FetchResponsePartitionData {
   readonly currentLeader: FetchResponseLeaderIdAndEpoch
   /** v12-18 */
   readonly snapshotId: FetchResponseSnapshotId
+  /** v4-18 */
   readonly abortedTransactions: readonly FetchResponseAbortedTransaction[] | null
   /** v11-18; default -1; a brokerId */
   readonly preferredReadReplica: number
@@ -738,7 +750,10 @@ function decodeFetchResponseAbortedTransaction(reader: Reader, version: number):
   return { producerId, firstOffset }
 }
 function sizeOfFetchResponsePartitionData(message: FetchResponsePartitionDataInput, version: number): number {
-  let size = 22
+  let size = 14
+  if (version >= 4) {
+    size += 8
+  }
   if (version >= 5) {
     size += 8
   }
@@ -749,9 +764,11 @@ function sizeOfFetchResponsePartitionData(message: FetchResponsePartitionDataInp
   const snapshotId = message.snapshotId ?? DEFAULT_FetchResponseSnapshotId
   if (version < 12 && snapshotId !== DEFAULT_FetchResponseSnapshotId && !isDefaultFetchResponseSnapshotId(snapshotId)) refuseField('FetchResponsePartitionData.snapshotId', version)
   const abortedTransactions = message.abortedTransactions === undefined ? NONE : message.abortedTransactions
-  size += version >= 12 ? compactCountSize(abortedTransactions?.length ?? -1) : 4
-  if (abortedTransactions !== null) {
-    for (const element of abortedTransactions) size += sizeOfFetchResponseAbortedTransaction(element, version)
+  if (version >= 4) {
+    size += version >= 12 ? compactCountSize(abortedTransactions?.length ?? -1) : 4
+    if (abortedTransactions !== null) {
+      for (const element of abortedTransactions) size += sizeOfFetchResponseAbortedTransaction(element, version)
+    }
   }
   const preferredReadReplica = message.preferredReadReplica ?? -1
   if (version < 11 && preferredReadReplica !== -1) refuseField('FetchResponsePartitionData.preferredReadReplica', version)
@@ -812,7 +829,9 @@ function encodeFetchResponsePartitionData(message: FetchResponsePartitionDataInp
   const highWatermark = message.highWatermark
   writer.int64(highWatermark)
   const lastStableOffset = message.lastStableOffset ?? -1
-  writer.int64(lastStableOffset)
+  if (version >= 4) {
+    writer.int64(lastStableOffset)
+  }
   const logStartOffset = message.logStartOffset ?? -1
   if (version >= 5) {
     writer.int64(logStartOffset)
@@ -821,11 +840,13 @@ function encodeFetchResponsePartitionData(message: FetchResponsePartitionDataInp
   const currentLeader = message.currentLeader ?? DEFAULT_FetchResponseLeaderIdAndEpoch
   const snapshotId = message.snapshotId ?? DEFAULT_FetchResponseSnapshotId
   const abortedTransactions = message.abortedTransactions === undefined ? NONE : message.abortedTransactions
-  if (version >= 12) writer.uvarint((abortedTransactions?.length ?? -1) + 1)
-  else writer.int32((abortedTransactions?.length ?? -1))
-  if (abortedTransactions !== null) {
-    for (const element of abortedTransactions) {
-      encodeFetchResponseAbortedTransaction(element, version, writer)
+  if (version >= 4) {
+    if (version >= 12) writer.uvarint((abortedTransactions?.length ?? -1) + 1)
+    else writer.int32((abortedTransactions?.length ?? -1))
+    if (abortedTransactions !== null) {
+      for (const element of abortedTransactions) {
+        encodeFetchResponseAbortedTransaction(element, version, writer)
+      }
     }
   }
   const preferredReadReplica = message.preferredReadReplica ?? -1
@@ -862,19 +883,21 @@ function decodeFetchResponsePartitionData(reader: Reader, version: number): Fetc
   const partitionIndex: number = reader.int32()
   const errorCode: number = reader.int16()
   const highWatermark: number = reader.int64()
-  const lastStableOffset: number = reader.int64()
+  const lastStableOffset: number = version >= 4 ? reader.int64() : -1
   const logStartOffset: number = version >= 5 ? reader.int64() : -1
   let divergingEpoch: FetchResponseEpochEndOffset = DEFAULT_FetchResponseEpochEndOffset
   let currentLeader: FetchResponseLeaderIdAndEpoch = DEFAULT_FetchResponseLeaderIdAndEpoch
   let snapshotId: FetchResponseSnapshotId = DEFAULT_FetchResponseSnapshotId
   let abortedTransactions: readonly FetchResponseAbortedTransaction[] | null = NONE
-  const abortedTransactionsCount = version >= 12 ? reader.compactNullableArrayLength(16) : reader.nullableArrayLength(16)
-  if (abortedTransactionsCount >= 0) {
-    const elements: FetchResponseAbortedTransaction[] = []
-    for (let left = abortedTransactionsCount; left > 0; left--) elements.push(decodeFetchResponseAbortedTransaction(reader, version))
-    abortedTransactions = elements
+  if (version >= 4) {
+    const abortedTransactionsCount = version >= 12 ? reader.compactNullableArrayLength(16) : reader.nullableArrayLength(16)
+    if (abortedTransactionsCount >= 0) {
+      const elements: FetchResponseAbortedTransaction[] = []
+      for (let left = abortedTransactionsCount; left > 0; left--) elements.push(decodeFetchResponseAbortedTransaction(reader, version))
+      abortedTransactions = elements
+    }
+    else abortedTransactions = null
   }
-  else abortedTransactions = null
   const preferredReadReplica: number = version >= 11 ? reader.int32() : -1
   const records: Uint8Array | null = version >= 12 ? reader.compactNullableRecords() : reader.nullableRecords()
   if (version >= 12) {
@@ -944,7 +967,7 @@ function decodeFetchResponseFetchableTopicResponse(reader: Reader, version: numb
   const topic: string = version <= 12 ? (version >= 12 ? reader.compactString() : reader.string()) : ''
   const topicId: Uuid = version >= 13 ? reader.uuid() : ZERO_UUID
   const partitions: FetchResponsePartitionData[] = []
-  for (let left = version >= 12 ? reader.compactArrayLength(30) : reader.arrayLength(30); left > 0; left--) partitions.push(decodeFetchResponsePartitionData(reader, version))
+  for (let left = version >= 12 ? reader.compactArrayLength(18) : reader.arrayLength(18); left > 0; left--) partitions.push(decodeFetchResponsePartitionData(reader, version))
   if (version >= 12) {
     reader.skipTags()
   }
@@ -978,7 +1001,10 @@ function decodeFetchResponseNodeEndpoint(reader: Reader, _version: number): Fetc
   return { nodeId, host, port, rack }
 }
 function sizeOfFetchResponse(message: FetchResponseInput, version: number): number {
-  let size = 4
+  let size = 0
+  if (version >= 1) {
+    size += 4
+  }
   if (version >= 7) {
     size += 2
   }
@@ -1017,7 +1043,9 @@ function recordsSizeOfFetchResponse(message: FetchResponseInput, version: number
 }
 function encodeFetchResponse(message: FetchResponseInput, version: number, writer: Writer): void {
   const throttleTimeMs = message.throttleTimeMs ?? 0
-  writer.int32(throttleTimeMs)
+  if (version >= 1) {
+    writer.int32(throttleTimeMs)
+  }
   const errorCode = message.errorCode ?? 0
   if (version >= 7) {
     writer.int16(errorCode)
@@ -1048,7 +1076,7 @@ function encodeFetchResponse(message: FetchResponseInput, version: number, write
   }
 }
 function decodeFetchResponse(reader: Reader, version: number): FetchResponse {
-  const throttleTimeMs: number = reader.int32()
+  const throttleTimeMs: number = version >= 1 ? reader.int32() : 0
   const errorCode: number = version >= 7 ? reader.int16() : 0
   const sessionId: number = version >= 7 ? reader.int32() : 0
   const responses: FetchResponseFetchableTopicResponse[] = []
@@ -1074,7 +1102,7 @@ function decodeFetchResponse(reader: Reader, version: number): FetchResponse {
 export const fetchResponse: MessageCodec<FetchResponse, FetchResponseInput> = {
   name: 'FetchResponse',
   key: 1,
-  versions: [4, 18],
+  versions: [0, 18],
   flexibleFrom: 12,
   size: sizeOfFetchResponse,
   recordsSize: recordsSizeOfFetchResponse,

@@ -1,9 +1,9 @@
 // Generated from schemas/client/ListOffsetsRequest.json and schemas/client/ListOffsetsResponse.json. Never edit.
 import { compactCountSize, compactStringSize, type Reader, stringSize, type Writer } from '@actorlog/bytes'
-import { type Api, type MessageCodec, noRecords } from '../../codec.ts'
+import { type Api, type MessageCodec, NONE, noRecords } from '../../codec.ts'
 import { refuseField } from '../../unwritable-error.ts'
 
-/** ListOffsetsRequest, versions 1-11. */
+/** ListOffsetsRequest, versions 0-11. */
 export interface ListOffsetsRequest {
   /** a brokerId */
   readonly replicaId: number
@@ -39,17 +39,25 @@ export interface ListOffsetsRequestListOffsetsPartition {
   /** v4-11; default -1 */
   readonly currentLeaderEpoch: number
   readonly timestamp: number
+  /** v0; default 1 */
+  readonly maxNumOffsets: number
 }
 /** {@link ListOffsetsRequestListOffsetsPartition} to be written. */
 export interface ListOffsetsRequestListOffsetsPartitionInput {
   readonly partitionIndex: number
   readonly currentLeaderEpoch?: number | undefined
   readonly timestamp: number
+  readonly maxNumOffsets?: number | undefined
 }
 
-function sizeOfListOffsetsRequestListOffsetsPartition(_message: ListOffsetsRequestListOffsetsPartitionInput, version: number): number {
+function sizeOfListOffsetsRequestListOffsetsPartition(message: ListOffsetsRequestListOffsetsPartitionInput, version: number): number {
   let size = 12
   if (version >= 4) {
+    size += 4
+  }
+  const maxNumOffsets = message.maxNumOffsets ?? 1
+  if (version > 0 && maxNumOffsets !== 1) refuseField('ListOffsetsRequestListOffsetsPartition.maxNumOffsets', version)
+  if (version <= 0) {
     size += 4
   }
   if (version >= 6) {
@@ -66,6 +74,10 @@ function encodeListOffsetsRequestListOffsetsPartition(message: ListOffsetsReques
   }
   const timestamp = message.timestamp
   writer.int64Clamped(timestamp)
+  const maxNumOffsets = message.maxNumOffsets ?? 1
+  if (version <= 0) {
+    writer.int32(maxNumOffsets)
+  }
   if (version >= 6) {
     writer.uvarint(0)
   }
@@ -74,10 +86,11 @@ function decodeListOffsetsRequestListOffsetsPartition(reader: Reader, version: n
   const partitionIndex: number = reader.int32()
   const currentLeaderEpoch: number = version >= 4 ? reader.int32() : -1
   const timestamp: number = reader.int64Clamped()
+  const maxNumOffsets: number = version <= 0 ? reader.int32() : 1
   if (version >= 6) {
     reader.skipTags()
   }
-  return { partitionIndex, currentLeaderEpoch, timestamp }
+  return { partitionIndex, currentLeaderEpoch, timestamp, maxNumOffsets }
 }
 function sizeOfListOffsetsRequestListOffsetsTopic(message: ListOffsetsRequestListOffsetsTopicInput, version: number): number {
   let size = 0
@@ -168,7 +181,7 @@ function decodeListOffsetsRequest(reader: Reader, version: number): ListOffsetsR
 export const listOffsetsRequest: MessageCodec<ListOffsetsRequest, ListOffsetsRequestInput> = {
   name: 'ListOffsetsRequest',
   key: 2,
-  versions: [1, 11],
+  versions: [0, 11],
   flexibleFrom: 6,
   size: sizeOfListOffsetsRequest,
   recordsSize: noRecords,
@@ -176,7 +189,7 @@ export const listOffsetsRequest: MessageCodec<ListOffsetsRequest, ListOffsetsReq
   decode: decodeListOffsetsRequest,
 }
 
-/** ListOffsetsResponse, versions 1-11. */
+/** ListOffsetsResponse, versions 0-11. */
 export interface ListOffsetsResponse {
   /** v2-11 */
   readonly throttleTimeMs: number
@@ -204,9 +217,11 @@ export interface ListOffsetsResponseListOffsetsTopicResponseInput {
 export interface ListOffsetsResponseListOffsetsPartitionResponse {
   readonly partitionIndex: number
   readonly errorCode: number
-  /** default -1 */
+  /** v0 */
+  readonly oldStyleOffsets: readonly number[]
+  /** v1-11; default -1 */
   readonly timestamp: number
-  /** default -1 */
+  /** v1-11; default -1 */
   readonly offset: number
   /** v4-11; default -1 */
   readonly leaderEpoch: number
@@ -215,13 +230,30 @@ export interface ListOffsetsResponseListOffsetsPartitionResponse {
 export interface ListOffsetsResponseListOffsetsPartitionResponseInput {
   readonly partitionIndex: number
   readonly errorCode: number
+  readonly oldStyleOffsets?: readonly number[] | undefined
   readonly timestamp?: number | undefined
   readonly offset?: number | undefined
   readonly leaderEpoch?: number | undefined
 }
 
 function sizeOfListOffsetsResponseListOffsetsPartitionResponse(message: ListOffsetsResponseListOffsetsPartitionResponseInput, version: number): number {
-  let size = 22
+  let size = 6
+  const oldStyleOffsets = message.oldStyleOffsets ?? NONE
+  if (version > 0 && oldStyleOffsets.length > 0) refuseField('ListOffsetsResponseListOffsetsPartitionResponse.oldStyleOffsets', version)
+  if (version <= 0) {
+    size += 4
+    size += 8 * oldStyleOffsets.length
+  }
+  const timestamp = message.timestamp ?? -1
+  if (version < 1 && timestamp !== -1) refuseField('ListOffsetsResponseListOffsetsPartitionResponse.timestamp', version)
+  if (version >= 1) {
+    size += 8
+  }
+  const offset = message.offset ?? -1
+  if (version < 1 && offset !== -1) refuseField('ListOffsetsResponseListOffsetsPartitionResponse.offset', version)
+  if (version >= 1) {
+    size += 8
+  }
   const leaderEpoch = message.leaderEpoch ?? -1
   if (version < 4 && leaderEpoch !== -1) refuseField('ListOffsetsResponseListOffsetsPartitionResponse.leaderEpoch', version)
   if (version >= 4) {
@@ -237,10 +269,21 @@ function encodeListOffsetsResponseListOffsetsPartitionResponse(message: ListOffs
   writer.int32(partitionIndex)
   const errorCode = message.errorCode
   writer.int16(errorCode)
+  const oldStyleOffsets = message.oldStyleOffsets ?? NONE
+  if (version <= 0) {
+    writer.int32(oldStyleOffsets.length)
+    for (const element of oldStyleOffsets) {
+      writer.int64(element)
+    }
+  }
   const timestamp = message.timestamp ?? -1
-  writer.int64Nearest(timestamp)
+  if (version >= 1) {
+    writer.int64Nearest(timestamp)
+  }
   const offset = message.offset ?? -1
-  writer.int64(offset)
+  if (version >= 1) {
+    writer.int64(offset)
+  }
   const leaderEpoch = message.leaderEpoch ?? -1
   if (version >= 4) {
     writer.int32(leaderEpoch)
@@ -252,13 +295,19 @@ function encodeListOffsetsResponseListOffsetsPartitionResponse(message: ListOffs
 function decodeListOffsetsResponseListOffsetsPartitionResponse(reader: Reader, version: number): ListOffsetsResponseListOffsetsPartitionResponse {
   const partitionIndex: number = reader.int32()
   const errorCode: number = reader.int16()
-  const timestamp: number = reader.int64Nearest()
-  const offset: number = reader.int64()
+  let oldStyleOffsets: readonly number[] = NONE
+  if (version <= 0) {
+    const elements: number[] = []
+    for (let left = reader.arrayLength(8); left > 0; left--) elements.push(reader.int64())
+    oldStyleOffsets = elements
+  }
+  const timestamp: number = version >= 1 ? reader.int64Nearest() : -1
+  const offset: number = version >= 1 ? reader.int64() : -1
   const leaderEpoch: number = version >= 4 ? reader.int32() : -1
   if (version >= 6) {
     reader.skipTags()
   }
-  return { partitionIndex, errorCode, timestamp, offset, leaderEpoch }
+  return { partitionIndex, errorCode, oldStyleOffsets, timestamp, offset, leaderEpoch }
 }
 function sizeOfListOffsetsResponseListOffsetsTopicResponse(message: ListOffsetsResponseListOffsetsTopicResponseInput, version: number): number {
   let size = 0
@@ -289,7 +338,7 @@ function encodeListOffsetsResponseListOffsetsTopicResponse(message: ListOffsetsR
 function decodeListOffsetsResponseListOffsetsTopicResponse(reader: Reader, version: number): ListOffsetsResponseListOffsetsTopicResponse {
   const name: string = version >= 6 ? reader.compactString() : reader.string()
   const partitions: ListOffsetsResponseListOffsetsPartitionResponse[] = []
-  for (let left = version >= 6 ? reader.compactArrayLength(22) : reader.arrayLength(22); left > 0; left--) partitions.push(decodeListOffsetsResponseListOffsetsPartitionResponse(reader, version))
+  for (let left = version >= 6 ? reader.compactArrayLength(10) : reader.arrayLength(10); left > 0; left--) partitions.push(decodeListOffsetsResponseListOffsetsPartitionResponse(reader, version))
   if (version >= 6) {
     reader.skipTags()
   }
@@ -336,7 +385,7 @@ function decodeListOffsetsResponse(reader: Reader, version: number): ListOffsets
 export const listOffsetsResponse: MessageCodec<ListOffsetsResponse, ListOffsetsResponseInput> = {
   name: 'ListOffsetsResponse',
   key: 2,
-  versions: [1, 11],
+  versions: [0, 11],
   flexibleFrom: 6,
   size: sizeOfListOffsetsResponse,
   recordsSize: noRecords,

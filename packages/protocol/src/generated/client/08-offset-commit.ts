@@ -3,12 +3,13 @@ import { compactCountSize, compactNullableStringSize, compactStringSize, nullabl
 import { type Api, type MessageCodec, noRecords } from '../../codec.ts'
 import { refuseField } from '../../unwritable-error.ts'
 
-/** OffsetCommitRequest, versions 2-10. */
+/** OffsetCommitRequest, versions 0-10. */
 export interface OffsetCommitRequest {
   /** a groupId */
   readonly groupId: string
-  /** default -1 */
+  /** v1-10; default -1 */
   readonly generationIdOrMemberEpoch: number
+  /** v1-10 */
   readonly memberId: string
   /** v7-10; default null */
   readonly groupInstanceId: string | null
@@ -28,7 +29,7 @@ export interface OffsetCommitRequestInput {
 
 /** Part of {@link OffsetCommitRequest}. */
 export interface OffsetCommitRequestTopic {
-  /** v2-9; a topicName */
+  /** v0-9; a topicName */
   readonly name: string
   /** v10 */
   readonly topicId: Uuid
@@ -47,6 +48,8 @@ export interface OffsetCommitRequestPartition {
   readonly committedOffset: number
   /** v6-10; default -1 */
   readonly committedLeaderEpoch: number
+  /** v1; default -1 */
+  readonly commitTimestamp: number
   readonly committedMetadata: string | null
 }
 /** {@link OffsetCommitRequestPartition} to be written. */
@@ -54,6 +57,7 @@ export interface OffsetCommitRequestPartitionInput {
   readonly partitionIndex: number
   readonly committedOffset: number
   readonly committedLeaderEpoch?: number | undefined
+  readonly commitTimestamp?: number | undefined
   readonly committedMetadata: string | null
 }
 
@@ -61,6 +65,11 @@ function sizeOfOffsetCommitRequestPartition(message: OffsetCommitRequestPartitio
   let size = 12
   if (version >= 6) {
     size += 4
+  }
+  const commitTimestamp = message.commitTimestamp ?? -1
+  if ((version < 1 || version > 1) && commitTimestamp !== -1) refuseField('OffsetCommitRequestPartition.commitTimestamp', version)
+  if (version >= 1 && version <= 1) {
+    size += 8
   }
   const committedMetadata = message.committedMetadata
   size += version >= 8 ? compactNullableStringSize(committedMetadata) : nullableStringSize(committedMetadata)
@@ -78,6 +87,10 @@ function encodeOffsetCommitRequestPartition(message: OffsetCommitRequestPartitio
   if (version >= 6) {
     writer.int32(committedLeaderEpoch)
   }
+  const commitTimestamp = message.commitTimestamp ?? -1
+  if (version >= 1 && version <= 1) {
+    writer.int64Clamped(commitTimestamp)
+  }
   const committedMetadata = message.committedMetadata
   if (version >= 8) writer.compactNullableString(committedMetadata)
   else writer.nullableString(committedMetadata)
@@ -89,11 +102,12 @@ function decodeOffsetCommitRequestPartition(reader: Reader, version: number): Of
   const partitionIndex: number = reader.int32()
   const committedOffset: number = reader.int64Clamped()
   const committedLeaderEpoch: number = version >= 6 ? reader.int32() : -1
+  const commitTimestamp: number = version >= 1 && version <= 1 ? reader.int64Clamped() : -1
   const committedMetadata: string | null = version >= 8 ? reader.compactNullableString() : reader.nullableString()
   if (version >= 8) {
     reader.skipTags()
   }
-  return { partitionIndex, committedOffset, committedLeaderEpoch, committedMetadata }
+  return { partitionIndex, committedOffset, committedLeaderEpoch, commitTimestamp, committedMetadata }
 }
 function sizeOfOffsetCommitRequestTopic(message: OffsetCommitRequestTopicInput, version: number): number {
   let size = 0
@@ -143,17 +157,22 @@ function decodeOffsetCommitRequestTopic(reader: Reader, version: number): Offset
   return { name, topicId, partitions }
 }
 function sizeOfOffsetCommitRequest(message: OffsetCommitRequestInput, version: number): number {
-  let size = 4
+  let size = 0
   const groupId = message.groupId
   size += version >= 8 ? compactStringSize(groupId) : stringSize(groupId)
+  if (version >= 1) {
+    size += 4
+  }
   const memberId = message.memberId ?? ''
-  size += version >= 8 ? compactStringSize(memberId) : stringSize(memberId)
+  if (version >= 1) {
+    size += version >= 8 ? compactStringSize(memberId) : stringSize(memberId)
+  }
   const groupInstanceId = message.groupInstanceId ?? null
   if (version < 7 && groupInstanceId !== null) refuseField('OffsetCommitRequest.groupInstanceId', version)
   if (version >= 7) {
     size += version >= 8 ? compactNullableStringSize(groupInstanceId) : nullableStringSize(groupInstanceId)
   }
-  if (version <= 4) {
+  if (version >= 2 && version <= 4) {
     size += 8
   }
   const topics = message.topics
@@ -169,17 +188,21 @@ function encodeOffsetCommitRequest(message: OffsetCommitRequestInput, version: n
   if (version >= 8) writer.compactString(groupId)
   else writer.string(groupId)
   const generationIdOrMemberEpoch = message.generationIdOrMemberEpoch ?? -1
-  writer.int32(generationIdOrMemberEpoch)
+  if (version >= 1) {
+    writer.int32(generationIdOrMemberEpoch)
+  }
   const memberId = message.memberId ?? ''
-  if (version >= 8) writer.compactString(memberId)
-  else writer.string(memberId)
+  if (version >= 1) {
+    if (version >= 8) writer.compactString(memberId)
+    else writer.string(memberId)
+  }
   const groupInstanceId = message.groupInstanceId ?? null
   if (version >= 7) {
     if (version >= 8) writer.compactNullableString(groupInstanceId)
     else writer.nullableString(groupInstanceId)
   }
   const retentionTimeMs = message.retentionTimeMs ?? -1
-  if (version <= 4) {
+  if (version >= 2 && version <= 4) {
     writer.int64Clamped(retentionTimeMs)
   }
   const topics = message.topics
@@ -194,10 +217,10 @@ function encodeOffsetCommitRequest(message: OffsetCommitRequestInput, version: n
 }
 function decodeOffsetCommitRequest(reader: Reader, version: number): OffsetCommitRequest {
   const groupId: string = version >= 8 ? reader.compactString() : reader.string()
-  const generationIdOrMemberEpoch: number = reader.int32()
-  const memberId: string = version >= 8 ? reader.compactString() : reader.string()
+  const generationIdOrMemberEpoch: number = version >= 1 ? reader.int32() : -1
+  const memberId: string = version >= 1 ? (version >= 8 ? reader.compactString() : reader.string()) : ''
   const groupInstanceId: string | null = version >= 7 ? (version >= 8 ? reader.compactNullableString() : reader.nullableString()) : null
-  const retentionTimeMs: number = version <= 4 ? reader.int64Clamped() : -1
+  const retentionTimeMs: number = version >= 2 && version <= 4 ? reader.int64Clamped() : -1
   const topics: OffsetCommitRequestTopic[] = []
   for (let left = version >= 8 ? reader.compactArrayLength(3) : reader.arrayLength(3); left > 0; left--) topics.push(decodeOffsetCommitRequestTopic(reader, version))
   if (version >= 8) {
@@ -209,7 +232,7 @@ function decodeOffsetCommitRequest(reader: Reader, version: number): OffsetCommi
 export const offsetCommitRequest: MessageCodec<OffsetCommitRequest, OffsetCommitRequestInput> = {
   name: 'OffsetCommitRequest',
   key: 8,
-  versions: [2, 10],
+  versions: [0, 10],
   flexibleFrom: 8,
   size: sizeOfOffsetCommitRequest,
   recordsSize: noRecords,
@@ -217,7 +240,7 @@ export const offsetCommitRequest: MessageCodec<OffsetCommitRequest, OffsetCommit
   decode: decodeOffsetCommitRequest,
 }
 
-/** OffsetCommitResponse, versions 2-10. */
+/** OffsetCommitResponse, versions 0-10. */
 export interface OffsetCommitResponse {
   /** v3-10 */
   readonly throttleTimeMs: number
@@ -231,7 +254,7 @@ export interface OffsetCommitResponseInput {
 
 /** Part of {@link OffsetCommitResponse}. */
 export interface OffsetCommitResponseTopic {
-  /** v2-9; a topicName */
+  /** v0-9; a topicName */
   readonly name: string
   /** v10 */
   readonly topicId: Uuid
@@ -367,7 +390,7 @@ function decodeOffsetCommitResponse(reader: Reader, version: number): OffsetComm
 export const offsetCommitResponse: MessageCodec<OffsetCommitResponse, OffsetCommitResponseInput> = {
   name: 'OffsetCommitResponse',
   key: 8,
-  versions: [2, 10],
+  versions: [0, 10],
   flexibleFrom: 8,
   size: sizeOfOffsetCommitResponse,
   recordsSize: noRecords,

@@ -3,11 +3,11 @@ import { compactCountSize, compactNullableStringSize, compactStringSize, nullabl
 import { type Api, type MessageCodec, NONE, noRecords } from '../../codec.ts'
 import { refuseField, refuseNull } from '../../unwritable-error.ts'
 
-/** OffsetFetchRequest, versions 1-10. */
+/** OffsetFetchRequest, versions 0-10. */
 export interface OffsetFetchRequest {
-  /** v1-7; a groupId */
+  /** v0-7; a groupId */
   readonly groupId: string
-  /** v1-7 */
+  /** v0-7 */
   readonly topics: readonly OffsetFetchRequestTopic[] | null
   /** v8-10 */
   readonly groups: readonly OffsetFetchRequestGroup[]
@@ -284,7 +284,7 @@ function decodeOffsetFetchRequest(reader: Reader, version: number): OffsetFetchR
 export const offsetFetchRequest: MessageCodec<OffsetFetchRequest, OffsetFetchRequestInput> = {
   name: 'OffsetFetchRequest',
   key: 9,
-  versions: [1, 10],
+  versions: [0, 10],
   flexibleFrom: 6,
   size: sizeOfOffsetFetchRequest,
   recordsSize: noRecords,
@@ -292,11 +292,11 @@ export const offsetFetchRequest: MessageCodec<OffsetFetchRequest, OffsetFetchReq
   decode: decodeOffsetFetchRequest,
 }
 
-/** OffsetFetchResponse, versions 1-10. */
+/** OffsetFetchResponse, versions 0-10. */
 export interface OffsetFetchResponse {
   /** v3-10 */
   readonly throttleTimeMs: number
-  /** v1-7 */
+  /** v0-7 */
   readonly topics: readonly OffsetFetchResponseTopic[]
   /** v2-7; default 0 */
   readonly errorCode: number
@@ -637,7 +637,7 @@ function decodeOffsetFetchResponse(reader: Reader, version: number): OffsetFetch
 export const offsetFetchResponse: MessageCodec<OffsetFetchResponse, OffsetFetchResponseInput> = {
   name: 'OffsetFetchResponse',
   key: 9,
-  versions: [1, 10],
+  versions: [0, 10],
   flexibleFrom: 6,
   size: sizeOfOffsetFetchResponse,
   recordsSize: noRecords,

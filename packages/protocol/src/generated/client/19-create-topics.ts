@@ -1,13 +1,14 @@
 // Generated from schemas/client/CreateTopicsRequest.json and schemas/client/CreateTopicsResponse.json. Never edit.
 import { compactCountSize, compactNullableStringSize, compactStringSize, nullableStringSize, type Reader, stringSize, type Uuid, uvarintSize, type Writer, ZERO_UUID } from '@actorlog/bytes'
 import { type Api, type MessageCodec, NONE, noRecords } from '../../codec.ts'
+import { refuseField } from '../../unwritable-error.ts'
 
-/** CreateTopicsRequest, versions 2-7. */
+/** CreateTopicsRequest, versions 0-7. */
 export interface CreateTopicsRequest {
   readonly topics: readonly CreateTopicsRequestCreatableTopic[]
   /** default 60000 */
   readonly timeoutMs: number
-  /** default false */
+  /** v1-7; default false */
   readonly validateOnly: boolean
 }
 /** {@link CreateTopicsRequest} to be written. */
@@ -175,10 +176,15 @@ function decodeCreateTopicsRequestCreatableTopic(reader: Reader, version: number
   return { name, numPartitions, replicationFactor, assignments, configs }
 }
 function sizeOfCreateTopicsRequest(message: CreateTopicsRequestInput, version: number): number {
-  let size = 5
+  let size = 4
   const topics = message.topics
   size += version >= 5 ? compactCountSize(topics.length) : 4
   for (const element of topics) size += sizeOfCreateTopicsRequestCreatableTopic(element, version)
+  const validateOnly = message.validateOnly ?? false
+  if (version < 1 && validateOnly !== false) refuseField('CreateTopicsRequest.validateOnly', version)
+  if (version >= 1) {
+    size += 1
+  }
   if (version >= 5) {
     size += 1
   }
@@ -194,7 +200,9 @@ function encodeCreateTopicsRequest(message: CreateTopicsRequestInput, version: n
   const timeoutMs = message.timeoutMs ?? 60000
   writer.int32(timeoutMs)
   const validateOnly = message.validateOnly ?? false
-  writer.bool(validateOnly)
+  if (version >= 1) {
+    writer.bool(validateOnly)
+  }
   if (version >= 5) {
     writer.uvarint(0)
   }
@@ -203,7 +211,7 @@ function decodeCreateTopicsRequest(reader: Reader, version: number): CreateTopic
   const topics: CreateTopicsRequestCreatableTopic[] = []
   for (let left = version >= 5 ? reader.compactArrayLength(10) : reader.arrayLength(10); left > 0; left--) topics.push(decodeCreateTopicsRequestCreatableTopic(reader, version))
   const timeoutMs: number = reader.int32()
-  const validateOnly: boolean = reader.bool()
+  const validateOnly: boolean = version >= 1 ? reader.bool() : false
   if (version >= 5) {
     reader.skipTags()
   }
@@ -213,7 +221,7 @@ function decodeCreateTopicsRequest(reader: Reader, version: number): CreateTopic
 export const createTopicsRequest: MessageCodec<CreateTopicsRequest, CreateTopicsRequestInput> = {
   name: 'CreateTopicsRequest',
   key: 19,
-  versions: [2, 7],
+  versions: [0, 7],
   flexibleFrom: 5,
   size: sizeOfCreateTopicsRequest,
   recordsSize: noRecords,
@@ -221,8 +229,9 @@ export const createTopicsRequest: MessageCodec<CreateTopicsRequest, CreateTopics
   decode: decodeCreateTopicsRequest,
 }
 
-/** CreateTopicsResponse, versions 2-7. */
+/** CreateTopicsResponse, versions 0-7. */
 export interface CreateTopicsResponse {
+  /** v2-7 */
   readonly throttleTimeMs: number
   readonly topics: readonly CreateTopicsResponseCreatableTopicResult[]
 }
@@ -239,6 +248,7 @@ export interface CreateTopicsResponseCreatableTopicResult {
   /** v7 */
   readonly topicId: Uuid
   readonly errorCode: number
+  /** v1-7 */
   readonly errorMessage: string | null
   /** v5-7 */
   readonly topicConfigErrorCode: number
@@ -317,7 +327,9 @@ function sizeOfCreateTopicsResponseCreatableTopicResult(message: CreateTopicsRes
     size += 16
   }
   const errorMessage = message.errorMessage === undefined ? '' : message.errorMessage
-  size += version >= 5 ? compactNullableStringSize(errorMessage) : nullableStringSize(errorMessage)
+  if (version >= 1) {
+    size += version >= 5 ? compactNullableStringSize(errorMessage) : nullableStringSize(errorMessage)
+  }
   const topicConfigErrorCode = message.topicConfigErrorCode ?? 0
   if (version >= 5) {
     size += 4
@@ -353,8 +365,10 @@ function encodeCreateTopicsResponseCreatableTopicResult(message: CreateTopicsRes
   const errorCode = message.errorCode
   writer.int16(errorCode)
   const errorMessage = message.errorMessage === undefined ? '' : message.errorMessage
-  if (version >= 5) writer.compactNullableString(errorMessage)
-  else writer.nullableString(errorMessage)
+  if (version >= 1) {
+    if (version >= 5) writer.compactNullableString(errorMessage)
+    else writer.nullableString(errorMessage)
+  }
   const topicConfigErrorCode = message.topicConfigErrorCode ?? 0
   const numPartitions = message.numPartitions ?? -1
   if (version >= 5) {
@@ -388,7 +402,7 @@ function decodeCreateTopicsResponseCreatableTopicResult(reader: Reader, version:
   const name: string = version >= 5 ? reader.compactString() : reader.string()
   const topicId: Uuid = version >= 7 ? reader.uuid() : ZERO_UUID
   const errorCode: number = reader.int16()
-  const errorMessage: string | null = version >= 5 ? reader.compactNullableString() : reader.nullableString()
+  const errorMessage: string | null = version >= 1 ? (version >= 5 ? reader.compactNullableString() : reader.nullableString()) : ''
   let topicConfigErrorCode: number = 0
   const numPartitions: number = version >= 5 ? reader.int32() : -1
   const replicationFactor: number = version >= 5 ? reader.int16() : -1
@@ -417,7 +431,10 @@ function decodeCreateTopicsResponseCreatableTopicResult(reader: Reader, version:
   return { name, topicId, errorCode, errorMessage, topicConfigErrorCode, numPartitions, replicationFactor, configs }
 }
 function sizeOfCreateTopicsResponse(message: CreateTopicsResponseInput, version: number): number {
-  let size = 4
+  let size = 0
+  if (version >= 2) {
+    size += 4
+  }
   const topics = message.topics
   size += version >= 5 ? compactCountSize(topics.length) : 4
   for (const element of topics) size += sizeOfCreateTopicsResponseCreatableTopicResult(element, version)
@@ -428,7 +445,9 @@ function sizeOfCreateTopicsResponse(message: CreateTopicsResponseInput, version:
 }
 function encodeCreateTopicsResponse(message: CreateTopicsResponseInput, version: number, writer: Writer): void {
   const throttleTimeMs = message.throttleTimeMs ?? 0
-  writer.int32(throttleTimeMs)
+  if (version >= 2) {
+    writer.int32(throttleTimeMs)
+  }
   const topics = message.topics
   if (version >= 5) writer.uvarint(topics.length + 1)
   else writer.int32(topics.length)
@@ -440,9 +459,9 @@ function encodeCreateTopicsResponse(message: CreateTopicsResponseInput, version:
   }
 }
 function decodeCreateTopicsResponse(reader: Reader, version: number): CreateTopicsResponse {
-  const throttleTimeMs: number = reader.int32()
+  const throttleTimeMs: number = version >= 2 ? reader.int32() : 0
   const topics: CreateTopicsResponseCreatableTopicResult[] = []
-  for (let left = version >= 5 ? reader.compactArrayLength(6) : reader.arrayLength(6); left > 0; left--) topics.push(decodeCreateTopicsResponseCreatableTopicResult(reader, version))
+  for (let left = version >= 5 ? reader.compactArrayLength(4) : reader.arrayLength(4); left > 0; left--) topics.push(decodeCreateTopicsResponseCreatableTopicResult(reader, version))
   if (version >= 5) {
     reader.skipTags()
   }
@@ -452,7 +471,7 @@ function decodeCreateTopicsResponse(reader: Reader, version: number): CreateTopi
 export const createTopicsResponse: MessageCodec<CreateTopicsResponse, CreateTopicsResponseInput> = {
   name: 'CreateTopicsResponse',
   key: 19,
-  versions: [2, 7],
+  versions: [0, 7],
   flexibleFrom: 5,
   size: sizeOfCreateTopicsResponse,
   recordsSize: noRecords,

@@ -3,11 +3,11 @@ import { compactCountSize, compactNullableStringSize, compactStringSize, nullabl
 import { type Api, type MessageCodec, NONE, noRecords } from '../../codec.ts'
 import { refuseField, refuseNull } from '../../unwritable-error.ts'
 
-/** DeleteTopicsRequest, versions 1-6. */
+/** DeleteTopicsRequest, versions 0-6. */
 export interface DeleteTopicsRequest {
   /** v6 */
   readonly topics: readonly DeleteTopicsRequestDeleteTopicState[]
-  /** v1-5; a topicName */
+  /** v0-5; a topicName */
   readonly topicNames: readonly string[]
   readonly timeoutMs: number
 }
@@ -113,7 +113,7 @@ function decodeDeleteTopicsRequest(reader: Reader, version: number): DeleteTopic
 export const deleteTopicsRequest: MessageCodec<DeleteTopicsRequest, DeleteTopicsRequestInput> = {
   name: 'DeleteTopicsRequest',
   key: 20,
-  versions: [1, 6],
+  versions: [0, 6],
   flexibleFrom: 4,
   size: sizeOfDeleteTopicsRequest,
   recordsSize: noRecords,
@@ -121,8 +121,9 @@ export const deleteTopicsRequest: MessageCodec<DeleteTopicsRequest, DeleteTopics
   decode: decodeDeleteTopicsRequest,
 }
 
-/** DeleteTopicsResponse, versions 1-6. */
+/** DeleteTopicsResponse, versions 0-6. */
 export interface DeleteTopicsResponse {
+  /** v1-6 */
   readonly throttleTimeMs: number
   readonly responses: readonly DeleteTopicsResponseDeletableTopicResult[]
 }
@@ -196,7 +197,10 @@ function decodeDeleteTopicsResponseDeletableTopicResult(reader: Reader, version:
   return { name, topicId, errorCode, errorMessage }
 }
 function sizeOfDeleteTopicsResponse(message: DeleteTopicsResponseInput, version: number): number {
-  let size = 4
+  let size = 0
+  if (version >= 1) {
+    size += 4
+  }
   const responses = message.responses
   size += version >= 4 ? compactCountSize(responses.length) : 4
   for (const element of responses) size += sizeOfDeleteTopicsResponseDeletableTopicResult(element, version)
@@ -207,7 +211,9 @@ function sizeOfDeleteTopicsResponse(message: DeleteTopicsResponseInput, version:
 }
 function encodeDeleteTopicsResponse(message: DeleteTopicsResponseInput, version: number, writer: Writer): void {
   const throttleTimeMs = message.throttleTimeMs ?? 0
-  writer.int32(throttleTimeMs)
+  if (version >= 1) {
+    writer.int32(throttleTimeMs)
+  }
   const responses = message.responses
   if (version >= 4) writer.uvarint(responses.length + 1)
   else writer.int32(responses.length)
@@ -219,7 +225,7 @@ function encodeDeleteTopicsResponse(message: DeleteTopicsResponseInput, version:
   }
 }
 function decodeDeleteTopicsResponse(reader: Reader, version: number): DeleteTopicsResponse {
-  const throttleTimeMs: number = reader.int32()
+  const throttleTimeMs: number = version >= 1 ? reader.int32() : 0
   const responses: DeleteTopicsResponseDeletableTopicResult[] = []
   for (let left = version >= 4 ? reader.compactArrayLength(4) : reader.arrayLength(4); left > 0; left--) responses.push(decodeDeleteTopicsResponseDeletableTopicResult(reader, version))
   if (version >= 4) {
@@ -231,7 +237,7 @@ function decodeDeleteTopicsResponse(reader: Reader, version: number): DeleteTopi
 export const deleteTopicsResponse: MessageCodec<DeleteTopicsResponse, DeleteTopicsResponseInput> = {
   name: 'DeleteTopicsResponse',
   key: 20,
-  versions: [1, 6],
+  versions: [0, 6],
   flexibleFrom: 4,
   size: sizeOfDeleteTopicsResponse,
   recordsSize: noRecords,

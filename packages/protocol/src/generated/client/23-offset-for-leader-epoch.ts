@@ -2,7 +2,7 @@
 import { compactCountSize, compactStringSize, type Reader, stringSize, type Writer } from '@actorlog/bytes'
 import { type Api, type MessageCodec, noRecords } from '../../codec.ts'
 
-/** OffsetForLeaderEpochRequest, versions 2-4. */
+/** OffsetForLeaderEpochRequest, versions 0-4. */
 export interface OffsetForLeaderEpochRequest {
   /** v3-4; default -2; a brokerId */
   readonly replicaId: number
@@ -29,7 +29,7 @@ export interface OffsetForLeaderEpochRequestOffsetForLeaderTopicInput {
 /** Part of {@link OffsetForLeaderEpochRequest}. */
 export interface OffsetForLeaderEpochRequestOffsetForLeaderPartition {
   readonly partition: number
-  /** default -1 */
+  /** v2-4; default -1 */
   readonly currentLeaderEpoch: number
   readonly leaderEpoch: number
 }
@@ -41,7 +41,10 @@ export interface OffsetForLeaderEpochRequestOffsetForLeaderPartitionInput {
 }
 
 function sizeOfOffsetForLeaderEpochRequestOffsetForLeaderPartition(_message: OffsetForLeaderEpochRequestOffsetForLeaderPartitionInput, version: number): number {
-  let size = 12
+  let size = 8
+  if (version >= 2) {
+    size += 4
+  }
   if (version >= 4) {
     size += 1
   }
@@ -51,7 +54,9 @@ function encodeOffsetForLeaderEpochRequestOffsetForLeaderPartition(message: Offs
   const partition = message.partition
   writer.int32(partition)
   const currentLeaderEpoch = message.currentLeaderEpoch ?? -1
-  writer.int32(currentLeaderEpoch)
+  if (version >= 2) {
+    writer.int32(currentLeaderEpoch)
+  }
   const leaderEpoch = message.leaderEpoch
   writer.int32(leaderEpoch)
   if (version >= 4) {
@@ -60,7 +65,7 @@ function encodeOffsetForLeaderEpochRequestOffsetForLeaderPartition(message: Offs
 }
 function decodeOffsetForLeaderEpochRequestOffsetForLeaderPartition(reader: Reader, version: number): OffsetForLeaderEpochRequestOffsetForLeaderPartition {
   const partition: number = reader.int32()
-  const currentLeaderEpoch: number = reader.int32()
+  const currentLeaderEpoch: number = version >= 2 ? reader.int32() : -1
   const leaderEpoch: number = reader.int32()
   if (version >= 4) {
     reader.skipTags()
@@ -96,7 +101,7 @@ function encodeOffsetForLeaderEpochRequestOffsetForLeaderTopic(message: OffsetFo
 function decodeOffsetForLeaderEpochRequestOffsetForLeaderTopic(reader: Reader, version: number): OffsetForLeaderEpochRequestOffsetForLeaderTopic {
   const topic: string = version >= 4 ? reader.compactString() : reader.string()
   const partitions: OffsetForLeaderEpochRequestOffsetForLeaderPartition[] = []
-  for (let left = version >= 4 ? reader.compactArrayLength(12) : reader.arrayLength(12); left > 0; left--) partitions.push(decodeOffsetForLeaderEpochRequestOffsetForLeaderPartition(reader, version))
+  for (let left = version >= 4 ? reader.compactArrayLength(8) : reader.arrayLength(8); left > 0; left--) partitions.push(decodeOffsetForLeaderEpochRequestOffsetForLeaderPartition(reader, version))
   if (version >= 4) {
     reader.skipTags()
   }
@@ -143,7 +148,7 @@ function decodeOffsetForLeaderEpochRequest(reader: Reader, version: number): Off
 export const offsetForLeaderEpochRequest: MessageCodec<OffsetForLeaderEpochRequest, OffsetForLeaderEpochRequestInput> = {
   name: 'OffsetForLeaderEpochRequest',
   key: 23,
-  versions: [2, 4],
+  versions: [0, 4],
   flexibleFrom: 4,
   size: sizeOfOffsetForLeaderEpochRequest,
   recordsSize: noRecords,
@@ -151,8 +156,9 @@ export const offsetForLeaderEpochRequest: MessageCodec<OffsetForLeaderEpochReque
   decode: decodeOffsetForLeaderEpochRequest,
 }
 
-/** OffsetForLeaderEpochResponse, versions 2-4. */
+/** OffsetForLeaderEpochResponse, versions 0-4. */
 export interface OffsetForLeaderEpochResponse {
+  /** v2-4 */
   readonly throttleTimeMs: number
   readonly topics: readonly OffsetForLeaderEpochResponseOffsetForLeaderTopicResult[]
 }
@@ -178,7 +184,7 @@ export interface OffsetForLeaderEpochResponseOffsetForLeaderTopicResultInput {
 export interface OffsetForLeaderEpochResponseEpochEndOffset {
   readonly errorCode: number
   readonly partition: number
-  /** default -1 */
+  /** v1-4; default -1 */
   readonly leaderEpoch: number
   /** default -1 */
   readonly endOffset: number
@@ -192,7 +198,10 @@ export interface OffsetForLeaderEpochResponseEpochEndOffsetInput {
 }
 
 function sizeOfOffsetForLeaderEpochResponseEpochEndOffset(_message: OffsetForLeaderEpochResponseEpochEndOffsetInput, version: number): number {
-  let size = 18
+  let size = 14
+  if (version >= 1) {
+    size += 4
+  }
   if (version >= 4) {
     size += 1
   }
@@ -204,7 +213,9 @@ function encodeOffsetForLeaderEpochResponseEpochEndOffset(message: OffsetForLead
   const partition = message.partition
   writer.int32(partition)
   const leaderEpoch = message.leaderEpoch ?? -1
-  writer.int32(leaderEpoch)
+  if (version >= 1) {
+    writer.int32(leaderEpoch)
+  }
   const endOffset = message.endOffset ?? -1
   writer.int64(endOffset)
   if (version >= 4) {
@@ -214,7 +225,7 @@ function encodeOffsetForLeaderEpochResponseEpochEndOffset(message: OffsetForLead
 function decodeOffsetForLeaderEpochResponseEpochEndOffset(reader: Reader, version: number): OffsetForLeaderEpochResponseEpochEndOffset {
   const errorCode: number = reader.int16()
   const partition: number = reader.int32()
-  const leaderEpoch: number = reader.int32()
+  const leaderEpoch: number = version >= 1 ? reader.int32() : -1
   const endOffset: number = reader.int64()
   if (version >= 4) {
     reader.skipTags()
@@ -250,14 +261,17 @@ function encodeOffsetForLeaderEpochResponseOffsetForLeaderTopicResult(message: O
 function decodeOffsetForLeaderEpochResponseOffsetForLeaderTopicResult(reader: Reader, version: number): OffsetForLeaderEpochResponseOffsetForLeaderTopicResult {
   const topic: string = version >= 4 ? reader.compactString() : reader.string()
   const partitions: OffsetForLeaderEpochResponseEpochEndOffset[] = []
-  for (let left = version >= 4 ? reader.compactArrayLength(18) : reader.arrayLength(18); left > 0; left--) partitions.push(decodeOffsetForLeaderEpochResponseEpochEndOffset(reader, version))
+  for (let left = version >= 4 ? reader.compactArrayLength(14) : reader.arrayLength(14); left > 0; left--) partitions.push(decodeOffsetForLeaderEpochResponseEpochEndOffset(reader, version))
   if (version >= 4) {
     reader.skipTags()
   }
   return { topic, partitions }
 }
 function sizeOfOffsetForLeaderEpochResponse(message: OffsetForLeaderEpochResponseInput, version: number): number {
-  let size = 4
+  let size = 0
+  if (version >= 2) {
+    size += 4
+  }
   const topics = message.topics
   size += version >= 4 ? compactCountSize(topics.length) : 4
   for (const element of topics) size += sizeOfOffsetForLeaderEpochResponseOffsetForLeaderTopicResult(element, version)
@@ -268,7 +282,9 @@ function sizeOfOffsetForLeaderEpochResponse(message: OffsetForLeaderEpochRespons
 }
 function encodeOffsetForLeaderEpochResponse(message: OffsetForLeaderEpochResponseInput, version: number, writer: Writer): void {
   const throttleTimeMs = message.throttleTimeMs ?? 0
-  writer.int32(throttleTimeMs)
+  if (version >= 2) {
+    writer.int32(throttleTimeMs)
+  }
   const topics = message.topics
   if (version >= 4) writer.uvarint(topics.length + 1)
   else writer.int32(topics.length)
@@ -280,7 +296,7 @@ function encodeOffsetForLeaderEpochResponse(message: OffsetForLeaderEpochRespons
   }
 }
 function decodeOffsetForLeaderEpochResponse(reader: Reader, version: number): OffsetForLeaderEpochResponse {
-  const throttleTimeMs: number = reader.int32()
+  const throttleTimeMs: number = version >= 2 ? reader.int32() : 0
   const topics: OffsetForLeaderEpochResponseOffsetForLeaderTopicResult[] = []
   for (let left = version >= 4 ? reader.compactArrayLength(3) : reader.arrayLength(3); left > 0; left--) topics.push(decodeOffsetForLeaderEpochResponseOffsetForLeaderTopicResult(reader, version))
   if (version >= 4) {
@@ -292,7 +308,7 @@ function decodeOffsetForLeaderEpochResponse(reader: Reader, version: number): Of
 export const offsetForLeaderEpochResponse: MessageCodec<OffsetForLeaderEpochResponse, OffsetForLeaderEpochResponseInput> = {
   name: 'OffsetForLeaderEpochResponse',
   key: 23,
-  versions: [2, 4],
+  versions: [0, 4],
   flexibleFrom: 4,
   size: sizeOfOffsetForLeaderEpochResponse,
   recordsSize: noRecords,

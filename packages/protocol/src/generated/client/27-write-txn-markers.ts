@@ -1,8 +1,8 @@
 // Generated from schemas/client/WriteTxnMarkersRequest.json and schemas/client/WriteTxnMarkersResponse.json. Never edit.
-import { compactCountSize, compactStringSize, type Reader, type Writer } from '@actorlog/bytes'
+import { compactCountSize, compactStringSize, type Reader, stringSize, type Writer } from '@actorlog/bytes'
 import { type Api, type MessageCodec, noRecords } from '../../codec.ts'
 
-/** WriteTxnMarkersRequest, versions 1-2. */
+/** WriteTxnMarkersRequest, versions 0-2. */
 export interface WriteTxnMarkersRequest {
   readonly markers: readonly WriteTxnMarkersRequestWritableTxnMarker[]
 }
@@ -44,38 +44,50 @@ export interface WriteTxnMarkersRequestWritableTxnMarkerTopicInput {
   readonly partitionIndexes: readonly number[]
 }
 
-function sizeOfWriteTxnMarkersRequestWritableTxnMarkerTopic(message: WriteTxnMarkersRequestWritableTxnMarkerTopicInput, _version: number): number {
-  let size = 1
+function sizeOfWriteTxnMarkersRequestWritableTxnMarkerTopic(message: WriteTxnMarkersRequestWritableTxnMarkerTopicInput, version: number): number {
+  let size = 0
   const name = message.name
-  size += compactStringSize(name)
+  size += version >= 1 ? compactStringSize(name) : stringSize(name)
   const partitionIndexes = message.partitionIndexes
-  size += compactCountSize(partitionIndexes.length)
+  size += version >= 1 ? compactCountSize(partitionIndexes.length) : 4
   size += 4 * partitionIndexes.length
+  if (version >= 1) {
+    size += 1
+  }
   return size
 }
-function encodeWriteTxnMarkersRequestWritableTxnMarkerTopic(message: WriteTxnMarkersRequestWritableTxnMarkerTopicInput, _version: number, writer: Writer): void {
+function encodeWriteTxnMarkersRequestWritableTxnMarkerTopic(message: WriteTxnMarkersRequestWritableTxnMarkerTopicInput, version: number, writer: Writer): void {
   const name = message.name
-  writer.compactString(name)
+  if (version >= 1) writer.compactString(name)
+  else writer.string(name)
   const partitionIndexes = message.partitionIndexes
-  writer.uvarint(partitionIndexes.length + 1)
+  if (version >= 1) writer.uvarint(partitionIndexes.length + 1)
+  else writer.int32(partitionIndexes.length)
   for (const element of partitionIndexes) {
     writer.int32(element)
   }
-  writer.uvarint(0)
+  if (version >= 1) {
+    writer.uvarint(0)
+  }
 }
-function decodeWriteTxnMarkersRequestWritableTxnMarkerTopic(reader: Reader, _version: number): WriteTxnMarkersRequestWritableTxnMarkerTopic {
-  const name: string = reader.compactString()
+function decodeWriteTxnMarkersRequestWritableTxnMarkerTopic(reader: Reader, version: number): WriteTxnMarkersRequestWritableTxnMarkerTopic {
+  const name: string = version >= 1 ? reader.compactString() : reader.string()
   const partitionIndexes: number[] = []
-  for (let left = reader.compactArrayLength(4); left > 0; left--) partitionIndexes.push(reader.int32())
-  reader.skipTags()
+  for (let left = version >= 1 ? reader.compactArrayLength(4) : reader.arrayLength(4); left > 0; left--) partitionIndexes.push(reader.int32())
+  if (version >= 1) {
+    reader.skipTags()
+  }
   return { name, partitionIndexes }
 }
 function sizeOfWriteTxnMarkersRequestWritableTxnMarker(message: WriteTxnMarkersRequestWritableTxnMarkerInput, version: number): number {
-  let size = 16
+  let size = 15
   const topics = message.topics
-  size += compactCountSize(topics.length)
+  size += version >= 1 ? compactCountSize(topics.length) : 4
   for (const element of topics) size += sizeOfWriteTxnMarkersRequestWritableTxnMarkerTopic(element, version)
   if (version >= 2) {
+    size += 1
+  }
+  if (version >= 1) {
     size += 1
   }
   return size
@@ -88,7 +100,8 @@ function encodeWriteTxnMarkersRequestWritableTxnMarker(message: WriteTxnMarkersR
   const transactionResult = message.transactionResult
   writer.bool(transactionResult)
   const topics = message.topics
-  writer.uvarint(topics.length + 1)
+  if (version >= 1) writer.uvarint(topics.length + 1)
+  else writer.int32(topics.length)
   for (const element of topics) {
     encodeWriteTxnMarkersRequestWritableTxnMarkerTopic(element, version, writer)
   }
@@ -98,45 +111,57 @@ function encodeWriteTxnMarkersRequestWritableTxnMarker(message: WriteTxnMarkersR
   if (version >= 2) {
     writer.int8(transactionVersion)
   }
-  writer.uvarint(0)
+  if (version >= 1) {
+    writer.uvarint(0)
+  }
 }
 function decodeWriteTxnMarkersRequestWritableTxnMarker(reader: Reader, version: number): WriteTxnMarkersRequestWritableTxnMarker {
   const producerId: number = reader.int64Clamped()
   const producerEpoch: number = reader.int16()
   const transactionResult: boolean = reader.bool()
   const topics: WriteTxnMarkersRequestWritableTxnMarkerTopic[] = []
-  for (let left = reader.compactArrayLength(3); left > 0; left--) topics.push(decodeWriteTxnMarkersRequestWritableTxnMarkerTopic(reader, version))
+  for (let left = version >= 1 ? reader.compactArrayLength(3) : reader.arrayLength(3); left > 0; left--) topics.push(decodeWriteTxnMarkersRequestWritableTxnMarkerTopic(reader, version))
   const coordinatorEpoch: number = reader.int32()
   const transactionVersion: number = version >= 2 ? reader.int8() : 0
-  reader.skipTags()
+  if (version >= 1) {
+    reader.skipTags()
+  }
   return { producerId, producerEpoch, transactionResult, topics, coordinatorEpoch, transactionVersion }
 }
 function sizeOfWriteTxnMarkersRequest(message: WriteTxnMarkersRequestInput, version: number): number {
-  let size = 1
+  let size = 0
   const markers = message.markers
-  size += compactCountSize(markers.length)
+  size += version >= 1 ? compactCountSize(markers.length) : 4
   for (const element of markers) size += sizeOfWriteTxnMarkersRequestWritableTxnMarker(element, version)
+  if (version >= 1) {
+    size += 1
+  }
   return size
 }
 function encodeWriteTxnMarkersRequest(message: WriteTxnMarkersRequestInput, version: number, writer: Writer): void {
   const markers = message.markers
-  writer.uvarint(markers.length + 1)
+  if (version >= 1) writer.uvarint(markers.length + 1)
+  else writer.int32(markers.length)
   for (const element of markers) {
     encodeWriteTxnMarkersRequestWritableTxnMarker(element, version, writer)
   }
-  writer.uvarint(0)
+  if (version >= 1) {
+    writer.uvarint(0)
+  }
 }
 function decodeWriteTxnMarkersRequest(reader: Reader, version: number): WriteTxnMarkersRequest {
   const markers: WriteTxnMarkersRequestWritableTxnMarker[] = []
-  for (let left = reader.compactArrayLength(17); left > 0; left--) markers.push(decodeWriteTxnMarkersRequestWritableTxnMarker(reader, version))
-  reader.skipTags()
+  for (let left = version >= 1 ? reader.compactArrayLength(17) : reader.arrayLength(17); left > 0; left--) markers.push(decodeWriteTxnMarkersRequestWritableTxnMarker(reader, version))
+  if (version >= 1) {
+    reader.skipTags()
+  }
   return { markers }
 }
 /** Reads and writes {@link WriteTxnMarkersRequest}. */
 export const writeTxnMarkersRequest: MessageCodec<WriteTxnMarkersRequest, WriteTxnMarkersRequestInput> = {
   name: 'WriteTxnMarkersRequest',
   key: 27,
-  versions: [1, 2],
+  versions: [0, 2],
   flexibleFrom: 1,
   size: sizeOfWriteTxnMarkersRequest,
   recordsSize: noRecords,
@@ -144,7 +169,7 @@ export const writeTxnMarkersRequest: MessageCodec<WriteTxnMarkersRequest, WriteT
   decode: decodeWriteTxnMarkersRequest,
 }
 
-/** WriteTxnMarkersResponse, versions 1-2. */
+/** WriteTxnMarkersResponse, versions 0-2. */
 export interface WriteTxnMarkersResponse {
   readonly markers: readonly WriteTxnMarkersResponseWritableTxnMarkerResult[]
 }
@@ -188,99 +213,131 @@ export interface WriteTxnMarkersResponseWritableTxnMarkerPartitionResultInput {
   readonly errorCode: number
 }
 
-function sizeOfWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(_message: WriteTxnMarkersResponseWritableTxnMarkerPartitionResultInput, _version: number): number {
-  let size = 7
+function sizeOfWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(_message: WriteTxnMarkersResponseWritableTxnMarkerPartitionResultInput, version: number): number {
+  let size = 6
+  if (version >= 1) {
+    size += 1
+  }
   return size
 }
-function encodeWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(message: WriteTxnMarkersResponseWritableTxnMarkerPartitionResultInput, _version: number, writer: Writer): void {
+function encodeWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(message: WriteTxnMarkersResponseWritableTxnMarkerPartitionResultInput, version: number, writer: Writer): void {
   const partitionIndex = message.partitionIndex
   writer.int32(partitionIndex)
   const errorCode = message.errorCode
   writer.int16(errorCode)
-  writer.uvarint(0)
+  if (version >= 1) {
+    writer.uvarint(0)
+  }
 }
-function decodeWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(reader: Reader, _version: number): WriteTxnMarkersResponseWritableTxnMarkerPartitionResult {
+function decodeWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(reader: Reader, version: number): WriteTxnMarkersResponseWritableTxnMarkerPartitionResult {
   const partitionIndex: number = reader.int32()
   const errorCode: number = reader.int16()
-  reader.skipTags()
+  if (version >= 1) {
+    reader.skipTags()
+  }
   return { partitionIndex, errorCode }
 }
 function sizeOfWriteTxnMarkersResponseWritableTxnMarkerTopicResult(message: WriteTxnMarkersResponseWritableTxnMarkerTopicResultInput, version: number): number {
-  let size = 1
+  let size = 0
   const name = message.name
-  size += compactStringSize(name)
+  size += version >= 1 ? compactStringSize(name) : stringSize(name)
   const partitions = message.partitions
-  size += compactCountSize(partitions.length)
+  size += version >= 1 ? compactCountSize(partitions.length) : 4
   for (const element of partitions) size += sizeOfWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(element, version)
+  if (version >= 1) {
+    size += 1
+  }
   return size
 }
 function encodeWriteTxnMarkersResponseWritableTxnMarkerTopicResult(message: WriteTxnMarkersResponseWritableTxnMarkerTopicResultInput, version: number, writer: Writer): void {
   const name = message.name
-  writer.compactString(name)
+  if (version >= 1) writer.compactString(name)
+  else writer.string(name)
   const partitions = message.partitions
-  writer.uvarint(partitions.length + 1)
+  if (version >= 1) writer.uvarint(partitions.length + 1)
+  else writer.int32(partitions.length)
   for (const element of partitions) {
     encodeWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(element, version, writer)
   }
-  writer.uvarint(0)
+  if (version >= 1) {
+    writer.uvarint(0)
+  }
 }
 function decodeWriteTxnMarkersResponseWritableTxnMarkerTopicResult(reader: Reader, version: number): WriteTxnMarkersResponseWritableTxnMarkerTopicResult {
-  const name: string = reader.compactString()
+  const name: string = version >= 1 ? reader.compactString() : reader.string()
   const partitions: WriteTxnMarkersResponseWritableTxnMarkerPartitionResult[] = []
-  for (let left = reader.compactArrayLength(7); left > 0; left--) partitions.push(decodeWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(reader, version))
-  reader.skipTags()
+  for (let left = version >= 1 ? reader.compactArrayLength(6) : reader.arrayLength(6); left > 0; left--) partitions.push(decodeWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(reader, version))
+  if (version >= 1) {
+    reader.skipTags()
+  }
   return { name, partitions }
 }
 function sizeOfWriteTxnMarkersResponseWritableTxnMarkerResult(message: WriteTxnMarkersResponseWritableTxnMarkerResultInput, version: number): number {
-  let size = 9
+  let size = 8
   const topics = message.topics
-  size += compactCountSize(topics.length)
+  size += version >= 1 ? compactCountSize(topics.length) : 4
   for (const element of topics) size += sizeOfWriteTxnMarkersResponseWritableTxnMarkerTopicResult(element, version)
+  if (version >= 1) {
+    size += 1
+  }
   return size
 }
 function encodeWriteTxnMarkersResponseWritableTxnMarkerResult(message: WriteTxnMarkersResponseWritableTxnMarkerResultInput, version: number, writer: Writer): void {
   const producerId = message.producerId
   writer.int64(producerId)
   const topics = message.topics
-  writer.uvarint(topics.length + 1)
+  if (version >= 1) writer.uvarint(topics.length + 1)
+  else writer.int32(topics.length)
   for (const element of topics) {
     encodeWriteTxnMarkersResponseWritableTxnMarkerTopicResult(element, version, writer)
   }
-  writer.uvarint(0)
+  if (version >= 1) {
+    writer.uvarint(0)
+  }
 }
 function decodeWriteTxnMarkersResponseWritableTxnMarkerResult(reader: Reader, version: number): WriteTxnMarkersResponseWritableTxnMarkerResult {
   const producerId: number = reader.int64()
   const topics: WriteTxnMarkersResponseWritableTxnMarkerTopicResult[] = []
-  for (let left = reader.compactArrayLength(3); left > 0; left--) topics.push(decodeWriteTxnMarkersResponseWritableTxnMarkerTopicResult(reader, version))
-  reader.skipTags()
+  for (let left = version >= 1 ? reader.compactArrayLength(3) : reader.arrayLength(3); left > 0; left--) topics.push(decodeWriteTxnMarkersResponseWritableTxnMarkerTopicResult(reader, version))
+  if (version >= 1) {
+    reader.skipTags()
+  }
   return { producerId, topics }
 }
 function sizeOfWriteTxnMarkersResponse(message: WriteTxnMarkersResponseInput, version: number): number {
-  let size = 1
+  let size = 0
   const markers = message.markers
-  size += compactCountSize(markers.length)
+  size += version >= 1 ? compactCountSize(markers.length) : 4
   for (const element of markers) size += sizeOfWriteTxnMarkersResponseWritableTxnMarkerResult(element, version)
+  if (version >= 1) {
+    size += 1
+  }
   return size
 }
 function encodeWriteTxnMarkersResponse(message: WriteTxnMarkersResponseInput, version: number, writer: Writer): void {
   const markers = message.markers
-  writer.uvarint(markers.length + 1)
+  if (version >= 1) writer.uvarint(markers.length + 1)
+  else writer.int32(markers.length)
   for (const element of markers) {
     encodeWriteTxnMarkersResponseWritableTxnMarkerResult(element, version, writer)
   }
-  writer.uvarint(0)
+  if (version >= 1) {
+    writer.uvarint(0)
+  }
 }
 function decodeWriteTxnMarkersResponse(reader: Reader, version: number): WriteTxnMarkersResponse {
   const markers: WriteTxnMarkersResponseWritableTxnMarkerResult[] = []
-  for (let left = reader.compactArrayLength(10); left > 0; left--) markers.push(decodeWriteTxnMarkersResponseWritableTxnMarkerResult(reader, version))
-  reader.skipTags()
+  for (let left = version >= 1 ? reader.compactArrayLength(10) : reader.arrayLength(10); left > 0; left--) markers.push(decodeWriteTxnMarkersResponseWritableTxnMarkerResult(reader, version))
+  if (version >= 1) {
+    reader.skipTags()
+  }
   return { markers }
 }
 /** Reads and writes {@link WriteTxnMarkersResponse}. */
 export const writeTxnMarkersResponse: MessageCodec<WriteTxnMarkersResponse, WriteTxnMarkersResponseInput> = {
   name: 'WriteTxnMarkersResponse',
   key: 27,
-  versions: [1, 2],
+  versions: [0, 2],
   flexibleFrom: 1,
   size: sizeOfWriteTxnMarkersResponse,
   recordsSize: noRecords,
@@ -297,6 +354,6 @@ export const writeTxnMarkersApi: Api<WriteTxnMarkersRequest, WriteTxnMarkersRequ
   listeners: ['broker'],
   request: writeTxnMarkersRequest,
   response: writeTxnMarkersResponse,
-  requestHeaderVersion: () => 2,
-  responseHeaderVersion: () => 1,
+  requestHeaderVersion: (version) => (version >= 1 ? 2 : 1),
+  responseHeaderVersion: (version) => (version >= 1 ? 1 : 0),
 }

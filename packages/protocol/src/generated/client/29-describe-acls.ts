@@ -1,12 +1,13 @@
 // Generated from schemas/client/DescribeAclsRequest.json and schemas/client/DescribeAclsResponse.json. Never edit.
 import { compactCountSize, compactNullableStringSize, compactStringSize, nullableStringSize, type Reader, stringSize, type Writer } from '@actorlog/bytes'
 import { type Api, type MessageCodec, noRecords } from '../../codec.ts'
+import { refuseField } from '../../unwritable-error.ts'
 
-/** DescribeAclsRequest, versions 1-3. */
+/** DescribeAclsRequest, versions 0-3. */
 export interface DescribeAclsRequest {
   readonly resourceTypeFilter: number
   readonly resourceNameFilter: string | null
-  /** default 3 */
+  /** v1-3; default 3 */
   readonly patternTypeFilter: number
   readonly principalFilter: string | null
   readonly hostFilter: string | null
@@ -25,9 +26,14 @@ export interface DescribeAclsRequestInput {
 }
 
 function sizeOfDescribeAclsRequest(message: DescribeAclsRequestInput, version: number): number {
-  let size = 4
+  let size = 3
   const resourceNameFilter = message.resourceNameFilter
   size += version >= 2 ? compactNullableStringSize(resourceNameFilter) : nullableStringSize(resourceNameFilter)
+  const patternTypeFilter = message.patternTypeFilter ?? 3
+  if (version < 1 && patternTypeFilter !== 3) refuseField('DescribeAclsRequest.patternTypeFilter', version)
+  if (version >= 1) {
+    size += 1
+  }
   const principalFilter = message.principalFilter
   size += version >= 2 ? compactNullableStringSize(principalFilter) : nullableStringSize(principalFilter)
   const hostFilter = message.hostFilter
@@ -44,7 +50,9 @@ function encodeDescribeAclsRequest(message: DescribeAclsRequestInput, version: n
   if (version >= 2) writer.compactNullableString(resourceNameFilter)
   else writer.nullableString(resourceNameFilter)
   const patternTypeFilter = message.patternTypeFilter ?? 3
-  writer.int8(patternTypeFilter)
+  if (version >= 1) {
+    writer.int8(patternTypeFilter)
+  }
   const principalFilter = message.principalFilter
   if (version >= 2) writer.compactNullableString(principalFilter)
   else writer.nullableString(principalFilter)
@@ -62,7 +70,7 @@ function encodeDescribeAclsRequest(message: DescribeAclsRequestInput, version: n
 function decodeDescribeAclsRequest(reader: Reader, version: number): DescribeAclsRequest {
   const resourceTypeFilter: number = reader.int8()
   const resourceNameFilter: string | null = version >= 2 ? reader.compactNullableString() : reader.nullableString()
-  const patternTypeFilter: number = reader.int8()
+  const patternTypeFilter: number = version >= 1 ? reader.int8() : 3
   const principalFilter: string | null = version >= 2 ? reader.compactNullableString() : reader.nullableString()
   const hostFilter: string | null = version >= 2 ? reader.compactNullableString() : reader.nullableString()
   const operation: number = reader.int8()
@@ -76,7 +84,7 @@ function decodeDescribeAclsRequest(reader: Reader, version: number): DescribeAcl
 export const describeAclsRequest: MessageCodec<DescribeAclsRequest, DescribeAclsRequestInput> = {
   name: 'DescribeAclsRequest',
   key: 29,
-  versions: [1, 3],
+  versions: [0, 3],
   flexibleFrom: 2,
   size: sizeOfDescribeAclsRequest,
   recordsSize: noRecords,
@@ -84,7 +92,7 @@ export const describeAclsRequest: MessageCodec<DescribeAclsRequest, DescribeAcls
   decode: decodeDescribeAclsRequest,
 }
 
-/** DescribeAclsResponse, versions 1-3. */
+/** DescribeAclsResponse, versions 0-3. */
 export interface DescribeAclsResponse {
   readonly throttleTimeMs: number
   readonly errorCode: number
@@ -103,7 +111,7 @@ export interface DescribeAclsResponseInput {
 export interface DescribeAclsResponseDescribeAclsResource {
   readonly resourceType: number
   readonly resourceName: string
-  /** default 3 */
+  /** v1-3; default 3 */
   readonly patternType: number
   readonly acls: readonly DescribeAclsResponseAclDescription[]
 }
@@ -167,9 +175,14 @@ function decodeDescribeAclsResponseAclDescription(reader: Reader, version: numbe
   return { principal, host, operation, permissionType }
 }
 function sizeOfDescribeAclsResponseDescribeAclsResource(message: DescribeAclsResponseDescribeAclsResourceInput, version: number): number {
-  let size = 2
+  let size = 1
   const resourceName = message.resourceName
   size += version >= 2 ? compactStringSize(resourceName) : stringSize(resourceName)
+  const patternType = message.patternType ?? 3
+  if (version < 1 && patternType !== 3) refuseField('DescribeAclsResponseDescribeAclsResource.patternType', version)
+  if (version >= 1) {
+    size += 1
+  }
   const acls = message.acls
   size += version >= 2 ? compactCountSize(acls.length) : 4
   for (const element of acls) size += sizeOfDescribeAclsResponseAclDescription(element, version)
@@ -185,7 +198,9 @@ function encodeDescribeAclsResponseDescribeAclsResource(message: DescribeAclsRes
   if (version >= 2) writer.compactString(resourceName)
   else writer.string(resourceName)
   const patternType = message.patternType ?? 3
-  writer.int8(patternType)
+  if (version >= 1) {
+    writer.int8(patternType)
+  }
   const acls = message.acls
   if (version >= 2) writer.uvarint(acls.length + 1)
   else writer.int32(acls.length)
@@ -199,7 +214,7 @@ function encodeDescribeAclsResponseDescribeAclsResource(message: DescribeAclsRes
 function decodeDescribeAclsResponseDescribeAclsResource(reader: Reader, version: number): DescribeAclsResponseDescribeAclsResource {
   const resourceType: number = reader.int8()
   const resourceName: string = version >= 2 ? reader.compactString() : reader.string()
-  const patternType: number = reader.int8()
+  const patternType: number = version >= 1 ? reader.int8() : 3
   const acls: DescribeAclsResponseAclDescription[] = []
   for (let left = version >= 2 ? reader.compactArrayLength(5) : reader.arrayLength(5); left > 0; left--) acls.push(decodeDescribeAclsResponseAclDescription(reader, version))
   if (version >= 2) {
@@ -252,7 +267,7 @@ function decodeDescribeAclsResponse(reader: Reader, version: number): DescribeAc
 export const describeAclsResponse: MessageCodec<DescribeAclsResponse, DescribeAclsResponseInput> = {
   name: 'DescribeAclsResponse',
   key: 29,
-  versions: [1, 3],
+  versions: [0, 3],
   flexibleFrom: 2,
   size: sizeOfDescribeAclsResponse,
   recordsSize: noRecords,

@@ -1,8 +1,9 @@
 // Generated from schemas/client/CreateAclsRequest.json and schemas/client/CreateAclsResponse.json. Never edit.
 import { compactCountSize, compactNullableStringSize, compactStringSize, nullableStringSize, type Reader, stringSize, type Writer } from '@actorlog/bytes'
 import { type Api, type MessageCodec, noRecords } from '../../codec.ts'
+import { refuseField } from '../../unwritable-error.ts'
 
-/** CreateAclsRequest, versions 1-3. */
+/** CreateAclsRequest, versions 0-3. */
 export interface CreateAclsRequest {
   readonly creations: readonly CreateAclsRequestAclCreation[]
 }
@@ -15,7 +16,7 @@ export interface CreateAclsRequestInput {
 export interface CreateAclsRequestAclCreation {
   readonly resourceType: number
   readonly resourceName: string
-  /** default 3 */
+  /** v1-3; default 3 */
   readonly resourcePatternType: number
   readonly principal: string
   readonly host: string
@@ -34,9 +35,14 @@ export interface CreateAclsRequestAclCreationInput {
 }
 
 function sizeOfCreateAclsRequestAclCreation(message: CreateAclsRequestAclCreationInput, version: number): number {
-  let size = 4
+  let size = 3
   const resourceName = message.resourceName
   size += version >= 2 ? compactStringSize(resourceName) : stringSize(resourceName)
+  const resourcePatternType = message.resourcePatternType ?? 3
+  if (version < 1 && resourcePatternType !== 3) refuseField('CreateAclsRequestAclCreation.resourcePatternType', version)
+  if (version >= 1) {
+    size += 1
+  }
   const principal = message.principal
   size += version >= 2 ? compactStringSize(principal) : stringSize(principal)
   const host = message.host
@@ -53,7 +59,9 @@ function encodeCreateAclsRequestAclCreation(message: CreateAclsRequestAclCreatio
   if (version >= 2) writer.compactString(resourceName)
   else writer.string(resourceName)
   const resourcePatternType = message.resourcePatternType ?? 3
-  writer.int8(resourcePatternType)
+  if (version >= 1) {
+    writer.int8(resourcePatternType)
+  }
   const principal = message.principal
   if (version >= 2) writer.compactString(principal)
   else writer.string(principal)
@@ -71,7 +79,7 @@ function encodeCreateAclsRequestAclCreation(message: CreateAclsRequestAclCreatio
 function decodeCreateAclsRequestAclCreation(reader: Reader, version: number): CreateAclsRequestAclCreation {
   const resourceType: number = reader.int8()
   const resourceName: string = version >= 2 ? reader.compactString() : reader.string()
-  const resourcePatternType: number = reader.int8()
+  const resourcePatternType: number = version >= 1 ? reader.int8() : 3
   const principal: string = version >= 2 ? reader.compactString() : reader.string()
   const host: string = version >= 2 ? reader.compactString() : reader.string()
   const operation: number = reader.int8()
@@ -114,7 +122,7 @@ function decodeCreateAclsRequest(reader: Reader, version: number): CreateAclsReq
 export const createAclsRequest: MessageCodec<CreateAclsRequest, CreateAclsRequestInput> = {
   name: 'CreateAclsRequest',
   key: 30,
-  versions: [1, 3],
+  versions: [0, 3],
   flexibleFrom: 2,
   size: sizeOfCreateAclsRequest,
   recordsSize: noRecords,
@@ -122,7 +130,7 @@ export const createAclsRequest: MessageCodec<CreateAclsRequest, CreateAclsReques
   decode: decodeCreateAclsRequest,
 }
 
-/** CreateAclsResponse, versions 1-3. */
+/** CreateAclsResponse, versions 0-3. */
 export interface CreateAclsResponse {
   readonly throttleTimeMs: number
   readonly results: readonly CreateAclsResponseAclCreationResult[]
@@ -207,7 +215,7 @@ function decodeCreateAclsResponse(reader: Reader, version: number): CreateAclsRe
 export const createAclsResponse: MessageCodec<CreateAclsResponse, CreateAclsResponseInput> = {
   name: 'CreateAclsResponse',
   key: 30,
-  versions: [1, 3],
+  versions: [0, 3],
   flexibleFrom: 2,
   size: sizeOfCreateAclsResponse,
   recordsSize: noRecords,

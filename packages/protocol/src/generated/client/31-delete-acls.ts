@@ -1,8 +1,9 @@
 // Generated from schemas/client/DeleteAclsRequest.json and schemas/client/DeleteAclsResponse.json. Never edit.
 import { compactCountSize, compactNullableStringSize, compactStringSize, nullableStringSize, type Reader, stringSize, type Writer } from '@actorlog/bytes'
 import { type Api, type MessageCodec, noRecords } from '../../codec.ts'
+import { refuseField } from '../../unwritable-error.ts'
 
-/** DeleteAclsRequest, versions 1-3. */
+/** DeleteAclsRequest, versions 0-3. */
 export interface DeleteAclsRequest {
   readonly filters: readonly DeleteAclsRequestDeleteAclsFilter[]
 }
@@ -15,7 +16,7 @@ export interface DeleteAclsRequestInput {
 export interface DeleteAclsRequestDeleteAclsFilter {
   readonly resourceTypeFilter: number
   readonly resourceNameFilter: string | null
-  /** default 3 */
+  /** v1-3; default 3 */
   readonly patternTypeFilter: number
   readonly principalFilter: string | null
   readonly hostFilter: string | null
@@ -34,9 +35,14 @@ export interface DeleteAclsRequestDeleteAclsFilterInput {
 }
 
 function sizeOfDeleteAclsRequestDeleteAclsFilter(message: DeleteAclsRequestDeleteAclsFilterInput, version: number): number {
-  let size = 4
+  let size = 3
   const resourceNameFilter = message.resourceNameFilter
   size += version >= 2 ? compactNullableStringSize(resourceNameFilter) : nullableStringSize(resourceNameFilter)
+  const patternTypeFilter = message.patternTypeFilter ?? 3
+  if (version < 1 && patternTypeFilter !== 3) refuseField('DeleteAclsRequestDeleteAclsFilter.patternTypeFilter', version)
+  if (version >= 1) {
+    size += 1
+  }
   const principalFilter = message.principalFilter
   size += version >= 2 ? compactNullableStringSize(principalFilter) : nullableStringSize(principalFilter)
   const hostFilter = message.hostFilter
@@ -53,7 +59,9 @@ function encodeDeleteAclsRequestDeleteAclsFilter(message: DeleteAclsRequestDelet
   if (version >= 2) writer.compactNullableString(resourceNameFilter)
   else writer.nullableString(resourceNameFilter)
   const patternTypeFilter = message.patternTypeFilter ?? 3
-  writer.int8(patternTypeFilter)
+  if (version >= 1) {
+    writer.int8(patternTypeFilter)
+  }
   const principalFilter = message.principalFilter
   if (version >= 2) writer.compactNullableString(principalFilter)
   else writer.nullableString(principalFilter)
@@ -71,7 +79,7 @@ function encodeDeleteAclsRequestDeleteAclsFilter(message: DeleteAclsRequestDelet
 function decodeDeleteAclsRequestDeleteAclsFilter(reader: Reader, version: number): DeleteAclsRequestDeleteAclsFilter {
   const resourceTypeFilter: number = reader.int8()
   const resourceNameFilter: string | null = version >= 2 ? reader.compactNullableString() : reader.nullableString()
-  const patternTypeFilter: number = reader.int8()
+  const patternTypeFilter: number = version >= 1 ? reader.int8() : 3
   const principalFilter: string | null = version >= 2 ? reader.compactNullableString() : reader.nullableString()
   const hostFilter: string | null = version >= 2 ? reader.compactNullableString() : reader.nullableString()
   const operation: number = reader.int8()
@@ -114,7 +122,7 @@ function decodeDeleteAclsRequest(reader: Reader, version: number): DeleteAclsReq
 export const deleteAclsRequest: MessageCodec<DeleteAclsRequest, DeleteAclsRequestInput> = {
   name: 'DeleteAclsRequest',
   key: 31,
-  versions: [1, 3],
+  versions: [0, 3],
   flexibleFrom: 2,
   size: sizeOfDeleteAclsRequest,
   recordsSize: noRecords,
@@ -122,7 +130,7 @@ export const deleteAclsRequest: MessageCodec<DeleteAclsRequest, DeleteAclsReques
   decode: decodeDeleteAclsRequest,
 }
 
-/** DeleteAclsResponse, versions 1-3. */
+/** DeleteAclsResponse, versions 0-3. */
 export interface DeleteAclsResponse {
   readonly throttleTimeMs: number
   readonly filterResults: readonly DeleteAclsResponseDeleteAclsFilterResult[]
@@ -152,7 +160,7 @@ export interface DeleteAclsResponseDeleteAclsMatchingAcl {
   readonly errorMessage: string | null
   readonly resourceType: number
   readonly resourceName: string
-  /** default 3 */
+  /** v1-3; default 3 */
   readonly patternType: number
   readonly principal: string
   readonly host: string
@@ -173,11 +181,16 @@ export interface DeleteAclsResponseDeleteAclsMatchingAclInput {
 }
 
 function sizeOfDeleteAclsResponseDeleteAclsMatchingAcl(message: DeleteAclsResponseDeleteAclsMatchingAclInput, version: number): number {
-  let size = 6
+  let size = 5
   const errorMessage = message.errorMessage
   size += version >= 2 ? compactNullableStringSize(errorMessage) : nullableStringSize(errorMessage)
   const resourceName = message.resourceName
   size += version >= 2 ? compactStringSize(resourceName) : stringSize(resourceName)
+  const patternType = message.patternType ?? 3
+  if (version < 1 && patternType !== 3) refuseField('DeleteAclsResponseDeleteAclsMatchingAcl.patternType', version)
+  if (version >= 1) {
+    size += 1
+  }
   const principal = message.principal
   size += version >= 2 ? compactStringSize(principal) : stringSize(principal)
   const host = message.host
@@ -199,7 +212,9 @@ function encodeDeleteAclsResponseDeleteAclsMatchingAcl(message: DeleteAclsRespon
   if (version >= 2) writer.compactString(resourceName)
   else writer.string(resourceName)
   const patternType = message.patternType ?? 3
-  writer.int8(patternType)
+  if (version >= 1) {
+    writer.int8(patternType)
+  }
   const principal = message.principal
   if (version >= 2) writer.compactString(principal)
   else writer.string(principal)
@@ -219,7 +234,7 @@ function decodeDeleteAclsResponseDeleteAclsMatchingAcl(reader: Reader, version: 
   const errorMessage: string | null = version >= 2 ? reader.compactNullableString() : reader.nullableString()
   const resourceType: number = reader.int8()
   const resourceName: string = version >= 2 ? reader.compactString() : reader.string()
-  const patternType: number = reader.int8()
+  const patternType: number = version >= 1 ? reader.int8() : 3
   const principal: string = version >= 2 ? reader.compactString() : reader.string()
   const host: string = version >= 2 ? reader.compactString() : reader.string()
   const operation: number = reader.int8()
@@ -303,7 +318,7 @@ function decodeDeleteAclsResponse(reader: Reader, version: number): DeleteAclsRe
 export const deleteAclsResponse: MessageCodec<DeleteAclsResponse, DeleteAclsResponseInput> = {
   name: 'DeleteAclsResponse',
   key: 31,
-  versions: [1, 3],
+  versions: [0, 3],
   flexibleFrom: 2,
   size: sizeOfDeleteAclsResponse,
   recordsSize: noRecords,

@@ -3,10 +3,10 @@ import { compactCountSize, compactNullableStringSize, compactStringSize, nullabl
 import { type Api, type MessageCodec, NONE, noRecords } from '../../codec.ts'
 import { refuseField } from '../../unwritable-error.ts'
 
-/** DescribeConfigsRequest, versions 1-4. */
+/** DescribeConfigsRequest, versions 0-4. */
 export interface DescribeConfigsRequest {
   readonly resources: readonly DescribeConfigsRequestDescribeConfigsResource[]
-  /** default false */
+  /** v1-4; default false */
   readonly includeSynonyms: boolean
   /** v3-4; default false */
   readonly includeDocumentation: boolean
@@ -81,10 +81,15 @@ function decodeDescribeConfigsRequestDescribeConfigsResource(reader: Reader, ver
   return { resourceType, resourceName, configurationKeys }
 }
 function sizeOfDescribeConfigsRequest(message: DescribeConfigsRequestInput, version: number): number {
-  let size = 1
+  let size = 0
   const resources = message.resources
   size += version >= 4 ? compactCountSize(resources.length) : 4
   for (const element of resources) size += sizeOfDescribeConfigsRequestDescribeConfigsResource(element, version)
+  const includeSynonyms = message.includeSynonyms ?? false
+  if (version < 1 && includeSynonyms !== false) refuseField('DescribeConfigsRequest.includeSynonyms', version)
+  if (version >= 1) {
+    size += 1
+  }
   const includeDocumentation = message.includeDocumentation ?? false
   if (version < 3 && includeDocumentation !== false) refuseField('DescribeConfigsRequest.includeDocumentation', version)
   if (version >= 3) {
@@ -103,7 +108,9 @@ function encodeDescribeConfigsRequest(message: DescribeConfigsRequestInput, vers
     encodeDescribeConfigsRequestDescribeConfigsResource(element, version, writer)
   }
   const includeSynonyms = message.includeSynonyms ?? false
-  writer.bool(includeSynonyms)
+  if (version >= 1) {
+    writer.bool(includeSynonyms)
+  }
   const includeDocumentation = message.includeDocumentation ?? false
   if (version >= 3) {
     writer.bool(includeDocumentation)
@@ -115,7 +122,7 @@ function encodeDescribeConfigsRequest(message: DescribeConfigsRequestInput, vers
 function decodeDescribeConfigsRequest(reader: Reader, version: number): DescribeConfigsRequest {
   const resources: DescribeConfigsRequestDescribeConfigsResource[] = []
   for (let left = version >= 4 ? reader.compactArrayLength(4) : reader.arrayLength(4); left > 0; left--) resources.push(decodeDescribeConfigsRequestDescribeConfigsResource(reader, version))
-  const includeSynonyms: boolean = reader.bool()
+  const includeSynonyms: boolean = version >= 1 ? reader.bool() : false
   const includeDocumentation: boolean = version >= 3 ? reader.bool() : false
   if (version >= 4) {
     reader.skipTags()
@@ -126,7 +133,7 @@ function decodeDescribeConfigsRequest(reader: Reader, version: number): Describe
 export const describeConfigsRequest: MessageCodec<DescribeConfigsRequest, DescribeConfigsRequestInput> = {
   name: 'DescribeConfigsRequest',
   key: 32,
-  versions: [1, 4],
+  versions: [0, 4],
   flexibleFrom: 4,
   size: sizeOfDescribeConfigsRequest,
   recordsSize: noRecords,
@@ -134,7 +141,7 @@ export const describeConfigsRequest: MessageCodec<DescribeConfigsRequest, Descri
   decode: decodeDescribeConfigsRequest,
 }
 
-/** DescribeConfigsResponse, versions 1-4. */
+/** DescribeConfigsResponse, versions 0-4. */
 export interface DescribeConfigsResponse {
   readonly throttleTimeMs: number
   readonly results: readonly DescribeConfigsResponseDescribeConfigsResult[]
@@ -167,9 +174,12 @@ export interface DescribeConfigsResponseDescribeConfigsResourceResult {
   readonly name: string
   readonly value: string | null
   readonly readOnly: boolean
-  /** default -1 */
+  /** v0 */
+  readonly isDefault: boolean
+  /** v1-4; default -1 */
   readonly configSource: number
   readonly isSensitive: boolean
+  /** v1-4 */
   readonly synonyms: readonly DescribeConfigsResponseDescribeConfigsSynonym[]
   /** v3-4; default 0 */
   readonly configType: number
@@ -181,6 +191,7 @@ export interface DescribeConfigsResponseDescribeConfigsResourceResultInput {
   readonly name: string
   readonly value: string | null
   readonly readOnly: boolean
+  readonly isDefault?: boolean | undefined
   readonly configSource?: number | undefined
   readonly isSensitive: boolean
   readonly synonyms?: readonly DescribeConfigsResponseDescribeConfigsSynonymInput[] | undefined
@@ -235,14 +246,24 @@ function decodeDescribeConfigsResponseDescribeConfigsSynonym(reader: Reader, ver
   return { name, value: value_, source }
 }
 function sizeOfDescribeConfigsResponseDescribeConfigsResourceResult(message: DescribeConfigsResponseDescribeConfigsResourceResultInput, version: number): number {
-  let size = 3
+  let size = 2
   const name = message.name
   size += version >= 4 ? compactStringSize(name) : stringSize(name)
   const value_ = message.value
   size += version >= 4 ? compactNullableStringSize(value_) : nullableStringSize(value_)
+  const isDefault = message.isDefault ?? false
+  if (version > 0 && isDefault !== false) refuseField('DescribeConfigsResponseDescribeConfigsResourceResult.isDefault', version)
+  if (version <= 0) {
+    size += 1
+  }
+  if (version >= 1) {
+    size += 1
+  }
   const synonyms = message.synonyms ?? NONE
-  size += version >= 4 ? compactCountSize(synonyms.length) : 4
-  for (const element of synonyms) size += sizeOfDescribeConfigsResponseDescribeConfigsSynonym(element, version)
+  if (version >= 1) {
+    size += version >= 4 ? compactCountSize(synonyms.length) : 4
+    for (const element of synonyms) size += sizeOfDescribeConfigsResponseDescribeConfigsSynonym(element, version)
+  }
   if (version >= 3) {
     size += 1
   }
@@ -264,15 +285,23 @@ function encodeDescribeConfigsResponseDescribeConfigsResourceResult(message: Des
   else writer.nullableString(value_)
   const readOnly = message.readOnly
   writer.bool(readOnly)
+  const isDefault = message.isDefault ?? false
+  if (version <= 0) {
+    writer.bool(isDefault)
+  }
   const configSource = message.configSource ?? -1
-  writer.int8(configSource)
+  if (version >= 1) {
+    writer.int8(configSource)
+  }
   const isSensitive = message.isSensitive
   writer.bool(isSensitive)
   const synonyms = message.synonyms ?? NONE
-  if (version >= 4) writer.uvarint(synonyms.length + 1)
-  else writer.int32(synonyms.length)
-  for (const element of synonyms) {
-    encodeDescribeConfigsResponseDescribeConfigsSynonym(element, version, writer)
+  if (version >= 1) {
+    if (version >= 4) writer.uvarint(synonyms.length + 1)
+    else writer.int32(synonyms.length)
+    for (const element of synonyms) {
+      encodeDescribeConfigsResponseDescribeConfigsSynonym(element, version, writer)
+    }
   }
   const configType = message.configType ?? 0
   if (version >= 3) {
@@ -291,16 +320,21 @@ function decodeDescribeConfigsResponseDescribeConfigsResourceResult(reader: Read
   const name: string = version >= 4 ? reader.compactString() : reader.string()
   const value_: string | null = version >= 4 ? reader.compactNullableString() : reader.nullableString()
   const readOnly: boolean = reader.bool()
-  const configSource: number = reader.int8()
+  const isDefault: boolean = version <= 0 ? reader.bool() : false
+  const configSource: number = version >= 1 ? reader.int8() : -1
   const isSensitive: boolean = reader.bool()
-  const synonyms: DescribeConfigsResponseDescribeConfigsSynonym[] = []
-  for (let left = version >= 4 ? reader.compactArrayLength(4) : reader.arrayLength(4); left > 0; left--) synonyms.push(decodeDescribeConfigsResponseDescribeConfigsSynonym(reader, version))
+  let synonyms: readonly DescribeConfigsResponseDescribeConfigsSynonym[] = NONE
+  if (version >= 1) {
+    const elements: DescribeConfigsResponseDescribeConfigsSynonym[] = []
+    for (let left = version >= 4 ? reader.compactArrayLength(4) : reader.arrayLength(4); left > 0; left--) elements.push(decodeDescribeConfigsResponseDescribeConfigsSynonym(reader, version))
+    synonyms = elements
+  }
   const configType: number = version >= 3 ? reader.int8() : 0
   const documentation: string | null = version >= 3 ? (version >= 4 ? reader.compactNullableString() : reader.nullableString()) : ''
   if (version >= 4) {
     reader.skipTags()
   }
-  return { name, value: value_, readOnly, configSource, isSensitive, synonyms, configType, documentation }
+  return { name, value: value_, readOnly, isDefault, configSource, isSensitive, synonyms, configType, documentation }
 }
 function sizeOfDescribeConfigsResponseDescribeConfigsResult(message: DescribeConfigsResponseDescribeConfigsResultInput, version: number): number {
   let size = 3
@@ -343,7 +377,7 @@ function decodeDescribeConfigsResponseDescribeConfigsResult(reader: Reader, vers
   const resourceType: number = reader.int8()
   const resourceName: string = version >= 4 ? reader.compactString() : reader.string()
   const configs: DescribeConfigsResponseDescribeConfigsResourceResult[] = []
-  for (let left = version >= 4 ? reader.compactArrayLength(9) : reader.arrayLength(9); left > 0; left--) configs.push(decodeDescribeConfigsResponseDescribeConfigsResourceResult(reader, version))
+  for (let left = version >= 4 ? reader.compactArrayLength(7) : reader.arrayLength(7); left > 0; left--) configs.push(decodeDescribeConfigsResponseDescribeConfigsResourceResult(reader, version))
   if (version >= 4) {
     reader.skipTags()
   }
@@ -385,7 +419,7 @@ function decodeDescribeConfigsResponse(reader: Reader, version: number): Describ
 export const describeConfigsResponse: MessageCodec<DescribeConfigsResponse, DescribeConfigsResponseInput> = {
   name: 'DescribeConfigsResponse',
   key: 32,
-  versions: [1, 4],
+  versions: [0, 4],
   flexibleFrom: 4,
   size: sizeOfDescribeConfigsResponse,
   recordsSize: noRecords,

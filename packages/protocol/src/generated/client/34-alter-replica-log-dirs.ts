@@ -2,7 +2,7 @@
 import { compactCountSize, compactStringSize, type Reader, stringSize, type Writer } from '@actorlog/bytes'
 import { type Api, type MessageCodec, noRecords } from '../../codec.ts'
 
-/** AlterReplicaLogDirsRequest, versions 1-2. */
+/** AlterReplicaLogDirsRequest, versions 0-2. */
 export interface AlterReplicaLogDirsRequest {
   readonly dirs: readonly AlterReplicaLogDirsRequestAlterReplicaLogDir[]
 }
@@ -138,7 +138,7 @@ function decodeAlterReplicaLogDirsRequest(reader: Reader, version: number): Alte
 export const alterReplicaLogDirsRequest: MessageCodec<AlterReplicaLogDirsRequest, AlterReplicaLogDirsRequestInput> = {
   name: 'AlterReplicaLogDirsRequest',
   key: 34,
-  versions: [1, 2],
+  versions: [0, 2],
   flexibleFrom: 2,
   size: sizeOfAlterReplicaLogDirsRequest,
   recordsSize: noRecords,
@@ -146,7 +146,7 @@ export const alterReplicaLogDirsRequest: MessageCodec<AlterReplicaLogDirsRequest
   decode: decodeAlterReplicaLogDirsRequest,
 }
 
-/** AlterReplicaLogDirsResponse, versions 1-2. */
+/** AlterReplicaLogDirsResponse, versions 0-2. */
 export interface AlterReplicaLogDirsResponse {
   readonly throttleTimeMs: number
   readonly results: readonly AlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult[]
@@ -275,7 +275,7 @@ function decodeAlterReplicaLogDirsResponse(reader: Reader, version: number): Alt
 export const alterReplicaLogDirsResponse: MessageCodec<AlterReplicaLogDirsResponse, AlterReplicaLogDirsResponseInput> = {
   name: 'AlterReplicaLogDirsResponse',
   key: 34,
-  versions: [1, 2],
+  versions: [0, 2],
   flexibleFrom: 2,
   size: sizeOfAlterReplicaLogDirsResponse,
   recordsSize: noRecords,

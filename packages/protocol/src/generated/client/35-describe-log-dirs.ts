@@ -2,7 +2,7 @@
 import { compactCountSize, compactStringSize, type Reader, stringSize, type Writer } from '@actorlog/bytes'
 import { type Api, type MessageCodec, NONE, noRecords } from '../../codec.ts'
 
-/** DescribeLogDirsRequest, versions 1-5. */
+/** DescribeLogDirsRequest, versions 0-5. */
 export interface DescribeLogDirsRequest {
   readonly topics: readonly DescribeLogDirsRequestDescribableLogDirTopic[] | null
 }
@@ -101,7 +101,7 @@ function decodeDescribeLogDirsRequest(reader: Reader, version: number): Describe
 export const describeLogDirsRequest: MessageCodec<DescribeLogDirsRequest, DescribeLogDirsRequestInput> = {
   name: 'DescribeLogDirsRequest',
   key: 35,
-  versions: [1, 5],
+  versions: [0, 5],
   flexibleFrom: 2,
   size: sizeOfDescribeLogDirsRequest,
   recordsSize: noRecords,
@@ -109,7 +109,7 @@ export const describeLogDirsRequest: MessageCodec<DescribeLogDirsRequest, Descri
   decode: decodeDescribeLogDirsRequest,
 }
 
-/** DescribeLogDirsResponse, versions 1-5. */
+/** DescribeLogDirsResponse, versions 0-5. */
 export interface DescribeLogDirsResponse {
   readonly throttleTimeMs: number
   /** v3-5 */
@@ -343,7 +343,7 @@ function decodeDescribeLogDirsResponse(reader: Reader, version: number): Describ
 export const describeLogDirsResponse: MessageCodec<DescribeLogDirsResponse, DescribeLogDirsResponseInput> = {
   name: 'DescribeLogDirsResponse',
   key: 35,
-  versions: [1, 5],
+  versions: [0, 5],
   flexibleFrom: 2,
   size: sizeOfDescribeLogDirsResponse,
   recordsSize: noRecords,

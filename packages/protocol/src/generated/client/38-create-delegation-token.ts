@@ -3,7 +3,7 @@ import { bytesSize, compactBytesSize, compactCountSize, compactNullableStringSiz
 import { type Api, type MessageCodec, noRecords } from '../../codec.ts'
 import { refuseField } from '../../unwritable-error.ts'
 
-/** CreateDelegationTokenRequest, versions 1-3. */
+/** CreateDelegationTokenRequest, versions 0-3. */
 export interface CreateDelegationTokenRequest {
   /** v3 */
   readonly ownerPrincipalType: string | null
@@ -117,7 +117,7 @@ function decodeCreateDelegationTokenRequest(reader: Reader, version: number): Cr
 export const createDelegationTokenRequest: MessageCodec<CreateDelegationTokenRequest, CreateDelegationTokenRequestInput> = {
   name: 'CreateDelegationTokenRequest',
   key: 38,
-  versions: [1, 3],
+  versions: [0, 3],
   flexibleFrom: 2,
   size: sizeOfCreateDelegationTokenRequest,
   recordsSize: noRecords,
@@ -125,7 +125,7 @@ export const createDelegationTokenRequest: MessageCodec<CreateDelegationTokenReq
   decode: decodeCreateDelegationTokenRequest,
 }
 
-/** CreateDelegationTokenResponse, versions 1-3. */
+/** CreateDelegationTokenResponse, versions 0-3. */
 export interface CreateDelegationTokenResponse {
   readonly errorCode: number
   readonly principalType: string
@@ -237,7 +237,7 @@ function decodeCreateDelegationTokenResponse(reader: Reader, version: number): C
 export const createDelegationTokenResponse: MessageCodec<CreateDelegationTokenResponse, CreateDelegationTokenResponseInput> = {
   name: 'CreateDelegationTokenResponse',
   key: 38,
-  versions: [1, 3],
+  versions: [0, 3],
   flexibleFrom: 2,
   size: sizeOfCreateDelegationTokenResponse,
   recordsSize: noRecords,

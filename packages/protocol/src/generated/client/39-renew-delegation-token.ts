@@ -2,7 +2,7 @@
 import { bytesSize, compactBytesSize, type Reader, type Writer } from '@actorlog/bytes'
 import { type Api, type MessageCodec, noRecords } from '../../codec.ts'
 
-/** RenewDelegationTokenRequest, versions 1-2. */
+/** RenewDelegationTokenRequest, versions 0-2. */
 export interface RenewDelegationTokenRequest {
   readonly hmac: Uint8Array
   readonly renewPeriodMs: number
@@ -44,7 +44,7 @@ function decodeRenewDelegationTokenRequest(reader: Reader, version: number): Ren
 export const renewDelegationTokenRequest: MessageCodec<RenewDelegationTokenRequest, RenewDelegationTokenRequestInput> = {
   name: 'RenewDelegationTokenRequest',
   key: 39,
-  versions: [1, 2],
+  versions: [0, 2],
   flexibleFrom: 2,
   size: sizeOfRenewDelegationTokenRequest,
   recordsSize: noRecords,
@@ -52,7 +52,7 @@ export const renewDelegationTokenRequest: MessageCodec<RenewDelegationTokenReque
   decode: decodeRenewDelegationTokenRequest,
 }
 
-/** RenewDelegationTokenResponse, versions 1-2. */
+/** RenewDelegationTokenResponse, versions 0-2. */
 export interface RenewDelegationTokenResponse {
   readonly errorCode: number
   readonly expiryTimestampMs: number
@@ -96,7 +96,7 @@ function decodeRenewDelegationTokenResponse(reader: Reader, version: number): Re
 export const renewDelegationTokenResponse: MessageCodec<RenewDelegationTokenResponse, RenewDelegationTokenResponseInput> = {
   name: 'RenewDelegationTokenResponse',
   key: 39,
-  versions: [1, 2],
+  versions: [0, 2],
   flexibleFrom: 2,
   size: sizeOfRenewDelegationTokenResponse,
   recordsSize: noRecords,

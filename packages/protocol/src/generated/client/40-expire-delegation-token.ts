@@ -2,7 +2,7 @@
 import { bytesSize, compactBytesSize, type Reader, type Writer } from '@actorlog/bytes'
 import { type Api, type MessageCodec, noRecords } from '../../codec.ts'
 
-/** ExpireDelegationTokenRequest, versions 1-2. */
+/** ExpireDelegationTokenRequest, versions 0-2. */
 export interface ExpireDelegationTokenRequest {
   readonly hmac: Uint8Array
   readonly expiryTimePeriodMs: number
@@ -44,7 +44,7 @@ function decodeExpireDelegationTokenRequest(reader: Reader, version: number): Ex
 export const expireDelegationTokenRequest: MessageCodec<ExpireDelegationTokenRequest, ExpireDelegationTokenRequestInput> = {
   name: 'ExpireDelegationTokenRequest',
   key: 40,
-  versions: [1, 2],
+  versions: [0, 2],
   flexibleFrom: 2,
   size: sizeOfExpireDelegationTokenRequest,
   recordsSize: noRecords,
@@ -52,7 +52,7 @@ export const expireDelegationTokenRequest: MessageCodec<ExpireDelegationTokenReq
   decode: decodeExpireDelegationTokenRequest,
 }
 
-/** ExpireDelegationTokenResponse, versions 1-2. */
+/** ExpireDelegationTokenResponse, versions 0-2. */
 export interface ExpireDelegationTokenResponse {
   readonly errorCode: number
   readonly expiryTimestampMs: number
@@ -96,7 +96,7 @@ function decodeExpireDelegationTokenResponse(reader: Reader, version: number): E
 export const expireDelegationTokenResponse: MessageCodec<ExpireDelegationTokenResponse, ExpireDelegationTokenResponseInput> = {
   name: 'ExpireDelegationTokenResponse',
   key: 40,
-  versions: [1, 2],
+  versions: [0, 2],
   flexibleFrom: 2,
   size: sizeOfExpireDelegationTokenResponse,
   recordsSize: noRecords,

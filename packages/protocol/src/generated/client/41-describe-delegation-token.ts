@@ -3,7 +3,7 @@ import { bytesSize, compactBytesSize, compactCountSize, compactStringSize, type 
 import { type Api, type MessageCodec, NONE, noRecords } from '../../codec.ts'
 import { refuseField } from '../../unwritable-error.ts'
 
-/** DescribeDelegationTokenRequest, versions 1-3. */
+/** DescribeDelegationTokenRequest, versions 0-3. */
 export interface DescribeDelegationTokenRequest {
   readonly owners: readonly DescribeDelegationTokenRequestDescribeDelegationTokenOwner[] | null
 }
@@ -96,7 +96,7 @@ function decodeDescribeDelegationTokenRequest(reader: Reader, version: number): 
 export const describeDelegationTokenRequest: MessageCodec<DescribeDelegationTokenRequest, DescribeDelegationTokenRequestInput> = {
   name: 'DescribeDelegationTokenRequest',
   key: 41,
-  versions: [1, 3],
+  versions: [0, 3],
   flexibleFrom: 2,
   size: sizeOfDescribeDelegationTokenRequest,
   recordsSize: noRecords,
@@ -104,7 +104,7 @@ export const describeDelegationTokenRequest: MessageCodec<DescribeDelegationToke
   decode: decodeDescribeDelegationTokenRequest,
 }
 
-/** DescribeDelegationTokenResponse, versions 1-3. */
+/** DescribeDelegationTokenResponse, versions 0-3. */
 export interface DescribeDelegationTokenResponse {
   readonly errorCode: number
   readonly tokens: readonly DescribeDelegationTokenResponseDescribedDelegationToken[]
@@ -308,7 +308,7 @@ function decodeDescribeDelegationTokenResponse(reader: Reader, version: number):
 export const describeDelegationTokenResponse: MessageCodec<DescribeDelegationTokenResponse, DescribeDelegationTokenResponseInput> = {
   name: 'DescribeDelegationTokenResponse',
   key: 41,
-  versions: [1, 3],
+  versions: [0, 3],
   flexibleFrom: 2,
   size: sizeOfDescribeDelegationTokenResponse,
   recordsSize: noRecords,
