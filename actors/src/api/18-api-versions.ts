@@ -1,6 +1,6 @@
 // ApiVersions: what this listener serves. Version notes: v3 flexible body, client software name and version;
 // v4 features whose minimum is 0. A version we do not know is answered by the connection, in v0 (KIP-511).
-import { SUPPORTED_FEATURES } from '@actorlog/metadata'
+import { type MetadataImage, SUPPORTED_FEATURES } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import {
   type ApiVersionsRequest,
@@ -17,15 +17,24 @@ const SOFTWARE_FROM = 3
 /** Older Java clients refuse a feature whose minimum is 0. */
 const ZERO_MINIMUM_FROM = 4
 
+/** The features that clients are told of. */
+export interface Features {
+  readonly supported: typeof SUPPORTED_FEATURES
+  readonly finalized: readonly (readonly [name: string, level: number])[]
+}
+
 /** The handler describes the very table that lists it, so it gets a function to read that table. */
-export function apiVersionsHandler(table: () => readonly ApiHandler[]): ApiHandler {
+export function apiVersionsHandler(
+  table: () => readonly ApiHandler[],
+  featuresOf: (image: MetadataImage) => Features = storedFeatures,
+): ApiHandler {
   return handler({
     api: apiVersionsApi,
     scatter(request, view, { apiVersion }) {
       if (!isValidApiVersions(request, apiVersion)) {
         return { answer: { errorCode: errorCodes.INVALID_REQUEST, apiKeys: [] } }
       }
-      return { answer: apiVersionsAnswer(table(), view, apiVersion) }
+      return { answer: apiVersionsAnswer(table(), featuresOf(view.image), view, apiVersion) }
     },
   })
 }
@@ -39,13 +48,20 @@ export function isValidApiVersions(
   return SOFTWARE.test(clientSoftwareName) && SOFTWARE.test(clientSoftwareVersion)
 }
 
+function storedFeatures({ features }: MetadataImage): Features {
+  return {
+    supported: SUPPORTED_FEATURES,
+    finalized: [...features].filter(([, level]) => level > 0),
+  }
+}
+
 /** What is served, and the features the cluster has agreed on. */
 function apiVersionsAnswer(
   handlers: readonly ApiHandler[],
+  { supported, finalized }: Features,
   { image }: BrokerView,
   apiVersion: number,
 ): ApiVersionsResponseInput {
-  const finalized = [...image.features].filter(([, level]) => level > 0)
   return {
     errorCode: errorCodes.NONE,
     throttleTimeMs: 0,
@@ -54,7 +70,7 @@ function apiVersionsAnswer(
       minVersion: advertisedFrom ?? versions[0],
       maxVersion: versions[1],
     })),
-    supportedFeatures: SUPPORTED_FEATURES.filter(
+    supportedFeatures: supported.filter(
       ({ minVersion }) => minVersion > 0 || apiVersion >= ZERO_MINIMUM_FROM,
     ),
     // The offset of the last metadata record they are based on.

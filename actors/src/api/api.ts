@@ -3,7 +3,9 @@
 //
 //   request ──▶ scatter ──▶ an answer at once
 //                      └──▶ asks ──▶ gather(replies) ──▶ an answer, or further asks
+
 import type { EarlierPrincipal, SecurityProtocol } from '@actorlog/access'
+import { assert } from '@actorlog/assert'
 import type { AnyApi, Api } from '@actorlog/protocol'
 import type { ActorRef, AnyRef, AskOf, BaseContext, Block, ReplyOf, Sent } from '@actorlog/runtime'
 import type { GroupShardProtocol } from '../protocols/group-shard-protocol.ts'
@@ -98,6 +100,22 @@ export function handler<Q, QI, R, RI>(of: {
 }): ApiHandler {
   const versions = [of.api.versions[0], of.api.latestStable] as const
   return { ...of, versions }
+}
+
+/** A handler of the same API as `base`, which leaves a request to `base` by calling `usual`. */
+export function overriding<Q, QI, R, RI>(
+  api: Api<Q, QI, R, RI>,
+  base: ApiHandler,
+  scatter: (request: Q, view: BrokerView, caller: Caller, usual: () => Outcome<RI>) => Outcome<RI>,
+): ApiHandler {
+  assert(base.api.key === api.key, 'a handler overrides a handler of its own API')
+  // `handler` has checked `base` against the types of this API.
+  const usual = base.scatter as (request: Q, view: BrokerView, caller: Caller) => Outcome<RI>
+  return {
+    ...base,
+    scatter: (request: Q, view, caller) =>
+      scatter(request, view, caller, () => usual(request, view, caller)),
+  }
 }
 
 /** An ask whose message and reply are checked against the protocol of the actor. */

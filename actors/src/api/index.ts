@@ -1,6 +1,7 @@
 // Every API that this broker serves to clients, in order of its key. The ones that only brokers use come in through the
 // gate.
 
+import type { KafkaVersion } from '@actorlog/config'
 import { produceHandler } from './00-produce.ts'
 import { fetchHandler } from './01-fetch.ts'
 import { listOffsetsHandler } from './02-list-offsets.ts'
@@ -83,6 +84,7 @@ import { alterShareGroupOffsetsHandler } from './91-alter-share-group-offsets.ts
 import { deleteShareGroupOffsetsHandler } from './92-delete-share-group-offsets.ts'
 import type { ApiHandler } from './api.ts'
 import { authorized } from './authorization/authorized.ts'
+import { kafka3Handlers } from './kafka-3/handlers.ts'
 import { throttled } from './throttled.ts'
 
 const UNCHECKED: readonly ApiHandler[] = [
@@ -175,6 +177,21 @@ const BY_KEY: ReadonlyMap<number, ApiHandler> = new Map(
 /** The handler of an API; undefined for what is not served. */
 export function handlerOf(apiKey: number): ApiHandler | undefined {
   return BY_KEY.get(apiKey)
+}
+
+/** Made for the first connection that needs it. */
+let kafka3ByKey: ReadonlyMap<number, ApiHandler> | undefined
+
+function kafka3HandlerOf(apiKey: number): ApiHandler | undefined {
+  kafka3ByKey ??= new Map(
+    kafka3Handlers(UNCHECKED).map((handler) => [handler.api.key, throttled(authorized(handler))]),
+  )
+  return kafka3ByKey.get(apiKey)
+}
+
+/** `handlerOf` for the clients of a cluster with that Kafka version. */
+export function handlersFor(version: KafkaVersion): typeof handlerOf {
+  return version === '3.9' ? kafka3HandlerOf : handlerOf
 }
 
 const FOR_BROKERS: ReadonlyMap<number, ApiHandler> = new Map(

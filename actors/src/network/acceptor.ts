@@ -11,7 +11,7 @@ import {
   type Signal,
 } from '@actorlog/runtime'
 import type { LogLine } from '@actorlog/telemetry'
-import { handlerOf } from '../api/index.ts'
+import { handlersFor } from '../api/index.ts'
 import type { BrokerView } from '../view/broker-view.ts'
 import { ClientFaults, type ConnectionFault, FaultLog } from './client-faults.ts'
 import { ConnectionActor, type ConnectionProps, type ConnectionProtocol } from './connection.ts'
@@ -223,7 +223,7 @@ export class AcceptorActor implements Actor<Own> {
       security: { protocol, identity, sasl: listener.newSasl() },
       scratch: this.#scratch,
       nursery: this.#nursery as Nursery,
-      handlerOf,
+      handlerOf: handlersFor(view.kafkaVersion),
       faults: this.#faults as FaultLog,
       idleness,
       ended: () => {

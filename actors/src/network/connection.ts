@@ -8,7 +8,6 @@ import { sometimes } from '@actorlog/assert'
 import { MalformedError } from '@actorlog/bytes'
 import type { JwtVerdict, Socket } from '@actorlog/ports'
 import {
-  apiName,
   encodeResponse,
   encodeResponseWithRegions,
   type RequestHeader,
@@ -34,6 +33,7 @@ import { expectWithinLimits, requestReader } from './request-limits.ts'
 import { ResponseQueue } from './response-queue.ts'
 import type { SaslAction, SaslConnection } from './sasl-connection.ts'
 import { TrafficMeter } from './traffic-meter.ts'
+import { unsupportedVersionText } from './unsupported-version.ts'
 
 /** Requests of one connection in flight; beyond it the socket is not read. */
 const REQUESTS_MAX = 512
@@ -291,7 +291,7 @@ export class ConnectionActor implements Actor<Own> {
         return this.#answerOldApiVersions(header, handler, context)
       }
       const kind = handler === undefined ? 'unknown_api' : 'unsupported_version'
-      return this.#cut(kind, `${apiName(apiKey)} version ${apiVersion} is not supported`, context)
+      return this.#cut(kind, unsupportedVersionText(header, this.#props.view.kafkaVersion), context)
     }
     const times = (this.#meter as TrafficMeter).timesOf(apiKey)
     const stopwatch = times.sample(context.doors.clock, this.#arrivedAt)

@@ -51,6 +51,6 @@ export class OpenListener {
   /** The SASL state for a new connection; undefined if the listener has no SASL. */
   newSasl(): SaslConnection | undefined {
     const { sasl } = this.#options
-    return sasl && new SaslConnection(sasl, this.#credentials)
+    return sasl && new SaslConnection(sasl, this.#credentials, this.view.kafkaVersion)
   }
 }

@@ -1,4 +1,5 @@
 // SASL on the wire, for one connection: which frames belong to authentication, and the bytes that answer them.
+
 import {
   type Identity,
   type SaslAnswer,
@@ -6,6 +7,7 @@ import {
   type SaslOptions,
   SaslSession,
 } from '@actorlog/access'
+import type { KafkaVersion } from '@actorlog/config'
 import type { JwtVerdict } from '@actorlog/ports'
 import {
   apiName,
@@ -18,7 +20,7 @@ import { saslHandshakeApi } from '@actorlog/protocol/client/17-sasl-handshake'
 import { apiVersionsApi } from '@actorlog/protocol/client/18-api-versions'
 import { saslAuthenticateApi } from '@actorlog/protocol/client/36-sasl-authenticate'
 import { isValidApiVersions } from '../api/18-api-versions.ts'
-import { handlerOf } from '../api/index.ts'
+import { handlersFor } from '../api/index.ts'
 import { errorResponse } from './error-response.ts'
 import { expectWithinLimits, requestReader } from './request-limits.ts'
 
@@ -36,12 +38,14 @@ export type SaslAction =
 export class SaslConnection {
   readonly options: SaslOptions
   readonly #session: SaslSession
+  readonly #kafkaVersion: KafkaVersion
   /** After a handshake of version 0, messages travel without Kafka's headers. */
   #isBare = false
   /** As in Kafka, ApiVersions succeeds only once before the handshake. */
   #knowsVersions = false
 
-  constructor(options: SaslOptions, environment: SaslEnvironment) {
+  constructor(options: SaslOptions, environment: SaslEnvironment, kafkaVersion: KafkaVersion) {
+    this.#kafkaVersion = kafkaVersion
     this.options = options
     this.#session = new SaslSession(options.mechanisms, environment)
   }
@@ -84,7 +88,8 @@ export class SaslConnection {
     }
     const refusal = `the client sent ${apiName(apiKey)} before it had logged in with SASL`
     // As in Kafka, only a client that has made its handshake is told why.
-    const { api, versions = [0, -1] } = (session.isExchanging ? handlerOf(apiKey) : undefined) ?? {}
+    const { api, versions = [0, -1] } =
+      (session.isExchanging ? handlersFor(this.#kafkaVersion)(apiKey) : undefined) ?? {}
     if (api === undefined || apiVersion < versions[0] || apiVersion > versions[1])
       return { refusal, last: [] }
     const request = api.request.decode(reader, apiVersion)

@@ -1,6 +1,6 @@
 // What the owner of a cluster starts a node with.
 import type { ListenerOptions } from '@actorlog/access'
-import type { Timing } from '@actorlog/config'
+import type { KafkaVersion, Timing } from '@actorlog/config'
 import type { Address, NameRules } from '@actorlog/ports'
 import type { ActorRef } from '@actorlog/runtime'
 import type { DataThreadProtocol } from '../protocols/data-thread-protocol.ts'
@@ -26,6 +26,8 @@ export interface NodeProps {
   readonly listeners?: readonly ListenerOptions[] | undefined
   /** Left out: 'default'. The settings that it stands for are in `properties` already. */
   readonly timing?: Timing
+  /** Left out: the newest. Its defaults are in `properties` already. */
+  readonly kafkaVersion?: KafkaVersion
   /** The broker's properties: name and text. */
   readonly properties: readonly (readonly [string, string])[]
   /** Makes the broker note what its clients do, except those with these ids. */

@@ -48,6 +48,7 @@ export function openView(
     listenerName: listeners?.[0]?.name ?? LISTENER,
     fixed,
     timing: props.timing,
+    kafkaVersion: props.kafkaVersion,
     thread,
   }
   const view = new LiveView(options, context, rooms)

@@ -5,6 +5,9 @@ import {
   type ListedReplica,
   leaderEpochError,
   listOffset,
+  type SegmentOffsets,
+  type SegmentQuery,
+  segmentOffsets,
 } from '@actorlog/replication'
 import type { Log } from '@actorlog/storage'
 import type { OffsetAnswer, OffsetQuery } from '../protocols/partition-protocol.ts'
@@ -31,6 +34,24 @@ export function findOffset(query: OffsetQuery, searched: SearchedReplica): Offse
       ? log.offsetForTimestamp(answer.timestamp)
       : log.offsetOfMaxTimestamp()
   return foundOffset(record, query, replica)
+}
+
+/** The answer to version 0, which lists segments. */
+export function findSegmentOffsets(
+  query: SegmentQuery,
+  log: Log,
+  isLeader: boolean,
+  now: number,
+): SegmentOffsets {
+  const { logStartOffset, highWatermark, endOffset } = log
+  const replica = {
+    isLeader,
+    logStartOffset,
+    highWatermark,
+    endOffset,
+    segments: log.segmentTimes(),
+  }
+  return segmentOffsets(query, replica, now)
 }
 
 function listed({ log, ...searched }: SearchedReplica): ListedReplica {

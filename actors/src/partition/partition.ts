@@ -44,7 +44,7 @@ import {
   type ProposalCarry,
 } from './leading.ts'
 import { logConfig } from './log-config.ts'
-import { findOffset } from './offset-search.ts'
+import { findOffset, findSegmentOffsets } from './offset-search.ts'
 import { type PartitionReport, partitionReport } from './partition-report.ts'
 import { Readers } from './readers.ts'
 import { nearerElsewhere, obstacle, read, unreadable } from './reading.ts'
@@ -233,6 +233,11 @@ export class PartitionActor implements Actor<Own> {
             leaderEpoch: this.#partition.leaderEpoch,
             epochStartOffset: this.#leading?.epochStartOffset ?? 0,
           }),
+        )
+      case 'segmentOffsets':
+        return context.reply(
+          message.replyTo,
+          findSegmentOffsets(message, log, this.#leading !== undefined, context.timestamp),
         )
       case 'endOffsetForEpoch':
         return context.reply(message.replyTo, this.#endOffsetForEpoch(message))
@@ -484,6 +489,8 @@ export class PartitionActor implements Actor<Own> {
         return context.reply(message.replyTo, refused(errorCode, { leaderId, leaderEpoch }))
       case 'fetch':
         return context.reply(message.replyTo, unreadable(errorCode))
+      case 'segmentOffsets':
+        return context.reply(message.replyTo, { errorCode, offsets: [] })
       case 'findOffset': {
         const nothing = { timestamp: -1, offset: -1, leaderEpoch: -1 }
         return context.reply(message.replyTo, { errorCode, ...nothing })

@@ -1,8 +1,9 @@
 // What a replica understands. Offsets, epochs and error codes are Kafka's. Messages and replies are plain data, as
 // they may cross threads; the `records` of a message are valid until it is handled, or while their block is retained.
+
 import type { PartitionImage } from '@actorlog/metadata'
 import type { RecordError } from '@actorlog/records'
-import type { FollowerBroker } from '@actorlog/replication'
+import type { FollowerBroker, SegmentOffsets, SegmentQuery } from '@actorlog/replication'
 import type { AbortedTransaction, LogRegion, ProducerView } from '@actorlog/storage'
 import type { CleaningAnswer, CleaningOrder } from './cleaning-protocol.ts'
 
@@ -160,6 +161,8 @@ export interface PartitionProtocol {
   /** In place of a `fetch` that would find nothing. */
   acknowledge(message: FollowerProgress): void
   findOffset(message: OffsetQuery): OffsetAnswer
+  /** For ListOffsets v0. */
+  segmentOffsets(message: SegmentQuery): SegmentOffsets
   endOffsetForEpoch(message: {
     readonly currentLeaderEpoch: number
     readonly leaderEpoch: number

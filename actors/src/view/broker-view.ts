@@ -2,7 +2,7 @@
 // thread of the broker has its own, which only that thread's root changes.
 
 import type { Uuid } from '@actorlog/bytes'
-import type { BrokerSettings, Timing, TopicConfig } from '@actorlog/config'
+import type { BrokerSettings, KafkaVersion, Timing, TopicConfig } from '@actorlog/config'
 import type { MetadataImage } from '@actorlog/metadata'
 import { type ActorRef, ThreadLocal } from '@actorlog/runtime'
 import type { CoordinatedTopic, CoordinatorProtocols } from '../protocols/coordinators.ts'
@@ -23,6 +23,8 @@ export interface BrokerView {
   readonly image: MetadataImage
   readonly settings: BrokerSettings
   readonly timing: Timing
+  /** The release that clients see. Brokers speak the newest to each other, and store its formats. */
+  readonly kafkaVersion: KafkaVersion
   /** The listener that clients connect to. */
   readonly listenerName: string
   readonly rooms: Rooms

@@ -4,6 +4,8 @@ import type { Uuid } from '@actorlog/bytes'
 import {
   BrokerSettings,
   type ConfigTexts,
+  DEFAULT_KAFKA_VERSION,
+  type KafkaVersion,
   type Timing,
   type TopicConfig,
   topicConfig,
@@ -36,6 +38,7 @@ export interface LiveViewOptions {
   /** The broker's properties file. */
   readonly fixed: ConfigTexts
   readonly timing?: Timing | undefined
+  readonly kafkaVersion?: KafkaVersion | undefined
   /** Default: the broker's only one. */
   readonly thread?: BrokerThread
 }
@@ -48,6 +51,7 @@ export class LiveView implements BrokerView {
   readonly clusterId: string
   readonly listenerName: string
   readonly timing: Timing
+  readonly kafkaVersion: KafkaVersion
   brokerEpoch = -1
   isStopping = false
   image: MetadataImage = EMPTY_IMAGE
@@ -72,6 +76,7 @@ export class LiveView implements BrokerView {
     this.clusterId = options.clusterId
     this.listenerName = options.listenerName
     this.timing = options.timing ?? 'default'
+    this.kafkaVersion = options.kafkaVersion ?? DEFAULT_KAFKA_VERSION
     this.thread = options.thread ?? ONLY_THREAD
     this.#fixed = options.fixed
     this.#time = time

@@ -1,6 +1,11 @@
 // The options of a cluster, and the defaults for a first cluster on one machine.
 import type { ListenerOptions } from '@actorlog/access'
-import { type Timing, timingProperties } from '@actorlog/config'
+import {
+  type KafkaVersion,
+  kafkaVersionProperties,
+  type Timing,
+  timingProperties,
+} from '@actorlog/config'
 import type { NameRules } from '@actorlog/ports'
 import type { Home } from './homes.ts'
 import type { StoredMembership } from './membership/membership-file.ts'
@@ -37,6 +42,8 @@ export interface ClusterOptions {
   readonly activity?: { readonly ignoredClients: readonly string[] }
   /** Left out: 'default'. */
   readonly timing?: Timing | undefined
+  /** Left out: the newest. */
+  readonly kafkaVersion?: KafkaVersion | undefined
   /** Kafka's broker settings, under Kafka's names. */
   readonly properties: Readonly<Record<string, string>>
 }
@@ -46,7 +53,7 @@ export interface ClusterOptions {
  * consumer a delay. The settings of the timing override them, and `properties` override everything.
  */
 export function effectiveProperties(
-  options: Pick<ClusterOptions, 'brokers' | 'properties' | 'timing'>,
+  options: Pick<ClusterOptions, 'brokers' | 'properties' | 'timing' | 'kafkaVersion'>,
 ): [string, string][] {
   const replicas = String(Math.min(3, options.brokers))
   const minInsync = String(Math.min(2, options.brokers))
@@ -59,6 +66,7 @@ export function effectiveProperties(
     'share.coordinator.state.topic.replication.factor': replicas,
     'share.coordinator.state.topic.min.isr': minInsync,
     'group.initial.rebalance.delay.ms': '0',
+    ...kafkaVersionProperties(options.kafkaVersion),
   }
   const ofTiming = timingProperties(options.timing ?? 'default', options.properties)
   return Object.entries({ ...defaults, ...ofTiming, ...options.properties })

@@ -1,5 +1,6 @@
 // Sums up what the brokers say about themselves and the cluster, for `status` and the metrics.
 
+import type { KafkaVersion } from '@actorlog/config'
 import type { Cluster } from './cluster.ts'
 import type { Counters } from './counters.ts'
 import type { BrokerState } from './member.ts'
@@ -32,12 +33,15 @@ export interface ClusterSummary {
   /** The features that a new cluster has and this one does not. */
   readonly disabledFeatures: readonly string[]
   readonly failures: readonly BrokerFailure[]
+  /** The release that clients see, unless it is the newest. */
+  readonly kafkaVersion?: KafkaVersion
 }
 
 /** Asks every broker that is up. */
 export async function summaryOf(
   cluster: Cluster,
   failures: RecentFailures,
+  kafkaVersion: KafkaVersion | undefined,
 ): Promise<ClusterSummary> {
   const [statuses, counters] = await Promise.all([
     cluster.statuses({ withoutReplicas: true }),
@@ -71,6 +75,8 @@ export async function summaryOf(
     offline: newest ? stranded.reduce((sum, it) => sum + (it.leads ?? 0), newest.offline) : null,
     warnings: unenforcedWarnings(statuses, cluster.listeners),
     failures: failures.list(Date.now()),
-    disabledFeatures: newest?.disabledFeatures ?? [],
+    // Kafka 3.9 has none of the features that a directory may lack.
+    disabledFeatures: kafkaVersion === '3.9' ? [] : (newest?.disabledFeatures ?? []),
+    ...(kafkaVersion === '3.9' && { kafkaVersion }),
   }
 }

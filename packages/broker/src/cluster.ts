@@ -180,7 +180,7 @@ export class Cluster implements AsyncDisposable {
 
   /** The brokers, and the health of the partitions. */
   status(): Promise<ClusterSummary> {
-    return summaryOf(this, this.#recentFailures)
+    return summaryOf(this, this.#recentFailures, this.#options.kafkaVersion)
   }
 
   /** The status of each live broker, and its view of the cluster. */

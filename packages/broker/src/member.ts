@@ -108,6 +108,7 @@ export function propsOf(
     ...(listeners && { listeners }),
     ...(options.activity && { activity: options.activity }),
     ...(options.timing && { timing: options.timing }),
+    ...(options.kafkaVersion && { kafkaVersion: options.kafkaVersion }),
     properties: withPlacement([...effectiveProperties(options), ...own], {
       id,
       roles:

@@ -22,6 +22,12 @@ export { closestName } from './did-you-mean.ts'
 export { faultOfGroupConfig, type GroupConfig, groupConfig } from './group-config.ts'
 export { CLIENT_METRICS_KEYS, GROUP_KEYS } from './group-keys.ts'
 export { formatJaas, type JaasEntry, parseJaas, parseJaasFile } from './jaas.ts'
+export {
+  DEFAULT_KAFKA_VERSION,
+  KAFKA_VERSIONS,
+  type KafkaVersion,
+  kafkaVersionProperties,
+} from './kafka-version.ts'
 export type { ConfigKey, ConfigType, ConfigValue, UpdateMode } from './key.ts'
 export { type BrokerLayers, ConfigSource, type ConfigTexts, NO_LAYERS } from './layers.ts'
 export { formatValue, type Parsed, parseValue } from './parse.ts'

@@ -65,6 +65,7 @@ export {
   ReplicaFetchPlan,
 } from './replica-fetch-plan.ts'
 export { isThrottled, ReplicationQuota } from './replication-quota.ts'
+export { type SegmentOffsets, type SegmentQuery, segmentOffsets } from './segment-offsets.ts'
 export { TransientMap } from './transient-map.ts'
 export {
   type DeletionAnswer,

@@ -318,6 +318,16 @@ export class Log {
     )
   }
 
+  /** When each segment was last written, oldest first. It costs a call to the file system for each. */
+  segmentTimes(): { readonly baseOffset: number; readonly modifiedAt: number }[] {
+    return this.#perform(() =>
+      Array.from(this.#parts.segments, ({ baseOffset, modifiedAt }) => ({
+        baseOffset,
+        modifiedAt,
+      })),
+    )
+  }
+
   /** Whether `offset` lies in an earlier segment than `later`, which may not be written yet. */
   isBeforeSegmentOf(later: number, offset: number): boolean {
     const { segments } = this.#parts

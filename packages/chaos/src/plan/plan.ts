@@ -1,6 +1,6 @@
 // A plan is everything a run depends on, as plain data: the same plan always gives the same run. It is drawn from a
 // seed, written by a person in YAML or TypeScript, or reduced from a longer one by the shrinker.
-import type { Timing } from '@actorlog/config'
+import type { KafkaVersion, Timing } from '@actorlog/config'
 import type {
   Aim,
   ApplicationPlan,
@@ -72,6 +72,8 @@ export interface ClusterPlan {
   readonly messageUs?: number
   /** Absent: 'default'. `properties` win over the settings that it stands for. */
   readonly timing?: Timing
+  /** Absent: the newest. */
+  readonly kafkaVersion?: KafkaVersion
   /** Broker properties, as in server.properties. */
   readonly properties: Readonly<Record<string, string>>
   /** Feature levels below those of a new cluster, such as `transaction.version` 0. */

@@ -1,5 +1,11 @@
 // Parses brokers and topics, of plans as well as of scenarios; what is left out gets the usual value.
-import { BROKER_KEYS, TIMINGS, TOPIC_KEYS } from '@actorlog/config'
+import {
+  BROKER_KEYS,
+  KAFKA_VERSIONS,
+  type KafkaVersion,
+  TIMINGS,
+  TOPIC_KEYS,
+} from '@actorlog/config'
 import type { ClusterPlan, NetworkPlan, TopicPlan } from '../plan/plan.ts'
 import type { Field } from './field.ts'
 import { ScenarioError } from './scenario-error.ts'
@@ -31,6 +37,7 @@ export function clusterAt(field: Field): ClusterPlan {
       'disks',
       'messageUs',
       'timing',
+      'kafkaVersion',
       'properties',
       'features',
       'racks',
@@ -51,6 +58,9 @@ export function clusterAt(field: Field): ClusterPlan {
     ...(disks.isAbsent ? {} : { disks: disks.integer({ min: 1, max: DISKS_MAX }) }),
     ...(messageUs > 0 ? { messageUs } : {}),
     ...(timing === 'default' ? {} : { timing }),
+    ...(field.has('kafkaVersion')
+      ? { kafkaVersion: kafkaVersionAt(field.of('kafkaVersion')) }
+      : {}),
     properties: settingsAt(field.of('properties'), BROKER_KEYS),
     ...(field.has('features') ? { features: featuresAt(field.of('features')) } : {}),
     racks: racks.map((each) => each.text()),
@@ -102,4 +112,9 @@ function settingsAt(field: Field, keys: typeof TOPIC_KEYS): Readonly<Record<stri
     return [name, word] as const
   })
   return Object.fromEntries(settings)
+}
+
+/** YAML reads 3.9 without quotes as a number. */
+function kafkaVersionAt(field: Field): KafkaVersion {
+  return KAFKA_VERSIONS.find((each) => Number(each) === field.value) ?? field.choice(KAFKA_VERSIONS)
 }

@@ -74,12 +74,26 @@ export function parsePlan(json: unknown, catalogue: Catalogue = faultCatalogue):
     ...storesAt(field.of('stores')),
   }
   expectServices(plan)
+  expectKafkaVersion(plan, field, catalogue)
   expectStores(plan)
   expectApplications(plan)
   expectDistinctFeeds(plan)
   expectDistinct(field.of('workloads'))
   expectDistinct(field.of('faults'))
   return field.has('checks') ? { ...plan, checks: checksAt(field.of('checks')) } : plan
+}
+
+function expectKafkaVersion(
+  { cluster, workloads }: Plan,
+  field: Field,
+  catalogue: Catalogue,
+): void {
+  if (cluster.kafkaVersion !== '3.9') return
+  const version = field.of('cluster').of('kafkaVersion')
+  if (cluster.features !== undefined) throw version.wrong('4.3 for a cluster with features')
+  for (const { kind, params } of workloads)
+    if (catalogue.workloads.find(({ name }) => name === kind)?.needsKafka4?.(params))
+      throw version.wrong(`4.3 for the workload ${kind}`)
 }
 
 /** How the cluster is healed at the end. */

@@ -18,6 +18,8 @@ export interface WorkloadDescription<Params extends JsonFields = JsonFields> {
   readonly calls?: WorkloadCalls
   /** It writes to the topics of its plan: a run without such a workload has nothing to lose. */
   readonly isWriter?: true
+  /** Whether it needs features that Kafka 3 lacks. Without any parameter: whether it always does. */
+  needsKafka4?(params: Partial<Params>): boolean
   /** Makes independently drawn parameters consistent. */
   reconciled?(drawn: Params): Params
 }

@@ -1,6 +1,7 @@
 // What a run needs of a cluster. The library's `Cluster` has all of it.
 
 import type { LocalClusterOptions } from '@actorlog/broker'
+import type { ClusterPlan } from '@actorlog/chaos/plan'
 import type { CallOptions, Client, ClientOptions } from '@actorlog/client'
 import type { RegistryConnection } from '@actorlog/schema-registry/client'
 import type { Fault, FaultSpec } from '../live/fault.ts'
@@ -40,6 +41,7 @@ export interface RunClusterOptions extends Pick<LocalClusterOptions, 'wrapSocket
   readonly config: Readonly<Record<string, string>>
   /** The plan has faults of the schema registry. */
   readonly needsRegistry: boolean
+  readonly kafkaVersion: ClusterPlan['kafkaVersion']
   /** The names of further listeners like the first, one for each of several processes. */
   readonly listenerCopies: readonly string[]
   /** For the cluster's own client. */

@@ -127,6 +127,7 @@ async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<Appli
   await using cluster = await options.startCluster({
     brokers: plan.cluster.brokers,
     config: plan.cluster.properties,
+    kafkaVersion: plan.cluster.kafkaVersion,
     needsRegistry: plan.faults.some(({ kind }) => faultKind(kind)?.family === 'registry'),
     // The faults cause retries and offset resets, and the checkers judge their effects.
     client: { clientId: HARNESS_CLIENT_ID, onEvent: () => {} },

@@ -104,6 +104,7 @@ function drawCluster(key: RandomKey, { cluster, workloads }: Plan): ClusterPlan 
   const retention = needsChecks ? RETENTION : {}
   const isKafka3 =
     random.next() < KAFKA_3_RATE &&
+    cluster.kafkaVersion !== '3.9' &&
     !workloads.some(({ kind, params }) => libraryKind(kind)?.needsKafka4?.(params))
   const properties = { ...cluster.properties, ...retention, ...expiry }
   return { ...cluster, properties, ...(isKafka3 ? { features: KAFKA_3 } : {}) }

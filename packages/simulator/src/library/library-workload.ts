@@ -97,7 +97,5 @@ export interface LibraryKind<Params extends JsonFields = JsonFields>
   aimedFaults(id: string): readonly AimedFault[]
   /** The topic whose records it deletes once it has processed them, if any. */
   trimmed?(id: string, params: Params): TrimmedTopic | undefined
-  /** Whether it needs features that Kafka 3 lacks. */
-  needsKafka4?(params: Params): boolean
   start(stage: LibraryStage, params: Params): RunningLibraryWorkload
 }

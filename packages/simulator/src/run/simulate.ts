@@ -300,6 +300,7 @@ class Run {
       topics: this.#plan.topics,
       brokers: this.#plan.cluster.brokers,
       racks: this.#plan.cluster.racks,
+      isKafka3: this.#plan.cluster.kafkaVersion === '3.9',
       openClient: (dialect) => world.clients.open(dialect),
       openCaller: (parts) => world.clients.openCaller(parts),
       coordinatorFound: (group, broker) => world.cluster.coordinatorIs(group, broker),

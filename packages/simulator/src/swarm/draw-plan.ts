@@ -11,7 +11,7 @@ import {
   type WorkloadPlan,
 } from '@actorlog/chaos/plan'
 import { type Catalogue, drawParams } from '@actorlog/chaos/scenario'
-import type { Timing } from '@actorlog/config'
+import type { KafkaVersion, Timing } from '@actorlog/config'
 import { RandomKey } from '@actorlog/runtime'
 import { wholeCatalogue } from './catalogue.ts'
 import { drawCluster, drawTopics, isSlow } from './draw-cluster.ts'
@@ -30,6 +30,8 @@ export interface DrawOptions {
   readonly brokers?: number
   /** The timing of the brokers. By default 30 % of the seeds have `fast`, and 15 % `kafka`. */
   readonly timing?: Timing
+  /** With '3.9', the brokers serve the requests of that release, and no workload needs Kafka 4. Default: '4.3'. */
+  readonly kafkaVersion?: KafkaVersion
   /** Ids, names or families of faults that may occur, or `none`. Default: all within the budgets. */
   readonly faults?: readonly string[]
   /** What faults may destroy. Default: everything but `hostile`. */
@@ -55,7 +57,11 @@ const USUAL_BUDGETS: readonly FaultBudget[] = ['safe', 'lossy', 'corrupt', 'uncl
 
 /** The plan for a seed: always the same with the same catalogue. */
 export function drawPlan(seed: string, options: DrawOptions = {}): Plan {
-  const catalogue = options.catalogue ?? wholeCatalogue
+  const isKafka3 = options.kafkaVersion === '3.9'
+  const given = options.catalogue ?? wholeCatalogue
+  const catalogue = isKafka3
+    ? { ...given, workloads: given.workloads.filter((kind) => !kind.needsKafka4?.({})) }
+    : given
   const key = RandomKey.ofSeed(seed).child('swarm')
   const budgets = options.budgets ?? USUAL_BUDGETS
   const kinds = chosenKinds(catalogue, options.faults)
@@ -70,7 +76,7 @@ export function drawPlan(seed: string, options: DrawOptions = {}): Plan {
   const cluster = drawTiming(seed, compacting.cluster, options.timing)
   const topics = compacting.topics.map((topic) => reachable(topic, cluster.network))
   const troubleMs = options.timeMs ?? USUAL_TIME_MS
-  const workloads = drawWorkloads(key.child('workloads'), catalogue, options.workloads)
+  const workloads = drawWorkloads(key.child('workloads'), catalogue, options.workloads, isKafka3)
   const isCore = cluster.brokers >= 3 && key.child('healing').stream().next() < CORE_RATE
   const faults = drawFaults(key.child('faults'), kinds, {
     brokers: cluster.brokers,
@@ -86,12 +92,12 @@ export function drawPlan(seed: string, options: DrawOptions = {}): Plan {
   const isFast = cluster.timing === 'fast' && options.workloads === undefined
   const ofTiming = catalogue.workloads
     .filter(({ name }) => isFast && name === FAST_WORKLOAD)
-    .map((kind) => workloadOf(key.child('workloads'), kind, workloads.length))
+    .map((kind) => workloadOf(key.child('workloads'), kind, workloads.length, isKafka3))
   return {
     version: PLAN_VERSION,
     name: `seed ${seed}`,
     seed,
-    cluster,
+    cluster: isKafka3 ? { ...cluster, kafkaVersion: '3.9' } : cluster,
     topics,
     workloads: [...workloads, ...ofTiming],
     faults,
@@ -112,6 +118,7 @@ function drawWorkloads(
   key: RandomKey,
   { workloads }: Catalogue,
   names: readonly string[] | undefined,
+  isKafka3: boolean,
 ): readonly WorkloadPlan[] {
   const kinds = workloads.filter(({ name }) => names?.includes(name) ?? name !== FAST_WORKLOAD)
   if (kinds.length === 0) return []
@@ -125,14 +132,17 @@ function drawWorkloads(
   const writer = ranked.find(({ kind }) => kind.isWriter)?.kind
   // Reading, deleting and administering need someone who writes.
   if (writer !== undefined && !chosen.some(({ isWriter }) => isWriter)) chosen.push(writer)
-  return chosen.map((kind, at) => workloadOf(key, kind, at))
+  return chosen.map((kind, at) => workloadOf(key, kind, at, isKafka3))
 }
 
 function workloadOf(
   key: RandomKey,
   kind: Catalogue['workloads'][number],
   at: number,
+  isKafka3: boolean,
 ): WorkloadPlan {
-  const drawn = drawParams(kind.params, key.child(`${kind.name}/params`).stream())
+  const random = key.child(`${kind.name}/params`).stream()
+  let drawn = drawParams(kind.params, random)
+  while (isKafka3 && kind.needsKafka4?.(drawn)) drawn = drawParams(kind.params, random)
   return { id: `W${at + 1}`, kind: kind.name, params: kind.reconciled?.(drawn) ?? drawn }
 }

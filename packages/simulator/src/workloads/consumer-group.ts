@@ -20,6 +20,7 @@ export interface ConsumerGroupParams extends HeartbeatGroupParams {
 /** Members, commits, reconciliation. */
 export const consumerGroup: WorkloadKind<ConsumerGroupParams> = {
   name: 'consumer-group',
+  needsKafka4: () => true,
   summary: 'consumers of a group of KIP-848 read and commit, while members come and go',
   params: {
     ...HEARTBEAT_GROUP_PARAMS,

@@ -19,6 +19,7 @@ const REQUEST_MS = 5_000
 /** Members and their connections. */
 export const reconnects: WorkloadKind<ReconnectsParams> = {
   name: 'reconnects',
+  needsKafka4: () => true,
   summary: 'members of all four kinds of groups close and reopen their connections, pause and exit',
   params: {
     members: { type: 'number', min: 2, max: 3, mild: 2 },

@@ -38,6 +38,7 @@ export interface ShareGroupParams extends JsonFields {
 /** Locks, acknowledgements, the share coordinator. */
 export const shareGroup: WorkloadKind<ShareGroupParams> = {
   name: 'share-group',
+  needsKafka4: () => true,
   summary:
     'members of a share group acquire records and acknowledge them, while members come and go',
   params: {

@@ -21,6 +21,7 @@ export interface StreamsGroupParams extends HeartbeatGroupParams {
 /** Tasks, standby copies, internal topics, fenced commits. */
 export const streamsGroup: WorkloadKind<StreamsGroupParams> = {
   name: 'streams-group',
+  needsKafka4: () => true,
   summary: 'members of a streams group of KIP-1071 run tasks and commit, while members come and go',
   params: {
     ...HEARTBEAT_GROUP_PARAMS,

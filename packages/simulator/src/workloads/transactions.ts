@@ -68,7 +68,8 @@ class Transactions implements RunningWorkload {
     const nowUs = (): number => stage.nowMs * MS_PER_SECOND
     this.#producers = transactionalIds.map((transactionalId) =>
       [0, 1].map((rival) => {
-        const isOldProtocol = stage.random(`protocol/${transactionalId}/${rival}`).below(2) === 0
+        const isOldProtocol =
+          stage.isKafka3 || stage.random(`protocol/${transactionalId}/${rival}`).below(2) === 0
         const options = { workload, topic, transactionalId, isOldProtocol, nowUs }
         return new Lives(
           stage,

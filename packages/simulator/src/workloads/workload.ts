@@ -17,6 +17,8 @@ export interface Stage {
   readonly brokers: number
   /** The racks of the brokers, starting with the first; empty when there are none. */
   readonly racks: readonly string[]
+  /** The brokers serve only the requests of Kafka 3.9. */
+  readonly isKafka3?: boolean
   /** Opens a client of this workload, with its own number, network and clock. */
   openClient(dialect?: Dialect): ClientParts
   /** Gives a client another set of connections, which it can close separately. */

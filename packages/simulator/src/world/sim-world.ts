@@ -173,6 +173,7 @@ export class SimWorld implements World, WorldParts {
       racks,
       properties,
       timing,
+      kafkaVersion,
     } = this.#plan.cluster
     const { system, kernel, network } = this
     for (const node of nodesOf(this.#plan)) {
@@ -198,6 +199,7 @@ export class SimWorld implements World, WorldParts {
       racks,
       properties,
       timing,
+      kafkaVersion,
     }
     // Determines which voter stands for election first.
     const clusterId = uuidFromBytes(kernel.random('cluster-id').bytes(16), 0)

@@ -3,8 +3,10 @@
 import { writeFileSync } from 'node:fs'
 import type { ApplicationReport, RunStep } from '@actorlog/chaos/application'
 import type { Scenario } from '@actorlog/chaos/scenario'
+import { DEFAULT_KAFKA_VERSION } from '@actorlog/config'
 import type { RunCluster, RunClusterOptions } from '@actorlog/live-chaos/chaos-run/run-cluster'
 import type { Command } from 'commander'
+import { chosenKafkaVersion } from '../../library/cluster/kafka-version.ts'
 import type { ProvidedSchema } from '../../library/schemas/provide.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import { printable, shellWord } from '../../library/text/printable.ts'
@@ -52,6 +54,7 @@ interface Flags extends ServiceFlags {
   readonly quick?: boolean
   readonly plan?: boolean
   readonly port?: string
+  readonly kafkaVersion?: string
   readonly tls?: boolean
   readonly sasl?: string
   readonly saslPasswordFile?: string
@@ -159,6 +162,7 @@ export function chaosRunCommand(io: Io, exit: (code: number) => void): Command {
     .option('--timeout <duration>', 'give up after this time, and print what was seen')
     .addOption(portOption('auto'))
   return withEnvFlag(withSecurityFlags(chaosRun))
+    .option('--kafka-version <version>', "3.9 serves old clients; default: the scenario's, or 4.3")
     .option('--schema-registry', 'serve a schema registry, at SCHEMA_REGISTRY_URL')
     .option(
       '--config <file>',
@@ -267,6 +271,7 @@ async function run(
   }
   const timeMs = milliseconds(flags.time, '--time')
   const limitMs = milliseconds(flags.timeout, '--timeout')
+  const version = chosenKafkaVersion([['--kafka-version', flags.kafkaVersion]], usageError)
   const startTimeoutMs = milliseconds(flags.startTimeout, '--start-timeout') ?? START_TIMEOUT_MS
   const addressVariables = variableNames(flags.env, 'chaos run', 'java -jar app.jar')
   for (const path of [flags.junit, flags.html]) if (path !== undefined) expectWritable(path)
@@ -310,7 +315,13 @@ async function run(
       restart: flags.restart === true,
       quick: flags.quick === true,
       planOnly: flags.plan === true,
-      startCluster: (options) => startCluster(io, flags, { ...options, schemas }, warn),
+      startCluster: (options) =>
+        startCluster(
+          io,
+          flags,
+          { ...options, kafkaVersion: version ?? options.kafkaVersion, schemas },
+          warn,
+        ),
       startTimeoutMs,
       signal,
       warn,
@@ -352,13 +363,26 @@ async function startCluster(
   options: RunClusterOptions & { readonly schemas: readonly ProvidedSchema[] | undefined },
   warn: Warn,
 ): Promise<RunCluster> {
-  const { brokers, config, needsRegistry, ...command } = options
+  const {
+    brokers,
+    config,
+    needsRegistry,
+    kafkaVersion = DEFAULT_KAFKA_VERSION,
+    ...command
+  } = options
   const { port, tls, sasl, saslPasswordFile } = flags
   const { Cluster } = await import('../../library/cluster/cluster.ts')
   const schemaRegistry =
     flags.schemaRegistry === true || options.schemas !== undefined || needsRegistry
   // The steps are timed for the default, and a printed command must find the same fault in any environment.
-  const plain = { brokers, config, port: 'auto', schemaRegistry, timing: 'default' } as const
+  const plain = {
+    brokers,
+    config,
+    port: 'auto',
+    schemaRegistry,
+    kafkaVersion,
+    timing: 'default',
+  } as const
   if ((port ?? tls ?? sasl ?? saslPasswordFile) === undefined)
     return await Cluster.start(plain, command)
   const [{ scenarioStartOptions }, { expectFreePorts }, { asForStart }] = await Promise.all([

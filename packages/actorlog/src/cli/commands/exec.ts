@@ -144,6 +144,7 @@ async function execute(
     )
   if (options.configFile !== undefined) say(`configured by ${printable(options.configFile)}`)
   if (options.timing !== undefined) say(`with the timing ${options.timing}`)
+  if (options.kafkaVersion !== undefined) say(`with the requests of Kafka ${options.kafkaVersion}`)
   if (http.hasConsole) say(`console at ${cluster.consoleUrl}`)
   const addresses = Object.fromEntries(names.map((name) => [name, bootstrapServers]))
   const kept = { name: claim?.name, consoleUrl: http.hasConsole ? cluster.consoleUrl : undefined }

@@ -1,6 +1,7 @@
 // `actorlog sim`: simulates thousands of clusters in virtual time, with faults; findings are shrunk and explained.
 
 import type { Command } from 'commander'
+import { chosenKafkaVersion } from '../../library/cluster/kafka-version.ts'
 import { chosenTiming } from '../../library/cluster/timing.ts'
 import { shellWord } from '../../library/text/printable.ts'
 import { usageError } from '../command-error.ts'
@@ -30,6 +31,7 @@ export function simCommand(io: Io, exit: (code: number) => void): Command {
       '--timing <mode>',
       "fast, kafka or default; default: the scenario's, or one for each seed",
     )
+    .option('--kafka-version <version>', "3.9 serves old clients; default: the scenario's, or 4.3")
     .option('--workers <count>', 'number of parallel runs; default: one per core')
     .option('--timeout <duration>', 'stop after this much real time')
     .option('--bail', 'stop at the first failure')
@@ -68,6 +70,7 @@ function flagsOf(file: string | undefined, words: readonly string[], options: Op
     faults: text('faults')?.split(','),
     workloads: text('workloads')?.split(','),
     timing: chosenTiming([['--timing', text('timing')]], usageError),
+    kafkaVersion: chosenKafkaVersion([['--kafka-version', text('kafkaVersion')]], usageError),
     workers: wholeNumber(text('workers'), '--workers', { min: 1, max: WORKERS_MAX }),
     timeoutMs: milliseconds(text('timeout'), '--timeout'),
     bails: options['bail'] === true,
@@ -87,9 +90,9 @@ function flagsOf(file: string | undefined, words: readonly string[], options: Op
       '--replay takes no scenario: the replay file contains it',
       `actorlog sim --replay ${shellWord(flags.replay)}`,
     )
-  if (flags.replay !== undefined && flags.timing !== undefined)
+  if (flags.replay !== undefined && (flags.timing ?? flags.kafkaVersion) !== undefined)
     throw usageError(
-      '--replay takes no --timing: the replay file contains it',
+      `--replay takes no ${flags.timing ? '--timing' : '--kafka-version'}: the replay file contains it`,
       `actorlog sim --replay ${shellWord(flags.replay)}`,
     )
   for (const path of [flags.junit, flags.html]) if (path !== undefined) expectWritable(path)

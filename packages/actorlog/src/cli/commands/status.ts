@@ -107,6 +107,8 @@ function asText(
   const health = healthOf(status)
   const place = file.folder === undefined ? 'in memory' : `in ${printable(shortPath(file.folder))}`
   const started = file.pid === undefined ? '' : `  pid ${file.pid}  ${place}`
+  const version =
+    status.kafkaVersion === undefined ? '' : `  Kafka ${printable(status.kafkaVersion)}`
   const rows = status.brokers.map((broker) => [
     broker.id === status.controllerId ? `${broker.id}*` : broker.id,
     `${broker.host}:${broker.port}`,
@@ -115,7 +117,7 @@ function asText(
     broker.replicas ?? '-',
   ])
   return [
-    `${styles.bold(file.name)}  ${paint[health](health)}${started}\n`,
+    `${styles.bold(file.name)}  ${paint[health](health)}${started}${version}\n`,
     `${countsText(status)}${status.controllerId < 0 ? ', no controller' : ''}\n\n`,
     table(['BROKER', 'ADDRESS', 'STATE', 'LEADS', 'REPLICAS'], rows),
     ...(status.failures ?? []).map(({ timestamp, message }) => {

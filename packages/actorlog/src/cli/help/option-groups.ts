@@ -13,6 +13,7 @@ const clusterGroups: OptionGroups = {
     '--topic',
     '--set',
     '--timing',
+    '--kafka-version',
     '--properties',
     '--config',
     '--no-config',

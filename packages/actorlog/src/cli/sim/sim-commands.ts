@@ -2,7 +2,7 @@
 
 import { writeFileSync } from 'node:fs'
 import { scenarioLines } from '@actorlog/chaos/application'
-import type { Plan } from '@actorlog/chaos/plan'
+import type { ClusterPlan, Plan } from '@actorlog/chaos/plan'
 import { readScenario, ScenarioError } from '@actorlog/chaos/scenario'
 import { parseRepro, type Repro, replayOf } from '@actorlog/simulator/repro'
 import { storyOf } from '@actorlog/simulator/search'
@@ -84,30 +84,36 @@ export function printExample(io: Io): void {
 }
 
 async function subjectOf(
-  { file, faults, workloads, timing, command, timeMs }: SimFlags,
+  { file, faults, workloads, timing, kafkaVersion, command, timeMs }: SimFlags,
   warn: Warn,
 ): Promise<Subject> {
+  const chosen = { ...(timing && { timing }), ...(kafkaVersion && { kafkaVersion }) }
   if (file === undefined)
     return understood('--workloads', () =>
       swarm({
         ...(faults && { faults }),
         ...(workloads && { workloads }),
-        ...(timing && { timing }),
+        ...chosen,
       }),
     )
   if (workloads !== undefined)
     throw usageError('--workloads chooses among random workloads, and a file names its own')
-  const subject = withTiming(await understoodLater(file, () => readSubject(file, warn)), timing)
+  const subject = await understoodLater(file, async () =>
+    withCluster(await readSubject(file, warn), chosen),
+  )
   if (command.length === 0) return subject
   return understood(file, () =>
     withScript(subject, command, timeMs === undefined ? {} : { timeMs }),
   )
 }
 
-function withTiming(subject: Subject, timing: SimFlags['timing']): Subject {
-  if (timing === undefined) return subject
-  if ('swarm' in subject) return { swarm: { ...subject.swarm, timing } }
-  return { ...subject, cluster: { ...subject.cluster, timing } }
+function withCluster(
+  subject: Subject,
+  chosen: Pick<ClusterPlan, 'timing' | 'kafkaVersion'>,
+): Subject {
+  if (Object.keys(chosen).length === 0) return subject
+  if ('swarm' in subject) return swarm({ ...subject.swarm, ...chosen })
+  return { ...subject, cluster: { ...subject.cluster, ...chosen } }
 }
 
 function* plansFor(subject: Subject, flags: SimFlags, seeds: number): Generator<Plan> {
@@ -192,7 +198,7 @@ async function told(
 
 /** The command that runs one seed of this search again. */
 function commandOf(flags: SimFlags, seed: string): string {
-  const { file, replay, timeMs, faults, workloads, timing, command } = flags
+  const { file, replay, timeMs, faults, workloads, timing, kafkaVersion, command } = flags
   const seeded = [
     ...(file === undefined ? [] : [file]),
     ...['--seed', seed],
@@ -200,6 +206,7 @@ function commandOf(flags: SimFlags, seed: string): string {
     ...(faults === undefined ? [] : ['--faults', faults.join()]),
     ...(workloads === undefined ? [] : ['--workloads', workloads.join()]),
     ...(timing === undefined ? [] : ['--timing', timing]),
+    ...(kafkaVersion === undefined ? [] : ['--kafka-version', kafkaVersion]),
     ...(command.length === 0 ? [] : ['--', ...command]),
   ]
   const words = replay !== undefined ? ['--replay', replay] : isFirstLook(flags) ? [] : seeded
@@ -207,8 +214,19 @@ function commandOf(flags: SimFlags, seed: string): string {
 }
 
 /** Without a file and options, the example runs. */
-function isFirstLook({ file, seeds, seed, faults, workloads, timeMs, timing }: SimFlags): boolean {
-  return [file, seeds, seed, faults, workloads, timeMs, timing].every((each) => each === undefined)
+function isFirstLook({
+  file,
+  seeds,
+  seed,
+  faults,
+  workloads,
+  timeMs,
+  timing,
+  kafkaVersion,
+}: SimFlags): boolean {
+  return [file, seeds, seed, faults, workloads, timeMs, timing, kafkaVersion].every(
+    (each) => each === undefined,
+  )
 }
 
 function huntText(io: Io, flags: SimFlags, found: Hunt): string {
@@ -218,7 +236,8 @@ function huntText(io: Io, flags: SimFlags, found: Hunt): string {
   if (last !== undefined && last.timeline.length > 0 && !flags.quiet) {
     const { plan, counts } = last.verdict
     const timing = plan.cluster.timing === undefined ? '' : `, timing ${plan.cluster.timing}`
-    const size = `${plural(plan.cluster.brokers, 'broker')}${timing}, ${plural(plan.faults.length, 'fault')}`
+    const version = plan.cluster.kafkaVersion ? `, Kafka ${plan.cluster.kafkaVersion}` : ''
+    const size = `${plural(plan.cluster.brokers, 'broker')}${timing}${version}, ${plural(plan.faults.length, 'fault')}`
     lines.push(`${styles.bold(printable(plan.name))}  ${size}, seed ${printable(plan.seed)}`, '')
     if (failed === 0 || flags.traces) {
       const { timeline } = last

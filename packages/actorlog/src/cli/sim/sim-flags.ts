@@ -1,5 +1,5 @@
 // The parsed and validated options of `actorlog sim`.
-import type { Timing } from '@actorlog/config'
+import type { KafkaVersion, Timing } from '@actorlog/config'
 
 /** The options of one call. */
 export interface SimFlags {
@@ -13,6 +13,8 @@ export interface SimFlags {
   readonly workloads: readonly string[] | undefined
   /** In place of the timing that a seed draws or a file names. */
   readonly timing: Timing | undefined
+  /** In place of the version that a file names. */
+  readonly kafkaVersion: KafkaVersion | undefined
   readonly workers: number | undefined
   readonly timeoutMs: number | undefined
   readonly bails: boolean

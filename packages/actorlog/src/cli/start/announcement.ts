@@ -89,6 +89,7 @@ export async function announce(
       ...(options.hints && { hints: options.hints }),
       configFile: options.configFile,
       timing: options.timing,
+      kafkaVersion: options.kafkaVersion,
       variables: options.variables,
       url: control.url,
       httpHost: host,

@@ -43,6 +43,7 @@ export function banner(ready: Ready, styles: Styles, signs: Signs, hasKeys: bool
       ? []
       : [`  ${arrow}  ${bold('Config:')}   ${printable(sources.join(', '))}`]),
     ...(ready.timing ? [`  ${arrow}  ${bold('Timing:')}   ${ready.timing}`] : []),
+    ...(ready.kafkaVersion ? [`  ${arrow}  ${bold('Version:')}  Kafka ${ready.kafkaVersion}`] : []),
     ...access.map((line) => `  ${arrow}  ${bold('Access:')}   ${dim(line)}`),
     '',
   ]
@@ -66,6 +67,7 @@ export function readyJson(ready: Ready, pid: number): string {
     caFile: ready.hints?.caFile,
     configFile: ready.configFile,
     timing: ready.timing,
+    kafkaVersion: ready.kafkaVersion,
     variables: ready.variables,
     pid,
     dir,

@@ -59,6 +59,10 @@ export function withClusterFlags(to: Command, { port, registryPort }: FlagDefaul
       '--timing <mode>',
       "fast removes waits, kafka has Apache Kafka's; default: $ACTORLOG_TIMING, or default",
     )
+    .option(
+      '--kafka-version <version>',
+      '3.9 serves old clients; default: $ACTORLOG_KAFKA_VERSION, or 4.3',
+    )
     .option('--fsync <mode>', 'when to sync writes to disk: os, group or always', 'os')
     .option(
       '--console-host <address>',

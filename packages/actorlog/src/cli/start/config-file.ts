@@ -91,6 +91,8 @@ const schema = object({
   port: v.optional(v.union([v.number(), v.string()], 'must be a number or auto')),
   storage: v.optional(choice(['durable', 'memory'])),
   timing: v.optional(choice(['fast', 'kafka', 'default'])),
+  // YAML reads 3.9 without quotes as a number.
+  kafkaVersion: v.optional(v.picklist(['3.9', '4.3', 3.9, 4.3], 'must be 3.9 or 4.3')),
   dir: v.optional(text),
   advertise: v.optional(text),
   racks: v.optional(
@@ -242,6 +244,7 @@ export async function readConfigFile(
     advertise,
     racks,
     timing,
+    kafkaVersion: result.output.kafkaVersion,
   })
   return {
     path,

@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs'
 import { type ClusterOptions as BrokerOptions, syncProperties } from '@actorlog/broker'
+import { DEFAULT_KAFKA_VERSION } from '@actorlog/config'
 import type { LogLine } from '@actorlog/telemetry'
 import { Cluster } from '../../library/cluster/cluster.ts'
 import type { SecuredOptions } from '../../library/cluster/listener-options.ts'
@@ -23,6 +24,7 @@ export function startInProcess(
       http: http.ports[0] ?? true,
       console: http.hasConsole,
       timing: options.timing ?? 'default',
+      kafkaVersion: options.kafkaVersion ?? DEFAULT_KAFKA_VERSION,
       config: syncProperties(options),
       ...(racks && { racks }),
       ...(folder !== undefined && { storage: 'durable', dir: folder }),

@@ -32,6 +32,7 @@ export interface Ready {
   readonly hints?: NonNullable<StartOptions['hints']>
   readonly configFile?: string | undefined
   readonly timing?: StartOptions['timing']
+  readonly kafkaVersion?: StartOptions['kafkaVersion']
   /** The `KAFKA_*` variables that were applied. */
   readonly variables?: readonly string[] | undefined
   /** No start was needed. */

@@ -1,6 +1,7 @@
 // Converts the flags of `start` to the options of a cluster, and validates them first.
 
 import { basename, resolve } from 'node:path'
+import { chosenKafkaVersion, kafkaVersionVariable } from '../../library/cluster/kafka-version.ts'
 import { limitWarnings } from '../../library/cluster/limit-warnings.ts'
 import { areRacks, RACKS_FORM } from '../../library/cluster/racks.ts'
 import { chosenTiming, timingVariable } from '../../library/cluster/timing.ts'
@@ -99,6 +100,14 @@ export async function startOptions(
     [['--timing', typedFlags['timing']], timingVariable(io.env), ['timing', flags['timing']]],
     usageError,
   )
+  const kafkaVersion = chosenKafkaVersion(
+    [
+      ['--kafka-version', typedFlags['kafkaVersion']],
+      kafkaVersionVariable(io.env),
+      ['kafkaVersion', flags['kafkaVersion']],
+    ],
+    usageError,
+  )
   const plain: StartOptions = {
     name,
     brokers: count,
@@ -110,6 +119,7 @@ export async function startOptions(
     ...(others.length === 0 ? {} : { moreFolders: others.map((each) => resolve(each)) }),
     fsync: fsyncFor(text('fsync') ?? 'os'),
     ...(timing && { timing }),
+    ...(kafkaVersion && { kafkaVersion }),
     properties,
     ...(flags['racks'] === undefined ? {} : { racks: racksFor(String(flags['racks'])) }),
     warnings: settings.warnings,

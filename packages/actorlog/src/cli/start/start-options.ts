@@ -1,7 +1,7 @@
 // What `start` and `exec` make of their flags, variables and configuration file.
 
 import type { ListenerOptions } from '@actorlog/access'
-import type { Timing } from '@actorlog/config'
+import type { KafkaVersion, Timing } from '@actorlog/config'
 import type { OwnClient } from '../../library/listeners/own-client.ts'
 import type { Unapplied } from './image/block.ts'
 import type { Provision } from './provision.ts'
@@ -37,6 +37,8 @@ export interface StartOptions {
   readonly fsync: 'os' | 'group' | 'always'
   /** Left out: nobody has chosen one. */
   readonly timing?: Timing
+  /** Left out: nobody has chosen one. */
+  readonly kafkaVersion?: KafkaVersion
   /** Kafka's broker settings, under Kafka's names. */
   readonly properties: Readonly<Record<string, string>>
   /** Protection that the settings ask for and do not get. */

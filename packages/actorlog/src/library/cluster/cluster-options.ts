@@ -24,6 +24,7 @@ import { threadPrograms } from '../cluster-program.ts'
 import { ExplainedError } from '../explained-error.ts'
 import { ConfigProviders, isProviderParameter } from '../input/config-providers.ts'
 import { checkedName, dataFolder } from '../state-folder.ts'
+import { chosenKafkaVersion, kafkaVersionVariable } from './kafka-version.ts'
 import { areRacks, RACKS_FORM } from './racks.ts'
 import { chosenTiming, timingVariable } from './timing.ts'
 
@@ -52,6 +53,8 @@ export interface ClusterOptions {
   readonly racks?: readonly string[]
   /** 'fast' removes the waits of tests, and 'kafka' has Apache Kafka's. Default: `ACTORLOG_TIMING`, or 'default'. */
   readonly timing?: 'fast' | 'kafka' | 'default'
+  /** '3.9' serves the requests of that release, for old clients. Default: `ACTORLOG_KAFKA_VERSION`, or '4.3'. */
+  readonly kafkaVersion?: '3.9' | '4.3'
   /** Kafka's broker settings, under Kafka's names. */
   readonly config?: Readonly<Record<string, string | number | boolean>>
   /** The address to listen on, such as '0.0.0.0'. Default: loopback only. */
@@ -93,6 +96,7 @@ const optionNames: OptionNames<ClusterOptions> = {
   threadsPerBroker: true,
   racks: true,
   timing: true,
+  kafkaVersion: true,
   config: true,
   host: true,
   advertise: true,
@@ -131,6 +135,10 @@ export function brokerOptions(options: ClusterOptions): ThreadsOptions {
   return {
     brokers,
     timing,
+    kafkaVersion: chosenKafkaVersion(
+      [['kafkaVersion', options.kafkaVersion], kafkaVersionVariable(env)],
+      invalid,
+    ),
     ...(racks && { racks }),
     threadsPerBroker,
     host,

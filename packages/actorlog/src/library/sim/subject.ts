@@ -1,4 +1,5 @@
 // What to simulate: a written scenario, or random clusters, workloads and faults drawn from each seed.
+
 import { type Json, type Plan, PROGRAM_WORKLOAD } from '@actorlog/chaos/plan'
 import {
   compileScenario,
@@ -9,6 +10,7 @@ import {
 import { type Duration, durationMs, type OptionNames, warnOfUnknownOptions } from '@actorlog/client'
 import { drawSearchPlan, simCatalogue } from '@actorlog/simulator/library'
 import type { DrawOptions } from '@actorlog/simulator/swarm'
+import { chosenKafkaVersion } from '../cluster/kafka-version.ts'
 import { chosenTiming } from '../cluster/timing.ts'
 import { isRepeatable } from './checking-pool.ts'
 
@@ -34,6 +36,7 @@ export interface Span {
 const swarmNames: OptionNames<Swarm['swarm']> = {
   brokers: true,
   timing: true,
+  kafkaVersion: true,
   faults: true,
   budgets: true,
   workloads: true,
@@ -43,6 +46,15 @@ const swarmNames: OptionNames<Swarm['swarm']> = {
 export function swarm(of: Swarm['swarm'] = {}): Swarm {
   warnOfUnknownOptions('swarm', of, swarmNames)
   chosenTiming([['timing', of.timing]], (message) => new ScenarioError('', message))
+  const version = chosenKafkaVersion(
+    [['kafkaVersion', of.kafkaVersion]],
+    (message) => new ScenarioError('', message),
+  )
+  const tooNew = simCatalogue.workloads.find(
+    (kind) => of.workloads?.includes(kind.name) && kind.needsKafka4?.({}),
+  )
+  if (version === '3.9' && tooNew !== undefined)
+    throw new ScenarioError('', `the workload ${tooNew.name} needs the Kafka version 4.3`)
   const names = simCatalogue.workloads.map(({ name }) => name)
   const unknown = of.workloads?.find((name) => !names.includes(name))
   if (unknown !== undefined)
