@@ -166,6 +166,7 @@ async function execute(
     )
   if (options.configFile !== undefined) say(`configured by ${printable(options.configFile)}`)
   if (options.timing !== undefined) say(`with the timing ${options.timing}`)
+  if (options.kafkaVersion !== undefined) say(`with the requests of Kafka ${options.kafkaVersion}`)
   if (engine !== undefined) {
     say(printable(`Testcontainers finds actorlog at DOCKER_HOST=${engine.env['DOCKER_HOST']}`))
     for (const message of clusterFlagWarnings(flags)) warn(message)

@@ -14,6 +14,7 @@ const clusterGroups: OptionGroups = {
     '--topic',
     '--set',
     '--timing',
+    '--kafka-version',
     '--properties',
     '--config',
     '--no-config',
