@@ -1,4 +1,5 @@
 // The cluster of one broker that stands in for a Kafka container. It runs on this thread, with its data in memory.
+import { DEFAULT_KAFKA_VERSION } from '@actorlog/config'
 import { isEnabled, type LogLine } from '@actorlog/telemetry'
 import type { Broker, BrokerRequest, Registry, RegistrySettings } from '@actorlog/testcontainers'
 import { Cluster } from '../../library/cluster/cluster.ts'
@@ -21,7 +22,7 @@ const RUNS_KEPT = 100
 export interface BrokerContext {
   readonly io: Io
   /** The options of the cluster of `exec` that apply to containers too. */
-  readonly shared: Pick<StartOptions, 'timing'>
+  readonly shared: Pick<StartOptions, 'timing' | 'kafkaVersion'>
   readonly onLog: (line: LogLine) => void
   readonly outcomes: ContainerOutcomes
 }
@@ -77,8 +78,10 @@ export class ContainerBroker implements Broker {
       ...request.users.map((it) => ({ ...it, mechanisms: [it.mechanism] })),
     ]
     const activity = { ignoredClients: OWN_CLIENT_IDS }
+    const kafkaVersion =
+      shared.kafkaVersion ?? (request.isBeforeKafka4 ? '3.9' : DEFAULT_KAFKA_VERSION)
     const cluster = await Cluster.start(
-      { port: 'auto', timing: shared.timing ?? 'default', config },
+      { port: 'auto', timing: shared.timing ?? 'default', kafkaVersion, config },
       {
         client: { clientId: EXEC_CLIENT_ID },
         secure: (plain) => ({
