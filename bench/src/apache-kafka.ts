@@ -54,6 +54,8 @@ export class ApacheKafka {
   readonly bootstrapServers: string
   /** The addresses of the listener that `secured` asked for. */
   readonly securedServers: string
+  /** From the formatting of the directories until every broker is listed, without Maven's time. */
+  startMs = 0
   readonly #folder = mkdtempSync(join(tmpdir(), 'actorlog-kafka-'))
   readonly #children: ChildProcess[] = []
 
@@ -101,6 +103,7 @@ export class ApacheKafka {
 
   async #start(nodes: readonly NodePorts[], options: ApacheKafkaOptions): Promise<void> {
     const classPath = await classPathOf(POM, this.#folder)
+    const begun = performance.now()
     // An id that began with a hyphen would be taken for an option.
     const clusterId = `A${randomBytes(16).toString('base64url').slice(1)}`
     const files = nodes.map((node) => {
@@ -127,6 +130,7 @@ export class ApacheKafka {
       }
       await pause(200)
     }
+    this.startMs = performance.now() - begun
   }
 
   get #outputFile(): string {

@@ -19,13 +19,19 @@ export class InstalledPackage {
   readonly #folder: string
 
   /** Packs and installs into `folder`, which it creates. */
-  constructor(folder: string) {
+  constructor(folder: string, morePackages: readonly string[] = []) {
     this.#folder = folder
     mkdirSync(folder)
     writeFileSync(join(folder, 'package.json'), '{ "private": true }')
     const tarball = npm(ROOT, 'pack', '--workspace=actorlog', `--pack-destination=${folder}`).trim()
-    const flags = ['--no-audit', '--no-fund', '--prefer-offline', `--prefix=${folder}`]
-    npm(folder, 'install', ...flags, join(folder, tarball), KAFKAJS)
+    const flags = [
+      '--no-audit',
+      '--no-fund',
+      '--prefer-offline',
+      '--ignore-scripts',
+      `--prefix=${folder}`,
+    ]
+    npm(folder, 'install', ...flags, join(folder, tarball), KAFKAJS, ...morePackages)
   }
 
   /** The file that `npx actorlog` runs. */

@@ -15,6 +15,7 @@ function workersMax(): number {
   return constantOf('runtime/src/threads/topology.ts', 'THREADS_MAX', { SOURCES_MAX }) - 1
 }
 
+const CONTAINERS = 'packages/testcontainers/src/decisions/limits.ts'
 const SURVEYOR = 'packages/chaos/src/stores/surveyor.ts'
 const FINDINGS = 'packages/chaos/src/application/database/findings.ts'
 const SESSION = 'packages/live-chaos/src/chaos-run/database/session.ts'
@@ -736,6 +737,40 @@ export function limitSections(): Section[] {
           'Open steps of a run whose variables `withSystem` watches',
           count('packages/streams/src/workflow/mistakes/late-variables.ts', 'WATCHED_MAX'),
           'Further steps are not watched',
+        ],
+      ],
+    },
+    {
+      title: 'Testcontainers',
+      rows: [
+        [
+          'Containers at once, also stopped containers',
+          count(CONTAINERS, 'CONTAINERS_MAX'),
+          'The request is refused',
+        ],
+        [
+          'Published ports of a container',
+          count(CONTAINERS, 'PORTS_MAX'),
+          'The request is refused',
+        ],
+        ['Networks at once', count(CONTAINERS, 'NETWORKS_MAX'), 'The request is refused'],
+        ['The JSON of a request', size(CONTAINERS, 'JSON_BYTES_MAX'), 'The request is refused'],
+        [
+          'A copied archive, and all files of a container',
+          size(CONTAINERS, 'FILE_BYTES_MAX'),
+          'The copy or the command fails',
+        ],
+        ['Files of a container', count(CONTAINERS, 'FILES_MAX'), 'The copy or the command fails'],
+        [
+          'Commands at once in a container',
+          count(CONTAINERS, 'PROCESSES_MAX'),
+          'The command fails',
+        ],
+        ['Unread output of a command', size(CONTAINERS, 'OUTPUT_BYTES_MAX'), 'The command fails'],
+        [
+          'The log of a container',
+          size(CONTAINERS, 'LOG_BYTES_MAX'),
+          'The first and the latest lines are kept',
         ],
       ],
     },

@@ -7,7 +7,7 @@ import type { Mount } from '../decisions/requests.ts'
 
 /** Takes paths as the container sees them. */
 export class ContainerFiles {
-  /** The copied files and the mounts that nothing has asked for. */
+  /** The mounts, and the files of copies and start scripts, that nothing has asked for. */
   readonly unread: Set<string>
   /** The file that was looked for in vain most recently. A start command may be waiting for it. */
   lastMissed: string | undefined

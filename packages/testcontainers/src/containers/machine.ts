@@ -16,6 +16,8 @@ export function machineOf(container: Container): Machine {
     },
     write(path, data, mode) {
       files.write(path, data, mode)
+      // What a start script writes is meant for the service. The modules empty a script to turn it off.
+      if (!service.isLaunched && Buffer.from(data).toString().trim() !== '') files.unread.add(path)
       engine.changes.announce()
     },
     accepts(host, port) {

@@ -89,7 +89,7 @@ export class ContainerService {
     for (const { name, replaced } of this.#listeners) {
       if (replaced !== undefined)
         this.#container.warn(
-          `${name} advertised its published port, not ${replaced}, which does not lead to the container`,
+          `${name} advertised its published port, not ${replaced}, which your tests could not reach`,
         )
     }
     await this.#broker?.close()

@@ -75,12 +75,14 @@ export function planListeners(settings: Texts, { bindings, names }: Reach): Plan
       leadsElsewhere: false,
     }
     const told = advertised.find((it) => it.name === name)
-    if (told === undefined || hostPort === 0 || names.includes(told.host)) return own
+    if (told === undefined || hostPort === 0) return own
+    const replaced = { ...own, replaced: `${told.host}:${told.port}` }
+    if (names.includes(told.host)) return replaced
     const asTold = { ...own, advertised: { host: told.host || 'localhost', port: told.port } }
     if (bindings.some((it) => it.hostPort === told.port))
       return { ...asTold, leadsElsewhere: !isLocalHost(told.host) }
     // On this machine, the container's own port may belong to another Kafka.
-    if (told.port === port) return { ...own, replaced: `${told.host}:${told.port}` }
+    if (told.port === port) return replaced
     return { ...asTold, leadsElsewhere: true }
   })
 }

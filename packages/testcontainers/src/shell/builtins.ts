@@ -1,6 +1,14 @@
 // The commands with which scripts set variables, wait, and check files and ports.
 import { Refusal } from '../decisions/errors.ts'
-import { Exit, environmentOf, type Process, type Program, pathIn, type Scope } from './process.ts'
+import {
+  Exit,
+  environmentOf,
+  LoopJump,
+  type Process,
+  type Program,
+  pathIn,
+  type Scope,
+} from './process.ts'
 
 const UNIT_MS: Readonly<Record<string, number>> = {
   '': 1000,
@@ -22,6 +30,8 @@ export const BUILTINS: Readonly<Record<string, Program>> = {
   exit([code], { scope }) {
     throw new Exit(code === undefined ? scope.exitCode : Number(code) & 255)
   },
+  break: (args) => jump('break', args),
+  continue: (args) => jump('continue', args),
   export(args, { scope }) {
     for (const [name = '', value] of args.map((it) => it.split(/=(.*)/s))) {
       if (value !== undefined) scope.variables.set(name, value)
@@ -97,6 +107,10 @@ export function setOptions(words: readonly string[], { options }: Scope): void {
     if ((isFlag ? word : words[at - 1])?.startsWith('+')) options.delete(option)
     else options.add(option)
   }
+}
+
+function jump(word: 'break' | 'continue', args: readonly string[]): never {
+  throw args.length > 0 ? new Refusal(`${word} with a count`) : new LoopJump(word)
 }
 
 function holds(args: readonly string[], process: Process): boolean {

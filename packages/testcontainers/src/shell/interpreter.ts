@@ -5,6 +5,7 @@ import {
   type Assignment,
   type Command,
   type CommandNode,
+  type CompoundList,
   type ParsedScript,
   parse,
   type Redirection,
@@ -17,6 +18,7 @@ import {
   copyOf,
   Exit,
   environmentOf,
+  LoopJump,
   newScope,
   type Process,
   type Program,
@@ -195,9 +197,9 @@ async function runNode(node: Statement['command'], process: Process): Promise<nu
       return node.else === undefined ? 0 : await runList(node.else, process)
     case 'While':
       while (((await runList(node.clause, condition)) === 0) === (node.kind === 'while')) {
-        code = await runList(node.body, { ...process, isPolling: true })
-        // The brokers share this thread, and a loop without a sleep must not starve them.
-        await process.machine.sleep(0, process.signal, false)
+        const result = await runIteration(node.body, { ...process, isPolling: true })
+        if (result === 'break') return 0
+        code = result
       }
       return code
     case 'For':
@@ -205,13 +207,24 @@ async function runNode(node: Statement['command'], process: Process): Promise<nu
         ? await expanded(node.wordlist, process)
         : process.scope.args.slice(1)) {
         process.scope.variables.set(node.name.value, value)
-        code = await runList(node.body, process)
-        await process.machine.sleep(0, process.signal, false)
+        const result = await runIteration(node.body, process)
+        if (result === 'break') return 0
+        code = result
       }
       return code
     default:
       throw new Refusal(`the shell syntax ${node.type === 'TestCommand' ? '[[ … ]]' : node.type}`)
   }
+}
+
+async function runIteration(body: CompoundList, process: Process): Promise<number | 'break'> {
+  const result = await runList(body, process).catch((error: unknown) => {
+    if (!(error instanceof LoopJump)) throw error
+    return error.isBreak ? ('break' as const) : 0
+  })
+  // The brokers share this thread, and a loop without a sleep must not starve them.
+  await process.machine.sleep(0, process.signal, false)
+  return result
 }
 
 /** The commands run at once, and the end of the reader ends the writer: `kafka-console-consumer | head -1` returns. */

@@ -63,6 +63,16 @@ export class Exit extends Error {
   }
 }
 
+/** Thrown by `break` and `continue`. */
+export class LoopJump extends Error {
+  readonly isBreak: boolean
+
+  constructor(word: 'break' | 'continue') {
+    super(`${word} is outside a loop`)
+    this.isBreak = word === 'break'
+  }
+}
+
 export function newScope(
   env: Readonly<Record<string, string>>,
   workingDir: string,

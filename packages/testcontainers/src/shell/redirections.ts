@@ -17,7 +17,9 @@ export async function redirected(
     stdin: Readable.from([Buffer.from(data)]),
   })
   if (redirection.type === 'HereDoc') {
-    const text = await textOf({ value: redirection.body.text, parts: redirection.body.parts }, from)
+    const { body, delimiter } = redirection
+    const value = delimiter?.quoted ? body.text : body.text.replace(/\\(?:([\\$`])|\n)/g, '$1')
+    const text = await textOf({ value, parts: body.parts }, from)
     return reading(redirection.operator === '<<-' ? text.replace(/^\t+/gm, '') : text)
   }
   const { operator, descriptor } = redirection

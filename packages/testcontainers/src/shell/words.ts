@@ -75,8 +75,10 @@ async function partText(part: WordPart, from: Expansion): Promise<string> {
   throw new Refusal(`${part.text} in a script`)
 }
 
-function parameter(name: string, { variables, args, exitCode }: Scope): string | undefined {
+function parameter(name: string, { variables, args, exitCode, jobs }: Scope): string | undefined {
   if (name === '?') return String(exitCode)
+  // Only `wait` takes a process id here, and it waits for all jobs.
+  if (name === '!') return String(jobs.size)
   if (name === '@' || name === '*') return args.slice(1).join(' ')
   if (!/^\w+$/.test(name)) throw new Refusal(`$${name} in a script`)
   return /^\d+$/.test(name) ? args[Number(name)] : variables.get(name)

@@ -1,0 +1,97 @@
+// Bash judges the interpreter: each script has the same output and exit code in both.
+import { spawnSync } from 'node:child_process'
+import t from 'tap'
+import { Changes } from '../containers/changes.ts'
+import { runWords } from './interpreter.ts'
+import { type Machine, newScope } from './process.ts'
+
+const SCRIPTS = String.raw`
+a='x  y'; printf '<%s>' $a "$a" b$a"c" '' $none "$none" a\ b "\$a \" \n"
+a=1; export b=2; c=3 sh -c 'echo "$a|$b|$c"'; echo "$c"
+export a=P://h:1,B://$(echo 1 2 | cut -d' ' -f1):2; echo $a
+a=1; a+=2; (a=3); echo $a; unset a; echo @{a:-none} @{a-"b c"}
+sh -c 'printf "%s," "$0" "$2" "$@"' name 'a b' c
+false && echo a || echo b; ! true; echo $?
+set -e; false || true; false && true; ! true; if false; then :; fi; echo a; false; echo b
+set -euo pipefail; false | cat; echo b
+a=$(exit 3); echo $?; exec echo last; echo never
+for it in a 'b c'; do if [ "$it" = a ]; then echo 1; elif [ -n "$it" ]; then echo 2; fi; done
+while [ ! -f flag ]; do touch flag; echo once; done
+echo a > file; echo b >> file; cat < file; cat missing 2>/dev/null; echo $?
+{ echo a >&2; } 2>&1; echo b &>/dev/null
+echo 'a=5' > file; . ./file; cat <<< $a
+a=1; cat <<END¶$a "b" \$a¶END¶cat <<'END'¶$a¶END
+cat <<END¶a\\b \$c¶END
+printf 'Ab\na|b\nc' | grep -i 'ab\|c'; echo 'a|b' | grep -c 'a|b'; echo ab | grep -qw a
+echo ' 0: x:2384 y' | awk '{print $2}' | grep -E ':0*(2384)'
+while true; do echo y; done | head -n 2
+echo -n a; echo -e 'b\tc'; echo key=[name=a,password=b]
+for it in 1 2 3; do [ $it -eq 1 ] && continue; echo $it; while :; do break; done; break; done
+echo a & wait $!; echo b
+if then`
+  .trim()
+  .split('\n')
+  .map((it) => it.replaceAll('¶', '\n').replaceAll('@{', '${'))
+
+async function interpreted(script: string) {
+  const files = new Map<string, Buffer>()
+  const machine: Machine = {
+    hostname: '',
+    address: '',
+    read: (path) => files.get(path),
+    write: (path, data, mode) =>
+      files.set(path, Buffer.from(`${(mode === 'append' && files.get(path)) || ''}${data}`)),
+    accepts: () => false,
+    program: () => undefined,
+    sleep: (...args) => new Changes().sleep(...args),
+    spawn: (_, run) => run(),
+  }
+  let stdout = ''
+  const { signal } = new AbortController()
+  const status = await runWords(['sh', '-c', script], {
+    machine,
+    scope: newScope({}, '/'),
+    stdin: undefined,
+    stdout: (data) => {
+      stdout += data
+    },
+    stderr() {},
+    signal,
+    depth: 0,
+  })
+  return { status, stdout }
+}
+
+t.test(
+  'scripts do what they do in Bash',
+  { skip: spawnSync('bash', ['-c', ':']).status !== 0 && 'no Bash' },
+  async (t) => {
+    const cwd = t.testdir()
+    for (const script of SCRIPTS) {
+      const { status, stdout } = spawnSync('bash', ['-c', script], {
+        cwd,
+        encoding: 'utf8',
+        stdio: ['ignore', 'pipe', 'ignore'],
+      })
+      t.strictSame(await interpreted(script), { status, stdout }, script)
+    }
+  },
+)
+
+t.test('timeout ends a command', async (t) => {
+  t.same(await interpreted('timeout 0.01 sleep infinity; echo $?'), { status: 0, stdout: '124\n' })
+})
+
+t.test('other syntax is refused, and never guessed', async (t) => {
+  for (const script of [
+    'echo $((1 + 1))',
+    'echo {1..3}',
+    'f() { :; }',
+    'a=(1)',
+    'echo | grep -o a',
+    '[ -d a ]',
+    'echo 3>a',
+    'curl | cat',
+  ])
+    await t.rejects(interpreted(script), /does not support/, script)
+})
