@@ -1,5 +1,6 @@
 // The routes that create containers, change their state, and show them and their logs.
 import type { LogEntry } from '../containers/log.ts'
+import { Refusal } from '../decisions/errors.ts'
 import { type Action, actionOfSignal } from '../decisions/life-cycle.ts'
 import { containerSpec } from '../decisions/requests.ts'
 import { inspection, summary } from './container-json.ts'
@@ -55,8 +56,11 @@ export const CONTAINER_ROUTES: Routes = {
   },
 }
 
-async function perform({ engine, key, signal }: Exchange, action: Action): Promise<Reply> {
+async function perform({ engine, key, query, signal }: Exchange, action: Action): Promise<Reply> {
   const container = engine.container(key)
+  const named = query.get('signal')
+  if ((action === 'stop' || action === 'restart') && named && actionOfSignal(named) !== 'terminate')
+    throw new Refusal(`a ${action} with the signal ${named}`, 'kill the container')
   const hasChanged = await container.perform(action)
   if (container.service.isLaunched) await container.awaitReady(signal)
   return [hasChanged ? 204 : 304]

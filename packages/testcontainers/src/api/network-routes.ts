@@ -37,7 +37,7 @@ export const NETWORK_ROUTES: Routes = {
 }
 
 function networkJson({ id, name, labels }: Listed): object {
-  const IPAM = { Driver: 'default', Config: [{ Subnet: '127.0.0.0/8', Gateway: '127.0.0.1' }] }
+  const IPAM = { Driver: 'default', Config: [{ Subnet: '127.17.0.0/16', Gateway: '127.0.0.1' }] }
   return {
     Id: id,
     Name: name,

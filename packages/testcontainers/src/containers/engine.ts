@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { EngineError, LimitError } from '../decisions/errors.ts'
-import { type Listed, named } from '../decisions/filters.ts'
+import { BUILT_IN_NETWORKS, type Listed, named } from '../decisions/filters.ts'
 import type { DeclaredImages } from '../decisions/images.ts'
 import { CONTAINERS_MAX, NETWORKS_MAX } from '../decisions/limits.ts'
 import { isLocalHost } from '../decisions/listeners.ts'
@@ -12,7 +12,6 @@ import { Container } from './container.ts'
 import { Report } from './report.ts'
 import type { Services } from './services.ts'
 
-const BUILT_IN_NETWORKS = ['bridge', 'host']
 /** The names by which a container reaches the ports of this machine. */
 const HOST_NAMES = ['host.docker.internal', 'host.testcontainers.internal']
 

@@ -2,6 +2,8 @@
 import { EngineError, Refusal } from './errors.ts'
 import { filtersOf, type Texts } from './requests.ts'
 
+export const BUILT_IN_NETWORKS: readonly string[] = ['bridge', 'host']
+
 /** A container or a network. */
 export interface Listed {
   readonly id: string
@@ -36,6 +38,8 @@ function testOf(filter: string, values: readonly string[]): (item: Listed) => bo
       return ({ id }) => values.some((it) => id.startsWith(it))
     case 'status':
       return ({ status = '' }) => values.includes(status)
+    case 'type':
+      return ({ name }) => values.includes(BUILT_IN_NETWORKS.includes(name) ? 'builtin' : 'custom')
     case 'name': {
       const patterns = values.map((it) => new RegExp(it))
       return ({ name }) => patterns.some((it) => it.test(name) || it.test(`/${name}`))

@@ -70,6 +70,7 @@ t.test('each refusal comes at once, and again at the end, even with -q', async (
     ["Docker's route POST /build", 'POST /build'],
     ["Docker's route GET /containers/{id}/stats", `GET ${kafka}/stats`],
     ['the signal HUP', `POST ${kafka}/kill?signal=HUP`],
+    ['a stop with the signal KILL', `POST ${kafka}/stop?signal=KILL`],
     ['the filter volume', 'GET /containers/json?filters={"volume":["a"]}'],
     ['the network mode none', create, { Image, HostConfig: { NetworkMode: 'none' } }],
     ['the port 53/udp', create, { Image, HostConfig: { PortBindings: { '53/udp': [] } } }],
