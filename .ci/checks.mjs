@@ -318,6 +318,7 @@ export const SUITES = [
   compatibility('all', 'timing clients', 'curl go java kcat namespaces openssl python', {
     minutesMax: 60,
   }),
+  compatibility('all', 'differences kafka-3.9', 'java'),
   compatibility('all', 'live-faults full', 'java python'),
   compatibility('all', 'listeners full', 'go java kcat namespaces openssl'),
 ]

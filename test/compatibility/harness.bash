@@ -9,7 +9,7 @@
 #   set_up NAME COMMAND...         a download or a build: it counts only if it fails, and then ends the run
 #   pip_install PACKAGE...         into a virtual environment; sets $python
 #   npm_install PACKAGE...         into $folder/client
-#   need_apache_kafka POM          sets $jars
+#   need_apache_kafka POM [NUMBER] sets $jars
 #   start_apache_kafka [KEY=VALUE] one node; sets $kafka_bootstrap
 #   start_postgres                 with the user `app`; sets $postgres_port
 #   add_tarball                    puts the packed actorlog into $folder
@@ -113,7 +113,7 @@ need_jars() {
 }
 need_apache_kafka() {
   need_jars "$1"
-  echo 'Apache Kafka 4.3.1'
+  echo "Apache Kafka ${2:-4.3.1}"
 }
 class_path() {
   local shared=${ACTORLOG_CI_SHARED:-}/$(basename "$(dirname "$1")").class-path

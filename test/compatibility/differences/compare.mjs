@@ -2,16 +2,22 @@
 // field by field once ids, ports and times are taken out; what differs is an error, or stands in known.json with its
 // reason.
 //
-//   node compare.mjs KAFKA-HOST:PORT OUR-HOST:PORT [WORD]     only requests whose name has the word
+//   node compare.mjs KAFKA-HOST:PORT OUR-HOST:PORT [WORD] [FOLDER]
+//
+// WORD shows only the requests whose name has it. FOLDER has the requests and known differences of another release.
 import { readFileSync } from 'node:fs'
 import { argv, exit, stdout } from 'node:process'
 import { setTimeout as pause } from 'node:timers/promises'
 import { apis } from '@actorlog/protocol/apis'
 import { Broker } from './broker.mjs'
-import { steps } from './requests.mjs'
 
-const [kafkaAddress, ourAddress, word = ''] = argv.slice(2)
-const known = JSON.parse(readFileSync(new URL('./known.json', import.meta.url), 'utf8'))
+const [kafkaAddress, ourAddress, word = '', folder = '.'] = argv.slice(2)
+const { steps } = await import(`./${folder}/requests.mjs`)
+const knownIn = (its) =>
+  JSON.parse(readFileSync(new URL(`./${its}/known.json`, import.meta.url), 'utf8'))
+const known = knownIn(folder)
+// The differences from the newest release hold for another too, but what that release advertises is its own.
+const excuses = [...known, ...knownIn('.').filter(({ where }) => !where.startsWith('^ApiVersions'))]
 
 /** Fields that no two clusters share; where they say "none", they must. */
 const OWN = new RegExp(
@@ -130,6 +136,14 @@ const spoken = await Promise.all(
 const byName = new Map([...apis.values()].map((api) => [api.name, api]))
 const used = new Set()
 const asked = new Set()
+/** The versions that Kafka 4.0 has removed and this Kafka serves, until they are asked. */
+const removedVersions = new Set(
+  [...spoken[0].keys()]
+    .map((key) => apis.get(key))
+    .flatMap(({ name, versions }) =>
+      Array.from({ length: folder === '.' ? 0 : versions[0] }, (_, at) => `${name} v${at}`),
+    ),
+)
 let failures = 0
 let requests = 0
 
@@ -139,7 +153,9 @@ for (const step of steps) {
   asked.add(api.key)
   if (ranges.includes(undefined)) continue
   const name = `${step.api} ${step.name}`
-  const min = Math.max(ranges[0][0], ranges[1][0], api.request.versions[0], step.from ?? 0)
+  // Kafka 4 advertises versions of Produce that it does not serve.
+  const [oldest] = folder === '.' ? api.versions : api.request.versions
+  const min = Math.max(ranges[0][0], ranges[1][0], step.from ?? 0, oldest)
   const max = Math.min(ranges[0][1], ranges[1][1], step.to ?? Number.POSITIVE_INFINITY)
   const found = new Map()
   const versions = Array.from({ length: max - min + 1 }, (_, at) => min + at)
@@ -150,9 +166,10 @@ for (const step of steps) {
   for (const round of rounds) {
     const { version } = round
     requests++
+    removedVersions.delete(`${api.name} v${version}`)
     const [kafka, ours] = await Promise.all(brokers.map((broker) => answerOf(broker, api, round)))
     for (const difference of differences(kafka, ours)) {
-      const excuse = known.find(({ where }) => new RegExp(where).test(`${name} ${difference}`))
+      const excuse = excuses.find(({ where }) => new RegExp(where).test(`${name} ${difference}`))
       if (excuse !== undefined) used.add(excuse)
       else found.set(difference, [...(found.get(difference) ?? []), version])
     }
@@ -166,7 +183,7 @@ for (const broker of brokers) broker.close()
 
 if (word === '') {
   const silent = [...spoken[1].keys()].filter((key) => !asked.has(key))
-  const names = silent.map((key) => apis.get(key).name)
+  const names = [...silent.map((key) => apis.get(key).name), ...removedVersions]
   stdout.write(`${names.length === 0 ? 'ok' : 'FAILED'} every API is asked ${names.join(' ')}\n`)
   const idle = known.filter((excuse) => !used.has(excuse)).map(({ where }) => where)
   stdout.write(

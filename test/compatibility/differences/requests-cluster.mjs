@@ -169,6 +169,8 @@ export const clusterSteps = [
   ].map(([api, body], index) => ({
     api,
     name: `without an authorizer, ${index}`,
+    // Version 0 has only literal patterns.
+    from: (body.filters?.[0] ?? body).patternTypeFilter === 1 ? 1 : 0,
     body: () => body,
   })),
   {

@@ -24,7 +24,7 @@ const commit = (name, group, more = {}) => ({
 const committed = (name, group, topics, more = {}) => ({
   api: 'OffsetFetch',
   name,
-  from: topics === null ? 2 : 1,
+  from: topics === null ? 2 : 0,
   body: (version, told) => {
     const its =
       topics === null

@@ -41,7 +41,6 @@ const topicIn = (version, idsFrom, told, name = 'orders', key = 'name') =>
 const produce = (name, records, more = {}) => ({
   api: 'Produce',
   name,
-  from: 3,
   body: (version, told) => ({
     transactionalId: null,
     acks: -1,
@@ -59,7 +58,6 @@ const produce = (name, records, more = {}) => ({
 const fetch = (name, partition, more = {}) => ({
   api: 'Fetch',
   name,
-  from: 4,
   body: (version, told) => ({
     maxWaitMs: 10,
     minBytes: 1,

@@ -78,7 +78,7 @@ export const topicSteps = [
       fresh('none', { numPartitions: -1, replicationFactor: -1, assignments }),
     ]),
   ),
-  { ...create('only checked', [fresh('checked')], { validateOnly: true }) },
+  { ...create('only checked', [fresh('checked')], { validateOnly: true }), from: 1 },
   create('nothing', []),
   grow('to what it has', 'orders', 3),
   grow('to fewer', 'orders', 1),

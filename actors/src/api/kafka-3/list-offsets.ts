@@ -1,6 +1,8 @@
 // ListOffsets v0, which lists the offsets at which segments begin instead of finding a record.
+
 import { errorCodes } from '@actorlog/protocol'
 import { listOffsetsApi } from '@actorlog/protocol/client/02-list-offsets'
+import { ListedTimestamp } from '@actorlog/replication'
 import { listOffsetsHandler } from '../02-list-offsets.ts'
 import { type ApiHandler, overriding, roomAsk } from '../api.ts'
 import { askLeaders } from '../leader-questions.ts'
@@ -16,7 +18,8 @@ export const kafka3ListOffsetsHandler: ApiHandler = overriding(
       {
         topics,
         indexOf: ({ partitionIndex }) => partitionIndex,
-        refusalOf: () => errorCodes.NONE,
+        refusalOf: ({ timestamp }) =>
+          timestamp < ListedTimestamp.earliest ? errorCodes.UNSUPPORTED_VERSION : errorCodes.NONE,
         ask: (replica, { timestamp, maxNumOffsets }) =>
           roomAsk(replica, { type: 'segmentOffsets', timestamp, maxNumOffsets, replicaId }),
         answered: ({ partitionIndex }, { errorCode, offsets }) => ({

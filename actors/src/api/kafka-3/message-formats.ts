@@ -52,21 +52,24 @@ export const kafka3FetchHandler: ApiHandler = overriding(
   fetchHandler,
   (request, view, caller, usual) => {
     if (caller.apiVersion >= RECORD_BATCHES_FROM.Fetch) return usual()
-    const refusal = { errorCode: errorCodes.UNSUPPORTED_VERSION, errorMessage: OLD_FORMAT_REASON }
+    const refusal = {
+      errorCode: errorCodes.UNSUPPORTED_VERSION,
+      errorMessage: OLD_FORMAT_REASON,
+      records: null,
+    }
     const errorOf = (topic: string, partition: number): { readonly errorCode: number } => {
       if (caller.isTopicAllowed?.(topic) === false)
         return { errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED }
       const { errorCode } = replicaOf(view, topicByName(view.image, topic), partition)
       return errorCode === errorCodes.NONE ? refusal : { errorCode }
     }
-    const records = new Uint8Array(0)
     const responses = request.topics.map(({ topic, partitions }) => ({
       topic,
       partitions: partitions.map(({ partition }) => ({
         partitionIndex: partition,
+        records: new Uint8Array(0),
         ...errorOf(topic, partition),
         highWatermark: -1,
-        records,
       })),
     }))
     return { answer: { responses } }
