@@ -1,13 +1,13 @@
 // Every handler in every version: whatever the request, the cluster and the replies, its response must be encodable.
 
-import { apiKeyOf } from '@actorlog/protocol'
+import { type AnyApi, apiKeyOf, UnwritableError } from '@actorlog/protocol'
 import t from 'tap'
 import { DECIDING } from './fixtures/deciding-rooms.ts'
 import { REQUESTS } from './fixtures/requests.ts'
 import { FAILING, SILENT, WILLING } from './fixtures/rooms.ts'
 import { everywhere, securedView } from './fixtures/secured.ts'
 import { BARE_IMAGE, type Room, send, versionsOf, viewOf } from './fixtures/small-cluster.ts'
-import { HANDLERS, handlerOf } from './index.ts'
+import { HANDLERS, handlerOf, handlersFor } from './index.ts'
 
 const ROOMS: Readonly<Record<string, Room>> = {
   silent: SILENT,
@@ -42,8 +42,25 @@ t.test('advertised versions are those of Kafka 4.3', async (t) => {
   }
 })
 
+/** A removed version may lack a field of a sample. */
+function fits(api: AnyApi, version: number, request: unknown): boolean {
+  try {
+    api.request.size(request as never, version)
+    return true
+  } catch (error) {
+    if (error instanceof UnwritableError && version < api.versions[0]) return false
+    throw error
+  }
+}
+
 t.test('every response can be encoded in its version', async (t) => {
-  for (const handler of HANDLERS) {
+  // Of Kafka 3.9's handlers, the versions that 4.0 has removed.
+  const removed = HANDLERS.flatMap(({ api, versions: [oldest] }) => {
+    const handler = handlersFor('3.9')(api.key)
+    return handler && oldest > 0 ? [{ ...handler, versions: [0, oldest - 1] as const }] : []
+  })
+  t.equal(removed.length, 19)
+  for (const handler of [...HANDLERS, ...removed]) {
     const requests = REQUESTS[handler.api.name]
     if (requests === undefined) {
       t.fail(`no sample request of ${handler.api.name}`)
@@ -51,7 +68,9 @@ t.test('every response can be encoded in its version', async (t) => {
     }
     let answers = 0
     for (const version of versionsOf(handler)) {
-      for (const request of requests(version)) {
+      const samples = requests(version).filter((it) => fits(handler.api, version, it))
+      if (samples.length === 0) t.fail(`no sample request of ${handler.api.name} v${version}`)
+      for (const request of samples) {
         for (const view of Object.values(VIEWS)) {
           for (const room of Object.values(ROOMS)) {
             const { answer, close } = send(handler, version, request, { view, room })

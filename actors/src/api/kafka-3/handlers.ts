@@ -1,7 +1,9 @@
 // The handlers of a cluster with the Kafka version 3.9. Most old versions differ only in their codec, so their handler is
 // the usual one with another range of versions.
+
 import { apiVersionsHandler } from '../18-api-versions.ts'
 import type { ApiHandler } from '../api.ts'
+import { kafka3ConsumerGroupDescribeHandler } from './consumer-groups.ts'
 import { kafka3Features, kafka3UpdateFeaturesHandler } from './features.ts'
 import { kafka3ListOffsetsHandler } from './list-offsets.ts'
 import { kafka3FetchHandler, kafka3ProduceHandler } from './message-formats.ts'
@@ -18,6 +20,7 @@ export function kafka3Handlers(newest: readonly ApiHandler[]): readonly ApiHandl
     kafka3OffsetFetchHandler,
     apiVersionsHandler(() => handlers, kafka3Features),
     kafka3UpdateFeaturesHandler,
+    kafka3ConsumerGroupDescribeHandler,
   ]
   const handlers = newest.flatMap((usual): ApiHandler[] => {
     const max = KAFKA_3_VERSIONS[usual.api.name]

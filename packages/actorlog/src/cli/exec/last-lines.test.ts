@@ -114,11 +114,31 @@ t.test("the schema registry's refusal is a fact", async (t) => {
   t.notMatch(done.stderr, /WARN/)
 })
 
+t.test('with --kafka-version 3.9, an old message format is a fact', async (t) => {
+  const { stderr } = await exec(
+    '--kafka-version',
+    '3.9',
+    '--topic',
+    'orders',
+    node,
+    clients,
+    'oldFormat',
+  )
+  t.match(
+    stderr,
+    /Produce of client "old" .* UNSUPPORTED_FOR_MESSAGE_FORMAT: message formats before 2/,
+  )
+  t.match(stderr, /Fetch of client "old" .* UNSUPPORTED_VERSION: message formats before 2/)
+})
+
 t.test('a repeated warning is printed once, and then counted', async (t) => {
   const { stderr } = await exec(node, clients, 'old')
   t.match(
     stderr.split('\n').filter((line) => line.includes('WARN')),
-    [/DescribeConfigs version 0 is not supported(?!.*repeated)/, /repeated=2/],
+    [
+      /DescribeConfigs version 0 is not supported .*--kafka-version 3\.9(?!.*repeated)/,
+      /repeated=2/,
+    ],
   )
 })
 

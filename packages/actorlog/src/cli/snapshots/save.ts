@@ -2,6 +2,7 @@
 // does not hold exactly.
 
 import {
+  ActorlogError,
   type Admin,
   batchesUpTo,
   type Client,
@@ -153,14 +154,27 @@ export async function shapesOf(
 
 async function groupsOf(admin: Admin): Promise<GroupDescription[]> {
   const names = (await admin.listGroups({ onUnavailable: refuse })).map(({ group }) => group)
-  return await admin.describeGroups(names, {
+  const missing = new Set<string>()
+  const groups = await admin.describeGroups(names, {
     lag: 'offsets',
     timeout: '2m',
-    onError: (_group, error) => {
-      // It was deleted meanwhile.
+    onError: (group, error) => {
       if (error.code !== 'GROUP_ID_NOT_FOUND') throw error
+      missing.add(group)
     },
   })
+  if (missing.size === 0) return groups
+  // A missing group was deleted meanwhile, unless the brokers list it and serve no requests for its type.
+  const listed = await admin.listGroups({ onUnavailable: refuse })
+  const unserved = listed.find(
+    ({ group, type }) => missing.has(group) && (type === 'share' || type === 'streams'),
+  )
+  if (unserved === undefined) return groups
+  throw new ActorlogError(
+    'UNSUPPORTED_VERSION',
+    `the ${unserved.type} group ${unserved.group} cannot be read`,
+    { hint: 'delete the group, or start the cluster without --kafka-version 3.9' },
+  )
 }
 
 /** The ends of what is committed, and the partitions in which an open transaction hides more. */
