@@ -165,7 +165,7 @@ export class Reader {
     const common = { timeoutMs: requestMs, isLast }
     // Followers reject versions without racks.
     const options = places.some(isElsewhere)
-      ? { ...common, shape: `${this.#shape} near`, dialect: 'newest' as const }
+      ? { ...common, shape: `${this.#shape} near`, apiVersion: fetchApi.latestStable }
       : { ...common, shape: this.#shape, apiVersion }
     this.#parts.caller.call(broker, fetchApi, body, options, (end) => {
       if (this.#isClosed) return

@@ -32,7 +32,7 @@ export class TopicLife implements Caller {
     options: CallOptions,
     ended: (end: CallEnd<R>) => void,
   ): void {
-    this.#caller.call(broker, api, body, { ...options, dialect: 'newest' }, ended)
+    this.#caller.call(broker, api, body, { ...options, apiVersion: api.latestStable }, ended)
   }
 
   anyBroker(): number {

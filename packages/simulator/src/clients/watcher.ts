@@ -104,7 +104,7 @@ export class Watcher {
       this.#history.end(operation, 'fail', { error })
     }
     // Old versions do not support the search for the largest timestamp.
-    const options = timestamp === NEWEST ? { dialect: 'newest' as const } : {}
+    const options = timestamp === NEWEST ? { apiVersion: listOffsetsApi.latestStable } : {}
     const callOptions = { timeoutMs: REQUEST_MS, shape, ...options }
     caller.call(leader, listOffsetsApi, body, callOptions, (end) => {
       if ('failure' in end) return unanswered(end.failure)

@@ -40,6 +40,8 @@ const MARK_MIN = 86_400_000
 /** Creates, uses and deletes topics. */
 export const churn: WorkloadKind<ChurnParams> = {
   name: 'churn',
+  // Its producers name topics by id.
+  needsKafka4: () => true,
   summary: 'a topic is deleted and made again under its name, and used each time',
   params: {
     lifeMs: { type: 'number', min: 500, max: 10_000, mild: 10_000 },
