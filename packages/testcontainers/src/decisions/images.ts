@@ -66,6 +66,7 @@ const CURES: Readonly<Record<string, string>> = {
   'testcontainers/ryuk':
     'let TESTCONTAINERS_RYUK_DISABLED=true reach the tests; all containers end with exec',
   'confluentinc/cp-zookeeper': NO_ZOOKEEPER,
+  'alpine:3.5': `if a check of Testcontainers for Java starts it, upgrade to 1.15.2 or later; otherwise ${KEEP_DOCKER}`,
   zookeeper: NO_ZOOKEEPER,
 }
 
@@ -96,7 +97,9 @@ export function imageOf(reference: string, declared: DeclaredImages): Image {
   if (kind === undefined) {
     const declare = `--testcontainers-image ${name.slice(0, 255)}=apache/kafka`
     const cure =
-      entryFor(CURES, name) ?? `${KEEP_DOCKER}; if it is a Kafka image, declare it with ${declare}`
+      entryFor(CURES, `${name}:${tag}`) ??
+      entryFor(CURES, name) ??
+      `${KEEP_DOCKER}; if it is a Kafka image, declare it with ${declare}`
     throw new Refusal(`the image ${reference}`, cure)
   }
   const major = Number(/^(\d+)($|[.-])/.exec(tag)?.[1])

@@ -66,6 +66,7 @@ export function planListeners(settings: Texts, { bindings, names }: Reach): Plan
   )
   if (stray !== undefined)
     throw new EngineError(400, `advertised.listeners has ${stray.name}, which is not in listeners`)
+  const isPublished = ({ port }: Endpoint): boolean => bindings.some((it) => it.hostPort === port)
   return clients.map(({ name, port }) => {
     const hostPort = bindings.find((it) => it.port === port)?.hostPort ?? 0
     const own = {
@@ -77,10 +78,10 @@ export function planListeners(settings: Texts, { bindings, names }: Reach): Plan
     const told = advertised.find((it) => it.name === name)
     if (told === undefined || hostPort === 0) return own
     const replaced = { ...own, replaced: `${told.host}:${told.port}` }
-    if (names.includes(told.host)) return replaced
+    // Some modules also publish the listener that is meant for other containers, which is worth no warning.
+    if (names.includes(told.host)) return advertised.some(isPublished) ? own : replaced
     const asTold = { ...own, advertised: { host: told.host || 'localhost', port: told.port } }
-    if (bindings.some((it) => it.hostPort === told.port))
-      return { ...asTold, leadsElsewhere: !isLocalHost(told.host) }
+    if (isPublished(told)) return { ...asTold, leadsElsewhere: !isLocalHost(told.host) }
     // On this machine, the container's own port may belong to another Kafka.
     if (told.port === port) return replaced
     return { ...asTold, leadsElsewhere: true }

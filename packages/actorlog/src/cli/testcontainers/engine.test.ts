@@ -58,6 +58,7 @@ t.test('each refusal comes at once, and again at the end, even with -q', async (
       create,
       { Image: 'postgres:16' },
     ],
+    ['the image alpine:3.5: if a check of Testcontainers for Java', 'GET /images/alpine:3.5/json'],
     ['the image redis:7', 'POST /images/create?fromImage=redis&tag=7'],
     [
       'the image confluentinc/cp-zookeeper: its brokers need no',
