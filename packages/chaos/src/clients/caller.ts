@@ -85,6 +85,8 @@ export interface ClientParts {
   readonly client: number
   readonly doors: ClientDoors
   readonly caller: Caller
+  /** The brokers serve only the requests of Kafka 3.9. */
+  readonly isKafka3?: boolean
   /** Called when a fault kills this client, with the time until another one may take its place. */
   onCrash(listener: (forMs: number) => void): void
 }

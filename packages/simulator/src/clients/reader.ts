@@ -21,6 +21,8 @@ const LAST_ONE_OF = 5
 /** The first version in which the request has the leader epoch (KIP-320). */
 const EPOCHS_SINCE = 9
 const RACKS_SINCE = 11
+/** The newest version in Kafka 3.9. */
+const KAFKA_3_FETCH = 17
 const NO_EPOCH = -1
 const NOBODY = -1
 /** How long a reader stays with the replica that the leader has sent it to; Kafka's clients use 5 minutes. */
@@ -164,8 +166,9 @@ export class Reader {
     const isLast = halfCloses && this.#parts.doors.random.below(LAST_ONE_OF) === 0
     const common = { timeoutMs: requestMs, isLast }
     // Followers reject versions without racks.
+    const newest = this.#parts.isKafka3 ? KAFKA_3_FETCH : fetchApi.latestStable
     const options = places.some(isElsewhere)
-      ? { ...common, shape: `${this.#shape} near`, apiVersion: fetchApi.latestStable }
+      ? { ...common, shape: `${this.#shape} near`, apiVersion: newest }
       : { ...common, shape: this.#shape, apiVersion }
     this.#parts.caller.call(broker, fetchApi, body, options, (end) => {
       if (this.#isClosed) return

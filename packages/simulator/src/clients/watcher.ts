@@ -26,6 +26,8 @@ const NEWEST = -3
 /** The replica id of a tool that reads beyond the high watermark, and the last version that has a field for it. */
 const DEBUGGING_CONSUMER = -2
 const FETCH_BY_NAME = 12
+/** The newest version in Kafka 3.9. */
+const KAFKA_3_LIST_OFFSETS = 9
 
 /** A request for an offset of a partition. */
 export interface OffsetQuestion extends Place, Pick<ListOffsetsOperation, 'isolation'> {
@@ -104,7 +106,8 @@ export class Watcher {
       this.#history.end(operation, 'fail', { error })
     }
     // Old versions do not support the search for the largest timestamp.
-    const options = timestamp === NEWEST ? { apiVersion: listOffsetsApi.latestStable } : {}
+    const apiVersion = this.#parts.isKafka3 ? KAFKA_3_LIST_OFFSETS : listOffsetsApi.latestStable
+    const options = timestamp === NEWEST ? { apiVersion } : {}
     const callOptions = { timeoutMs: REQUEST_MS, shape, ...options }
     caller.call(leader, listOffsetsApi, body, callOptions, (end) => {
       if ('failure' in end) return unanswered(end.failure)

@@ -295,13 +295,14 @@ class Run {
   #stage(id: string, only: readonly number[] | undefined): Stage {
     const world = this.#world
     const wanted = only === undefined ? undefined : new Set(only)
+    const isKafka3 = this.#plan.cluster.kafkaVersion === '3.9'
     return {
       history: this.#history,
       topics: this.#plan.topics,
       brokers: this.#plan.cluster.brokers,
       racks: this.#plan.cluster.racks,
-      isKafka3: this.#plan.cluster.kafkaVersion === '3.9',
-      openClient: (dialect) => world.clients.open(dialect),
+      isKafka3,
+      openClient: (dialect) => ({ ...world.clients.open(dialect), isKafka3 }),
       openCaller: (parts) => world.clients.openCaller(parts),
       coordinatorFound: (group, broker) => world.cluster.coordinatorIs(group, broker),
       isCoordinated: (group) => !this.#unreadable.has(group),
