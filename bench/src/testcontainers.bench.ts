@@ -15,18 +15,21 @@ import { skip } from './skipped.ts'
 const ALONE = fileURLToPath(
   new URL('../../test/compatibility/testcontainers/alone', import.meta.url),
 )
+/** These are installed only in the benchmark's own project. */
+const MODULE = '@testcontainers/kafka'
+const CLIENT = 'kafkajs'
 const FURTHER = 20
 const TARGETS = { first: 500, later: 100, laterSlowest: 100, memory: 20 }
 
 const root = mkdtempSync(join(tmpdir(), 'actorlog-testcontainers-'))
 atExit(() => rmSync(root, { recursive: true }))
-const installed = new InstalledPackage(join(root, 'project'), ['@testcontainers/kafka@11.14.0'])
+const installed = new InstalledPackage(join(root, 'project'), [`${MODULE}@11.14.0`])
 // All containers stay, and each takes a record before the memory of `exec` is read.
 const program = installed.write(
   'containers',
   `import { readFileSync } from 'node:fs'
-  import { KafkaContainer } from '@testcontainers/kafka'
-  import { Kafka } from 'kafkajs'
+  const { KafkaContainer } = await import(${JSON.stringify(MODULE)})
+  const { Kafka } = await import(${JSON.stringify(CLIENT)})
   const taken = { ms: [], mb: [] }
   for (let count = 0; count <= ${FURTHER}; count++) {
     const begun = performance.now()

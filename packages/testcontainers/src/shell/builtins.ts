@@ -70,12 +70,6 @@ export const BUILTINS: Readonly<Record<string, Program>> = {
     await machine.sleep(durationMs(time), signal, isPolling)
     return 0
   },
-  async tail(args, { machine, signal }) {
-    if (args.join(' ') !== '-f /dev/null')
-      throw new Refusal('the command tail, other than tail -f /dev/null')
-    await machine.sleep(Number.POSITIVE_INFINITY, signal, false)
-    return 0
-  },
   async wait(_, { scope }) {
     await Promise.all(scope.jobs)
     return 0

@@ -24,6 +24,8 @@ a=1; cat <<END¶$a "b" \$a¶END¶cat <<'END'¶$a¶END
 cat <<END¶a\\b \$c¶END
 printf 'Ab\na|b\nc' | grep -i 'ab\|c'; echo 'a|b' | grep -c 'a|b'; echo ab | grep -qw a
 echo ' 0: x:2384 y' | awk '{print $2}' | grep -E ':0*(2384)'
+for it in 'NR>1' 'NR == 2' 'NR<=2' /c/; do printf '\na b\nc d e\n' | awk "$it"' {print $3, $1}'; done
+printf 'a\nb\nc' > file; tail -n +2 file; cat file | tail -1; echo $(wc -l < file)
 while true; do echo y; done | head -n 2
 echo -n a; echo -e 'b\tc'; echo key=[name=a,password=b]
 for it in 1 2 3; do [ $it -eq 1 ] && continue; echo $it; while :; do break; done; break; done

@@ -13,6 +13,10 @@ const ESCAPES: Readonly<Record<string, string>> = {
   '"': '"',
 }
 
+/** Prints fields of the lines that have a certain number, or that match a pattern. */
+const AWK_PROGRAM =
+  /^(?:NR\s*([<>]=?|==)\s*(\d+)|\/([^/]*)\/)?\s*\{\s*print\s*(\$\d+(?:\s*,\s*\$\d+)*)[\s;]*\}$/
+
 export const TEXT_TOOLS: Readonly<Record<string, Program>> = {
   echo(args, { stdout }) {
     const count = [...args, ''].findIndex((it) => !/^-[ne]+$/.test(it))
@@ -52,9 +56,41 @@ export const TEXT_TOOLS: Readonly<Record<string, Program>> = {
     return code === 0 ? Number(count === 0) : 2
   },
   awk([program = '', ...files], process) {
-    const field = /^\{\s*print \$([1-9])\s*\}$/.exec(program)?.[1]
-    if (field === undefined) throw new Refusal("the command awk, other than awk '{print $N}'")
-    return printEach(files, process, (line) => line.trim().split(/\s+/)[Number(field) - 1])
+    const [, comparison = '>', row = '0', pattern = '', fields] =
+      AWK_PROGRAM.exec(program.trim()) ?? []
+    if (fields === undefined)
+      throw new Refusal(
+        `awk '${program}'`,
+        "use the form awk 'NR>1 {print $1, $2}' or awk '/TEXT/ {print $1}'",
+      )
+    const wanted = patternOf(pattern, { E: true })
+    let number = 0
+    return eachLine(files, process, (line) => {
+      const order = '<=>'.charAt(Math.sign(++number - Number(row)) + 1)
+      const values = [line, ...line.trim().split(/\s+/)]
+      const printed = fields.match(/\d+/g)?.map((at) => values[Number(at)])
+      if (comparison.includes(order) && wanted.test(line)) process.stdout(`${printed?.join(' ')}\n`)
+      return true
+    })
+  },
+  async tail(args, process) {
+    const written = args.join(' ')
+    // Scripts keep their container alive in this way.
+    if (written === '-f /dev/null')
+      await process.machine.sleep(Number.POSITIVE_INFINITY, process.signal, false)
+    const [, plus, count, file] = /^-(?:n ?)?(\+?)(\d+)(?: (\S+))?$/.exec(written) ?? []
+    if (count === undefined) throw new Refusal(`tail ${written}`, 'use tail -n COUNT')
+    const text = await wholeInput(file === undefined ? [] : [file], process)
+    const lines = text?.split(/(?<=\n)/) ?? []
+    process.stdout(
+      lines.slice(Math.max(0, plus ? Number(count) - 1 : lines.length - Number(count))).join(''),
+    )
+    return Number(text === undefined)
+  },
+  async wc(args, process) {
+    if (args.join(' ') !== '-l') throw new Refusal(`wc ${args.join(' ')}`, 'use COMMAND | wc -l')
+    process.stdout(`${(await wholeInput([], process))?.match(/\n/g)?.length ?? 0}\n`)
+    return 0
   },
   cut(args, process) {
     const { flags, operands } = optionsOf('cut', args, '', 'df')
@@ -125,6 +161,14 @@ function inputOf(
     `${files[contents.indexOf(undefined)]}: No such file; actorlog has only the files that were put into the container\n`,
   )
   return undefined
+}
+
+async function wholeInput(files: readonly string[], process: Process): Promise<string | undefined> {
+  const input = inputOf(files, process)
+  const decoder = new StringDecoder()
+  let text = ''
+  for await (const chunk of input ?? []) text = bounded(text + decoder.write(chunk))
+  return input && text
 }
 
 /** Reads for as long as `take` returns true. */
