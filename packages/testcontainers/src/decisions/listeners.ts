@@ -77,9 +77,11 @@ export function planListeners(settings: Texts, { bindings, names }: Reach): Plan
     }
     const told = advertised.find((it) => it.name === name)
     if (told === undefined || hostPort === 0) return own
-    const replaced = { ...own, replaced: `${told.host}:${told.port}` }
     // Some modules also publish the listener that is meant for other containers, which is worth no warning.
-    if (names.includes(told.host)) return advertised.some(isPublished) ? own : replaced
+    const replaced = advertised.some(isPublished)
+      ? own
+      : { ...own, replaced: `${told.host}:${told.port}` }
+    if (names.includes(told.host)) return replaced
     const asTold = { ...own, advertised: { host: told.host || 'localhost', port: told.port } }
     if (isPublished(told)) return { ...asTold, leadsElsewhere: !isLocalHost(told.host) }
     // On this machine, the container's own port may belong to another Kafka.
