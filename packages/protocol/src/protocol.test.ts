@@ -228,7 +228,7 @@ t.test('a field that a version does not have is an error, unless it is ignorable
   const forgotten = { ...fetch, forgottenTopicsData: [{ topic: 'a', partitions: [1] }] }
   t.throws(() => encodeMessage(fetchRequest, forgotten, 4), rejected)
   t.ok(encodeMessage(fetchRequest, { ...fetch, rackId: 'ignorable' }, 4))
-  t.throws(() => encodeMessage(fetchRequest, fetch, 3), /a codec is used in a version it has/)
+  t.throws(() => encodeMessage(fetchRequest, fetch, -1), /a codec is used in a version it has/)
   t.throws(() => decodeMessage(produceRequest, new Uint8Array(9), 99), /in a version it has/)
   t.throws(
     () =>

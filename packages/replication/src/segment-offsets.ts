@@ -1,14 +1,17 @@
-// ListOffsets v0 for one partition: the first offsets of the segments that were last written before a time, newest first.
+// ListOffsets v0 for one partition: the first offsets of the segments that were last written before a time, newest
+// first.
 import { errorCodes } from '@actorlog/protocol'
 import { ListedTimestamp } from './list-offsets.ts'
 import { CONSUMER_ID, DEBUGGING_CONSUMER_ID } from './read-bounds.ts'
 
+/** The query for one partition. */
 export interface SegmentQuery {
   readonly timestamp: number
   readonly maxNumOffsets: number
   readonly replicaId: number
 }
 
+/** The answer for one partition; no offsets with an error. */
 export interface SegmentOffsets {
   readonly errorCode: number
   readonly offsets: readonly number[]

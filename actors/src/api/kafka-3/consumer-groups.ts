@@ -1,5 +1,5 @@
-// ConsumerGroupDescribe while the consumer protocol is off, as it is by default in Kafka 3.9. A data directory may have such
-// groups from a run without the option. DescribeGroups does not know them, so they are still described here.
+// ConsumerGroupDescribe while the consumer protocol is off, as it is by default in Kafka 3.9. A data directory may have
+// such groups from a run without the option. DescribeGroups does not know them, so they are still described here.
 import { undescribedGroup } from '@actorlog/groups'
 import { errorCodes } from '@actorlog/protocol'
 import { consumerGroupDescribeApi } from '@actorlog/protocol/client/69-consumer-group-describe'

@@ -1,5 +1,6 @@
-// The features that clients see with the Kafka version 3.9. The stored levels stay as they are, so that a data directory
-// opens with and without the option. Brokers of Kafka 4 serve the protocols of Kafka 3 at any of those levels.
+// The features that clients see with the Kafka version 3.9. The stored levels stay as they are, so that a data
+// directory opens with and without the option. Brokers of Kafka 4 serve the protocols of Kafka 3 at any of those
+// levels.
 import { type MetadataImage, metadataVersionOf } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import { updateFeaturesApi } from '@actorlog/protocol/client/57-update-features'

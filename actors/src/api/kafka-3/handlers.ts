@@ -1,5 +1,5 @@
-// The handlers of a cluster with the Kafka version 3.9. Most old versions differ only in their codec, so their handler is
-// the usual one with another range of versions.
+// The handlers of a cluster with the Kafka version 3.9. Most old versions differ only in their codec, so their handler
+// is the usual one with another range of versions.
 
 import { apiVersionsHandler } from '../18-api-versions.ts'
 import type { ApiHandler } from '../api.ts'

@@ -1,5 +1,5 @@
-// Produce below v3 and Fetch below v4, which were made for the message formats 0 and 1. Records are never converted. These
-// versions have no field for `errorMessage`, so it reaches only the facts of `exec`.
+// Produce below v3 and Fetch below v4, which were made for the message formats 0 and 1. Records are never converted.
+// These versions have no field for `errorMessage`, so it reaches only the facts of `exec`.
 import { topicByName } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import { produceApi } from '@actorlog/protocol/client/00-produce'

@@ -1,5 +1,6 @@
 // Version 0 of OffsetCommit and OffsetFetch keeps offsets in ZooKeeper. Without ZooKeeper, Kafka 3.9 advertises that
-// version and refuses each partition. The responses have no field for `errorMessage`, so it reaches only the facts of `exec`.
+// version and refuses each partition. The responses have no field for `errorMessage`, so it reaches only the facts of
+// `exec`.
 import { errorCodes } from '@actorlog/protocol'
 import { offsetCommitApi } from '@actorlog/protocol/client/08-offset-commit'
 import { offsetFetchApi } from '@actorlog/protocol/client/09-offset-fetch'

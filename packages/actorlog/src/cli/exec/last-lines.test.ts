@@ -115,15 +115,7 @@ t.test("the schema registry's refusal is a fact", async (t) => {
 })
 
 t.test('with --kafka-version 3.9, an old message format is a fact', async (t) => {
-  const { stderr } = await exec(
-    '--kafka-version',
-    '3.9',
-    '--topic',
-    'orders',
-    node,
-    clients,
-    'oldFormat',
-  )
+  const { stderr } = await exec('--kafka-version', '3.9', node, clients, 'oldFormat')
   t.match(
     stderr,
     /Produce of client "old" .* UNSUPPORTED_FOR_MESSAGE_FORMAT: message formats before 2/,
