@@ -123,6 +123,21 @@ t.test('with --kafka-version 3.9, an old message format is a fact', async (t) =>
   t.match(stderr, /Fetch of client "old" .* UNSUPPORTED_VERSION: message formats before 2/)
 })
 
+t.test('the fallback from ConsumerGroupDescribe is no fact', async (t) => {
+  const { stderr } = await exec(
+    '--kafka-version',
+    '3.9',
+    '--',
+    node,
+    cli,
+    'group',
+    'describe',
+    'none',
+  )
+  t.match(stderr, /the group does not exist/)
+  t.notMatch(stderr, /ConsumerGroupDescribe/)
+})
+
 t.test('a repeated warning is printed once, and then counted', async (t) => {
   const { stderr } = await exec(node, clients, 'old')
   t.match(

@@ -50,6 +50,8 @@ export function refusalFacts(brokers: readonly Activity[], isComplete: boolean):
   return [...refusals.values()].flatMap((same): Found[] => {
     const [first] = same
     const { client, api, errorCode, topic, group, transactionalId, reason } = first
+    // Clients ask this first, and go on with DescribeGroups where there are only classic groups.
+    if (api === 'ConsumerGroupDescribe' && errorCode === errorCodes.UNSUPPORTED_VERSION) return []
     const times = sum(same, (it) => it.times)
     const at = largest(same, (it) => it.lastAt)
     if (errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION && topic !== undefined) {
