@@ -1,6 +1,11 @@
 // The options of a cluster, and the defaults for a first cluster on one machine.
 import type { ListenerOptions } from '@actorlog/access'
-import { type Timing, timingProperties } from '@actorlog/config'
+import {
+  type KafkaVersion,
+  kafkaVersionProperties,
+  type Timing,
+  timingProperties,
+} from '@actorlog/config'
 import type { NameRules } from '@actorlog/ports'
 import type { Home } from './homes.ts'
 import type { StoredMembership } from './membership/membership-file.ts'
@@ -23,6 +28,8 @@ export interface ClusterOptions {
   readonly portsById?: Readonly<Record<number, number>> | undefined
   /** The folder that holds each broker's data folder; undefined keeps everything in memory. */
   readonly folder: string | undefined
+  /** The id of a new cluster on the caller's thread; left out: a random id. */
+  readonly clusterId?: string | undefined
   /** The brokers' data directories; left out: new folders named after their ids. */
   readonly homes?: readonly Home[]
   /** What adding and removing brokers has changed so far. */
@@ -37,6 +44,8 @@ export interface ClusterOptions {
   readonly activity?: { readonly ignoredClients: readonly string[] }
   /** Left out: 'default'. */
   readonly timing?: Timing | undefined
+  /** Left out: the newest. */
+  readonly kafkaVersion?: KafkaVersion | undefined
   /** Kafka's broker settings, under Kafka's names. */
   readonly properties: Readonly<Record<string, string>>
 }
@@ -46,7 +55,7 @@ export interface ClusterOptions {
  * consumer a delay. The settings of the timing override them, and `properties` override everything.
  */
 export function effectiveProperties(
-  options: Pick<ClusterOptions, 'brokers' | 'properties' | 'timing'>,
+  options: Pick<ClusterOptions, 'brokers' | 'properties' | 'timing' | 'kafkaVersion'>,
 ): [string, string][] {
   const replicas = String(Math.min(3, options.brokers))
   const minInsync = String(Math.min(2, options.brokers))
@@ -59,6 +68,7 @@ export function effectiveProperties(
     'share.coordinator.state.topic.replication.factor': replicas,
     'share.coordinator.state.topic.min.isr': minInsync,
     'group.initial.rebalance.delay.ms': '0',
+    ...kafkaVersionProperties(options.kafkaVersion),
   }
   const ofTiming = timingProperties(options.timing ?? 'default', options.properties)
   return Object.entries({ ...defaults, ...ofTiming, ...options.properties })
