@@ -13,6 +13,7 @@ import { claimName, nameTaken } from '../life/claim-name.ts'
 import type { FoundLife } from '../life/find-life.ts'
 import { copyProgram } from '../life/program-copy.ts'
 import { warnAlways, warner } from '../output/warning.ts'
+import { keepingBorrowedData, warnOfSharedCluster } from '../project/borrowed-data.ts'
 import { foreignDataWarning, ownNameAdvice } from '../project/data-owner.ts'
 import { nameInFile } from '../project/name-in-file.ts'
 import { noteNewRun, noteRunningCluster, type StartCall } from '../project/note-start.ts'
@@ -112,7 +113,9 @@ export async function claimAndStart(
     const options = await optionsOf()
     await expectFreePorts(options, 'start', io.env)
     await noteNewRun(call, own.claim, options)
-    return options
+    if (file === undefined || globals.name !== undefined || name === 'default') return options
+    await warnOfSharedCluster(io, { path: file, name })
+    return keepingBorrowedData(io, { path: file, name }, options)
   })
   try {
     recordStart(io, own.claim, flags, options)

@@ -126,7 +126,7 @@ export function freeName(env: Io['env'], taken: string, project: string): string
   }
 }
 
-function isWithin(env: Io['env'], folder: string, project: string): boolean {
+export function isWithin(env: Io['env'], folder: string, project: string): boolean {
   // The home directory counts as a project if a start happens there, and it contains the data of every name.
   if (folder === dataFolder(env, basename(folder))) return false
   const path = relative(project, folder)

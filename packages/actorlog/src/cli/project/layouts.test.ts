@@ -502,3 +502,17 @@ t.test("a package hears that the root's file keeps nothing", async (t) => {
   await run('a', 'stop')
   t.match(await run('a/api', START), { code: 0, stderr: /storage: memory.*--name default/ })
 })
+
+t.test(
+  "a worktree's retention spares the data of another, and perCheckout names that data",
+  async (t) => {
+    const { root, run } = await started(t, WORKTREES)
+    await run('a', 'stop')
+    const { stderr } = await run('b', [...START, '--set', 'log.retention.ms=1'])
+    t.match(stderr, /retention of this start is not applied.*--name shop/)
+    t.match((await run('b', 'topic config mark retention.ms')).stdout, /retention\.ms +-1 /)
+    await run('b', 'stop')
+    writeFileSync(join(root, 'a', FILE), `${NAMED}\nperCheckout: true`)
+    t.match(await run('a', START), { code: 0, stderr: /earlier cluster, add --name shop/ })
+  },
+)

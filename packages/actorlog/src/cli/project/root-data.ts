@@ -26,7 +26,10 @@ export async function expectRootDataKept(io: Io, life: FoundLife, file: NamingFi
   const starters = startersOf(io.env, life)
   const isLoss = losesData(harm, folder)
   if (!isLoss && starters.every(({ rootTopics }) => rootTopics !== undefined)) return
-  if (!(await mayMeanOwnCluster(io, starters))) return
+  if (!(await mayMeanOwnCluster(io, starters))) {
+    if (isLoss) warnOfRootData(io, file)
+    return
+  }
   const topics = knownRootTopics(starters, folder)
   if (topics !== 'unused' && isLoss && deletesRecordsOf(harm, topics))
     throw rootDataRefusal(io, file)
