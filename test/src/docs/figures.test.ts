@@ -42,7 +42,7 @@ t.test('a figure keeps its mark, and a missing figure is an error', async (t) =>
 t.test('the README says in one sentence which warm-ups were unfinished', async (t) => {
   const warm = ['reads', '2 s', '']
   const text = summaryOf([warm, ['writes', '1 s', '3 × `NOT LEVEL`']], '')
-  t.match(text, /\| 3 × \|\n.*For writes, a side had not finished its warm-up/s)
+  t.match(text, /\| 3 × \|\n.*For writes, a warm-up was unfinished/s)
   t.notMatch(summaryOf([warm], ''), /warm-up/)
 })
 

@@ -16,7 +16,7 @@ export function summaryOf(marked: readonly string[][], origin: string): string {
   const notes = [origin, 'Below 1 ×, actorlog is slower.']
   if (unfinished.length > 0)
     notes.push(
-      `For ${unfinished.join(' and ')}, a side had not finished its warm-up, and may be faster.`,
+      `For ${unfinished.join(' and ')}, a warm-up was unfinished, so either system may be faster than shown.`,
     )
   return `${table(['What', 'actorlog', 'Comparison'], plain)}\n\n${notes.join('\n')}`
 }
@@ -44,7 +44,7 @@ function rows(): string[][] {
   return [
     ['Start of three brokers; idle memory', `${start.figure('disk')}; ${start.figure('idle')}`, ''],
     [
-      "Six clients' test steps, with `--timing fast`",
+      'Usual test steps of six clients, with `--timing fast`',
       steps.figure('sum without kills fast'),
       `Apache Kafka: ${steps.figure('sum without kills apache-kafka')}`,
     ],
