@@ -35,7 +35,7 @@ if then`
   .split('\n')
   .map((it) => it.replaceAll('¶', '\n').replaceAll('@{', '${'))
 
-async function interpreted(script: string) {
+async function interpreted(script: string, writes: string[] = []) {
   const files = new Map<string, Buffer>()
   const machine: Machine = {
     hostname: '',
@@ -56,6 +56,7 @@ async function interpreted(script: string) {
     stdin: undefined,
     stdout: (data) => {
       stdout += data
+      writes.push(String(data))
     },
     stderr() {},
     signal,
@@ -96,4 +97,12 @@ t.test('other syntax is refused, and never guessed', async (t) => {
     'curl | cat',
   ])
     await t.rejects(interpreted(script), /does not support/, script)
+})
+
+t.test('a filter writes its short output at once', async (t) => {
+  for (const filter of ["awk '{print $1}'", 'grep .', 'cut -f1', 'head']) {
+    const writes: string[] = []
+    await interpreted(`{ echo a; echo b; } | ${filter}`, writes)
+    t.same(writes, ['a\nb\n'], filter)
+  }
 })

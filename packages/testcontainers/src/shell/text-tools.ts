@@ -17,7 +17,9 @@ const ESCAPES: Readonly<Record<string, string>> = {
 const AWK_PROGRAM =
   /^(?:NR\s*([<>]=?|==)\s*(\d+)|\/([^/]*)\/)?\s*\{\s*print\s*(\$\d+(?:\s*,\s*\$\d+)*)[\s;]*\}$/
 
-export const TEXT_TOOLS: Readonly<Record<string, Program>> = {
+const BLOCK_LENGTH = 4096
+
+const TOOLS = {
   echo(args, { stdout }) {
     const count = [...args, ''].findIndex((it) => !/^-[ne]+$/.test(it))
     const flags = args.slice(0, count).join()
@@ -113,6 +115,35 @@ export const TEXT_TOOLS: Readonly<Record<string, Program>> = {
       return --left > 0
     })
   },
+} satisfies Record<string, Program>
+
+export const TEXT_TOOLS: Readonly<Record<string, Program>> = {
+  ...TOOLS,
+  awk: buffered(TOOLS.awk),
+  cut: buffered(TOOLS.cut),
+  grep: buffered(TOOLS.grep),
+  head: buffered(TOOLS.head),
+}
+
+/** Without a terminal, these programs write in blocks. Tests rely on it when they read an exec's frames as text. */
+function buffered(program: Program): Program {
+  return async (args, process) => {
+    let text = ''
+    const flush = (): void => {
+      const block = text
+      text = ''
+      if (block !== '') process.stdout(block)
+    }
+    const stdout: Process['stdout'] = (data) => {
+      text += data
+      if (text.length >= BLOCK_LENGTH) flush()
+    }
+    try {
+      return await program(args, { ...process, stdout })
+    } finally {
+      flush()
+    }
+  }
 }
 
 function unescaped(text: string): string {
