@@ -1354,3 +1354,10 @@ t.test('the battery passes no producer whose sends never failed', async (t) => {
     'its first send came after the choice of faults',
   )
 })
+
+t.test('with Kafka 3.9, only the old versions of Produce and Fetch count as refused', async (t) => {
+  const history = new ApplicationHistory({ now: () => 0, kafkaVersion: '3.9' })
+  for (const key of [0, 1, 8])
+    history.tap.connection(1).request(Uint8Array.of(0, 0, 0, 10, 0, key, 0, 1, 0, 0, 0, 1, 0, 0))
+  t.match([...history.protocol.refusedVersions.values()], [{ api: 'Produce' }, { api: 'Fetch' }])
+})

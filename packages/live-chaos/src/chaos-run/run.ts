@@ -60,6 +60,8 @@ export interface RunOptions extends RunRequest {
   readonly env: Environment
   /** Further variables that get the brokers' address. */
   readonly addressVariables?: readonly string[]
+  /** Wins over the scenario's. */
+  readonly kafkaVersion?: RunClusterOptions['kafkaVersion']
   /** Starts the cluster, with ports. */
   readonly startCluster: (options: RunClusterOptions) => Promise<RunCluster>
   readonly signal: AbortSignal
@@ -121,13 +123,14 @@ async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<Appli
   const over = new AbortController()
   const signal = AbortSignal.any([options.signal, over.signal])
   const schemas = new RunSchemas(options.warn, signal)
+  const kafkaVersion = options.kafkaVersion ?? plan.cluster.kafkaVersion
   const newHistory = (): ApplicationHistory =>
-    new ApplicationHistory({ now, expect: plan.expect, decode: schemas.decode })
+    new ApplicationHistory({ now, expect: plan.expect, decode: schemas.decode, kafkaVersion })
   const programs = programsOf(plan, options.command, newHistory)
   await using cluster = await options.startCluster({
     brokers: plan.cluster.brokers,
     config: plan.cluster.properties,
-    kafkaVersion: plan.cluster.kafkaVersion,
+    kafkaVersion,
     needsRegistry: plan.faults.some(({ kind }) => faultKind(kind)?.family === 'registry'),
     // The faults cause retries and offset resets, and the checkers judge their effects.
     client: { clientId: HARNESS_CLIENT_ID, onEvent: () => {} },

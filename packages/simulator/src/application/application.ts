@@ -80,7 +80,11 @@ export class Application {
     this.#programs = plan.workloads
       .filter(({ kind }) => kind === PROGRAM_WORKLOAD)
       .flatMap((program) => Array.from({ length: plan.instances ?? 1 }, () => program))
-    this.history = new ApplicationHistory({ now: () => world.nowMs, expect: plan.expect })
+    this.history = new ApplicationHistory({
+      now: () => world.nowMs,
+      expect: plan.expect,
+      kafkaVersion: plan.cluster.kafkaVersion,
+    })
     const later: RunWorld['later'] = (ms, due) => world.later(ms, due)
     this.#waits = new Waits({ later, wake: () => world.system.interrupt() }, this.#closed.signal)
     world.tap.attach(this.history.tap, (peer) => this.#started.some((each) => each.owns(peer)))

@@ -315,13 +315,8 @@ async function run(
       restart: flags.restart === true,
       quick: flags.quick === true,
       planOnly: flags.plan === true,
-      startCluster: (options) =>
-        startCluster(
-          io,
-          flags,
-          { ...options, kafkaVersion: version ?? options.kafkaVersion, schemas },
-          warn,
-        ),
+      kafkaVersion: version,
+      startCluster: (options) => startCluster(io, flags, { ...options, schemas }, warn),
       startTimeoutMs,
       signal,
       warn,

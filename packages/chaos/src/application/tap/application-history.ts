@@ -34,6 +34,7 @@ export interface HistoryOptions {
   /** The most sent records that are remembered. Default 400,000. */
   readonly sentRecordsMax?: number
   readonly decode?: ContentDecoder
+  readonly kafkaVersion?: WireTap['kafkaVersion']
 }
 
 /** A record whose request was held back until its connection ended. */
@@ -104,7 +105,14 @@ export class ApplicationHistory {
   #session = 0
   #isWithheld = false
 
-  constructor({ now, expect = [], sentRecordsMax = SENT_RECORDS_MAX, decode }: HistoryOptions) {
+  constructor({
+    now,
+    expect = [],
+    sentRecordsMax = SENT_RECORDS_MAX,
+    decode,
+    kafkaVersion,
+  }: HistoryOptions) {
+    this.tap.kafkaVersion = kafkaVersion
     this.decode = decode
     this.#now = now
     this.sends = new Sends(sentRecordsMax)

@@ -1,10 +1,13 @@
 // Observes the connections between clients and brokers at the Sockets port. Brokers know nothing of it, so a cluster
 // without a tap pays nothing.
+
 import { MalformedError, Reader } from '@actorlog/bytes'
+import type { KafkaVersion } from '@actorlog/config'
 import type { Peer, Socket, Sockets } from '@actorlog/ports'
 import { readRequestHeader, readResponseHeader, responseHeaderVersion } from '@actorlog/protocol'
 import { apis } from '@actorlog/protocol/apis'
 import { produceApi } from '@actorlog/protocol/client/00-produce'
+import { fetchApi } from '@actorlog/protocol/client/01-fetch'
 import { saslHandshakeApi } from '@actorlog/protocol/client/17-sasl-handshake'
 import { apiVersionsApi } from '@actorlog/protocol/client/18-api-versions'
 import { decodeRequest, type Exchange, type ResponseDecoder } from './decode-request.ts'
@@ -47,6 +50,8 @@ export class WireTap {
   intercept: (socket: Socket, instance: () => number | undefined) => Socket = (socket) => socket
   /** The application has ended: new connections are those of the user's checks. */
   isClosed = false
+  /** Decides which versions of requests the brokers refuse. */
+  kafkaVersion: KafkaVersion | undefined
   readonly #emit: (event: WireEvent, origin: Origin) => void
   readonly #topicNames = new Map<string, string>()
   readonly #sessions: Exchange['sessions'] = new Map()
@@ -129,7 +134,7 @@ export class WireTap {
       isOfHarness = clientId === HARNESS_CLIENT_ID
       if (isOfHarness) return
       if (apiKey === saslHandshakeApi.key && version === 0) bareTokens = tokenCountOf(reader)
-      if (!isKnown(apiKey, version)) {
+      if (!isKnown(apiKey, version, this.kafkaVersion)) {
         // A client finds the versions out by asking for its newest.
         if (apiKey === apiVersionsApi.key) return
         const { name: api = `API ${apiKey}`, versions: served } = apis.get(apiKey) ?? {}
@@ -213,8 +218,12 @@ function tokenCountOf(handshake: Reader): number {
   return saslHandshakeApi.request.decode(handshake, 0).mechanism.startsWith('SCRAM') ? 2 : 1
 }
 
-function isKnown(apiKey: number, version: number): boolean {
-  const [min, max] = apis.get(apiKey)?.request.versions ?? [0, -1]
+/** With 3.9, the brokers still refuse the versions of Produce and Fetch that carry the old message formats. */
+function isKnown(apiKey: number, version: number, kafkaVersion?: KafkaVersion): boolean {
+  const api = apis.get(apiKey)
+  const hasOldVersions =
+    kafkaVersion === '3.9' && apiKey !== produceApi.key && apiKey !== fetchApi.key
+  const [min, max] = (hasOldVersions ? api?.request : api)?.versions ?? [0, -1]
   return version >= min && version <= max
 }
 
