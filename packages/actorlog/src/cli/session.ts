@@ -34,6 +34,8 @@ interface Target extends ClientSettings {
   readonly run?: RunFile
   /** The local cluster that is meant, if it does not serve at the moment. */
   readonly awaited?: FoundLife | undefined
+  /** Called at the first request that changes something. */
+  readonly noteChange?: (() => Promise<void>) | undefined
 }
 
 /** Whether the client's properties may name brokers other than those of the running cluster. */
@@ -84,8 +86,10 @@ async function settingsFor(io: Io, globals: Globals): Promise<Target> {
   const naming = await namingFile(io)
   const life = await findProjectLife(io, naming)
   if (life?.run !== undefined) {
-    if (naming !== undefined) await noteUseByRoot(io.env, life, naming)
-    return await of(life.run)
+    return {
+      ...(await of(life.run)),
+      noteChange: naming && (() => noteUseByRoot(io.env, life, naming)),
+    }
   }
   // Whatever listens on Kafka's default port is not the cluster that the project names, and may be another project's.
   if (naming !== undefined || claimsOfOtherProjects(io.env).length > 0)
@@ -134,8 +138,15 @@ export async function withClient<T>(
   const timeout = Math.min(globals.timeoutMs, bootstrap === undefined ? guessMs : connectMs)
   return await withCutoff(io, globals.limitMs, async (cutoff) => {
     let hasSentChange = false
+    let noted: Promise<void> | undefined
     const onRequest = (api: string): void => {
       hasSentChange ||= !READING_API.test(api)
+      if (hasSentChange)
+        noted ??= settings
+          .noteChange?.()
+          .catch((error: unknown) =>
+            warner(io, globals)(`this change was not recorded for other commands: ${error}`),
+          )
     }
     const options = {
       onRequest,
@@ -188,6 +199,7 @@ export async function withClient<T>(
     } finally {
       outages.cancel()
       cancelClose()
+      await noted
       await client.close(cutoff.isReached ? { timeout: 0 } : {})
     }
   })

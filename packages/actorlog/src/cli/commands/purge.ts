@@ -27,7 +27,7 @@ import { releasePorts } from '../project/checkout-ports.ts'
 import { originOfData, ownerOfData } from '../project/data-owner.ts'
 import { warnOfInheritedName } from '../project/inherited-variables.ts'
 import { expectOwnData } from '../project/ownership.ts'
-import { purgesOwnData, warnOfPackageData } from '../project/package-clusters.ts'
+import { hasStartedBesideRoot, warnOfPackageData } from '../project/package-clusters.ts'
 import { isInPackage, isOtherProject } from '../project/project-folder.ts'
 import { namingFile } from '../project/project-name.ts'
 import { expectPackageData } from '../project/root-data.ts'
@@ -43,7 +43,7 @@ export function purgeCommand(io: Io): Command {
     .action(async (options: Record<string, unknown>) => {
       const globals = globalsOf(options)
       const nearest = globals.name === undefined ? await namingFile(io) : undefined
-      const file = nearest && purgesOwnData(io.env, nearest) ? undefined : nearest
+      const file = nearest && hasStartedBesideRoot(io.env, nearest.name) ? undefined : nearest
       const name = checkedName(globals.name ?? file?.name ?? 'default')
       const folder = dataFolder(io.env, name)
       if (globals.name === undefined) expectOwnData(io, name, folder, file)

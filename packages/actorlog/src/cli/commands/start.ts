@@ -54,13 +54,19 @@ export function startCommand(io: Io, exit: (code: number) => void): Command {
     })
 }
 
+interface StartContext {
+  readonly isBesideRoot?: boolean
+  /** The user has given the name, which lifts the guards. */
+  readonly isNamed?: boolean
+}
+
 /** Does what `start` does with these flags. */
 export async function claimAndStart(
   io: Io,
   globals: Globals,
   flags: Options,
   exit: (code: number) => void,
-  { isBesideRoot = false }: { readonly isBesideRoot?: boolean } = {},
+  { isBesideRoot = false, isNamed = globals.name !== undefined }: StartContext = {},
 ): Promise<void> {
   const warn = warner(io, globals)
   const found = await fileOfStart(flags, io.env, warn)
@@ -74,7 +80,7 @@ export async function claimAndStart(
   const name = checkedName(globals.name ?? fileName ?? 'default')
   const config = await startedConfig(file, name === fileName)
   const wanted = { name, command: 'start', project: projectFolder(file), config } as const
-  const isChosen = globals.name !== undefined || typeof flags['config'] === 'string'
+  const isChosen = isNamed || typeof flags['config'] === 'string'
   const rootFile = file && !isChosen && isInPackage(file) ? { path: file, name } : undefined
   const call: StartCall = { io, globals, project: wanted.project, rootFile, isBesideRoot }
   const optionsOf = async (): Promise<StartOptions> => {
@@ -113,7 +119,7 @@ export async function claimAndStart(
     const options = await optionsOf()
     await expectFreePorts(options, 'start', io.env)
     await noteNewRun(call, own.claim, options)
-    if (file === undefined || globals.name !== undefined || name === 'default') return options
+    if (file === undefined || isNamed || name === 'default') return options
     await warnOfSharedCluster(io, { path: file, name })
     return keepingBorrowedData(io, { path: file, name }, options)
   })

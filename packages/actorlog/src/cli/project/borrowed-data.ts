@@ -2,7 +2,6 @@
 
 import { existsSync } from 'node:fs'
 import { dataFolder } from '../../library/state-folder.ts'
-import { isRetentionSetting } from '../harm.ts'
 import type { Io } from '../io.ts'
 import { readClaim } from '../life/claim.ts'
 import { warnAlways } from '../output/warning.ts'
@@ -15,13 +14,13 @@ import type { NamingFile } from './project-name.ts'
 
 const KEEP_ALL = { 'log.retention.ms': '-1', 'log.retention.bytes': '-1' }
 
-/** One checkout's retention must not delete the records of another. */
+/** One checkout's retention, even that by default, must not delete the records of another. */
 export function keepingBorrowedData(io: Io, file: NamingFile, options: StartOptions): StartOptions {
   const { name, folder, properties } = options
   if (folder === undefined || isWithin(io.env, folder, projectFolder(file.path))) return options
   const origin = originOfData(folder)
   const owner = origin && otherCheckout(origin, file)
-  if (owner === undefined || !Object.keys(properties).some(isRetentionSetting)) return options
+  if (owner === undefined) return options
   const effect = properties['log.cleanup.policy']?.includes('compact')
     ? 'is not applied, but its compaction is'
     : 'is not applied'

@@ -397,6 +397,7 @@ t.test("a package that starts the root's cluster deletes only its own topics", a
 
 t.test('a package empties the data that it has made, until the root starts it', async (t) => {
   const { run, mark, state } = await started(t, { ...WORKSPACE, startIn: 'a/api' })
+  await run('a', 'topic list')
   t.match(await run('a/api', 'reset -y -q'), { code: 0, stderr: /^warning: .*of the workspace/ })
   await mark()
   await run('a', [...START, '--if-not-running'])
@@ -441,7 +442,7 @@ t.test("the root's file reaches no other name or directory in a package", async 
   for (const turn of ['the first time', 'again'])
     t.equal(await retention('a/api', '--dir', 'other', '--name', 'x'), -1, turn)
   writeFileSync(join(root, 'a', FILE), text.replace('shop', 'default'))
-  t.equal(await retention('a/api'), WEEK, "the package's data, under the file's name")
+  t.equal(await retention('a/api'), -1, "the package's data, under the file's name")
 })
 
 t.test('whoever has started default may change it, with a warning', async (t) => {
@@ -510,6 +511,7 @@ t.test(
     await run('a', 'stop')
     const { stderr } = await run('b', [...START, '--set', 'log.retention.ms=1'])
     t.match(stderr, /retention of this start is not applied.*--name shop/)
+    for (const line of ['stop', 'restart']) await run('b', line)
     t.match((await run('b', 'topic config mark retention.ms')).stdout, /retention\.ms +-1 /)
     await run('b', 'stop')
     writeFileSync(join(root, 'a', FILE), `${NAMED}\nperCheckout: true`)

@@ -13,7 +13,7 @@ import { sameCommand } from '../output/suggestion.ts'
 import { warnAlways } from '../output/warning.ts'
 import { ownerOfData } from './data-owner.ts'
 import { checkoutSuffix } from './name-in-file.ts'
-import { isInPackage, projectFolder, projectOf } from './project-folder.ts'
+import { projectFolder, projectOf } from './project-folder.ts'
 import type { NamingFile } from './project-name.ts'
 import { ownStart, startersOf } from './starters.ts'
 
@@ -56,17 +56,11 @@ export async function startsBesideRoot(file: NamingFile, { claim }: FoundLife): 
 }
 
 /** Whether the package's latest start was of that kind. */
-function hasStartedBesideRoot(env: Io['env'], rootName: string): boolean {
+export function hasStartedBesideRoot(env: Io['env'], rootName: string): boolean {
   const [own, ofRoot] = ['default', rootName].map((name) =>
     ownStart(startersOf(env, { name, claim: readClaim(env, name) })),
   )
   return own?.isBesideRoot === true && own.atMs >= (ofRoot?.atMs ?? 0)
-}
-
-/** Whether `purge` means `default` in spite of the file, because a plain `start` has done so. */
-export function purgesOwnData(env: Io['env'], file: NamingFile): boolean {
-  if (!isInPackage(file.path)) return false
-  return file.name === 'default' ? hasPackageData(env) : hasStartedBesideRoot(env, file.name)
 }
 
 /** Whether the current package has made the data of `default`. */

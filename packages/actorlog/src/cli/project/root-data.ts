@@ -64,7 +64,7 @@ export function isLeftToRoot(env: Io['env'], life: FoundLife): boolean {
   return folderOfLife(life) === undefined && starters.some(isOfRoot)
 }
 
-/** A command of the root that connects to the cluster of a package's start may write to that cluster. */
+/** For a command that changes the cluster. If that command is the root's, the data is no longer a package's alone. */
 export async function noteUseByRoot(
   env: Io['env'],
   life: FoundLife,

@@ -32,7 +32,8 @@ export async function startAgain(io: Io, globals: Globals, name: string): Promis
   process.chdir(last.directory)
   const flags = { ...last.flags, name, detach: true }
   const verbose = globals.verbose || last.flags?.['verbose'] === true
-  await claimAndStart(io, { ...globals, name, verbose }, flags, () => {})
+  const isNamed = (globals.name ?? last.flags?.['name']) !== undefined
+  await claimAndStart(io, { ...globals, name, verbose }, flags, () => {}, { isNamed })
 }
 
 /** A cluster must not come back without a password or a setting that it had. */

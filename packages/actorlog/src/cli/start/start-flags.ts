@@ -14,6 +14,7 @@ import type { Io } from '../io.ts'
 import { warnAlways } from '../output/warning.ts'
 import { checkoutOfFile } from '../project/checkout.ts'
 import { mayBeMadeBy } from '../project/data-owner.ts'
+import { knownName } from '../project/name-in-file.ts'
 import { type FileOfStart, fileOfStart } from '../project/project-file.ts'
 import { isInPackage, projectFolder } from '../project/project-folder.ts'
 import { schemaRegistryPorts } from '../schemas/registry-flags.ts'
@@ -97,7 +98,9 @@ export async function startOptions(
     io.stderr.write(KEEPS_ALL)
   }
   const mayNeedFile =
-    ofOtherCluster !== undefined && mayBeMadeBy(folder, projectFolder(ofOtherCluster))
+    ofOtherCluster !== undefined &&
+    (mayBeMadeBy(folder, projectFolder(ofOtherCluster)) ||
+      (await knownName(ofOtherCluster, io.env)).name === name)
   if (isKept && !hasSettings && mayNeedFile) {
     properties['log.retention.ms'] = '-1'
     warn('this data may have been made with the retention of that file, so no record expires')
