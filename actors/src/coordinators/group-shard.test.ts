@@ -153,7 +153,12 @@ const JOIN = {
 const FETCH = { ...GROUP, topics: null, groups: [], requireStable: false }
 
 function commit(committedOffset: number, partitionIndex = 0) {
-  const partition = { partitionIndex, committedOffset, committedLeaderEpoch: -1 }
+  const partition = {
+    partitionIndex,
+    committedOffset,
+    committedLeaderEpoch: -1,
+    commitTimestamp: -1,
+  }
   const partitions = [{ ...partition, committedMetadata: null }]
   const topics = [{ name: 'orders', topicId: ZERO_UUID, partitions }]
   const member = { generationIdOrMemberEpoch: -1, memberId: '', groupInstanceId: null }
