@@ -1,6 +1,14 @@
 // The files of a container. All writes go into its own folder, which never holds a link. Mounts are only read.
-import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { dirname, join, posix } from 'node:path'
+import {
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { dirname, join, posix, sep } from 'node:path'
 import { LimitError } from '../decisions/errors.ts'
 import { FILE_BYTES_MAX, FILES_MAX } from '../decisions/limits.ts'
 import type { Mount } from '../decisions/requests.ts'
@@ -31,7 +39,11 @@ export class ContainerFiles {
     const mount = this.#mounts.find(({ target }) => `${path}/`.startsWith(`${target}/`))
     if (mount === undefined || this.#sizes.has(path)) return this.#ownPath(path)
     const mounted = join(mount.source, ...segmentsOf(path.slice(mount.target.length)))
-    if (existsSync(mounted)) this.unread.delete(mount.target)
+    if (!existsSync(mounted)) return mounted
+    // Docker follows a link within the container, where the host's other files do not exist.
+    if (!join(realpathSync(mounted), sep).startsWith(join(realpathSync(mount.source), sep)))
+      return this.#ownPath(path)
+    this.unread.delete(mount.target)
     return mounted
   }
 

@@ -45,9 +45,15 @@ export class Processes {
     const process = this.#process(spec, (stream, data) => log.write(stream, data))
     if (healthCheck !== undefined) void this.spawn(process, () => this.#checkHealth(healthCheck))
     let skipped: Refusal | undefined
-    const skip = (refusal: Refusal): void => {
+    const skip = (refusal: Refusal): number => {
+      // A line after the launch works on the service, and the script must not take that work for done.
+      if (service.isLaunched) {
+        process.stderr(`${container.fail(refusal)}\n`)
+        return NOT_FOUND
+      }
       skipped = refusal
       container.warn(`a line of the start script has no effect here: it needs ${refusal.subject}`)
+      return 0
     }
     return this.spawn(process, async () => {
       const code = await runWords(spec.words, { ...process, skip })

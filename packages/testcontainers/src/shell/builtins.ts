@@ -10,6 +10,8 @@ import {
   type Scope,
 } from './process.ts'
 
+const NO_SUCH_JOB = 127
+const POLL_MS_MAX = 100
 const UNIT_MS: Readonly<Record<string, number>> = {
   '': 1000,
   s: 1000,
@@ -67,12 +69,14 @@ export const BUILTINS: Readonly<Record<string, Program>> = {
   },
   // The modules poll for their start script each 0.1 s, which is longer than a broker takes to start.
   async sleep([time = ''], { machine, signal, isPolling = false }) {
-    await machine.sleep(durationMs(time), signal, isPolling)
+    const ms = durationMs(time)
+    await machine.sleep(ms, signal, isPolling && ms <= POLL_MS_MAX)
     return 0
   },
-  async wait(_, { scope }) {
-    await Promise.all(scope.jobs)
-    return 0
+  async wait(ids, { scope: { jobs } }) {
+    if (ids.some((it) => !/^\d+$/.test(it))) throw new Refusal(`wait ${ids.join(' ')}`)
+    if (ids.length === 0) await Promise.all(jobs)
+    return (await Promise.all(ids.map((id) => jobs[Number(id) - 1] ?? NO_SUCH_JOB))).at(-1) ?? 0
   },
   nc(args, { machine }) {
     if (!args.some((it) => /^-\w*z/.test(it))) throw new Refusal('nc without -z')

@@ -30,6 +30,8 @@ while true; do echo y; done | head -n 2
 echo -n a; echo -e 'b\tc'; echo key=[name=a,password=b]
 for it in 1 2 3; do [ $it -eq 1 ] && continue; echo $it; while :; do break; done; break; done
 echo a & wait $!; echo b
+(exit 3) & a=$!; true & wait $a; echo $?; wait $!; echo $?
+printf '#!/bin/sh -e\nfalse\necho a' > own; chmod +x own; ./own
 if then`
   .trim()
   .split('\n')
@@ -91,6 +93,7 @@ t.test('other syntax is refused, and never guessed', async (t) => {
     'echo {1..3}',
     'f() { :; }',
     'a=(1)',
+    'IFS=,',
     'echo | grep -o a',
     '[ -d a ]',
     'echo 3>a',

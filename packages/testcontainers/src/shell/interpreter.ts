@@ -32,6 +32,7 @@ import { bounded, type Expansion, fieldsOf, textOf } from './words.ts'
 
 const BROKEN_PIPE = 141
 const TIMED_OUT = 124
+const JOBS_MAX = 10_000
 
 /** The programs that run other programs. */
 const RUNNERS: Readonly<Record<string, Program>> = {
@@ -55,7 +56,10 @@ export async function runWords(
   const { machine, signal } = process
   signal.throwIfAborted()
   const script = name.includes('/') ? machine.read(pathIn(process, name)) : undefined
-  if (script !== undefined) return await runShell(script.toString(), [name, ...args], process)
+  if (script !== undefined) {
+    const flags = /^#! *\S+ +(-\w+)/.exec(script.toString())?.slice(1)
+    return await runShell(script.toString(), [name, ...args], process, flags)
+  }
   const program = machine.program(name) ?? PROGRAMS.get(posix.basename(name))
   if (program === undefined)
     throw new Refusal(
@@ -135,9 +139,10 @@ async function runList(
   let code = 0
   for (const { command, background } of commands) {
     if (background) {
+      if (scope.jobs.length >= JOBS_MAX)
+        throw new LimitError(JOBS_MAX, 'background jobs of a script')
       const job = machine.spawn(process, () => subshell(process, (inner) => run(command, inner)))
-      scope.jobs.add(job)
-      void job.then(() => scope.jobs.delete(job))
+      scope.jobs.push(job)
       // The job gets its turn first, so that `zookeeper-server-start &` comes before the broker.
       await machine.sleep(0, process.signal, false)
     }
@@ -153,8 +158,7 @@ async function run(node: Statement['command'], process: Process): Promise<number
   } catch (error) {
     if (!(error instanceof Refusal) || error instanceof LimitError || skip === undefined)
       throw error
-    skip(error)
-    scope.exitCode = 0
+    scope.exitCode = skip(error)
   }
   const counts =
     node.type === 'Command' ||
@@ -299,6 +303,7 @@ async function assigned(
   { name, value, append, index }: Assignment,
   from: Expansion,
 ): Promise<string> {
+  if (name === 'IFS') throw new Refusal('a change of IFS in a script')
   if (value.type !== 'Word' || index !== undefined)
     throw new Refusal(`the array ${name} in a script`)
   return bounded(((append && from.scope.variables.get(name)) || '') + (await textOf(value, from)))

@@ -29,7 +29,8 @@ export interface Scope {
   readonly variables: Map<string, string>
   readonly exported: Set<string>
   readonly options: Set<'errexit' | 'pipefail'>
-  readonly jobs: Set<Promise<number>>
+  /** The background jobs, also after their end. A job's process id is its place, from 1. */
+  readonly jobs: Promise<number>[]
   /** `$0`, `$1` and so on. */
   readonly args: readonly string[]
   workingDir: string
@@ -49,8 +50,8 @@ export interface Process {
   readonly isPolling?: boolean
   /** The exit code is tested, so `set -e` does not apply. */
   readonly isCondition?: boolean
-  /** Given in a start script, which goes on after a line that cannot be run. */
-  readonly skip?: ((refusal: Refusal) => void) | undefined
+  /** Given in a start script, which goes on after a line that cannot be run. Returns that line's exit code. */
+  readonly skip?: ((refusal: Refusal) => number) | undefined
 }
 
 /** Thrown to end a shell. */
@@ -83,7 +84,7 @@ export function newScope(
     variables,
     exported: new Set(variables.keys()),
     options: new Set(),
-    jobs: new Set(),
+    jobs: [],
     args,
     workingDir,
     exitCode: 0,
@@ -97,7 +98,7 @@ export function copyOf(scope: Scope): Scope {
     variables: new Map(variables),
     exported: new Set(exported),
     options: new Set(options),
-    jobs: new Set(),
+    jobs: [],
   }
 }
 

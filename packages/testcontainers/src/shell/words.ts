@@ -77,8 +77,7 @@ async function partText(part: WordPart, from: Expansion): Promise<string> {
 
 function parameter(name: string, { variables, args, exitCode, jobs }: Scope): string | undefined {
   if (name === '?') return String(exitCode)
-  // Only `wait` takes a process id here, and it waits for all jobs.
-  if (name === '!') return String(jobs.size)
+  if (name === '!') return String(jobs.length)
   if (name === '@' || name === '*') return args.slice(1).join(' ')
   if (!/^\w+$/.test(name)) throw new Refusal(`$${name} in a script`)
   return /^\d+$/.test(name) ? args[Number(name)] : variables.get(name)

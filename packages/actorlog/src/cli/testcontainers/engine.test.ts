@@ -109,6 +109,7 @@ t.test('each refusal comes at once, and again at the end, even with -q', async (
       { Env: ['KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:9093,2@b:9093'] },
     ],
     ['the command connect-distributed', { Cmd: ['sh', '-c', 'connect-distributed'] }],
+    ['the command seed', { Cmd: ['sh', '-c', '/etc/kafka/docker/run & seed && exit 0; exit 1'] }],
     ['a schema registry without Kafka', { Image: REGISTRY }],
     ['the address kafka:9092', { Image: REGISTRY, Env: [`${STORE}=kafka:9092`] }],
     [

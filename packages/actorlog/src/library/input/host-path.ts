@@ -11,7 +11,8 @@ export function withHostPaths(
 ): [string, string][] {
   return Array.from(settings, ([name, value]) => {
     if (name.endsWith('.location') && value.trim() !== '') return [name, hostPath(value.trim())]
-    const file = name.endsWith('.endpoint.url') ? /^file:(.*)/.exec(value)?.[1] : undefined
-    return [name, file === undefined ? value : pathToFileURL(hostPath(file)).href]
+    const written = value.trim()
+    if (!name.endsWith('.endpoint.url') || /^(https?:|$)/i.test(written)) return [name, value]
+    return [name, pathToFileURL(hostPath(written.replace(/^file:/i, ''))).href]
   })
 }
