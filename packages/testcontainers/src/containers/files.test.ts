@@ -1,3 +1,4 @@
+// What a container can read of the host.
 import { join } from 'node:path'
 import t from 'tap'
 import { ContainerFiles } from './files.ts'

@@ -74,9 +74,14 @@ export const BUILTINS: Readonly<Record<string, Program>> = {
     return 0
   },
   async wait(ids, { scope: { jobs } }) {
-    if (ids.some((it) => !/^\d+$/.test(it))) throw new Refusal(`wait ${ids.join(' ')}`)
+    if (ids.join() === '-n') return jobs.length === 0 ? NO_SUCH_JOB : await Promise.race(jobs)
+    if (ids.some((it) => !/^%?\d+$/.test(it))) throw new Refusal(`wait ${ids.join(' ')}`)
     if (ids.length === 0) await Promise.all(jobs)
-    return (await Promise.all(ids.map((id) => jobs[Number(id) - 1] ?? NO_SUCH_JOB))).at(-1) ?? 0
+    return (
+      (await Promise.all(ids.map((id) => jobs[Number(id.replace('%', '')) - 1] ?? NO_SUCH_JOB))).at(
+        -1,
+      ) ?? 0
+    )
   },
   nc(args, { machine }) {
     if (!args.some((it) => /^-\w*z/.test(it))) throw new Refusal('nc without -z')

@@ -32,6 +32,7 @@ for it in 1 2 3; do [ $it -eq 1 ] && continue; echo $it; while :; do break; done
 echo a & wait $!; echo b
 (exit 3) & a=$!; true & wait $a; echo $?; wait $!; echo $?
 printf '#!/bin/sh -e\nfalse\necho a' > own; chmod +x own; ./own
+wait -n; echo $?
 if then`
   .trim()
   .split('\n')

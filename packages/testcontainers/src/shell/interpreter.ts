@@ -57,7 +57,7 @@ export async function runWords(
   signal.throwIfAborted()
   const script = name.includes('/') ? machine.read(pathIn(process, name)) : undefined
   if (script !== undefined) {
-    const flags = /^#! *\S+ +(-\w+)/.exec(script.toString())?.slice(1)
+    const flags = /^#! *\S+sh +(-\w+)/.exec(script.toString())?.slice(1)
     return await runShell(script.toString(), [name, ...args], process, flags)
   }
   const program = machine.program(name) ?? PROGRAMS.get(posix.basename(name))

@@ -1,3 +1,4 @@
+// The settings that name files of a container.
 import t from 'tap'
 import { withHostPaths } from './host-path.ts'
 
