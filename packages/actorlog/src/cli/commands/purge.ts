@@ -43,7 +43,9 @@ export function purgeCommand(io: Io): Command {
     .action(async (options: Record<string, unknown>) => {
       const globals = globalsOf(options)
       const nearest = globals.name === undefined ? await namingFile(io) : undefined
-      const file = nearest && hasStartedBesideRoot(io.env, nearest.name) ? undefined : nearest
+      const isBesideRoot =
+        nearest && isInPackage(nearest.path) && hasStartedBesideRoot(io.env, nearest.name)
+      const file = isBesideRoot ? undefined : nearest
       const name = checkedName(globals.name ?? file?.name ?? 'default')
       const folder = dataFolder(io.env, name)
       if (globals.name === undefined) expectOwnData(io, name, folder, file)

@@ -58,6 +58,8 @@ interface StartContext {
   readonly isBesideRoot?: boolean
   /** The user has given the name, which lifts the guards. */
   readonly isNamed?: boolean
+  /** `restart` has changed to this package from another folder, so the start is not the package's own. */
+  readonly isCalledElsewhere?: boolean
 }
 
 /** Does what `start` does with these flags. */
@@ -66,7 +68,11 @@ export async function claimAndStart(
   globals: Globals,
   flags: Options,
   exit: (code: number) => void,
-  { isBesideRoot = false, isNamed = globals.name !== undefined }: StartContext = {},
+  {
+    isBesideRoot = false,
+    isNamed = globals.name !== undefined,
+    isCalledElsewhere = false,
+  }: StartContext = {},
 ): Promise<void> {
   const warn = warner(io, globals)
   const found = await fileOfStart(flags, io.env, warn)
@@ -80,7 +86,7 @@ export async function claimAndStart(
   const name = checkedName(globals.name ?? fileName ?? 'default')
   const config = await startedConfig(file, name === fileName)
   const wanted = { name, command: 'start', project: projectFolder(file), config } as const
-  const isChosen = isNamed || typeof flags['config'] === 'string'
+  const isChosen = isNamed || isCalledElsewhere || typeof flags['config'] === 'string'
   const rootFile = file && !isChosen && isInPackage(file) ? { path: file, name } : undefined
   const call: StartCall = { io, globals, project: wanted.project, rootFile, isBesideRoot }
   const optionsOf = async (): Promise<StartOptions> => {

@@ -518,3 +518,9 @@ t.test(
     t.match(await run('a', START), { code: 0, stderr: /earlier cluster, add --name shop/ })
   },
 )
+
+t.test("the root's restart of a package's cluster guards its data", async (t) => {
+  const { run } = await started(t, { ...WORKSPACE, startIn: 'a/api' })
+  for (const line of ['stop', 'restart', 'stop']) await run('a', line)
+  t.match(await run('a/api', 'purge -y'), OF_ROOT)
+})

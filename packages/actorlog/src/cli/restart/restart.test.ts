@@ -132,8 +132,9 @@ t.test(
     }
     await run('stop')
     t.match(await run('env'), { code: 9, stdout: '' })
-    for (const file of readdirSync(join(home.folder, 'run')))
-      t.notMatch(readFileSync(join(home.folder, 'run', file), 'utf8'), /exit 3|swordfish/, file)
+    const entries = readdirSync(join(home.folder, 'run'), { recursive: true, withFileTypes: true })
+    for (const { parentPath, name } of entries.filter((it) => it.isFile()))
+      t.notMatch(readFileSync(join(parentPath, name), 'utf8'), /exit 3|swordfish/, name)
     t.match(await run('restart'), { code: 9, stderr: /with a secret.*--tls --sasl ann:SECRET/s })
   },
 )
