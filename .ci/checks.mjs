@@ -142,6 +142,8 @@ export const TESTS = [
       'test/src/style/generated.',
     ],
   },
+  // It lists the loaded modules, among which those of other files would be.
+  { tier: 'ci', paths: ['packages/actorlog/src/cli/schemas/loading.'] },
   // They measure the heap, which the clusters of other files would have filled.
   { tier: 'ci', paths: ['test/src/streams/'] },
   // Its rows tell a silent broker from a slow one by the clock.
