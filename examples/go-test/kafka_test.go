@@ -34,7 +34,7 @@ func kafka(t *testing.T) []string {
 	call(t, "POST", "/v1/reset")
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Log(call(t, "GET", "/v1/facts?format=text"))
+			t.Log(call(t, "GET", "/v1/facts?format=text&history=end"))
 		}
 	})
 	return strings.Split(cluster["KAFKA_BROKERS"], ",")

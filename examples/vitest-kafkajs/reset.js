@@ -10,6 +10,6 @@ async function call(method, path) {
 beforeEach(async ({ onTestFailed }) => {
   await call('POST', '/v1/reset')
   onTestFailed(async ({ task }) => {
-    task.result.errors[0].message += `\n${await call('GET', '/v1/facts?format=text')}`
+    task.result.errors[0].message += `\n${await call('GET', '/v1/facts?format=text&history=end')}`
   })
 })

@@ -1,6 +1,7 @@
 // Produce: records for partitions that this broker leads. Version notes: v3 transactional id; v7 zstd;
 // v8 record errors; v10 leader hints (KIP-951); v12 transactions join implicitly; v13 topic ids. Served from
 // v3, advertised from v0 (KAFKA-18659). acks=0 has no answer; when it fails the connection is closed.
+
 import type { TopicImage } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import {
@@ -10,6 +11,7 @@ import {
   type ProduceResponsePartitionProduceResponseInput,
   produceApi,
 } from '@actorlog/protocol/client/00-produce'
+import { RecordBatch } from '@actorlog/records'
 import type { AppendAnswer, AppendRequest } from '../protocols/partition-protocol.ts'
 import { type BrokerView, INTERNAL_TOPICS } from '../view/broker-view.ts'
 import { endpointById } from '../view/endpoints.ts'
@@ -45,6 +47,10 @@ interface Slot {
   /** -1 when no replica is asked. */
   readonly place: number
   readonly errorCode: number
+  /** As it was when the request arrived. */
+  readonly image: TopicImage | undefined
+  /** Some clients send a transactional id with every request, so the batch decides. */
+  readonly isTransactional: boolean
 }
 
 interface TopicResponse extends Pick<ProduceRequestTopicProduceData, 'name' | 'topicId'> {
@@ -73,10 +79,25 @@ export const produceHandler: ApiHandler = handler({
         const found = replicaOf(view, topic, index)
         const errorCode = refusal || found.errorCode
         if (errorCode !== errorCodes.NONE || found.replica === undefined) {
-          slots.push({ topic: t, index, place: -1, errorCode })
+          slots.push({
+            topic: t,
+            index,
+            place: -1,
+            errorCode,
+            image: topic,
+            isTransactional: false,
+          })
           continue
         }
-        slots.push({ topic: t, index, place: asks.length, errorCode })
+        const isTransactional = request.transactionalId !== null && isOfTransaction(records)
+        slots.push({
+          topic: t,
+          index,
+          place: asks.length,
+          errorCode,
+          image: topic,
+          isTransactional,
+        })
         const message = appendMessage(
           request,
           records === null ? null : caller.keep(records),
@@ -90,6 +111,11 @@ export const produceHandler: ApiHandler = handler({
     return askAll(asks, (replies) => outcomeOf(request, slots, replies, view, caller))
   },
 })
+
+function isOfTransaction(records: Uint8Array | null): boolean {
+  const hasHeader = records !== null && records.length >= RecordBatch.HEADER_BYTES
+  return hasHeader && RecordBatch.isTransactional(records, 0)
+}
 
 function appendMessage(
   { acks, timeoutMs, transactionalId }: ProduceRequest,
@@ -127,7 +153,7 @@ function outcomeOf(
   slots: readonly Slot[],
   replies: readonly (AppendAnswer | undefined)[],
   view: BrokerView,
-  { apiVersion, reportError }: Caller,
+  { apiVersion, reportError, events }: Caller,
 ): Outcome<ProduceResponseInput> {
   const hints = new Set<number>()
   // Not `map`: once V8 has optimized one, it makes another kind of array, and all that reads those is compiled again.
@@ -139,6 +165,15 @@ function outcomeOf(
     const given = replies[slot.place]
     const reply = transactionalId === null ? given : given && verificationError(given, apiVersion)
     const errorCode = errorOf(slot, reply)
+    if (
+      events !== undefined &&
+      slot.image !== undefined &&
+      reply !== undefined &&
+      reply.baseOffset >= 0
+    ) {
+      const id = slot.isTransactional ? (transactionalId ?? undefined) : undefined
+      events.appended(slot.image, slot.index, reply, id)
+    }
     if (errorCode !== errorCodes.NONE) {
       failed = errorCode
       reportError(failed, subjectOf(topicData, slot))
@@ -161,10 +196,10 @@ function outcomeOf(
 
 function subjectOf(
   topicData: readonly ProduceRequestTopicProduceData[],
-  { topic, index }: Slot,
+  { topic, index, image }: Slot,
 ): string {
   const { name = '', topicId = '' } = topicData[topic] ?? {}
-  return `Produce to ${name || topicId}-${index}`
+  return `Produce to ${image?.name ?? (name || topicId)}-${index}`
 }
 
 const NOBODY: Leader = { leaderId: -1, leaderEpoch: -1 }

@@ -46,6 +46,7 @@ export const metadataHandler: ApiHandler = handler({
         return answerOf(request, view, current)
       })
     }
+    caller.events?.autoCreating(missing)
     if (view.timing === 'kafka')
       return createInBackground(view, missing, () => ({ answer: answerOf(request, view, topics) }))
     // Not every client asks again for a topic that is unknown: kafkajs fails its `subscribe` or `send`.

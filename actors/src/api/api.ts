@@ -6,9 +6,11 @@
 
 import type { EarlierPrincipal, SecurityProtocol } from '@actorlog/access'
 import { assert } from '@actorlog/assert'
+import type { TopicImage } from '@actorlog/metadata'
 import type { AnyApi, Api } from '@actorlog/protocol'
 import type { ActorRef, AnyRef, AskOf, BaseContext, Block, ReplyOf, Sent } from '@actorlog/runtime'
 import type { GroupShardProtocol } from '../protocols/group-shard-protocol.ts'
+import type { AppendAnswer } from '../protocols/partition-protocol.ts'
 import type { BrokerView } from '../view/broker-view.ts'
 import type { EmptyFetches } from './empty-fetches.ts'
 import type { HeartbeatIntervals } from './heartbeat-intervals.ts'
@@ -43,6 +45,18 @@ export interface CloseConnection {
   readonly close: string
 }
 
+/** What a handler has done for a client, where the response does not show it. */
+export interface CallerEvents {
+  /** A batch is in the leader's log. `transactionalId` is given only for a batch of a transaction. */
+  appended(
+    topic: TopicImage,
+    partition: number,
+    answer: AppendAnswer,
+    transactionalId?: string,
+  ): void
+  autoCreating(topics: readonly string[]): void
+}
+
 /** The client, and the version it speaks. */
 export interface Caller {
   readonly apiVersion: number
@@ -66,6 +80,8 @@ export interface Caller {
   readonly regionBytesMin?: number | undefined
   /** Reports an error answer: clients' faults are counted, and logged once. See `ClientFaults.reportError`. */
   readonly reportError: (errorCode: number, subject: string) => void
+  /** Only if the broker's owner keeps a history. */
+  readonly events?: CallerEvents | undefined
   /** Reads no further request of the connection for that time. */
   readonly throttle?: (ms: number) => void
   /** The time spent on this connection since the last call; measured only while a request quota is set. */

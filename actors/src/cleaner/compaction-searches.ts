@@ -16,6 +16,8 @@ type View = Pick<BrokerView, 'settings' | 'timing'>
 export class CompactionSearches {
   /** When the next regular search is due. It stays in the past while that search finds work. */
   #regularAt = Number.NEGATIVE_INFINITY
+  /** The current search is one of those between the regular ones. */
+  isEarly = false
 
   /** The pause after a search that has found nothing. */
   restMs(view: View, now: number): number {
@@ -27,6 +29,7 @@ export class CompactionSearches {
   /** Says which topics a search looks at. */
   begin(view: View, now: number): (config: TopicConfig) => boolean {
     const isRegular = !hasEarlySearches(view) || now >= this.#regularAt
+    this.isEarly = !isRegular
     return (config) => config.isCompacted && (isRegular || asksForCompaction(config))
   }
 }

@@ -165,8 +165,10 @@ export class LogCompactorActor implements Actor<Own> {
         sometimes('compaction.written')
         return this.#sync(step.segment.paths, { order: 'swap', segment: step.segment }, context)
       }
+      const { recordsRead, recordsKept } = round.counts
+      const removed = { records: recordsRead - recordsKept, isEarly: this.#searches.isEarly }
       // The new names must survive a power loss before the checkpoint relies on them.
-      this.#sync([], { order: 'finish', endOffset: step.endOffset }, context)
+      this.#sync([], { order: 'finish', endOffset: step.endOffset, removed }, context)
     } catch (error) {
       if (!(error instanceof StorageError) && !(error instanceof FileError)) throw error
       this.#failed(error, context)

@@ -23,6 +23,7 @@ import {
 } from '@actorlog/runtime'
 import type { CheckCarry, CheckMessages } from '../partition/coordinator-check.ts'
 import { markerAppend } from '../partition/marker-append.ts'
+import { shortened, shortMemberId } from '../protocols/client-events.ts'
 import { coordinatorCodec } from '../protocols/codecs.ts'
 import type { CoordinatorProps } from '../protocols/coordinator-protocol.ts'
 import { COORDINATOR_NAMES } from '../protocols/coordinators.ts'
@@ -175,6 +176,14 @@ export class GroupShardActor implements Actor<Understood> {
           'persisted',
           options,
         )
+        break
+      }
+      case 'memberRemoved': {
+        const member = {
+          group: shortened(effect.groupId),
+          memberId: shortMemberId(effect.memberId),
+        }
+        this.#view.report?.({ type: 'memberRemoved', ...member, ...effect.removal })
         break
       }
       case 'startTimer':

@@ -2,6 +2,7 @@
 // performs. Lives next to that partition's leader for one leader epoch, which is the coordinator epoch of its markers.
 //
 //   EndTxn ─▶ append Prepare… ─▶ replicated ─▶ reply, and markers to the leaders ─▶ all written ─▶ append Complete…
+
 import { errorCodes } from '@actorlog/protocol'
 import type { WriteTxnMarkersResponse } from '@actorlog/protocol/client/27-write-txn-markers'
 import {
@@ -21,6 +22,7 @@ import {
   type TransactionResponse,
   type TransactionSettings,
 } from '@actorlog/transactions'
+import { shortened } from '../protocols/client-events.ts'
 import { coordinatorCodec } from '../protocols/codecs.ts'
 import type { CoordinatorProps } from '../protocols/coordinator-protocol.ts'
 import { COORDINATOR_NAMES } from '../protocols/coordinators.ts'
@@ -177,6 +179,11 @@ export class TransactionShardActor implements Actor<Understood> {
             fields: { timeoutMs: effect.timeoutMs },
           })
           break
+        case 'ended': {
+          const transactionalId = shortened(effect.transactionalId)
+          this.#view.report?.({ type: 'transactionEnded', transactionalId, ...effect.end })
+          break
+        }
         case 'startTimer':
           context.startTimer('deadline', effect.afterMs, { type: 'timerDue' })
           break

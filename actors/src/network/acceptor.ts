@@ -241,7 +241,7 @@ export class AcceptorActor implements Actor<Own> {
 
   #report({ host, port }: Address, kind: ConnectionFault, message: string): void {
     new ClientFaults(this.#faults as FaultLog, `${host}:${port}`).found(kind, message)
-    this.#meter?.activity?.closing(null, kind, message)
+    this.#meter?.clientEvents?.reportCut(null, kind, message)
   }
 
   #stopListening(): void {

@@ -23,6 +23,7 @@ import type { BrokerView } from '../view/broker-view.ts'
 import { type Awaited, type Call, newCall, releaseAll } from './call.ts'
 import { CalledShards } from './called-shards.ts'
 import { ClientFaults, type ConnectionFault, type FaultLog } from './client-faults.ts'
+import { ConnectionEvents } from './events/connection-events.ts'
 import { HandlingTime } from './handling-time.ts'
 import type { Idleness } from './idleness.ts'
 import { Intake } from './intake.ts'
@@ -108,6 +109,7 @@ export class ConnectionActor implements Actor<Own> {
   readonly #calledShards: CalledShards | undefined
   readonly #outbox: Outbox
   #meter: TrafficMeter | undefined
+  #events: ConnectionEvents | undefined
   /** When the socket was last read. The time of the turn would hide the wait for it. */
   #arrivedAt = 0
   readonly #handlingTime = new HandlingTime()
@@ -178,7 +180,7 @@ export class ConnectionActor implements Actor<Own> {
       case 'ended':
         this.#isLast = true
         this.#faults.isGone = true
-        if (!this.#isClosed) this.#meter?.activity?.hungUp(this.#props.id)
+        this.#events?.disconnected()
         // A request that waits, such as a JoinGroup, keeps the connection of a dead client until its answer.
         this.#calledShards?.closed('client', context)
         if (this.#calls.size > 0) sometimes('connection.halfClosed')
@@ -307,12 +309,19 @@ export class ConnectionActor implements Actor<Own> {
       stopwatch,
     )
     this.#meter?.arrived(call)
-    this.#meter?.activity?.arrived(call, this.#props.id, this.#props.view)
+    this.#eventsNow()?.arrived(call)
     this.#calls.add(call)
     if (handler.closed !== undefined) this.#closeListeners.add(handler)
     const caller = this.#caller(call, block, context)
     const outcome = handler.scatter(request as never, this.#props.view, caller)
     this.#perform(call, outcome, context)
+  }
+
+  /** A history may begin while the connection is open. */
+  #eventsNow(): ConnectionEvents | undefined {
+    const queue = this.#meter?.clientEvents
+    this.#events ??= queue && new ConnectionEvents(queue, this.#props.id, this.#props.view)
+    return this.#events
   }
 
   #authenticate(action: SaslAction, context: Context<Own>): void {
@@ -369,6 +378,7 @@ export class ConnectionActor implements Actor<Own> {
       heartbeatIntervals: this.#heartbeatIntervals,
       emptyFetches: this.#emptyFetches,
       calledShards: this.#calledShards,
+      events: this.#events,
       reportError: this.#faults.reportError,
       takeHandlingMs: this.#handlingTime.take,
       throttle: (ms) => {
@@ -414,7 +424,7 @@ export class ConnectionActor implements Actor<Own> {
       answer === null ? [] : encodeResponseWithRegions(handler.api, header, answer as never)
     for (const { length } of parts) this.#unwrittenBytes += length
     this.#meter?.answered(call, answer, this.#props.view)
-    this.#meter?.activity?.answered(call, answer, this.#props.id, this.#props.view)
+    this.#eventsNow()?.answered(call, answer)
     call.stopwatch?.lap('local')
     // With acks=0 no write will end its time.
     if (answer === null)
@@ -430,6 +440,7 @@ export class ConnectionActor implements Actor<Own> {
   #take({ call, index }: Awaited, reply: RoomReply, context: Context<Own>): void {
     call.replies[index] = reply
     if (--call.awaited > 0) return
+    this.#events?.gathering(call)
     if (this.#isClosed) return this.#drop(call, context)
     call.stopwatch?.lap('remote')
     this.#perform(call, call.scatter.gather(call.replies), context)
@@ -501,7 +512,7 @@ export class ConnectionActor implements Actor<Own> {
   #cut(kind: ConnectionFault, reason: string, context: Context<Own>): void {
     if (this.#isClosed) return
     this.#faults.found(kind, `connection closed: ${reason}`)
-    this.#meter?.activity?.closing(this.#faults.clientId, kind, reason)
+    this.#meter?.clientEvents?.reportCut(this.#faults.clientId, kind, reason)
     context.count('connections.cut')
     this.#flush(context)
     this.#socket.end()
@@ -527,6 +538,7 @@ export class ConnectionActor implements Actor<Own> {
 
   /** The connection is closed: the answer is discarded. */
   #drop(call: Call, context: Context<Own>): void {
+    this.#events?.abandoned(call)
     this.#calls.delete(call)
     releaseAll(call.blocks)
     releaseAll(call.answerBlocks)
@@ -540,7 +552,7 @@ export class ConnectionActor implements Actor<Own> {
     this.#props.ended()
     const { view, id } = this.#props
     this.#meter?.connected(view.listenerName, -1)
-    this.#meter?.activity?.closed(id)
+    this.#events?.disconnected()
     for (const handler of this.#closeListeners) handler.closed?.(view, id, context)
     this.#calledShards?.closed(this.#isLast ? 'client' : 'cluster', context)
     this.#intake?.close()

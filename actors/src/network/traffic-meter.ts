@@ -14,8 +14,8 @@ import type { BaseContext } from '@actorlog/runtime'
 import type { BrokerView } from '../view/broker-view.ts'
 import { type RequestMeasures, RequestTimes } from '../view/request-times.ts'
 import { ThreadMeter, TopicCounters } from '../view/thread-meter.ts'
-import type { ActivityMeter } from './activity/activity-meter.ts'
 import type { Call } from './call.ts'
+import type { ClientEventQueue } from './events/client-event-queue.ts'
 
 /** What clients have asked of one topic on one broker, since the broker's start. */
 export interface TopicTraffic {
@@ -54,8 +54,8 @@ export class TrafficMeter {
   /** By API key. */
   readonly #times = new Map<number, RequestTimes>()
   readonly #connections = new Map<string, number>()
-  /** Only if the broker's owner asks what each client does. */
-  activity: ActivityMeter | undefined
+  /** Only if the broker's owner keeps a history. */
+  clientEvents: ClientEventQueue | undefined
 
   private constructor(thread: ThreadMeter) {
     this.#thread = thread

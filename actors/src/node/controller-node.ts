@@ -80,9 +80,8 @@ export class ControllerNodeActor implements Actor<Own> {
       }
       // It has neither traffic nor replicas.
       case 'measure':
+      case 'clientEvents':
         return context.reply(message.replyTo, { json: 'null' })
-      case 'mark':
-        return context.reply(message.replyTo, {})
       case 'createTopics':
         return context.reply(message.replyTo, { faults: ['topics are made by a broker'] })
       case 'shutdown':

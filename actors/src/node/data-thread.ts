@@ -83,6 +83,9 @@ export class DataThreadActor implements Actor<Own> {
         view.brokerEpoch = message.brokerEpoch
         view.isStopping = message.isStopping
         return
+      case 'beginHistory':
+        view.report = (event) => this.#report({ type: 'clientEvent', event }, context)
+        return
       case 'routesChanged':
         for (const change of message.changes) view.route(change)
         return

@@ -1,7 +1,6 @@
 // All kinds of actors of a broker. Every thread has the same table, in the same order.
 
 import type { AnyKind } from '@actorlog/runtime'
-import { earlyRetentionKind } from '../cleaner/early-retention.ts'
 import { logCleanerKind } from '../cleaner/log-cleaner.ts'
 import { logCompactorKind } from '../cleaner/log-compactor.ts'
 import { controllerKind } from '../controller/controller.ts'
@@ -44,5 +43,4 @@ export const kinds: readonly AnyKind[] = [
   brokerApiKind,
   shareFetchKind,
   sharePersisterKind,
-  earlyRetentionKind,
 ]

@@ -30,8 +30,8 @@ export interface NodeProps {
   readonly kafkaVersion?: KafkaVersion
   /** The broker's properties: name and text. */
   readonly properties: readonly (readonly [string, string])[]
-  /** Makes the broker note what its clients do, except those with these ids. */
-  readonly activity?: { readonly ignoredClients: readonly string[] }
+  /** The broker keeps events about its clients from its start. */
+  readonly hasHistory?: boolean
   /** The roots of the broker's further threads, from the second on. */
   readonly dataThreads?: readonly ActorRef<DataThreadProtocol>[]
 }

@@ -19,7 +19,8 @@ import {
 } from '@actorlog/runtime'
 import type { LogLine } from '@actorlog/telemetry'
 import { type AcceptorProtocol, acceptorKind, type Opened } from '../network/acceptor.ts'
-import { ActivityMeter } from '../network/activity/activity-meter.ts'
+import { ClientEventQueue } from '../network/events/client-event-queue.ts'
+import { topicReports } from '../network/events/topic-events.ts'
 import { TrafficMeter } from '../network/traffic-meter.ts'
 import { nodeCodec } from '../protocols/codecs.ts'
 import type { ControllerAnswer } from '../protocols/controller-protocol.ts'
@@ -123,8 +124,12 @@ export class NodeActor implements Actor<Own> {
           const shown = message.withoutReplicas === true ? { ...status, replicas: [] } : status
           context.reply(message.replyTo, { status: JSON.stringify(shown) })
         })
-      case 'mark':
-        return this.#mark(message, context)
+      case 'clientEvents':
+        return context.reply(message.replyTo, {
+          json: JSON.stringify(this.#clientEvents(context).take()),
+        })
+      case 'clientEvent':
+        return this.#view?.report?.(message.event)
       case 'measure':
         return this.#measure(message, context)
       case 'createTopics':
@@ -171,9 +176,7 @@ export class NodeActor implements Actor<Own> {
   }
 
   #start(context: Context<Own>): void {
-    const { brokerId, dataThreads = [], activity } = this.#props
-    if (activity !== undefined)
-      TrafficMeter.of(context).activity = new ActivityMeter(context.doors.clock, activity)
+    const { brokerId, dataThreads = [], hasHistory } = this.#props
     const thread = { index: 0, count: 1 + dataThreads.length }
     const folders = openFolders(this.#props, thread, context)
     this.#folders = folders
@@ -183,6 +186,7 @@ export class NodeActor implements Actor<Own> {
     this.#view = view
     this.#gate = gate
     this.#startHosts(view, folders, context)
+    if (hasHistory === true) this.#clientEvents(context)
     const opened = context.device('opened')
     this.#acceptor = context.spawn(
       acceptorKind,
@@ -283,6 +287,8 @@ export class NodeActor implements Actor<Own> {
   #applied(image: MetadataImage, before: MetadataImage | undefined, context: Context<Own>): void {
     const acceptor = this.#acceptor as ActorRef<AcceptorProtocol>
     if (before?.configs !== image.configs) context.tell(acceptor, { type: 'settingsChanged' })
+    const report = this.#view?.report
+    if (report !== undefined) topicReports(before, image).forEach(report)
     if (before === undefined) {
       context.tell(this.#lifecycle as ActorRef<LifecycleProtocol>, { type: 'logsLoaded' })
       return
@@ -341,11 +347,18 @@ export class NodeActor implements Actor<Own> {
     return nodeStatus(this.#view as LiveView, known)
   }
 
-  #mark(message: MessageOf<Own> & { type: 'mark' }, context: Context<Own>): void {
+  /** The first call begins the history. */
+  #clientEvents(context: Context<Own>): ClientEventQueue {
     const meter = TrafficMeter.of(context)
-    meter.activity ??= new ActivityMeter(context.doors.clock)
-    meter.activity.mark(message, (this.#view as LiveView).image)
-    context.reply(message.replyTo, {})
+    if (meter.clientEvents !== undefined) return meter.clientEvents
+    const view = this.#view as LiveView
+    const wake = (isUrgent: boolean): void => this.#events.tell({ event: 'clientEvents', isUrgent })
+    const queue = new ClientEventQueue(context.doors.clock, wake)
+    meter.clientEvents = queue
+    view.report = queue.report
+    this.#threads?.tell({ type: 'beginHistory' })
+    topicReports(undefined, view.image).forEach(queue.report)
+    return queue
   }
 
   #measure({ depth, replyTo }: MessageOf<Own> & { type: 'measure' }, context: Context<Own>): void {
@@ -354,11 +367,6 @@ export class NodeActor implements Actor<Own> {
       return context.reply(replyTo, { json: JSON.stringify(topicStates(view)) })
     if (depth === 'settings')
       return context.reply(replyTo, { json: JSON.stringify(storedSettings(view)) })
-    if (depth === 'activity' || depth === 'activitySinceMark') {
-      const span = depth === 'activity' ? 'run' : 'mark'
-      const activity = TrafficMeter.of(context).activity?.read(span, view.image)
-      return context.reply(replyTo, { json: JSON.stringify(activity ?? null) })
-    }
     const reply = (threads: readonly ThreadReplicas[]): void => {
       const directories = depth === 'traffic' ? [] : (this.#host?.replicas.logDirs() ?? [])
       const measures: NodeMeasures = {

@@ -55,5 +55,4 @@ export const outlines: readonly AnyOutline[] = [
   { name: 'broker-api', codec: gateCodec },
   { name: 'share-fetch', codec: shareFetchCodec },
   { name: 'share-persister', codec: sharePersisterCodec },
-  { name: 'early-retention' },
 ]

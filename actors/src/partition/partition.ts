@@ -4,6 +4,7 @@
 //   appends ──▶ validate ──▶ log: one write ──▶ readers are told ──▶ (acks=all) wait for the followers
 //   fetch of a follower ──▶ its log reaches so far ──▶ high watermark ──▶ appends are answered
 //   follow ◀── the leader's bytes, appended as they are
+
 import { sometimes } from '@actorlog/assert'
 import type { Uuid } from '@actorlog/bytes'
 import type { PartitionImage } from '@actorlog/metadata'
@@ -20,6 +21,7 @@ import {
   type Signal,
 } from '@actorlog/runtime'
 import { type Log, type RegionEvents, StorageError } from '@actorlog/storage'
+import type { RemovedRecords } from '../protocols/client-events.ts'
 import { partitionCodec } from '../protocols/codecs.ts'
 import type {
   FetchPosition,
@@ -261,16 +263,24 @@ export class PartitionActor implements Actor<Own> {
       case 'synced':
         this.#log().flushing.synced(message.error, context)
         return this.#flushed(context)
-      case 'retain':
+      case 'retain': {
         if (message.expiresProducers) log.expireProducers(context.timestamp)
-        if (this.#trimming?.retain(context, message.countsFromArrival))
+        const removed = this.#trimming?.retain(context, message.countsFromArrival)
+        if (removed !== undefined) {
           this.#readers.startMoved(context)
+          this.#reportRemoved(removed)
+        }
         return context.reply(message.replyTo, { logStartOffset: log.logStartOffset })
+      }
       case 'clean': {
         const answer = clean(message, this.#log(), context)
         if (message.order === 'swap') this.#trimming?.segmentsDropped(context)
         if (message.order === 'swap' || message.order === 'finish')
           context.tell(this.#props.reportTo, { type: 'compacted' })
+        if (message.order === 'finish' && message.removed?.records) {
+          const offsets = { from: log.logStartOffset, to: message.endOffset }
+          this.#reportRemoved({ cause: 'compaction', ...offsets, ...message.removed })
+        }
         return context.reply(message.replyTo, answer)
       }
       case 'removalDue':
@@ -291,6 +301,13 @@ export class PartitionActor implements Actor<Own> {
       default:
         return message satisfies never
     }
+  }
+
+  /** Followers trim their logs too, but consumers read the leader's. */
+  #reportRemoved(removed: RemovedRecords): void {
+    const { view, topicId, topicName: topic, index: partition } = this.#props
+    if (this.#leading !== undefined)
+      view.report?.({ type: 'recordsRemoved', topicId, topic, partition, ...removed })
   }
 
   #log(): ReplicaLog {

@@ -48,6 +48,7 @@ export interface LogRead {
   readonly views: readonly Uint8Array[]
   /** In place of the views. */
   readonly region?: LogRegion | undefined
+  readonly regionEnd?: number | undefined
   readonly sizeBytes: number
   /** The offset after the last record; -1 without any, or if a region does not know it. */
   readonly endOffset: number
@@ -131,7 +132,8 @@ export class ReplicaLog {
     const hasTime = duplicate || this.#config.isLogAppendTime
     const logAppendTimeMs = hasTime ? maxTimestamp : -1
     const { logStartOffset } = this.log
-    return appended({ baseOffset, endOffset, logAppendTimeMs, logStartOffset })
+    const answer = appended({ baseOffset, endOffset, logAppendTimeMs, logStartOffset })
+    return duplicate ? { ...answer, isDuplicate: true } : answer
   }
 
   /**
@@ -148,8 +150,8 @@ export class ReplicaLog {
     const isLarge = slice.sizeBytes >= (fetch.regionBytesMin ?? Number.POSITIVE_INFINITY)
     const inFile = isLarge && events !== undefined ? slice.region(events) : undefined
     if (inFile !== undefined) {
-      const { region, endOffset } = inFile
-      return { views: [], region, sizeBytes: region.length, endOffset }
+      const { region, endOffset, nextOffset } = inFile
+      return { views: [], region, sizeBytes: region.length, endOffset, regionEnd: nextOffset }
     }
     if (borrows) this.#readBlock = this.#arena.allocate(slice.sizeBytes, READING_SHARE_MAX)
     const target = this.#readBlock?.bytes ?? Buffer.allocUnsafeSlow(slice.sizeBytes)

@@ -1,5 +1,7 @@
 // How a replica removes old data: first the segments that its topic no longer retains, and after a delay their files.
+
 import type { Context } from '@actorlog/runtime'
+import type { RemovedRecords } from '../protocols/client-events.ts'
 import type { ReplicaLog } from './replica-log.ts'
 
 /** Files removed in one turn: giving back a gigabyte takes the file system a while. */
@@ -21,8 +23,8 @@ export class Trimming {
     this.#data = data
   }
 
-  /** Drops the segments that the topic no longer retains; true when that has raised the log start. */
-  retain(context: Context<Trimmable>, countsFromArrival = false): boolean {
+  /** Drops the segments that the topic no longer retains; undefined unless that has raised the log start. */
+  retain(context: Context<Trimmable>, countsFromArrival = false): RemovedRecords | undefined {
     const { log, config } = this.#data
     const { logStartOffset } = log
     const rules = countsFromArrival ? { ...config, countsFromArrival } : config
@@ -32,7 +34,13 @@ export class Trimming {
       context.count('retention.bytes', sizeBytes)
       this.segmentsDropped(context)
     }
-    return log.logStartOffset > logStartOffset
+    if (log.logStartOffset <= logStartOffset) return undefined
+    const setting =
+      reasons.at(-1) === 'size'
+        ? `retention.bytes=${config.retentionBytes}`
+        : `retention.ms=${config.retentionMs}`
+    const offsets = { from: logStartOffset, to: log.logStartOffset }
+    return { cause: 'retention', ...offsets, setting, isEarly: countsFromArrival }
   }
 
   /** Segments may have been dropped: their files are removed after one to two times `file.delete.delay.ms`. */

@@ -25,6 +25,12 @@ export interface Asker {
   readonly apiVersion: number
 }
 
+/** The two offsets are not encoded. They tell the history what was sent, which a session's request does not. */
+export interface PartitionAnswer extends FetchResponsePartitionDataInput {
+  readonly fetchOffset?: number
+  readonly regionEnd?: number | undefined
+}
+
 interface TopicAnswer {
   readonly topic: string
   readonly topicId: Uuid
@@ -51,7 +57,7 @@ export function fetchAnswerOf(
     }
     const isElsewhere = ELSEWHERE.has(found.errorCode) && apiVersion >= HINTS_SINCE
     if (isElsewhere) elsewhere.add(found.leaderId)
-    answer.partitions.push(partitionAnswerOf(want.partition, found, isElsewhere))
+    answer.partitions.push(partitionAnswerOf(want, found, isElsewhere))
   }
   return {
     throttleTimeMs: 0,
@@ -99,10 +105,10 @@ const ELSEWHERE: ReadonlySet<number> = new Set([
 ])
 
 function partitionAnswerOf(
-  partitionIndex: number,
+  { partition: partitionIndex, fetchOffset }: PartitionRead['target']['want'],
   found: PartitionFetched,
   isElsewhere: boolean,
-): FetchResponsePartitionDataInput {
+): PartitionAnswer {
   const { errorCode, divergingEpoch, leaderId, leaderEpoch } = found
   return {
     partitionIndex,
@@ -115,5 +121,7 @@ function partitionAnswerOf(
     abortedTransactions: found.abortedTransactions,
     preferredReadReplica: found.preferredReadReplica,
     records: found.region === undefined ? found.records : [found.region],
+    fetchOffset,
+    regionEnd: found.regionEnd,
   }
 }

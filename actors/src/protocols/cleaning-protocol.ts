@@ -6,7 +6,12 @@ export type CleaningOrder =
   | { readonly order: 'look' }
   | { readonly order: 'begin'; readonly means: CleaningResources }
   | { readonly order: 'swap'; readonly segment: CleanedSegment }
-  | { readonly order: 'finish'; readonly endOffset: number }
+  | {
+      readonly order: 'finish'
+      readonly endOffset: number
+      /** For the history. `isEarly`: only the timing 'fast' has made this round. */
+      readonly removed?: { readonly records: number; readonly isEarly: boolean }
+    }
 
 /** What the compactor provides; the topic's settings provide the rest. */
 export type CleaningResources = Pick<CompactionOptions, 'map' | 'buffers'>

@@ -1,8 +1,10 @@
 // How a broker's root and the roots of its further threads talk to each other.
+
 import type { Uuid } from '@actorlog/bytes'
 import type { ImagePatch } from '@actorlog/metadata'
 import type { ActorRef } from '@actorlog/runtime'
 import type { PackedHistogram } from '@actorlog/telemetry'
+import type { BrokerReport } from './client-events.ts'
 import type { CoordinatorProtocol } from './coordinator-protocol.ts'
 import type { FetchProtocol } from './fetch-protocol.ts'
 import type { GateProtocol } from './gate.protocol.ts'
@@ -83,6 +85,7 @@ export interface DataThreadReports extends SharedReports {
   placed(message: PlacedDirectory): void
   /** For those who watch the cluster. */
   event(message: { readonly event: Readonly<Record<string, unknown>> }): void
+  clientEvent(message: { readonly event: BrokerReport }): void
 }
 
 /** What the root of a further thread understands. */
@@ -103,6 +106,8 @@ export interface DataThreadProtocol extends HostProtocol, SharedReports {
     readonly gate: ActorRef<GateProtocol> | undefined
     readonly fetch: ActorRef<FetchProtocol> | undefined
   }): void
+  /** The thread sends `clientEvent` from now on. */
+  beginHistory(message: object): void
   replicas(message: object): ThreadReplicas
   /** Flushes and closes the logs; replies with the directories in which nothing needs recovery. */
   close(message: object): { readonly cleanPaths: readonly string[] }

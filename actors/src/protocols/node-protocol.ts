@@ -40,21 +40,12 @@ export interface NodeProtocol {
   events(message: object): { readonly lines: string[] }
   /** What this broker is and does, as JSON text. */
   status(message: { readonly withoutReplicas?: boolean }): { readonly status: string }
-  /**
-   * `NodeMeasures`; for `topics` a list of `TopicState`; for `settings` the `StoredSettings`; for `activity` and
-   * `activitySinceMark` an `Activity`, or null if none is noted.
-   */
-  measure(message: {
-    readonly depth:
-      | 'traffic'
-      | 'replicas'
-      | 'topics'
-      | 'settings'
-      | 'activity'
-      | 'activitySinceMark'
-  }): { readonly json: string }
-  /** Begins new notes of what clients do. */
-  mark(message: { readonly number: number; readonly ignoredClients: string[] }): object
+  /** `NodeMeasures`; for `topics` a list of `TopicState`; for `settings` the `StoredSettings`. */
+  measure(message: { readonly depth: 'traffic' | 'replicas' | 'topics' | 'settings' }): {
+    readonly json: string
+  }
+  /** The next `ClientEventBatch`. The broker keeps such events from now on, and tells `events` when some wait. */
+  clientEvents(message: object): { readonly json: string }
   /** Creates topics; existing ones are fine. `faults` says which could not be created, and why. */
   createTopics(message: { readonly topics: NewTopic[] }): { readonly faults: string[] }
   /** Moves leadership away, flushes and closes the logs; replies when all is on disk. The controller keeps running. */

@@ -30,6 +30,8 @@ export interface AppendAnswer {
   readonly baseOffset: number
   /** The offset after the batch. */
   readonly endOffset: number
+  /** The log had the batch already: its producer has sent it again. */
+  readonly isDuplicate?: boolean
   readonly logAppendTimeMs: number
   readonly logStartOffset: number
   /** With NOT_LEADER_OR_FOLLOWER: the leader, as far as this replica knows. */
@@ -87,6 +89,8 @@ export interface PartitionFetched {
   readonly records: readonly Uint8Array[]
   /** In place of `records`, and never between threads. The reader releases it. */
   readonly region?: LogRegion | undefined
+  /** The offset after the region's records, for the history. */
+  readonly regionEnd?: number | undefined
   readonly sizeBytes: number
   /** The records are valid only until this reply is handled, or while their blocks are retained. */
   readonly isLent?: boolean

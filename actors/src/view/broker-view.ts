@@ -5,6 +5,7 @@ import type { Uuid } from '@actorlog/bytes'
 import type { BrokerSettings, KafkaVersion, Timing, TopicConfig } from '@actorlog/config'
 import type { MetadataImage } from '@actorlog/metadata'
 import { type ActorRef, ThreadLocal } from '@actorlog/runtime'
+import type { BrokerReport } from '../protocols/client-events.ts'
 import type { CoordinatedTopic, CoordinatorProtocols } from '../protocols/coordinators.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'
 import type { HostProtocol } from '../protocols/host-protocol.ts'
@@ -56,6 +57,8 @@ export interface BrokerView {
   readonly failedAt: ReadonlyMap<number, number>
   /** When this broker learned that an internal topic was created. Other brokers may learn of it later. */
   readonly createdAt: ReadonlyMap<string, number>
+  /** Adds an event to the history, if the broker's owner keeps one. */
+  readonly report?: ((event: BrokerReport) => void) | undefined
   /** Where another broker takes requests; undefined while it is down. */
   gate(brokerId: number): ActorRef<GateProtocol> | undefined
 }

@@ -18,6 +18,7 @@ import {
   topicConfig as topicOverrides,
 } from '@actorlog/metadata'
 import type { ActorRef, Context } from '@actorlog/runtime'
+import type { BrokerReport } from '../protocols/client-events.ts'
 import type { CoordinatorProtocol } from '../protocols/coordinator-protocol.ts'
 import type { CoordinatedTopic, CoordinatorProtocols } from '../protocols/coordinators.ts'
 import type { RouteChange } from '../protocols/data-thread-protocol.ts'
@@ -67,6 +68,7 @@ export class LiveView implements BrokerView {
   readonly thread: BrokerThread
   dataFolders: readonly string[] = []
   hosts: readonly ActorRef<HostProtocol>[] = []
+  report: ((event: BrokerReport) => void) | undefined
   readonly #fixed: ConfigTexts
   readonly #time: Time
   readonly #topicConfigs = new Map<string, TopicConfig>()

@@ -1,4 +1,5 @@
 // The options of a cluster, and the defaults for a first cluster on one machine.
+
 import type { ListenerOptions } from '@actorlog/access'
 import {
   type KafkaVersion,
@@ -7,6 +8,7 @@ import {
   timingProperties,
 } from '@actorlog/config'
 import type { NameRules } from '@actorlog/ports'
+import type { HistoryOptions } from './history/recorder.ts'
 import type { Home } from './homes.ts'
 import type { StoredMembership } from './membership/membership-file.ts'
 
@@ -40,8 +42,8 @@ export interface ClusterOptions {
   readonly moreFolders?: readonly string[]
   /** The brokers get them in turn, by id; left out: none. */
   readonly racks?: readonly string[]
-  /** Makes the brokers note what their clients do, except those with these ids. */
-  readonly activity?: { readonly ignoredClients: readonly string[] }
+  /** The history of the clients begins with the cluster. */
+  readonly history?: HistoryOptions
   /** Left out: 'default'. */
   readonly timing?: Timing | undefined
   /** Left out: the newest. */

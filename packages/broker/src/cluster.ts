@@ -9,8 +9,9 @@ import type { ClusterOptions } from './cluster-options.ts'
 import { type ClusterSummary, summaryOf } from './cluster-summary.ts'
 import { type Counters, readCounters } from './counters.ts'
 import { Cuts } from './cuts.ts'
-import { describeEvent, type ToldEvent } from './describe-event.ts'
+import { describeEvent, isFault, type ToldEvent } from './describe-event.ts'
 import { FailureLog } from './failure-log.ts'
+import { ClusterHistory } from './history/cluster-history.ts'
 import { newHomes } from './homes.ts'
 import { endNode, type Host } from './host.ts'
 import { Inspection } from './inspection/inspection.ts'
@@ -46,6 +47,8 @@ type PeerRefs = Omit<Parameters<NodeProtocol['peerChanged']>[0], 'brokerId'>
 /** The brokers of one cluster, as their owner controls them: every call takes a broker id. */
 export class Cluster implements AsyncDisposable {
   readonly clusterId: string
+  /** What the brokers have done for clients. */
+  readonly history: ClusterHistory
   #options: ClusterOptions
   readonly #host: Host
   readonly #members: Member[]
@@ -66,6 +69,7 @@ export class Cluster implements AsyncDisposable {
   static async start(host: Host, clusterId: string, options: ClusterOptions): Promise<Cluster> {
     const cluster = new Cluster(host, clusterId, options)
     try {
+      if (options.history !== undefined) await cluster.history.begin(options.history)
       await cluster.#startAll()
     } catch (error) {
       await cluster.close({ now: true })
@@ -87,7 +91,11 @@ export class Cluster implements AsyncDisposable {
     })
     this.#members = membersOf(options, options.homes ?? newHomes(options, []))
     this.#unwatch = host.system.watch((event) => this.#systemEvent(event))
-    this.onDescribedEvent((event) => this.#recentFailures.note(event))
+    this.history = new ClusterHistory(host, () => this.#members)
+    this.onDescribedEvent((event) => {
+      this.#recentFailures.note(event)
+      if (isFault(event)) this.history.tell({ kind: 'fault', text: event.text })
+    })
     this.#inspection = new Inspection({
       host,
       members: () => this.#members,
@@ -229,10 +237,11 @@ export class Cluster implements AsyncDisposable {
     // A killed broker may be about to start again.
     if (member.state === 'killed' && !member.starting.isInFlight) return await member.ending.over()
     member.starting.giveUp()
+    const hasEvents = this.history.hasBegun && member.state === 'running'
     this.#host.resume?.(member.node)
     member.state = 'killed'
     this.#tellOthers(member, 'peerEnding')
-    await this.#end(member)
+    await this.#end(member, hasEvents)
     this.#tell({ event: 'broker', broker: id, state: 'killed' })
   }
 
@@ -256,6 +265,11 @@ export class Cluster implements AsyncDisposable {
     assert(this.#host.pause !== undefined, 'brokers of this system cannot be paused')
     if (member.state !== 'running') throw new Error(`broker ${id} is ${member.state}`)
     member.state = 'paused'
+    if (this.history.hasBegun) {
+      await this.history.takeFrom(member)
+      // It was resumed or ended meanwhile.
+      if (member.state !== 'paused') return
+    }
     await this.#host.pause(member.node, () => void this.resume(id))
     this.#tell({ event: 'fault', fault: 'pause', broker: id })
   }
@@ -311,11 +325,13 @@ export class Cluster implements AsyncDisposable {
     this.#inspection.close()
     if (this.#membership.isBusy) await this.#membership.close()
     this.#unwatch()
+    if (now) this.history.close()
     if (now) return await this.#host.system.close()
     const failures = this.#shutdownFailures
     this.#listeners.add((event) => failures.noteEvent(event))
     const unwatch = this.#host.system.watch((it) => failures.noteSystemEvent(it, this.#members))
     await this.#leaveTogether()
+    this.history.close()
     await this.#host.system.close().finally(unwatch)
   }
 
@@ -382,7 +398,10 @@ export class Cluster implements AsyncDisposable {
   async #spawn(member: Member): Promise<void> {
     const { node } = member
     const { diskNames } = this.#options
-    const own = propsOf(member, this.#members, this.clusterId, this.#options)
+    const own = {
+      ...propsOf(member, this.#members, this.clusterId, this.#options),
+      ...(this.history.hasBegun && { hasHistory: true }),
+    }
     const props = diskNames === undefined ? own : { ...own, diskNames }
     const { system } = this.#host
     const failed = failureOf(system, node)
@@ -442,6 +461,8 @@ export class Cluster implements AsyncDisposable {
       failed.stop()
     }
     void this.#followEvents(member, ref)
+    // The history may have begun while this broker was starting.
+    if (this.history.hasBegun) void this.history.takeFrom(member)
   }
 
   async #followEvents(member: Member, ref: ActorRef<NodeProtocol>): Promise<void> {
@@ -449,7 +470,16 @@ export class Cluster implements AsyncDisposable {
     while (member.ref === ref && this.#closing === undefined) {
       try {
         const { lines } = await this.#host.system.ask(ref, { type: 'events' }, options)
-        for (const line of lines) this.#tell(JSON.parse(line) as ClusterEvent)
+        for (const line of lines) {
+          const event: ClusterEvent = JSON.parse(line)
+          if (event.event !== 'clientEvents') this.#tell(event)
+          // The call for the history may be among the lines that were dropped.
+          if (
+            event.event === 'clientEvents' ||
+            (event.event === 'dropped' && this.history.hasBegun)
+          )
+            this.history.wake(event['isUrgent'] === true)
+        }
       } catch (error) {
         // An hour without events is normal. Any other error means that the broker is dead, even if its thread remains.
         if ((error as ActorError).code !== 'ACTOR_ASK_DEADLINE') return
@@ -474,16 +504,18 @@ export class Cluster implements AsyncDisposable {
     } finally {
       silence.stop()
     }
+    if (type === 'shutdown' && this.history.hasBegun) await this.history.takeFrom(member, true)
   }
 
   /** Kills a broker once, however many callers ask: the next life of a node has the same name. */
-  #end(member: Member): Promise<void> {
-    return member.ending.run(() =>
-      endNode(this.#host, member.node).finally(() => this.#gone(member)),
-    )
+  #end(member: Member, hasEvents = false): Promise<void> {
+    const end = (): Promise<void> =>
+      endNode(this.#host, member.node).finally(() => this.#gone(member))
+    return member.ending.run(hasEvents ? () => this.history.takeFrom(member).then(end) : end)
   }
 
   #gone(member: Member): void {
+    if (member.ref !== undefined) this.history.brokerEnded(member)
     member.ref = undefined
     this.#gates.delete(member.id)
     this.#tellOthers(member, 'peerChanged')

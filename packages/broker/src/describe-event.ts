@@ -60,6 +60,11 @@ export function describeEvent(event: ClusterEvent, timestamp: number): ToldEvent
   }
 }
 
+/** Whether the event is a fault, or the end or the return of a broker. */
+export function isFault({ type, detail: { event, state } }: ToldEvent): boolean {
+  return type === 'fault' || (event === 'broker' && state !== 'up' && state !== 'fenced')
+}
+
 function brokerText(event: ClusterEvent): string {
   const state = event['state'] === 'running' ? 'is back' : event['state']
   const reason = event['reason'] === undefined ? '' : `: ${String(event['reason']).split('\n')[0]}`

@@ -1,12 +1,20 @@
 // Assembles brokers from their configuration, and a cluster from brokers.
 
-export type { Activity, ActivitySpan, SeenWait } from '@actorlog/actors'
 export { awaitMetadata } from './await-metadata.ts'
 export { Cluster, type ClusterEvent } from './cluster.ts'
 export { type ClusterOptions, effectiveProperties, syncProperties } from './cluster-options.ts'
 export type { ClusterSummary } from './cluster-summary.ts'
 export type { BrokerMeasures, Counters } from './counters.ts'
 export { describeEvent, type ToldEvent } from './describe-event.ts'
+export type { Activity, ActivitySpan, SeenWait } from './history/activity.ts'
+export type { Recording } from './history/cluster-history.ts'
+export type {
+  History,
+  HistoryEvent,
+  HistoryEventOf,
+  MemberRemoval,
+} from './history/history-event.ts'
+export type { HistoryOptions } from './history/recorder.ts'
 export { HomesError } from './homes.ts'
 export { brokerOf, ClusterHooks } from './hooks/cluster-hooks.ts'
 export type { Answers, PlainCallFate } from './hooks/protocol.ts'

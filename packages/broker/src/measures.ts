@@ -1,13 +1,5 @@
 // Collects the numbers for metrics from a cluster's brokers, voters and threads. Those that are down are left out.
-import type {
-  Activity,
-  ActivitySpan,
-  Mark,
-  NodeMeasures,
-  StoredSettings,
-  TopicState,
-  VoterMeasures,
-} from '@actorlog/actors'
+import type { NodeMeasures, StoredSettings, TopicState, VoterMeasures } from '@actorlog/actors'
 import { assert } from '@actorlog/assert'
 import type { ThreadLoad } from '@actorlog/runtime'
 import type { Host } from './host.ts'
@@ -35,27 +27,6 @@ export class Measures {
   brokers(depth: 'traffic' | 'replicas'): Promise<NodeMeasures[]> {
     const brokers = this.#members().filter(({ isController }) => isController !== true)
     return answersOf(brokers, (member) => this.#measure<NodeMeasures>(member, depth))
-  }
-
-  /** What clients have done on each broker; empty unless the cluster has the option `activity`, or a mark. */
-  async activity(span: ActivitySpan = 'run'): Promise<Activity[]> {
-    const brokers = this.#members().filter(({ isController }) => isController !== true)
-    const depth = span === 'run' ? 'activity' : 'activitySinceMark'
-    const asked = (member: Member) => this.#measure<Activity | null>(member, depth)
-    return (await answersOf(brokers, asked)).filter((activity) => activity !== null)
-  }
-
-  /** A broker that misses the mark shows that by the number in its activity. */
-  async mark({ number, ignoredClients }: Mark): Promise<void> {
-    const brokers = this.#members().filter(({ isController }) => isController !== true)
-    await answersOf(brokers, ({ ref }) => {
-      assert(ref !== undefined, 'a running member has a root')
-      return this.#host.system.ask(
-        ref,
-        { type: 'mark', number, ignoredClients: [...ignoredClients] },
-        ask,
-      )
-    })
   }
 
   /** Of each broker that answers. */
@@ -92,7 +63,7 @@ export class Measures {
 
   async #measure<Result>(
     { ref }: Member,
-    depth: 'traffic' | 'replicas' | 'topics' | 'settings' | 'activity' | 'activitySinceMark',
+    depth: 'traffic' | 'replicas' | 'topics' | 'settings',
   ): Promise<Result> {
     assert(ref !== undefined, 'a running member has a root')
     return JSON.parse((await this.#host.system.ask(ref, { type: 'measure', depth }, ask)).json)

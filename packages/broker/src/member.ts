@@ -106,7 +106,6 @@ export function propsOf(
     moreDataFolders: moreFolders,
     address: { host, port },
     ...(listeners && { listeners }),
-    ...(options.activity && { activity: options.activity }),
     ...(options.timing && { timing: options.timing }),
     ...(options.kafkaVersion && { kafkaVersion: options.kafkaVersion }),
     properties: withPlacement([...effectiveProperties(options), ...own], {

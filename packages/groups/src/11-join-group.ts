@@ -86,8 +86,10 @@ function join<W>(shard: Shard<W>, group: ClassicGroup<W>, joining: Joining<W>): 
   const { memberId, protocolType, protocols } = joining.call.request
   if (!hasRoomFor(shard, group, memberId)) {
     const member = group.members.get(memberId)
-    if (member !== undefined) removeMember(shard, group, member)
-    else if (group.pendingIds.has(memberId)) {
+    if (member !== undefined) {
+      shard.reportRemoval(group.id, memberId, { cause: 'group-full' })
+      removeMember(shard, group, member)
+    } else if (group.pendingIds.has(memberId)) {
       shard.cancelSession(group, memberId)
       group.remove(memberId)
     }

@@ -15,6 +15,12 @@ export interface TransactionalWrite {
   }
 }
 
+/** Why the coordinator has removed a member. Only the timing 'fast' removes a member for being 'disconnected'. */
+export interface Removal {
+  readonly cause: 'session-timeout' | 'rebalance-timeout' | 'disconnected' | 'group-full'
+  readonly timeoutMs?: number
+}
+
 /** An effect of a decision. */
 export type GroupEffect<Waiter> =
   /** Write these records as one batch; report the result with `written` or `writeFailed`. */
@@ -26,5 +32,12 @@ export type GroupEffect<Waiter> =
     }
   | { readonly type: 'reply'; readonly waiter: Waiter; readonly response: GroupResponse }
   | ShareStateEffect
+  /** For the history: a member is gone, and has not asked to leave. */
+  | {
+      readonly type: 'memberRemoved'
+      readonly groupId: string
+      readonly memberId: string
+      readonly removal: Removal
+    }
   /** Call `timerFired` after that time; replaces the previous timer. */
   | { readonly type: 'startTimer'; readonly afterMs: number }

@@ -178,6 +178,7 @@ function expireMember<W>(shard: Shard<W>, { groupId, memberId }: MemberName): vo
     group.remove(memberId)
     completeIfAllJoined(shard, group)
   } else {
+    shard.reportRemoval(groupId, memberId, { cause: 'disconnected' })
     removeMember(shard, group, member)
     afterDepartures(shard, group)
   }

@@ -1,5 +1,6 @@
 // What the shard needs of a group that is not classic: a consumer group (KIP-848), a share group (KIP-932) or a streams
 // group (KIP-1071). All of their state is in records, so the shard can rebuild one at any time.
+import type { Removal } from './effects.ts'
 import type { GroupRecord, OffsetKey } from './group-record.ts'
 import type { Shard } from './shard.ts'
 
@@ -13,7 +14,12 @@ export interface Fault {
 }
 
 /** Decides about a member that has missed a deadline. */
-export type OnTimeout = <W>(shard: Shard<W>, groupId: string, memberId: string) => void
+export type OnTimeout = <W>(
+  shard: Shard<W>,
+  groupId: string,
+  memberId: string,
+  removal: Removal,
+) => void
 
 /** Who commits or fetches offsets. Without a member id and with a negative epoch, it is not a member. */
 export interface Committer {

@@ -133,15 +133,21 @@ export function keepAlive<W>(
   member: ClassicMember<W>,
   timeoutMs?: number,
 ): void {
-  shard.renewSession(group, member, () => expire(shard, group, member), timeoutMs)
+  shard.renewSession(group, member, () => expire(shard, group, member, timeoutMs), timeoutMs)
 }
 
 /** The member's session has expired: removes it, unless it is waiting for our response. */
-function expire<W>(shard: Shard<W>, group: ClassicGroup<W>, member: ClassicMember<W>): void {
+function expire<W>(
+  shard: Shard<W>,
+  group: ClassicGroup<W>,
+  member: ClassicMember<W>,
+  timeoutMs: number = member.membership.sessionTimeoutMs,
+): void {
   if (group.state === 'Dead' || group.members.get(member.id) !== member) return
   if (member.isExcused) {
     keepAlive(shard, group, member)
   } else {
+    shard.reportRemoval(group.id, member.id, { cause: 'session-timeout', timeoutMs })
     removeMember(shard, group, member)
     afterDepartures(shard, group)
   }
@@ -188,7 +194,8 @@ function startJoinTimer<W>(shard: Shard<W>, group: ClassicGroup<W>): void {
 function completeJoin<W>(shard: Shard<W>, group: ClassicGroup<W>): void {
   shard.cancelTimer(joinKey(group))
   for (const member of [...group.members.values()]) {
-    if (member.join === undefined && member.instanceId === null) removeMember(shard, group, member)
+    if (member.join === undefined && member.instanceId === null)
+      removeLateMember(shard, group, member)
   }
   if (group.members.size > 0 && !group.electLeader()) {
     // Only static members are left, and none has rejoined: they may until their sessions expire.
@@ -198,6 +205,16 @@ function completeJoin<W>(shard: Shard<W>, group: ClassicGroup<W>): void {
   group.beginGeneration(shard.timestamp)
   if (group.members.size === 0) writeEmpty(shard, group)
   else answerJoins(shard, group)
+}
+
+function removeLateMember<W>(
+  shard: Shard<W>,
+  group: ClassicGroup<W>,
+  member: ClassicMember<W>,
+): void {
+  const timeoutMs = member.membership.rebalanceTimeoutMs
+  shard.reportRemoval(group.id, member.id, { cause: 'rebalance-timeout', timeoutMs })
+  removeMember(shard, group, member)
 }
 
 function answerJoins<W>(shard: Shard<W>, group: ClassicGroup<W>): void {
@@ -228,7 +245,7 @@ function startSyncTimer<W>(shard: Shard<W>, group: ClassicGroup<W>): void {
     if (group.state !== 'CompletingRebalance' && group.state !== 'Stable') return
     for (const memberId of [...group.unsynced]) {
       const member = group.members.get(memberId)
-      if (member !== undefined) removeMember(shard, group, member)
+      if (member !== undefined) removeLateMember(shard, group, member)
     }
     prepare(shard, group)
   })

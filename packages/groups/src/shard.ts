@@ -8,7 +8,7 @@ import { ClassicGroup } from './classic-group.ts'
 import type { ClassicMember } from './classic-member.ts'
 import { CommittedState } from './committed-state.ts'
 import { Deadlines } from './deadlines.ts'
-import type { GroupEffect, TransactionalWrite } from './effects.ts'
+import type { GroupEffect, Removal, TransactionalWrite } from './effects.ts'
 import { encodeGroupRecord, type GroupRecord } from './group-record.ts'
 import type { ModernGroup, ModernGroupTypes } from './modern-group.ts'
 import { isModern } from './modern-records.ts'
@@ -147,6 +147,10 @@ export class Shard<Waiter> {
 
   reply(waiter: Waiter, response: GroupResponse): void {
     this.#effects.push({ type: 'reply', waiter, response })
+  }
+
+  reportRemoval(groupId: string, memberId: string, removal: Removal): void {
+    this.#effects.push({ type: 'memberRemoved', groupId, memberId, removal })
   }
 
   /** Writes records as one batch. They apply immediately; `outcome` is called when the write completes or fails. */

@@ -150,12 +150,12 @@ class Slice implements LogSlice {
     const end =
       this.#endOffset === undefined
         ? endOfBatches(segment, { position, lastOffset }, limit)
-        : { position: limit, offset: this.#endOffset }
+        : { position: limit, offset: this.#endOffset, nextOffset: this.#endOffset }
     if (end === undefined || end.position === position) return undefined
     if (end.offset !== undefined)
       this.#reader.recent.add(this.segmentBaseOffset, end.offset, end.position)
     const region = segment.region({ position, length: end.position - position, baseOffset }, events)
-    return { region, endOffset: end.offset ?? -1 }
+    return { region, endOffset: end.offset ?? -1, nextOffset: end.nextOffset }
   }
 
   /** A corrupt length may exceed the slice: the read must fail, as an empty result would look like the log's end. */
@@ -188,19 +188,23 @@ function endOfBatches(
   segment: Segment,
   first: { readonly position: number; readonly lastOffset: number },
   limit: number,
-): { readonly position: number; readonly offset: number | undefined } | undefined {
+):
+  | { readonly position: number; readonly offset: number | undefined; readonly nextOffset: number }
+  | undefined {
   const entry = segment.offsetIndex.entryBefore(limit)
   const known = entry !== undefined && entry.position > first.position ? entry : first
   const scanner = segment.headersFrom(known.position)
   if (!scanner.next()) return undefined
   const isKnown = RecordBatch.lastOffset(scanner.bytes, scanner.at) === known.lastOffset
   let offset = isKnown ? RecordBatch.baseOffset(scanner.bytes, scanner.at) : undefined
+  let nextOffset = RecordBatch.baseOffset(scanner.bytes, scanner.at)
   do {
     const { bytes, at, position, sizeBytes } = scanner
-    if (position + sizeBytes > limit) return { position, offset }
+    if (position + sizeBytes > limit) return { position, offset, nextOffset }
+    nextOffset = RecordBatch.nextOffset(bytes, at)
     const follows = RecordBatch.baseOffset(bytes, at) === offset
-    offset = follows ? RecordBatch.nextOffset(bytes, at) : undefined
-    if (position + sizeBytes === limit) return { position: limit, offset }
+    offset = follows ? nextOffset : undefined
+    if (position + sizeBytes === limit) return { position: limit, offset, nextOffset }
   } while (scanner.next())
   return undefined
 }

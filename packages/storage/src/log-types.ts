@@ -163,6 +163,8 @@ export interface SliceRegion {
   readonly region: LogRegion
   /** The offset after its last record; -1 if that is not known. */
   readonly endOffset: number
+  /** The same by the last headers alone, also behind a gap. No checksum covers it, so it serves only for reports. */
+  readonly nextOffset: number
 }
 
 /** Result of a read. */

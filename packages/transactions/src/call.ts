@@ -67,8 +67,17 @@ export type TransactionEffect<Waiter> =
   | { readonly type: 'allocateProducerId' }
   /** Tell the operator: this transaction is being aborted for its timeout. */
   | { readonly type: 'timedOut'; readonly transactionalId: string; readonly timeoutMs: number }
+  /** For the history: the decision to commit or abort is replicated. */
+  | { readonly type: 'ended'; readonly transactionalId: string; readonly end: TransactionEnd }
   /** Call `timerFired` after that time; replaces the previous timer. */
   | { readonly type: 'startTimer'; readonly afterMs: number }
+
+/** How a transaction has ended. With 'new-producer', another producer has taken its id. */
+export interface TransactionEnd {
+  readonly isCommitted: boolean
+  readonly cause: 'request' | 'timeout' | 'new-producer'
+  readonly timeoutMs: number
+}
 
 /** The time of a call: `now` is monotonic and drives timers, `timestamp` is wall-clock time for records. */
 export interface TransactionTime {

@@ -15,6 +15,7 @@ import {
   invalidCallError,
   type TransactionCall,
   type TransactionEffect,
+  type TransactionEnd,
   type TransactionResponse,
   type TransactionSettings,
   type TransactionTime,
@@ -73,6 +74,8 @@ interface Change<Waiter> extends TransactionRecord {
   readonly replies: Reply<Waiter>[]
   /** The partitions of calls that share its record; they are added to `transaction` together, before it is written. */
   joined?: TopicPartitions[]
+  /** Why the transaction ends, if this change ends it. */
+  readonly cause: TransactionEnd['cause']
   /** An earlier attempt may be in the log, so the change can no longer be dropped. */
   mayBeInLog: boolean
 }
@@ -166,9 +169,12 @@ export class TransactionCoordinator<Waiter> {
         this.#retries.delete(id)
         this.#apply(change)
         for (const { waiter, response } of replies) this.#reply(waiter, response)
-        if (transaction !== null && isPrepared(transaction))
+        if (transaction !== null && isPrepared(transaction)) {
+          const { state, timeoutMs } = transaction
+          const end = { isCommitted: state === 'PrepareCommit', cause: change.cause, timeoutMs }
+          this.#effects.push({ type: 'ended', transactionalId: id, end })
           this.#writeMarkers(id, transaction.topics)
-        else this.#resume(id)
+        } else this.#resume(id)
       }
     })
   }
@@ -246,7 +252,7 @@ export class TransactionCoordinator<Waiter> {
         const next = fence(current, this.#circumstances)
         if (next === 'needsProducerId') this.#allocate()
         else {
-          this.#change(id, next, [])
+          this.#change(id, next, [], 'timeout')
           this.#effects.push({
             type: 'timedOut',
             transactionalId: id,
@@ -344,8 +350,9 @@ export class TransactionCoordinator<Waiter> {
       return this.#wait({ call, waiter, since, needsProducerId: true })
     }
     const { next, response } = decision
+    const cause = call.api === 'initProducerId' ? 'new-producer' : 'request'
     if (next === undefined) this.#reply(waiter, response)
-    else this.#change(id, next, [{ waiter, response }])
+    else this.#change(id, next, [{ waiter, response }], cause)
   }
 
   /** Each leader adds its own partition. Those that have waited together share one record. */
@@ -366,12 +373,17 @@ export class TransactionCoordinator<Waiter> {
     return true
   }
 
-  #change(id: string, transaction: Transaction | null, replies: Reply<Waiter>[]): void {
+  #change(
+    id: string,
+    transaction: Transaction | null,
+    replies: Reply<Waiter>[],
+    cause: TransactionEnd['cause'] = 'request',
+  ): void {
     const spare = this.#spareProducerId
     if (transaction?.producerId === spare || transaction?.nextProducerId === spare) {
       this.#spareProducerId = -1
     }
-    const change = { transactionalId: id, transaction, replies, mayBeInLog: false }
+    const change = { transactionalId: id, transaction, replies, cause, mayBeInLog: false }
     this.#changes.set(id, change)
     this.#unwritten.push(change)
   }

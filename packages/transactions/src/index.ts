@@ -4,6 +4,7 @@ export {
   type Markers,
   type TransactionCall,
   type TransactionEffect,
+  type TransactionEnd,
   type TransactionResponse,
   type TransactionSettings,
 } from './call.ts'

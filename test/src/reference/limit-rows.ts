@@ -719,8 +719,18 @@ export function limitSections(): Section[] {
       title: 'Tests',
       rows: [
         [
-          "Entries in each of a broker's lists for [the facts of `exec`](exec.md#when-facts-are-missing)",
-          count('actors/src/network/activity/tables.ts', 'ENTRIES_MAX'),
+          'Events in [the history](history.md)',
+          count('packages/broker/src/history/event-list.ts', 'EVENTS_MAX'),
+          'The oldest are dropped, and the history says so',
+        ],
+        [
+          'Events that wait at a broker for the history',
+          count('actors/src/network/events/client-event-queue.ts', 'EVENTS_MAX'),
+          'Further events are dropped, and the history says so',
+        ],
+        [
+          'Entries in each of the lists for [the facts of `exec`](exec.md#when-facts-are-missing)',
+          count('packages/broker/src/history/tables.ts', 'ENTRIES_MAX'),
           'A line says that facts may be missing',
         ],
         [

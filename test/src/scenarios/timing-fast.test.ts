@@ -24,7 +24,7 @@ async function start(timing: 'default' | 'fast' = 'fast', properties = {}): Prom
     brokers: 1,
     timing,
     properties,
-    activity: { ignoredClients: [] },
+    history: { ignoredClients: [], hasRunTotals: true },
   })
   await it.settled(it.client.admin.createTopics({ name: 'orders', partitions: 1 }))
   // Creates the topic of the coordinators.
@@ -390,8 +390,8 @@ t.test('an empty group stays, unless the user has asked for offsets that expire'
 /** The waits that the broker has seen, in whole seconds. */
 async function waitsOf(it: TimedCluster) {
   await it.pass(10)
-  const [activity] = await it.settled(it.cluster.measures.activity('run'))
-  return activity?.waits?.map(({ of, from, to }) => `${of} ${Math.round((to - from) / 1_000)}`)
+  const { waits } = await it.settled(it.cluster.history.read('run'))
+  return waits.map(({ of, from, to }) => `${of} ${Math.round((to - from) / 1_000)}`)
 }
 
 t.test(

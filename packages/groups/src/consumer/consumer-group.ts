@@ -133,7 +133,7 @@ export class ConsumerGroup implements ModernGroup {
   }
 
   expire<W>(shard: Shard<W>, memberId: string): void {
-    this.onTimeout(shard, this.id, memberId)
+    this.onTimeout(shard, this.id, memberId, { cause: 'disconnected' })
   }
 
   start<W>(shard: Shard<W>): void {

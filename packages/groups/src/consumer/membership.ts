@@ -1,6 +1,8 @@
 // The steps that members of both protocols take in a consumer group: join or update, follow the target, and leave.
+
 import { sometimes } from '@actorlog/assert'
 import { errorCodes } from '@actorlog/protocol'
+import type { Removal } from '../effects.ts'
 import { encodeGroupRecord } from '../group-record.ts'
 import { JOIN_EPOCH } from '../member-epochs.ts'
 import type { Fault } from '../modern-group.ts'
@@ -96,10 +98,11 @@ export function removeMembers<W>(
   writeOrDowngrade(change, generation, outcome)
 }
 
-function fence<W>(shard: Shard<W>, groupId: string, memberId: string): void {
+function fence<W>(shard: Shard<W>, groupId: string, memberId: string, removal: Removal): void {
   const group = consumerGroupOf(shard, groupId)
   if (group?.members.has(memberId) !== true) return
   sometimes('consumerGroup.fenced')
+  shard.reportRemoval(groupId, memberId, removal)
   // If the write fails, the group is rebuilt with this member, whose timers start again.
   removeMembers(new Change(shard, group), [memberId], () => {})
 }

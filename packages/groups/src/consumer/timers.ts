@@ -9,7 +9,7 @@ export function renewSession<W>(shard: Shard<W>, group: ConsumerGroup, member: M
     member.subscription.classicMemberMetadata?.sessionTimeoutMs ??
     shard.settings.groupConfig(group.id).consumerSessionTimeoutMs
   shard.startTimer(keyOf('session', group.id, member.id), timeoutMs, () =>
-    group.onTimeout(shard, group.id, member.id),
+    group.onTimeout(shard, group.id, member.id, { cause: 'session-timeout', timeoutMs }),
   )
 }
 
@@ -21,7 +21,7 @@ export function startRebalanceTimer<W>(
 ): void {
   const timeoutMs = Math.max(member.subscription.rebalanceTimeoutMs, 0)
   shard.startTimer(keyOf('rebalance', group.id, member.id), timeoutMs, () =>
-    group.onTimeout(shard, group.id, member.id),
+    group.onTimeout(shard, group.id, member.id, { cause: 'rebalance-timeout', timeoutMs }),
   )
 }
 

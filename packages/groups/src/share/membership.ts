@@ -11,9 +11,11 @@ const STABLE = 0
 
 /** A share group without any state. */
 export function newShareGroup(id: string): ShareGroup {
-  return new ShareGroup(id, (shard, groupId, memberId) => {
+  return new ShareGroup(id, (shard, groupId, memberId, removal) => {
     const group = shareGroupOf(shard, groupId)
-    if (group?.members.has(memberId)) removeMember(shard, group, memberId, () => {})
+    if (group?.members.has(memberId) !== true) return
+    shard.reportRemoval(groupId, memberId, removal)
+    removeMember(shard, group, memberId, () => {})
   })
 }
 

@@ -99,7 +99,7 @@ export class ShareGroup implements ModernGroup {
   }
 
   expire<W>(shard: Shard<W>, memberId: string): void {
-    this.#onTimeout(shard, this.id, memberId)
+    this.#onTimeout(shard, this.id, memberId, { cause: 'disconnected' })
   }
 
   start<W>(shard: Shard<W>): void {
@@ -113,7 +113,7 @@ export class ShareGroup implements ModernGroup {
   renewSession<W>(shard: Shard<W>, memberId: string): void {
     const timeoutMs = shard.settings.groupConfig(this.id).shareSessionTimeoutMs
     shard.startTimer(sessionKey(this, memberId), timeoutMs, () =>
-      this.#onTimeout(shard, this.id, memberId),
+      this.#onTimeout(shard, this.id, memberId, { cause: 'session-timeout', timeoutMs }),
     )
   }
 

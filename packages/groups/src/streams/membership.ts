@@ -17,10 +17,11 @@ const STANDBY_REPLICAS = 'num.standby.replicas'
 
 /** A group without any records. */
 export function newStreamsGroup(id: string): StreamsGroup {
-  return new StreamsGroup(id, (shard, groupId, memberId) => {
+  return new StreamsGroup(id, (shard, groupId, memberId, removal) => {
     const group = streamsGroupOf(shard, groupId)
     if (group?.members.has(memberId) !== true) return
     sometimes('streamsGroup.fenced')
+    shard.reportRemoval(groupId, memberId, removal)
     // If the write fails, the group is rebuilt with this member, whose timers start again.
     removeStreamsMember(new GroupChange(shard, group), memberId, () => {})
   })

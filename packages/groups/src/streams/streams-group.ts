@@ -120,7 +120,7 @@ export class StreamsGroup implements ModernGroup {
   }
 
   expire<W>(shard: Shard<W>, memberId: string): void {
-    this.#onTimeout(shard, this.id, memberId)
+    this.#onTimeout(shard, this.id, memberId, { cause: 'disconnected' })
   }
 
   start<W>(shard: Shard<W>): void {
@@ -138,7 +138,7 @@ export class StreamsGroup implements ModernGroup {
   renewSession<W>(shard: Shard<W>, memberId: string): void {
     const timeoutMs = shard.settings.groupConfig(this.id).streamsSessionTimeoutMs
     shard.startTimer(sessionKey(this, memberId), timeoutMs, () =>
-      this.#onTimeout(shard, this.id, memberId),
+      this.#onTimeout(shard, this.id, memberId, { cause: 'session-timeout', timeoutMs }),
     )
   }
 
@@ -148,8 +148,9 @@ export class StreamsGroup implements ModernGroup {
       shard.cancelTimer(this.#rebalanceKey(id))
       return
     }
-    shard.startTimer(this.#rebalanceKey(id), Math.max(metadata.rebalanceTimeoutMs, 0), () =>
-      this.#onTimeout(shard, this.id, id),
+    const timeoutMs = Math.max(metadata.rebalanceTimeoutMs, 0)
+    shard.startTimer(this.#rebalanceKey(id), timeoutMs, () =>
+      this.#onTimeout(shard, this.id, id, { cause: 'rebalance-timeout', timeoutMs }),
     )
   }
 

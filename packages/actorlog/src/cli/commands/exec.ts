@@ -57,6 +57,8 @@ export function execCommand(io: Io, exit: (code: number) => void): Command {
     .option('--console-port <port>', 'serve the web console, on this port or auto')
     .option('--no-console', 'serve only the HTTP API on that port')
     .option('--all-facts', 'if the command fails, list all facts in the order of their times')
+    .option('--history', 'print all that the brokers did for clients, also if the command passes')
+    .option('--no-history', 'print no history if the command fails')
     .option(
       '--keep-on-failure',
       'if the command fails, keep the cluster and its console until you stop it',
@@ -178,6 +180,7 @@ async function execute(
     ...{ json, quiet, print, warn },
     hasTiming: options.timing !== undefined,
     showsAllFacts: flags['allFacts'] === true,
+    showsHistory: typeof flags['history'] === 'boolean' ? flags['history'] : undefined,
     keep: keepsOnFailure ? kept : undefined,
   })
   if (flags['fixture'] === true) {

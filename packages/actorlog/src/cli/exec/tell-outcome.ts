@@ -1,7 +1,8 @@
 // Asks the brokers what the clients of `exec` have done, and prints the last lines.
+
 import { once } from 'node:events'
 import type { Cluster } from '../../library/cluster/cluster.ts'
-import { avoidableWaitMs } from '../../library/facts/avoidable-waits.ts'
+import { avoidableWaitMs, idleBrokerWaitMs } from '../../library/facts/avoidable-waits.ts'
 import { notesOf } from '../../library/facts/cluster-notes.ts'
 import { outcomeOf, sumOfOutcomes } from '../../library/facts/outcome.ts'
 import {
@@ -10,6 +11,12 @@ import {
   stoppedLine,
   UNUSED_WARNING,
 } from '../../library/facts/outcome-text.ts'
+import {
+  END_LINES,
+  historyJson,
+  historyLines,
+  sumOfHistories,
+} from '../../library/history/history-text.ts'
 import { ownCommand } from '../../library/own-command.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import type { Warn } from '../../library/warn.ts'
@@ -30,6 +37,8 @@ interface Output {
   readonly json: boolean
   readonly quiet: boolean
   readonly showsAllFacts: boolean
+  /** True: all of the history, also after a success. False: none. Undefined: its end, after a failure. */
+  readonly showsHistory: boolean | undefined
   /** The user has chosen a timing, and needs no hint at one. */
   readonly hasTiming: boolean
   /** Prints a line for people, also with `quiet`. */
@@ -49,7 +58,7 @@ interface Kept {
 export function outcomeTeller(
   io: Io,
   cluster: Cluster,
-  { json, quiet, showsAllFacts, hasTiming, print, warn, keep }: Output,
+  { json, quiet, showsAllFacts, showsHistory, hasTiming, print, warn, keep }: Output,
 ): (exitCode?: number, containers?: ContainersResult) => Promise<void> {
   const notes = notesOf(cluster.ownBrokers)
   return async (exitCode, containers) => {
@@ -57,20 +66,23 @@ export function outcomeTeller(
     for (const message of containers?.failures ?? []) warner(io, { json, quiet: false })(message)
     // Whoever has interrupted the command wants everything to end.
     const kept = exitCode && !io.interrupted.aborted ? keep : undefined
-    if (quiet && !json && kept === undefined) return
+    if (quiet && !json && kept === undefined && showsHistory !== true) return
     const choice = exitCode ? (showsAllFacts ? 'all' : 'first') : 'none'
     const noted = await notes.read('run')
     const own = outcomeOf(noted, containers ? 'all' : choice)
     const outcome = containers ? sumOfOutcomes([own, containers.outcome], choice) : own
-    const waitMs = hasTiming
-      ? 0
-      : avoidableWaitMs(noted.brokers.map(({ waits = [] }) => waits)) + (containers?.waitMs ?? 0)
+    const history = sumOfHistories([noted.history, ...(containers ? [containers.history] : [])])
+    const brokers = cluster.ownBrokers.brokers.length
+    const idleMs = idleBrokerWaitMs(noted.waits, brokers)
+    const waitMs = hasTiming ? 0 : avoidableWaitMs(noted.waits, brokers) + (containers?.waitMs ?? 0)
     const isSlow = waitMs >= WAIT_MS_TOLD
     const fields = {
       exitCode: exitCode ?? null,
       ...outcomeJson(outcome),
       ...(containers && containerFields(containers)),
       ...(isSlow && { avoidableWaitMs: waitMs }),
+      ...(idleMs >= WAIT_MS_TOLD && { idleBrokerWaitMs: idleMs }),
+      ...(showsHistory === true && json && { history: historyJson(history) }),
     }
     if (containers === undefined) {
       if (outcome.isUnused) warn(UNUSED_WARNING)
@@ -82,7 +94,17 @@ export function outcomeTeller(
       print(
         `clients waited up to ${Math.round(waitMs / 1_000)} s for timers that --timing fast shortens`,
       )
+    if (idleMs >= WAIT_MS_TOLD && !json && !quiet)
+      print(
+        `consumers took ${Math.round(idleMs / 1_000)} s to close, waiting for brokers that have none of their partitions; --brokers 1 ends that`,
+      )
     if (exitCode && !json && !quiet) for (const line of failureLines(outcome)) print(line)
+    if (!json && (showsHistory ?? (exitCode && !quiet && !outcome.isUnused))) {
+      const end = showsHistory
+        ? undefined
+        : { lines: END_LINES, howToSeeAll: '; --history shows all' }
+      for (const line of historyLines(history, 'the history', end)) print(line)
+    }
     if (kept !== undefined) {
       const { name = null, consoleUrl = null } = kept
       const stopCommand = name && `${ownCommand()} stop --name ${name}`

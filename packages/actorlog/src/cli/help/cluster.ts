@@ -39,7 +39,7 @@ export const clusterHelp: HelpSection = {
       ],
       notes: [
         'The cluster uses memory and free ports, unless the options say otherwise. The exit code is that of the command, or 127 if the command is not found.',
-        'The last line counts the clients, topics, records and groups of the command. If the command fails, the lines before it state facts that may explain why, such as records that nobody read.',
+        'The last line counts the clients, topics, records and groups of the command. If the command fails, the lines before it state facts that may explain why, such as records that nobody read. The end of the history follows them.',
         "The command finds `kafka-topics.sh` and five more of Kafka's scripts on its path. `actorlog kafka-topics --help` lists the flags of one.",
       ],
     },

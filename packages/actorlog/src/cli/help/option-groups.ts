@@ -8,7 +8,7 @@ type OptionGroups = Readonly<Record<string, readonly string[]>>
 const clusterGroups: OptionGroups = {
   Running: ['--detach', '--if-not-running', '--env', '--fixture', '--name'],
   Testcontainers: ['--testcontainers', '--testcontainers-image'],
-  'If the command fails': ['--all-facts', '--keep-on-failure'],
+  'If the command fails': ['--all-facts', '--history', '--no-history', '--keep-on-failure'],
   Brokers: ['--brokers', '--controllers', '--threads-per-broker', '--racks'],
   'Topics and settings': [
     '--topic',

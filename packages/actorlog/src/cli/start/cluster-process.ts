@@ -104,6 +104,7 @@ class ClusterProcess {
       ])
       this.#cluster = cluster
       this.#folder = options.folder
+      await notesOf(cluster).begin()
       await authenticateFaults(options, cluster)
       let topicWarnings: readonly string[] = []
       if (options.provision !== undefined || options.askedTopics?.length) {

@@ -6,7 +6,7 @@ import { DEFAULT_KAFKA_VERSION } from '@actorlog/config'
 import type { LogLine } from '@actorlog/telemetry'
 import { Cluster } from '../../library/cluster/cluster.ts'
 import type { SecuredOptions } from '../../library/cluster/listener-options.ts'
-import { EXEC_CLIENT_ID, OWN_CLIENT_IDS } from '../../library/facts/own-clients.ts'
+import { EXEC_CLIENT_ID, RUN_HISTORY } from '../../library/facts/own-clients.ts'
 import { createAtStart } from './provision.ts'
 import type { HttpOptions, StartOptions } from './start-options.ts'
 
@@ -32,8 +32,7 @@ export function startInProcess(
     },
     {
       client: { clientId: EXEC_CLIENT_ID },
-      secure: (plain) =>
-        asForStart({ ...plain, activity: { ignoredClients: OWN_CLIENT_IDS } }, options),
+      secure: (plain) => asForStart({ ...plain, history: RUN_HISTORY }, options),
       schemas: options.provision?.schemas,
       httpHost: http.host,
       name: claimedName,

@@ -1,10 +1,11 @@
 // The cluster of one broker that stands in for a Kafka container. It runs on this thread, with its data in memory.
+import type { HistoryEvent } from '@actorlog/broker'
 import { DEFAULT_KAFKA_VERSION } from '@actorlog/config'
 import { isEnabled, type LogLine } from '@actorlog/telemetry'
 import type { Broker, BrokerRequest, Registry, RegistrySettings } from '@actorlog/testcontainers'
 import { Cluster } from '../../library/cluster/cluster.ts'
 import { type Notes, notesOf } from '../../library/facts/cluster-notes.ts'
-import { EXEC_CLIENT_ID, OWN_CLIENT_IDS } from '../../library/facts/own-clients.ts'
+import { EXEC_CLIENT_ID, RUN_HISTORY } from '../../library/facts/own-clients.ts'
 import { withHostPaths } from '../../library/input/host-path.ts'
 import { resolveListeners } from '../../library/listeners/listeners.ts'
 import { type OwnClient, ownConnection, ownProperties } from '../../library/listeners/own-client.ts'
@@ -14,9 +15,6 @@ import { gatherSettings } from '../start/gathered-settings.ts'
 import { createAtStart } from '../start/provision.ts'
 import type { StartOptions } from '../start/start-options.ts'
 import type { ContainerOutcomes } from './container-outcomes.ts'
-
-/** A broker forgets its notes when it stops, so those of each run are kept here, up to this many. */
-const RUNS_KEPT = 100
 
 /** What all containers of an `exec` share. */
 export interface BrokerContext {
@@ -33,9 +31,6 @@ export class ContainerBroker implements Broker {
   readonly #cluster: Cluster
   readonly #ownClient: OwnClient
   readonly #onClosed: (notes: Notes) => void
-  #earlierRuns: Notes['brokers'] = []
-  #notes: Notes | undefined
-  #isPaused = false
 
   static async start(
     request: BrokerRequest,
@@ -77,7 +72,6 @@ export class ContainerBroker implements Broker {
       ...image.users,
       ...request.users.map((it) => ({ ...it, mechanisms: [it.mechanism] })),
     ]
-    const activity = { ignoredClients: OWN_CLIENT_IDS }
     const kafkaVersion =
       shared.kafkaVersion ?? (request.isBeforeKafka4 ? '3.9' : DEFAULT_KAFKA_VERSION)
     const cluster = await Cluster.start(
@@ -85,7 +79,7 @@ export class ContainerBroker implements Broker {
       {
         client: { clientId: EXEC_CLIENT_ID },
         secure: (plain) => ({
-          brokerOptions: { ...plain, ...addresses, activity, clusterId },
+          brokerOptions: { ...plain, ...addresses, history: RUN_HISTORY, clusterId },
           ownClient,
         }),
         prepare: (admin) =>
@@ -109,7 +103,6 @@ export class ContainerBroker implements Broker {
     this.#cluster = cluster
     this.#ownClient = ownClient
     this.#onClosed = onClosed
-    notesOf(cluster.ownBrokers)
   }
 
   get ownRoute(): Broker['ownRoute'] {
@@ -122,30 +115,35 @@ export class ContainerBroker implements Broker {
   }
 
   async pause(): Promise<void> {
-    await this.#takeNotes()
     await this.#cluster.ownBrokers.pause(this.id)
-    this.#isPaused = true
   }
 
   async resume(): Promise<void> {
     await this.#cluster.ownBrokers.resume(this.id)
-    this.#isPaused = false
   }
 
   async stop(how: 'stop' | 'kill'): Promise<void> {
     if (how === 'stop') await this.resume()
-    if (!this.#isPaused) await this.#takeNotes()
     await this.#cluster.ownBrokers[how](this.id)
-    this.#isPaused = false
   }
 
   async restart(): Promise<void> {
-    this.#earlierRuns = this.#notes?.brokers.slice(-RUNS_KEPT) ?? []
     await this.#cluster.ownBrokers.restart(this.id)
   }
 
   async close(): Promise<void> {
-    if (this.#notes !== undefined) this.#onClosed(this.#notes)
+    const { activity, history, ...notes } = await notesOf(this.#cluster.ownBrokers).read('run')
+    // The libraries end every container with a kill, just before which the broker has reported its events.
+    const events = history.events.slice(
+      0,
+      history.events.findLastIndex((it) => !isEndOfBroker(it)) + 1,
+    )
+    const gap = activity?.gap === 'limit' ? activity.gap : undefined
+    this.#onClosed({
+      ...notes,
+      history: { ...history, events },
+      activity: activity && { ...activity, gap },
+    })
     await this.#cluster.close()
   }
 
@@ -153,9 +151,8 @@ export class ContainerBroker implements Broker {
     const { startRegistry } = await import('./container-registry.ts')
     return await startRegistry(this.#cluster.ownBrokers, this.#ownClient, settings, log)
   }
+}
 
-  async #takeNotes(): Promise<void> {
-    const notes = await notesOf(this.#cluster.ownBrokers).read('run')
-    this.#notes = { ...notes, brokers: [...this.#earlierRuns, ...notes.brokers] }
-  }
+function isEndOfBroker(event: HistoryEvent): boolean {
+  return event.kind === 'fault' || (event.kind === 'gap' && event.cause === 'broker-ended')
 }

@@ -1,9 +1,12 @@
-// Adds up the counts and facts of containers, so that nothing else of a removed container has to be kept.
+// Adds up the counts, facts and histories of containers, so that nothing else of a removed container has to be kept.
+
 import { avoidableWaitMs } from '../../library/facts/avoidable-waits.ts'
 import type { Notes } from '../../library/facts/cluster-notes.ts'
 import { type Outcome, outcomeOf, sumOfOutcomes } from '../../library/facts/outcome.ts'
+import { type ShownHistory, sumOfHistories } from '../../library/history/history-text.ts'
 
 const FACTS_KEPT = 1000
+const EVENTS_KEPT = 10_000
 
 /** What `exec` says of its containers at the end. */
 export interface ContainersResult {
@@ -11,6 +14,7 @@ export interface ContainersResult {
   readonly images: ReadonlyMap<string, number>
   readonly failures: readonly string[]
   readonly outcome: Outcome
+  readonly history: ShownHistory
   readonly waitMs: number
 }
 
@@ -19,6 +23,7 @@ export class ContainerOutcomes {
   total: Outcome = sumOfOutcomes([], 'all')
   /** The waits that the timing 'fast' would have removed. */
   waitMs = 0
+  history: ShownHistory = sumOfHistories([])
 
   add(container: string, notes: Notes): void {
     const own = outcomeOf(notes, 'all')
@@ -28,6 +33,8 @@ export class ContainerOutcomes {
     )
     const facts = sum.facts.slice(-FACTS_KEPT)
     this.total = { ...sum, facts, factsOmitted: sum.factsOmitted + sum.facts.length - facts.length }
-    this.waitMs += avoidableWaitMs([notes.brokers.flatMap(({ waits = [] }) => waits)])
+    this.waitMs += avoidableWaitMs(notes.waits, 1)
+    const events = notes.history.events.map((it) => ({ ...it, container }))
+    this.history = sumOfHistories([this.history, { ...notes.history, events }], EVENTS_KEPT)
   }
 }

@@ -82,6 +82,7 @@ export async function startEngine({
         failures: [...engine.report.failures],
         outcome: outcomes.total,
         waitMs: outcomes.waitMs,
+        history: outcomes.history,
       }
     },
     async [Symbol.asyncDispose]() {

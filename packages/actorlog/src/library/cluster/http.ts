@@ -2,6 +2,7 @@
 
 import type { Cluster as Brokers } from '@actorlog/broker'
 import { ActorlogError, type CallOptions } from '@actorlog/client'
+import { notesOf } from '../facts/cluster-notes.ts'
 import type { OwnClient } from '../listeners/own-client.ts'
 import type { ClusterOptions } from './cluster-options.ts'
 
@@ -45,6 +46,7 @@ export async function serveHttp(
   if (!Number.isInteger(port) || port < 0 || port > 65_535) {
     throw new ActorlogError('INVALID_ARGUMENT', `http must be true or a port, not ${http}`)
   }
+  await notesOf(brokers).begin()
   // The library's only import of the server.
   const { serve } = await import('../../server/serve.ts')
   try {

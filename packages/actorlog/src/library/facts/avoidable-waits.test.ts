@@ -1,12 +1,17 @@
 // The sum of the waits that the timing 'fast' would have removed.
 import t from 'tap'
-import { avoidableWaitMs } from './avoidable-waits.ts'
+import { avoidableWaitMs as ofCluster } from './avoidable-waits.ts'
 
 const wait =
   (of: 'fetch' | 'group') =>
   (from: number, to: number, client = 'a') => ({ of, client, from, to })
 const fetch = wait('fetch')
 const group = wait('group')
+const avoidableWaitMs = (brokers: ReturnType<typeof fetch>[][]) =>
+  ofCluster(
+    brokers.flatMap((waits, broker) => waits.map((it) => ({ ...it, broker }))),
+    brokers.length,
+  )
 
 t.test('waits at the same time count once', async (t) => {
   t.equal(avoidableWaitMs([]), 0)

@@ -1,28 +1,32 @@
-// Adds up the waits that the brokers have seen, and that the timing 'fast' would have removed.
+// Adds up the waits that the brokers have seen, and that the timing 'fast', or a single broker, would have removed.
+
 import type { SeenWait } from '@actorlog/broker'
+import { groupBy } from './fact.ts'
 
 type Span = Pick<SeenWait, 'from' | 'to'>
 
 /**
- * The time in which at least one client was waiting; `brokers` has the waits of each broker.
+ * The time in which at least one client was waiting for a timer that 'fast' shortens.
  *
  * A wait for a Fetch counts only while the client waits at every broker. For a broker from which it has nothing to
  * fetch, a client may sleep just as long by its own timer, as kafkajs does.
  */
-export function avoidableWaitMs(brokers: readonly (readonly SeenWait[])[]): number {
-  const all = brokers.flat()
-  const clients = new Set(all.flatMap(({ of, client }) => (of === 'fetch' ? client : [])))
-  const fetches = [...clients].flatMap((id) => {
-    const spans = brokers.flatMap((waits) =>
-      covered(
-        waits.filter(({ of, client }) => of === 'fetch' && client === id),
-        1,
-      ),
-    )
-    return covered(spans, brokers.length)
+export function avoidableWaitMs(waits: readonly SeenWait[], brokers: number): number {
+  const all = waits.flatMap((it) => (it.of === 'fetch' ? [it] : []))
+  const fetches = [...groupBy(all, (it) => [it.client]).values()].flatMap((own) => {
+    const spans = [...groupBy(own, (it) => [it.broker]).values()].flatMap((it) => covered(it, 1))
+    return covered(spans, brokers)
   })
-  const spans = covered([...fetches, ...all.filter(({ of }) => of === 'group')], 1)
-  return Math.round(spans.reduce((sum, { from, to }) => sum + to - from, 0))
+  return totalMs([...fetches, ...waits.filter(({ of }) => of === 'group')])
+}
+
+/** The time in which at least one consumer slept for a broker that has none of its partitions. */
+export function idleBrokerWaitMs(waits: readonly SeenWait[], brokers: number): number {
+  return totalMs(waits.filter((it) => it.of === 'idle-broker' && it.fetchedBrokers < brokers))
+}
+
+function totalMs(spans: readonly Span[]): number {
+  return Math.round(covered(spans, 1).reduce((sum, { from, to }) => sum + to - from, 0))
 }
 
 /** The times that at least `depth` of the spans cover. */

@@ -1,72 +1,53 @@
-// Sets a cluster's marks, and collects what its brokers and its schema registry have noted.
-import type { Activity, ActivitySpan, Cluster as Brokers } from '@actorlog/broker'
+// Sets a cluster's marks, and reads its history together with what its schema registry has noted.
+import type { ActivitySpan, Cluster as Brokers, Recording } from '@actorlog/broker'
 import type { Answer } from '@actorlog/schema-registry/thread'
 import { OWN_CLIENT_IDS } from './own-clients.ts'
 import { RegistryNotes } from './registry-notes.ts'
 
-/** All notes of one span. */
-export interface Notes {
-  readonly brokers: readonly Activity[]
-  readonly registry: RegistryNotes
-  /** Why some brokers' notes are missing, if they are. */
-  readonly gap: 'broker-down' | 'no-mark' | undefined
-}
-
-/** Where a span begins. */
-interface Beginning {
-  /** The number of the mark, or 0 for the start. */
-  readonly mark: number
-  readonly brokers: number
-  readonly at: number
+/** All that is known of one span. */
+export interface Notes extends Recording {
   readonly registry: RegistryNotes
 }
 
 const all = new WeakMap<Brokers, ClusterNotes>()
 
-/** The run of a cluster begins with the first call. */
 export function notesOf(brokers: Brokers): ClusterNotes {
-  const notes = all.get(brokers) ?? new ClusterNotes(brokers)
+  const notes = all.get(brokers) ?? new ClusterNotes(brokers.history)
   all.set(brokers, notes)
   return notes
 }
 
 /** The notes of one cluster. */
 export class ClusterNotes {
-  readonly #brokers: Brokers
-  readonly #run: Beginning
-  #marked: Beginning
+  readonly #history: Brokers['history']
+  readonly #registry: Record<ActivitySpan, RegistryNotes>
 
-  constructor(brokers: Brokers) {
-    this.#brokers = brokers
-    this.#run = this.#beginning(0)
-    this.#marked = this.#run
+  constructor(history: Brokers['history']) {
+    const run = new RegistryNotes()
+    this.#history = history
+    this.#registry = { run, mark: run }
   }
 
   readonly registryAnswered = (answer: Answer): void => {
-    for (const { registry } of new Set([this.#run, this.#marked])) registry.note(answer, Date.now())
+    const { request, refusal } = answer
+    for (const notes of new Set(Object.values(this.#registry))) notes.note(answer, Date.now())
+    if (refusal !== undefined) this.#history.tell({ kind: 'schema-refused', request, ...refusal })
+  }
+
+  /** Begins the history, unless it has begun. */
+  begin(): Promise<void> {
+    return this.#history.begin({ ignoredClients: OWN_CLIENT_IDS })
   }
 
   /** Begins a test. */
   async mark(): Promise<void> {
-    const number = this.#marked.mark + 1
-    this.#marked = this.#beginning(number)
-    await this.#brokers.measures.mark({ number, ignoredClients: OWN_CLIENT_IDS })
+    this.#registry.mark = new RegistryNotes()
+    await this.begin()
+    await this.#history.mark()
   }
 
   async read(span: ActivitySpan): Promise<Notes> {
-    const { mark, at, registry, ...began } = span === 'run' ? this.#run : this.#marked
-    const answers = await this.#brokers.measures.activity(span)
-    if (mark === 0 && answers.length === 0 && span === 'mark')
-      return { brokers: [], registry: new RegistryNotes(), gap: 'no-mark' }
-    // A broker that has missed the mark has the notes of another test. A restart loses the earlier notes.
-    const brokers = answers.filter((it) => it.mark === mark || it.startedAt > at)
-    const whole = brokers.filter((it) => it.mark === mark && (mark > 0 || it.startedAt <= at))
-    const isWhole = whole.length >= Math.max(began.brokers, this.#brokers.brokers.length)
-    return { brokers, registry, gap: isWhole ? undefined : 'broker-down' }
-  }
-
-  #beginning(mark: number): Beginning {
-    const brokers = this.#brokers.brokers.length
-    return { mark, brokers, at: Date.now(), registry: new RegistryNotes() }
+    const registry = this.#registry[span]
+    return { ...(await this.#history.read(span)), registry }
   }
 }

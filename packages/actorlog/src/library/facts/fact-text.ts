@@ -1,4 +1,5 @@
 // One fact as a sentence.
+import { rangeText, removalText } from '../history/event-text.ts'
 import { count, plural, someOf } from '../text/plural.ts'
 import type { Fact, UnreadCause } from './fact.ts'
 
@@ -29,13 +30,13 @@ const CAUSES: Readonly<Record<UnreadCause, (who: string, records: number) => str
 
 /** For the errors whose names do not say what has happened. */
 const MEANINGS: Readonly<Record<string, string>> = {
-  UNKNOWN_MEMBER_ID:
-    'the group no longer has this member, as when its session has expired because it sent no heartbeat in time',
+  UNKNOWN_MEMBER_ID: 'the group no longer has this member',
   ILLEGAL_GENERATION: 'the group has rebalanced, and this member has not joined again',
 }
 
 export function factText(fact: Fact): string {
   if (fact.kind === 'refused-schema-request') return schemaRefusalText(fact)
+  if (fact.kind === 'removed-by-timing') return timingText(fact)
   const client = fact.client === undefined ? 'an unknown client' : named('client', fact.client)
   switch (fact.kind) {
     case 'closed-connection':
@@ -66,6 +67,17 @@ export function factText(fact: Fact): string {
       if (fact.topic === undefined)
         return `${named('group', fact.group)} gave no partition to ${client}, and none to its other member, ${named('client', fact.otherClient)}`
       return `${named('group', fact.group)} gave ${client} no partition; its other member, ${otherMember(fact.otherClient, fact)}, got records of ${named('topic', fact.topic)}`
+    case 'repeated-records': {
+      const { topic, partition, partitions, firstOffset, lastOffset, times } = fact
+      const often = times === 1 ? '' : `, and went back there ${count(times)} times`
+      const others =
+        partitions.length === 1
+          ? ''
+          : `; also in ${plural(partitions.length - 1, 'other partition')}`
+      return `${consumer(fact)} was sent records of ${named('topic', topic)} again: ${rangeText(firstOffset, lastOffset)} of partition ${partition}${often}${others}`
+    }
+    case 'auto-created-topic':
+      return `${client} auto-created ${named('topic', fact.topic)}${fact.isAgain ? ' again after it had been deleted' : ''}, and no consumer read it`
     case 'missing-topic':
       return `${client} asked for ${named('topic', fact.topic)}, which does not exist`
     case 'unread-records': {
@@ -84,7 +96,10 @@ export function factText(fact: Fact): string {
 }
 
 function refusalText(fact: Fact & { readonly kind: 'refused-request' }, client: string): string {
-  const { api, error, topic, group, transactionalId, reason = MEANINGS[error], times } = fact
+  const { api, error, topic, group, transactionalId, removal, times } = fact
+  const reason = removal
+    ? `the member had been removed: ${removalText(removal)}`
+    : (fact.reason ?? MEANINGS[error])
   // A listener with SASL answers a client's first handshake with another error, or none.
   if (api === 'SaslHandshake' && error === 'ILLEGAL_SASL_STATE')
     return `${client} tried to log in with SASL, but the port has no SASL (${error})`
@@ -94,6 +109,12 @@ function refusalText(fact: Fact & { readonly kind: 'refused-request' }, client: 
   const about = subjects.length === 0 ? '' : ` for ${subjects.join(' and ')}`
   const often = times === 1 ? '' : ` ${count(times)} times`
   return `${api} of ${client}${about} was refused${often} with ${error}${reason === undefined ? '' : `: ${reason}`}`
+}
+
+function timingText(fact: Fact & { readonly kind: 'removed-by-timing' }): string {
+  if (fact.cause === 'disconnected')
+    return `the timing fast removed ${named('client', fact.client)} from ${named('group', fact.group)} because it had closed its connections; Kafka waits for its session to expire`
+  return `the timing fast made ${fact.cause} delete records of ${named('topic', fact.topic)} sooner than Kafka would`
 }
 
 function schemaRefusalText(fact: Fact & { readonly kind: 'refused-schema-request' }): string {

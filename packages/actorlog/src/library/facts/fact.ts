@@ -1,4 +1,5 @@
 // The facts about a failed command or test. Their fields are those of `exec --json` and of `GET /v1/facts`.
+import type { MemberRemoval } from '@actorlog/broker'
 
 interface Consumer {
   readonly client: string
@@ -57,6 +58,8 @@ export type Fact =
       readonly group: string | undefined
       readonly transactionalId: string | undefined
       readonly reason: string | undefined
+      /** The request came from a member that its coordinator had removed. */
+      readonly removal?: MemberRemoval
       readonly times: number
     }
   | {
@@ -93,6 +96,25 @@ export type Fact =
       /** The member had only partitions of this topic, to which it had not subscribed. */
       readonly unsubscribedTopic?: string
     }
+  | ({
+      readonly kind: 'repeated-records'
+      /** All in which the group was sent records again. The other fields are about the last time. */
+      readonly partitions: readonly number[]
+      readonly partition: number
+      readonly firstOffset: number
+      readonly lastOffset: number
+      readonly times: number
+    } & Consumer)
+  | {
+      readonly kind: 'auto-created-topic'
+      readonly client: string
+      readonly topic: string
+      readonly isAgain: boolean
+    }
+  | ({ readonly kind: 'removed-by-timing' } & (
+      | { readonly cause: 'retention' | 'compaction'; readonly topic: string }
+      | { readonly cause: 'disconnected'; readonly group: string; readonly client: string }
+    ))
   | { readonly kind: 'missing-topic'; readonly client: string; readonly topic: string }
   | ({
       readonly kind: 'unread-records'

@@ -1,6 +1,6 @@
 // The facts about members of groups that could not read: they were still joining, or had no partition.
 import type { Activity } from '@actorlog/broker'
-import { type Found, groupBy, keyOf, largest } from './fact.ts'
+import { type Found, groupBy, keyOf } from './fact.ts'
 
 type GroupMember = Activity['members'][number]
 
@@ -9,17 +9,12 @@ const WAIT_MS_MIN = 250
 /** The latest members of a group that are compared with all its others. */
 const MEMBERS_MAX = 100
 
-export function memberFacts(brokers: readonly Activity[]): Found[] {
-  const endAt = largest(brokers, (it) => it.readAt)
+export function memberFacts(activity: Activity): Found[] {
+  const endAt = activity.readAt
   const served = new Set(
-    brokers
-      .flatMap(({ readings }) => readings)
-      .flatMap(({ client, topic, sent }) => (sent ? [keyOf(client, topic)] : [])),
+    activity.readings.flatMap(({ client, topic, sent }) => (sent ? [keyOf(client, topic)] : [])),
   )
-  const groups = groupBy(
-    brokers.flatMap(({ members }) => members),
-    (it) => [it.group],
-  )
+  const groups = groupBy(activity.members, (it) => [it.group])
   return [...groups.values()].flatMap((members) =>
     members
       .filter(({ isEarlier }) => !isEarlier)
@@ -35,11 +30,14 @@ export function memberFacts(brokers: readonly Activity[]): Found[] {
 function unfinishedJoin(member: GroupMember, all: readonly GroupMember[], endAt: number): Found[] {
   const { client, group, joiningSince: since, topics } = member
   if (since === undefined || topics !== undefined) return []
-  const waitedMs = (member.leftAt ?? member.disconnectedAt ?? endAt) - since
+  const waitedMs = Math.floor((member.leftAt ?? member.disconnectedAt ?? endAt) - since)
   if (waitedMs < WAIT_MS_MIN) return []
   const other = all.findLast(
     (it) =>
-      it.joiningSince === undefined && it.leftAt === undefined && it.expiresAt > since + waitedMs,
+      it.joiningSince === undefined &&
+      it.leftAt === undefined &&
+      it.hasJoined === true &&
+      (it.removedAt ?? Number.POSITIVE_INFINITY) > since + waitedMs,
   )
   const isOtherDisconnected = other && (other.disconnectedAt ?? endAt) < since
   const fact = { client, group, waitedMs, otherClient: other?.client, isOtherDisconnected }
@@ -93,6 +91,6 @@ function onlyUnsubscribed(
   return [{ fact: { kind: 'no-partition', ...fact }, at: Math.min(goneAtOf(member), endAt) }]
 }
 
-function goneAtOf({ leftAt, disconnectedAt }: GroupMember): number {
-  return leftAt ?? disconnectedAt ?? Number.POSITIVE_INFINITY
+function goneAtOf({ leftAt, disconnectedAt, removedAt }: GroupMember): number {
+  return leftAt ?? disconnectedAt ?? removedAt ?? Number.POSITIVE_INFINITY
 }

@@ -9,7 +9,7 @@ async function started(options: ClusterOptions = {}) {
   const call = (path: string, method = 'GET') =>
     fetch(`${url}/v1/${path}`, { method, headers: { authorization: `Bearer ${token}` } })
   const outcome = async (query = '') => JSON.parse(await (await call(`facts${query}`)).text())
-  const notes = () => cluster.measures.activity('mark')
+  const notes = async () => [(await cluster.ownBrokers.history.read('mark')).activity ?? []].flat()
   return {
     cluster,
     call,
@@ -172,7 +172,9 @@ for (const isJoinSeen of [true, false]) {
     await cluster.until.stable('billing', { members: 1 })
     await world.mark()
     const hasBeaten = async () =>
-      (await cluster.measures.activity('mark'))[0]?.successes.some((it) => it.api === 'Heartbeat')
+      (await cluster.ownBrokers.history.read('mark')).activity?.successes.some(
+        (it) => it.api === 'Heartbeat',
+      )
     while (!(await hasBeaten()));
     await world.send('orders')
     const facts: { kind: string; cause?: string }[] = await world.facts()

@@ -1,4 +1,6 @@
 // An outcome for people and as JSON: the last lines of `exec`, and the lines in the report of a test.
+import type { History } from '@actorlog/broker'
+import { END_LINES, historyLines, timeOfDay } from '../history/history-text.ts'
 import { plural } from '../text/plural.ts'
 import { printable } from '../text/printable.ts'
 import type { Fact } from './fact.ts'
@@ -9,11 +11,10 @@ export const UNUSED_WARNING =
   'no client has connected to the cluster of exec; tests find its address in KAFKA_BROKERS'
 
 const INCOMPLETE: Readonly<Record<NonNullable<Outcome['incomplete']>, string>> = {
-  'broker-down': 'a broker was stopped, paused or added',
+  'broker-down': 'a broker was killed, or did not answer',
   limit: 'the clients did more than the brokers keep notes of',
   'no-mark': 'this cluster keeps notes only after a mark or a reset',
 }
-const MINUTE_MS = 60_000
 
 /** What `exec` says of a failed command. */
 export function failureLines(outcome: Outcome): string[] {
@@ -27,6 +28,12 @@ export function failureLines(outcome: Outcome): string[] {
 /** For the report of a failed test. Empty if there is nothing to say. */
 export function testText(outcome: Outcome): string {
   return factLines(outcome, "actorlog's brokers saw this during the test:", '').join('\n')
+}
+
+/** Follows `testText`. Without `howToSeeAll`, it has all lines. */
+export function testHistoryText(history: History, howToSeeAll?: string): string {
+  const end = howToSeeAll === undefined ? undefined : { lines: END_LINES, howToSeeAll }
+  return historyLines(history, "actorlog's history of the test", end).join('\n')
 }
 
 /** What later requests cannot undo. Records that are unread after a set-up, for example, are there for its tests. */
@@ -83,10 +90,4 @@ function factLines(outcome: Outcome, heading: string, howToSeeAll: string): stri
     ...(factsOmitted === 0 ? [] : [`- and ${plural(factsOmitted, 'more fact')}${howToSeeAll}`]),
     ...(incomplete ? [`facts may be missing, because ${INCOMPLETE[incomplete]}`] : []),
   ]
-}
-
-/** In local time, like the brokers' log lines. */
-function timeOfDay(timestamp: number): string {
-  const offsetMs = new Date(timestamp).getTimezoneOffset() * MINUTE_MS
-  return new Date(timestamp - offsetMs).toISOString().slice(11, 23)
 }

@@ -13,18 +13,19 @@ const outcomeLines = (outcome: Outcome, exitCode: number) =>
     line.replace(/^- \d\d:\d\d:\d\d\.\d{3} /, '- '),
   )
 const untimed = ({ facts }: Outcome) => facts.map(({ timestamp: _, ...fact }) => fact)
-const outcomeOfBrokers = (brokers: Activity[]) =>
-  outcomeOf({ brokers, registry: new RegistryNotes(), gap: undefined }, 'first')
+const outcomeOfBrokers = (activity: Activity | undefined) =>
+  outcomeOf({ activity, registry: new RegistryNotes() }, 'first')
 
 async function started(brokers = 1) {
-  const activity = { ignoredClients: ['own'] }
+  const history = { ignoredClients: ['own'], hasRunTotals: true }
   const cluster = await Cluster.start(
     { brokers, port: 'auto' },
-    { client: { clientId: 'own' }, secure: (it) => ({ brokerOptions: { ...it, activity } }) },
+    { client: { clientId: 'own' }, secure: (it) => ({ brokerOptions: { ...it, history } }) },
   )
   const notes = notesOf(cluster.ownBrokers)
   return {
     cluster,
+    activity: async () => (await notes.read('run')).activity,
     connect: (clientId: string) => Cluster.connect(cluster.bootstrapServers, { clientId }),
     outcome: async (hasFailed = true) =>
       outcomeOf(await notes.read('run'), hasFailed ? 'first' : 'none'),
@@ -124,12 +125,12 @@ t.test(
     await using world = await started()
     await using client = await world.connect('checkout')
     await client.producer().send('orders', { value: 'a' })
-    for (const round of [1, 2, 3]) {
+    for (const round of [1, 2, 3, 4, 5, 6, 7, 8, 9]) {
       const topics = Array.from({ length: 3_400 }, (_, at) => `missing-${round}-${at}`)
       await using asker = await world.connect('checkout')
       await t.rejects(asker.admin.describeTopics(topics), { code: 'UNKNOWN_TOPIC_OR_PARTITION' })
     }
-    t.equal((await world.cluster.measures.activity())[0]?.refusals.length, 10_000)
+    t.equal((await world.activity())?.refusals.length, 30_000)
     t.same(outcomeLines(await world.outcome(), 1), [
       'facts may be missing, because the clients did more than the brokers keep notes of',
       'stopped, exit 1: at least 1 client, 1 topic, 1 record, 0 groups',
@@ -139,14 +140,14 @@ t.test(
 
 t.test('a group in which no member has a partition is a fact', async (t) => {
   await using world = await started()
-  const [notes] = await world.cluster.measures.activity()
-  const member = { group: 'billing', connection: 1, expiresAt: 0, sessionTimeoutMs: 0, topics: [] }
+  const notes = await world.activity()
+  const member = { group: 'billing', topics: [] }
   const lines = (first: object) => {
     const members = [
       { ...member, client: 'reader', idleSince: 20, ...first },
       { ...member, client: 'check', idleSince: 21, leftAt: 30 },
     ]
-    const outcome = outcomeOfBrokers(notes ? [{ ...notes, members }] : [])
+    const outcome = outcomeOfBrokers(notes && { ...notes, members })
     return outcomeLines(outcome, 1).filter((line) => line.startsWith('- '))
   }
   const line =
@@ -159,14 +160,14 @@ t.test('a group in which no member has a partition is a fact', async (t) => {
 
 t.test("a member that got only another member's topic is a fact", async (t) => {
   await using world = await started()
-  const [notes] = await world.cluster.measures.activity()
-  const member = { group: 'billing', connection: 1, expiresAt: 0, sessionTimeoutMs: 0 }
+  const notes = await world.activity()
+  const member = { group: 'billing' }
   const facts = (topics: string[]) => {
     const members = [
       { ...member, client: 'reader', subscription: ['orders'], topics: [], idleSince: 20 },
       { ...member, client: 'check', subscription: ['invoices'], topics },
     ]
-    return untimed(outcomeOfBrokers(notes ? [{ ...notes, members }] : []))
+    return untimed(outcomeOfBrokers(notes && { ...notes, members }))
   }
   const fact = { kind: 'no-partition', client: 'check', group: 'billing', otherClient: 'reader' }
   t.same(facts(['orders']), [{ ...fact, topic: undefined, unsubscribedTopic: 'orders' }])
@@ -184,8 +185,7 @@ t.test('a topic that was written, deleted and created again is not called unwrit
   await using reader = await world.connect('reader')
   await using consumer = reader.consumer({ topics: 'orders', from: 'earliest' })
   void consumer[Symbol.asyncIterator]().next()
-  const hasFetched = async () =>
-    (await world.cluster.measures.activity()).some((it) => it?.readings.length)
+  const hasFetched = async () => (await world.activity())?.readings.length
   while (!(await hasFetched()));
   t.match((await world.outcome()).facts, [
     { kind: 'unread-records', topic: 'orders', records: 1, cause: 'topic-deleted' },

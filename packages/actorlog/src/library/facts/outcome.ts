@@ -1,6 +1,8 @@
-// Decides what is said about a command or a test, from the notes of the brokers and the schema registry.
+// Decides what is said about a command or a test, from the totals of its events, and the notes of the schema registry.
+import type { Activity } from '@actorlog/broker'
 import type { Notes } from './cluster-notes.ts'
 import { type Fact, type Found, groupBy, sum } from './fact.ts'
+import { autoCreationFacts, repeatFacts, timingFacts } from './history-facts.ts'
 import { memberFacts } from './member-facts.ts'
 import { recordFacts } from './record-facts.ts'
 import { closingFacts, refusalFacts } from './refusal-facts.ts'
@@ -14,15 +16,18 @@ const KINDS: readonly Fact['kind'][] = [
   'refused-request',
   'refused-schema-request',
   'open-transaction',
+  'removed-by-timing',
   'began-at-end',
   'unfinished-join',
   'no-partition',
   'missing-topic',
+  'repeated-records',
   'resumed-at-commit',
   'aborted-transaction',
   'empty-topic',
   'unread-records',
   'earlier-records',
+  'auto-created-topic',
 ]
 
 /** Which facts an outcome has: the first few by their kind, or all by their time. */
@@ -42,29 +47,30 @@ export interface Outcome {
   readonly records: number
   readonly groups: number
   /** Why the counts are lower bounds, and most kinds of facts are not looked for. */
-  readonly incomplete: Notes['gap'] | 'limit'
+  readonly incomplete: Activity['gap'] | 'no-mark'
   /** No client has connected, not even in vain. */
   readonly isUnused: boolean
   readonly facts: readonly TimedFact[]
   readonly factsOmitted: number
 }
 
-export function outcomeOf(notes: Notes, choice: FactChoice): Outcome {
-  const { brokers, registry } = notes
-  const distinct = (list: 'clients' | 'topics' | 'groups'): number =>
-    new Set(brokers.flatMap((it) => it[list])).size
-  const isTruncated = [...brokers, registry].some((it) => it.isTruncated)
-  const incomplete = notes.gap ?? (isTruncated ? 'limit' : undefined)
+export function outcomeOf(
+  { activity, registry }: Pick<Notes, 'activity' | 'registry'>,
+  choice: FactChoice,
+): Outcome {
+  if (activity === undefined)
+    return { ...sumOfOutcomes([], choice), incomplete: 'no-mark', isUnused: false }
+  const incomplete = activity.gap ?? (registry.isTruncated ? 'limit' : undefined)
   const isComplete = incomplete === undefined
-  const found = choice === 'none' ? [] : factsOf(notes, isComplete)
+  const found = choice === 'none' ? [] : factsOf(activity, registry, isComplete)
   const facts =
     choice === 'all' ? found.toSorted((a, b) => a.timestamp - b.timestamp) : firstOf(found)
-  const isUsed = registry.isUsed || brokers.some((it) => it.clients.length + it.closings.length > 0)
+  const isUsed = registry.isUsed || activity.clients.length + activity.closings.length > 0
   return {
-    clients: distinct('clients'),
-    topics: distinct('topics'),
-    records: sum(brokers, (it) => it.records),
-    groups: distinct('groups'),
+    clients: activity.clients.length,
+    topics: activity.topics.length,
+    records: activity.records,
+    groups: activity.groups.length,
     incomplete,
     isUnused: isComplete && !isUsed,
     facts,
@@ -93,12 +99,20 @@ export function sumOfOutcomes(all: readonly Outcome[], choice: FactChoice): Outc
 }
 
 /** By rank, then the latest first, each once. Most facts say that something never happened, which needs all notes. */
-function factsOf({ brokers, registry }: Notes, isComplete: boolean): TimedFact[] {
+function factsOf(
+  activity: Activity,
+  registry: Notes['registry'],
+  isComplete: boolean,
+): TimedFact[] {
   const found: Found[] = [
-    ...closingFacts(brokers),
-    ...refusalFacts(brokers, isComplete),
+    ...closingFacts(activity),
+    ...refusalFacts(activity, isComplete),
     ...registry.facts,
-    ...(isComplete ? [...recordFacts(brokers), ...memberFacts(brokers)] : []),
+    ...repeatFacts(activity),
+    ...timingFacts(activity),
+    ...(isComplete
+      ? [...recordFacts(activity), ...memberFacts(activity), ...autoCreationFacts(activity)]
+      : []),
   ].sort((a, b) => rankOf(a.fact) - rankOf(b.fact) || b.at - a.at)
   const distinct = [...groupBy(found, ({ fact }) => [fact]).values()]
   return distinct.map(([{ fact, at }]) => ({ ...fact, timestamp: Math.round(at) }))

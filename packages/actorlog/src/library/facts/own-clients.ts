@@ -1,4 +1,5 @@
 // The client ids with which a cluster talks to itself. They are no clients of a test.
+import type { HistoryOptions } from '@actorlog/broker'
 
 /** Creates the topics of the flags and the file, resets the cluster, and serves its schema registry. */
 export const EXEC_CLIENT_ID = 'actorlog-exec'
@@ -17,3 +18,6 @@ export const OWN_CLIENT_IDS: readonly string[] = [
   'actorlog-schema-registry',
   'actorlog-schema-registry-caller',
 ]
+
+/** The option `history` of a cluster whose whole run has counts and facts. */
+export const RUN_HISTORY: HistoryOptions = { ignoredClients: OWN_CLIENT_IDS, hasRunTotals: true }

@@ -1,9 +1,9 @@
 // The facts about records that did not get from a producer to a consumer.
 import type { Activity } from '@actorlog/broker'
 import { type Found, groupBy, keyOf, largest, sum } from './fact.ts'
-import { type Start, startsOf } from './starts.ts'
 import { type Unread, UnreadCauses } from './unread-causes.ts'
 
+type Start = Activity['readings'][number]
 type Writing = Activity['writings'][number]
 
 interface Range {
@@ -16,10 +16,10 @@ type Starts = readonly [Start, ...Start[]]
 
 const partitionOf = ({ topicId, partition }: Writing | Start): unknown[] => [topicId, partition]
 
-export function recordFacts(brokers: readonly Activity[]): Found[] {
-  const traffic = new Traffic(brokers)
+export function recordFacts(activity: Activity): Found[] {
+  const traffic = new Traffic(activity)
   const causes = [
-    ...transactionFacts(brokers),
+    ...transactionFacts(activity),
     ...traffic.consumers.flatMap((it) => traffic.factsOf(it)),
   ]
   // These facts say already why the records of their topic were not read.
@@ -31,13 +31,10 @@ export function recordFacts(brokers: readonly Activity[]): Found[] {
   return [...causes, ...traffic.unreadFacts(explained), ...traffic.earlierFacts()]
 }
 
-function transactionFacts(brokers: readonly Activity[]): Found[] {
-  const all = brokers.flatMap(({ transactions }) => transactions)
-  return [...groupBy(all, (it) => [it.transactionalId]).values()].flatMap((same): Found[] => {
-    const last = same.reduce((a, b) => (b.wroteAt > a.wroteAt ? b : a))
-    const { client, transactionalId, topic, wroteAt: at } = last
-    const committedAt = largest(same, (it) => it.committedAt)
-    const endedAt = Math.max(committedAt, ...same.map((it) => it.abortedAt))
+function transactionFacts(activity: Activity): Found[] {
+  return activity.transactions.flatMap((it): Found[] => {
+    const { client, transactionalId, topic, wroteAt: at, committedAt, abortedAt } = it
+    const endedAt = Math.max(committedAt, abortedAt)
     if (at === 0 || (committedAt > 0 && endedAt >= at)) return []
     const kind = endedAt < at ? 'open-transaction' : 'aborted-transaction'
     return [{ fact: { kind, client, transactionalId, topic }, at }]
@@ -59,20 +56,20 @@ class Traffic {
   /** When a consumer last got records: by client and group, and by client, group and topic. */
   readonly #sentAt = new Map<string, number>()
 
-  constructor(brokers: readonly Activity[]) {
-    const starts = startsOf(brokers)
+  constructor(activity: Activity) {
+    const starts = activity.readings
     // A consumer from before the mark counts for the records that it gets, but has no facts of its own.
     const own = starts.filter(({ isEarlier }) => !isEarlier)
     this.consumers = [...groupBy(own, (it) => [it.topicId, it.client, it.group]).values()]
-    this.#writings = brokers.flatMap(({ writings }) => writings)
+    this.#writings = activity.writings
     this.#writingsByPartition = groupBy(this.#writings, partitionOf)
     this.#gaps = new Map(
       [...groupBy(starts, partitionOf)].map(([key, same]) => [key, gapsOf(same)]),
     )
     this.#writtenNames = new Set(this.#writings.map(({ topic }) => topic))
-    this.#causes = new UnreadCauses(brokers, starts)
-    this.#isMarked = brokers.some(({ mark }) => mark > 0)
-    this.#otherWrites = new Set(brokers.flatMap(({ otherWrites }) => otherWrites))
+    this.#causes = new UnreadCauses(activity)
+    this.#isMarked = activity.mark > 0
+    this.#otherWrites = new Set(activity.otherWrites)
     this.#filledTopics = new Set([
       ...this.#otherWrites,
       ...this.#writings.map(({ topicId }) => topicId),
@@ -147,7 +144,7 @@ class Traffic {
   #hasGotEarlier(start: Start): boolean {
     const { sent, topicId, origin } = start
     const writings = this.#writingsByPartition.get(keyOf(...partitionOf(start))) ?? []
-    const areOffsetsKnown = !this.#otherWrites.has(topicId) && !writings.some(withoutOffsets)
+    const areOffsetsKnown = !this.#otherWrites.has(topicId)
     if (sent === undefined || sent.from < 0 || !areOffsetsKnown) return false
     const ownFrom = Math.min(sent.to, ...writings.flatMap(({ runs }) => runs.map((it) => it.from)))
     // The offset behind a committed one may be that of a transaction's marker.
@@ -165,24 +162,19 @@ class Traffic {
    * consumer that has got later records, they count only if some of them were sent to nobody.
    */
   #missed(start: Start, isServed: boolean): number {
-    const { firstOffset: to, firstAt } = start
+    const { firstOffset: to } = start
     const writings = this.#writingsByPartition.get(keyOf(...partitionOf(start))) ?? []
     // If the partition began there too, the consumer has skipped nothing.
     if (this.#causes.logStartOf(start) >= to) return 0
     if (isServed && !writings.some((it) => this.#unread(it, to) > 0)) return 0
-    const before = (it: Writing): number =>
-      recordsIn(it.runs, { from: 0, to }) + (it.lastAt <= firstAt ? withoutOffsets(it) : 0)
+    const before = (it: Writing): number => recordsIn(it.runs, { from: 0, to })
     return Math.min(to, sum(writings, before))
   }
 
   #unread(writing: Writing, below: number): number {
     const gaps = this.#gaps.get(keyOf(...partitionOf(writing)))
     if (gaps === undefined) return writing.records
-    const unsent = sum(gaps, ({ from, to }) =>
-      recordsIn(writing.runs, { from, to: Math.min(to, below) }),
-    )
-    const isAllUnsent = gaps[0]?.to === Number.POSITIVE_INFINITY && gaps[0].from === 0
-    return unsent + (isAllUnsent ? withoutOffsets(writing) : 0)
+    return sum(gaps, ({ from, to }) => recordsIn(writing.runs, { from, to: Math.min(to, below) }))
   }
 }
 
@@ -202,9 +194,4 @@ function recordsIn(runs: Writing['runs'], range: Range): number {
     const inside = Math.min(to, range.to) - Math.max(from, range.from)
     return Math.max(0, records - (to - from - inside))
   })
-}
-
-/** The records that were written with acks=0. */
-function withoutOffsets({ records, runs }: Writing): number {
-  return records - sum(runs, (run) => run.records)
 }

@@ -1,7 +1,7 @@
 // The facts about what the brokers refused, without the errors that every sound client meets and overcomes.
 import type { Activity } from '@actorlog/broker'
 import { errorCodes, errorOf } from '@actorlog/protocol'
-import { type Found, groupBy, keyOf, largest, sum } from './fact.ts'
+import { type Found, keyOf } from './fact.ts'
 
 /** Steps of the protocol, and the answers to "create it if it is missing" and "delete it if it is there". */
 const ROUTINE: ReadonlySet<number> = new Set([
@@ -22,38 +22,25 @@ const REJOINING: ReadonlySet<number> = new Set([
 /** A retriable error that came less often may only have been the last before the client was closed. */
 const RETRIES_MIN = 3
 
-export function closingFacts(brokers: readonly Activity[]): Found[] {
-  const all = brokers.flatMap(({ closings }) => closings)
-  return [...groupBy(all, (it) => [it.client, it.fault]).values()].map((same) => {
-    const [{ client, fault, reason }] = same
-    const times = sum(same, (it) => it.times)
-    const at = largest(same, (it) => it.lastAt)
-    return { fact: { kind: 'closed-connection', client, fault, reason, times }, at }
-  })
+export function closingFacts(activity: Activity): Found[] {
+  return activity.closings.map(({ lastAt: at, ...closing }) => ({
+    fact: { kind: 'closed-connection', ...closing },
+    at,
+  }))
 }
 
 /** Without `isComplete`, a retry may have succeeded unseen. */
-export function refusalFacts(brokers: readonly Activity[], isComplete: boolean): Found[] {
-  const existing = new Set(brokers.flatMap(({ existingTopics }) => existingTopics))
-  const known = new Set(
-    brokers.flatMap((it) => [...it.knownTopics.map(({ topic }) => topic), ...it.topics]),
-  )
-  const deleted = new Set(brokers.flatMap(({ deletedTopics }) => deletedTopics))
-  const successes = groupBy(
-    brokers.flatMap((it) => it.successes),
-    (it) => [it.client, it.api],
-  )
-  const refusals = groupBy(
-    brokers.flatMap((it) => it.refusals).filter(({ errorCode }) => !ROUTINE.has(errorCode)),
-    (it) => [it.client, it.api, it.errorCode, it.topic, it.group, it.transactionalId],
-  )
-  return [...refusals.values()].flatMap((same): Found[] => {
-    const [first] = same
-    const { client, api, errorCode, topic, group, transactionalId, reason } = first
+export function refusalFacts(activity: Activity, isComplete: boolean): Found[] {
+  const existing = new Set(activity.existingTopics)
+  const known = new Set(activity.knownTopics.map(({ topic }) => topic))
+  const deleted = new Set(activity.deletedTopics)
+  const successes = new Map(activity.successes.map((it) => [keyOf(it.client, it.api), it.lastAt]))
+  return activity.refusals.flatMap((refusal): Found[] => {
+    const { client, api, errorCode, topic, group, transactionalId, reason } = refusal
+    const { times, lastAt: at, removal } = refusal
+    if (ROUTINE.has(errorCode)) return []
     // Clients ask this first, and go on with DescribeGroups where there are only classic groups.
     if (api === 'ConsumerGroupDescribe' && errorCode === errorCodes.UNSUPPORTED_VERSION) return []
-    const times = sum(same, (it) => it.times)
-    const at = largest(same, (it) => it.lastAt)
     if (errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION && topic !== undefined) {
       // Tools ask for Kafka's internal topics, which are created only when they are needed.
       if (topic.startsWith('__')) return []
@@ -62,12 +49,12 @@ export function refusalFacts(brokers: readonly Activity[], isComplete: boolean):
         return isMissing ? [{ fact: { kind: 'missing-topic', client, topic }, at }] : []
       if (!existing.has(topic) || deleted.has(topic)) return []
     }
-    if (isRetried(first)) {
-      const succeededAt = largest(successes.get(keyOf(client, api)) ?? [], (it) => it.lastAt)
+    if (isRetried(refusal)) {
+      const succeededAt = successes.get(keyOf(client, api)) ?? 0
       if (!isComplete || succeededAt >= at || (times < RETRIES_MIN && api !== 'Produce')) return []
     }
     const error = errorOf(errorCode).name
-    const subject = { topic, group, transactionalId }
+    const subject = { topic, group, transactionalId, ...(removal && { removal }) }
     return [
       { fact: { kind: 'refused-request', client, api, error, ...subject, reason, times }, at },
     ]

@@ -2,8 +2,8 @@
 import type { Activity } from '@actorlog/broker'
 import { errorCodes } from '@actorlog/protocol'
 import { type Explanation, groupBy, keyOf, largest, type UnreadCause } from './fact.ts'
-import type { Start } from './starts.ts'
 
+type Start = Activity['readings'][number]
 type Writing = Activity['writings'][number]
 type GroupMember = Activity['members'][number]
 type Seeker = Activity['seekers'][number]
@@ -30,36 +30,51 @@ const INSPECTING_APIS: ReadonlySet<string> = new Set([
 export class UnreadCauses {
   readonly #starts: ReadonlyMap<string, readonly Start[]>
   readonly #logStarts: ReadonlyMap<string, Activity['logStarts']>
-  readonly #knownTopics: ReadonlyMap<string, Activity['knownTopics']>
-  readonly #listings: ReadonlyMap<string, Activity['listings']>
+  readonly #createdAt: ReadonlyMap<string, number>
+  /** The next four by topic. */
+  readonly #subscribers: ReadonlyMap<string, readonly GroupMember[]>
+  readonly #owners: ReadonlyMap<string, readonly GroupMember[]>
+  readonly #departures: ReadonlyMap<string, Activity['departures']>
   readonly #misses: ReadonlyMap<string, Activity['refusals']>
-  readonly #members: readonly GroupMember[]
-  readonly #departures: Activity['departures']
-  /** The clients that have looked for a group that nobody has used, and have done nothing else with it. */
-  readonly #seekers: readonly Seeker[]
+  /** By client id: its last member, or the group that it has sought. */
+  readonly #consumers: ReadonlyMap<string, Seeker>
+  /** The consumers that have listed all topics, from the last to the first, and only if earlier than all later ones. */
+  readonly #listers: { readonly consumer: Seeker; readonly at: number }[] = []
+  /** A member whose subscription is too long, or whose join the brokers have not seen, may have any topic. */
+  readonly #areSubscriptionsKnown: boolean
+  readonly #withPattern: GroupMember | undefined
+  readonly #withoutTopics: GroupMember | undefined
+  /** The last client that has looked for a group that nobody has used, and has done nothing else with it. */
+  readonly #seeker: Seeker | undefined
 
-  constructor(brokers: readonly Activity[], starts: readonly Start[]) {
-    const ofAll = <Item>(list: (broker: Activity) => readonly Item[]): Item[] =>
-      brokers.flatMap(list)
-    this.#starts = groupBy(starts, (it) => [it.topic])
-    const logStarts = ofAll((it) => it.logStarts)
-    this.#logStarts = groupBy(logStarts, (it) => [it.topicId, it.partition])
-    const knownTopics = ofAll((it) => it.knownTopics)
-    this.#knownTopics = groupBy(knownTopics, (it) => [it.topic])
-    const listings = ofAll((it) => it.listings)
-    this.#listings = groupBy(listings, (it) => [it.client])
-    const misses = ofAll((it) => it.refusals).filter(
-      (it) => it.api === 'Metadata' && it.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+  constructor(activity: Activity) {
+    const { readings, members } = activity
+    this.#starts = groupBy(readings, (it) => [it.topic])
+    this.#logStarts = groupBy(activity.logStarts, (it) => [it.topicId, it.partition])
+    this.#createdAt = new Map(activity.knownTopics.map((it) => [it.topic, it.firstAt]))
+    this.#subscribers = byTopic(members, (it) => it.subscription)
+    this.#owners = byTopic(members, (it) => it.topics)
+    this.#departures = byTopic(activity.departures, (it) => it.topics)
+    this.#misses = byTopic(activity.refusals, ({ api, errorCode, topic = '' }) =>
+      api === 'Metadata' && errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION ? [topic] : [],
     )
-    this.#misses = groupBy(misses, (it) => [it.client, it.topic])
-    this.#members = ofAll((it) => it.members)
-    this.#departures = ofAll((it) => it.departures)
-    const groups = new Set(ofAll((it) => it.groups))
-    const inspections = ofAll((it) => it.successes).filter((it) => INSPECTING_APIS.has(it.api))
-    const busy = new Set([...inspections, ...starts].map((it) => it.client))
-    this.#seekers = ofAll((it) => it.seekers).filter(
-      (it) => !groups.has(it.group) && !busy.has(it.client),
-    )
+    const groups = new Set(activity.groups)
+    const inspections = activity.successes.filter((it) => INSPECTING_APIS.has(it.api))
+    const busy = new Set([...inspections, ...readings].map((it) => it.client))
+    const seekers = activity.seekers.filter((it) => !groups.has(it.group) && !busy.has(it.client))
+    const consumers = [...members, ...seekers]
+    this.#consumers = new Map(consumers.map((it) => [it.client, it]))
+    const listings = activity.listings.toSorted((a, b) => a.at - b.at)
+    const listedAt = new Map(listings.map((it) => [it.client, it.at]))
+    for (const consumer of consumers.toReversed()) {
+      const at = listedAt.get(consumer.client)
+      if (at !== undefined && at < (this.#listers.at(-1)?.at ?? Number.POSITIVE_INFINITY))
+        this.#listers.push({ consumer, at })
+    }
+    this.#areSubscriptionsKnown = members.every((it) => it.subscription !== undefined)
+    this.#withPattern = members.findLast((it) => it.pattern !== undefined)
+    this.#withoutTopics = members.findLast((it) => it.subscription?.length === 0)
+    this.#seeker = seekers.at(-1)
   }
 
   /** Undefined if the brokers cannot tell. */
@@ -75,7 +90,7 @@ export class UnreadCauses {
     return ofNextLife ? about('topic-deleted', ofNextLife) : this.#whyNobodyFetched(topic)
   }
 
-  /** The first offset that the partition still has, as far as a response has told. */
+  /** The first offset that the partition still has, if records were deleted. */
   logStartOf({ topicId, partition }: Writing | Start): number {
     return largest(this.#logStarts.get(keyOf(topicId, partition)) ?? [], (it) => it.offset)
   }
@@ -93,9 +108,8 @@ export class UnreadCauses {
   /** A member that wanted the topic and did not get it, after the last fetch of any other consumer. */
   #waitingMember(topic: string, starts: readonly Start[]): Explanation | undefined {
     const fetchedAt = largest(starts, (it) => it.lastAt)
-    const member = this.#members.findLast(
+    const member = this.#subscribers.get(topic)?.findLast(
       (it) =>
-        it.subscription?.includes(topic) &&
         !it.topics?.includes(topic) &&
         (it.leftAt ?? it.disconnectedAt ?? fetchedAt) >= fetchedAt &&
         // A member gives its partitions up when it leaves.
@@ -105,37 +119,42 @@ export class UnreadCauses {
     )
     if (member === undefined) return undefined
     if (member.topics === undefined) return about('still-joining', member)
-    const isTooEarly = starts.length === 0 && this.#misses.has(keyOf(member.client, topic))
+    const isTooEarly =
+      starts.length === 0 && this.#misses.get(topic)?.some((it) => it.client === member.client)
     return about(isTooEarly ? 'topic-came-later' : 'no-partition', member)
   }
 
   #whyNobodyFetched(topic: string): Explanation | undefined {
-    const members = this.#members
-    const consumers = [...members, ...this.#seekers]
-    const createdAt = Math.min(
-      ...(this.#knownTopics.get(keyOf(topic)) ?? []).map((it) => it.firstAt),
-    )
-    const hasOldList = ({ client }: Seeker): boolean => {
-      const listings = this.#listings.get(keyOf(client))
-      return listings !== undefined && largest(listings, (it) => it.at) < createdAt
-    }
-    // A member whose subscription is too long, or whose join the brokers have not seen, may have the topic.
-    const isKnown = members.every((it) => it.subscription !== undefined)
+    const isKnown = this.#areSubscriptionsKnown
+    const createdAt = this.#createdAt.get(topic) ?? 0
+    const askers = this.#misses.get(topic)?.flatMap((it) => this.#consumers.get(it.client) ?? [])
+    const withOldList = this.#listers.find(({ at }) => at < createdAt)?.consumer
     const candidates: readonly (readonly [UnreadCause, Seeker | undefined])[] = [
-      ['never-fetched', members.findLast((it) => it.topics?.includes(topic))],
-      ['topic-came-later', consumers.findLast((it) => this.#misses.has(keyOf(it.client, topic)))],
-      ['pattern', isKnown ? members.findLast((it) => it.pattern !== undefined) : undefined],
-      [
-        'pattern',
-        isKnown && Number.isFinite(createdAt) ? consumers.findLast(hasOldList) : undefined,
-      ],
-      ['no-subscription', members.findLast((it) => it.subscription?.length === 0)],
-      ['never-joined', this.#seekers.at(-1)],
-      ['left-group', this.#departures.findLast((it) => it.topics.includes(topic))],
+      ['never-fetched', this.#owners.get(topic)?.at(-1)],
+      ['topic-came-later', askers?.at(-1)],
+      ['pattern', isKnown ? (this.#withPattern ?? withOldList) : undefined],
+      ['no-subscription', this.#withoutTopics],
+      ['never-joined', this.#seeker],
+      ['left-group', this.#departures.get(topic)?.at(-1)],
     ]
     for (const [cause, consumer] of candidates) if (consumer) return about(cause, consumer)
     return isKnown ? { cause: 'no-consumer' } : undefined
   }
+}
+
+function byTopic<Item>(
+  items: readonly Item[],
+  topicsOf: (item: Item) => readonly string[] | undefined,
+): Map<string, Item[]> {
+  const found = new Map<string, Item[]>()
+  for (const item of items) {
+    for (const topic of topicsOf(item) ?? []) {
+      const same = found.get(topic) ?? []
+      same.push(item)
+      found.set(topic, same)
+    }
+  }
+  return found
 }
 
 /** `starts` are those of the records' topic. */

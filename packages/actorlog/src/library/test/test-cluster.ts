@@ -1,23 +1,30 @@
 // A cluster as tests want it: reachable for any client, with their topics in place.
 
 import { awaitMetadata } from '@actorlog/broker'
-import type { AnyTopic, NewTopic } from '@actorlog/client'
+import { ActorlogError, type AnyTopic, type NewTopic } from '@actorlog/client'
 import { Cluster } from '../cluster/cluster.ts'
 import type { ClusterOptions } from '../cluster/cluster-options.ts'
 import { notesOf } from '../facts/cluster-notes.ts'
 import { outcomeOf } from '../facts/outcome.ts'
-import { testText } from '../facts/outcome-text.ts'
+import { testHistoryText, testText } from '../facts/outcome-text.ts'
 import { appendTo } from './failed-test.ts'
 
 /** The options of `Cluster.start`, where `port` defaults to 'auto', and the topics to create. */
 export interface TestClusterOptions extends ClusterOptions {
   /** They exist when a test begins. */
   readonly topics?: readonly (AnyTopic | NewTopic | string)[]
+  /** How much of its history a failed test gets. The default is 'end'. */
+  readonly history?: 'end' | 'all' | 'none'
 }
 
 /** Starts a cluster and creates its topics. */
 export async function startTestCluster(options: TestClusterOptions): Promise<Cluster> {
-  const { topics: _, ...rest } = options
+  const { topics: _, history = 'end', ...rest } = options
+  if (history !== 'end' && history !== 'all' && history !== 'none')
+    throw new ActorlogError(
+      'INVALID_ARGUMENT',
+      `history must be 'end', 'all' or 'none', not '${history}'`,
+    )
   const cluster = await Cluster.start({ port: 'auto', ...rest })
   try {
     await createTopics(cluster, options)
@@ -57,10 +64,16 @@ export function hasRealClock(): boolean {
 }
 
 /** For the report of a failed test. It loads no module, because the test may have mocked modules by then. */
-export async function factsSinceMark(cluster: Cluster): Promise<string> {
+export async function reportSinceMark(
+  cluster: Cluster,
+  { history = 'end' }: TestClusterOptions,
+  setUpFacts = '',
+): Promise<string> {
   if (!hasRealTimers()) return ''
   const notes = await notesOf(cluster.ownBrokers).read('mark')
-  return testText(outcomeOf(notes, 'first'))
+  const howToSeeAll = history === 'end' ? "; the option history: 'all' shows all" : undefined
+  const lines = history === 'none' ? '' : testHistoryText(notes.history, howToSeeAll)
+  return [testText(outcomeOf(notes, 'first')), setUpFacts, lines].filter(Boolean).join('\n')
 }
 
 /**
@@ -86,7 +99,7 @@ export function withCluster(
       await notesOf(cluster.ownBrokers).mark()
       await body(cluster)
     } catch (error) {
-      const text = await factsSinceMark(cluster)
+      const text = await reportSinceMark(cluster, options)
       if (text !== '') appendTo(error, text)
       throw error
     } finally {

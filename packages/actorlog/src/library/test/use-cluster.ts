@@ -10,9 +10,9 @@ import { hooksOf, type TestHooks } from './hooks.ts'
 import { RunningTests } from './running-tests.ts'
 import {
   createTopics,
-  factsSinceMark,
   hasRealClock,
   hasRealTimers,
+  reportSinceMark,
   startTestCluster,
   type TestClusterOptions,
 } from './test-cluster.ts'
@@ -90,8 +90,7 @@ export function useCluster(options: UseClusterOptions = {}): Cluster {
   const facts = async (): Promise<string> => {
     if (running.haveOverlapped) return OVERLAP_TEXT
     if (!isMarked || cluster === undefined || !hasRealTimers()) return ''
-    const texts = [await factsSinceMark(cluster), setUp && setUpText(outcomeOf(setUp, 'first'))]
-    return texts.filter(Boolean).join('\n')
+    return await reportSinceMark(cluster, rest, setUp && setUpText(outcomeOf(setUp, 'first')))
   }
   let isInSetUp = per === 'file'
   const endSetUp = async (): Promise<void> => {

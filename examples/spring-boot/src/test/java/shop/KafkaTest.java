@@ -40,7 +40,7 @@ abstract class KafkaTest {
 
   @RegisterExtension
   static final TestExecutionExceptionHandler FACTS = (test, failure) -> {
-    String facts = call("GET", "/v1/facts?format=text");
+    String facts = call("GET", "/v1/facts?format=text&history=end");
     if (!facts.isEmpty()) failure.addSuppressed(new AssertionError(facts));
     throw failure;
   };

@@ -3,7 +3,8 @@
 import * as v from 'valibot'
 import { notesOf } from '../../../library/facts/cluster-notes.ts'
 import { outcomeOf } from '../../../library/facts/outcome.ts'
-import { outcomeJson, testText } from '../../../library/facts/outcome-text.ts'
+import { outcomeJson, testHistoryText, testText } from '../../../library/facts/outcome-text.ts'
+import { END_LINES, historyJson } from '../../../library/history/history-text.ts'
 import { type Route, route } from '../route.ts'
 
 export const factRoutes: readonly Route[] = [
@@ -25,6 +26,7 @@ export const factRoutes: readonly Route[] = [
     query: v.strictObject({
       format: v.optional(v.picklist(['json', 'text']), 'json'),
       all: v.optional(v.picklist(['true', 'false']), 'false'),
+      history: v.optional(v.picklist(['none', 'end', 'all']), 'none'),
     }),
     response: v.object({
       clients: v.number(),
@@ -36,11 +38,21 @@ export const factRoutes: readonly Route[] = [
         v.looseObject({ kind: v.string(), timestamp: v.number(), message: v.string() }),
       ),
       factsOmitted: v.number(),
+      history: v.optional(v.looseObject({})),
     }),
     async handle({ cluster, query }) {
       const notes = await notesOf(cluster).read('mark')
       const outcome = outcomeOf(notes, query.all === 'true' ? 'all' : 'first')
-      return query.format === 'json' ? outcomeJson(outcome) : new Response(testText(outcome))
+      const history = query.history === 'none' ? undefined : notes.history
+      const isEnd = query.history === 'end'
+      if (query.format === 'json')
+        return {
+          ...outcomeJson(outcome),
+          ...(history && { history: historyJson(history, isEnd ? END_LINES : undefined) }),
+        }
+      const lines =
+        history && testHistoryText(history, isEnd ? '; history=all shows all' : undefined)
+      return new Response([testText(outcome), lines].filter(Boolean).join('\n'))
     },
   }),
 ]

@@ -7,6 +7,7 @@ import { clusterRoutes } from './cluster.ts'
 import { consoleRoutes } from './console.ts'
 import { factRoutes } from './facts.ts'
 import { faultRoutes } from './faults.ts'
+import { historyRoutes } from './history.ts'
 import { monitoringRoutes } from './monitoring.ts'
 import { topicRoutes } from './topics.ts'
 
@@ -14,6 +15,7 @@ export const routes: readonly Route[] = [
   // The cluster as a whole.
   ...clusterRoutes,
   ...factRoutes,
+  ...historyRoutes,
   ...monitoringRoutes,
   ...brokerRoutes,
   ...topicRoutes,

@@ -1,21 +1,9 @@
-// What clients have done on one broker, as plain data. Times are those of the wall clock, in ms.
+// The totals of one span's events, as plain data for the counts and the facts. Times are those of the wall clock, in ms.
+import type { Place, Subject } from '@actorlog/actors'
+import type { MemberRemoval } from './history-event.ts'
 
-/** Where a test begins. Marks are numbered from 1. */
-export interface Mark {
-  readonly number: number
-  /** The ids of the clients whose requests are not noted. */
-  readonly ignoredClients: readonly string[]
-}
-
-/** Since the broker's start, or since the last mark. */
+/** Since the history began, or since the last mark, with which a test begins. */
 export type ActivitySpan = 'run' | 'mark'
-
-/** A partition of one life of a topic: a topic that is created again has another id. */
-export interface Place {
-  readonly topicId: string
-  readonly topic: string
-  readonly partition: number
-}
 
 /** The offsets from `from` up to but without `to`. Other records lie between these if `records` is less than that. */
 export interface OffsetRun {
@@ -28,9 +16,8 @@ export interface OffsetRun {
 export interface Writing extends Place {
   readonly client: string
   readonly isCompacted: boolean
-  /** Includes those with acks=0, whose offsets are in no run. */
   records: number
-  readonly runs: OffsetRun[]
+  runs: readonly OffsetRun[]
   lastAt: number
 }
 
@@ -39,6 +26,11 @@ export interface Reading extends Place {
   readonly client: string
   /** The consumer is from before the mark. */
   readonly isEarlier: boolean
+  readonly group: string | undefined
+  /** Undefined: it began at the beginning, or at an offset that it knew by itself. */
+  readonly origin: 'end' | 'commit' | undefined
+  /** When it looked its first offset up. */
+  readonly at: number
   readonly firstAt: number
   /** When a request or a response last named the partition. */
   lastAt: number
@@ -46,23 +38,37 @@ export interface Reading extends Place {
   isHeldBack: boolean
   /** -1 if the connection has named none, as for a share consumer. */
   readonly firstOffset: number
-  /** The offset of its last request. */
-  offset: number
   highWatermark: number
   /** Left out until it gets records. It has got no record outside these offsets, but perhaps not all inside. */
   sent?: { from: number; to: number; lastAt: number }
 }
 
-/** A client was told the committed offset of a group, which is -1 if there is none; or, without a group, the end. */
-export interface Lookup extends Place {
+/** The offsets that a group was last sent again. */
+export interface Repeat extends Place {
   readonly client: string
-  readonly group: string | undefined
-  readonly offset: number
-  readonly firstAt: number
-  lastAt: number
+  readonly group: string
+  readonly firstOffset: number
+  readonly lastOffset: number
+  /** How often the group has gone back in this partition. */
+  readonly times: number
+  readonly lastAt: number
 }
 
-/** The first offset that a partition still has, where a response has told one above 0. */
+/** A topic that was created because a client asked for its metadata. */
+export interface AutoCreation extends Omit<Place, 'partition'> {
+  readonly client: string
+  /** A topic of this name was deleted before. */
+  readonly isAgain: boolean
+  readonly at: number
+}
+
+/** What only the timing 'fast' has removed by then: records of a topic, or a member of a group. */
+export type EarlyRemoval = { readonly at: number } & (
+  | { readonly cause: 'retention' | 'compaction'; readonly topic: string }
+  | { readonly cause: 'disconnected'; readonly group: string; readonly client: string }
+)
+
+/** The first offset that a partition still has, after records were deleted. */
 export interface LogStart extends Place {
   offset: number
   /** The offset up to which DeleteRecords has deleted. */
@@ -72,14 +78,13 @@ export interface LogStart extends Place {
 /** A topic that existed. */
 export interface KnownTopic {
   readonly topic: string
-  /** When a response first had it; 0 if it existed at the mark. */
+  /** When it was created; 0 if it existed at the mark. */
   readonly firstAt: number
 }
 
 /** When a connection that has not written last asked for all topics, as a consumer with a pattern does. */
 export interface Listing {
   readonly client: string
-  readonly connection: number
   readonly at: number
 }
 
@@ -95,7 +100,6 @@ export interface GroupMember {
   readonly client: string
   /** The consumer is from before the mark. */
   readonly isEarlier?: boolean
-  connection: number
   /** The topics of its last assignment; left out until it has an assignment. */
   topics?: readonly string[]
   /** The topics that it last subscribed to; undefined if they are too many, cannot be read, or were not seen. */
@@ -104,14 +108,14 @@ export interface GroupMember {
   pattern?: string | undefined
   /** When it sent the JoinGroup that is not answered yet. */
   joiningSince?: number | undefined
-  /** The end of its session, if it sends no further heartbeat. Only classic groups have one here. */
-  expiresAt: number
-  sessionTimeoutMs: number
+  /** The coordinator has accepted it. */
+  hasJoined?: boolean
   /** When it last got an assignment without partitions, after none or one with partitions. */
   idleSince?: number
   /** When it got partitions after that. */
   idleUntil?: number | undefined
-  leftAt?: number
+  leftAt?: number | undefined
+  removedAt?: number | undefined
   disconnectedAt?: number | undefined
 }
 
@@ -122,22 +126,15 @@ export interface Departure {
   readonly topics: readonly string[]
 }
 
-/** What a broker has seen of one transactional id; 0 stands for never. */
+/** What the brokers have seen of one transactional id; 0 stands for never. */
 export interface Transactions {
   readonly transactionalId: string
-  readonly client: string
   /** Of its last write. */
+  client: string
   topic: string
   wroteAt: number
   committedAt: number
   abortedAt: number
-}
-
-/** What a request was about. */
-export interface Subject {
-  readonly topic?: string | undefined
-  readonly group?: string | undefined
-  readonly transactionalId?: string | undefined
 }
 
 /** The responses to one client that had the same error for the same subject. */
@@ -146,6 +143,8 @@ export interface Refusal extends Subject {
   readonly api: string
   readonly errorCode: number
   readonly reason: string | undefined
+  /** The request came from a member that its coordinator had removed. */
+  removal?: MemberRemoval | undefined
   times: number
   lastAt: number
 }
@@ -167,41 +166,44 @@ export interface Closing {
   lastAt: number
 }
 
-/** A time in which a client waited, and would not have with the timing 'fast'. */
-export interface SeenWait {
-  /** 'fetch': a client closed only after an empty Fetch had ended. 'group': a member waited for its partitions. */
-  readonly of: 'fetch' | 'group'
+/** A time in which a client waited, and would not have with the timing 'fast', or with one broker. */
+export type SeenWait = {
   readonly client: string
   readonly from: number
   readonly to: number
-}
+} /** A client closed only after an empty Fetch had ended. */ & (
+  | { readonly of: 'fetch'; readonly broker: number }
+  /** A member waited for its partitions. */
+  | { readonly of: 'group' }
+  /** A member slept before it left, as for a broker that has none of its partitions. */
+  | { readonly of: 'idle-broker'; readonly fetchedBrokers: number }
+)
 
-/** One broker since its start, or since a mark. Ignored clients appear only in `knownTopics` and `otherWrites`. */
+/** A cluster since its start, or since a mark. Ignored clients appear only in `otherWrites`. */
 export interface Activity {
   /** The number of the mark; 0 for the start. */
   readonly mark: number
-  readonly startedAt: number
   readonly readAt: number
-  /** A table has reached its limit, and further entries are missing. */
-  readonly isTruncated: boolean
-  /** Only since the start. */
-  readonly waits?: readonly SeenWait[]
+  /** Why events or entries are missing, if they are. */
+  readonly gap: 'broker-down' | 'limit' | undefined
   readonly clients: readonly string[]
   readonly records: number
   /** The topics that clients have created, written or fetched. */
   readonly topics: readonly string[]
-  /** The topics that clients have seen to exist, at any time. */
+  /** The topics that have existed at any time. */
   readonly knownTopics: readonly KnownTopic[]
   /** The topics that clients have deleted. */
   readonly deletedTopics: readonly string[]
-  /** Of the topics in `refusals`, those that exist now. */
+  /** The topics that exist now. */
   readonly existingTopics: readonly string[]
   /** The ids of the topics that ignored clients have written. */
   readonly otherWrites: readonly string[]
   readonly groups: readonly string[]
   readonly writings: readonly Writing[]
   readonly readings: readonly Reading[]
-  readonly lookups: readonly Lookup[]
+  readonly repeats: readonly Repeat[]
+  readonly autoCreations: readonly AutoCreation[]
+  readonly earlyRemovals: readonly EarlyRemoval[]
   readonly logStarts: readonly LogStart[]
   readonly listings: readonly Listing[]
   readonly seekers: readonly Seeker[]

@@ -1,8 +1,7 @@
 // Finds the errors in a response of any API, each with the topic or the group that it is about.
 import type { Uuid } from '@actorlog/bytes'
 import type { MetadataImage } from '@actorlog/metadata'
-import type { Subject } from './activity.ts'
-import { shortened } from './tables.ts'
+import { type Subject, shortened } from '../../protocols/client-events.ts'
 
 /** The value of `resourceType` for a topic. */
 const TOPIC_RESOURCE = 2

@@ -1,0 +1,79 @@
+// A broker's events about its clients, until the owner of the cluster takes them. A broker has this queue only if its
+// owner keeps a history.
+import type { Clock } from '@actorlog/ports'
+import {
+  type BrokerReport,
+  type ClientEvent,
+  type ClientEventBatch,
+  shortened,
+} from '../../protocols/client-events.ts'
+
+/** An event with a list counts once more for each entry. */
+const EVENTS_MAX = 100_000
+/** In a longer batch, runs are merged whatever came between their events, so that a heavy load stays cheap. */
+const EXACT_EVENTS_MAX = 256
+
+/**
+ * - 'step' changes what the events after it mean, as a join does, so it ends all runs.
+ * - 'run' may be continued by like events.
+ * - 'background' is a run that no history shows. It does not wake the owner, so an idle consumer costs nothing there.
+ */
+export type EventRole = 'step' | 'run' | 'background'
+
+/** Shared by all connections of one broker. */
+export class ClientEventQueue {
+  readonly clock: Clock
+  /** The number of the batch that is being filled. */
+  batch = 0
+  /** An event continues a run only within the same epoch. */
+  epoch = 0
+  readonly #wake: (isUrgent: boolean) => void
+  #events: ClientEvent[] = []
+  #size = 0
+  #dropped = 0
+  #told: 'nothing' | 'waiting' | 'urgent' = 'nothing'
+
+  /** `wake` asks the owner to take the events: soon, or at once. */
+  constructor(clock: Clock, wake: (isUrgent: boolean) => void) {
+    this.clock = clock
+    this.#wake = wake
+  }
+
+  get isExact(): boolean {
+    return this.#events.length < EXACT_EVENTS_MAX
+  }
+
+  readonly report = (report: BrokerReport): void => {
+    const at = this.clock.now()
+    this.add({ at, lastAt: at, ...report }, 'step')
+  }
+
+  /** The broker closes a connection because of a fault of its client. */
+  reportCut(clientId: string | null, fault: string, reason: string): void {
+    const client = clientId === null ? undefined : shortened(clientId)
+    this.report({ type: 'connectionCut', client, fault, reason: shortened(reason) })
+  }
+
+  add(event: ClientEvent, role: EventRole, entries = 0): void {
+    if (role === 'step' && this.isExact) this.epoch += 1
+    if (this.#size >= EVENTS_MAX) this.#dropped += 1
+    else this.#events.push(event)
+    this.#size += 1 + entries
+    const isUrgent = this.#size >= EVENTS_MAX / 10
+    if (isUrgent ? this.#told === 'urgent' : role === 'background' || this.#told !== 'nothing')
+      return
+    this.#told = isUrgent ? 'urgent' : 'waiting'
+    this.#wake(isUrgent)
+  }
+
+  take(): ClientEventBatch {
+    const [events, dropped] = [this.#events, this.#dropped]
+    this.#events = []
+    this.#size = 0
+    this.#dropped = 0
+    this.#told = 'nothing'
+    this.epoch += 1
+    this.batch += 1
+    return { now: this.clock.now(), events, dropped }
+  }
+}

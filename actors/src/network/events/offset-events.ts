@@ -1,0 +1,134 @@
+// The events of the offsets that one connection looks up, commits and deletes.
+import type { Uuid } from '@actorlog/bytes'
+import type {
+  ListOffsetsRequest,
+  ListOffsetsResponseInput,
+} from '@actorlog/protocol/client/02-list-offsets'
+import type {
+  OffsetFetchRequest,
+  OffsetFetchResponseInput,
+} from '@actorlog/protocol/client/09-offset-fetch'
+import type { DeleteRecordsResponseInput } from '@actorlog/protocol/client/21-delete-records'
+import {
+  type ClientEventOf,
+  type Place,
+  shortened,
+  shortMemberId,
+} from '../../protocols/client-events.ts'
+import { OpenRuns, placeOf, type Reporter } from './reporter.ts'
+
+/** The timestamp with which ListOffsets asks for the end. */
+const LATEST = -1
+
+/** The topics of a request or a response, as Kafka's schemas name their fields. */
+type Topics<Partition> = readonly {
+  readonly name?: string | undefined
+  readonly topicName?: string | undefined
+  readonly topicId?: Uuid | undefined
+  readonly partitions: readonly (Partition & { readonly partitionIndex: number })[]
+}[]
+
+/** OffsetCommit, TxnOffsetCommit or AlterShareGroupOffsets. */
+interface AnyCommit {
+  readonly groupId: string
+  readonly memberId?: string
+  readonly transactionalId?: string
+  readonly topics: Topics<{ readonly committedOffset?: number; readonly startOffset?: number }>
+}
+
+interface Results {
+  readonly topics?: Topics<{ readonly errorCode: number }>
+  readonly responses?: Topics<{ readonly errorCode: number }>
+}
+
+/** Of one connection. */
+export class OffsetEvents {
+  readonly #reporter: Reporter
+  readonly #commits: OpenRuns<ClientEventOf<'committed'>>
+  readonly #lookups: OpenRuns<ClientEventOf<'lookedUp'>>
+
+  constructor(reporter: Reporter) {
+    this.#reporter = reporter
+    this.#commits = new OpenRuns(reporter, 'epoch')
+    this.#lookups = new OpenRuns(reporter, 'epoch')
+  }
+
+  listed(request: ListOffsetsRequest, answer: ListOffsetsResponseInput): void {
+    const asked = this.#byPlace(request.topics)
+    for (const [key, [place, { offset = -1 }]] of this.#byPlace(answer.topics)) {
+      // Nobody can miss a record by beginning at offset 0.
+      if (offset > 0 && asked.get(key)?.[1].timestamp === LATEST)
+        this.#lookedUp(key, place, undefined, offset)
+    }
+  }
+
+  offsetsFetched(
+    { groupId }: OffsetFetchRequest,
+    { groups = [], topics = [] }: OffsetFetchResponseInput,
+  ): void {
+    // Before version 8, a request is about one group.
+    for (const found of groups.length > 0 ? groups : [{ groupId, topics }]) {
+      const group = shortened(found.groupId)
+      for (const [key, [place, { committedOffset, errorCode }]] of this.#byPlace(found.topics))
+        if (errorCode === 0) this.#lookedUp(`${key} ${group}`, place, group, committedOffset)
+    }
+  }
+
+  committed(request: AnyCommit, { topics, responses }: Results): void {
+    const results = this.#byPlace(topics ?? responses ?? [])
+    const group = shortened(request.groupId)
+    const memberId = shortMemberId(request.memberId ?? '')
+    const transactionalId = request.transactionalId && shortened(request.transactionalId)
+    for (const [key, [place, { committedOffset, startOffset }]] of this.#byPlace(request.topics)) {
+      const offset = committedOffset ?? startOffset
+      if (offset === undefined || results.get(key)?.[1].errorCode !== 0) continue
+      const run = this.#commits.get(key)
+      const isAlike = run?.group === group && run.memberId === memberId
+      // The offsets of two transactions may end differently.
+      if (
+        isAlike &&
+        (transactionalId ?? run.transactionalId) === undefined &&
+        run.offset <= offset
+      ) {
+        run.offset = offset
+        run.lastAt = this.#reporter.at
+      } else {
+        const fields = { ...place, group, memberId, firstOffset: offset, offset, transactionalId }
+        this.#commits.set(key, this.#reporter.add('run', { type: 'committed', ...fields }))
+      }
+    }
+  }
+
+  offsetsDeleted({ groupId }: { readonly groupId: string }, { topics = [] }: Results): void {
+    for (const [place, { errorCode }] of this.#byPlace(topics).values()) {
+      if (errorCode === 0)
+        this.#reporter.add('step', { type: 'offsetDeleted', ...place, group: shortened(groupId) })
+    }
+  }
+
+  recordsDeleted({ topics }: DeleteRecordsResponseInput): void {
+    for (const [place, { lowWatermark: to }] of this.#byPlace(topics).values())
+      if (to > 0) this.#reporter.add('step', { type: 'recordsDeleted', ...place, to })
+  }
+
+  #lookedUp(key: string, place: Place, group: string | undefined, offset: number): void {
+    // The end is looked up where the partition is fetched, so a start there has ended this run.
+    if (group === undefined && this.#lookups.get(key)?.offset === offset) return
+    const event = this.#reporter.add('background', { type: 'lookedUp', ...place, group, offset })
+    if (group === undefined) this.#lookups.set(key, event)
+  }
+
+  /** The entries of the topics that exist. */
+  #byPlace<Partition>(topics: Topics<Partition>): Map<string, readonly [Place, Partition]> {
+    const found = new Map<string, readonly [Place, Partition]>()
+    for (const { name, topicName, topicId, partitions } of topics) {
+      const topic = this.#reporter.topic(name ?? topicName, topicId)
+      if (topic === undefined) continue
+      for (const entry of partitions) {
+        const { partitionIndex } = entry
+        found.set(`${topic.id} ${partitionIndex}`, [placeOf(topic, partitionIndex), entry])
+      }
+    }
+    return found
+  }
+}

@@ -1,0 +1,228 @@
+// One event of the history as the rest of a sentence, whose subject is its client or else the cluster.
+import type { HistoryEvent, HistoryEventOf, MemberRemoval } from '@actorlog/broker'
+import { count, plural, someOf } from '../text/plural.ts'
+
+/** The words of an event. Events that differ only in `item`, which is about one partition, can share a line. */
+export interface Wording {
+  readonly before: string
+  readonly item?: string
+  readonly after?: string
+}
+
+/** The names in the result are not escaped for a terminal. */
+export function eventText(event: HistoryEvent): string {
+  const { before, item = '', after = '' } = wordingOf(event, true)
+  return before + item + after
+}
+
+/** The client id, with its number if the group has had several members with that id. */
+export function subjectText({ client, member = 1 }: HistoryEvent): string {
+  if (client === undefined) return '(cluster)'
+  return `${bare(client)}${member > 1 ? ` #${member}` : ''}`
+}
+
+/** Without `namesGroup`, the events of fetches leave their group to the lines around them. */
+export function wordingOf(event: HistoryEvent, namesGroup: boolean): Wording {
+  const forGroup = namesGroup && event.group !== undefined ? ` for ${quoted(event.group)}` : ''
+  const often = event.times === undefined ? '' : ` (${count(event.times)} times)`
+  switch (event.kind) {
+    case 'written':
+      return writtenWording(event)
+    case 'positioned': {
+      const origins = { commit: ': the committed offset', end: ': the end' }
+      return {
+        before: event.isFirst ? 'began to read ' : 'went on to read ',
+        item: `${partitionText(event)} at offset ${event.offset}`,
+        after: forGroup + (event.origin === undefined ? '' : origins[event.origin]),
+      }
+    }
+    case 'sent': {
+      const aborted = event.hasAborted ? ', with aborted records that it skips' : ''
+      const after = `${event.isAgain ? ' again' : ''}${forGroup}${often}${aborted}`
+      return { before: 'was sent ', item: offsetsText(event), after }
+    }
+    case 'held-back': {
+      const item = `${partitionText(event)} offset ${event.offset}`
+      return { before: 'had to wait at ', item, after: `${forGroup}: a transaction was open` }
+    }
+    case 'records-deleted':
+      return deletedWording(event)
+    case 'committed':
+      return committedWording(event)
+    case 'offset-deleted':
+      return {
+        before: 'deleted the committed offset of ',
+        item: partitionText(event),
+        after: ` for ${quoted(event.group)}`,
+      }
+    default:
+      return { before: sentenceOf(event) + often }
+  }
+}
+
+export function removalText({ cause, timeoutMs = 0 }: MemberRemoval): string {
+  const texts: Record<MemberRemoval['cause'], string> = {
+    'session-timeout': `no heartbeat for ${seconds(timeoutMs)}`,
+    'rebalance-timeout': `it did not take part in a rebalance within ${seconds(timeoutMs)}`,
+    disconnected:
+      'it had closed its connections, and the timing fast does not wait for its session to expire',
+    'group-full': 'the group has more members than group.max.size',
+    replaced: 'another member has joined with its group.instance.id',
+  }
+  return texts[cause]
+}
+
+export function rangeText(first: number, last: number): string {
+  return first === last ? `offset ${first}` : `offsets ${first} to ${last}`
+}
+
+function sentenceOf(event: Exclude<HistoryEvent, { readonly partition: number }>): string {
+  switch (event.kind) {
+    case 'topic-created': {
+      const { topic, isAutoCreated, isAgain, partitionCount } = event
+      return `${isAutoCreated ? 'auto-' : ''}created topic ${quoted(topic)}${isAgain ? ' again' : ''}, with ${plural(partitionCount, 'partition')}`
+    }
+    case 'topic-deleted':
+      return `deleted topic ${quoted(event.topic)}`
+    case 'partitions-added':
+      return `increased topic ${quoted(event.topic)} to ${event.partitionCount} partitions`
+    case 'joining':
+      return `asked to join group ${quoted(event.group)}${event.isAgain ? ' again' : ''}${because(event.reason)}`
+    case 'joined':
+      return `joined group ${quoted(event.group)}${event.assignment ? `, and got ${assignmentText(event)}` : ''}`
+    case 'assigned':
+      return `${event.assignment ? `got ${assignmentText(event)}` : 'took part'} in a rebalance of ${quoted(event.group)}`
+    case 'left': {
+      const { group, byClient, reason } = event
+      if (byClient === undefined) return `left group ${quoted(group)}${because(reason)}`
+      return `was removed from ${quoted(group)} by ${bare(byClient)}${because(reason)}`
+    }
+    case 'disconnected':
+      return `disconnected without leaving ${quoted(event.group)}`
+    case 'removed':
+      return `${event.client === undefined ? 'removed a member' : 'was removed'} from ${quoted(event.group)}: ${removalText(event)}`
+    case 'group-deleted':
+      return `deleted group ${quoted(event.group)}`
+    case 'transaction-ended':
+      return transactionText(event)
+    case 'refused': {
+      const { api, error, reason, topic, group, transactionalId: transaction } = event
+      const subjects = Object.entries({ topic, group, transaction }).flatMap(([what, name]) =>
+        name === undefined ? [] : [`${what} ${quoted(name)}`],
+      )
+      return `got ${error} for ${api}${subjects.length > 0 ? ` of ${subjects.join(' and ')}` : ''}${because(reason)}`
+    }
+    case 'schema-refused':
+      return `refused ${event.request} at the schema registry with ${event.error}: ${event.reason}`
+    case 'connection-closed':
+      return `${event.client === undefined ? 'closed a connection' : 'was disconnected'} (${event.fault.replaceAll('_', ' ')}): ${event.reason}`
+    case 'fault':
+      return event.text
+    case 'gap':
+      return gapText(event)
+    default:
+      return event satisfies never
+  }
+}
+
+function writtenWording(event: HistoryEventOf<'written'>): Wording {
+  const { firstOffset, lastOffset, records, transactionalId, error, isDuplicate } = event
+  const isWhole = records === lastOffset - firstOffset + 1
+  const item = `${isWhole ? '' : `${plural(records, 'record')} within `}${offsetsText(event)}`
+  const failure = error === undefined ? '' : `, but got ${error}`
+  if (isDuplicate)
+    return { before: 'retried ', item, after: `, which the log has only once${failure}` }
+  return { before: 'wrote ', item, after: inTransaction(transactionalId) + failure }
+}
+
+function deletedWording(event: HistoryEventOf<'records-deleted'>): Wording {
+  const { cause, firstOffset, lastOffset, records, setting, isEarly } = event
+  if (firstOffset === undefined)
+    return { before: 'deleted ', item: `${partitionText(event)} up to offset ${lastOffset}` }
+  return {
+    before: 'deleted ',
+    item: `${records ? `${plural(records, 'record')} within ` : ''}${offsetsText({ ...event, firstOffset })}`,
+    after: ` by ${cause}${setting ? ` (${setting})` : ''}${isEarly ? ', early because of the timing fast' : ''}`,
+  }
+}
+
+function committedWording(event: HistoryEventOf<'committed'>): Wording {
+  const { group, firstOffset, offset, previousOffset, isByMember, transactionalId } = event
+  const outside = isByMember || transactionalId !== undefined ? '' : ', without being a member'
+  const after = ` for ${quoted(group)}${inTransaction(transactionalId)}${outside}`
+  if (previousOffset === undefined)
+    return { before: 'committed ', item: `${partitionText(event)} to resume at ${offset}`, after }
+  const further = offset === firstOffset ? '' : ` and then ${offset}`
+  const item = `${partitionText(event)} from ${previousOffset} back to ${firstOffset}${further}`
+  return { before: 'reset the committed offset of ', item, after }
+}
+
+function transactionText(event: HistoryEventOf<'transaction-ended'>): string {
+  const { client, transactionalId, isCommitted, cause, timeoutMs } = event
+  const name = `transaction ${quoted(transactionalId)}`
+  if (cause === 'request') return `${isCommitted ? 'committed' : 'aborted'} ${name}`
+  const why =
+    cause === 'timeout'
+      ? `it was open for more than ${seconds(timeoutMs)}`
+      : 'a producer has started with its id'
+  return `${client === undefined ? `aborted ${name}` : `had ${name} aborted`}: ${why}`
+}
+
+function assignmentText(event: HistoryEventOf<'joined' | 'assigned'>): string {
+  const { assignment = [], partitionCount, unassignedTopics } = event
+  const without = unassignedTopics.length === 0 ? '' : ` of ${someOf(unassignedTopics.map(bare))}`
+  if (partitionCount === 0) return `no partition${without}`
+  const shown = assignment.reduce((sum, { partitions }) => sum + partitions.length, 0)
+  const names = assignment.flatMap(({ topic, partitions }) => {
+    const [first = 0, last = 0] = [partitions[0], partitions.at(-1)]
+    const isRange = partitions.length > 2 && last - first === partitions.length - 1
+    const name = (partition: number): string => partitionText({ topic, partition })
+    return isRange ? `${name(first)} to ${name(last)}` : partitions.map(name)
+  })
+  const total = shown < partitionCount ? ` (${count(partitionCount)} partitions in all)` : ''
+  return `${someOf(names)}${total}${without && ` (no partition${without})`}`
+}
+
+function gapText({ cause, broker, events = 0 }: HistoryEventOf<'gap'>): string {
+  const texts: Record<typeof cause, string> = {
+    overflow: `dropped ${plural(events, 'event')} of broker ${broker}, which came too fast`,
+    'broker-ended': `may have lost the last events of broker ${broker}`,
+    'no-answer': `lacks the latest events of broker ${broker}, which does not answer`,
+    limit: 'has too many consumers to follow: later lines may lack their group, or "again"',
+  }
+  return texts[cause]
+}
+
+interface Partition {
+  readonly topic: string
+  readonly partition: number
+}
+
+function partitionText({ topic, partition }: Partition): string {
+  return `${bare(topic)}-${partition}`
+}
+
+function offsetsText(event: Partition & { firstOffset: number; lastOffset: number }): string {
+  return `${partitionText(event)} ${rangeText(event.firstOffset, event.lastOffset)}`
+}
+
+function inTransaction(id: string | undefined): string {
+  return id === undefined ? '' : ` in transaction ${quoted(id)}`
+}
+
+function because(reason: string | undefined): string {
+  return reason === undefined ? '' : `: ${reason}`
+}
+
+function seconds(ms: number): string {
+  return `${ms / 1_000} s`
+}
+
+function quoted(name: string): string {
+  return JSON.stringify(name)
+}
+
+/** A name needs quotes only if it could be taken for a part of the sentence. */
+function bare(name: string): string {
+  return /^[\w.:@/-]+$/.test(name) ? name : quoted(name)
+}

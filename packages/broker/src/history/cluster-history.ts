@@ -1,0 +1,227 @@
+// Fetches the events of a cluster's brokers, and passes them to the recorder in the order of their times. The history
+// lives with the owner of the cluster, so it outlasts a broker.
+import type { ClientEventBatch } from '@actorlog/actors'
+import type { Host } from '../host.ts'
+import type { Member } from '../member.ts'
+import type { Activity, ActivitySpan, SeenWait } from './activity.ts'
+import type { Happening, History, HistoryEvent } from './history-event.ts'
+import { type HistoryOptions, Recorder } from './recorder.ts'
+
+/** How long events wait at their broker, where like events are merged meanwhile. */
+const DELAY_MS_MIN = 100
+const DELAY_MS_MAX = 2_000
+/** Many events make the next delay longer, which keeps their share of the CPU small. */
+const DELAY_MS_PER_EVENT = 2
+/** A broker that is stuck must not hold up the events of the others. Its answer is still taken when it comes. */
+const ANSWER_MS = 3_000
+const LATE_ANSWER_MS = 3_600_000
+/** A kill or a pause waits no longer for the broker's last events. */
+const LAST_ANSWER_MS = 200
+
+/** All that is known of one span. */
+export interface Recording {
+  readonly history: History
+  /** Undefined if the span has no totals. */
+  readonly activity: Activity | undefined
+  /** Of the whole run. */
+  readonly waits: readonly SeenWait[]
+}
+
+/** Something for the recorder, which waits until all brokers have reported what came before it. */
+interface Pending {
+  readonly at: number
+  readonly apply: (recorder: Recorder) => void
+}
+
+/** The history of one cluster. It records nothing, and costs nothing, until it has begun. */
+export class ClusterHistory {
+  readonly #host: Host
+  readonly #members: () => readonly Member[]
+  readonly #listeners = new Set<(event: HistoryEvent) => void>()
+  #recorder: Recorder | undefined
+  #pending: Pending[] = []
+  /** The brokers that are overdue with an answer, and are not asked again meanwhile. */
+  readonly #overdue = new Set<Member['ref']>()
+  /** The brokers that have reported everything, and have stopped serving. */
+  readonly #finished = new Set<number>()
+  /** From the brokers' monotonic clock to the wall clock. It only grows, so the events keep their order. */
+  #clockOffset = Number.NEGATIVE_INFINITY
+  #latestAt = Number.NEGATIVE_INFINITY
+  #delayMs = DELAY_MS_MIN
+  #cancelTimer: (() => void) | undefined
+  #isClosed = false
+
+  constructor(host: Host, members: () => readonly Member[]) {
+    this.#host = host
+    this.#members = members
+  }
+
+  get hasBegun(): boolean {
+    return this.#recorder !== undefined
+  }
+
+  /** Only the first call counts. */
+  async begin(options: HistoryOptions): Promise<void> {
+    if (this.#recorder !== undefined) return
+    this.#recorder = new Recorder(options, this.#now(), (event) => {
+      for (const listener of [...this.#listeners]) listener(event)
+    })
+    await this.#collect('all')
+  }
+
+  /** Begins the span of a test. */
+  async mark(): Promise<void> {
+    const { at } = await this.#collect('all')
+    this.#recorder?.mark(at)
+  }
+
+  /** With everything that the brokers have done until this call. */
+  async read(span: ActivitySpan): Promise<Recording> {
+    const { at, silent } = await this.#collect('all')
+    const recorder = this.#recorder
+    const activity = recorder?.activity(span, at)
+    return {
+      history: this.#history(span, at, silent),
+      activity: activity && silent.length > 0 ? { ...activity, gap: 'broker-down' } : activity,
+      waits: recorder?.waits ?? [],
+    }
+  }
+
+  /** The same without the totals, which take time to copy. */
+  async events(span: ActivitySpan): Promise<History> {
+    const { at, silent } = await this.#collect('all')
+    return this.#history(span, at, silent)
+  }
+
+  /** Calls `listener` with each new event, before it is merged into a run; the returned function unsubscribes. */
+  onEvent(listener: (event: HistoryEvent) => void): () => void {
+    this.#listeners.add(listener)
+    return () => this.#listeners.delete(listener)
+  }
+
+  /** Adds what no broker sees, such as a fault. */
+  tell(happening: Happening): void {
+    this.#enqueue((recorder, at) => recorder.tell(happening, at))
+  }
+
+  /** A broker has events. */
+  wake(isUrgent: boolean): void {
+    if (isUrgent) return void this.#collect('ordered')
+    if (this.#isClosed) return
+    this.#cancelTimer ??= this.#host.timer(this.#delayMs, () => void this.#collect('ordered'))
+  }
+
+  /** Takes the events of a broker that has just started, or is about to end or to pause. With `isFinal`, it serves no client any more. */
+  async takeFrom(member: Member, isFinal = false): Promise<void> {
+    const at = await this.#take(member, isFinal ? ANSWER_MS : LAST_ANSWER_MS)
+    if (isFinal && at !== undefined) this.#finished.add(member.id)
+    this.wake(false)
+  }
+
+  brokerEnded({ id: broker, isController }: Member): void {
+    if (isController === true) return
+    const isFinished = this.#finished.delete(broker)
+    this.#enqueue((recorder, at) => {
+      recorder.forgetConnections(broker)
+      if (isFinished) recorder.tell({ kind: 'fault', text: `broker ${broker} stopped` }, at)
+      else recorder.tell({ kind: 'gap', cause: 'broker-ended', broker }, at)
+    })
+  }
+
+  /** Passes on what was fetched, and starts no further timer. */
+  close(): void {
+    this.#isClosed = true
+    this.#cancelTimer?.()
+    this.#apply(Number.POSITIVE_INFINITY)
+  }
+
+  #history(span: ActivitySpan, at: number, silent: readonly number[]): History {
+    const history = this.#recorder?.history(span) ?? { startedAt: at, events: [], dropped: 0 }
+    const gap = { timestamp: at, lastTimestamp: at, kind: 'gap', cause: 'no-answer' } as const
+    return {
+      ...history,
+      events: [...history.events, ...silent.map((broker) => ({ ...gap, broker }))],
+    }
+  }
+
+  /** With 'ordered', events wait for the next round unless all brokers have answered after their time. */
+  async #collect(which: 'all' | 'ordered'): Promise<{ at: number; silent: number[] }> {
+    this.#cancelTimer?.()
+    this.#cancelTimer = undefined
+    const isAsked = this.hasBegun && !this.#isClosed
+    const brokers = this.#members().filter(
+      ({ state, isController }) =>
+        isAsked && !isController && (state === 'running' || state === 'paused'),
+    )
+    const askedAt = this.#now()
+    const times = await Promise.all(
+      brokers.map((it) => (it.state === 'running' ? this.#take(it, ANSWER_MS) : undefined)),
+    )
+    const delayMs = this.#pending.length * DELAY_MS_PER_EVENT
+    this.#delayMs = Math.min(DELAY_MS_MAX, Math.max(DELAY_MS_MIN, delayMs))
+    this.#apply(Math.min(...(which === 'all' ? [] : times.flatMap((at) => at ?? []))))
+    if (this.#pending.length > 0) this.wake(false)
+    const silent = brokers.flatMap(({ id }, at) => (times[at] === undefined ? [id] : []))
+    return { at: Math.max(askedAt, this.#latestAt), silent }
+  }
+
+  #apply(until: number): void {
+    const sorted = this.#pending.sort((a, b) => a.at - b.at)
+    this.#pending = sorted.filter(({ at }) => at > until)
+    for (const { at, apply } of sorted) if (at <= until && this.#recorder) apply(this.#recorder)
+  }
+
+  /** Resolves to the time up to which the broker has reported; to undefined if it has not answered in time. */
+  #take({ id, ref, isController }: Member, timeoutMs: number): Promise<number | undefined> {
+    const { system, clock, timer } = this.#host
+    return new Promise((resolve) => {
+      if (ref === undefined || isController || this.#overdue.has(ref)) return resolve(undefined)
+      const askedAt = clock.timestamp()
+      const cancel = timer(timeoutMs, () => {
+        this.#overdue.add(ref)
+        resolve(undefined)
+      })
+      const end = (at: number | undefined): void => {
+        cancel()
+        if (this.#overdue.delete(ref)) this.wake(false)
+        resolve(at)
+      }
+      system.ask(ref, { type: 'clientEvents' }, { timeoutMs: LATE_ANSWER_MS }).then(
+        ({ json }) => end(this.#accept(id, JSON.parse(json), askedAt)),
+        // The broker has ended, which leaves its own gap.
+        () => end(undefined),
+      )
+    })
+  }
+
+  #accept(broker: number, { now, events, dropped }: ClientEventBatch, askedAt: number): number {
+    // The broker has read its clock after `askedAt`. A correction within one round would reorder the brokers' events.
+    if (this.#pending.length === 0 || askedAt - now > this.#clockOffset + DELAY_MS_MAX)
+      this.#clockOffset = Math.max(this.#clockOffset, askedAt - now)
+    for (const event of events) {
+      event.at += this.#clockOffset
+      event.lastAt += this.#clockOffset
+      this.#pending.push({ at: event.at, apply: (recorder) => recorder.apply(event, broker) })
+    }
+    this.#latestAt = Math.max(this.#latestAt, now + this.#clockOffset)
+    if (dropped > 0) {
+      this.#enqueue((recorder, at) => {
+        recorder.forgetConnections(broker)
+        recorder.tell({ kind: 'gap', cause: 'overflow', broker, events: dropped }, at)
+      })
+    }
+    return now + this.#clockOffset
+  }
+
+  #enqueue(apply: (recorder: Recorder, at: number) => void): void {
+    if (!this.hasBegun || this.#isClosed) return
+    const at = this.#now()
+    this.#pending.push({ at, apply: (recorder) => apply(recorder, at) })
+    this.wake(false)
+  }
+
+  /** A test may have set the wall clock back. */
+  #now(): number {
+    return Math.max(this.#host.clock.timestamp(), this.#latestAt)
+  }
+}

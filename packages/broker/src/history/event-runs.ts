@@ -1,0 +1,73 @@
+// Decides which events of the history are alike, and makes one event of two.
+import type { HistoryEvent } from './history-event.ts'
+import { keyOf } from './tables.ts'
+
+/** After a longer pause, records begin a new event, so that the history shows the pause. */
+const PAUSE_MS_MAX = 1_000
+
+/** Equal for events that may be one run; undefined for an event that stands alone, and ends all runs. */
+export function runKeyOf(event: HistoryEvent): string | undefined {
+  const { kind, client, member, group, topic } = event
+  const key = (...parts: unknown[]): string => keyOf(kind, client, member, group, topic, ...parts)
+  switch (event.kind) {
+    case 'written':
+      return key(event.partition, event.transactionalId, event.error, event.isDuplicate)
+    case 'sent':
+      return key(event.partition, event.isAgain, event.hasAborted)
+    case 'committed':
+      return event.previousOffset === undefined
+        ? key(event.partition, event.isByMember, event.transactionalId)
+        : undefined
+    case 'records-deleted':
+      return key(event.partition, event.cause, event.setting, event.isEarly)
+    case 'transaction-ended':
+      return event.isCommitted ? key(event.transactionalId) : undefined
+    case 'refused':
+      return key(event.api, event.error, event.transactionalId)
+    case 'schema-refused':
+      return key(event.request, event.error)
+    case 'connection-closed':
+      return key(event.fault)
+    default:
+      return undefined
+  }
+}
+
+/** The steady work of sound clients. Any other event ends its runs, so that the history shows what came after. */
+export function isRoutine(event: HistoryEvent): boolean {
+  if (event.kind === 'written') return event.error === undefined && !event.isDuplicate
+  if (event.kind === 'sent') return !event.isAgain
+  return event.kind === 'committed' || event.kind === 'transaction-ended'
+}
+
+/** For two events with the same key. Undefined if the second does not continue the first. */
+export function merged(run: HistoryEvent, next: HistoryEvent): HistoryEvent | undefined {
+  const lastTimestamp = Math.max(run.lastTimestamp, next.lastTimestamp)
+  const repeated = { ...run, lastTimestamp, times: (run.times ?? 1) + (next.times ?? 1) }
+  if (isRoutine(run) && next.timestamp - run.lastTimestamp > PAUSE_MS_MAX) return undefined
+  if (run.kind === 'written' && next.kind === 'written') {
+    if (next.firstOffset <= run.lastOffset) return undefined
+    return {
+      ...run,
+      lastTimestamp,
+      lastOffset: next.lastOffset,
+      records: run.records + next.records,
+    }
+  }
+  if (run.kind === 'sent' && next.kind === 'sent') {
+    const isSame = run.firstOffset === next.firstOffset && run.lastOffset === next.lastOffset
+    if (run.isAgain && isSame) return repeated
+    // Only markers and removed records lie between the two if the consumer has not jumped.
+    const follows = next.afterOffset === run.lastOffset && run.times === undefined
+    return follows ? { ...run, lastTimestamp, lastOffset: next.lastOffset } : undefined
+  }
+  if (run.kind === 'committed' && next.kind === 'committed')
+    return next.firstOffset < run.offset
+      ? undefined
+      : { ...run, lastTimestamp, offset: next.offset }
+  if (run.kind === 'records-deleted' && next.kind === 'records-deleted') {
+    const records = run.records && run.records + (next.records ?? 0)
+    return { ...run, lastTimestamp, lastOffset: Math.max(run.lastOffset, next.lastOffset), records }
+  }
+  return repeated
+}

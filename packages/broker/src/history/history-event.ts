@@ -1,0 +1,153 @@
+// The events of a cluster's history. Their fields are those of `GET /v1/history`, and of `history` in `exec --json`.
+import type { AssignedTopic, ClientEventOf } from '@actorlog/actors'
+
+interface OfPartition {
+  readonly topic: string
+  /** A topic that is created again has another id, and other records at the same offsets. */
+  readonly topicId: string
+  readonly partition: number
+}
+
+interface Offsets extends OfPartition {
+  readonly firstOffset: number
+  readonly lastOffset: number
+}
+
+interface OfGroup {
+  readonly group: string
+}
+
+/** Why a coordinator has removed a member. With 'replaced', another member has taken its `group.instance.id`. */
+export interface MemberRemoval {
+  readonly cause: ClientEventOf<'memberRemoved'>['cause'] | 'replaced'
+  readonly timeoutMs?: number | undefined
+}
+
+interface Assignment extends OfGroup {
+  /** Left out if the group's protocol names no partitions. It may have only the first of `partitionCount`. */
+  readonly assignment: readonly AssignedTopic[] | undefined
+  readonly partitionCount: number
+  /** The topics that the member has subscribed to, and has no partition of. */
+  readonly unassignedTopics: readonly string[]
+}
+
+/** Each kind is explained in the manual's reference, under "The history". */
+interface Kinds {
+  'topic-created': {
+    readonly topic: string
+    readonly topicId: string
+    readonly partitionCount: number
+    readonly isAutoCreated: boolean
+    /** A topic of this name was deleted before. */
+    readonly isAgain: boolean
+  }
+  'topic-deleted': { readonly topic: string; readonly topicId: string }
+  'partitions-added': { readonly topic: string; readonly partitionCount: number }
+  written: Offsets & {
+    /** Less than the offsets if other records or the markers of transactions lie between. */
+    readonly records: number
+    readonly transactionalId: string | undefined
+    /** The leader has appended the records, but the producer got this error. */
+    readonly error: string | undefined
+    /** The producer has sent a batch again that the log had already. */
+    readonly isDuplicate: boolean
+  }
+  /** A consumer has begun to fetch, or has gone on at another offset than the next. */
+  positioned: OfPartition & {
+    readonly offset: number
+    readonly origin: 'commit' | 'end' | undefined
+    readonly isFirst: boolean
+  }
+  sent: Offsets & {
+    /** The group, or without a group the connection, was sent these offsets before. */
+    readonly isAgain: boolean
+    readonly hasAborted: boolean
+    /** The consumer has skipped no record between this offset and `firstOffset`. */
+    readonly afterOffset: number
+  }
+  'held-back': OfPartition & { readonly offset: number }
+  'records-deleted': OfPartition & {
+    readonly cause: 'retention' | 'compaction' | 'request'
+    readonly firstOffset?: number
+    readonly lastOffset: number
+    /** Compaction removes only so many of the offsets. */
+    readonly records?: number | undefined
+    readonly setting?: string | undefined
+    /** By a check that only the timing 'fast' makes. */
+    readonly isEarly: boolean
+  }
+  /** The history keeps this event only while the member waits, or if it has waited long. */
+  joining: OfGroup & { readonly isAgain: boolean; readonly reason: string | undefined }
+  joined: Assignment
+  assigned: Assignment
+  left: OfGroup & { readonly reason: string | undefined; readonly byClient: string | undefined }
+  disconnected: OfGroup
+  removed: OfGroup & MemberRemoval
+  committed: OfPartition &
+    OfGroup & {
+      readonly offset: number
+      /** Of the first commit of the run. */
+      readonly firstOffset: number
+      /** Only if the commit has moved the group back. */
+      readonly previousOffset: number | undefined
+      readonly isByMember: boolean
+      readonly transactionalId: string | undefined
+    }
+  'offset-deleted': OfPartition & OfGroup
+  'group-deleted': OfGroup
+  'transaction-ended': Pick<
+    ClientEventOf<'transactionEnded'>,
+    'transactionalId' | 'isCommitted' | 'cause' | 'timeoutMs'
+  >
+  refused: {
+    readonly api: string
+    readonly error: string
+    readonly reason: string | undefined
+    readonly transactionalId?: string | undefined
+  }
+  'schema-refused': { readonly request: string; readonly error: string; readonly reason: string }
+  'connection-closed': { readonly fault: string; readonly reason: string }
+  fault: { readonly text: string }
+  /** Events are missing here. With 'limit', later events may lack their group or their `isAgain`. */
+  gap: {
+    readonly cause: 'overflow' | 'broker-ended' | 'no-answer' | 'limit'
+    readonly broker?: number
+    readonly events?: number
+  }
+}
+
+/** What an event of any kind may have. */
+interface Names {
+  /** Left out: the cluster has done it, or the client is not known. */
+  readonly client?: string | undefined
+  /** Tells the members of one group apart that share a client id. It counts from 1. */
+  readonly member?: number | undefined
+  readonly topic?: string | undefined
+  readonly group?: string | undefined
+  /** How often it has happened in a row; left out for once, and for a range of offsets. */
+  readonly times?: number | undefined
+}
+
+/** An event without its times. */
+export type Happening = {
+  [Kind in keyof Kinds]: { readonly kind: Kind } & Names & Kinds[Kind]
+}[keyof Kinds]
+
+/** One event, or a run of like events. The times are those of its first and last, in ms since 1970. */
+export type HistoryEvent = Happening & {
+  readonly timestamp: number
+  readonly lastTimestamp: number
+}
+
+export type HistoryEventOf<Kind> = Extract<HistoryEvent, { readonly kind: Kind }>
+
+/** Adds to the history, with the times of the broker's event that is being applied. */
+export type Tell = (happening: Happening) => void
+
+/** The events of one span, oldest first. */
+export interface History {
+  readonly startedAt: number
+  readonly events: readonly HistoryEvent[]
+  /** How many earlier events of the span the history had no room for. */
+  readonly dropped: number
+}

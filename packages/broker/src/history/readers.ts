@@ -1,0 +1,296 @@
+// Follows who reads each partition, from where, and for which group. A Fetch names neither its group nor the reason
+// for its offset. But the same client has asked for a group's committed offset, or for the end, just before.
+//
+// Consumers of several groups may share a client id. Where more than one of their lookups fits a Fetch, the reader's
+// group stays unknown.
+import type { ClientEventOf, Place } from '@actorlog/actors'
+import type { Connection } from './connections.ts'
+import { type GroupOffsets, placeOf } from './group-offsets.ts'
+import type { Tell } from './history-event.ts'
+import { isGone, type Member, type Members } from './members.ts'
+import { OffsetRanges } from './offset-ranges.ts'
+import { keyOf, RecentMap } from './tables.ts'
+
+/** Of one client id in one partition. */
+const ENTRIES_MAX = 32
+
+/** What one consumer fetches of one partition on one connection. */
+export interface Reader extends Place {
+  readonly connection: Connection
+  /** Without `member`, the consumer has assigned the partition to itself. */
+  group: string | undefined
+  member: Member | undefined
+  /** Consumers of several groups use the connection, so an offset that is sent twice means nothing. */
+  isShared: boolean
+  /** Undefined: it began at the beginning, or at an offset that it knew by itself. */
+  readonly origin: 'end' | 'commit' | undefined
+  /** When it looked its offset up. For a group, that is before it fetches any of its partitions. */
+  readonly beganAt: number
+  readonly maxWaitMs: number
+  /** The offset that it asks for next; -1 for a share consumer. */
+  position: number
+  heldBackAt: number
+  readonly sent: OffsetRanges
+}
+
+/** A client was told a group's committed offset, or -1. */
+interface Lookup {
+  readonly group: string
+  readonly member: Member | undefined
+  readonly offset: number
+  readonly at: number
+}
+
+/** One client id in one partition. */
+interface Use {
+  readonly topicId: string
+  /** Those that no Fetch has followed yet. */
+  lookups: Lookup[]
+  ends: { readonly offset: number; readonly at: number }[]
+  /** The latest, also of closed connections. */
+  readers: Reader[]
+}
+
+type ReadEvent = ClientEventOf<'positioned' | 'polled' | 'sent'>
+
+/** The readers of one cluster. A method returns the reader that its event is about. */
+export class Readers {
+  readonly #tell: Tell
+  readonly #members: Members
+  readonly #offsets: GroupOffsets
+  readonly #uses: RecentMap<Use>
+  readonly #byConnection = new WeakMap<Connection, RecentMap<Reader>>()
+
+  constructor(
+    tell: Tell,
+    members: Members,
+    offsets: GroupOffsets,
+    onLimit: (dropped: { readonly topicId: string }) => void,
+  ) {
+    this.#tell = tell
+    this.#members = members
+    this.#offsets = offsets
+    this.#uses = new RecentMap<Use>(onLimit)
+  }
+
+  lookedUp(event: ClientEventOf<'lookedUp'>, connection: Connection): void {
+    const { group, offset, at } = event
+    const use = this.#useOf(event)
+    if (group === undefined) {
+      use.ends = withLatest(use.ends, { offset, at }, (it) => it.offset === offset)
+      return
+    }
+    const member = this.#ownerOf(event, group, connection)
+    const isReplaced = (it: Lookup): boolean => it.group === group
+    use.lookups = withLatest(use.lookups, { group, member, offset, at }, isReplaced)
+    if (offset >= 0) this.#offsets.of(group, event).committed ??= offset
+  }
+
+  positioned(event: ClientEventOf<'positioned'>, connection: Connection): Reader {
+    const { client, offset, at } = event
+    const use = this.#useOf(event)
+    const known = this.#find(event, connection)
+    const fitting = fittingLookups(use, offset, connection)
+    const own = fitting.find((it) => it.group === known?.group)
+    const lookup = own ?? (fitting.length === 1 ? fitting[0] : undefined)
+    const isCommitted = (own ? [own] : fitting).some((it) => it.offset >= 0)
+    const end = isCommitted ? undefined : use.ends.find((it) => it.offset === offset)
+    const origin = lookup !== undefined && lookup.offset > 0 ? 'commit' : end && 'end'
+    use.ends = use.ends.filter((it) => it !== end)
+    const goesOn = known !== undefined && known.member?.leftAt === undefined
+    const moved = goesOn || fitting.length > 0 ? undefined : movedReader(use, offset, connection)
+    const reader = goesOn
+      ? known
+      : this.#add(event, connection, { origin, beganAt: lookup?.at ?? end?.at ?? at })
+    const isBack = goesOn && offset <= reader.position
+    reader.position = offset
+    if (!goesOn || own !== undefined) {
+      reader.group = (lookup ?? moved)?.group
+      reader.member = (lookup ?? moved)?.member
+      use.lookups = use.lookups.filter((it) => (own ? it !== own : !fitting.includes(it)))
+    } else if (reader.member !== undefined && fitting.some((it) => it.member !== undefined)) {
+      reader.isShared = true
+    }
+    // The other lines show where a member begins at the beginning, and where a consumer goes back.
+    const isObvious = isBack || moved !== undefined || (offset === 0 && reader.member !== undefined)
+    if (!isObvious || origin === 'end') {
+      const names = { ...this.#namesOf(reader, client), ...placeOf(event) }
+      this.#tell({ kind: 'positioned', ...names, offset, origin, isFirst: !goesOn })
+    }
+    return reader
+  }
+
+  polled(event: ClientEventOf<'polled'>, connection: Connection): Reader {
+    const reader = this.#continued(event, connection)
+    const { client, heldBackAt: offset } = event
+    if (offset >= 0 && offset !== reader.heldBackAt)
+      this.#tell({ kind: 'held-back', ...this.#namesOf(reader, client), ...placeOf(event), offset })
+    reader.heldBackAt = offset
+    return reader
+  }
+
+  sent(event: ClientEventOf<'sent'>, connection: Connection): Reader {
+    const { client, from, to, hasAborted, delivery } = event
+    const reader = this.#continued(event, connection)
+    let afterOffset = (delivery === undefined && reader.position >= 0 ? reader.position : from) - 1
+    const names =
+      delivery === undefined
+        ? this.#namesOf(reader, client)
+        : { client, group: delivery.group, member: this.#members.find(delivery)?.number }
+    const parts =
+      delivery === undefined
+        ? this.#noteSent(reader, event, names.group !== undefined)
+        : [{ from, to, isKnown: delivery.count > 1 }]
+    for (const part of parts) {
+      const offsets = { ...placeOf(event), firstOffset: part.from, lastOffset: part.to - 1 }
+      this.#tell({
+        kind: 'sent',
+        ...names,
+        ...offsets,
+        isAgain: part.isKnown,
+        hasAborted,
+        afterOffset,
+      })
+      afterOffset = offsets.lastOffset
+    }
+    return reader
+  }
+
+  disconnected(connection: Connection): void {
+    this.#byConnection.delete(connection)
+  }
+
+  #noteSent(
+    reader: Reader,
+    { from, to }: ClientEventOf<'sent'>,
+    isOfGroup: boolean,
+  ): ReturnType<OffsetRanges['split']> {
+    const { group, position, isShared } = reader
+    reader.position = to
+    if (isShared) return [{ from, to, isKnown: false }]
+    const ofGroup = group === undefined ? undefined : this.#offsets.of(group, reader).sent
+    const parts = ((isOfGroup && ofGroup) || reader.sent).split({ from, to })
+    // No record lies between the position and the first that was sent, so transactions leave no holes in the ranges.
+    const range = { from: position < 0 ? from : Math.min(position, from), to }
+    reader.sent.add(range)
+    ofGroup?.add(range)
+    return parts
+  }
+
+  /** Anybody may look up a group's offsets. A client reads for the group if it is a member, or commits for it. */
+  #namesOf(reader: Reader, client: string): { client: string; group?: string; member?: number } {
+    const { group, member, isShared } = reader
+    if (group === undefined || isShared) return { client }
+    if (member !== undefined) return { client, group, member: member.number }
+    return this.#offsets.of(group, reader).committedBy === client ? { client, group } : { client }
+  }
+
+  /** A consumer that has joined again may go on where it was, and then no event says that it has begun. */
+  #continued(event: ReadEvent, connection: Connection): Reader {
+    const reader = this.#find(event, connection)
+    if (reader === undefined)
+      return this.#add(event, connection, { origin: undefined, beganAt: event.at })
+    const { member, group } = reader
+    if (member === undefined || !isGone(member)) return reader
+    const use = this.#useOf(event)
+    const next = use.lookups.find(
+      (it) => it.group === group && it.member?.connection === member.connection,
+    )
+    reader.member = next?.member ?? member
+    return reader
+  }
+
+  #ownerOf(
+    { client, topic, partition }: ClientEventOf<'lookedUp'>,
+    group: string,
+    connection: Connection,
+  ): Member | undefined {
+    const isOwner = (member: Member | undefined): boolean =>
+      member?.client === client &&
+      member.assignment?.some((it) => it.topic === topic && it.partitions.includes(partition)) ===
+        true
+    const near = this.#members.lastOn(connection, group)
+    return isOwner(near) ? near : this.#members.of(group).findLast(isOwner)
+  }
+
+  #find({ topicId, partition }: Place, connection: Connection): Reader | undefined {
+    return this.#byConnection.get(connection)?.get(`${topicId} ${partition}`)
+  }
+
+  #add(
+    event: ReadEvent,
+    connection: Connection,
+    start: Pick<Reader, 'origin' | 'beganAt'>,
+  ): Reader {
+    const reader: Reader = {
+      ...placeOf(event),
+      ...start,
+      connection,
+      group: undefined,
+      member: undefined,
+      isShared: false,
+      maxWaitMs: event.type === 'positioned' ? event.maxWaitMs : 0,
+      position: -1,
+      heldBackAt: -1,
+      sent: new OffsetRanges(),
+    }
+    const readers = this.#byConnection.get(connection) ?? new RecentMap<Reader>()
+    this.#byConnection.set(connection, readers.set(`${event.topicId} ${event.partition}`, reader))
+    const use = this.#useOf(event)
+    use.readers = withLatest(
+      use.readers,
+      reader,
+      (it) => it.member === undefined || isGone(it.member),
+    )
+    return reader
+  }
+
+  #useOf({ topicId, partition, client }: Place & { readonly client: string }): Use {
+    const key = keyOf(topicId, partition, client)
+    const use = this.#uses.get(key) ?? { topicId, lookups: [], ends: [], readers: [] }
+    this.#uses.set(key, use)
+    return use
+  }
+}
+
+/** The lookups that may have led to a Fetch at this offset. Those of members rule out those of other clients. */
+function fittingLookups(
+  { lookups, readers }: Use,
+  offset: number,
+  connection: Connection,
+): Lookup[] {
+  const readsElsewhere = (member: Member): boolean =>
+    readers.some(
+      ({ member: own, connection: its }) =>
+        own === member && its !== connection && its.isOpen && its.broker === connection.broker,
+    )
+  const fitting = lookups.filter(
+    (it) =>
+      (it.offset < 0 || it.offset === offset) &&
+      (it.member === undefined || !(isGone(it.member) || readsElsewhere(it.member))),
+  )
+  const ofMembers = fitting.filter((it) => it.member !== undefined)
+  return ofMembers.length > 0 ? ofMembers : fitting
+}
+
+/** The reader of a member that goes on at this offset, after a lost connection or at a new leader. */
+function movedReader({ readers }: Use, offset: number, connection: Connection): Reader | undefined {
+  const latest = new Map(readers.map((it) => [it.member, it]))
+  const found = [...latest.values()].filter(
+    ({ member, position, connection: its }) =>
+      member !== undefined &&
+      !isGone(member) &&
+      member.disconnectedAt === undefined &&
+      position === offset &&
+      (!its.isOpen || its.broker !== connection.broker),
+  )
+  return found.length === 1 ? found[0] : undefined
+}
+
+function withLatest<Entry>(
+  entries: readonly Entry[],
+  latest: Entry,
+  isOutdated: (entry: Entry) => boolean,
+): Entry[] {
+  return [...entries.filter((it) => !isOutdated(it)), latest].slice(-ENTRIES_MAX)
+}

@@ -1,0 +1,126 @@
+// Follows the topics. Every broker reports a change of the metadata, and the first report counts. The change belongs to
+// the client whose order for it is the oldest, unless a response confirms that of another client.
+import type { ClientEventOf } from '@actorlog/actors'
+import type { Happening, Tell } from './history-event.ts'
+import { keyOf, RecentMap } from './tables.ts'
+
+/** An order without a result for this long has failed. */
+const ORDER_MS_MAX = 5_000
+
+type Order = ClientEventOf<'topicOrdered'>
+type Change = Extract<Happening, { kind: 'topic-created' | 'topic-deleted' | 'partitions-added' }>
+
+const KINDS: Readonly<Record<Order['order'], Change['kind']>> = {
+  create: 'topic-created',
+  'auto-create': 'topic-created',
+  delete: 'topic-deleted',
+  'add-partitions': 'partitions-added',
+}
+
+/** A change that the history has given to the wrong client, with the right one. */
+export type Correction = Pick<Change, 'kind' | 'topic' | 'client'>
+
+/** The topics of one cluster. */
+export class Topics {
+  readonly #tell: Tell
+  readonly #correct: (correction: Correction) => void
+  /** By id. */
+  readonly #existing = new Map<string, { readonly name: string; partitions: number }>()
+  readonly #deletedIds = new RecentMap<true>()
+  readonly #deletedNames = new RecentMap<true>()
+  /** By the kind of change and the topic's name: the orders that wait, and those that a change has used. */
+  readonly #orders = new RecentMap<Order>()
+  readonly #used = new RecentMap<Order | undefined>()
+
+  constructor(tell: Tell, correct: (correction: Correction) => void) {
+    this.#tell = tell
+    this.#correct = correct
+  }
+
+  get names(): string[] {
+    return [...this.#existing.values()].map(({ name }) => name)
+  }
+
+  exists(topicId: string): boolean {
+    return this.#existing.has(topicId)
+  }
+
+  found({ topics }: ClientEventOf<'topicsFound'>): void {
+    for (const { topic, topicId } of topics) {
+      if (!this.#deletedIds.has(topicId) && !this.exists(topicId))
+        this.#existing.set(topicId, { name: topic, partitions: 0 })
+    }
+  }
+
+  ordered(order: Order): void {
+    const { topic, client, isConfirmed, at } = order
+    const kind = KINDS[order.order]
+    const key = keyOf(kind, topic)
+    if (!isConfirmed) {
+      if (this.#waiting(key, at) === undefined) this.#orders.set(key, order)
+    } else if (this.#used.has(key) && !(kind === 'partitions-added' && this.#orders.has(key))) {
+      const used = this.#used.get(key)
+      if (used?.client !== client || used.order !== order.order)
+        this.#correct({ kind, topic, client })
+    } else this.#orders.set(key, order)
+  }
+
+  /** With the timing 'kafka', Metadata answers with an error although it has ordered the topic. */
+  refused({ api, topic, client }: ClientEventOf<'refused'>): void {
+    if (api !== 'CreateTopics' && api !== 'DeleteTopics' && api !== 'CreatePartitions') return
+    for (const kind of Object.values(KINDS)) {
+      const order = this.#orders.get(keyOf(kind, topic))
+      if (order?.client === client && order.order !== 'auto-create' && !order.isConfirmed)
+        this.#orders.delete(keyOf(kind, topic))
+    }
+  }
+
+  changed({
+    topic,
+    topicId,
+    partitions,
+    partitionsBefore,
+    at,
+  }: ClientEventOf<'topicChanged'>): void {
+    if (this.#deletedIds.has(topicId)) return
+    const known = this.#existing.get(topicId)
+    if (partitions === 0) {
+      this.#existing.delete(topicId)
+      this.#deletedIds.set(topicId, true)
+      this.#deletedNames.set(topic, true)
+      const client = this.#use('topic-deleted', topic, at)?.client
+      this.#tell({ kind: 'topic-deleted', client, topic, topicId })
+    } else if (known === undefined) {
+      this.#existing.set(topicId, { name: topic, partitions })
+      const order = this.#use('topic-created', topic, at)
+      this.#tell({
+        ...{ kind: 'topic-created', client: order?.client, topic, topicId },
+        partitionCount: partitions,
+        isAutoCreated: order?.order === 'auto-create',
+        isAgain: this.#deletedNames.has(topic),
+      })
+    } else if (partitionsBefore > 0 && partitions > known.partitions) {
+      known.partitions = partitions
+      const client = this.#use('partitions-added', topic, at)?.client
+      this.#tell({ kind: 'partitions-added', client, topic, partitionCount: partitions })
+    }
+  }
+
+  #use(kind: Change['kind'], topic: string, at: number): Order | undefined {
+    const key = keyOf(kind, topic)
+    const order = this.#waiting(key, at)
+    this.#orders.delete(key)
+    this.#used.set(key, order)
+    if (kind === 'partitions-added') return order
+    // The opposite change is possible again, and the orders for it from before this change have come to nothing.
+    const opposite = keyOf(kind === 'topic-created' ? 'topic-deleted' : 'topic-created', topic)
+    this.#used.delete(opposite)
+    if ((this.#orders.get(opposite)?.at ?? at) < (order?.at ?? at)) this.#orders.delete(opposite)
+    return order
+  }
+
+  #waiting(key: string, at: number): Order | undefined {
+    const order = this.#orders.get(key)
+    return order !== undefined && at - order.at <= ORDER_MS_MAX ? order : undefined
+  }
+}
