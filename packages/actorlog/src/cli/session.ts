@@ -34,8 +34,6 @@ interface Target extends ClientSettings {
   readonly run?: RunFile
   /** The local cluster that is meant, if it does not serve at the moment. */
   readonly awaited?: FoundLife | undefined
-  /** Called at the first request that changes something. */
-  readonly noteChange?: (() => Promise<void>) | undefined
 }
 
 /** Whether the client's properties may name brokers other than those of the running cluster. */
@@ -76,25 +74,21 @@ async function settingsFor(io: Io, globals: Globals): Promise<Target> {
   if (globals.name !== undefined) return await of(await expectRunning(io, globals.name))
   const own = mayNameOtherBrokers(globals) ? await read(undefined) : undefined
   if (own?.bootstrap !== undefined) return own
-  const bootstrap = brokersInVariables(io.env)
   const variable = variables.find((name) => io.env[name])
-  if (variable !== undefined) await expectOwnInVariables(io, variable)
-  // Credentials in the environment go only to the addresses in it.
-  const beside = bootstrap === undefined ? undefined : propertiesInVariables(io.env)
-  if (beside !== undefined) return { ...(await read(beside)), bootstrap }
-  if (bootstrap !== undefined) return { ...(own ?? (await read(undefined))), bootstrap }
+  if (variable !== undefined) {
+    await expectOwnInVariables(io, variable)
+    // Credentials in the environment go only to the addresses in it.
+    const beside = propertiesInVariables(io.env)
+    const settings = beside === undefined && own !== undefined ? own : await read(beside)
+    return { ...settings, bootstrap: io.env[variable] }
+  }
   const naming = await namingFile(io)
   const life = await findProjectLife(io, naming)
-  if (life?.run !== undefined) {
-    return {
-      ...(await of(life.run)),
-      noteChange: naming && (() => noteUseByRoot(io.env, life, naming)),
-    }
-  }
+  if (life?.run !== undefined) return await of(life.run)
   // Whatever listens on Kafka's default port is not the cluster that the project names, and may be another project's.
   if (naming !== undefined || claimsOfOtherProjects(io.env).length > 0)
     throw notRunning(io.env, life)
-  return { ...(own ?? (await read(undefined))), bootstrap, awaited: life }
+  return { ...(own ?? (await read(undefined))), bootstrap: undefined, awaited: life }
 }
 
 /** Makes the properties for producers and consumers count, over the defaults of the command's own flags. */
@@ -142,11 +136,12 @@ export async function withClient<T>(
     const onRequest = (api: string): void => {
       hasSentChange ||= !READING_API.test(api)
       if (hasSentChange)
-        noted ??= settings
-          .noteChange?.()
-          .catch((error: unknown) =>
-            warner(io, globals)(`this change was not recorded for other commands: ${error}`),
-          )
+        noted ??= noteUseByRoot(
+          io.env,
+          settings.run?.bootstrapServers ?? bootstrap ?? standardAddress,
+        ).catch((error: unknown) =>
+          warner(io, globals)(`this change was not recorded for other commands: ${error}`),
+        )
     }
     const options = {
       onRequest,

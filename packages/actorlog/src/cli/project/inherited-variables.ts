@@ -3,7 +3,7 @@
 import { harmOf } from '../harm.ts'
 import type { Io } from '../io.ts'
 import { warnAlways } from '../output/warning.ts'
-import { startedClusterAt } from '../start/port-owner.ts'
+import { startedClustersAt } from '../start/port-owner.ts'
 import type { Origin } from './data-owner.ts'
 import { belongsText, expectOwn, otherCheckout } from './ownership.ts'
 import { nearestFile } from './project-file.ts'
@@ -17,16 +17,16 @@ import { ownStart, startersOf } from './starters.ts'
  * It does not show the cluster, because each start has a new token.
  */
 export async function expectOwnInVariables(io: Io, variable: string): Promise<void> {
-  const life = await startedClusterAt(io.env, io.env[variable]?.split(',') ?? [])
-  if (life === undefined) return
-  if (io.env['ACTORLOG_TOKEN'] && harmOf(io.command?.()) !== undefined) {
-    const advice = "The variables of 'actorlog env' in this shell name that cluster"
-    await expectOwn(io, life, await namingFile(io), advice)
-  } else if (life.claim?.config && ownStart(startersOf(io.env, life))?.rootTopics !== undefined) {
-    // On 0.5.0, the start of this package had put its own cluster at that address.
-    await expectRootDataKept(io, life, { name: life.name, path: life.claim.config.path })
+  for (const life of await startedClustersAt(io.env, io.env[variable]?.split(',') ?? [])) {
+    if (io.env['ACTORLOG_TOKEN'] && harmOf(io.command?.()) !== undefined) {
+      const advice = "The variables of 'actorlog env' in this shell name that cluster"
+      await expectOwn(io, life, await namingFile(io), advice)
+    } else if (life.claim?.config && ownStart(startersOf(io.env, life))?.rootTopics !== undefined) {
+      // On 0.5.0, the start of this package had put its own cluster at that address.
+      await expectRootDataKept(io, life, { name: life.name, path: life.claim.config.path })
+    }
+    warnOfVariable(io, variable, life.name, life.claim)
   }
-  warnOfVariable(io, variable, life.name, life.claim)
 }
 
 /** For a command that was given `name`. `origin` is that of the cluster, or of its data. */

@@ -524,3 +524,28 @@ t.test("the root's restart of a package's cluster guards its data", async (t) =>
   for (const line of ['stop', 'restart', 'stop']) await run('a', line)
   t.match(await run('a/api', 'purge -y'), OF_ROOT)
 })
+
+for (const way of ['--name', '-b', 'a variable'])
+  t.test(`the root's write through ${way} guards its data`, async (t) => {
+    const { variables, run } = await started(t, { ...WORKSPACE, startIn: 'a/api' })
+    const { KAFKA_BROKERS } = JSON.parse((await run('a', 'env --json')).stdout)
+    const flags = { '--name': [way, 'shop'], '-b': [way, KAFKA_BROKERS] }[way]
+    if (flags === undefined) variables['KAFKA_BROKERS'] = KAFKA_BROKERS
+    t.match(await run('a', ['topic', 'create', 'of-root', ...(flags ?? [])]), { code: 0 })
+    delete variables['KAFKA_BROKERS']
+    await run('a/api', 'stop')
+    t.match(await run('a/api', 'purge -y'), OF_ROOT)
+  })
+
+t.test('each cluster in a variable guards its data', async (t) => {
+  const { variables, run } = await started(t, WORKTREES)
+  const { KAFKA_BROKERS } = JSON.parse((await run('a', 'env --json')).stdout)
+  await run('b', [...START, '--name', 'bank'])
+  Object.assign(variables, JSON.parse((await run('b', 'env --json --name bank')).stdout))
+  variables['KAFKA_BOOTSTRAP_SERVERS'] += `,${KAFKA_BROKERS}`
+  t.match(await run('b', 'topic delete mark -y'), {
+    code: 2,
+    stderr: /"shop" belongs to the checkout/,
+  })
+  await run('b', 'stop --name bank')
+})

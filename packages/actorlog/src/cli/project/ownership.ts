@@ -105,8 +105,9 @@ export function belongsText(name: string, checkout: string): string {
 }
 
 /** Both checkouts are refused then, so each must hear of the other's part, and of the way out. */
-function borrowedDataLines({ claim, run }: FoundLife, file: NamingFile | undefined): string[] {
-  const folder = run?.folder ?? claim?.folder
+function borrowedDataLines(life: FoundLife, file: NamingFile | undefined): string[] {
+  const { claim } = life
+  const folder = folderOfLife(life)
   const origin = folder === undefined ? undefined : originOfData(folder)
   if (claim === undefined || origin === undefined) return []
   const [starter] = checkoutsOf(claim, file)

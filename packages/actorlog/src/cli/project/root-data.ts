@@ -12,8 +12,11 @@ import type { Io } from '../io.ts'
 import { readClaim } from '../life/claim.ts'
 import { type FoundLife, folderOfLife, lifeOf } from '../life/find-life.ts'
 import { warnAlways } from '../output/warning.ts'
+import { startedClustersAt } from '../start/port-owner.ts'
 import { freeName, originOfData } from './data-owner.ts'
+import { knownName } from './name-in-file.ts'
 import { hasPackageData } from './package-clusters.ts'
+import { nearestFile } from './project-file.ts'
 import { isInPackage, projectFolder, projectOf } from './project-folder.ts'
 import type { NamingFile } from './project-name.ts'
 import { ownStart, type RootTopics, recordStarter, type Starter, startersOf } from './starters.ts'
@@ -64,21 +67,22 @@ export function isLeftToRoot(env: Io['env'], life: FoundLife): boolean {
   return folderOfLife(life) === undefined && starters.some(isOfRoot)
 }
 
-/** For a command that changes the cluster. If that command is the root's, the data is no longer a package's alone. */
-export async function noteUseByRoot(
-  env: Io['env'],
-  life: FoundLife,
-  file: NamingFile,
-): Promise<void> {
-  if (life.claim === undefined || isInPackage(file.path)) return
-  const starters = startersOf(env, life)
-  if (starters.some(({ rootTopics }) => rootTopics === undefined)) return
-  const { project } = life.claim
-  await recordStarter(env, life.claim, {
-    project,
-    folder: folderOfLife(life),
-    rootTopics: undefined,
-  })
+/** For a change of the cluster at `servers`. If it is the root's, the data is no longer a package's alone. */
+export async function noteUseByRoot(env: Io['env'], servers: string): Promise<void> {
+  const file = nearestFile()
+  if (file === undefined || isInPackage(file.path)) return
+  const { name } = await knownName(file.path, env)
+  if (name === undefined) return
+  for (const life of await startedClustersAt(env, servers.split(','))) {
+    const { claim } = life
+    if (claim === undefined || life.name !== name) continue
+    if (startersOf(env, life).some(({ rootTopics }) => rootTopics === undefined)) continue
+    await recordStarter(env, claim, {
+      project: claim.project,
+      folder: folderOfLife(life),
+      rootTopics: undefined,
+    })
+  }
 }
 
 export function warnOfRootData(io: Io, file: NamingFile): void {

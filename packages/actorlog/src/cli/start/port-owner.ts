@@ -17,11 +17,11 @@ export async function clusterAt(env: Io['env'], port: number): Promise<FoundLife
   )
 }
 
-/** The cluster of `start` that one of the addresses leads to. Each is a URL or a `host:port`. */
-export async function startedClusterAt(
+/** The clusters of `start` that the addresses lead to. Each is a URL or a `host:port`. */
+export async function startedClustersAt(
   env: Io['env'],
   addresses: readonly string[],
-): Promise<FoundLife | undefined> {
+): Promise<FoundLife[]> {
   const { startedLives } = await import('../life/find-life.ts')
   const { isLoopback } = await import('../../library/listeners/addresses.ts')
   const leadsTo = (address: string, run: RunFile): boolean => {
@@ -35,7 +35,7 @@ export async function startedClusterAt(
     ]
     return isLoopback(host) || told.join(',').split(',').includes(address)
   }
-  return (await startedLives(env, 'quick')).find(
+  return (await startedLives(env, 'quick')).filter(
     ({ run }) => run !== undefined && addresses.some((it) => leadsTo(it.trim(), run)),
   )
 }
