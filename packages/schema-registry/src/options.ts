@@ -2,6 +2,7 @@
 
 import type { ClientOptions } from '@actorlog/client'
 import type { TlsServerOptions } from '@actorlog/ports'
+import type { CompatibilityLevel } from '@actorlog/record-schemas'
 
 /** Where the registry listens. */
 export interface ListenOptions {
@@ -31,4 +32,6 @@ export interface KafkaOptions {
   readonly client?: ClientOptions
   /** Left out: everybody may do everything. */
   readonly callers?: CallerOptions | undefined
+  /** The level that applies while the topic stores none. Default: BACKWARD. */
+  readonly defaultCompatibility?: CompatibilityLevel | undefined
 }

@@ -39,7 +39,7 @@ export class Registry {
   }
 
   async store(): Promise<SchemaStore> {
-    const { bootstrapServers, client: options } = this.#kafka
+    const { bootstrapServers, client: options, defaultCompatibility } = this.#kafka
     this.#connected ??= Client.connect(bootstrapServers, {
       isTraced: false,
       clientId: 'actorlog-schema-registry',
@@ -47,7 +47,7 @@ export class Registry {
       requestTimeout: '10s',
       ...options,
     }).then(
-      (client) => ({ client, store: new SchemaStore(client, this.#warn) }),
+      (client) => ({ client, store: new SchemaStore(client, this.#warn, defaultCompatibility) }),
       (error: Error) => {
         this.#connected = undefined
         throw new RegistryError('STORE_ERROR', `No broker can be reached: ${error.message}`)

@@ -7,6 +7,7 @@
 // that a rejected record has. Records without a stamp count, unless they take another schema's id.
 
 import { createHash } from 'node:crypto'
+import type { CompatibilityLevel } from '@actorlog/record-schemas'
 import { contextOf } from './contexts.ts'
 import {
   type Change,
@@ -41,8 +42,8 @@ export class SchemasLog {
   readonly #storedMaxIds = new Map<string, number>()
 
   /** `maxIds`: those of a topic that this one has replaced. */
-  constructor(maxIds?: HighestIds) {
-    this.state = new RegistryState(maxIds)
+  constructor(maxIds?: HighestIds, defaultCompatibility?: CompatibilityLevel) {
+    this.state = new RegistryState(maxIds, defaultCompatibility)
   }
 
   get needsRepair(): boolean {

@@ -16,7 +16,7 @@ export function getConfig(state: RegistryState, subject: string | null, orGlobal
     throw new RegistryError('SUBJECT_COMPATIBILITY_NOT_CONFIGURED', message)
   }
   const own = state.configs.get(subject)
-  const unset = isTopLevel(subject) ? 'BACKWARD' : applied.compatibilityLevel
+  const unset = isTopLevel(subject) ? state.defaultCompatibility : applied.compatibilityLevel
   return { ...own, compatibilityLevel: own?.compatibilityLevel ?? unset }
 }
 

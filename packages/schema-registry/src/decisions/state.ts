@@ -8,6 +8,7 @@ import type { Change, Config, HighestIds, Mode, SchemasRecord, StoredVersion } f
 
 /** The subjects, their versions and their settings. */
 export class RegistryState {
+  readonly defaultCompatibility: CompatibilityLevel
   readonly maxIds: Map<string, number>
   /** The prefixes of all but the default one. */
   readonly contexts: Set<string> = new Set()
@@ -21,7 +22,11 @@ export class RegistryState {
   readonly #byId = new Map<string, Set<StoredVersion>>()
   readonly #byGuid = new Map<string, Set<StoredVersion>>()
 
-  constructor(maxIds: HighestIds = new Map()) {
+  constructor(
+    maxIds: HighestIds = new Map(),
+    defaultCompatibility: CompatibilityLevel = 'BACKWARD',
+  ) {
+    this.defaultCompatibility = defaultCompatibility
     this.maxIds = new Map(maxIds)
   }
 
@@ -123,7 +128,7 @@ export class RegistryState {
       configs.find((it) => it[name] !== undefined)?.[name]
     return {
       ...configs[0],
-      compatibilityLevel: nearest('compatibilityLevel') ?? 'BACKWARD',
+      compatibilityLevel: nearest('compatibilityLevel') ?? this.defaultCompatibility,
       normalize: nearest('normalize'),
       compatibilityGroup: nearest('compatibilityGroup'),
       validateFields: nearest('validateFields'),

@@ -10,8 +10,9 @@ import {
   type Producer,
   retrying,
 } from '@actorlog/client'
+import type { CompatibilityLevel } from '@actorlog/record-schemas'
 import { RegistryError, SCHEMAS_TOPIC } from '../api.ts'
-import { STAMP_HEADER, type StampedWrite } from '../decisions/log.ts'
+import { SchemasLog, STAMP_HEADER, type StampedWrite } from '../decisions/log.ts'
 import { NOOP_RECORD } from '../decisions/records.ts'
 import { type Decision, RegistryState, raise } from '../decisions/state.ts'
 import { checkTopic, findTopic } from './topic.ts'
@@ -34,6 +35,7 @@ export class SchemaStore {
   readonly #client: Client
   readonly #producer: Producer
   readonly #warn: (message: string) => void
+  readonly #defaultCompatibility: CompatibilityLevel | undefined
   readonly #closed = new AbortController()
   /** The last state that was complete; undefined while there is no topic. */
   #reader: TopicReader | undefined
@@ -48,7 +50,12 @@ export class SchemaStore {
   #pending: { readonly stamp: string; readonly keys: Set<string> } | undefined
   #cancelRepair: (() => void) | undefined
 
-  constructor(client: Client, warn: (message: string) => void) {
+  constructor(
+    client: Client,
+    warn: (message: string) => void,
+    defaultCompatibility?: CompatibilityLevel,
+  ) {
+    this.#defaultCompatibility = defaultCompatibility
     this.#client = client
     this.#warn = warn
     this.#producer = client.producer({
@@ -205,14 +212,15 @@ export class SchemaStore {
     raise(this.#maxIds, old?.log.state.maxIds ?? [])
     if (old?.topicId !== topicId) this.#reader = undefined
     await old?.close()
-    if (topicId === undefined) return new RegistryState(this.#maxIds)
+    if (topicId === undefined) return new RegistryState(this.#maxIds, this.#defaultCompatibility)
     this.#reader = await this.#load(topicId, deadline)
     return this.#reader.log.state
   }
 
   async #load(topicId: string, deadline: Deadline): Promise<TopicReader> {
     await checkTopic(this.#client.admin, this.#call(deadline))
-    const reader = new TopicReader(this.#client, topicId, this.#maxIds, {
+    const log = new SchemasLog(this.#maxIds, this.#defaultCompatibility)
+    const reader = new TopicReader(this.#client, topicId, log, {
       warn: this.#warn,
       replayed: (key, stamp, counts) => {
         if (counts && stamp === this.#pending?.stamp) this.#pending.keys.delete(key)

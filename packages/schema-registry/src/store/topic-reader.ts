@@ -2,8 +2,7 @@
 
 import { ActorlogError, type Client, type Consumer } from '@actorlog/client'
 import { SCHEMAS_TOPIC } from '../api.ts'
-import { SchemasLog, STAMP_HEADER } from '../decisions/log.ts'
-import type { HighestIds } from '../decisions/records.ts'
+import { type SchemasLog, STAMP_HEADER } from '../decisions/log.ts'
 
 /** More would bury other messages. */
 const WARNINGS_MAX = 10
@@ -25,9 +24,9 @@ export class TopicReader {
   readonly #events: ReaderEvents
   #warnings = 0
 
-  constructor(client: Client, topicId: string, maxIds: HighestIds, events: ReaderEvents) {
+  constructor(client: Client, topicId: string, log: SchemasLog, events: ReaderEvents) {
     this.topicId = topicId
-    this.log = new SchemasLog(maxIds)
+    this.log = log
     this.#events = events
     this.#consumer = client.consumer({
       topics: SCHEMAS_TOPIC,

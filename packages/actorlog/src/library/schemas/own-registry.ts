@@ -2,6 +2,7 @@
 
 import type { ListenerOptions } from '@actorlog/access'
 import type { ListenerAddresses } from '@actorlog/broker'
+import type { CompatibilityLevel } from '@actorlog/record-schemas'
 import type { RegistryConnection } from '@actorlog/schema-registry/client'
 import { type Answer, type Gate, RegistryThread } from '@actorlog/schema-registry/thread'
 import { nanoid } from 'nanoid'
@@ -22,6 +23,7 @@ interface Place {
 
 interface Brokers {
   readonly ownClient?: OwnClient | undefined
+  readonly defaultCompatibility?: CompatibilityLevel | undefined
   readonly clientId?: string | undefined
   readonly properties: Readonly<Record<string, string>>
   readonly provision?: { readonly schemas?: readonly ProvidedSchema[] | undefined } | undefined
@@ -70,7 +72,7 @@ export class OwnRegistry {
   /** Resolves when the schemas of the configuration file are registered. */
   async connect(
     addresses: readonly ListenerAddresses[],
-    { ownClient, clientId, properties, provision }: Brokers,
+    { ownClient, clientId, properties, provision, defaultCompatibility }: Brokers,
   ): Promise<void> {
     const listener = this.#listener
     const [bootstrapServers, client] = ownConnection(
@@ -89,6 +91,7 @@ export class OwnRegistry {
     this.#thread.connect({
       bootstrapServers,
       client: { ...client, ...(clientId !== undefined && { clientId }) },
+      defaultCompatibility,
       callers: isRestricted ? callers : undefined,
     })
     this.#provided = provision?.schemas
