@@ -97,7 +97,8 @@ function describe(resource: Resource, { view, layers, inherited }: Sources): Des
         ? { configs: describeTopicConfigs(overrides, layers, keys, inherited) }
         : wrong('UNKNOWN_TOPIC_OR_PARTITION', '')
     case ConfigResource.broker:
-      if (resourceName === '') return { configs: describeBrokerDefaults(overrides, keys) }
+      if (resourceName === '')
+        return { configs: describeBrokerDefaults(overrides, keys, layers.kafkaVersion) }
       return (
         otherBroker(resourceName, view) ?? {
           configs: describeBrokerConfigs(layers, keys, inherited),
@@ -137,6 +138,7 @@ function wrong(name: keyof typeof errorCodes, errorMessage: string): Described {
 /** Read from the image: dynamic values count as soon as they are committed. */
 function layersOf({ image, brokerId, settings }: BrokerView): BrokerLayers {
   return {
+    ...settings.layers,
     dynamicBroker: configOf(image, ConfigResource.broker, String(brokerId)),
     dynamicDefault: configOf(image, ConfigResource.broker, ''),
     fixed: withListeners(settings.layers.fixed, image.brokers.get(brokerId)?.listeners ?? []),

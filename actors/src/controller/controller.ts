@@ -4,7 +4,7 @@
 //   request ──▶ decide ──▶ records ──▶ raft: append ──▶ a majority has it ──▶ the reply is true
 //                            └──▶ replay (here at once, on standbys when committed) ──▶ image ──▶ the node
 import type { Uuid } from '@actorlog/bytes'
-import { BrokerSettings, NO_LAYERS, type Timing } from '@actorlog/config'
+import { BrokerSettings, type KafkaVersion, NO_LAYERS, type Timing } from '@actorlog/config'
 import {
   Controller,
   type Decision,
@@ -77,6 +77,7 @@ export interface ControllerProps {
   /** The node's properties: name and text. */
   readonly properties: readonly (readonly [string, string])[]
   readonly timing: Timing
+  readonly kafkaVersion?: KafkaVersion | undefined
   readonly reportTo: ActorRef<ControllerReports>
 }
 
@@ -187,8 +188,9 @@ export class ControllerActor implements Actor<Own> {
   }
 
   #start(context: Context<Own>): void {
-    const { nodeId, clusterId, voters, dataFolder, directoryId, properties } = this.#props
-    const settings = new BrokerSettings({ ...NO_LAYERS, fixed: new Map(properties) })
+    const { nodeId, clusterId, voters, dataFolder, directoryId, properties, kafkaVersion } =
+      this.#props
+    const settings = new BrokerSettings({ ...NO_LAYERS, fixed: new Map(properties), kafkaVersion })
     const { timestamp, doors, now } = context
     const synced = context.device('synced', { isCompletion: true })
     const repaired = (): boolean =>

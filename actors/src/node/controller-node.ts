@@ -139,6 +139,7 @@ export class ControllerNodeActor implements Actor<Own> {
         diskNames: this.#props.diskNames,
         properties,
         timing: this.#props.timing ?? 'default',
+        kafkaVersion: this.#props.kafkaVersion,
         reportTo: context.self,
       },
       { name: 'controller' },

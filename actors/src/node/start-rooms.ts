@@ -49,6 +49,7 @@ export function startRooms(
       diskNames,
       properties,
       timing: view.timing,
+      kafkaVersion: view.kafkaVersion,
       reportTo: context.self,
     },
     { name: 'controller' },

@@ -157,7 +157,12 @@ export class LiveView implements BrokerView {
     }
     const dynamicDefault = of('')
     const dynamicBroker = of(String(this.brokerId))
-    return new BrokerSettings({ fixed: this.#fixed, dynamicDefault, dynamicBroker })
+    return new BrokerSettings({
+      fixed: this.#fixed,
+      dynamicDefault,
+      dynamicBroker,
+      kafkaVersion: this.kafkaVersion,
+    })
   }
 }
 

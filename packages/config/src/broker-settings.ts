@@ -1,8 +1,11 @@
 // Typed access to one broker's settings by Kafka's names, and the rules for changing them at runtime.
+
 import { assert } from '@actorlog/assert'
 import { BROKER_KEYS, isKnownToKafkaOnly } from './broker-keys.ts'
+import type { KafkaVersion } from './kafka-version.ts'
 import type { ConfigValue } from './key.ts'
 import { type BrokerLayers, brokerSources, brokerValue, ConfigSource } from './layers.ts'
+import { brokerKeysOf } from './version-keys.ts'
 
 /** Typed access to a broker's settings. An unknown name is our bug, and throws. */
 export class BrokerSettings {
@@ -90,12 +93,13 @@ export function faultOfDynamicBrokerConfig(
   name: string,
   text: string,
   scope: { readonly forAllBrokers: boolean },
+  kafkaVersion?: KafkaVersion,
 ): string | undefined {
   const plain = name.replace(LISTENER_PREFIX, '')
   const key = BROKER_KEYS.get(plain)
   if (key === undefined) return BROKER_KEYS.fault(plain, text)
   if (key.update === 'read-only') return `Cannot update these configs dynamically: [${name}]`
-  const fault = BROKER_KEYS.fault(plain, text)
+  const fault = brokerKeysOf(kafkaVersion).fault(plain, text)
   if (fault !== undefined) return fault
   if (scope.forAllBrokers && (key.update === 'per-broker' || plain !== name)) {
     return `Cannot update these configs at default cluster level, broker id must be specified: [${name}]`

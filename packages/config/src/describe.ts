@@ -18,8 +18,8 @@ import {
 import { formatValue, parseValue } from './parse.ts'
 import { isPlacementSetting } from './placement-settings.ts'
 import { type SettingOwner, whyIgnored, withIgnoredNote } from './setting-warnings.ts'
-import { TOPIC_KEYS } from './topic-keys.ts'
 import { valueInUse } from './values-in-use.ts'
+import { brokerKeysOf, topicKeysOf } from './version-keys.ts'
 
 /** One source that has a value for a setting. */
 export interface DescribedSynonym {
@@ -81,7 +81,8 @@ export function describeTopicConfigs(
   names: readonly string[] | null = null,
   inherited: InheritedConfigs = new Map(),
 ): DescribedConfig[] {
-  return describeEach(chosen(TOPIC_KEYS, names, overrides), overrides, inherited, (key) => {
+  const keys = chosen(topicKeysOf(layers.kafkaVersion), names, overrides)
+  return describeEach(keys, overrides, inherited, (key) => {
     const [best] = key.synonyms
     const below = best === undefined ? [] : brokerPlaces(best.name, layers)
     const override = { texts: overrides, source: ConfigSource.TOPIC }
@@ -99,7 +100,7 @@ export function describeBrokerConfigs(
   names: readonly string[] | null = null,
   inherited: InheritedConfigs = new Map(),
 ): DescribedConfig[] {
-  const keys = chosen(BROKER_KEYS, names, layers.fixed)
+  const keys = chosen(brokerKeysOf(layers.kafkaVersion), names, layers.fixed)
   const known = describeEach(keys, NO_OVERRIDES, inherited, (key) => {
     const config = inUse(described(key, brokerSources(key, layers), brokerPlaces(key.name, layers)))
     // Its value is the true one, whatever was given.
@@ -112,8 +113,9 @@ export function describeBrokerConfigs(
 export function describeBrokerDefaults(
   dynamicDefault: ConfigTexts,
   names: readonly string[] | null = null,
+  kafkaVersion?: BrokerLayers['kafkaVersion'],
 ): DescribedConfig[] {
-  const layers: BrokerLayers = { ...NO_LAYERS, dynamicDefault }
+  const layers: BrokerLayers = { ...NO_LAYERS, dynamicDefault, kafkaVersion }
   const known = chosen(BROKER_KEYS, names, dynamicDefault)
     .filter((key) => dynamicDefault.has(key.name))
     .map((key) => {

@@ -3,8 +3,10 @@
 
 import { BROKER_KEYS } from './broker-keys.ts'
 import type { Catalogue } from './catalogue.ts'
+import type { KafkaVersion } from './kafka-version.ts'
 import type { ConfigKey, ConfigSynonym, ConfigValue } from './key.ts'
 import { formatValue, parseValue } from './parse.ts'
+import { brokerKeysOf } from './version-keys.ts'
 
 /** Values as text, by name. */
 export type ConfigTexts = ReadonlyMap<string, string>
@@ -17,6 +19,8 @@ export interface BrokerLayers {
   readonly dynamicDefault: ConfigTexts
   /** From the properties file or the command line. */
   readonly fixed: ConfigTexts
+  /** The release whose names and ranges apply. Default: the newest. */
+  readonly kafkaVersion?: KafkaVersion | undefined
 }
 
 /** Kafka's numbers for the source of a value in DescribeConfigs. */
@@ -91,26 +95,32 @@ export function brokerValue(
 }
 
 function sourcesOf(names: readonly ConfigSynonym[], layers: BrokerLayers): SourcedValue[] {
+  const keys = brokerKeysOf(layers.kafkaVersion)
   const found: SourcedValue[] = []
   const add = (texts: ConfigTexts, source: number): void => {
     for (const synonym of names) {
       const text = texts.get(synonym.name)
-      if (text !== undefined) found.push(sourced(synonym, text, source))
+      if (text !== undefined) found.push(sourced(keys, synonym, text, source))
     }
   }
   add(layers.dynamicBroker, ConfigSource.DYNAMIC_BROKER)
   add(layers.dynamicDefault, ConfigSource.DYNAMIC_DEFAULT)
   add(layers.fixed, ConfigSource.STATIC_BROKER)
   for (const synonym of names) {
-    const key = BROKER_KEYS.get(synonym.name)
+    const key = keys.get(synonym.name)
     const text = formatValue(key?.default ?? null, key?.type)
-    if (text !== null) found.push(sourced(synonym, text, ConfigSource.DEFAULT))
+    if (text !== null) found.push(sourced(keys, synonym, text, ConfigSource.DEFAULT))
   }
   return found
 }
 
-function sourced({ name, scale }: ConfigSynonym, text: string, source: number): SourcedValue {
-  const key = BROKER_KEYS.get(name)
+function sourced(
+  keys: Catalogue,
+  { name, scale }: ConfigSynonym,
+  text: string,
+  source: number,
+): SourcedValue {
+  const key = keys.get(name)
   const value = key === undefined ? undefined : parseValue(key, text).value
   return { name, text, source, value: typeof value === 'number' ? rescaled(value, scale) : value }
 }

@@ -9,7 +9,7 @@ import {
   NO_LAYERS,
   overrideSources,
 } from './layers.ts'
-import { TOPIC_KEYS } from './topic-keys.ts'
+import { topicKeysOf } from './version-keys.ts'
 
 /** `compression.type`. */
 export type CompressionType = 'uncompressed' | 'zstd' | 'lz4' | 'snappy' | 'gzip' | 'producer'
@@ -93,7 +93,7 @@ export function faultOfTopicConfig(
   // A topic without overrides must not fail because of the broker's defaults.
   if (overrides.size === 0) return undefined
   for (const [name, text] of overrides) {
-    const fault = TOPIC_KEYS.fault(name, text)
+    const fault = topicKeysOf(layers.kafkaVersion).fault(name, text)
     if (fault !== undefined) return fault
   }
   const least = Number(topicValue('min.compaction.lag.ms', overrides, layers))
@@ -111,6 +111,6 @@ export function faultOfTopicConfig(
 }
 
 function topicValue(name: string, overrides: ConfigTexts, layers: BrokerLayers): ConfigValue {
-  const key = TOPIC_KEYS.mustGet(name)
+  const key = topicKeysOf(layers.kafkaVersion).mustGet(name)
   return effectiveValue(key, overrideSources(key, overrides, ConfigSource.TOPIC, layers))
 }

@@ -159,6 +159,15 @@ def test_the_marker_works_beside_a_fixture_of_the_same_name(pytester):
     result.stdout.fnmatch_lines(["*TestElsewhere*", "*PytestWarning: kafka_topic creates its topics in kafka_cluster*"])
 
 
+def test_the_kafka_version_reaches_the_cluster(pytester):
+    pytester.makepyfile("""
+        def test_it(kafka_cluster):
+            words = ["kafka-broker-api-versions", "--bootstrap-server", kafka_cluster.bootstrap_servers]
+            assert "CreateTopics(19): 0 to" in kafka_cluster.run(*words, capture_output=True, text=True).stdout
+    """)
+    pytester.runpytest_subprocess("-o", "actorlog_args=--brokers 1 --kafka-version 3.9").assert_outcomes(passed=1)
+
+
 def test_xdist_workers_have_their_own_clusters_and_a_failure_shows_its_warnings(pytester):
     pytester.makepyfile("""
         import socket

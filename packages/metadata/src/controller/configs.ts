@@ -230,7 +230,7 @@ function faultOfConfig(
     const scope = { forAllBrokers: resourceName === '' }
     const isOfListener = scope.forAllBrokers && name.startsWith('listener.name.')
     if (isCustomBrokerConfig(name) && !isOfListener) continue
-    const wrong = faultOfDynamicBrokerConfig(name, value, scope)
+    const wrong = faultOfDynamicBrokerConfig(name, value, scope, view.settings.layers.kafkaVersion)
     if (wrong !== undefined) return fault('INVALID_REQUEST', wrong)
   }
   if (resourceType !== ConfigResource.broker) return undefined

@@ -1,5 +1,5 @@
 // What Apache Kafka 3.9 and a cluster with `--kafka-version 3.9` are asked: the usual requests, and what only old
-// versions can say. Kafka 3.9 has no share or streams groups, and the settings here stay those of Kafka 4.3.
+// versions can say. Kafka 3.9 has no share or streams groups, and most settings here stay those of Kafka 4.3.
 import { BatchBuilder } from '@actorlog/records'
 import { steps as usual } from '../requests.mjs'
 import { shareGroupSteps, shareGroupTopicSteps } from '../requests-share-groups.mjs'
@@ -141,4 +141,25 @@ const oldSteps = [
   ),
 ]
 
-export const steps = [...usual.filter((step) => !ofKafka4.has(step)), ...oldSteps]
+const settingSteps = [
+  [2, TOPIC, 'segment.bytes', ['13', '14', '1000']],
+  [4, '', 'log.segment.bytes', ['13', '14', '1000']],
+  [
+    2,
+    TOPIC,
+    'message.format.version',
+    ['0.10.2', '0.11.0.3', '2.8', '2.8.1', '3.0-IV1', '3.9', '2.9', 'x'],
+  ],
+].flatMap(([resourceType, resourceName, name, values]) =>
+  values.map((value) => ({
+    api: 'IncrementalAlterConfigs',
+    name: `${name}=${value}`,
+    once: true,
+    body: () => ({
+      resources: [{ resourceType, resourceName, configs: [{ name, configOperation: 0, value }] }],
+      validateOnly: true,
+    }),
+  })),
+)
+
+export const steps = [...usual.filter((step) => !ofKafka4.has(step)), ...oldSteps, ...settingSteps]

@@ -1,8 +1,7 @@
 // `actorlog sim`: simulates thousands of clusters in virtual time, with faults; findings are shrunk and explained.
 
 import type { Command } from 'commander'
-import { chosenKafkaVersion } from '../../library/cluster/kafka-version.ts'
-import { chosenTiming } from '../../library/cluster/timing.ts'
+import { chosenKafkaVersion, chosenTiming } from '../../library/cluster/choices.ts'
 import { shellWord } from '../../library/text/printable.ts'
 import { usageError } from '../command-error.ts'
 import { command, milliseconds, wholeNumber } from '../globals.ts'

@@ -178,3 +178,10 @@ t.test('a cluster of exec, or of an earlier release, is left running', async (t)
   await run('stop', '--name', 'tests')
   await exec.finished
 })
+
+t.test('a restart keeps the Kafka version', async (t) => {
+  const { run, json } = project(t)
+  await json('start', '-d', ...SMALL, '--kafka-version', '3.9')
+  await json('restart')
+  t.match((await run('api-versions')).stdout, /CreateTopics +0\b/)
+})

@@ -3,9 +3,11 @@
 
 import { resolve } from 'node:path'
 import {
-  BROKER_KEYS,
+  brokerKeysOf,
+  type Catalogue,
   faultOfBrokerLayers,
   isListenerSetting,
+  type KafkaVersion,
   NO_LAYERS,
   STANDARD_AUTHORIZER,
   securityWarnings,
@@ -44,6 +46,7 @@ export interface SettingFlags {
   readonly host?: string | undefined
   readonly advertise?: string | undefined
   readonly racks?: string | undefined
+  readonly kafkaVersion?: KafkaVersion | undefined
   readonly useLogDirs?: boolean | undefined
   /** For a container of `exec --testcontainers`: its files, and the variables that need no warning. */
   readonly container?: { readonly hostPath: HostPath; readonly routine: readonly string[] }
@@ -79,6 +82,7 @@ export function gatherSettings(
   warn: Warn,
   isShared = false,
 ): GatheredSettings {
+  const keys = brokerKeysOf(flags.kafkaVersion)
   const path = flags.properties === undefined ? undefined : resolve(flags.properties)
   const file = path === undefined ? undefined : readServerProperties(path, warn, io.env)
   const env = new Map(
@@ -111,7 +115,12 @@ export function gatherSettings(
   for (const source of logDirsName === undefined ? [] : [project, inFile, set])
     source.delete(logDirsName ?? '')
   const takeFile = (origin: string, settings: Settings): void => {
-    const applicable = applicableSettings(origin, providers.resolveAll(settings, origin), warn)
+    const applicable = applicableSettings(
+      origin,
+      providers.resolveAll(settings, origin),
+      warn,
+      keys,
+    )
     for (const [name, value] of Object.entries(applicable)) block.set(name, value, origin)
   }
   if (config?.provision.acls.length)
@@ -126,8 +135,9 @@ export function gatherSettings(
     named,
     hasListeners || configuresListeners(block.variables, isShared),
     logDirsName,
+    keys,
   )
-  takeFlags(block, providers.resolveAll(set, '--set'), io)
+  takeFlags(block, providers.resolveAll(set, '--set'), io, keys)
   if (flags.acl === true && !block.properties['authorizer.class.name']?.trim())
     block.set('authorizer.class.name', STANDARD_AUTHORIZER, '--acl')
   if (flags.racks !== undefined) block.unset('broker.rack', '--racks gives each broker its rack')
@@ -175,6 +185,7 @@ function takeVariables(
   variables: readonly SettingVariable[],
   takesSecurity: boolean,
   logDirsName: string | undefined,
+  keys: Catalogue,
 ): void {
   for (const { variable, name, value: written } of variables) {
     const why =
@@ -187,7 +198,7 @@ function takeVariables(
     else if (why !== undefined) block.skip(variable, why)
     else {
       const value = block.providers.resolve(name, written, variable)
-      const fault = isListenerSetting(name) ? undefined : BROKER_KEYS.fault(name, value)
+      const fault = isListenerSetting(name) ? undefined : keys.fault(name, value)
       if (fault === undefined) block.set(name, value, variable)
       else block.refuse(variable, fault, isAlsoOfClients(name) ? 'unknown' : 'for brokers')
     }
@@ -200,14 +211,14 @@ function pairOf(word: string): [string, string] {
   return [word.slice(0, at), word.slice(at + 1)]
 }
 
-function takeFlags(block: Block, settings: Settings, io: Io): void {
+function takeFlags(block: Block, settings: Settings, io: Io, keys: Catalogue): void {
   for (const [name, value] of settings) {
     if (isProviderParameter(name)) continue
     block.set(name, value, '--set')
     // These are checked together, once the other flags are known.
     if (isListenerSetting(name)) continue
-    const fault = BROKER_KEYS.fault(name, value)
-    const meant = BROKER_KEYS.get(name) === undefined ? BROKER_KEYS.closest(name) : undefined
+    const fault = keys.fault(name, value)
+    const meant = keys.get(name) === undefined ? keys.closest(name) : undefined
     if (fault !== undefined)
       throw usageError(fault, ...(meant === undefined ? [] : [`--set ${meant}=${value}`]))
     const why = whyIgnored('broker', name, value)

@@ -3,6 +3,7 @@
 
 import {
   BROKER_KEYS,
+  type Catalogue,
   ignoredWarnings,
   isKnownToKafkaOnly,
   isListenerSetting,
@@ -74,6 +75,7 @@ export function applicableSettings(
   path: string,
   given: ReadonlyMap<string, string>,
   warn: Warn,
+  keys: Catalogue = BROKER_KEYS,
 ): Record<string, string> {
   const warnOf = (message: string): void => warn(`${path}: ${message}`)
   const properties: Record<string, string> = {}
@@ -87,9 +89,9 @@ export function applicableSettings(
     if (isListenerSetting(name)) listeners[name] = value
     else if (isPlacementSetting(name) || QUORUM.test(name)) placement.push(name)
     else if (isKnownToKafkaOnly(name)) unsupported.push(name)
-    else if (BROKER_KEYS.get(name) === undefined) unknown.push(name)
+    else if (keys.get(name) === undefined) unknown.push(name)
     else {
-      const fault = BROKER_KEYS.fault(name, value)
+      const fault = keys.fault(name, value)
       if (fault !== undefined) throw usageError(`${path}: ${fault}`)
       properties[name] = value
     }
@@ -102,7 +104,7 @@ export function applicableSettings(
   ignored(unsupported, 'not supported')
   for (const message of ignoredWarnings('broker', Object.entries(properties))) warnOf(message)
   for (const name of unknown.slice(0, UNKNOWN_SHOWN_MAX)) {
-    const meant = BROKER_KEYS.closest(name)
+    const meant = keys.closest(name)
     const hint = meant === undefined ? '' : `; did you mean ${meant}?`
     warnOf(`unknown setting '${name.slice(0, NAME_SHOWN_MAX)}' is ignored${hint}`)
   }

@@ -1,10 +1,9 @@
 // Converts the flags of `start` to the options of a cluster, and validates them first.
 
 import { basename, resolve } from 'node:path'
-import { chosenKafkaVersion, kafkaVersionVariable } from '../../library/cluster/kafka-version.ts'
+import { chosenKafkaVersion, chosenTiming, variableSource } from '../../library/cluster/choices.ts'
 import { limitWarnings } from '../../library/cluster/limit-warnings.ts'
 import { areRacks, RACKS_FORM } from '../../library/cluster/racks.ts'
-import { chosenTiming, timingVariable } from '../../library/cluster/timing.ts'
 import { lengthFault, TOPIC_LENGTH_MAX } from '../../library/input/length.ts'
 import { checkedName, dataFolder, homesIn, isMadeByKafka } from '../../library/state-folder.ts'
 import type { Warn } from '../../library/warn.ts'
@@ -68,7 +67,15 @@ export async function startOptions(
   const name = checkedName(text('name') ?? 'default')
   const storages = storageFlagsIn(flags)
   if (storages.length > 1) throw usageError(`${storages.join(' and ')} cannot be combined`)
-  const settings = await settingsOf(io, flags, config, warn, isExec)
+  const kafkaVersion = chosenKafkaVersion(
+    [
+      ['--kafka-version', typedFlags['kafkaVersion']],
+      variableSource(io.env, 'ACTORLOG_KAFKA_VERSION'),
+      ['kafkaVersion', flags['kafkaVersion']],
+    ],
+    usageError,
+  )
+  const settings = await settingsOf(io, { ...flags, kafkaVersion }, config, warn, isExec)
   const { properties, origins, variables, image, users } = settings
   const hasListeners = 'listeners' in properties || 'advertised.listeners' in properties
   if (isExec && typedFlags['port'] === undefined && (await yieldsPort(io, flags, config))) {
@@ -110,14 +117,10 @@ export async function startOptions(
   const consolePort = text('consolePort')
   const topicWords = (flags['topic'] ?? []) as readonly string[]
   const timing = chosenTiming(
-    [['--timing', typedFlags['timing']], timingVariable(io.env), ['timing', flags['timing']]],
-    usageError,
-  )
-  const kafkaVersion = chosenKafkaVersion(
     [
-      ['--kafka-version', typedFlags['kafkaVersion']],
-      kafkaVersionVariable(io.env),
-      ['kafkaVersion', flags['kafkaVersion']],
+      ['--timing', typedFlags['timing']],
+      variableSource(io.env, 'ACTORLOG_TIMING'),
+      ['timing', flags['timing']],
     ],
     usageError,
   )

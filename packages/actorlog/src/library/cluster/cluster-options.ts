@@ -10,7 +10,8 @@ import {
   warnOfUnknownOptions,
 } from '@actorlog/client'
 import {
-  BROKER_KEYS,
+  brokerKeysOf,
+  type Catalogue,
   faultOfBrokerLayers,
   ignoredWarnings,
   isListenerSetting,
@@ -24,9 +25,8 @@ import { threadPrograms } from '../cluster-program.ts'
 import { ExplainedError } from '../explained-error.ts'
 import { ConfigProviders, isProviderParameter } from '../input/config-providers.ts'
 import { checkedName, dataFolder } from '../state-folder.ts'
-import { chosenKafkaVersion, kafkaVersionVariable } from './kafka-version.ts'
+import { chosenKafkaVersion, chosenTiming, variableSource } from './choices.ts'
 import { areRacks, RACKS_FORM } from './racks.ts'
-import { chosenTiming, timingVariable } from './timing.ts'
 
 const host = '127.0.0.1'
 const brokersMax = 100
@@ -131,20 +131,24 @@ export function brokerOptions(options: ClusterOptions): ThreadsOptions {
     throw invalid(`racks must be ${RACKS_FORM}`, "racks: ['a', 'b', 'c']")
   if (racks !== undefined && options.config?.['broker.rack'] !== undefined)
     warnOfSettings(['broker.rack has no effect here: racks gives each broker its rack'])
-  const timing = chosenTiming([['timing', options.timing], timingVariable(env)], invalid)
+  const kafkaVersion = chosenKafkaVersion(
+    [['kafkaVersion', options.kafkaVersion], variableSource(env, 'ACTORLOG_KAFKA_VERSION')],
+    invalid,
+  )
+  const timing = chosenTiming(
+    [['timing', options.timing], variableSource(env, 'ACTORLOG_TIMING')],
+    invalid,
+  )
   return {
     brokers,
     timing,
-    kafkaVersion: chosenKafkaVersion(
-      [['kafkaVersion', options.kafkaVersion], kafkaVersionVariable(env)],
-      invalid,
-    ),
+    kafkaVersion,
     ...(racks && { racks }),
     threadsPerBroker,
     host,
     ports,
     folder: folderOf(options),
-    properties: propertiesOf(options, timing),
+    properties: propertiesOf(options, timing, brokerKeysOf(kafkaVersion)),
     ...(hasThreads(options) && { bundled: threadPrograms() }),
   }
 }
@@ -189,13 +193,14 @@ function folderOf({ storage = 'memory', name, dir }: ClusterOptions): string | u
 function propertiesOf(
   { config = {}, acl }: ClusterOptions,
   timing: Timing | undefined,
+  keys: Catalogue,
 ): Record<string, string> {
   const properties: Record<string, string> = timing === 'kafka' ? {} : { ...defaults }
   for (const [name, value] of resolved(config)) {
     if (isProviderParameter(name)) continue
-    const fault = isListenerSetting(name) ? undefined : BROKER_KEYS.fault(name, value)
+    const fault = isListenerSetting(name) ? undefined : keys.fault(name, value)
     if (fault !== undefined) {
-      const meant = BROKER_KEYS.get(name) === undefined ? BROKER_KEYS.closest(name) : undefined
+      const meant = keys.get(name) === undefined ? keys.closest(name) : undefined
       const hint = meant === undefined ? {} : { hint: `did you mean ${meant}?` }
       throw new ActorlogError('INVALID_CONFIG', fault, { errno: invalidConfig, ...hint })
     }

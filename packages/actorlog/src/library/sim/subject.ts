@@ -10,8 +10,7 @@ import {
 import { type Duration, durationMs, type OptionNames, warnOfUnknownOptions } from '@actorlog/client'
 import { drawSearchPlan, simCatalogue } from '@actorlog/simulator/library'
 import type { DrawOptions } from '@actorlog/simulator/swarm'
-import { chosenKafkaVersion } from '../cluster/kafka-version.ts'
-import { chosenTiming } from '../cluster/timing.ts'
+import { chosenKafkaVersion, chosenTiming } from '../cluster/choices.ts'
 import { isRepeatable } from './checking-pool.ts'
 
 /** A different cluster, workload and set of faults for each seed. */

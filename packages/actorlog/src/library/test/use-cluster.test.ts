@@ -28,3 +28,7 @@ t.test('a failing test gets the lasting facts of the set-up', async (t) => {
   t.match(report('after the set-up'), /during the set-up.*\n.* began at the end of topic "seeded"/)
   t.notMatch(report('after the set-up'), /for-later/)
 })
+
+t.test('kafkaVersion reaches the cluster', async (t) => {
+  t.match(report('has small segments'), /^ *ok \d/m)
+})
