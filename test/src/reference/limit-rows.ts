@@ -760,7 +760,23 @@ export function limitSections(): Section[] {
           size(CONTAINERS, 'FILE_BYTES_MAX'),
           'The copy or the command fails',
         ],
-        ['Files of a container', count(CONTAINERS, 'FILES_MAX'), 'The copy or the command fails'],
+        [
+          'Files and uploads of all containers',
+          size(CONTAINERS, 'TOTAL_BYTES_MAX'),
+          'The copy or the command fails',
+        ],
+        [
+          'Variables of a script',
+          `${count(CONTAINERS, 'VARIABLES_MAX')}, with ${size(CONTAINERS, 'OUTPUT_BYTES_MAX')} in all`,
+          'The command fails',
+        ],
+        ['Background jobs of a script', count(CONTAINERS, 'JOBS_MAX'), 'The command fails'],
+        ['Nested scripts', count(CONTAINERS, 'SCRIPT_DEPTH_MAX'), 'The command fails'],
+        [
+          'Files and folders of a container',
+          count(CONTAINERS, 'FILES_MAX'),
+          'The copy or the command fails',
+        ],
         [
           'Commands at once in a container',
           count(CONTAINERS, 'PROCESSES_MAX'),

@@ -17,14 +17,22 @@ export const ARCHIVE_ROUTES: Routes = {
     const awaited = files.lastMissed
     let isAwaited = false
     for (const { header, data } of entries) {
-      if (header.type === 'directory') continue
       const path = posix.join('/', query.get('path') ?? '', header.name)
+      const status = {
+        isFolder: header.type === 'directory',
+        mode: (header.mode ?? 0o644) & 0o7777,
+      }
+      if (status.isFolder) {
+        files.setStatus(path, status)
+        continue
+      }
       if (header.type !== 'file')
         throw new Refusal(`the ${header.type} ${path} in a container`, 'copy a plain file')
       const content = data ?? new Uint8Array()
       // Node's module copies its start script again after a restart, when the script has run already.
       const wasRead = !files.unread.has(path) && files.read(path)?.equals(content)
       files.write(path, content, 'replace')
+      files.setStatus(path, status)
       isAwaited ||= path === awaited
       if (!wasRead) files.unread.add(path)
     }
@@ -34,13 +42,16 @@ export const ARCHIVE_ROUTES: Routes = {
   },
   async 'GET /containers/*/archive'({ engine, key, query, response }) {
     const path = query.get('path') ?? ''
-    const body = engine.container(key).files.read(path)
+    const { files } = engine.container(key)
+    const { isFolder, mode = 0o644 } = files.stat(path) ?? {}
+    if (isFolder) throw new Refusal(`a copy of the folder ${path}`, 'copy each file')
+    const body = files.read(path)
     if (body === undefined)
       throw new EngineError(
         404,
         `Could not find the file ${path}: actorlog has only the files that were put into the container`,
       )
-    const header = { name: posix.basename(path), size: body.length, mode: 0o644, mtime: new Date() }
+    const header = { name: posix.basename(path), size: body.length, mode, mtime: new Date() }
     response.setHeader(
       'X-Docker-Container-Path-Stat',
       Buffer.from(JSON.stringify(header)).toString('base64'),

@@ -42,7 +42,7 @@ export function inspection(container: Container): object {
       OOMKilled: false,
       Dead: false,
       ExitCode: container.exitCode,
-      Error: '',
+      Error: container.exitCode === 0 ? '' : container.lastFailure,
       StartedAt: container.startedAt ?? NEVER,
       FinishedAt: container.finishedAt ?? NEVER,
       Health: health && { Status: health.status, FailingStreak: health.failures, Log: [] },

@@ -7,6 +7,7 @@ import { inspection, summary } from './container-json.ts'
 import {
   type Exchange,
   filtered,
+  hasFilter,
   isOn,
   jsonOf,
   openStream,
@@ -26,7 +27,9 @@ export const CONTAINER_ROUTES: Routes = {
     const shown =
       limit > 0
         ? newestFirst.slice(0, limit)
-        : newestFirst.filter((it) => it.isUp || isOn(exchange, 'all'))
+        : newestFirst.filter(
+            (it) => it.isUp || isOn(exchange, 'all') || hasFilter(exchange, 'status'),
+          )
     return [200, shown.map(summary)]
   },
   'GET /containers/*/json': ({ engine, key }) => [200, inspection(engine.container(key))],
@@ -59,9 +62,12 @@ export const CONTAINER_ROUTES: Routes = {
 async function perform({ engine, key, query, signal }: Exchange, action: Action): Promise<Reply> {
   const container = engine.container(key)
   const named = query.get('signal')
-  if ((action === 'stop' || action === 'restart') && named && actionOfSignal(named) !== 'terminate')
+  const isStop = action === 'stop' || action === 'restart'
+  if (isStop && named && actionOfSignal(named) !== 'terminate')
     throw new Refusal(`a ${action} with the signal ${named}`, 'kill the container')
-  const hasChanged = await container.perform(action)
+  const hasChanged = await container.perform(
+    isStop && query.get('t') === '0' ? `force-${action}` : action,
+  )
   if (container.service.isLaunched) await container.awaitReady(signal)
   return [hasChanged ? 204 : 304]
 }

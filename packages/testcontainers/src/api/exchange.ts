@@ -1,11 +1,14 @@
 // One request of the Engine API with its response.
+
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Writable } from 'node:stream'
+import { finished } from 'node:stream/promises'
 import type { Engine } from '../containers/engine.ts'
 import type { Output } from '../containers/processes.ts'
 import { EngineError, LimitError } from '../decisions/errors.ts'
 import { filterOf, type Listed } from '../decisions/filters.ts'
 import { JSON_BYTES_MAX, OUTPUT_BYTES_MAX } from '../decisions/limits.ts'
+import { filtersOf } from '../decisions/requests.ts'
 
 /** What a route gets. */
 export interface Exchange {
@@ -28,15 +31,24 @@ export type Reply = readonly [status: number, body?: unknown] | undefined
 export type Routes = Readonly<Record<string, (exchange: Exchange) => Reply | Promise<Reply>>>
 
 /** A body over the limit is read to its end and dropped, since clients read no response while they send. */
-export async function bodyOf({ request }: Exchange, bytesMax: number): Promise<Buffer> {
+export async function bodyOf({ request, engine }: Exchange, bytesMax: number): Promise<Buffer> {
   const chunks: Buffer[] = []
   let bytes = 0
-  for await (const chunk of request) {
-    bytes += chunk.length
-    if (bytes <= bytesMax) chunks.push(chunk)
+  try {
+    for await (const chunk of request.iterator({ destroyOnReturn: false })) {
+      if (bytes + chunk.length > bytesMax)
+        throw new LimitError(bytesMax, 'bytes in the body of this request')
+      engine.quota.add(chunk.length)
+      bytes += chunk.length
+      chunks.push(chunk)
+    }
+    return Buffer.concat(chunks)
+  } catch (error) {
+    await finished(request.resume())
+    throw error
+  } finally {
+    engine.quota.add(-bytes)
   }
-  if (bytes > bytesMax) throw new LimitError(bytesMax, 'bytes in the body of this request')
-  return Buffer.concat(chunks)
 }
 
 export async function jsonOf(exchange: Exchange): Promise<unknown> {
@@ -49,6 +61,10 @@ export function isOn({ query }: Exchange, name: string): boolean {
 
 export function filtered<T extends Listed>({ query }: Exchange, items: Iterable<T>): T[] {
   return [...items].filter(filterOf(parseJson(query.get('filters') ?? '')))
+}
+
+export function hasFilter({ query }: Exchange, name: string): boolean {
+  return filtersOf(parseJson(query.get('filters') ?? '')).some(([it]) => it === name)
 }
 
 /** Begins a response of output. Without a terminal, each write has a header with its stream and its length. */

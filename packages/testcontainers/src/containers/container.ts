@@ -40,6 +40,7 @@ export class Container implements Listed {
   readonly createdAt: Date = new Date()
   status: Status = 'created'
   exitCode = 0
+  lastFailure = ''
   startedAt: Date | undefined
   finishedAt: Date | undefined
   /** The published ports. A restart keeps them, because the broker still advertises them. */
@@ -56,7 +57,7 @@ export class Container implements Listed {
     this.hostname = spec.hostname || id.slice(0, 12)
     this.labels = spec.labels
     this.bindings = spec.bindings
-    this.files = new ContainerFiles(folder, spec.mounts)
+    this.files = new ContainerFiles(folder, spec.mounts, spec.image.folders, engine.quota)
   }
 
   get isUp(): boolean {
@@ -76,10 +77,12 @@ export class Container implements Listed {
     this.engine.report.warn(`${this.spec.image.reference}: ${this.files.withOwnPaths(message)}`)
   }
 
-  /** Notes a failure for the end of `exec`, and returns its text. */
+  /** Tells of a failure at once and at the end of `exec`, and returns its text. */
   fail(error: unknown): string {
     const message = this.files.withOwnPaths(messageOf(error))
     this.engine.report.fail(`${this.spec.image.reference}: ${message}`)
+    this.warn(message)
+    this.lastFailure = message
     return message
   }
 
@@ -140,8 +143,8 @@ export class Container implements Listed {
       if (this.status === 'exited' && this.spec.removesItself) await this.#step('remove')
       return result
     })
-    // The caller gets the failure, and the next request still has its turn.
-    this.#queue = done.catch(() => {})
+    // The client may have gone, so the report gets an unexpected failure too. The next request still has its turn.
+    this.#queue = done.catch((error: unknown) => error instanceof EngineError || this.fail(error))
     return done
   }
 
@@ -161,8 +164,12 @@ export class Container implements Listed {
         break
       case 'remove':
         await this.service.close()
-        for (const path of this.startedAt ? this.files.unread : [])
-          this.warn(`${path} had no effect here: nothing has read it`)
+        for (const path of this.startedAt ? this.files.unread : []) {
+          const note = this.files.stat(path)?.isFolder
+            ? '; records are in memory, and last only as long as their container'
+            : ''
+          this.warn(`${path} had no effect here: nothing has read it${note}`)
+        }
         this.files.remove()
         this.status = 'removing'
         this.engine.containers.delete(this)
@@ -177,6 +184,7 @@ export class Container implements Listed {
     this.startedAt = startedAt
     this.status = 'running'
     this.exitCode = 0
+    this.lastFailure = ''
     this.log.write(1, `actorlog stands in for ${this.spec.image.reference}\n`)
     const exited = async (code: number): Promise<void> => {
       if (this.isUp && this.startedAt === startedAt) await this.#end('kill', code)

@@ -1,4 +1,5 @@
 // All containers and networks of one `exec`, and how containers find each other.
+
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { EngineError, LimitError } from '../decisions/errors.ts'
@@ -7,6 +8,7 @@ import type { DeclaredImages } from '../decisions/images.ts'
 import { CONTAINERS_MAX, NETWORKS_MAX } from '../decisions/limits.ts'
 import { isLocalHost } from '../decisions/listeners.ts'
 import type { ContainerSpec, Texts } from '../decisions/requests.ts'
+import { ByteQuota } from './byte-quota.ts'
 import { Changes } from './changes.ts'
 import { Container } from './container.ts'
 import { Report } from './report.ts'
@@ -28,6 +30,7 @@ export class Engine {
   readonly containers: Set<Container> = new Set()
   readonly networks: Set<Listed> = new Set()
   readonly changes: Changes = new Changes()
+  readonly quota: ByteQuota = new ByteQuota()
   readonly report: Report
   readonly declared: DeclaredImages
   readonly services: Services
@@ -114,12 +117,15 @@ export class Engine {
       )[0]
     }
     if (isLocalHost(host)) return { container: from, port }
-    const container = [from, ...running].find((it) => it.namesFor(from).includes(host))
+    const container = [from, ...running].find((it) =>
+      it.namesFor(from).some((name) => name.toLowerCase() === host.toLowerCase()),
+    )
     return container && { container, port }
   }
 
   /** Removes the newest container first, so that a registry ends before its broker. */
   async close(): Promise<void> {
-    for (const container of [...this.containers].reverse()) await container.perform('force-remove')
+    for (const container of [...this.containers].reverse())
+      await container.perform('force-remove').catch((error: unknown) => container.fail(error))
   }
 }

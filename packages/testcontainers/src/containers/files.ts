@@ -1,4 +1,5 @@
 // The files of a container. All writes go into its own folder, which never holds a link. Mounts are only read.
+
 import {
   existsSync,
   mkdirSync,
@@ -9,9 +10,14 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, join, posix, sep } from 'node:path'
-import { LimitError } from '../decisions/errors.ts'
+import { LimitError, Refusal } from '../decisions/errors.ts'
 import { FILE_BYTES_MAX, FILES_MAX } from '../decisions/limits.ts'
 import type { Mount } from '../decisions/requests.ts'
+import type { FileStatus } from '../shell/process.ts'
+import type { ByteQuota } from './byte-quota.ts'
+
+const LINUX_FOLDERS = ['/tmp', '/bin', '/usr/bin', '/var/lib', '/opt']
+const FOLDER: FileStatus = { isFolder: true, mode: 0o755 }
 
 /** Takes paths as the container sees them. */
 export class ContainerFiles {
@@ -22,9 +28,18 @@ export class ContainerFiles {
   readonly #folder: string
   readonly #mounts: readonly Mount[]
   readonly #sizes = new Map<string, number>()
+  readonly #statuses: Map<string, FileStatus>
+  readonly #quota: ByteQuota
   #bytes = 0
 
-  constructor(folder: string, mounts: readonly Mount[]) {
+  constructor(
+    folder: string,
+    mounts: readonly Mount[],
+    imageFolders: readonly string[],
+    quota: ByteQuota,
+  ) {
+    this.#quota = quota
+    this.#statuses = new Map([...LINUX_FOLDERS, ...imageFolders].map((it) => [it, FOLDER]))
     this.#folder = folder
     this.#mounts = mounts
       .map(({ source, target }) => ({ source, target: posix.resolve('/', target) }))
@@ -36,8 +51,8 @@ export class ContainerFiles {
   hostPath(written: string): string {
     const path = posix.resolve('/', written)
     this.unread.delete(path)
-    const mount = this.#mounts.find(({ target }) => `${path}/`.startsWith(`${target}/`))
-    if (mount === undefined || this.#sizes.has(path)) return this.#ownPath(path)
+    const mount = this.#mountOf(path)
+    if (mount === undefined) return this.#ownPath(path)
     const mounted = join(mount.source, ...segmentsOf(path.slice(mount.target.length)))
     if (!existsSync(mounted)) return mounted
     // Docker follows a link within the container, where the host's other files do not exist.
@@ -63,25 +78,63 @@ export class ContainerFiles {
     return readFileSync(file)
   }
 
+  stat(written: string): FileStatus | undefined {
+    const path = posix.resolve('/', written)
+    if (this.#statuses.has(path)) return this.#statuses.get(path)
+    const paths = [...this.#statuses.keys(), ...this.#mounts.map(({ target }) => target)]
+    if (paths.some((it) => it.startsWith(posix.join(path, '/')))) return FOLDER
+    const file = this.hostPath(path)
+    if (!existsSync(file)) {
+      this.lastMissed = path
+      return undefined
+    }
+    const stats = statSync(file)
+    // Windows has no bit for running a file.
+    return { isFolder: stats.isDirectory(), mode: sep === '/' ? stats.mode & 0o777 : 0o777 }
+  }
+
+  setStatus(written: string, status: FileStatus): void {
+    const path = posix.resolve('/', written)
+    if (this.#mountOf(path) && !this.stat(path)) this.#expectUnmounted(path)
+    if (!this.#statuses.has(path) && this.#statuses.size >= FILES_MAX)
+      throw new LimitError(FILES_MAX, 'files in a container')
+    this.#statuses.set(path, status)
+  }
+
   write(written: string, data: string | Uint8Array, mode: 'replace' | 'append'): void {
     const path = posix.resolve('/', written)
-    const mounted = mode === 'append' && !this.#sizes.has(path) ? this.read(path) : undefined
-    if (mounted !== undefined) this.write(path, mounted, 'replace')
+    this.#expectUnmounted(path)
+    const status = this.#statuses.get(path) ?? { isFolder: false, mode: 0o644 }
+    if (status.isFolder) throw new Refusal(`a write to the folder ${path}`, 'name a file')
     const before = this.#sizes.get(path) ?? 0
     const growth = Buffer.byteLength(data) - (mode === 'append' ? 0 : before)
     if (this.#bytes + growth > FILE_BYTES_MAX)
       throw new LimitError(FILE_BYTES_MAX, 'bytes of files in a container')
-    if (!this.#sizes.has(path) && this.#sizes.size >= FILES_MAX)
-      throw new LimitError(FILES_MAX, 'files in a container')
+    this.setStatus(path, status)
+    this.#quota.add(growth)
+    this.#sizes.set(path, before + growth)
+    this.#bytes += growth
     const file = this.#ownPath(path)
     mkdirSync(dirname(file), { recursive: true })
     writeFileSync(file, data, { flag: mode === 'append' ? 'a' : 'w', mode: 0o600 })
-    this.#sizes.set(path, before + growth)
-    this.#bytes += growth
   }
 
   remove(): void {
     rmSync(this.#folder, { recursive: true, force: true })
+    this.#quota.add(-this.#bytes)
+    this.#bytes = 0
+  }
+
+  #mountOf(path: string): Mount | undefined {
+    return this.#mounts.find(({ target }) => `${path}/`.startsWith(`${target}/`))
+  }
+
+  #expectUnmounted(path: string): void {
+    if (this.#mountOf(path) !== undefined)
+      throw new Refusal(
+        `a write to the mounted path ${path}`,
+        'write to another folder, and copy the file out of the container',
+      )
   }
 
   #ownPath(path: string): string {

@@ -18,6 +18,7 @@ const PROGRAMS: readonly (readonly [RegExp, ImageProgram])[] = [
     /^\/etc\/(confluent|kafka)\/docker\/launch$|^(\/opt\/bitnami\/scripts\/kafka)?\/run\.sh$/,
     (container, _, process) => launch(container, process),
   ],
+  [/^\/etc\/confluent\/docker\/configure$/, overwriteProperties],
   // These turn the variables into settings and check them, which the launch does here.
   [
     /^\/etc\/(confluent|kafka)\/docker\/(bash-config|configure|configureDefaults|ensure)$|^\/opt\/bitnami\/scripts\/kafka\/setup\.sh$/,
@@ -31,6 +32,7 @@ const PROGRAMS: readonly (readonly [RegExp, ImageProgram])[] = [
   [/^kafka-storage$/, formatStorage],
   [/^zookeeper-server-start$/, startZooKeeper],
   [/^cub$/, awaitKafka],
+  [/^(curl|wget)$/, refuseHttpClient],
   [/^sed$/, removeZooKeeperCheck],
 ]
 
@@ -48,12 +50,23 @@ async function configureAndLaunch(
   _: readonly string[],
   process: Process,
 ): Promise<number> {
+  overwriteProperties(container)
   for (const name of ['configure', 'ensure']) {
     const path = posix.join(container.spec.image.command, '..', name)
     const code = container.files.read(path) === undefined ? 0 : await runWords([path], process)
     if (code !== 0) return code
   }
   return await launch(container, process)
+}
+
+/** Confluent's images write this file anew from the variables. */
+function overwriteProperties(container: Container): number {
+  const path = '/etc/kafka/kafka.properties'
+  if (container.spec.image.propertiesFiles.includes(path) && container.files.read(path)?.length) {
+    container.files.write(path, '', 'replace')
+    container.warn(`${path} has no effect, because the image overwrites it: use KAFKA_* variables`)
+  }
+  return 0
 }
 
 /** Like the real server, it ends only with the container. */
@@ -81,7 +94,13 @@ function startServer(
   if (others.length > 0)
     throw new Refusal('options of kafka-server-start', 'give the settings as KAFKA_* variables')
   const path = pathIn(process, file)
-  if (container.files.read(path) !== undefined) return launch(container, process, path)
+  if (container.files.read(path) !== undefined) {
+    if (Object.keys(environmentOf(process)).some((name) => name.startsWith('KAFKA_')))
+      container.warn(
+        `KAFKA_* variables override ${path}, unlike with Kafka's own kafka-server-start: keep each setting in one place`,
+      )
+    return launch(container, process, path)
+  }
   container.warn(
     `${path} is not in the container, so the broker has only the settings of the variables`,
   )
@@ -98,7 +117,12 @@ function formatStorage(
     return 0
   }
   if (action !== 'format') throw new Refusal(`kafka-storage ${action}`)
-  const { storage } = container.service
+  const { storage, isLaunched } = container.service
+  if (isLaunched)
+    throw new Refusal(
+      'kafka-storage format on a running broker',
+      'format before the launch, or add users with kafka-configs',
+    )
   const words = args.flatMap((it) => (it.startsWith('--') ? it.split(/=(.*)/s, 2) : it))
   for (let flag = words.shift(); flag !== undefined; flag = words.shift()) {
     if (flag === '--add-scram' || flag === '-S') {
@@ -119,6 +143,11 @@ async function startZooKeeper(
   process: Process,
 ): Promise<number> {
   const settings = files.read(pathIn(process, args.at(-1) ?? ''))?.toString() ?? ''
+  if (settings === '' && !args.at(-1)?.endsWith('/zookeeper.properties'))
+    throw new Refusal(
+      `a ZooKeeper with the unknown file ${args.at(-1)}`,
+      'copy that file into the container',
+    )
   service.zooKeeperPort = Number(/^clientPort=(\d+)/m.exec(settings)?.[1] ?? 2181)
   if (!args.includes('-daemon'))
     await process.machine.sleep(Number.POSITIVE_INFINITY, process.signal, false)
@@ -127,18 +156,26 @@ async function startZooKeeper(
 
 /** Scripts that create topics begin with Confluent's `cub kafka-ready -b ADDRESS BROKERS SECONDS`. */
 async function awaitKafka(
-  { service }: Container,
+  { service, engine }: Container,
   args: readonly string[],
   { signal }: Process,
 ): Promise<number> {
-  const address = /^kafka-ready -b (\S+) 1 \d+$/.exec(args.join(' '))?.[1]
+  const [, address, seconds] = /^kafka-ready -b (\S+) 1 (\d+)$/.exec(args.join(' ')) ?? []
   if (address === undefined)
     throw new Refusal('the command cub, other than cub kafka-ready -b ADDRESS 1 SECONDS')
-  await service.findBroker(endpointsOf(address), signal)
-  return 0
+  const { owner } = await service.findBroker(endpointsOf(address), signal)
+  const isReady = (): true | undefined => (owner.ports.size > 0 && !owner.isPaused) || undefined
+  return (await engine.changes.until(isReady, signal, Number(seconds) * 1000)) ? 0 : 1
 }
 
 function removeZooKeeperCheck(_: Container, args: readonly string[]): number {
   if (args.join(' ') === '-i /KAFKA_ZOOKEEPER_CONNECT/d /etc/confluent/docker/configure') return 0
   throw new Refusal(`the command sed, for ${args.at(-1)}`)
+}
+
+function refuseHttpClient(): never {
+  throw new Refusal(
+    'curl and wget',
+    "send the request from the test, or use the library's wait strategy for HTTP",
+  )
 }

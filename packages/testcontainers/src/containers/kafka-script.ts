@@ -11,6 +11,9 @@ import {
 } from '../shell/process.ts'
 import type { Container } from './container.ts'
 
+/** The call with which the modules set `advertised.listeners` after the start. */
+const ADVERTISING_FLAGS = '--add-config --alter --bootstrap-server --entity-name --entity-type'
+
 export async function runKafkaScript(
   container: Container,
   name: string,
@@ -28,6 +31,19 @@ export async function runKafkaScript(
       endpointsOf(argumentOf('--bootstrap-server')),
       process.signal,
     )
+    const flags = args
+      .filter((it) => it.startsWith('--'))
+      .sort()
+      .join(' ')
+    if (
+      flags !== ADVERTISING_FLAGS ||
+      argumentOf('--entity-type') !== 'brokers' ||
+      argumentOf('--entity-name') !== String(broker.id)
+    )
+      throw new Refusal(
+        'this form of kafka-configs with advertised.listeners',
+        `give only --alter --entity-type brokers --entity-name ${broker.id}`,
+      )
     owner.confirmAdvertised(advertised)
     process.stdout(`Completed updating config for broker ${broker.id}.\n`)
     return 0
@@ -46,6 +62,7 @@ export async function runKafkaScript(
     const code = await engine.services.runScript({
       name,
       args,
+      isBeforeKafka4: container.spec.image.isBeforeKafka4,
       env: environmentOf(process),
       stdin: process.stdin ?? Readable.from([]),
       signal: run.signal,

@@ -20,6 +20,13 @@ export function machineOf(container: Container): Machine {
       if (!service.isLaunched && Buffer.from(data).toString().trim() !== '') files.unread.add(path)
       engine.changes.announce()
     },
+    stat(path) {
+      // A script that tests for a file has used it.
+      files.unread.delete(path)
+      return files.stat(path)
+    },
+    setStatus: (path, status) => files.setStatus(path, status),
+    warn: (message) => container.warn(message),
     accepts(host, port) {
       const found = engine.resolve(container, host, port)
       if (found?.container.service.checkedPorts.includes(found.port)) return true

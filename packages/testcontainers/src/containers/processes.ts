@@ -4,7 +4,7 @@ import { setMaxListeners } from 'node:events'
 import { EngineError, LimitError, Refusal } from '../decisions/errors.ts'
 import { type Health, healthAfter } from '../decisions/life-cycle.ts'
 import { EXECS_KEPT, PROCESSES_MAX } from '../decisions/limits.ts'
-import type { HealthCheck, ProcessSpec } from '../decisions/requests.ts'
+import type { ExecSpec, HealthCheck, ProcessSpec } from '../decisions/requests.ts'
 import { runWithin, runWords } from '../shell/interpreter.ts'
 import { Exit, newScope, type Process } from '../shell/process.ts'
 import type { Container } from './container.ts'
@@ -18,7 +18,7 @@ export type Output = (stream: 1 | 2, data: string | Uint8Array) => void
 
 /** A command of `execInContainer`. */
 export interface Exec {
-  readonly spec: ProcessSpec
+  readonly spec: ExecSpec
   isStarted: boolean
   exitCode: number | undefined
 }
@@ -68,7 +68,7 @@ export class Processes {
     await Promise.all(this.#running)
   }
 
-  createExec(spec: ProcessSpec): string {
+  createExec(spec: ExecSpec): string {
     this.#expectRunning()
     const id = randomBytes(32).toString('hex')
     this.execs.set(id, { spec, isStarted: false, exitCode: undefined })
@@ -84,7 +84,9 @@ export class Processes {
     this.#expectRunning()
     if (exec.isStarted) throw new EngineError(409, 'the exec command has already run')
     let output: Output | undefined
-    const process = this.#process(exec.spec, (stream, data) => output?.(stream, data))
+    const process = this.#process(exec.spec, (stream, data) => {
+      if (exec.spec.isAttached[stream]) output?.(stream, data)
+    })
     const done = this.spawn(process, async () => {
       exec.isStarted = true
       output = await open()
@@ -113,11 +115,11 @@ export class Processes {
   }
 
   #expectRunning(): void {
-    const { id, status } = this.#container
+    const { id, status, lastFailure } = this.#container
     if (status !== 'running')
       throw new EngineError(
         409,
-        `container ${id} is ${status === 'paused' ? 'paused' : 'not running'}`,
+        `container ${id} is ${status === 'paused' ? 'paused' : 'not running'}${lastFailure && `: ${lastFailure}`}`,
       )
   }
 
@@ -140,6 +142,7 @@ export class Processes {
     timeoutMs,
     startPeriodMs,
     retries,
+    startIntervalMs,
   }: HealthCheck): Promise<never> {
     const {
       engine: { changes },
@@ -156,7 +159,9 @@ export class Processes {
         const exitCode = await runWithin(timeoutMs, words, process)
         const isInStartPeriod = performance.now() - began < Math.max(startPeriodMs, intervalMs)
         this.health = healthAfter(this.health, { exitCode, isInStartPeriod, retries })
-        await changes.sleep(intervalMs, process.signal, false)
+        const isStarting =
+          this.health.status === 'starting' && performance.now() - began < startPeriodMs
+        await changes.sleep(isStarting ? startIntervalMs : intervalMs, process.signal, false)
       }
     } finally {
       this.health = { ...this.health, status: 'unhealthy' }

@@ -1,4 +1,4 @@
-// What the user is told about the containers: warnings at once, and images and failures at the end.
+// What the user is told about the containers: warnings at once, and images and all failures at the end.
 import { MESSAGES_MAX } from '../decisions/limits.ts'
 
 /** Keeps each message once, since a suite may start the same container for every test. */

@@ -1,11 +1,19 @@
 // The broker or the schema registry of a container, from its launch by the start script to the container's removal.
+
 import { isDeepStrictEqual } from 'node:util'
-import { brokerVariables, type ScramUser } from '../decisions/broker-variables.ts'
+import { parseProperties } from '@actorlog/config'
+import {
+  brokerVariables,
+  expectWholeCluster,
+  type ScramUser,
+  settingOf,
+} from '../decisions/broker-variables.ts'
 import { EngineError, Refusal } from '../decisions/errors.ts'
 import {
   advertisesSame,
   boundEndpoints,
   type Endpoint,
+  isProtected,
   listenerSettings,
   type PlannedListener,
   planListeners,
@@ -36,8 +44,10 @@ export class ContainerService {
   }
   zooKeeperPort: number | undefined
   readonly #container: Container
-  #launched: Promise<Service> | undefined
+  /** Resolves to undefined if the launch has failed. */
+  #launched: Promise<Service | undefined> | undefined
   #broker: Broker | undefined
+  #zooKeeperConnect: string | undefined
   #env: Texts | undefined
   #settings: Texts = {}
   #listeners: readonly PlannedListener[] = []
@@ -48,6 +58,10 @@ export class ContainerService {
 
   get isLaunched(): boolean {
     return this.#launched !== undefined
+  }
+
+  get isPaused(): boolean {
+    return this.#container.status === 'paused'
   }
 
   /** The ports whose checks succeed. The broker does the work of ZooKeeper and the controller, so theirs count too. */
@@ -64,21 +78,25 @@ export class ContainerService {
   async launch(env: Texts, propertiesFile: string | undefined, signal: AbortSignal): Promise<void> {
     if (this.isLaunched) throw new Refusal('a second server in one container')
     const { spec, engine } = this.#container
-    this.#launched =
+    const launched =
       spec.image.service === 'kafka'
         ? this.#launchBroker(env, propertiesFile)
         : this.#launchRegistry(env, signal)
-    await this.#launched
+    this.#launched = launched.catch((error: unknown) => {
+      if (error !== signal.reason) this.#container.fail(error)
+      return undefined
+    })
+    await launched
     engine.changes.announce()
   }
 
   async setPaused(isPaused: boolean): Promise<void> {
-    const service = await this.#running()
+    const service = await this.#launched
     await (isPaused ? service?.pause() : service?.resume())
   }
 
   async stop(how: 'stop' | 'kill'): Promise<void> {
-    const service = await this.#running()
+    const service = await this.#launched
     this.#launched = undefined
     this.ports.clear()
     await service?.stop(how)
@@ -102,7 +120,7 @@ export class ContainerService {
     const shown = addresses.map(({ host, port }) => `${host}:${port}`).join()
     const refusal = new Refusal(
       `the address ${shown} in a container`,
-      'name a listener of a Kafka container on the same network',
+      'name a listener of a Kafka container on the same network, as ALIAS:PORT with the port inside that container',
     )
     const find = (): FoundBroker | undefined => {
       const reached = addresses.flatMap(({ host, port }) => engine.resolve(from, host, port) ?? [])
@@ -142,7 +160,8 @@ export class ContainerService {
 
   /** Some modules set `advertised.listeners` after the start, to the published ports that are advertised already. */
   confirmAdvertised(advertised: string): void {
-    const wanted = this.#plan({ ...this.#settings, 'advertised.listeners': advertised })
+    const listeners = this.#listeners.map(({ name, port }) => `${name}://:${port}`).join()
+    const wanted = this.#plan({ listeners, ...this.#settings, 'advertised.listeners': advertised })
     if (!advertisesSame(wanted, this.#listeners))
       throw new Refusal(
         'a change of advertised.listeners on a running broker',
@@ -152,9 +171,22 @@ export class ContainerService {
     this.#say(LISTENERS_CONFIRMED)
   }
 
-  /** The script that launched the service has reported a failure of the launch. */
-  async #running(): Promise<Service | undefined> {
-    return await this.#launched?.catch(() => undefined)
+  /** The same text for all brokers that name one ZooKeeper, by whichever of its container's names. */
+  #zooKeeper(): string | undefined {
+    const from = this.#container
+    return this.#zooKeeperConnect?.replace(
+      /^[^:]*/,
+      (host) => from.engine.resolve(from, host, 0)?.container.id ?? host,
+    )
+  }
+
+  #sharesZooKeeper(): boolean {
+    const from = this.#container
+    const own = this.#zooKeeper()
+    const neighbors = [...from.engine.containers].filter(
+      (it) => it !== from && it.isUp && it.namesFor(from).length > 0,
+    )
+    return own !== undefined && neighbors.some((it) => it.service.#zooKeeper() === own)
   }
 
   async #launchBroker(env: Texts, propertiesFile: string | undefined): Promise<Broker> {
@@ -171,6 +203,7 @@ export class ContainerService {
         this.#broker.id,
         [...this.ports.keys()],
         this.zooKeeperPort !== undefined,
+        Date.now(),
       ),
     )
     return this.#broker
@@ -186,6 +219,9 @@ export class ContainerService {
     } = container
     const variables = brokerVariables(env, image, this.zooKeeperPort !== undefined)
     const file = propertiesFile ?? image.propertiesFiles.find((it) => files.read(it) !== undefined)
+    const inFile = parseProperties(String((file && files.read(file)) ?? ''))
+    this.#zooKeeperConnect = settingOf('zookeeper.connect', env, inFile)
+    expectWholeCluster(env, inFile, this.#sharesZooKeeper())
     return engine.services.startBroker({
       ...variables,
       clusterId: variables.clusterId ?? this.storage.clusterId,
@@ -195,9 +231,15 @@ export class ContainerService {
       propertiesFile: file && files.hostPath(file),
       hostPath: (path) => files.hostPath(path),
       placeListeners: async (settings) => {
-        const ports = boundEndpoints(settings).clients.map(({ port }) => port)
+        const { clients } = boundEndpoints(settings)
+        const ports = clients.map(({ port }) => port)
         if (new Set(ports).size < ports.length)
           throw new EngineError(400, 'two listeners have the same port')
+        const inner = settingOf('inter.broker.listener.name', env, inFile)?.toUpperCase()
+        if (inner !== undefined && !clients.some(({ name }) => name === inner))
+          container.warn(
+            `inter.broker.listener.name is ${inner}, which is no listener: Apache Kafka would not start`,
+          )
         await this.#publishOnHostNetwork(ports)
         this.#settings = settings
         this.#listeners = this.#plan(settings)
@@ -211,7 +253,12 @@ export class ContainerService {
   async #launchRegistry(env: Texts, signal: AbortSignal): Promise<Service> {
     const settings = registrySettings(env)
     for (const name of settings.ignored) this.#container.warn(`${name} has no effect here`)
-    const { broker } = await this.findBroker([settings.kafka], signal)
+    const { owner, broker, port } = await this.findBroker(settings.kafka, signal)
+    const listener = owner.#listeners.find((it) => it.port === port)?.name
+    if (listener !== undefined && isProtected(listener, owner.#settings))
+      this.#container.warn(
+        `the registry connects as a super user, so its access to the listener ${listener} is not tested`,
+      )
     await this.#publishOnHostNetwork(settings.ports)
     const registry = await broker.startRegistry(settings, (text) =>
       this.#container.log.write(2, text),

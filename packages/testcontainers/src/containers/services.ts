@@ -24,6 +24,7 @@ export interface BrokerRequest extends BrokerVariables {
 /** One run of one of Kafka's scripts. */
 export interface ScriptCall {
   readonly name: string
+  readonly isBeforeKafka4: boolean
   readonly args: readonly string[]
   readonly env: Texts
   readonly stdin: Readable

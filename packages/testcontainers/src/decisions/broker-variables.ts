@@ -16,25 +16,47 @@ export interface BrokerVariables {
   readonly clusterId: string | undefined
 }
 
+/** The value in the variables, or else in the properties file. */
+export function settingOf(
+  name: string,
+  env: Texts,
+  file?: ReadonlyMap<string, string>,
+): string | undefined {
+  const suffix = name.toUpperCase().replaceAll('.', '_')
+  return env[`KAFKA_${suffix}`] || env[`KAFKA_CFG_${suffix}`] || file?.get(name) || undefined
+}
+
+/** Refuses a node that would be only a part of its cluster. */
+export function expectWholeCluster(
+  env: Texts,
+  file: ReadonlyMap<string, string>,
+  sharesZooKeeper: boolean,
+): void {
+  const roles = settingOf('process.roles', env, file) ?? 'broker,controller'
+  const quorum =
+    settingOf('controller.quorum.voters', env, file) ??
+    settingOf('controller.quorum.bootstrap.servers', env, file)
+  if (
+    sharesZooKeeper ||
+    quorum?.includes(',') ||
+    !roles.includes('broker') ||
+    !roles.includes('controller')
+  )
+    throw new Refusal(
+      'a cluster of several containers',
+      'use one container, or the KAFKA_BROKERS of exec --brokers 3',
+    )
+}
+
 /** `hasZooKeeper`: the start script has asked for a ZooKeeper in the same container. */
 export function brokerVariables(
   given: Texts,
   image: Image,
   hasZooKeeper: boolean,
 ): BrokerVariables {
-  const kafka = (suffix: string): string | undefined =>
-    given[`KAFKA_${suffix}`] || given[`KAFKA_CFG_${suffix}`] || undefined
-  const roles = kafka('PROCESS_ROLES') ?? 'broker,controller'
-  const quorum = kafka('CONTROLLER_QUORUM_VOTERS') ?? kafka('CONTROLLER_QUORUM_BOOTSTRAP_SERVERS')
-  if (quorum?.includes(',') || !roles.includes('broker') || !roles.includes('controller'))
-    throw new Refusal(
-      'a cluster of several containers',
-      'use one container, or the KAFKA_BROKERS of exec --brokers 3',
-    )
   // The images keep the hyphens of a name such as KAFKA_LISTENER_NAME_A_SCRAM-SHA-512_SASL_JAAS_CONFIG.
   const spelled = Object.entries(given).map(([name, value]) => [name.replaceAll('-', '___'), value])
-  const defaults = kafka('LISTENERS') === undefined ? image.listenerDefaults : undefined
-  const env: Texts = { ...defaults, ...Object.fromEntries(spelled) }
+  const env: Texts = { ...image.defaults, ...Object.fromEntries(spelled) }
   return {
     env,
     routine: [

@@ -1,4 +1,5 @@
 // Decides which containers or networks a list shows. Libraries find a container to reuse by its labels or its name.
+import { compileRe2 } from '@actorlog/bytes'
 import { EngineError, Refusal } from './errors.ts'
 import { filtersOf, type Texts } from './requests.ts'
 
@@ -41,8 +42,13 @@ function testOf(filter: string, values: readonly string[]): (item: Listed) => bo
     case 'type':
       return ({ name }) => values.includes(BUILT_IN_NETWORKS.includes(name) ? 'builtin' : 'custom')
     case 'name': {
-      const patterns = values.map((it) => new RegExp(it))
-      return ({ name }) => patterns.some((it) => it.test(name) || it.test(`/${name}`))
+      const patterns = values.map((it) => {
+        const pattern = compileRe2(it)
+        if (typeof pattern === 'string')
+          throw new EngineError(400, `invalid filter name: ${pattern}`)
+        return pattern
+      })
+      return ({ name }) => patterns.some((it) => it.isFoundIn(name) || it.isFoundIn(`/${name}`))
     }
     default:
       throw new Refusal(`the filter ${filter}`, 'filter by label, id, status or name')

@@ -8,10 +8,12 @@ interface ImageKind {
   readonly port: number
   /** The first major version among the tags that has Kafka 4. */
   readonly kafka4From: number
+  /** The folders that scripts change to, besides those of any Linux. */
+  readonly folders: readonly string[]
   /** Where the image looks for broker settings. */
   readonly propertiesFiles: readonly string[]
-  /** The variables that count if a container names no listener. */
-  readonly listenerDefaults?: Readonly<Record<string, string>>
+  /** The variables that the image sets unless the container does. */
+  readonly defaults?: Readonly<Record<string, string>>
 }
 
 /** An image under the name that a request has used. */
@@ -26,17 +28,20 @@ const APACHE: ImageKind = {
   command: '/etc/kafka/docker/run',
   port: 9092,
   kafka4From: 4,
+  folders: ['/opt/kafka/bin', '/opt/kafka/config', '/etc/kafka/secrets'],
   propertiesFiles: ['/mnt/shared/config/server.properties'],
 }
 const CONFLUENT: ImageKind = {
   ...APACHE,
   command: '/etc/confluent/docker/run',
   kafka4From: 8,
+  folders: ['/etc/confluent/docker', '/etc/kafka/secrets'],
   propertiesFiles: ['/etc/kafka/kafka.properties'],
 }
 const BITNAMI: ImageKind = {
   ...APACHE,
   command: '/opt/bitnami/scripts/kafka/run.sh',
+  folders: ['/opt/bitnami/kafka/bin', '/opt/bitnami/kafka/config'],
   propertiesFiles: [
     '/bitnami/kafka/config/server.properties',
     '/opt/bitnami/kafka/config/server.properties',
@@ -50,7 +55,7 @@ const IMAGES: Readonly<Record<string, ImageKind>> = {
   'confluentinc/cp-server': CONFLUENT,
   'confluentinc/confluent-local': {
     ...CONFLUENT,
-    listenerDefaults: {
+    defaults: {
       KAFKA_LISTENERS: 'PLAINTEXT://localhost:29092,PLAINTEXT_HOST://0.0.0.0:9092',
       KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT',
     },

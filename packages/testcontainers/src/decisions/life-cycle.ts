@@ -6,12 +6,14 @@ export type Status = 'created' | 'running' | 'paused' | 'exited' | 'removing'
 /** What a container performs. `stop` is a controlled shutdown. */
 export type Step = 'start' | 'stop' | 'kill' | 'pause' | 'unpause' | 'remove'
 /** What a request asks for. */
-export type Action = Step | 'restart' | 'terminate' | 'force-remove'
+export type Action = Step | 'restart' | 'terminate' | `force-${'stop' | 'restart' | 'remove'}`
 
 const WITHOUT_PROCESS = {
   start: ['start'],
   restart: ['start'],
   stop: [],
+  'force-stop': [],
+  'force-restart': ['start'],
   remove: ['remove'],
   'force-remove': ['remove'],
 } as const
@@ -19,6 +21,8 @@ const WITH_PROCESS = {
   stop: ['stop'],
   terminate: ['stop'],
   kill: ['kill'],
+  'force-stop': ['kill'],
+  'force-restart': ['kill', 'start'],
   restart: ['stop', 'start'],
   'force-remove': ['kill', 'remove'],
 } as const

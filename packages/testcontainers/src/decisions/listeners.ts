@@ -90,6 +90,16 @@ export function planListeners(settings: Texts, { bindings, names }: Reach): Plan
   })
 }
 
+/** Whether a client of the listener meets TLS, SASL or ACLs. */
+export function isProtected(listener: string, settings: Texts): boolean {
+  const pairs = settings['listener.security.protocol.map']
+    ?.toUpperCase()
+    .split(',')
+    .map((it) => it.trim().split(/\s*:\s*/))
+  const protocol = pairs?.find(([name]) => name === listener)?.[1] ?? listener
+  return protocol !== 'PLAINTEXT' || Boolean(settings['authorizer.class.name']?.trim())
+}
+
 export function listenerSettings(plan: readonly PlannedListener[]): Texts {
   return {
     listeners: plan.map(({ name }) => `${name}://127.0.0.1:0`).join(),

@@ -9,6 +9,7 @@ export function brokerReadyLines(
   id: number,
   ports: readonly number[],
   hasZooKeeper: boolean,
+  startedAtMs: number,
 ): string[] {
   return [
     // Rust's module takes this line of ZooKeeper's for the sign that Kafka has come.
@@ -16,6 +17,7 @@ export function brokerReadyLines(
     ...ports.map((port) => `Awaiting socket connections on 0.0.0.0:${port}.`),
     `[BrokerLifecycleManager id=${id}] The broker has been unfenced. Transitioning from RECOVERY to RUNNING.`,
     `[BrokerServer id=${id}] Transition from STARTING to STARTED (kafka.server.BrokerServer)`,
+    `Kafka startTimeMs: ${startedAtMs}`,
     `[KafkaServer id=${id}] started (kafka.server.KafkaServer)`,
     `[KafkaRaftServer nodeId=${id}] Kafka Server started (kafka.server.KafkaRaftServer)`,
   ]

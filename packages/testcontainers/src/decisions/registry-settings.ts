@@ -7,7 +7,7 @@ const PREFIX = 'SCHEMA_REGISTRY_'
 
 /** The settings of a registry. */
 export interface RegistrySettings {
-  readonly kafka: Endpoint
+  readonly kafka: readonly Endpoint[]
   readonly ports: readonly number[]
   readonly compatibility: string | undefined
   /** The variables that have no effect here. */
@@ -21,10 +21,10 @@ export function registrySettings(env: Texts): RegistrySettings {
     read.add(PREFIX + suffix)
     return env[PREFIX + suffix]?.trim() || undefined
   }
-  const [kafka] = endpointsOf(
+  const kafka = endpointsOf(
     take('KAFKASTORE_BOOTSTRAP_SERVERS') ?? take('KAFKASTORE_CONNECTION_URL'),
   )
-  if (kafka === undefined)
+  if (kafka.length === 0)
     throw new Refusal(
       'a schema registry without Kafka',
       `set ${PREFIX}KAFKASTORE_BOOTSTRAP_SERVERS`,

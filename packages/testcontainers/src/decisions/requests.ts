@@ -16,6 +16,12 @@ export interface ProcessSpec {
   readonly hasTty: boolean
 }
 
+/** A command of `execInContainer`. */
+export interface ExecSpec extends ProcessSpec {
+  /** Whether the client wants stdout (1) and stderr (2). */
+  readonly isAttached: Readonly<Record<1 | 2, boolean>>
+}
+
 /** A port of the container, and the port of this machine that leads to it. The host port 0 chooses a free port. */
 export interface PortBinding {
   readonly port: number
@@ -34,6 +40,7 @@ export interface HealthCheck {
   readonly intervalMs: number
   readonly timeoutMs: number
   readonly startPeriodMs: number
+  readonly startIntervalMs: number
   readonly retries: number
 }
 
@@ -91,6 +98,7 @@ const CONTAINER = v.looseObject({
       Interval: amount,
       Timeout: amount,
       StartPeriod: amount,
+      StartInterval: amount,
       Retries: amount,
     }),
   ),
@@ -145,19 +153,24 @@ export function containerSpec(body: unknown, declared: DeclaredImages): Containe
         HOST_PATH.test(source) ? [] : `the volume at ${target}`,
       ),
     ],
-    given: { config, hostConfig: host },
+    given: {
+      config: { ...config, Cmd: command.length > 0 ? config.Cmd : [image.command] },
+      hostConfig: host,
+    },
   }
 }
 
-export function execSpec(body: unknown): ProcessSpec {
-  const { Cmd, Env, WorkingDir, Tty, AttachStdin } = parsed(
-    v.object({ ...PROCESS, AttachStdin: flag }),
+export function execSpec(body: unknown): ExecSpec {
+  const { Cmd, Env, WorkingDir, Tty, AttachStdin, AttachStdout, AttachStderr } = parsed(
+    v.object({ ...PROCESS, AttachStdin: flag, AttachStdout: flag, AttachStderr: flag }),
     body,
   )
   if (Cmd.length === 0) throw new EngineError(400, 'No exec command specified')
   if (AttachStdin)
     throw new Refusal(`the standard input of ${Cmd[0]}`, "use sh -c 'echo TEXT | COMMAND'")
-  return { words: Cmd, env: variablesOf(Env), workingDir: WorkingDir, hasTty: Tty }
+  // A terminal has one stream.
+  const isAttached = { 1: AttachStdout, 2: Tty ? AttachStdout : AttachStderr }
+  return { isAttached, words: Cmd, env: variablesOf(Env), workingDir: WorkingDir, hasTty: Tty }
 }
 
 export function isDetached(body: unknown): boolean {
@@ -239,6 +252,7 @@ function healthCheckOf(
     intervalMs: given.Interval / 1e6 || 30_000,
     timeoutMs: given.Timeout / 1e6 || 30_000,
     startPeriodMs: given.StartPeriod / 1e6,
+    startIntervalMs: given.StartInterval / 1e6 || Math.min(5000, given.Interval / 1e6 || 5000),
     retries: given.Retries || 3,
   }
 }

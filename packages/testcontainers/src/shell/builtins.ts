@@ -1,13 +1,16 @@
 // The commands with which scripts set variables, wait, and check files and ports.
+import { posix } from 'node:path'
 import { Refusal } from '../decisions/errors.ts'
 import {
   Exit,
   environmentOf,
+  type FileStatus,
   LoopJump,
   type Process,
   type Program,
   pathIn,
   type Scope,
+  setVariable,
 } from './process.ts'
 
 const NO_SUCH_JOB = 127
@@ -20,29 +23,72 @@ const UNIT_MS: Readonly<Record<string, number>> = {
   d: 86_400_000,
 }
 
+/** The options of `set` and `sh` by their letters. Tracing prints nothing here. */
+const OPTIONS: Readonly<Record<string, string>> = {
+  e: 'errexit',
+  u: 'nounset',
+  E: 'errtrace',
+  x: 'xtrace',
+  v: 'verbose',
+}
+
 export const BUILTINS: Readonly<Record<string, Program>> = {
   true: () => 0,
   ':': () => 0,
   false: () => 1,
-  // Every file of a container can be read and run, and a folder comes with its first file.
-  chmod: () => 0,
-  mkdir: () => 0,
+  chmod(args, process) {
+    const [written = '', ...paths] = operands('chmod', args)
+    if (!/^([0-7]{3,4}|[au]?\+x)$/.test(written))
+      throw new Refusal(`chmod ${written}`, 'give an octal mode')
+    for (const path of paths) {
+      const old = knownStatus(path, process)
+      const mode = written.endsWith('x')
+        ? old.mode | (written === 'u+x' ? 0o100 : 0o111)
+        : Number.parseInt(written, 8)
+      process.machine.setStatus(pathIn(process, path), { ...old, mode })
+    }
+    return 0
+  },
+  mkdir(args, process) {
+    const makesParents = args[0] === '-p'
+    let code = 0
+    for (const written of operands('mkdir', args.slice(Number(makesParents)))) {
+      const path = pathIn(process, written)
+      const old = process.machine.stat(path)
+      if (!makesParents) knownStatus(posix.dirname(path), process)
+      if (old === undefined) process.machine.setStatus(path, { isFolder: true, mode: 0o755 })
+      else if (!makesParents || !old.isFolder) {
+        process.stderr(`mkdir: ${written}: File exists\n`)
+        code = 1
+      }
+    }
+    return code
+  },
+  trap(args, { machine }) {
+    machine.warn(
+      `the trap for ${args.slice(1).join(' ')} has no effect here: its command never runs`,
+    )
+    return 0
+  },
   test: (args, process) => Number(!holds(args, process)),
   '[': (args, process) => Number(!holds(args.slice(0, -1), process)),
   exit([code], { scope }) {
-    throw new Exit(code === undefined ? scope.exitCode : Number(code) & 255)
+    throw new Exit(code === undefined ? scope.exitCode : integerOf(code) & 255)
   },
   break: (args) => jump('break', args),
   continue: (args) => jump('continue', args),
   export(args, { scope }) {
-    for (const [name = '', value] of args.map((it) => it.split(/=(.*)/s))) {
-      if (value !== undefined) scope.variables.set(name, value)
+    for (const [name = '', value] of operands('export', args).map((it) => it.split(/=(.*)/s))) {
+      if (value !== undefined) setVariable(scope, name, value)
       scope.exported.add(name)
     }
     return 0
   },
   unset(names, { scope }) {
-    for (const name of names) scope.variables.delete(name)
+    for (const name of operands('unset', names)) {
+      scope.variables.delete(name)
+      scope.exported.delete(name)
+    }
     return 0
   },
   set(args, { scope }) {
@@ -55,12 +101,15 @@ export const BUILTINS: Readonly<Record<string, Program>> = {
       process.stdout(`${name}=${value}\n`)
     return 0
   },
-  cd([path = '/'], process) {
+  cd([path = '~'], process) {
+    if (!knownStatus(path, process).isFolder)
+      throw new Refusal(`cd to the file ${path}`, 'name a folder')
     process.scope.workingDir = pathIn(process, path)
     return 0
   },
   touch(paths, process) {
-    for (const path of paths) process.machine.write(pathIn(process, path), '', 'append')
+    for (const path of operands('touch', paths))
+      process.machine.write(pathIn(process, path), '', 'append')
     return 0
   },
   hostname([flag], { machine, stdout }) {
@@ -99,17 +148,40 @@ export function durationMs(text: string): number {
   return Number(amount) * (UNIT_MS[unit] ?? 0)
 }
 
-/** Takes the flags of `set` and `sh`. Tracing and the check of unset variables change nothing in a sound script. */
-export function setOptions(words: readonly string[], { options }: Scope): void {
-  for (const [at, word] of words.entries()) {
-    if (!/^([-+][celouvx]+|errexit|pipefail|nounset|xtrace|verbose)$/.test(word))
-      throw new Refusal(`the shell option ${word}`)
-    const isFlag = /^[-+]/.test(word)
-    const option = isFlag && word.includes('e') ? 'errexit' : word
-    if (option !== 'errexit' && option !== 'pipefail') continue
-    if ((isFlag ? word : words[at - 1])?.startsWith('+')) options.delete(option)
-    else options.add(option)
+export function integerOf(text = ''): number {
+  if (/^\s*(0|-?[1-9]\d{0,14})\s*$/.test(text)) return Number(text)
+  throw new Refusal(`'${text}' as a number in a script`, 'give a decimal integer')
+}
+
+/** Takes the flags of `set` and `sh`. */
+export function setOptions([...words]: readonly string[], { options }: Scope): void {
+  for (let word = words.shift(); word !== undefined; word = words.shift()) {
+    if (!/^[-+]\w+$/.test(word)) throw new Refusal(`the shell option ${word}`)
+    for (const letter of word.slice(1).replace(/[cl]/g, '')) {
+      const name = (letter === 'o' ? words.shift() : OPTIONS[letter]) ?? `-${letter}`
+      if (name !== 'pipefail' && !Object.values(OPTIONS).includes(name))
+        throw new Refusal(`the shell option ${name}`)
+      if (word.startsWith('+')) options.delete(name)
+      else options.add(name)
+    }
   }
+}
+
+/** The arguments of a command that has no options here. */
+function operands(name: string, args: readonly string[]): readonly string[] {
+  const option = args.length === 0 ? 'without arguments' : args.find((it) => it.startsWith('-'))
+  if (option !== undefined) throw new Refusal(`${name} ${option}`)
+  return args
+}
+
+/** The real image may have a path that is missing here, so neither success nor failure would be known. */
+function knownStatus(path: string, process: Process): FileStatus {
+  const status = process.machine.stat(pathIn(process, path))
+  if (status !== undefined) return status
+  throw new Refusal(
+    `the unknown path ${path}`,
+    'copy it into the container, or make it with mkdir -p',
+  )
 }
 
 function jump(word: 'break' | 'continue', args: readonly string[]): never {
@@ -122,11 +194,15 @@ function holds(args: readonly string[], process: Process): boolean {
   if (first === '!') return !holds(args.slice(1), process)
   if (args.length === 2) {
     if (first === '-z' || first === '-n') return (second === '') === (first === '-z')
-    const size = process.machine.read(pathIn(process, second))?.length
-    if (/^-[efrxs]$/.test(first)) return first === '-s' ? Boolean(size) : size !== undefined
+    const path = pathIn(process, second)
+    const status = second === '' ? undefined : process.machine.stat(path)
+    if (first === '-e' || first === '-r') return status !== undefined
+    if (first === '-f' || first === '-d') return status?.isFolder === (first === '-d')
+    if (first === '-x') return Boolean(status && status.mode & 0o111)
+    if (first === '-s') return Boolean(status?.isFolder || process.machine.read(path)?.length)
   }
   if (args.length === 3 && /^[=!]?=$/.test(second)) return (first === third) === (second !== '!=')
   if (args.length === 3 && /^-(eq|ne)$/.test(second))
-    return (Number(first) === Number(third)) === (second === '-eq')
+    return (integerOf(first) === integerOf(third)) === (second === '-eq')
   throw new Refusal(`the test ${args.filter((it) => it.startsWith('-')).join(' ')} in a script`)
 }

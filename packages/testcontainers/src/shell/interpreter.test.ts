@@ -1,7 +1,12 @@
 // Bash judges the interpreter: each script has the same output and exit code in both.
+
 import { spawnSync } from 'node:child_process'
+import { mkdtempSync } from 'node:fs'
+import { join } from 'node:path'
 import t from 'tap'
+import { ByteQuota } from '../containers/byte-quota.ts'
 import { Changes } from '../containers/changes.ts'
+import { ContainerFiles } from '../containers/files.ts'
 import { runWords } from './interpreter.ts'
 import { type Machine, newScope } from './process.ts'
 
@@ -32,21 +37,38 @@ for it in 1 2 3; do [ $it -eq 1 ] && continue; echo $it; while :; do break; done
 echo a & wait $!; echo b
 (exit 3) & a=$!; true & wait $a; echo $?; wait $!; echo $?
 printf '#!/bin/sh -e\nfalse\necho a' > own; chmod +x own; ./own
+printf '#!/bin/bash -eE\nfalse\necho a' > own; ./own; echo $?; test -x own; echo $?; chmod 755 own; ./own
+printf '#!/usr/bin/env -S bash -e -o pipefail\nfalse | cat\necho a' > own; chmod u+x own; ./own
+set -Eeuo pipefail; IFS=$'\n\t'; a=$'x y\tz'; printf '<%s>' $a @{none:-b}; trap : TERM; echo c
+mkdir d; test -e d; echo $?; mkdir d; echo $?; mkdir -p d/e/f; cd d/e; [ -d f ]; echo $?; [ -f f ]
+test -e /tmp; echo $?; test -e ''; echo $?; touch a; test -s a
+set -e; a=$(false; echo b); echo $a; set +e; false; echo c
+export a=1; unset a; a=2; sh -c 'echo "<$a>"'
+echo a > a; echo b | cat a missing - a
+printf 'a\nb' | head -n 5; echo -e 'a\"'; printf '\"%d' 12; echo '*' \* '~'
+for it in '^a.*c$' 'a\{2\}' '[(|]' '\bab' 'a+' '[^a]b' '\(a\|x\)b'; do printf 'aabc\n(ab\na+\n\\\n' | grep -c "$it"; done
+echo 'a.b [c] $d' | grep -F '[c] $d'; echo 'a b' | grep -w b; echo ' a' | grep -xw a
+echo aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa! | grep -E '^([a-z]+ ?)*$'
 wait -n; echo $?
 if then`
   .trim()
   .split('\n')
   .map((it) => it.replaceAll('¶', '\n').replaceAll('@{', '${'))
 
+const root = t.testdir()
+const newFolder = () => mkdtempSync(join(root, 'run-'))
+
 async function interpreted(script: string, writes: string[] = []) {
-  const files = new Map<string, Buffer>()
+  const files = new ContainerFiles(newFolder(), [], [], new ByteQuota())
   const machine: Machine = {
     hostname: '',
     address: '',
-    read: (path) => files.get(path),
-    write: (path, data, mode) =>
-      files.set(path, Buffer.from(`${(mode === 'append' && files.get(path)) || ''}${data}`)),
-    accepts: () => false,
+    read: (path) => files.read(path),
+    write: (...args) => files.write(...args),
+    stat: (path) => files.stat(path),
+    setStatus: (...args) => files.setStatus(...args),
+    warn() {},
+    accepts: () => true,
     program: () => undefined,
     sleep: (...args) => new Changes().sleep(...args),
     spawn: (_, run) => run(),
@@ -72,10 +94,9 @@ t.test(
   'scripts do what they do in Bash',
   { skip: spawnSync('bash', ['-c', ':']).status !== 0 && 'no Bash' },
   async (t) => {
-    const cwd = t.testdir()
     for (const script of SCRIPTS) {
       const { status, stdout } = spawnSync('bash', ['-c', script], {
-        cwd,
+        cwd: newFolder(),
         encoding: 'utf8',
         stdio: ['ignore', 'pipe', 'ignore'],
       })
@@ -94,9 +115,46 @@ t.test('other syntax is refused, and never guessed', async (t) => {
     'echo {1..3}',
     'f() { :; }',
     'a=(1)',
-    'IFS=,',
+    'IFS=,; a=b,c; echo $a',
+    'echo /tmp/*.txt',
+    "a='?'; echo $a",
+    'echo ~/a',
+    'echo $RANDOM',
+    'set -u; echo $none',
+    'set -f',
+    'cd missing',
+    'chmod +x missing',
+    'touch a; chmod g-w a',
+    'mkdir a/b',
+    'touch -c a',
+    'echo a > /tmp',
+    'echo a > /proc/1/fd/1',
+    'echo | head -n -1',
+    "echo | grep '\\<a'",
+    "echo | grep '\\d'",
+    "echo | grep 'a$b'",
+    "echo | grep -E '(a{40}){40}'",
+    'touch a b; grep c a b',
+    "[ '' -eq 0 ]",
+    'printf %d a',
+    'printf %5s a',
+    "echo -e '\\x41'",
+    'echo a > /dev/tcp/localhost/1',
+    'cat < /dev/tcp/localhost/1',
+    "echo '#!/usr/bin/python' > a; chmod +x a; ./a",
+    'env a=b true',
+    'wait -f',
+    'nc localhost 1',
+    'sleep soon',
+    'break 2',
+    'exec',
+    'sh',
+    'awk BEGIN',
+    'tail -c 1',
+    'wc -c',
+    'cut -f1,2',
     'echo | grep -o a',
-    '[ -d a ]',
+    '[ -L a ]',
     'echo 3>a',
     'curl | cat',
   ])
@@ -109,4 +167,13 @@ t.test('a filter writes its short output at once', async (t) => {
     await interpreted(`{ echo a; echo b; } | ${filter}`, writes)
     t.same(writes, ['a\nb\n'], filter)
   }
+})
+
+t.test('a script has limits', async (t) => {
+  const names = Array.from({ length: 4097 }, (_, at) => `a${at}=`).join(' ')
+  await t.rejects(interpreted(names), /4096 variables/)
+  const large = `a=a; ${'a=$a$a; '.repeat(23)}`
+  await t.rejects(interpreted(`${large} b=$a`), /16777216 bytes in the variables/)
+  await t.rejects(interpreted(`${large} : "$a" "$a" "$a"`), /16777216 bytes in a line/)
+  await t.rejects(interpreted(': & '.repeat(1025)), /1024 background jobs/)
 })

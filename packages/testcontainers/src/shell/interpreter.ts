@@ -12,7 +12,7 @@ import {
   type Statement,
 } from 'unbash'
 import { LimitError, Refusal } from '../decisions/errors.ts'
-import { OUTPUT_BYTES_MAX, SCRIPT_DEPTH_MAX } from '../decisions/limits.ts'
+import { JOBS_MAX, OUTPUT_BYTES_MAX, SCRIPT_DEPTH_MAX } from '../decisions/limits.ts'
 import { BUILTINS, durationMs, setOptions } from './builtins.ts'
 import {
   copyOf,
@@ -23,6 +23,7 @@ import {
   type Process,
   type Program,
   pathIn,
+  setVariable,
   type Write,
   withChildSignal,
 } from './process.ts'
@@ -32,7 +33,7 @@ import { bounded, type Expansion, fieldsOf, textOf } from './words.ts'
 
 const BROKEN_PIPE = 141
 const TIMED_OUT = 124
-const JOBS_MAX = 10_000
+const NOT_EXECUTABLE = 126
 
 /** The programs that run other programs. */
 const RUNNERS: Readonly<Record<string, Program>> = {
@@ -57,8 +58,11 @@ export async function runWords(
   signal.throwIfAborted()
   const script = name.includes('/') ? machine.read(pathIn(process, name)) : undefined
   if (script !== undefined) {
-    const flags = /^#! *\S+sh +(-\w+)/.exec(script.toString())?.slice(1)
-    return await runShell(script.toString(), [name, ...args], process, flags)
+    // A script of the image stays executable when a module writes to it.
+    if (machine.program(name) || (machine.stat(pathIn(process, name))?.mode ?? 0) & 0o111)
+      return await runShell(String(script), [name, ...args], process, shebangFlags(String(script)))
+    process.stderr(`sh: ${name}: Permission denied\n`)
+    return NOT_EXECUTABLE
   }
   const program = machine.program(name) ?? PROGRAMS.get(posix.basename(name))
   if (program === undefined)
@@ -67,6 +71,13 @@ export async function runWords(
       "use a Kafka client or one of actorlog's Kafka scripts, or run this test with Docker",
     )
   return await program(args, process)
+}
+
+function shebangFlags(script: string): string[] {
+  const line = /^#! *(?:\S*\/env +(?:-S +)?)?(.*)/.exec(script)?.[1] ?? 'sh'
+  const [program = '', ...flags] = line.trim().split(/\s+/)
+  if (!/^(ba|a)?sh$/.test(posix.basename(program))) throw new Refusal(`a script for ${program}`)
+  return flags
 }
 
 export function runWithin(ms: number, words: readonly string[], process: Process): Promise<number> {
@@ -210,7 +221,7 @@ async function runNode(node: Statement['command'], process: Process): Promise<nu
       for (const value of node.wordlist
         ? await expanded(node.wordlist, process)
         : process.scope.args.slice(1)) {
-        process.scope.variables.set(node.name.value, value)
+        setVariable(process.scope, node.name.value, value)
         const result = await runIteration(node.body, process)
         if (result === 'break') return 0
         code = result
@@ -268,7 +279,7 @@ async function runCommand(
     const from = expansionOf({ ...process, scope }, (exitCode) => {
       code = exitCode
     })
-    scope.variables.set(assignment.name, await assigned(assignment, from))
+    setVariable(scope, assignment.name, await assigned(assignment, from))
     if (words.length > 0) scope.exported.add(assignment.name)
   }
   return await withRedirections(redirects, { ...process, scope }, async (inner) =>
@@ -290,12 +301,15 @@ async function withRedirections(
 async function expanded(words: Command['args'], process: Process): Promise<string[]> {
   const from = expansionOf(process)
   const fields: string[][] = []
-  for (const word of words)
+  let line = ''
+  for (const word of words) {
     fields.push(
       word.type === 'Word'
         ? await fieldsOf(word, from)
         : [`${word.name}=${await assigned(word, from)}`],
     )
+    line = bounded(line + fields.at(-1)?.join(' '))
+  }
   return fields.flat()
 }
 
@@ -303,7 +317,6 @@ async function assigned(
   { name, value, append, index }: Assignment,
   from: Expansion,
 ): Promise<string> {
-  if (name === 'IFS') throw new Refusal('a change of IFS in a script')
   if (value.type !== 'Word' || index !== undefined)
     throw new Refusal(`the array ${name} in a script`)
   return bounded(((append && from.scope.variables.get(name)) || '') + (await textOf(value, from)))
@@ -317,9 +330,10 @@ function expansionOf(process: Process, onExit?: (code: number) => void): Expansi
       const stdout: Write = (data) => {
         output = bounded(output + Buffer.from(data).toString())
       }
-      const code = await subshell({ ...process, stdout, skip: undefined }, (inner) =>
-        runScript(script, inner),
-      )
+      const code = await subshell({ ...process, stdout, skip: undefined }, (inner) => {
+        inner.scope.options.delete('errexit')
+        return runScript(script, inner)
+      })
       onExit?.(code)
       return output
     },

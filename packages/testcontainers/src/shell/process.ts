@@ -1,7 +1,8 @@
 // What a command in a container can see and do. Nothing in this folder reaches the host but through `Machine`.
 import { posix } from 'node:path'
 import type { Readable } from 'node:stream'
-import type { Refusal } from '../decisions/errors.ts'
+import { LimitError, Refusal } from '../decisions/errors.ts'
+import { OUTPUT_BYTES_MAX, VARIABLES_MAX } from '../decisions/limits.ts'
 
 /** Takes output. It throws if too much of it is unread. */
 export type Write = (data: string | Uint8Array) => void
@@ -9,12 +10,23 @@ export type Write = (data: string | Uint8Array) => void
 /** A command; it resolves to its exit code. */
 export type Program = (args: readonly string[], process: Process) => number | Promise<number>
 
+/** What is at a path. */
+export interface FileStatus {
+  readonly isFolder: boolean
+  /** Of these permissions, only the permission to run a file is enforced. */
+  readonly mode: number
+}
+
 /** The container, as its shell sees it. Paths are absolute. */
 export interface Machine {
   readonly hostname: string
   readonly address: string
   read(path: string): Buffer | undefined
   write(path: string, data: string | Uint8Array, mode: 'replace' | 'append'): void
+  stat(path: string): FileStatus | undefined
+  /** Makes a folder, or changes a mode. */
+  setStatus(path: string, status: FileStatus): void
+  warn(message: string): void
   accepts(host: string, port: number): boolean
   /** The image's own program of this name or path. */
   program(name: string): Program | undefined
@@ -28,7 +40,8 @@ export interface Machine {
 export interface Scope {
   readonly variables: Map<string, string>
   readonly exported: Set<string>
-  readonly options: Set<'errexit' | 'pipefail'>
+  /** The options of `set`, by their long names. */
+  readonly options: Set<string>
   /** The background jobs, also after their end. A job's process id is its place, from 1. */
   readonly jobs: Promise<number>[]
   /** `$0`, `$1` and so on. */
@@ -79,10 +92,10 @@ export function newScope(
   workingDir: string,
   args: readonly string[] = [],
 ): Scope {
-  const variables = new Map(Object.entries(env))
+  const variables = new Map(Object.entries(env)).set('IFS', ' \t\n')
   return {
     variables,
-    exported: new Set(variables.keys()),
+    exported: new Set(Object.keys(env)),
     options: new Set(),
     jobs: [],
     args,
@@ -100,6 +113,16 @@ export function copyOf(scope: Scope): Scope {
     options: new Set(options),
     jobs: [],
   }
+}
+
+export function setVariable({ variables }: Scope, name: string, value: string): void {
+  if (!/^[a-z_]\w*$/i.test(name)) throw new Refusal(`${name} as the name of a variable`)
+  variables.set(name, value)
+  if (variables.size > VARIABLES_MAX) throw new LimitError(VARIABLES_MAX, 'variables in a script')
+  let length = 0
+  for (const [key, text] of variables) length += key.length + text.length
+  if (length > OUTPUT_BYTES_MAX)
+    throw new LimitError(OUTPUT_BYTES_MAX, 'bytes in the variables of a script')
 }
 
 export function environmentOf({ scope }: Process): Record<string, string> {

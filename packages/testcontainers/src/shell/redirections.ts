@@ -31,7 +31,7 @@ export async function redirected(
   const [, host, port] = /^\/dev\/tcp\/([^/]+)\/(\d+)$/.exec(path) ?? []
   if (host !== undefined)
     return machine.accepts(host, Number(port))
-      ? { ...process, stdout: () => {} }
+      ? connected(process, operator, path)
       : failed('Connection refused')
   if (operator === '<') {
     const content = machine.read(path)
@@ -49,10 +49,20 @@ export async function redirected(
   return number === 2 ? { ...process, stderr: write } : { ...process, stdout: write }
 }
 
+/** Port checks send nothing or an empty line, and read nothing. */
+function connected(process: Process, operator: string, path: string): Process {
+  const refuse = (): never => {
+    throw new Refusal(`data through ${path}`, 'connect from the test to the published port')
+  }
+  if (operator.startsWith('<')) return { ...process, stdin: new Readable({ read: refuse }) }
+  return { ...process, stdout: (data) => /^\n?$/.test(String(data)) || refuse() }
+}
+
 function writerOf({ machine, stdout, stderr }: Process, path: string, appends: boolean): Write {
   if (path === '/dev/null') return () => {}
   if (path === '/dev/stdout' || path === '/dev/fd/1') return stdout
   if (path === '/dev/stderr' || path === '/dev/fd/2') return stderr
+  if (/^\/(dev|proc)\//.test(path)) throw new Refusal(`a write to ${path}`)
   machine.write(path, '', appends ? 'append' : 'replace')
   return (data) => machine.write(path, data, 'append')
 }

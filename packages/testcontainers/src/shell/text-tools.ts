@@ -1,7 +1,11 @@
 // The commands that print and filter text, with the options that port checks and lines around Kafka's scripts use.
+
 import { StringDecoder } from 'node:string_decoder'
 import { type ParseArgsConfig, parseArgs } from 'node:util'
+import { compileRe2, type Re2Pattern } from '@actorlog/bytes'
 import { Refusal } from '../decisions/errors.ts'
+import { PATTERN_SIZE_MAX } from '../decisions/limits.ts'
+import { integerOf } from './builtins.ts'
 import { type Process, type Program, pathIn } from './process.ts'
 import { bounded } from './words.ts'
 
@@ -10,7 +14,6 @@ const ESCAPES: Readonly<Record<string, string>> = {
   t: '\t',
   r: '\r',
   '\\': '\\',
-  '"': '"',
 }
 
 /** Prints fields of the lines that have a certain number, or that match a pattern. */
@@ -28,20 +31,27 @@ const TOOLS = {
     return 0
   },
   printf([format = '', ...args], { stdout }) {
+    if (format.startsWith('-')) throw new Refusal(`printf ${format}`)
     const count = args.length
     const filled = (directive: string): string => {
       if (directive === '%%') return '%'
-      if (directive === '%s' || directive === '%d') return args.shift() ?? ''
+      if (directive === '%d') return String(integerOf(args.shift()))
+      if (directive === '%s') return args.shift() ?? ''
       throw new Refusal(`printf ${directive}`)
     }
-    do stdout(unescaped(format).replace(/%.?/g, filled))
+    do stdout(unescaped(format, { ...ESCAPES, '"': '"' }).replace(/%.?/g, filled))
     while (args.length > 0 && args.length < count)
     return 0
   },
   async cat(args, process) {
-    const input = inputOf(optionsOf('cat', args, '').operands, process)
-    for await (const chunk of input ?? []) process.stdout(chunk)
-    return Number(input === undefined)
+    const { operands } = optionsOf('cat', args, '')
+    let code = 0
+    for (const files of operands.length === 0 ? [[]] : operands.map((it) => [it])) {
+      const input = inputOf(files, process)
+      for await (const chunk of input ?? []) process.stdout(chunk)
+      if (input === undefined) code = 1
+    }
+    return code
   },
   async grep(args, process) {
     const { flags, operands } = optionsOf('grep', args, 'ivqcwxEF')
@@ -49,7 +59,7 @@ const TOOLS = {
     const pattern = patternOf(written, flags)
     let count = 0
     const code = await eachLine(files, process, (line) => {
-      if (pattern.test(line) === 'v' in flags) return true
+      if (pattern.isFoundIn(line) === 'v' in flags) return true
       count++
       if (!('q' in flags || 'c' in flags)) process.stdout(`${line}\n`)
       return !('q' in flags)
@@ -71,7 +81,8 @@ const TOOLS = {
       const order = '<=>'.charAt(Math.sign(++number - Number(row)) + 1)
       const values = [line, ...line.trim().split(/\s+/)]
       const printed = fields.match(/\d+/g)?.map((at) => values[Number(at)])
-      if (comparison.includes(order) && wanted.test(line)) process.stdout(`${printed?.join(' ')}\n`)
+      if (comparison.includes(order) && wanted.isFoundIn(line))
+        process.stdout(`${printed?.join(' ')}\n`)
       return true
     })
   },
@@ -98,20 +109,19 @@ const TOOLS = {
     const { flags, operands } = optionsOf('cut', args, '', 'df')
     const [delimiter, field] = [String(flags['d'] ?? '\t'), Number(flags['f'])]
     if (!(field > 0)) throw new Refusal('the command cut, other than with one field')
-    return printEach(operands, process, (line) =>
-      line.includes(delimiter) ? line.split(delimiter)[field - 1] : line,
-    )
+    return eachLine(operands, process, (line) => {
+      process.stdout(
+        `${line.includes(delimiter) ? (line.split(delimiter)[field - 1] ?? '') : line}\n`,
+      )
+      return true
+    })
   },
   head(args, process) {
-    const { flags, operands } = optionsOf(
-      'head',
-      args.map((it) => it.replace(/^-(?=\d)/, '-n')),
-      '',
-      'n',
-    )
-    let left = Number(flags['n'] ?? 10)
-    return eachLine(operands, process, (line) => {
-      if (left > 0) process.stdout(`${line}\n`)
+    const [, count, file] = /^-(?:n ?)?(\d+)(?: (\S+))?$/.exec(args.join(' ') || '-10') ?? []
+    if (count === undefined) throw new Refusal(`head ${args.join(' ')}`, 'use head -n COUNT')
+    let left = Number(count)
+    return eachLine(file === undefined ? [] : [file], process, (line, end) => {
+      if (left > 0) process.stdout(line + end)
       return --left > 0
     })
   },
@@ -146,10 +156,10 @@ function buffered(program: Program): Program {
   }
 }
 
-function unescaped(text: string): string {
+function unescaped(text: string, escapes = ESCAPES): string {
   return text.replace(/\\(.)/g, (all, letter: string) => {
     if (/[0-9abcefuvx]/.test(letter)) throw new Refusal(`the escape ${all} in a script`)
-    return ESCAPES[letter] ?? all
+    return escapes[letter] ?? all
   })
 }
 
@@ -169,27 +179,40 @@ function optionsOf(
   return { flags: values, operands: positionals }
 }
 
-function patternOf(written: string, flags: Readonly<Record<string, unknown>>): RegExp {
-  if (written.includes('[[:')) throw new Refusal(`the pattern ${written} of grep`)
-  let source = written
-  if ('F' in flags) source = written.replace(/\W/g, '\\$&')
-  // In a basic expression, these signs are operators only after a backslash.
-  else if (!('E' in flags))
-    source = written.replace(/(\\?)([|+?(){}])/g, (_, slash, sign) => (slash ? sign : `\\${sign}`))
-  if ('w' in flags) source = `(?<!\\w)(?:${source})(?!\\w)`
-  return new RegExp('x' in flags ? `^(?:${source})$` : source, 'i' in flags ? 'i' : '')
+/** Translates the part of POSIX's syntax that means the same in RE2, whose searches take linear time. */
+function patternOf(written: string, flags: Readonly<Record<string, unknown>>): Re2Pattern {
+  const refusal = new Refusal(
+    `the pattern ${written}`,
+    'use a simpler pattern, or search the output in the test',
+  )
+  if (written.length > PATTERN_SIZE_MAX || written.includes('\n')) throw refusal
+  let source = written.replace(/\[\^?\]?[^\]]*\]|\\?./g, (token) => {
+    if ('F' in flags) return token.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
+    if (/^\[.*[[\\]|^\\(?![wsbWSB])[\w<>`']/.test(token)) throw refusal
+    if ('E' in flags || !/^\\?[|+?(){}]$/.test(token)) return token
+    // In a basic expression, these signs are operators only after a backslash.
+    return token.length === 1 ? `\\${token}` : token.slice(1)
+  })
+  if (/(?<!\\)(\(\?|\{,|\^\*|\$[^|)\]])|[^\\[(|]\^/.test(source)) throw refusal
+  if ('x' in flags) source = `^(?:${source})$`
+  else if ('w' in flags) source = `(?:^|\\W)(?:${source})(?:\\W|$)`
+  const pattern = compileRe2('i' in flags ? `(?i)${source}` : source)
+  if (typeof pattern === 'string' || pattern.size > PATTERN_SIZE_MAX) throw refusal
+  return pattern
 }
 
-/** The content of the files, or else the standard input. Undefined if a file is missing. */
+/** The content of the file, or else the standard input. Undefined if the file is missing. */
 function inputOf(
   files: readonly string[],
   process: Process,
 ): AsyncIterable<Buffer> | Buffer[] | undefined {
-  if (files.length === 0) return process.stdin ?? []
-  const contents = files.map((file) => process.machine.read(pathIn(process, file)))
-  if (contents.every((it) => it !== undefined)) return contents
+  const [file = '-', ...others] = files
+  if (others.length > 0) throw new Refusal('a filter of several files', 'use cat FILES | COMMAND')
+  if (file === '-') return process.stdin ?? []
+  const content = process.machine.read(pathIn(process, file))
+  if (content !== undefined) return [content]
   process.stderr(
-    `${files[contents.indexOf(undefined)]}: No such file; actorlog has only the files that were put into the container\n`,
+    `${file}: No such file; actorlog has only the files that were put into the container\n`,
   )
   return undefined
 }
@@ -206,7 +229,7 @@ async function wholeInput(files: readonly string[], process: Process): Promise<s
 async function eachLine(
   files: readonly string[],
   process: Process,
-  take: (line: string) => boolean,
+  take: (line: string, end: string) => boolean,
 ): Promise<number> {
   const input = inputOf(files, process)
   const decoder = new StringDecoder()
@@ -214,19 +237,8 @@ async function eachLine(
   for await (const chunk of input ?? []) {
     const lines = (rest + decoder.write(chunk)).split('\n')
     rest = bounded(lines.pop() ?? '')
-    if (!lines.every(take)) return 0
+    if (!lines.every((line) => take(line, '\n'))) return 0
   }
-  if (rest !== '') take(rest)
+  if (rest !== '') take(rest, '')
   return Number(input === undefined)
-}
-
-function printEach(
-  files: readonly string[],
-  process: Process,
-  change: (line: string) => string | undefined,
-): Promise<number> {
-  return eachLine(files, process, (line) => {
-    process.stdout(`${change(line) ?? ''}\n`)
-    return true
-  })
 }

@@ -1,10 +1,14 @@
-// Expands the words of a script: quotes, variables and `$(…)`. Patterns of file names stay as they are written.
+// Expands the words of a script: quotes, variables and `$(…)`. Patterns of file names are refused.
 import type { ParsedScript, WordPart } from 'unbash'
 import { LimitError, Refusal } from '../decisions/errors.ts'
 import { OUTPUT_BYTES_MAX } from '../decisions/limits.ts'
 import type { Scope } from './process.ts'
 
+/** Patterns that stay as written: settings and addresses, which match no file, and the table that port checks read. */
+const KEPT_PATTERN = /[=:]|^\/proc\/net\/tcp\*$/
+
 interface Word {
+  readonly text?: string
   readonly value: string
   readonly parts?: readonly WordPart[] | undefined
 }
@@ -16,7 +20,11 @@ export interface Expansion {
 }
 
 /** The word as one text, as in an assignment. */
-export async function textOf({ value, parts }: Word, from: Expansion): Promise<string> {
+export async function textOf(
+  { text: written, value, parts }: Word,
+  from: Expansion,
+): Promise<string> {
+  if (written?.startsWith('~')) throw new Refusal('~ in a script', 'write the whole path')
   if (parts === undefined) return value
   let text = ''
   for (const part of parts) text = bounded(text + (await partText(part, from)))
@@ -24,24 +32,45 @@ export async function textOf({ value, parts }: Word, from: Expansion): Promise<s
 }
 
 /** The arguments that the word becomes. The result of an expansion outside quotes is split at white space. */
-export async function fieldsOf({ value, parts }: Word, from: Expansion): Promise<string[]> {
-  if (parts === undefined) return [value]
-  if (parts.length === 1 && parts[0]?.text === '"$@"') return from.scope.args.slice(1)
+export async function fieldsOf(word: Word, from: Expansion): Promise<string[]> {
+  const { parts } = word
+  if (parts === undefined || word.text?.startsWith('~')) return [await textOf(word, from)]
+  if (parts.length === 1 && /^"\$(@|\{@\})"$/.test(word.text ?? '')) return from.scope.args.slice(1)
   const fields: (string | undefined)[] = [undefined]
+  let isPattern = false
+  let whole = ''
   for (const part of parts) {
     const text = await partText(part, from)
-    const [first, ...others] = part.type.endsWith('Expansion')
-      ? text.split(/[ \t\n]+/).map((it) => it || undefined)
+    const isSplit = part.type.endsWith('Expansion')
+    whole = bounded(whole + text)
+    isPattern ||= part.type === 'Glob' || (isSplit && /[*?[]/.test(text))
+    const [first, ...others] = isSplit
+      ? text.split(new RegExp(`[${separators(from.scope)}]+`)).map((it) => it || undefined)
       : [text]
-    if (first !== undefined) fields.push(bounded((fields.pop() ?? '') + first))
+    if (first !== undefined) fields.push((fields.pop() ?? '') + first)
     for (const other of others) fields.push(other)
   }
+  if (isPattern && !KEPT_PATTERN.test(whole))
+    throw new Refusal(`the file pattern ${word.text}`, 'name each file, or quote the word')
   return fields.filter((it) => it !== undefined)
+}
+
+function separators({ variables }: Scope): string {
+  const characters = variables.get('IFS') ?? ' \t\n'
+  if (/^[ \t\n]+$/.test(characters)) return characters
+  throw new Refusal('an IFS other than white space', 'separate the words with spaces')
+}
+
+/** The real image may set a variable that is missing here. */
+function unsetText(name: string, { options }: Scope): string {
+  if (options.has('nounset'))
+    throw new Refusal(`the unset variable ${name} after set -u`, 'give the container that variable')
+  return ''
 }
 
 export function bounded(text: string): string {
   if (text.length > OUTPUT_BYTES_MAX)
-    throw new LimitError(OUTPUT_BYTES_MAX, 'bytes in a word of a script')
+    throw new LimitError(OUTPUT_BYTES_MAX, 'bytes in a line of a script')
   return text
 }
 
@@ -56,7 +85,7 @@ async function partText(part: WordPart, from: Expansion): Promise<string> {
     case 'DoubleQuoted':
       return await textOf({ value: '', parts: part.parts }, from)
     case 'SimpleExpansion':
-      return parameter(part.text.slice(1), from.scope) ?? ''
+      return parameter(part.text.slice(1), from.scope) ?? unsetText(part.text.slice(1), from.scope)
     case 'CommandExpansion':
       if (part.script === undefined) break
       return (await from.outputOf(part.script)).replace(/\n+$/, '')
@@ -64,7 +93,7 @@ async function partText(part: WordPart, from: Expansion): Promise<string> {
       const { operation, prefix, index } = part
       if (prefix !== undefined || index !== undefined) break
       const value = parameter(part.parameter, from.scope)
-      if (operation === undefined) return value ?? ''
+      if (operation === undefined) return value ?? unsetText(part.parameter, from.scope)
       if (operation.type !== 'Default' || !operation.operator.endsWith('-')) break
       return (
         (operation.operator === '-' ? value : value || undefined) ??
@@ -78,7 +107,10 @@ async function partText(part: WordPart, from: Expansion): Promise<string> {
 function parameter(name: string, { variables, args, exitCode, jobs }: Scope): string | undefined {
   if (name === '?') return String(exitCode)
   if (name === '!') return String(jobs.length)
-  if (name === '@' || name === '*') return args.slice(1).join(' ')
-  if (!/^\w+$/.test(name)) throw new Refusal(`$${name} in a script`)
+  if (name === '@' || name === '*')
+    return args.slice(1).join(variables.get('IFS')?.charAt(0) ?? ' ')
+  // Bash computes these variables.
+  if (/\W|^(RANDOM|SECONDS|PWD|LINENO|E?UID|BASH_\w+)$/.test(name) && !variables.has(name))
+    throw new Refusal(`$${name} in a script`)
   return /^\d+$/.test(name) ? args[Number(name)] : variables.get(name)
 }

@@ -11,6 +11,8 @@ import { scriptTable } from './script-table.ts'
 
 /** The release whose tools these scripts are compared with. */
 const KAFKA_VERSION = '4.3.1'
+/** The release that stands in for the containers of all earlier releases. */
+const KAFKA_3_VERSION = '3.9.1'
 
 /** Every failure has the exit code 1, and a signal that of a JVM which it has ended. */
 export async function runScript(
@@ -50,7 +52,10 @@ export async function runScript(
       return 1
     }
     const code = call.flags.has('version')
-      ? print(call, `${KAFKA_VERSION} (actorlog ${version})`)
+      ? print(
+          call,
+          `${container?.isBeforeKafka4 ? KAFKA_3_VERSION : KAFKA_VERSION} (actorlog ${version})`,
+        )
       : await script.run(call)
     if (io.interrupted.aborted) return signalCode
     return typeof code === 'number' ? code : 0

@@ -42,7 +42,16 @@ export class ContainerBroker implements Broker {
     { io, shared, onLog, outcomes }: BrokerContext,
   ): Promise<Broker> {
     const { env, hostPath, routine, clusterId, warn } = request
-    const flags = { properties: request.propertiesFile, container: { hostPath, routine } }
+    const kafkaVersion =
+      shared.kafkaVersion ?? (request.isBeforeKafka4 ? '3.9' : DEFAULT_KAFKA_VERSION)
+    request.log(
+      `actorlog serves the requests of Kafka ${kafkaVersion}; --kafka-version changes that\n`,
+    )
+    const flags = {
+      kafkaVersion,
+      properties: request.propertiesFile,
+      container: { hostPath, routine },
+    }
     const { properties, origins, variables, image, warnings } = gatherSettings(
       { ...io, env },
       flags,
@@ -78,8 +87,6 @@ export class ContainerBroker implements Broker {
       ...request.users.map((it) => ({ ...it, mechanisms: [it.mechanism] })),
     ]
     const activity = { ignoredClients: OWN_CLIENT_IDS }
-    const kafkaVersion =
-      shared.kafkaVersion ?? (request.isBeforeKafka4 ? '3.9' : DEFAULT_KAFKA_VERSION)
     const cluster = await Cluster.start(
       { port: 'auto', timing: shared.timing ?? 'default', kafkaVersion, config },
       {

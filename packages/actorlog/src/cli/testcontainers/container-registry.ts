@@ -1,5 +1,7 @@
 // The schema registry that stands in for a cp-schema-registry container.
+
 import type { Cluster as Brokers } from '@actorlog/broker'
+import { COMPATIBILITY_LEVELS } from '@actorlog/record-schemas'
 import type { Registry, RegistrySettings } from '@actorlog/testcontainers'
 import { notesOf } from '../../library/facts/cluster-notes.ts'
 import { EXEC_CLIENT_ID } from '../../library/facts/own-clients.ts'
@@ -14,6 +16,11 @@ export async function startRegistry(
   { compatibility }: RegistrySettings,
   log: (text: string) => void,
 ): Promise<Registry> {
+  const defaultCompatibility = COMPATIBILITY_LEVELS.find((it) => it === compatibility)
+  if (defaultCompatibility !== compatibility)
+    throw new Error(
+      `the compatibility level must be one of ${COMPATIBILITY_LEVELS.join(', ')}, not '${compatibility}'`,
+    )
   const registry = await OwnRegistry.open({ host: '127.0.0.1', ports: [0] }, (text) =>
     log(`${text}\n`),
   )
@@ -23,12 +30,12 @@ export async function startRegistry(
       ownClient,
       clientId: EXEC_CLIENT_ID,
       properties: {},
+      defaultCompatibility,
     })
     // The registry answers once it has read its topic.
     const response = await fetch(`${url}/config`, {
-      headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
+      headers: { authorization: `Bearer ${token}` },
       signal: AbortSignal.timeout(READY_MS_MAX),
-      ...(compatibility && { method: 'PUT', body: JSON.stringify({ compatibility }) }),
     })
     const text = await response.text()
     if (!response.ok) throw new Error(`the schema registry did not start: ${text}`)

@@ -10,7 +10,7 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs'
-import { connect } from 'node:net'
+import { type AddressInfo, connect, createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import t, { containing } from 'tap'
@@ -76,6 +76,18 @@ t.test('each refusal comes at once, and again at the end, even with -q', async (
     ['the network mode none', create, { Image, HostConfig: { NetworkMode: 'none' } }],
     ['the port 53/udp', create, { Image, HostConfig: { PortBindings: { '53/udp': [] } } }],
     ['the standard input of cat', `POST ${kafka}/exec`, { Cmd: ['cat'], AttachStdin: true }],
+    [
+      'more than 32 ports',
+      create,
+      {
+        Image,
+        HostConfig: {
+          PortBindings: Object.fromEntries(Array.from({ length: 33 }, (_, at) => [at + 1, []])),
+        },
+      },
+    ],
+    ['a copy of the folder /tmp', `GET ${kafka}/archive?path=/tmp`],
+    ["Docker's route POST /networks/bridge/disconnect", 'POST /networks/bridge/disconnect'],
     ['the symlink /link', copy, tarOf('link', '', '2')],
     ['more than 1048576 bytes in the body', create, { Image, Env: ['a'.repeat(2 ** 20)] }],
     ['more than 67108864 bytes in an archive', copy, gzipSync(Buffer.alloc(2 ** 26 + 512))],
@@ -93,10 +105,25 @@ t.test('each refusal comes at once, and again at the end, even with -q', async (
     ],
     [
       'a change of advertised.listeners',
-      `kafka-configs ${TO} --alter --add-config 'advertised.listeners=[PLAINTEXT://localhost:1]'`,
+      `kafka-configs ${TO} --alter --entity-type brokers --entity-name 1 --add-config 'advertised.listeners=[PLAINTEXT://localhost:1]'`,
     ],
-    ['more than 32 nested scripts', 'echo /again > /again; /again'],
-    ['more than 16777216 bytes in a word', 'a=a; while true; do a=$a$a; done'],
+    [
+      'this form of kafka-configs',
+      `kafka-configs ${TO} --entity-type brokers --entity-name 1 --add-config 'advertised.listeners=[PLAINTEXT://localhost:9092]'`,
+    ],
+    [
+      'kafka-storage format on a running broker',
+      'kafka-storage format --add-scram SCRAM-SHA-256=[name=a,password=b]',
+    ],
+    ['kafka-storage info', 'kafka-storage info'],
+    ['options of kafka-server-start', 'kafka-server-start a --override b=c'],
+    ['the command cub', 'cub zk-ready'],
+    ['a ZooKeeper with the unknown file /a', 'zookeeper-server-start -daemon /a'],
+    ['curl and wget', 'curl -f localhost:8081'],
+    ['the command sed', 'sed s/a/b/'],
+    ['more than 32 nested scripts', 'echo /again > /again; chmod +x /again; /again'],
+    ['more than 16777216 bytes in the variables', 'a=a; while true; do a=$a$a; done'],
+    ['more than 1024 files', `mkdir ${Array.from({ length: 1024 }, (_, at) => at).join(' ')}`],
     ['more than 64 commands at once', 'nc -z localhost 9999; while true; do sleep 1000 & done'],
   ] as const) {
     const result = await docker.sh(kafka, script)
@@ -107,6 +134,28 @@ t.test('each refusal comes at once, and again at the end, even with -q', async (
     [
       'a cluster of several containers',
       { Env: ['KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:9093,2@b:9093'] },
+    ],
+    [
+      'a cluster of several containers',
+      {
+        Cmd: ['sh', '-c', 'echo controller.quorum.voters=1@a:1,2@b:1 > /p; kafka-server-start /p'],
+      },
+    ],
+    ['this form of --add-scram', { Cmd: ['kafka-storage', 'format', '--add-scram', 'a'] }],
+    ['a second server', { Cmd: ['sh', '-c', '/etc/kafka/docker/run & /etc/kafka/docker/run'] }],
+    [
+      'a script on the listener PLAINTEXT',
+      {
+        Env: [
+          'KAFKA_LISTENERS=PLAINTEXT://:9092',
+          'KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:1',
+        ],
+        Cmd: ['sh', '-c', `/etc/kafka/docker/run & ${LIST}`],
+      },
+    ],
+    [
+      'other protocols than http',
+      { Image: REGISTRY, Env: [`${STORE}=kafka:9092`, 'SCHEMA_REGISTRY_LISTENERS=https://:8081'] },
     ],
     ['the command connect-distributed', { Cmd: ['sh', '-c', 'connect-distributed'] }],
     ['the command seed', { Cmd: ['sh', '-c', '/etc/kafka/docker/run & seed && exit 0; exit 1'] }],
@@ -125,6 +174,9 @@ t.test('each refusal comes at once, and again at the end, even with -q', async (
     refuses((await docker.call(`GET ${container}/logs?stderr=1`)).text, subject)
     await docker.call(`DELETE ${container}`)
   }
+  const network = (Name: string) => docker.call('POST /networks/create', { Name })
+  for (let count = 0; count < 1024; count++) await network(`n${count}`)
+  refuses((await network('last')).text, 'more than 1024 networks')
   for (let count = 1; count < 64; count++) await docker.call(create, { Image })
   refuses((await docker.call(create, { Image })).text, 'more than 64 containers at once')
   t.match(await docker.call(create, { Image, Env: 3 }), {
@@ -177,10 +229,9 @@ t.test("files stay in the container's folder, and no program of the host runs", 
   writeFileSync(file, 'of the host\n')
   const container = await docker.run({ ...IDLE, HostConfig: { Binds: [`${mounted}:/mnt:rw`] } })
   await docker.call(`PUT ${container}/archive?path=/..`, tarOf('../../mounted/copied', 'inside'))
-  t.equal(
-    await docker.sh(container, 'echo more >> /mnt/file; cat /mnt/file /mounted/copied'),
-    '0 of the host\nmore\ninside',
-  )
+  t.equal(await docker.sh(container, 'cat /mnt/file /mounted/copied'), '0 of the host\ninside')
+  for (const script of ['echo more >> /mnt/file', 'touch /mnt/new', 'mkdir /mnt/new'])
+    t.match(await docker.sh(container, script), /^127 .*a write to the mounted path/)
   t.match(await docker.sh(container, `cat '${file}'`), /^1 .*No such file/)
   t.match(await docker.sh(container, `'${process.execPath}' --version`), /^127 /)
   t.match(await docker.sh(await docker.run(), `${LIST} --command-config '${file}'`), /^1 .*ENOENT/)
@@ -210,6 +261,7 @@ t.test('counts and facts cover removed containers, and tags choose the version',
       containing(`CreateTopics(19): ${oldest} to`),
     )
     t.equal(await docker.sh(kafka, `echo paid | kafka-console-producer ${TO} --topic orders`), '0 ')
+    t.match(await docker.sh(kafka, 'kafka-topics --version'), oldest === 0 ? /^0 3\.9/ : /^0 4\.3/)
     if (oldest === 0) await docker.call(`POST ${kafka}/pause`)
     if (oldest === 0) t.equal((await docker.call(`DELETE ${kafka}?force=1`)).status, 204)
   }
@@ -266,6 +318,10 @@ for (const victim of ['the command', 'exec'])
     await once(docker.child, 'exit')
     await t.rejects(once(connect(port, '127.0.0.1'), 'connect'), { code: 'ECONNREFUSED' })
     await t.rejects(docker.call('GET /_ping'), { code: /ECONNREFUSED|ENOENT/ })
+    const next = await exec('--fixture')
+    t.notOk(existsSync(dirname(docker.socketPath)), 'the next run leaves no folder of it')
+    await exec('--fixture')
+    t.ok(existsSync(next.socketPath))
   })
 
 t.test('wrong flags, and a run without a container', async (t) => {
@@ -279,4 +335,155 @@ t.test('wrong flags, and a run without a container', async (t) => {
     stderr: /OWN=KNOWN/,
   })
   t.match(await run('--testcontainers'), { code: 0, stderr: /warning: no container was started/ })
+})
+
+t.test('modes, folders, attached streams and traps', async (t) => {
+  const docker = await exec('--fixture')
+  const kafka = await docker.run({
+    Cmd: ['sh', '-ec', '/etc/kafka/docker/run & trap : TERM; wait'],
+  })
+  await docker.call(`PUT ${kafka}/archive?path=/`, tarOf('empty/', '', '5'))
+  await docker.call(`PUT ${kafka}/archive?path=/`, tarOf('own', 'echo out; echo err >&2'))
+  t.equal(await docker.sh(kafka, `cd /empty && cd /opt/kafka/bin && ./${LIST}`), '0 \n')
+  t.equal((await docker.call(`GET ${kafka}/archive?path=/own`)).text.slice(100, 107), '0000750')
+  for (const [flag, text] of [
+    ['AttachStdout', 'out\n'],
+    ['AttachStderr', 'err\n'],
+  ] as const) {
+    const { Id } = JSON.parse(
+      (await docker.call(`POST ${kafka}/exec`, { Cmd: ['/own'], [flag]: true })).text,
+    )
+    t.equal((await docker.call(`POST /exec/${Id}/start`, {})).text.slice(8), text)
+  }
+  t.match(await docker.end(), /the trap for TERM has no effect here/)
+})
+
+t.test('brokers cannot share a ZooKeeper', async (t) => {
+  const docker = await exec('--fixture')
+  for (const [Hostname, host, isRefused] of [
+    ['a', 'localhost', false],
+    ['b', 'localhost', false],
+    ['c', 'a', true],
+    ['d', 'zk', false],
+    ['e', 'zk', true],
+  ] as const) {
+    const kafka = await docker.run({ Hostname, Env: [`KAFKA_ZOOKEEPER_CONNECT=${host}:2181`] })
+    if (isRefused)
+      t.match((await docker.call(`GET ${kafka}/logs?stderr=1&follow=1`)).text, /several containers/)
+    else t.equal(await docker.sh(kafka, LIST), '0 \n')
+  }
+})
+
+t.test('a registry finds a broker on the host network, and pauses', async (t) => {
+  const docker = await exec('--fixture')
+  const servers = [0, 1].map(() => createServer().listen(0, '127.0.0.1'))
+  await Promise.all(servers.map((it) => once(it, 'listening')))
+  const [port, httpPort] = servers.map((it) => (it.address() as AddressInfo).port)
+  await Promise.all(servers.map((it) => once(it.close(), 'close')))
+  const HostConfig = { NetworkMode: 'host' }
+  await docker.run({ HostConfig, Env: [`KAFKA_LISTENERS=PLAINTEXT://:${port}`] })
+  const registry = await docker.run({
+    HostConfig,
+    Image: REGISTRY,
+    Env: [
+      'SCHEMA_REGISTRY_SCHEMA_COMPATIBILITY_LEVEL=none',
+      `${STORE}=gone:1,localhost:${port}`,
+      `SCHEMA_REGISTRY_LISTENERS=http://:${httpPort}`,
+    ],
+  })
+  const ready = () => docker.sh(registry, `until nc -z localhost ${httpPort}; do sleep 0.1; done`)
+  await ready()
+  await docker.call(`POST ${registry}/pause`)
+  const subjects = fetch(`http://127.0.0.1:${httpPort}/subjects`).then((it) => it.text())
+  const created = home.run('topic', 'create', 'orders', '-b', `localhost:${port}`)
+  t.match(await Promise.race([subjects, created]), { code: 0 }, 'only the broker answers')
+  await docker.call(`POST ${registry}/unpause`)
+  t.equal(await subjects, '[]')
+  const headers = { 'content-type': 'application/json', connection: 'close' }
+  const config = async (init = {}) =>
+    (await fetch(`http://127.0.0.1:${httpPort}/config`, { headers, ...init })).text()
+  await config({ method: 'PUT', body: '{"compatibility":"FULL"}' })
+  await docker.call(`POST ${registry}/restart`)
+  await ready()
+  t.match(await config(), /FULL/, 'a stored level wins over the variable')
+  await config({ method: 'DELETE' })
+  t.match(await config(), /NONE/)
+})
+
+t.test('a container of Kafka 3 takes the settings of Kafka 3', async (t) => {
+  const docker = await exec('--fixture')
+  const create = `kafka-topics ${TO} --create --topic a --config segment.bytes=100 --config message.format.version=2.8`
+  const old = await docker.run({
+    Image: 'apache/kafka:3.9.1',
+    Env: ['KAFKA_LOG_SEGMENT_BYTES=2000'],
+  })
+  t.match(
+    await docker.sh(
+      old,
+      `${create}; kafka-topics ${TO} --create --topic b; kafka-topics ${TO} --describe`,
+    ),
+    /^0 .*segment.bytes=100\b.*segment.bytes=2000/s,
+  )
+  t.match(await docker.sh(await docker.run(), create), /^1 /)
+})
+
+t.test('health checks, cub, a stop without time, and the filter of a status', async (t) => {
+  const docker = await exec('--fixture')
+  const Test = ['CMD-SHELL', 'test -e /first && touch /second; touch /first; false']
+  const kafka = await docker.run({
+    Hostname: 'kafka',
+    Healthcheck: { Test, Interval: 1e12, StartPeriod: 1e12, StartInterval: 1e7 },
+  })
+  t.equal(await docker.sh(kafka, 'until test -e /second; do sleep 0.1; done'), '0 ')
+  const advertise = `kafka-configs ${TO} --alter --entity-type brokers --entity-name 1 --add-config advertised.listeners=[PLAINTEXT://localhost:${await docker.hostPort(kafka)}]`
+  t.match(await docker.sh(kafka, advertise), /^0 Completed/)
+  t.match(await docker.sh(kafka, `${advertise} --delete-config a`), /^127 /)
+  const other = await docker.run(IDLE)
+  t.equal(await docker.sh(other, 'cub kafka-ready -b KAFKA:9092 1 0'), '0 ')
+  await docker.call(`POST ${kafka}/pause`)
+  t.equal(await docker.sh(other, 'cub kafka-ready -b kafka:9092 1 0'), '1 ')
+  await docker.call(`POST ${kafka}/stop?t=0`)
+  t.match((await docker.call(`POST ${kafka}/wait`)).text, /137/)
+  t.match(
+    JSON.parse((await docker.call('GET /containers/json?filters={"status":["exited"]}')).text),
+    [{ State: 'exited' }],
+  )
+})
+
+t.test('settings come from where the image takes them, or get a warning', async (t) => {
+  const docker = await exec('--fixture')
+  const local = await docker.run({
+    Image: 'confluentinc/confluent-local',
+    Env: ['KAFKA_LISTENERS=PLAINTEXT_HOST://:9092', 'KAFKA_INTER_BROKER_LISTENER_NAME=OTHER'],
+    Cmd: [
+      'sh',
+      '-c',
+      'echo num.partitions=3 > /etc/kafka/kafka.properties; /etc/confluent/docker/run',
+    ],
+  })
+  t.match(
+    await docker.sh(local, `kafka-topics ${TO} --create --topic a; kafka-topics ${TO} --describe`),
+    /PartitionCount: 1/,
+  )
+  await docker.run({
+    Hostname: 'kafka',
+    Env: ['KAFKA_LISTENERS=SASL_PLAINTEXT://:9092,PLAINTEXT://:9093'],
+    Cmd: ['sh', '-c', 'echo sasl.enabled.mechanisms=SCRAM-SHA-256 > /own; kafka-server-start /own'],
+  })
+  const registry = await docker.run({ Image: REGISTRY, Env: [`${STORE}=kafka:9092`] })
+  await docker.sh(registry, 'until nc -z localhost 8081; do sleep 0.1; done')
+  t.match(
+    await docker.end(),
+    /image overwrites it.*OTHER, which is no listener.*variables override .own.*SASL_PLAINTEXT is not tested/s,
+  )
+})
+
+t.test('a container that fails says why at once', async (t) => {
+  const docker = await exec('--fixture')
+  const HostConfig = { Binds: [`${t.testdir()}:/data`] }
+  const kafka = await docker.run({ HostConfig, Env: ['KAFKA_NUM_PARTITIONS=many'] })
+  await docker.call(`POST ${kafka}/wait`)
+  t.match(JSON.parse((await docker.call(`GET ${kafka}/json`)).text).State.Error, /value many/)
+  t.match(await docker.call(`POST ${kafka}/exec`, IDLE), { status: 409, text: /value many/ })
+  t.match(await docker.end(), /value many.*records are in memory.*value many/s)
 })

@@ -1,10 +1,13 @@
 // `exec --testcontainers`: serves the Engine API on a private socket, with this process's brokers behind it.
+
 import { randomBytes } from 'node:crypto'
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { once } from 'node:events'
+import { existsSync, lstatSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { connect } from 'node:net'
 import { homedir, tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { parseProperties } from '@actorlog/config'
-import { makePrivateFolder } from '@actorlog/node-ports'
+import { isProcessAlive, makePrivateFolder } from '@actorlog/node-ports'
 import {
   declaredImages,
   Engine,
@@ -50,7 +53,7 @@ export async function startEngine({
 }: EngineOptions): Promise<RunningEngine> {
   const declared = checkedImages(images)
   warnOfOtherEngine(warn)
-  const folder = privateFolder(context.io, name)
+  const folder = await privateFolder(context.io, name, warn)
   const remove = (): void => rmSync(folder, { recursive: true, force: true })
   process.on('exit', remove)
   const outcomes = new ContainerOutcomes()
@@ -61,7 +64,13 @@ export async function startEngine({
     services: {
       scriptNames: [...scriptTable.keys()],
       startBroker: (request) => ContainerBroker.start(request, { ...context, outcomes }),
-      runScript: async (call) => (await import('./container-script.ts')).runInContainer(call),
+      async runScript(call) {
+        const { runInContainer } = await import('./container-script.ts')
+        const { kafkaVersion } = context.shared
+        return await runInContainer(
+          kafkaVersion ? { ...call, isBeforeKafka4: kafkaVersion === '3.9' } : call,
+        )
+      },
     },
   })
   const { path, address } = socketOf(folder, name)
@@ -111,12 +120,16 @@ function warnOfOtherEngine(warn: Warn): void {
     )
 }
 
-function privateFolder({ env }: Io, name: string | undefined): string {
+async function privateFolder({ env }: Io, name: string | undefined, warn: Warn): Promise<string> {
   const fits = (folder: string): boolean =>
     process.platform === 'win32' || Buffer.byteLength(join(folder, SOCKET)) <= SOCKET_PATH_BYTES_MAX
   if (name === undefined) {
-    const prefix = 'actorlog-engine-'
-    return mkdtempSync(join(fits(join(tmpdir(), `${prefix}XXXXXX`)) ? tmpdir() : '/tmp', prefix))
+    const prefix = `actorlog-engine-${process.pid}-`
+    const parent = fits(join(tmpdir(), `${prefix}XXXXXX`)) ? tmpdir() : '/tmp'
+    await removeDeadFolders(parent).catch((error: unknown) =>
+      warn(`the folder of an earlier exec was not removed: ${error}`),
+    )
+    return mkdtempSync(join(parent, prefix))
   }
   const folder = join(dirname(makeRunFolder(env)), 'testcontainers', name)
   if (!fits(folder))
@@ -125,6 +138,30 @@ function privateFolder({ env }: Io, name: string | undefined): string {
   rmSync(folder, { recursive: true, force: true })
   makePrivateFolder(folder)
   return folder
+}
+
+/** Removes what this user's runs have left after a kill -9. */
+async function removeDeadFolders(parent: string): Promise<void> {
+  for (const name of readdirSync(parent)) {
+    const pid = /^actorlog-engine-(\d+)-\w{6}$/.exec(name)?.[1]
+    if (pid === undefined || isProcessAlive(Number(pid))) continue
+    const folder = join(parent, name)
+    const stats = lstatSync(folder, { throwIfNoEntry: false })
+    if (!stats?.isDirectory() || stats.uid !== (process.getuid?.() ?? stats.uid)) continue
+    // The pid may be that of another namespace with the same temporary folder.
+    if (process.platform === 'win32' || (await isAbandoned(join(folder, SOCKET))))
+      rmSync(folder, { recursive: true, force: true })
+  }
+}
+
+function isAbandoned(socketPath: string): Promise<boolean> {
+  const socket = connect(socketPath)
+  return once(socket, 'connect')
+    .then(
+      () => false,
+      (error: NodeJS.ErrnoException) => error.code === 'ECONNREFUSED',
+    )
+    .finally(() => socket.destroy())
 }
 
 /** By default, Windows lets only the creator of a pipe and the administrators write to it. */
