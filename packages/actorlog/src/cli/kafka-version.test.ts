@@ -92,3 +92,26 @@ t.test('a simulation takes the version, and refuses what needs Kafka 4', async (
     stderr: /kafkaVersion.*4\.3 for the workload share-group/,
   })
 })
+
+t.test('a topic with settings of Kafka 3 opens without the option', async (t) => {
+  const options = { port: 'auto', storage: 'durable', dir: t.testdir() } as const
+  {
+    await using old = await Cluster.start({ ...options, kafkaVersion: '3.9' })
+    const config = { 'segment.bytes': 200, 'message.format.version': '2.8' }
+    await old.admin.createTopics([{ name: 'orders', partitions: 1, config }])
+    const producer = old.producer()
+    for (const value of 'abcde') await producer.send('orders', { value })
+  }
+  await using cluster = await Cluster.start(options)
+  const sent = await cluster.producer().send('orders', { value: 'f'.repeat(1000) })
+  t.equal(Number(sent.offset), 5)
+  const { stdout } = await runCommand(
+    'consume',
+    'orders',
+    '-n',
+    '6',
+    '-b',
+    cluster.bootstrapServers,
+  )
+  t.match(stdout, /\ba\b.*\bb\b.*\bc\b.*\bd\b.*\be\b.*fff/s)
+})
