@@ -119,6 +119,7 @@ export const TESTS = [
       'packages/actorlog/src/library/cluster/reset.',
       'packages/actorlog/src/library/facts/',
       'packages/actorlog/src/library/faults/',
+      'packages/actorlog/src/library/history/',
       'packages/actorlog/src/library/large-integers.',
       'packages/actorlog/src/library/listeners/',
       'packages/actorlog/src/library/streams/',

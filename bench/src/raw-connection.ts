@@ -14,11 +14,14 @@ export interface RawAddress {
   readonly port: number
   /** The authority of a TLS listener, as PEM. */
   readonly ca?: string | undefined
+  /** The id with which the connection introduces itself there. */
+  readonly clientId?: string | undefined
 }
 
 /** An open connection to one broker. */
 export class RawConnection {
   readonly #socket: Socket
+  readonly #clientId: string
   readonly #waiting: {
     readonly answered: (frame: Uint8Array) => void
     readonly reject: (error: Error) => void
@@ -35,7 +38,8 @@ export class RawConnection {
     return connection
   }
 
-  private constructor({ host, port, ca }: RawAddress) {
+  private constructor({ host, port, ca, clientId = 'bench' }: RawAddress) {
+    this.#clientId = clientId
     const buffer = (): Uint8Array => this.#memory.subarray(this.#end)
     const callback = (length: number): boolean => {
       this.#received(length)
@@ -50,7 +54,7 @@ export class RawConnection {
 
   /** Sends a request; the answer's records are valid until more bytes arrive. */
   call<Q, QI, R, RI>(api: Api<Q, QI, R, RI>, apiVersion: number, request: QI): Promise<R> {
-    const header = { apiVersion, correlationId: 0, clientId: 'bench' }
+    const header = { apiVersion, correlationId: 0, clientId: this.#clientId }
     this.#socket.cork()
     for (const part of encodeRequest(api, header, request)) this.#socket.write(part)
     this.#socket.uncork()

@@ -188,7 +188,9 @@ export type ClientEventOf<Type> = Extract<ClientEvent, { readonly type: Type }>
 
 /** A broker's events since its last batch. */
 export interface ClientEventBatch {
+  /** The two clocks at the same moment. */
   readonly now: number
+  readonly timestamp: number
   readonly events: readonly ClientEvent[]
   /** How many events the queue had no room for. */
   readonly dropped: number

@@ -74,6 +74,6 @@ export class ClientEventQueue {
     this.#told = 'nothing'
     this.epoch += 1
     this.batch += 1
-    return { now: this.clock.now(), events, dropped }
+    return { timestamp: this.clock.timestamp(), now: this.clock.now(), events, dropped }
   }
 }

@@ -149,13 +149,18 @@ export class ClusterHistory {
     this.#cancelTimer?.()
     this.#cancelTimer = undefined
     const isAsked = this.hasBegun && !this.#isClosed
+    // A broker that is shutting down still has events. A broker that is starting has served no client yet.
     const brokers = this.#members().filter(
-      ({ state, isController }) =>
-        isAsked && !isController && (state === 'running' || state === 'paused'),
+      ({ id, ref, state, isController }) =>
+        isAsked &&
+        !isController &&
+        ref !== undefined &&
+        state !== 'starting' &&
+        !this.#finished.has(id),
     )
     const askedAt = this.#now()
     const times = await Promise.all(
-      brokers.map((it) => (it.state === 'running' ? this.#take(it, ANSWER_MS) : undefined)),
+      brokers.map((it) => (it.state === 'paused' ? undefined : this.#take(it, ANSWER_MS))),
     )
     const delayMs = this.#pending.length * DELAY_MS_PER_EVENT
     this.#delayMs = Math.min(DELAY_MS_MAX, Math.max(DELAY_MS_MIN, delayMs))
@@ -194,10 +199,14 @@ export class ClusterHistory {
     })
   }
 
-  #accept(broker: number, { now, events, dropped }: ClientEventBatch, askedAt: number): number {
-    // The broker has read its clock after `askedAt`. A correction within one round would reorder the brokers' events.
-    if (this.#pending.length === 0 || askedAt - now > this.#clockOffset + DELAY_MS_MAX)
-      this.#clockOffset = Math.max(this.#clockOffset, askedAt - now)
+  #accept(broker: number, batch: ClientEventBatch, askedAt: number): number {
+    const { now, timestamp, events, dropped } = batch
+    // A fault may have set the broker's wall clock.
+    const isTrue = timestamp >= askedAt && timestamp <= this.#host.clock.timestamp()
+    const offset = (isTrue ? timestamp : askedAt) - now
+    // A correction within one round would reorder the brokers' events.
+    if (this.#pending.length === 0 || offset > this.#clockOffset + DELAY_MS_MAX)
+      this.#clockOffset = Math.max(this.#clockOffset, offset)
     for (const event of events) {
       event.at += this.#clockOffset
       event.lastAt += this.#clockOffset

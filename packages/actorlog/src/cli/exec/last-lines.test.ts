@@ -19,6 +19,11 @@ const lastLines = ({ stderr }: { stderr: string }) =>
         /^(actorlog|warning)/.test(line) && !/KAFKA_BROKERS=|--name exec-|console at/.test(line),
     )
     .map((line) => line.replace(/- \d\d:\d\d:\d\d\.\d{3} /, '- TIME '))
+    .map((line) =>
+      line
+        .replace(/^actorlog +\d+\.\d\d /, 'actorlog  SECONDS ')
+        .replace(/after [\d:.]{12}/, 'after TIME'),
+    )
 const WARNING =
   'warning: no client has connected to the cluster of exec; tests find its address in KAFKA_BROKERS'
 const NOTHING = '0 clients, 0 topics, 0 records, 0 groups'
@@ -42,20 +47,34 @@ t.test("actorlog's commands are clients, and a command that passes gets no facts
 })
 
 t.test("the cluster's own clients do not count", async (t) => {
-  const done = await exec('--schema-registry', '--console-port', 'auto', node, clients, 'http')
+  const done = await exec(
+    '--no-history',
+    '--schema-registry',
+    '--console-port',
+    'auto',
+    node,
+    clients,
+    'http',
+  )
   t.same(lastLines(done), [`actorlog  stopped, exit 3: ${NOTHING}`])
   t.notMatch(done.stderr, /WARN/)
 })
 
-t.test('a failed command gets its facts, also from brokers on threads', async (t) => {
-  const done = await exec('--threads-per-broker', '2', node, clients, 'write')
-  t.equal(done.code, 3)
-  t.same(lastLines(done), [
-    'actorlog  the command failed, and the brokers saw this:',
-    `actorlog  - TIME ${UNREAD}`,
-    'actorlog  stopped, exit 3: 1 client, 1 topic, 2 records, 0 groups',
-  ])
-})
+t.test(
+  'a failed command gets its facts and its history, also from brokers on threads',
+  async (t) => {
+    const done = await exec('--threads-per-broker', '2', node, clients, 'write')
+    t.equal(done.code, 3)
+    t.same(lastLines(done), [
+      'actorlog  the command failed, and the brokers saw this:',
+      `actorlog  - TIME ${UNREAD}`,
+      'actorlog  the history, in seconds after TIME:',
+      'actorlog  SECONDS  actorlog-exec  created topic "orders", with 1 partition',
+      'actorlog  SECONDS  actorlog       wrote orders-0 offsets 0 to 1',
+      'actorlog  stopped, exit 3: 1 client, 1 topic, 2 records, 0 groups',
+    ])
+  },
+)
 
 t.test('-q hides the lines, and --json has them as fields', async (t) => {
   t.same(await exec('-q', node, clients, 'write'), { code: 3, stdout: '', stderr: '' })
@@ -87,18 +106,42 @@ t.test('-q hides the lines, and --json has them as fields', async (t) => {
   ])
 })
 
-t.test('brokers that have lost their notes claim nothing', async (t) => {
+t.test('--history has the events of a command that passes, also as JSON', async (t) => {
+  const { stderr } = await exec(
+    '--history',
+    '--json',
+    '-q',
+    '--',
+    node,
+    cli,
+    'topic',
+    'create',
+    'paid',
+  )
+  const events = [
+    { topic: 'orders' },
+    { kind: 'topic-created', topic: 'paid', client: 'actorlog-cli' },
+  ]
+  t.match(JSON.parse(stderr), { exitCode: 0, history: { events, omitted: 0, dropped: 0 } })
+})
+
+t.test('the facts outlast a broker that stops, and claim nothing after a kill', async (t) => {
+  const counts = '1 client, 1 topic, 2 records, 0 groups'
   for (const command of ['restart', 'stop']) {
-    t.match(lastLines(await exec(node, clients, command)), [
-      'actorlog  facts may be missing, because a broker was stopped, paused or added',
-      /^actorlog {2}stopped, exit 3: at least \d client/,
+    t.same(lastLines(await exec('--no-history', node, clients, command)).slice(1), [
+      `actorlog  - TIME ${UNREAD}`,
+      `actorlog  stopped, exit 3: ${counts}`,
     ])
   }
+  t.same(lastLines(await exec('--no-history', node, clients, 'kill')), [
+    'actorlog  facts may be missing, because a broker was killed, or did not answer',
+    `actorlog  stopped, exit 3: at least ${counts}`,
+  ])
 })
 
 t.test('--all-facts lists every fact, by its time', async (t) => {
   const topics = async (...flags: string[]) =>
-    lastLines(await exec(...flags, node, clients, 'spread'))
+    lastLines(await exec('--no-history', ...flags, node, clients, 'spread'))
       .slice(1, -1)
       .map((line) => /topic "(.)"/.exec(line)?.[1] ?? line)
   t.same(await topics(), ['d', 'c', 'b', 'actorlog  - and 1 more fact; --all-facts shows all'])
@@ -106,7 +149,7 @@ t.test('--all-facts lists every fact, by its time', async (t) => {
 })
 
 t.test("the schema registry's refusal is a fact", async (t) => {
-  const done = await exec('--schema-registry', node, clients, 'schemas')
+  const done = await exec('--no-history', '--schema-registry', node, clients, 'schemas')
   t.match(lastLines(done).slice(1), [
     /refused POST \S+ for subject "orders-value" with INCOMPATIBLE_SCHEMA: \S/,
     `actorlog  stopped, exit 3: ${NOTHING}`,

@@ -22,11 +22,16 @@ t.test('two members with one client id are told apart', async (t) => {
   t.match(text({ ...fact, topic: 'orders' }), /its other member, also client "shop", got records/)
 })
 
-t.test('an expired session is explained, unless the broker has given a reason', async (t) => {
+t.test('a refusal names an expired session only if the coordinator has said so', async (t) => {
   const fact = { kind: 'refused-request', api: 'Heartbeat', error: 'UNKNOWN_MEMBER_ID', times: 3 }
+  t.match(text(fact), /UNKNOWN_MEMBER_ID: the group no longer has this member$/)
   t.match(
-    text(fact),
-    /UNKNOWN_MEMBER_ID: the group no longer has this member, .* session has expired/,
+    text({ ...fact, removal: { cause: 'session-timeout', timeoutMs: 6_000 } }),
+    /no heartbeat for 6 s$/,
+  )
+  t.match(
+    text({ ...fact, removal: { cause: 'disconnected' } }),
+    /removed: it had closed .* the timing fast/,
   )
   t.match(text({ ...fact, reason: 'fenced' }), /UNKNOWN_MEMBER_ID: fenced$/)
 })

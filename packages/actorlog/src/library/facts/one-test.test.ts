@@ -1,7 +1,10 @@
 // The facts of one test, as a fixture gets them from the HTTP API.
+
 import t from 'tap'
 import { Cluster } from '../cluster/cluster.ts'
 import type { ClusterOptions } from '../cluster/cluster-options.ts'
+import { notesOf } from './cluster-notes.ts'
+import { outcomeOf } from './outcome.ts'
 
 async function started(options: ClusterOptions = {}) {
   const cluster = await Cluster.start({ brokers: 1, port: 'auto', http: true, ...options })
@@ -16,7 +19,10 @@ async function started(options: ClusterOptions = {}) {
     outcome,
     facts: async () => (await outcome()).facts,
     mark: () => call('mark', 'POST'),
-    send: (topic: string) => cluster.producer().send(topic, { value: 'a', partition: 0 }),
+    async send(name: string) {
+      await cluster.admin.createTopics({ name }, { ifNotExists: true })
+      await cluster.producer().send(name, { value: 'a', partition: 0 })
+    },
     connect: (clientId: string) => Cluster.connect(cluster.bootstrapServers, { clientId }),
     async untilFetched(client: string) {
       while (!(await notes()).some((it) => it.readings.some((each) => each.client === client)));
@@ -121,15 +127,20 @@ t.test('unread records name the consumer that stopped, or their deletion', async
   t.match(await world.facts(), [{ records: 1, cause: 'delete-records' }])
 })
 
-t.test('a broker that has missed the mark makes the facts incomplete', async (t) => {
-  await using world = await started({ brokers: 3 })
-  await world.mark()
-  await world.send('orders')
-  await world.cluster.chaos.restart(3)
-  t.match(await world.outcome(), { incomplete: 'broker-down', facts: [] })
-  await world.mark()
-  t.match(await world.outcome(), { incomplete: null, facts: [] })
-})
+t.test(
+  'a killed broker makes the facts of its test incomplete, and a restarted one does not',
+  async (t) => {
+    await using world = await started({ brokers: 3 })
+    await world.mark()
+    await world.send('orders')
+    await world.cluster.chaos.restart(3)
+    t.match(await world.outcome(), { incomplete: null, facts: [{ kind: 'unread-records' }] })
+    await world.cluster.chaos.kill(3)
+    t.match(await world.outcome(), { incomplete: 'broker-down', facts: [] })
+    await world.mark()
+    t.match(await world.outcome(), { incomplete: null, facts: [] })
+  },
+)
 
 t.test("the registry's refusals are facts, unless the client overcomes them", async (t) => {
   await using world = await started({ schemaRegistry: true })
@@ -156,10 +167,11 @@ t.test("the registry's refusals are facts, unless the client overcomes them", as
 
 for (const isJoinSeen of [true, false]) {
   t.test(`a paused member is a consumer that came; its join was seen: ${isJoinSeen}`, async (t) => {
-    await using world = await started()
-    const { cluster } = world
+    // Without HTTP, the history begins at the first mark.
+    await using cluster = await Cluster.start({ brokers: 1, port: 'auto' })
+    const notes = notesOf(cluster.ownBrokers)
     await cluster.admin.createTopics({ name: 'orders', partitions: 1 })
-    if (isJoinSeen) await world.mark()
+    if (isJoinSeen) await notes.mark()
     await using consumer = cluster.consumer({
       group: 'billing',
       topics: 'orders',
@@ -170,14 +182,17 @@ for (const isJoinSeen of [true, false]) {
     consumer.pause()
     void consumer[Symbol.asyncIterator]().next()
     await cluster.until.stable('billing', { members: 1 })
-    await world.mark()
+    await notes.mark()
     const hasBeaten = async () =>
       (await cluster.ownBrokers.history.read('mark')).activity?.successes.some(
         (it) => it.api === 'Heartbeat',
       )
     while (!(await hasBeaten()));
-    await world.send('orders')
-    const facts: { kind: string; cause?: string }[] = await world.facts()
+    await cluster.producer().send('orders', { value: 'a' })
+    const facts: readonly { kind: string; cause?: string }[] = outcomeOf(
+      await notes.read('mark'),
+      'all',
+    ).facts
     t.same(
       facts.map(({ kind, cause }) => [kind, cause]),
       [['unread-records', isJoinSeen ? 'never-fetched' : undefined]],

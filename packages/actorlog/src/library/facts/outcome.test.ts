@@ -107,7 +107,9 @@ t.test('a topic is missing if it never existed, and is not one of Kafka itself',
 t.test('facts and names are bounded, and names stay text', async (t) => {
   await using world = await started()
   await using client = await world.connect(`\u001b[2J\n\u009b"${'x'.repeat(30_000)}`)
-  for (const topic of ['a', 'b', 'c', 'd', 'e']) await client.producer().send(topic, { value: 'a' })
+  const topics = ['a', 'b', 'c', 'd', 'e']
+  await client.admin.createTopics(topics.map((name) => ({ name })))
+  for (const topic of topics) await client.producer().send(topic, { value: 'a' })
   const lines = outcomeLines(await world.outcome(), 1)
   const name = `\\u001b[2J\\n\\u009b\\"${'x'.repeat(247)}…`
   t.equal(lines.length, 6)

@@ -1,0 +1,262 @@
+// The history and its three facts, as a fixture gets them from the HTTP API. kafkajs is the client, as in most reports.
+import { once } from 'node:events'
+import { connect } from 'node:net'
+import { encodeRequest } from '@actorlog/protocol'
+import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'
+import kafkajs, { type Consumer, type ConsumerRunConfig, Kafka } from 'kafkajs'
+import t from 'tap'
+import { Cluster } from '../cluster/cluster.ts'
+import type { ClusterOptions } from '../cluster/cluster-options.ts'
+import { idleBrokerWaitMs } from '../facts/avoidable-waits.ts'
+import { RUN_HISTORY } from '../facts/own-clients.ts'
+import { withCluster } from '../test/test-cluster.ts'
+
+const LOOKS_MAX = 20_000
+
+async function started(options: ClusterOptions = {}, config = {}) {
+  const cluster = await Cluster.start(
+    {
+      brokers: 1,
+      port: 'auto',
+      http: true,
+      config: { 'group.min.session.timeout.ms': 100 },
+      ...options,
+    },
+    { secure: (it) => ({ brokerOptions: { ...it, history: RUN_HISTORY } }) },
+  )
+  const { url, token } = cluster.http
+  const call = (path: string, method = 'GET') =>
+    fetch(`${url}/v1/${path}`, { method, headers: { authorization: `Bearer ${token}` } })
+  const json = async (path: string) => JSON.parse(await (await call(path)).text())
+  const lines = async (query = '') =>
+    (await (await call(`history?format=text${query}`)).text())
+      .split('\n')
+      .slice(1)
+      .map((line) => line.replace(/^ *\d+\.\d\d {2}/, '').replace(/ {2,}/, ' '))
+  const brokers = cluster.bootstrapServers.split(',')
+  const kafka = (clientId: string) => new Kafka({ brokers, clientId, logLevel: 0 })
+  const producer = kafka('shop').producer({
+    createPartitioner: kafkajs.Partitioners.DefaultPartitioner,
+  })
+  const consumers: Consumer[] = []
+  await cluster.admin.createTopics({ name: 'orders', partitions: 1, config })
+  // Creates the topic of the coordinators.
+  await cluster.admin.alterGroupOffsets('other', [{ topic: 'orders', partition: 0, offset: 0n }])
+  await producer.connect()
+  await call('mark', 'POST')
+  return {
+    ...{ cluster, call, json, lines },
+    facts: async (kind: string) =>
+      (await json('facts')).facts.filter((it: { kind: string }) => it.kind === kind),
+    send: (count: number, topic = 'orders') =>
+      producer.send({
+        topic,
+        messages: Array.from({ length: count }, () => ({ key: 'tea', value: 'a-secret' })),
+      }),
+    async shows(line: RegExp) {
+      for (let look = 0; look < LOOKS_MAX; look++)
+        if ((await lines()).some((it) => line.test(it))) return
+      throw new Error(`${line} is not in ${await lines()}`)
+    },
+    async consume(run: ConsumerRunConfig = {}, settings = {}) {
+      const consumer = kafka('billing').consumer({
+        groupId: 'invoices',
+        maxWaitTimeInMs: 50,
+        ...settings,
+      })
+      consumers.push(consumer)
+      await consumer.subscribe({ topic: 'orders', fromBeginning: true })
+      await consumer.run({ eachMessage: async () => {}, ...run })
+      return consumer
+    },
+    async [Symbol.asyncDispose]() {
+      await Promise.all([producer, ...consumers].map((it) => it.disconnect()))
+      await cluster.close()
+    },
+  }
+}
+
+t.test('a commit that is one too low sends the last record again', async (t) => {
+  await using world = await started()
+  await world.send(3)
+  const first = await world.consume({ autoCommit: false })
+  await world.shows(/was sent/)
+  await first.commitOffsets([{ topic: 'orders', partition: 0, offset: '2' }])
+  await first.disconnect()
+  await world.consume({ autoCommit: false })
+  await world.shows(/again/)
+  t.same(
+    (await world.lines()).filter((it) => !it.includes('asked to join')),
+    [
+      'shop wrote orders-0 offsets 0 to 2',
+      'billing joined group "invoices", and got orders-0',
+      'billing was sent orders-0 offsets 0 to 2',
+      'billing committed orders-0 to resume at 2 for "invoices"',
+      'billing left group "invoices"',
+      'billing #2 joined group "invoices", and got orders-0',
+      'billing #2 began to read orders-0 at offset 2: the committed offset',
+      'billing #2 was sent orders-0 offset 2 again',
+    ],
+  )
+  const fact = { group: 'invoices', client: 'billing', firstOffset: 2, lastOffset: 2, times: 1 }
+  t.match(await world.facts('repeated-records'), [fact])
+  t.notMatch(JSON.stringify(await world.json('history')), /"tea"|a-secret/)
+  t.same(await world.lines('&client=shop'), ['shop wrote orders-0 offsets 0 to 2'])
+  t.same(await world.lines('&group=other'), [])
+  t.match(await world.json('history?since=start&group=other'), { events: [{ kind: 'committed' }] })
+  t.match(await world.json('history?topic=orders&tail=1'), {
+    events: [{ isAgain: true }],
+    omitted: 6,
+  })
+  t.equal((await world.call('history?tail=-1')).status, 400)
+})
+
+t.test('a handler that throws is sent its record again, and another group is not', async (t) => {
+  await using world = await started()
+  await world.send(1)
+  let calls = 0
+  const eachMessage = async () => {
+    if (++calls < 3) throw new Error('the database is down')
+  }
+  await world.consume({ eachMessage }, { retry: { initialRetryTime: 5, retries: 5 } })
+  await world.shows(/committed/)
+  await world.consume({}, { groupId: 'audit' })
+  await world.shows(/committed .* "audit"/)
+  t.same(
+    (await world.lines()).filter((it) => it.includes('sent')),
+    [
+      'billing was sent orders-0 offset 0 for "invoices"',
+      'billing was sent orders-0 offset 0 again for "invoices" (2 times)',
+      'billing was sent orders-0 offset 0 for "audit"',
+    ],
+  )
+  t.match(await world.facts('repeated-records'), [{ group: 'invoices', times: 2 }])
+})
+
+t.test('a member whose session has expired is sent its record again', async (t) => {
+  await using world = await started()
+  await world.send(1)
+  const eachMessage = () =>
+    world.shows(/^billing was removed from "invoices": no heartbeat for 2 s$/)
+  await world.consume({ eachMessage }, { sessionTimeout: 2_000, heartbeatInterval: 100 })
+  await world.shows(/was sent orders-0 offset 0 again$/)
+  t.match(await world.facts('repeated-records'), [{ group: 'invoices', firstOffset: 0 }])
+})
+
+t.test('a typo creates a topic, and a producer brings a deleted topic back', async (t) => {
+  await using world = await started()
+  await world.send(1, 'ordres')
+  await world.cluster.admin.deleteTopics(['orders'])
+  await world.send(1)
+  t.same(
+    (await world.lines()).filter((it) => it.includes(' topic ')),
+    [
+      'shop auto-created topic "ordres", with 1 partition',
+      'actorlog deleted topic "orders"',
+      'shop auto-created topic "orders" again, with 1 partition',
+    ],
+  )
+  t.match(await world.facts('auto-created-topic'), [
+    { client: 'shop', topic: 'orders', isAgain: true },
+    { client: 'shop', topic: 'ordres', isAgain: false },
+  ])
+  await world.consume()
+  await world.shows(/was sent/)
+  t.match(await world.facts('auto-created-topic'), [{ topic: 'ordres' }])
+})
+
+for (const [cause, config] of [
+  ['retention', { 'retention.ms': '1' }],
+  ['compaction', { 'cleanup.policy': 'compact', 'max.compaction.lag.ms': '1' }],
+] as const) {
+  t.test(`the timing fast says that its ${cause} has removed records`, async (t) => {
+    await using world = await started({ timing: 'fast' }, config)
+    await world.send(3)
+    // Only a later write closes the segment.
+    for (const end = Date.now() + 5; Date.now() < end; );
+    await world.send(1)
+    await world.shows(
+      new RegExp(`deleted .*offsets 0 to [23] by ${cause}.*because of the timing fast`),
+    )
+    t.match(await world.facts('removed-by-timing'), [
+      { cause, topic: 'orders', message: /timing fast/ },
+    ])
+  })
+}
+
+t.test('the timing fast says that it has removed a member, and blames no heartbeat', async (t) => {
+  await using world = await started({ timing: 'fast' })
+  const socket = connect(Number(world.cluster.bootstrapServers.split(':')[1]), '127.0.0.1')
+  const header = { apiVersion: 2, correlationId: 1, clientId: 'billing' }
+  const protocols = [{ name: 'range', metadata: new Uint8Array() }]
+  const times = { sessionTimeoutMs: 60_000, rebalanceTimeoutMs: 60_000 }
+  const join = { groupId: 'other', memberId: '', protocolType: 'consumer', protocols, ...times }
+  socket.write(Buffer.concat(encodeRequest(joinGroupApi, header, join)))
+  await once(socket, 'data')
+  socket.end()
+  await world.shows(
+    /^billing was removed from "other": it had closed its connections, and the timing fast/,
+  )
+  t.match(await world.facts('removed-by-timing'), [
+    { cause: 'disconnected', client: 'billing', group: 'other' },
+  ])
+})
+
+t.test('a consumer that sleeps for a broker without its partitions is seen to wait', async (t) => {
+  await using world = await started({ brokers: 2, timing: 'fast' })
+  await world.send(1)
+  const consumer = await world.consume({}, { maxWaitTimeInMs: 5_000 })
+  await world.shows(/committed/)
+  await consumer.disconnect()
+  const { waits } = await world.cluster.ownBrokers.history.read('run')
+  t.match(waits, [{ of: 'idle-broker', client: 'billing', fetchedBrokers: 1 }])
+  t.ok(idleBrokerWaitMs(waits, 2) > 0)
+  t.equal(idleBrokerWaitMs(waits, 1), 0)
+})
+
+for (const threads of [false, true]) {
+  t.test(
+    `the history outlasts a killed broker, and says what may be missing; threads: ${threads}`,
+    async (t) => {
+      await using world = await started({ threads })
+      await world.send(2)
+      await world.cluster.chaos.kill(1)
+      const [first, ...rest] = await world.lines()
+      t.equal(first, 'shop wrote orders-0 offsets 0 to 1')
+      t.match(rest.join('\n'), /may have lost the last events of broker 1/)
+      t.match(rest.join('\n'), /broker 1 killed/)
+      t.match(await world.json('facts'), { incomplete: 'broker-down', records: 2, facts: [] })
+    },
+  )
+}
+
+t.test('names stay text', async (t) => {
+  await using world = await started()
+  await using client = await Cluster.connect(world.cluster.bootstrapServers, {
+    clientId: '\u001b[2J\n\u009b',
+  })
+  await client.admin.alterGroupOffsets('a\n\u202e"', [
+    { topic: 'orders', partition: 0, offset: 0n },
+  ])
+  t.equal(
+    (await world.lines()).at(-1),
+    '"\\u001b[2J\\n\\u009b" committed orders-0 to resume at 0 for "a\\n\\u202e\\"", without being a member',
+  )
+})
+
+t.test('a failing test gets the end of its history, all of it, or none', async (t) => {
+  const report = async (options: object): Promise<string[]> => {
+    const body = withCluster({ brokers: 1, topics: ['set-up'], ...options }, async ({ admin }) => {
+      await admin.createTopics(Array.from({ length: 40 }, (_, at) => ({ name: `topic-${at}` })))
+      throw new Error('it failed')
+    })
+    return (await body().catch((error) => error.message)).split('\n').filter(Boolean)
+  }
+  const end = await report({})
+  t.match(end[1], /^actorlog's history of the test, in seconds after [\d:.]{12}:$/)
+  t.equal(end[2], "(10 earlier lines; the option history: 'all' shows all)")
+  t.equal(end.length, 33)
+  t.equal((await report({ history: 'all' })).length, 42)
+  t.same(await report({ history: 'none' }), ['it failed'])
+  t.match(await report({ history: true }), [/history must be 'end', 'all' or 'none'/])
+})
