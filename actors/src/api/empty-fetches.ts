@@ -2,6 +2,7 @@
 // such as kafkajs closes, pauses, seeks and sends heartbeats only between two fetches, so a test waits for the fetch.
 // The wait grows with the time since the connection's last records, which keeps an idle consumer cheap.
 import type { FetchWaits } from '../protocols/fetch-protocol.ts'
+import { ConsumerRests } from './consumer-rests.ts'
 import { idleWaitMs } from './idle-wait.ts'
 
 const WAIT_MS_MIN = 20
@@ -16,6 +17,7 @@ interface AskedWait {
 
 /** Of the response to a Fetch or ShareFetch. The records are bytes, or a list of their parts. */
 interface FetchedPartition {
+  readonly errorCode?: number | undefined
   readonly records?: { readonly length: number } | null | undefined
 }
 
@@ -25,6 +27,7 @@ interface FetchedTopic {
 
 /** Of one connection. */
 export class EmptyFetches {
+  readonly #rests = new ConsumerRests()
   /** When the last response with records left, or else the first request arrived. */
   #activeAt: number | undefined
   /** When the first of the fetches that were answered early would have ended. */
@@ -32,9 +35,12 @@ export class EmptyFetches {
 
   waitsOf({ maxWaitMs, minBytes }: AskedWait, now: number): FetchWaits {
     this.#activeAt ??= now
+    this.#rests.asked(now)
     const idleMs = now - this.#activeAt
     const shortMs = Math.min(SHORT_WAIT_MS_MAX, Math.round(idleMs / 2))
-    const emptyWaitMs = Math.max(WAIT_MS_MIN, shortMs, idleWaitMs(idleMs))
+    const emptyWaitMs = this.#rests.wouldRest(now)
+      ? maxWaitMs
+      : Math.max(WAIT_MS_MIN, shortMs, idleWaitMs(idleMs))
     if (minBytes <= 1) return { maxWaitMs, emptyWaitMs }
     // Records below `minBytes` leave at the deadline. If each early answer began a new one, they would leave later than
     // without the option.
@@ -43,10 +49,19 @@ export class EmptyFetches {
   }
 
   answered(topics: readonly FetchedTopic[] | undefined, now: number): void {
-    if (!hasRecords(topics)) return
+    const isEmpty = !hasRecords(topics)
+    // Most clients back off after an error.
+    this.#rests.answered(isEmpty && !hasErrors(topics), now)
+    if (isEmpty) return
     this.#activeAt = now
     this.#dueAt = Number.NEGATIVE_INFINITY
   }
+}
+
+function hasErrors(topics: readonly FetchedTopic[] = []): boolean {
+  return topics.some(({ partitions = [] }) =>
+    partitions.some(({ errorCode = 0 }) => errorCode !== 0),
+  )
 }
 
 /** Whether the response to a Fetch or ShareFetch has any. */

@@ -74,6 +74,62 @@ t.test('an empty fetch is answered early, and less often the longer nothing come
   )
 })
 
+/** For each pause, whether the empty fetch after that pause is answered early. */
+async function earlyAfter(it: TimedCluster, connection: RawConnection, pausesMs: number[]) {
+  const early: boolean[] = []
+  for (const ms of pausesMs) {
+    if (ms > 0) await it.pass(ms)
+    early.push((await it.timed(fetch(connection)))[1] < 5_000)
+  }
+  return early
+}
+
+t.test('a consumer that rests after empty fetches waits as long as it asks', async (t) => {
+  await using it = await start()
+  for (const ms of [100, 1_000, 8_000]) {
+    const early = await earlyAfter(it, await it.connect(), [0, ms, ms, ms, 0])
+    t.strictSame(early, [true, true, false, false, true], `until it ends its rests of ${ms} ms`)
+  }
+  const growing = [0, 25, 50, 100, 200, 400, 800, 1_600]
+  t.equal((await earlyAfter(it, await it.connect(), growing)).indexOf(false), 7, 'growing rests')
+})
+
+t.test('a consumer that only pauses keeps its early answers', async (t) => {
+  await using it = await start()
+  const pauses = [0, 3_000, 0, 200, 200, 200, 0, 3_000, 3_000, 0]
+  t.equal((await earlyAfter(it, await it.connect(), pauses)).indexOf(false), -1)
+  await it.settled(it.client.producer().send('orders', { value: 'a' }))
+  for (const [offset, what] of [
+    [0, 'records'],
+    [99, 'errors'],
+  ] as const) {
+    const connection = await it.connect()
+    for (let round = 0; round < 6; round++) {
+      await it.settled(fetch(connection, {}, offset))
+      await it.pass(500)
+    }
+    within(t, (await it.timed(fetch(connection, {}, 1)))[1], 20, 1_010, `after pauses for ${what}`)
+  }
+})
+
+t.test('rests are forgotten, also if records leave no fetch empty', async (t) => {
+  await using it = await start()
+  const connection = await it.connect()
+  for (const ms of [200, 200]) {
+    await it.settled(fetch(connection))
+    await it.pass(ms)
+  }
+  const producer = it.client.producer()
+  const hasRecord: boolean[] = []
+  for (const offset of [0, 1, 2]) {
+    const waiting = fetch(connection, {}, offset)
+    await it.pass(4_000)
+    await it.settled(producer.send('orders', { value: 'a' }))
+    hasRecord.push(sizeOf(await it.settled(waiting)) > 0)
+  }
+  t.strictSame(hasRecord, [true, true, false])
+})
+
 t.test('without the option, an empty fetch waits as long as it asks', async (t) => {
   await using it = await start('default')
   within(t, (await it.timed(fetch(await it.connect())))[1], 5_000, 5_010, 'it waits')
