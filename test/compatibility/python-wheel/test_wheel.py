@@ -195,7 +195,41 @@ def test_a_failure_shows_its_own_facts(pytester, fixture):
     result.assert_outcomes(passed=2, failed=1)
     result.stdout.fnmatch_lines(["*Captured actorlog facts*", '- * topic "failing" reached no consumer: *'])
     assert result.stdout.str().count("reached no consumer") == 1
+    result.stdout.fnmatch_lines(["*actorlog facts*", "*actorlog history*", "*wrote failing-0 offset 0"])
     result.stdout.no_fnmatch_line("*Captured actorlog warnings*")
+
+
+def test_a_failure_shows_the_end_of_its_own_history_or_all(pytester):
+    pytester.makepyfile("""
+        def test_before(kafka_cluster):
+            kafka_cluster.create_topic("earlier")
+
+        def test_fails(kafka_cluster):
+            for number in range(32):
+                kafka_cluster.create_topic(f"t{number}")
+            assert False
+    """)
+    end = pytester.runpytest_subprocess(*ONE_BROKER).stdout
+    hint = "*--actorlog-history=all*"
+    end.fnmatch_lines(["*actorlog history*", "(2 earlier lines)", '*created topic "t31"*', hint])
+    end.no_fnmatch_line('*created topic "t1"*')
+    whole = pytester.runpytest_subprocess(*ONE_BROKER, "--actorlog-history=all").stdout
+    assert whole.str().count("created topic") == 32
+    whole.no_fnmatch_line(hint)
+    none = pytester.runpytest_subprocess(*ONE_BROKER, "--actorlog-history=none")
+    none.assert_outcomes(passed=1, failed=1)
+    none.stdout.no_fnmatch_line("*actorlog history*")
+
+
+def test_the_history_is_filtered_and_is_no_part_of_the_facts(kafka):
+    kafka.create_topic("orders")
+    kafka.create_topic("refunds")
+    assert send(kafka) == [None]
+    assert "wrote orders-0 offset 0" in kafka.history()
+    assert "refunds" in kafka.history()
+    assert "refunds" not in kafka.history(topic="orders")
+    assert kafka.history(group="a&b c") == ""
+    assert "created topic" not in kafka.facts()
 
 
 def test_facts_do_not_change_a_run_that_blocks_sockets(pytester):

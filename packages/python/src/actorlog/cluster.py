@@ -10,7 +10,7 @@ from contextlib import ExitStack, closing, contextmanager
 from dataclasses import dataclass
 from http.client import HTTPConnection, HTTPException
 from typing import Any, final
-from urllib.parse import urlsplit
+from urllib.parse import urlencode, urlsplit
 
 from actorlog.command import command_line
 
@@ -97,12 +97,19 @@ class Cluster:
         self.request("POST", "/v1/reset", {})
 
     def mark(self) -> None:
-        """Begins the facts of a test, as `reset` does too."""
+        """Begins the facts and the history of a test, as `reset` does too."""
         self.request("POST", "/v1/mark", {})
 
     def facts(self) -> str:
         """What clients have done since the last mark or reset that may explain a failure, one fact a line."""
         return str(self.request("GET", "/v1/facts?format=text"))
+
+    def history(
+        self, *, tail: int | None = None, topic: str | None = None, group: str | None = None, client: str | None = None
+    ) -> str:
+        """What the brokers have done for clients since the last mark or reset. `tail` keeps only the last lines."""
+        query = urlencode(_given(format="text", tail=tail, topic=topic, group=group, client=client))
+        return str(self.request("GET", f"/v1/history?{query}"))
 
     def create_topic(
         self,

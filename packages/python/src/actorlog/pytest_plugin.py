@@ -16,10 +16,17 @@ _HAS_KAFKA = pytest.StashKey[bool]()
 _MARK_FAILURE = pytest.StashKey[str]()
 # Facts must not change a run, whatever a test has put in the place of sockets.
 _ANY_FAILURE = (Exception, pytest.fail.Exception, pytest.skip.Exception)
+_END_LINES = 30
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addini("actorlog_args", "flags of `actorlog exec` for the cluster, such as --brokers 1", type="args")
+    parser.getgroup("actorlog").addoption(
+        "--actorlog-history",
+        choices=("end", "all", "none"),
+        default="end",
+        help="how much of its Kafka history a failed test shows (default: end)",
+    )
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -116,6 +123,20 @@ def _facts_of(item: pytest.Item, cluster: Cluster) -> str:
         return f"there are no facts: {error}"
 
 
+def _history_of(item: pytest.Item, cluster: Cluster) -> str:
+    choice = item.config.getoption("actorlog_history")
+    # Without its mark, a test would get the events of earlier tests.
+    if choice == "none" or item.stash.get(_MARK_FAILURE, None) != "":
+        return ""
+    try:
+        text = cluster.history(tail=_END_LINES if choice == "end" else None)
+    except _ANY_FAILURE as error:
+        return f"there is no history: {error}"
+    # A history that was cut has a line that says so, besides its heading.
+    is_cut = choice == "end" and text.count("\n") > _END_LINES
+    return f"{text}\n(--actorlog-history=all shows the earlier lines)" if is_cut else text
+
+
 # `wrapper=True` would stop every pytest run in an environment with pluggy before 1.2, which pytest 7 allows.
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
@@ -128,5 +149,7 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
     item.stash[_WARNINGS] = "" if report.when == "teardown" else warnings
     if report.failed and cluster and (facts := _facts_of(item, cluster)):
         report.sections.append(("Captured actorlog facts", facts))
+    if report.failed and cluster and (history := _history_of(item, cluster)):
+        report.sections.append(("Captured actorlog history", history))
     if report.failed and warnings:
         report.sections.append(("Captured actorlog warnings", warnings))
