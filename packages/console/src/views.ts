@@ -36,6 +36,8 @@ export interface BrokerView {
 export interface Overview {
   /** Left out: it was started from the library. */
   readonly name: string | undefined
+  /** The folder of the checkout that has started the cluster. */
+  readonly checkout?: string | undefined
   /** Present if the console is only a client of the cluster: the flags that take a command there. */
   readonly externalFlags?: readonly string[]
   readonly controllerId: number
@@ -488,4 +490,29 @@ export interface WorkflowRunView extends WorkflowRunSummary {
   readonly steps: Page<WorkflowStepView>
   /** By the server's clock. */
   readonly now: number
+}
+
+/** One event of the history, or a run of like events. */
+export interface HistoryRow {
+  readonly kind: string
+  readonly timestamp: number
+  readonly subject: string
+  readonly message: string
+  readonly records: HistoryRecords | undefined
+}
+
+interface HistoryRecords {
+  readonly topic: string
+  readonly topicId: string
+  readonly partition: number
+  /** One offset, or the first and last of a range. */
+  readonly offsets: readonly number[]
+  readonly isTopicDeleted: boolean
+}
+
+/** The page History. */
+export interface HistoryView extends Page<HistoryRow> {
+  readonly dropped: number
+  /** The latest names, as suggestions for the filters. */
+  readonly names: Readonly<Record<'topic' | 'group' | 'client', readonly string[]>>
 }

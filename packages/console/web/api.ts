@@ -23,11 +23,11 @@ export class ApiError extends Error {
 
 /** Moves the token out of the address, so that it appears in no screenshot or copied link. */
 export function takeToken(): void {
-  const [, token] = /^#token=([\w-]+)$/.exec(location.hash) ?? []
+  const [, token, page] = /^#token=([\w-]+)(?:&page=([a-z]+))?$/.exec(location.hash) ?? []
   if (token === undefined) return
   localStorage.setItem('token', token)
   linkToken = token
-  history.replaceState(null, '', localStorage.getItem('wanted') ?? '#/')
+  history.replaceState(null, '', page ? `#/${page}` : (localStorage.getItem('wanted') ?? '#/'))
   localStorage.removeItem('wanted')
 }
 

@@ -28,7 +28,7 @@ export function useCommand(): MakeCommand {
     return commandLine(
       verb,
       names,
-      /^(chaos|actor)/.test(verb) ? flags : [...flags, '-b', addresses],
+      /^(chaos|actor|logs)/.test(verb) ? flags : [...flags, '-b', addresses],
     )
   }
 }

@@ -13,6 +13,7 @@ import { ActorsPage } from './pages/actors.tsx'
 import { BrokersPage } from './pages/brokers.tsx'
 import { EntitiesPage } from './pages/entities.tsx'
 import { GroupsPage } from './pages/groups.tsx'
+import { HistoryPage } from './pages/history.tsx'
 import { MapPage } from './pages/map.tsx'
 import { RecordsPage } from './pages/records.tsx'
 import { SchemasPage } from './pages/schemas.tsx'
@@ -35,10 +36,11 @@ const pages: readonly (readonly [string, (props: { name?: string }) => VNode])[]
   ['Workflows', WorkflowsPage],
   ['Brokers', BrokersPage],
   ['Access', AccessPage],
+  ['History', HistoryPage],
 ]
 
 /** These show what only the process of a cluster knows. */
-const OWN_CLUSTER_PAGES = new Set(['Map', 'Actors', 'Timeline'])
+const OWN_CLUSTER_PAGES = new Set(['Map', 'Actors', 'Timeline', 'History'])
 
 function App(): VNode {
   const visit = useVisit()
@@ -99,8 +101,13 @@ function App(): VNode {
           actorlog
         </span>
         {cluster && (
-          <span class="cluster" title={`Cluster ${cluster}`}>
-            {cluster}
+          <span class="cluster">
+            <bdi title={`Cluster ${cluster}`}>{cluster}</bdi>
+            {data?.checkout && (
+              <bdi class="checkout" title={`Started in ${data.checkout}`}>
+                {data.checkout.split(/[\\/]/).at(-1) || data.checkout}
+              </bdi>
+            )}
           </span>
         )}
         <nav aria-label="Pages">

@@ -22,6 +22,7 @@ export {
   type LogForm,
   type LogLevel,
   type LogLine,
+  logLineOf,
 } from './log-line.ts'
 export { MessageTrace, type TracedMessage } from './message-trace.ts'
 export type {

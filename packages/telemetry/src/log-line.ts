@@ -48,6 +48,23 @@ export function formatLogLine(line: LogLine, form: LogForm): string {
   return form === 'json' ? formatJson(line) : formatText(line)
 }
 
+/** The line that was formatted as this JSON; undefined for other JSON. */
+export function logLineOf(json: LogFields): LogLine | undefined {
+  const { level: number, time, logger, event, msg, ...fields } = json
+  const level = (Object.keys(LEVEL_NUMBERS) as LogLevel[]).find(
+    (it) => LEVEL_NUMBERS[it] === number,
+  )
+  if (level === undefined || typeof time !== 'number' || typeof msg !== 'string') return undefined
+  return {
+    timestamp: time,
+    level,
+    component: String(logger),
+    event: String(event),
+    message: msg,
+    fields,
+  }
+}
+
 function formatJson(line: LogLine): string {
   const fields = (plain(line.fields ?? {}, 0) ?? {}) as LogFields
   return JSON.stringify({

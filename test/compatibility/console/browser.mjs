@@ -8,7 +8,7 @@ import { setTimeout } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 
 const { chromium } = createRequire(join(process.env.CLIENT_FOLDER, 'x.js'))('playwright-core')
-const cli = fileURLToPath(
+export const cli = fileURLToPath(
   new URL('../../../packages/actorlog/dist/bundle/actorlog-cli.js', import.meta.url),
 )
 

@@ -724,6 +724,16 @@ export function limitSections(): Section[] {
           'The oldest are dropped, and the history says so',
         ],
         [
+          'Changes of topics and groups in `logs`',
+          `${count('packages/actorlog/src/cli/logs/change-log.ts', 'LINES_MAX')} in ${time('packages/actorlog/src/cli/logs/change-log.ts', 'SPAN_MS')}, and ${size('packages/actorlog/src/cli/logs/change-log.ts', 'BYTES_MAX')} in all`,
+          'Further changes are counted, and a full file is emptied. A line says so',
+        ],
+        [
+          'Events that wait for the reader of `logs --history -f`',
+          count('packages/actorlog/src/server/control/routes/history-stream.ts', 'UNREAD_MAX'),
+          'A line counts the further events',
+        ],
+        [
           'Events that wait at a broker for the history',
           count('actors/src/network/events/client-event-queue.ts', 'EVENTS_MAX'),
           'Further events are dropped, and the history says so',

@@ -92,6 +92,11 @@ export function logFile(env: Readonly<NodeJS.ProcessEnv>, name: string): string 
   return join(runFolder(env), `${name}.log`)
 }
 
+/** The changes of topics and groups that belong between the lines of the log file. */
+export function changesFile(env: Readonly<NodeJS.ProcessEnv>, name: string): string {
+  return join(runFolder(env), `${name}.changes`)
+}
+
 /** Names are used for files and folders, so they are restricted. */
 export function checkedName(name: string, of = 'cluster'): string {
   if (process.platform === 'win32' && isDeviceName(name))

@@ -10,10 +10,12 @@ export async function serve(
   context: ControlContext,
   port: number,
   hasConsole: boolean,
-  { host, name }: { readonly host: string | undefined; readonly name: string | undefined },
+  { host, name, checkout }: Readonly<Record<'host' | 'name' | 'checkout', string | undefined>>,
 ): Promise<HttpServer> {
   const { cluster, ownClient } = context
-  const console = hasConsole ? new ConsoleContext(cluster, { name, ownClient }) : undefined
+  const console = hasConsole
+    ? new ConsoleContext(cluster, { name, checkout, ownClient })
+    : undefined
   const server = await serveControl({ ...context, console }, port, host)
   const { url, token } = server
   return { url, token, consoleUrl: console && consoleUrlOf(server), close: () => server.close() }

@@ -378,7 +378,7 @@ function TopicNotice(props: {
   )
 }
 
-/** The record that the address names, wherever it is in the topic. */
+/** The record that the address names, wherever it is in the topic. A link from the history also has the topic's id. */
 function Linked({
   topic,
   place,
@@ -388,8 +388,8 @@ function Linked({
   place: string
   showing: Showing
 }): VNode {
-  const [partition, offset] = place.split(':')
-  const body = { topic, partition: Number(partition), offset, ...showing.decoding }
+  const [partition, offset, topicId] = place.split(':')
+  const body = { topic, topicId, partition: Number(partition), offset, ...showing.decoding }
   const loaded = useLoaded<RecordView>(
     JSON.stringify(body),
     () => request('POST', '/v1/console/records/get', body),

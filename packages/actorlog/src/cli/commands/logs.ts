@@ -4,7 +4,8 @@ import { statSync } from 'node:fs'
 import { stripVTControlCharacters } from 'node:util'
 import { isProcessAlive } from '@actorlog/node-ports'
 import type { Command } from 'commander'
-import { checkedName, logFile } from '../../library/state-folder.ts'
+import type { HistoryFilter } from '../../library/history/history-filter.ts'
+import { changesFile, checkedName, logFile } from '../../library/state-folder.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import { printable, printableJson } from '../../library/text/printable.ts'
 import { CommandError } from '../command-error.ts'
@@ -18,7 +19,10 @@ import { type Io, written } from '../io.ts'
 import { isOfOtherNamespace, readClaim } from '../life/claim.ts'
 import { type FoundLife, lifeOf, notRunning } from '../life/find-life.ts'
 import { hasProcesses } from '../life/life-cycle.ts'
+import { jsonObjectOf } from '../logs/line-text.ts'
 import { LogReader } from '../logs/log-reader.ts'
+import { printHistory } from '../logs/print-history.ts'
+import { TerminalLog } from '../logs/terminal-log.ts'
 
 const LOOK_MS = 100
 /** A restart leaves the name without a claim for a moment, and a supervisor prints its last lines after that. */
@@ -26,24 +30,38 @@ const ENDED_MS = 1_000
 /** Some file systems round the time of a change. */
 const TIME_SLACK_MS = 2_000
 
-type Flags = { readonly follow?: boolean; readonly tail?: string }
+type Flags = Pick<HistoryFilter, 'topic' | 'group' | 'client'> & {
+  readonly history?: boolean
+  readonly follow?: boolean
+  readonly tail?: string
+}
 
 export function logsCommand(io: Io): Command {
   return withGlobals(command('logs', "print the cluster's log"), { talks: false, isEndless: true })
     .option('-f, --follow', 'print new lines too, until the cluster stops')
     .option('-n, --tail <count>', 'begin with the last lines; default: all')
+    .option('--history', 'print all that clients did, with writes, reads and commits')
+    .option('--topic <name>', 'print the history of this topic')
+    .option('--group <id>', 'print the history of this group')
+    .option('--client <id>', 'print the history of this client')
     .action(async (flags: Flags) => {
       const globals = globalsOf(flags)
       const tail = flags.tail === 'all' ? undefined : wholeNumber(flags.tail, '--tail', { min: 0 })
+      const { topic, group, client, follow = false } = flags
+      if (flags.history === true || (topic ?? group ?? client) !== undefined)
+        return await printHistory(io, globals, { topic, group, client, tail, follow })
       const found = await findLife(io, await startedName(io, globals, 'logs'))
       const life = found ?? (await lifeOf(io.env, 'default'))
       const path = logFile(io.env, checkedName(life.name))
       expectLog(io, path, life, found)
-      const reader = new LogReader(path)
+      const reader =
+        io.stdout.isTTY === true && !globals.json
+          ? new TerminalLog(path, changesFile(io.env, life.name))
+          : new LogReader(path)
       if (tail !== undefined) reader.seekTail(tail)
       const print = (lines: readonly string[]): Promise<void> =>
         written(io.stdout, lines.map(globals.json ? asJson : asText).join(''))
-      const follows = flags.follow === true && hasProcesses(life.state)
+      const follows = follow && hasProcesses(life.state)
       await withCutoff(io, globals.limitMs, async (cutoff) => {
         for (let endedMs = 0; !cutoff.isReached; ) {
           const lines = reader.read()
@@ -76,6 +94,7 @@ function expectLog({ env }: Io, path: string, life: FoundLife, found: FoundLife 
     code: 'REFUSED',
     exitCode: exitCodes.usage,
     why: [isOfExec ? 'it belongs to exec' : 'an earlier release has started it without -d'],
+    tries: isOfExec ? [`actorlog logs --history --name ${name}`] : [],
   })
 }
 
@@ -95,18 +114,10 @@ function asText(line: string): string {
 function asJson(line: string): string {
   const text = plain(line).trim()
   if (text === '') return ''
-  return isJsonObject(text) ? `${printableJson(text)}\n` : jsonLine({ event: 'output', text })
+  return jsonObjectOf(text) ? `${printableJson(text)}\n` : jsonLine({ event: 'output', text })
 }
 
 /** With FORCE_COLOR, a cluster in the background has written colors. */
 function plain(line: string): string {
   return stripVTControlCharacters(line).replace(/\r$/, '')
-}
-
-function isJsonObject(text: string): boolean {
-  try {
-    return text.startsWith('{') && typeof JSON.parse(text) === 'object'
-  } catch {
-    return false
-  }
 }

@@ -7,6 +7,7 @@ import { FileError } from '@actorlog/ports'
 import type { Command } from 'commander'
 import {
   browsersFile,
+  changesFile,
   checkedName,
   dataFolder,
   logFile,
@@ -76,6 +77,7 @@ export function purgeCommand(io: Io): Command {
         await expectStopped(io, name)
         expectUnlocked(name, folder)
         rmSync(folder, { recursive: true })
+        rmSync(changesFile(io.env, name), { force: true })
         rmSync(logFile(io.env, name), { force: true })
       }
       forgetLastStart(io.env, name)

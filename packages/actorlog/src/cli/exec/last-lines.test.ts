@@ -175,6 +175,7 @@ t.test('--keep-on-failure keeps the records until the printed command ends it', 
   const { code, stderr } = await running.finished
   t.equal(code, 3)
   t.match(stderr, /no consumer.*is kept.*console at http:.*stop --name kept\n.*stopped, exit 3/s)
+  t.match(stderr, /history at http:\S+#token=[\w-]+&page=history\n/)
   t.equal((await home.run('exec', '--fixture', '--keep-on-failure')).code, 2)
 })
 

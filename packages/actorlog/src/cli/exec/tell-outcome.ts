@@ -107,13 +107,17 @@ export function outcomeTeller(
     }
     if (kept !== undefined) {
       const { name = null, consoleUrl = null } = kept
+      const historyUrl = consoleUrl && `${consoleUrl}&page=history`
       const stopCommand = name && `${ownCommand()} stop --name ${name}`
       // Stdout belongs to the command.
       if (json)
-        io.stderr.write(jsonLine({ event: 'kept', name, consoleUrl, stopCommand, ...fields }))
+        io.stderr.write(
+          jsonLine({ event: 'kept', name, consoleUrl, historyUrl, stopCommand, ...fields }),
+        )
       else {
         print(`the cluster is kept, KAFKA_BROKERS=${cluster.bootstrapServers}`)
         if (consoleUrl !== null) print(`console at ${consoleUrl}`)
+        if (historyUrl !== null) print(`history at ${historyUrl}`)
         print(`end it with Ctrl-C${stopCommand ? `, or with: ${stopCommand}` : ''}`)
       }
       if (!io.interrupted.aborted) await once(io.interrupted, 'abort')

@@ -33,7 +33,7 @@ export const clusterHelp: HelpSection = {
     },
     exec: {
       examples: [
-        'actorlog exec -- npm test',
+        'actorlog exec --brokers 1 -- npm test',
         'actorlog exec --brokers 1 --topic orders:6 -- pytest -q',
         'actorlog exec --fixture  # for a test fixture that starts the cluster itself',
       ],
@@ -62,8 +62,13 @@ export const clusterHelp: HelpSection = {
       ],
     },
     logs: {
-      examples: ['actorlog logs -f --tail 20'],
-      notes: ['The log of a stopped cluster stays until its next start.'],
+      examples: ['actorlog logs -f --tail 20', 'actorlog logs -f --group billing'],
+      notes: [
+        'The log of a stopped cluster stays until its next start.',
+        'On a terminal, the log is text, and also shows topics and groups as they change. A pipe and `--json` get only the lines that the cluster has printed.',
+        '`--history` prints the history in place of the log, also for the cluster of `exec`. `--topic`, `--group` and `--client` imply it, and an event must match each of them. With `-f`, it ends when the cluster stops or restarts.',
+        'With `--json`, each line of the history has `"event":"history"` and the fields of its event. A line of the kind `omitted` stands for events that were left out.',
+      ],
     },
     env: {
       examples: ['eval "$(actorlog env)"'],

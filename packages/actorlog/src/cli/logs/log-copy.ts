@@ -1,7 +1,7 @@
 // A cluster in the foreground writes its lines to the log file too, so that `logs` works from another terminal.
 
-import { appendFileSync, writeFileSync } from 'node:fs'
-import { logFile } from '../../library/state-folder.ts'
+import { appendFileSync, rmSync, writeFileSync } from 'node:fs'
+import { changesFile, logFile } from '../../library/state-folder.ts'
 import { systemErrorText } from '../../library/text/system-error.ts'
 import type { Warn } from '../../library/warn.ts'
 import { readRunFile } from '../control/run-file.ts'
@@ -9,6 +9,12 @@ import type { Io, Out } from '../io.ts'
 
 /** Under a service manager, the cluster runs for months, and its output is kept elsewhere. */
 const BYTES_MAX = 16 * 2 ** 20
+
+/** Begins the log anew, and removes the changes that belong between its lines. */
+export function emptyLog(env: Io['env'], name: string, firstLine = ''): void {
+  writeFileSync(logFile(env, name), firstLine, { mode: 0o600 })
+  rmSync(changesFile(env, name), { force: true })
+}
 
 /** An environment whose stdout and stderr are the cluster's log file. */
 export function logCopy(io: Io, name: string, warn: Warn, bytesMax: number = BYTES_MAX): Io {
@@ -22,13 +28,12 @@ export function logCopy(io: Io, name: string, warn: Warn, bytesMax: number = BYT
     }
   }
   // A run file is left only by a crash, and the log then says why.
-  if (readRunFile(io.env, name) === undefined)
-    attempt(() => writeFileSync(path, '', { mode: 0o600 }))
+  if (readRunFile(io.env, name) === undefined) attempt(() => emptyLog(io.env, name))
   const file: Out = {
     write(text) {
       attempt(() => {
         if (bytes > bytesMax) {
-          writeFileSync(path, `the log had ${bytes} bytes, and was emptied\n`, { mode: 0o600 })
+          emptyLog(io.env, name, `the log had ${bytes} bytes, and was emptied\n`)
           bytes = 0
         }
         appendFileSync(path, text, { mode: 0o600 })

@@ -23,6 +23,11 @@ export class LogReader {
     this.#path = path
   }
 
+  /** Where the next line begins in the file. */
+  get position(): number {
+    return this.#position - this.#unfinished.length
+  }
+
   /** Moves to the last `count` lines. */
   seekTail(count: number): void {
     this.#withFile((file) => {

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { CONFIG_FILES } from '../start/config-file-path.ts'
-import { upwards } from './checkout.ts'
+import { repositoryOf, upwards } from './checkout.ts'
 
 const MARKERS = [
   'package.json',
@@ -20,6 +20,12 @@ const MARKERS = [
 /** The nearest folder with one of the markers, from the configuration file or the current directory upwards. */
 export function projectFolder(configFile: string | undefined): string {
   return projectOf(configFile === undefined ? '.' : dirname(configFile))
+}
+
+/** The Git repository or worktree around the project; without Git, the project's folder. */
+export function checkoutFolder(configFile: string | undefined): string {
+  const project = projectFolder(configFile)
+  return repositoryOf(project) ?? project
 }
 
 /** Whether the current directory is in a project of its own below that file, such as a package of a workspace. */

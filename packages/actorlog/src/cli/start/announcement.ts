@@ -7,6 +7,7 @@ import { ConsoleContext, consoleUrlOf } from '../../server/console/context.ts'
 import { serveControl } from '../../server/control/control-server.ts'
 import type { ControlContext } from '../../server/control/route.ts'
 import { type RunFile, readRunFile, removeRunFile, writeRunFile } from '../control/run-file.ts'
+import { checkoutFolder } from '../project/project-folder.ts'
 import { shownListeners } from './access-lines.ts'
 import { onBrokersChanged } from './brokers-changed.ts'
 import { openBrowserStore } from './browser-store.ts'
@@ -57,7 +58,12 @@ export async function announce(
   // On other machines, whoever has had the token once must not get in for good.
   const browsers = host === undefined ? store : undefined
   const console = hasConsole
-    ? new ConsoleContext(cluster, { name, ownClient: options.ownClient, browsers })
+    ? new ConsoleContext(cluster, {
+        name,
+        checkout: checkoutFolder(options.configFile),
+        ownClient: options.ownClient,
+        browsers,
+      })
     : undefined
   const control = await serveOnFirstFree(
     (port) =>

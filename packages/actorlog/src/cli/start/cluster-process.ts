@@ -10,6 +10,7 @@ import type { OwnRegistry } from '../../library/schemas/own-registry.ts'
 import { shutdownFailuresText } from '../../library/text/shutdown-failures.ts'
 import { performVerb } from '../../server/control/verbs.ts'
 import type { ClusterStatus } from '../control/cluster-status.ts'
+import { ChangeLog } from '../logs/change-log.ts'
 import { WarningFilter } from '../output/warning-filter.ts'
 import type { Announcement } from './announcement.ts'
 import { onBrokersChanged } from './brokers-changed.ts'
@@ -104,6 +105,7 @@ class ClusterProcess {
       ])
       this.#cluster = cluster
       this.#folder = options.folder
+      logChanges(options, cluster)
       await notesOf(cluster).begin()
       await authenticateFaults(options, cluster)
       let topicWarnings: readonly string[] = []
@@ -160,6 +162,15 @@ class ClusterProcess {
       },
     )
   }
+}
+
+function logChanges({ name }: StartOptions, cluster: Cluster): void {
+  const changes = new ChangeLog(process.env, name, (message) => {
+    const source = { level: 'warn', component: 'actorlog', event: 'log_write_failed' } as const
+    tell({ type: 'log', line: { ...source, timestamp: Date.now(), message } })
+  })
+  cluster.history.onEvent(changes.add)
+  process.on('exit', changes.flush)
 }
 
 /** Opens the schema registry's port while the brokers start; the result, or the failure, is fetched after them. */

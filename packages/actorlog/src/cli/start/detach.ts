@@ -3,7 +3,7 @@
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from 'node:fs'
+import { closeSync, existsSync, openSync, readFileSync } from 'node:fs'
 import { markProcess } from '@actorlog/node-ports'
 import { logFile, makeRunFolder } from '../../library/state-folder.ts'
 import { CommandError } from '../command-error.ts'
@@ -14,6 +14,7 @@ import type { Globals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import type { Claim, OwnClaim } from '../life/claim.ts'
 import { programIn } from '../life/program-copy.ts'
+import { emptyLog } from '../logs/log-copy.ts'
 import { failureError } from './failure.ts'
 import type { Failure, FromCluster, Ready } from './messages.ts'
 import { ProgressWatch } from './progress.ts'
@@ -40,7 +41,7 @@ export async function detach(
   makeRunFolder(io.env)
   const path = logFile(io.env, options.name)
   // A run file is left only by a crash. The log then says why, and a cluster that is starting again still writes to it.
-  if (readRunFile(io.env, options.name) === undefined) writeFileSync(path, '', { mode: 0o600 })
+  if (readRunFile(io.env, options.name) === undefined) emptyLog(io.env, options.name)
   const log = openSync(path, 'a', 0o600)
   const begun = performance.now()
   const flags = (['json', 'quiet', 'verbose'] as const).filter((flag) => globals[flag])

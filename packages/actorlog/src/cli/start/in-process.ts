@@ -7,6 +7,7 @@ import type { LogLine } from '@actorlog/telemetry'
 import { Cluster } from '../../library/cluster/cluster.ts'
 import type { SecuredOptions } from '../../library/cluster/listener-options.ts'
 import { EXEC_CLIENT_ID, RUN_HISTORY } from '../../library/facts/own-clients.ts'
+import { checkoutFolder } from '../project/project-folder.ts'
 import { createAtStart } from './provision.ts'
 import type { HttpOptions, StartOptions } from './start-options.ts'
 
@@ -36,6 +37,7 @@ export function startInProcess(
       schemas: options.provision?.schemas,
       httpHost: http.host,
       name: claimedName,
+      checkout: checkoutFolder(options.configFile),
       onLog,
       prepare: (admin) => createAtStart(admin, options),
     },

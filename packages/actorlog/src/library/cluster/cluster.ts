@@ -67,6 +67,8 @@ interface CommandOptions extends Pick<LocalClusterOptions, 'wrapSockets'> {
   readonly httpHost?: string | undefined
   /** The name by which commands reach the cluster. */
   readonly name?: string | undefined
+  /** The folder of the checkout that has started the cluster. */
+  readonly checkout?: string | undefined
   /** All brokers know what it has created when the start resolves. It runs again after each reset. */
   readonly prepare?: (admin: Admin) => Promise<void>
   /** Gets the brokers' log lines from the moment that they serve. */
@@ -368,6 +370,7 @@ export class Cluster extends ConnectedCluster {
         reset: (call) => this.reset(call),
         host: command?.httpHost,
         name: command?.name,
+        checkout: command?.checkout,
       })
       this.#signal?.throwIfAborted()
     } catch (error) {

@@ -28,6 +28,8 @@ interface HttpOwner {
   readonly host: string | undefined
   /** As in `--name`, for the console. */
   readonly name: string | undefined
+  /** The folder of the checkout that has started the cluster. */
+  readonly checkout?: string | undefined
 }
 
 export function servesHttp(options: ClusterOptions): boolean {
@@ -38,7 +40,7 @@ export function servesHttp(options: ClusterOptions): boolean {
 export async function serveHttp(
   { brokers, ownClient }: { readonly brokers: Brokers; readonly ownClient?: OwnClient | undefined },
   options: ClusterOptions,
-  { stop, reset, host, name }: HttpOwner,
+  { stop, reset, host, name, checkout }: HttpOwner,
 ): Promise<HttpServer | undefined> {
   if (!servesHttp(options)) return undefined
   const { http = true } = options
@@ -54,7 +56,7 @@ export async function serveHttp(
       { cluster: brokers, stop, reset, ownClient },
       port,
       options.console === true,
-      { host, name },
+      { host, name, checkout },
     )
   } catch (cause) {
     const hint = 'http: true picks a free port'

@@ -12,6 +12,8 @@ import type { ConsoleSession } from './session.ts'
 export interface ConsoleOptions {
   /** As in `--name`; a cluster of the library has none. */
   readonly name?: string | undefined
+  /** The folder of the checkout that has started the cluster. */
+  readonly checkout?: string | undefined
   /** What a client needs on a secured cluster. */
   readonly ownClient?: OwnClient | undefined
   /** Where the keys of browsers are kept. Left out: each start needs its own link. */

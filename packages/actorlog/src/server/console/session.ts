@@ -94,6 +94,7 @@ export class ConsoleSession {
     const { cluster, options } = this.#context
     return {
       name: options.name,
+      checkout: options.checkout,
       ...(isExternal(cluster) && { externalFlags: cluster.flags }),
       ...{ controllerId, topics, partitions, underReplicated, offline },
       brokers: brokers.map(({ id, host, port, state, leads, replicas }) => ({

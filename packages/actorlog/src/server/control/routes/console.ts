@@ -7,6 +7,7 @@ import { type ClientContext, type Route, route } from '../route.ts'
 import { consoleBrokerRoutes } from './console-brokers.ts'
 import { consoleEntityRoutes } from './console-entities.ts'
 import { consoleGroupRoutes } from './console-groups.ts'
+import { consoleHistoryRoutes } from './console-history.ts'
 import { consoleRecordRoutes } from './console-records.ts'
 import { consoleOf, refusalOf, withConsoleClient } from './console-route.ts'
 import { consoleSchemaRoutes } from './console-schemas.ts'
@@ -72,6 +73,7 @@ export const consoleClientRoutes: readonly Route<ClientContext>[] = [
 export const consoleRoutes: readonly Route[] = [
   ...consoleClientRoutes,
   ...consoleSignInRoutes,
+  ...consoleHistoryRoutes,
   route({
     method: 'GET',
     path: '/v1/console/timeline',

@@ -8,6 +8,7 @@ import { consoleRoutes } from './console.ts'
 import { factRoutes } from './facts.ts'
 import { faultRoutes } from './faults.ts'
 import { historyRoutes } from './history.ts'
+import { historyStreamRoutes } from './history-stream.ts'
 import { monitoringRoutes } from './monitoring.ts'
 import { topicRoutes } from './topics.ts'
 
@@ -16,6 +17,7 @@ export const routes: readonly Route[] = [
   ...clusterRoutes,
   ...factRoutes,
   ...historyRoutes,
+  ...historyStreamRoutes,
   ...monitoringRoutes,
   ...brokerRoutes,
   ...topicRoutes,
