@@ -260,6 +260,7 @@ export const SUITES = [
     minutesMax: 60,
   }),
   compatibility('all', 'differences kafka-3.9', 'java'),
+  compatibility('all', 'exec-facts full', 'go java kcat python'),
   compatibility('all', 'live-faults full', 'java python'),
   compatibility('all', 'listeners full', 'go java kcat namespaces openssl'),
 ]

@@ -2,6 +2,7 @@
 
 export { DISCONNECTED_GRACE_MS } from '@actorlog/groups'
 export { GroupLogReader } from './coordinators/group-log.ts'
+export { withoutMarkers } from './network/events/sent-offsets.ts'
 export { DataFolderError } from './node/data-folder.ts'
 export { kinds } from './node/kinds.ts'
 export type { NodeMeasures, TopicState } from './node/node-measures.ts'

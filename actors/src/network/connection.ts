@@ -180,7 +180,7 @@ export class ConnectionActor implements Actor<Own> {
       case 'ended':
         this.#isLast = true
         this.#faults.isGone = true
-        this.#events?.disconnected()
+        this.#events?.disconnected('client')
         // A request that waits, such as a JoinGroup, keeps the connection of a dead client until its answer.
         this.#calledShards?.closed('client', context)
         if (this.#calls.size > 0) sometimes('connection.halfClosed')
@@ -525,7 +525,10 @@ export class ConnectionActor implements Actor<Own> {
     if (code !== undefined && !GONE.has(code)) {
       this.#faults.found('half_open', `connection lost: ${code}`)
     }
-    if (code !== undefined && GONE.has(code)) this.#calledShards?.closed('client', context)
+    if (code !== undefined && GONE.has(code)) {
+      this.#calledShards?.closed('client', context)
+      this.#events?.disconnected('client')
+    }
     this.#end(context)
   }
 
@@ -552,7 +555,7 @@ export class ConnectionActor implements Actor<Own> {
     this.#props.ended()
     const { view, id } = this.#props
     this.#meter?.connected(view.listenerName, -1)
-    this.#events?.disconnected()
+    this.#events?.disconnected('cluster')
     for (const handler of this.#closeListeners) handler.closed?.(view, id, context)
     this.#calledShards?.closed(this.#isLast ? 'client' : 'cluster', context)
     this.#intake?.close()

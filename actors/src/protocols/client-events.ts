@@ -93,6 +93,8 @@ export interface ConnectionEventFields {
   sent: Offsets & {
     /** Records of aborted transactions are among them, which the client drops. */
     readonly hasAborted: boolean
+    /** Some of the offsets that are markers of transactions. */
+    readonly markers?: readonly number[] | undefined
     /** Of a share group. */
     readonly delivery?: OfMember & { readonly count: number }
   }
@@ -127,6 +129,8 @@ export interface ConnectionEventFields {
   /** The connection may be that of an administrator. */
   left: OfMember & { readonly instanceId: string | null; readonly reason: string | undefined }
   disconnected: {
+    /** The cluster ends a connection when its broker stops, when it is idle, or as a fault. */
+    readonly by: 'client' | 'cluster'
     /** The last Fetch, if it has waited in vain: how long it took, and how long ago it ended. */
     readonly emptyFetch: { readonly ms: number; readonly agoMs: number } | undefined
   }

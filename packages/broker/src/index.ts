@@ -6,6 +6,7 @@ export { type ClusterOptions, effectiveProperties, syncProperties } from './clus
 export type { ClusterSummary } from './cluster-summary.ts'
 export type { BrokerMeasures, Counters } from './counters.ts'
 export { describeEvent, type ToldEvent } from './describe-event.ts'
+export { groupedHost } from './grouped-host.ts'
 export type { Activity, ActivitySpan, SeenWait } from './history/activity.ts'
 export type { Recording } from './history/cluster-history.ts'
 export type {

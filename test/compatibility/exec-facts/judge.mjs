@@ -51,7 +51,11 @@ const FURTHER = [
   { ...kafkajs('consumer is never run'), lines: [/2 records.*checkout.*orders.*no consumer came/] },
   {
     ...kafkajs('named topic, and records in a later one'),
-    lines: [/"ordres" reached no consumer: no consumer came/, /"orders", to which nobody wrote/],
+    lines: [
+      /"ordres" reached no consumer: no consumer came/,
+      /"orders", to which nobody wrote/,
+      /"checkout" auto-created topic "ordres"/,
+    ],
   },
   {
     ...python('closed_before_the_write'),
@@ -88,17 +92,26 @@ const FURTHER = [
 const REPORTED = [
   {
     ...kafkajs('pattern and a later topic'),
-    lines: [/"orders-eu" reached no consumer.*billing.*audit.*pattern/],
+    lines: [
+      /"orders-eu" reached no consumer.*billing.*audit.*pattern/,
+      /"checkout" auto-created topic "orders-eu"/,
+    ],
     allowed: [/"orders", to which nobody wrote/],
   },
   {
     ...python('pattern_of_librdkafka'),
-    lines: [/"orders-eu" reached no consumer.*billing.*audit.*pattern/],
+    lines: [
+      /"orders-eu" reached no consumer.*billing.*audit.*pattern/,
+      /"checkout" auto-created topic "orders-eu"/,
+    ],
     allowed: [/"orders", to which nobody wrote/],
   },
   {
     ...python('subscribed_before_the_topic'),
-    lines: [/"invoices" reached no consumer.*reader.*before it existed/],
+    lines: [
+      /"invoices" reached no consumer.*reader.*before it existed/,
+      /"checkout" auto-created topic "invoices"/,
+    ],
   },
   {
     ...python('old_timestamps'),
@@ -146,7 +159,12 @@ const SOUND = [
   { ...kafkajs('sound: two members share a topic'), flags: '--topic orders:2' },
   { ...python('sound_transactions'), flags: '--topic orders:1' },
   { ...kafkajs('sound: a schema is looked up, and then registered'), flags: REGISTRY },
-  { ...kafkajs('sound: topics are deleted under a consumer and after it'), flags: '--brokers 3' },
+  {
+    ...kafkajs('sound: topics are deleted under a consumer and after it'),
+    flags: '--brokers 3',
+    // The consumer of kafkajs brings its topic back if it asks for metadata before it has closed.
+    allowed: [/"reader" auto-created topic "second" again/],
+  },
   { ...python('sound_clean_up'), flags: '--brokers 3' },
   python('sound_restart'),
   { ...python('sound_new_topic'), flags: '--brokers 3' },
@@ -164,11 +182,14 @@ function judge({ name, command, flags = ONE, lines = [], allowed = [] }, isSound
     .split('\n')
     .filter((line) => /^(actorlog {2}|warning: no client)/.test(line))
     .slice(2, -1)
+  const historyAt = said.findIndex((line) => /^actorlog {2}the history/.test(line))
+  const facts = historyAt < 0 ? said : said.slice(0, historyAt)
   // The advice about waits is no fact, and depends on the machine's speed.
-  const told = said.filter((line) => !line.endsWith(':') && !line.includes('--timing fast'))
+  const told = facts.filter((line) => !line.endsWith(':') && !line.includes('--timing fast'))
   const missing = lines.filter((pattern) => !told.some((line) => pattern.test(line)))
   const faults = [
     ...(status === 1 && stdout.includes('test failed:') ? [] : [`the test ended with ${status}`]),
+    ...(historyAt < 0 && !stderr.includes('no client has connected') ? ['no history follows'] : []),
     ...missing.map((pattern) => `no line has ${pattern}`),
     ...told
       .filter((line) => ![...lines, ...allowed].some((it) => it.test(line)))

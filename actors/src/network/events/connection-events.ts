@@ -114,14 +114,14 @@ export class ConnectionEvents implements CallerEvents {
   }
 
   /** The client has closed its end, or the connection is closed. The client gets nothing from a later response. */
-  disconnected(): void {
+  disconnected(by: ClientEventOf<'disconnected'>['by']): void {
     if (this.#isGone) return
     this.#isGone = true
     const reporter = this.#reporter
     reporter.at = reporter.queue.clock.now()
     const last = this.#records.emptyFetch
     const emptyFetch = last && { ms: last.to - last.from, agoMs: reporter.at - last.to }
-    reporter.add('run', { type: 'disconnected', emptyFetch })
+    reporter.add('run', { type: 'disconnected', by, emptyFetch })
   }
 
   #reportResponse(call: Call, response: never): void {

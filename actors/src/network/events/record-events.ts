@@ -16,9 +16,11 @@ import {
 } from '../../protocols/client-events.ts'
 import type { AppendAnswer } from '../../protocols/partition-protocol.ts'
 import { placeOf, type Reporter } from './reporter.ts'
-import { type SentOffsets, sentOffsets } from './sent-offsets.ts'
+import { acquiredOffsets, type SentOffsets, sentOffsets } from './sent-offsets.ts'
 
 const READ_COMMITTED = 1
+/** The history cuts a run where repeated records end, which is soon after a new position. Each part needs its own time. */
+const UNMERGED_RESPONSES = 16
 
 /** What one connection does with one partition. */
 interface PartitionUse {
@@ -26,6 +28,8 @@ interface PartitionUse {
   /** The next Fetch goes on from the last if its offset is within these two. */
   nextMin: number
   nextMax: number
+  /** The responses with records since the last new position. */
+  responses: number
   heldBackAt: number
   /** The runs below belong to this epoch of the queue, and to this client id. */
   epoch: number
@@ -117,13 +121,12 @@ export class RecordEvents {
     const memberId = shortMemberId(request.memberId ?? '')
     for (const { topicId, partitions } of responses) {
       const topic = this.#reporter.topic(undefined, topicId)
-      for (const { partitionIndex, acquiredRecords } of partitions) {
+      for (const { partitionIndex, acquiredRecords, records } of partitions) {
         if (topic?.partitions[partitionIndex] === undefined) continue
         const use = this.#useOf(topic, partitionIndex)
         this.#polled(use, 0, -1)
-        for (const { firstOffset: from, lastOffset, deliveryCount: count } of acquiredRecords) {
+        for (const { from, to, count } of acquiredOffsets(acquiredRecords, records)) {
           const run = use.sent
-          const to = lastOffset + 1
           if (
             run?.to === from &&
             run.delivery?.count === count &&
@@ -143,6 +146,7 @@ export class RecordEvents {
   #continueAt(use: PartitionUse, offset: number, maxWaitMs: number): void {
     if (offset < use.nextMin || offset > use.nextMax) {
       this.#reporter.add('step', { type: 'positioned', ...use.place, offset, maxWaitMs })
+      use.responses = 0
       use.sent = undefined
       use.polled = undefined
     }
@@ -150,16 +154,29 @@ export class RecordEvents {
     use.nextMax = offset
   }
 
-  #sent(use: PartitionUse, { from, to, nextOffset }: SentOffsets, hasAborted: boolean): void {
+  #sent(
+    use: PartitionUse,
+    { from, to, nextOffset, markers }: SentOffsets,
+    hasAborted: boolean,
+  ): void {
     use.nextMax = nextOffset
     if (from >= to) return
     use.nextMin = to
-    const run = use.sent
+    use.responses += 1
+    const run =
+      use.responses > UNMERGED_RESPONSES || !this.#reporter.queue.isExact ? use.sent : undefined
     if (run?.hasAborted === hasAborted && run.delivery === undefined) {
       run.to = to
       run.lastAt = this.#reporter.at
     } else
-      use.sent = this.#reporter.add('run', { type: 'sent', ...use.place, from, to, hasAborted })
+      use.sent = this.#reporter.add('run', {
+        type: 'sent',
+        ...use.place,
+        from,
+        to,
+        hasAborted,
+        markers,
+      })
   }
 
   #polled(use: PartitionUse, highWatermark: number, heldBackAt: number): void {
@@ -195,6 +212,7 @@ export class RecordEvents {
       place: placeOf(topic, partition),
       nextMin: Number.POSITIVE_INFINITY,
       nextMax: -1,
+      responses: 0,
       heldBackAt: -1,
       epoch: -1,
       client: '',

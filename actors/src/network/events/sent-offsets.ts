@@ -2,6 +2,8 @@
 import { RecordBatch } from '@actorlog/records'
 import type { PartitionAnswer } from '../../peers/fetch-answer.ts'
 
+const MARKERS_MAX = 32
+
 /** `from` equals `to` if the response has only the markers of transactions. */
 export interface SentOffsets {
   readonly fetchOffset: number
@@ -9,6 +11,8 @@ export interface SentOffsets {
   readonly to: number
   /** The offset after the last batch, which may be a marker. */
   readonly nextOffset: number
+  /** The offsets of the first markers. */
+  readonly markers?: number[] | undefined
 }
 
 /** Undefined if the response has no whole batch. */
@@ -21,6 +25,7 @@ export function sentOffsets({
   let from = -1
   let to = -1
   let nextOffset = -1
+  let markers: number[] | undefined
   for (const part of records) {
     // A region stays in its file, so a marker at either end counts as a record.
     if (!(part instanceof Uint8Array))
@@ -29,7 +34,10 @@ export function sentOffsets({
       const size = RecordBatch.wholeSizeBytes(part, at, part.length)
       if (size < RecordBatch.HEADER_BYTES || !RecordBatch.fitsNumbers(part, at)) break
       nextOffset = RecordBatch.nextOffset(part, at)
-      if (!RecordBatch.isControl(part, at) && RecordBatch.recordCount(part, at) > 0) {
+      if (RecordBatch.isControl(part, at)) {
+        markers ??= []
+        if (markers.length < MARKERS_MAX) markers.push(nextOffset - 1)
+      } else if (RecordBatch.recordCount(part, at) > 0) {
         // A client drops the records of the first batch that lie before its offset.
         if (from < 0) from = Math.max(fetchOffset, RecordBatch.baseOffset(part, at))
         to = nextOffset
@@ -37,5 +45,37 @@ export function sentOffsets({
       at += size
     }
   }
-  return nextOffset < 0 ? undefined : { fetchOffset, from, to, nextOffset }
+  return nextOffset < 0 ? undefined : { fetchOffset, from, to, nextOffset, markers }
+}
+
+/** The ranges of a ShareFetch response, without the markers of transactions at their ends. */
+export function acquiredOffsets(
+  acquired: readonly { firstOffset: number; lastOffset: number; deliveryCount: number }[],
+  records: PartitionAnswer['records'],
+): { from: number; to: number; count: number }[] {
+  const markers = new Set<number>()
+  for (const part of Array.isArray(records) ? records : [records]) {
+    if (!(part instanceof Uint8Array)) continue
+    for (let at = 0; ; ) {
+      const size = RecordBatch.wholeSizeBytes(part, at, part.length)
+      if (size < RecordBatch.HEADER_BYTES || !RecordBatch.fitsNumbers(part, at)) break
+      if (RecordBatch.isControl(part, at)) markers.add(RecordBatch.baseOffset(part, at))
+      at += size
+    }
+  }
+  return acquired.flatMap(({ firstOffset, lastOffset, deliveryCount: count }) => {
+    const { from, to } = withoutMarkers({ from: firstOffset, to: lastOffset + 1 }, markers)
+    return from < to ? [{ from, to, count }] : []
+  })
+}
+
+/** Cuts the markers of transactions off both ends. If the range has nothing else, `from` is not below `to`. */
+export function withoutMarkers(
+  range: Pick<SentOffsets, 'from' | 'to'>,
+  markers: ReadonlySet<number>,
+): Pick<SentOffsets, 'from' | 'to'> {
+  let { from, to } = range
+  while (markers.has(from)) from += 1
+  while (markers.has(to - 1)) to -= 1
+  return { from, to }
 }

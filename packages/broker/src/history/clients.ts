@@ -5,6 +5,7 @@ import { errorCodes, errorOf } from '@actorlog/protocol'
 import { type Connection, Connections } from './connections.ts'
 import { GroupOffsets, placeOf } from './group-offsets.ts'
 import type { Tell } from './history-event.ts'
+import { LogStarts } from './log-starts.ts'
 import { type Member, Members } from './members.ts'
 import { type Reader, Readers } from './readers.ts'
 import { RecentMap } from './tables.ts'
@@ -26,6 +27,7 @@ export class Clients {
   readonly #readers: Readers
   /** By transactional id: the client that has last used it. */
   readonly #producers = new RecentMap<string>()
+  readonly #logStarts = new LogStarts()
   readonly #tell: Tell
   /** The mark during which the history last said that a table was full. */
   #limitToldAt = -1
@@ -41,7 +43,7 @@ export class Clients {
     this.topics = new Topics(tell, correct)
     this.members = new Members(tell, onLimit)
     this.#offsets = new GroupOffsets(tell, this.members, onLimit)
-    this.#readers = new Readers(tell, this.members, this.#offsets, onLimit)
+    this.#readers = new Readers(tell, this.members, this.#offsets, this.#logStarts, onLimit)
   }
 
   apply(event: ClientEvent, broker: number): Parties {
@@ -60,8 +62,11 @@ export class Clients {
         return { connection, member: this.members.subscribed(event, connection) }
       case 'joinAnswered':
         return { connection, member: this.members.joinAnswered(event, connection) }
-      case 'assigned':
-        return { connection, member: this.members.assigned(event, connection) }
+      case 'assigned': {
+        const member = this.members.assigned(event, connection)
+        if (member !== undefined) this.#readers.usedBy(member.client, member)
+        return { connection, member }
+      }
       case 'heartbeat':
         return { connection, member: this.members.heartbeat(event, connection) }
       case 'left':
@@ -77,6 +82,7 @@ export class Clients {
     switch (event.type) {
       case 'wrote': {
         const { from, to, records, transactionalId, errorCode, isDuplicate } = event
+        this.#readers.usedBy(client, 'others')
         if (transactionalId !== undefined) this.#producers.set(transactionalId, client)
         const error = errorCode === 0 ? undefined : errorOf(errorCode).name
         const offsets = { ...placeOf(event), firstOffset: from, lastOffset: to - 1, records }
@@ -90,6 +96,8 @@ export class Clients {
         })
       }
       case 'recordsDeleted': {
+        // DeleteRecords also succeeds for records that are gone already.
+        if (!this.#logStarts.raise(event, event.to)) return
         const offsets = { ...placeOf(event), lastOffset: event.to - 1 }
         return this.#tell({
           kind: 'records-deleted',
@@ -114,7 +122,7 @@ export class Clients {
         return this.#refused(event, connection)
       case 'disconnected':
         this.#readers.disconnected(connection)
-        return this.members.disconnected(connection, event.at)
+        return this.members.disconnected(event, connection)
       default:
         return
     }
@@ -126,10 +134,12 @@ export class Clients {
     else if (event.type === 'topicChanged') this.topics.changed(event)
     else if (event.type === 'recordsRemoved') {
       const { from, to, cause, records, setting, isEarly } = event
+      if (cause === 'retention') this.#logStarts.raise(event, event.to)
       const offsets = { ...placeOf(event), firstOffset: from, lastOffset: to - 1 }
       this.#tell({ kind: 'records-deleted', ...offsets, cause, records, setting, isEarly })
     } else if (event.type === 'transactionEnded') {
       const { transactionalId, isCommitted, cause, timeoutMs } = event
+      this.#offsets.transactionEnded(event)
       const client = this.#producers.get(transactionalId)
       this.#tell({
         kind: 'transaction-ended',

@@ -25,6 +25,7 @@ export class EventList {
   readonly #waits = new RecentMap<number>()
 
   add(event: HistoryEvent): void {
+    if (isBack(event)) this.#endWait(absenceKeyOf(event), event)
     const waitKey = waitKeyOf(event)
     if (waitKey !== undefined) this.#endWait(waitKey, event)
     if (waitKey !== undefined && (event.kind === 'joining' || event.kind === 'held-back')) {
@@ -35,7 +36,8 @@ export class EventList {
     const key = runKeyOf(event)
     if (key === undefined) {
       this.#endRuns('all')
-      this.#append(event)
+      const id = this.#append(event)
+      if (event.kind === 'disconnected') this.#waits.set(absenceKeyOf(event), id)
     } else if (!this.#continue(this.#runsOf(event).get(key), event)) {
       if (!isRoutine(event)) this.#endRuns('routine')
       this.#runsOf(event).set(key, this.#append(event))
@@ -121,6 +123,15 @@ export class EventList {
     this.#events.set(this.#nextId, event)
     return this.#nextId++
   }
+}
+
+/** kafka-go closes its connection before each rebalance and before it leaves, and goes on with a new connection. */
+function isBack(event: HistoryEvent): boolean {
+  return event.kind === 'joining' || (event.kind === 'left' && event.byClient === undefined)
+}
+
+function absenceKeyOf({ client, member, group }: HistoryEvent): string {
+  return keyOf('disconnected', client, member, group)
 }
 
 /** Equal for a wait and for the event that ends it. */

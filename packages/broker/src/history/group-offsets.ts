@@ -5,13 +5,19 @@ import type { Members } from './members.ts'
 import { OffsetRanges } from './offset-ranges.ts'
 import { keyOf, RecentMap } from './tables.ts'
 
+interface Transaction {
+  isCommitted: boolean
+}
+
 /** One group in one partition. */
 export interface GroupOffset {
   readonly topicId: string
   readonly sent: OffsetRanges
-  /** Undefined if it is not known, as after a commit in a transaction, which may still abort. */
+  /** Undefined if it is not known. */
   committed?: number | undefined
   committedBy?: string
+  /** The last commit, if it was in a transaction. It counts once that transaction has committed. */
+  pending?: { readonly offset: number; readonly transaction: Transaction } | undefined
 }
 
 /** The offsets of one cluster's groups. */
@@ -19,6 +25,8 @@ export class GroupOffsets {
   readonly #tell: Tell
   readonly #members: Members
   readonly #all: RecentMap<GroupOffset>
+  /** The open transactions that have offsets, by their transactional ids. */
+  readonly #transactions = new RecentMap<Transaction>()
 
   constructor(tell: Tell, members: Members, onLimit: (dropped: GroupOffset) => void) {
     this.#tell = tell
@@ -30,6 +38,7 @@ export class GroupOffsets {
     const key = keyOf(topicId, partition, group, this.#members.lifeOf(group))
     const offset = this.#all.get(key) ?? { topicId, sent: new OffsetRanges() }
     this.#all.set(key, offset)
+    if (offset.pending?.transaction.isCommitted) settle(offset, offset.pending.offset)
     return offset
   }
 
@@ -37,10 +46,16 @@ export class GroupOffsets {
     const { client, group, memberId, firstOffset, offset, transactionalId } = event
     const state = this.of(group, event)
     const { committed: before = -1, committedBy } = state
-    state.committed = transactionalId === undefined ? offset : undefined
+    if (transactionalId === undefined) settle(state, offset)
+    else {
+      const transaction = this.#transactions.get(transactionalId) ?? { isCommitted: false }
+      this.#transactions.set(transactionalId, transaction)
+      state.pending = { offset, transaction }
+    }
     state.committedBy = client
     // Many consumers commit by a timer, also when nothing has changed.
-    if (firstOffset === before && offset === before && committedBy === client) return
+    const isSame = firstOffset === before && offset === before && committedBy === client
+    if (isSame && transactionalId === undefined) return
     const member = this.#members.find(event)
     this.#tell({
       ...{ kind: 'committed', client, group, firstOffset, offset, transactionalId },
@@ -51,11 +66,22 @@ export class GroupOffsets {
     })
   }
 
+  transactionEnded({ transactionalId, isCommitted }: ClientEventOf<'transactionEnded'>): void {
+    const transaction = this.#transactions.get(transactionalId)
+    if (transaction !== undefined) transaction.isCommitted = isCommitted
+    this.#transactions.delete(transactionalId)
+  }
+
   deleted(event: ClientEventOf<'offsetDeleted'>): void {
     const { client, group } = event
-    this.of(group, event).committed = undefined
+    settle(this.of(group, event), undefined)
     this.#tell({ kind: 'offset-deleted', client, group, ...placeOf(event) })
   }
+}
+
+function settle(state: GroupOffset, committed: number | undefined): void {
+  state.committed = committed
+  state.pending = undefined
 }
 
 export function placeOf({ topic, topicId, partition }: Place): Place {

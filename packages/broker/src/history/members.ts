@@ -191,12 +191,14 @@ export class Members {
     this.#tell({ kind: 'group-deleted', client, group })
   }
 
-  disconnected(connection: Connection, at: number): void {
+  disconnected({ by, at }: ClientEventOf<'disconnected'>, connection: Connection): void {
     for (const group of this.#byConnection.get(connection)?.keys() ?? []) {
       for (const member of this.#byGroup.get(group) ?? []) {
         if (member.connection !== connection) continue
-        member.disconnectedAt = at
-        this.#tell({ kind: 'disconnected', ...namesOf(member) })
+        if (by === 'client') {
+          member.disconnectedAt = at
+          this.#tell({ kind: 'disconnected', ...namesOf(member) })
+        }
         // No coordinator will report the end of a member that it does not have under this id.
         const isWaiting = typeof member.id === 'string' && member.joiningSince !== undefined
         if (!member.hasJoined && !isWaiting) this.#forget(member)

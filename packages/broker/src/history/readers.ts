@@ -3,10 +3,11 @@
 //
 // Consumers of several groups may share a client id. Where more than one of their lookups fits a Fetch, the reader's
 // group stays unknown.
-import type { ClientEventOf, Place } from '@actorlog/actors'
+import { type ClientEventOf, type Place, withoutMarkers } from '@actorlog/actors'
 import type { Connection } from './connections.ts'
 import { type GroupOffsets, placeOf } from './group-offsets.ts'
 import type { Tell } from './history-event.ts'
+import type { LogStarts } from './log-starts.ts'
 import { isGone, type Member, type Members } from './members.ts'
 import { OffsetRanges } from './offset-ranges.ts'
 import { keyOf, RecentMap } from './tables.ts'
@@ -49,6 +50,8 @@ interface Use {
   ends: { readonly offset: number; readonly at: number }[]
   /** The latest, also of closed connections. */
   readers: Reader[]
+  /** Some reader was not known to be a member. */
+  hasOtherReaders?: boolean
 }
 
 type ReadEvent = ClientEventOf<'positioned' | 'polled' | 'sent'>
@@ -58,6 +61,9 @@ export class Readers {
   readonly #tell: Tell
   readonly #members: Members
   readonly #offsets: GroupOffsets
+  readonly #logStarts: LogStarts
+  /** By client id: the member that has this id to itself, as far as the brokers have seen. */
+  readonly #users = new RecentMap<Member | 'others'>()
   readonly #uses: RecentMap<Use>
   readonly #byConnection = new WeakMap<Connection, RecentMap<Reader>>()
 
@@ -65,12 +71,21 @@ export class Readers {
     tell: Tell,
     members: Members,
     offsets: GroupOffsets,
+    logStarts: LogStarts,
     onLimit: (dropped: { readonly topicId: string }) => void,
   ) {
     this.#tell = tell
     this.#members = members
     this.#offsets = offsets
+    this.#logStarts = logStarts
     this.#uses = new RecentMap<Use>(onLimit)
+  }
+
+  /** 'others' stands for any client that is no member. */
+  usedBy(client: string, user: Member | 'others'): void {
+    const before = this.#users.get(client)
+    if (before === user || before === 'others') return
+    this.#users.set(client, before === undefined || isGone(before) ? user : 'others')
   }
 
   lookedUp(event: ClientEventOf<'lookedUp'>, connection: Connection): void {
@@ -94,19 +109,28 @@ export class Readers {
     const own = fitting.find((it) => it.group === known?.group)
     const lookup = own ?? (fitting.length === 1 ? fitting[0] : undefined)
     const isCommitted = (own ? [own] : fitting).some((it) => it.offset >= 0)
-    const end = isCommitted ? undefined : use.ends.find((it) => it.offset === offset)
+    const isAtStart = offset <= this.#logStarts.of(event)
+    const end = isCommitted || isAtStart ? undefined : use.ends.find((it) => it.offset === offset)
     const origin = lookup !== undefined && lookup.offset > 0 ? 'commit' : end && 'end'
     use.ends = use.ends.filter((it) => it !== end)
     const goesOn = known !== undefined && known.member?.leftAt === undefined
     const moved = goesOn || fitting.length > 0 ? undefined : movedReader(use, offset, connection)
+    const source =
+      lookup ??
+      moved ??
+      (goesOn || fitting.length > 0 ? undefined : this.#onlyUser(event, use, connection))
     const reader = goesOn
       ? known
       : this.#add(event, connection, { origin, beganAt: lookup?.at ?? end?.at ?? at })
     const isBack = goesOn && offset <= reader.position
     reader.position = offset
     if (!goesOn || own !== undefined) {
-      reader.group = (lookup ?? moved)?.group
-      reader.member = (lookup ?? moved)?.member
+      reader.group = source?.group
+      reader.member = source?.member
+      if (reader.member === undefined) {
+        use.hasOtherReaders = true
+        this.usedBy(client, 'others')
+      }
       use.lookups = use.lookups.filter((it) => (own ? it !== own : !fitting.includes(it)))
     } else if (reader.member !== undefined && fitting.some((it) => it.member !== undefined)) {
       reader.isShared = true
@@ -126,6 +150,14 @@ export class Readers {
     if (offset >= 0 && offset !== reader.heldBackAt)
       this.#tell({ kind: 'held-back', ...this.#namesOf(reader, client), ...placeOf(event), offset })
     reader.heldBackAt = offset
+    // After a rebalance, a member may go on where it was. Its lookup must not wait for the Fetch of another consumer.
+    const { member, position } = reader
+    if (member !== undefined) {
+      const use = this.#useOf(event)
+      use.lookups = use.lookups.filter(
+        (it) => it.member !== member || (it.offset >= 0 && it.offset !== position),
+      )
+    }
     return reader
   }
 
@@ -141,7 +173,9 @@ export class Readers {
       delivery === undefined
         ? this.#noteSent(reader, event, names.group !== undefined)
         : [{ from, to, isKnown: delivery.count > 1 }]
-    for (const part of parts) {
+    for (const whole of parts) {
+      const part = { ...whole, ...withoutMarkers(whole, new Set(event.markers)) }
+      if (part.from >= part.to) continue
       const offsets = { ...placeOf(event), firstOffset: part.from, lastOffset: part.to - 1 }
       this.#tell({
         kind: 'sent',
@@ -200,15 +234,27 @@ export class Readers {
     return reader
   }
 
+  /** A member that seeks has no lookup that fits. It is still known if nobody else has its client id. */
+  #onlyUser(
+    event: ReadEvent,
+    use: Use,
+    connection: Connection,
+  ): Pick<Reader, 'group' | 'member'> | undefined {
+    const member = this.#users.get(event.client)
+    if (member === undefined || member === 'others' || member.join?.protocol === 'share')
+      return undefined
+    const isReader =
+      member.connection.isOpen && owns(member, event) && !readsElsewhere(member, use, connection)
+    return isReader ? { group: member.group, member } : undefined
+  }
+
   #ownerOf(
-    { client, topic, partition }: ClientEventOf<'lookedUp'>,
+    event: ClientEventOf<'lookedUp'>,
     group: string,
     connection: Connection,
   ): Member | undefined {
     const isOwner = (member: Member | undefined): boolean =>
-      member?.client === client &&
-      member.assignment?.some((it) => it.topic === topic && it.partitions.includes(partition)) ===
-        true
+      member?.client === event.client && owns(member, event)
     const near = this.#members.lastOn(connection, group)
     return isOwner(near) ? near : this.#members.of(group).findLast(isOwner)
   }
@@ -253,34 +299,43 @@ export class Readers {
   }
 }
 
+function owns({ assignment = [] }: Member, { topic, partition }: Place): boolean {
+  return assignment.some((it) => it.topic === topic && it.partitions.includes(partition))
+}
+
+function readsElsewhere(member: Member, { readers }: Use, connection: Connection): boolean {
+  return readers.some(
+    ({ member: own, connection: its }) =>
+      own === member && its !== connection && its.isOpen && its.broker === connection.broker,
+  )
+}
+
 /** The lookups that may have led to a Fetch at this offset. Those of members rule out those of other clients. */
-function fittingLookups(
-  { lookups, readers }: Use,
-  offset: number,
-  connection: Connection,
-): Lookup[] {
-  const readsElsewhere = (member: Member): boolean =>
-    readers.some(
-      ({ member: own, connection: its }) =>
-        own === member && its !== connection && its.isOpen && its.broker === connection.broker,
-    )
-  const fitting = lookups.filter(
+function fittingLookups(use: Use, offset: number, connection: Connection): Lookup[] {
+  const fitting = use.lookups.filter(
     (it) =>
       (it.offset < 0 || it.offset === offset) &&
-      (it.member === undefined || !(isGone(it.member) || readsElsewhere(it.member))),
+      (it.member === undefined ||
+        !(isGone(it.member) || readsElsewhere(it.member, use, connection))),
   )
   const ofMembers = fitting.filter((it) => it.member !== undefined)
   return ofMembers.length > 0 ? ofMembers : fitting
 }
 
 /** The reader of a member that goes on at this offset, after a lost connection or at a new leader. */
-function movedReader({ readers }: Use, offset: number, connection: Connection): Reader | undefined {
+function movedReader(
+  { readers, hasOtherReaders }: Use,
+  offset: number,
+  connection: Connection,
+): Reader | undefined {
+  if (hasOtherReaders) return undefined
   const latest = new Map(readers.map((it) => [it.member, it]))
   const found = [...latest.values()].filter(
-    ({ member, position, connection: its }) =>
+    ({ member, position, connection: its, ...place }) =>
       member !== undefined &&
       !isGone(member) &&
       member.disconnectedAt === undefined &&
+      owns(member, place) &&
       position === offset &&
       (!its.isOpen || its.broker !== connection.broker),
   )

@@ -1,0 +1,97 @@
+// A group as its clients know it, and what they do to its offsets.
+import { offsetCommitApi } from '@actorlog/protocol/client/08-offset-commit'
+import { offsetFetchApi } from '@actorlog/protocol/client/09-offset-fetch'
+import { deleteGroupsApi } from '@actorlog/protocol/client/42-delete-groups'
+import { offsetDeleteApi } from '@actorlog/protocol/client/47-offset-delete'
+import type { Caller, Place } from './caller.ts'
+
+export type GroupType = 'classic' | 'consumer' | 'share'
+
+export class Group {
+  readonly name: string
+  readonly type: GroupType
+  readonly coordinator: { readonly key: string; readonly keyType: number }
+  readonly offsets: Map<Place, number> = new Map()
+  /** The records that its members have got. */
+  readonly received: Set<string> = new Set()
+
+  constructor(name: string, type: GroupType) {
+    this.name = name
+    this.type = type
+    this.coordinator = { key: name, keyType: 0 }
+  }
+
+  /** -1 if there is none. */
+  async fetchOffset(caller: Caller, { topic, partition }: Place): Promise<number> {
+    const request = { groupId: this.name, topics: [{ name: topic, partitionIndexes: [partition] }] }
+    const { response } = await caller.call(this.coordinator, offsetFetchApi, 5, request)
+    return Number(response.topics[0]?.partitions[0]?.committedOffset)
+  }
+
+  /** Without a `member`, it is a reset. */
+  async commit(
+    caller: Caller,
+    place: Place,
+    offset: number,
+    member?: { readonly id: string; readonly epoch: number },
+  ): Promise<void> {
+    const partitions = [
+      { partitionIndex: place.partition, committedOffset: offset, committedMetadata: null },
+    ]
+    const request = {
+      groupId: this.name,
+      memberId: member?.id ?? '',
+      generationIdOrMemberEpoch: member?.epoch ?? -1,
+      topics: [{ name: place.topic, partitions }],
+    }
+    const answer = await caller.call(
+      this.coordinator,
+      offsetCommitApi,
+      9,
+      request,
+      /STALE_MEMBER_EPOCH|REBALANCE|ILLEGAL_GENERATION/,
+    )
+    if (answer.error !== undefined) return
+    const before = this.offsets.get(place) ?? -1
+    this.offsets.set(place, offset)
+    caller.setting.account[before === offset ? 'may' : 'must'](answer, {
+      kind: 'committed',
+      client: caller.client,
+      group: this.name,
+      ...place,
+      offset,
+      previousOffset: before > offset ? before : undefined,
+      isByMember: member !== undefined,
+      transactionalId: undefined,
+    })
+  }
+
+  async deleteOffset(caller: Caller, place: Place): Promise<void> {
+    const topics = [{ name: place.topic, partitions: [{ partitionIndex: place.partition }] }]
+    const answer = await caller.call(this.coordinator, offsetDeleteApi, 0, {
+      groupId: this.name,
+      topics,
+    })
+    this.offsets.delete(place)
+    caller.setting.account.must(answer, {
+      kind: 'offset-deleted',
+      client: caller.client,
+      group: this.name,
+      ...place,
+    })
+  }
+
+  /** A later group of this name is another group. */
+  async delete(caller: Caller): Promise<void> {
+    const answer = await caller.call(this.coordinator, deleteGroupsApi, 2, {
+      groupsNames: [this.name],
+    })
+    this.offsets.clear()
+    this.received.clear()
+    caller.setting.account.must(answer, {
+      kind: 'group-deleted',
+      client: caller.client,
+      group: this.name,
+    })
+  }
+}

@@ -1,0 +1,179 @@
+// A simulated client that fetches, for a group or for itself, and accounts for each record in the responses.
+import { fetchApi } from '@actorlog/protocol/client/01-fetch'
+import { shareFetchApi } from '@actorlog/protocol/client/78-share-fetch'
+import { shareAcknowledgeApi } from '@actorlog/protocol/client/79-share-acknowledge'
+import { RecordBatch, readRecords } from '@actorlog/records'
+import { range } from './account.ts'
+import type { Answer, Caller, Place } from './caller.ts'
+import type { Group } from './group.ts'
+import { offsetAt } from './topics.ts'
+
+const GAP = 0
+const ACCEPT = 1
+const RELEASE = 2
+
+export class Reader {
+  readonly positions: Map<Place, number> = new Map()
+  readonly #caller: Caller
+  readonly #group: Group | undefined
+  readonly #isolationLevel: number
+  /** By connection: the records that it has got, and the offset that follows in each partition. */
+  readonly #connections = new Map<object, { received: Set<string>; next: Map<Place, number> }>()
+
+  constructor(caller: Caller, group?: Group) {
+    this.#caller = caller
+    this.#group = group
+    this.#isolationLevel = caller.setting.pick([0, 1])
+  }
+
+  async seek(place: Place): Promise<void> {
+    const caller = this.#caller
+    const offsets = range(
+      await offsetAt(caller, place, 'start'),
+      await offsetAt(caller, place, 'end'),
+    )
+    this.positions.set(place, caller.setting.pick(offsets))
+  }
+
+  /** Resolves to the offsets of the records. */
+  async fetch(place: Place): Promise<number[]> {
+    const caller = this.#caller
+    const { account, pick } = caller.setting
+    const { offset, origin } = await this.#position(place)
+    const partitions = [
+      {
+        partition: place.partition,
+        fetchOffset: offset,
+        partitionMaxBytes: pick([1, 200, 50_000, 50_000]),
+      },
+    ]
+    const request = {
+      maxWaitMs: 30,
+      minBytes: 1,
+      isolationLevel: this.#isolationLevel,
+      topics: [{ ...place, partitions }],
+    }
+    const answer = await caller.call(
+      place,
+      fetchApi,
+      pick([11, 13]),
+      request,
+      /OFFSET_OUT_OF_RANGE/,
+    )
+    const found = answer.response.responses[0]?.partitions[0]
+    const own = { client: caller.client, group: this.#group?.name, ...place }
+    const { next } = this.#of(answer)
+    const positioned = { kind: 'positioned', ...own, offset, ...(origin && { origin }) }
+    // The first offset of `sent` shows the position too, and a fetch without records has no effect.
+    if (next.get(place) !== offset)
+      account.may(answer, positioned, { ...this.#unknown(), origin: undefined })
+    if (answer.error !== undefined || found === undefined) {
+      this.positions.set(place, await offsetAt(caller, place, 'start'))
+      return []
+    }
+    const { records, end } = contentOf(found.records)
+    this.#received(answer, place, range(offset, end - 1), records)
+    this.positions.set(place, Math.max(offset, end))
+    next.set(place, Math.max(offset, end))
+    if (this.#isolationLevel === 1 && found.lastStableOffset < found.highWatermark)
+      account.may(
+        answer,
+        { kind: 'held-back', ...own, offset: found.lastStableOffset },
+        this.#unknown(),
+      )
+    return records.filter((it) => it >= offset)
+  }
+
+  /** Acquires records in a new share session, and accepts or releases them as it closes the session. */
+  async fetchShared(place: Place, memberId: string): Promise<void> {
+    const caller = this.#caller
+    const own = { groupId: this.#group?.name ?? '', memberId }
+    const topicsWith = <T>(acknowledgementBatches: T[]) => [
+      {
+        topicId: place.topicId,
+        partitions: [{ partitionIndex: place.partition, acknowledgementBatches }],
+      },
+    ]
+    const limits = {
+      maxWaitMs: 100,
+      minBytes: 1,
+      maxRecords: 10,
+      batchSize: 10,
+      forgottenTopicsData: [],
+    }
+    const answer = await caller.call(place, shareFetchApi, 1, {
+      ...own,
+      ...limits,
+      shareSessionEpoch: 0,
+      topics: topicsWith([]),
+    })
+    const found = answer.response.responses[0]?.partitions[0]
+    const offsets = (found?.acquiredRecords ?? []).flatMap((it) =>
+      range(Number(it.firstOffset), Number(it.lastOffset)),
+    )
+    const { records } = contentOf(found?.records)
+    this.#received(answer, place, offsets, records)
+    const batches = offsets.map((it) => ({
+      firstOffset: it,
+      lastOffset: it,
+      acknowledgeTypes: [records.includes(it) ? caller.setting.pick([ACCEPT, RELEASE]) : GAP],
+    }))
+    await caller.call(place, shareAcknowledgeApi, 1, {
+      ...own,
+      shareSessionEpoch: -1,
+      topics: topicsWith(batches),
+    })
+  }
+
+  async #position(place: Place): Promise<{ offset: number; origin?: string }> {
+    const known = this.positions.get(place)
+    if (known !== undefined) return { offset: known }
+    const committed = (await this.#group?.fetchOffset(this.#caller, place)) ?? -1
+    if (committed >= 0) return { offset: committed, origin: 'commit' }
+    const origin = this.#caller.setting.pick(['start', 'start', 'end'] as const)
+    return { offset: await offsetAt(this.#caller, place, origin), origin }
+  }
+
+  #received(answer: Answer<unknown>, place: Place, offsets: number[], records: number[]): void {
+    const { client, setting } = this.#caller
+    const { received } = this.#group ?? this.#of(answer)
+    for (const offset of offsets) {
+      const key = `${place.topicId} ${place.partition} ${offset}`
+      const sent = { kind: 'sent', client, group: this.#group?.name, ...place, offset }
+      // A range may include the markers of transactions, and what compaction has removed.
+      if (records.includes(offset))
+        setting.account.must(answer, { ...sent, isAgain: received.has(key) }, this.#unknown())
+      else setting.account.may(answer, sent, this.#unknown())
+      received.add(key)
+    }
+  }
+
+  /** A Fetch names no group, so a broker cannot always tell consumers with one client id apart. */
+  #unknown(): Record<string, unknown> {
+    const isAmbiguous =
+      this.#caller.setting.sharesIds && this.#group !== undefined && this.#group.type !== 'share'
+    return isAmbiguous ? { group: undefined, isAgain: false } : {}
+  }
+
+  #of({ connection }: Answer<unknown>): { received: Set<string>; next: Map<Place, number> } {
+    const known = this.#connections.get(connection) ?? { received: new Set(), next: new Map() }
+    this.#connections.set(connection, known)
+    return known
+  }
+}
+
+/** The offsets of the records in the whole batches, and the offset after the last of those batches. */
+function contentOf(bytes: unknown): { records: number[]; end: number } {
+  const content = { records: [] as number[], end: 0 }
+  if (!(bytes instanceof Uint8Array)) return content
+  for (
+    let at = 0;
+    RecordBatch.wholeSizeBytes(bytes, at, bytes.length) > 0;
+    at += RecordBatch.sizeBytes(bytes, at)
+  ) {
+    content.end = RecordBatch.nextOffset(bytes, at)
+    if (!RecordBatch.isControl(bytes, at))
+      content.records.push(...readRecords(bytes, at).records.map(({ offset }) => offset))
+  }
+  return content
+}
