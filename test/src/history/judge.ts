@@ -11,14 +11,23 @@ const GAP_MS = 2_000
 export function judgeEvents(account: Account, events: readonly HistoryEvent[]): string[] {
   const faults: string[] = []
   const unused = new Set([...account.entries].sort((a, b) => a.to - b.to))
-  let latest = { from: 0, event: {} }
-  for (const event of events) {
+  const found: (Entry | undefined)[][] = []
+  // A long run of sent records, or a run without a group, fits more entries. So it chooses last.
+  const vagueness = (it: HistoryEvent): number =>
+    it.kind !== 'sent' ? 0 : it.lastTimestamp - it.timestamp + (it.group === undefined ? 1e9 : 0)
+  for (const [at, event] of [...events.entries()].sort(
+    ([, a], [, b]) => vagueness(a) - vagueness(b),
+  )) {
     const take = (claim: Fields): Entry | undefined => {
       const entry = [...unused].find((it) => isDuring(it, event) && agrees(it, claim))
       if (entry !== undefined) unused.delete(entry)
       return entry
     }
-    const entries = entriesOf(event, take)
+    found[at] = entriesOf(event, take)
+  }
+  let latest = { from: 0, event: {} }
+  for (const [at, event] of events.entries()) {
+    const entries = found[at] ?? []
     const [first] = entries
     if (entries.includes(undefined)) faults.push(`false: ${JSON.stringify(event)}`)
     if (first === undefined || first.isOptional) continue

@@ -64,7 +64,7 @@ export class Clients {
         return { connection, member: this.members.joinAnswered(event, connection) }
       case 'assigned': {
         const member = this.members.assigned(event, connection)
-        if (member !== undefined) this.#readers.usedBy(member.client, member)
+        if (member !== undefined) this.#readers.assigned(member)
         return { connection, member }
       }
       case 'heartbeat':
@@ -117,6 +117,7 @@ export class Clients {
       case 'groupDeleted':
         return this.members.groupDeleted(event)
       case 'topicOrdered':
+        this.#readers.usedBy(client, 'others')
         return this.topics.ordered(event)
       case 'refused':
         return this.#refused(event, connection)

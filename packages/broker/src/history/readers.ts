@@ -50,8 +50,8 @@ interface Use {
   ends: { readonly offset: number; readonly at: number }[]
   /** The latest, also of closed connections. */
   readers: Reader[]
-  /** Some reader was not known to be a member. */
-  hasOtherReaders?: boolean
+  /** When the last reader began that was not known to be a member. */
+  otherReaderAt?: number
 }
 
 type ReadEvent = ClientEventOf<'positioned' | 'polled' | 'sent'>
@@ -64,6 +64,8 @@ export class Readers {
   readonly #logStarts: LogStarts
   /** By client id: the member that has this id to itself, as far as the brokers have seen. */
   readonly #users = new RecentMap<Member | 'others'>()
+  /** By client id and topic: the latest members that were assigned some of its partitions. */
+  readonly #owners = new RecentMap<Member[]>()
   readonly #uses: RecentMap<Use>
   readonly #byConnection = new WeakMap<Connection, RecentMap<Reader>>()
 
@@ -88,6 +90,18 @@ export class Readers {
     this.#users.set(client, before === undefined || isGone(before) ? user : 'others')
   }
 
+  assigned(member: Member): void {
+    this.usedBy(member.client, member)
+    if (member.join?.protocol === 'share') return
+    for (const { topic } of member.assignment ?? []) {
+      const key = keyOf(member.client, topic)
+      this.#owners.set(
+        key,
+        withLatest(this.#owners.get(key) ?? [], member, (it) => it === member || isGone(it)),
+      )
+    }
+  }
+
   lookedUp(event: ClientEventOf<'lookedUp'>, connection: Connection): void {
     const { group, offset, at } = event
     const use = this.#useOf(event)
@@ -107,14 +121,16 @@ export class Readers {
     const known = this.#find(event, connection)
     const fitting = fittingLookups(use, offset, connection)
     const own = fitting.find((it) => it.group === known?.group)
-    const lookup = own ?? (fitting.length === 1 ? fitting[0] : undefined)
+    const lookup = own ?? this.#certain(fitting, event, connection)
     const isCommitted = (own ? [own] : fitting).some((it) => it.offset >= 0)
     const isAtStart = offset <= this.#logStarts.of(event)
     const end = isCommitted || isAtStart ? undefined : use.ends.find((it) => it.offset === offset)
     const origin = lookup !== undefined && lookup.offset > 0 ? 'commit' : end && 'end'
     use.ends = use.ends.filter((it) => it !== end)
     const goesOn = known !== undefined && known.member?.leftAt === undefined
-    const moved = goesOn || fitting.length > 0 ? undefined : movedReader(use, offset, connection)
+    const earlier = goesOn || fitting.length > 0 ? undefined : movedReader(use, offset, connection)
+    const moved =
+      earlier && !this.#hasRival(earlier.member, event, connection) ? earlier : undefined
     const source =
       lookup ??
       moved ??
@@ -128,7 +144,7 @@ export class Readers {
       reader.group = source?.group
       reader.member = source?.member
       if (reader.member === undefined) {
-        use.hasOtherReaders = true
+        use.otherReaderAt = at
         this.usedBy(client, 'others')
       }
       use.lookups = use.lookups.filter((it) => (own ? it !== own : !fitting.includes(it)))
@@ -234,6 +250,31 @@ export class Readers {
     return reader
   }
 
+  /** The only fitting lookup, unless its member may be reading already, or the Fetch may be another member's. */
+  #certain(
+    [lookup, ...others]: readonly Lookup[],
+    event: ReadEvent,
+    connection: Connection,
+  ): Lookup | undefined {
+    if (lookup === undefined || others.length > 0) return undefined
+    const { otherReaderAt = Number.NEGATIVE_INFINITY } = this.#useOf(event)
+    const mayBeReading = otherReaderAt >= (lookup.member?.servedAt ?? Number.POSITIVE_INFINITY)
+    return mayBeReading || this.#hasRival(lookup.member, event, connection) ? undefined : lookup
+  }
+
+  /** Another member with this client id has yet to fetch the partition here, and may do so without a lookup. */
+  #hasRival(member: Member | undefined, event: ReadEvent, connection: Connection): boolean {
+    const use = this.#useOf(event)
+    return (this.#owners.get(keyOf(event.client, event.topic)) ?? []).some(
+      (it) =>
+        it !== member &&
+        it.disconnectedAt === undefined &&
+        owns(it, event) &&
+        !readsElsewhere(it, use, connection) &&
+        !use.lookups.some((lookup) => lookup.member === it),
+    )
+  }
+
   /** A member that seeks has no lookup that fits. It is still known if nobody else has its client id. */
   #onlyUser(
     event: ReadEvent,
@@ -324,11 +365,11 @@ function fittingLookups(use: Use, offset: number, connection: Connection): Looku
 
 /** The reader of a member that goes on at this offset, after a lost connection or at a new leader. */
 function movedReader(
-  { readers, hasOtherReaders }: Use,
+  { readers, otherReaderAt }: Use,
   offset: number,
   connection: Connection,
 ): Reader | undefined {
-  if (hasOtherReaders) return undefined
+  if (otherReaderAt !== undefined) return undefined
   const latest = new Map(readers.map((it) => [it.member, it]))
   const found = [...latest.values()].filter(
     ({ member, position, connection: its, ...place }) =>
