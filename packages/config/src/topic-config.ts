@@ -89,10 +89,13 @@ export function topicConfig(overrides: ConfigTexts, layers: BrokerLayers): Topic
 export function faultOfTopicConfig(
   overrides: ConfigTexts,
   layers: BrokerLayers = NO_LAYERS,
+  stored?: ConfigTexts,
 ): string | undefined {
   // A topic without overrides must not fail because of the broker's defaults.
   if (overrides.size === 0) return undefined
   for (const [name, text] of overrides) {
+    // A value that was stored under another Kafka version must not block changes of the topic.
+    if (stored?.get(name) === text) continue
     const fault = topicKeysOf(layers.kafkaVersion).fault(name, text)
     if (fault !== undefined) return fault
   }

@@ -93,7 +93,7 @@ t.test('a simulation takes the version, and refuses what needs Kafka 4', async (
   })
 })
 
-t.test('a topic with settings of Kafka 3 opens without the option', async (t) => {
+t.test('a topic with settings of Kafka 3 opens and changes without the option', async (t) => {
   const options = { port: 'auto', storage: 'durable', dir: t.testdir() } as const
   {
     await using old = await Cluster.start({ ...options, kafkaVersion: '3.9' })
@@ -114,4 +114,9 @@ t.test('a topic with settings of Kafka 3 opens without the option', async (t) =>
     cluster.bootstrapServers,
   )
   t.match(stdout, /\ba\b.*\bb\b.*\bc\b.*\bd\b.*\be\b.*fff/s)
+  const alter = (...words: string[]) =>
+    runCommand('kafka-configs', '--bootstrap-server', cluster.bootstrapServers, '--alter', '--topic', 'orders', ...words)
+  t.match(await alter('--add-config', 'retention.ms=100000'), { stdout: /Completed/ })
+  t.match(await alter('--add-config', 'segment.bytes=300'), { stderr: /at least 1048576/ })
+  t.match(await alter('--delete-config', 'segment.bytes'), { stdout: /Completed/ })
 })

@@ -207,7 +207,7 @@ function faultOfAbsence(
   return fault('UNKNOWN_TOPIC_OR_PARTITION', `The topic '${name}' does not exist.`)
 }
 
-/** For a broker, only changed values are checked: existing ones may predate the rules. */
+/** For a topic or a broker, only changed values are checked: existing ones may predate the rules. */
 function faultOfConfig(
   view: View,
   { resourceType, resourceName }: Resource,
@@ -215,7 +215,7 @@ function faultOfConfig(
   current: ConfigImage,
 ): Fault | undefined {
   if (resourceType === ConfigResource.topic) {
-    return invalid(faultOfTopicConfig(next, clusterLayers(view)))
+    return invalid(faultOfTopicConfig(next, clusterLayers(view), current))
   }
   if (resourceType === ConfigResource.group) {
     return invalid(faultOfGroupConfig(next, clusterLayers(view)))
