@@ -23,6 +23,9 @@ const UNIT_MS: Readonly<Record<string, number>> = {
   d: 86_400_000,
 }
 
+const UMASK = 0o022
+const MODE_BITS: Readonly<Record<string, number>> = { u: 0o700, g: 0o070, o: 0o007, a: 0o777, r: 0o444, w: 0o222, x: 0o111 }
+
 /** The options of `set` and `sh` by their letters. Tracing prints nothing here. */
 const OPTIONS: Readonly<Record<string, string>> = {
   e: 'errexit',
@@ -38,13 +41,9 @@ export const BUILTINS: Readonly<Record<string, Program>> = {
   false: () => 1,
   chmod(args, process) {
     const [written = '', ...paths] = operands('chmod', args)
-    if (!/^([0-7]{3,4}|[au]?\+x)$/.test(written))
-      throw new Refusal(`chmod ${written}`, 'give an octal mode')
     for (const path of paths) {
       const old = knownStatus(path, process)
-      const mode = written.endsWith('x')
-        ? old.mode | (written === 'u+x' ? 0o100 : 0o111)
-        : Number.parseInt(written, 8)
+      const mode = changedMode(old.mode, written)
       process.machine.setStatus(pathIn(process, path), { ...old, mode })
     }
     return 0
@@ -165,6 +164,15 @@ export function setOptions([...words]: readonly string[], { options }: Scope): v
       else options.add(name)
     }
   }
+}
+
+/** Takes an octal mode, or permissions to add. */
+function changedMode(old: number, written: string): number {
+  if (/^[0-7]{3,4}$/.test(written)) return Number.parseInt(written, 8)
+  const [, users, permissions] = /^([ugoa]*)\+([rwx]+)$/.exec(written) ?? []
+  if (permissions === undefined) throw new Refusal(`chmod ${written}`, 'give an octal mode')
+  const bitsOf = (letters: string): number => [...letters].reduce((bits, it) => bits | (MODE_BITS[it] ?? 0), 0)
+  return old | (bitsOf(permissions) & (users ? bitsOf(users) : ~UMASK))
 }
 
 /** The arguments of a command that has no options here. */

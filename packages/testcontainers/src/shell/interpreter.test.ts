@@ -49,6 +49,7 @@ printf 'a\nb' | head -n 5; echo -e 'a\"'; printf '\"%d' 12; echo '*' \* '~'
 for it in '^a.*c$' 'a\{2\}' '[(|]' '\bab' 'a+' '[^a]b' '\(a\|x\)b'; do printf 'aabc\n(ab\na+\n\\\n' | grep -c "$it"; done
 echo 'a.b [c] $d' | grep -F '[c] $d'; echo 'a b' | grep -w b; echo ' a' | grep -xw a
 echo aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa! | grep -E '^([a-z]+ ?)*$'
+echo 'echo a' > own; chmod a+rw own; ./own; echo $?; chmod ug+rx own; ./own; head own
 wait -n; echo $?
 if then`
   .trim()
@@ -118,6 +119,8 @@ t.test('other syntax is refused, and never guessed', async (t) => {
     'IFS=,; a=b,c; echo $a',
     'echo /tmp/*.txt',
     "a='?'; echo $a",
+    'echo /seed/day=*',
+    'echo *:*',
     'echo ~/a',
     'echo $RANDOM',
     'set -u; echo $none',

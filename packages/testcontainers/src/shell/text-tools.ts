@@ -117,7 +117,8 @@ const TOOLS = {
     })
   },
   head(args, process) {
-    const [, count, file] = /^-(?:n ?)?(\d+)(?: (\S+))?$/.exec(args.join(' ') || '-10') ?? []
+    const words = args[0]?.startsWith('-') ? args : ['-10', ...args]
+    const [, count, file] = /^-(?:n ?)?(\d+)(?: (\S+))?$/.exec(words.join(' ')) ?? []
     if (count === undefined) throw new Refusal(`head ${args.join(' ')}`, 'use head -n COUNT')
     let left = Number(count)
     return eachLine(file === undefined ? [] : [file], process, (line, end) => {

@@ -5,7 +5,7 @@ import { OUTPUT_BYTES_MAX } from '../decisions/limits.ts'
 import type { Scope } from './process.ts'
 
 /** Patterns that stay as written: settings and addresses, which match no file, and the table that port checks read. */
-const KEPT_PATTERN = /[=:]|^\/proc\/net\/tcp\*$/
+const KEPT_PATTERN = /^[^/*?]*[=:]|^\/proc\/net\/tcp\*$/
 
 interface Word {
   readonly text?: string
