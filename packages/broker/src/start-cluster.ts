@@ -28,6 +28,7 @@ export interface StartOptions {
   readonly moreFolders?: readonly string[]
   readonly racks?: readonly string[]
   readonly progress?: ProgressCounts
+  readonly history?: NonNullable<ClusterOptions['history']>
   readonly fsync: 'os' | 'group' | 'always'
   readonly properties: Readonly<Record<string, string>>
   readonly topics: readonly {

@@ -111,7 +111,7 @@ export class ClusterHistory {
     this.#cancelTimer ??= this.#host.timer(this.#delayMs, () => void this.#collect('ordered'))
   }
 
-  /** Takes the events of a broker that has just started, or is about to end or to pause. With `isFinal`, it serves no client any more. */
+  /** For a broker that has just started, or is about to end or to pause. With `isFinal`, it has stopped serving. */
   async takeFrom(member: Member, isFinal = false): Promise<void> {
     const at = await this.#take(member, isFinal ? ANSWER_MS : LAST_ANSWER_MS)
     if (isFinal && at !== undefined) this.#finished.add(member.id)

@@ -26,6 +26,8 @@ export class EventList {
 
   add(event: HistoryEvent): void {
     if (isBack(event)) this.#endWait(absenceKeyOf(event), event)
+    if (event.kind === 'topic-created' && !event.isAutoCreated)
+      this.#endWait(checkKeyOf(event), event)
     const waitKey = waitKeyOf(event)
     if (waitKey !== undefined) this.#endWait(waitKey, event)
     if (waitKey !== undefined && (event.kind === 'joining' || event.kind === 'held-back')) {
@@ -40,7 +42,9 @@ export class EventList {
       if (event.kind === 'disconnected') this.#waits.set(absenceKeyOf(event), id)
     } else if (!this.#continue(this.#runsOf(event).get(key), event)) {
       if (!isRoutine(event)) this.#endRuns('routine')
-      this.#runsOf(event).set(key, this.#append(event))
+      const id = this.#append(event)
+      this.#runsOf(event).set(key, id)
+      if (isTopicCheck(event)) this.#waits.set(checkKeyOf(event), id)
     }
   }
 
@@ -128,6 +132,19 @@ export class EventList {
 /** kafka-go closes its connection before each rebalance and before it leaves, and goes on with a new connection. */
 function isBack(event: HistoryEvent): boolean {
   return event.kind === 'joining' || (event.kind === 'left' && event.byClient === undefined)
+}
+
+/** A client that creates the topic right after this error has only looked whether it exists. */
+function isTopicCheck(event: HistoryEvent): boolean {
+  return (
+    event.kind === 'refused' &&
+    event.api === 'Metadata' &&
+    event.error === 'UNKNOWN_TOPIC_OR_PARTITION'
+  )
+}
+
+function checkKeyOf({ client, topic }: HistoryEvent): string {
+  return keyOf('check', client, topic)
 }
 
 function absenceKeyOf({ client, member, group }: HistoryEvent): string {

@@ -38,7 +38,7 @@ interface Kinds {
     readonly topicId: string
     readonly partitionCount: number
     readonly isAutoCreated: boolean
-    /** A topic of this name was deleted before. */
+    /** A topic of this name was deleted since the last mark. */
     readonly isAgain: boolean
   }
   'topic-deleted': { readonly topic: string; readonly topicId: string }
@@ -123,6 +123,8 @@ interface Names {
   /** Tells the members of one group apart that share a client id. It counts from 1. */
   readonly member?: number | undefined
   readonly topic?: string | undefined
+  /** In the events of a member: the topics that it has subscribed to. */
+  readonly subscription?: readonly string[] | undefined
   readonly group?: string | undefined
   /** How often it has happened in a row; left out for once, and for a range of offsets. */
   readonly times?: number | undefined

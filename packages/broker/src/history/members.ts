@@ -3,7 +3,7 @@ import type { AssignedTopic, ClientEventOf } from '@actorlog/actors'
 import { errorCodes } from '@actorlog/protocol'
 import type { Departure, GroupMember } from './activity.ts'
 import type { Connection } from './connections.ts'
-import type { MemberRemoval, Tell } from './history-event.ts'
+import type { Happening, MemberRemoval, Tell } from './history-event.ts'
 import { keyOf, RecentMap } from './tables.ts'
 
 /** Of one assignment in the history. */
@@ -262,12 +262,13 @@ export class Members {
   }
 }
 
-export function namesOf({ client, number, group }: Member): {
-  client: string
-  member: number
-  group: string
-} {
-  return { client, member: number, group }
+function namesOf({
+  client,
+  number,
+  group,
+  subscription,
+}: Member): Pick<Happening, 'client' | 'member' | 'subscription'> & { group: string } {
+  return { client, member: number, group, subscription }
 }
 
 export function isGone({ leftAt, removedAt }: Member): boolean {

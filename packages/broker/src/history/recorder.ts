@@ -75,8 +75,8 @@ export class Recorder {
     const event = { timestamp: at, lastTimestamp: lastAt, ...happening }
     const { kind, client, topic = '' } = event
     const isOwn = client === undefined || this.#ignored.has(client)
-    // The coordinators keep their state in these topics.
-    if (isOwn && INTERNAL_TOPICS.has(topic)) return
+    // The coordinators and the schema registry keep their state in these topics.
+    if (isOwn && (INTERNAL_TOPICS.has(topic) || topic === '_schemas')) return
     for (const totals of this.#totals) totals.told(event)
     if (isOwn && client !== undefined && !CHANGES.has(kind)) return
     this.#list.add(event)
@@ -94,6 +94,7 @@ export class Recorder {
     this.#totals = this.#run === undefined ? [totals] : [this.#run, totals]
     this.#startedAt.mark = at
     this.#list.mark()
+    this.#clients.topics.mark()
   }
 
   /** Before the first mark, both spans are the run. */

@@ -41,6 +41,11 @@ export class Topics {
     return [...this.#existing.values()].map(({ name }) => name)
   }
 
+  /** Every test after a reset would create its topics again. */
+  mark(): void {
+    this.#deletedNames.clear()
+  }
+
   exists(topicId: string): boolean {
     return this.#existing.has(topicId)
   }

@@ -5,6 +5,7 @@ import type { Cluster } from '@actorlog/broker'
 import { newProgressCounts, readProgress, startCluster } from '@actorlog/broker/start'
 import { registryOf } from '@actorlog/live-chaos/live/registry-of'
 import { notesOf } from '../../library/facts/cluster-notes.ts'
+import { OWN_HISTORY } from '../../library/facts/own-clients.ts'
 import { ownConnection } from '../../library/listeners/own-client.ts'
 import type { OwnRegistry } from '../../library/schemas/own-registry.ts'
 import { shutdownFailuresText } from '../../library/text/shutdown-failures.ts'
@@ -100,13 +101,12 @@ class ClusterProcess {
       const opening = openRegistry(options)
       // The cluster's threads load their modules while this thread loads those that only it needs.
       const [cluster, { announce }] = await Promise.all([
-        startCluster({ ...options, progress: this.#progress }),
+        startCluster({ ...options, progress: this.#progress, history: OWN_HISTORY }),
         import('./announcement.ts'),
       ])
       this.#cluster = cluster
       this.#folder = options.folder
-      logChanges(options, cluster)
-      await notesOf(cluster).begin()
+      await logChanges(options, cluster)
       await authenticateFaults(options, cluster)
       let topicWarnings: readonly string[] = []
       if (options.provision !== undefined || options.askedTopics?.length) {
@@ -164,11 +164,12 @@ class ClusterProcess {
   }
 }
 
-function logChanges({ name }: StartOptions, cluster: Cluster): void {
+async function logChanges({ name }: StartOptions, cluster: Cluster): Promise<void> {
   const changes = new ChangeLog(process.env, name, (message) => {
     const source = { level: 'warn', component: 'actorlog', event: 'log_write_failed' } as const
     tell({ type: 'log', line: { ...source, timestamp: Date.now(), message } })
   })
+  for (const event of (await cluster.history.events('run')).events) changes.add(event)
   cluster.history.onEvent(changes.add)
   process.on('exit', changes.flush)
 }

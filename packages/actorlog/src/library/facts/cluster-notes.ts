@@ -1,7 +1,7 @@
 // Sets a cluster's marks, and reads its history together with what its schema registry has noted.
 import type { ActivitySpan, Cluster as Brokers, Recording } from '@actorlog/broker'
 import type { Answer } from '@actorlog/schema-registry/thread'
-import { OWN_CLIENT_IDS } from './own-clients.ts'
+import { OWN_HISTORY } from './own-clients.ts'
 import { RegistryNotes } from './registry-notes.ts'
 
 /** All that is known of one span. */
@@ -36,7 +36,7 @@ export class ClusterNotes {
 
   /** Begins the history, unless it has begun. */
   begin(): Promise<void> {
-    return this.#history.begin({ ignoredClients: OWN_CLIENT_IDS })
+    return this.#history.begin(OWN_HISTORY)
   }
 
   /** Begins a test. */

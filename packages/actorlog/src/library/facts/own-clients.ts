@@ -19,5 +19,7 @@ export const OWN_CLIENT_IDS: readonly string[] = [
   'actorlog-schema-registry-caller',
 ]
 
+export const OWN_HISTORY: HistoryOptions = { ignoredClients: OWN_CLIENT_IDS }
+
 /** The option `history` of a cluster whose whole run has counts and facts. */
-export const RUN_HISTORY: HistoryOptions = { ignoredClients: OWN_CLIENT_IDS, hasRunTotals: true }
+export const RUN_HISTORY: HistoryOptions = { ...OWN_HISTORY, hasRunTotals: true }

@@ -14,7 +14,7 @@ export function matches(event: HistoryEvent, { topic, group, client }: HistoryFi
   const topics =
     event.kind === 'joined' || event.kind === 'assigned'
       ? [...(event.assignment ?? []).map((it) => it.topic), ...event.unassignedTopics]
-      : [event.topic]
+      : [event.topic, ...(event.subscription ?? [])]
   return (
     (topic === undefined || topics.includes(topic)) &&
     (group === undefined || event.group === group) &&

@@ -106,8 +106,9 @@ t.test('a commit that is one too low sends the last record again', async (t) => 
   t.match(await world.json('history?since=start&group=other'), { events: [{ kind: 'committed' }] })
   t.match(await world.json('history?topic=orders&tail=1'), {
     events: [{ isAgain: true }],
-    omitted: 6,
   })
+  t.ok((await world.lines('&topic=orders')).includes('billing left group "invoices"'))
+  t.same(await world.lines('&topic=other'), [])
   t.equal((await world.call('history?tail=-1')).status, 400)
 })
 
