@@ -28,14 +28,14 @@ const APACHE: ImageKind = {
   command: '/etc/kafka/docker/run',
   port: 9092,
   kafka4From: 4,
-  folders: ['/opt/kafka/bin', '/opt/kafka/config', '/etc/kafka/secrets'],
+  folders: ['/opt/kafka/bin', '/opt/kafka/config', '/etc/kafka/secrets', '/var/lib/kafka/data'],
   propertiesFiles: ['/mnt/shared/config/server.properties'],
 }
 const CONFLUENT: ImageKind = {
   ...APACHE,
   command: '/etc/confluent/docker/run',
   kafka4From: 8,
-  folders: ['/etc/confluent/docker', '/etc/kafka/secrets'],
+  folders: ['/etc/confluent/docker', '/etc/kafka/secrets', '/var/lib/kafka/data'],
   propertiesFiles: ['/etc/kafka/kafka.properties'],
 }
 const BITNAMI: ImageKind = {

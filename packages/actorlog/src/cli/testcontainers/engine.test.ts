@@ -487,3 +487,29 @@ t.test('a container that fails says why at once', async (t) => {
   t.match(await docker.call(`POST ${kafka}/exec`, IDLE), { status: 409, text: /value many/ })
   t.match(await docker.end(), /value many.*records are in memory.*value many/s)
 })
+
+t.test("a script finds the image's folders", async (t) => {
+  const docker = await exec('--fixture')
+  for (const Image of ['apache/kafka', 'confluentinc/cp-kafka']) {
+    const container = await docker.run({ ...IDLE, Image })
+    t.equal(await docker.sh(container, '[ -d /var/lib/kafka/data ]'), '0 ')
+  }
+})
+
+t.test('output that nobody reads ends its command', async (t) => {
+  const docker = await exec('--fixture')
+  const container = await docker.run(IDLE)
+  const flood = `a=a; ${'a=$a$a; '.repeat(20)} for it in ${'1 '.repeat(32)}; do echo "$a"; done`
+  t.match(await docker.sh(container, `{ ${flood}; } | sleep infinity`), /^127 .*16777216 bytes in a pipe/)
+  t.equal(await docker.sh(container, `{ ${flood}; } | grep -c '^a'`), '0 32\n')
+
+  const created = await docker.call(`POST ${container}/exec`, { Cmd: ['sh', '-c', flood], AttachStdout: true })
+  const path = `/exec/${JSON.parse(created.text).Id}`
+  const unread = connect(docker.socketPath).pause()
+  unread.write(`POST ${path}/start HTTP/1.1\r\nHost: docker\r\nContent-Length: 2\r\n\r\n{}`)
+  let exitCode: unknown
+  while (typeof exitCode !== 'number') exitCode = JSON.parse((await docker.call(`GET ${path}/json`)).text).ExitCode
+  unread.destroy()
+  t.equal(exitCode, 127)
+  t.match(await docker.end(), /16777216 bytes of unread output/)
+})
