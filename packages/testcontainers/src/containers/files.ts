@@ -51,6 +51,13 @@ export class ContainerFiles {
   hostPath(written: string): string {
     const path = posix.resolve('/', written)
     this.unread.delete(path)
+    const file = this.#locate(path)
+    const mount = this.#mountOf(path)
+    if (mount !== undefined && existsSync(file)) this.unread.delete(mount.target)
+    return file
+  }
+
+  #locate(path: string): string {
     const mount = this.#mountOf(path)
     if (mount === undefined) return this.#ownPath(path)
     const mounted = join(mount.source, ...segmentsOf(path.slice(mount.target.length)))
@@ -58,7 +65,6 @@ export class ContainerFiles {
     // Docker follows a link within the container, where the host's other files do not exist.
     if (!join(realpathSync(mounted), sep).startsWith(join(realpathSync(mount.source), sep)))
       return this.#ownPath(path)
-    this.unread.delete(mount.target)
     return mounted
   }
 
@@ -83,7 +89,7 @@ export class ContainerFiles {
     if (this.#statuses.has(path)) return this.#statuses.get(path)
     const paths = [...this.#statuses.keys(), ...this.#mounts.map(({ target }) => target)]
     if (paths.some((it) => it.startsWith(posix.join(path, '/')))) return FOLDER
-    const file = this.hostPath(path)
+    const file = this.#locate(path)
     if (!existsSync(file)) {
       this.lastMissed = path
       return undefined

@@ -20,9 +20,9 @@ export function machineOf(container: Container): Machine {
       if (!service.isLaunched && Buffer.from(data).toString().trim() !== '') files.unread.add(path)
       engine.changes.announce()
     },
-    stat(path) {
-      // A script that tests for a file has used it.
-      files.unread.delete(path)
+    stat(path, purpose) {
+      // Asking for the host's path marks the file, and its mount, as read.
+      if (purpose === 'test') files.hostPath(path)
       return files.stat(path)
     },
     setStatus: (path, status) => files.setStatus(path, status),

@@ -24,7 +24,15 @@ const UNIT_MS: Readonly<Record<string, number>> = {
 }
 
 const UMASK = 0o022
-const MODE_BITS: Readonly<Record<string, number>> = { u: 0o700, g: 0o070, o: 0o007, a: 0o777, r: 0o444, w: 0o222, x: 0o111 }
+const MODE_BITS: Readonly<Record<string, number>> = {
+  u: 0o700,
+  g: 0o070,
+  o: 0o007,
+  a: 0o777,
+  r: 0o444,
+  w: 0o222,
+  x: 0o111,
+}
 
 /** The options of `set` and `sh` by their letters. Tracing prints nothing here. */
 const OPTIONS: Readonly<Record<string, string>> = {
@@ -171,7 +179,8 @@ function changedMode(old: number, written: string): number {
   if (/^[0-7]{3,4}$/.test(written)) return Number.parseInt(written, 8)
   const [, users, permissions] = /^([ugoa]*)\+([rwx]+)$/.exec(written) ?? []
   if (permissions === undefined) throw new Refusal(`chmod ${written}`, 'give an octal mode')
-  const bitsOf = (letters: string): number => [...letters].reduce((bits, it) => bits | (MODE_BITS[it] ?? 0), 0)
+  const bitsOf = (letters: string): number =>
+    [...letters].reduce((bits, it) => bits | (MODE_BITS[it] ?? 0), 0)
   return old | (bitsOf(permissions) & (users ? bitsOf(users) : ~UMASK))
 }
 
@@ -203,7 +212,7 @@ function holds(args: readonly string[], process: Process): boolean {
   if (args.length === 2) {
     if (first === '-z' || first === '-n') return (second === '') === (first === '-z')
     const path = pathIn(process, second)
-    const status = second === '' ? undefined : process.machine.stat(path)
+    const status = second === '' ? undefined : process.machine.stat(path, 'test')
     if (first === '-e' || first === '-r') return status !== undefined
     if (first === '-f' || first === '-d') return status?.isFolder === (first === '-d')
     if (first === '-x') return Boolean(status && status.mode & 0o111)

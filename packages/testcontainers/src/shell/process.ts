@@ -23,7 +23,8 @@ export interface Machine {
   readonly address: string
   read(path: string): Buffer | undefined
   write(path: string, data: string | Uint8Array, mode: 'replace' | 'append'): void
-  stat(path: string): FileStatus | undefined
+  /** A script that tests for a file has used it. A script that only changes its mode has not. */
+  stat(path: string, purpose?: 'test'): FileStatus | undefined
   /** Makes a folder, or changes a mode. */
   setStatus(path: string, status: FileStatus): void
   warn(message: string): void

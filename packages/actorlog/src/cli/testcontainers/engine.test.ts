@@ -500,16 +500,32 @@ t.test('output that nobody reads ends its command', async (t) => {
   const docker = await exec('--fixture')
   const container = await docker.run(IDLE)
   const flood = `a=a; ${'a=$a$a; '.repeat(20)} for it in ${'1 '.repeat(32)}; do echo "$a"; done`
-  t.match(await docker.sh(container, `{ ${flood}; } | sleep infinity`), /^127 .*16777216 bytes in a pipe/)
+  t.match(
+    await docker.sh(container, `{ ${flood}; } | sleep infinity`),
+    /^127 .*16777216 bytes in a pipe/,
+  )
   t.equal(await docker.sh(container, `{ ${flood}; } | grep -c '^a'`), '0 32\n')
 
-  const created = await docker.call(`POST ${container}/exec`, { Cmd: ['sh', '-c', flood], AttachStdout: true })
+  const created = await docker.call(`POST ${container}/exec`, {
+    Cmd: ['sh', '-c', flood],
+    AttachStdout: true,
+  })
   const path = `/exec/${JSON.parse(created.text).Id}`
   const unread = connect(docker.socketPath).pause()
   unread.write(`POST ${path}/start HTTP/1.1\r\nHost: docker\r\nContent-Length: 2\r\n\r\n{}`)
   let exitCode: unknown
-  while (typeof exitCode !== 'number') exitCode = JSON.parse((await docker.call(`GET ${path}/json`)).text).ExitCode
+  while (typeof exitCode !== 'number')
+    exitCode = JSON.parse((await docker.call(`GET ${path}/json`)).text).ExitCode
   unread.destroy()
   t.equal(exitCode, 127)
   t.match(await docker.end(), /16777216 bytes of unread output/)
+})
+
+t.test('chmod and mkdir do not count as the use of a file or a mount', async (t) => {
+  const docker = await exec('--fixture')
+  const container = await docker.run({ ...IDLE, HostConfig: { Binds: [`${t.testdir()}:/data`] } })
+  for (const name of ['keys', 'flag'])
+    await docker.call(`PUT ${container}/archive?path=/`, tarOf(name, 'a'))
+  t.equal(await docker.sh(container, 'chmod 600 /keys && mkdir -p /data && test -f /flag'), '0 ')
+  t.same((await docker.end()).match(/\S+(?= had no effect)/g), ['/data', '/keys'])
 })
