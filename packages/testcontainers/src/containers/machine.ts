@@ -1,4 +1,5 @@
 // Shows a container to its shell.
+import { posix } from 'node:path'
 import type { Machine } from '../shell/process.ts'
 import type { Container } from './container.ts'
 import { imageProgram } from './image-programs.ts'
@@ -23,7 +24,10 @@ export function machineOf(container: Container): Machine {
     stat(path, purpose) {
       // Asking for the host's path marks the file, and its mount, as read.
       if (purpose === 'test') files.hostPath(path)
-      return files.stat(path)
+      // A script may look for a program before it runs it. The programs of an image have no files here.
+      const isInBin = posix.basename(posix.dirname(path)) === 'bin'
+      const isProgram = isInBin && imageProgram(container, path) !== undefined
+      return files.stat(path) ?? (isProgram ? { isFolder: false, mode: 0o755 } : undefined)
     },
     setStatus: (path, status) => files.setStatus(path, status),
     warn: (message) => container.warn(message),

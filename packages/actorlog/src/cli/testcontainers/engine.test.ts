@@ -488,11 +488,13 @@ t.test('a container that fails says why at once', async (t) => {
   t.match(await docker.end(), /value many.*records are in memory.*value many/s)
 })
 
-t.test("a script finds the image's folders", async (t) => {
+t.test("a script finds the image's folders and programs", async (t) => {
   const docker = await exec('--fixture')
   for (const Image of ['apache/kafka', 'confluentinc/cp-kafka']) {
     const container = await docker.run({ ...IDLE, Image })
     t.equal(await docker.sh(container, '[ -d /var/lib/kafka/data ]'), '0 ')
+    t.equal(await docker.sh(container, '[ -x /usr/bin/kafka-topics ]'), '0 ')
+    t.equal(await docker.sh(container, '[ -e /tmp/kafka-topics ]'), '1 ')
   }
 })
 
