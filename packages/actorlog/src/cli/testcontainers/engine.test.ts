@@ -270,7 +270,7 @@ t.test('counts and facts cover removed containers, and tags choose the version',
     topics: 2,
     records: 2,
     incomplete: null,
-    facts: [fact, fact],
+    facts: [fact, fact, { kind: 'auto-created-topic' }, { kind: 'auto-created-topic' }],
     containerFailures: [],
     images: [
       { image: 'acme/bus:12', containers: 1 },
