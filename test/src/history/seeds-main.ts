@@ -1,4 +1,4 @@
-// Judges the history in many seeds: `seeds-main.js [--count 100] [--from SEED]`. `--show` adds the events and the account.
+// Judges the history in many seeds: `seeds-main.js [--count 100] [--from SEED]`. `--show` adds the details.
 import { randomInt } from 'node:crypto'
 import process from 'node:process'
 import { parseArgs } from 'node:util'

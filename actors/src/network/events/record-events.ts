@@ -19,7 +19,7 @@ import { placeOf, type Reporter } from './reporter.ts'
 import { acquiredOffsets, type SentOffsets, sentOffsets } from './sent-offsets.ts'
 
 const READ_COMMITTED = 1
-/** The history cuts a run where repeated records end, which is soon after a new position. Each part needs its own time. */
+/** The history cuts a run where repeated records end, soon after a new position. Each part needs its own time. */
 const UNMERGED_RESPONSES = 16
 
 /** What one connection does with one partition. */

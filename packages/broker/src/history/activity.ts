@@ -1,4 +1,4 @@
-// The totals of one span's events, as plain data for the counts and the facts. Times are those of the wall clock, in ms.
+// The totals of one span's events, as plain data for the counts and the facts. Times are of the wall clock, in ms.
 import type { Place, Subject } from '@actorlog/actors'
 import type { MemberRemoval } from './history-event.ts'
 
