@@ -159,6 +159,15 @@ def test_the_marker_works_beside_a_fixture_of_the_same_name(pytester):
     result.stdout.fnmatch_lines(["*TestElsewhere*", "*PytestWarning: kafka_topic creates its topics in kafka_cluster*"])
 
 
+def test_the_kafka_version_reaches_the_cluster(pytester):
+    pytester.makepyfile("""
+        def test_it(kafka_cluster):
+            words = ["kafka-broker-api-versions", "--bootstrap-server", kafka_cluster.bootstrap_servers]
+            assert "CreateTopics(19): 0 to" in kafka_cluster.run(*words, capture_output=True, text=True).stdout
+    """)
+    pytester.runpytest_subprocess("-o", "actorlog_args=--brokers 1 --kafka-version 3.9").assert_outcomes(passed=1)
+
+
 def test_xdist_workers_have_their_own_clusters_and_a_failure_shows_its_warnings(pytester):
     pytester.makepyfile("""
         import socket
@@ -195,7 +204,41 @@ def test_a_failure_shows_its_own_facts(pytester, fixture):
     result.assert_outcomes(passed=2, failed=1)
     result.stdout.fnmatch_lines(["*Captured actorlog facts*", '- * topic "failing" reached no consumer: *'])
     assert result.stdout.str().count("reached no consumer") == 1
+    result.stdout.fnmatch_lines(["*actorlog facts*", "*actorlog history*", "*wrote failing-0 offset 0"])
     result.stdout.no_fnmatch_line("*Captured actorlog warnings*")
+
+
+def test_a_failure_shows_the_end_of_its_own_history_or_all(pytester):
+    pytester.makepyfile("""
+        def test_before(kafka_cluster):
+            kafka_cluster.create_topic("earlier")
+
+        def test_fails(kafka_cluster):
+            for number in range(32):
+                kafka_cluster.create_topic(f"t{number}")
+            assert False
+    """)
+    end = pytester.runpytest_subprocess(*ONE_BROKER).stdout
+    hint = "*--actorlog-history=all*"
+    end.fnmatch_lines(["*actorlog history*", "(2 earlier lines)", '*created topic "t31"*', hint])
+    end.no_fnmatch_line('*created topic "t1"*')
+    whole = pytester.runpytest_subprocess(*ONE_BROKER, "--actorlog-history=all").stdout
+    assert whole.str().count("created topic") == 32
+    whole.no_fnmatch_line(hint)
+    none = pytester.runpytest_subprocess(*ONE_BROKER, "--actorlog-history=none")
+    none.assert_outcomes(passed=1, failed=1)
+    none.stdout.no_fnmatch_line("*actorlog history*")
+
+
+def test_the_history_is_filtered_and_is_no_part_of_the_facts(kafka):
+    kafka.create_topic("orders")
+    kafka.create_topic("refunds")
+    assert send(kafka) == [None]
+    assert "wrote orders-0 offset 0" in kafka.history()
+    assert "refunds" in kafka.history()
+    assert "refunds" not in kafka.history(topic="orders")
+    assert kafka.history(group="a&b c") == ""
+    assert "created topic" not in kafka.facts()
 
 
 def test_facts_do_not_change_a_run_that_blocks_sockets(pytester):

@@ -20,6 +20,13 @@ export function machineOf(container: Container): Machine {
       if (!service.isLaunched && Buffer.from(data).toString().trim() !== '') files.unread.add(path)
       engine.changes.announce()
     },
+    stat(path, purpose) {
+      // Asking for the host's path marks the file, and its mount, as read.
+      if (purpose === 'test') files.hostPath(path)
+      return files.stat(path)
+    },
+    setStatus: (path, status) => files.setStatus(path, status),
+    warn: (message) => container.warn(message),
     accepts(host, port) {
       const found = engine.resolve(container, host, port)
       if (found?.container.service.checkedPorts.includes(found.port)) return true
