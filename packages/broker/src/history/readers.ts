@@ -126,7 +126,8 @@ export class Readers {
     const isAtStart = offset <= this.#logStarts.of(event)
     const end = isCommitted || isAtStart ? undefined : use.ends.find((it) => it.offset === offset)
     const origin = lookup !== undefined && lookup.offset > 0 ? 'commit' : end && 'end'
-    use.ends = use.ends.filter((it) => it !== end)
+    // If this Fetch may follow either a commit or the end, so may the next.
+    use.ends = use.ends.filter((it) => (lookup === undefined ? it.offset !== offset : it !== end))
     const goesOn = known !== undefined && known.member?.leftAt === undefined
     const earlier = goesOn || fitting.length > 0 ? undefined : movedReader(use, offset, connection)
     const moved =
