@@ -68,6 +68,7 @@ export class Reader {
     if (next.get(place) !== offset)
       account.may(answer, positioned, { ...this.#unknown(), origin: undefined })
     if (answer.error !== undefined || found === undefined) {
+      next.set(place, offset)
       this.positions.set(place, await offsetAt(caller, place, 'start'))
       return []
     }
