@@ -123,7 +123,7 @@ const heaps = [
     writers[done % 2] = writer
     await write(await writer, 'orders')
   })),
-  ...(await heapAfter('clients', [20_000, 40_000, 80_000], async (cluster, done) => {
+  ...(await heapAfter('clients', [20_000, 40_000, 60_000], async (cluster, done) => {
     const connection = await connect(cluster, `client-${done}`)
     const partitions = [
       { partition: 0, fetchOffset: await write(connection, 'orders'), partitionMaxBytes: 1 },

@@ -10,8 +10,10 @@ import {
 
 /** An event with a list counts once more for each entry. */
 const EVENTS_MAX = 100_000
-/** In a longer batch, runs are merged whatever came between their events, so that a heavy load stays cheap. */
+/** In a longer batch, runs go on across other writers and transactions, so that a heavy load stays cheap. */
 const EXACT_EVENTS_MAX = 256
+/** In a still longer batch, no step ends a run. */
+const STEPPED_EVENTS_MAX = 5_000
 
 /**
  * - 'step' changes what the events after it mean, as a join does, so it ends all runs.
@@ -45,7 +47,8 @@ export class ClientEventQueue {
 
   readonly report = (report: BrokerReport): void => {
     const at = this.clock.now()
-    this.add({ at, lastAt: at, ...report }, 'step')
+    const isFrequent = report.type === 'transactionEnded' && report.isCommitted && !this.isExact
+    this.add({ at, lastAt: at, ...report }, isFrequent ? 'run' : 'step')
   }
 
   /** The broker closes a connection because of a fault of its client. */
@@ -55,7 +58,7 @@ export class ClientEventQueue {
   }
 
   add(event: ClientEvent, role: EventRole, entries = 0): void {
-    if (role === 'step' && this.isExact) this.epoch += 1
+    if (role === 'step' && this.#events.length < STEPPED_EVENTS_MAX) this.epoch += 1
     if (this.#size >= EVENTS_MAX) this.#dropped += 1
     else this.#events.push(event)
     this.#size += 1 + entries

@@ -1,5 +1,7 @@
 // Turns the requests and responses of one connection, which it has decoded anyway, into events.
+
 import type { TopicImage } from '@actorlog/metadata'
+import { type ProduceResponseInput, produceApi } from '@actorlog/protocol/client/00-produce'
 import type { CallerEvents } from '../../api/api.ts'
 import { type ClientEventOf, shortened, shortMemberId } from '../../protocols/client-events.ts'
 import type { AppendAnswer } from '../../protocols/partition-protocol.ts'
@@ -101,6 +103,14 @@ export class ConnectionEvents implements CallerEvents {
     const reporter = this.#reporter
     if (this.#isGone && !CHANGING_APIS.has(call.handler.api.name)) return
     reporter.client = shortened(call.header.clientId ?? '')
+    // The handler has reported the offsets. A sound write pays neither for the clock nor for a search for errors.
+    if (
+      call.header.apiKey === produceApi.key &&
+      isAllWritten(response as ProduceResponseInput | null)
+    ) {
+      reporter.at = Math.max(call.arrivedAt, reporter.view.now)
+      return this.#reportServed(call)
+    }
     reporter.at = reporter.queue.clock.now()
     this.#reportResponse(call, response as never)
     if (typeof response === 'object' && response !== null) this.#reportErrors(call, response)
@@ -169,16 +179,18 @@ export class ConnectionEvents implements CallerEvents {
     }
   }
 
+  #reportServed(call: Call): void {
+    const { name: api, key } = call.handler.api
+    if (!this.#served.touch(key))
+      this.#served.set(key, this.#reporter.add('background', { type: 'served', api }))
+  }
+
   #reportErrors(call: Call, response: object): void {
     const reporter = this.#reporter
     const { name: api, key } = call.handler.api
     const request: { readonly memberId?: string | null } = call.request as object
     const errors = responseErrors(request, response, reporter.view.image)
-    if (errors.length === 0) {
-      if (!this.#served.touch(key))
-        this.#served.set(key, reporter.add('background', { type: 'served', api }))
-      return
-    }
+    if (errors.length === 0) return this.#reportServed(call)
     if (this.#isGone && api !== 'Produce') return
     const memberId = request.memberId ? shortMemberId(request.memberId) : undefined
     // A response counts once, however many partitions have the error.
@@ -195,4 +207,10 @@ export class ConnectionEvents implements CallerEvents {
       }
     }
   }
+}
+
+function isAllWritten(response: ProduceResponseInput | null): boolean {
+  for (const { partitionResponses } of response?.responses ?? [])
+    for (const { errorCode } of partitionResponses) if (errorCode !== 0) return false
+  return true
 }

@@ -1,5 +1,5 @@
-// The events of one connection's writes and fetches. Every request passes here, so a run of like events costs a few
-// comparisons and no allocation.
+// The events of one connection's writes and fetches. Every request passes here, so to continue a run takes only a few
+// comparisons.
 import type { Uuid } from '@actorlog/bytes'
 import type { TopicImage } from '@actorlog/metadata'
 import type { FetchRequest, FetchResponseInput } from '@actorlog/protocol/client/01-fetch'
@@ -71,7 +71,13 @@ export class RecordEvents {
     }
     const { isCompacted } = reporter.view.topicConfig(topic.name)
     const event = reporter.add('run', {
-      ...{ type: 'wrote', from, to, records: to - from, errorCode, isDuplicate, isCompacted },
+      type: 'wrote',
+      from,
+      to,
+      records: to - from,
+      errorCode,
+      isDuplicate,
+      isCompacted,
       ...use.place,
       transactionalId: id,
     })

@@ -162,7 +162,13 @@ export class Clients {
     if (isStepOfProtocol(event)) return
     const { client, api, errorCode, reason, topic, group, transactionalId, times } = event
     this.#tell({
-      ...{ kind: 'refused', client, api, reason, topic, group, transactionalId },
+      kind: 'refused',
+      client,
+      api,
+      reason,
+      topic,
+      group,
+      transactionalId,
       member: group === undefined ? undefined : this.members.lastOn(connection, group)?.number,
       error: errorOf(errorCode).name,
       times: times === 1 ? undefined : times,

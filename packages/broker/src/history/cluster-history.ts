@@ -10,6 +10,8 @@ import { type HistoryOptions, Recorder } from './recorder.ts'
 /** How long events wait at their broker, where like events are merged meanwhile. */
 const DELAY_MS_MIN = 100
 const DELAY_MS_MAX = 2_000
+/** While events keep coming, the delay doubles up to this, because each round wakes every broker. */
+const STEADY_DELAY_MS = 800
 /** Many events make the next delay longer, which keeps their share of the CPU small. */
 const DELAY_MS_PER_EVENT = 2
 /** A broker that is stuck must not hold up the events of the others. Its answer is still taken when it comes. */
@@ -48,6 +50,7 @@ export class ClusterHistory {
   #clockOffset = Number.NEGATIVE_INFINITY
   #latestAt = Number.NEGATIVE_INFINITY
   #delayMs = DELAY_MS_MIN
+  #collectedAt = Number.NEGATIVE_INFINITY
   #cancelTimer: (() => void) | undefined
   #isClosed = false
 
@@ -108,7 +111,9 @@ export class ClusterHistory {
   wake(isUrgent: boolean): void {
     if (isUrgent) return void this.#collect('ordered')
     if (this.#isClosed) return
-    this.#cancelTimer ??= this.#host.timer(this.#delayMs, () => void this.#collect('ordered'))
+    if (this.#cancelTimer !== undefined) return
+    if (this.#host.clock.now() - this.#collectedAt > DELAY_MS_MIN) this.#delayMs = DELAY_MS_MIN
+    this.#cancelTimer = this.#host.timer(this.#delayMs, () => void this.#collect('ordered'))
   }
 
   /** For a broker that has just started, or is about to end or to pause. With `isFinal`, it has stopped serving. */
@@ -159,11 +164,13 @@ export class ClusterHistory {
         !this.#finished.has(id),
     )
     const askedAt = this.#now()
+    this.#collectedAt = this.#host.clock.now()
     const times = await Promise.all(
       brokers.map((it) => (it.state === 'paused' ? undefined : this.#take(it, ANSWER_MS))),
     )
     const delayMs = this.#pending.length * DELAY_MS_PER_EVENT
-    this.#delayMs = Math.min(DELAY_MS_MAX, Math.max(DELAY_MS_MIN, delayMs))
+    const steadyMs = which === 'all' ? DELAY_MS_MIN : Math.min(STEADY_DELAY_MS, 2 * this.#delayMs)
+    this.#delayMs = Math.min(DELAY_MS_MAX, Math.max(steadyMs, delayMs))
     this.#apply(Math.min(...(which === 'all' ? [] : times.flatMap((at) => at ?? []))))
     if (this.#pending.length > 0) this.wake(false)
     const silent = brokers.flatMap(({ id }, at) => (times[at] === undefined ? [id] : []))

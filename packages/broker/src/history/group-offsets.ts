@@ -58,7 +58,12 @@ export class GroupOffsets {
     if (isSame && transactionalId === undefined) return
     const member = this.#members.find(event)
     this.#tell({
-      ...{ kind: 'committed', client, group, firstOffset, offset, transactionalId },
+      kind: 'committed',
+      client,
+      group,
+      firstOffset,
+      offset,
+      transactionalId,
       ...placeOf(event),
       member: member?.client === client ? member.number : undefined,
       isByMember: memberId !== '',

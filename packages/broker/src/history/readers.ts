@@ -311,9 +311,9 @@ export class Readers {
     start: Pick<Reader, 'origin' | 'beganAt'>,
   ): Reader {
     const reader: Reader = {
+      connection,
       ...placeOf(event),
       ...start,
-      connection,
       group: undefined,
       member: undefined,
       isShared: false,

@@ -31,8 +31,8 @@ export class RecordTotals {
     const writing =
       this.writings.get(key) ??
       this.writings.add(key, {
-        ...placeOf(event),
         client,
+        ...placeOf(event),
         isCompacted,
         records: 0,
         runs: [],
@@ -71,8 +71,12 @@ export class RecordTotals {
     const reading =
       this.readings.get(reader) ??
       this.readings.add(reader, {
+        client,
         ...placeOf(event),
-        ...{ client, isEarlier, group: reader.group, firstAt: at, lastAt },
+        isEarlier,
+        group: reader.group,
+        firstAt: at,
+        lastAt,
         origin: isStart ? reader.origin : undefined,
         at: isStart ? reader.beganAt : at,
         firstOffset:
@@ -98,8 +102,11 @@ export class RecordTotals {
     const before = this.repeats.get(key)
     const follows = before !== undefined && before.lastOffset === event.afterOffset
     this.repeats.add(key, {
+      client,
       ...placeOf(event),
-      ...{ client, group, lastOffset, lastAt },
+      group,
+      lastOffset,
+      lastAt,
       firstOffset: follows ? before.firstOffset : firstOffset,
       times: (before?.times ?? 0) + (follows ? 0 : 1),
     })

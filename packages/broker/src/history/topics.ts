@@ -99,7 +99,10 @@ export class Topics {
       this.#existing.set(topicId, { name: topic, partitions })
       const order = this.#use('topic-created', topic, at)
       this.#tell({
-        ...{ kind: 'topic-created', client: order?.client, topic, topicId },
+        kind: 'topic-created',
+        client: order?.client,
+        topic,
+        topicId,
         partitionCount: partitions,
         isAutoCreated: order?.order === 'auto-create',
         isAgain: this.#deletedNames.has(topic),
