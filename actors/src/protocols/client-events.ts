@@ -93,6 +93,8 @@ export interface ConnectionEventFields {
   sent: Offsets & {
     /** Records of aborted transactions are among them, which the client drops. */
     readonly hasAborted: boolean
+    /** Records of transactions are among them, and the client takes them whether or not they commit. */
+    readonly isReadUncommitted?: boolean
     /** Some of the offsets that are markers of transactions. */
     readonly markers?: readonly number[] | undefined
     /** Of a share group. */
@@ -114,6 +116,8 @@ export interface ConnectionEventFields {
     readonly protocol: 'classic' | 'consumer' | 'share' | 'streams' | 'other'
     readonly instanceId: string | null
     readonly reason: string | undefined
+    /** Only if the member chooses it. */
+    readonly sessionTimeoutMs?: number
     /** Only if the timing 'fast' would shorten it. */
     readonly heartbeatIntervalMs?: number | undefined
   }

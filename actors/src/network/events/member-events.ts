@@ -78,6 +78,7 @@ export class MemberEvents {
       type: 'joining',
       ...memberOf(request),
       protocol: isConsumer ? 'classic' : 'other',
+      sessionTimeoutMs: request.sessionTimeoutMs,
       instanceId: groupInstanceId && shortened(groupInstanceId),
       reason: reason ? shortened(reason) : undefined,
     })

@@ -113,7 +113,9 @@ export class RecordEvents {
         if (sent !== undefined) {
           // In a session, a request does not name a partition whose offset is the same as before.
           this.#continueAt(use, sent.fetchOffset, request.maxWaitMs)
-          this.#sent(use, sent, (found.abortedTransactions?.length ?? 0) > 0)
+          const isReadUncommitted =
+            sent.hasTransactions === true && request.isolationLevel !== READ_COMMITTED
+          this.#sent(use, sent, (found.abortedTransactions?.length ?? 0) > 0, isReadUncommitted)
         }
         const isHeldBack =
           request.isolationLevel === READ_COMMITTED && lastStableOffset < highWatermark
@@ -164,6 +166,7 @@ export class RecordEvents {
     use: PartitionUse,
     { from, to, nextOffset, markers }: SentOffsets,
     hasAborted: boolean,
+    isReadUncommitted: boolean,
   ): void {
     use.nextMax = nextOffset
     if (from >= to) return
@@ -171,7 +174,7 @@ export class RecordEvents {
     use.responses += 1
     const run =
       use.responses > UNMERGED_RESPONSES || !this.#reporter.queue.isExact ? use.sent : undefined
-    if (run?.hasAborted === hasAborted && run.delivery === undefined) {
+    if (run?.hasAborted === hasAborted && run.isReadUncommitted === isReadUncommitted) {
       run.to = to
       run.lastAt = this.#reporter.at
     } else
@@ -181,6 +184,7 @@ export class RecordEvents {
         from,
         to,
         hasAborted,
+        isReadUncommitted,
         markers,
       })
   }

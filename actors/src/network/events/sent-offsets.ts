@@ -13,6 +13,8 @@ export interface SentOffsets {
   readonly nextOffset: number
   /** The offsets of the first markers. */
   readonly markers?: number[] | undefined
+  /** Not known of a region. */
+  readonly hasTransactions?: boolean
 }
 
 /** Undefined if the response has no whole batch. */
@@ -25,6 +27,7 @@ export function sentOffsets({
   let from = -1
   let to = -1
   let nextOffset = -1
+  let hasTransactions = false
   let markers: number[] | undefined
   for (const part of records) {
     // A region stays in its file, so a marker at either end counts as a record.
@@ -41,11 +44,14 @@ export function sentOffsets({
         // A client drops the records of the first batch that lie before its offset.
         if (from < 0) from = Math.max(fetchOffset, RecordBatch.baseOffset(part, at))
         to = nextOffset
+        hasTransactions ||= RecordBatch.isTransactional(part, at)
       }
       at += size
     }
   }
-  return nextOffset < 0 ? undefined : { fetchOffset, from, to, nextOffset, markers }
+  return nextOffset < 0
+    ? undefined
+    : { fetchOffset, from, to, nextOffset, markers, hasTransactions }
 }
 
 /** The ranges of a ShareFetch response, without the markers of transactions at their ends. */

@@ -1,5 +1,5 @@
 // Keeps the latest events of the history, with each run of like events as one.
-import { isRoutine, merged, runKeyOf } from './event-runs.ts'
+import { isAfterPause, isRoutine, merged, runKeyOf } from './event-runs.ts'
 import type { History, HistoryEvent } from './history-event.ts'
 import { keyOf, RecentMap } from './tables.ts'
 import type { Correction } from './topics.ts'
@@ -41,7 +41,10 @@ export class EventList {
       const id = this.#append(event)
       if (event.kind === 'disconnected') this.#waits.set(absenceKeyOf(event), id)
     } else if (!this.#continue(this.#runsOf(event).get(key), event)) {
-      if (!isRoutine(event)) this.#endRuns('routine')
+      const run = this.#events.get(this.#runsOf(event).get(key) ?? -1)
+      // All runs end together, or else an earlier line would have the commit of a later line's record.
+      if (!isRoutine(event) || (run !== undefined && isAfterPause(run, event)))
+        this.#endRuns('routine')
       const id = this.#append(event)
       this.#runsOf(event).set(key, id)
       if (isTopicCheck(event)) this.#waits.set(checkKeyOf(event), id)

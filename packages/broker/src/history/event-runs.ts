@@ -3,7 +3,7 @@ import type { HistoryEvent } from './history-event.ts'
 import { keyOf } from './tables.ts'
 
 /** After a longer pause, records begin a new event, so that the history shows the pause. */
-const PAUSE_MS_MAX = 1_000
+const PAUSE_MS_MAX = 2_000
 
 /** Equal for events that may be one run; undefined for an event that stands alone, and ends all runs. */
 export function runKeyOf(event: HistoryEvent): string | undefined {
@@ -13,7 +13,7 @@ export function runKeyOf(event: HistoryEvent): string | undefined {
     case 'written':
       return key(event.partition, event.transactionalId, event.error, event.isDuplicate)
     case 'sent':
-      return key(event.partition, event.isAgain, event.hasAborted)
+      return key(event.partition, event.isAgain, event.hasAborted, event.isReadUncommitted)
     case 'committed':
       return event.previousOffset === undefined
         ? key(event.partition, event.isByMember, event.transactionalId)
@@ -40,11 +40,15 @@ export function isRoutine(event: HistoryEvent): boolean {
   return event.kind === 'committed' || event.kind === 'transaction-ended'
 }
 
+export function isAfterPause(run: HistoryEvent, next: HistoryEvent): boolean {
+  return isRoutine(run) && next.timestamp - run.lastTimestamp > PAUSE_MS_MAX
+}
+
 /** For two events with the same key. Undefined if the second does not continue the first. */
 export function merged(run: HistoryEvent, next: HistoryEvent): HistoryEvent | undefined {
   const lastTimestamp = Math.max(run.lastTimestamp, next.lastTimestamp)
   const repeated = { ...run, lastTimestamp, times: (run.times ?? 1) + (next.times ?? 1) }
-  if (isRoutine(run) && next.timestamp - run.lastTimestamp > PAUSE_MS_MAX) return undefined
+  if (isAfterPause(run, next)) return undefined
   if (run.kind === 'written' && next.kind === 'written') {
     if (next.firstOffset <= run.lastOffset) return undefined
     return {

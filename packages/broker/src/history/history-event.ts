@@ -61,7 +61,10 @@ interface Kinds {
   sent: Offsets & {
     /** The group, or without a group the connection, was sent these offsets before. */
     readonly isAgain: boolean
+    /** The consumer was told of aborted records among them, and skips these. */
     readonly hasAborted: boolean
+    /** The consumer takes records of transactions whether or not they commit. */
+    readonly isReadUncommitted?: boolean | undefined
     /** The consumer has skipped no record between this offset and `firstOffset`. */
     readonly afterOffset: number
   }
@@ -81,7 +84,7 @@ interface Kinds {
   joined: Assignment
   assigned: Assignment
   left: OfGroup & { readonly reason: string | undefined; readonly byClient: string | undefined }
-  disconnected: OfGroup
+  disconnected: OfGroup & { readonly timeoutMs?: number | undefined }
   removed: OfGroup & MemberRemoval
   committed: OfPartition &
     OfGroup & {

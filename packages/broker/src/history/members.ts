@@ -197,7 +197,11 @@ export class Members {
         if (member.connection !== connection) continue
         if (by === 'client') {
           member.disconnectedAt = at
-          this.#tell({ kind: 'disconnected', ...namesOf(member) })
+          this.#tell({
+            kind: 'disconnected',
+            ...namesOf(member),
+            timeoutMs: member.join?.sessionTimeoutMs,
+          })
         }
         // No coordinator will report the end of a member that it does not have under this id.
         const isWaiting = typeof member.id === 'string' && member.joiningSince !== undefined
@@ -249,8 +253,8 @@ export class Members {
 
   #add({ group, memberId, client }: MemberEvent, connection: Connection): Member {
     const before = this.lastOn(connection, group)
-    // A consumer that joins again after a removal or an error gets a new id, but stays on its connection.
-    const isSame = before?.client === client && (before.isRefused || before.removedAt !== undefined)
+    // A consumer that joins again after an error, a removal or its poll timeout gets a new id, but stays on its connection.
+    const isSame = before?.client === client && (before.isRefused || isGone(before))
     const numberKey = keyOf(group, this.lifeOf(group), client)
     const number = isSame ? before.number : (this.#numbers.get(numberKey) ?? 0) + 1
     if (!isSame) this.#numbers.set(numberKey, number)

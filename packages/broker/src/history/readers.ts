@@ -200,6 +200,7 @@ export class Readers {
         ...offsets,
         isAgain: part.isKnown,
         hasAborted,
+        isReadUncommitted: event.isReadUncommitted,
         afterOffset,
       })
       afterOffset = offsets.lastOffset

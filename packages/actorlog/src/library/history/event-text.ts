@@ -2,6 +2,8 @@
 import type { HistoryEvent, HistoryEventOf, MemberRemoval } from '@actorlog/broker'
 import { count, plural, someOf } from '../text/plural.ts'
 
+const DURATION_MS_SHOWN = 100
+
 /** The words of an event. Events that differ only in `item`, which is about one partition, can share a line. */
 export interface Wording {
   readonly before: string
@@ -12,7 +14,12 @@ export interface Wording {
 /** The names in the result are not escaped for a terminal. */
 export function eventText(event: HistoryEvent): string {
   const { before, item = '', after = '' } = wordingOf(event, true)
-  return before + item + after
+  return before + item + after + durationText(event.lastTimestamp - event.timestamp)
+}
+
+/** A run stands at the time of its first event, so later lines may lie within it. */
+export function durationText(ms: number): string {
+  return ms < DURATION_MS_SHOWN ? '' : ` (over ${(ms / 1_000).toFixed(1)} s)`
 }
 
 /** The client id, with its number if the group has had several members with that id. */
@@ -38,7 +45,8 @@ export function wordingOf(event: HistoryEvent, namesGroup: boolean): Wording {
     }
     case 'sent': {
       const aborted = event.hasAborted ? ', with aborted records that it skips' : ''
-      const after = `${event.isAgain ? ' again' : ''}${forGroup}${often}${aborted}`
+      const isolation = event.isReadUncommitted ? ', as read_uncommitted' : ''
+      const after = `${event.isAgain ? ' again' : ''}${forGroup}${often}${aborted}${isolation}`
       return { before: 'was sent ', item: offsetsText(event), after }
     }
     case 'held-back': {
@@ -98,7 +106,7 @@ function sentenceOf(event: Exclude<HistoryEvent, { readonly partition: number }>
       return `was removed from ${quoted(group)} by ${bare(byClient)}${because(reason)}`
     }
     case 'disconnected':
-      return `disconnected without leaving ${quoted(event.group)}`
+      return `disconnected without leaving ${quoted(event.group)}${event.timeoutMs ? `, with a session timeout of ${seconds(event.timeoutMs)}` : ''}`
     case 'removed':
       return `${event.client === undefined ? 'removed a member' : 'was removed'} from ${quoted(event.group)}: ${removalText(event)}`
     case 'group-deleted':

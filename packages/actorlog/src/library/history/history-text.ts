@@ -2,7 +2,7 @@
 import type { History, HistoryEvent } from '@actorlog/broker'
 import { plural } from '../text/plural.ts'
 import { printable } from '../text/printable.ts'
-import { eventText, subjectText, wordingOf } from './event-text.ts'
+import { durationText, eventText, subjectText, wordingOf } from './event-text.ts'
 
 /** The lines that a failed test gets. */
 export const END_LINES = 30
@@ -27,6 +27,7 @@ export interface HistoryEnd {
 
 interface Line {
   readonly timestamp: number
+  lastTimestamp: number
   readonly subject: string
   readonly before: string
   readonly items: string[]
@@ -68,7 +69,11 @@ export function historyLines(history: ShownHistory, title: string, end?: History
     ...(dropped > 0 ? [`(the history has dropped its ${plural(dropped, 'oldest event')})`] : []),
     ...(omitted > 0 ? [`(${plural(omitted, 'earlier line')}${end?.howToSeeAll})`] : []),
     ...lines.map((line) => {
-      const text = line.before + line.items.join(', ') + line.after
+      const text =
+        line.before +
+        line.items.join(', ') +
+        line.after +
+        durationText(line.lastTimestamp - line.timestamp)
       return printable(
         `${time(line).padStart(timeWidth)}  ${line.subject.padEnd(subjectWidth)}  ${text}`,
       )
@@ -112,7 +117,7 @@ function linesOf(events: ShownHistory['events']): Line[] {
   }
   const lines: Line[] = []
   for (const event of events) {
-    const { timestamp, client, container } = event
+    const { timestamp, lastTimestamp, client, container } = event
     const { before, item, after: rest = '' } = wordingOf(event, !groups.get(client))
     const after =
       hasContainers && container !== undefined ? `${rest} (container ${container})` : rest
@@ -124,9 +129,18 @@ function linesOf(events: ShownHistory['events']): Line[] {
       item !== undefined &&
       last.items.length < ITEMS_MAX &&
       timestamp - last.timestamp <= SAME_LINE_MS
-    )
+    ) {
       last.items.push(item)
-    else lines.push({ timestamp, subject, before, items: item === undefined ? [] : [item], after })
+      last.lastTimestamp = Math.max(last.lastTimestamp, lastTimestamp)
+    } else
+      lines.push({
+        timestamp,
+        lastTimestamp,
+        subject,
+        before,
+        items: item === undefined ? [] : [item],
+        after,
+      })
   }
   return lines
 }

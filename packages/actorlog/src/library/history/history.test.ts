@@ -1,5 +1,7 @@
 // The history and its three facts, as a fixture gets them from the HTTP API. kafkajs is the client, as in most reports.
+
 import { once } from 'node:events'
+import { createRequire } from 'node:module'
 import { connect } from 'node:net'
 import { encodeRequest } from '@actorlog/protocol'
 import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'
@@ -32,7 +34,12 @@ async function started(options: ClusterOptions = {}, config = {}) {
     (await (await call(`history?format=text${query}`)).text())
       .split('\n')
       .slice(1)
-      .map((line) => line.replace(/^ *\d+\.\d\d {2}/, '').replace(/ {2,}/, ' '))
+      .map((line) =>
+        line
+          .replace(/^ *\d+\.\d\d {2}/, '')
+          .replace(/ {2,}/, ' ')
+          .replace(/ \(over .*/, ''),
+      )
   const brokers = cluster.bootstrapServers.split(',')
   const kafka = (clientId: string) => new Kafka({ brokers, clientId, logLevel: 0 })
   const producer = kafka('shop').producer({
@@ -45,7 +52,7 @@ async function started(options: ClusterOptions = {}, config = {}) {
   await producer.connect()
   await call('mark', 'POST')
   return {
-    ...{ cluster, call, json, lines },
+    ...{ cluster, call, json, lines, kafka },
     facts: async (kind: string) =>
       (await json('facts')).facts.filter((it: { kind: string }) => it.kind === kind),
     send: (count: number, topic = 'orders') =>
@@ -230,6 +237,45 @@ for (const threads of [false, true]) {
     },
   )
 }
+
+t.test(
+  'a consumer that takes aborted records is told from a consumer that skips them',
+  async (t) => {
+    await using world = await started()
+    const producer = world.kafka('shop').producer({ transactionalId: 'checkout' })
+    await producer.connect()
+    const transaction = await producer.transaction()
+    await transaction.send({ topic: 'orders', messages: [{ value: 'a' }] })
+    await transaction.abort()
+    await producer.disconnect()
+    await world.consume({}, { readUncommitted: true })
+    await t.resolves(world.shows(/^billing was sent orders-0 offset 0, as read_uncommitted$/))
+    await world.consume({}, { groupId: 'audit' })
+    await t.resolves(world.shows(/offset 0 for "audit", with aborted records that it skips$/))
+  },
+)
+
+t.test('a transactional id on a plain batch opens no transaction', async (t) => {
+  await using world = await started()
+  const socket = connect(Number(world.cluster.bootstrapServers.split(':')[1]), '127.0.0.1')
+  const require = createRequire(import.meta.url)
+  const topicData = [
+    { topic: 'orders', partitions: [{ partition: 0, messages: [{ value: 'a' }] }] },
+  ]
+  const request = require('kafkajs/src/protocol/requests/produce/v3/request')({
+    acks: -1,
+    timeout: 9_000,
+    transactionalId: '',
+    topicData,
+  })
+  socket.end(
+    (await require('kafkajs/src/protocol/request')({ correlationId: 1, clientId: 'shop', request }))
+      .buffer,
+  )
+  await once(socket, 'data')
+  t.same(await world.lines(), ['shop wrote orders-0 offset 0'])
+  t.same(await world.facts('open-transaction'), [])
+})
 
 t.test('names stay text', async (t) => {
   await using world = await started()

@@ -1,0 +1,94 @@
+// The runs and the bounds of the history, from events as brokers report them.
+import type { ClientEvent } from '@actorlog/actors'
+import t from 'tap'
+import { Recorder } from './recorder.ts'
+
+const PLACE = { topic: 'orders', topicId: 'id', partition: 0 }
+
+function recording() {
+  const recorder = new Recorder({ ignoredClients: [], hasRunTotals: true }, 0, () => {})
+  const apply = (at: number, type: string, fields: object): void =>
+    recorder.apply(
+      { at, lastAt: at, type, connection: 1, client: 'shop', ...fields } as ClientEvent,
+      1,
+    )
+  return {
+    recorder,
+    apply,
+    write: (at: number, from: number, fields = {}) =>
+      apply(at, 'wrote', { from, to: from + 1, records: 1, errorCode: 0, ...PLACE, ...fields }),
+    commit: (at: number, offset: number) =>
+      apply(at, 'committed', {
+        group: 'billing',
+        memberId: '',
+        firstOffset: offset,
+        offset,
+        ...PLACE,
+      }),
+  }
+}
+
+t.test('a pause ends all runs, so no commit stands before the write of its record', async (t) => {
+  const { recorder, write, commit } = recording()
+  write(0, 0)
+  write(10, 1)
+  commit(1_000, 2)
+  write(2_500, 2)
+  commit(2_600, 3)
+  t.match(recorder.history('run').events, [
+    { kind: 'written', firstOffset: 0, lastOffset: 1, lastTimestamp: 10 },
+    { kind: 'committed', offset: 2 },
+    { kind: 'written', firstOffset: 2 },
+    { kind: 'committed', offset: 3 },
+  ])
+})
+
+t.test('committed transactions are one run, and an open transaction stands apart', async (t) => {
+  const { recorder, write } = recording()
+  const end = {
+    transactionalId: 'checkout',
+    isCommitted: true,
+    cause: 'request',
+    timeoutMs: 1,
+  } as const
+  for (const at of [0, 2, 4, 6]) {
+    write(at, at, { transactionalId: 'checkout' })
+    if (at < 6) recorder.apply({ type: 'transactionEnded', at: at + 1, lastAt: at + 1, ...end }, 1)
+  }
+  t.match(recorder.history('run').events, [
+    { kind: 'written', firstOffset: 0, lastOffset: 4, records: 3 },
+    { kind: 'transaction-ended', times: 3 },
+    { kind: 'written', firstOffset: 6, records: 1 },
+  ])
+})
+
+t.test('a consumer that leaves and joins again on its connection keeps its number', async (t) => {
+  const { recorder, apply } = recording()
+  for (const [at, connection] of [1, 1, 2].entries()) {
+    const member = { connection, group: 'billing', memberId: `m${at}`, instanceId: null }
+    apply(at, 'asked', { connection, api: 'ConsumerGroupHeartbeat' })
+    apply(at, 'joining', { ...member, protocol: 'consumer' })
+    apply(at, 'left', member)
+  }
+  t.same(
+    recorder.history('run').events.map((it) => it.member),
+    [1, 1, 2],
+  )
+})
+
+t.test(
+  'with 20,000 clients the history drops events and says so, and the totals stay whole',
+  async (t) => {
+    const { recorder, write } = recording()
+    const writeAll = (from: number, to: number) => {
+      for (let at = from; at < to; at++) write(at, at, { connection: at, client: `client-${at}` })
+    }
+    writeAll(0, 20_000)
+    t.match(recorder.history('run'), { events: { length: 10_000 }, dropped: 10_000 })
+    t.has(recorder.activity('run', 0), { gap: undefined, records: 20_000 })
+    writeAll(20_000, 30_001)
+    t.match(recorder.activity('run', 0), { gap: 'limit', writings: { length: 30_000 } })
+    recorder.mark(0)
+    t.same(recorder.history('mark'), { startedAt: 0, events: [], dropped: 0 })
+  },
+)
