@@ -126,7 +126,7 @@ export class NodeActor implements Actor<Own> {
         })
       case 'clientEvents':
         return context.reply(message.replyTo, {
-          json: JSON.stringify(this.#clientEvents(context).take()),
+          json: this.#clientEvents(context).take(),
         })
       case 'clientEvent':
         return this.#view?.report?.(message.event)

@@ -202,4 +202,6 @@ export interface ClientEventBatch {
   readonly events: readonly ClientEvent[]
   /** How many events the queue had no room for. */
   readonly dropped: number
+  /** Further events from before `now` wait for the next batch. */
+  readonly hasMore: boolean
 }

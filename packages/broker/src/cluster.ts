@@ -266,9 +266,11 @@ export class Cluster implements AsyncDisposable {
     if (member.state !== 'running') throw new Error(`broker ${id} is ${member.state}`)
     member.state = 'paused'
     if (this.history.hasBegun) {
-      await this.history.takeFrom(member)
+      const pausing = this.history.takeFrom(member)
+      member.pausing = pausing
+      await pausing
       // It was resumed or ended meanwhile.
-      if (member.state !== 'paused') return
+      if (member.state !== 'paused' || member.pausing !== pausing) return
     }
     await this.#host.pause(member.node, () => void this.resume(id))
     this.#tell({ event: 'fault', fault: 'pause', broker: id })

@@ -49,6 +49,8 @@ export interface Host {
   readonly clock: Clock
   /** Runs `due` once after `afterMs`; the returned function cancels it. */
   readonly timer: (afterMs: number, due: () => void) => () => void
+  /** The same two, out of the reach of a test that mocks `Date` or the timers. Left out: no test can. */
+  readonly unmocked?: Pick<Host, 'clock' | 'timer'>
 }
 
 /** Terminates a node, unless it is down. */
@@ -60,8 +62,17 @@ export async function endNode({ system }: Pick<Host, 'system'>, node: string): P
   }
 }
 
+const { setTimeout: realSetTimeout, clearTimeout: realClearTimeout } = globalThis
+
 /** The clock and timers of this process. */
-export const processTime: Pick<Host, 'clock' | 'timer'> = {
+export const processTime: Pick<Host, 'clock' | 'timer' | 'unmocked'> = {
   clock: nodeClock,
   timer: startTimer,
+  unmocked: {
+    clock: { now: nodeClock.now, timestamp: Date.now },
+    timer(afterMs, due) {
+      const timeout = realSetTimeout(due, afterMs)
+      return () => realClearTimeout(timeout)
+    },
+  },
 }

@@ -29,6 +29,8 @@ export interface Member extends Home {
   listenerPorts?: readonly number[] | undefined
   state: BrokerState
   ref: ActorRef<NodeProtocol> | undefined
+  /** Its latest pause, while that waits for the broker's events. */
+  pausing?: Promise<void>
   readonly restarts: RestartPause
   /** Its start is in progress, until it serves requests. */
   readonly starting: Once

@@ -10,6 +10,9 @@ import {
 
 /** An event with a list counts once more for each entry. */
 const EVENTS_MAX = 100_000
+/** A batch ends after about so many characters, because a message between threads has a limit. */
+const BATCH_LENGTH_MAX = 4 * 2 ** 20
+const SLICE_EVENTS = 100
 /** In a longer batch, runs go on across other writers and transactions, so that a heavy load stays cheap. */
 const EXACT_EVENTS_MAX = 256
 /** In a still longer batch, no step ends a run. */
@@ -69,14 +72,32 @@ export class ClientEventQueue {
     this.#wake(isUrgent)
   }
 
-  take(): ClientEventBatch {
-    const [events, dropped] = [this.#events, this.#dropped]
-    this.#events = []
-    this.#size = 0
+  /** The next `ClientEventBatch`, as JSON. */
+  take(): string {
+    const parts: string[] = []
+    let taken = 0
+    for (
+      let length = 0;
+      taken < this.#events.length && length < BATCH_LENGTH_MAX;
+      taken += SLICE_EVENTS
+    ) {
+      const json = JSON.stringify(this.#events.slice(taken, taken + SLICE_EVENTS))
+      parts.push(json.slice(1, -1))
+      length += json.length
+    }
+    this.#events = this.#events.slice(taken)
+    const [now, timestamp, dropped] = [this.clock.now(), this.clock.timestamp(), this.#dropped]
+    const rest: Omit<ClientEventBatch, 'events'> = {
+      now,
+      timestamp,
+      dropped,
+      hasMore: this.#events.length > 0,
+    }
+    this.#size = this.#events.length
     this.#dropped = 0
     this.#told = 'nothing'
     this.epoch += 1
     this.batch += 1
-    return { timestamp: this.clock.timestamp(), now: this.clock.now(), events, dropped }
+    return `{"events":[${parts.join()}],${JSON.stringify(rest).slice(1)}`
   }
 }

@@ -68,7 +68,7 @@ export class MemberEvents {
   seeking({ keyType, key, coordinatorKeys }: FindCoordinatorRequest): void {
     if (keyType !== GROUP_KEY) return
     for (const group of coordinatorKeys.length > 0 ? coordinatorKeys : [key])
-      this.#reporter.add('background', { type: 'soughtGroup', group: shortened(group) })
+      this.#reporter.addQuestion({ type: 'soughtGroup', group: shortened(group) })
   }
 
   joining(request: JoinGroupRequest): void {

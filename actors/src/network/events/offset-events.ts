@@ -45,12 +45,10 @@ interface Results {
 export class OffsetEvents {
   readonly #reporter: Reporter
   readonly #commits: OpenRuns<ClientEventOf<'committed'>>
-  readonly #lookups: OpenRuns<ClientEventOf<'lookedUp'>>
 
   constructor(reporter: Reporter) {
     this.#reporter = reporter
     this.#commits = new OpenRuns(reporter, 'epoch')
-    this.#lookups = new OpenRuns(reporter, 'epoch')
   }
 
   listed(request: ListOffsetsRequest, answer: ListOffsetsResponseInput): void {
@@ -58,7 +56,7 @@ export class OffsetEvents {
     for (const [key, [place, { offset = -1 }]] of this.#byPlace(answer.topics)) {
       // Nobody can miss a record by beginning at offset 0.
       if (offset > 0 && asked.get(key)?.[1].timestamp === LATEST)
-        this.#lookedUp(key, place, undefined, offset)
+        this.#reporter.addQuestion({ type: 'lookedUp', ...place, group: undefined, offset })
     }
   }
 
@@ -69,8 +67,11 @@ export class OffsetEvents {
     // Before version 8, a request is about one group.
     for (const found of groups.length > 0 ? groups : [{ groupId, topics }]) {
       const group = shortened(found.groupId)
-      for (const [key, [place, { committedOffset, errorCode }]] of this.#byPlace(found.topics))
-        if (errorCode === 0) this.#lookedUp(`${key} ${group}`, place, group, committedOffset)
+      for (const [place, { committedOffset: offset, errorCode }] of this.#byPlace(
+        found.topics,
+      ).values())
+        if (errorCode === 0)
+          this.#reporter.addQuestion({ type: 'lookedUp', ...place, group, offset })
     }
   }
 
@@ -111,14 +112,7 @@ export class OffsetEvents {
       if (to > 0) this.#reporter.add('step', { type: 'recordsDeleted', ...place, to })
   }
 
-  #lookedUp(key: string, place: Place, group: string | undefined, offset: number): void {
-    // The end is looked up where the partition is fetched, so a start there has ended this run.
-    if (group === undefined && this.#lookups.get(key)?.offset === offset) return
-    const event = this.#reporter.add('background', { type: 'lookedUp', ...place, group, offset })
-    if (group === undefined) this.#lookups.set(key, event)
-  }
-
-  /** The entries of the topics that exist. */
+  /** The entries of the partitions that exist. */
   #byPlace<Partition>(topics: Topics<Partition>): Map<string, readonly [Place, Partition]> {
     const found = new Map<string, readonly [Place, Partition]>()
     for (const { name, topicName, topicId, partitions } of topics) {
@@ -126,7 +120,8 @@ export class OffsetEvents {
       if (topic === undefined) continue
       for (const entry of partitions) {
         const { partitionIndex } = entry
-        found.set(`${topic.id} ${partitionIndex}`, [placeOf(topic, partitionIndex), entry])
+        if (topic.partitions[partitionIndex] !== undefined)
+          found.set(`${topic.id} ${partitionIndex}`, [placeOf(topic, partitionIndex), entry])
       }
     }
     return found

@@ -18,6 +18,7 @@ export class Reporter {
   readonly queue: ClientEventQueue
   readonly view: BrokerView
   readonly #connection: number
+  readonly #questions: OpenRuns<EventSender & EventTimes> = new OpenRuns(this, 'epoch')
   /** Of the request that is being reported. */
   client = ''
   at = 0
@@ -37,6 +38,14 @@ export class Reporter {
     const event = Object.assign(report, { connection: this.#connection, client, at, lastAt: at })
     this.queue.add(event, role, entries)
     return event
+  }
+
+  /** For what a client may ask in a loop. A long batch has it once, so that it leaves room for other events. */
+  addQuestion(report: ConnectionReport, entries = 0): void {
+    if (this.queue.isExact) return void this.add('background', report, entries)
+    const key = JSON.stringify(report)
+    if (!this.#questions.touch(key))
+      this.#questions.set(key, this.add('background', report, entries))
   }
 
   /** The topic that an entry of a request or a response names, by its id or by its name. */

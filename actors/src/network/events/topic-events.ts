@@ -55,7 +55,7 @@ export function reportAskedTopics(
 ): void {
   const isAll = asked === null || (version === 0 && asked.length === 0)
   const topics = isAll ? undefined : asked.slice(0, ASKED_MAX).map((it) => shortened(it.name ?? ''))
-  reporter.add('background', { type: 'askedForTopics', topics }, topics?.length)
+  reporter.addQuestion({ type: 'askedForTopics', topics }, topics?.length)
 }
 
 /** Without `response`, the request has just arrived. */

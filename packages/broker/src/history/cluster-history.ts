@@ -37,7 +37,7 @@ interface Pending {
 
 /** The history of one cluster. It records nothing, and costs nothing, until it has begun. */
 export class ClusterHistory {
-  readonly #host: Host
+  readonly #host: Pick<Host, 'system' | 'clock' | 'timer'>
   readonly #members: () => readonly Member[]
   readonly #listeners = new Set<(event: HistoryEvent) => void>()
   #recorder: Recorder | undefined
@@ -55,7 +55,8 @@ export class ClusterHistory {
   #isClosed = false
 
   constructor(host: Host, members: () => readonly Member[]) {
-    this.#host = host
+    const { clock, timer } = host.unmocked ?? host
+    this.#host = { system: host.system, clock, timer }
     this.#members = members
   }
 
@@ -184,31 +185,51 @@ export class ClusterHistory {
   }
 
   /** Resolves to the time up to which the broker has reported; to undefined if it has not answered in time. */
-  #take({ id, ref, isController }: Member, timeoutMs: number): Promise<number | undefined> {
-    const { system, clock, timer } = this.#host
+  #take(member: Member, timeoutMs: number): Promise<number | undefined> {
+    const { ref, isController } = member
+    const { timer } = this.#host
     return new Promise((resolve) => {
       if (ref === undefined || isController || this.#overdue.has(ref)) return resolve(undefined)
-      const askedAt = clock.timestamp()
-      const cancel = timer(timeoutMs, () => {
-        this.#overdue.add(ref)
-        resolve(undefined)
+      // In two halves: after this thread was blocked, a timer fires before the answer that has long been there.
+      let cancel = timer(timeoutMs / 2, () => {
+        cancel = timer(timeoutMs / 2, () => {
+          this.#overdue.add(ref)
+          resolve(undefined)
+        })
       })
-      const end = (at: number | undefined): void => {
+      void this.#takeBatches(member, ref).then((at) => {
         cancel()
         if (this.#overdue.delete(ref)) this.wake(false)
         resolve(at)
-      }
-      system.ask(ref, { type: 'clientEvents' }, { timeoutMs: LATE_ANSWER_MS }).then(
-        ({ json }) => end(this.#accept(id, JSON.parse(json), askedAt)),
-        // The broker has ended, which leaves its own gap.
-        () => end(undefined),
-      )
+      })
     })
+  }
+
+  async #takeBatches(member: Member, ref: NonNullable<Member['ref']>): Promise<number | undefined> {
+    const { system, clock } = this.#host
+    try {
+      for (;;) {
+        const askedAt = clock.timestamp()
+        const { json } = await system.ask(
+          ref,
+          { type: 'clientEvents' },
+          { timeoutMs: LATE_ANSWER_MS },
+        )
+        const batch: ClientEventBatch = JSON.parse(json)
+        const at = this.#accept(member.id, batch, askedAt)
+        if (!batch.hasMore) return at
+      }
+    } catch {
+      // A broker that has ended leaves its own gap.
+      if (member.ref === ref && member.state === 'running')
+        this.tell({ kind: 'gap', cause: 'lost-answer', broker: member.id })
+      return undefined
+    }
   }
 
   #accept(broker: number, batch: ClientEventBatch, askedAt: number): number {
     const { now, timestamp, events, dropped } = batch
-    // A fault may have set the broker's wall clock.
+    // A fault or a test may have set the broker's wall clock.
     const isTrue = timestamp >= askedAt && timestamp <= this.#host.clock.timestamp()
     const offset = (isTrue ? timestamp : askedAt) - now
     // A correction within one round would reorder the brokers' events.
@@ -236,7 +257,7 @@ export class ClusterHistory {
     this.wake(false)
   }
 
-  /** A test may have set the wall clock back. */
+  /** The wall clock may have been set back. */
   #now(): number {
     return Math.max(this.#host.clock.timestamp(), this.#latestAt)
   }

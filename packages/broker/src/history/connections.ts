@@ -53,7 +53,7 @@ export class Connections {
       if (CONSUMER_APIS.has(api)) connection.consumesSince ??= mark
       if (api === 'Produce' || api === 'CreateTopics') connection.hasWritten = true
     } else if (event.type === 'askedForTopics') {
-      if (event.topics === undefined) connection.listedAt = event.at
+      if (event.topics === undefined) connection.listedAt = event.lastAt
       for (const topic of event.topics ?? []) {
         connection.topics ??= new Map()
         if (!connection.topics.has(topic) && connection.topics.size < TOPICS_MAX)

@@ -113,7 +113,7 @@ interface Kinds {
   fault: { readonly text: string }
   /** Events are missing here. With 'limit', later events may lack their group or their `isAgain`. */
   gap: {
-    readonly cause: 'overflow' | 'broker-ended' | 'no-answer' | 'limit'
+    readonly cause: 'overflow' | 'broker-ended' | 'no-answer' | 'lost-answer' | 'limit'
     readonly broker?: number
     readonly events?: number
   }

@@ -59,7 +59,7 @@ export function wordingOf(event: HistoryEvent, namesGroup: boolean): Wording {
       return committedWording(event)
     case 'offset-deleted':
       return {
-        before: 'deleted the committed offset of ',
+        before: 'deleted any committed offset of ',
         item: partitionText(event),
         after: ` for ${quoted(event.group)}`,
       }
@@ -195,6 +195,7 @@ function gapText({ cause, broker, events = 0 }: HistoryEventOf<'gap'>): string {
   const texts: Record<typeof cause, string> = {
     overflow: `dropped ${plural(events, 'event')} of broker ${broker}, which came too fast`,
     'broker-ended': `may have lost the last events of broker ${broker}`,
+    'lost-answer': `may have lost events of broker ${broker}`,
     'no-answer': `lacks the latest events of broker ${broker}, which does not answer`,
     limit: 'has too many consumers to follow: later lines may lack their group, or "again"',
   }

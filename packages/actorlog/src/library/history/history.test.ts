@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { createRequire } from 'node:module'
 import { connect } from 'node:net'
 import { encodeRequest } from '@actorlog/protocol'
+import { metadataApi } from '@actorlog/protocol/client/03-metadata'
 import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'
 import kafkajs, { type Consumer, type ConsumerRunConfig, Kafka } from 'kafkajs'
 import t from 'tap'
@@ -275,6 +276,33 @@ t.test('a transactional id on a plain batch opens no transaction', async (t) => 
   await once(socket, 'data')
   t.same(await world.lines(), ['shop wrote orders-0 offset 0'])
   t.same(await world.facts('open-transaction'), [])
+})
+
+t.test('events that fill several messages between threads all arrive', async (t) => {
+  await using world = await started({ threads: true })
+  const socket = connect(Number(world.cluster.bootstrapServers.split(':')[1]), '127.0.0.1')
+  const header = { apiVersion: 4, correlationId: 1, clientId: '\u0001'.repeat(250) }
+  const topics = Array.from({ length: 9_000 }, (_, at) => ({ name: `missing-${at}` }))
+  socket.end(
+    Buffer.concat(encodeRequest(metadataApi, header, { topics, allowAutoTopicCreation: false })),
+  )
+  await once(socket.resume(), 'close')
+  await world.send(1)
+  t.match(await world.json('history?tail=1'), { omitted: 9_000, events: [{ kind: 'written' }] })
+})
+
+t.test('a mocked date moves no time of the history', async (t) => {
+  await using world = await started({ threads: true })
+  const { now } = Date
+  await world.send(1)
+  Date.now = () => now() + 86_400_000
+  const { events } = await world.cluster.ownBrokers.history.events('mark').finally(() => {
+    Date.now = now
+  })
+  t.same(
+    events.map((it) => it.timestamp < now() + 1),
+    [true],
+  )
 })
 
 t.test('names stay text', async (t) => {
