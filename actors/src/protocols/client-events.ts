@@ -94,7 +94,7 @@ export interface ConnectionEventFields {
     /** Records of aborted transactions are among them, which the client drops. */
     readonly hasAborted: boolean
     /** Records of transactions are among them, and the client takes them whether or not they commit. */
-    readonly isReadUncommitted?: boolean
+    readonly isReadUncommitted?: boolean | undefined
     /** Some of the offsets that are markers of transactions. */
     readonly markers?: readonly number[] | undefined
     /** Of a share group. */
@@ -107,6 +107,7 @@ export interface ConnectionEventFields {
       readonly transactionalId: string | undefined
     }
   offsetDeleted: Place & { readonly group: string }
+  shareOffsetsDeleted: { readonly group: string; readonly topic: string }
   recordsDeleted: Place & { readonly to: number }
   groupDeleted: { readonly group: string }
   /** The client has asked for a group's coordinator. */
@@ -131,7 +132,12 @@ export interface ConnectionEventFields {
   assigned: OfMember & { readonly assignment: readonly AssignedTopic[] | undefined }
   heartbeat: OfMember
   /** The connection may be that of an administrator. */
-  left: OfMember & { readonly instanceId: string | null; readonly reason: string | undefined }
+  left: OfMember & {
+    /** A static member keeps its partitions until it is back, or its session expires. */
+    readonly isTemporary?: boolean
+    readonly instanceId: string | null
+    readonly reason: string | undefined
+  }
   disconnected: {
     /** The cluster ends a connection when its broker stops, when it is idle, or as a fault. */
     readonly by: 'client' | 'cluster'

@@ -17,7 +17,12 @@ export interface TransactionalWrite {
 
 /** Why the coordinator has removed a member. Only the timing 'fast' removes a member for being 'disconnected'. */
 export interface Removal {
-  readonly cause: 'session-timeout' | 'rebalance-timeout' | 'disconnected' | 'group-full'
+  readonly cause:
+    | 'session-timeout'
+    | 'rebalance-timeout'
+    | 'join-timeout'
+    | 'disconnected'
+    | 'group-full'
   readonly timeoutMs?: number
 }
 

@@ -147,7 +147,8 @@ function expire<W>(
   if (member.isExcused) {
     keepAlive(shard, group, member)
   } else {
-    shard.reportRemoval(group.id, member.id, { cause: 'session-timeout', timeoutMs })
+    const cause = member.isNew ? 'join-timeout' : 'session-timeout'
+    shard.reportRemoval(group.id, member.id, { cause, timeoutMs })
     removeMember(shard, group, member)
     afterDepartures(shard, group)
   }
@@ -193,9 +194,10 @@ function startJoinTimer<W>(shard: Shard<W>, group: ClassicGroup<W>): void {
 /** Ends the join phase: removes dynamic members that did not rejoin, and begins the generation. */
 function completeJoin<W>(shard: Shard<W>, group: ClassicGroup<W>): void {
   shard.cancelTimer(joinKey(group))
+  const { rebalanceTimeoutMs } = group
   for (const member of [...group.members.values()]) {
     if (member.join === undefined && member.instanceId === null)
-      removeLateMember(shard, group, member)
+      removeLateMember(shard, group, member, rebalanceTimeoutMs)
   }
   if (group.members.size > 0 && !group.electLeader()) {
     // Only static members are left, and none has rejoined: they may until their sessions expire.
@@ -211,8 +213,8 @@ function removeLateMember<W>(
   shard: Shard<W>,
   group: ClassicGroup<W>,
   member: ClassicMember<W>,
+  timeoutMs: number,
 ): void {
-  const timeoutMs = member.membership.rebalanceTimeoutMs
   shard.reportRemoval(group.id, member.id, { cause: 'rebalance-timeout', timeoutMs })
   removeMember(shard, group, member)
 }
@@ -239,13 +241,13 @@ function writeEmpty<W>(shard: Shard<W>, group: ClassicGroup<W>): void {
 
 /** Removes members that do not send SyncGroup within the rebalance timeout. */
 function startSyncTimer<W>(shard: Shard<W>, group: ClassicGroup<W>): void {
-  const { generation } = group
-  shard.startTimer(syncKey(group), group.rebalanceTimeoutMs, () => {
+  const { generation, rebalanceTimeoutMs } = group
+  shard.startTimer(syncKey(group), rebalanceTimeoutMs, () => {
     if (group.generation !== generation || group.unsynced.size === 0) return
     if (group.state !== 'CompletingRebalance' && group.state !== 'Stable') return
     for (const memberId of [...group.unsynced]) {
       const member = group.members.get(memberId)
-      if (member !== undefined) removeLateMember(shard, group, member)
+      if (member !== undefined) removeLateMember(shard, group, member, rebalanceTimeoutMs)
     }
     prepare(shard, group)
   })

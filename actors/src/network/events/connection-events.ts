@@ -28,6 +28,7 @@ const CHANGING_APIS: ReadonlySet<string> = new Set([
   'TxnOffsetCommit',
   'AlterShareGroupOffsets',
   'OffsetDelete',
+  'DeleteShareGroupOffsets',
   'DeleteRecords',
   'DeleteGroups',
   'LeaveGroup',
@@ -154,6 +155,8 @@ export class ConnectionEvents implements CallerEvents {
         return this.#offsets.committed(request, response)
       case 'OffsetDelete':
         return this.#offsets.offsetsDeleted(request, response)
+      case 'DeleteShareGroupOffsets':
+        return this.#offsets.shareOffsetsDeleted(request, response)
       case 'DeleteRecords':
         return this.#offsets.recordsDeleted(response)
       case 'JoinGroup':

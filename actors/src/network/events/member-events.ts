@@ -31,6 +31,7 @@ const TOPICS_MAX = 100
 const ASSIGNED_MAX = 50_000
 /** The value of `keyType` for a group. */
 const GROUP_KEY = 0
+const STATIC_LEAVE_EPOCH = -2
 const INTERVAL_SETTING = 'group.consumer.heartbeat.interval.ms'
 
 interface MemberRequest {
@@ -119,7 +120,12 @@ export class MemberEvents {
     const member = { groupId, memberId: answer.memberId || request.memberId }
     const instanceId = request.instanceId ? shortened(request.instanceId) : null
     const fields = { ...memberOf(member), instanceId, reason: undefined }
-    if (memberEpoch < 0) return void this.#reporter.add('step', { type: 'left', ...fields })
+    if (memberEpoch < 0)
+      return void this.#reporter.add('step', {
+        type: 'left',
+        ...fields,
+        isTemporary: memberEpoch === STATIC_LEAVE_EPOCH,
+      })
     if (memberEpoch === 0) {
       const heartbeatIntervalMs =
         protocol === 'consumer' ? this.#defaultInterval(answer) : undefined

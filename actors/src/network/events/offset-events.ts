@@ -1,4 +1,5 @@
 // The events of the offsets that one connection looks up, commits and deletes.
+
 import type { Uuid } from '@actorlog/bytes'
 import type {
   ListOffsetsRequest,
@@ -9,6 +10,7 @@ import type {
   OffsetFetchResponseInput,
 } from '@actorlog/protocol/client/09-offset-fetch'
 import type { DeleteRecordsResponseInput } from '@actorlog/protocol/client/21-delete-records'
+import type { DeleteShareGroupOffsetsResponseInput } from '@actorlog/protocol/client/92-delete-share-group-offsets'
 import {
   type ClientEventOf,
   type Place,
@@ -104,6 +106,20 @@ export class OffsetEvents {
     for (const [place, { errorCode }] of this.#byPlace(topics).values()) {
       if (errorCode === 0)
         this.#reporter.add('step', { type: 'offsetDeleted', ...place, group: shortened(groupId) })
+    }
+  }
+
+  shareOffsetsDeleted(
+    { groupId }: { readonly groupId: string },
+    { responses = [] }: DeleteShareGroupOffsetsResponseInput,
+  ): void {
+    for (const { topicName: topic, errorCode } of responses) {
+      if (errorCode === 0)
+        this.#reporter.add('step', {
+          type: 'shareOffsetsDeleted',
+          group: shortened(groupId),
+          topic,
+        })
     }
   }
 

@@ -114,7 +114,7 @@ export class RecordEvents {
           // In a session, a request does not name a partition whose offset is the same as before.
           this.#continueAt(use, sent.fetchOffset, request.maxWaitMs)
           const isReadUncommitted =
-            sent.hasTransactions === true && request.isolationLevel !== READ_COMMITTED
+            request.isolationLevel !== READ_COMMITTED && sent.hasTransactions
           this.#sent(use, sent, (found.abortedTransactions?.length ?? 0) > 0, isReadUncommitted)
         }
         const isHeldBack =
@@ -166,7 +166,7 @@ export class RecordEvents {
     use: PartitionUse,
     { from, to, nextOffset, markers }: SentOffsets,
     hasAborted: boolean,
-    isReadUncommitted: boolean,
+    isReadUncommitted: boolean | undefined,
   ): void {
     use.nextMax = nextOffset
     if (from >= to) return
@@ -174,7 +174,11 @@ export class RecordEvents {
     use.responses += 1
     const run =
       use.responses > UNMERGED_RESPONSES || !this.#reporter.queue.isExact ? use.sent : undefined
-    if (run?.hasAborted === hasAborted && run.isReadUncommitted === isReadUncommitted) {
+    if (
+      run?.hasAborted === hasAborted &&
+      run.delivery === undefined &&
+      (run.isReadUncommitted || !isReadUncommitted)
+    ) {
       run.to = to
       run.lastAt = this.#reporter.at
     } else

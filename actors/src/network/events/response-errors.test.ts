@@ -15,3 +15,18 @@ t.test('the records of a response are not looked at', async (t) => {
   const response = { responses: [{ partitions: [{ errorCode: 0, records: [part] }] }] }
   t.same(responseErrors({}, response, EMPTY_IMAGE), [])
 })
+
+t.test(
+  'a refused coordinator names its key, and a refused acknowledgement is an error',
+  async (t) => {
+    const coordinators = [{ key: 'checkout', errorCode: 53 }]
+    t.match(responseErrors({ keyType: 0, key: 'g' }, { errorCode: 30 }, EMPTY_IMAGE), [
+      { group: 'g' },
+    ])
+    t.match(responseErrors({ keyType: 1 }, { coordinators }, EMPTY_IMAGE), [
+      { transactionalId: 'checkout' },
+    ])
+    const partitions = [{ errorCode: 0, acknowledgeErrorCode: 121 }]
+    t.match(responseErrors({}, { responses: [{ partitions }] }, EMPTY_IMAGE), [{ errorCode: 121 }])
+  },
+)

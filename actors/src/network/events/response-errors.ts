@@ -5,6 +5,7 @@ import { type Subject, shortened } from '../../protocols/client-events.ts'
 
 /** The value of `resourceType` for a topic. */
 const TOPIC_RESOURCE = 2
+const KEY_TYPES = { group: 0, transaction: 1 }
 
 /** An error code other than NONE; `reason` is the message beside it. */
 export interface ResponseError extends Subject {
@@ -16,6 +17,11 @@ export interface ResponseError extends Subject {
 interface Entry {
   readonly errorCode?: number
   readonly partitionErrorCode?: number
+  readonly acknowledgeErrorCode?: number
+  readonly acknowledgeErrorMessage?: string | null
+  /** Of FindCoordinator. */
+  readonly key?: unknown
+  readonly keyType?: number | undefined
   readonly errorMessage?: string | null
   readonly name?: string | null
   readonly topic?: unknown
@@ -33,17 +39,17 @@ export function responseErrors(
   image: MetadataImage,
 ): ResponseError[] {
   const errors: ResponseError[] = []
-  const { groupId = null, transactionalId = null }: Entry = request
-  const path: Entry[] = [{ groupId, transactionalId }]
+  const { groupId = null, transactionalId = null, key, keyType }: Entry = request
+  const path: Entry[] = [{ groupId, transactionalId, key, keyType }]
   const visit = (entry: Entry): void => {
     path.push(entry)
-    const errorCode = entry.errorCode || entry.partitionErrorCode
+    const errorCode = entry.errorCode || entry.partitionErrorCode || entry.acknowledgeErrorCode
     if (errorCode) errors.push({ ...subjectOf(path, image), errorCode, reason: reasonOf(entry) })
     else {
-      for (const key in entry) {
+      for (const field in entry) {
         // The records of a Fetch may be a list of byte arrays, whose every byte would be visited.
-        if (key === 'records') continue
-        const list: unknown = entry[key as keyof Entry]
+        if (field === 'records') continue
+        const list: unknown = entry[field as keyof Entry]
         if (Array.isArray(list) && typeof list[0] === 'object') for (const it of list) visit(it)
       }
     }
@@ -53,8 +59,9 @@ export function responseErrors(
   return errors
 }
 
-function reasonOf({ errorMessage }: Entry): string | undefined {
-  return errorMessage ? shortened(errorMessage) : undefined
+function reasonOf({ errorMessage, acknowledgeErrorMessage }: Entry): string | undefined {
+  const message = errorMessage || acknowledgeErrorMessage
+  return message ? shortened(message) : undefined
 }
 
 function subjectOf(path: readonly Entry[], image: MetadataImage): Subject {
@@ -62,6 +69,7 @@ function subjectOf(path: readonly Entry[], image: MetadataImage): Subject {
     const found = path.map(field).findLast((it) => typeof it === 'string' && it !== '')
     return typeof found === 'string' ? shortened(found) : undefined
   }
+  const keyType = path[0]?.keyType
   return {
     topic: innermost(
       (it) =>
@@ -71,7 +79,9 @@ function subjectOf(path: readonly Entry[], image: MetadataImage): Subject {
         (it.resourceType === TOPIC_RESOURCE && it.resourceName) ||
         (it.topicId && image.topics.get(it.topicId)?.name),
     ),
-    group: innermost((it) => it.groupId),
-    transactionalId: innermost((it) => it.transactionalId),
+    group: innermost((it) => (keyType === KEY_TYPES.group ? it.key : it.groupId)),
+    transactionalId: innermost((it) =>
+      keyType === KEY_TYPES.transaction ? it.key : it.transactionalId,
+    ),
   }
 }

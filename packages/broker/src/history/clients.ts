@@ -112,6 +112,13 @@ export class Clients {
         return this.#offsets.committed(event)
       case 'offsetDeleted':
         return this.#offsets.deleted(event)
+      case 'shareOffsetsDeleted':
+        return this.#tell({
+          kind: 'share-offsets-deleted',
+          client,
+          group: event.group,
+          topic: event.topic,
+        })
       case 'lookedUp':
         return this.#readers.lookedUp(event, connection)
       case 'groupDeleted':

@@ -124,13 +124,14 @@ export class ClusterHistory {
     this.wake(false)
   }
 
-  brokerEnded({ id: broker, isController }: Member): void {
+  brokerEnded({ id: broker, ref, isController }: Member): void {
     if (isController === true) return
+    const cause = this.#overdue.has(ref) ? 'lost-answer' : 'broker-ended'
     const isFinished = this.#finished.delete(broker)
     this.#enqueue((recorder, at) => {
       recorder.forgetConnections(broker)
       if (isFinished) recorder.tell({ kind: 'fault', text: `broker ${broker} stopped` }, at)
-      else recorder.tell({ kind: 'gap', cause: 'broker-ended', broker }, at)
+      else recorder.tell({ kind: 'gap', cause, broker }, at)
     })
   }
 
@@ -221,7 +222,7 @@ export class ClusterHistory {
       }
     } catch {
       // A broker that has ended leaves its own gap.
-      if (member.ref === ref && member.state === 'running')
+      if (member.ref === ref && (member.state === 'running' || member.state === 'paused'))
         this.tell({ kind: 'gap', cause: 'lost-answer', broker: member.id })
       return undefined
     }

@@ -13,7 +13,7 @@ export function runKeyOf(event: HistoryEvent): string | undefined {
     case 'written':
       return key(event.partition, event.transactionalId, event.error, event.isDuplicate)
     case 'sent':
-      return key(event.partition, event.isAgain, event.hasAborted, event.isReadUncommitted)
+      return key(event.partition, event.isAgain, event.hasAborted, event.isReadUncommitted === true)
     case 'committed':
       return event.previousOffset === undefined
         ? key(event.partition, event.isByMember, event.transactionalId)

@@ -63,7 +63,7 @@ interface Kinds {
     readonly isAgain: boolean
     /** The consumer was told of aborted records among them, and skips these. */
     readonly hasAborted: boolean
-    /** The consumer takes records of transactions whether or not they commit. */
+    /** The consumer takes records of transactions whether or not they commit. Not known of a large response. */
     readonly isReadUncommitted?: boolean | undefined
     /** The consumer has skipped no record between this offset and `firstOffset`. */
     readonly afterOffset: number
@@ -83,7 +83,11 @@ interface Kinds {
   joining: OfGroup & { readonly isAgain: boolean; readonly reason: string | undefined }
   joined: Assignment
   assigned: Assignment
-  left: OfGroup & { readonly reason: string | undefined; readonly byClient: string | undefined }
+  left: OfGroup & {
+    readonly isTemporary?: boolean | undefined
+    readonly reason: string | undefined
+    readonly byClient: string | undefined
+  }
   disconnected: OfGroup & { readonly timeoutMs?: number | undefined }
   removed: OfGroup & MemberRemoval
   committed: OfPartition &
@@ -97,6 +101,7 @@ interface Kinds {
       readonly transactionalId: string | undefined
     }
   'offset-deleted': OfPartition & OfGroup
+  'share-offsets-deleted': OfGroup & { readonly topic: string }
   'group-deleted': OfGroup
   'transaction-ended': Pick<
     ClientEventOf<'transactionEnded'>,

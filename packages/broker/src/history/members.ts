@@ -87,6 +87,8 @@ export class Members {
   }
 
   joining(event: ClientEventOf<'joining'>, connection: Connection): Member {
+    for (const away of this.#withInstance(event.group, event.instanceId))
+      if (isGone(away)) this.#forget(away)
     const member = this.#heard(event, connection)
     const isRepeated = member.join !== undefined && !member.hasJoined
     member.join = event
@@ -159,13 +161,23 @@ export class Members {
   }
 
   left(event: ClientEventOf<'left'>): Member | undefined {
-    const { group, instanceId, reason, client, at } = event
+    const { group, instanceId, reason, client, at, isTemporary } = event
     const member = this.find(event) ?? this.#withInstance(group, instanceId)[0]
     const byClient = member === undefined || member.client === client ? undefined : client
-    this.#tell({ kind: 'left', client, group, ...(member && namesOf(member)), reason, byClient })
+    this.#tell({
+      kind: 'left',
+      client,
+      group,
+      ...(member && namesOf(member)),
+      reason,
+      byClient,
+      isTemporary,
+    })
     if (member === undefined) return undefined
     member.leftAt = at
-    this.#forget(member)
+    // Its coordinator may still remove it, and that event needs its name.
+    if (isTemporary) member.assignment = undefined
+    else this.#forget(member)
     const { subscription: topics, since } = member
     if (since < this.mark && topics !== undefined) {
       const departure = { group, client: member.client, topics, life: this.lifeOf(group) }
@@ -194,7 +206,7 @@ export class Members {
   disconnected({ by, at }: ClientEventOf<'disconnected'>, connection: Connection): void {
     for (const group of this.#byConnection.get(connection)?.keys() ?? []) {
       for (const member of this.#byGroup.get(group) ?? []) {
-        if (member.connection !== connection) continue
+        if (member.connection !== connection || isGone(member)) continue
         if (by === 'client') {
           member.disconnectedAt = at
           this.#tell({

@@ -92,3 +92,20 @@ t.test(
     t.same(recorder.history('mark'), { startedAt: 0, events: [], dropped: 0 })
   },
 )
+
+t.test('a static member that has left for a while keeps its name for its removal', async (t) => {
+  const { recorder, apply } = recording()
+  const member = { group: 'billing', memberId: 'm', instanceId: 'pod-1' }
+  apply(0, 'asked', { api: 'ConsumerGroupHeartbeat' })
+  for (const at of [1, 2]) {
+    apply(at, 'joining', { ...member, protocol: 'consumer' })
+    apply(at, 'left', { ...member, isTemporary: true })
+  }
+  apply(3, 'disconnected', { by: 'client' })
+  recorder.apply(
+    { type: 'memberRemoved', at: 4, lastAt: 4, ...member, cause: 'session-timeout' },
+    1,
+  )
+  const left = { kind: 'left', isTemporary: true }
+  t.match(recorder.history('run').events, [left, left, { kind: 'removed', client: 'shop' }])
+})

@@ -104,7 +104,7 @@ export class Totals {
       closing.times += 1
       closing.lastAt = at
     } else if (event.kind === 'gap' && event.cause !== 'limit')
-      this.#gap ??= event.cause === 'overflow' ? 'limit' : 'broker-down'
+      this.#gap = event.cause === 'overflow' ? 'limit' : (this.#gap ?? 'broker-down')
   }
 
   correct({ kind, topic }: Correction): void {
@@ -120,7 +120,7 @@ export class Totals {
     return {
       mark: this.#mark,
       readAt,
-      gap: this.#gap ?? (isTruncated ? 'limit' : undefined),
+      gap: isTruncated ? 'limit' : this.#gap,
       records: records.records,
       clients: tables.clients.values(),
       topics: tables.topics.values(),

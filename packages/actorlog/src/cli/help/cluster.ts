@@ -66,7 +66,7 @@ export const clusterHelp: HelpSection = {
       notes: [
         'The log of a stopped cluster stays until its next start.',
         'On a terminal, the log is text, and also shows topics and groups as they change. A pipe and `--json` get only the lines that the cluster has printed.',
-        '`--history` prints the history in place of the log, also for the cluster of `exec`. `--topic`, `--group` and `--client` imply it, and an event must match each of them. Faults are always shown. With `-f`, it ends when the cluster stops or restarts.',
+        '`--history` prints the history in place of the log, also for the cluster of `exec`. `--topic`, `--group` and `--client` imply it, and an event must match each of them. Faults pass every filter. With `-f`, it ends when the cluster stops or restarts.',
         'With `--json`, each line of the history has `"event":"history"` and the fields of its event. A line of the kind `omitted` stands for events that were left out.',
       ],
     },

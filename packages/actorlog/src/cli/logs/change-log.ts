@@ -25,6 +25,7 @@ const CHANGES: ReadonlySet<HistoryEvent['kind']> = new Set([
   'disconnected',
   'removed',
   'offset-deleted',
+  'share-offsets-deleted',
   'group-deleted',
   'gap',
 ])
@@ -65,10 +66,8 @@ export class ChangeLog {
     try {
       // Not every line of the log has a time, so its size says where a change belongs.
       const logBytes = sizeOf(this.#logPath)
-      if (sizeOf(this.#path) > BYTES_MAX) {
-        const emptied = omission(Date.now(), undefined, 'the file of the earlier changes was full')
-        writeFileSync(this.#path, jsonLine({ logBytes, line: emptied }), { mode: 0o600 })
-      }
+      if (sizeOf(this.#path) > BYTES_MAX)
+        emptyChanges(this.#path, logBytes, 'the file of the earlier changes was full')
       appendFileSync(this.#path, jsonLine({ logBytes, line }), { mode: 0o600 })
     } catch (error) {
       if (!this.#hasWarned)
@@ -76,6 +75,13 @@ export class ChangeLog {
       this.#hasWarned = true
     }
   }
+}
+
+/** Begins the file anew, with a line that says why the earlier changes are gone. */
+export function emptyChanges(path: string, logBytes: number, why: string): void {
+  writeFileSync(path, jsonLine({ logBytes, line: omission(Date.now(), undefined, why) }), {
+    mode: 0o600,
+  })
 }
 
 function sizeOf(path: string): number {

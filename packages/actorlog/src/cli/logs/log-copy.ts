@@ -6,6 +6,7 @@ import { systemErrorText } from '../../library/text/system-error.ts'
 import type { Warn } from '../../library/warn.ts'
 import { readRunFile } from '../control/run-file.ts'
 import type { Io, Out } from '../io.ts'
+import { emptyChanges } from './change-log.ts'
 
 /** Under a service manager, the cluster runs for months, and its output is kept elsewhere. */
 const BYTES_MAX = 16 * 2 ** 20
@@ -34,6 +35,7 @@ export function logCopy(io: Io, name: string, warn: Warn, bytesMax: number = BYT
       attempt(() => {
         if (bytes > bytesMax) {
           emptyLog(io.env, name, `the log had ${bytes} bytes, and was emptied\n`)
+          emptyChanges(changesFile(io.env, name), 0, 'the log was emptied')
           bytes = 0
         }
         appendFileSync(path, text, { mode: 0o600 })

@@ -141,11 +141,12 @@ export class ContainerBroker implements Broker {
   async close(): Promise<void> {
     const { activity, history, ...notes } = await notesOf(this.#cluster.ownBrokers).read('run')
     // The libraries end every container with a kill, just before which the broker has reported its events.
-    const events = history.events.slice(
-      0,
-      history.events.findLastIndex((it) => !isEndOfBroker(it)) + 1,
-    )
-    const gap = activity?.gap === 'limit' ? activity.gap : undefined
+    const [beforeLast, last] = [history.events.at(-2), history.events.at(-1)]
+    const endsWithKill =
+      last?.kind === 'fault' && beforeLast !== undefined && isGapOfKill(beforeLast)
+    const events = endsWithKill ? history.events.slice(0, -2) : history.events
+    const hasOtherGap = history.events.some((it) => it.kind === 'gap' && !isGapOfKill(it))
+    const gap = activity?.gap === 'limit' || hasOtherGap ? activity?.gap : undefined
     this.#onClosed({
       ...notes,
       history: { ...history, events },
@@ -160,6 +161,6 @@ export class ContainerBroker implements Broker {
   }
 }
 
-function isEndOfBroker(event: HistoryEvent): boolean {
-  return event.kind === 'fault' || (event.kind === 'gap' && event.cause === 'broker-ended')
+function isGapOfKill(event: HistoryEvent): boolean {
+  return event.kind === 'gap' && event.cause === 'broker-ended'
 }

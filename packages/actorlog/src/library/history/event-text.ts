@@ -74,6 +74,7 @@ export function removalText({ cause, timeoutMs = 0 }: MemberRemoval): string {
     'rebalance-timeout': `it did not take part in a rebalance within ${seconds(timeoutMs)}`,
     disconnected:
       'it had closed its connections, and the timing fast does not wait for its session to expire',
+    'join-timeout': `it had waited for ${seconds(timeoutMs)} to join`,
     'group-full': 'the group has more members than group.max.size',
     replaced: 'another member has joined with its group.instance.id',
   }
@@ -102,6 +103,8 @@ function sentenceOf(event: Exclude<HistoryEvent, { readonly partition: number }>
       return `${event.assignment ? `got ${assignmentText(event)}` : 'took part'} in a rebalance of ${quoted(event.group)}`
     case 'left': {
       const { group, byClient, reason } = event
+      if (event.isTemporary)
+        return `left group ${quoted(group)}, and keeps its partitions as a static member`
       if (byClient === undefined) return `left group ${quoted(group)}${because(reason)}`
       return `was removed from ${quoted(group)} by ${bare(byClient)}${because(reason)}`
     }
@@ -109,6 +112,8 @@ function sentenceOf(event: Exclude<HistoryEvent, { readonly partition: number }>
       return `disconnected without leaving ${quoted(event.group)}${event.timeoutMs ? `, with a session timeout of ${seconds(event.timeoutMs)}` : ''}`
     case 'removed':
       return `${event.client === undefined ? 'removed a member' : 'was removed'} from ${quoted(event.group)}: ${removalText(event)}`
+    case 'share-offsets-deleted':
+      return `deleted the offsets of topic ${quoted(event.topic)} for ${quoted(event.group)}`
     case 'group-deleted':
       return `deleted group ${quoted(event.group)}`
     case 'transaction-ended':
