@@ -147,7 +147,7 @@ export interface AimedInput {
   readonly kind: number
   /** Of a crash: after which of its calls, counted from 0. */
   readonly call?: number
-  /** An outage ends before its time if the application gives the input up, or exits. */
+  /** An outage ends before its time if the application gives the input up, or exits; a pause, at a takeover. */
   readonly isLasting?: boolean
 }
 

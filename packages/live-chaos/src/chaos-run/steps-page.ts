@@ -9,11 +9,16 @@ const introduction = `# The steps of the battery
 [The standard battery](chaos-run.md#the-standard-battery) of \`chaos run\` tries these steps in this order. The report lists the
 steps that do not apply to your application. \`--step NAME\` runs one step alone.
 
-| Step | What happens |
-| --- | --- |
+| Step | What happens | Its [danger](chaos-run.md#paths-and-dangers) is met if |
+| --- | --- | --- |
 `
 
 /** The page, as Markdown. */
 export function stepsPage(): string {
-  return introduction + STEPS.map(({ name, summary }) => `| \`${name}\` | ${summary} |\n`).join('')
+  return (
+    introduction +
+    STEPS.map(
+      ({ name, summary, danger }) => `| \`${name}\` | ${summary} | ${danger.text}. |\n`,
+    ).join('')
+  )
 }

@@ -19,6 +19,7 @@ import type { ApplicationFinding, Check, HarnessResults } from './finding.ts'
 import { worded } from './finding.ts'
 import { attributed } from './known-bugs.ts'
 import { notIdempotent } from './not-idempotent.ts'
+import { outputDiverted } from './output-diverted.ts'
 import { outputDuplicated } from './output-duplicated.ts'
 import { outputMissing } from './output-missing.ts'
 import { outputReordered } from './output-reordered.ts'
@@ -48,6 +49,7 @@ export const CHECKS: readonly Check[] = [
   consumerStalled,
   consumerLivelocked,
   outputMissing,
+  outputDiverted,
   committedUnhandled,
   requestLost,
   abortedDelivered,

@@ -160,7 +160,11 @@ function ofTraffic(evidence: ApplicationEvidence, notes: readonly ApplicationFin
       ...onlySetAside(evidence, each),
     ]),
     ...(evidence.isInferred ? [...untraced(evidence), ...undecided(evidence, notes)] : []),
-    ...unmetFaults(evidence.history).map(
+    // A file owes each of its faults. The steps of the battery have their dangers instead.
+    ...(evidence.policy.hasTrials && !evidence.policy.hasFileFaults
+      ? []
+      : unmetFaults(evidence.history)
+    ).map(
       (kind): Doubt => ({
         reason: `${kind} met no traffic: the application neither sent nor received a record at that time`,
         needs: 'faults',

@@ -1,6 +1,7 @@
 // What a check is, and what it finds.
 
 import type { Scenario } from '../../scenario/scenario.ts'
+import type { CoverageCell } from '../facts/coverage.ts'
 import type { ApplicationEvidence, Located } from '../facts/evidence.ts'
 import type { RunPlan, Unfollowed } from '../facts/run-plan.ts'
 import { counted } from '../facts/story.ts'
@@ -53,6 +54,7 @@ export type Cause =
   | 'dropped-in-fault'
   | 'dropped'
   | 'diverted'
+  | 'not-recovered'
   | 'never-fetched'
   | 'send-error'
   | 'aborted'
@@ -190,6 +192,8 @@ export interface HarnessResults {
   readonly tables?: TableResults | undefined
   /** What the run owed this application, and what became of it. */
   readonly trials?: readonly Trial[]
+  /** The table of all applications. Absent if the run owes no fault, or is simulated. */
+  readonly coverage?: readonly CoverageCell[] | undefined
   /** A finding has ended the faults, so more records may have been on their way to the same fate. */
   readonly isCutShort?: boolean
   /** For an application that has failed under a fault, and was not started again. */

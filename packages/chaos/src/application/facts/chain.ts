@@ -5,6 +5,7 @@ import type { Plan } from '../../plan/plan.ts'
 import { httpWorkloadsOf, servesOnly } from './accepted.ts'
 import { inputTopics, outputTopics } from './backlog.ts'
 import { deliveriesOf } from './compare.ts'
+import { inputTopicsOf } from './coverage.ts'
 import { isInternalTopic, isRetryTopic } from './infer.ts'
 import type { SeenApplication } from './outputs.ts'
 import { isChecked, writtenTopics } from './outputs.ts'
@@ -48,9 +49,18 @@ export function chainOf(
   const keyOf = (node: PlanNode): string => JSON.stringify(node)
   const nodes = new Map([...links.flat(), ...applications.map(nodeOf)].map((it) => [keyOf(it), it]))
   const keys = [...nodes.keys()]
+  const inputsTo = (from: PlanNode, to: PlanNode): { inputs?: number[] } => {
+    const { paths = [] } = applications.find((it) => keyOf(nodeOf(it)) === keyOf(from)) ?? {}
+    const reaching = paths.filter(
+      (it) => keyOf(isStore(it.to) ? storeNode(plan, it.to) : topicNode(it.to)) === keyOf(to),
+    )
+    const inputs = inputTopicsOf(reaching).map((topic) => keys.indexOf(keyOf(topicNode(topic))))
+    return inputTopicsOf(paths).length > 1 && inputs.length > 0 ? { inputs } : {}
+  }
   const edges = links.map(([from, to]) => ({
     from: keys.indexOf(keyOf(from)),
     to: keys.indexOf(keyOf(to)),
+    ...inputsTo(from, to),
   }))
   return {
     nodes: [...nodes.values()],
@@ -123,6 +133,7 @@ function outputsOf(
   const sent = new Set(evidence.history.sends.all.map(({ topic }) => topic))
   const topics = [
     ...writtenTopics(evidence),
+    ...(application.paths ?? []).flatMap(({ output, to }) => (output === 'dead-letters' ? to : [])),
     ...outputTopics(evidence.plan).filter((it) => sent.has(it)),
   ]
   return [

@@ -7,6 +7,7 @@ import {
   isReceiver,
   isStore,
 } from '../../plan/application.ts'
+import type { ApplicationHistory } from '../tap/application-history.ts'
 import { partitionName } from '../tap/events.ts'
 import { fieldOf, idFinder } from '../tap/record-fields.ts'
 import { identityOfText, type RecordSummary } from '../tap/record-summary.ts'
@@ -170,7 +171,7 @@ export function compare(
   const stored = judged.filter(({ outputs }) => outputs.length > 0)
   const aside = (isToStore(expectation) ? history.topics : []).filter(
     (topic) =>
-      isDeadLetter(topic, from) &&
+      (isForFailures(history, topic) || isDeadLetter(topic, from)) &&
       2 * stored.filter((it) => it.attempts.some(({ send }) => send.topic === topic)).length <=
         stored.length,
   )
@@ -197,6 +198,13 @@ export function compare(
     isSetAside,
     matchesOf: (record) => matchesAt(record, places),
   }
+}
+
+/** Whether the application first wrote a topic under a fault of the battery, and does not read it for a retry. */
+function isForFailures({ events, sends, reads }: ApplicationHistory, topic: string): boolean {
+  const faultMs = events.find(({ type }) => type === 'step')?.atMs ?? Infinity
+  const firstMs = sends.all.find((send) => send.topic === topic)?.atMs ?? 0
+  return firstMs > faultMs && reads.every((each) => each.topic !== topic)
 }
 
 function labelOf(id: string | undefined): Pick<Located, 'label'> {

@@ -6,6 +6,7 @@ import type { Plan } from '../../plan/plan.ts'
 import type { Send } from '../tap/sends.ts'
 import { outputTopics } from './backlog.ts'
 import { deliveriesOf, isDeadLetter } from './compare.ts'
+import type { Path } from './coverage.ts'
 import type { ApplicationEvidence } from './evidence.ts'
 import { firstFaultMs } from './exposure.ts'
 import { isInternalTopic, isRetryTopic } from './infer.ts'
@@ -15,6 +16,7 @@ import type { UncheckedTable, Unfollowed } from './run-plan.ts'
 export interface SeenApplication {
   readonly name: string | undefined
   readonly evidence: ApplicationEvidence
+  readonly paths?: readonly Path[]
   /** The names of the services that it has called. */
   readonly called: readonly string[]
 }
@@ -36,8 +38,12 @@ export function writtenTopics({ history }: ApplicationEvidence): string[] {
 /** `plan` is that of the whole run. */
 export function unfollowedOf(plan: Plan, applications: readonly SeenApplication[]): Unfollowed[] {
   const ofRequests = outputTopics({ ...plan, expect: [] })
-  const topics = applications.flatMap(({ evidence }) => {
-    const followed = [...outputTopics(evidence.plan), ...ofRequests]
+  const topics = applications.flatMap(({ evidence, paths = [] }) => {
+    const followed = [
+      ...paths.flatMap(({ output, to }) => (output === 'dead-letters' ? to : [])),
+      ...outputTopics(evidence.plan),
+      ...ofRequests,
+    ]
     const hasInput = evidence.plan.workloads.length > 0 || plan.stores !== undefined
     const reason = !hasInput
       ? 'no input shows what had to be sent'

@@ -24,6 +24,8 @@ export interface PlanNode {
 export interface PlanEdge {
   readonly from: number
   readonly to: number
+  /** From an application with several input topics: the nodes of those that have a path to this output. */
+  readonly inputs?: readonly number[]
 }
 
 /** An output that was seen, and in which a loss or a double would go unnoticed. */

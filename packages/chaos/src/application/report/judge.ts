@@ -57,6 +57,7 @@ export function judge(
   const doubts = violations[0] || isPlanOnly ? [] : doubtsOf(evidence, harness, notes)
   const { verdict, reasons: inconclusive } = verdictOf({
     ...{ ledger: ledgerOf(evidence), trials, findings: all, isPlanOnly },
+    coverage: harness.coverage,
     doubts: doubts.map(({ reason }) => reason),
   })
   if (verdict === 'violated' || verdict === 'planned')

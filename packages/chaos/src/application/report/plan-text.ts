@@ -21,7 +21,8 @@ export function planLines(plan: RunPlan): string[] {
     ...(trials > 0 ? [`${counted(trials, 'trial')}, ${roughly(estimatedMs)}`] : []),
   ]
   return [
-    ...chainLines(plan),
+    ...pathLines(plan),
+    ...chainLines({ ...plan, edges: plan.edges.filter((each) => !isOfPath(plan, each)) }),
     ...(figures[0] ? [figures.join('     ')] : []),
     ...unfollowed.map(unfollowedLine),
     ...obstacles.map(
@@ -51,6 +52,24 @@ function nodeText({ kind, name, columns }: PlanNode): string {
   return `${isNamed ? `${kind} ` : ''}${name}${columns?.[0] ? ` (${columns.join(', ')})` : ''}`
 }
 
+/** A line for each path of an application with several inputs, so that no input seems to reach another's output. */
+function pathLines({ nodes, edges }: RunPlan): string[] {
+  return edges.flatMap(({ from, to, inputs = [] }) =>
+    inputs.map((input) => wayText(nodes, [input, from, to])),
+  )
+}
+
+function isOfPath({ edges }: RunPlan, { from, to, inputs }: PlanEdge): boolean {
+  return inputs !== undefined || edges.some((it) => it.from === to && it.inputs?.includes(from))
+}
+
+function wayText(nodes: RunPlan['nodes'], way: readonly number[]): string {
+  return way
+    .flatMap((at) => nodes[at] ?? [])
+    .map(nodeText)
+    .join(ARROW)
+}
+
 /** Each edge once. A line goes on for as long as it can, and a branch begins a line with the node that it leaves. */
 function chainLines({ nodes, edges }: RunPlan): string[] {
   const left = new Set(edges)
@@ -68,10 +87,5 @@ function chainLines({ nodes, edges }: RunPlan): string[] {
     }
     ways.push(way)
   }
-  return ways.map((way) =>
-    way
-      .flatMap((at) => nodes[at] ?? [])
-      .map(nodeText)
-      .join(ARROW),
-  )
+  return ways.map((way) => wayText(nodes, way))
 }

@@ -1,15 +1,18 @@
 // A report as JUnit XML, and as an HTML page without scripts or external files.
 
-import type { ApplicationFinding } from '../checks/finding.ts'
+import { type CoverageCell, pathText } from '../facts/coverage.ts'
 import { seconds } from '../facts/story.ts'
 import { conclusiveCase, escaped, type JunitCase, junitXml } from './junit.ts'
 import type { ApplicationReport } from './report.ts'
 import { CHART_STYLE, chartHtml } from './report-chart.ts'
 import {
+  alsoLines,
   apiText,
+  type FindingGroup,
   finalPlanLines,
   findingLines,
   firedText,
+  groupedByCause,
   headlineOf,
   nextSteps,
   recordLine,
@@ -26,7 +29,7 @@ const STYLE = `:root{color-scheme:light dark;--good:#1a7f37;--bad:#d1242f;--doub
 @media(prefers-color-scheme:dark){:root{--good:#56d364;--bad:#ff7b72;--doubt:#e3b341}}
 body{font:15px/1.5 system-ui,sans-serif;max-width:60rem;margin:2rem auto;padding:0 1rem;overflow-wrap:anywhere}
 h1{font-size:1.5rem;white-space:pre-wrap}h2{font-size:1.1rem;margin:2rem 0 .5rem}table{border-spacing:0}
-td{padding:.1rem 1rem .1rem 0;vertical-align:top}td:first-child{white-space:nowrap}
+td,th{text-align:left;padding:.1rem 1rem .1rem 0;vertical-align:top}td:first-child{white-space:nowrap}
 pre{white-space:pre-wrap;padding:.75rem;background:#8882}section{border-left:3px solid;padding-left:1rem}
 section>:not(h2){color:CanvasText}.time{text-align:right;font-variant-numeric:tabular-nums}.time,.skipped{color:#888}
 .passed{color:var(--good)}.violated{color:var(--bad)}.inconclusive,.noted{color:var(--doubt)}`
@@ -62,7 +65,27 @@ function section(title: string, rows: readonly Row[]): string {
   return rows.length === 0 ? '' : `<h2>${title}</h2>${table(rows)}`
 }
 
-function findingHtml(finding: ApplicationFinding, report: ApplicationReport): string {
+const CELLS: Readonly<Record<CoverageCell['state'], string>> = {
+  met: '<td class="passed">met',
+  inapplicable: '<td class="skipped">does not apply',
+  unmet: '<td class="noted">not met',
+}
+
+/** A row for each step, and a column for each path. */
+function coverageHtml(cells: readonly CoverageCell[]): string {
+  if (cells.length === 0) return ''
+  const paths = [...new Set(cells.map(pathText))]
+  const rows = [...new Set(cells.map(({ step }) => step))].map((step) => {
+    const own = cells.filter((each) => each.step === step)
+    const states = paths.map((path) => own.find((each) => pathText(each) === path)?.state)
+    const dangers = [...new Set(own.map(({ danger }) => danger))].join('; ')
+    return `<tr><td>${escaped(step)}<td>${escaped(dangers)}${states.map((it) => CELLS[it ?? 'inapplicable']).join('')}`
+  })
+  const head = ['Step', 'Danger', ...paths].map((each) => `<th>${escaped(each)}`).join('')
+  return `<h2>Dangers</h2><table><tr>${head}\n${rows.join('\n')}</table>`
+}
+
+function findingHtml([finding, ...others]: FindingGroup, report: ApplicationReport): string {
   const { severity, record, story, output = [], printed = [], remedy } = finding
   const style = severity === 'note' ? 'noted' : 'violated'
   return [
@@ -71,7 +94,9 @@ function findingHtml(finding: ApplicationFinding, report: ApplicationReport): st
     table(story.map(({ atMs, text }) => [`${(atMs / 1000).toFixed(3)} s`, text, 'time'])),
     output.length === 0 ? '' : `<pre>${escaped(output.join('\n'))}</pre>`,
     remedy === undefined ? '' : `<p><strong>Remedy:</strong> ${escaped(remedy)}</p>`,
-    ...nextSteps(finding, report).map((line) => `<p>${escaped(line)}</p>`),
+    ...[...alsoLines(finding, others), ...nextSteps(finding, report)].map(
+      (line) => `<p>${escaped(line)}</p>`,
+    ),
     printed.length === 0
       ? ''
       : `<details open><summary>${finding.application === undefined ? "The application's output" : `The output of ${escaped(finding.application)}`} around it</summary><pre>${escaped(printed.map(({ atMs, text }) => `${(atMs / 1000).toFixed(3).padStart(8)} s  ${text}`).join('\n'))}</pre></details>`,
@@ -92,7 +117,7 @@ export function reportHtml(report: ApplicationReport): string {
     report.scenario === undefined
       ? ''
       : `<p>${scenarioIntroduction(report.scenario)}</p><pre>${escaped(report.scenario)}</pre>`,
-    ...report.findings.map((each) => findingHtml(each, report)),
+    ...groupedByCause(report.findings).map((each) => findingHtml(each, report)),
     report.plan === undefined
       ? ''
       : `<h2>Plan</h2><pre>${escaped(finalPlanLines(report).join('\n'))}</pre>`,
@@ -102,6 +127,7 @@ export function reportHtml(report: ApplicationReport): string {
       'Checks',
       checks.map(({ status, title }) => [status, title, status]),
     ),
+    coverageHtml(report.coverage),
     section('Trials', trialRows(report)),
     section(
       'Faults',

@@ -3,6 +3,7 @@
 import { type Expectation, isStore } from '../../plan/application.ts'
 import { CHECKS } from '../checks/all.ts'
 import type { ApplicationFinding, ErrorsMet, FaultOutcome } from '../checks/finding.ts'
+import { pathText } from '../facts/coverage.ts'
 import { FILE_STEP } from '../facts/policy.ts'
 import { counted, firstOf, seconds } from '../facts/story.ts'
 import { outageText, type Trial } from '../facts/trials.ts'
@@ -37,6 +38,33 @@ export function headlineOf(finding: ApplicationFinding): string {
 export function summaryOf({ application, summary }: ApplicationFinding): string {
   const isPlain = application === undefined || summary.startsWith(`${application} `)
   return isPlain ? summary : `${application}: ${summary}`
+}
+
+/** A violation and those that have its cause, such as a redelivery that doubles the rows of two tables. */
+export type FindingGroup = [first: ApplicationFinding, ...others: ApplicationFinding[]]
+
+export function groupedByCause(findings: readonly ApplicationFinding[]): FindingGroup[] {
+  const groups = new Map<unknown, FindingGroup>()
+  for (const each of findings) {
+    const { severity, application, blame, knownBug, cause = 'unknown' } = each
+    const isKnown = severity === 'violation' && cause !== 'unknown'
+    const key = isKnown ? JSON.stringify([application, blame, knownBug, cause]) : each
+    const group = groups.get(key)
+    groups.set(key, group ? [...group, each] : [each])
+  }
+  return [...groups.values()]
+}
+
+/** What else the cause of a violation has done, with the advice that differs. */
+export function alsoLines(
+  first: ApplicationFinding,
+  others: readonly ApplicationFinding[],
+): string[] {
+  return others.flatMap(({ summary, remedy, excuse, check }) => [
+    `by the same cause${check === first.check ? '' : ` (${check})`}: ${summary}`,
+    ...(remedy && remedy !== first.remedy ? [`  remedy: ${remedy}`] : []),
+    ...(excuse && excuse !== first.excuse ? [`  ${excuse}`] : []),
+  ])
 }
 
 /** The user's command with further options. */
@@ -188,7 +216,9 @@ export function finalPlanLines({ plan, unfollowed, inconclusive }: ApplicationRe
 
 /** The last line. */
 export function verdictLine(report: ApplicationReport): string {
-  const violations = report.findings.filter(({ severity }) => severity === 'violation')
+  const violations = groupedByCause(report.findings).filter(
+    ([{ severity }]) => severity === 'violation',
+  )
   const count = violations.length > 0 ? `, ${counted(violations.length, 'violation')}` : ''
   const { verdict, untried, unfollowed } = report
   const gaps = [
@@ -239,22 +269,34 @@ export function reportLines(
   { isBrief = false, commandWith }: { isBrief?: boolean; commandWith?: CommandWith } = {},
 ): string[] {
   const width = Math.max(0, ...[...report.faults, ...report.windows].map(({ name }) => name.length))
-  const findings = report.findings.map((finding) => {
+  const findings = groupedByCause(report.findings).map(([finding, ...others]) => {
     const details = findingLines(finding)
     // A note does not need its story, but the output of a process that failed may matter.
     const shown =
       finding.severity === 'note' && finding.remedy && !finding.output ? details.slice(-1) : details
     return [
       headlineOf(finding),
-      ...[...shown, ...nextSteps(finding, report, commandWith)].map((line) => `  ${line}`),
+      ...[...shown, ...alsoLines(finding, others), ...nextSteps(finding, report, commandWith)].map(
+        (line) => `  ${line}`,
+      ),
     ]
   })
   const trials = trialRows(report)
   const stepWidth = Math.max(0, ...trials.map(([name]) => name.length))
   const plan = finalPlanLines(report)
+  // The steps that an early end has left out have a row of their own.
+  const unmet = report.coverage.filter(
+    ({ state, step }) =>
+      state === 'unmet' &&
+      !report.trials.some((it) => it.step === step && it.state === 'open') &&
+      report.verdict !== 'violated',
+  )
   const tables = [
     ...(trials[0] ? [`${'step'.padEnd(stepWidth)}     time  trials done`] : []),
     ...trials.map(([name, text]) => `${name.padEnd(stepWidth)}  ${text}`),
+    ...unmet.map(
+      (it) => `${'not met'.padEnd(stepWidth)}  ${it.step} on ${pathText(it)}: ${it.danger}`,
+    ),
     ...(trials[0] ? [''] : []),
     ...(isBrief && trials[0] ? [] : report.faults).map(
       (each) => `fault     ${each.name.padEnd(width)}  ${firedText(each)}`,

@@ -11,7 +11,9 @@ import type {
   HarnessResults,
 } from '../checks/finding.ts'
 import { type Fate, ledgerOf } from '../checks/ledger/ledger.ts'
+import { perhapsRejected } from '../checks/ledger/paths.ts'
 import { httpWorkloadsOf } from '../facts/accepted.ts'
+import { type CoverageCell, unmetTexts } from '../facts/coverage.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf } from '../facts/exposure.ts'
 import { withInferredExpectations } from '../facts/infer.ts'
@@ -71,6 +73,8 @@ export interface ApplicationReport extends Judgement {
   }[]
   /** What the run owed: a pass has none that is open. */
   readonly trials: readonly Trial[]
+  /** For each step and each path, whether the path has met the danger of the step. */
+  readonly coverage: readonly CoverageCell[]
   /** The kinds of failure, or of output, that the run could not try at all. */
   readonly untried: readonly string[]
   /** What the run without faults has shown. Absent if there was none, as with `--quick`. */
@@ -150,9 +154,13 @@ export function reportOf(
     faults: harness.faults ?? [],
     ledger: ledgerSummary(evidence),
     trials: harness.trials ?? [],
+    coverage: harness.coverage ?? [],
     untried: [
       ...(harness.faults?.length === 0 && harness.runPlan ? ['any fault'] : []),
       ...gapsOf(harness.trials ?? []),
+      ...(judgement.verdict === 'passed' && harness.coverage
+        ? [...unmetTexts(harness.coverage), ...perhapsRejected(evidence)]
+        : []),
       ...(isOutputUnchecked(evidence) ? [NO_OUTPUT] : []),
     ],
     ...(harness.runPlan && { plan: harness.runPlan }),

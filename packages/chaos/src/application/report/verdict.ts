@@ -1,7 +1,8 @@
-// The verdict of a run: one pure function of the ledger, the trials, and what the checks have made of them.
+// The verdict of a run: one pure function of the ledger, the trials, the table of dangers, and the findings.
 
 import type { ApplicationFinding } from '../checks/finding.ts'
 import type { Ledger } from '../checks/ledger/ledger.ts'
+import { type CoverageCell, inputTopicsOf, pathText } from '../facts/coverage.ts'
 import { counted } from '../facts/story.ts'
 import type { Trial } from '../facts/trials.ts'
 import { openReasons } from '../facts/trials.ts'
@@ -12,6 +13,8 @@ export type Verdict = 'passed' | 'violated' | 'inconclusive' | 'planned'
 export interface Grounds {
   readonly ledger: Pick<Ledger, 'rows' | 'totals'>
   readonly trials: readonly Trial[]
+  /** Absent if the run owes no fault. */
+  readonly coverage?: readonly CoverageCell[] | undefined
   readonly findings: readonly Pick<ApplicationFinding, 'check' | 'severity' | 'isAccepted'>[]
   /** What the checks and the harness could not show. */
   readonly doubts: readonly string[]
@@ -27,8 +30,8 @@ const LOSSLESS: readonly string[] = [
   'output-reordered',
 ]
 
-/** A pass needs every row settled and no trial open, whatever the checks have left unsaid. */
-export function verdictOf({ ledger, trials, findings, doubts, isPlanOnly }: Grounds): {
+/** A pass needs every row settled, no trial open and a danger met, whatever the checks have left unsaid. */
+export function verdictOf({ ledger, trials, coverage, findings, doubts, isPlanOnly }: Grounds): {
   readonly verdict: Verdict
   readonly reasons: readonly string[]
 } {
@@ -48,8 +51,31 @@ export function verdictOf({ ledger, trials, findings, doubts, isPlanOnly }: Grou
         `the ledger has ${counted(fates.filter((it) => it === fate).length, 'row')} as ${fate}, and no check has explained why`,
     ),
     ...openReasons(trials),
+    ...(coverage ? [...whyUntested(coverage, trials), ...onlyDeadLetters(coverage)] : []),
   ]
   return { verdict: reasons.length > 0 ? 'inconclusive' : 'passed', reasons }
+}
+
+function whyUntested(coverage: readonly CoverageCell[], trials: readonly Trial[]): string[] {
+  if (coverage.some(({ state }) => state === 'met')) return []
+  const unmet = coverage.find(({ state }) => state === 'unmet')
+  if (unmet)
+    return [
+      `no path has met a danger, so nothing was tested: on ${pathText(unmet)}, it never happened that ${unmet.danger}`,
+    ]
+  const reasons = trials[0]
+    ? [...new Set(trials.flatMap((each) => ('reason' in each ? each.reason : [])))]
+    : ['the application did not get to work in time; give it a longer --start-timeout']
+  return [`no fault has acted, so nothing was tested${reasons[0] ? `: ${reasons.join('; ')}` : ''}`]
+}
+
+function onlyDeadLetters(coverage: readonly CoverageCell[]): string[] {
+  return inputTopicsOf(coverage).flatMap((topic) => {
+    const own = coverage.filter(({ from }) => from === topic)
+    return own.every(({ output }) => output === 'dead-letters')
+      ? `the records of ${topic} reached only the dead letters in ${own[0]?.to}; give values that the application accepts: --feed ${topic}=FILE`
+      : []
+  })
 }
 
 /** That of a run with several applications. */

@@ -134,7 +134,7 @@ export const HARNESS_MUTANTS: readonly HarnessMutant[] = [
   },
   {
     summary: 'a step passes although no fault has acted',
-    edits: [edit('run/phases/fault-outcomes', 'const isTested =', 'const isTested = true ||')],
+    edits: [edit('report/verdict', '...whyUntested(coverage, trials)', '...[]')],
     shape: 'offsets=stored',
     step: 'crash-after-commit',
     mistake: 'false pass',

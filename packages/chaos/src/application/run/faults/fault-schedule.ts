@@ -4,7 +4,6 @@ import type { Plan, PlannedFault } from '../../../plan/plan.ts'
 import { servesOnly } from '../../facts/accepted.ts'
 import { strandsSends, whyMissed } from '../../facts/fault-purpose.ts'
 import { seconds } from '../../facts/story.ts'
-import { unmetFaults } from '../../facts/unmet-faults.ts'
 import type { Origin } from '../../tap/events.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
 import { TRIES } from './aim.ts'
@@ -130,11 +129,16 @@ export class FaultSchedule {
   }
 
   /** Instead of `begin`: performs the faults that have this time, once the applications are at work. */
-  async performAt(atMs: number, gapMs: number, signal: AbortSignal): Promise<void> {
+  async performAt(
+    atMs: number,
+    gapMs: number,
+    signal: AbortSignal,
+    aimed: (fault: PlannedFault) => PlannedFault = (fault) => fault,
+  ): Promise<void> {
     const { context, applications } = this.#runner
     await context.waits.until(() => applications.isAtWork, START_MS, signal)
     if (signal.aborted) return
-    const own = this.#faultsAt(atMs)
+    const own = this.#faultsAt(atMs).map(aimed)
     const searched = own.filter((fault) => fault.after === undefined)
     const acting = [...own.map((fault) => this.#perform(fault)), this.#search(searched, gapMs)]
     this.#tasks.push(...acting)
@@ -146,7 +150,7 @@ export class FaultSchedule {
    * Waits until the applications have got over the faults of this time. Resolves to the time of the last fault if one
    * of them has not resumed.
    */
-  async recoverFrom(atMs: number, gapMs: number, signal: AbortSignal): Promise<number | undefined> {
+  async recoverFrom(atMs: number, signal: AbortSignal): Promise<number | undefined> {
     const { context, applications } = this.#runner
     const { runners } = applications
     const patienceMs = patienceOf(this.#plan)
@@ -154,10 +158,6 @@ export class FaultSchedule {
     const sinceMs = stuck.find((each) => each !== undefined)
     if (sinceMs !== undefined || signal.aborted) return sinceMs
     const own = this.#faultsAt(atMs)
-    const kindOf = (fault: PlannedFault): string => `${fault.kind} ${fault.params['application']}`
-    for (const fault of own.filter(isApplicationFault))
-      if (this.#plan.faults.findLast((each) => kindOf(each) === kindOf(fault)) === fault)
-        await this.#repeatIfUnmet(fault, gapMs)
     // Without `expect`, only records that have met no fault tell a loss from a filter.
     if (own.some(({ after }) => after !== undefined) && !this.#plan.expect && !this.#plan.totals)
       await context.waits.sleep(CALM_MS, signal)
@@ -165,6 +165,13 @@ export class FaultSchedule {
     const isDecidable = (): boolean => !runners.some(({ isRecovering }) => isRecovering)
     await context.waits.until(isDecidable, patienceMs + START_MS, signal)
     return undefined
+  }
+
+  /** Whether each fault of this time has acted whenever it was due. */
+  hasActedAt(atMs: number): boolean {
+    return this.#faultsAt(atMs)
+      .map(({ id }) => this.tallyOf(entryOf(id)))
+      .every(({ fired, missed }) => fired > 0 && !missed)
   }
 
   /** How long the faults of this time are planned to last. */
@@ -288,18 +295,6 @@ export class FaultSchedule {
       }
     }
     await this.#whileOverdue(repeated())
-  }
-
-  /** The same for a fault of the application, as when its group was still rejoining after the fault before it. */
-  async #repeatIfUnmet(fault: PlannedFault, gapMs: number): Promise<void> {
-    const { runners } = this.#runner.applications
-    const runner = runners.find(({ name }) => name === fault.params['application']) ?? this.#runner
-    const { history, waits } = runner.context
-    const isUnmet = (): boolean => unmetFaults(history).includes(nameOf(fault))
-    for (let tries = 1; tries < TRIES && isUnmet(); tries++) {
-      if (!(await this.#nextTraffic()) || !isUnmet()) return
-      await Promise.all([this.#perform(fault), waits.sleep(gapMs, this.#closed.signal)])
-    }
   }
 
   async #expecting<Result>(ms: number, work: Promise<Result>): Promise<Result> {

@@ -4,6 +4,7 @@
 import type { Aim } from '../../../plan/application.ts'
 import type { AimedInput } from '../../../plan/plan.ts'
 import type { Removal, Rule } from '../../../world/hook.ts'
+import type { Path } from '../../facts/coverage.ts'
 import type { Origin } from '../../tap/events.ts'
 import type { Gate } from '../../tap/gate.ts'
 import type { Commit, PartitionReads } from '../../tap/reads.ts'
@@ -11,6 +12,7 @@ import { Pace } from '../inputs/pace.ts'
 import { atNextInput, CALLS_MAX } from '../inputs/single-inputs.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
 import type { ServiceEvent, ServiceFate } from '../services/services.ts'
+import { isToTopic } from '../steps/dangers.ts'
 import { AIM_WAIT_MS, aimClause, requestAims } from './aim.ts'
 import { committedOf } from './recovery.ts'
 
@@ -48,6 +50,8 @@ const REPEATS_MS = 20_000
 const FEED_MS = 2_000
 /** Around a SIGTERM: the wait for a send, and how long it is held, which is less than any timeout of a flush. */
 const STOP_MS = { wait: 2_000, hold: 700 }
+/** Before that: the wait for earlier input to be finished, and for a call of a handler that a held send may block. */
+const BATCH_MS = { drain: 500, call: 300 }
 
 /** A crash in these windows shows something only by the loss of a record. */
 const LOSING: readonly Aim[] = ['held-send', 'held-call', 'commit']
@@ -70,6 +74,8 @@ export interface Attempt {
 export class Windows {
   /** Since when sends or calls are held back for a crash or pause. */
   heldSinceMs: number | undefined
+  /** The path whose commit or send a crash waits for; absent: any. */
+  path: Path | undefined
   readonly #runner: ApplicationRunner
   readonly #pace = new Pace()
   readonly #tried = new Map<string, number>()
@@ -171,11 +177,21 @@ export class Windows {
       (commits.at(-1)?.offset ?? 0) > fetchedEnd
     const isDue = (): boolean =>
       context.world.nowMs >= untilMs || (skips ? reads.some(isSkipping) : feeds.unsent.isAhead)
-    return (await this.#at(aim, attempt, (origin) => isDue() && act(aim, origin))) !== undefined
+    return (
+      (await this.#at(
+        aim,
+        attempt,
+        (origin) => isDue() && this.#isOnPath(aim) && act(aim, origin),
+      )) !== undefined
+    )
   }
 
   /** Calls `stop` while sends are on their way: an application that exits without awaiting them loses them. */
-  async stopAmidSends(instance: number | undefined, stop: () => Promise<unknown>): Promise<void> {
+  async stopAmidSends(
+    instance: number | undefined,
+    stop: (heldSinceMs?: number) => Promise<unknown>,
+    beforeStop?: (isHeld: boolean) => Promise<void>,
+  ): Promise<void> {
     const { history, waits, world } = this.#runner.context
     const last = history.sends.all.at(-1)
     this.widen()
@@ -188,7 +204,9 @@ export class Windows {
       return isOwn
     })
     await waits.until(() => isHeld, this.#runner.applications.times.workMs(STOP_MS.wait))
-    const stopped = stop()
+    const heldSinceMs = isHeld ? world.nowMs : undefined
+    if (beforeStop) await beforeStop(isHeld)
+    const stopped = stop(heldSinceMs)
     // What is held on a connection is lost when that closes.
     const cancel = world.later(STOP_MS.hold, () => end('release'))
     await stopped
@@ -206,6 +224,65 @@ export class Windows {
     if (feeds.burst('window') > 0) await context.waits.until(() => feeds.queued === 0, FEED_MS)
     // The next turn, so that the sends count as those of the fault.
     return await cut().finally(() => context.world.later(0, () => end('release')))
+  }
+
+  /** Calls `stop` while the instance is at the first record of a batch, and its sends are on their way. */
+  async stopAmidBatch(
+    instance: number,
+    stop: (heldSinceMs?: number) => Promise<unknown>,
+  ): Promise<void> {
+    const { context, applications, feeds, services, faults } = this.#runner
+    const { history, waits, world } = context
+    const isOwn = (origin: Origin): boolean => (origin.instance ?? instance) === instance
+    // A record that comes by the rate of its feed would be a batch of its own.
+    const resume = feeds.canBurst ? feeds.pause() : undefined
+    if (resume) await waits.until(() => applications.hasFinishedInput, BATCH_MS.drain)
+    let calledMs: number | undefined
+    let end: ReturnType<Gate['hold']> | undefined
+    const reachWork = async (isSendHeld: boolean): Promise<void> => {
+      if (isSendHeld && !services.hasCalls) return
+      const waitMs = isSendHeld ? BATCH_MS.call : applications.times.workMs(STOP_MS.wait)
+      const limit = { waitMs, signal: faults.closed }
+      this.widen()
+      if (history.counts.fetched > 0) await this.#at('fetch', limit, isOwn)
+      if (!services.hasCalls) return void (await waits.sleep(this.#delayIntoWork(1 / 2)))
+      end = services.gate.hold((origin) => {
+        if (isOwn(origin)) calledMs ??= world.nowMs
+        return isOwn(origin)
+      })
+      await waits.until(() => calledMs !== undefined, waitMs)
+    }
+    const stopAndRelease = async (sentMs?: number): Promise<void> => {
+      resume?.()
+      const cancel = world.later(STOP_MS.hold, () => end?.('release'))
+      await stop(sentMs ?? calledMs)
+      cancel()
+      end?.('drop')
+    }
+    if (history.sends.all.at(-1)?.acks)
+      return await this.stopAmidSends(instance, stopAndRelease, reachWork)
+    await reachWork(false)
+    await stopAndRelease()
+  }
+
+  /** From a fetch to this share of its work. An attempt that is aimed at a path comes sooner, so as not to miss it. */
+  #delayIntoWork(share: number): number {
+    const { workMs = WORK_MS.unknown } = this.#pace
+    return Math.min(workMs * share, WORK_MS.max) / (this.path ? 2 : 1)
+  }
+
+  /** Whether the send or commit that has just come belongs to `path`. */
+  #isOnPath(aim: Aim): boolean {
+    const { path } = this
+    const { sends, reads } = this.#runner.context.history
+    if (aim === 'send' && path && isToTopic(path))
+      return (
+        sends.all.findLast(({ topic }) => topic === path.to)?.request === sends.all.at(-1)?.request
+      )
+    if ((aim !== 'commit' && aim !== 'processing') || path?.input !== 'topic') return true
+    const lastOf = (some: readonly PartitionReads[]): number =>
+      Math.max(...some.map(({ commits }) => commits.at(-1)?.request ?? 0))
+    return lastOf(reads.filter(({ topic }) => topic === path.from)) === lastOf(reads)
   }
 
   get #hasOutput(): boolean {
@@ -355,7 +432,7 @@ export class Windows {
       return (await context.waits.sleep(share * spanMs)) && attempt.act('work', fetched)
     }
     const origin = await this.#betweenCommits(attempt, Math.min(workMs / 2, WORK_MS.max))
-    if (origin === undefined) await context.waits.sleep(Math.min(workMs * WORK_SHARE, WORK_MS.max))
+    if (origin === undefined) await context.waits.sleep(this.#delayIntoWork(WORK_SHARE))
     return !context.waits.isOver && attempt.act('work', origin ?? fetched)
   }
 

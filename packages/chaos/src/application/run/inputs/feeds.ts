@@ -2,7 +2,7 @@
 import { partitionOfKey } from '@actorlog/bytes'
 import type { FeedParams } from '../../../plan/application.ts'
 import { type FeedRecord, feedCount, feedRecord, feedRecords } from '../../facts/feed.ts'
-import { kindsOf, type RecordKind } from '../../facts/record-kinds.ts'
+import { KINDS_MAX, kindsOf, type RecordKind } from '../../facts/record-kinds.ts'
 import { partitionName, type TopicPartition } from '../../tap/events.ts'
 import type { PartitionReads } from '../../tap/reads.ts'
 import type { RunnerContext } from '../runner/context.ts'
@@ -80,6 +80,10 @@ export class Feeds {
   #holdsBack = false
   #isEnded = false
   #pauses = 0
+  /** The one topic that is fed for now. */
+  #only: string | undefined
+  /** The feed that the next single input is a record of; absent: each. */
+  #next: FeedState | undefined
   /** When a slow application is going to have finished all records so far. No commit shows that of a worker. */
   #busyUntilMs = 0
 
@@ -97,9 +101,28 @@ export class Feeds {
     return this.#states.reduce((sum, { feed }) => sum + feed.rate, 0)
   }
 
-  /** Of each feed. */
+  /** Of each feed, or one list for all if they take turns. */
   get kinds(): readonly (readonly RecordKind[])[] {
-    return this.#states.map(({ kinds }) => kinds)
+    const turns = this.#turns
+    return turns[0] ? [turns] : this.#states.map(({ kinds }) => kinds)
+  }
+
+  /** Each topic may have a handler of its own, so its records are kinds of their own, unless that makes too many. */
+  get #turns(): readonly (RecordKind & { readonly state: FeedState })[] {
+    const all = this.#states.flatMap((state) => {
+      const { feed, kinds } = state
+      return kinds[1]
+        ? kinds.map((kind) => ({ ...kind, name: `${feed.topic}, ${kind.name}`, state }))
+        : { name: feed.topic, positions: [...feed.values.keys()], state }
+    })
+    const isEndless = this.#states.every(({ feed }) => feed.count === undefined)
+    return this.topics[1] && isEndless && all.length <= KINDS_MAX ? all : []
+  }
+
+  /** The records of other topics wait until this is called without a topic. */
+  feedOnly(topic: string | undefined): void {
+    this.#only = topic
+    if (!this.#isEnded) this.#makeDue()
   }
 
   /** The records that are due, and not acknowledged yet. */
@@ -264,6 +287,7 @@ export class Feeds {
       count < BURSTS.window.max
     )
       count += this.#burst(purpose) || BURSTS.window.max
+    this.#next = undefined
     return count
   }
 
@@ -272,9 +296,12 @@ export class Feeds {
    * payment before it.
    */
   feedUpTo(kind: number): void {
+    const turn = this.#turns[kind]
+    this.#next = turn?.state
     for (const state of this.#isEnded ? [] : this.#states) {
       const { feed, kinds, made } = state
-      const positions = kinds[1] && kinds[kind]?.positions
+      if (turn && turn.state !== state) continue
+      const positions = turn?.positions ?? (kinds[1] && kinds[kind]?.positions)
       if (positions === undefined) continue
       // A record for the partition that is kept empty gives the application no work.
       const isDue = (step: number): boolean => {
@@ -286,12 +313,16 @@ export class Feeds {
       let skipped = 0
       while (skipped < QUEUED_MAX && !isDue(made + skipped + 1)) skipped += 1
       state.extra += skipped % QUEUED_MAX
+      // The other feeds keep up, and have their record first, since the application may join them.
+      for (const other of turn ? this.#states : [])
+        if (other !== state) other.extra += 1 + (skipped % QUEUED_MAX)
     }
     this.#makeDue()
   }
 
   #burst(purpose: keyof typeof BURSTS): number {
     const sizes = this.#states.map((state, at) => {
+      if (purpose === 'single' && (this.#next ?? state) !== state) return 0
       const { count } = state.feed
       const most = {
         baseline: Math.floor((count ?? 0) * BASELINE_SHARE),
@@ -343,7 +374,8 @@ export class Feeds {
       const partitions = this.partitionCountOf(topic)
       if (startMs !== undefined && this.#pauses === 0)
         state.byRate = feedCount(feed, this.#context.world.nowMs - startMs)
-      const room = partitions === 0 ? 0 : QUEUED_MAX - this.queued
+      const isWaiting = partitions === 0 || (this.#only ?? topic) !== topic
+      const room = isWaiting ? 0 : QUEUED_MAX - this.queued
       const due = Math.min(count, state.byRate + extra, state.made + room)
       while (state.made < due) {
         const n = ++state.made

@@ -10,7 +10,7 @@ import type { Trial, TrialState } from '../../facts/trials.ts'
 import type { FaultSchedule } from '../faults/fault-schedule.ts'
 import { isOfService } from '../runner/applications.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
-import { type Battery, STEPS } from '../steps/battery.ts'
+import type { Battery } from '../steps/battery.ts'
 import type { EarlyEnd } from './run-machine.ts'
 
 /** Faults as they were written, and as they are run. */
@@ -64,16 +64,6 @@ function stateOf(
     : { state: 'done' }
 }
 
-/** For a run that had faults to inject. An open trial says more, and a file with `faults: []` has asked for none. */
-export function whyUntested(faults: readonly FaultOutcome[], trials: readonly Trial[]): string[] {
-  const isTested = faults.length === 0 || faults.some(({ fired }) => fired > 0)
-  if (isTested || trials.some(({ state }) => state === 'open')) return []
-  const reasons = new Set(trials.flatMap((each) => ('reason' in each ? each.reason : [])))
-  return [
-    `no fault has acted, so nothing was tested${reasons.size > 0 ? `: ${[...reasons].join('; ')}` : ''}`,
-  ]
-}
-
 /** A file owes each fault that it lists. */
 export function fileTrials(faults: readonly FaultOutcome[], ended: string): Trial[] {
   return faults.map((each) => ({ step: FILE_STEP, name: each.name, ...stateOf(each, ended) }))
@@ -110,12 +100,7 @@ export function batteryTrials(
     const lasted = outage && { outage }
     return state && applications.includes(application) ? [{ step, name, ...lasted, ...state }] : []
   })
-  const left = inapplicable
-    .filter((each) => each.application === application)
-    .map((each): Trial => {
-      const why = STEPS.find(({ name }) => name === each.step)?.whyOwedLate?.(history)
-      return why ? { ...each, state: 'open', reason: `never fired: ${why}` } : each
-    })
+  const left = inapplicable.filter((each) => each.application === application)
   return [...tried, ...errors.trials, ...left].map((each) => ({ ...each, application }))
 }
 

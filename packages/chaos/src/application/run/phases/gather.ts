@@ -9,8 +9,9 @@ import { answerableFor } from '../../facts/row-exposure.ts'
 import { hasCommands, stagesOf, wayOrder } from '../../facts/stages.ts'
 import { hasUnproxiedDatabase } from '../setup/battery-plan.ts'
 import { checksOnlyFiles } from '../setup/proxied-commands.ts'
+import { coverageOf } from '../steps/coverage-table.ts'
 import { whyUnproxied } from '../steps/needs.ts'
-import { batteryTrials, fileTrials, outcomesOf, whyEnded, whyUntested } from './fault-outcomes.ts'
+import { batteryTrials, fileTrials, outcomesOf, whyEnded } from './fault-outcomes.ts'
 import { seenOf } from './planning.ts'
 import type { Run } from './run.ts'
 import { hasFinished } from './waiting.ts'
@@ -43,7 +44,18 @@ export async function gather(
     ...(battery ? batteryTrials(battery, battery.schedule, runner, ended) : []),
     ...ofFile,
   ])
-  const seen = seenOf(runners, stages)
+  const added = run.totals.flatMap(({ account }) => account ?? [])
+  const seen = seenOf(
+    runners,
+    added[0] ? stages.map((each) => ({ ...each, totals: added })) : stages,
+  )
+  const owesFaults = policy.followsApplication && (policy.hasTrials || run.plan.faults.length > 0)
+  const coverage = runners.flatMap((runner, at) => {
+    // The logs of an interrupted run are not read.
+    const paths = (world.signal.aborted ? run.paths.get(runner) : seen[at]?.paths) ?? []
+    const cells = coverageOf(paths, trials[at] ?? [], runner.context.history)
+    return cells.map((each) => ({ application: runner.name, ...each }))
+  })
   const review = isAtWork && !world.signal.aborted ? await world.tables?.review(wholes) : undefined
   const unread = run.totals.flatMap(({ table, account }) => {
     const row = account?.rows.find((it) => 'problem' in it && it.cause === 'command')
@@ -58,6 +70,7 @@ export async function gather(
   )
   const harness = {
     faults,
+    coverage: owesFaults ? coverage : undefined,
     unjudgeable:
       (earlyEnd?.type === 'unjudgeable' && earlyEnd.reasons) ||
       (isAtWork && servesOnly(context.history)
@@ -69,7 +82,6 @@ export async function gather(
       ...requests.problems,
       ...(commands?.inconclusive ?? []),
       ...(isAtWork ? unrouted : []),
-      ...(isAtWork && policy.followsApplication ? whyUntested(faults, trials.flat()) : []),
     ],
     foreseen: earlyEnd?.type === 'planned' ? earlyEnd.doubts : undefined,
     isPlanOnly: earlyEnd?.type === 'planned' && earlyEnd.doubts.length + unchecked.length === 0,

@@ -2,6 +2,7 @@
 
 import type { Plan } from '../../../plan/plan.ts'
 import { foreseenDoubts } from '../../checks/doubts.ts'
+import { pathsOf } from '../../checks/ledger/paths.ts'
 import { openWork } from '../../checks/ledger/work.ts'
 import { riskySends } from '../../checks/weak-acks.ts'
 import { inputTopics } from '../../facts/backlog.ts'
@@ -36,6 +37,7 @@ export function seenOf(
   return stages.map((stage, at) => ({
     name: runners[at]?.name,
     evidence: withInferredExpectations(stage),
+    paths: pathsOf(stage),
     called: [...(runners[at]?.services.called ?? [])],
   }))
 }
@@ -115,6 +117,7 @@ export async function showPlan(run: Run): Promise<PhaseEnd> {
   // A file with faults of its own gets them in any case. Without any, its records have not been fed yet.
   const isAsked = isOpen && (shown.battery !== undefined || (isPlanOnly && !!shown.plan.faults[0]))
   const seen = await lookAtApplications(run, shown.plan, isAsked)
+  for (const [at, runner] of runners.entries()) run.paths.set(runner, seen[at]?.paths ?? [])
   const doubts = isAsked ? seen.flatMap(({ evidence }) => foreseenDoubts(evidence)) : []
   const tables = isOpen ? stillUnchecked(shown.found?.unchecked ?? [], seen) : []
   const isHopeless =

@@ -3,6 +3,7 @@
 import type { Plan } from '../../../plan/plan.ts'
 import type { ScenarioFault } from '../../../scenario/scenario.ts'
 import type { Occasion } from '../../checks/ledger/total-fates.ts'
+import type { Path } from '../../facts/coverage.ts'
 import type { Policy } from '../../facts/policy.ts'
 import type { RunPlan } from '../../facts/run-plan.ts'
 import { endsFaults } from '../../facts/tables.ts'
@@ -38,6 +39,8 @@ export class Run implements RunParts {
   last: Occasion & { readonly endMs?: number } = { step: undefined, application: undefined }
   shown: Baseline | undefined
   runPlan: RunPlan | undefined
+  /** Those that the run without faults has shown. */
+  readonly paths: Map<ApplicationRunner, readonly Path[]> = new Map()
   /** The position among the stretches of the faults that act. */
   stretch = 0
   /** When the first of them began. */

@@ -7,8 +7,10 @@ import { openReasons } from '../../facts/trials.ts'
 import { nameOf } from '../faults/application-faults.ts'
 import { type FaultSchedule, patienceOf } from '../faults/fault-schedule.ts'
 import { withBattery } from '../setup/battery-plan.ts'
-import type { Battery } from '../steps/battery.ts'
+import { type Battery, STEPS } from '../steps/battery.ts'
 import { restartAcceptedStalls } from './accepted-stalls.ts'
+import { awaitUsualOutput, feedControlRecords } from './after-fault.ts'
+import { aimAt, type Target, targetsOf } from './attempts.ts'
 import { batteryTrials, type Scheduled } from './fault-outcomes.ts'
 import { type Baseline, feedFromTraffic } from './first-inputs.ts'
 import { keepShowingProgress, showProgress } from './forecast.ts'
@@ -54,7 +56,7 @@ export async function atMoment(
   phase: 'try' | 'recover' | 'compare',
   at: number,
 ): Promise<number | undefined> {
-  const { battery, world, decided } = run
+  const { battery, world } = run
   const moment = battery?.moments[at]
   if (battery === undefined || moment === undefined) return undefined
   if ((run.misses.get(seriesOf(moment)) ?? 0) >= MISSES_MAX) return undefined
@@ -62,7 +64,7 @@ export async function atMoment(
   run.stretch = at
   const stuckMs = await (phase === 'try'
     ? tryMoment(run, battery.schedule, moment)
-    : battery.schedule.recoverFrom(moment.atMs, 1_000 * moment.seconds, decided.signal))
+    : recover(run, battery.schedule, moment))
   if (run.isDecided() || world.signal.aborted) return stuckMs
   if (stuckMs !== undefined)
     world.noticed?.(
@@ -72,10 +74,51 @@ export async function atMoment(
   return stuckMs
 }
 
+async function recover(
+  run: Run,
+  schedule: FaultSchedule,
+  { atMs }: PlannedMoment,
+): Promise<number | undefined> {
+  const stuckMs = await schedule.recoverFrom(atMs, run.decided.signal)
+  if (stuckMs === undefined && !run.isDecided()) await awaitUsualOutput(run)
+  return stuckMs
+}
+
+/** Performs the faults of a moment once for each of its targets. */
 async function tryMoment(
   run: Run,
   schedule: FaultSchedule,
   moment: PlannedMoment,
+): Promise<number | undefined> {
+  let isFirst = true
+  for (const target of targetsOf(run, moment)) {
+    if (!isFirst) {
+      if (!schedule.hasActedAt(moment.atMs)) break
+      const stuckMs = await recover(run, schedule, moment)
+      if (stuckMs !== undefined || run.isDecided()) return stuckMs
+      await run.compareTotals(() => run.watcher.wholes(run.plan))
+      if (run.isDecided()) return undefined
+      // Some dangers are met only by the work that follows the fault.
+      if (target?.isMet?.()) continue
+    }
+    isFirst = false
+    const end = target && (await aimAt(target, run.decided.signal))
+    const stuckMs = await attempt(run, schedule, moment, target).finally(end)
+    if (stuckMs !== undefined || run.isDecided() || run.world.signal.aborted) return stuckMs
+  }
+  // No phase of recovery follows the last moment.
+  if (moment === run.battery?.moments.at(-1)) {
+    await awaitUsualOutput(run)
+    if (run.runner.policy.onlyStep !== undefined) await feedControlRecords(run)
+  }
+  return undefined
+}
+
+async function attempt(
+  run: Run,
+  schedule: FaultSchedule,
+  moment: PlannedMoment,
+  target: Target | undefined,
 ): Promise<number | undefined> {
   const { world, runner, decided } = run
   const { step, atMs, applications, exhausts = [] } = moment
@@ -84,7 +127,10 @@ async function tryMoment(
   showProgress(run)
   const [startMs, patienceMs, ms] = [world.nowMs, patienceOf(run.plan), 1_000 * moment.seconds]
   const performed = new AbortController()
-  schedule.performAt(atMs, ms, decided.signal).then(() => performed.abort(), world.failed)
+  const aimedAt = STEPS.find(({ name }) => name === step)?.aimedAt
+  schedule
+    .performAt(atMs, ms, decided.signal, target && aimedAt && ((it) => aimedAt(it, target.path)))
+    .then(() => performed.abort(), world.failed)
   const isSilent = silenceTest(run, patienceMs + schedule.longestMsAt(atMs))
   const over = AbortSignal.any([performed.signal, decided.signal])
   await runner.context.waits.until(isSilent, 2 * ms + MOMENT_PATIENCES * patienceMs, over)

@@ -15,6 +15,7 @@ import { producerSwaps } from '../../checks/ledger/order.ts'
 import { IDLE_SHARE } from '../../checks/ledger/record-fates.ts'
 import { LOOK_MS, repeatsOf, STALLED_SHARE, stuckWork } from '../../checks/ledger/stuck.ts'
 import { lastProgressMs, lastWorkMs, openWork, workInHandMs } from '../../checks/ledger/work.ts'
+import { outputDiverted } from '../../checks/output-diverted.ts'
 import { outputDuplicated } from '../../checks/output-duplicated.ts'
 import { outputMissing } from '../../checks/output-missing.ts'
 import { outputReordered } from '../../checks/output-reordered.ts'
@@ -57,7 +58,7 @@ export function certainFindings(evidence: ApplicationEvidence): ApplicationFindi
     ...given(true, evidence, sequenceReused),
     ...given(hasCertainlyLost(evidence), evidence, acknowledgedLost),
     ...given(isKnown, evidence, abortedDelivered, outputDuplicated, outputReordered),
-    ...given(true, inferred, commitRegressed, positionSkipped, positionRewound),
+    ...given(true, inferred, commitRegressed, positionSkipped, positionRewound, outputDiverted),
     ...given(inferred !== evidence, inferred, outputDuplicated),
     ...given(committedFailures(inferred).length > 0, inferred, sendAbandoned),
     ...given(isSwapped, inferred, concurrentBatches, outputReordered),
@@ -67,10 +68,7 @@ export function certainFindings(evidence: ApplicationEvidence): ApplicationFindi
 
 /** Whether the verdict will be `violated`, and no other table is left to be tried. */
 export function hasFinding(evidence: ApplicationEvidence): boolean {
-  return endsFaults(
-    evidence.plan,
-    certainFindings(evidence).map(({ to }) => to?.[0]),
-  )
+  return endsFaults(evidence.plan, certainFindings(evidence).map(outputOf))
 }
 
 /**
@@ -216,4 +214,9 @@ export function hasCaughtUp(given: ApplicationEvidence): boolean {
   if (isCommitted && isCertain) return quietMs >= QUIET_MS.both
   const isDoubtful = open.some(({ records, tail }) => records.length > tail)
   return quietMs >= ((isCommitted || isCertain) && !isDoubtful ? QUIET_MS.one : QUIET_MS.neither)
+}
+
+/** The output that a violation is about. After a diversion, no further fault would reach any other output either. */
+export function outputOf({ check, to }: ApplicationFinding): string | undefined {
+  return check === outputDiverted.name ? undefined : to?.[0]
 }

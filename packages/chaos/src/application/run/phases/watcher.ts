@@ -11,7 +11,7 @@ import { stagesOf } from '../../facts/stages.ts'
 import { endsFaults } from '../../facts/tables.ts'
 import type { LogSource, RunWorld } from '../runner/application-world.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
-import { baselineState, certainFindings, isRecovering, suspectsLoss } from './waiting.ts'
+import { baselineState, certainFindings, isRecovering, outputOf, suspectsLoss } from './waiting.ts'
 
 /** The most is two intervals of automatic commits. */
 const BASELINE_MS = { look: 250, max: 10_000 }
@@ -50,7 +50,7 @@ export class Watcher {
 
   /** The output that each of those violations is about, if it names one. */
   get violated(): (string | undefined)[] {
-    return this.certain.flat().map(({ to }) => to?.[0])
+    return this.certain.flat().map(outputOf)
   }
 
   /** Feeds the first few records; false if there are none. */

@@ -176,7 +176,7 @@ export class Instances {
     peer?: Peer,
   ): void {
     process.pause(ms, peer)
-    const text = `for ${seconds(ms)} ${aimClause(window)}`.trimEnd()
+    const text = pauseText(ms, window)
     this.#note(slot, {
       type: 'paused',
       text,
@@ -186,13 +186,34 @@ export class Instances {
     })
   }
 
+  /** Ends its pause before the time. */
+  resume({ process, number }: Instance): void {
+    const { history, world } = this.#context
+    process.resume?.()
+    const at = history.events.findLastIndex((it) => it.type === 'paused' && it.instance === number)
+    const pause = history.events[at]
+    if (pause?.type !== 'paused') return
+    const forMs = world.nowMs - pause.atMs
+    history.events[at] = { ...pause, forMs, text: pauseText(forMs, pause.window) }
+  }
+
   /** Sends it SIGTERM, and starts the next when it has ended; resolves at that end. */
-  async replace(instance: Instance, text: string, graceMs: number): Promise<void> {
+  async replace(
+    instance: Instance,
+    text: string,
+    graceMs: number,
+    heldSinceMs?: number,
+  ): Promise<void> {
     const { process, number } = instance
     this.#running.delete(instance)
     this.#leaving.add(instance)
     this.#asked.add(number)
-    this.#note(instance.slot, { type: 'terminated', text, instance: number })
+    this.#note(instance.slot, {
+      type: 'terminated',
+      text,
+      instance: number,
+      ...(heldSinceMs !== undefined && { heldSinceMs }),
+    })
     const ended = process.stop(graceMs)
     this.#restart(instance, ended, 0)
     await ended
@@ -329,4 +350,8 @@ export class Instances {
     this.#restarts.add(restarting)
     this.#context.world.wake?.()
   }
+}
+
+function pauseText(ms: number, window: Aim | undefined): string {
+  return `for ${seconds(ms)} ${aimClause(window)}`.trimEnd()
 }

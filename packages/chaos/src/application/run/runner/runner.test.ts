@@ -17,7 +17,7 @@ const noCluster = { inject: () => Promise.reject(new Error('not used')), failed:
 const input = { topic: 'in', partition: 0 }
 
 const inTurn = (schedule: FaultSchedule, signal: AbortSignal) =>
-  schedule.performAt(0, 2_000, signal).then(() => schedule.recoverFrom(0, 2_000, signal))
+  schedule.performAt(0, 2_000, signal).then(() => schedule.recoverFrom(0, signal))
 
 async function started(missingSignals = {}) {
   let [nowMs, request] = [0, 0]

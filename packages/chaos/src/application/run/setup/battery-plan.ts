@@ -62,21 +62,23 @@ export function batteryOf(
   const receivers = services
     .filter(({ env }) => stores.some((it) => 'receiver' in it && it.receiver === env))
     .map(({ name }) => name)
-  const subjects = applications.runners.map(({ name, services: own, context: { history } }) => ({
-    ...{ name, history, roundTrips: own.callsPerInput },
-    kinds: own.callsByKind.some(Boolean)
-      ? applications.kindNames.map((name, at) => ({ name, roundTrips: own.callsByKind[at] }))
-      : [],
-    services: [...own.called],
-    receivers: receivers.filter((each) => own.called.has(each)),
-    // Another application may be the one that uses the proxy.
-    isUnproxied:
-      hasUnproxiedDatabase(plan, name) ||
-      (own.called.size === 0 && stores.some((it) => 'stored' in it && it.writer === name)),
-    isInFiles: checksOnlyFiles(plan, variables),
-    unrelatedServices: unrelatedServices(plan),
-    isCheckedOutside: (plan.expect ?? []).some((it) => 'command' in it) && services.length === 0,
-  }))
+  const subjects = applications.runners.map(
+    ({ name, instances, services: own, context: { history } }) => ({
+      ...{ name, history, instances: instances.slots, roundTrips: own.callsPerInput },
+      kinds: own.callsByKind.some(Boolean)
+        ? applications.kindNames.map((name, at) => ({ name, roundTrips: own.callsByKind[at] }))
+        : [],
+      services: [...own.called],
+      receivers: receivers.filter((each) => own.called.has(each)),
+      // Another application may be the one that uses the proxy.
+      isUnproxied:
+        hasUnproxiedDatabase(plan, name) ||
+        (own.called.size === 0 && stores.some((it) => 'stored' in it && it.writer === name)),
+      isInFiles: checksOnlyFiles(plan, variables),
+      unrelatedServices: unrelatedServices(plan),
+      isCheckedOutside: (plan.expect ?? []).some((it) => 'command' in it) && services.length === 0,
+    }),
+  )
   // In a file with faults of its own, the time is theirs.
   const ofFile = time === undefined || faults !== undefined ? undefined : new Field(time).ms()
   return standardBattery(subjects, {

@@ -28,6 +28,7 @@ import { refusedSends } from './list/refused-sends.ts'
 import { serviceOutage } from './list/service-outage.ts'
 import { slowConnection } from './list/slow-connection.ts'
 import { startErrors } from './list/start-errors.ts'
+import { takeover } from './list/takeover.ts'
 import { transactionTimeout } from './list/transaction-timeout.ts'
 import type { BatteryStep, Moment, Setting, Subject } from './step.ts'
 
@@ -49,6 +50,7 @@ export const STEPS: readonly BatteryStep[] = [
   serviceOutage,
   lostResponse,
   slowConnection,
+  takeover,
   backlog,
   moreCrashes,
   startErrors,

@@ -1,8 +1,9 @@
 // What a step of the battery is. Each has a file in `list/`, and `battery.ts` has their order.
 
 import type { RequestSet } from '../../../faults/application/survivable-errors.ts'
-import type { AimedInput } from '../../../plan/plan.ts'
+import type { AimedInput, PlannedFault } from '../../../plan/plan.ts'
 import type { ScenarioFault } from '../../../scenario/scenario.ts'
+import type { Danger, Path } from '../../facts/coverage.ts'
 import type { ApplicationHistory } from '../../tap/application-history.ts'
 
 /** One kind of failure that the battery tries. */
@@ -13,13 +14,15 @@ export interface BatteryStep {
   readonly summary: string
   /** It applies to an application that meets all of these. */
   readonly needs: readonly Need[]
+  /** It goes on until each path has met this, within a limit. */
+  readonly danger: Danger
   /** When it is run alone, its moments are repeated, since not each one finds what it can. */
   readonly repeatsAlone?: boolean
   moments(subject: Subject, setting: Setting): readonly Moment[]
   /** What stays untried although it applies. */
   gaps?(subject: Subject): readonly (Obstacle | false)[]
-  /** Why it is owed at the end of the run, although it did not apply before the faults. */
-  whyOwedLate?(history: ApplicationHistory): string | undefined
+  /** One of its faults, for a further attempt at a path that has not met the danger. */
+  aimedAt?(fault: PlannedFault, path: Path): PlannedFault
 }
 
 /** One trial as it is planned: faults that act together, and the seconds that they usually take. */
@@ -60,6 +63,8 @@ export interface Subject {
   /** Its name in `applications`. */
   readonly name?: string | undefined
   readonly history: ApplicationHistory
+  /** How many of its processes run at once. */
+  readonly instances?: number
   /** How many calls to services it makes for one input. */
   readonly roundTrips?: number
   /** The same for each kind of record, if there are several. A kind that was not counted has none. */

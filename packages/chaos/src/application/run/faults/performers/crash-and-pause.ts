@@ -7,6 +7,7 @@ import type { ApplicationRunner } from '../../runner/runner.ts'
 import { AIM_WAIT_MS, aimOf } from '../aim.ts'
 import type { Action, Attempt } from '../windows.ts'
 import type { Fired, Performer } from './performer.ts'
+import { awaitTakeover } from './takeover.ts'
 
 /** How long the battery waits for the moment of a crash: Kafka Streams commits every 30 s. */
 const MOMENT_MS = 40_000
@@ -82,9 +83,10 @@ function momentMs(runner: ApplicationRunner, aim: Aim): number {
 /** Waits until a pause is over. */
 export async function outlast(
   runner: ApplicationRunner,
-  { params: { ms } }: PlannedFault,
+  { params: { ms }, input }: PlannedFault,
 ): Promise<void> {
-  if (ms !== undefined) await runner.context.waits.sleep(Number(ms), runner.faults.closed)
+  if (input?.isLasting) await awaitTakeover(runner)
+  else if (ms !== undefined) await runner.context.waits.sleep(Number(ms), runner.faults.closed)
 }
 
 /** What a window calls at its moment. */

@@ -16,7 +16,7 @@ export const deployment: Performer = {
   },
 }
 
-/** Replaces one instance after another, amid its sends. */
+/** Replaces one instance after another, amid its work. */
 export async function deploy(
   runner: ApplicationRunner,
   reason: string,
@@ -27,11 +27,13 @@ export async function deploy(
   for (let slot = 0; slot < instances.slots && (await runner.faults.awaitWork()); slot++) {
     const instance = instances.running.find((each) => each.slot === slot)
     if (instance === undefined) continue
-    await windows.stopAmidSends(instance.number, async () => {
+    const stop = async (heldSinceMs?: number): Promise<void> => {
       if (!instances.running.includes(instance)) return
       fired(`instance ${instance.slot + 1}`)
-      await instances.replace(instance, reason, graceMs)
-    })
+      await instances.replace(instance, reason, graceMs, heldSinceMs)
+    }
+    if (runner.policy.hasTrials) await windows.stopAmidBatch(instance.number, stop)
+    else await windows.stopAmidSends(instance.number, () => stop())
     await instances.restarted()
   }
 }

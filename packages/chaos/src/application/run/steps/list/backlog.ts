@@ -1,4 +1,5 @@
 // Finds offsets that expire, and work that fails in large batches.
+import { beforeWork, isFromTopic } from '../dangers.ts'
 import { moment, own } from '../moments.ts'
 import { commits, reads } from '../needs.ts'
 import type { BatteryStep } from '../step.ts'
@@ -7,6 +8,7 @@ export const backlog: BatteryStep = {
   name: 'backlog',
   summary: '[A day passes](chaos-run.md#expiry) after a crash, and 200 records wait.',
   needs: [reads],
+  danger: beforeWork('a new process got the records that had waited', isFromTopic),
   moments(subject) {
     const hasOffsets = commits(subject) === undefined
     const fault = hasOffsets

@@ -1,6 +1,8 @@
 // Finds a gap between two writes for one input.
+
 import { KINDS_MAX } from '../../../facts/record-kinds.ts'
 import { CALLS_MAX } from '../../inputs/single-inputs.ts'
+import { atCall } from '../dangers.ts'
 import { atEachCall, crash } from '../moments.ts'
 import { calls } from '../needs.ts'
 import type { BatteryStep } from '../step.ts'
@@ -9,6 +11,7 @@ export const crashAfterCall: BatteryStep = {
   name: 'crash-after-call',
   summary: 'A crash after each [call for one input](chaos-run.md#the-calls-for-an-input) in turn.',
   needs: [calls],
+  danger: atCall('a crash came between a call for an input and its response'),
   moments: (subject) =>
     atEachCall(subject, (call) => crash(subject, 'call', `a crash after ${call}`)),
   gaps: ({ roundTrips = 0, kinds = [] }) => [

@@ -1,4 +1,5 @@
 // Finds work that is left outside its transaction.
+import { isLatestInput, isUsual } from '../dangers.ts'
 import { crash } from '../moments.ts'
 import { transacts } from '../needs.ts'
 import type { BatteryStep } from '../step.ts'
@@ -8,5 +9,11 @@ export const crashAfterTransaction: BatteryStep = {
   summary: 'A crash just after the commit of a transaction.',
   needs: [transacts],
   repeatsAlone: true,
+  danger: {
+    text: 'a crash came just after the transaction for an input',
+    isPerInput: true,
+    appliesTo: isUsual,
+    isMet: isLatestInput,
+  },
   moments: (subject) => [crash(subject, 'transaction')],
 }

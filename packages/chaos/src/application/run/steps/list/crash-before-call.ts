@@ -1,4 +1,5 @@
 // Finds input that counts as done before its call is made.
+import { isAmidWork, isUsual } from '../dangers.ts'
 import { crash } from '../moments.ts'
 import { calls } from '../needs.ts'
 import type { BatteryStep } from '../step.ts'
@@ -8,5 +9,11 @@ export const crashBeforeCall: BatteryStep = {
   summary: 'A crash while the calls to a service are held back.',
   needs: [calls],
   repeatsAlone: true,
+  danger: {
+    text: 'a crash came while a call for an input was held back',
+    isPerInput: true,
+    appliesTo: isUsual,
+    isMet: isAmidWork,
+  },
   moments: (subject) => [crash(subject, 'held-call')],
 }

@@ -1,4 +1,5 @@
 // Finds input that counts as done before its record is sent.
+import { isAmidWork, isToTopic, isUsual } from '../dangers.ts'
 import { crash } from '../moments.ts'
 import { sends } from '../needs.ts'
 import type { BatteryStep } from '../step.ts'
@@ -8,5 +9,14 @@ export const crashBeforeSend: BatteryStep = {
   summary: 'A crash while the sends are held back.',
   needs: [sends],
   repeatsAlone: true,
+  danger: {
+    text: 'a crash came while a send for an input was held back',
+    isPerInput: true,
+    appliesTo: isToTopic,
+    isMet: (at) =>
+      isUsual(at.path)
+        ? isAmidWork(at)
+        : at.history.dropped.some(({ topic }) => topic === at.path.to),
+  },
   moments: (subject) => [crash(subject, 'held-send')],
 }

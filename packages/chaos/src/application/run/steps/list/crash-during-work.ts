@@ -1,5 +1,7 @@
 // Finds a gap in work that no request shows.
+
 import { servesOnly } from '../../../facts/accepted.ts'
+import { isAmidWork, isUsual } from '../dangers.ts'
 import { crash, moment, own } from '../moments.ts'
 import { reads } from '../needs.ts'
 import type { BatteryStep } from '../step.ts'
@@ -12,6 +14,12 @@ export const crashDuringWork: BatteryStep = {
   summary: 'A crash in the middle of the work. It is repeated if a database has no proxy.',
   needs: [(subject) => (servesOnly(subject.history) ? undefined : reads(subject))],
   repeatsAlone: true,
+  danger: {
+    text: 'a crash came while inputs were received and not yet finished',
+    isPerInput: true,
+    appliesTo: (path) => isUsual(path) && path.input !== 'store',
+    isMet: isAmidWork,
+  },
   moments: (subject) =>
     Array.from({ length: subject.isUnproxied ? BLIND_CRASHES : 1 }, () =>
       // No request to a broker shows when such an application is at work.

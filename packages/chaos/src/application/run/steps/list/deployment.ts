@@ -1,11 +1,18 @@
 // Finds an application that exits without finishing its work.
+import { isAmidWork, isUsual } from '../dangers.ts'
 import { moment, own } from '../moments.ts'
 import type { BatteryStep } from '../step.ts'
 
 export const deployment: BatteryStep = {
   name: 'deployment',
-  summary: 'SIGTERM, and a new process.',
+  summary: 'SIGTERM amid a batch, and a new process.',
   needs: [],
   repeatsAlone: true,
+  danger: {
+    text: 'SIGTERM came while inputs were received and not yet finished',
+    isPerInput: true,
+    appliesTo: isUsual,
+    isMet: isAmidWork,
+  },
   moments: (subject) => [moment('a deployment', 1, own(subject, 'deployment'))],
 }

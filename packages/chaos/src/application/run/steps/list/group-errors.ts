@@ -1,5 +1,7 @@
 // Finds a consumer that stops at an error of its group.
+
 import { ERROR_STEPS } from '../../../../faults/application/survivable-errors.ts'
+import { amidTraffic, isFromTopic } from '../dangers.ts'
 import { errors, moment } from '../moments.ts'
 import { commits } from '../needs.ts'
 import type { BatteryStep } from '../step.ts'
@@ -8,6 +10,7 @@ export const groupErrors: BatteryStep = {
   name: ERROR_STEPS.group,
   summary: 'The errors of joins, heartbeats and commits.',
   needs: [commits],
+  danger: amidTraffic('a request of the group failed', isFromTopic),
   moments: () => [
     {
       ...moment('errors of the group', 1, errors('group'), errors('join')),

@@ -1,5 +1,7 @@
 // Finds sends that count as stored while only their leader has them.
+
 import { weakSends } from '../../../facts/fault-purpose.ts'
+import { amidTraffic } from '../dangers.ts'
 import { leaderOf, moment } from '../moments.ts'
 import { isReplicated, need, outputOf, sends } from '../needs.ts'
 import type { BatteryStep } from '../step.ts'
@@ -9,6 +11,7 @@ export const isolatedLeader: BatteryStep = {
   summary:
     'A leader is cut off from the other brokers. With `acks` below `all`, the battery begins with this step.',
   needs: [sends, need((it) => isReplicated(it, outputOf(it)), 'its topics have one replica')],
+  danger: amidTraffic('a leader was cut off', ({ output }) => output === 'topic'),
   moments(subject, { subjects }) {
     const isolate = { kind: 'isolate-leader', params: { from: 'peers' } }
     // With acks below all, the requests show that it will find something.

@@ -1,4 +1,5 @@
 // Producers and consumers each have their own code for a leader that moves while its broker stays.
+import { amidTraffic } from '../dangers.ts'
 import { leaderOf, moment } from '../moments.ts'
 import { inputOf, isReplicated, need, outputOf } from '../needs.ts'
 import type { BatteryStep } from '../step.ts'
@@ -12,6 +13,7 @@ export const leaderTransfer: BatteryStep = {
       'its topics have one replica',
     ),
   ],
+  danger: amidTraffic('a leader moved'),
   moments(subject) {
     const faults = [outputOf(subject), inputOf(subject)].flatMap((each) =>
       each && isReplicated(subject, each)

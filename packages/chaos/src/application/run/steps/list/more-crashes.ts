@@ -1,4 +1,5 @@
 // Spends the time that the user gives beyond the usual.
+import { amidTraffic } from '../dangers.ts'
 import { moment, own } from '../moments.ts'
 import type { BatteryStep } from '../step.ts'
 
@@ -9,6 +10,7 @@ export const moreCrashes: BatteryStep = {
   name: 'more-crashes',
   summary: 'Further crashes, if `--time` is above 110 s.',
   needs: [],
+  danger: amidTraffic('a crash came'),
   moments(subject, { timeMs = USUAL_TIME_MS }) {
     const seconds = (timeMs - USUAL_TIME_MS) / 1_000
     return seconds < 1 ? [] : [moment('more crashes', seconds, own(subject, 'crash-client'))]

@@ -1,4 +1,5 @@
 // Finds a producer that fails after a long time without sends.
+import { beforeWork } from '../dangers.ts'
 import { moment } from '../moments.ts'
 import { need, sends } from '../needs.ts'
 import type { BatteryStep } from '../step.ts'
@@ -13,6 +14,10 @@ export const producerExpiry: BatteryStep = {
       'no producer is idempotent',
     ),
   ],
+  danger: beforeWork(
+    'inputs came after the producer had expired',
+    ({ output }) => output === 'topic',
+  ),
   moments: () => [
     moment('a producer that expires', 2, { kind: 'expiry', params: { of: 'producers' } }),
   ],

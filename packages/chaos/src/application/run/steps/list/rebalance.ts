@@ -1,4 +1,5 @@
 // Finds a consumer that goes on with a partition which it has lost.
+import { amidTraffic } from '../dangers.ts'
 import { moment, own } from '../moments.ts'
 import type { BatteryStep } from '../step.ts'
 
@@ -6,6 +7,7 @@ export const rebalance: BatteryStep = {
   name: 'rebalance',
   summary: 'The application is paused for 2 s, while a member joins and leaves its group.',
   needs: [],
+  danger: amidTraffic('the application was paused'),
   moments(subject) {
     const storm = { ...own(subject, 'rebalance-storm', { gapMs: 10_000 }), for: 1_000 }
     const pause = own(subject, 'pause-client', { ms: 2_000 })

@@ -1,5 +1,7 @@
 // Errors of the group wait, since a rebalance would deliver a record again whose send was given up.
+
 import { ERROR_STEPS } from '../../../../faults/application/survivable-errors.ts'
+import { amidTraffic } from '../dangers.ts'
 import { errors, moment } from '../moments.ts'
 import type { BatteryStep } from '../step.ts'
 
@@ -7,6 +9,7 @@ export const recordErrors: BatteryStep = {
   name: ERROR_STEPS.records,
   summary: 'The errors of sends, fetches and transactions.',
   needs: [],
+  danger: amidTraffic('a send or a fetch failed'),
   moments: () => [
     { ...moment('errors of sends and fetches', 1, errors('records')), exhausts: ['records'] },
   ],

@@ -1,4 +1,5 @@
 // Finds work that is not idempotent.
+import { isAtCommit, isFromTopic } from '../dangers.ts'
 import { crashAtCommit } from '../moments.ts'
 import { commits, need } from '../needs.ts'
 import type { BatteryStep } from '../step.ts'
@@ -14,5 +15,11 @@ export const redelivery: BatteryStep = {
     ),
   ],
   repeatsAlone: true,
+  danger: {
+    text: 'a crash kept a commit of the input from the broker',
+    isPerInput: true,
+    appliesTo: isFromTopic,
+    isMet: isAtCommit,
+  },
   moments: (subject) => [crashAtCommit(subject, 'processing')],
 }

@@ -1,6 +1,6 @@
 // Refuses sends for longer than the clients with a limited number of retries go on.
-import { isDeadLetter } from '../../../facts/compare.ts'
-import { greetingTopics } from '../../../facts/greetings.ts'
+import { isAcknowledged } from '../../../tap/sends.ts'
+import { isToTopic, sendsAt } from '../dangers.ts'
 import { moment } from '../moments.ts'
 import { outputOf, sends } from '../needs.ts'
 import type { BatteryStep } from '../step.ts'
@@ -9,6 +9,13 @@ export const refusedSends: BatteryStep = {
   name: 'refused-sends',
   summary: 'Sends are refused for 15 s.',
   needs: [sends],
+  danger: {
+    text: 'a send to the output was refused',
+    appliesTo: isToTopic,
+    isMet: (at) => sendsAt(at).some((send) => !isAcknowledged(send)),
+  },
+  aimedAt: (fault, path) =>
+    isToTopic(path) ? { ...fault, target: { calls: { api: 'Produce', topic: path.to } } } : fault,
   moments(subject) {
     const output = outputOf(subject)
     if (output === undefined) return []
@@ -18,11 +25,5 @@ export const refusedSends: BatteryStep = {
     const target = { calls: { api: 'Produce', topic: output.topic } }
     const params = { error: 'NOT_ENOUGH_REPLICAS', ...first }
     return [moment('refused sends', 15, { kind: 'refusal', target, params, for: 15_000 })]
-  },
-  whyOwedLate(history) {
-    const greetings = greetingTopics(history)
-    return history.sends.all.some(({ topic }) => !isDeadLetter(topic) && !greetings.has(topic))
-      ? 'the first send came after the faults had been chosen'
-      : undefined
   },
 }

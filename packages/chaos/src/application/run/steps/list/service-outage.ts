@@ -1,4 +1,5 @@
 // Finds an error of a service that is ignored, or input that is given up after its retries.
+import { atCall } from '../dangers.ts'
 import { atEachCall, callingKinds, moment, own } from '../moments.ts'
 import { calls } from '../needs.ts'
 import type { BatteryStep, Moment } from '../step.ts'
@@ -11,6 +12,7 @@ export const serviceOutage: BatteryStep = {
   summary:
     'A [service](chaos-run.md#services) has [a long outage](chaos-run.md#the-length-of-an-outage), and one of 3 s amid a burst of input. Then each call for an input is cut off in turn. A receiver also answers with 503.',
   needs: [calls],
+  danger: atCall('a call for an input failed'),
   moments(subject) {
     const { services = [], receivers = [] } = subject
     const long = (name: string, params: { service?: string; status?: number }): Moment[] =>

@@ -1,4 +1,5 @@
 // Makes transactions commit out of order.
+import { amidTraffic } from '../dangers.ts'
 import { callingKinds, moment, own } from '../moments.ts'
 import { calls, need } from '../needs.ts'
 import type { BatteryStep } from '../step.ts'
@@ -14,6 +15,7 @@ export const slowConnection: BatteryStep = {
     calls,
     need(({ roundTrips = 0 }) => roundTrips > 1, 'the application makes one call for an input'),
   ],
+  danger: amidTraffic('a connection was slow'),
   moments: (subject) =>
     callingKinds(subject)
       .filter(({ count }) => count > 1)

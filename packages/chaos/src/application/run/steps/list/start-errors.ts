@@ -1,5 +1,7 @@
 // Finds a client that does not survive an error at its start.
+
 import { ERROR_STEPS } from '../../../../faults/application/survivable-errors.ts'
+import { beforeWork } from '../dangers.ts'
 import { errors, moment, own } from '../moments.ts'
 import { commits } from '../needs.ts'
 import type { BatteryStep } from '../step.ts'
@@ -8,6 +10,7 @@ export const startErrors: BatteryStep = {
   name: ERROR_STEPS.start,
   summary: 'The [errors](chaos-run.md#errors-of-requests) of the requests of a start.',
   needs: [],
+  danger: beforeWork('inputs came after a start with errors'),
   moments: (subject, { step }) => [
     {
       ...moment('a start with errors', 1, errors('start'), own(subject, 'deployment')),

@@ -1,0 +1,107 @@
+// The paths of one application, read from its ledger.
+import { isStore } from '../../../plan/application.ts'
+import { inputTopics } from '../../facts/backlog.ts'
+import type { Match, Pairing } from '../../facts/compare.ts'
+import { inputTopicsOf, type Path } from '../../facts/coverage.ts'
+import { type ApplicationEvidence, onceForEach } from '../../facts/evidence.ts'
+import { firstFaultMs } from '../../facts/exposure.ts'
+import { isMadeUp } from '../../facts/feed.ts'
+import { mainOutput, withInferredExpectations } from '../../facts/infer.ts'
+import { ledgerOf, tracedHops } from './ledger.ts'
+
+type Source = Pick<Path, 'input' | 'from'>
+
+const REQUESTS: Source = { input: 'requests', from: 'accepted requests' }
+const UNSEEN = { output: 'unseen', to: 'the application' } as const
+
+/** The outputs that have the id of an input. */
+export function reachedBy({ isSetAside }: Pairing, { outputs, attempts }: Match): string[] {
+  return [...outputs, ...attempts.filter(isSetAside).map(({ send }) => send)].map((it) => it.topic)
+}
+
+/**
+ * The topics that get inputs in the place of their usual output. That output is a store; or the topic gets the values
+ * as they came, and either is an alternative in `to` or got none before the faults.
+ */
+export function deadLettersOf(
+  { history, isInferred }: ApplicationEvidence,
+  comparison: Pairing,
+): string[] {
+  const { matches, targets } = comparison
+  const reached = [...new Set(matches.flatMap((each) => reachedBy(comparison, each)))]
+  if (isStore(targets[0])) return reached.filter((each) => !isStore(each))
+  const faultMs = firstFaultMs(history)
+  const early = reached.filter((topic) =>
+    history.sends.all.some((send) => send.topic === topic && send.atMs < faultMs),
+  )
+  const getsCopies = (topic: string): boolean =>
+    matches.every(({ inputs: [input], outputs }) =>
+      outputs.every(
+        (it) => it.topic !== topic || it.record.text?.value === input?.record.text?.value,
+      ),
+    )
+  const isAlternative = (topic: string): boolean =>
+    isInferred ? early.length > 0 && !early.includes(topic) : topic !== targets[0]
+  return reached.filter((topic) => isAlternative(topic) && getsCopies(topic))
+}
+
+/** Each input has a path, even if none of its ids is followed. */
+export const pathsOf: (evidence: ApplicationEvidence) => readonly Path[] = onceForEach((given) => {
+  const evidence = withInferredExpectations(given)
+  const { history } = evidence
+  const { requests, totals } = ledgerOf(evidence)
+  const hops = tracedHops(evidence).map(({ comparison }) => comparison)
+  const deadLetters = hops.flatMap((each) => deadLettersOf(evidence, each))
+  const pathTo = (source: Source, to: string): Path => ({
+    ...source,
+    output: isStore(to) ? 'store' : deadLetters.includes(to) ? 'dead-letters' : 'topic',
+    to,
+  })
+  const fetched = [...inputTopics(evidence)].filter((topic) =>
+    history.reads.some((it) => it.topic === topic && it.fetchedEnd > 0),
+  )
+  const sources = [
+    ...fetched.map((from): Source => ({ input: 'topic', from })),
+    ...(history.http.accepted[0] ? [REQUESTS] : []),
+  ]
+  const followed = [
+    ...requests.flatMap(({ comparison: { targets, accepted } }) =>
+      accepted.some(({ isStored }) => isStored) ? targets.map((to) => pathTo(REQUESTS, to)) : [],
+    ),
+    ...hops.flatMap((hop) => {
+      const { from = '' } = hop.expectation
+      const reached = new Set(hop.matches.flatMap((each) => reachedBy(hop, each)))
+      return [...reached].map((to) =>
+        pathTo({ input: isStore(from) ? 'store' : 'topic', from }, to),
+      )
+    }),
+    ...totals.flatMap(({ name, title = name, measure }) =>
+      sources
+        .filter(({ from }) => measure.factors.get(from) !== 0)
+        .map((source): Path => ({ ...source, output: 'store', to: title })),
+    ),
+  ]
+  const unseen = sources.filter(({ from }) => followed.every((path) => path.from !== from))
+  const all = [...followed, ...unseen.map((source) => ({ ...source, ...UNSEEN }))]
+  if (all[0]) return [...new Map(all.map((path) => [JSON.stringify(path), path])).values()]
+  const [sent, read] = [mainOutput(history), history.reads.find((it) => it.fetchedEnd > 0)]
+  if (sent) return [pathTo({ input: 'none', from: 'the application' }, sent.topic)]
+  return read ? [{ input: 'topic', from: read.topic, ...UNSEEN }] : []
+})
+
+/**
+ * Made-up records that reach only topics of their own, beside an input that has real values or is stored. No request
+ * tells an application that forwards them from an application that rejects them, so a pass names them.
+ */
+export function perhapsRejected(evidence: ApplicationEvidence): string[] {
+  const paths = pathsOf(evidence).filter(({ input }) => input === 'topic')
+  return inputTopicsOf(paths).flatMap((topic) => {
+    const own = paths.filter(({ from }) => from === topic)
+    const handled = paths.filter((it) => it.output === 'store' || !isMadeUp(evidence.plan, it.from))
+    const isApart = ({ output, to }: Path): boolean =>
+      output === 'topic' && handled.every((each) => each.to !== to)
+    return handled[0] && own.every(isApart) && !evidence.relayed?.includes(topic)
+      ? `real records of ${topic}, whose made-up records reached only ${own.map(({ to }) => to).join(', ')} (add --feed ${topic}=FILE)`
+      : []
+  })
+}

@@ -1,0 +1,65 @@
+// Fills in the table of steps and paths from the history of one application.
+import type { CoverageCell, Danger, Path } from '../../facts/coverage.ts'
+import { disturbancesOf } from '../../facts/exposure.ts'
+import { FILE_STEP } from '../../facts/policy.ts'
+import type { Trial } from '../../facts/trials.ts'
+import type { ApplicationHistory } from '../../tap/application-history.ts'
+import { STEPS } from './battery.ts'
+import { amidTraffic, isUsual } from './dangers.ts'
+import { sends } from './needs.ts'
+import type { BatteryStep } from './step.ts'
+
+type Row = Pick<BatteryStep, 'name' | 'danger' | 'needs'>
+
+const OF_FILE: Row = { name: FILE_STEP, needs: [], danger: amidTraffic('a fault acted') }
+
+/**
+ * The paths that a danger applies to. The work that a step aims at may belong to no path, such as the sends to a topic
+ * without ids. Its faults then count for each path that they meet at work.
+ */
+function fitting(danger: Danger, paths: readonly Path[]): Danger {
+  return paths.some((path) => isUsual(path) && danger.appliesTo(path)) ? danger : OF_FILE.danger
+}
+
+/** The cells of a step that is tried, in the order of the paths. */
+export function rowOf(
+  { name: step, danger: given }: Row,
+  paths: readonly Path[],
+  history: ApplicationHistory,
+): CoverageCell[] {
+  let current = FILE_STEP
+  const events = new Set(
+    history.events.filter((event) => {
+      if (event.type === 'step') current = event.name ?? FILE_STEP
+      return current === step
+    }),
+  )
+  const faults = disturbancesOf(history).filter((it) => it.kind !== 'exit' && events.has(it.event))
+  return paths.map((path) => {
+    const danger = isUsual(path) ? fitting(given, paths) : given
+    const cell = { step, ...path, danger: danger.text }
+    if (!danger.appliesTo(path)) return { ...cell, state: 'inapplicable' }
+    const isMet = faults.some((fault) => danger.isMet({ fault, path, paths, history }))
+    return { ...cell, state: isMet ? 'met' : 'unmet' }
+  })
+}
+
+/** A row for each step that has trials. */
+export function coverageOf(
+  paths: readonly Path[],
+  trials: readonly Trial[],
+  history: ApplicationHistory,
+): CoverageCell[] {
+  return [...STEPS, OF_FILE].flatMap((row) => {
+    const { name: step, danger, needs } = row
+    const own = trials.filter((each) => each.step === step)
+    if (own.length === 0) return []
+    if (own.some(({ state }) => state !== 'inapplicable')) return rowOf(row, paths, history)
+    // The first send may have come after the steps had been chosen.
+    const isOwed = needs.includes(sends) && needs.every((need) => !need({ history }))
+    return paths.map((path): CoverageCell => {
+      const state = isOwed && danger.appliesTo(path) ? 'unmet' : 'inapplicable'
+      return { step, ...path, danger: danger.text, state }
+    })
+  })
+}
