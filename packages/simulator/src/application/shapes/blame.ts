@@ -1,6 +1,6 @@
 // Whether a violation has the true blame: the program, the output, the kind of damage, the inputs, and the remedy.
 import type { ApplicationFinding } from '@actorlog/chaos/application'
-import { hasTopicBetween, TOPICS } from './model-service.ts'
+import { bugTopicOf } from './model-service.ts'
 import type { Damage, Outcome } from './outcome.ts'
 import type { Bug, Shape } from './shape.ts'
 
@@ -27,6 +27,10 @@ const REMEDIES: Readonly<Record<Bug, readonly Cause[]>> = {
   'marks-before-send': ['not-resent'],
   'reads-by-counter': ['overtaken'],
   'starts-at-end': ['latest', 'never-fetched'],
+  'drops-batch': [...EARLY, 'dropped-in-fault'],
+  'looks-first': ['delivered-again'],
+  'never-reconnects': ['diverted', 'stopped'],
+  'rejects-topic': [],
   hangs: ['stopped'],
   stops: ['stopped'],
 }
@@ -45,7 +49,9 @@ export function wrongBlame(
   const wrong =
     check === 'consumer-stalled'
       ? wrongStall(shape, outcome, finding)
-      : wrongDamage(outcome, finding)
+      : outcome.stayedDisconnected
+        ? wrongDeadLetters(outcome, finding)
+        : wrongDamage(outcome, finding)
   if (wrong !== undefined || cause === 'unknown' || mends(shape, finding)) return wrong
   return `${check} has the remedy for ${cause}`
 }
@@ -75,13 +81,22 @@ export function wrongDamage(outcome: Outcome, finding: ApplicationFinding): stri
   return intact && `${check} names ${intact}, which is not ${damage.kind}`
 }
 
+function wrongDeadLetters(
+  { deadLetters }: Outcome,
+  { check, count }: ApplicationFinding,
+): string | undefined {
+  return count > deadLetters.size
+    ? `${check} counts ${count} of ${deadLetters.size} dead letters`
+    : undefined
+}
+
 function wrongStall(
   shape: Shape,
   { stoodStill }: Outcome,
   { check, record }: ApplicationFinding,
 ): string | undefined {
   if (!stoodStill) return `${check}: no process stood still`
-  const topic = hasTopicBetween(shape) ? TOPICS.between : TOPICS.input
+  const topic = bugTopicOf(shape)
   return record?.topic === topic ? undefined : `${check} names the topic ${record?.topic}`
 }
 

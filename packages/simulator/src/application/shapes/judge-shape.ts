@@ -9,7 +9,8 @@ import {
   reportLines,
 } from '@actorlog/chaos/application'
 import { damageOf, mends, wrongBlame, wrongDamage } from './blame.ts'
-import { runShape, type ShapeRun } from './run-shape.ts'
+import { bugTopicOf } from './model-service.ts'
+import { runShape, type ShapeRun, START_MS } from './run-shape.ts'
 import { type Shape, shapeText } from './shape.ts'
 
 /** One shape to judge. */
@@ -66,8 +67,10 @@ export async function judgeShape(task: ShapeTask): Promise<JudgedShape> {
   }
 }
 
-function lineOf({ report, outcome: { inputs, lost, doubled, stoodStill } }: ShapeRun): string {
-  const count = `${inputs} inputs, lost ${lost}, doubled ${doubled}${stoodStill ? ', stood still' : ''}`
+function lineOf({ report, outcome }: ShapeRun): string {
+  const { inputs, lost, doubled, stoodStill, deadLetters } = outcome
+  const dead = deadLetters.size > 0 ? `, dead letters ${deadLetters.size}` : ''
+  const count = `${inputs} inputs, lost ${lost}, doubled ${doubled}${dead}${stoodStill ? ', stood still' : ''}`
   const said = violationsOf(report)[0]?.summary ?? report.inconclusive[0]
   const verdict = `${report.verdict} in ${Math.round(report.durationMs / 1000)} s`
   return [count, verdict, said ?? []].flat().join(': ')
@@ -112,11 +115,14 @@ function mistakeOfAsking(
 
 function mistakeOf(task: ShapeTask, run: ShapeRun, excused: readonly string[]): string | undefined {
   const [{ shape }, { report, outcome }] = [task, run]
-  const isDamaged = outcome.lost + outcome.doubled > 0 || outcome.stoodStill
+  const isDamaged =
+    outcome.lost + outcome.doubled > 0 || outcome.stoodStill || outcome.stayedDisconnected
   if (shape.bug === 'none' && isDamaged) return 'the sound model has a bug'
-  if (report.verdict === 'inconclusive') return neverActs(task) ? undefined : 'no verdict'
+  if (report.verdict === 'inconclusive')
+    return mayBeInconclusive(task, report) ? undefined : 'no verdict'
   if (report.verdict === 'passed') {
     if (neverActs(task)) return 'false pass: no fault can have acted'
+    if (!report.trials.some(({ state }) => state === 'done')) return 'false pass: no trial was done'
     return shape.bug === 'none' ? wrongCover(shape, report, excused) : 'false pass'
   }
   if (!isDamaged) return 'false violation'
@@ -124,6 +130,14 @@ function mistakeOf(task: ShapeTask, run: ShapeRun, excused: readonly string[]): 
   const [wrong] = violations.flatMap((each) => wrongBlame(shape, outcome, each) ?? [])
   if (wrong !== undefined) return `wrong blame: ${wrong}`
   return violations.some((each) => mends(shape, each)) ? undefined : 'no remedy'
+}
+
+/** Records that are all rejected may be the fault of the feed, so the run must ask about their topic. */
+function mayBeInconclusive(task: ShapeTask, { inconclusive }: ApplicationReport): boolean {
+  const { shape } = task
+  if (shape.bug === 'rejects-topic')
+    return inconclusive.some((reason) => reason.includes(String(bugTopicOf(shape))))
+  return neverActs(task) || shape.startMs + shape.warmUpMs >= START_MS
 }
 
 /** Whether the only step waits for something that the shape never does. */

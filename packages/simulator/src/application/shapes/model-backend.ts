@@ -61,6 +61,8 @@ export class ModelBackend {
   readonly accepted: Set<string> = new Set()
   /** By port. */
   readonly listeners: Map<number, Listener> = new Map()
+  /** How often work was dead-lettered without any call, because a connection had failed earlier. */
+  untriedInputs = 0
   readonly #keys = new Set<string>()
 
   constructor(database: ModelDatabase) {

@@ -11,6 +11,7 @@ import { placesIn, shareOut, subscriptionTo } from '../../clients/assignment.ts'
 import { Coordinator } from '../../clients/index.ts'
 import { type Fetched, ModelClient, REQUEST_MS, RETRY_MS, responseOf } from './model-client.ts'
 import type { ModelProcess } from './model-process.ts'
+import type { Shape } from './shape.ts'
 
 const TIMEOUTS = { sessionTimeoutMs: 30_000, rebalanceTimeoutMs: 60_000 }
 const HEARTBEAT_MS = 1_000
@@ -19,7 +20,9 @@ const COMMIT_MS = 5_000
 /** What a service makes of its consumer. Its group has the name of its topic. */
 export interface ConsumerOptions {
   readonly topic: string
-  readonly isBatched: boolean
+  readonly work: Shape['work']
+  /** A loop that SIGTERM breaks off commits all its records. */
+  readonly dropsBatch: boolean
   /** Partitions are worked on at the same time. */
   readonly isConcurrent: boolean
   readonly prefetches: boolean
@@ -175,7 +178,7 @@ export class ModelConsumer {
   }
 
   async #read(generation: Generation, partition: number, first: number): Promise<void> {
-    const { topic, isBatched, prefetches, commits, flushMs } = this.#options
+    const { topic, work, prefetches, commits, flushMs } = this.#options
     const client = this.#fetchers.get(partition) ?? new ModelClient(this.#process)
     this.#fetchers.set(partition, client)
     const buffer: Fetched[] = []
@@ -189,7 +192,7 @@ export class ModelConsumer {
         buffer.push(...records)
         continue
       }
-      const pieces = isBatched ? [records] : records.map((each) => [each])
+      const pieces = work === 'single' ? records.map((each) => [each]) : [records]
       const working = this.#work(generation, partition, pieces)
       if (prefetches) working.catch((error: unknown) => this.#process.exit(1, String(error)))
       else await working
@@ -210,6 +213,10 @@ export class ModelConsumer {
     const work = async (): Promise<void> => {
       for (const piece of pieces) {
         if (generation.isOver) return
+        if (this.#options.work === 'looped') {
+          await this.#loop(generation, partition, piece)
+          continue
+        }
         const next = (piece.at(-1)?.offset ?? 0) + 1
         const offsets = new Map([[partition, next]])
         await handle(partition, piece, () => this.#commit(generation, offsets))
@@ -219,6 +226,18 @@ export class ModelConsumer {
     const working = Promise.resolve(generation.lanes.get(lane)).then(work)
     generation.lanes.set(lane, working)
     return working
+  }
+
+  async #loop(generation: Generation, partition: number, batch: readonly Fetched[]): Promise<void> {
+    const { handle, dropsBatch } = this.#options
+    let last: Fetched | undefined
+    for (const record of batch) {
+      if (generation.isOver) break
+      await handle(partition, [record], async () => {})
+      last = record
+    }
+    if (dropsBatch && this.#isClosed) last = batch.at(-1)
+    if (last !== undefined) await this.#commit(generation, new Map([[partition, last.offset + 1]]))
   }
 
   async #commitHandled(generation: Generation): Promise<void> {

@@ -13,9 +13,13 @@ export const TOPICS = {
   between: 'accepted',
   output: 'invoices',
   extra: 'status',
+  deadLetters: 'shop.dlq',
 } as const
 
+const INPUT_TOPICS = [TOPICS.input, 'refunds', 'returns']
+
 const RETRY_MS = 1_000
+const LAST_RESPONSES_MS = 100
 /** The key of the highest counter that the relay has sent. */
 const CURSOR = 'cursor'
 /** What the last kind of record reads before it writes. */
@@ -34,6 +38,7 @@ export interface Surroundings {
   coordinatorFound(group: string, broker: number): void
   /** The process has stopped working for good. */
   standsStill(): void
+  readonly isFirstStart: boolean
 }
 
 /** An order, and the value by which the database knows that it has had it. */
@@ -45,6 +50,13 @@ interface Input {
 /** Work on some inputs. `has` tells whether a bug applies to them. */
 type Work = (inputs: readonly Input[], has: (bug: Bug) => boolean) => Promise<void>
 
+/** Where some inputs have come from. */
+interface Source {
+  readonly hasBug: boolean
+  /** The topic that gets them if their work fails for good. */
+  readonly fallback?: string | undefined
+}
+
 /** The name of a kind of record, counted from 0. */
 export function kindName(at: number): string {
   return ['created', 'paid', 'packed', 'shipped', 'delivered', 'refunded'][at] ?? `kind-${at}`
@@ -55,12 +67,27 @@ export function hasTopicBetween({ input, output, layout }: Shape): boolean {
   return output !== 'outbox' && (layout === 'chain' || (input === 'http' && output !== 'topic'))
 }
 
+/** The topics that a run feeds. */
+export function inputTopicsOf({ input, topics }: Shape): string[] {
+  return input === 'topic' ? INPUT_TOPICS.slice(0, topics) : []
+}
+
+/** The topic whose consumer has the bug. */
+export function bugTopicOf(shape: Shape): string | undefined {
+  return hasTopicBetween(shape) ? TOPICS.between : inputTopicsOf(shape)[shape.bugTopic]
+}
+
+export function retryTopicOf(topic: string): string {
+  return `${topic}.retry`
+}
+
 /** One process. */
 export class ModelService {
   readonly #shape: Shape
   readonly #around: Surroundings
   readonly #producer: ModelClient
   readonly #tables: ModelTables
+  #isDisconnected = false
 
   constructor(shape: Shape, around: Surroundings) {
     this.#shape = shape
@@ -73,8 +100,13 @@ export class ModelService {
     const [shape, { process, role }] = [this.#shape, this.#around]
     const plays = (name: string): boolean => (role ?? name) === name
     const [isFront, isBack] = [plays('front'), plays('back')]
-    const take = (work: Work, isLast: boolean): void =>
-      shape.input === 'http' ? this.#serve(work, isLast) : this.#consume(TOPICS.input, work, isLast)
+    const take = (work: Work, isLast: boolean): void => {
+      if (shape.input === 'http') this.#serve(work, isLast)
+      for (const topic of inputTopicsOf(shape)) {
+        this.#consume(topic, work, isLast)
+        if (shape.onFailure === 'retry-topic') this.#consume(retryTopicOf(topic), work, isLast)
+      }
+    }
     await process.sleep(shape.startMs)
     if (isFront && shape.extra === 'greeting')
       await this.#producer.send(TOPICS.extra, { id: 'started', amount: 0 })
@@ -239,18 +271,43 @@ export class ModelService {
   async #handle(
     inputs: readonly Input[],
     work: Work,
-    isLast: boolean,
+    { hasBug, fallback }: Source,
     finish: () => Promise<void> | void,
   ): Promise<void> {
-    const isBuggy = isLast && inputs.some(({ order }) => this.#isOfLastKind(order))
+    const isBuggy = hasBug && inputs.some(({ order }) => this.#isOfLastKind(order))
     const has = (bug: Bug): boolean => isBuggy && this.#shape.bug === bug
     if (has('early')) await finish()
     const once = (): Promise<void> => work(inputs, has)
+    const divert = (topic: string): Promise<void> => this.#sending(topic)(inputs, has)
     if (has('swallows')) await once().catch(() => {})
     else if (has('hangs')) await once().catch(() => this.#standStill())
     else if (has('gives-up')) await this.#retried(once).catch(() => {})
-    else await this.#retried(once)
+    else if (has('rejects-topic')) await divert(TOPICS.deadLetters)
+    else if (fallback === undefined) await this.#retried(once)
+    else if (has('never-reconnects'))
+      await this.#whileConnected(once).catch(() => divert(TOPICS.deadLetters))
+    else await this.#retried(once).catch(() => divert(fallback))
     if (!has('early')) await finish()
+  }
+
+  async #whileConnected(work: () => Promise<void>): Promise<void> {
+    if (this.#isDisconnected) {
+      this.#around.backend.untriedInputs += 1
+      throw new Error('the connection is closed')
+    }
+    try {
+      await work()
+    } catch (error) {
+      this.#isDisconnected = true
+      throw error
+    }
+  }
+
+  #fallbackOf(topic: string): string | undefined {
+    const { onFailure } = this.#shape
+    if (onFailure === 'exit') return undefined
+    const isRetried = onFailure === 'retry-topic' && inputTopicsOf(this.#shape).includes(topic)
+    return isRetried ? retryTopicOf(topic) : TOPICS.deadLetters
   }
 
   async #retried<Result>(work: () => Promise<Result>): Promise<Result> {
@@ -276,18 +333,20 @@ export class ModelService {
     const stored = (partition: number): Promise<number> =>
       connections.use((ask) => ask(() => backend.values.get(keyOf(partition)) ?? 0))
     const keepsOffsets = offsets === 'stored' && shape.output !== 'none'
-    const isAtFetch = isLast && shape.bug === 'commits-buffered'
+    const hasBug = isLast && topic === bugTopicOf(shape)
+    const isAtFetch = hasBug && shape.bug === 'commits-buffered'
     const consumer = new ModelConsumer(process, {
       ...{
         topic,
-        isBatched: shape.work === 'batched',
+        work: shape.work,
+        dropsBatch: hasBug && shape.bug === 'drops-batch',
         isConcurrent: shape.connections === 'pooled',
       },
       prefetches: shape.prefetches,
       commits: isAtFetch ? 'fetch' : offsets === 'timed' ? 'timer' : 'handler',
       flushMs: isLast ? shape.flushMs : 0,
       offsetOf: keepsOffsets ? (partition) => this.#retried(() => stored(partition)) : undefined,
-      moved: isLast && shape.bug === 'stops' ? () => this.#standStill() : undefined,
+      moved: hasBug && shape.bug === 'stops' ? () => this.#standStill() : undefined,
       found: (broker) => coordinatorFound(topic, broker),
       handle: (partition, records, commit) => {
         const inputs = records.map(
@@ -300,10 +359,10 @@ export class ModelService {
           this.#handle(
             inputs,
             work,
-            isLast,
+            { hasBug, fallback: this.#fallbackOf(topic) },
             offsets === 'committed' && !isAtFetch ? commit : () => {},
           )
-        if (!isLast || shape.bug !== 'commits-past') return handle()
+        if (!hasBug || shape.bug !== 'commits-past') return handle()
         return Promise.resolve(process.run(handle))
       },
     })
@@ -313,11 +372,27 @@ export class ModelService {
   }
 
   #serve(work: Work, isLast: boolean): void {
-    const { process, backend, port } = this.#around
+    const { process, backend, port, isFirstStart } = this.#around
+    const warm = isFirstStart && this.#shape.warmUpMs > 0 ? this.#warmUp() : undefined
     backend.listeners.set(port, {
       process,
       serve: (order, respond) =>
-        process.run(() => this.#handle([{ order, mark: [order.id, 1] }], work, isLast, respond)),
+        process.run(() =>
+          this.#handle([{ order, mark: [order.id, 1] }], work, { hasBug: isLast }, () =>
+            warm ? warm.then(respond) : respond(),
+          ),
+        ),
+    })
+  }
+
+  #warmUp(): Promise<void> {
+    const { process } = this.#around
+    return new Promise((resolve) => {
+      void process.sleep(this.#shape.warmUpMs).then(resolve)
+      process.beforeExit.push(() => {
+        resolve()
+        return process.sleep(LAST_RESPONSES_MS)
+      })
     })
   }
 }

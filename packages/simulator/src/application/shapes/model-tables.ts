@@ -26,7 +26,7 @@ export function schemaOf(shape: Shape): string[] {
       return []
     case 'plain':
       if (output === 'outbox' && bug !== 'dual-write') return [rows, queue]
-      return [bug === 'repeats' ? copies : rows]
+      return [bug === 'repeats' || bug === 'looks-first' ? copies : rows]
     case 'marks':
       return [copies, marks]
     case 'inbox':
@@ -69,12 +69,17 @@ export class ModelTables {
 
   /** Resolves to whether the order was new. */
   store(order: Order, has: (bug: Bug) => boolean): Promise<boolean> {
-    const { tables, output } = this.#shape
+    const { tables, output, bug } = this.#shape
     const hasOutbox = output === 'outbox' && !has('dual-write')
     const isAtomic = hasOutbox || ['marks', 'transfer', 'counter'].includes(tables)
     const isApart = has('marks-first') || has('half-transfer')
+    // The table of these bugs has no unique index, on which the sound paths could rely.
+    const isGuarded =
+      tables === 'plain' && (bug === 'repeats' || bug === 'looks-first') && !has(bug)
     const work = async (run: Run): Promise<boolean> => {
-      const isNew = (await run(this.#first(order))).changes > 0
+      if (this.#shape.looks && (await run(this.#look(order))).rows.length > 0) return false
+      const isNew =
+        (await run(isGuarded ? this.#guardedRow(order) : this.#first(order))).changes > 0
       const isRepeated = tables === 'status' ? !has('skips-unfinished') : has('repeats')
       const isOwed = isNew || isRepeated || tables === 'log' || tables === 'cache'
       const further = hasOutbox ? [this.#job(order)] : this.#further(order)
@@ -158,6 +163,15 @@ export class ModelTables {
   #row(order: Order): Statement {
     const sql = `insert or ignore into ${this.#table} (order_id, amount) values (?, ?)`
     return statement(order, 'table', sql, order.id, order.amount)
+  }
+
+  #look({ id }: Order): Statement {
+    return { sql: `select 1 from ${this.#table} where order_id = ?`, values: [id] }
+  }
+
+  #guardedRow(order: Order): Statement {
+    const sql = `insert into ${this.#table} (order_id, amount) select ?, ? where not exists (${this.#look(order).sql})`
+    return statement(order, 'table', sql, order.id, order.amount, order.id)
   }
 
   #job(order: Order): Statement {

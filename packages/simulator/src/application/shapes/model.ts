@@ -6,7 +6,7 @@ import { type Fetched, ModelClient } from './model-client.ts'
 import { type Connect, ModelConnections } from './model-connections.ts'
 import { ModelDatabase } from './model-database.ts'
 import { ModelProcess } from './model-process.ts'
-import { hasTopicBetween, ModelService, TOPICS } from './model-service.ts'
+import { hasTopicBetween, inputTopicsOf, ModelService, TOPICS } from './model-service.ts'
 import { schemaOf } from './model-tables.ts'
 import { damagesOf, harmed, type Outcome } from './outcome.ts'
 import type { Shape } from './shape.ts'
@@ -31,6 +31,7 @@ export class Model {
   /** The programs whose last process stands still. */
   readonly #still = new Set<string | undefined>()
   #keys = 0
+  #starts = 0
 
   constructor(shape: Shape, world: SimWorld) {
     this.#shape = shape
@@ -51,6 +52,7 @@ export class Model {
     const service = new ModelService(shape, {
       ...{ process, role, backend: this.backend, port: FIRST_PORT + slot },
       connections: new ModelConnections(process, shape, () => connect(process), later),
+      isFirstStart: ++this.#starts === 1,
       newKey: () => `key-${++this.#keys}`,
       coordinatorFound: (group, broker) => world.cluster.coordinatorIs(group, broker),
       standsStill: () => this.#still.add(role),
@@ -71,7 +73,8 @@ export class Model {
     const prompt = { ...shape, startMs: 0, workMs: 0, flushMs: 0 }
     const process = this.start({ role: undefined, slot: 0, connect }, prompt)
     const client = new ModelClient(process)
-    const fed = shape.input === 'topic' ? await recordsOf(client, TOPICS.input) : []
+    const fed: Fetched[] = []
+    for (const topic of inputTopicsOf(shape)) fed.push(...(await recordsOf(client, topic)))
     const passed = hasTopicBetween(shape) ? await recordsOf(client, TOPICS.between) : []
     const inputs = new Set([...idsOf([...fed, ...passed]), ...backend.accepted])
     const idsByKey = new Map(fed.map(({ key, order }) => [key, order.id]))
@@ -79,12 +82,24 @@ export class Model {
     const endMs = process.nowMs + REST_MS.max
     for (let last = { lost: -1, atMs: 0 }; ; await process.sleep(REST_MS.look)) {
       const sent = idsOf(isSent ? await recordsOf(client, TOPICS.output) : [])
-      const damages = damagesOf(shape, backend, inputs, sent)
+      const dead = shape.onFailure === 'exit' ? [] : await recordsOf(client, TOPICS.deadLetters)
+      const deadLetters = new Set(idsOf(dead))
+      const damages = damagesOf(shape, backend, inputs, sent, deadLetters)
       const lost = harmed(damages, 'lost', 'unfinished', 'wrong-sum')
       if (lost !== last.lost || process.joining > 0) last = { lost, atMs: process.nowMs }
       if (lost > 0 && process.nowMs < Math.min(endMs, last.atMs + REST_MS.quiet)) continue
       const doubled = harmed(damages, 'doubled')
-      return { inputs: inputs.size, lost, doubled, stoodStill, damages, idsByKey }
+      const stayedDisconnected = backend.untriedInputs > 0
+      return {
+        inputs: inputs.size,
+        lost,
+        doubled,
+        stoodStill,
+        stayedDisconnected,
+        deadLetters,
+        damages,
+        idsByKey,
+      }
     }
   }
 }

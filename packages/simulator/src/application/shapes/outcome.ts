@@ -22,6 +22,10 @@ export interface Outcome {
   readonly doubled: number
   /** The last process of a program had stopped working. */
   readonly stoodStill: boolean
+  /** A process has dead-lettered inputs without trying its database again. */
+  readonly stayedDisconnected: boolean
+  /** The ids in the dead-letter topic. They are not lost. */
+  readonly deadLetters: ReadonlySet<string>
   readonly damages: readonly Damage[]
   /** The id of the order in each fed record, by its key. */
   readonly idsByKey: ReadonlyMap<string, string>
@@ -35,11 +39,12 @@ export function damagesOf(
   backend: ModelBackend,
   inputs: ReadonlySet<string>,
   sent: readonly string[],
+  deadLetters: ReadonlySet<string>,
 ): Damage[] {
   const { output, tables, table, side, layout } = shape
   const idsOf = (effect: Effect): readonly string[] => backend.database.idsOf(effect)
   const stored = tables === 'none' ? backend.effects.map(({ id }) => id) : idsOf('table')
-  const due = [...inputs, ...stored, ...idsOf('side')]
+  const due = without([...inputs, ...stored, ...idsOf('side')], deadLetters)
   const lost = (name: string, ids: Iterable<string>): Damage => ({
     ...{ kind: 'lost', output: name, ids: without(due, ids) },
   })

@@ -1,7 +1,7 @@
 // What a user would write to check a shape: the options of `chaos run`, as the scenario that they stand for.
 import type { RunRequest, RunStep } from '@actorlog/chaos/application'
 import { wholeCatalogue } from '../../swarm/index.ts'
-import { hasTopicBetween, kindName, TOPICS } from './model-service.ts'
+import { hasTopicBetween, inputTopicsOf, kindName, retryTopicOf, TOPICS } from './model-service.ts'
 import type { Shape } from './shape.ts'
 
 /** The command that reads the table of a pipeline's last program. */
@@ -44,7 +44,9 @@ export function requestOf(shape: Shape, seed: number, step?: RunStep): RunReques
     ...(output === 'api' && { expect: [{ to: { receiver: variableOf(shape) } }] }),
   }
   const topics = [
-    ...(input === 'topic' ? [TOPICS.input] : []),
+    ...inputTopicsOf(shape),
+    ...(shape.onFailure === 'retry-topic' ? inputTopicsOf(shape).map(retryTopicOf) : []),
+    ...(shape.onFailure === 'exit' ? [] : [TOPICS.deadLetters]),
     ...(shape.extra === 'none' ? [] : [TOPICS.extra]),
     ...(hasTopicBetween(shape) ? [TOPICS.between] : []),
     ...(output === 'topic' || output === 'outbox' ? [TOPICS.output] : []),

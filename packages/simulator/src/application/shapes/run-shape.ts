@@ -27,7 +27,8 @@ import { requestOf, variableOf } from './request.ts'
 import type { Shape } from './shape.ts'
 
 /** As in a live run. */
-const TIMES = { startMs: 60_000, catchUpMs: 0, lookMs: 500 }
+export const START_MS = 60_000
+const TIMES = { startMs: START_MS, catchUpMs: 0, lookMs: 500 }
 /** For each record, on a slow machine. The watcher looks less often when judging takes longer. */
 const JUDGING_MS = 0.15
 const READ_MS = 30_000

@@ -20,6 +20,10 @@ export const BUGS = {
   'skips-unfinished': 'it skips an input that has a row, also if that row is still PROCESSING',
   'half-transfer': 'it debits and credits without a transaction',
   'starts-at-end': 'it has no group, and begins at the end of each partition',
+  'drops-batch': 'at SIGTERM it leaves out the rest of its batch, and commits the whole batch',
+  'looks-first': 'it looks for a row before it inserts that row, and has no unique index',
+  'never-reconnects': 'after one failed call, every further record goes to the dead letters',
+  'rejects-topic': 'it takes every record of one topic for invalid, and dead-letters it',
 } as const
 
 export type Bug = keyof typeof BUGS
@@ -63,7 +67,18 @@ export interface Shape {
   /** The pause of its worker or relay between two polls. */
   readonly pollMs: number
   readonly connections: 'lasting' | 'pooled' | 'each'
-  readonly work: 'single' | 'batched'
+  /** `looped`: it works on the records of a fetch one by one, commits after the last, and breaks off at SIGTERM. */
+  readonly work: 'single' | 'batched' | 'looped'
+  /** How many input topics it reads, each in a group of its own. More than one need the layout `alone`. */
+  readonly topics: number
+  /** The only input topic whose records meet the bug, counted from 0. */
+  readonly bugTopic: number
+  /** What follows the last retry of a record. A record that fails in the retry topic too goes to the dead letters. */
+  readonly onFailure: 'exit' | 'dead-letter' | 'retry-topic'
+  /** It selects the row of an input before it inserts that row. */
+  readonly looks: boolean
+  /** Its first process takes requests at once, and holds the responses back for so long, or until SIGTERM. */
+  readonly warmUpMs: number
   /**
    * `chain`: two programs. The second takes the first one's records, or is the relay of its outbox. `pipeline`, which
    * no seed has: the chain of an outbox, and a third program that writes an invoice for each record of the relay.
@@ -95,6 +110,7 @@ export const PLAIN: Shape = {
   ...{ prefetches: false, extra: 'none', brokers: 3, bug: 'none' },
   ...{ tables: 'none', table: 'payments', side: 'others', column: 'total', adds: 'one' },
   ...{ deletes: false, insertsFirst: false, hasGroup: true, workMs: 0, flushMs: 0, pollMs: 300 },
+  ...{ topics: 1, bugTopic: 0, onFailure: 'exit', looks: false, warmUpMs: 0 },
 }
 
 type Picker = <const Choice>(name: string, ...choices: readonly [Choice, ...Choice[]]) => Choice

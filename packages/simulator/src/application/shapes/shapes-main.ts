@@ -3,6 +3,7 @@ import { randomInt } from 'node:crypto'
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
 import { BATTERY_STEPS } from '@actorlog/chaos/application'
+import { pathShapeOf } from './path-shapes.ts'
 import { shapeOf, shapeOfText } from './shape.ts'
 import { shapePool } from './shape-pool.ts'
 import { tableShapeOf } from './table-shapes.ts'
@@ -12,7 +13,8 @@ const USAGE = `npm run shapes -- [--count N] [--from SEED] [--jobs N] [--all]
 npm run shapes -- --show SEED
   prints the events and the report of one run
 With both, --shape 'input=http bug=early' replaces the shape of the seed, and --step NAME runs only that step.
-Two of each four seeds have SQL tables; with --tables all or --tables none, all of them or none have.`
+Two of each four seeds have SQL tables; with --tables all or --tables none, all of them or none have.
+Four of each twelve have several paths, long batches or slow starts; --paths takes all or none too.`
 
 const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const
 const { values } = parseArgs({
@@ -24,6 +26,7 @@ const { values } = parseArgs({
     shape: text,
     step: text,
     tables: text,
+    paths: text,
     all: flag,
     help: flag,
   },
@@ -33,7 +36,9 @@ const step = BATTERY_STEPS.find((each) => each === values.step)
 const first = Number(values.show ?? values.from ?? randomInt(1_000_000_000))
 const count = Number(values.count ?? (isShown ? 1 : 200))
 const jobs = Math.min(count, Number(values.jobs ?? availableParallelism()))
-const isKnown = step === values.step && [undefined, 'all', 'none'].includes(values.tables)
+const isKnown =
+  step === values.step &&
+  [values.tables, values.paths].every((each) => [undefined, 'all', 'none'].includes(each))
 const isValid = [first, count, jobs].every(Number.isInteger) && jobs > 0 && isKnown
 
 if (values.help || !isValid) {
@@ -43,7 +48,10 @@ if (values.help || !isValid) {
   const pool = shapePool(jobs)
   const judge = async (seed: number): Promise<boolean> => {
     const hasTables = values.tables === undefined ? seed % 4 >= 2 : values.tables === 'all'
-    const drawn = hasTables ? tableShapeOf(seed) : shapeOf(seed)
+    const hasPaths = values.paths === undefined ? seed % 12 >= 8 : values.paths === 'all'
+    const drawn = hasPaths
+      ? pathShapeOf(seed, hasTables)
+      : (hasTables ? tableShapeOf : shapeOf)(seed)
     const shape = values.shape === undefined ? drawn : shapeOfText(values.shape)
     const { mistake, line, details } = await pool.run({ shape, seed, step })
     if (isShown) console.log(details.join('\n'))
