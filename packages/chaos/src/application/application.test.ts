@@ -1,4 +1,5 @@
 // Each check gets a history that must fail, and a similar one of a correct application that must pass.
+import { coverageOf } from './run/steps/coverage-table.ts'
 import { encodeRequest, encodeResponse, errorCodes } from '@actorlog/protocol'
 import { produceApi } from '@actorlog/protocol/client/00-produce'
 import { fetchApi } from '@actorlog/protocol/client/01-fetch'
@@ -1325,7 +1326,7 @@ t.test('each of several applications has the trials that it has alone', async (t
   t.ok(trialsOf(subjects, 'sink').includes('a crash after call 9 of 9'))
 })
 
-t.test('the battery passes no producer whose sends never failed', async (t) => {
+t.test('the battery names a producer whose sends never failed', async (t) => {
   const it = run()
   it.fetch(0, 1)
   const early = standardBattery([it])
@@ -1348,9 +1349,10 @@ t.test('the battery passes no producer whose sends never failed', async (t) => {
     openOf(battery, (kind) => Number(kind !== 'refusal')),
     ['refused-sends'],
   )
-  t.same(
-    openOf(early, () => 1),
-    ['refused-sends'],
+  const late = { input: 'topic', from: 'in', output: 'topic', to: 'out' } as const
+  t.match(
+    coverageOf([late], early.inapplicable, it.history).find(({ step }) => step === 'refused-sends'),
+    { state: 'unmet' },
     'its first send came after the choice of faults',
   )
 })

@@ -250,6 +250,7 @@ function lateTopics(evidence: ApplicationEvidence): Doubt[] {
   const { plan, policy } = evidence
   const isChained = plan.expect?.some((each) => 'to' in each && each.application)
   if ((policy.hasFile && !isChained) || plan.stores === undefined) return []
+  if (firstFaultMs(evidence.history) === Infinity && policy.hasTrials) return []
   const late = ofTopics(evidence).flatMap(({ to }) => to)
   return untracedTopics(evidence)
     .outputs.filter((topic) => late.includes(topic))

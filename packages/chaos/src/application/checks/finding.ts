@@ -54,7 +54,6 @@ export type Cause =
   | 'dropped-in-fault'
   | 'dropped'
   | 'diverted'
-  | 'not-recovered'
   | 'never-fetched'
   | 'send-error'
   | 'aborted'

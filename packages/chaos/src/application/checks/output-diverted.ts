@@ -69,7 +69,7 @@ export const outputDiverted: Check = {
           inputs: labelsOf(inputs),
           to: usual,
           story: storyOf(steps, late, last.atMs),
-          cause: 'not-recovered',
+          cause: 'diverted',
           remedy:
             'open a failed connection again, as a pool does, or exit; if the application needs longer to recover, raise heal.within',
         },
