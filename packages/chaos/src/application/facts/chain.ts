@@ -1,5 +1,7 @@
 // The way of an input through the applications and their outputs, as the nodes and edges of the plan.
 
+import { tableOf } from './tables.ts'
+import { type TotalHop } from './totals.ts'
 import { type HttpParams, isReceiver, isStore, type TablePlan } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
 import { httpWorkloadsOf, servesOnly } from './accepted.ts'
@@ -50,9 +52,9 @@ export function chainOf(
   const nodes = new Map([...links.flat(), ...applications.map(nodeOf)].map((it) => [keyOf(it), it]))
   const keys = [...nodes.keys()]
   const inputsTo = (from: PlanNode, to: PlanNode): { inputs?: number[] } => {
-    const { paths = [] } = applications.find((it) => keyOf(nodeOf(it)) === keyOf(from)) ?? {}
+    const { paths = [], evidence } = applications.find((it) => keyOf(nodeOf(it)) === keyOf(from)) ?? {}
     const reaching = paths.filter(
-      (it) => keyOf(isStore(it.to) ? storeNode(plan, it.to) : topicNode(it.to)) === keyOf(to),
+      (it) => keyOf(outputNode(plan, evidence?.totals ?? [], it.to)) === keyOf(to),
     )
     const inputs = inputTopicsOf(reaching).map((topic) => keys.indexOf(keyOf(topicNode(topic))))
     return inputTopicsOf(paths).length > 1 && inputs.length > 0 ? { inputs } : {}
@@ -98,6 +100,14 @@ function tableNode({ name, columns }: TablePlan): PlanNode {
 function storeNode({ stores = [] }: Plan, name: string): PlanNode {
   const table = stores.find((each) => each.name === name)?.table
   return table ? tableNode(table) : { kind: isReceiver(name) ? 'receiver' : 'store', name }
+}
+
+/** The end of a path. */
+function outputNode(plan: Plan, totals: readonly TotalHop[], to: string): PlanNode {
+  const total = totals.find(({ name, title = name }) => title === to)
+  if (total === undefined) return isStore(to) ? storeNode(plan, to) : topicNode(to)
+  const table = tableOf(plan, total.name)
+  return table ? tableNode(table) : { kind: 'total', name: total.name }
 }
 
 /** The topics that it reads, and the stores of others whose rows it sends. */

@@ -50,7 +50,7 @@ t.test('another instance takes over a record between a look and an insert', asyn
   const shape = 'tables=plain looks=true instances=2'
   const { report } = await run(`${shape} bug=looks-first`, 'takeover')
   t.match(report.findings[0], { check: 'output-duplicated', step: 'takeover' })
-  t.match((await run(shape, 'takeover')).report, { verdict: 'passed', coverage: [{ state: 'met' }] })
+  t.match((await run(shape, 'takeover')).report, { verdict: 'passed', coverage: [{ state: 'met' }, { state: 'met' }] })
 })
 
 t.test('a step alone tells the loss after a commit from a filter', async (t) => {

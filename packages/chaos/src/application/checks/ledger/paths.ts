@@ -1,4 +1,5 @@
 // The paths of one application, read from its ledger.
+import { isConstant } from '../../facts/totals.ts'
 import { isStore } from '../../../plan/application.ts'
 import { inputTopics } from '../../facts/backlog.ts'
 import type { Match, Pairing } from '../../facts/compare.ts'
@@ -77,7 +78,7 @@ export const pathsOf: (evidence: ApplicationEvidence) => readonly Path[] = onceF
     }),
     ...totals.flatMap(({ name, title = name, measure }) =>
       sources
-        .filter(({ from }) => measure.factors.get(from) !== 0)
+        .filter(({ from }) => isConstant(measure) || measure.factors.get(from) !== 0)
         .map((source): Path => ({ ...source, output: 'store', to: title })),
     ),
   ]

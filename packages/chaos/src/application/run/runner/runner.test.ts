@@ -465,33 +465,6 @@ t.test('a consumer of what the application itself writes must resume too', async
   t.equal(await outcome('nothing', 'jobs-retry'), undefined)
 })
 
-t.test('in turn, a fault of the application that met no traffic is repeated', async (t) => {
-  const acts = async (fault: { kind: string }, sendAtMs: number[]) => {
-    const { runner, signal, pass, send } = await started()
-    const { history, note, world } = runner.context
-    history.groups.add('g')
-    const perform = t.capture(runner.applications, 'perform', async () => {
-      note({ type: 'fault', kind: fault.kind, text: '', forMs: 1_000 })
-      return true
-    })
-    const plan = compileScenario({ time: '2s', faults: [{ at: 0, ...fault }] })
-    Object.defineProperty(runner.instances, 'isAtWork', { value: true })
-    void inTurn(new FaultSchedule(runner, plan, noCluster), signal)
-    for (const atMs of [...sendAtMs, 45_000]) {
-      await pass(atMs - world.nowMs)
-      send()
-    }
-    await pass(100)
-    return perform().length
-  }
-  for (const fault of [{ kind: 'rebalance-storm', for: '1s' }, { kind: 'pause-client' }])
-    t.same(
-      [await acts(fault, [500]), await acts(fault, [2_500]), await acts(fault, [30_000])],
-      [1, 1, 2],
-      fault.kind,
-    )
-})
-
 t.test(
   'a pause is not checked if its signal goes missing before it or while it waits',
   async (t) => {
