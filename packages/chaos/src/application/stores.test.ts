@@ -479,7 +479,10 @@ t.test('the verdict says so if the checked database may have no proxy', async (t
   const { history } = modelRun(stated, (it) => void [it.store(), it.commit()]).evidence
   const services = { callsPerInput: 2, callsByKind: [], called: new Set(['any']) }
   const policy = policyOf(compileScenario({}), 'battery')
-  const runner = { policy, applications: { runners: [{ instances: { slots: 1 }, services, context: { history } }] } }
+  const runner = {
+    policy,
+    applications: { runners: [{ instances: { slots: 1 }, services, context: { history } }] },
+  }
   const gaps = (service: object, stored: string) => {
     const plan = compileScenario({ services: [service], expect: [{ to: { stored } }] })
     return gapsOf(batteryOf({} as never, runner as never, withReaders(plan)).inapplicable)
@@ -494,7 +497,10 @@ t.test('the verdict does not ask for a proxy in front of a file', async (t) => {
   const { history } = modelRun(stated, (it) => void [it.store(), it.commit()]).evidence
   const services = { callsPerInput: 0, callsByKind: [], called: new Set() }
   const policy = policyOf(compileScenario({}), 'battery')
-  const runner = { policy, applications: { runners: [{ instances: { slots: 1 }, services, context: { history } }] } }
+  const runner = {
+    policy,
+    applications: { runners: [{ instances: { slots: 1 }, services, context: { history } }] },
+  }
   const world = { variables: { DB: 'sqlite:///shop.db' } }
   const gaps = (databases: object[], stored = 'select id from invoices') => {
     const plan = compileScenario({ databases, expect: [{ to: { stored } }] })
