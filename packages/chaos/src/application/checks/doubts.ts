@@ -85,6 +85,8 @@ function otherDoubts(
   return [
     ...ofChecks,
     ...ofTraffic(evidence, notes),
+    // No topic is late in a run that never got to its faults.
+    ...(harness.coverage?.length === 0 ? [] : lateTopics(evidence)),
     ...sharedRows(ledgerOf(evidence).records),
     ...reasons.map((reason) => ({ reason })),
   ]
@@ -154,7 +156,6 @@ function ofTraffic(evidence: ApplicationEvidence, notes: readonly ApplicationFin
   }
   return [
     ...unread(evidence),
-    ...lateTopics(evidence),
     ...ledgerOf(evidence).records.flatMap(({ comparison: each }) => [
       ...weaknesses(evidence, each),
       ...onlySetAside(evidence, each),
@@ -250,7 +251,6 @@ function lateTopics(evidence: ApplicationEvidence): Doubt[] {
   const { plan, policy } = evidence
   const isChained = plan.expect?.some((each) => 'to' in each && each.application)
   if ((policy.hasFile && !isChained) || plan.stores === undefined) return []
-  if (firstFaultMs(evidence.history) === Infinity && policy.hasTrials) return []
   const late = ofTopics(evidence).flatMap(({ to }) => to)
   return untracedTopics(evidence)
     .outputs.filter((topic) => late.includes(topic))
