@@ -1,3 +1,4 @@
+// How often a step is attempted.
 import t from 'tap'
 import { ApplicationHistory } from '../../tap/application-history.ts'
 import { standardBattery } from '../steps/battery.ts'
