@@ -85,6 +85,8 @@ function otherDoubts(
   return [
     ...ofChecks,
     ...ofTraffic(evidence, notes),
+    // No topic is late in a run that never got to its faults.
+    ...(harness.coverage?.length === 0 ? [] : lateTopics(evidence)),
     ...sharedRows(ledgerOf(evidence).records),
     ...reasons.map((reason) => ({ reason })),
   ]
@@ -154,13 +156,16 @@ function ofTraffic(evidence: ApplicationEvidence, notes: readonly ApplicationFin
   }
   return [
     ...unread(evidence),
-    ...lateTopics(evidence),
     ...ledgerOf(evidence).records.flatMap(({ comparison: each }) => [
       ...weaknesses(evidence, each),
       ...onlySetAside(evidence, each),
     ]),
     ...(evidence.isInferred ? [...untraced(evidence), ...undecided(evidence, notes)] : []),
-    ...unmetFaults(evidence.history).map(
+    // A file owes each of its faults. The steps of the battery have their dangers instead.
+    ...(evidence.policy.hasTrials && !evidence.policy.hasFileFaults
+      ? []
+      : unmetFaults(evidence.history)
+    ).map(
       (kind): Doubt => ({
         reason: `${kind} met no traffic: the application neither sent nor received a record at that time`,
         needs: 'faults',

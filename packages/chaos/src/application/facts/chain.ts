@@ -5,12 +5,14 @@ import type { Plan } from '../../plan/plan.ts'
 import { httpWorkloadsOf, servesOnly } from './accepted.ts'
 import { inputTopics, outputTopics } from './backlog.ts'
 import { deliveriesOf } from './compare.ts'
+import { inputTopicsOf } from './coverage.ts'
 import { isInternalTopic, isRetryTopic } from './infer.ts'
 import type { SeenApplication } from './outputs.ts'
 import { isChecked, writtenTopics } from './outputs.ts'
 import type { PlanNode, RunPlan } from './run-plan.ts'
 import { wayOrder } from './stages.ts'
-import { totalName } from './totals.ts'
+import { tableOf } from './tables.ts'
+import { type TotalHop, totalName } from './totals.ts'
 
 /**
  * `plan` is that of the whole run, and `queues` are tables that are emptied again. The nodes are in the order in which
@@ -48,9 +50,19 @@ export function chainOf(
   const keyOf = (node: PlanNode): string => JSON.stringify(node)
   const nodes = new Map([...links.flat(), ...applications.map(nodeOf)].map((it) => [keyOf(it), it]))
   const keys = [...nodes.keys()]
+  const inputsTo = (from: PlanNode, to: PlanNode): { inputs?: number[] } => {
+    const { paths = [], evidence } =
+      applications.find((it) => keyOf(nodeOf(it)) === keyOf(from)) ?? {}
+    const reaching = paths.filter(
+      (it) => keyOf(outputNode(plan, evidence?.totals ?? [], it.to)) === keyOf(to),
+    )
+    const inputs = inputTopicsOf(reaching).map((topic) => keys.indexOf(keyOf(topicNode(topic))))
+    return inputTopicsOf(paths).length > 1 && inputs.length > 0 ? { inputs } : {}
+  }
   const edges = links.map(([from, to]) => ({
     from: keys.indexOf(keyOf(from)),
     to: keys.indexOf(keyOf(to)),
+    ...inputsTo(from, to),
   }))
   return {
     nodes: [...nodes.values()],
@@ -90,6 +102,14 @@ function storeNode({ stores = [] }: Plan, name: string): PlanNode {
   return table ? tableNode(table) : { kind: isReceiver(name) ? 'receiver' : 'store', name }
 }
 
+/** The end of a path. */
+function outputNode(plan: Plan, totals: readonly TotalHop[], to: string): PlanNode {
+  const total = totals.find(({ name, title = name }) => title === to)
+  if (total === undefined) return isStore(to) ? storeNode(plan, to) : topicNode(to)
+  const table = tableOf(plan, total.name)
+  return table ? tableNode(table) : { kind: 'total', name: total.name }
+}
+
 /** The topics that it reads, and the stores of others whose rows it sends. */
 function inputsOf(
   plan: Plan,
@@ -123,6 +143,7 @@ function outputsOf(
   const sent = new Set(evidence.history.sends.all.map(({ topic }) => topic))
   const topics = [
     ...writtenTopics(evidence),
+    ...(application.paths ?? []).flatMap(({ output, to }) => (output === 'dead-letters' ? to : [])),
     ...outputTopics(evidence.plan).filter((it) => sent.has(it)),
   ]
   return [
