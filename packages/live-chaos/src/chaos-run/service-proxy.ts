@@ -148,7 +148,7 @@ function forward(runner: Runner, slot: number, service: string, own: Socket, tar
           own.end(`HTTP/1.1 ${status} Error\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`)
           next()
         }
-        carry(type, chunk, { pass: () => next(null, chunk), cut, answer })
+        carry(type, chunk, { pass: (bytes = chunk) => next(null, bytes), cut, answer })
       },
     })
   // The application sees an error of either side as that of its own connection.

@@ -15,6 +15,7 @@ import { concurrentBatches } from './concurrent-batches.ts'
 import { consumerLivelocked } from './consumer-livelocked.ts'
 import { consumerStalled } from './consumer-stalled.ts'
 import { duplicatedByRetry } from './duplicated-by-retry.ts'
+import { eventRepeated } from './event-repeated.ts'
 import type { ApplicationFinding, Check, HarnessResults } from './finding.ts'
 import { worded } from './finding.ts'
 import { attributed } from './known-bugs.ts'
@@ -53,6 +54,7 @@ export const CHECKS: readonly Check[] = [
   abortedDelivered,
   outputDuplicated,
   outputRepeated,
+  eventRepeated,
   outputReordered,
   totalWrong,
   columnDiffers,

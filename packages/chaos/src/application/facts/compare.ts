@@ -11,6 +11,7 @@ import { partitionName } from '../tap/events.ts'
 import { fieldOf, idFinder } from '../tap/record-fields.ts'
 import { identityOfText, type RecordSummary } from '../tap/record-summary.ts'
 import { isAcknowledged, type Send } from '../tap/sends.ts'
+import { owesDeduplication } from './duplicate-events.ts'
 import type { ApplicationEvidence, Located } from './evidence.ts'
 import { abortedRecords, extrasOf } from './feed.ts'
 import { selects } from './where.ts'
@@ -181,10 +182,11 @@ export function compare(
   const isMissing = ({ inputs, outputs, attempts }: Match): boolean =>
     outputs.length < (isCounted && !isOnce ? inputs.length : 1) &&
     !attempts.some((each) => isCompactedAway(each) || isSetAside(each))
+  const mayRepeat = !owesDeduplication(plan, evidence.policy)
   const isDuplicated = ({ inputs, extras, outputs }: Match): boolean =>
     outputs.length >
     Math.max(1, isOnce ? 1 : inputs.length) +
-      extras.filter(({ kind }) => kind !== 'duplicate').length
+      extras.filter(({ kind }) => mayRepeat || kind !== 'duplicate').length
   return {
     expectation,
     targets,

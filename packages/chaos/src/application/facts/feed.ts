@@ -1,5 +1,6 @@
 // The records of the `feed` workload.
 
+import { DUPLICATE_EVENT_ID } from '../../faults/application/index.ts'
 import {
   EXTRA_KINDS,
   type ExtraKind,
@@ -54,13 +55,22 @@ export function replacedHints(plan: Pick<Plan, 'workloads'>): string[] {
   )
 }
 
+/** Whether each record that is fed to a topic has its own key, so that an equal record can only be a duplicate. */
+export function hasDistinctRecords(feeds: readonly FeedParams[], topic: string): boolean {
+  const [feed, other] = feeds.filter((each) => each.topic === topic)
+  if (feed === undefined || other !== undefined || feed.keys !== undefined) return false
+  return feedRecord(feed, 1, 0).key !== feedRecord(feed, 2, 0).key
+}
+
 /** The records of a log that a feed has written besides its ordinary ones. */
 export function extrasOf(
-  plan: Pick<Plan, 'workloads'>,
+  plan: Pick<Plan, 'workloads'> & Partial<Pick<Plan, 'faults'>>,
   { topic, records }: FinalLog,
 ): ReadonlyMap<StoredRecord, ExtraKind> {
   const feeds = feedsOf(plan).filter((feed) => feed.topic === topic)
   const kinds = new Set(feeds.flatMap(({ every = {} }) => Object.keys(every)))
+  const isRepeating = plan.faults?.some(({ kind }) => kind === DUPLICATE_EVENT_ID)
+  if (isRepeating && hasDistinctRecords(feeds, topic)) kinds.add('duplicate')
   const extras = new Map<StoredRecord, ExtraKind>()
   const digests = new Set<number>()
   for (const record of kinds.size === 0 ? [] : records) {

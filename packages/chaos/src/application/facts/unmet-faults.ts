@@ -15,6 +15,8 @@ export function unmetFaults(history: ApplicationHistory): readonly string[] {
     if (faultKinds.some((each) => each.name === kind && isServiceFault(each))) return true
     // What was held back is traffic, though no broker has seen it.
     if ('heldSinceMs' in event) return true
+    // The duplicate waits in its topic.
+    if (kind === 'duplicate-event') return true
     // The new partitions stay.
     if (kind === 'add-partitions') return history.reads.some((each) => each.lastNewAtMs > fromMs)
     const [startMs, endMs] = [fromMs - MET_MS.before, toMs + MET_MS.after]

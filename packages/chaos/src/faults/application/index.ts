@@ -20,6 +20,9 @@ function choice(of: readonly string[]): ParamRange {
   return { type: 'choice', of: [...new Set(of)], mild: of[0] ?? '' }
 }
 
+/** That of the fault `duplicate-event`. */
+export const DUPLICATE_EVENT_ID = 'A09'
+
 /** All kinds of the family. */
 export const applicationFaults: readonly AnyFaultKind[] = [
   {
@@ -98,6 +101,23 @@ export const applicationFaults: readonly AnyFaultKind[] = [
     summary:
       'Time passes on the brokers, as `of` says: a day while the application is down (offsets), 8 days without input (producers), or an hour within a transaction (transactions).',
     params: { of: choice(['offsets', 'producers', 'transactions']) },
+    lasts: 'once',
+  },
+  {
+    ...OF_SERVICE,
+    id: 'A08',
+    name: 'fail-service-statement',
+    summary:
+      'After `skip` calls, one statement that reads or writes rows fails: with a deadlock in PostgreSQL, and with a lock wait timeout in MySQL. The connection stays open. It must not use TLS or compression.',
+    params: { skip: { type: 'number', min: 0, max: 4, mild: 0 } },
+  },
+  {
+    ...OF_APPLICATION,
+    id: DUPLICATE_EVENT_ID,
+    name: 'duplicate-event',
+    summary:
+      'Each feed that has a key for each record writes a finished record again, at a new offset.',
+    params: {},
     lasts: 'once',
   },
 ]

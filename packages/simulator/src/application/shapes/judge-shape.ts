@@ -115,14 +115,17 @@ function mistakeOfAsking(
 
 function mistakeOf(task: ShapeTask, run: ShapeRun, excused: readonly string[]): string | undefined {
   const [{ shape }, { report, outcome }] = [task, run]
+  const allowed = task.step === 'duplicate-event' ? 0 : outcome.doubledByFeed
   const isDamaged =
-    outcome.lost + outcome.doubled > 0 || outcome.stoodStill || outcome.stayedDisconnected
+    outcome.lost + outcome.doubled > allowed || outcome.stoodStill || outcome.stayedDisconnected
   if (shape.bug === 'none' && isDamaged) return 'the sound model has a bug'
   if (report.verdict === 'inconclusive')
     return mayBeInconclusive(task, report) ? undefined : 'no verdict'
   if (report.verdict === 'passed') {
     if (neverActs(task)) return 'false pass: no fault can have acted'
     if (!report.trials.some(({ state }) => state === 'done')) return 'false pass: no trial was done'
+    const isNoted = report.findings.some(({ cause }) => cause === 'fed-twice')
+    if (isNoted !== allowed > 0) return isNoted ? 'false note' : 'no note: an event was doubled'
     return shape.bug === 'none' ? wrongCover(shape, report, excused) : 'false pass'
   }
   if (!isDamaged) return 'false violation'

@@ -1,11 +1,12 @@
 // The model's connections to its database or API, through a proxy that may hold, lose or refuse each round trip.
 import type { serviceConnection } from '@actorlog/chaos/runner'
 import type { ModelProcess } from './model-process.ts'
+import { loginPacket, queryPacket, resultPacket, StatementError } from './model-wire.ts'
 import type { Shape } from './shape.ts'
 
 const TRAVEL_MS = 0.5
 const POOL_MAX = 4
-const RESPONSE = Buffer.from('result')
+const RESPONSE = resultPacket()
 /** Like that of MySQL, which no proxy tells from calls. */
 const LOGIN_TRIPS = 3
 
@@ -56,27 +57,32 @@ export class ModelConnections {
     await this.#process.sleep(TRAVEL_MS)
     const carry = this.#connect()
     if (carry === undefined) throw new Error('connect ECONNRESET')
-    const ask: Ask = async <Result>(execute: () => Result, query = 'query') => {
-      const end = await this.#process.event<{ readonly result: Result } | string>((done) => {
+    const speaksSql = this.#shape.tables !== 'none'
+    const exchange = async <Result>(execute: () => Result, call: Buffer): Promise<Result> => {
+      const end = await this.#process.event<{ readonly result: Result } | Error>((done) => {
         const failures = {
-          cut: () => this.#later(TRAVEL_MS, () => done('read ECONNRESET')),
-          answer: (status: number) => this.#later(TRAVEL_MS, () => done(`status ${status}`)),
+          cut: () => this.#later(TRAVEL_MS, () => done(new Error('read ECONNRESET'))),
+          answer: (status: number) =>
+            this.#later(TRAVEL_MS, () => done(new Error(`status ${status}`))),
         }
-        const respond = (): void => {
-          const result = execute()
-          const pass = (): void => this.#later(TRAVEL_MS, () => done({ result }))
+        const respond = (received: Buffer): void => {
+          const end = received.equals(call)
+            ? { result: execute() }
+            : new StatementError('the statement has failed')
+          const pass = (): void => this.#later(TRAVEL_MS, () => done(end))
           if (this.#process.isAlive) carry('response', RESPONSE, { ...failures, pass })
         }
-        carry('call', Buffer.from(query), {
+        carry('call', call, {
           ...failures,
-          pass: () => this.#later(TRAVEL_MS, respond),
+          pass: (received: Buffer = call) => this.#later(TRAVEL_MS, () => respond(received)),
         })
       })
-      if (typeof end === 'string') throw new Error(end)
+      if (end instanceof Error) throw end
       return end.result
     }
     for (let trip = 0; this.#shape.output !== 'api' && trip < LOGIN_TRIPS; trip++)
-      await ask(() => {}, 'password')
-    return ask
+      await exchange(() => {}, speaksSql ? loginPacket(trip) : Buffer.from('password'))
+    return (execute, query = 'query') =>
+      exchange(execute, speaksSql ? queryPacket(query) : Buffer.from(query))
   }
 }

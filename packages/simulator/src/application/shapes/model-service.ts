@@ -6,6 +6,7 @@ import type { Ask, ModelConnections } from './model-connections.ts'
 import { ModelConsumer } from './model-consumer.ts'
 import type { ModelProcess } from './model-process.ts'
 import { ModelTables } from './model-tables.ts'
+import { StatementError } from './model-wire.ts'
 import type { Bug, Shape } from './shape.ts'
 
 export const TOPICS = {
@@ -79,6 +80,10 @@ export function bugTopicOf(shape: Shape): string | undefined {
 
 export function retryTopicOf(topic: string): string {
   return `${topic}.retry`
+}
+
+function ignoreStatementError(error: unknown): void {
+  if (!(error instanceof StatementError)) throw error
 }
 
 /** One process. */
@@ -277,7 +282,8 @@ export class ModelService {
     const isBuggy = hasBug && inputs.some(({ order }) => this.#isOfLastKind(order))
     const has = (bug: Bug): boolean => isBuggy && this.#shape.bug === bug
     if (has('early')) await finish()
-    const once = (): Promise<void> => work(inputs, has)
+    const once = (): Promise<void> =>
+      has('swallows-sql-error') ? work(inputs, has).catch(ignoreStatementError) : work(inputs, has)
     const divert = (topic: string): Promise<void> => this.#sending(topic)(inputs, has)
     if (has('swallows')) await once().catch(() => {})
     else if (has('hangs')) await once().catch(() => this.#standStill())

@@ -198,7 +198,7 @@ export class ModelTables {
       for (;;) {
         const executed = await ask((): Executed[] => [])
         const value = await work(async (each) => {
-          const result = await ask(() => this.#database.preview(executed, each))
+          const result = await ask(() => this.#database.preview(executed, each), each.sql)
           executed.push([each, result])
           return result
         })

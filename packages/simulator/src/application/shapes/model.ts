@@ -8,7 +8,7 @@ import { ModelDatabase } from './model-database.ts'
 import { ModelProcess } from './model-process.ts'
 import { hasTopicBetween, inputTopicsOf, ModelService, TOPICS } from './model-service.ts'
 import { schemaOf } from './model-tables.ts'
-import { damagesOf, harmed, type Outcome } from './outcome.ts'
+import { damagesOf, doubledAmong, harmed, type Outcome } from './outcome.ts'
 import type { Shape } from './shape.ts'
 
 export const FIRST_PORT = 8_000
@@ -94,6 +94,7 @@ export class Model {
         inputs: inputs.size,
         lost,
         doubled,
+        doubledByFeed: doubledAmong(damages, idsOf(fed)),
         stoodStill,
         stayedDisconnected,
         deadLetters,

@@ -20,6 +20,8 @@ export interface Outcome {
   /** The inputs that some output lacks, in whole or in part. */
   readonly lost: number
   readonly doubled: number
+  /** Those of the doubled inputs that were fed at two offsets. */
+  readonly doubledByFeed: number
   /** The last process of a program had stopped working. */
   readonly stoodStill: boolean
   /** A process has dead-lettered inputs without trying its database again. */
@@ -97,6 +99,12 @@ export function damagesOf(
 export function harmed(damages: readonly Damage[], ...kinds: readonly Damage['kind'][]): number {
   const own = damages.filter(({ kind, isMeant }) => kinds.includes(kind) && !isMeant)
   return new Set(own.flatMap(({ ids }) => [...ids])).size
+}
+
+/** How many of the ids that were fed twice have been doubled. */
+export function doubledAmong(damages: readonly Damage[], fed: readonly string[]): number {
+  const doubles = damages.filter(({ kind, isMeant }) => kind === 'doubled' && !isMeant)
+  return [...repeated(fed)].filter((id) => doubles.some(({ ids }) => ids.has(id))).length
 }
 
 function without(all: Iterable<string>, some: Iterable<string>): Set<string> {

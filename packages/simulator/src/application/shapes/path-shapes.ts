@@ -11,7 +11,11 @@ const BUGS = [
   'rejects-topic',
   'dual-write',
 ] as const satisfies readonly Bug[]
-const BUGS_OF_TABLES = ['looks-first', 'looks-first'] as const satisfies readonly Bug[]
+const BUGS_OF_TABLES = [
+  'looks-first',
+  'looks-first',
+  'swallows-sql-error',
+] as const satisfies readonly Bug[]
 
 /** The shape of an even seed is built in the way that invites some bug, and is sound. */
 export function pathShapeOf(seed: number, hasTables: boolean): Shape {

@@ -24,6 +24,8 @@ export const BUGS = {
   'looks-first': 'it looks for a row before it inserts that row, and has no unique index',
   'never-reconnects': 'after one failed call, every further record goes to the dead letters',
   'rejects-topic': 'it takes every record of one topic for invalid, and dead-letters it',
+  'swallows-sql-error': 'it takes each error that its database returns for a duplicate key',
+  'marks-offsets': 'it knows a finished input by its offset, and not by its id',
 } as const
 
 export type Bug = keyof typeof BUGS

@@ -8,6 +8,7 @@ import { AIM_WAIT_MS, TRIES } from './aim.ts'
 import { addPartitions } from './performers/add-partitions.ts'
 import { actOf, crashClient, outlast, pauseClient } from './performers/crash-and-pause.ts'
 import { deployment } from './performers/deployment.ts'
+import { duplicateEvent } from './performers/duplicate-event.ts'
 import { expiry } from './performers/expiry.ts'
 import type { Fired, Performer } from './performers/performer.ts'
 import { rebalanceStorm } from './performers/rebalance-storm.ts'
@@ -25,6 +26,8 @@ const PERFORMERS: Readonly<Record<string, Performer>> = {
   'cut-service': serviceFault('cut-service'),
   'slow-service': serviceFault('slow-service'),
   'lose-service-response': serviceFault('lose-service-response'),
+  'fail-service-statement': serviceFault('fail-service-statement'),
+  'duplicate-event': duplicateEvent,
   'request-errors': requestErrors,
   expiry,
 }

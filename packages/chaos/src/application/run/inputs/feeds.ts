@@ -1,7 +1,13 @@
 // The `feed` workloads of a run: makes their records at their rates and in bursts, and queues each for its partition.
 import { partitionOfKey } from '@actorlog/bytes'
 import type { FeedParams } from '../../../plan/application.ts'
-import { type FeedRecord, feedCount, feedRecord, feedRecords } from '../../facts/feed.ts'
+import {
+  type FeedRecord,
+  feedCount,
+  feedRecord,
+  feedRecords,
+  hasDistinctRecords,
+} from '../../facts/feed.ts'
 import { kindsOf, type RecordKind } from '../../facts/record-kinds.ts'
 import { partitionName, type TopicPartition } from '../../tap/events.ts'
 import type { PartitionReads } from '../../tap/reads.ts'
@@ -61,6 +67,8 @@ interface FeedState extends FeedSource {
   byRate: number
   /** The steps that bursts have added to those of its rate. */
   extra: number
+  /** The records of its last step. */
+  last?: readonly MadeRecord[]
 }
 
 /** All feeds of one run. */
@@ -309,6 +317,18 @@ export class Feeds {
     return sizes.reduce((sum, each) => sum + each, 0)
   }
 
+  /** Writes the last record of each feed again, where the logs can show it as a duplicate; returns those topics. */
+  repeatLast(): string[] {
+    const feeds = this.#states.map(({ feed }) => feed)
+    const topics = this.#states.flatMap(({ feed: { topic }, last: [record] = [] }) => {
+      if (this.#isEnded || record === undefined || !hasDistinctRecords(feeds, topic)) return []
+      this.#queue(topic, this.partitionCountOf(topic), { ...record, kind: 'duplicate' })
+      return topic
+    })
+    this.#makeDue()
+    return topics
+  }
+
   release(): void {
     this.#holdsBack = false
     for (const writer of this.#writers.values()) void writer.flush()
@@ -353,8 +373,8 @@ export class Feeds {
             1_000 / (this.share * this.rate)
         const timestamp = this.#opened.parts.doors.clock.timestamp()
         try {
-          for (const made of make?.(n) ?? feedRecords(feed, n, timestamp))
-            this.#queue(topic, partitions, made)
+          state.last = make?.(n) ?? feedRecords(feed, n, timestamp)
+          for (const made of state.last) this.#queue(topic, partitions, made)
         } catch (error) {
           const why = error instanceof Error ? error.message : String(error)
           this.#unmade ??= `record ${n} of the feed of ${topic} could not be made: ${why}`

@@ -31,7 +31,7 @@ const PROBES = 2
 const CONNECTS_MAX = 10
 
 /** Waits until the applications have nothing in hand. The input must be paused. */
-async function untilIdle(
+export async function untilIdle(
   { applications, context }: ApplicationRunner,
   signal?: AbortSignal,
 ): Promise<void> {

@@ -103,7 +103,7 @@ async function discover(parts: RunParts): Promise<Baseline> {
   const fed = planWithFeeds(world, runner)
   await prepareFeeds(world, runner, withBattery(world, fed, batteryOf(world, runner, fed)))
   // The calls of a start, such as a migration, do not show that those for an input pass the proxy.
-  for (const { services } of runners) services.called.clear()
+  for (const { services } of runners) services.forgetCalled()
   const before = runners.map(({ services }) => services.roundTrips)
   const acceptedBefore = history.http.accepted.length
   const removals = runners.map(noteUnprompted)

@@ -3,11 +3,13 @@
 import type { Peer } from '@actorlog/ports'
 import type { Origin } from '../../tap/events.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
+import { Statements } from './protocols/statements.ts'
 import { RoundTrips } from './services.ts'
 
 /** What a proxy can do with the bytes that it has read. */
 export interface Carrier {
-  pass(): void
+  /** Passes them on, or others in their place. */
+  pass(replacement?: Buffer): void
   /** Resets both sides. */
   cut(): void
   /** Responds in the place of an HTTP service, and closes the connection. */
@@ -29,11 +31,17 @@ export function serviceConnection(
   if (services.rules.fateOf({ service, type: 'connect', origin })?.type === 'reset')
     return undefined
   const trips = new RoundTrips()
-  return (type, bytes, { pass, cut, answer }) => {
+  const statements = new Statements()
+  return (type, bytes, { pass: passOn, cut, answer }) => {
+    const failing = type === 'call' ? statements.call(bytes) : undefined
+    const usual = type === 'call' ? bytes : statements.response(bytes)
+    const pass = (): void => passOn(usual)
+    if (statements.isOpaque) services.opaque.add(service)
     const event = {
       service,
       type,
       origin,
+      hasStatement: failing !== undefined,
       size: bytes.length,
       isUncounted: !trips.counts(type, bytes),
     }
@@ -46,6 +54,7 @@ export function serviceConnection(
     if (fate === undefined) pass()
     else if (fate.type === 'delay') context.world.later(fate.ms, pass)
     else if (fate.type === 'reset') cut()
+    else if (fate.type === 'fail-statement') passOn(failing)
     else answer(fate.status)
   }
 }

@@ -4,6 +4,7 @@ import type { PlannedFault } from '../../../plan/plan.ts'
 import { type Rule, Rules } from '../../../world/hook.ts'
 import type { Origin } from '../../tap/events.ts'
 import { Gate } from '../../tap/gate.ts'
+import { postgres } from './protocols/postgres.ts'
 
 /** A new connection, or bytes on one. The protocol is unknown: whatever the service sends is a response. */
 export interface ServiceEvent {
@@ -11,6 +12,8 @@ export interface ServiceEvent {
   readonly type: 'connect' | 'call' | 'response'
   /** The bytes belong to a login, or continue a call or a response that has begun. */
   readonly isUncounted?: boolean
+  /** The call has a statement that its database can be made to refuse. */
+  readonly hasStatement?: boolean
   /** How many bytes. */
   readonly size?: number
   origin(): Origin
@@ -26,6 +29,7 @@ export interface Poll {
 /** What a fault makes of it. */
 export type ServiceFate =
   | { readonly type: 'reset' }
+  | { readonly type: 'fail-statement' }
   | { readonly type: 'answer'; readonly status: number }
   | { readonly type: 'delay'; readonly ms: number }
 
@@ -57,6 +61,15 @@ export class Services {
   readonly connectedPerInput: Set<string> = new Set()
   /** The services that have had a call. */
   readonly called: Set<string> = new Set()
+  /** One of those calls has had a statement that can be made to fail. */
+  hasStatements = false
+  /** The databases that have had an encrypted or compressed connection. */
+  readonly opaque: Set<string> = new Set()
+
+  forgetCalled(): void {
+    this.called.clear()
+    this.hasStatements = false
+  }
 
   get hasCalls(): boolean {
     return this.calls > 0
@@ -68,16 +81,15 @@ export class Services {
   }
 
   /** A proxy has read bytes. */
-  saw({ service, type, isUncounted }: ServiceEvent): void {
+  saw({ service, type, isUncounted, hasStatement = false }: ServiceEvent): void {
     if (type === 'response' && !isUncounted) this.roundTrips += 1
     if (type !== 'call') return
     this.calls += 1
     this.called.add(service)
+    this.hasStatements ||= hasStatement
   }
 }
 
-/** How the first message of a PostgreSQL client goes on after its length: a startup, or a request for GSS or TLS. */
-const POSTGRES_START = /^(00030{3}[02]|04d216(2f|30))$/
 /** ReadyForQuery, without its last byte. */
 const POSTGRES_READY = '5a00000005'
 
@@ -91,8 +103,7 @@ export class RoundTrips {
   /** Whether these bytes begin a call or its response. */
   counts(type: 'call' | 'response', bytes: Buffer): boolean {
     const before = this.#state
-    if (before === 'new' && type === 'call' && POSTGRES_START.test(bytes.toString('hex', 4, 8)))
-      this.#state = 'login'
+    if (before === 'new' && type === 'call' && postgres.recognizes(bytes)) this.#state = 'login'
     else if (before !== 'login') this.#state = type === 'call' ? 'called' : 'idle'
     else if (type === 'response') {
       const isEncrypted = bytes.length === 1 && bytes.toString() !== 'N'
@@ -103,12 +114,29 @@ export class RoundTrips {
   }
 }
 
-/** The rule of `cut-service`, `slow-service` or `lose-service-response`. */
+/** The rule of `fail-service-statement`, which acts once. */
+function statementRule(
+  params: PlannedFault['params'],
+  fired: (where: string) => void,
+): Rule<ServiceEvent, ServiceFate> {
+  let [calls, hasFired] = [0, false]
+  return ({ service, type, isUncounted, hasStatement }) => {
+    if (hasFired || type !== 'call' || (params['service'] ?? service) !== service) return undefined
+    if (!isUncounted) calls += 1
+    if (!hasStatement || calls <= Number(params['skip'])) return undefined
+    hasFired = true
+    fired(service)
+    return { type: 'fail-statement' }
+  }
+}
+
+/** The rule of a fault of services. */
 export function serviceRule(
   name: string,
   { params }: PlannedFault,
   fired: (where: string) => void,
 ): Rule<ServiceEvent, ServiceFate> {
+  if (name === 'fail-service-statement') return statementRule(params, fired)
   const { skip = 0, status, connections } = params
   const slowed = new Set<Origin>()
   let [calls, responses] = [0, 0]

@@ -3,6 +3,7 @@
 import { FEED_WORKLOAD } from '../../../plan/application.ts'
 import type { Plan } from '../../../plan/plan.ts'
 import { Field } from '../../../scenario/field.ts'
+import { whyNoDuplicates } from '../../facts/duplicate-events.ts'
 import { isMadeUp } from '../../facts/feed.ts'
 import type { RunWorld } from '../runner/application-world.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
@@ -68,6 +69,14 @@ export function batteryOf(
       ? applications.kindNames.map((name, at) => ({ name, roundTrips: own.callsByKind[at] }))
       : [],
     services: [...own.called],
+    hasStatements: own.hasStatements,
+    opaqueDatabases: [...own.opaque].filter((each) => own.called.has(each)),
+    duplicates:
+      whyNoDuplicates(
+        plan,
+        policy,
+        history.reads.map(({ topic }) => topic),
+      ) ?? ('judged' as const),
     receivers: receivers.filter((each) => own.called.has(each)),
     // Another application may be the one that uses the proxy.
     isUnproxied:

@@ -15,6 +15,7 @@ import { crashBeforeFirstCommit } from './list/crash-before-first-commit.ts'
 import { crashBeforeSend } from './list/crash-before-send.ts'
 import { crashDuringWork } from './list/crash-during-work.ts'
 import { deployment } from './list/deployment.ts'
+import { duplicateEvent } from './list/duplicate-event.ts'
 import { groupErrors } from './list/group-errors.ts'
 import { isolatedLeader } from './list/isolated-leader.ts'
 import { leaderTransfer } from './list/leader-transfer.ts'
@@ -28,6 +29,7 @@ import { refusedSends } from './list/refused-sends.ts'
 import { serviceOutage } from './list/service-outage.ts'
 import { slowConnection } from './list/slow-connection.ts'
 import { startErrors } from './list/start-errors.ts'
+import { statementError } from './list/statement-error.ts'
 import { transactionTimeout } from './list/transaction-timeout.ts'
 import type { BatteryStep, Moment, Setting, Subject } from './step.ts'
 
@@ -48,6 +50,7 @@ export const STEPS: readonly BatteryStep[] = [
   deployment,
   serviceOutage,
   lostResponse,
+  statementError,
   slowConnection,
   backlog,
   moreCrashes,
@@ -63,6 +66,7 @@ export const STEPS: readonly BatteryStep[] = [
   producerExpiry,
   clusterOutage,
   coordinatorRestart,
+  duplicateEvent,
 ]
 
 /** For `--step`. */

@@ -66,6 +66,12 @@ export interface Subject {
   readonly kinds?: readonly { readonly name: string; readonly roundTrips?: number | undefined }[]
   /** The services that it calls for its input. */
   readonly services?: readonly string[]
+  /** A proxy has seen a statement for its input that can be made to fail. */
+  readonly hasStatements?: boolean
+  /** Those of its databases whose statements no proxy can read. */
+  readonly opaqueDatabases?: readonly string[]
+  /** Whether the run can judge what it makes of an event at two offsets. */
+  readonly duplicates?: 'judged' | Obstacle
   /** Those of its services that are built-in receivers. */
   readonly receivers?: readonly string[]
   /** It may write a database that no proxy stands in front of. */

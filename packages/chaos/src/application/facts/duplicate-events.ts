@@ -1,0 +1,37 @@
+// The same event at two offsets: where it can be judged, and whether the application owes it a single output.
+import type { Plan } from '../../plan/plan.ts'
+import { feedsOf, hasDistinctRecords } from './feed.ts'
+import type { Policy } from './policy.ts'
+
+/** The name of the step, and of its fault. */
+export const DUPLICATE_EVENT = 'duplicate-event'
+
+/** The user has asked for duplicates: with the step alone, with a file's own faults, or with `every` of a feed. */
+export function owesDeduplication(plan: Plan, policy: Policy): boolean {
+  return (
+    !policy.hasTrials ||
+    policy.onlyStep !== undefined ||
+    feedsOf(plan).some(({ every }) => every?.duplicate !== undefined)
+  )
+}
+
+/** Why the battery feeds no duplicate to these topics. Unasked, it does so only where a second output can stay a note. */
+export function whyNoDuplicates(
+  plan: Plan,
+  policy: Policy,
+  topics: readonly string[],
+): { readonly reason: string } | undefined {
+  const { stores = [], totals = [], expect = [], applications = [] } = plan
+  const feeds = feedsOf(plan).filter(({ topic }) => topics.includes(topic))
+  if (!feeds.some(({ topic, count }) => count === undefined && hasDistinctRecords(feeds, topic)))
+    return { reason: 'the application has no endless feed with a key for each record' }
+  const isCountedInBulk = totals.length > 0 || expect.some((each) => 'command' in each)
+  const isCountedById =
+    stores.length > 0 || expect.some((each) => 'to' in each && each.delivery !== 'at-least-once')
+  if (!isCountedInBulk && !isCountedById) return { reason: 'no output is expected only once' }
+  if (owesDeduplication(plan, policy) || (!isCountedInBulk && applications.length <= 1))
+    return undefined
+  return {
+    reason: `with a total, a command or several applications, it needs --step ${DUPLICATE_EVENT}`,
+  }
+}

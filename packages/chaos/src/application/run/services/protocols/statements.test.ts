@@ -1,0 +1,44 @@
+// The corners of reading statements. test/compatibility/databases has real servers and drivers.
+import t from 'tap'
+import { Statements } from './statements.ts'
+
+const bytes = (text: string) => Buffer.from(text, 'latin1')
+const message = (type: string, body: string) =>
+  `${type}\0\0\0${String.fromCharCode(4 + body.length)}${body}`
+const STARTUP = message('', '\0\x03\0\0user\0app\0\0')
+const TLS_REQUEST = message('', '\x04\xd2\x16\x2f')
+const INSERT = message('Q', 'insert into t values (1)\0')
+
+function after(...calls: string[]) {
+  const statements = new Statements()
+  for (const call of calls) statements.call(bytes(call))
+  return statements
+}
+
+t.test('a prepared statement is known wherever the reads have divided it', async (t) => {
+  const prepared = message('P', 's\0update t set n = 1\0\0\0') + message('B', '\0s\0\0\0\0\0\0\0')
+  const sync = message('S', '')
+  for (let at = 1; at < prepared.length; at++) {
+    const statements = after(STARTUP, prepared.slice(0, at), prepared.slice(at))
+    t.same(
+      statements.call(bytes(message('E', '\0\0\0\0\0') + sync)),
+      bytes(message('E', 'actorlog_refused\0\0\0\0\0') + sync),
+    )
+  }
+})
+
+t.test('a commit never fails, nor does a statement whose first part has passed', async (t) => {
+  t.equal(after(STARTUP).call(bytes(message('Q', 'commit\0'))), undefined)
+  t.equal(after(STARTUP, INSERT.slice(0, 9)).call(bytes(INSERT.slice(9))), undefined)
+})
+
+t.test('TLS hides the statements, unless the server has declined it', async (t) => {
+  t.ok(after(TLS_REQUEST, '\x16\x03\x01\x02\0\x01\0\x01').isOpaque)
+  t.ok(after('\x20\0\0\x01\0\x0a'.padEnd(36, '\0')).isOpaque)
+  t.ok(after(TLS_REQUEST, STARTUP).call(bytes(INSERT)))
+})
+
+t.test('another protocol has no statements', async (t) => {
+  const statements = after('GET / HTTP/1.1\r\n\r\n')
+  t.same([statements.call(bytes(INSERT)), statements.isOpaque], [undefined, false])
+})

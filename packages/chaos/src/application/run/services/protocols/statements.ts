@@ -1,0 +1,36 @@
+// The statements on one connection to a database. To make one fail, the proxy sends the server something that it
+// refuses, so the server itself keeps the state of the transaction. Only the error's code and text are then replaced.
+import { mysql } from './mysql.ts'
+import { postgres } from './postgres.ts'
+import type { DatabaseProtocol, ProtocolSession, Replacement } from './protocol.ts'
+
+const PROTOCOLS: readonly DatabaseProtocol[] = [postgres, mysql]
+
+/** One connection to any service. It gets each read of either direction once, in order. */
+export class Statements {
+  #session: ProtocolSession | undefined
+  #hasCalled = false
+
+  /** The protocol is that of a database, and the connection is encrypted or compressed. */
+  get isOpaque(): boolean {
+    return this.#session?.isOpaque === true
+  }
+
+  /** The bytes with which the first statement of this call would fail; undefined if it has none that may. */
+  call(bytes: Buffer): Buffer | undefined {
+    if (!this.#hasCalled) this.#session = PROTOCOLS.find((each) => each.recognizes(bytes))?.open()
+    this.#hasCalled = true
+    const first = this.isOpaque ? undefined : this.#session?.call(bytes)[0]
+    return first && replaced(bytes, first)
+  }
+
+  /** The bytes that the client is to get. */
+  response(bytes: Buffer): Buffer {
+    const errors = this.isOpaque ? undefined : this.#session?.response(bytes)
+    return errors?.reduceRight(replaced, bytes) ?? bytes
+  }
+}
+
+function replaced(read: Buffer, { start, end, bytes }: Replacement): Buffer {
+  return Buffer.concat([read.subarray(0, start), bytes, read.subarray(end)])
+}

@@ -1,0 +1,30 @@
+// Finds code that survives a lost connection, and ignores an error of the database, as if it were a duplicate key.
+import { atEachCall, moment, own } from '../moments.ts'
+import { calls } from '../needs.ts'
+import type { BatteryStep, Need, Obstacle, Subject } from '../step.ts'
+
+function whyOpaque({ opaqueDatabases = [] }: Subject): Obstacle | undefined {
+  if (opaqueDatabases.length === 0) return undefined
+  const reason = `the connections to ${opaqueDatabases.join(' and ')} use TLS or compression`
+  return { reason, gap: `errors of statements, since ${reason}` }
+}
+
+const sendsStatements: Need = (subject) =>
+  subject.hasStatements
+    ? undefined
+    : (whyOpaque(subject) ?? { reason: 'no proxy has recognized a statement of a database' })
+
+export const statementError: BatteryStep = {
+  name: 'statement-error',
+  summary:
+    'The database returns [an error](faults.md#fail-service-statement) for each statement for an input in turn.',
+  needs: [calls, sendsStatements],
+  moments: (subject) =>
+    atEachCall(subject, (call, skip) =>
+      moment(`an error for the first statement from ${call}`, 1, {
+        ...own(subject, 'fail-service-statement', { skip }),
+        for: 100,
+      }),
+    ),
+  gaps: (subject) => [whyOpaque(subject) ?? false],
+}

@@ -1,0 +1,43 @@
+// Bugs that are on one path only, or that show at one kind of moment, each beside its sound twin.
+import t from 'tap'
+import { judgeShape } from './judge-shape.ts'
+import { pathShapeOf } from './path-shapes.ts'
+import { shapeOfText, shapeText } from './shape.ts'
+
+t.setTimeout(600_000)
+
+const judged = (text: string, step?: string) =>
+  judgeShape({ shape: shapeOfText(`brokers=1 ${text}`), seed: 1, step })
+
+t.test('seeds draw each bug, on each topic', async (t) => {
+  const shapes = Array.from({ length: 400 }, (_, seed) => pathShapeOf(seed, true))
+  const buggy = shapes.filter(({ bug }) => bug !== 'none')
+  t.equal(buggy.length, 200)
+  t.equal(new Set(buggy.map(({ bug }) => bug)).size, 10)
+  t.same([...new Set(buggy.map(({ bugTopic }) => bugTopic))].sort(), [0, 1, 2])
+  t.same(shapes.map(shapeText).map(shapeOfText), shapes)
+})
+
+for (const [step, shape, bug] of [
+  ['statement-error', 'tables=marks topics=2 bugTopic=1', 'bug=swallows-sql-error'],
+  ['duplicate-event', 'topics=2', 'offsets=stored bug=marks-offsets'],
+  ['duplicate-event', 'output=total', 'offsets=stored bug=marks-offsets'],
+] as const)
+  t.test(`${step} finds ${bug} with ${shape}`, async (t) => {
+    for (const [planted, verdict] of [
+      [bug, 'violated'],
+      ['bug=none', 'passed'],
+    ]) {
+      const { mistake, report, line } = await judged(`${shape} ${planted}`, step)
+      t.same([mistake, report?.verdict], [undefined, verdict], line)
+    }
+  })
+
+t.test('unless the user asks, a doubled event is a note', async (t) => {
+  const { mistake, report, line } = await judged('offsets=stored')
+  t.same([mistake, report?.verdict], [undefined, 'passed'], line)
+  t.match(
+    report?.findings.find(({ check }) => check === 'event-repeated'),
+    { severity: 'note', count: 1 },
+  )
+})
