@@ -23,8 +23,8 @@ export function whyNoDuplicates(
 ): { readonly reason: string } | undefined {
   const { stores = [], totals = [], expect = [], applications = [] } = plan
   const feeds = feedsOf(plan).filter(({ topic }) => topics.includes(topic))
-  if (!feeds.some(({ topic, count }) => count === undefined && hasDistinctRecords(feeds, topic)))
-    return { reason: 'the application has no endless feed with a key for each record' }
+  if (!feeds[0] || !feeds.every(({ topic, count }) => count === undefined && hasDistinctRecords(feeds, topic)))
+    return { reason: 'it needs endless feeds with a key for each record' }
   const isCountedInBulk = totals.length > 0 || expect.some((each) => 'command' in each)
   const isCountedById =
     stores.length > 0 || expect.some((each) => 'to' in each && each.delivery !== 'at-least-once')

@@ -30,6 +30,7 @@ import { serviceOutage } from './list/service-outage.ts'
 import { slowConnection } from './list/slow-connection.ts'
 import { startErrors } from './list/start-errors.ts'
 import { statementError } from './list/statement-error.ts'
+import { takeover } from './list/takeover.ts'
 import { transactionTimeout } from './list/transaction-timeout.ts'
 import type { BatteryStep, Moment, Setting, Subject } from './step.ts'
 
@@ -52,6 +53,7 @@ export const STEPS: readonly BatteryStep[] = [
   lostResponse,
   statementError,
   slowConnection,
+  takeover,
   backlog,
   moreCrashes,
   startErrors,

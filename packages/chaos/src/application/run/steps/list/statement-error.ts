@@ -1,4 +1,5 @@
 // Finds code that survives a lost connection, and ignores an error of the database, as if it were a duplicate key.
+import { atCall } from '../dangers.ts'
 import { atEachCall, moment, own } from '../moments.ts'
 import { calls } from '../needs.ts'
 import type { BatteryStep, Need, Obstacle, Subject } from '../step.ts'
@@ -19,6 +20,7 @@ export const statementError: BatteryStep = {
   summary:
     'The database returns [an error](faults.md#fail-service-statement) for each statement for an input in turn.',
   needs: [calls, sendsStatements],
+  danger: atCall('the database returned an error for a statement of an input'),
   moments: (subject) =>
     atEachCall(subject, (call, skip) =>
       moment(`an error for the first statement from ${call}`, 1, {
