@@ -1,5 +1,6 @@
 // A column, such as a status, that breaks under faults the rule which the run without faults has shown.
 
+import { differsByDuplicates } from '../facts/duplicate-events.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import {
   type ExposedRow,
@@ -22,14 +23,14 @@ const REMEDY =
 export const columnDiffers: Check = {
   name: 'column-differs',
   promise: 'each row ends as it does without faults',
-  applies: (_, { tables, isCutShort }) =>
-    tables?.columns && !isCutShort && oddColumns(tables).length === 0,
+  applies: (evidence, { tables, isCutShort }) =>
+    tables?.columns && !isCutShort && oddColumns(evidence, tables).length === 0,
   find: (evidence, _, { tables }) =>
-    oddColumns(tables).flatMap((each) =>
+    oddColumns(evidence, tables).flatMap((each) =>
       whyUnsure(evidence, each, tables) ? [] : explain(evidence, each),
     ),
   doubts: (evidence, { tables }) =>
-    oddColumns(tables).flatMap((each) => {
+    oddColumns(evidence, tables).flatMap((each) => {
       const why = whyUnsure(evidence, each, tables)
       if (why === undefined) return []
       const odd = each.rows.filter((it) => it.odd)
@@ -46,13 +47,13 @@ export function unsureColumns(
   evidence: ApplicationEvidence,
   tables: TableResults | undefined,
 ): string[] {
-  return oddColumns(tables).flatMap((each) =>
+  return oddColumns(evidence, tables).flatMap((each) =>
     tables?.isOverdue && whyUnsure(evidence, each, tables) ? each.column : [],
   )
 }
 
-function oddColumns(tables: TableResults | undefined): CheckedColumn[] {
-  return (tables?.columns ?? []).filter(({ rows }) => rows.some(({ odd }) => odd))
+function oddColumns(evidence: ApplicationEvidence, tables: TableResults | undefined): CheckedColumn[] {
+  return (tables?.columns ?? []).filter((each) => each.rows.some(({ odd }) => odd) && !differsByDuplicates(evidence, each))
 }
 
 /** The rows that a fault has damaged. Nearly all rows of a step meet a fault, so that alone proves nothing. */

@@ -1,18 +1,33 @@
 // A second output for an event that the battery has fed at two offsets. Not every service must prevent that.
-import { DUPLICATE_EVENT, owesDeduplication } from '../facts/duplicate-events.ts'
+import { DUPLICATE_EVENT, differsByDuplicates, owesDeduplication } from '../facts/duplicate-events.ts'
+import { type CheckedColumn, oddText } from '../facts/tables.ts'
 import { type Check, type Found, named } from './finding.ts'
 import { ledgerOf, type RecordHop } from './ledger/ledger.ts'
 
-const REMEDY = `if a producer may send an event again, remember the ids that were processed, and not their offsets; --step ${DUPLICATE_EVENT} makes this a violation`
+const REMEDY = `if a producer may send an event again, remember the ids that were processed, and not their offsets; --step ${DUPLICATE_EVENT} does not pass with this`
 
 export const eventRepeated: Check = {
   name: 'event-repeated',
   promise: 'an event at two offsets has one output',
   applies: () => undefined,
-  find: (evidence) =>
+  find: (evidence, _, { tables }) =>
     owesDeduplication(evidence.plan, evidence.policy)
       ? []
-      : ledgerOf(evidence).records.flatMap(remark),
+      : [...ledgerOf(evidence).records.flatMap(remark), ...(tables?.columns ?? []).filter((each) => differsByDuplicates(evidence, each)).map(remarkOnColumn)],
+}
+
+function remarkOnColumn({ column, rows, store, expected }: CheckedColumn): Found {
+  const odd = rows.filter((each) => each.odd)
+  return {
+    severity: 'note',
+    blame: 'application',
+    summary: (some) => `${column} ended at ${oddText(odd)} for ${some('event')} at two offsets, and otherwise at ${expected}`,
+    count: odd.length,
+    to: [store],
+    story: [],
+    cause: 'fed-twice',
+    remedy: REMEDY,
+  }
 }
 
 function remark({ comparison: { matches, expectation, targets } }: RecordHop): Found[] {

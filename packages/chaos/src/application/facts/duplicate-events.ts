@@ -1,7 +1,9 @@
 // The same event at two offsets: where it can be judged, and whether the application owes it a single output.
 import type { Plan } from '../../plan/plan.ts'
-import { feedsOf, hasDistinctRecords } from './feed.ts'
+import type { ApplicationEvidence } from './evidence.ts'
+import { extrasOf, feedsOf, hasDistinctRecords } from './feed.ts'
 import type { Policy } from './policy.ts'
+import type { CheckedColumn } from './tables.ts'
 
 /** The name of the step, and of its fault. */
 export const DUPLICATE_EVENT = 'duplicate-event'
@@ -13,6 +15,17 @@ export function owesDeduplication(plan: Plan, policy: Policy): boolean {
     policy.onlyStep !== undefined ||
     feedsOf(plan).some(({ every }) => every?.duplicate !== undefined)
   )
+}
+
+/** Whether a column differs only for events that the battery has fed twice without being asked. */
+export function differsByDuplicates({ plan, policy, logs }: ApplicationEvidence, { rows }: CheckedColumn): boolean {
+  const odd = rows.filter((each) => each.odd)
+  if (odd.length === 0 || owesDeduplication(plan, policy)) return false
+  const duplicates = feedsOf(plan)
+    .flatMap(({ topic }) => logs.ofTopic(topic))
+    .flatMap((log) => [...extrasOf(plan, log)])
+    .flatMap(([{ digest }, kind]) => (kind === 'duplicate' ? digest : []))
+  return odd.every(({ input }) => input.located && duplicates.includes(input.located.record.digest))
 }
 
 /** Why the battery feeds no duplicate to these topics. Unasked, it does so only where a second output can stay a note. */
