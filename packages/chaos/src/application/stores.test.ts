@@ -477,9 +477,14 @@ t.test('an outbox whose sends are all refused is not told to send them again', a
 
 t.test('the verdict says so if the checked database may have no proxy', async (t) => {
   const { history } = modelRun(stated, (it) => void [it.store(), it.commit()]).evidence
-  const services = { callsPerInput: 2, callsByKind: [], called: new Set(['any']) }
+  const services = { callsPerInput: 2, callsByKind: [], called: new Set(['any']), opaque: [] }
   const policy = policyOf(compileScenario({}), 'battery')
-  const runner = { policy, applications: { runners: [{ instances: { slots: 1 }, services, context: { history } }] } }
+  const runner = {
+    policy,
+    applications: {
+      runners: [{ instances: { slots: 1 }, feeds: { topics: [] }, services, context: { history } }],
+    },
+  }
   const gaps = (service: object, stored: string) => {
     const plan = compileScenario({ services: [service], expect: [{ to: { stored } }] })
     return gapsOf(batteryOf({} as never, runner as never, withReaders(plan)).inapplicable)
@@ -492,9 +497,14 @@ t.test('the verdict says so if the checked database may have no proxy', async (t
 
 t.test('the verdict does not ask for a proxy in front of a file', async (t) => {
   const { history } = modelRun(stated, (it) => void [it.store(), it.commit()]).evidence
-  const services = { callsPerInput: 0, callsByKind: [], called: new Set() }
+  const services = { callsPerInput: 0, callsByKind: [], called: new Set(), opaque: [] }
   const policy = policyOf(compileScenario({}), 'battery')
-  const runner = { policy, applications: { runners: [{ instances: { slots: 1 }, services, context: { history } }] } }
+  const runner = {
+    policy,
+    applications: {
+      runners: [{ instances: { slots: 1 }, feeds: { topics: [] }, services, context: { history } }],
+    },
+  }
   const world = { variables: { DB: 'sqlite:///shop.db' } }
   const gaps = (databases: object[], stored = 'select id from invoices') => {
     const plan = compileScenario({ databases, expect: [{ to: { stored } }] })

@@ -52,8 +52,13 @@ export function unsureColumns(
   )
 }
 
-function oddColumns(evidence: ApplicationEvidence, tables: TableResults | undefined): CheckedColumn[] {
-  return (tables?.columns ?? []).filter((each) => each.rows.some(({ odd }) => odd) && !differsByDuplicates(evidence, each))
+function oddColumns(
+  evidence: ApplicationEvidence,
+  tables: TableResults | undefined,
+): CheckedColumn[] {
+  return (tables?.columns ?? []).filter(
+    (each) => each.rows.some(({ odd }) => odd) && !differsByDuplicates(evidence, each),
+  )
 }
 
 /** The rows that a fault has damaged. Nearly all rows of a step meet a fault, so that alone proves nothing. */

@@ -1,5 +1,9 @@
 // A second output for an event that the battery has fed at two offsets. Not every service must prevent that.
-import { DUPLICATE_EVENT, differsByDuplicates, owesDeduplication } from '../facts/duplicate-events.ts'
+import {
+  DUPLICATE_EVENT,
+  differsByDuplicates,
+  owesDeduplication,
+} from '../facts/duplicate-events.ts'
 import { type CheckedColumn, oddText } from '../facts/tables.ts'
 import { type Check, type Found, named } from './finding.ts'
 import { ledgerOf, type RecordHop } from './ledger/ledger.ts'
@@ -13,7 +17,12 @@ export const eventRepeated: Check = {
   find: (evidence, _, { tables }) =>
     owesDeduplication(evidence.plan, evidence.policy)
       ? []
-      : [...ledgerOf(evidence).records.flatMap(remark), ...(tables?.columns ?? []).filter((each) => differsByDuplicates(evidence, each)).map(remarkOnColumn)],
+      : [
+          ...ledgerOf(evidence).records.flatMap(remark),
+          ...(tables?.columns ?? [])
+            .filter((each) => differsByDuplicates(evidence, each))
+            .map(remarkOnColumn),
+        ],
 }
 
 function remarkOnColumn({ column, rows, store, expected }: CheckedColumn): Found {
@@ -21,7 +30,8 @@ function remarkOnColumn({ column, rows, store, expected }: CheckedColumn): Found
   return {
     severity: 'note',
     blame: 'application',
-    summary: (some) => `${column} ended at ${oddText(odd)} for ${some('event')} at two offsets, and otherwise at ${expected}`,
+    summary: (some) =>
+      `${column} ended at ${oddText(odd)} for ${some('event')} at two offsets, and otherwise at ${expected}`,
     count: odd.length,
     to: [store],
     story: [],

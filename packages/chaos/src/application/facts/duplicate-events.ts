@@ -18,7 +18,10 @@ export function owesDeduplication(plan: Plan, policy: Policy): boolean {
 }
 
 /** Whether a column differs only for events that the battery has fed twice without being asked. */
-export function differsByDuplicates({ plan, policy, logs }: ApplicationEvidence, { rows }: CheckedColumn): boolean {
+export function differsByDuplicates(
+  { plan, policy, logs }: ApplicationEvidence,
+  { rows }: CheckedColumn,
+): boolean {
   const odd = rows.filter((each) => each.odd)
   if (odd.length === 0 || owesDeduplication(plan, policy)) return false
   const duplicates = feedsOf(plan)
@@ -36,7 +39,10 @@ export function whyNoDuplicates(
 ): { readonly reason: string } | undefined {
   const { stores = [], totals = [], expect = [], applications = [] } = plan
   const feeds = feedsOf(plan).filter(({ topic }) => topics.includes(topic))
-  if (!feeds[0] || !feeds.every(({ topic, count }) => count === undefined && hasDistinctRecords(feeds, topic)))
+  if (
+    !feeds[0] ||
+    !feeds.every(({ topic, count }) => count === undefined && hasDistinctRecords(feeds, topic))
+  )
     return { reason: 'it needs endless feeds with a key for each record' }
   const isCountedInBulk = totals.length > 0 || expect.some((each) => 'command' in each)
   const isCountedById =

@@ -1,7 +1,13 @@
 // The `feed` workloads of a run: makes their records at their rates and in bursts, and queues each for its partition.
 import { partitionOfKey } from '@actorlog/bytes'
 import type { FeedParams } from '../../../plan/application.ts'
-import { type FeedRecord, feedCount, feedRecord, feedRecords, hasDistinctRecords } from '../../facts/feed.ts'
+import {
+  type FeedRecord,
+  feedCount,
+  feedRecord,
+  feedRecords,
+  hasDistinctRecords,
+} from '../../facts/feed.ts'
 import { KINDS_MAX, kindsOf, type RecordKind } from '../../facts/record-kinds.ts'
 import { partitionName, type TopicPartition } from '../../tap/events.ts'
 import type { PartitionReads } from '../../tap/reads.ts'

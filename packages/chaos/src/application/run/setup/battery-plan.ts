@@ -70,9 +70,9 @@ export function batteryOf(
         ? applications.kindNames.map((name, at) => ({ name, roundTrips: own.callsByKind[at] }))
         : [],
       services: [...own.called],
-    hasStatements: own.hasStatements,
-    opaqueDatabases: [...own.opaque].filter((each) => own.called.has(each)),
-    duplicates: whyNoDuplicates(plan, policy, feeds.topics) ?? ('judged' as const),
+      hasStatements: own.hasStatements,
+      opaqueDatabases: [...own.opaque].filter((each) => own.called.has(each)),
+      duplicates: whyNoDuplicates(plan, policy, feeds.topics) ?? ('judged' as const),
       receivers: receivers.filter((each) => own.called.has(each)),
       // Another application may be the one that uses the proxy.
       isUnproxied:

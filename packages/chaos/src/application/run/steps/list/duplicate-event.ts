@@ -1,6 +1,7 @@
 // Finds work that is idempotent only by offset, while a producer that retries writes one event at two offsets.
-import { DUPLICATE_EVENT } from '../../../facts/duplicate-events.ts'
+
 import type { Encounter } from '../../../facts/coverage.ts'
+import { DUPLICATE_EVENT } from '../../../facts/duplicate-events.ts'
 import { partitionName } from '../../../tap/events.ts'
 import { isFromTopic, readsOf } from '../dangers.ts'
 import { moment, own } from '../moments.ts'
@@ -12,7 +13,9 @@ function isDuplicateFetched(at: Encounter): boolean {
   const { history, fault } = at
   const [first] = readsOf(at)
     .flatMap((reads) => {
-      const fed = history.feedEnds.get(partitionName(reads))?.find(({ atMs }) => atMs >= fault.fromMs)
+      const fed = history.feedEnds
+        .get(partitionName(reads))
+        ?.find(({ atMs }) => atMs >= fault.fromMs)
       return fed ? { ...fed, reads } : []
     })
     .sort((a, b) => a.atMs - b.atMs)
@@ -28,7 +31,11 @@ export const duplicateEvent: BatteryStep = {
     ({ duplicates = { reason: 'the application has no feed' } }) =>
       duplicates === 'judged' ? undefined : duplicates,
   ],
-  danger: { text: 'an event was fetched at a second offset', appliesTo: isFromTopic, isMet: isDuplicateFetched },
+  danger: {
+    text: 'an event was fetched at a second offset',
+    appliesTo: isFromTopic,
+    isMet: isDuplicateFetched,
+  },
   // An application that cannot get past the duplicate has had all other trials by then.
   moments: (subject) => [
     { ...moment('the same event at two offsets', 1, own(subject, DUPLICATE_EVENT)), place: 'last' },
