@@ -5,6 +5,7 @@ import {
   owesDeduplication,
 } from '../facts/duplicate-events.ts'
 import { type CheckedColumn, oddText } from '../facts/tables.ts'
+import { numberText, type TotalHop } from '../facts/totals.ts'
 import { type Check, type Found, named } from './finding.ts'
 import { ledgerOf, type RecordHop } from './ledger/ledger.ts'
 
@@ -19,10 +20,25 @@ export const eventRepeated: Check = {
       ? []
       : [
           ...ledgerOf(evidence).records.flatMap(remark),
+          ...ledgerOf(evidence).totals.flatMap(remarkOnTotal),
           ...(tables?.columns ?? [])
             .filter((each) => differsByDuplicates(evidence, each))
             .map(remarkOnColumn),
         ],
+}
+
+function remarkOnTotal({ name, title = name, rows }: TotalHop): Found[] {
+  const amounts = rows.flatMap((row) => (row.fate === 'delivered' && row.byDuplicates) || [])
+  return amounts.map((amount) => ({
+    severity: 'note',
+    blame: 'application',
+    summary: `${title} is off by ${numberText(amount)}, since an event at two offsets was added twice`,
+    count: 0,
+    to: [name],
+    story: [],
+    cause: 'fed-twice',
+    remedy: REMEDY,
+  }))
 }
 
 function remarkOnColumn({ column, rows, store, expected }: CheckedColumn): Found {

@@ -4,6 +4,7 @@ import type { ApplicationEvidence } from './evidence.ts'
 import { extrasOf, feedsOf, hasDistinctRecords } from './feed.ts'
 import type { Policy } from './policy.ts'
 import type { CheckedColumn } from './tables.ts'
+import { type Addend, balanceOf, type Measure } from './totals.ts'
 
 /** The name of the step, and of its fault. */
 export const DUPLICATE_EVENT = 'duplicate-event'
@@ -17,18 +18,38 @@ export function owesDeduplication(plan: Plan, policy: Policy): boolean {
   )
 }
 
-/** Whether a column differs only for events that the battery has fed twice without being asked. */
-export function differsByDuplicates(
+/** Those of the inputs that the battery has fed twice without being asked. */
+function fedTwice(
   { plan, policy, logs }: ApplicationEvidence,
-  { rows }: CheckedColumn,
-): boolean {
-  const odd = rows.filter((each) => each.odd)
-  if (odd.length === 0 || owesDeduplication(plan, policy)) return false
-  const duplicates = feedsOf(plan)
+  inputs: readonly Addend[],
+): Addend[] {
+  if (owesDeduplication(plan, policy)) return []
+  const digests = feedsOf(plan)
     .flatMap(({ topic }) => logs.ofTopic(topic))
     .flatMap((log) => [...extrasOf(plan, log)])
     .flatMap(([{ digest }, kind]) => (kind === 'duplicate' ? digest : []))
-  return odd.every(({ input }) => input.located && duplicates.includes(input.located.record.digest))
+  return inputs.filter(({ located }) => located && digests.includes(located.record.digest))
+}
+
+/** Whether a column differs only for such inputs. */
+export function differsByDuplicates(
+  evidence: ApplicationEvidence,
+  { rows }: CheckedColumn,
+): boolean {
+  const odd = rows.flatMap((each) => (each.odd ? each.input : []))
+  return odd.length > 0 && fedTwice(evidence, odd).length === odd.length
+}
+
+/** Whether a total is off by the amounts of such inputs. */
+export function isOffByDuplicates(
+  evidence: ApplicationEvidence,
+  measure: Measure,
+  inputs: readonly Addend[],
+  difference: number,
+): boolean {
+  const optional = fedTwice(evidence, inputs).map((each): Addend => ({ ...each, state: 'unknown' }))
+  const { type } = balanceOf(measure, optional, difference)
+  return optional.length > 0 && (type === 'complete' || type === 'ambiguous')
 }
 
 /** Why the battery feeds no duplicate to these topics. Unasked, it does so only where a second output can stay a note. */
@@ -44,13 +65,13 @@ export function whyNoDuplicates(
     !feeds.every(({ topic, count }) => count === undefined && hasDistinctRecords(feeds, topic))
   )
     return { reason: 'it needs endless feeds with a key for each record' }
-  const isCountedInBulk = totals.length > 0 || expect.some((each) => 'command' in each)
-  const isCountedById =
-    stores.length > 0 || expect.some((each) => 'to' in each && each.delivery !== 'at-least-once')
-  if (!isCountedInBulk && !isCountedById) return { reason: 'no output is expected only once' }
-  if (owesDeduplication(plan, policy) || (!isCountedInBulk && applications.length <= 1))
-    return undefined
+  const hasCommand = expect.some((each) => 'command' in each)
+  const isCounted =
+    stores.length + totals.length > 0 ||
+    expect.some((each) => 'to' in each && each.delivery !== 'at-least-once')
+  if (!hasCommand && !isCounted) return { reason: 'no output is expected only once' }
+  if (owesDeduplication(plan, policy) || (!hasCommand && applications.length <= 1)) return undefined
   return {
-    reason: `with a total, a command or several applications, it needs --step ${DUPLICATE_EVENT}`,
+    reason: `with a command or several applications, it needs --step ${DUPLICATE_EVENT}`,
   }
 }

@@ -61,7 +61,11 @@ export type TotalRow = {
   readonly step: string | undefined
   readonly application: string | undefined
 } & (
-  | { readonly fate: 'delivered' }
+  | {
+      readonly fate: 'delivered'
+      /** What duplicates have added that the application need not recognize. */
+      readonly byDuplicates?: number
+    }
   | ({ readonly fate: 'undecided' } & Unread)
   | { readonly fate: 'undecided'; readonly cause: 'ambiguous'; readonly unknown: number }
   /** `uncommitted`: inputs may yet come. `rounding`: it is off by less than any input. */

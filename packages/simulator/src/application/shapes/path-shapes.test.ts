@@ -33,11 +33,12 @@ for (const [step, shape, bug] of [
     }
   })
 
-t.test('unless the user asks, a doubled event is a note', async (t) => {
-  const { mistake, report, line } = await judged('offsets=stored')
-  t.same([mistake, report?.verdict], [undefined, 'passed'], line)
-  t.match(
-    report?.findings.find(({ check }) => check === 'event-repeated'),
-    { severity: 'note', count: 1 },
-  )
-})
+for (const output of ['rows', 'total'])
+  t.test(`unless the user asks, a doubled event is a note: ${output}`, async (t) => {
+    const { mistake, report, line } = await judged(`output=${output} offsets=stored`)
+    t.same([mistake, report?.verdict], [undefined, 'passed'], line)
+    t.match(
+      report?.findings.find(({ check }) => check === 'event-repeated'),
+      { severity: 'note', cause: 'fed-twice' },
+    )
+  })

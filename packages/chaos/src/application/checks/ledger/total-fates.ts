@@ -1,5 +1,6 @@
 // The rows of a total: what each reading says of the inputs since the one before. `run/total.ts` takes the readings.
 
+import { DUPLICATE_EVENT, isOffByDuplicates } from '../../facts/duplicate-events.ts'
 import type { ApplicationEvidence } from '../../facts/evidence.ts'
 import {
   type Addend,
@@ -128,6 +129,9 @@ function rowOf(
   if (balance.type === 'ambiguous')
     return { ...about, fate: 'undecided', cause: 'ambiguous', unknown: balance.unknown }
   const { difference } = balance
+  const [whole] = about.step === DUPLICATE_EVENT ? wholes : []
+  if (whole && isOffByDuplicates(whole, measure, reading.addends, difference))
+    return { ...about, fate: 'delivered', byDuplicates: difference }
   // An application that keeps its offsets elsewhere never shows by a commit that it has finished an input.
   if (balance.type === 'pending' && wholes.every(({ history }) => history.counts.commits === 0)) {
     const loss = rowOf(account, own, reading, { type: 'lost', difference }, about)
