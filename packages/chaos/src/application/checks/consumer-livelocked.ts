@@ -2,6 +2,7 @@
 
 import { errorOf } from '@actorlog/protocol'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
+import { extrasOf } from '../facts/feed.ts'
 import { healedMs } from '../facts/progress.ts'
 import { counted, eventSteps, fetchStep, storyOf } from '../facts/story.ts'
 import type { Step } from '../tap/events.ts'
@@ -45,8 +46,10 @@ function explainLoop(evidence: ApplicationEvidence, work: OpenWork): Found[] {
       : []),
     ...eventSteps(history, ['healed'], 0, endMs),
   ]
+  // The output of a duplicate is that of its original.
+  const isDuplicate = extrasOf(evidence.plan, log).get(record) === 'duplicate'
   // A record whose output is there, or whose commit was tried, has been processed.
-  const isProcessed = first === undefined || refused !== undefined
+  const isProcessed = (first === undefined && !isDuplicate) || refused !== undefined
   const fields = stuckFields(evidence, work, record)
   const ending = `it was fetched ${counted(fetches.length, 'time')}, and never committed`
   return [

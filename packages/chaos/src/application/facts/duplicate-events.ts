@@ -4,7 +4,7 @@ import type { ApplicationEvidence } from './evidence.ts'
 import { extrasOf, feedsOf, hasDistinctRecords } from './feed.ts'
 import type { Policy } from './policy.ts'
 import type { CheckedColumn } from './tables.ts'
-import { type Addend, balanceOf, type Measure } from './totals.ts'
+import type { Addend } from './totals.ts'
 
 /** The name of the step, and of its fault. */
 export const DUPLICATE_EVENT = 'duplicate-event'
@@ -19,7 +19,7 @@ export function owesDeduplication(plan: Plan, policy: Policy): boolean {
 }
 
 /** Those of the inputs that the battery has fed twice without being asked. */
-function fedTwice(
+export function fedTwice(
   { plan, policy, logs }: ApplicationEvidence,
   inputs: readonly Addend[],
 ): Addend[] {
@@ -38,18 +38,6 @@ export function differsByDuplicates(
 ): boolean {
   const odd = rows.flatMap((each) => (each.odd ? each.input : []))
   return odd.length > 0 && fedTwice(evidence, odd).length === odd.length
-}
-
-/** Whether a total is off by the amounts of such inputs. */
-export function isOffByDuplicates(
-  evidence: ApplicationEvidence,
-  measure: Measure,
-  inputs: readonly Addend[],
-  difference: number,
-): boolean {
-  const optional = fedTwice(evidence, inputs).map((each): Addend => ({ ...each, state: 'unknown' }))
-  const { type } = balanceOf(measure, optional, difference)
-  return optional.length > 0 && (type === 'complete' || type === 'ambiguous')
 }
 
 /** Why the battery feeds no duplicate to these topics. Unasked, it does so only where a second output can stay a note. */

@@ -1,6 +1,6 @@
 // The rows of a total: what each reading says of the inputs since the one before. `run/total.ts` takes the readings.
 
-import { DUPLICATE_EVENT, isOffByDuplicates } from '../../facts/duplicate-events.ts'
+import { DUPLICATE_EVENT, fedTwice } from '../../facts/duplicate-events.ts'
 import type { ApplicationEvidence } from '../../facts/evidence.ts'
 import {
   type Addend,
@@ -158,6 +158,18 @@ function rowOf(
     },
     ...{ sinceMs: rightMs, atMs, value, difference, input: input?.located },
   }
+}
+
+/** Whether a total is off by the amounts of events that the battery has fed twice without being asked. */
+function isOffByDuplicates(
+  evidence: ApplicationEvidence,
+  measure: Measure,
+  inputs: readonly Addend[],
+  difference: number,
+): boolean {
+  const optional = fedTwice(evidence, inputs).map((each): Addend => ({ ...each, state: 'unknown' }))
+  const { type } = balanceOf(measure, optional, difference)
+  return optional.length > 0 && (type === 'complete' || type === 'ambiguous')
 }
 
 /** The inputs that a known value does not account for. */
