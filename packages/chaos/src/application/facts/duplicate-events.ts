@@ -40,7 +40,7 @@ export function differsByDuplicates(
   return odd.length > 0 && fedTwice(evidence, odd).length === odd.length
 }
 
-/** Why the battery feeds no duplicate to these topics. Unasked, it does so only where a second output can stay a note. */
+/** Why the battery feeds no duplicate to these topics. Unasked, a second output must be able to stay a note. */
 export function whyNoDuplicates(
   plan: Plan,
   policy: Policy,

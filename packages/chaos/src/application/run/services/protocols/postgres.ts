@@ -1,4 +1,4 @@
-// Makes a statement of PostgreSQL fail. Any error aborts the transaction and skips to the next Sync, as a deadlock does.
+// Makes a statement of PostgreSQL fail. Any error aborts the transaction and skips to the next Sync, like a deadlock.
 import { type Message, MessageReader, replacing } from './message-reader.ts'
 import {
   type DatabaseProtocol,
