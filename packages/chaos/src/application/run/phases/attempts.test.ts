@@ -1,3 +1,4 @@
+// The paths at which the attempts of a moment are aimed.
 import t from 'tap'
 import { ApplicationHistory } from '../../tap/application-history.ts'
 import { standardBattery } from '../steps/battery.ts'
