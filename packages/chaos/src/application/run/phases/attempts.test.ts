@@ -1,4 +1,4 @@
-// How often a step is attempted.
+// The paths at which the attempts of a moment are aimed.
 import t from 'tap'
 import { ApplicationHistory } from '../../tap/application-history.ts'
 import { standardBattery } from '../steps/battery.ts'

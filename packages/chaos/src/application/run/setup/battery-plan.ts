@@ -3,6 +3,7 @@
 import { FEED_WORKLOAD } from '../../../plan/application.ts'
 import type { Plan } from '../../../plan/plan.ts'
 import { Field } from '../../../scenario/field.ts'
+import { whyNoDuplicates } from '../../facts/duplicate-events.ts'
 import { isMadeUp } from '../../facts/feed.ts'
 import type { RunWorld } from '../runner/application-world.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
@@ -63,12 +64,15 @@ export function batteryOf(
     .filter(({ env }) => stores.some((it) => 'receiver' in it && it.receiver === env))
     .map(({ name }) => name)
   const subjects = applications.runners.map(
-    ({ name, instances, services: own, context: { history } }) => ({
+    ({ name, instances, feeds, services: own, context: { history } }) => ({
       ...{ name, history, instances: instances.slots, roundTrips: own.callsPerInput },
       kinds: own.callsByKind.some(Boolean)
         ? applications.kindNames.map((name, at) => ({ name, roundTrips: own.callsByKind[at] }))
         : [],
       services: [...own.called],
+      hasStatements: own.hasStatements,
+      opaqueDatabases: [...own.opaque].filter((each) => own.called.has(each)),
+      duplicates: whyNoDuplicates(plan, policy, feeds.topics) ?? ('judged' as const),
       receivers: receivers.filter((each) => own.called.has(each)),
       // Another application may be the one that uses the proxy.
       isUnproxied:
