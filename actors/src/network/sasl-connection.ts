@@ -13,6 +13,7 @@ import {
   apiName,
   encodeResponse,
   errorCodes,
+  errorResponse,
   type RequestHeader,
   readRequestHeader,
 } from '@actorlog/protocol'
@@ -21,7 +22,6 @@ import { apiVersionsApi } from '@actorlog/protocol/client/18-api-versions'
 import { saslAuthenticateApi } from '@actorlog/protocol/client/36-sasl-authenticate'
 import { isValidApiVersions } from '../api/18-api-versions.ts'
 import { handlersFor } from '../api/index.ts'
-import { errorResponse } from './error-response.ts'
 import { expectWithinLimits, requestReader } from './request-limits.ts'
 
 /** What the connection must do about a frame that is no ordinary request. */

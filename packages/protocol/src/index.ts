@@ -18,6 +18,7 @@ export {
   KAFKA_ERRORS,
   type KafkaError,
 } from './error-codes.ts'
+export { errorResponse } from './error-response.ts'
 export { FRAME_BYTES_MAX, type Frames, splitFrames } from './frame.ts'
 export {
   type RequestHeader,

@@ -196,9 +196,9 @@ t.test('an error response can be built for all common APIs', async (t) => {
   const bodies: Readonly<Record<number, object>> = {
     0: { topicData: [] },
     1: { topics: [] },
-    2: { topics: [] },
+    2: { topics: [{ name: 'a', partitions: [{ partitionIndex: 0 }] }] },
     3: { topics: [{ name: 'a', ...topic }] },
-    8: { topics: [] },
+    8: { topics: [{ name: 'a', ...topic, partitions: [{ partitionIndex: 0 }] }] },
     9: { groups: [{ groupId: 'g' }] },
     10: { coordinatorKeys: ['g'] },
     11: {},

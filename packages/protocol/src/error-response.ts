@@ -1,7 +1,11 @@
 // The response that fails a whole request with one error code. It is built from the request alone, so it tells a client
 // that has not authenticated nothing about the cluster.
-import { ZERO_UUID } from '@actorlog/bytes'
-import { type Api, encodeResponse, type RequestHeader, UnwritableError } from '@actorlog/protocol'
+import { Reader, ZERO_UUID } from '@actorlog/bytes'
+import type { AnyApi } from './codec.ts'
+import { encodeMessage, encodeResponse } from './encode.ts'
+import { errorCodes } from './error-codes.ts'
+import type { RequestHeader } from './header.ts'
+import { UnwritableError } from './unwritable-error.ts'
 
 /**
  * For APIs with an error in each entry: the nested lists of the request, each as `list`, or as `list>name` if the
@@ -9,7 +13,7 @@ import { type Api, encodeResponse, type RequestHeader, UnwritableError } from '@
  */
 const LISTS: Readonly<Record<string, readonly string[]>> = {
   Produce: ['topicData>responses partitionData>partitionResponses'],
-  Fetch: ['topics>responses partitions@13'],
+  Fetch: ['topics>responses partitions'],
   ListOffsets: ['topics partitions'],
   Metadata: ['topics'],
   OffsetCommit: ['topics partitions'],
@@ -99,28 +103,73 @@ const OWN_FIELDS: Readonly<Record<string, Fields>> = {
   StreamsGroupHeartbeat: { status: [], taskOffsetIntervalMs: 0, endpointInformationEpoch: 0 },
 }
 
-/** The frame; none if the request has no response, or that version cannot express it. */
+/** For APIs with an error both in the entries and above them: the errors that brokers put above, and since which version. */
+const TOP_LEVEL: Readonly<
+  Record<string, { readonly since: number; readonly errors: readonly number[] }>
+> = {
+  Fetch: {
+    since: 7,
+    errors: [
+      errorCodes.FETCH_SESSION_ID_NOT_FOUND,
+      errorCodes.INVALID_FETCH_SESSION_EPOCH,
+      errorCodes.FETCH_SESSION_TOPIC_ID_ERROR,
+    ],
+  },
+  Metadata: { since: 13, errors: [errorCodes.REBOOTSTRAP_REQUIRED] },
+}
+const FETCH_WITH_TOPIC_IDS = 13
+
+/**
+ * The frame; none if the request has no response, or that version cannot express it. With the scope `request`, it is
+ * Kafka's response to a request that no handler has seen. With `entries`, it is that of a handler that refuses each entry,
+ * and there is none if it would read as a success.
+ */
 export function errorResponse(
-  api: Api<unknown, never, unknown, unknown>,
-  header: RequestHeader,
+  api: AnyApi,
+  header: Pick<RequestHeader, 'apiVersion' | 'correlationId'>,
   request: unknown,
   errorCode: number,
+  scope: 'request' | 'entries' = 'request',
 ): readonly Uint8Array[] {
   if (fieldOf(request, 'acks') === 0) return []
+  const { apiVersion } = header
+  const top = scope === 'entries' ? TOP_LEVEL[api.name] : undefined
+  const isOnlyAbove = top
+    ? apiVersion >= top.since && top.errors.includes(errorCode)
+    : api.name === 'Fetch' && apiVersion >= FETCH_WITH_TOPIC_IDS
   const lists: Record<string, Fields[]> = {}
-  for (const rule of LISTS[api.name] ?? []) {
+  for (const rule of isOnlyAbove ? [] : (LISTS[api.name] ?? [])) {
     const [steps = '', below = Number.POSITIVE_INFINITY] = rule.split('@')
-    if (header.apiVersion < Number(below)) addEntries(lists, request, steps.split(' '), errorCode)
+    if (apiVersion < Number(below)) addEntries(lists, request, steps.split(' '), errorCode)
+  }
+  const above = {
+    errorCode: top && hasError(lists) ? 0 : errorCode,
+    ...(scope === 'entries' &&
+      api.name === 'JoinGroup' && { memberId: fieldOf(request, 'memberId') ?? '' }),
   }
   // Some versions have these fields only in their entries.
-  for (const ofAll of [{ errorCode }, { errorCode: 0, nodeId: 0, port: 0 }]) {
+  for (const ofAll of [above, { errorCode: 0, nodeId: 0, port: 0 }]) {
+    // The fields are those of all APIs, so no type of a single API describes them.
+    const response = { ...EMPTY, ...OWN_FIELDS[api.name], ...ofAll, ...lists } as never
     try {
-      return encodeResponse(api, header, { ...EMPTY, ...OWN_FIELDS[api.name], ...ofAll, ...lists })
+      if (scope === 'entries') {
+        // A codec leaves out the fields that its version lacks.
+        const written = new Reader(encodeMessage(api.response, response, apiVersion))
+        if (!hasError(api.response.decode(written, apiVersion))) return []
+      }
+      return encodeResponse(api, header, response)
     } catch (error) {
       if (!(error instanceof UnwritableError)) throw error
     }
   }
   return []
+}
+
+function hasError(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return false
+  return Object.entries(value).some(([name, field]) =>
+    /errorCode$/i.test(name) ? field !== 0 : hasError(field),
+  )
 }
 
 function addEntries(
