@@ -4,8 +4,8 @@ import type { Duration } from '@actorlog/client'
 import { durationMs } from '@actorlog/client/duration'
 import type { FaultLimits, FaultSpec } from './fault.ts'
 
-/** One end of a link: a broker's id, or all clients. */
-export type LinkEnd = number | 'clients'
+/** One end of a link: a broker's id, the active controller, or all clients. */
+export type LinkEnd = number | 'controller' | 'clients'
 
 /** Faults of the link between two ends, in both directions. */
 export interface LinkFaults<Result> {
@@ -61,8 +61,8 @@ export interface RespondOptions extends FaultLimits {
 
 type Inject<Result> = (spec: FaultSpec) => Result
 
-export function brokerFault(kind: 'kill' | 'pause', broker: number): FaultSpec {
-  return { kind, target: { broker } }
+export function brokerFault(kind: 'kill' | 'pause', broker: number | 'controller'): FaultSpec {
+  return { kind, target: broker === 'controller' ? broker : { broker } }
 }
 
 export function partitionFault(side: readonly number[], other: readonly number[]): FaultSpec {
@@ -77,7 +77,8 @@ export function linkFaults<Result>(
   b: LinkEnd,
   inject: Inject<Result>,
 ): LinkFaults<Result> {
-  const endOf = (end: LinkEnd): unknown => (end === 'clients' ? end : { broker: end })
+  const endOf = (end: LinkEnd): unknown =>
+    end === 'clients' || end === 'controller' ? end : { broker: end }
   const target = { links: { from: endOf(a), to: endOf(b) } }
   const of = (kind: string, params: FaultSpec['params'], limits?: FaultLimits): Result =>
     inject({ ...limits, kind, target, params })

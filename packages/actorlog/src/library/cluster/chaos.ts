@@ -2,7 +2,7 @@
 
 import type { Cluster } from '@actorlog/broker'
 import { ActorlogError } from '@actorlog/client'
-import type { Fault, FaultSpec } from '@actorlog/live-chaos/live/fault'
+import type { Fault, FaultLimits, FaultSpec } from '@actorlog/live-chaos/live/fault'
 import { type FaultOptions, type Faults, faultsOf } from '@actorlog/live-chaos/live/faults'
 import {
   brokerFault,
@@ -26,9 +26,9 @@ export interface Chaos {
    * Like `kill -9`: data the broker had not written yet is lost. `heal` restarts it and resolves once it serves
    * requests; if that fails, as when its port has been taken, `heal` rejects and may be retried.
    */
-  kill(broker: number): Promise<Fault>
+  kill(broker: number | 'controller', limits?: Pick<FaultLimits, 'for'>): Promise<Fault>
   /** Freezes a broker: its connections stay open but silent. `heal` resumes it. */
-  pause(broker: number): Promise<Fault>
+  pause(broker: number | 'controller', limits?: Pick<FaultLimits, 'for'>): Promise<Fault>
   /** Resumes a paused broker, which heals its pause. */
   resume(broker: number): Promise<void>
   /**
@@ -37,7 +37,11 @@ export interface Chaos {
    */
   restart(broker: number): Promise<void>
   /** Drops all traffic between the two sets of brokers. Clients still reach both. */
-  partition(side: readonly number[], other: readonly number[]): Promise<Fault>
+  partition(
+    side: readonly number[],
+    other: readonly number[],
+    limits?: Pick<FaultLimits, 'for'>,
+  ): Promise<Fault>
   /**
    * Injects any fault of the catalogue, written as in a scenario file; resolves when it is in effect. Errors have a
    * `code`: INVALID_ARGUMENT, SIMULATION_ONLY, UNKNOWN_BROKER, or UNKNOWN_TARGET if nobody has the role.
@@ -67,14 +71,14 @@ export class ClusterChaos implements Chaos {
     this.#faults = faultsOf(cluster, options)
   }
 
-  async kill(broker: number): Promise<Fault> {
-    this.#expect(broker, ['running', 'paused'])
-    return await this.#faults.inject(brokerFault('kill', broker), { name: 'kill' })
+  async kill(broker: number | 'controller', limits?: Pick<FaultLimits, 'for'>): Promise<Fault> {
+    if (broker !== 'controller') this.#expect(broker, ['running', 'paused'])
+    return await this.#begin('kill', brokerFault('kill', broker), limits)
   }
 
-  async pause(broker: number): Promise<Fault> {
-    this.#expect(broker, ['running'])
-    return await this.#faults.inject(brokerFault('pause', broker), { name: 'pause' })
+  async pause(broker: number | 'controller', limits?: Pick<FaultLimits, 'for'>): Promise<Fault> {
+    if (broker !== 'controller') this.#expect(broker, ['running'])
+    return await this.#begin('pause', brokerFault('pause', broker), limits)
   }
 
   async resume(broker: number): Promise<void> {
@@ -87,11 +91,15 @@ export class ClusterChaos implements Chaos {
     await this.#cluster.restart(broker)
   }
 
-  async partition(side: readonly number[], other: readonly number[]): Promise<Fault> {
+  async partition(
+    side: readonly number[],
+    other: readonly number[],
+    limits?: Pick<FaultLimits, 'for'>,
+  ): Promise<Fault> {
     for (const broker of [...side, ...other]) this.#stateOf(broker)
     const both = side.find((broker) => other.includes(broker))
     if (both !== undefined) throw invalid(`broker ${both} cannot be on both sides`)
-    return await this.#faults.inject(partitionFault(side, other), { name: 'partition' })
+    return await this.#begin('partition', partitionFault(side, other), limits)
   }
 
   inject(spec: FaultSpec): Promise<Fault> {
@@ -122,13 +130,24 @@ export class ClusterChaos implements Chaos {
     return this.#faults.healAll()
   }
 
+  /** As with the commands, a fault with a role or a limit is one of the catalogue, which looks up the role and reports its end. */
+  #begin(name: 'kill' | 'pause' | 'partition', spec: FaultSpec, limits: FaultLimits | undefined): Promise<Fault> {
+    if (typeof limits === 'string') throw invalid("a limit is an object, such as { for: '5s' }")
+    // `ids.map(kill)` passes an index, which spreads to nothing.
+    const limited = { ...limits, ...spec }
+    const isPlain = limited.for === undefined && spec.target !== 'controller'
+    return this.#faults.inject(limited, isPlain ? { name } : undefined)
+  }
+
   #expect(broker: number, states: readonly string[]): void {
     const state = this.#stateOf(broker)
     if (!states.includes(state)) throw invalid(`broker ${broker} is ${state}`)
   }
 
   #stateOf(broker: number): string {
-    const found = this.#cluster.brokers.find(({ id }) => id === broker)
+    const found = [...this.#cluster.brokers, ...this.#cluster.controllers].find(
+      ({ id }) => id === broker,
+    )
     if (found !== undefined) return found.state
     throw invalid(`unknown broker ${broker}`)
   }
