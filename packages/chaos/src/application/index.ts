@@ -1,4 +1,12 @@
 // Checks the user's application from the wire: a tap fills a history, which is judged against the final logs.
+
+export {
+  addressText,
+  type DatabaseAddress,
+  databaseAddress,
+  type FileAddress,
+  type ServerAddress,
+} from '../scenario/address.ts'
 export { CHECKS } from './checks/all.ts'
 export {
   type CommandFailure,
@@ -15,13 +23,6 @@ export type {
   FaultOutcome,
   HarnessResults,
 } from './checks/finding.ts'
-export {
-  addressText,
-  type DatabaseAddress,
-  databaseAddress,
-  type FileAddress,
-  type ServerAddress,
-} from './database/address.ts'
 export { type Choice, choiceOf, lookOf, planLinesOf } from './database/choice.ts'
 export { unchecked, withoutExcused } from './database/excuses.ts'
 export { findingsIn, tablesText, whereLooked } from './database/findings.ts'
@@ -79,7 +80,6 @@ export { reportHtml, reportJunit } from './report/report-markup.ts'
 export { findingLines, headlineOf, reportLines, scenarioLines } from './report/report-text.ts'
 export {
   SECRET_LENGTH_MIN,
-  SECRET_NAME,
   Secrets,
   withoutPassword,
   withoutSecrets,

@@ -1,10 +1,11 @@
 // The ways to write plans: TypeScript, YAML, and plans as JSON.
+
+export { serviceAddress, whyNoAddress } from './address.ts'
 export { type Catalogue, drawParam, drawParams } from './catalogue.ts'
 export { type CompileOptions, compileScenario } from './compile-scenario.ts'
 export { databaseName, queryOf } from './parse-databases.ts'
 export { type ParsedFault, parseFault } from './parse-fault.ts'
 export { parsePlan } from './parse-plan.ts'
-export { serviceAddress, whyNoAddress } from './parse-runner.ts'
 export { readScenario } from './read-scenario.ts'
 export type {
   FaultWords,

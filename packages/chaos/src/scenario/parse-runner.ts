@@ -3,6 +3,7 @@
 import { faultKind, isServiceFault } from '../faults/index.ts'
 import type { ApplicationPlan, ServicePlan, TotalPlan } from '../plan/application.ts'
 import type { Plan } from '../plan/plan.ts'
+import { serviceAddress, whyNoAddress } from './address.ts'
 import type { Catalogue } from './catalogue.ts'
 import { Field } from './field.ts'
 import { commandAt, pathAt } from './parse-application.ts'
@@ -32,35 +33,6 @@ const NOUNS: Readonly<Record<string, string>> = {
 }
 const VARIABLE = /^[A-Za-z_]\w*$/
 const PORT_MAX = 65_535
-/** A port alone, or `host:port` at the start, behind `//`, `@` or the `tcp(` of Go's MySQL driver. */
-const ADDRESS = /^(\d+)$|(?<=^|\/\/|@|tcp\()(\[[\da-f:]+\]|[\w.-]+):(\d+)(?![^/?;]*@)(?=$|[/?;),])/i
-/** The host of a URL without a port, and the ports that its scheme implies. */
-const PORTLESS =
-  /^((?:jdbc:|r2dbc:)?([a-z]+)[\w+]*:\/\/(?:[^/?]*@)?(?:\[[\da-f:]+\]|[\w.-]+))(?=$|[/?;])/i
-const USUAL_PORTS: Readonly<Record<string, number>> = {
-  ...{ postgres: 5432, postgresql: 5432, mysql: 3306, mariadb: 3306 },
-  ...{ redis: 6379, mongodb: 27_017, amqp: 5672, http: 80 },
-  ...{ rediss: 6379, amqps: 5671, https: 443 },
-}
-/** As libpq takes it: `host=localhost port=5432 dbname=shop`. */
-const KEYWORDS = {
-  host: /(?<=^|[\s;?&])((?:host|server)=)([\w.-]+)(?=$|[\s;&])/i,
-  port: /(?<=^|[\s;?&])(port=)(\d+)/i,
-}
-/** With these, a client would go past the proxy. */
-const BYPASSES: readonly (readonly [RegExp, string])[] = [
-  [/^\w+\+srv:/i, 'is an SRV name; give the host and port of one server'],
-  [
-    /(\/\/|@|^|host=)[\w.:[\]-]+,[\w.[\]-]+(:\d+)?($|[/?,\s])(?![^/?]*@)/i,
-    'lists several hosts; give one',
-  ],
-  [/^(?!.*directConnection=true).*replicaSet=/i, 'names a replica set; add directConnection=true'],
-  [
-    /:\/\/[^/?]*[^/?@](\/[^?]*)?\?(.*&)?(host|port)=|hostaddr=/i,
-    'has a second host or port as a parameter; give one',
-  ],
-  [/host=(\/|%2F)/i, 'names a Unix socket; give a host and port'],
-]
 
 /** Those of the fields that are given. */
 export function runnerFieldsAt(
@@ -181,39 +153,6 @@ function totalsAt(field: Field, catalogue: Catalogue): readonly TotalPlan[] {
 export function variableAt(field: Field): string {
   if (!VARIABLE.test(field.text())) throw field.wrong('the name of a variable')
   return field.text()
-}
-
-/** Why `serviceAddress` refuses a text, without quoting it. `otherwise` is for a text without a host and a port. */
-export function whyNoAddress(
-  given: string,
-  otherwise = 'must be host:port, a URL with a port, or a port; a file such as that of SQLite is no service',
-): string {
-  return BYPASSES.find(([pattern]) => pattern.test(given))?.[1] ?? otherwise
-}
-
-/** Where a service listens, and the same text with a proxy on this machine in its place. */
-export function serviceAddress(
-  given: string,
-): { readonly host: string; readonly port: number; via(port: number): string } | undefined {
-  const [name, number] = [KEYWORDS.host.exec(given)?.[2], KEYWORDS.port.exec(given)?.[2]]
-  if (BYPASSES.some(([pattern]) => pattern.test(given))) return undefined
-  if (name && !number && /^\w+=[^;]*$/.test(given))
-    return serviceAddress(`${given} port=${USUAL_PORTS['postgres']}`)
-  const plain = name && number && serviceAddress(`${name}:${number}`)
-  if (plain) {
-    const local =
-      name === 'localhost' ? given : given.replace(KEYWORDS.host, (_, word) => `${word}127.0.0.1`)
-    return { ...plain, via: (to) => local.replace(KEYWORDS.port, (_, word) => word + to) }
-  }
-  const text = given.replace(PORTLESS, (start, _, scheme: string) =>
-    Object.hasOwn(USUAL_PORTS, scheme) ? `${start}:${USUAL_PORTS[scheme]}` : start,
-  )
-  const [, only, host = '127.0.0.1', digits = only] = ADDRESS.exec(text) ?? []
-  const port = Number(digits)
-  if (!(port >= 1 && port <= PORT_MAX)) return undefined
-  // The name is kept where it can be: a certificate may be made out to it.
-  const own = only !== undefined ? '' : host === 'localhost' ? 'localhost:' : '127.0.0.1:'
-  return { host: host.replace(/^\[|\]$/g, ''), port, via: (to) => text.replace(ADDRESS, own + to) }
 }
 
 /** A fault that acts on a service, or waits for one, needs it. */

@@ -85,10 +85,10 @@ async function reached(
 ): Promise<Target> {
   const text = address ?? given[env]
   if (!text) throw new ScenarioError(`the service ${name}`, `the variable ${env} is not set`)
-  const target = serviceAddress(text)
+  const target = serviceAddress(text, given)
   // Not quoted in the error, since it may hold a password.
   if (target === undefined)
-    throw new ScenarioError(`the service ${name}`, `${env} ${whyNoAddress(text)}`)
+    throw new ScenarioError(`the service ${name}`, `${env} ${whyNoAddress(text, undefined, given)}`)
   const { host, port } = target
   const open = (): Socket => connect({ ...OPTIONS, host, port, signal })
   const probe = open()

@@ -3,18 +3,15 @@
 import {
   databaseAddress,
   SECRET_LENGTH_MIN,
-  SECRET_NAME,
   Secrets,
   withoutPassword,
   withoutSecrets,
 } from '@actorlog/chaos/application'
+import { isSecretSetting, mayBeSecret } from '@actorlog/chaos/secret-names'
 import { shellWord } from '../../library/text/printable.ts'
 import type { Io } from '../io.ts'
 import { databaseOf } from '../sim/service-options.ts'
 
-/** A flag, variable or property whose value is secret, such as `--db-pass` and `-Dspring.datasource.password`. */
-const SECRET_SETTING =
-  /^(?!--no-)[\w.-]*(password|passwd|pwd|([_.-]|db|pg)(pass|pw)|secret(([_.-]access)?[_.-]?key(_base)?)?|token|api[_-]?key)$/i
 /** The flags whose value a shell reads: ours, and that of `sh -c`. */
 const SHELL_FLAG = /^(--stored|--total|-[a-z]*c)$/
 /** The password of a URL, also with characters that a URL should have escaped. Digits alone are a port. */
@@ -40,7 +37,7 @@ export function repeatCommand(
     if (flag === '--sasl') return word.replace(/:.*/s, ':PASSWORD')
     const header = /^(--header=|-H)?[^:=]*/.exec(word)?.[0] ?? ''
     const isHeader = flag === '--header' || flag === '-H' || word.startsWith('-H')
-    if (isHeader && header !== word && SECRET_NAME.test(header))
+    if (isHeader && header !== word && mayBeSecret(header))
       return `${header}${word[header.length] === ':' ? ': ' : '='}PASSWORD`
     if (flag === '--database') return withVariableName(word, env)
     return flag === '--stored' || flag === '--total' ? withVariables(word, env) : word
@@ -52,12 +49,11 @@ export function repeatCommand(
 /** Unless a shell reads the word, a secret in it goes on to the word's end, whatever its characters. */
 function maskedWord(word: string, at: number, words: readonly string[]): string {
   const before = words[at - 1] ?? ''
-  if (before.startsWith('-') && SECRET_SETTING.test(before) && !word.startsWith('--'))
-    return 'PASSWORD'
+  if (before.startsWith('-') && isSecretSetting(before) && !word.startsWith('--')) return 'PASSWORD'
   const [, name = '', value = ''] = /^([\w.-]+)=(.+)$/s.exec(word) ?? []
   if (/\s/.test(word) && [before, name].some((flag) => SHELL_FLAG.test(flag)))
     return withoutSecrets(word)
-  if (SECRET_SETTING.test(name)) return `${name}=PASSWORD`
+  if (isSecretSetting(name)) return `${name}=PASSWORD`
   // An address is the whole word, as in `Host=db;Password=…`, or its value, as in `--db=postgres://…`.
   const secrets = new Secrets()
   for (const address of [word, value].map((text) => databaseAddress(text)))
@@ -80,7 +76,7 @@ function withVariableName(word: string, env: Io['env']): string {
 function withVariables(command: string, env: Io['env']): string {
   return Object.entries(env)
     .flatMap(([name, value = '']) => {
-      const isSecret = SECRET_NAME.test(name) || withoutSecrets(value) !== value
+      const isSecret = mayBeSecret(name) || withoutSecrets(value) !== value
       return isSecret && value.length >= SECRET_LENGTH_MIN ? { name, value } : []
     })
     .sort((a, b) => b.value.length - a.value.length)

@@ -1,6 +1,7 @@
 // Builds the commands that messages suggest. Pasting one must do what the user asked for, on the cluster that they
 // named, so suggestions are made from the typed words. Secrets are replaced by a placeholder.
 
+import { isSecretProperty } from '@actorlog/chaos/secret-names'
 import { shellWord } from '../../library/text/printable.ts'
 import type { Io } from '../io.ts'
 import { commandFirst } from '../words.ts'
@@ -11,8 +12,7 @@ export type Typed = Pick<Io, 'words'>
 const PLACEHOLDER = 'SECRET'
 const SECRET_FLAG = /^--(password|new-password)$/
 /** Also within a word: `-Xsasl.password=…`, `--set=ssl.keystore.key=…`. */
-const SECRET_PROPERTY =
-  /^((?:--[\w-]+=)?[\w.-]*(?:password|secret|jaas[._]config|token|user[._]info|[._]key|[._]key[._]pem)=).*/is
+const PROPERTY = /^(?:--[\w-]+=)?([\w.-]+)=/
 const URL_PASSWORD = /(?<=:\/\/[^/:]*:)[^/]*(?=@)/
 /** The flags that choose a cluster and connect to it, and their short forms, which may follow others: `-qb HOST`. */
 const CONNECTION_FLAG =
@@ -101,8 +101,10 @@ function withoutSecrets(words: readonly string[]): string[] {
     const before = words[at - 1] ?? ''
     const [flag = ''] = word.split('=')
     if (SECRET_FLAG.test(before)) return PLACEHOLDER
-    if (flag !== word && SECRET_FLAG.test(flag)) return `${flag}=${PLACEHOLDER}`
+    if (flag !== word && isSecretProperty(flag)) return `${flag}=${PLACEHOLDER}`
     if (before === '--sasl' || flag === '--sasl') return word.replace(/:.*/s, `:${PLACEHOLDER}`)
-    return word.replace(SECRET_PROPERTY, `$1${PLACEHOLDER}`).replace(URL_PASSWORD, PLACEHOLDER)
+    const [start, name = ''] = PROPERTY.exec(word) ?? []
+    if (isSecretProperty(name)) return `${start}${PLACEHOLDER}`
+    return word.replace(URL_PASSWORD, PLACEHOLDER)
   })
 }

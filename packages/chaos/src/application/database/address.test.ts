@@ -1,8 +1,8 @@
 // The addresses of databases as real services write them.
 
 import t from 'tap'
+import { databaseAddress, serviceAddress } from '../../scenario/address.ts'
 import { withoutSecrets } from '../report/secrets.ts'
-import { databaseAddress } from './address.ts'
 
 const login = { user: 'app', password: 'p@ss', database: 'shop', host: 'db' }
 const postgres = { dialect: 'postgres', port: 5432, ...login }
@@ -78,4 +78,25 @@ t.test('any other address gets its cause, and is not quoted', async (t) => {
     t.match(databaseAddress(text), cause, text)
     t.notMatch(databaseAddress(text), /hunter2/)
   }
+})
+
+t.test('the proxy and the reader take an address for the same server', async (t) => {
+  for (const text of [
+    'Host=localhost;Database=shop',
+    'Host=db:6;Database=shop;',
+    'Server=db;Database=shop;Pwd="a;port=9"',
+    "password='a port=9' host = 'db' dbname=shop",
+    'pgx://app@db/shop',
+    'POSTGRES://db/shop',
+    'mysql2://db/shop',
+    'app:p@ss@tcp(db)/shop',
+    'app:p@ss@/shop',
+    'postgresql:///shop?host=db',
+  ]) {
+    const [read, proxied] = [Object(databaseAddress(text)), serviceAddress(text)]
+    t.same([proxied?.host, proxied?.port], [read.host, read.port], text)
+    const host = read.host === 'localhost' ? 'localhost' : '127.0.0.1'
+    t.same(databaseAddress(proxied?.via(7) ?? ''), { ...read, host, port: 7 }, text)
+  }
+  t.equal(serviceAddress('postgres://db/shop', { PGPORT: '6' })?.port, 6)
 })

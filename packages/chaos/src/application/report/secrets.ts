@@ -1,20 +1,18 @@
 // Keeps passwords and tokens out of what a report repeats of the user's input, since reports end up in CI logs.
 
-import { type DatabaseAddress, databaseAddress } from '../database/address.ts'
+import { type DatabaseAddress, databaseAddress } from '../../scenario/address.ts'
+import { mayBeSecret, SECRET_ENDING } from '../../secret-names/index.ts'
 import { cutPasswordPattern, passwordPattern, placedPasswordPattern } from './password-forms.ts'
 
-/** How the name of a secret setting ends. */
-const SETTING =
-  /password|passwd|pwd|(?:[_-]|db|pg)(?:pass|pw)|secret(?:(?:[_-]access)?[_-]?key(?:_base)?)?|token|_auth|api[_-]?key/
 const SECRETS = [
   // In a URL, and in the address of Go's MySQL driver.
   /(:\/\/[^\s:/]*:)[^\s$][^\s/]*(?=@)/g,
   /(\w:)[^\s$/]\S*(?=@(?:tcp|unix)?\(|@\/)/g,
   // Among libpq's keywords, only a space ends a value.
   /(\spassword=)[^\s$'"](?:\S*[^\s'"])?/g,
-  new RegExp(String.raw`((?:${SETTING.source})=')(?!\$)(?:\\.|[^'\\])+(?=')`, 'gi'),
-  new RegExp(`((?:${SETTING.source})=")[^$"][^"]*(?=")`, 'gi'),
-  new RegExp(String.raw`((?:${SETTING.source})(?:=| = )['"]?)[^\s$&;'"][^\s&;'"]*`, 'gi'),
+  new RegExp(String.raw`((?:${SECRET_ENDING.source})=')(?!\$)(?:\\.|[^'\\])+(?=')`, 'gi'),
+  new RegExp(`((?:${SECRET_ENDING.source})=")[^$"][^"]*(?=")`, 'gi'),
+  new RegExp(String.raw`((?:${SECRET_ENDING.source})(?:=| = )['"]?)[^\s$&;'"][^\s&;'"]*`, 'gi'),
   /(\s--(?!no-)(?:\w+-)*(?:password|pass|token)\s+['"]?)[^\s$'"-][^\s'"]*/g,
   /(\b(?:(?:mongosh|mongo|cqlsh)\s(?:.*?\s)?-p|sqlcmd\s(?:.*?\s)?-P)\s*['"]?)[^\s$'"][^\s'"]*/g,
   /(\bcurl\s(?:.*?\s)?(?:-u|--user)\s+['"]?[^\s:]*:)[^\s$'"][^\s'"]*/g,
@@ -22,9 +20,6 @@ const SECRETS = [
   /(\b(?:mysql|mariadb)\s(?:.*?\s)?-p['"]?)[^\s$'"][^\s'"]*/g,
   /(\bredis-cli\s(?:.*?\s)?(?:-a|--pass)\s+['"]?)[^\s$'"][^\s'"]*/g,
 ]
-
-/** The names of variables and headers whose whole value is secret. */
-export const SECRET_NAME: RegExp = /pass|(^|_)pw($|_)|_pwd|secret|token|auth|cookie|api[_-]?key/i
 
 /** The text with `PASSWORD` in the place of each secret; a variable in such a place stays. */
 export function withoutSecrets(text: string): string {
@@ -64,7 +59,7 @@ export class Secrets {
       for (const [key, each] of Object.entries(value)) this.add(each, key)
     if (typeof value !== 'string') return
     // SSH_AUTH_SOCK and GIT_AUTHOR_NAME hold none.
-    if (SECRET_NAME.test(name) && !value.startsWith('/') && !/author(?!iz)/i.test(name))
+    if (mayBeSecret(name) && !value.startsWith('/') && !/author(?!iz)/i.test(name))
       for (const each of [value, value.replace(/^(Bearer|Basic) /i, '')]) this.#addValue(each)
     for (const [, user, password = ''] of value.matchAll(/:\/\/([^\s:/]*):([^\s$][^\s/]*)@/g))
       this.#addLogin(password, user)

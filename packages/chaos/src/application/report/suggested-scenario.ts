@@ -8,6 +8,7 @@ import {
   HTTP_WORKLOAD,
 } from '../../plan/application.ts'
 import type { Scenario, ScenarioFault } from '../../scenario/scenario.ts'
+import { mayBeSecret } from '../../secret-names/index.ts'
 import { untracedTopics } from '../checks/doubts.ts'
 import type { Doubt } from '../checks/finding.ts'
 import { ledgerOf } from '../checks/ledger/ledger.ts'
@@ -20,7 +21,7 @@ import { feedsOf, hasOwnValues } from '../facts/feed.ts'
 import { isInternalTopic, mainOutput } from '../facts/infer.ts'
 import { longestWithinMs } from '../facts/progress.ts'
 import { unmetFaults } from '../facts/unmet-faults.ts'
-import { SECRET_NAME, withoutPassword } from './secrets.ts'
+import { withoutPassword } from './secrets.ts'
 
 /** Of a feed's file, so many lines are shown. */
 const VALUES_MAX = 20
@@ -93,8 +94,7 @@ export function suggestedScenario(
       const names = path.flatMap((each) => (isPair(each) ? String(each.key) : []))
       if (key === 'key' || typeof node.value !== 'string' || /^values?$/.test(`${names.at(-1)}`))
         return
-      const isSecret =
-        isPair(parent) && names.at(-2) === 'headers' && SECRET_NAME.test(`${parent.key}`)
+      const isSecret = isPair(parent) && names.at(-2) === 'headers' && mayBeSecret(`${parent.key}`)
       node.value = isSecret ? 'PASSWORD' : withoutPassword(node.value)
     },
   })

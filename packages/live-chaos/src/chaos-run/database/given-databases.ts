@@ -31,14 +31,15 @@ export function givenDatabases(plan: Parts, env: Environment): readonly GivenDat
       (it) =>
         (holder !== undefined && it.env === holder) ||
         (!each.env &&
-          serviceAddress(it.address ?? variables[it.env ?? ''] ?? '')?.port === address.port),
+          serviceAddress(it.address ?? variables[it.env ?? ''] ?? '', variables)?.port ===
+            address.port),
     )
     if (listed) return { name, address, proxy: listed.name }
-    if (serviceAddress(text) === undefined)
+    if (serviceAddress(text, variables) === undefined)
       return {
         name,
         address,
-        whyNoProxy: `its address ${whyNoAddress(text, 'must be host:port, or a URL with a port')}`,
+        whyNoProxy: `its address ${whyNoAddress(text, 'must be host:port, or a URL with a port', variables)}`,
       }
     if (holder === undefined && each.listen === undefined) {
       const whyNoProxy = `no variable holds its address; if one holds its port, add --service with that variable`

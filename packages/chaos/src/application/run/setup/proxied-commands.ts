@@ -2,9 +2,8 @@
 
 import type { DatabasePlan, ServicePlan } from '../../../plan/application.ts'
 import type { Plan } from '../../../plan/plan.ts'
+import { databaseAddress, serviceAddress } from '../../../scenario/address.ts'
 import { databaseName, queryOf } from '../../../scenario/parse-databases.ts'
-import { serviceAddress } from '../../../scenario/parse-runner.ts'
-import { databaseAddress } from '../../database/address.ts'
 
 type Command = string | readonly string[]
 type Variables = Readonly<Record<string, string | undefined>>
@@ -25,7 +24,7 @@ const PORT = /(?:\s-p|port[= ]|[\w\]]:)\s*['"]?(\d{2,5})\b/gi
 export function withReaders(plan: Plan, variables: Variables = {}): Plan {
   const { services, databases, expect = [] } = plan
   const portOf = ({ env = '', address }: DatabasePlan): number | undefined =>
-    serviceAddress(address ?? variables[env] ?? '')?.port
+    serviceAddress(address ?? variables[env] ?? '', variables)?.port
   const reads = (command: Command, service: ServicePlan): boolean => {
     const ports = [portOf(service), service.listen].filter((port) => port !== undefined)
     const query = queryOf(command)

@@ -1,4 +1,6 @@
-// Reads the address of a database, in the forms that the drivers of various languages take.
+// What an address means: to the reader of a database, and to the proxy of a service.
+
+import { type AddressParts, addressParts, decoded, SEVERAL_HOSTS } from './address-forms.ts'
 
 /** A server of PostgreSQL, MySQL or MariaDB. */
 export interface ServerAddress {
@@ -29,24 +31,21 @@ export interface FileAddress {
 export type DatabaseAddress = ServerAddress | FileAddress
 
 type Variables = Readonly<Record<string, string | undefined>>
-/** By their names in small letters, without spaces, dashes and underscores. */
-type Settings = ReadonlyMap<string, string>
 
-const USUAL_PORTS = { postgres: 5432, mysql: 3306 }
+/** Where a service listens. */
+interface ServiceAddress {
+  readonly host: string
+  readonly port: number
+  /** The same text with a proxy on this machine in its place. */
+  via(port: number): string
+}
+
+const USUAL_PORTS: Readonly<Record<string, number>> = {
+  ...{ postgres: 5432, mysql: 3306, mongodb: 27_017 },
+  ...{ redis: 6379, rediss: 6379, amqp: 5672, amqps: 5671, http: 80, https: 443 },
+}
 const PORT_MAX = 65_535
-const SCHEME = /^(?:jdbc:|r2dbc:(?:pool:)?)?([a-z][a-z\d]*)(?:\+[\w+]+)?:(?=\/\/)/i
-const SCHEMES: readonly (readonly [RegExp, ServerAddress['dialect']])[] = [
-  [/^(postgres(ql)?|pgsql|pgx\d?|postgis)$/i, 'postgres'],
-  [/^(mysql2?|mariadb)$/i, 'mysql'],
-]
-const URL_REST = /^\/\/(?:([^/?]*)@)?(\[[^\]]*\]|[^/?:]*)(?::(\d*))?(?:\/([^?]*))?(?:\?(.*))?$/s
-/** `user:password@tcp(host:port)/database?settings`, as Go's driver for MySQL takes it. */
-const GO_DSN =
-  /^(?:mysql:\/\/)?(?:(.*)@)?(?:(?:tcp|unix)?\(([^)]*)\)|(?<=@))\/([^/?]*)(?:\?(.*))?$/s
 const SQLITE_URL = /^(?:(?:jdbc:)?sqlite3?(?:\+\w+)?:)(?:file:)?|^file:|^data ?source=/i
-const KEYWORD = /(\w+)\s*=\s*(?:'((?:\\.|[^'\\])*)'|((?:\\.|\S)*))/g
-/** In .NET's form, quotes let a value have a semicolon. */
-const NET_KEYWORD = /([^=;]+)=\s*(?:"((?:""|[^"])*)"|'((?:''|[^'])*)'|([^;]*))/g
 const TLS_MODES: readonly (readonly [RegExp, ServerAddress['tls']])[] = [
   [/^(disabled?|false|0|none)$/i, 'never'],
   [/^(allow|prefer(red)?|)$/i, 'if-needed'],
@@ -68,11 +67,12 @@ export function databaseAddress(
 ): DatabaseAddress | string {
   const text = given.trim()
   if (SQLITE_URL.test(text) || text === ':memory:') return fileAddress(text)
-  const parts = serverParts(text)
-  if (parts === undefined)
-    return /^[^=@]*([/\\]|\.[a-z]\w*$)/i.test(text) ? fileAddress(text) : FORMS
+  const parts = addressParts(text)
   if (typeof parts === 'string') return parts
-  const { dialect, settings } = parts
+  if (!parts?.scheme) return /^[^=@]*([/\\]|\.[a-z]\w*$)/i.test(text) ? fileAddress(text) : FORMS
+  const { scheme: dialect, settings } = parts
+  if (dialect !== 'postgres' && dialect !== 'mysql')
+    return `is an address of ${dialect}, and actorlog reads only PostgreSQL, MySQL, MariaDB and SQLite; use --service, and --stored with a command that prints the ids`
   const beside = (...ends: string[]): string | undefined =>
     variable === ''
       ? undefined
@@ -81,12 +81,10 @@ export function databaseAddress(
     dialect === 'postgres' ? variables[`PG${name}`] : undefined
   const setting = (...names: string[]): string | undefined =>
     names.map((name) => settings.get(name)).find(Boolean)
-  const host =
-    setting('unixsocket', 'socket', 'socketpath', 'host', 'server') ?? usual('HOST') ?? 'localhost'
-  const port = Number(setting('port') ?? usual('PORT') ?? USUAL_PORTS[dialect])
+  const { host, port } = placeOf(parts, variables)
   const database = setting('dbname', 'database') ?? usual('DATABASE')
-  if (host.includes(',')) return 'lists several hosts; give one'
-  if (!(Number.isInteger(port) && port >= 1 && port <= PORT_MAX)) return 'has no valid port'
+  if (host.includes(',')) return SEVERAL_HOSTS
+  if (port === undefined) return 'has no valid port'
   if (dialect === 'mysql' && database === undefined)
     return 'names no database; add it behind the port, as in mysql://user@host:3306/shop'
   const path = /search_path=(\S+)/.exec(setting('options') ?? '')?.[1]
@@ -99,7 +97,7 @@ export function databaseAddress(
     usual('SSLMODE') ??
     (ca === 'system' ? 'verify-full' : '')
   return {
-    ...{ dialect, host: host.replace(/^\[|\]$/g, ''), port, database },
+    ...{ dialect, host, port, database },
     user:
       setting('user', 'username', 'userid', 'uid') ?? beside('USERNAME', 'USER') ?? usual('USER'),
     password: setting('password', 'pwd') ?? beside('PASSWORD') ?? usual('PASSWORD'),
@@ -117,75 +115,56 @@ export function addressText(address: DatabaseAddress): string {
   return `the ${name.join(' ')} at ${host.startsWith('/') ? host : `${host}:${port}`}`
 }
 
-/** Undefined if the text is not meant for a server. */
-function serverParts(
-  text: string,
-):
-  | { readonly dialect: ServerAddress['dialect']; readonly settings: Settings }
-  | string
-  | undefined {
-  const [start, scheme] = SCHEME.exec(text) ?? []
-  const go = start === undefined || /@(tcp|unix)\(/.test(text) ? GO_DSN.exec(text) : null
-  if (go !== null) {
-    const [, login, place = '', database, query] = go
-    const [, host = place, port] = /^(.*):(\d+)$/.exec(place) ?? []
-    return {
-      dialect: 'mysql',
-      settings: settingsOf({ ...loginOf(login), host, port, database }, query),
-    }
-  }
-  if (start === undefined || scheme === undefined) return keywordParts(text)
-  const dialect = SCHEMES.find(([pattern]) => pattern.test(scheme))?.[1]
-  if (dialect === undefined)
-    return `is an address of ${scheme}, and actorlog reads only PostgreSQL, MySQL, MariaDB and SQLite; use --service, and --stored with a command that prints the ids`
-  const rest = text.slice(start.length)
-  const [whole, login, host, port, database, query] = URL_REST.exec(rest) ?? []
-  if (/^\/\/([^/?]*@)?[^/?@]*,[^/?@]*($|[/?])/.test(rest)) return 'lists several hosts; give one'
-  if (whole === undefined || database?.includes('@'))
-    return 'is no valid URL; in a password, write / as %2F and ? as %3F'
-  const fields = Object.entries({ ...loginOf(login), host, port, database })
-  const decodedFields = Object.fromEntries(fields.map(([name, it]) => [name, it && decoded(it)]))
-  return { dialect, settings: settingsOf(decodedFields, query) }
+/** Undefined if no proxy can take the place of that server. */
+export function serviceAddress(
+  given: string,
+  variables: Variables = {},
+): ServiceAddress | undefined {
+  const found = proxied(given, variables)
+  return typeof found === 'string' ? undefined : found
 }
 
-/** libpq's `host=… dbname=…`, and `Host=…;Database=…` of .NET, where MySQL's driver says `Server`. */
-function keywordParts(text: string): ReturnType<typeof serverParts> {
-  if (!/(^|[\s;])(host|server|dbname)\s*=/i.test(text)) return undefined
-  const pairs = /;\s*(host|server|port|database)\s*=/i.test(text)
-    ? [...text.matchAll(NET_KEYWORD)].map(([, name = '', double, single, plain]) => [
-        name.trim(),
-        double?.replaceAll('""', '"') ?? single?.replaceAll("''", "'") ?? plain?.trim(),
-      ])
-    : [...text.matchAll(KEYWORD)].map(([, name, long, short]) => [
-        name,
-        (long ?? short)?.replace(/\\(.)/g, '$1'),
-      ])
-  const settings = settingsOf(Object.fromEntries(pairs))
-  const isMysql = settings.has('server') && settings.get('port') !== String(USUAL_PORTS.postgres)
-  return { dialect: isMysql ? 'mysql' : 'postgres', settings }
+/** Why `serviceAddress` refuses a text, without quoting it. `otherwise` is for a text without a host and a port. */
+export function whyNoAddress(
+  given: string,
+  otherwise = 'must be host:port, a URL with a port, or a port; a file such as that of SQLite is no service',
+  variables: Variables = {},
+): string {
+  const found = proxied(given, variables)
+  return typeof found === 'string' ? found : otherwise
 }
 
-function loginOf(login = ''): Variables {
-  const [user, password] = login.split(/:(.*)/s)
-  return { user, password }
+/** A clause says why a client would go past the proxy. */
+function proxied(given: string, variables: Variables): ServiceAddress | string | undefined {
+  const parts = addressParts(given.trim())
+  if (typeof parts !== 'object') return parts
+  const { settings, hasSecondPlace } = parts
+  const { host, port } = placeOf(parts, variables)
+  if (host.includes(',')) return SEVERAL_HOSTS
+  if (settings.has('replicaset') && settings.get('directconnection') !== 'true')
+    return 'names a replica set; add directConnection=true'
+  if (hasSecondPlace || settings.has('hostaddr'))
+    return 'has a second host or port as a parameter; give one'
+  if (host.startsWith('/')) return 'names a Unix socket; give a host and port'
+  // Without a host, many drivers take a Unix socket.
+  if (port === undefined || !settings.has('host')) return undefined
+  // The name is kept where it can be: a certificate may be made out to it.
+  return { host, port, via: (to) => parts.at(host === 'localhost' ? host : '127.0.0.1', to) }
 }
 
-function settingsOf(fields: Variables, query = ''): Settings {
-  const pairs = query.split('&').map((each) => each.split(/=(.*)/s).map(decoded))
-  return new Map(
-    [...Object.entries(fields), ...pairs].flatMap(([name = '', value]) =>
-      value ? [[name.toLowerCase().replace(/[ _-]/g, ''), value] as const] : [],
-    ),
-  )
-}
-
-/** A password is often written with a bare `%`. */
-function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text)
-  } catch {
-    return text
-  }
+function placeOf(
+  { scheme, settings }: AddressParts,
+  variables: Variables,
+): { readonly host: string; readonly port: number | undefined } {
+  const { PGHOST, PGPORT }: Variables = scheme === 'postgres' ? variables : {}
+  const names =
+    scheme === 'postgres' || scheme === 'mysql'
+      ? ['unixsocket', 'socket', 'socketpath', 'host', 'server']
+      : ['host']
+  const host = names.map((name) => settings.get(name)).find(Boolean) ?? PGHOST ?? 'localhost'
+  const port = Number(settings.get('port') ?? PGPORT ?? USUAL_PORTS[scheme])
+  const isValid = Number.isInteger(port) && port >= 1 && port <= PORT_MAX
+  return { host: host.replace(/^\[|\]$/g, ''), port: isValid ? port : undefined }
 }
 
 function fileAddress(text: string): FileAddress | string {
