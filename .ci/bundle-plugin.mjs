@@ -18,6 +18,10 @@ export const ON_DEMAND = 'on-demand.js'
 const UNUSED =
   /node_modules.(iconv-lite.encodings.(dbcs-data|sbcs-data-generated)\.js$|mysql2.lib.constants.errors\.js$|aws-ssl-profiles.)/
 
+/** The driver of MongoDB works without these packages, and names the missing one if an option needs it. */
+const MONGODB_PEERS =
+  /^(@aws-sdk\/|@mongodb-js\/zstd|(gcp-metadata|kerberos|mongodb-client-encryption|snappy|socks)$)/
+
 /** The name in the bundle of a module that is run by its URL: `runtime-threads-worker-main`. */
 export function programName(module) {
   const parts = relative(ROOT, module).replace(/\.js$/, '').split(/[\\/]/)
@@ -50,6 +54,8 @@ export function bundlePlugin(programs, dependencies) {
         if (id === `../${LOADER}` || id.endsWith(`-${ON_DEMAND}`)) return { id, external: true }
         if (importer === undefined || isAbsolute(id) || id.startsWith('\0')) return null
         if (isBuiltin(id)) return { id, external: true, moduleSideEffects: false }
+        if (/node_modules.mongodb\b/.test(importer) && MONGODB_PEERS.test(id))
+          return { id, external: true }
         const isInstalled = packageName(id) in dependencies
         return isInstalled ? { id, external: true, moduleSideEffects: false } : null
       },

@@ -45,6 +45,7 @@ export const NEEDS = {
     probe: 'hash mysqld || hash mariadbd || ls /usr/sbin/mariadbd',
     debian: 'mariadb-server-core',
   },
+  micromamba: { what: 'micromamba', probe: 'hash micromamba' },
   kcat: { what: 'kcat', probe: 'hash kcat', debian: 'kcat' },
   cc: { what: 'a C compiler', probe: 'hash cc', debian: 'gcc libc6-dev' },
   curl: { what: 'curl', probe: 'hash curl', debian: 'curl' },
@@ -220,6 +221,7 @@ export const SUITES = [
   compatibility('all', 'gallery full 1', 'go java python', { minutesMax: 60 }),
   compatibility('all', 'libraries', 'go java python', { minutesMax: 90 }),
   compatibility('all', 'verdicts', 'databases lsof', { minutesMax: 30 }),
+  compatibility('all', 'mongodb', 'micromamba'),
   compatibility('all', 'databases', 'databases mysql go java python', { minutesMax: 90 }),
   ...['test', 'ci'].map((tier) =>
     compatibility(

@@ -19,7 +19,9 @@ function leavesOf(value: unknown, path: string[] = []): { path: string[]; value:
 /** Why a client would take the response, or a part of it, for a success. */
 function whyUnseen(request: unknown, response: unknown): string | undefined {
   const leaves = leavesOf(response)
-  const codes = leaves.filter(({ path }) => /^(errorCode|partitionErrorCode)$/.test(`${path.at(-1)}`))
+  const codes = leaves.filter(({ path }) =>
+    /^(errorCode|partitionErrorCode)$/.test(`${path.at(-1)}`),
+  )
   if (!codes.some(({ value }) => value === ERROR)) return 'no error'
   if (codes.some(({ path, value }) => path.length > 1 && value !== ERROR)) return 'an entry is fine'
   const asked = leavesOf(request).map(({ value }) => value)

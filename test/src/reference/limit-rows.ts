@@ -942,6 +942,11 @@ export function limitSections(): Section[] {
           'Only new rows are read. An auto-increment column or a time of creation must tell which rows are new, or the table needs an excuse. An update of an old row is not seen',
         ],
         [
+          'Documents of all collections of MongoDB',
+          count('packages/live-chaos/src/chaos-run/database/mongodb.ts', 'DOCUMENTS_MAX'),
+          'The largest collections are not read, and need an excuse. So does a collection beyond the limits of a table',
+        ],
+        [
           'Characters of all tables',
           count(SURVEYOR, 'LIMITS.characters'),
           'Further large tables are treated in the same way',

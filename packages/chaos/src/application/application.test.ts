@@ -1,5 +1,5 @@
 // Each check gets a history that must fail, and a similar one of a correct application that must pass.
-import { coverageOf } from './run/steps/coverage-table.ts'
+
 import { encodeRequest, encodeResponse, errorCodes } from '@actorlog/protocol'
 import { produceApi } from '@actorlog/protocol/client/00-produce'
 import { fetchApi } from '@actorlog/protocol/client/01-fetch'
@@ -28,6 +28,7 @@ import {
 import { batteryTrials } from './run/phases/fault-outcomes.ts'
 import { isRecovering } from './run/phases/waiting.ts'
 import { standardBattery } from './run/steps/battery.ts'
+import { coverageOf } from './run/steps/coverage-table.ts'
 
 const bytes = (text: string) => new TextEncoder().encode(text)
 const record = (key: string, offset = 0, timestamp = 1) => ({

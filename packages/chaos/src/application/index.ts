@@ -5,6 +5,7 @@ export {
   type DatabaseAddress,
   databaseAddress,
   type FileAddress,
+  type MongoAddress,
   type ServerAddress,
 } from '../scenario/address.ts'
 export { CHECKS } from './checks/all.ts'

@@ -67,6 +67,10 @@ t.test('the address of a service may leave out its port, or be in keywords', asy
   t.same(via('postgresql+psycopg://db:6/x'), [6, 'postgresql+psycopg://127.0.0.1:7/x'])
   t.same(via('host=db port=6 user=a'), [6, 'host=127.0.0.1 port=7 user=a'])
   t.same(via('a:1@tcp(localhost:3306)/x'), [3306, 'a:1@tcp(localhost:7)/x'])
+  t.same(via('mongodb://db?replicaSet=a&directConnection=false'), [
+    27017,
+    'mongodb://127.0.0.1:7/?replicaSet=a&directConnection=true',
+  ])
   t.same(via('host=db dbname=x'), [5432, 'host=127.0.0.1 dbname=x port=7'])
   t.same(via('Server=localhost;Port=6'), [6, 'Server=localhost;Port=7'])
   t.same(via('postgresql:///x?host=db&port=6'), [6, 'postgresql:///x?host=127.0.0.1&port=7'])
@@ -77,7 +81,6 @@ t.test('the address of a service may leave out its port, or be in keywords', asy
     ['sqlite:///shop.db', /SQLite/],
     ['mongodb+srv://a:b@c.example/x', /SRV/],
     ['postgres://a:b@h1:5432,h2:5432/x', /several hosts/],
-    ['mongodb://localhost:27017/x?replicaSet=rs0', /directConnection/],
     ['postgres://localhost/x?port=5433', /second host or port/],
     ['postgres://a@localhost:5432/x?host=/var/run', /second host or port/],
   ] as const)

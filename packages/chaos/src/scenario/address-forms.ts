@@ -19,6 +19,7 @@ const SCHEME = /^(?:jdbc:|r2dbc:(?:pool:)?)?([a-z][a-z\d]*)(?:\+[\w+]+)?:(?=\/\/
 const DATABASE_SCHEMES: readonly (readonly [RegExp, string])[] = [
   [/^(postgres(ql)?|pgsql|pgx\d?|postgis)$/i, 'postgres'],
   [/^(mysql2?|mariadb)$/i, 'mysql'],
+  [/^mongodb$/i, 'mongodb'],
 ]
 const URL_REST =
   /^\/\/(?:([^/?]*)@)?(\[[^\]]*\]|[^/?:;]*)(?::(\d*))?((?:[/;]([^?]*))?(?:\?(.*))?)$/s

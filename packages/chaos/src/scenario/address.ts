@@ -28,7 +28,15 @@ export interface FileAddress {
   readonly paths: readonly [string, ...string[]]
 }
 
-export type DatabaseAddress = ServerAddress | FileAddress
+/** A server of MongoDB. Without a `database`, all of its databases are read. */
+export interface MongoAddress
+  extends Pick<ServerAddress, 'host' | 'port' | 'user' | 'password' | 'database'> {
+  readonly dialect: 'mongodb'
+  /** For the driver, which knows its options. */
+  readonly url: string
+}
+
+export type DatabaseAddress = ServerAddress | MongoAddress | FileAddress
 
 type Variables = Readonly<Record<string, string | undefined>>
 
@@ -44,6 +52,7 @@ const USUAL_PORTS: Readonly<Record<string, number>> = {
   ...{ postgres: 5432, mysql: 3306, mongodb: 27_017 },
   ...{ redis: 6379, rediss: 6379, amqp: 5672, amqps: 5671, http: 80, https: 443 },
 }
+const PRODUCTS = { postgres: 'PostgreSQL', mysql: 'MySQL', mongodb: 'MongoDB' }
 const PORT_MAX = 65_535
 const SQLITE_URL = /^(?:(?:jdbc:)?sqlite3?(?:\+\w+)?:)(?:file:)?|^file:|^data ?source=/i
 const TLS_MODES: readonly (readonly [RegExp, ServerAddress['tls']])[] = [
@@ -54,7 +63,7 @@ const TLS_MODES: readonly (readonly [RegExp, ServerAddress['tls']])[] = [
   [/^verify/i, 'verified'],
 ]
 const FORMS =
-  'is no address of a database; write postgres://user@host:5432/name, mysql://user@host:3306/name, or the path of a file of SQLite, such as ./shop.db'
+  'is no address of a database; write postgres://user@host:5432/name, mysql://user@host:3306/name, mongodb://host:27017/name, or the path of a file of SQLite, such as ./shop.db'
 
 /**
  * The address, or a clause that says why it is none. The clause never quotes the text, which may hold a password.
@@ -71,8 +80,8 @@ export function databaseAddress(
   if (typeof parts === 'string') return parts
   if (!parts?.scheme) return /^[^=@]*([/\\]|\.[a-z]\w*$)/i.test(text) ? fileAddress(text) : FORMS
   const { scheme: dialect, settings } = parts
-  if (dialect !== 'postgres' && dialect !== 'mysql')
-    return `is an address of ${dialect}, and actorlog reads only PostgreSQL, MySQL, MariaDB and SQLite; use --service, and --stored with a command that prints the ids`
+  if (dialect !== 'postgres' && dialect !== 'mysql' && dialect !== 'mongodb')
+    return `is an address of ${dialect}, and actorlog reads only PostgreSQL, MySQL, MariaDB, MongoDB and SQLite; use --service, and --stored with a command that prints the ids`
   const beside = (...ends: string[]): string | undefined =>
     variable === ''
       ? undefined
@@ -87,6 +96,14 @@ export function databaseAddress(
   if (port === undefined) return 'has no valid port'
   if (dialect === 'mysql' && database === undefined)
     return 'names no database; add it behind the port, as in mysql://user@host:3306/shop'
+  const user =
+    setting('user', 'username', 'userid', 'uid') ?? beside('USERNAME', 'USER') ?? usual('USER')
+  const password = setting('password', 'pwd') ?? beside('PASSWORD') ?? usual('PASSWORD')
+  if (dialect === 'mongodb') {
+    // A URL names `admin` for its login, and not for its data.
+    const own = database === 'admin' ? undefined : database
+    return { dialect, host, port, user, password, database: own, url: text }
+  }
   const path = /search_path=(\S+)/.exec(setting('options') ?? '')?.[1]
   const ca = setting('sslrootcert', 'sslca') ?? usual('SSLROOTCERT')
   const key = setting('sslkey') ?? usual('SSLKEY')
@@ -98,9 +115,7 @@ export function databaseAddress(
     (ca === 'system' ? 'verify-full' : '')
   return {
     ...{ dialect, host, port, database },
-    user:
-      setting('user', 'username', 'userid', 'uid') ?? beside('USERNAME', 'USER') ?? usual('USER'),
-    password: setting('password', 'pwd') ?? beside('PASSWORD') ?? usual('PASSWORD'),
+    ...{ user, password },
     schemas: (setting('schema', 'currentschema', 'searchpath') ?? path)?.split(',') ?? [],
     tls: TLS_MODES.find(([pattern]) => pattern.test(mode))?.[1] ?? 'always',
     tlsFiles: Object.fromEntries(tlsFiles.filter(([, file]) => file)),
@@ -110,8 +125,13 @@ export function databaseAddress(
 /** `the PostgreSQL database shop at localhost:5432`. */
 export function addressText(address: DatabaseAddress): string {
   if (address.dialect === 'sqlite') return `the SQLite file ${address.paths.join(' or ')}`
-  const { dialect, database = address.user, host, port } = address
-  const name = [dialect === 'mysql' ? 'MySQL' : 'PostgreSQL', 'database', database ?? []].flat()
+  const {
+    dialect,
+    database = dialect === 'postgres' ? address.user : undefined,
+    host,
+    port,
+  } = address
+  const name = [PRODUCTS[dialect], 'database', database ?? []].flat()
   return `the ${name.join(' ')} at ${host.startsWith('/') ? host : `${host}:${port}`}`
 }
 
@@ -134,6 +154,14 @@ export function whyNoAddress(
   return typeof found === 'string' ? found : otherwise
 }
 
+/** Otherwise a driver of MongoDB asks a replica set for its members, and connects to those. */
+export function withDirectConnection(url: string): string {
+  const [start = '', query = ''] = url.split(/\?(.*)/s)
+  const others = query.split('&').filter((it) => it !== '' && !/^directConnection=/i.test(it))
+  const path = /\/\/.*\//.test(start) ? start : `${start}/`
+  return `${path}?${[...others, 'directConnection=true'].join('&')}`
+}
+
 /** A clause says why a client would go past the proxy. */
 function proxied(given: string, variables: Variables): ServiceAddress | string | undefined {
   const parts = addressParts(given.trim())
@@ -141,15 +169,18 @@ function proxied(given: string, variables: Variables): ServiceAddress | string |
   const { settings, hasSecondPlace } = parts
   const { host, port } = placeOf(parts, variables)
   if (host.includes(',')) return SEVERAL_HOSTS
-  if (settings.has('replicaset') && settings.get('directconnection') !== 'true')
-    return 'names a replica set; add directConnection=true'
   if (hasSecondPlace || settings.has('hostaddr'))
     return 'has a second host or port as a parameter; give one'
   if (host.startsWith('/')) return 'names a Unix socket; give a host and port'
   // Without a host, many drivers take a Unix socket.
   if (port === undefined || !settings.has('host')) return undefined
   // The name is kept where it can be: a certificate may be made out to it.
-  return { host, port, via: (to) => parts.at(host === 'localhost' ? host : '127.0.0.1', to) }
+  const via = (to: number): string => parts.at(host === 'localhost' ? host : '127.0.0.1', to)
+  return {
+    host,
+    port,
+    via: settings.has('replicaset') ? (to) => withDirectConnection(via(to)) : via,
+  }
 }
 
 function placeOf(

@@ -1,6 +1,6 @@
 // The ways to write plans: TypeScript, YAML, and plans as JSON.
 
-export { serviceAddress, whyNoAddress } from './address.ts'
+export { serviceAddress, whyNoAddress, withDirectConnection } from './address.ts'
 export { type Catalogue, drawParam, drawParams } from './catalogue.ts'
 export { type CompileOptions, compileScenario } from './compile-scenario.ts'
 export { databaseName, queryOf } from './parse-databases.ts'

@@ -67,7 +67,7 @@ export interface Scenario {
    * them. A server also gets a proxy, as under `services`.
    */
   readonly databases?: readonly {
-    /** The variable that holds the URL of PostgreSQL, MySQL or MariaDB, or the path of a file of SQLite. */
+    /** The variable that holds the URL of PostgreSQL, MySQL, MariaDB or MongoDB, or the path of a file of SQLite. */
     readonly env?: string
     /** The URL or the path itself. With `env`, the application gets it in that variable. */
     readonly address?: string

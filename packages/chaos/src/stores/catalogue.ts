@@ -1,6 +1,6 @@
 // Lists the tables of a database, with their columns.
 
-import type { Column, Dialect, Table } from '../application/index.ts'
+import type { Column, DatabaseAddress, Dialect, Table } from '../application/index.ts'
 import type { Query } from './ports.ts'
 
 /** More than a service has; of a shared database, the rest is left out. */
@@ -17,7 +17,10 @@ const OWN_DOCUMENTS = /\busing\s+\W?fts\d(?!.*\bcontent\s*=)/is
  * Each row: the schema, the table, the column, its type, 1 if the database fills it, 1 for a key, the
  * table that its foreign key refers to, and its default.
  */
-const QUERIES: Readonly<Record<Dialect, string>> = {
+const QUERIES: Readonly<Record<DatabaseAddress['dialect'], string>> = {
+  // The copy of the collections lists their fields itself.
+  mongodb:
+    'select null, collection, name, type, 0, is_key, null, null from "$fields" order by 2, rowid',
   // A partition is read through its parent.
   postgres: `select n.nspname, c.relname, a.attname, format_type(coalesce(nullif(t.typbasetype, 0), t.oid), null),
       (a.attidentity <> '' or coalesce(pg_get_expr(d.adbin, d.adrelid), '') ~* 'nextval|now\\(|_timestamp')::int,
@@ -67,15 +70,17 @@ const TYPES: readonly (readonly [RegExp, Column['type']])[] = [
 ]
 
 /** In the order in which they are searched. */
-export async function tablesOf(dialect: Dialect, query: Query): Promise<Table[]> {
+export async function tablesOf(kind: DatabaseAddress['dialect'], query: Query): Promise<Table[]> {
+  const dialect = kind === 'mongodb' ? 'sqlite' : kind
   const tables = new Map<string, Table & { readonly columns: Column[] }>()
-  for (const row of await query(`${QUERIES[dialect]} limit ${COLUMNS_READ_MAX}`)) {
+  for (const row of await query(`${QUERIES[kind]} limit ${COLUMNS_READ_MAX}`)) {
     const [schema, table, name, typeName, isGenerated, isKey, references] = row.map(
       (cell) => cell ?? '',
     )
     const key = JSON.stringify([schema, table])
     const own = tables.get(key) ?? {
       dialect,
+      ...(kind === 'mongodb' && { isCollection: true }),
       ...(schema && { schema }),
       name: table ?? '',
       columns: [],
@@ -92,7 +97,7 @@ export async function tablesOf(dialect: Dialect, query: Query): Promise<Table[]>
     })
   }
   const all = [...tables.values()]
-  return dialect === 'sqlite' ? await withoutInternal(all, query) : all
+  return kind === 'sqlite' ? await withoutInternal(all, query) : all
 }
 
 /** The documents of a full-text index are the application's, so their table is listed under the name of the index. */

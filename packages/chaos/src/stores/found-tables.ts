@@ -89,6 +89,7 @@ export class FoundTables implements TableSearch {
   async choose(wholes: readonly ApplicationEvidence[]): Promise<FoundStores> {
     const before = [...this.#before]
     const requests = new Set(wholes[0]?.history.http.accepted.map(({ id }) => id))
+    for (const each of this.#surveyors) each.keepsColumns = false
     const survey = await this.#markStart(requests).catch(messageOf)
     if (typeof survey === 'string')
       return {
@@ -102,6 +103,7 @@ export class FoundTables implements TableSearch {
     // The rows of an outbox may be all that it stores.
     if (stores.length + totals.length === 0 && !(isSending && chosen.findings.queues.length > 0))
       return { stores: [], totals: [], unjudgeable: whereLooked(survey, chosen.findings) }
+    for (const each of this.#surveyors) each.keepsColumns = true
     this.#stores.clear()
     this.readers.clear()
     const failed = await Promise.all(stores.map((store) => this.#adopt(store, requests)))

@@ -80,6 +80,7 @@ interface Known {
   /** Every row that has been new, with the number of the first such look. */
   readonly seen: Map<string, number>
   changedLook: number
+  lateColumns?: readonly string[]
   /** Why the last look has failed. A whole look tries again. */
   problem?: string | undefined
 }
@@ -87,6 +88,8 @@ interface Known {
 /** The surveys of one database. */
 export class Surveyor {
   readonly database: DatabasePort
+  /** Rules refer to the columns, so a new field of a collection is only named among its `lateColumns`. */
+  keepsColumns = false
   readonly #label: string | undefined
   readonly #limits: Limits
   readonly #known = new Map<string, Known>()
@@ -171,21 +174,28 @@ export class Surveyor {
     depth: Depth,
   ): Promise<{ readonly known: Known; readonly change: Change }> {
     const key = JSON.stringify([table.schema, table.name])
-    const before = this.#known.get(key)
-    const known =
-      before && JSON.stringify(before.table) === JSON.stringify(table) ? before : unknown(table)
+    const earlier = this.#known.get(key)
+    const keepsFields =
+      table.isCollection &&
+      earlier?.table.columns.every(({ name }, at) => table.columns[at]?.name === name)
+    const isSame = JSON.stringify(earlier?.table) === JSON.stringify(table)
+    // A collection that has always been empty has no rules, and its first documents must be searched for ids.
+    const isKept = this.keepsColumns && earlier && earlier.seen.size + earlier.last.rows.size > 0
+    const before = earlier && keepsFields && !isSame && !isKept ? widened(earlier, table) : earlier
+    const known = before && (isSame || keepsFields) ? before : unknown(table)
     const { last } = known
     this.#known.set(key, known)
     try {
       if (known !== before) known.scope = await this.#scopeOf(query, known)
       if (depth === 'whole' || known.problem === undefined) {
         known.last = await this.#look(query, known, depth)
+        known.lateColumns = await filledColumns(query, table, known.table.columns.length)
         known.problem = undefined
       }
     } catch (error) {
       known.problem = `it could not be read: ${messageOf(error)}`
       // A table that is being made or dropped is a new one at the next look.
-      const all = await tablesOf(table.dialect, query)
+      const all = await tablesOf(this.database.address.dialect, query)
       if (!all.some((it) => it.name === table.name && it.schema === table.schema))
         this.#known.delete(key)
     }
@@ -210,7 +220,7 @@ export class Surveyor {
     if (rows <= rowsMax && (await this.#fits(query, known))) return { isSummed }
     const column =
       columns.find((it) => it.isGenerated && it.type === 'number') ??
-      (dialect === 'sqlite' ? { name: 'rowid' } : undefined) ??
+      (dialect === 'sqlite' && !table.isCollection ? { name: 'rowid' } : undefined) ??
       columns.find((it) => it.type === 'time' && (it.isGenerated || CREATION_TIME.test(it.name)))
     const tooLarge = 'it is too large to be searched, and no counter or time tells its new rows'
     if (column === undefined) return { isSummed, skipped: tooLarge }
@@ -265,6 +275,30 @@ export class Surveyor {
 function unknown(table: Table): Known {
   const scope = { isSummed: true }
   return { table, scope, starts: [], last: EMPTY, size: NO_SIZE, seen: new Map(), changedLook: 0 }
+}
+
+/** A collection with further fields, which its earlier documents lacked. */
+function widened(known: Known, table: Table): Known {
+  const nulls = ',null'.repeat(table.columns.length - known.table.columns.length)
+  const padded = (rows: Look['rows']): Map<string, number> =>
+    new Map([...rows].map(([row, number]) => [`${row.slice(0, -1)}${nulls}]`, number]))
+  const lookOf = ({ rows, sums }: Look): Look => ({ rows: padded(rows), sums })
+  return {
+    ...known,
+    table,
+    starts: known.starts.map(lookOf),
+    last: lookOf(known.last),
+    seen: padded(known.seen),
+  }
+}
+
+/** The columns from this position on that have a value in any row. */
+async function filledColumns(query: Query, table: Table, from: number): Promise<string[]> {
+  const names = table.columns.slice(from).map(({ name }) => name)
+  if (names.length === 0) return []
+  const counts = names.map((name) => `count(${quoted(table.dialect, name)})`)
+  const [cells = []] = await query(`select ${counts.join(', ')} ${fromClause(table)}`)
+  return names.filter((_, at) => cells[at] !== '0')
 }
 
 async function sumsOf(query: Query, table: Table): Promise<Sums> {
@@ -328,6 +362,7 @@ function surveyOf(known: Known, change: Change, look: number): TableSurvey {
   return {
     ...{ table, firstLooks, ...change, changedLook },
     ...(scope.cursor && { cursor: scope.cursor }),
+    ...(known.lateColumns?.[0] !== undefined && { lateColumns: known.lateColumns }),
     ...(problem !== undefined && { skipped: problem }),
     rows: rows.map(parsed),
     formerRows: [...seen.keys()].filter((row) => !last.rows.has(row)).map(parsed),

@@ -8,6 +8,7 @@ import type { ServicePlan } from '@actorlog/chaos/plan'
 import { type ApplicationRunner, serviceConnection } from '@actorlog/chaos/runner'
 import { ScenarioError, serviceAddress, whyNoAddress } from '@actorlog/chaos/scenario'
 import { expectNoListener } from '@actorlog/node-ports/port-probe'
+import { keptAtProxy } from './database/replica-set.ts'
 import type { Environment } from './process-system.ts'
 import { messageOf } from './run-context.ts'
 
@@ -21,7 +22,10 @@ const NO_IPV6: readonly unknown[] = ['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EPROTONOS
 const OPTIONS = { allowHalfOpen: true, noDelay: true }
 
 type Runner = Pick<ApplicationRunner, 'context' | 'services' | 'instances'>
-type Target = NonNullable<ReturnType<typeof serviceAddress>> & { open(): Socket }
+type Target = NonNullable<ReturnType<typeof serviceAddress>> & {
+  readonly text: string
+  open(): Socket
+}
 
 /**
  * Starts a proxy for each service without `listen`, for the processes of one slot, until the signal aborts; resolves
@@ -40,7 +44,8 @@ export async function startProxies(
     const target = await reached(service, at, given, signal)
     const accept = (socket: Socket): void => forward(runner, slot, service.name, socket, target)
     const port = service.listen ?? (await serve(HOST, 0, signal, accept))
-    if (service.env !== undefined) env[service.env] = target.via(port)
+    if (service.env !== undefined)
+      env[service.env] = await keptAtProxy(target.text, target.via(port))
   }
   return env
 }
@@ -101,7 +106,7 @@ async function reached(
   } finally {
     probe.destroy()
   }
-  return { ...target, open }
+  return { ...target, text, open }
 }
 
 function codeOf(error: unknown): unknown {

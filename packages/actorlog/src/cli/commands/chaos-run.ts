@@ -94,7 +94,7 @@ export function chaosRunCommand(io: Io, exit: (code: number) => void): Command {
     )
     .option(
       '--database <variable>',
-      'find and check the tables in the PostgreSQL, MySQL or SQLite of this variable, URL or file (repeatable)',
+      'find and check the tables in the PostgreSQL, MySQL, MongoDB or SQLite of this variable, URL or file (repeatable)',
       repeated,
       [],
     )

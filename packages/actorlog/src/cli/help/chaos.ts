@@ -10,7 +10,7 @@ export const chaosHelp: HelpSection = {
         'actorlog chaos run -- node billing.js  # the standard faults',
         'actorlog chaos run --quick -- node billing.js  # no faults, only unsafe settings',
         'actorlog chaos run --feed orders=orders.jsonl -- node billing.js  # with your records',
-        'actorlog chaos run --database DATABASE_URL -- node app.js  # it writes to PostgreSQL, MySQL or SQLite',
+        'actorlog chaos run --database DATABASE_URL -- node app.js  # it writes to PostgreSQL, MySQL, MongoDB or SQLite',
         `actorlog chaos run --service REDIS_URL --stored 'redis-cli hkeys invoices' -- node app.js`,
         'actorlog chaos run --receiver PAYMENTS_URL -- node app.js  # it calls an HTTP API',
         'actorlog chaos run --tls --sasl app:secret --port 9092 -- ./billing',

@@ -131,7 +131,11 @@ export class ClusterChaos implements Chaos {
   }
 
   /** As with the commands, a fault with a role or a limit is one of the catalogue, which looks up the role and reports its end. */
-  #begin(name: 'kill' | 'pause' | 'partition', spec: FaultSpec, limits: FaultLimits | undefined): Promise<Fault> {
+  #begin(
+    name: 'kill' | 'pause' | 'partition',
+    spec: FaultSpec,
+    limits: FaultLimits | undefined,
+  ): Promise<Fault> {
     if (typeof limits === 'string') throw invalid("a limit is an object, such as { for: '5s' }")
     // `ids.map(kill)` passes an index, which spreads to nothing.
     const limited = { ...limits, ...spec }

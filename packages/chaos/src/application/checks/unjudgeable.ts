@@ -71,6 +71,7 @@ export function whyBypassed(
             '  name the variable from which it takes the address, such as SPRING_DATASOURCE_URL',
             '  if the address is written into it, move the service to another port, and write both in the place of the variable: 5432=localhost:5433',
           ]),
+      '  with a replica set of MongoDB, the URL that it uses needs directConnection=true',
     ]
   )
 }

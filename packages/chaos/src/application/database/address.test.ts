@@ -34,6 +34,7 @@ t.test('the address of a server is read in the forms of various drivers', async 
     ['postgres://db/shop?sslrootcert=system', { tls: 'verified' }],
     ['mysql://db/shop?ssl-mode=VERIFY_IDENTITY', { tls: 'verified' }],
     ['mysql://db/shop?ssl={"rejectUnauthorized":false}', { tls: 'always' }],
+    ['mongodb://app:p%40ss@db/shop', { dialect: 'mongodb', port: 27017, ...login }],
     ['app:p@ss@/shop', { ...mysql, host: 'localhost' }],
     ['Server=db;Port=3306;Database=shop;Uid=app;Pwd=p@ss', mysql],
   ]
@@ -65,7 +66,9 @@ t.test('a file of SQLite is found by each meaning of its URL', async (t) => {
 
 t.test('any other address gets its cause, and is not quoted', async (t) => {
   const causes = {
-    'mongodb://app:hunter2@db/shop': /address of mongodb.*--stored/,
+    'mongodb+srv://app:hunter2@db/shop': /SRV/,
+    'mongodb://app:hunter2@a,b/shop': /several hosts/,
+    'redis://app:hunter2@db/0': /address of redis.*--stored/,
     'postgres://app:hunter2@a:5432,b:5432/shop': /several hosts/,
     'postgres://app:hunter2/x@db/shop': /write \/ as %2F/,
     'postgres://app:hunter2@db:99999/shop': /no valid port/,

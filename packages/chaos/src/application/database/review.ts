@@ -53,9 +53,9 @@ export function reviewOf(
   let waiting = 0
   const late = tables.flatMap((each): UncheckedTable[] => {
     const { table, skipped, changed } = each
-    if (isKnown(table)) return []
+    if (isKnown(table)) return lateColumnsOf(each)
     if (skipped !== undefined) return [unchecked(table, skipped)]
-    if (changed.length === 0) return []
+    if (changed.length === 0) return lateColumnsOf(each)
     const traces = candidatesOf(each, inputs).map((it) => it.traces[0])
     const count = Math.max(0, ...traces.map((it) => it.count))
     if (queues.has(table) || (count > 0 && traces.some((it) => it.hasLostIds))) {
@@ -173,6 +173,11 @@ export function reviewOf(
       `${tablesText({ tables: idle })}, which no input has changed; ${jobAdvice(wholes, 2)}`,
     waiting,
   }
+}
+
+function lateColumnsOf({ table, lateColumns = [] }: TableSurvey): UncheckedTable[] {
+  const reason = 'no document has that field without faults, and under faults some end with it'
+  return lateColumns.map((name) => unchecked(table, reason, `.${name}`))
 }
 
 /** The rows with inputs. Where no call was held, a value that only rows at crashes share may be a placeholder. */

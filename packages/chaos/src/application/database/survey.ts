@@ -1,6 +1,6 @@
 // What a look into a database shows, as plain data: its tables, and how they have changed during the run.
 
-/** The kinds of database that actorlog reads by itself. `mysql` includes MariaDB. */
+/** The kinds of SQL that actorlog writes. `mysql` includes MariaDB. MongoDB is queried through a copy in SQLite. */
 export type Dialect = 'postgres' | 'mysql' | 'sqlite'
 
 /** A column, as the catalogue describes it. */
@@ -29,6 +29,8 @@ export interface Table {
   readonly name: string
   /** For a full-text index of SQLite: the internal table that has its documents. */
   readonly storedIn?: string
+  /** A collection gets a column when a document first has that field, so a new column is no migration. */
+  readonly isCollection?: boolean
   /** Without those that the user has excused. */
   readonly columns: readonly Column[]
   /** The fields of JSON that the user has excused: `doc.attempts`. */
@@ -79,6 +81,8 @@ export interface TableSurvey {
   readonly startSums: readonly (Sums | undefined)[]
   /** The foreign keys into tables that have as many rows as before the application started. */
   readonly oldReferences?: readonly string[]
+  /** The fields that documents have now, and that none had in the run without faults. */
+  readonly lateColumns?: readonly string[]
   /** Why its rows were not searched, as a clause. */
   readonly skipped?: string
 }

@@ -1,7 +1,5 @@
 // The way of an input through the applications and their outputs, as the nodes and edges of the plan.
 
-import { tableOf } from './tables.ts'
-import { type TotalHop } from './totals.ts'
 import { type HttpParams, isReceiver, isStore, type TablePlan } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
 import { httpWorkloadsOf, servesOnly } from './accepted.ts'
@@ -13,7 +11,8 @@ import type { SeenApplication } from './outputs.ts'
 import { isChecked, writtenTopics } from './outputs.ts'
 import type { PlanNode, RunPlan } from './run-plan.ts'
 import { wayOrder } from './stages.ts'
-import { totalName } from './totals.ts'
+import { tableOf } from './tables.ts'
+import { type TotalHop, totalName } from './totals.ts'
 
 /**
  * `plan` is that of the whole run, and `queues` are tables that are emptied again. The nodes are in the order in which
@@ -52,7 +51,8 @@ export function chainOf(
   const nodes = new Map([...links.flat(), ...applications.map(nodeOf)].map((it) => [keyOf(it), it]))
   const keys = [...nodes.keys()]
   const inputsTo = (from: PlanNode, to: PlanNode): { inputs?: number[] } => {
-    const { paths = [], evidence } = applications.find((it) => keyOf(nodeOf(it)) === keyOf(from)) ?? {}
+    const { paths = [], evidence } =
+      applications.find((it) => keyOf(nodeOf(it)) === keyOf(from)) ?? {}
     const reaching = paths.filter(
       (it) => keyOf(outputNode(plan, evidence?.totals ?? [], it.to)) === keyOf(to),
     )

@@ -7,6 +7,7 @@ import { tlsOptions } from './tls-options.ts'
 /** Rejects if the database cannot be reached. */
 export async function openSession(address: DatabaseAddress): Promise<Session> {
   if (address.dialect === 'sqlite') return (await import('./sqlite.ts')).openSqlite(address)
+  if (address.dialect === 'mongodb') return (await import('./sqlite.ts')).openMongo(address)
   const connect =
     address.dialect === 'postgres'
       ? (await import('./postgres.ts')).connectPostgres

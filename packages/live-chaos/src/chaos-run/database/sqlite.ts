@@ -1,18 +1,32 @@
-// Reads SQLite in a thread of its own, which can be ended when a query takes too long, and holds up no broker.
+// Reads SQLite, or a copy of MongoDB in SQLite, in a thread of its own, which can be ended when a query takes too long, and holds up no broker.
 
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
-import type { Cells, FileAddress } from '@actorlog/chaos/application'
+import type { Cells, FileAddress, MongoAddress } from '@actorlog/chaos/application'
 import { RESPONSE_MS, type Session } from './session.ts'
 
-/** Without a query, the thread copies the file anew. */
+/** Without a query, the thread makes its copy anew. */
 export type SqliteRequest = { readonly sql?: string }
 
 export type SqliteResponse = { readonly rows: readonly Cells[] } | { readonly error: string }
 
 /** Resolves when the thread has loaded SQLite. The file need not exist yet. */
-export async function openSqlite({ paths }: FileAddress): Promise<Session> {
-  const worker = new Worker(new URL('./sqlite-worker.js', import.meta.url), { workerData: paths })
+export function openSqlite({ paths }: FileAddress): Promise<Session> {
+  return sessionWith(
+    new Worker(new URL('./sqlite-worker.js', import.meta.url), { workerData: paths }),
+    RESPONSE_MS,
+  )
+}
+
+/** Resolves when the thread has connected. A copy takes several statements, each with its own limit. */
+export function openMongo(address: MongoAddress): Promise<Session> {
+  return sessionWith(
+    new Worker(new URL('./mongodb-worker.js', import.meta.url), { workerData: address }),
+    3 * RESPONSE_MS,
+  )
+}
+
+async function sessionWith(worker: Worker, limitMs: number): Promise<Session> {
   let isOpen = true
   const close = (): void => {
     isOpen = false
@@ -21,11 +35,11 @@ export async function openSqlite({ paths }: FileAddress): Promise<Session> {
   worker.on('error', close)
   await once(worker, 'message')
   const ask = async (request: SqliteRequest): Promise<readonly Cells[]> => {
-    const signal = AbortSignal.timeout(RESPONSE_MS)
+    const signal = AbortSignal.timeout(limitMs)
     worker.postMessage(request)
     const messages = await once(worker, 'message', { signal }).catch((error: unknown) => {
       close()
-      throw signal.aborted ? new Error(`a query took more than ${RESPONSE_MS / 1000} s`) : error
+      throw signal.aborted ? new Error(`a query took more than ${limitMs / 1000} s`) : error
     })
     const response: SqliteResponse = messages[0]
     if ('error' in response) throw new Error(response.error)

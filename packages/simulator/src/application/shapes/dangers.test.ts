@@ -6,11 +6,15 @@ import { shapeOfText } from './shape.ts'
 
 t.setTimeout(600_000)
 
-const run = (shape: string, step?: string) => runShape(shapeOfText(`brokers=1 ${shape}`), 1, { step })
+const run = (shape: string, step?: string) =>
+  runShape(shapeOfText(`brokers=1 ${shape}`), 1, { step })
 
 t.test('a start that ends just too late is no pass', async (t) => {
   const { report } = await run('input=http output=outbox bug=dual-write warmUpMs=60300')
-  t.match(report, { verdict: 'inconclusive', inconclusive: [/nothing was tested.*--start-timeout/] })
+  t.match(report, {
+    verdict: 'inconclusive',
+    inconclusive: [/nothing was tested.*--start-timeout/],
+  })
 })
 
 t.test('each input has its own cells and its own arrows', async (t) => {
@@ -28,20 +32,33 @@ t.test('each input has its own cells and its own arrows', async (t) => {
 })
 
 t.test('a deployment comes amid a batch of each topic', async (t) => {
-  const { report, outcome } = await run('topics=2 bugTopic=1 work=looped bug=drops-batch', 'deployment')
+  const { report, outcome } = await run(
+    'topics=2 bugTopic=1 work=looped bug=drops-batch',
+    'deployment',
+  )
   t.ok(outcome.lost > 0)
   t.match(report.findings[0], { check: 'output-missing', record: { topic: 'refunds' } })
 })
 
-t.test('a topic whose records are all rejected is named, and is no pass once that is evident', async (t) => {
-  const shape = 'topics=2 bugTopic=1 onFailure=dead-letter bug=rejects-topic'
-  t.match(reportLines((await run(shape, 'redelivery')).report).at(-1), /not tried: .*refunds/)
-  t.match((await run(shape, 'service-outage')).report, { verdict: 'inconclusive', inconclusive: [/--feed refunds=FILE/] })
-})
+t.test(
+  'a topic whose records are all rejected is named, and is no pass once that is evident',
+  async (t) => {
+    const shape = 'topics=2 bugTopic=1 onFailure=dead-letter bug=rejects-topic'
+    t.match(reportLines((await run(shape, 'redelivery')).report).at(-1), /not tried: .*refunds/)
+    t.match((await run(shape, 'service-outage')).report, {
+      verdict: 'inconclusive',
+      inconclusive: [/--feed refunds=FILE/],
+    })
+  },
+)
 
 t.test('dead letters must end with their fault', async (t) => {
   const { report } = await run('onFailure=dead-letter bug=never-reconnects', 'service-outage')
-  t.match(report.findings[0], { check: 'output-diverted', severity: 'violation', step: 'service-outage' })
+  t.match(report.findings[0], {
+    check: 'output-diverted',
+    severity: 'violation',
+    step: 'service-outage',
+  })
   const sound = (await run('onFailure=dead-letter', 'service-outage')).report
   t.match(sound, { verdict: 'passed', coverage: [{ output: 'store' }, { output: 'dead-letters' }] })
 })
@@ -50,7 +67,10 @@ t.test('another instance takes over a record between a look and an insert', asyn
   const shape = 'tables=plain looks=true instances=2'
   const { report } = await run(`${shape} bug=looks-first`, 'takeover')
   t.match(report.findings[0], { check: 'output-duplicated', step: 'takeover' })
-  t.match((await run(shape, 'takeover')).report, { verdict: 'passed', coverage: [{ state: 'met' }, { state: 'met' }] })
+  t.match((await run(shape, 'takeover')).report, {
+    verdict: 'passed',
+    coverage: [{ state: 'met' }, { state: 'met' }],
+  })
 })
 
 t.test('a step alone tells the loss after a commit from a filter', async (t) => {

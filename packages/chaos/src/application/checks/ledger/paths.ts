@@ -1,5 +1,5 @@
 // The paths of one application, read from its ledger.
-import { isConstant } from '../../facts/totals.ts'
+
 import { isStore } from '../../../plan/application.ts'
 import { inputTopics } from '../../facts/backlog.ts'
 import type { Match, Pairing } from '../../facts/compare.ts'
@@ -8,6 +8,7 @@ import { type ApplicationEvidence, onceForEach } from '../../facts/evidence.ts'
 import { firstFaultMs } from '../../facts/exposure.ts'
 import { isMadeUp } from '../../facts/feed.ts'
 import { mainOutput, withInferredExpectations } from '../../facts/infer.ts'
+import { isConstant } from '../../facts/totals.ts'
 import { ledgerOf, tracedHops } from './ledger.ts'
 
 type Source = Pick<Path, 'input' | 'from'>

@@ -15,7 +15,8 @@ function attempts(meeting: number): number {
   const paths = new Map([[runner, [{ input: 'topic', from: 'in', output: 'topic', to: 'out' }]]])
   const run = { battery, paths, applications: { runners: [runner] } }
   for (const _ of targetsOf(run as never, battery.moments[0] as never)) {
-    if (++count === meeting) history.observe({ type: 'fetched', request: 1, ...place, from: 0, to: 1 })
+    if (++count === meeting)
+      history.observe({ type: 'fetched', request: 1, ...place, from: 0, to: 1 })
     history.note({ type: 'paused', text: '', forMs: 2_000 })
   }
   return count

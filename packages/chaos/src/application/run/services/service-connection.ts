@@ -43,7 +43,13 @@ export function serviceConnection(
       origin,
       hasStatement: failing !== undefined,
       size: bytes.length,
-      isUncounted: !trips.counts(type, bytes),
+      isUncounted: statements.isHousekeeping || !trips.counts(type, bytes),
+    }
+    if (statements.isHousekeeping) {
+      // A heartbeat meets an outage too, but is no call for an input.
+      const fate = services.rules.fateOf(event)
+      if (fate?.type === 'delay') return void context.world.later(fate.ms, pass)
+      return fate?.type === 'reset' ? cut() : pass()
     }
     services.saw(event)
     if (type === 'call') services.calledAt(context.world.nowMs)

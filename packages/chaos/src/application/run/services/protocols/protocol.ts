@@ -14,6 +14,8 @@ export interface Replacement {
 export interface ProtocolSession {
   /** The connection is encrypted or compressed, so its statements cannot be read. */
   readonly isOpaque: boolean
+  /** The last call was the driver's own, such as a heartbeat. */
+  readonly isHousekeeping?: boolean
   /** For each statement in these bytes that may fail, the message that the server is going to refuse. */
   call(bytes: Buffer): readonly Replacement[]
   /** For each error that quotes `MARKER`, a transient error that leaves the session in the same state. */

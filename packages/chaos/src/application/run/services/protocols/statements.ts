@@ -1,10 +1,11 @@
 // The statements on one connection to a database. To make one fail, the proxy sends the server something that it
 // refuses, so the server itself keeps the state of the transaction. Only the error's code and text are then replaced.
+import { mongodb } from './mongodb.ts'
 import { mysql } from './mysql.ts'
 import { postgres } from './postgres.ts'
 import type { DatabaseProtocol, ProtocolSession, Replacement } from './protocol.ts'
 
-const PROTOCOLS: readonly DatabaseProtocol[] = [postgres, mysql]
+const PROTOCOLS: readonly DatabaseProtocol[] = [mongodb, postgres, mysql]
 
 /** One connection to any service. It gets each read of either direction once, in order. */
 export class Statements {
@@ -14,6 +15,11 @@ export class Statements {
   /** The protocol is that of a database, and the connection is encrypted or compressed. */
   get isOpaque(): boolean {
     return this.#session?.isOpaque === true
+  }
+
+  /** The last call, and what responds to it, says nothing about the application's work. */
+  get isHousekeeping(): boolean {
+    return this.#session?.isHousekeeping === true
   }
 
   /** The bytes with which the first statement of this call would fail; undefined if it has none that may. */
