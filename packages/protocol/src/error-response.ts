@@ -103,7 +103,10 @@ const OWN_FIELDS: Readonly<Record<string, Fields>> = {
   StreamsGroupHeartbeat: { status: [], taskOffsetIntervalMs: 0, endpointInformationEpoch: 0 },
 }
 
-/** For APIs with an error both in the entries and above them: the errors that brokers put above, and since which version. */
+/**
+ * For APIs with an error both in the entries and above them: the errors that brokers put above, and since which
+ * version.
+ */
 const TOP_LEVEL: Readonly<
   Record<string, { readonly since: number; readonly errors: readonly number[] }>
 > = {
@@ -120,9 +123,9 @@ const TOP_LEVEL: Readonly<
 const FETCH_WITH_TOPIC_IDS = 13
 
 /**
- * The frame; none if the request has no response, or that version cannot express it. With the scope `request`, it is
- * Kafka's response to a request that no handler has seen. With `entries`, it is that of a handler that refuses each entry,
- * and there is none if it would read as a success.
+ * The frame; none if the request has no response, or that version cannot express it. With the scope `request`, it
+ * is Kafka's response to a request that no handler has seen. With `entries`, it is that of a handler that refuses
+ * each entry, and there is none if it would read as a success.
  */
 export function errorResponse(
   api: AnyApi,

@@ -194,7 +194,7 @@ t.test('a delayed request never reaches a broker that has stopped', async (t) =>
 t.test('an error response can be built for all common APIs', async (t) => {
   const topic = { topicId: 'AAAAAAAAAAAAAAAAAAAAAA', partitions: [] }
   const bodies: Readonly<Record<number, object>> = {
-    0: { topicData: [] },
+    0: { topicData: [{ name: 'a', ...topic, partitionData: [{ index: 0 }] }] },
     1: { topics: [] },
     2: { topics: [{ name: 'a', partitions: [{ partitionIndex: 0 }] }] },
     3: { topics: [{ name: 'a', ...topic }] },

@@ -130,7 +130,10 @@ export class ClusterChaos implements Chaos {
     return this.#faults.healAll()
   }
 
-  /** As with the commands, a fault with a role or a limit is one of the catalogue, which looks up the role and reports its end. */
+  /**
+   * As with the commands, a fault with a role or a limit is one of the catalogue, which looks up the role and
+   * reports its end.
+   */
   #begin(
     name: 'kill' | 'pause' | 'partition',
     spec: FaultSpec,

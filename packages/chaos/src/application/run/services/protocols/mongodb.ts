@@ -20,7 +20,10 @@ const HOUSEKEEPING =
   /^(hello|ismaster|ping|buildinfo|saslStart|saslContinue|authenticate|endSessions)$/i
 const DATA_COMMAND =
   /^(insert|update|delete|findAndModify|bulkWrite|find|aggregate|count|distinct)$/i
-/** A real error aborts a transaction, and an unknown command does not. So no command of a transaction is made to fail. */
+/**
+ * A real error aborts a transaction, and an unknown command does not. So no command of a transaction is made to
+ * fail.
+ */
 const IN_TRANSACTION = '\x08autocommit\0'
 /** Drivers do not retry this error, so the application gets it. */
 const LOCK_TIMEOUT = {
