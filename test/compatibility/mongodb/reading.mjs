@@ -73,7 +73,9 @@ await check('it logs in, and the server gets only commands that read', async () 
   deepStrictEqual(await select(database, 'select _id from orders'), [['1']])
   const seen = await db.collection('system.profile').find({ user: 'app@login' }).toArray()
   const commands = new Set(
-    seen.map(({ command }) => Object.keys(command)[0]).filter((it) => !/^(sasl|ping|listCollections)/.test(it)),
+    seen
+      .map(({ command }) => Object.keys(command)[0])
+      .filter((it) => !/^(sasl|ping|listCollections)/.test(it)),
   )
   deepStrictEqual([...commands].sort(), ['count', 'find', 'listIndexes'])
 })

@@ -95,11 +95,9 @@ async function judge(name) {
 }
 
 await connected(member, (it) =>
-  it
-    .db('admin')
-    .command({
-      replSetInitiate: { _id: 'rs0', members: [{ _id: 0, host: `127.0.0.1:${member}` }] },
-    }),
+  it.db('admin').command({
+    replSetInitiate: { _id: 'rs0', members: [{ _id: 0, host: `127.0.0.1:${member}` }] },
+  }),
 )
 // The driver waits for a primary.
 await (await MongoClient.connect(`mongodb://127.0.0.1:${member}/?replicaSet=rs0`)).close()

@@ -115,7 +115,15 @@ t.test('a topic with settings of Kafka 3 opens and changes without the option', 
   )
   t.match(stdout, /\ba\b.*\bb\b.*\bc\b.*\bd\b.*\be\b.*fff/s)
   const alter = (...words: string[]) =>
-    runCommand('kafka-configs', '--bootstrap-server', cluster.bootstrapServers, '--alter', '--topic', 'orders', ...words)
+    runCommand(
+      'kafka-configs',
+      '--bootstrap-server',
+      cluster.bootstrapServers,
+      '--alter',
+      '--topic',
+      'orders',
+      ...words,
+    )
   t.match(await alter('--add-config', 'retention.ms=100000'), { stdout: /Completed/ })
   t.match(await alter('--add-config', 'segment.bytes=300'), { stderr: /at least 1048576/ })
   t.match(await alter('--delete-config', 'segment.bytes'), { stdout: /Completed/ })

@@ -253,7 +253,8 @@ export class Members {
 
   #add({ group, memberId, client }: MemberEvent, connection: Connection): Member {
     const before = this.lastOn(connection, group)
-    // A consumer that joins again after an error, a removal or its poll timeout gets a new id, but stays on its connection.
+    // A consumer that joins again after an error, a removal or its poll timeout gets a new id,
+    // but stays on its connection.
     const isSame = before?.client === client && (before.isRefused || isGone(before))
     const numberKey = keyOf(group, this.lifeOf(group), client)
     const number = isSame ? before.number : (this.#numbers.get(numberKey) ?? 0) + 1

@@ -306,6 +306,7 @@ t.test('a service that the application does not call is named', async (t) => {
     /past the proxy.* the address in DB/,
     /name the variable/,
     /5432=/,
+    /directConnection=true/,
   ])
   t.equal(whyBypassed(plan, ['DB', 'API']), undefined)
 })

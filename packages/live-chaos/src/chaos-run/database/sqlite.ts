@@ -1,4 +1,5 @@
-// Reads SQLite, or a copy of MongoDB in SQLite, in a thread of its own, which can be ended when a query takes too long, and holds up no broker.
+// Reads SQLite, or a copy of MongoDB in SQLite, in a thread of its own, which can be ended when a query
+// takes too long, and holds up no broker.
 
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
