@@ -114,6 +114,8 @@ t.test('the page of errors has every code of our own', async (t) => {
 
 t.test('the page of scenarios has every field that is read', async (t) => {
   const fields = product('packages/chaos/src/scenario')
+    // The settings of an address are no fields of a scenario.
+    .filter(({ path }) => !/address(-forms)?\.ts$/.test(path))
     // These two read replay files and requests to the HTTP API.
     .filter(({ path }) => !/parse-(plan|fault)\.ts$/.test(path))
     .flatMap(({ text }) => [...text.matchAll(/\.fields\(([^)]*)\)|\.(?:of|has)\(('\w+')\)/g)])
