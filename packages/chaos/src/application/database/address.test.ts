@@ -1,8 +1,8 @@
 // The addresses of databases as real services write them.
 
 import t from 'tap'
+import { databaseAddress, serviceAddress } from '../../scenario/address.ts'
 import { withoutSecrets } from '../report/secrets.ts'
-import { databaseAddress } from './address.ts'
 
 const login = { user: 'app', password: 'p@ss', database: 'shop', host: 'db' }
 const postgres = { dialect: 'postgres', port: 5432, ...login }
@@ -34,6 +34,7 @@ t.test('the address of a server is read in the forms of various drivers', async 
     ['postgres://db/shop?sslrootcert=system', { tls: 'verified' }],
     ['mysql://db/shop?ssl-mode=VERIFY_IDENTITY', { tls: 'verified' }],
     ['mysql://db/shop?ssl={"rejectUnauthorized":false}', { tls: 'always' }],
+    ['mongodb://app:p%40ss@db/shop', { dialect: 'mongodb', port: 27017, ...login }],
     ['app:p@ss@/shop', { ...mysql, host: 'localhost' }],
     ['Server=db;Port=3306;Database=shop;Uid=app;Pwd=p@ss', mysql],
   ]
@@ -65,7 +66,9 @@ t.test('a file of SQLite is found by each meaning of its URL', async (t) => {
 
 t.test('any other address gets its cause, and is not quoted', async (t) => {
   const causes = {
-    'mongodb://app:hunter2@db/shop': /address of mongodb.*--stored/,
+    'mongodb+srv://app:hunter2@db/shop': /SRV/,
+    'mongodb://app:hunter2@a,b/shop': /several hosts/,
+    'redis://app:hunter2@db/0': /address of redis.*--stored/,
     'postgres://app:hunter2@a:5432,b:5432/shop': /several hosts/,
     'postgres://app:hunter2/x@db/shop': /write \/ as %2F/,
     'postgres://app:hunter2@db:99999/shop': /no valid port/,
@@ -78,4 +81,25 @@ t.test('any other address gets its cause, and is not quoted', async (t) => {
     t.match(databaseAddress(text), cause, text)
     t.notMatch(databaseAddress(text), /hunter2/)
   }
+})
+
+t.test('the proxy and the reader take an address for the same server', async (t) => {
+  for (const text of [
+    'Host=localhost;Database=shop',
+    'Host=db:6;Database=shop;',
+    'Server=db;Database=shop;Pwd="a;port=9"',
+    "password='a port=9' host = 'db' dbname=shop",
+    'pgx://app@db/shop',
+    'POSTGRES://db/shop',
+    'mysql2://db/shop',
+    'app:p@ss@tcp(db)/shop',
+    'app:p@ss@/shop',
+    'postgresql:///shop?host=db',
+  ]) {
+    const [read, proxied] = [Object(databaseAddress(text)), serviceAddress(text)]
+    t.same([proxied?.host, proxied?.port], [read.host, read.port], text)
+    const host = read.host === 'localhost' ? 'localhost' : '127.0.0.1'
+    t.same(databaseAddress(proxied?.via(7) ?? ''), { ...read, host, port: 7 }, text)
+  }
+  t.equal(serviceAddress('postgres://db/shop', { PGPORT: '6' })?.port, 6)
 })
