@@ -83,7 +83,8 @@ await check('the filters are in the address, and the command prints the same eve
   await page.reload()
   await see('was sent')
   const shown = await events()
-  assert.ok(shown.every((it) => it.includes('<img') && it.includes('orders')))
+  assert.match(shown[0], /^left group "<img/, 'a member belongs to the topics of its subscription')
+  assert.ok(shown.slice(1).every((it) => it.includes('<img') && it.includes('orders')))
   const printed = await run(await page.locator('.command code').textContent())
   assert.deepEqual(
     printed
