@@ -18,7 +18,7 @@ const DELAY_MS_PER_EVENT = 2
 const ANSWER_MS = 3_000
 const LATE_ANSWER_MS = 3_600_000
 /** A kill or a pause waits no longer for the broker's last events. */
-const LAST_ANSWER_MS = 200
+const LAST_ANSWER_MS = 500
 
 /** All that is known of one span. */
 export interface Recording {
@@ -52,6 +52,7 @@ export class ClusterHistory {
   #delayMs = DELAY_MS_MIN
   #collectedAt = Number.NEGATIVE_INFINITY
   #cancelTimer: (() => void) | undefined
+  #hasRunTotals = false
   #isClosed = false
 
   constructor(host: Host, members: () => readonly Member[]) {
@@ -67,6 +68,7 @@ export class ClusterHistory {
   /** Only the first call counts. */
   async begin(options: HistoryOptions): Promise<void> {
     if (this.#recorder !== undefined) return
+    this.#hasRunTotals = options.hasRunTotals === true
     this.#recorder = new Recorder(options, this.#now(), (event) => {
       for (const listener of [...this.#listeners]) listener(event)
     })
@@ -135,8 +137,18 @@ export class ClusterHistory {
     })
   }
 
-  /** Passes on what was fetched, and starts no further timer. */
+  /** Before an end without a shutdown. It asks the brokers only if somebody will see their events. */
+  async flush(): Promise<void> {
+    if (!this.#hasRunTotals && this.#listeners.size === 0) return
+    const running = this.#members().filter(({ state }) => state === 'running')
+    await Promise.all(running.map((member) => this.takeFrom(member)))
+    this.#apply(Number.POSITIVE_INFINITY)
+  }
+
+  /** Passes on what was fetched, and starts no further timer. A broker that has not shut down leaves a gap. */
   close(): void {
+    for (const member of this.#members())
+      if (member.ref !== undefined && !this.#finished.has(member.id)) this.brokerEnded(member)
     this.#isClosed = true
     this.#cancelTimer?.()
     this.#apply(Number.POSITIVE_INFINITY)

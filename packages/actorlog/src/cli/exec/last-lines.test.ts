@@ -125,19 +125,22 @@ t.test('--history has the events of a command that passes, also as JSON', async 
   t.match(JSON.parse(stderr), { exitCode: 0, history: { events, omitted: 0, dropped: 0 } })
 })
 
-t.test('the facts outlast a broker that stops, and claim nothing after a kill', async (t) => {
-  const counts = '1 client, 1 topic, 2 records, 0 groups'
-  for (const command of ['restart', 'stop']) {
-    t.same(lastLines(await exec('--no-history', node, clients, command)).slice(1), [
+t.test(
+  'the facts outlast a restart, and claim nothing after an end without a shutdown',
+  async (t) => {
+    const counts = '1 client, 1 topic, 2 records, 0 groups'
+    t.same(lastLines(await exec('--no-history', node, clients, 'restart')).slice(1), [
       `actorlog  - TIME ${UNREAD}`,
       `actorlog  stopped, exit 3: ${counts}`,
     ])
-  }
-  t.same(lastLines(await exec('--no-history', node, clients, 'kill')), [
-    'actorlog  facts may be missing, because a broker was killed, or did not answer',
-    `actorlog  stopped, exit 3: at least ${counts}`,
-  ])
-})
+    for (const command of ['kill', 'stop']) {
+      t.same(lastLines(await exec('--no-history', node, clients, command)), [
+        'actorlog  facts may be missing, because a broker was killed, or did not answer',
+        `actorlog  stopped, exit 3: at least ${counts}`,
+      ])
+    }
+  },
+)
 
 t.test('--all-facts lists every fact, by its time', async (t) => {
   const topics = async (...flags: string[]) =>

@@ -70,6 +70,7 @@ class ClusterProcess {
    */
   async stop(now: boolean, asker: Asker): Promise<void> {
     if (now || (asker === 'signal' && this.#askers.has(asker))) {
+      await this.#cluster?.history.flush()
       this.#announcement?.withdraw()
       process.exit(0)
     }

@@ -390,6 +390,7 @@ export class Cluster extends ConnectedCluster {
       this.#unlisten()
       this.#caFile?.remove()
       this.#streams.close()
+      if (this.#isMemory) await this.#started.brokers.history.flush()
       await this.#started.brokers.close({ now: this.#isMemory })
       const { shutdownFailures } = this.#started.brokers
       // Not an error: a test may well end while the disk fault that it has injected still acts.
