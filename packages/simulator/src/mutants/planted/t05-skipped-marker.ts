@@ -8,8 +8,8 @@ export const skippedMarker: Mutant = {
   edits: [
     {
       in: 'transactions/coordinator',
-      find: 'if (transaction !== null && isPrepared(transaction)) this.#writeMarkers(id, transaction.topics);',
-      put: 'if (transaction !== null && isPrepared(transaction)) this.#writeMarkers(id, transaction.topics.map((it) => ({ ...it, partitions: it.partitions.filter((index) => index !== 2) })));',
+      find: 'end }); this.#writeMarkers(id, transaction.topics);',
+      put: 'end }); this.#writeMarkers(id, transaction.topics.map((it) => ({ ...it, partitions: it.partitions.filter((index) => index !== 2) })));',
     },
   ],
 }
