@@ -1,6 +1,6 @@
 // Every file of the data directories below some folders, read by Apache Kafka's dump tool. Prints what it finds wrong,
 // but for what it says of its own healthy files too; the status is 0 when nothing is left.
-//   java -cp JARS Findings.java FOLDER...
+//   java -cp JARS [-Dkilled=true] Findings.java FOLDER...
 
 import java.io.*;
 import java.nio.file.*;
@@ -39,7 +39,20 @@ final class Findings {
     return SEGMENT_FILE.matcher(path.getFileName().toString()).matches() && !path.getParent().toString().endsWith("-delete");
   }
 
+  /**
+   * What a kill between two system calls leaves, in Apache Kafka too: a producer snapshot is created before it is
+   * written, and a segment's files are renamed one by one. Both brokers remove such files at their next start.
+   */
+  static boolean isLeftByKill(Path path) throws IOException {
+    if (path.toString().endsWith(".snapshot")) return Files.size(path) == 0;
+    return path.toString().endsWith("index") && !Files.exists(logOf(path));
+  }
+
   static void read(Path path, PrintStream out) throws Exception {
+    if (Boolean.getBoolean("killed") && isLeftByKill(path)) {
+      out.println("left unfinished by the kill: " + path);
+      return;
+    }
     String folder = path.getParent().getFileName().toString();
     // A killed broker leaves the indexes of an empty log padded with zeros, at which the tool breaks down.
     if (path.toString().endsWith("index") && Files.size(logOf(path)) == 0) return;
