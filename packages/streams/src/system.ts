@@ -102,6 +102,7 @@ export class System extends ActorSystem {
       throw invalid('run() takes a definition, as entity(), workflow() or processor() returns it.')
     const { name } = definition
     if (this.#members.has(name)) throw invalid(`'${name}' runs in this system already.`)
+    this.checkServices(definition)
     const member = new onDemand.Member(definition, {
       system: this,
       thread: this.thread,

@@ -1,10 +1,13 @@
 // `actor()`: an actor as a name, a state and handlers. A definition is plain data and functions, so that it works with
 // any copy of this library that a worker thread has loaded.
+
 import { types } from 'node:util'
 import type { Duration } from '@actorlog/ports'
 import type { OpenJournal } from './extension.ts'
 import { checkSpawnSettings, invalid, type SpawnSettings } from './options.ts'
+import { nextOrigin, type Origin } from './origin.ts'
 import type { AnyMessages, Ref } from './ref.ts'
+import { checkDeclared, type ServiceContext, type ServiceUser } from './services/service.ts'
 
 /** The handlers of an actor: each takes the state, then the arguments of its message. */
 // biome-ignore lint/suspicious/noExplicitAny: a parameter without an annotation accepts every value.
@@ -33,7 +36,7 @@ export interface Timer {
 }
 
 /** What an actor can do: `this` in its handlers and hooks, and the second argument of `state`. */
-export interface ActorContext<Event = never> {
+export interface ActorContext<Event = never> extends ServiceContext {
   /** The id of this actor. */
   readonly id: string
   /** Its messages are not typed: they are inferred from the handlers that use it. */
@@ -77,7 +80,7 @@ export interface ActorContext<Event = never> {
 }
 
 /** The parts of an actor. `supervise` and `mailbox` are the defaults of its `spawn`. */
-export interface ActorOptions<State, On, Input, Event = never> extends SpawnSettings {
+export interface ActorOptions<State, On, Input, Event = never> extends SpawnSettings, ServiceUser {
   /** The file that exports the definition, as `import.meta.url` or `__filename`. Worker threads import it. */
   readonly module?: string | URL
   /** Creates the state, at the start and after each failure. */
@@ -102,7 +105,7 @@ type Hook<State, Event, Args extends unknown[]> = (
 ) => unknown
 
 /** What threads run of a definition. Methods rather than functions, so that those of any state type fit. */
-export interface Behavior extends SpawnSettings {
+export interface Behavior extends SpawnSettings, ServiceUser {
   readonly on: Readonly<Record<string, { handle(...args: unknown[]): unknown }['handle']>>
   state?(input: unknown, context: unknown): unknown
   start?(state: unknown): unknown
@@ -122,6 +125,10 @@ export interface AnyDefinition {
   readonly behavior: Behavior
   /** Opens the journal of a durable actor. @internal */
   readonly openJournal?: OpenJournal
+  /** How this thread has made the definition; undefined without a module. @internal */
+  readonly origin?: Origin | undefined
+  /** The topics that the definition reads or keeps its journal in. @internal */
+  readonly topicNames?: readonly string[]
 }
 
 /** What `actor` returns and `spawn` takes. */
@@ -131,7 +138,7 @@ export interface ActorDefinition<Messages = AnyMessages, Input = undefined> exte
 }
 
 const HOOKS = ['state', 'start', 'stop', 'terminated'] as const
-const KEYS: readonly string[] = ['module', 'on', 'supervise', 'mailbox', ...HOOKS]
+const KEYS: readonly string[] = ['module', 'on', 'supervise', 'mailbox', 'services', ...HOOKS]
 
 /** Defines an actor. Nothing runs until it is spawned. */
 export function actor<State, On extends Handlers<never>, Input = undefined, Event = never>(
@@ -156,7 +163,19 @@ export function actor<State, On extends Handlers<never>, Input = undefined, Even
     checkNoGenerator(options[hook], `'${hook}' of the actor '${name}'`)
   }
   checkSpawnSettings(options)
-  return { kind: 'actorlog.actor', name, module: options.module?.toString(), behavior: options }
+  checkDeclared(options, `definition '${name}'`)
+  const module = options.module?.toString()
+  const origin = module === undefined ? undefined : nextOrigin(name, module)
+  return { kind: 'actorlog.actor', name, module, behavior: options, origin }
+}
+
+/**
+ * Equal on two threads if both have the same definition. The names show a module that has read other arguments or
+ * variables on a worker. Undefined for a plain module, which only the threads import.
+ */
+export function signatureOf({ origin, behavior, topicNames }: AnyDefinition): string | undefined {
+  const services = behavior.services?.map(({ name }) => name)
+  return origin && JSON.stringify([origin, Object.keys(behavior.on), services, topicNames])
 }
 
 /** Whether a value came from `actor`. */

@@ -1,4 +1,5 @@
 // One thread's end of a system: it sends messages, calls and watches, and dispatches the frames that arrive.
+
 import type { Clock, Millis } from '@actorlog/ports'
 import { ActorError, type ActorOutcome } from '../errors.ts'
 import { openSharedClock } from '../threads/shared-clock.ts'
@@ -27,6 +28,7 @@ import { withDeadline } from './handler-deadline.ts'
 import { OpenAsks } from './open-asks.ts'
 import { discardIn, type Peer, Peers } from './peers.ts'
 import { type Address, RefTable, type Target } from './ref.ts'
+import { type ServiceSettings, ThreadServices } from './services/thread-services.ts'
 import { ThreadTable } from './thread-table.ts'
 import { discard, type Packed, pack, unpack } from './values/packed.ts'
 import { isError, packThrown, type Thrown, unpackThrown } from './values/thrown.ts'
@@ -44,6 +46,7 @@ export interface EndpointOptions {
   readonly isAskTimeoutSet: boolean
   readonly handlerTimeoutMs: Millis
   readonly data: unknown
+  readonly serviceSettings: ServiceSettings
   /** The memory of the `ThreadTable`. */
   readonly table: SharedArrayBuffer
 }
@@ -70,7 +73,7 @@ export class Endpoint implements Thread, ChannelOwner {
   readonly table: ThreadTable
   readonly channels: Channels
   readonly refs: RefTable = new RefTable((address) => this.channels.outletOf(address))
-  /** Undefined on a main thread that has workers. */
+  readonly userServices: ThreadServices
   receiver: Receiver | undefined
   fatalCalls: FatalCalls | undefined
   readonly #services = new Map<string, Service>()
@@ -88,6 +91,16 @@ export class Endpoint implements Thread, ChannelOwner {
     this.channels = new Channels(this)
     this.askTimeoutMs = options.askTimeoutMs
     this.handlerTimeoutMs = options.handlerTimeoutMs
+    this.userServices = new ThreadServices(options.serviceSettings, (name, error) =>
+      this.report({
+        type: 'actorFailed',
+        name,
+        id: 'service',
+        handler: 'close',
+        error,
+        isAsk: false,
+      }),
+    )
     this.peers = new Peers(index, {
       received: (peer, frame) => this.#received(peer, frame),
       died: (thread, reason) => this.#died(thread, reason),

@@ -1,7 +1,9 @@
 // What a package above the runtime needs to give actors a journal, or a connection that the main thread holds.
+
 import type { Millis } from '@actorlog/ports'
 import type { ActorEvent } from './events.ts'
 import type { FatalCalls } from './fatal-calls.ts'
+import type { ThreadServices } from './services/thread-services.ts'
 
 /** A function that other threads call by name; `from` is the caller's thread, 0 for the main one. */
 export type Service = { serve(from: number, ...args: unknown[]): unknown }['serve']
@@ -13,6 +15,8 @@ export interface Thread {
   readonly data: unknown
   /** It may be `Infinity`. */
   readonly askTimeoutMs: Millis
+  /** What the user has defined with `service()`. @internal */
+  readonly userServices: ThreadServices
   /** Set on a worker thread that replaces one which has died. */
   readonly fatalCalls?: FatalCalls | undefined
   /** Settles as the result of a handler does, or rejects with ACTOR_HANDLER_TIMEOUT after `handlerTimeout`. */

@@ -1,5 +1,6 @@
 // `this` in the handlers of one instance. After the instance has ended, what is left of its async code can start
 // nothing.
+
 import type { Duration, Millis } from '@actorlog/ports'
 import { ActorError } from '../errors.ts'
 import {
@@ -16,6 +17,7 @@ import type { ActorParts, HostedActor } from './hosted-actor.ts'
 import { actorKey, addressOf } from './keys.ts'
 import { checkKeys, delayOf, invalid, millisOf, type SpawnSettings, settingsOf } from './options.ts'
 import { labelOf, type Ref } from './ref.ts'
+import type { ServiceDefinition } from './services/service.ts'
 import { type Packed, pack, packReusable, unpack } from './values/packed.ts'
 
 /** What a context uses of its thread. */
@@ -92,6 +94,10 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
     return this.#isOver ? this.signal : this.#actor.callerSignal
   }
 
+  service(definition: ServiceDefinition): unknown {
+    return this.#host.endpoint.userServices.get(this.#definition.behavior, definition)
+  }
+
   spawn(
     definition: AnyDefinition,
     id: string,
@@ -106,6 +112,14 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
       const text = `${labelOf(parent.parts.address)} already has the child ${labelOf({ name, id })}.`
       throw new ActorError('ACTOR_NAME_TAKEN', text)
     }
+    // The parent's list has decided its thread, and has had the services opened there.
+    const lacking = behavior.services?.find(
+      (it) => !this.#definition.behavior.services?.includes(it),
+    )
+    if (lacking !== undefined)
+      throw invalid(
+        `The child '${name}' needs the service '${lacking.name}'. Add it to 'services' of its parent '${this.#definition.name}' too.`,
+      )
     const { endpoint } = this.#host
     const settings = settingsOf(behavior, options)
     const key = actorKey(parent.parts.key, name, id)

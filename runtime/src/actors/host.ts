@@ -3,7 +3,7 @@ import type { AnyRef } from '../actor.ts'
 import type { CellProps } from './cell.ts'
 import { type AnyDefinition, identityOf } from './definition.ts'
 import { STOPPED } from './dropped-messages.ts'
-import type { Endpoint, Receiver } from './endpoint.ts'
+import { type Endpoint, MAIN, type Receiver } from './endpoint.ts'
 import { type MessageFrame, TERMINATED } from './frames.ts'
 import { drop } from './handler-call.ts'
 import type { Spawner } from './handler-context.ts'
@@ -16,6 +16,8 @@ export interface SpawnOrder extends Omit<ActorParts, 'parent'> {
   readonly module: string | undefined
   /** The module exports plain functions, and no definition. */
   readonly isPlainModule: boolean
+  /** Of the definition that the caller has given. */
+  readonly signature: string | undefined
 }
 
 /** Whether a thread has work, and a number that changes whenever it sends. */
@@ -165,6 +167,8 @@ export class Host implements Receiver, ActorHost, Spawner {
   async #close(): Promise<void> {
     const roots = [...this.#actors.values()].filter(({ parts }) => parts.parent === undefined)
     await Promise.all(roots.reverse().map((root) => root.stopAfterMailbox()))
-    await this.endpoint.release()
+    await this.endpoint.userServices.close()
+    // The workers may still need what the main thread has opened, so the system releases that afterwards.
+    if (this.endpoint.index !== MAIN) await this.endpoint.release()
   }
 }

@@ -34,6 +34,16 @@ export {
 } from './options.ts'
 export type { FunctionsOf } from './pools/plain-module.ts'
 export type { AskOptions, Asks, Ref, Tells } from './ref.ts'
+export {
+  type AnyService,
+  checkProviders,
+  type ServiceContext,
+  type ServiceDefinition,
+  type ServiceOptions,
+  type ServiceProvider,
+  type ServiceUser,
+  service,
+} from './services/service.ts'
 export { traceHandler } from './stray-errors.ts'
 export {
   type ModulePoolOptions,

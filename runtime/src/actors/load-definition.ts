@@ -1,5 +1,6 @@
 // Finds a definition on a worker thread, by importing its module. TypeScript that neither Node nor an inherited
 // loader can run goes through the tool that the project has installed: tsx, or Vite (as under vitest).
+
 import { createRequire } from 'node:module'
 import { dirname, isAbsolute } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
@@ -8,6 +9,7 @@ import { whileImporting } from '../threads/vitals.ts'
 import { type AnyDefinition, isDefinition } from './definition.ts'
 import type { Source } from './imports/source.ts'
 import { definitionOfModule } from './pools/plain-module.ts'
+import type { ThreadServices } from './services/thread-services.ts'
 import { codeOf, messageOf } from './values/thrown.ts'
 
 type Exports = Readonly<Record<string, unknown>>
@@ -54,6 +56,7 @@ function labelOf(name: string): string {
 /** Loads the definitions of one thread. */
 export class DefinitionLoader {
   readonly #tsx: string | undefined
+  readonly #services: ThreadServices
   readonly #modules = new Map<string, Promise<Exports>>()
   /** By module, what its last import has thrown, and how many have failed. */
   readonly #failures = new Map<string, { readonly cause: unknown; readonly count: number }>()
@@ -64,11 +67,19 @@ export class DefinitionLoader {
   #fallback: Promise<Import | undefined> | undefined
 
   /** `tsx` is the URL of that tool's loader, if the main thread runs under it. */
-  constructor(tsx: string | undefined) {
+  constructor(tsx: string | undefined, services: ThreadServices) {
     this.#tsx = tsx
+    this.#services = services
   }
 
-  async load({ module, isPlainModule, name }: Source): Promise<AnyDefinition> {
+  /** A definition has loaded when its services are open, so a failure to open recovers as a failed import does. */
+  async load(source: Source): Promise<AnyDefinition> {
+    const definition = await this.#find(source)
+    await whileImporting(() => this.#services.open(definition.behavior))
+    return definition
+  }
+
+  async #find({ module, isPlainModule, name }: Source): Promise<AnyDefinition> {
     if (isPlainModule) return definitionOfModule(module, await this.#exportsOf(module, module))
     const exports = await this.#exportsOf(module, `the ${labelOf(name)} from ${module}`)
     // The exports of a CommonJS module are the fields of its default export.
@@ -79,7 +90,7 @@ export class DefinitionLoader {
     throw new ActorError(
       'ACTOR_NOT_LOADABLE',
       definition === undefined
-        ? `${module} does not export the ${labelOf(name)}. Worker threads find it among the exports: write "export" before its "const". If this file is a bundle, export it from the bundle's entry point too. A split bundle needs "type": "module" in package.json.`
+        ? `${module} does not export the ${labelOf(name)}. Worker threads find it among the exports: write "export" before its "const". If a function makes it from a database or a fake, use service() for those. If this file is a bundle, export it from the bundle's entry point too. A split bundle needs "type": "module" in package.json.`
         : `${module} exports ${found.size} definitions of the ${labelOf(name)}. Give each its own name.`,
     )
   }
@@ -127,10 +138,7 @@ export class DefinitionLoader {
     try {
       return await import(url)
     } catch (error) {
-      // Type stripping keeps an import of a type that is not marked as one, and then fails to link.
-      const isLinkError = error instanceof SyntaxError && TYPESCRIPT.test(new URL(url).pathname)
-      const fallback =
-        NEEDS_LOADER.includes(codeOf(error)) || isLinkError ? await this.#loader(url) : undefined
+      const fallback = mayNeedLoader(url, error) ? await this.#loader(url) : undefined
       if (fallback === undefined) throw error
       return fallback(url)
     }
@@ -140,6 +148,16 @@ export class DefinitionLoader {
     this.#fallback ??= findLoader(url, this.#tsx)
     return this.#fallback
   }
+}
+
+/**
+ * Type stripping keeps an import of a type that is not marked as one, and then fails to link. It also runs a file with
+ * `import` as an ES module, which lacks the `__filename` and `require` that a project for CommonJS counts on.
+ */
+function mayNeedLoader(url: string, error: unknown): boolean {
+  if (NEEDS_LOADER.includes(codeOf(error))) return true
+  const mayBeOfStripping = error instanceof SyntaxError || error instanceof ReferenceError
+  return mayBeOfStripping && TYPESCRIPT.test(new URL(url).pathname)
 }
 
 /** A query would be a part of the code of a `data:` URL. */
@@ -206,8 +224,7 @@ async function viteImport(manifest: string, first: string): Promise<Import> {
 
 function hintOf(module: string, cause: unknown): string {
   const isTypeScript = TYPESCRIPT.test(module) || codeOf(cause) === 'ERR_UNKNOWN_FILE_EXTENSION'
-  if (isTypeScript && (NEEDS_LOADER.includes(codeOf(cause)) || cause instanceof SyntaxError))
-    return `\n${TYPESCRIPT_HINT}`
+  if (isTypeScript && mayNeedLoader(module, cause)) return `\n${TYPESCRIPT_HINT}`
   if (/\.(test|spec)\.\w+$/.test(module))
     return '\nA worker cannot import a test file. Move the actor to a file of its own, or use "workers: 0".'
   return ''

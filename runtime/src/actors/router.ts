@@ -1,5 +1,6 @@
 // The first actor of a worker thread. It joins the thread's endpoint to the others, and is the parent of all its
 // actors.
+
 import type { Actor, Signal } from '../actor.ts'
 import type { Context } from '../context.ts'
 import { type ActorKind, type AnyKind, actorKind } from '../kinds.ts'
@@ -9,10 +10,11 @@ import type { EarlierDeaths } from './fatal-calls.ts'
 import type { Route } from './frame-link.ts'
 import { Host, type SpawnOrder } from './host.ts'
 import { Importer } from './imports/importer.ts'
-import { plainSourceOf, type Source, sourceOf } from './imports/source.ts'
+import { plainSourceOf, type Source } from './imports/source.ts'
 import { DefinitionLoader } from './load-definition.ts'
 import * as onDemand from './on-demand.ts'
 import { PollLoop } from './poll-loop.ts'
+import { contentsOf } from './pools/plain-module.ts'
 
 const IDLE_POLL_MS = 2
 
@@ -68,12 +70,10 @@ class Router implements Actor<RouterProtocol> {
       spawnGuardian: (props) => context.spawn(guardian, props),
       stop: (ref) => context.stop(ref),
     })
-    const importer = new Importer(host, new DefinitionLoader(tsx))
-    endpoint.serve('spawn', (_, order: SpawnOrder) =>
-      host.spawn(order, importer.loadInTime(sourceOf(order))),
-    )
-    endpoint.serve('functions', async (_, module: string) =>
-      Object.keys((await importer.loadInTime(plainSourceOf(module))).behavior.on),
+    const importer = new Importer(host, new DefinitionLoader(tsx, endpoint.userServices))
+    endpoint.serve('spawn', (_, order: SpawnOrder) => host.spawn(order, importer.loadGiven(order)))
+    endpoint.serve('contents', async (_, module: string) =>
+      contentsOf(await importer.loadInTime(plainSourceOf(module))),
     )
     endpoint.serve('retire', () => retire(host))
     endpoint.serve('up', (_, route: Route) => peers.up(route))
@@ -94,6 +94,7 @@ async function retire(host: Host): Promise<void> {
     await new Promise((resolve) => setTimeout(resolve, IDLE_POLL_MS))
     await flushOutput()
   } while (!host.isIdle)
+  await host.endpoint.userServices.close()
   process.exit()
 }
 

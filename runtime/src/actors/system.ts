@@ -8,11 +8,13 @@ import { ActorError } from '../errors.ts'
 import { THREADS_MAX } from '../threads/topology.ts'
 import { isActorThread } from './actor-thread.ts'
 import { inEmptyContext } from './async-context.ts'
+import { CallerThreadRules } from './caller-thread.ts'
 import {
   type ActorDefinition,
   type AnyDefinition,
   checkIdentity,
   type SpawnArguments,
+  signatureOf,
 } from './definition.ts'
 import { Directory } from './directory.ts'
 import { closedError, Endpoint, MAIN, REPORT } from './endpoint.ts'
@@ -20,7 +22,7 @@ import type { ActorEvent } from './events.ts'
 import type { Thread } from './extension.ts'
 import type { Activity, SpawnOrder } from './host.ts'
 import type { ImportListener, ImportWatch } from './imports/recovery.ts'
-import { plainSourceOf, type Source, sourceOf } from './imports/source.ts'
+import { OTHER_DEFINITION, plainSourceOf, type Source, sourceOf } from './imports/source.ts'
 import { actorKey, addressOf } from './keys.ts'
 import { importableUrlOf } from './load-definition.ts'
 import {
@@ -36,9 +38,11 @@ import {
 } from './options.ts'
 import { type FunctionsOf, nameOfModule } from './pools/plain-module.ts'
 import { type Address, type AnyMessages, keyOf, type Ref } from './ref.ts'
+import { checkProviders, type ServiceProvider } from './services/service.ts'
+import { serviceSettingsOf } from './services/thread-services.ts'
 import { ThreadTable } from './thread-table.ts'
 import { TIMER_MS_MAX, TimeLimit } from './time-limit.ts'
-import { packReusable } from './values/packed.ts'
+import { packReusable, unpack } from './values/packed.ts'
 import { type Thrown, unpackThrown } from './values/thrown.ts'
 import { Warnings } from './warnings.ts'
 import { startInline, type Workers, WorkerThreads } from './workers.ts'
@@ -59,6 +63,8 @@ export interface SystemOptions {
   readonly blockedTimeout?: Duration
   /** The limits of each worker thread, as for Node's `Worker`. A thread that exceeds its heap is restarted. */
   readonly resourceLimits?: ResourceLimits
+  /** What stands behind the services that definitions declare, such as `[Bank.withSettings({ url })]`. */
+  readonly services?: readonly ServiceProvider[]
 }
 
 /** Options of `system.spawn`. */
@@ -101,6 +107,9 @@ interface Placement extends Pick<Address, 'id' | 'isPool' | 'jobTimeoutMs'> {
 export interface SystemParts {
   readonly endpoint: Endpoint
   readonly workers: Workers
+  /** The caller's thread. Without worker threads it is `workers`. */
+  readonly inline: Workers
+  readonly rules: CallerThreadRules
   readonly directory: Directory
   /** The least of the default timeouts, so that a thread may stand at a breakpoint. */
   readonly breakpointMs: Millis
@@ -119,6 +128,8 @@ const POOL_OPTIONS = ['supervise', 'mailbox', 'size', 'jobTimeout']
 export class System implements AsyncDisposable {
   readonly #endpoint: Endpoint
   readonly #workers: Workers
+  readonly #inline: Workers
+  readonly #rules: CallerThreadRules
   readonly #directory: Directory
   /** The least of the default timeouts, so that a thread may stand at a breakpoint. */
   protected readonly breakpointMs: Millis
@@ -134,10 +145,19 @@ export class System implements AsyncDisposable {
     return new System(await startParts(options, undefined))
   }
 
-  protected constructor({ endpoint, workers, directory, breakpointMs }: SystemParts) {
+  protected constructor({
+    endpoint,
+    workers,
+    inline,
+    rules,
+    directory,
+    breakpointMs,
+  }: SystemParts) {
     this.breakpointMs = breakpointMs
     this.#endpoint = endpoint
     this.#workers = workers
+    this.#inline = inline
+    this.#rules = rules
     this.#directory = directory
     endpoint.serve('lookup', (_, name: string, id: string) => this.#find(name, id))
     endpoint.serve(REPORT, (_, event: ActorEvent) => {
@@ -166,7 +186,8 @@ export class System implements AsyncDisposable {
     checkKeys(options, ['input', 'supervise', 'mailbox', 'worker'], 'spawn()')
     const { worker } = options
     // Ignored without worker threads, so that a program runs unchanged with `workers: 0`.
-    const isPlaced = worker !== undefined && this.workers > 0
+    const hosts = this.#hostsOf(definition)
+    const isPlaced = worker !== undefined && hosts !== this.#inline
     if (isPlaced) checkInteger(worker, 'worker', 1, this.workers)
     const settings = settingsOf(definition.behavior, options)
     const retried = this.#retryImport(definition)
@@ -174,7 +195,7 @@ export class System implements AsyncDisposable {
     // A thread that has the definition can take the actor at once.
     if (retried !== undefined && (isPlaced || !this.#workers.imports?.isLoaded(source)))
       await retried
-    const workers = isPlaced ? [worker] : this.#place(source, 1)
+    const workers = isPlaced ? [worker] : this.#place(hosts, source, 1)
     const placement = { id, settings, workers, isPool: false }
     return this.#spawn(this.#blueprintOf(definition), placement, options.input)
   }
@@ -212,7 +233,13 @@ export class System implements AsyncDisposable {
     checkKeys(options, ['input', ...POOL_OPTIONS], 'pool()')
     const retried = this.#retryImport(source)
     if (retried !== undefined) await retried
-    const placement = this.#placePool(this.#sourceOf(source), id, source.behavior, options)
+    const placement = this.#placePool(
+      this.#hostsOf(source),
+      this.#sourceOf(source),
+      id,
+      source.behavior,
+      options,
+    )
     return this.#spawn(this.#blueprintOf(source), placement, options.input)
   }
 
@@ -228,21 +255,39 @@ export class System implements AsyncDisposable {
     this.checkOpen()
     const retried = this.#workers.imports?.retry(plainSourceOf(module))
     if (retried !== undefined) await retried
-    const messages = await this.#workers.functionsOf(module)
+    const { functions: messages, services } = await this.#workers.contentsOf(module)
+    const hosts = this.#rules.keepsUserOf(services, `pool of ${module}`)
+      ? this.#inline
+      : this.#workers
     // Only now, as other pools may have been placed meanwhile. The members have no state that a restart could renew.
-    const placement = this.#placePool(plainSourceOf(module), id, { supervise: 'resume' }, options)
+    const placement = this.#placePool(
+      hosts,
+      plainSourceOf(module),
+      id,
+      { supervise: 'resume' },
+      options,
+    )
     return this.#spawn(
       { name: nameOfModule(module), messages, module, definition: undefined },
       placement,
     )
   }
 
-  #place(source: Source, count: number): number[] {
-    const { indexes, imports } = this.#workers
+  #hostsOf(definition: AnyDefinition): Workers {
+    return this.#rules.keeps(definition) ? this.#inline : this.#workers
+  }
+
+  #place({ indexes, imports }: Workers, source: Source, count: number): number[] {
     return this.#directory.place(imports?.suitable(indexes, source) ?? indexes, count)
   }
 
-  #placePool(source: Source, id: string, defaults: SpawnSettings, options: PoolOptions): Placement {
+  #placePool(
+    hosts: Workers,
+    source: Source,
+    id: string,
+    defaults: SpawnSettings,
+    options: PoolOptions,
+  ): Placement {
     const { size = this.#workers.indexes.length, jobTimeout } = options
     checkInteger(size, 'size', 1, POOL_SIZE_MAX)
     const settings = settingsOf(defaults, options, 1)
@@ -255,7 +300,7 @@ export class System implements AsyncDisposable {
     return {
       id,
       settings: { ...settings, supervise: memberSupervise(settings.supervise) },
-      workers: this.#place(source, size),
+      workers: this.#place(hosts, source, size),
       isPool: true,
       ...(jobTimeoutMs !== undefined && { jobTimeoutMs }),
     }
@@ -384,29 +429,34 @@ export class System implements AsyncDisposable {
     if (this.#closing !== undefined) throw closedError()
   }
 
-  /** Undefined without worker threads, where no definition is imported. */
+  /** Throws if the system lacks a service that the definition declares. */
+  protected checkServices(definition: AnyDefinition): void {
+    this.#hostsOf(definition)
+  }
+
+  /** Undefined on the caller's thread, where no definition is imported. */
   protected watchImport(
     definition: AnyDefinition,
     listener: ImportListener,
   ): ImportWatch | undefined {
-    return this.#workers.imports?.watch(this.#sourceOf(definition), listener)
+    return this.#hostsOf(definition).imports?.watch(this.#sourceOf(definition), listener)
   }
 
   /** Undefined if nothing is to be awaited, so that an actor can be looked up as soon as its spawn is called. */
   #retryImport(definition: AnyDefinition): Promise<unknown> | undefined {
     this.checkOpen()
-    return this.#workers.imports?.retry(this.#sourceOf(definition))
+    return this.#hostsOf(definition).imports?.retry(this.#sourceOf(definition))
   }
 
   #sourceOf(definition: AnyDefinition): Source {
-    const module = this.#workers.moduleOf(definition) ?? ''
+    const module = this.#hostsOf(definition).moduleOf(definition) ?? ''
     return { module, name: definition.name, isPlainModule: false }
   }
 
   #blueprintOf(definition: AnyDefinition): Blueprint {
     this.checkOpen()
     const { name, behavior } = definition
-    const module = this.#workers.moduleOf(definition)
+    const module = this.#hostsOf(definition).moduleOf(definition)
     return { name, messages: Object.keys(behavior.on), module, definition }
   }
 
@@ -424,7 +474,15 @@ export class System implements AsyncDisposable {
     }))
     const address = { ...addressOf(blueprint, id, settings, targets), isPool, ...limit }
     const pool = isPool ? keyOf(address) : undefined
-    const shared = { settings, input, module, isPlainModule: definition === undefined, pool }
+    const signature = definition && signatureOf(definition)
+    const shared = {
+      settings,
+      input,
+      module,
+      isPlainModule: definition === undefined,
+      pool,
+      signature,
+    }
     const members = targets.map((target, member) => {
       const own = { ...addressOf(blueprint, idOf(member), settings, [target]), ...limit }
       const order: SpawnOrder = { key: target.key, address: own, ...shared }
@@ -433,7 +491,8 @@ export class System implements AsyncDisposable {
     directory.add(address)
     const starts = members.map(async ({ target, order }) => {
       let isStopped = false
-      const starting = this.#workers.spawn(target.worker, order, definition)
+      const hosts = target.worker === MAIN ? this.#inline : this.#workers
+      const starting = hosts.spawn(target.worker, order, definition)
       endpoint.watch(order.address, () => {
         isStopped = true
         directory.stopping(order.key)
@@ -452,7 +511,11 @@ export class System implements AsyncDisposable {
     if (failure === undefined) return ref
     directory.remove(address)
     if (members.length > 1) await this.stop(ref)
-    throw failure.reason
+    if (definition === undefined || Object(failure.reason).cause !== OTHER_DEFINITION)
+      throw failure.reason
+    this.#rules.notExported(definition)
+    const onMain = { ...placement, workers: workers.map(() => MAIN) }
+    return this.#spawn(blueprint, onMain, unpack(input, endpoint.refs))
   }
 
   #find(name: string, id: string): Ref | undefined {
@@ -464,11 +527,13 @@ export class System implements AsyncDisposable {
     const endpoint = this.#endpoint
     const isDone = await limit.allows(this.#stopActors(timeoutMs))
     if (!isDone) await this.#flushOutput()
+    // After a timeout, their connections would keep the process from ending.
+    void endpoint.userServices.close()
     await endpoint.release()
     endpoint.receiveAll()
     let dropped = endpoint.table.unfinishedOf(MAIN)
     endpoint.close()
-    await this.#workers.close(limit.reached)
+    for (const hosts of new Set([this.#inline, this.#workers])) await hosts.close(limit.reached)
     limit.end()
     // Only now are the threads' events and counts final.
     endpoint.receiveAll()
@@ -497,7 +562,7 @@ export class System implements AsyncDisposable {
   async #stopActors(timeoutMs: Millis): Promise<void> {
     await this.quiesce(timeoutMs)
     const endpoint = this.#endpoint
-    const { indexes } = this.#workers
+    const indexes = [...new Set([MAIN, ...this.#workers.indexes])]
     // Messages pass between threads while they are asked, so only two equal answers in a row prove that none is left.
     for (let before = -1; !endpoint.isClosed; ) {
       const asked = indexes.map((index) => endpoint.call<Activity>(index, 'the system', 'activity'))
@@ -512,7 +577,7 @@ export class System implements AsyncDisposable {
     }
     await Promise.allSettled(indexes.map((index) => endpoint.call(index, 'the system', 'close')))
     // The hooks `stop` may have sent messages, each of which is handled or becomes a dead letter.
-    while (!endpoint.isClosed && this.#unfinishedOf([MAIN, ...indexes]) > 0) await pause()
+    while (!endpoint.isClosed && this.#unfinishedOf(indexes) > 0) await pause()
   }
 
   /** Their jobs would wait for an import until the time of `close` is over. They become dead letters instead. */
@@ -553,6 +618,7 @@ export const SYSTEM_OPTIONS: readonly string[] = [
   'handlerTimeout',
   'blockedTimeout',
   'resourceLimits',
+  'services',
 ]
 
 /** The `timeout` of `close` in ms. `Infinity` is the longest time that a timer can have. */
@@ -587,19 +653,23 @@ export async function startParts(
   )
   if (blockedTimeoutMs < BLOCKED_TIMEOUT_MS_MIN)
     throw invalid(`'blockedTimeout' must be at least ${BLOCKED_TIMEOUT_MS_MIN} ms.`)
-  const { resourceLimits } = options
+  const { resourceLimits, services = [] } = options
+  checkProviders(services)
   if (resourceLimits !== undefined) checkResourceLimits(resourceLimits)
   const endpoint = new Endpoint(MAIN, {
     askTimeoutMs,
     isAskTimeoutSet: options.askTimeout !== undefined,
     handlerTimeoutMs,
     data,
+    serviceSettings: serviceSettingsOf(services),
     table: ThreadTable.allocate(),
   })
   const directory = new Directory()
+  endpoint.userServices.takeValues(services)
+  const inline = await startInline(endpoint, seed)
   const workers =
     count === 0
-      ? await startInline(endpoint, seed)
+      ? inline
       : await WorkerThreads.start(endpoint, {
           count,
           blockedTimeoutMs,
@@ -608,7 +678,8 @@ export async function startParts(
           isDebugged: breakpointMs > 0,
           inheritsPreloads,
         })
-  return { endpoint, workers, directory, breakpointMs }
+  const rules = new CallerThreadRules(services)
+  return { endpoint, workers, inline, rules, directory, breakpointMs }
 }
 
 function pause(): Promise<void> {

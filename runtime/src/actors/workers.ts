@@ -1,4 +1,5 @@
 // Where a system's actors run: on worker threads, which restart when they die, or on the main thread alone.
+
 import type { ResourceLimits } from 'node:worker_threads'
 import type { Millis } from '@actorlog/ports'
 import { createStateWord } from 'sharedarraybuffer-ringbuffer'
@@ -12,6 +13,7 @@ import type { Directory } from './directory.ts'
 import { type Endpoint, MAIN } from './endpoint.ts'
 import { DeathRecord } from './fatal-calls.ts'
 import { type Route, routesBetween, type ThreadStart } from './frame-link.ts'
+import { withDeadline } from './handler-deadline.ts'
 import { Host, type SpawnOrder } from './host.ts'
 import { importLimitOf } from './imports/importer.ts'
 import { ImportRecovery } from './imports/recovery.ts'
@@ -27,6 +29,7 @@ import { DefinitionLoader, moduleUrlOf } from './load-definition.ts'
 import { type InheritedOptions, inheritedOptions } from './node-options.ts'
 import { PollLoop } from './poll-loop.ts'
 import { JobWatchdog } from './pools/job-timeout.ts'
+import { contentsOf, type ModuleContents } from './pools/plain-module.ts'
 import { labelOf } from './ref.ts'
 import { kinds, router } from './router.ts'
 import { TIMER_MS_MAX } from './time-limit.ts'
@@ -53,8 +56,8 @@ export interface Workers {
   readonly imports?: ImportRecovery
   /** What a thread imports to get the definition; throws if it could not. */
   moduleOf(definition: AnyDefinition): string | undefined
-  /** The names of the functions that a plain module exports. */
-  functionsOf(module: string): Promise<readonly string[]>
+  /** What a plain module exports. */
+  contentsOf(module: string): Promise<ModuleContents>
   /** `definition` is undefined for a plain module. */
   spawn(worker: number, order: SpawnOrder, definition: AnyDefinition | undefined): Promise<void>
   kill(worker: number): Promise<void>
@@ -73,16 +76,26 @@ export async function startInline(endpoint: Endpoint, seed: string | undefined):
     spawnGuardian: (props) => void system.spawn(guardian, props).catch(() => props.actor.finish()),
     stop: (ref) => void system.stop(ref).catch(() => {}),
   })
-  const loader = new DefinitionLoader(undefined)
+  const loader = new DefinitionLoader(undefined, endpoint.userServices)
+  const opened = async (definition: AnyDefinition): Promise<AnyDefinition> => {
+    const { name, behavior } = definition
+    const limit = { asks: endpoint.asks, handlerTimeoutMs: importLimitOf(endpoint) }
+    if ((behavior.services?.length ?? 0) > 0)
+      await withDeadline(
+        limit,
+        `open the services of ${name}`,
+        endpoint.userServices.open(behavior),
+      )
+    return definition
+  }
   return {
     indexes: [MAIN],
     moduleOf: () => undefined,
-    functionsOf: async (module) =>
-      Object.keys((await loader.load(plainSourceOf(module))).behavior.on),
+    contentsOf: async (module) => contentsOf(await loader.load(plainSourceOf(module))),
     spawn: (_, order, definition) =>
       host.spawn(
         order,
-        definition === undefined ? loader.load(sourceOf(order)) : Promise.resolve(definition),
+        definition === undefined ? loader.load(sourceOf(order)) : opened(definition),
       ),
     kill: async () => {},
     close: () => system.close(),
@@ -164,7 +177,12 @@ export class WorkerThreads implements Workers {
       spareDelayMs: SPARE_DELAY_MS,
       spareFrom: 'first-restart',
     })
-    const workers = new WorkerThreads(endpoint, system, options, { execArgv, resourceLimits, tsx })
+    const workers = new WorkerThreads(endpoint, system, options, {
+      execArgv,
+      resourceLimits,
+      tsx,
+      serviceSettings: endpoint.options.serviceSettings,
+    })
     mayBlock = (worker) => workers.watchdog.mayBlock(worker)
     try {
       await Promise.all(workers.indexes.map((index) => workers.#connect(index)))
@@ -215,10 +233,10 @@ export class WorkerThreads implements Workers {
   }
 
   /** Each thread imports the module at once, as the members will need it. The first answer counts. */
-  functionsOf(module: string): Promise<readonly string[]> {
+  contentsOf(module: string): Promise<ModuleContents> {
     const asked = this.indexes.map(async (index) => {
       this.imports.checkAllowed(index, plainSourceOf(module))
-      return await this.#endpoint.call<string[]>(index, module, 'functions', module)
+      return await this.#endpoint.call<ModuleContents>(index, module, 'contents', module)
     })
     return Promise.any(asked).catch((failure: AggregateError) => Promise.reject(failure.errors[0]))
   }

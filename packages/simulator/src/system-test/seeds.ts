@@ -2,7 +2,14 @@
 import { mkdirSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { ActorlogError } from '@actorlog/client'
-import { checkKeys, invalid, limitOf, messageOf, storableLimit } from '@actorlog/runtime/actors'
+import {
+  checkKeys,
+  checkProviders,
+  invalid,
+  limitOf,
+  messageOf,
+  storableLimit,
+} from '@actorlog/runtime/actors'
 import { drawFaults, TEST_FAULTS } from './draw-faults.ts'
 import type { SystemTest, SystemTestOptions } from './system-test.ts'
 import { type RunResult, type RunSettings, TestRun } from './test-run.ts'
@@ -10,6 +17,7 @@ import { definitionsOf } from './test-system.ts'
 
 const KEYS = [
   'run',
+  'services',
   'topics',
   'faults',
   'crashBetweenSteps',
@@ -40,14 +48,20 @@ export function runSystemTest(options: SystemTestOptions, body: SystemTest): Pro
 
 async function runSeeds(options: SystemTestOptions, body: SystemTest): Promise<void> {
   checkKeys(options, KEYS, 'withSystem()')
+  if (process.versions['bun'] !== undefined)
+    throw invalid(
+      'withSystem() needs Node 20.20 or later, as Bun does not show what is pending in its event loop. Use useCluster() and System.start() here.',
+    )
   const kinds = kindsOf(options)
   const { first, count } = seedsOf(options)
   const hasFaults = kinds.length > 0
-  const { crashBetweenSteps = false } = options
+  const { crashBetweenSteps = false, services = [] } = options
+  checkProviders(services)
   if (typeof crashBetweenSteps !== 'boolean')
     throw invalid("'crashBetweenSteps' takes true or false.")
   const settings: RunSettings = {
     run: definitionsOf(options.run ?? []),
+    services,
     topics: [options.topics ?? []].flat(),
     processes: whole(options.processes ?? (hasFaults ? 2 : 1), "'processes'", 1, NODES_MAX),
     brokers: whole(options.brokers ?? (hasFaults ? 3 : 1), "'brokers'", 1, NODES_MAX),

@@ -8,7 +8,7 @@ import type {
   NewTopic,
   ValueOf,
 } from '@actorlog/client'
-import type { ActorEvent } from '@actorlog/runtime/actors'
+import type { ActorEvent, ServiceProvider } from '@actorlog/runtime/actors'
 import type {
   EntityDefinition,
   ProcessorDefinition,
@@ -35,6 +35,8 @@ export type TestFault =
 export interface SystemTestOptions {
   /** The entities, workflows and processors that each process runs. */
   readonly run?: readonly Runnable[]
+  /** As in `System.start`. All processes and seeds share a value; each process opens a service from its settings. */
+  readonly services?: readonly ServiceProvider[]
   /** They exist before anything runs. */
   readonly topics?: readonly (AnyTopic | NewTopic | string)[]
   /** Runs the test once without faults, and then for each seed with faults of all kinds, or of these. */

@@ -52,6 +52,7 @@ const PROPERTIES = {
 export interface RunSettings
   extends Required<Pick<SystemTestOptions, 'run' | 'topics' | 'processes' | 'brokers' | 'seed'>> {
   readonly faults: readonly PlannedFault[]
+  readonly services?: SystemTestOptions['services']
   /** When the wall clocks begin, in ms since 1970. */
   readonly now?: number | undefined
   readonly crashesBetweenSteps?: boolean
@@ -239,6 +240,7 @@ export class TestRun implements RunState {
         connection: { ...cluster.connection, isKilledByTest: true },
       },
       stateDir,
+      services: this.#settings.services ?? [],
       ...(askTimeoutMs === undefined ? {} : { askTimeout: askTimeoutMs }),
       ...(handlerTimeoutMs === undefined ? {} : { handlerTimeout: handlerTimeoutMs }),
     })

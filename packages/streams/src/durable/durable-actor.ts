@@ -96,6 +96,7 @@ export function actor<State, On extends Handlers<never>, Input = undefined, Even
   }
   return {
     ...definition,
+    topicNames: [topic.name],
     openJournal: (thread, owner) => new onDemand.LogJournal(thread, owner, settings),
   }
 }

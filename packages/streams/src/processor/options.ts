@@ -9,7 +9,7 @@ import type {
   Topic,
   ValueOf,
 } from '@actorlog/client'
-import type { Handlers } from '@actorlog/runtime/actors'
+import type { Handlers, ServiceContext } from '@actorlog/runtime/actors'
 import type { ProgramOptions } from '../engine/program/program-options.ts'
 import type { EntityRetryOptions } from '../handlers/retry.ts'
 import type { AnyHandlers, EntityTimer, EntityTimers } from '../handlers/timers.ts'
@@ -123,7 +123,7 @@ export interface WindowState<State> extends TimeWindow {
 }
 
 /** `this` in the functions of a processor. */
-export interface ProcessorContext<Tables = unknown> {
+export interface ProcessorContext<Tables = unknown> extends ServiceContext {
   /** The partition of the input; after `keyBy`, that of the new key. */
   readonly partition: number
   /** The window of the current record; undefined without windows. */

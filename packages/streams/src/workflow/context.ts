@@ -1,5 +1,7 @@
 // The types that the code of a workflow sees.
+
 import type { Duration } from '@actorlog/client'
+import type { ServiceContext } from '@actorlog/runtime/actors'
 import type { EntityRetryOptions } from '../handlers/retry.ts'
 import type { EntityDefinition, EntityRef } from '../messages/ref.ts'
 import type {
@@ -10,7 +12,7 @@ import type {
 } from '../messages/workflow-tells.ts'
 
 /** The argument of a step's function. */
-export interface WorkflowStepContext {
+export interface WorkflowStepContext extends ServiceContext {
   /** The same in every attempt at this step, and in no other step. Pass it on as an idempotency key. */
   readonly key: string
   /** The number of this attempt, counted from 1. One that a crash has interrupted does not count. */

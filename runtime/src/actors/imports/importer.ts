@@ -1,14 +1,14 @@
 // The imports of one worker thread. It tells the main thread how each goes, which decides what follows a failure
 // (`recovery.ts`), and keeps the actors of the thread's previous start until their definitions are there.
 import { ActorError } from '../../errors.ts'
-import type { AnyDefinition } from '../definition.ts'
+import { type AnyDefinition, signatureOf } from '../definition.ts'
 import { type Endpoint, MAIN } from '../endpoint.ts'
 import { HandlerTimeout, withDeadline } from '../handler-deadline.ts'
 import type { Host, SpawnOrder } from '../host.ts'
 import type { HostedActor } from '../hosted-actor.ts'
 import type { DefinitionLoader } from '../load-definition.ts'
 import { messageOf, packThrown, type Thrown, unpackThrown } from '../values/thrown.ts'
-import { type ImportReport, type Source, sourceKey, sourceOf } from './source.ts'
+import { type ImportReport, OTHER_DEFINITION, type Source, sourceKey, sourceOf } from './source.ts'
 
 /** Loads each definition of a thread once, unless the main thread has it repeat a failed import. */
 export class Importer {
@@ -77,9 +77,17 @@ export class Importer {
     }
   }
 
+  /** The definition that the caller has given, and no other. */
+  async loadGiven(order: SpawnOrder): Promise<AnyDefinition> {
+    const definition = await this.loadInTime(sourceOf(order))
+    if (signatureOf(definition) === order.signature) return definition
+    const text = `${order.module} exports another '${definition.name}' than the given definition.`
+    throw new ActorError('ACTOR_NOT_LOADABLE', text, { cause: OTHER_DEFINITION })
+  }
+
   #rememberedError(error: unknown): ActorError {
     const { index } = this.#endpoint
-    const text = `${messageOf(error)}\nWorker thread ${index} remembers this error from an earlier import, and Node lets only a new thread try again. Once the cause is gone, call system.killWorker(${index}), which restarts that thread's actors with a fresh state. To avoid this, connect in an actor's 'start' and not while a module loads.`
+    const text = `${messageOf(error)}\nWorker thread ${index} remembers this error from an earlier import, and Node lets only a new thread try again. Once the cause is gone, call system.killWorker(${index}), which restarts that thread's actors with a fresh state. To avoid this, connect in a service() or an actor's 'start', and not while a module loads.`
     return new ActorError('ACTOR_NOT_LOADABLE', text, { cause: Object(error).cause })
   }
 

@@ -19,6 +19,9 @@ export type ImportReport =
 /** A module that ends its thread within this time after its import has not loaded: its connection may have failed. */
 export const SETTLE_MS = 500
 
+/** The `cause` with which a thread refuses a spawn if its module exports another definition than the given one. */
+export const OTHER_DEFINITION = 'actorlog.otherDefinition'
+
 export function sourceOf({ module = '', isPlainModule, address: { name } }: SpawnOrder): Source {
   return { module, name, isPlainModule }
 }

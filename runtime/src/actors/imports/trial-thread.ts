@@ -1,13 +1,17 @@
 // The program of a thread that only tries an import (`trial.ts`).
+
 import nodeModule from 'node:module'
 import workerThreads from 'node:worker_threads'
 import { markActorThread } from '../actor-thread.ts'
 import { DefinitionLoader } from '../load-definition.ts'
-import { packThrown } from '../values/thrown.ts'
+import { ThreadServices } from '../services/thread-services.ts'
+import { messageOf, packThrown, type Thrown } from '../values/thrown.ts'
 import { SETTLE_MS } from './source.ts'
 import type { TrialSeed } from './trial.ts'
 
-const { port, sources, tsx, nodeOptions }: TrialSeed = workerThreads.workerData
+const CLOSE_MS_MAX = 2000
+
+const { port, sources, tsx, serviceSettings, nodeOptions }: TrialSeed = workerThreads.workerData
 // The module is to find what it finds on a worker thread.
 Reflect.set(workerThreads, 'workerData', undefined)
 nodeModule.syncBuiltinESMExports?.()
@@ -16,8 +20,21 @@ markActorThread()
 // An import that waits for nothing would otherwise end the thread, and its error would not say that it hangs.
 port.on('message', () => {})
 
-const loader = new DefinitionLoader(tsx)
-Promise.all(sources.map((source) => loader.load(source))).then(
-  () => setTimeout(() => port.postMessage(null), SETTLE_MS),
-  (error: unknown) => port.postMessage(packThrown(error)),
+const services = new ThreadServices(serviceSettings, (name, error) =>
+  process.emitWarning(
+    `The service '${name}' failed in 'close': ${messageOf(error)}`,
+    'ActorWarning',
+  ),
 )
+const loader = new DefinitionLoader(tsx, services)
+Promise.all(sources.map((source) => loader.load(source))).then(
+  () => setTimeout(answer, SETTLE_MS, null),
+  (error: unknown) => answer(packThrown(error)),
+)
+
+/** The answer ends this thread, so its services are closed first. A `close` that hangs says nothing of the import. */
+function answer(thrown: Thrown | null): void {
+  const send = (): void => port.postMessage(thrown)
+  setTimeout(send, CLOSE_MS_MAX)
+  void services.close().then(send)
+}

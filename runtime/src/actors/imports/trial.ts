@@ -1,11 +1,13 @@
 // Tries an import on a thread of its own. Node remembers a failed import for as long as its thread lives, and to
 // restart a worker for each attempt would cost its other actors their states each time.
+
 import { MessageChannel, type MessagePort, type ResourceLimits, Worker } from 'node:worker_threads'
 import { threadLimits } from '@actorlog/node-ports/thread-options'
 import type { Millis } from '@actorlog/ports'
 import { ActorError } from '../../errors.ts'
 import { inheritingOptions } from '../../threads/inheriting-options.ts'
 import { ownFile } from '../../threads/own-files.ts'
+import type { ServiceSettings } from '../services/thread-services.ts'
 import { messageOf, type Thrown, unpackThrown } from '../values/thrown.ts'
 import type { Source } from './source.ts'
 
@@ -17,6 +19,7 @@ export interface TrialOptions {
   readonly execArgv: readonly string[]
   readonly resourceLimits: ResourceLimits | undefined
   readonly tsx: string | undefined
+  readonly serviceSettings: ServiceSettings
 }
 
 /** The `workerData` of the thread. It answers with null, or with what was thrown. */
@@ -24,6 +27,7 @@ export interface TrialSeed {
   readonly port: MessagePort
   readonly sources: readonly Source[]
   readonly tsx: string | undefined
+  readonly serviceSettings: ServiceSettings
   readonly nodeOptions: string | undefined
 }
 
@@ -34,7 +38,7 @@ export type Trial =
 
 /** The sources are of one module. The thread ends when `signal` aborts. Never rejects. */
 export async function tryImport(
-  { execArgv, resourceLimits, tsx }: TrialOptions,
+  { execArgv, resourceLimits, tsx, serviceSettings }: TrialOptions,
   sources: readonly Source[],
   limitMs: Millis,
   signal: AbortSignal,
@@ -65,6 +69,7 @@ export async function tryImport(
         port,
         sources,
         tsx,
+        serviceSettings,
         nodeOptions: process.env['NODE_OPTIONS'],
       } satisfies TrialSeed,
       transferList: [port],

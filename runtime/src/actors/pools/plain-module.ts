@@ -1,7 +1,9 @@
 // A pool of a plain module: each function that the module exports is a handler, and there is no state.
+
 import { types } from 'node:util'
 import { ActorError } from '../../errors.ts'
 import type { AnyDefinition, Behavior } from '../definition.ts'
+import { isService } from '../services/service.ts'
 
 type Exports = Readonly<Record<string, unknown>>
 type Job = (...args: unknown[]) => unknown
@@ -47,7 +49,23 @@ export function definitionOfModule(url: string, exports: Exports): AnyDefinition
     const text = `${url} exports no function, so its pool would have no handler. Write "export" before each function that the pool is to run.`
     throw new ActorError('ACTOR_NOT_LOADABLE', text)
   }
-  return { kind: 'actorlog.actor', name: nameOfModule(url), module: url, behavior: { on } }
+  const services = all.map(([, value]) => value).filter(isService)
+  return {
+    kind: 'actorlog.actor',
+    name: nameOfModule(url),
+    module: url,
+    behavior: { on, services },
+  }
+}
+
+/** What the main thread must know of a plain module, by names. */
+export interface ModuleContents {
+  readonly functions: readonly string[]
+  readonly services: readonly string[]
+}
+
+export function contentsOf({ behavior: { on, services = [] } }: AnyDefinition): ModuleContents {
+  return { functions: Object.keys(on), services: services.map(({ name }) => name) }
 }
 
 /** Calling a generator would run none of its code. */

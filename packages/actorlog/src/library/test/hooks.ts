@@ -57,6 +57,8 @@ function withCall(run: (call: HookCall) => Promise<void>): () => Promise<void> {
 
 function detected(): unknown {
   if (isHooks(globalThis)) return globalThis
+  // Bun has node:test too, but its hooks do not run around the tests of bun:test.
+  if (process.versions['bun'] !== undefined) return createRequire(import.meta.url)('bun:test')
   // vitest is an ES module, and cannot be required; its workers keep it here for tests inside source files.
   const vitest: unknown = Reflect.get(globalThis, '__vitest_index__')
   // Jest without globals runs us in a context of its own.

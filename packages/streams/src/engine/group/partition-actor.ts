@@ -40,6 +40,7 @@ export function partitionActor(
   const expired = new Set<string>()
   const definition = actor(name, {
     ...(module === undefined ? {} : { module }),
+    services: program.services ?? [],
     supervise: { backoff: '50ms', maxBackoff: '5s', resetAfter: '5s' },
     state(partition: number, context): Running {
       const thread = threadOf(context)
@@ -71,5 +72,5 @@ export function partitionActor(
       return ended
     },
   })
-  return { ...definition, program }
+  return { ...definition, topicNames: program.inputs, program }
 }

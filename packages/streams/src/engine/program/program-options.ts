@@ -1,6 +1,6 @@
 // The options that entities and processors have in common.
 import type { Duration } from '@actorlog/client'
-import { millisOf } from '@actorlog/runtime/actors'
+import { millisOf, type ServiceUser } from '@actorlog/runtime/actors'
 import {
   checkTopicOptions,
   type TopicOptions,
@@ -9,7 +9,7 @@ import {
 import { transactionTimeoutOf } from '../../cluster/transactions.ts'
 
 /** How a kind of entity or a processor runs on its cluster. `Role` names its own topics. */
-export interface ProgramOptions<Role extends TopicRole = TopicRole> {
+export interface ProgramOptions<Role extends TopicRole = TopicRole> extends ServiceUser {
   /** The partitions of a process that has died move to the others after this time. Default 10 s. */
   readonly sessionTimeout?: Duration
   /** The brokers abort a commit that takes longer; readers wait so long for that of a dead process. Default 10 s. */
@@ -21,7 +21,7 @@ export interface ProgramOptions<Role extends TopicRole = TopicRole> {
 }
 
 /** `ProgramOptions` as the engine uses them. */
-export interface ProgramSettings {
+export interface ProgramSettings extends ServiceUser {
   readonly sessionTimeoutMs: number
   readonly transactionTimeoutMs?: number
   readonly stopTimeoutMs: number
@@ -37,6 +37,7 @@ export const PROGRAM_OPTIONS: readonly string[] = [
   'transactionTimeout',
   'stopTimeout',
   'topics',
+  'services',
 ]
 
 /** Checks the options. `roles` are the topics that `owner` has. */
@@ -52,5 +53,6 @@ export function programSettings(
     transactionTimeoutMs: transactionTimeoutOf(transactionTimeout),
     stopTimeoutMs: millisOf(stopTimeout, 'stopTimeout'),
     topics,
+    services: options.services ?? [],
   }
 }

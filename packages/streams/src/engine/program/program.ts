@@ -81,7 +81,7 @@ export interface Logic {
 export interface Task {
   readonly client: Client
   readonly thread: Thread
-  readonly program: Pick<Program, 'name' | 'sessionTimeoutMs'>
+  readonly program: Pick<Program, 'name' | 'sessionTimeoutMs' | 'services'>
   /** Undefined without OpenTelemetry. */
   readonly telemetry: Telemetry | undefined
   readonly partition: number

@@ -1,5 +1,7 @@
 // `this` in the handlers of an entity: the part of a call that the user's code sees.
+
 import type { AnyTopic, Duration, ProducerRecord, RawRecord, Topic } from '@actorlog/client'
+import type { ServiceContext, ServiceDefinition } from '@actorlog/runtime/actors'
 import {
   type AnyHandlers,
   type EntityTimer,
@@ -17,7 +19,8 @@ import type { HandlerCall } from './handler-call.ts'
 
 /** `this` in the handlers of an entity. All that it does, except for asks, takes effect with the handler's commit. */
 export interface EntityContext<On = AnyHandlers>
-  extends EntityTimers<On, Duration | TimerSchedule> {
+  extends EntityTimers<On, Duration | TimerSchedule>,
+    ServiceContext {
   /** The id of this entity. */
   readonly id: string
   /** When the message was stored or the timer was due, in ms since 1970. It runs on while the handler awaits. */
@@ -86,6 +89,11 @@ export class HandlerContext extends TimerContext implements EntityContext {
 
   send(topic: AnyTopic | string, record: ProducerRecord<unknown, unknown>): void {
     this.#call.send(topic, record)
+  }
+
+  service<Value, Settings>(definition: ServiceDefinition<Value, Settings>): Value {
+    const { thread, program } = this.#call.task
+    return thread.userServices.get(program, definition)
   }
 
   delete(): void {

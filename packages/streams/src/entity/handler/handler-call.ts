@@ -88,6 +88,10 @@ export class HandlerCall implements Sender, TimerHost, Asker {
     this.#beganAt = now
   }
 
+  get task(): HandlerHost['task'] {
+    return this.#host.task
+  }
+
   get extension(): Extension | undefined {
     return this.#host.extension
   }

@@ -1,6 +1,6 @@
 // `this` in a processor's functions.
 import type { AnyTopic, FetchedRecord, ProducerRecord } from '@actorlog/client'
-import { invalid, isThenable } from '@actorlog/runtime/actors'
+import { invalid, isThenable, type ServiceDefinition } from '@actorlog/runtime/actors'
 import { randomId } from '../../cluster/thread-client.ts'
 import { type TraceHeaders, traceIn } from '../../cluster/tracing.ts'
 import type { Task } from '../../engine/program/program.ts'
@@ -172,6 +172,11 @@ export class StepContext extends TimerContext implements Cause {
       tell: (message, args) => this.#sender().tell({ kind: definition.entity, id }, message, args),
       newToken: () => randomId(this.#host.task.client.doors.random, TOKEN_LENGTH),
     })
+  }
+
+  service(definition: ServiceDefinition): unknown {
+    const { thread, program } = this.#host.task
+    return thread.userServices.get(program, definition)
   }
 
   /** Reports a lookup that the table's history does not reach. A timer has no event time of its own. */

@@ -164,7 +164,7 @@ export function contextOf(
   settings: WorkflowSettings,
   { id, version, token }: Origin,
   to: CallTaker,
-): Record<keyof WorkflowContext, unknown> {
+): Record<keyof WorkflowContext, unknown> & { service?: () => never } {
   const draw = (method: keyof Draws): string => keyOf(token, `${method} ${to.draw(method)}`)
   const call = (name: string, work: Work): Promise<unknown> => {
     checkName(name, `The name of a ${work.type}`, NAME_BYTES_MAX)
@@ -181,6 +181,11 @@ export function contextOf(
     },
     get stepCount() {
       return to.stepCount
+    },
+    service: () => {
+      throw invalid(
+        "A workflow is replayed, so it uses a service only in a step: this.step('pay', ({ service }) => service(Bank).charge()).",
+      )
     },
     random: () => Number.parseInt(draw('random').slice(0, 13), 16) / 2 ** 52,
     uuid: () => draw('uuid').replace(/(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-8$4-'),

@@ -111,6 +111,7 @@ export class StepAttempt implements Sender, Asker {
       checkpoint: this.#checkpoint?.value,
       saveCheckpoint: (value) => this.#saveCheckpoint(value),
       entity: (definition, its) => refOf(this, definition, its),
+      service: (definition) => task.thread.userServices.get(task.program, definition),
     }
     const origin = { name: kind.name, id, handler: entry.name, input: context.key }
     const operation = task.telemetry?.begin({

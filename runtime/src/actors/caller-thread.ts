@@ -1,0 +1,58 @@
+// Decides which definitions of a system with workers run on the caller's thread after all, because a worker would
+// run other code or lack a service.
+import type { AnyDefinition } from './definition.ts'
+import { invalid } from './options.ts'
+import type { AnyService, ServiceProvider } from './services/service.ts'
+
+/** Of one system. */
+export class CallerThreadRules {
+  readonly #providers: ReadonlyMap<string, ServiceProvider>
+  readonly #unexported = new WeakSet<AnyDefinition>()
+  readonly #warned = new Set<string>()
+
+  constructor(providers: readonly ServiceProvider[]) {
+    this.#providers = new Map(providers.map((each) => [each.service.name, each]))
+  }
+
+  /** Throws if the system lacks a service of the definition. */
+  keeps(definition: AnyDefinition): boolean {
+    const { services = [] } = definition.behavior
+    const label = `definition '${definition.name}'`
+    for (const service of services) this.#checkSame(service, label)
+    const names = services.map(({ name }) => name)
+    return this.keepsUserOf(names, label) || this.#unexported.has(definition)
+  }
+
+  /** A value cannot be sent to a thread. Throws if the system lacks a service. `label` follows 'the'. */
+  keepsUserOf(services: readonly string[], label: string): boolean {
+    const sources = services.map((name) => this.#providerOf(name, label).source)
+    return sources.some((source) => 'value' in source)
+  }
+
+  /** A worker has found another definition under this name. */
+  notExported(definition: AnyDefinition): void {
+    const { name, module } = definition
+    this.#unexported.add(definition)
+    if (this.#warned.size === this.#warned.add(name).size) return
+    process.emitWarning(
+      `The given definition '${name}' is not the definition that ${module} exports on a worker thread, so it runs on the caller's thread. To give a definition its database, its settings or a fake, export it once with "services: [Bank]", where Bank = service('bank', { open }). Then pass "services: [Bank.withSettings({ url })]" or "[Bank.withValue(fake)]" to System.start().`,
+      'ActorWarning',
+    )
+  }
+
+  #checkSame(service: AnyService, label: string): void {
+    if (this.#providerOf(service.name, label).service !== service)
+      throw invalid(
+        `The ${label} declares another service named '${service.name}' than the system was given. Call service() once for each name, and import its result.`,
+      )
+  }
+
+  /** There is no default, so that a test which forgets its fake does not reach the real service. */
+  #providerOf(name: string, label: string): ServiceProvider {
+    const provider = this.#providers.get(name)
+    if (provider !== undefined) return provider
+    throw invalid(
+      `The ${label} needs the service '${name}'. Add its withSettings(…) or withValue(…) to 'services' of System.start() or withSystem().`,
+    )
+  }
+}
