@@ -169,13 +169,28 @@ export function actor<State, On extends Handlers<never>, Input = undefined, Even
   return { kind: 'actorlog.actor', name, module, behavior: options, origin }
 }
 
-/**
- * Equal on two threads if both have the same definition. The names show a module that has read other arguments or
- * variables on a worker. Undefined for a plain module, which only the threads import.
- */
-export function signatureOf({ origin, behavior, topicNames }: AnyDefinition): string | undefined {
+/** What two threads compare of a definition. */
+export interface Signature extends Origin {
+  /** Those of its handlers, services and topics. They show a module that has read other arguments on a worker. */
+  readonly names: string
+}
+
+/** Undefined for a plain module, which only the threads import. */
+export function signatureOf({
+  origin,
+  behavior,
+  topicNames,
+}: AnyDefinition): Signature | undefined {
   const services = behavior.services?.map(({ name }) => name)
-  return origin && JSON.stringify([origin, Object.keys(behavior.on), services, topicNames])
+  return (
+    origin && { ...origin, names: JSON.stringify([Object.keys(behavior.on), services, topicNames]) }
+  )
+}
+
+/** A worker's loader may hide the module's name from a stack, so an export need not be known to be by its module. */
+export function isExport(given: Signature | undefined, exported: Signature | undefined): boolean {
+  if (exported?.isByModule === true && given?.isByModule !== true) return false
+  return given?.serial === exported?.serial && given?.names === exported?.names
 }
 
 /** Whether a value came from `actor`. */

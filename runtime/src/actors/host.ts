@@ -1,7 +1,7 @@
 // The defined actors of one thread: it starts them, finds them by key, and stops them when the system closes.
 import type { AnyRef } from '../actor.ts'
 import type { CellProps } from './cell.ts'
-import { type AnyDefinition, identityOf } from './definition.ts'
+import { type AnyDefinition, identityOf, type Signature } from './definition.ts'
 import { STOPPED } from './dropped-messages.ts'
 import { type Endpoint, MAIN, type Receiver } from './endpoint.ts'
 import { type MessageFrame, TERMINATED } from './frames.ts'
@@ -17,7 +17,7 @@ export interface SpawnOrder extends Omit<ActorParts, 'parent'> {
   /** The module exports plain functions, and no definition. */
   readonly isPlainModule: boolean
   /** Of the definition that the caller has given. */
-  readonly signature: string | undefined
+  readonly signature: Signature | undefined
 }
 
 /** Whether a thread has work, and a number that changes whenever it sends. */

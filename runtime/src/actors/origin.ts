@@ -30,7 +30,8 @@ const allSeries = new Map<string, Series>()
 export function nextOrigin(name: string, module: string): Origin {
   const sites = callSites()
   const stem = stemOf(module)
-  const isInModule = (site: NodeJS.CallSite): boolean => stemOf(site.getFileName() ?? '') === stem
+  const isInModule = (site: NodeJS.CallSite): boolean =>
+    stemOf(site.getFileName() ?? site.getEvalOrigin() ?? '') === stem
   // A module that merely requires a file comes after Node's loader, and has no part in that file's calls.
   const first = sites.find((site) => isInModule(site) || site.getFileName()?.startsWith('node:'))
   const isByModule = first !== undefined && isInModule(first)
@@ -67,10 +68,12 @@ function callSites(): NodeJS.CallSite[] {
   return sites
 }
 
-/** Without folder and ending, since a test may run `src/order.ts` and have the threads import `dist/order.js`. */
+/**
+ * Without folder and ending, since a test may run `src/order.ts` and have the threads import `dist/order.js`. tsx runs
+ * CommonJS from a `data:` URL that ends with the file's path.
+ */
 function stemOf(pathOrUrl: string): string {
-  const path = pathOrUrl.startsWith('file:')
-    ? querystring.unescape(pathOrUrl.replace(/[?#].*/, ''))
-    : pathOrUrl
-  return path.replace(/^.*[/\\]/, '').replace(/\.\w+(\?.*)?$/, '')
+  const url = pathOrUrl.startsWith('file:') ? pathOrUrl.replace(/[?#].*/, '') : pathOrUrl
+  const path = /^(file|data):/.test(url) ? querystring.unescape(url) : url
+  return path.replace(/^.*[/\\]/s, '').replace(/\.\w+(\?.*)?$/, '')
 }

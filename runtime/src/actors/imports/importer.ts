@@ -1,7 +1,7 @@
 // The imports of one worker thread. It tells the main thread how each goes, which decides what follows a failure
 // (`recovery.ts`), and keeps the actors of the thread's previous start until their definitions are there.
 import { ActorError } from '../../errors.ts'
-import { type AnyDefinition, signatureOf } from '../definition.ts'
+import { type AnyDefinition, isExport, signatureOf } from '../definition.ts'
 import { type Endpoint, MAIN } from '../endpoint.ts'
 import { HandlerTimeout, withDeadline } from '../handler-deadline.ts'
 import type { Host, SpawnOrder } from '../host.ts'
@@ -80,7 +80,7 @@ export class Importer {
   /** The definition that the caller has given, and no other. */
   async loadGiven(order: SpawnOrder): Promise<AnyDefinition> {
     const definition = await this.loadInTime(sourceOf(order))
-    if (signatureOf(definition) === order.signature) return definition
+    if (isExport(order.signature, signatureOf(definition))) return definition
     const text = `${order.module} exports another '${definition.name}' than the given definition.`
     throw new ActorError('ACTOR_NOT_LOADABLE', text, { cause: OTHER_DEFINITION })
   }

@@ -10,6 +10,9 @@ export const lamp = actor('lamp', {
       s.light = s.light === Light.On ? Light.Off : Light.On
       return ++s.switched
     },
+    worker() {
+      return this.worker
+    },
     fail: () => {
       throw new RangeError('burnt out')
     },

@@ -29,8 +29,7 @@ export const Bank = service('bank', {
   close: async () => log('close'),
 })
 export function pay() { return this.service(Bank).name + ' ' + place }`,
-  'factory.mjs': `${IMPORT}
-import { place } from './bank.mjs'
+  'factory.mjs': `${IMPORT}; import { place } from './bank.mjs'
 export function make(module, bankOf, services = []) {
   const paid = (context) => bankOf(context).name + ' ' + place
   const parts = { module, services, state: () => ({}), on: { pay() { return paid(this) } } }
@@ -43,8 +42,7 @@ export function make(module, bankOf, services = []) {
     stage: processor('stage', { module, services, input: 'in', process() { this.send('out', { value: paid(this) }) } }),
   }
 }`,
-  'declared.mjs': `import { Bank } from './bank.mjs'
-import { make } from './factory.mjs'
+  'declared.mjs': `import { Bank } from './bank.mjs'; import { make } from './factory.mjs'
 export default make(import.meta.url, (context) => context.service(Bank), [Bank])`,
   'made.mjs': `import { make } from './factory.mjs'
 export const withBank = (name) => make(import.meta.url, () => ({ name }))
