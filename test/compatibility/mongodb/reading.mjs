@@ -62,6 +62,21 @@ await check('a collection that is too large is named, and the others are read', 
   equal(tables.find(({ table }) => table.name === 'small').sums.rows, 1)
 })
 
+await check(
+  'of a large collection the newest documents are read, while the others stay the same',
+  async () => {
+    const orders = client.db('newest').collection('orders')
+    const old = (at) => ({ _id: ObjectId.createFromTime(at), amount: 1 })
+    await orders.insertMany(Array.from({ length: 50_001 }, (_, at) => old(at)))
+    const surveyor = new Surveyor(open('newest'))
+    match((await surveyor.markStart()).skipped[0], /only its newest documents/)
+    const { insertedId } = await orders.insertOne({ amount: 3 })
+    deepStrictEqual((await surveyor.survey()).tables[0].rows, [[String(insertedId), '3']])
+    await orders.updateOne(old(7), { $inc: { amount: 1 } })
+    match((await surveyor.survey()).tables[0].skipped, /not only the newest have changed/)
+  },
+)
+
 await check('it logs in, and the server gets only commands that read', async () => {
   const db = client.db('login')
   await db.command({ createUser: 'app', pwd: 'p@ss', roles: ['read'] })

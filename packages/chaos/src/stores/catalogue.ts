@@ -18,9 +18,9 @@ const OWN_DOCUMENTS = /\busing\s+\W?fts\d(?!.*\bcontent\s*=)/is
  * table that its foreign key refers to, and its default.
  */
 const QUERIES: Readonly<Record<DatabaseAddress['dialect'], string>> = {
-  // The copy of the collections lists their fields itself.
+  // The copy of the collections lists their fields itself, and adds 1 if it has only the newest documents.
   mongodb:
-    'select null, collection, name, type, 0, is_key, null, null from "$fields" order by 2, rowid',
+    'select null, collection, name, type, 0, is_key, null, null, is_partial from "$fields" order by 2, rowid',
   // A partition is read through its parent.
   postgres: `select n.nspname, c.relname, a.attname, format_type(coalesce(nullif(t.typbasetype, 0), t.oid), null),
       (a.attidentity <> '' or coalesce(pg_get_expr(d.adbin, d.adrelid), '') ~* 'nextval|now\\(|_timestamp')::int,
@@ -81,6 +81,7 @@ export async function tablesOf(kind: DatabaseAddress['dialect'], query: Query): 
     const own = tables.get(key) ?? {
       dialect,
       ...(kind === 'mongodb' && { isCollection: true }),
+      ...(row[8] === '1' && { isPartial: true }),
       ...(schema && { schema }),
       name: table ?? '',
       columns: [],

@@ -156,6 +156,7 @@ export class Surveyor {
         tables.push(surveyOf(known, change, this.#looks))
         const notes = [
           ...notesOf(known.scope, limits),
+          ...(table.isPartial ? ['only its newest documents were searched'] : []),
           ...(whole.columns[limits.columns]
             ? [`only ${limits.columns} columns were searched`]
             : []),

@@ -29,8 +29,8 @@ export class CollectionTables {
       // sql.js takes the message of a failed query only from a thrown text.
       throw problems[at]
     })
-    copy.run('begin; create table "$fields" (collection, name, type, is_key)')
-    for await (const { name, documents, keys } of collections) {
+    copy.run('begin; create table "$fields" (collection, name, type, is_key, is_partial)')
+    for await (const { name, documents, keys, isPartial } of collections) {
       const { table, fields } = this.#tables.get(name) ?? {
         table: freeName(
           name.replace(/^(?=sqlite_)/i, '~'),
@@ -44,7 +44,13 @@ export class CollectionTables {
       insert(
         copy,
         '$fields',
-        [...fields].map(([field, { column, type }]) => [table, column, type, isKey(field)]),
+        [...fields].map(([field, { column, type }]) => [
+          table,
+          column,
+          type,
+          isKey(field),
+          isPartial ? '1' : '0',
+        ]),
       )
       if (typeof rows === 'string') {
         // Each query of it fails with the reason, so it is never taken for empty.

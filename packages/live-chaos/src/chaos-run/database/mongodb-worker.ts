@@ -4,6 +4,7 @@ import { workerData } from 'node:worker_threads'
 import type { MongoAddress } from '@actorlog/chaos/application'
 import initSqlJs from 'sql.js/dist/sql-wasm-inline.js'
 import { CollectionTables } from './collection-tables.ts'
+import { LargeCollections } from './large-collections.ts'
 import { connectMongo, contentsOf } from './mongodb.ts'
 import { serveQueries } from './serve-queries.ts'
 
@@ -12,10 +13,11 @@ const address: MongoAddress = workerData
 // A failure to connect ends the thread with that error.
 void Promise.all([initSqlJs(), connectMongo(address)]).then(([{ Database }, client]) => {
   const tables = new CollectionTables()
+  const large = new LargeCollections()
   serveQueries(new Database(), async () => {
     const copy = new Database()
     try {
-      await tables.fill(copy, contentsOf(client, address.database))
+      await tables.fill(copy, contentsOf(client, address.database, large))
     } catch (error) {
       copy.close()
       throw error

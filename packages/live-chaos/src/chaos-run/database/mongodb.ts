@@ -4,6 +4,7 @@ import type { MongoAddress } from '@actorlog/chaos/application'
 import { withDirectConnection } from '@actorlog/chaos/scenario'
 import { LIMITS } from '@actorlog/chaos/stores'
 import { BSON, type Collection, type Document, MongoClient, MongoServerError } from 'mongodb'
+import type { LargeCollections } from './large-collections.ts'
 import { RESPONSE_MS, STATEMENT_MS } from './session.ts'
 
 /** Of all collections together. Each look reads them all, the smallest first. */
@@ -16,6 +17,8 @@ export interface Contents {
   readonly name: string
   /** A clause says why they were not read. */
   readonly documents: readonly Document[] | string
+  /** Only its newest documents are read. */
+  readonly isPartial?: boolean
   /** The fields of its unique indexes. */
   readonly keys: readonly string[]
 }
@@ -48,6 +51,7 @@ export async function isReplicaSet(address: MongoAddress): Promise<boolean> {
 export async function* contentsOf(
   client: MongoClient,
   database: string | undefined,
+  large: LargeCollections,
 ): AsyncIterable<Contents> {
   const { isWritablePrimary } = await client.db('admin').command({ hello: 1 })
   if (!isWritablePrimary)
@@ -62,11 +66,14 @@ export async function* contentsOf(
   for (const { collection, count } of counted.sort((a, b) => a.count - b.count)) {
     const name = database === undefined ? collection.namespace : collection.collectionName
     try {
-      const documents = await documentsOf(collection, count, room)
+      const filter = await large.filterOf(collection, count)
+      const documents =
+        typeof filter === 'string' ? filter : await documentsOf(collection, filter, count, room)
       const indexes = await collection.indexes(TIMED)
       yield {
         name,
         documents,
+        isPartial: filter !== undefined,
         keys: indexes.flatMap(({ unique, key }) => (unique ? Object.keys(key) : [])),
       }
     } catch (error) {
@@ -101,15 +108,16 @@ async function databasesOf(client: MongoClient): Promise<string[]> {
 /** Takes what it returns from `room`. */
 async function documentsOf(
   collection: Collection,
+  filter: Document | undefined,
   count: number,
   room: { documents: number; bytes: number },
 ): Promise<Contents['documents']> {
   const most = Math.min(LIMITS.rows, room.documents)
   const tooMany = `it has more than ${most} documents`
-  if (count > most) return tooMany
+  if (filter === undefined && count > most) return tooMany
   const documents: Document[] = []
   let bytes = 0
-  for await (const document of collection.find({}, TIMED)) {
+  for await (const document of collection.find(filter ?? {}, TIMED)) {
     bytes += BSON.calculateObjectSize(document)
     if (bytes > room.bytes) return `the collections have more than ${LIMITS.characters} bytes`
     if (documents.push(document) > most) return tooMany
