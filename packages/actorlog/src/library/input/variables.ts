@@ -1,6 +1,7 @@
 // Fills in variables of the environment as Compose does: `${NAME}`, `${NAME:-default}` and the like. Unlike in Compose,
 // an unset one is an error, and a dollar sign that begins no placeholder is text: passwords have them.
 
+import { mayBeSecret } from '@actorlog/chaos/secret-names'
 import { usageError } from '../explained-error.ts'
 import type { Warn } from '../warn.ts'
 
@@ -22,7 +23,6 @@ const LEFT_NAME = /(?<!\$)\$(\{?)([A-Za-z]\w{0,199})/g
 /** Within the quotes of such a setting, a backslash and a quote must be escaped. */
 const JAAS = /jaas.config$/i
 const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/g
-const SECRET = /password|secret|jaas/i
 /** In these settings, `${name}` is a group of a regular expression. */
 const WITH_GROUPS = /principal\.[\w.]+\.rules$/
 
@@ -85,7 +85,10 @@ export class Environment {
         const advice = rest || 'set it, or double the $ if the text itself is meant'
         const state = given === '' ? 'is empty' : 'is not set'
         // It may be a part of a password that only looks like a name.
-        const shown = SECRET.test(field) && bare?.includes('_') === false ? 'behind the $' : name
+        const shown =
+          (mayBeSecret(field) || JAAS.test(field)) && bare?.includes('_') === false
+            ? 'behind the $'
+            : name
         throw usageError(`${where}: the variable ${shown} ${state}; ${advice}`)
       },
     )
