@@ -302,7 +302,8 @@ t.test('a topic that lacks a record before the faults is not left out in silence
 
 t.test('a service that the application does not call is named', async (t) => {
   const plan = compileScenario({ services: [{ env: 'API' }, { env: 'DB' }] })
-  t.match(whyBypassed(plan, ['API']), [
+  t.notMatch(whyBypassed(plan, ['API'], { DB: 'postgres://db/shop' })?.join(), /MongoDB/)
+  t.match(whyBypassed(plan, ['API'], { DB: 'mongodb://db/shop' }), [
     /past the proxy.* the address in DB/,
     /name the variable/,
     /5432=/,

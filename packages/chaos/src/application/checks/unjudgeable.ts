@@ -2,6 +2,7 @@
 
 import { isReceiver, isStore } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
+import { databaseAddress } from '../../scenario/address.ts'
 import { httpWorkloadsOf } from '../facts/accepted.ts'
 import { fedCount, unusedTopics } from '../facts/backlog.ts'
 import { followedTest, isDeadLetter, isToStore } from '../facts/compare.ts'
@@ -58,8 +59,11 @@ export function awaitsRequests(port: number, policy: Policy): string[] {
 export function whyBypassed(
   { services = [] }: Plan,
   called: readonly string[],
+  variables: Readonly<Record<string, string | undefined>> = {},
 ): string[] | undefined {
   const unused = services.find(({ name }) => !called.includes(name))
+  const address = databaseAddress(unused?.address ?? variables[unused?.env ?? ''] ?? '')
+  const isMongo = typeof address !== 'string' && address.dialect === 'mongodb'
   return (
     unused && [
       `the application's queries go past the proxy: it made no call to ${unused.env ? `the address in ${unused.env}` : unused.name} for its input, so the faults of that service would not reach it`,
@@ -71,7 +75,9 @@ export function whyBypassed(
             '  name the variable from which it takes the address, such as SPRING_DATASOURCE_URL',
             '  if the address is written into it, move the service to another port, and write both in the place of the variable: 5432=localhost:5433',
           ]),
-      '  with a replica set of MongoDB, the URL that it uses needs directConnection=true',
+      ...(isMongo
+        ? ['  with a replica set of MongoDB, the URL that it uses needs directConnection=true']
+        : []),
     ]
   )
 }

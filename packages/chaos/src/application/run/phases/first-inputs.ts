@@ -123,6 +123,7 @@ async function discover(parts: RunParts): Promise<Baseline> {
   const bypassed = whyBypassed(
     shown.plan,
     runners.flatMap(({ services }) => [...services.called]),
+    world.variables,
   )
   if (bypassed) return unjudgeable(shown.plan, bypassed)
   // Calls for the inputs that are still on their way would be counted as those for the next one.

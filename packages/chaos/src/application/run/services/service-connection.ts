@@ -37,6 +37,7 @@ export function serviceConnection(
     const usual = type === 'call' ? bytes : statements.response(bytes)
     const pass = (): void => passOn(usual)
     if (statements.isOpaque) services.opaque.add(service)
+    if (statements.skipsTransactions) services.withSkippedTransactions.add(service)
     const event = {
       service,
       type,

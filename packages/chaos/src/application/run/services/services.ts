@@ -65,6 +65,8 @@ export class Services {
   hasStatements = false
   /** The databases that have had an encrypted or compressed connection. */
   readonly opaque: Set<string> = new Set()
+  /** The databases that have had a transaction whose statements cannot be made to fail. */
+  readonly withSkippedTransactions: Set<string> = new Set()
 
   forgetCalled(): void {
     this.called.clear()

@@ -16,8 +16,6 @@ export interface BatteryStep {
   readonly needs: readonly Need[]
   /** It goes on until each path has met this, within a limit. */
   readonly danger: Danger
-  /** When it is run alone, its moments are repeated, since not each one finds what it can. */
-  readonly repeatsAlone?: boolean
   moments(subject: Subject, setting: Setting): readonly Moment[]
   /** What stays untried although it applies. */
   gaps?(subject: Subject): readonly (Obstacle | false)[]
@@ -75,6 +73,8 @@ export interface Subject {
   readonly hasStatements?: boolean
   /** Those of its databases whose statements no proxy can read. */
   readonly opaqueDatabases?: readonly string[]
+  /** Those in whose transactions no statement can be made to fail. */
+  readonly withSkippedTransactions?: readonly string[]
   /** Whether the run can judge what it makes of an event at two offsets. */
   readonly duplicates?: 'judged' | Obstacle
   /** Those of its services that are built-in receivers. */

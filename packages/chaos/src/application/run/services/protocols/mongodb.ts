@@ -41,6 +41,7 @@ export const mongodb: DatabaseProtocol = {
 class MongoSession implements ProtocolSession {
   isOpaque = false
   isHousekeeping = false
+  skipsTransactions = false
   readonly #calls = new MessageReader(HEADER_BYTES, sizeOf)
   readonly #responses = new MessageReader(HEADER_BYTES, sizeOf)
 
@@ -53,7 +54,10 @@ class MongoSession implements ProtocolSession {
       ({ head }) => head.readInt32LE(OPCODE_AT) === OPCODES.compressed,
     )
     this.isHousekeeping = commands.length > 0 && commands.every((it) => HOUSEKEEPING.test(it))
-    if (bytes.includes(IN_TRANSACTION)) return []
+    if (bytes.includes(IN_TRANSACTION)) {
+      this.skipsTransactions = true
+      return []
+    }
     return messages
       .filter(({ head }, at) => DATA_COMMAND.test(commands[at] ?? '') && isAnsweredMessage(head))
       .flatMap((each) => withBody(each, { [MARKER]: 1, $db: 'admin' }))

@@ -16,6 +16,8 @@ export interface ProtocolSession {
   readonly isOpaque: boolean
   /** The last call was the driver's own, such as a heartbeat. */
   readonly isHousekeeping?: boolean
+  /** It has had statements within a transaction, which this protocol cannot make fail. */
+  readonly skipsTransactions?: boolean
   /** For each statement in these bytes that may fail, the message that the server is going to refuse. */
   call(bytes: Buffer): readonly Replacement[]
   /** For each error that quotes `MARKER`, a transient error that leaves the session in the same state. */

@@ -1,5 +1,6 @@
 // The corners of reading statements. test/compatibility/databases has real servers and drivers.
 import t from 'tap'
+import { statementError } from '../../steps/list/statement-error.ts'
 import { Statements } from './statements.ts'
 
 const bytes = (text: string) => Buffer.from(text, 'latin1')
@@ -41,4 +42,21 @@ t.test('TLS hides the statements, unless the server has declined it', async (t) 
 t.test('another protocol has no statements', async (t) => {
   const statements = after('GET / HTTP/1.1\r\n\r\n')
   t.same([statements.call(bytes(INSERT)), statements.isOpaque], [undefined, false])
+})
+
+t.test('a transaction of MongoDB is left alone, and is named as a gap', async (t) => {
+  const command = (name: string, rest = '') => {
+    const all = bytes(`${'\0'.repeat(25)}\x10${name}\0\x01\0\0\0${rest}\0`)
+    all.writeInt32LE(all.length)
+    all.writeInt32LE(2013, 12)
+    return all
+  }
+  const statements = after(command('hello').toString('latin1'))
+  t.ok(statements.call(command('insert')))
+  t.notOk(statements.skipsTransactions)
+  t.notOk(statements.call(command('insert', '\x08autocommit\0\0')))
+  t.ok(statements.skipsTransactions)
+  const subject = { withSkippedTransactions: ['DB'] } as never
+  const gap = { gap: 'errors of statements within the transactions of DB' }
+  t.match([statementError.needs[1]?.(subject), statementError.gaps?.(subject)[1]], [gap, gap])
 })

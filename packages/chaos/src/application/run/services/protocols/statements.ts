@@ -22,6 +22,11 @@ export class Statements {
     return this.#session?.isHousekeeping === true
   }
 
+  /** Statements within a transaction have passed, and could not have been made to fail. */
+  get skipsTransactions(): boolean {
+    return this.#session?.skipsTransactions === true
+  }
+
   /** The bytes with which the first statement of this call would fail; undefined if it has none that may. */
   call(bytes: Buffer): Buffer | undefined {
     if (!this.#hasCalled) this.#session = PROTOCOLS.find((each) => each.recognizes(bytes))?.open()

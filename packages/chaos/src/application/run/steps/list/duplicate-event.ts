@@ -25,7 +25,7 @@ function isDuplicateFetched(at: Encounter): boolean {
 export const duplicateEvent: BatteryStep = {
   name: DUPLICATE_EVENT,
   summary:
-    'A finished record is fed again, at a new offset. A second output is [a note, unless you ask](chaos-run.md#feeds).',
+    'A finished record is fed again, at a new offset. A second output, or a stuck consumer, is [a note, unless you ask](chaos-run.md#feeds).',
   needs: [
     reads,
     ({ duplicates = { reason: 'the application has no feed' } }) =>

@@ -10,10 +10,20 @@ function whyOpaque({ opaqueDatabases = [] }: Subject): Obstacle | undefined {
   return { reason, gap: `errors of statements, since ${reason}` }
 }
 
+function whySkipped({ withSkippedTransactions = [] }: Subject): Obstacle | undefined {
+  if (withSkippedTransactions.length === 0) return undefined
+  const where = `within the transactions of ${withSkippedTransactions.join(' and ')}`
+  return {
+    reason: `no statement can be made to fail ${where}`,
+    gap: `errors of statements ${where}`,
+  }
+}
+
 const sendsStatements: Need = (subject) =>
   subject.hasStatements
     ? undefined
-    : (whyOpaque(subject) ?? { reason: 'no proxy has recognized a statement of a database' })
+    : (whyOpaque(subject) ??
+      whySkipped(subject) ?? { reason: 'no proxy has recognized a statement of a database' })
 
 export const statementError: BatteryStep = {
   name: 'statement-error',
@@ -28,5 +38,5 @@ export const statementError: BatteryStep = {
         for: 100,
       }),
     ),
-  gaps: (subject) => [whyOpaque(subject) ?? false],
+  gaps: (subject) => [whyOpaque(subject) ?? false, whySkipped(subject) ?? false],
 }
