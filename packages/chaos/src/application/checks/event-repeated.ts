@@ -1,9 +1,12 @@
-// A second output for an event that the battery has fed at two offsets. Not every service must prevent that.
+// A second output for an event, or a consumer that is stuck at an event, that the battery has fed at two offsets.
+// Not every service must prevent that.
 import {
+  blockingDuplicates,
   DUPLICATE_EVENT,
   differsByDuplicates,
   owesDeduplication,
 } from '../facts/duplicate-events.ts'
+import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { type CheckedColumn, oddText } from '../facts/tables.ts'
 import { numberText, type TotalHop } from '../facts/totals.ts'
 import { type Check, type Found, named } from './finding.ts'
@@ -19,12 +22,30 @@ export const eventRepeated: Check = {
     owesDeduplication(evidence.plan, evidence.policy)
       ? []
       : [
+          ...remarkOnStall(evidence),
           ...ledgerOf(evidence).records.flatMap(remark),
           ...ledgerOf(evidence).totals.flatMap(remarkOnTotal),
           ...(tables?.columns ?? [])
             .filter((each) => differsByDuplicates(evidence, each))
             .map(remarkOnColumn),
         ],
+}
+
+function remarkOnStall(evidence: ApplicationEvidence): Found[] {
+  const [first] = blockingDuplicates(evidence)
+  if (first === undefined) return []
+  return [
+    {
+      severity: 'note',
+      blame: 'application',
+      summary: `the consumer did not get past an event that ${first.topic} had at two offsets`,
+      count: 0,
+      record: named(first),
+      story: [],
+      cause: 'fed-twice',
+      remedy: `if a producer may send an event again, skip an id that was processed; --step ${DUPLICATE_EVENT} does not pass with this`,
+    },
+  ]
 }
 
 function remarkOnTotal({ name, title = name, rows }: TotalHop): Found[] {

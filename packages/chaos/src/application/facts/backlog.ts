@@ -6,6 +6,7 @@ import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { FinalLog, StoredRecord } from '../tap/final-logs.ts'
 import type { PartitionReads } from '../tap/reads.ts'
 import { httpWorkloadsOf } from './accepted.ts'
+import { blockingDuplicates } from './duplicate-events.ts'
 import type { ApplicationEvidence } from './evidence.ts'
 import { extrasOf, feedsOf } from './feed.ts'
 
@@ -66,6 +67,7 @@ export function fedCount({ plan, logs }: Pick<ApplicationEvidence, 'plan' | 'log
 
 /** What is left to fetch of the input, and of the topics that the application reads in a group. */
 export function backlogs(evidence: ApplicationEvidence): readonly Backlog[] {
+  if (blockingDuplicates(evidence).length > 0) return []
   const { history, logs } = evidence
   const inputs = inputTopics(evidence)
   const stopMs = history.events.findLast(({ type }) => type === 'stopped')?.atMs

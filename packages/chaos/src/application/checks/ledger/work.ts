@@ -2,6 +2,7 @@
 // record that it gets for the first time: fetching and sending the same records again is none.
 
 import { isToStore } from '../../facts/compare.ts'
+import { blockingDuplicates } from '../../facts/duplicate-events.ts'
 import { type ApplicationEvidence, onceForEach } from '../../facts/evidence.ts'
 import { isGivenUp, lastCommitMs, lastStepMs, watchedReads } from '../../facts/progress.ts'
 import type { FinalLog, StoredRecord } from '../../tap/final-logs.ts'
@@ -103,6 +104,8 @@ export interface OpenWork {
 /** The unfinished records of each watched partition that has some. */
 export const openWork: (evidence: ApplicationEvidence) => readonly OpenWork[] = onceForEach(
   (evidence) => {
+    // The application had finished all that it owes before those were fed.
+    if (blockingDuplicates(evidence).length > 0) return []
     const { history, logs } = evidence
     const comparisons = compareAll(evidence)
     const recordsOf = (side: 'matches' | 'missing'): ReadonlySet<StoredRecord> =>

@@ -161,6 +161,15 @@ export class Feeds {
     return [...this.#writers.values()].some((it) => it.records[0] && !this.#isHeldBack(it.place))
   }
 
+  get isEnded(): boolean {
+    return this.#isEnded
+  }
+
+  /** The user has asked for duplicates with `every`. */
+  get hasDuplicates(): boolean {
+    return this.#states.some(({ feed }) => feed.every?.duplicate !== undefined)
+  }
+
   /** A feed with `count` would only end sooner. */
   get canBurst(): boolean {
     return this.#states.some(({ feed }) => feed.count === undefined)
@@ -348,16 +357,18 @@ export class Feeds {
     return sizes.reduce((sum, each) => sum + each, 0)
   }
 
-  /** Writes the last record of each feed again, where the logs can show it as a duplicate; returns those topics. */
-  repeatLast(): string[] {
+  /** The last record of each feed with its topic, where the logs could show a duplicate of that record. */
+  get lastRecords(): (readonly [record: MadeRecord, topic: string])[] {
     const feeds = this.#states.map(({ feed }) => feed)
-    const topics = this.#states.flatMap(({ feed: { topic }, last: [record] = [] }) => {
-      if (this.#isEnded || record === undefined || !hasDistinctRecords(feeds, topic)) return []
-      this.#queue(topic, this.partitionCountOf(topic), { ...record, kind: 'duplicate' })
-      return topic
-    })
-    this.#makeDue()
-    return topics
+    return this.#states.flatMap(({ feed: { topic }, last: [record] = [] }) =>
+      record && hasDistinctRecords(feeds, topic) ? [[record, topic] as const] : [],
+    )
+  }
+
+  /** Writes a record again, also after `end`. */
+  repeat(record: MadeRecord, topic: string): void {
+    this.#queue(topic, this.partitionCountOf(topic), { ...record, kind: 'duplicate' })
+    this.#flush()
   }
 
   release(): void {
@@ -413,6 +424,10 @@ export class Feeds {
         }
       }
     }
+    this.#flush()
+  }
+
+  #flush(): void {
     for (const writer of this.#writers.values())
       if (!this.#isHeldBack(writer.place)) void writer.flush()
   }

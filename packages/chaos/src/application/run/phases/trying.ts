@@ -93,7 +93,7 @@ async function tryMoment(
   let isFirst = true
   for (const target of targetsOf(run, moment)) {
     if (!isFirst) {
-      if (!schedule.hasActedAt(moment.atMs)) break
+      if (!schedule.hasActedAt(moment.atMs) || run.runner.feeds.isEnded) break
       const stuckMs = await recover(run, schedule, moment)
       if (stuckMs !== undefined || run.isDecided()) return stuckMs
       await run.compareTotals(() => run.watcher.wholes(run.plan))
@@ -107,11 +107,12 @@ async function tryMoment(
     if (stuckMs !== undefined || run.isDecided() || run.world.signal.aborted) return stuckMs
   }
   // No phase of recovery follows the last moment.
-  if (moment === run.battery?.moments.at(-1)) {
-    await awaitUsualOutput(run)
-    if (run.runner.policy.onlyStep !== undefined) await feedControlRecords(run)
-  }
-  return undefined
+  if (moment !== run.battery?.moments.at(-1) || run.runner.feeds.isEnded) return undefined
+  if (run.runner.policy.onlyStep === undefined) return void (await awaitUsualOutput(run))
+  // Only the inputs after its fault show a lone step what the battery would see before its next step.
+  const stuckMs = await recover(run, schedule, moment)
+  if (stuckMs === undefined) await feedControlRecords(run)
+  return stuckMs
 }
 
 async function attempt(
