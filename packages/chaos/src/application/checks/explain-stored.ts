@@ -35,7 +35,7 @@ const COMMIT_OLDEST =
 const OVERTAKEN =
   'the row was committed late, behind later ones; if a relay goes on from the highest id or time that it has sent, mark each row as sent instead'
 
-function remediesOf(store: string, isCommitted = true): Partial<Record<Cause, string>> {
+export function remediesOf(store: string, isCommitted = true): Partial<Record<Cause, string>> {
   const [write, done] = isReceiver(store) ? ['call', 'has succeeded'] : ['write', 'is committed']
   const [passed, before] = isCommitted
     ? ['the offset was committed', 'the commit']

@@ -3,11 +3,15 @@
 import { isStore } from '../../plan/application.ts'
 import { servesOnly } from '../facts/accepted.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
+import { endAfter } from '../facts/exposure.ts'
+import { ownTopics } from '../facts/infer.ts'
 import { seeOutput } from '../facts/policy.ts'
 import { finalExit, healedMs, whyKilledAtEnd } from '../facts/progress.ts'
 import { counted, firstOf, ITEMS_MAX, storyOf } from '../facts/story.ts'
+import { idFinder } from '../tap/record-fields.ts'
 import { isAcknowledged } from '../tap/sends.ts'
 import { stepsOf } from './explain-output.ts'
+import { remediesOf } from './explain-stored.ts'
 import { ANSWER_AFTER_ACK, unstoredSteps } from './explain-unstored.ts'
 import {
   type ApplicationFinding,
@@ -20,6 +24,7 @@ import {
 } from './finding.ts'
 import { knownBugOf } from './known-bugs.ts'
 import { inputsWith, ledgerOf, type RequestHop } from './ledger/ledger.ts'
+import { heldFromMs } from './ledger/request-fates.ts'
 
 const REMEDIES = {
   ended: ANSWER_AFTER_ACK,
@@ -52,6 +57,9 @@ const CAUSES: Record<keyof typeof REMEDIES, Cause> = {
 
 const RELAYED =
   'either the response came before the outbox was written, or its relay marks a row before Kafka has acknowledged it; give the outbox to --database or --stored to see which'
+
+/** A process that ends so soon after a commit was still at the write. */
+const AFTER_COMMIT_MS = 50
 
 export const requestLost: Check = {
   name: 'request-lost',
@@ -127,6 +135,7 @@ function explain(
   return earliestOfEach(cases, ({ kind }) => kind).map(([first, count]) => {
     const { request, acting, cause } = first
     const ids = cases.filter((each) => each.kind === first.kind).map((each) => each.request.id)
+    const ofConsumer = isStored && cause === 'ended' && consumerCause(evidence, request.id)
     const steps = [
       { atMs: request.atMs, text: `${request.line} was sent with the id ${request.id}` },
       { atMs: request.endMs, text: `the application answered with ${request.status}` },
@@ -152,6 +161,27 @@ function explain(
       remedy: isRelayed
         ? RELAYED
         : `${(isStored && OF_STORE[cause]) || REMEDIES[cause]}${cause === 'dropped' ? seeOutput(evidence.policy) : ''}`,
+      ...(ofConsumer && { cause: ofConsumer, remedy: remediesOf(to)[ofConsumer] ?? '' }),
     }
   })
+}
+
+/** If a request was acknowledged in a topic that the application reads, its consumer has lost it, not its response. */
+function consumerCause(evidence: ApplicationEvidence, id: string): Cause | undefined {
+  const { history, logs } = evidence
+  const idsIn = idFinder(new Set([id]))
+  for (const log of ownTopics(evidence).flatMap((topic) => logs.ofTopic(topic))) {
+    const offset = log.records.find(({ text }) => idsIn(text).length > 0)?.offset
+    const reads = history.readsOf(log)
+    if (offset === undefined || reads === undefined) continue
+    const commitMs = reads.commitOf(offset)?.atMs
+    if (commitMs === undefined) continue
+    const [last, earlier] = reads.fetches
+      .filter(({ from, to }) => from <= offset && offset < to)
+      .reverse()
+    const end = endAfter(evidence, last?.instance, commitMs)
+    const endMs = end ? heldFromMs(end) : Infinity
+    return earlier && endMs > commitMs + AFTER_COMMIT_MS ? 'taken-as-done' : 'commit-first'
+  }
+  return undefined
 }

@@ -117,7 +117,8 @@ function breaksCalls(fault: Disturbance): boolean {
   return failsCalls(fault) && fault.kind !== 'slow-service'
 }
 
-function heldFromMs({ event, fromMs }: Disturbance): number {
+/** Since when the process that this has ended could get no work through. */
+export function heldFromMs({ event, fromMs }: Disturbance): number {
   return (event.type === 'crashed' ? event.heldSinceMs : undefined) ?? fromMs
 }
 
