@@ -10,9 +10,9 @@ import type { Run } from './run.ts'
 
 const PROGRESS_MS = 1_000
 /** What most applications take to get over a fault, and to catch up after the last one. */
-const USUAL_MS = { recovery: 1_500, catchUp: 5_000 }
+const USUAL_MS = { recovery: 1_000, catchUp: 5_000 }
 /** An error of a send or a fetch is got over at once. After any other, a client joins its group again. */
-const ERROR_MS = { records: 500, other: 2_000 }
+const ERROR_MS = { records: 500, other: 1_000 }
 /** The pace so far counts as much as the estimate once that has expected so much time to pass. */
 const PRIOR_MS = 20_000
 
@@ -27,7 +27,7 @@ export interface Stretch {
 
 /** The moments of a battery. The errors that are owed grow with the requests that the applications make. */
 function batteryStretches({ moments }: Battery, runners: readonly ApplicationRunner[]): Stretch[] {
-  return moments.map(({ step, seconds, faults, applications }, at) => {
+  return moments.map(({ step, seconds, faults, applications, input }, at) => {
     const own = runners.filter(({ name }) => applications.includes(name))
     const kinds = faults.flatMap((each) => ('kind' in each ? each.kind : []))
     const isRestart = kinds.includes('crash-client') || kinds.includes('deployment')
@@ -42,12 +42,14 @@ function batteryStretches({ moments }: Battery, runners: readonly ApplicationRun
     const done = sumOf(errors.map(({ met }) => met.length))
     const owed = done + sumOf(errors.map(({ unmet }) => unmet.length))
     const errorMs = step === ERROR_STEPS.records ? ERROR_MS.records : ERROR_MS.other
+    // A long outage ends at once for an application that exits, and takes all its time for one that retries.
+    const outageMs = input?.isLasting ? Number(faults[0]?.for ?? 0) / 2 : 0
     const trials = owed + (kinds.every((it) => it === 'request-errors') ? 0 : own.length)
     return {
       step,
       trials,
       done,
-      ms: 1_000 * seconds + USUAL_MS.recovery + startMs + owed * errorMs,
+      ms: 1_000 * seconds + USUAL_MS.recovery + startMs + outageMs + owed * errorMs,
     }
   })
 }
