@@ -170,9 +170,10 @@ export function compare(
     !send.isTransactional
   // A topic that also gets most of the stored records is an output, whatever its name.
   const stored = judged.filter(({ outputs }) => outputs.length > 0)
+  const sent = judged.flatMap(({ attempts }) => attempts.map(({ send }) => send))
   const aside = (isToStore(expectation) ? history.topics : []).filter(
     (topic) =>
-      (isForFailures(history, topic) || isDeadLetter(topic, from)) &&
+      (isForFailures(history, topic, sent) || isDeadLetter(topic, from)) &&
       2 * stored.filter((it) => it.attempts.some(({ send }) => send.topic === topic)).length <=
         stored.length,
   )
@@ -202,11 +203,17 @@ export function compare(
   }
 }
 
-/** Whether the application first wrote a topic under a fault of the battery, and does not read it for a retry. */
-function isForFailures({ events, sends, reads }: ApplicationHistory, topic: string): boolean {
+/** Whether these sends went to a topic only since the battery's faults, and it is not read for a retry. */
+export function isForFailures(
+  { events, reads }: ApplicationHistory,
+  topic: string,
+  sends: readonly Send[],
+): boolean {
   const faultMs = events.find(({ type }) => type === 'step')?.atMs ?? Infinity
-  const firstMs = sends.all.find((send) => send.topic === topic)?.atMs ?? 0
-  return firstMs > faultMs && reads.every((each) => each.topic !== topic)
+  return (
+    reads.every((each) => each.topic !== topic) &&
+    sends.every((send) => send.topic !== topic || send.atMs > faultMs)
+  )
 }
 
 function labelOf(id: string | undefined): Pick<Located, 'label'> {

@@ -130,11 +130,25 @@ export function inferFrom(
     if (!known && ids.size < DISTINCT_SHARE * inputs.length) return []
     const routes = outputs.flatMap(({ to, texts }) => routeOf(by, ids, to, texts) ?? [])
     const covered = new Set(routes.flatMap((each) => [...each.ids])).size
-    return covered === 0 ? [] : [{ by, routes, size: ids.size, share: covered / ids.size }]
+    return covered === 0 ? [] : [{ by, ids, routes, size: ids.size, share: covered / ids.size }]
   })
   // The order of the fields decides between those that are about as good.
   const most = Math.max(...candidates.map(({ share }) => share))
   const good = candidates.filter(({ share }) => share >= DISTINCT_SHARE * most)
+  // Feeds share fields such as their counter, which would lead each input into the outputs of the others.
+  const ofOthers = feedsOf(plan)
+    .flatMap(({ topic }) => (topic === from || outputs.length < 2 ? [] : logs.ofTopic(topic)))
+    .flatMap(({ records }) => records.slice(0, SAMPLE_MAX).flatMap(({ text }) => text ?? []))
+  const idsOfOthers = (by: string): Set<string> =>
+    new Set(ofOthers.flatMap((text) => fieldOf(text, by) ?? []))
+  const own = good.filter(({ by, ids }) => ![...idsOfOthers(by)].some((id) => ids.has(id)))
+  const isOfOthers = ({ to, texts }: (typeof outputs)[number]): boolean =>
+    ofOthers.length > 0 &&
+    candidates.some(({ routes }) => routes.some((route) => route.to === to)) &&
+    own.every(({ routes }) => routes.every((route) => route.to !== to)) &&
+    own.some(({ by }) => routeOf(by, idsOfOthers(by), to, texts))
+  const kept = outputs.filter((each) => !isOfOthers(each)).map(({ to }) => to)
+  if (kept.length < topics.length) return inferFrom(evidence, from, known, kept)
   // Values that repeat cover more while output is missing, so the field with the most ids comes first.
   const [best] = good.toSorted(
     (a, b) => b.routes.length - a.routes.length || b.size - a.size || b.share - a.share,

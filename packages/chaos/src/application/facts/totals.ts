@@ -1,8 +1,16 @@
 // Compares a total, such as the sum of all balances, with the inputs that add to it.
 
+import { isStore } from '../../plan/application.ts'
 import { fieldOf, idFinder, pathsOf, type RecordText } from '../tap/record-fields.ts'
 import { isAcknowledged } from '../tap/sends.ts'
-import { isDeadLetter } from './compare.ts'
+import {
+  compare,
+  deliveriesOf,
+  isDeadLetter,
+  isForFailures,
+  isToStore,
+  type Pairing,
+} from './compare.ts'
 import type { ApplicationEvidence, Located } from './evidence.ts'
 import { extrasOf, feedsOf } from './feed.ts'
 import { isGivenUp } from './progress.ts'
@@ -147,10 +155,48 @@ export function deadLettersOf(
   wholes: readonly ApplicationEvidence[],
   sinceMs: number,
 ): (RecordText | undefined)[] {
-  return wholes
-    .flatMap((each) => each.history.sends.all)
-    .filter((send) => send.atMs >= sinceMs && isDeadLetter(send.topic) && isAcknowledged(send))
-    .flatMap(({ records }) => records.map(({ text }) => text))
+  return wholes.flatMap((evidence) => {
+    const { history, plan } = evidence
+    const sends = history.sends.all.filter((send) => send.atMs >= sinceMs && isAcknowledged(send))
+    // The records that another input has had rejected may have reached the topic before any fault.
+    const ofOneInput = (sends[0] && feedsOf(plan)[1] ? storeComparisons(evidence) : []).flatMap(
+      ({ matches, isSetAside }) => matches.flatMap(({ attempts }) => attempts.filter(isSetAside)),
+    )
+    const topics = history.topics.filter(
+      (topic) =>
+        isDeadLetter(topic) ||
+        isForFailures(history, topic, history.sends.all) ||
+        ofOneInput.some(({ send }) => send.topic === topic),
+    )
+    return sends
+      .filter(({ topic }) => topics.includes(topic))
+      .flatMap(({ records }) => records.map(({ text }) => text))
+  })
+}
+
+function storeComparisons(evidence: ApplicationEvidence): Pairing[] {
+  return deliveriesOf(evidence)
+    .filter(isToStore)
+    .map((each) => compare(evidence, each))
+}
+
+/** The same inputs, of which those of unknown fate are due if a store has their id. */
+export function withStoredDue(
+  addends: readonly Addend[],
+  wholes: readonly ApplicationEvidence[],
+): Addend[] {
+  const stored = new Set(
+    wholes
+      .flatMap(storeComparisons)
+      .flatMap(({ matches }) => matches)
+      .filter(({ outputs }) => outputs.some(({ topic }) => isStore(topic)))
+      .flatMap(({ inputs }) => inputs.map(({ record }) => record)),
+  )
+  return addends.map((each) =>
+    each.state === 'unknown' && each.located && stored.has(each.located.record)
+      ? { ...each, state: 'due' }
+      : each,
+  )
 }
 
 /** Each dead letter makes the fate of one input with its value unknown. With only a key, it may stand for any. */

@@ -159,7 +159,7 @@ export function reportOf(
       ...(harness.faults?.length === 0 && harness.runPlan ? ['any fault'] : []),
       ...gapsOf(harness.trials ?? []),
       ...(judgement.verdict === 'passed' && harness.coverage
-        ? [...unmetTexts(harness.coverage), ...perhapsRejected(evidence)]
+        ? [...unmetTexts(harness.coverage), ...perhapsRejected(evidence, harness.scenario)]
         : []),
       ...(isOutputUnchecked(evidence) ? [NO_OUTPUT] : []),
     ],

@@ -53,11 +53,11 @@ t.test(
 )
 
 t.test('dead letters must end with their fault', async (t) => {
-  const { report } = await run('onFailure=dead-letter bug=never-reconnects', 'service-outage')
+  const { report } = await run('onFailure=dead-letter bug=never-reconnects', 'lost-response')
   t.match(report.findings[0], {
     check: 'output-diverted',
     severity: 'violation',
-    step: 'service-outage',
+    step: 'lost-response',
   })
   const sound = (await run('onFailure=dead-letter', 'service-outage')).report
   t.match(sound, { verdict: 'passed', coverage: [{ output: 'store' }, { output: 'dead-letters' }] })
@@ -78,4 +78,14 @@ t.test('a step alone tells the loss after a commit from a filter', async (t) => 
   t.match(report.findings[0], { severity: 'violation', cause: 'commit-first' })
   const twice = { ...report, findings: report.findings.flatMap((each) => [each, each]) }
   t.match(reportLines(twice).join('\n'), /by the same cause: .*, 1 violation,/s)
+})
+
+t.test('feeds that share a counter do not share their outputs', async (t) => {
+  const shape = 'output=topic topics=2 bugTopic=1 onFailure=dead-letter bug=rejects-topic'
+  const { report } = await run(shape, 'redelivery')
+  t.same(report.coverage.map(({ from, to }) => `${from} ${to}`).sort(), [
+    'orders invoices',
+    'refunds shop.other',
+  ])
+  t.match(reportLines(report).at(-1), /refunds, whose made-up records reached only shop.other/)
 })

@@ -125,7 +125,8 @@ function mistakeOf(task: ShapeTask, run: ShapeRun, excused: readonly string[]): 
     if (neverActs(task)) return 'false pass: no fault can have acted'
     if (!report.trials.some(({ state }) => state === 'done')) return 'false pass: no trial was done'
     const isNoted = report.findings.some(({ cause }) => cause === 'fed-twice')
-    if (isNoted !== allowed > 0) return isNoted ? 'false note' : 'no note: an event was doubled'
+    if (isNoted !== (allowed > 0 || shape.onDuplicate !== 'work'))
+      return isNoted ? 'false note' : 'no note: an event was doubled'
     return shape.bug === 'none' ? wrongCover(shape, report, excused) : 'false pass'
   }
   if (!isDamaged) return 'false violation'

@@ -43,6 +43,8 @@ export class Transaction {
 
 /** The backend of one run. */
 export class ModelBackend {
+  /** By id, the offset at which a consumer first got it. */
+  readonly firstOffsets: Map<string, number> = new Map()
   /** The tables of a shape that has some. The other shapes use the fields below. */
   readonly database: ModelDatabase
   /** The marks of inputs, and offsets. */

@@ -1,7 +1,7 @@
 // The model service: one program whose shape says how it is built, with at most one planted bug. It exits at an error
 // that outlasts its retries, and relies on being started again.
 import { type ModelBackend, Transaction } from './model-backend.ts'
-import { ModelClient, type Order } from './model-client.ts'
+import { type Fetched, ModelClient, type Order } from './model-client.ts'
 import type { Ask, ModelConnections } from './model-connections.ts'
 import { ModelConsumer } from './model-consumer.ts'
 import type { ModelProcess } from './model-process.ts'
@@ -14,7 +14,8 @@ export const TOPICS = {
   between: 'accepted',
   output: 'invoices',
   extra: 'status',
-  deadLetters: 'shop.dlq',
+  // Its name must not tell a run what it is for.
+  deadLetters: 'shop.other',
 } as const
 
 const INPUT_TOPICS = [TOPICS.input, 'refunds', 'returns']
@@ -355,6 +356,12 @@ export class ModelService {
       moved: hasBug && shape.bug === 'stops' ? () => this.#standStill() : undefined,
       found: (broker) => coordinatorFound(topic, broker),
       handle: (partition, records, commit) => {
+        const isDuplicate = ({ order, offset }: Fetched): boolean => {
+          if (!backend.firstOffsets.has(order.id)) backend.firstOffsets.set(order.id, offset)
+          return backend.firstOffsets.get(order.id) !== offset
+        }
+        if (shape.onDuplicate !== 'work' && records.some(isDuplicate))
+          return Promise.reject(new Error('duplicate key'))
         const inputs = records.map(
           ({ order, offset }): Input => ({
             order,

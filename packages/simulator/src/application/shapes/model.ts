@@ -70,7 +70,7 @@ export class Model {
       () =>
       (_type, _bytes, { pass }) =>
         pass()
-    const prompt = { ...shape, startMs: 0, workMs: 0, flushMs: 0 }
+    const prompt: Shape = { ...shape, onDuplicate: 'work', startMs: 0, workMs: 0, flushMs: 0 }
     const process = this.start({ role: undefined, slot: 0, connect }, prompt)
     const client = new ModelClient(process)
     const fed: Fetched[] = []

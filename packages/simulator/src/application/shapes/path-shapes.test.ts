@@ -42,3 +42,18 @@ for (const output of ['rows', 'total'])
       { severity: 'note', cause: 'fed-twice' },
     )
   })
+
+t.test('a consumer that exits at the duplicate fails only if the user asks', async (t) => {
+  const { report } = await judged('onDuplicate=exit')
+  t.equal(report?.verdict, 'passed')
+  t.match(
+    report?.findings.find(({ check }) => check === 'event-repeated'),
+    { severity: 'note', summary: /did not get past/ },
+  )
+  t.equal((await judged('onDuplicate=exit', 'duplicate-event')).report?.verdict, 'violated')
+})
+
+t.test('a request that its own consumer has lost was not answered too early', async (t) => {
+  const { mistake, report } = await judged('input=http bug=marks-first', 'crash-after-call')
+  t.same([mistake, report?.verdict], [undefined, 'violated'])
+})

@@ -77,6 +77,8 @@ export interface Shape {
   readonly bugTopic: number
   /** What follows the last retry of a record. A record that fails in the retry topic too goes to the dead letters. */
   readonly onFailure: 'exit' | 'dead-letter' | 'retry-topic'
+  /** What it does at an id that it has finished at another offset. No seed draws this. */
+  readonly onDuplicate: 'work' | 'exit'
   /** It selects the row of an input before it inserts that row. */
   readonly looks: boolean
   /** Its first process takes requests at once, and holds the responses back for so long, or until SIGTERM. */
@@ -112,7 +114,7 @@ export const PLAIN: Shape = {
   ...{ prefetches: false, extra: 'none', brokers: 3, bug: 'none' },
   ...{ tables: 'none', table: 'payments', side: 'others', column: 'total', adds: 'one' },
   ...{ deletes: false, insertsFirst: false, hasGroup: true, workMs: 0, flushMs: 0, pollMs: 300 },
-  ...{ topics: 1, bugTopic: 0, onFailure: 'exit', looks: false, warmUpMs: 0 },
+  ...{ topics: 1, bugTopic: 0, onFailure: 'exit', onDuplicate: 'work', looks: false, warmUpMs: 0 },
 }
 
 type Picker = <const Choice>(name: string, ...choices: readonly [Choice, ...Choice[]]) => Choice

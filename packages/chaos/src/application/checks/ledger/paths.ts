@@ -1,13 +1,14 @@
 // The paths of one application, read from its ledger.
 
 import { isStore } from '../../../plan/application.ts'
+import type { Scenario } from '../../../scenario/scenario.ts'
 import { inputTopics } from '../../facts/backlog.ts'
 import type { Match, Pairing } from '../../facts/compare.ts'
 import { inputTopicsOf, type Path } from '../../facts/coverage.ts'
 import { type ApplicationEvidence, onceForEach } from '../../facts/evidence.ts'
 import { firstFaultMs } from '../../facts/exposure.ts'
 import { isMadeUp } from '../../facts/feed.ts'
-import { mainOutput, withInferredExpectations } from '../../facts/infer.ts'
+import { MAIN_SHARE, mainOutput, withInferredExpectations } from '../../facts/infer.ts'
 import { isConstant } from '../../facts/totals.ts'
 import { ledgerOf, tracedHops } from './ledger.ts'
 
@@ -36,15 +37,9 @@ export function deadLettersOf(
   const early = reached.filter((topic) =>
     history.sends.all.some((send) => send.topic === topic && send.atMs < faultMs),
   )
-  const getsCopies = (topic: string): boolean =>
-    matches.every(({ inputs: [input], outputs }) =>
-      outputs.every(
-        (it) => it.topic !== topic || it.record.text?.value === input?.record.text?.value,
-      ),
-    )
   const isAlternative = (topic: string): boolean =>
     isInferred ? early.length > 0 && !early.includes(topic) : topic !== targets[0]
-  return reached.filter((topic) => isAlternative(topic) && getsCopies(topic))
+  return reached.filter((topic) => isAlternative(topic) && getsCopies(comparison, topic))
 }
 
 /** Each input has a path, even if none of its ids is followed. */
@@ -92,18 +87,46 @@ export const pathsOf: (evidence: ApplicationEvidence) => readonly Path[] = onceF
 })
 
 /**
- * Made-up records that reach only topics of their own, beside an input that has real values or is stored. No request
- * tells an application that forwards them from an application that rejects them, so a pass names them.
+ * The inputs that reach only topics which are not the usual output of another input. No request tells an application
+ * that forwards records from an application that rejects them, so a pass names them, unless they are declared in the
+ * user's `expect`. Real values are named only if they are passed on as they came, or if another input is stored.
  */
-export function perhapsRejected(evidence: ApplicationEvidence): string[] {
-  const paths = pathsOf(evidence).filter(({ input }) => input === 'topic')
+export function perhapsRejected(
+  given: ApplicationEvidence,
+  written: Scenario | undefined,
+): string[] {
+  const declared = (written?.expect ?? []).map((each) => 'from' in each && each.from)
+  const evidence = withInferredExpectations(given)
+  const paths = pathsOf(given).filter(({ input }) => input === 'topic')
+  const hops = tracedHops(evidence).map(({ comparison }) => comparison)
+  const isUsual = ({ from, to }: Path): boolean =>
+    hops.some(({ expectation, matches }) => {
+      const there = matches.filter(({ outputs }) => outputs.some(({ topic }) => topic === to))
+      return expectation.from === from && there.length >= MAIN_SHARE * matches.length
+    })
+  const isCopied = ({ from, to }: Path): boolean =>
+    hops.every((hop) => hop.expectation.from !== from || getsCopies(hop, to))
   return inputTopicsOf(paths).flatMap((topic) => {
     const own = paths.filter(({ from }) => from === topic)
-    const handled = paths.filter((it) => it.output === 'store' || !isMadeUp(evidence.plan, it.from))
+    const others = paths.filter(({ from, output }) => from !== topic && output !== 'unseen')
     const isApart = ({ output, to }: Path): boolean =>
-      output === 'topic' && handled.every((each) => each.to !== to)
-    return handled[0] && own.every(isApart) && !evidence.relayed?.includes(topic)
-      ? `real records of ${topic}, whose made-up records reached only ${own.map(({ to }) => to).join(', ')} (add --feed ${topic}=FILE)`
+      output === 'topic' && !others.some((each) => each.to === to && isUsual(each))
+    const isKnown = declared.includes(topic) || evidence.relayed?.includes(topic)
+    if (isKnown || others.length === 0 || !own.every(isApart)) return []
+    const reached = `reached only ${own.map(({ to }) => to).join(', ')}`
+    if (isMadeUp(evidence.plan, topic))
+      return `real records of ${topic}, whose made-up records ${reached} (add --feed ${topic}=FILE)`
+    return own.every(isCopied) || others.some(({ output }) => output === 'store')
+      ? `other records of ${topic}, whose records ${reached} (if that is their output, name it in expect)`
       : []
   })
+}
+
+/** Whether a topic gets the values as they came. */
+function getsCopies({ matches }: Pairing, topic: string): boolean {
+  return matches.every(({ inputs: [input], outputs }) =>
+    outputs.every(
+      (it) => it.topic !== topic || it.record.text?.value === input?.record.text?.value,
+    ),
+  )
 }

@@ -17,6 +17,7 @@ import {
   type TotalHop,
   type TotalRow,
   withSetAside,
+  withStoredDue,
 } from '../../facts/totals.ts'
 
 /** How long a total must stand still before it counts. */
@@ -100,10 +101,9 @@ export function withReading(
   { step, application, isFinal }: Occasion,
   withinMs: number,
 ): TotalAccount | undefined {
-  const { measure, known, rows } = account
-  const { value, steadyMs, atMs } = reading
-  const own = inputsSince(account, reading)
-  const balance = balanceOf(measure, own, value - known.value, known.value)
+  const { measure, rows } = account
+  const { steadyMs, atMs } = reading
+  const { own, balance } = balanced(account, reading)
   if (!isFinal && steadyMs < steadyMsFor(measure, balance, own, withinMs)) return undefined
   // A batch would have made up for what was missing, and would hardly hold back the same amount again.
   const amounts = new Set(own.map((each) => amountOf(measure, each)))
@@ -115,6 +115,22 @@ export function withReading(
     ...{ rightMs: atMs, knownMs: atMs },
     rows: [...rows.map(confirmed), rowOf(account, own, reading, balance, { step, application })],
   }
+}
+
+/** Where the amounts leave open which dead letters a total has, the ids in a store may tell. */
+function balanced(
+  account: TotalAccount,
+  reading: Reading,
+): { readonly own: readonly Addend[]; readonly balance: Balance } {
+  const { measure, known } = account
+  const of = (own: readonly Addend[]): ReturnType<typeof balanced> => ({
+    own,
+    balance: balanceOf(measure, own, reading.value - known.value, known.value),
+  })
+  const byAmounts = of(inputsSince(account, reading))
+  if (byAmounts.balance.type !== 'ambiguous') return byAmounts
+  const byIds = of(withStoredDue(byAmounts.own, reading.wholes))
+  return 'shown' in byIds.balance ? byIds : byAmounts
 }
 
 function rowOf(
