@@ -1,5 +1,6 @@
 // The phases with faults: the moments of the battery, and the faults of a file or a simulation.
 
+import { disturbancesOf } from '../../facts/exposure.ts'
 import { FILE_STEP } from '../../facts/policy.ts'
 import { seconds } from '../../facts/story.ts'
 import { sumOf } from '../../facts/subset-sums.ts'
@@ -110,6 +111,8 @@ async function tryMoment(
   if (moment !== run.battery?.moments.at(-1) || run.runner.feeds.isEnded) return undefined
   if (run.runner.policy.onlyStep === undefined) return void (await awaitUsualOutput(run))
   // Only the inputs after its fault show a lone step what the battery would see before its next step.
+  const { runners } = run.applications
+  if (runners.every(({ context }) => disturbancesOf(context.history).length === 0)) return undefined
   const stuckMs = await recover(run, schedule, moment)
   if (stuckMs === undefined) await feedControlRecords(run)
   return stuckMs
