@@ -482,7 +482,13 @@ t.test('an outbox whose sends are all refused is not told to send them again', a
 
 t.test('the verdict says so if the checked database may have no proxy', async (t) => {
   const { history } = modelRun(stated, (it) => void [it.store(), it.commit()]).evidence
-  const services = { callsPerInput: 2, callsByKind: [], called: new Set(['any']), opaque: [], withSkippedTransactions: [] }
+  const services = {
+    callsPerInput: 2,
+    callsByKind: [],
+    called: new Set(['any']),
+    opaque: [],
+    withSkippedTransactions: [],
+  }
   const policy = policyOf(compileScenario({}), 'battery')
   const runner = {
     policy,
@@ -502,7 +508,13 @@ t.test('the verdict says so if the checked database may have no proxy', async (t
 
 t.test('the verdict does not ask for a proxy in front of a file', async (t) => {
   const { history } = modelRun(stated, (it) => void [it.store(), it.commit()]).evidence
-  const services = { callsPerInput: 0, callsByKind: [], called: new Set(), opaque: [], withSkippedTransactions: [] }
+  const services = {
+    callsPerInput: 0,
+    callsByKind: [],
+    called: new Set(),
+    opaque: [],
+    withSkippedTransactions: [],
+  }
   const policy = policyOf(compileScenario({}), 'battery')
   const runner = {
     policy,

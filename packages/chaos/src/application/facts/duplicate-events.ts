@@ -36,11 +36,7 @@ export function fedTwice(
 }
 
 /** When the battery fed its duplicates without being asked. All other input was finished, and none has followed. */
-export function unaskedDuplicatesMs({
-  plan,
-  policy,
-  history,
-}: ApplicationEvidence): number | undefined {
+function unaskedDuplicatesMs({ plan, policy, history }: ApplicationEvidence): number | undefined {
   if (owesDeduplication(plan, policy)) return undefined
   return history.events.find((it) => it.type === 'fault' && it.kind === DUPLICATE_EVENT)?.atMs
 }

@@ -156,7 +156,7 @@ export const HARNESS_MUTANTS: readonly HarnessMutant[] = [
   {
     summary: 'a finding about one table ends the faults for the others',
     edits: [edit('facts/tables', 'violated.includes(undefined)', 'violated.length > 0')],
-    shape: 'tables=log side=shop_consumerlog',
+    shape: 'tables=log side=shop_consumerlog kinds=4',
     step: 'crash-after-call',
     mistake: 'no verdict',
   },
