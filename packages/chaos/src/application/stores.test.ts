@@ -302,7 +302,8 @@ t.test('a topic that lacks a record before the faults is not left out in silence
 
 t.test('a service that the application does not call is named', async (t) => {
   const plan = compileScenario({ services: [{ env: 'API' }, { env: 'DB' }] })
-  t.match(whyBypassed(plan, ['API']), [
+  t.notMatch(whyBypassed(plan, ['API'], { DB: 'postgres://db/shop' })?.join(), /MongoDB/)
+  t.match(whyBypassed(plan, ['API'], { DB: 'mongodb://db/shop' }), [
     /past the proxy.* the address in DB/,
     /name the variable/,
     /5432=/,
@@ -481,7 +482,13 @@ t.test('an outbox whose sends are all refused is not told to send them again', a
 
 t.test('the verdict says so if the checked database may have no proxy', async (t) => {
   const { history } = modelRun(stated, (it) => void [it.store(), it.commit()]).evidence
-  const services = { callsPerInput: 2, callsByKind: [], called: new Set(['any']), opaque: [] }
+  const services = {
+    callsPerInput: 2,
+    callsByKind: [],
+    called: new Set(['any']),
+    opaque: [],
+    withSkippedTransactions: [],
+  }
   const policy = policyOf(compileScenario({}), 'battery')
   const runner = {
     policy,
@@ -501,7 +508,13 @@ t.test('the verdict says so if the checked database may have no proxy', async (t
 
 t.test('the verdict does not ask for a proxy in front of a file', async (t) => {
   const { history } = modelRun(stated, (it) => void [it.store(), it.commit()]).evidence
-  const services = { callsPerInput: 0, callsByKind: [], called: new Set(), opaque: [] }
+  const services = {
+    callsPerInput: 0,
+    callsByKind: [],
+    called: new Set(),
+    opaque: [],
+    withSkippedTransactions: [],
+  }
   const policy = policyOf(compileScenario({}), 'battery')
   const runner = {
     policy,
