@@ -61,6 +61,18 @@ export interface Stage {
   readonly table: { readonly topic: string; readonly hasHistory: boolean } | undefined
   /** Its function takes `ms` for each of these records. */
   readonly slow: (Span & { readonly ms: number }) | undefined
+  readonly relay?: Relay
+}
+
+/** The stage tells its results to an entity, and the last entity on their way sends them. */
+export interface Relay {
+  /** The kinds on that way, numbered from 0. */
+  readonly hops: readonly number[]
+  /** Whether an entity asks the next one, in place of a tell. */
+  readonly asks: boolean
+  readonly partitions: number
+  /** Each handler takes `ms` for the results of this record, which those of other keys then overtake. */
+  readonly slow: { readonly ordinal: number; readonly ms: number } | undefined
 }
 
 /** A process ends `afterMs` after its start, and the next one starts `downMs` after that end. */
@@ -73,6 +85,8 @@ export interface Outage {
 /** A program that runs some stages, over all its processes. */
 export interface Host {
   readonly stages: readonly number[]
+  /** It runs the entities of those stages, and not their processors. */
+  readonly runsEntities?: boolean
   readonly startMs: number
   /** Added to each direction of its links. */
   readonly delayMs: number

@@ -2,6 +2,7 @@
 import { codec, type Topic, topic } from '@actorlog/client'
 import { type ProcessorContext, type ProcessorDefinition, processor } from '@actorlog/streams'
 import { type Chain, isIn, type Stage, type Value, writersOf } from './chain.ts'
+import { entitiesOf, type RelayEntity } from './entities.ts'
 import { LAST, StageFunctions } from './stage-functions.ts'
 
 /** Longer than the input of any chain. */
@@ -48,15 +49,21 @@ export function definitionsOf(
   chain: Chain,
   declared: Declared,
   events: StageEvents,
-): readonly ProcessorDefinition[] {
+): { processors: ProcessorDefinition[]; entities: (readonly RelayEntity[])[] } {
   const { stages, input } = chain
   const definitions: ProcessorDefinition[] = []
+  const entities = stages.map((it) => entitiesOf(it, topicOf(it.output), events.called))
   const filledBy = (name: string, writersAs: Chain['writersAs']): object | undefined => {
-    const writers = writersOf(stages, name).flatMap<ProcessorDefinition | string>((writer) => {
-      const earlier = definitions[stages.indexOf(writer)]
-      if (earlier === undefined) return declared === 'all' ? writer.name : []
-      return writersAs === 'names' ? writer.name : earlier
-    })
+    const writers = writersOf(stages, name).flatMap<ProcessorDefinition | RelayEntity | string>(
+      (writer) => {
+        const earlier = definitions[stages.indexOf(writer)]
+        if (earlier === undefined) return declared === 'all' ? writer.name : []
+        return [
+          writersAs === 'names' ? writer.name : earlier,
+          ...(entities[stages.indexOf(writer)] ?? []),
+        ]
+      },
+    )
     if (declared === 'none' || writers.length === 0) return undefined
     return { topic: topicOf(name), filledBy: writers.length === 1 ? writers[0] : writers }
   }
@@ -81,18 +88,26 @@ export function definitionsOf(
       }),
       ...(isFirst && input.timeIn === 'payload' && { timestamp: (it: Received) => it.value.time }),
       ...(idleTimeoutMs !== undefined && { idleTimeout: idleTimeoutMs }),
-      ...workOf(stage, functions, events),
+      ...workOf(stage, functions, events, entities[index]?.[0]),
     }
     definitions.push(define(name, options))
   }
-  return definitions
+  return { processors: definitions, entities }
 }
 
-function workOf(stage: Stage, functions: StageFunctions, events: StageEvents): object {
+function workOf(
+  stage: Stage,
+  functions: StageFunctions,
+  events: StageEvents,
+  told: RelayEntity | undefined,
+): object {
   const { work, slow, graceMs: grace } = stage
   const Output = topicOf(stage.output)
-  const send = (context: Context, key: string, how: string, from: readonly Value[]): void =>
-    context.send(Output, { key, value: functions.result(how, from) })
+  const send = (context: Context, key: string, how: string, from: readonly Value[]): void => {
+    const value = functions.result(how, from)
+    if (told === undefined) context.send(Output, { key, value })
+    else void context.entity(told, key).tell.pass(value, 0)
+  }
   const seen = ({ tables }: Context, { key, value }: Received): Value =>
     tables.table === undefined || value.id === LAST
       ? value

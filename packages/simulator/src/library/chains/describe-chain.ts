@@ -6,7 +6,7 @@ import { featuresOf } from './draw-stages.ts'
 export function summaryOf({ stages, input }: Chain): string {
   const outside = input.records.filter(({ value }) => value.by === OUTSIDE)
   const features = featuresOf({ stages, sources: outside.map(({ topic }) => topic) })
-  return `${stages.map(({ work }) => kindOf(work)).join(', ')}; ${features.join(', ')}`
+  return `${stages.map(({ work, relay }) => `${kindOf(work)}${relay ? ' through entities' : ''}`).join(', ')}; ${features.join(', ')}`
 }
 
 /** A line for the input, for each stage and for each host. */
@@ -31,9 +31,9 @@ export function linesOf({
       (it) =>
         `${it.name}: ${it.inputs.map(named).join(', ')} > ${named(it.output)}: ${optionsOf(it)}`,
     ),
-    ...hosts.map(({ stages: own, startMs, delayMs, outages }) =>
+    ...hosts.map(({ stages: own, runsEntities, startMs, delayMs, outages }) =>
       [
-        `process of ${own.map((at) => stages[at]?.name)}: starts at ${startMs} ms, links +${delayMs} ms`,
+        `process of ${runsEntities ? 'the entities of ' : ''}${own.map((at) => stages[at]?.name)}: starts at ${startMs} ms, links +${delayMs} ms`,
         ...outages.map((it) => `${it.how} after ${it.afterMs} ms for ${it.downMs} ms`),
       ].join('; '),
     ),
@@ -57,6 +57,7 @@ function optionsOf(stage: Stage): string {
     sendsNewKeys && 'sends new keys',
     table && `table ${table.topic}${table.hasHistory ? ' with history' : ''}`,
     slow && `takes ${slow.ms} ms for records ${spanText(slow)}`,
+    stage.relay && `through entities ${JSON.stringify(stage.relay)}`,
     idleTimeoutMs && `idleTimeout ${idleTimeoutMs}`,
   ]
     .filter(Boolean)

@@ -5,10 +5,12 @@ import {
   type ChainRecord,
   type Host,
   type Input,
+  isCircle,
   isIn,
   type Lag,
   OUTSIDE,
   type Outage,
+  type Relay,
   type Stage,
   writersOf,
 } from './chain.ts'
@@ -21,6 +23,8 @@ const TIME_UNIT_MS = 10
 const DEFAULT_IDLE_TIMEOUT_MS = 5_000
 /** Of the shortest `idleTimeout`. The rest is left for the time that a send takes. */
 const LAG_SHARE = 0.7
+/** Tests pin chains of processors alone by lower seeds. */
+const FIRST_SEED_WITH_ENTITIES = 1000
 
 export function drawChain(seed: number): Chain {
   const draws = new Draws(RandomKey.ofSeed(seed).child('chain').stream())
@@ -30,7 +34,7 @@ export function drawChain(seed: number): Chain {
   const topology = drawTopology(draws, scale, FEATURES[seed % FEATURES.length] ?? 'line')
   const { stages, partitions } = topology
   const keys = Array.from({ length: draws.between(2, 7) }, (_, at) => `k${seed % 100}-${at}`)
-  return {
+  const chain: Chain = {
     ...{ seed, keys, partitions, stages },
     brokers: draws.oneOf([1, 1, 1, 3]),
     input: drawInput(draws, topology, { ...scale, keys, pauseMs }),
@@ -38,6 +42,30 @@ export function drawChain(seed: number): Chain {
     writersAs: draws.oneOf(['definitions', 'names']),
     lag: drawLag(draws, topology),
   }
+  const hasEntities = seed >= FIRST_SEED_WITH_ENTITIES && !isCircle(stages) && draws.chance(0.6)
+  return hasEntities ? withEntities(draws, chain) : chain
+}
+
+/** One or two stages whose results are read get a relay. */
+function withEntities(draws: Draws, chain: Chain): Chain {
+  const read = chain.stages.flatMap(({ inputs, table }) => [...inputs, table?.topic])
+  const writers = chain.stages.filter(({ output }) => read.includes(output))
+  const chosen = [draws.oneOf(writers), draws.oneOf(writers)]
+  const stages = chain.stages.map((it) =>
+    chosen.includes(it) ? { ...it, relay: drawRelay(draws, chain.input.records.length) } : it,
+  )
+  const hosts = drawHosts(draws, stages)
+    .filter((host) => host.stages.some((at) => stages[at]?.relay))
+    .map((host) => ({ ...host, runsEntities: true }))
+  return { ...chain, stages, hosts: [...chain.hosts, ...hosts] }
+}
+
+function drawRelay(draws: Draws, count: number): Relay {
+  const hops = draws.oneOf([[0], [0], [0, 1], [0, 1], [0, 0, 0], [0, 1, 0, 1]])
+  const asks = hops.length === 2 && draws.chance(0.5)
+  // An ask has a timeout.
+  const slow = { ordinal: draws.between(0, count - 1), ms: asks ? 2_000 : 15_000 }
+  return { hops, asks, partitions: draws.between(1, 3), slow: draws.oneOf([slow, undefined]) }
 }
 
 function drawInput(

@@ -181,7 +181,9 @@ class RunningChain {
       const system = await startSystem(await process.connect(), process, (error) => {
         if (isCircleRefusal(error)) this.#errors.push(error)
       })
-      const own = all.filter((_, at) => host.stages.includes(at))
+      const own = (host.runsEntities ? all.entities : all.processors)
+        .filter((_, at) => host.stages.includes(at))
+        .flat()
       await Promise.all(own.map((it) => system.run(it)))
       process.tell('runs')
       if (outage?.how !== 'stop') return

@@ -9,9 +9,11 @@ import { judgeChain } from './judge-chain.ts'
 t.setTimeout(1_800_000)
 
 const SEEDS = searchSize(
-  [3, 6, 7],
-  Array.from({ length: 40 }, (_, at) => at + 1),
+  [3, 6, 7, 1012],
+  [...Array.from({ length: 40 }, (_, at) => at + 1), 1009, 1012, 1016, 1022, 1040],
 )
+/** Without `filledBy` a record can be late. These chains have no late record in release 0.6.0, and must stay so. */
+const UNDECLARED_SEEDS = searchSize([8], [1, 2, 3, 4, 8, 14, 15])
 
 /** Their seeds are among `SEEDS`, so each passes without its bug. */
 const PLANTED: readonly { summary: string; seed: number; finds: RegExp; edit: Edit }[] = [
@@ -40,6 +42,12 @@ const PLANTED: readonly { summary: string; seed: number; finds: RegExp; edit: Ed
 for (const seed of SEEDS)
   t.test(`the declared chain of seed ${seed}`, async (t) => {
     const { faults, line } = await judgeChain({ chain: drawChain(seed), isDeclared: true })
+    t.same(faults, [], line)
+  })
+
+for (const seed of UNDECLARED_SEEDS)
+  t.test(`the undeclared chain of seed ${seed}`, async (t) => {
+    const { faults, line } = await judgeChain({ chain: drawChain(seed), isDeclared: false })
     t.same(faults, [], line)
   })
 
