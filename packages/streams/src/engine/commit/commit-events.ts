@@ -35,7 +35,12 @@ export type CommitEvent =
   | { readonly type: 'woken' }
   /** The steps that `step` asked for have ended. */
   | { readonly type: 'stepped'; readonly hasMore: boolean; readonly tookMs: number }
-  | { readonly type: 'committed'; readonly hasStoredReplies: boolean }
+  | {
+      readonly type: 'committed'
+      readonly hasStoredReplies: boolean
+      /** The group's offsets lack the metadata of this commit. */
+      readonly owesMetadata?: boolean
+    }
   | {
       readonly type: 'refused'
       readonly outcome: 'not-written' | 'unknown'

@@ -113,6 +113,7 @@ export class CommitMachine {
         return this.#stepped(event.hasMore, work, now)
       case 'committed':
         this.#committed(event.hasStoredReplies, work, now)
+        this.#owesOffsets ||= event.owesMetadata === true
         return [{ type: 'reply', outcome: 'committed' }, ...this.#proceed(work, now)]
       case 'refused': {
         // If the partition has moved, a restart would fence its new owner. The next heartbeat finds that out.

@@ -89,6 +89,8 @@ export class PartitionTask implements Task, Work {
   #logic = NOT_STARTED
   #finish: ((failure: Failure | undefined) => void) | undefined
   #next: NextCommit
+  /** What this owner has last written with the group's offsets. */
+  #groupMetadata = ''
   /** For the commit that is under way. */
   #waiting: NextCommit['waiting'] = []
   /** The steps that are running: how many are done, and when their time is up. */
@@ -164,7 +166,7 @@ export class PartitionTask implements Task, Work {
     const owesOffsets = (replies ?? requests) !== undefined || stored.some((it) => it.aheadOfGroup)
     return new Promise((resolve, reject) => {
       this.#finish = (failure) => (failure === undefined ? resolve() : reject(failure.error))
-      this.dispatch({ type: 'started', owesOffsets })
+      this.dispatch({ type: 'started', owesOffsets: owesOffsets || this.#owesMetadata })
     })
   }
 
@@ -177,6 +179,10 @@ export class PartitionTask implements Task, Work {
         else warn(`${this.#subject} has committed its work, but then failed: ${messageOf(error)}`)
       }
     }
+  }
+
+  get #owesMetadata(): boolean {
+    return (this.#logic.offsetMetadata ?? '') !== this.#groupMetadata
   }
 
   get #subject(): string {
@@ -373,7 +379,11 @@ export class PartitionTask implements Task, Work {
     if (written.outcome === 'committed') operation?.end()
     else operation?.fail(written.error)
     if (written.outcome === 'committed')
-      this.dispatch({ type: 'committed', hasStoredReplies: this.#writer.hasStoredReplies })
+      this.dispatch({
+        type: 'committed',
+        hasStoredReplies: this.#writer.hasStoredReplies,
+        owesMetadata: this.#owesMetadata,
+      })
     else {
       const isFenced = codeOf(written.error) === 'PRODUCER_FENCED'
       this.dispatch({ type: 'refused', ...written, isFenced })
@@ -407,6 +417,7 @@ export class PartitionTask implements Task, Work {
       partitions: this.partitions,
     }
     const metadata = this.#logic.offsetMetadata ?? ''
+    if (withOffsets) this.#groupMetadata = metadata
     const offsets = withOffsets
       ? inputs.flatMap(({ topic, offset }) =>
           offset === undefined ? [] : { topic: topic.name, partition, offset, metadata },
