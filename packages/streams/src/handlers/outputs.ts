@@ -13,6 +13,7 @@ import {
 import { invalid } from '@actorlog/runtime/actors'
 import { checkNotRefused, hasRefusals } from '../engine/commit/refusals.ts'
 import type { Task } from '../engine/program/program.ts'
+import { type Lineage, ORIGIN } from '../messages/lineage.ts'
 import { callStart } from '../messages/operations.ts'
 import { inboxRecordOf, type Told } from '../messages/tells.ts'
 import type { Destinations } from './destinations.ts'
@@ -57,6 +58,7 @@ export class Outputs {
     record: ProducerRecord<unknown, unknown>,
     defaultTimestamp?: number,
     parent?: TraceHeaders,
+    lineage?: Lineage,
   ): void {
     const name = typeof topic === 'string' ? topic : topic?.name
     if (typeof name !== 'string' || typeof record !== 'object' || record === null)
@@ -76,6 +78,7 @@ export class Outputs {
       output.headers = withoutPrefixHeaders(topic, output.headers)
     if ((record.headers ?? record.timestamp ?? record.partition) !== undefined)
       takeFields(name, output)
+    if (lineage !== undefined) addLineage(output, lineage)
     const operation = this.#task.telemetry?.begin({
       type: 'create',
       name: 'send',
@@ -140,6 +143,14 @@ export class Outputs {
     for (const encode of this.#deferred) await encode()
     this.#deferred.length = 0
   }
+}
+
+/** After `takeFields`. An origin that the handler has passed on by itself stays. */
+function addLineage(output: Output, lineage: Lineage): void {
+  const own: [string, Uint8Array | null][] = Array.isArray(output.headers) ? output.headers : []
+  if (own.some(([name]) => name === ORIGIN)) return
+  const sent = output.timestamp === undefined ? lineage : { ...lineage, isReplaced: true }
+  output.headers = [...own, [ORIGIN, Buffer.from(JSON.stringify(sent))]]
 }
 
 /** Throws for a malformed field, and replaces the headers and the Date, which the caller may use again. */

@@ -2,6 +2,7 @@
 // Command, encoded by `state/values.ts`. Trace context is in headers. Pure.
 import { decodeValue, encodeValue } from '../state/values.ts'
 import { type AskLog, isAskLog } from './ask-log.ts'
+import type { Lineage } from './lineage.ts'
 
 /** A tell, or with `reply` an ask. */
 export interface Invocation {
@@ -19,6 +20,8 @@ export interface Invocation {
   argsHash?: number
   /** From a handler: the time at which it would have been sent, had no process been behind. */
   causedAt?: number
+  /** The tell of a processor that it follows from. Read it with `lineageIn`. */
+  lineage?: Lineage
   /** It repeats an ask that was first sent at this time, and whose outcome the asker does not have. */
   sentAt?: number
   /** The asks that the handler has made for this message, before it failed for good (`ask-log.ts`). */

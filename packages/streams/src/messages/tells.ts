@@ -6,6 +6,7 @@ import { recordPartOf } from '../state/byte-strings.ts'
 import { encodeValue } from '../state/values.ts'
 import type { Invocation } from './envelopes.ts'
 import { checkSize } from './limits.ts'
+import type { Lineage } from './lineage.ts'
 import type { Target } from './ref.ts'
 import { namesOf } from './topics.ts'
 
@@ -17,7 +18,8 @@ export interface Told {
 }
 
 /** The record's value for a message; throws if it cannot be sent. */
-export function envelopeOf(target: Target, invocation: Invocation): string {
+export function envelopeOf(target: Target, invocation: Invocation, lineage?: Lineage): string {
+  if (lineage !== undefined) invocation.lineage = lineage
   if (target.idempotencyKey !== undefined) invocation.idempotencyKey = target.idempotencyKey
   const envelope = encodeMessage(invocation)
   checkSize(envelope.length, `The message '${invocation.message}'`)

@@ -26,7 +26,7 @@ type Named = AnyTopic | string
 interface FilledInput {
   /** The topic to read. */
   readonly topic: Named
-  /** The processors that write to the topic, or their names. Windows and timers wait for them without a limit. */
+  /** The processors that write to the topic, or their names, and the entities between. Windows and timers wait for them. */
   readonly filledBy: NamedProcessor | string | readonly (NamedProcessor | string)[]
 }
 
@@ -69,7 +69,7 @@ export type TableOptions<T> =
        * default a lookup goes by the highest event time that the record's partition has had.
        */
       readonly history?: Duration
-      /** The processors that write to the topic, or their names. Lookups wait for them from the start. */
+      /** The processors that write to the topic, or their names, and the entities between. Lookups wait for them. */
       readonly filledBy?: NamedProcessor | string | readonly (NamedProcessor | string)[]
       /**
        * How long a record waits for the processors that fill the table; 0 for not at all. Its lookups then find what
@@ -78,9 +78,9 @@ export type TableOptions<T> =
       readonly maxWait?: Duration
     }
 
-/** What `processor` returns. */
+/** What `processor` or `entity` returns. */
 interface NamedProcessor {
-  /** The name of the processor. */
+  /** The name of the processor, or of the kind of entity. */
   readonly name: string
 }
 

@@ -2,6 +2,7 @@
 import type { AnyTopic } from '@actorlog/client'
 import type { TopicOptions } from '../cluster/topic-options.ts'
 import type { Retry } from '../handlers/retry.ts'
+import type { NamedWay } from '../messages/lineage.ts'
 import type { Versioning } from '../state/versions.ts'
 import type { Declaration } from './records/declaration.ts'
 import type { Windowing } from './records/windows.ts'
@@ -34,12 +35,15 @@ export interface TableSettings {
   readonly maxWaitMs: number
   /** From the option `filledBy`, and from that of their inputs. One that is known only by its name has no inputs. */
   readonly fillers: readonly KnownProcessor[]
+  readonly filledBy: NamedWay | undefined
 }
 
 /** A processor whose inputs are known before its group has any offset. */
 export interface KnownProcessor {
   readonly name: string
   readonly inputs: readonly string[]
+  /** The kinds that those inputs name. */
+  readonly entities?: readonly string[]
 }
 
 /** What the tasks of one processor share. */
@@ -48,8 +52,8 @@ export interface ProcessorSettings {
   /** For errors: "the processor 'counts'". */
   readonly owner: string
   readonly inputs: readonly [AnyTopic, ...AnyTopic[]]
-  /** By the name of each input that has this option: the processors that write to it. */
-  readonly filledBy: ReadonlyMap<string, readonly string[]>
+  /** By the name of each input that has this option: the processors and entities before it. */
+  readonly filledBy: ReadonlyMap<string, NamedWay>
   readonly declaration: Declaration
   /** The processors before it whose definitions it was given, directly or through those definitions. */
   readonly definedBefore: ReadonlyMap<string, Declaration>

@@ -16,6 +16,8 @@ export interface Mail {
   time: number | undefined
   /** If a handler has sent it: the time of that handler. */
   causedAt?: number | undefined
+  /** That of its lineage, if later processors may wait for it. */
+  toldAt?: number | undefined
   /** Those that have failed. */
   attempts: number
   /** Of the last one. */
@@ -44,12 +46,12 @@ export interface Mail {
 
 export function encodeMail(mail: Mail): string {
   const { id, attempts, error, trace = null, time, causedAt, heldSince, envelope } = mail
-  const { isRead, isRepeat, isSkipped, askLog: log } = mail
+  const { isRead, isRepeat, isSkipped, toldAt, askLog: log } = mail
   const asks = log?.made ?? mail.asks
   const askLog = log && { scope: log.scope, attempts: log.attempts, sent: log.sent }
   const flags = { isRead, isRepeat, isSkipped }
   return encodeParked(
-    { id, attempts, error, trace, asks, askLog, time, causedAt, heldSince, ...flags },
+    { id, attempts, error, trace, asks, askLog, time, causedAt, toldAt, heldSince, ...flags },
     envelope,
   )
 }

@@ -18,13 +18,18 @@ const ENTRY_BYTES = 300
 export class SpilledMail {
   count: number
   bytes: number
+  told: EntityProgress['spilledTold']
   readonly #store: Store
   /** By the sequence of their first message. */
   readonly #queued: Schedule
 
-  constructor(store: Store, { spilled = 0, spilledBytes = 0 }: Partial<EntityProgress>) {
+  constructor(
+    store: Store,
+    { spilled = 0, spilledBytes = 0, spilledTold }: Partial<EntityProgress>,
+  ) {
     this.count = spilled
     this.bytes = spilledBytes
+    this.told = spilledTold
     this.#store = store
     this.#queued = new Schedule(store, SPILLED_ENTITY)
   }
@@ -39,12 +44,15 @@ export class SpilledMail {
   }
 
   add(mail: Mail, queuesEntity: boolean): void {
-    const { id, sequence } = mail
+    const { id, sequence, toldAt } = mail
     const value = encodeMail(mail)
     this.#store.put(numberedKey(spilledPrefix(id), sequence), { value })
     if (queuesEntity) this.#queued.add(sequence, 0, numberedKey(spilledPrefix(id), sequence))
     this.count++
     this.bytes += value.length + ENTRY_BYTES
+    if (toldAt === undefined) return
+    const { count = 0, oldest = toldAt } = this.told ?? {}
+    this.told = { count: count + 1, oldest: Math.min(oldest, toldAt) }
   }
 
   /** Lets an entity begin that is neither busy nor held. */
@@ -99,6 +107,10 @@ export class SpilledMail {
     this.#store.delete(key)
     this.count--
     this.bytes -= value.length + ENTRY_BYTES
-    return decodeMail(value, numberIn(key, key.slice(0, key.indexOf('\0') + 1)))
+    const mail = decodeMail(value, numberIn(key, key.slice(0, key.indexOf('\0') + 1)))
+    const { told } = this
+    if (told !== undefined && mail.toldAt !== undefined)
+      this.told = told.count > 1 ? { ...told, count: told.count - 1 } : undefined
+    return mail
   }
 }

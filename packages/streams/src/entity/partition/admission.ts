@@ -18,6 +18,7 @@ import { partitionOf } from '../../messages/topics.ts'
 import { latin1, textIn } from '../../state/byte-strings.ts'
 import { decodeValue, encodeValue } from '../../state/values.ts'
 import type { Holds } from '../mailbox/holds.ts'
+import type { Lineages } from '../mailbox/lineages.ts'
 import { type Mail, requestOf } from '../mailbox/mail.ts'
 import type { Mailbox, Mailboxes } from '../mailbox/mailboxes.ts'
 import type { EntitySettings } from '../settings.ts'
@@ -38,6 +39,7 @@ export interface AdmissionParts {
   readonly grace: Pick<TimerGrace, 'has' | 'resume'>
   readonly states: Pick<States, 'isUsable'>
   readonly idempotency: Idempotency
+  readonly lineages: Lineages
   readonly outcomes: Outcomes
   readonly listener: AdmissionListener
 }
@@ -92,13 +94,15 @@ export class Admission {
   }
 
   #acceptMessage(mail: Mail, invocation: Invocation): void {
-    const { mailboxes, holds, grace, listener } = this.#parts
+    const { task, mailboxes, holds, grace, lineages, listener } = this.#parts
     const { chain, causedAt, reply } = invocation
     const mailbox = mailboxes.of(mail.id)
     if (chain !== undefined) mail.awaitedAs = reply
     if (this.#readsBeside(mail, invocation)) mail.isRead = true
     else if (mailbox !== undefined && !this.#mayWait(mailbox, mail, invocation)) return
     else if (causedAt !== undefined) mail.causedAt = causedAt
+    if (invocation.lineage !== undefined)
+      lineages.take(mail, invocation, task.client.doors.clock.timestamp())
     const resumes = mail.causedAt !== undefined && mailbox !== undefined && grace.has(mailbox)
     holds.deliver(mail, resumes || (chain !== undefined && mailbox === undefined))
     if (resumes) grace.resume(mailbox)

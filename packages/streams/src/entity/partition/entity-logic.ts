@@ -12,6 +12,7 @@ import { DELETION } from '../../messages/envelopes.ts'
 import { encodeValue } from '../../state/values.ts'
 import type { Extension, ExtensionHost } from '../handler/extension.ts'
 import { Holds } from '../mailbox/holds.ts'
+import { Lineages } from '../mailbox/lineages.ts'
 import { parkRequest } from '../mailbox/mail.ts'
 import { Mailboxes } from '../mailbox/mailboxes.ts'
 import { SpillBudget } from '../mailbox/spill-budget.ts'
@@ -75,7 +76,8 @@ function assemble(task: Task, settings: EntitySettings, extend: Extend | undefin
 
   const destinations = new Destinations(client, signal, kind.name, inbox?.partitions)
   const openAsks = { all: 0, ofOwnKind: 0 }
-  const shared = { task, kind, destinations, sequences, openAsks }
+  const lineages = new Lineages(kind.name, extend !== undefined, progress)
+  const shared = { task, lineages, kind, destinations, sequences, openAsks }
   const guard = new CrashGuard(task, mailboxes, progress.crashes)
   const extension = extend?.({
     ...shared,
@@ -91,7 +93,10 @@ function assemble(task: Task, settings: EntitySettings, extend: Extend | undefin
   const running = new RunningCalls(task, mailboxes)
   const outcomes = new Outcomes(task, kind.name, origin, idempotency, progress.deadLetters ?? 0)
   const ends = { task, mailboxes, timers, dueTimers, guard, outcomes }
-  const results = new Results({ ...ends, kind, states, idempotency }, progress.handled ?? 0)
+  const results = new Results(
+    { ...ends, kind, states, idempotency, lineages },
+    progress.handled ?? 0,
+  )
   const deletions = new Deletions(store)
   const failures = new Failures({ ...ends, settings, spilled, holds, deletions })
   const attempts = new Attempts(
@@ -117,7 +122,7 @@ function assemble(task: Task, settings: EntitySettings, extend: Extend | undefin
       if (invocation.message === DELETION) failures.unblock(mail)
     },
   }
-  const admission = new Admission({ ...messages, task, sequences, holds, listener })
+  const admission = new Admission({ ...messages, task, sequences, holds, lineages, listener })
   const inputs = { inboxClock, takenBatches, dueTimers, order }
   const intake = new Intake({ ...inputs, task, idempotency, mailboxes, admission })
 
@@ -125,6 +130,7 @@ function assemble(task: Task, settings: EntitySettings, extend: Extend | undefin
     const { pauses } = failures
     mailboxes.park()
     takenBatches.flush()
+    lineages.flush(mailboxes, spilled, clock.timestamp())
     const outside = extension?.figures ?? NO_FIGURES
     const waiting = mailboxes.count + outside.waiting
     const hasWork =
@@ -143,6 +149,9 @@ function assemble(task: Task, settings: EntitySettings, extend: Extend | undefin
       isPaused: waiting > 0 && !hasWork,
       spilled: spilled.count,
       spilledBytes: spilled.bytes,
+      spilledTold: spilled.told,
+      lineages: lineages.progress,
+      lostLineage: lineages.lost,
       sequence: sequences.last,
       time: order.time,
       hasSenderTimes: inboxClock.hasSenderTimes || undefined,
@@ -152,7 +161,18 @@ function assemble(task: Task, settings: EntitySettings, extend: Extend | undefin
     }
   }
   const waits = { failures, holds, grace, backpressure }
-  return { mailboxes, guard, running, dispatcher, attempts, intake, waits, flush, extension }
+  return {
+    mailboxes,
+    guard,
+    running,
+    dispatcher,
+    attempts,
+    intake,
+    waits,
+    flush,
+    extension,
+    lineages,
+  }
 }
 
 /** Handles messages as their entities become free. */
@@ -164,6 +184,11 @@ export class EntityLogic implements Logic {
   constructor(task: Task, settings: EntitySettings, extend?: Extend) {
     this.#task = task
     this.#parts = assemble(task, settings, extend)
+  }
+
+  get offsetMetadata(): string | undefined {
+    const { progress } = this.#parts.lineages
+    return progress && JSON.stringify(progress)
   }
 
   get isWaiting(): boolean {
@@ -236,6 +261,7 @@ export class EntityLogic implements Logic {
     if ((mayRead && intake.step(now)) || hasReleased || mailboxes.hasReady) return true
     for (const at of [intake.nextAt, holds.nextAt, failures.pauses.nextAt])
       wakeAt(this.#task, at, now)
+    intake.passMarkers()
     return false
   }
 

@@ -23,10 +23,13 @@ export interface IntakeParts {
 
 /** Idempotency keys are deleted in steps, as each may need a request to the cluster. */
 const EXPIRY_STEP_MS = 1000
+const MARKERS_EVERY_MS = 1000
 
 /** The way into one partition. */
 export class Intake {
   readonly #parts: IntakeParts
+  /** By the monotonic clock. */
+  #markersAt = 0
 
   constructor(parts: IntakeParts) {
     this.#parts = parts
@@ -41,6 +44,15 @@ export class Intake {
   step(now: number): boolean {
     const hasExpired = this.#expireKeys(now)
     return this.#take(now) || hasExpired
+  }
+
+  /** Later processors wait until the offset has reached the end of the inbox, where an aborted tell may be. */
+  passMarkers(): void {
+    const { task } = this.#parts
+    const now = task.client.doors.clock.now()
+    if (now < this.#markersAt) return task.wake(this.#markersAt - now)
+    this.#markersAt = now + MARKERS_EVERY_MS
+    task.inputs[0]?.passMarkers()
   }
 
   #take(now: number): boolean {

@@ -8,6 +8,7 @@ import { checkSize } from '../../messages/limits.ts'
 import { resultOutcome } from '../../messages/outcomes.ts'
 import { type Kind, namesOf } from '../../messages/topics.ts'
 import { type HandlerCall, lostReplyError } from '../handler/handler-call.ts'
+import type { Lineages } from '../mailbox/lineages.ts'
 import { hasAsked, requestOf } from '../mailbox/mail.ts'
 import type { Mailboxes } from '../mailbox/mailboxes.ts'
 import type { Idempotency } from '../store/idempotency.ts'
@@ -28,6 +29,7 @@ export interface ResultsParts {
   readonly idempotency: Pick<Idempotency, 'remember'>
   readonly mailboxes: Pick<Mailboxes, 'finish'>
   readonly guard: Pick<CrashGuard, 'ended'>
+  readonly lineages: Lineages
   readonly outcomes: Outcomes
 }
 
@@ -70,6 +72,7 @@ export class Results {
       }
       for (const [inbox, record] of outputs?.tells ?? []) task.send(inbox, record)
       for (const [topic, record] of outputs?.records ?? []) task.send(topic, record)
+      if (outputs?.tells.length) this.#parts.lineages.passOn(call.mail)
       call.applied?.()
       if (!isRepeat) this.handled++
       this.finish(call, outcome, hasChanged ? undefined : loaded)
@@ -90,6 +93,7 @@ export class Results {
     const { mailbox, invocation, firing, keyed } = call.attempt
     const { mail } = call
     guard.ended(mail.sequence)
+    if (hasAsked(mail)) this.#parts.lineages.passOn(mail)
     if (keyed !== undefined)
       idempotency.remember(keyed, outcome, task.client.doors.clock.timestamp(), mail.sequence)
     if (firing !== undefined) dueTimers.finish(mailbox, firing, call.elapsedMs)

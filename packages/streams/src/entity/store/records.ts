@@ -19,6 +19,8 @@ import type { TraceHeaders } from '../../cluster/tracing.ts'
 import type { HoldReason } from '../../handlers/holds.ts'
 import type { AskLog } from '../../messages/ask-log.ts'
 import type { MadeAsk } from '../../messages/ask-numbers.ts'
+import type { Lineage } from '../../messages/lineage.ts'
+import type { LineageProgress } from '../../messages/lineage-progress.ts'
 import { textIn, utf8Of } from '../../state/byte-strings.ts'
 import { decodeValue, encodeValue } from '../../state/values.ts'
 
@@ -56,6 +58,7 @@ export interface Parked {
   readonly error?: string | undefined
   readonly time?: number | undefined
   readonly causedAt?: number | undefined
+  readonly toldAt?: number | undefined
   readonly isRead?: boolean | undefined
   readonly heldSince?: number | undefined
   readonly isSkipped?: boolean | undefined
@@ -76,6 +79,8 @@ export interface StoredTimer {
   readonly cron?: CronTimes
   readonly skipMissed?: true
   readonly delayMs?: number
+  /** Only if a processor's backlog has set the timer, for the warning of later processors. */
+  readonly lineage?: Lineage
   /** A late handler has set it and told others, whose answers it waits for until then (`timer-grace.ts`). */
   readonly notBefore?: number
   /** Tells it from earlier timers of its name. */
@@ -124,6 +129,11 @@ export interface EntityProgress extends EntityFigures {
   /** Of the waiting messages. */
   readonly spilled: number
   readonly spilledBytes: number
+  /** Of the spilled messages with a `toldAt`. `oldest` may be that of a message that has left since. */
+  readonly spilledTold?: { readonly count: number; readonly oldest: number } | undefined
+  /** These two are explained in `lineages.ts`. */
+  readonly lineages?: LineageProgress | undefined
+  readonly lostLineage?: Lineage | undefined
   /** The last number that was given to a message or a timer. */
   readonly sequence: number
   /** Random. With a sequence, it identifies a message among those of all partitions, kinds and copies of a cluster. */

@@ -3,6 +3,7 @@
 import type { FetchedRecord } from '@actorlog/client'
 import { sleep } from '../../cluster/thread-client.ts'
 import type { Input, Task } from '../../engine/program/program.ts'
+import type { NamedWay } from '../../messages/lineage.ts'
 import { POLL_MS, readGroup } from '../groups/upstream-group.ts'
 import { isSameDeclaration } from '../records/declaration.ts'
 import type { Origin } from '../records/origin.ts'
@@ -17,7 +18,7 @@ import { WaitReports } from './wait-reports.ts'
 export interface DeclaredPlace {
   readonly task: Task
   readonly input: Input
-  readonly writers: readonly string[]
+  readonly writers: NamedWay
 }
 
 /** What the other sources of the task know. */

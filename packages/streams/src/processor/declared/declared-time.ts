@@ -5,7 +5,9 @@
 //   a promise    Each partition of each writer has committed that it sends nothing earlier any more.
 //   a catch-up   The task had reached a time, and all that the chain's first topics had after that has come through.
 //
-// A promise is quick, but a partition without records never gives one. A catch-up passes such partitions.
+// A promise is quick, but a partition without records never gives one. A catch-up passes such partitions. It is
+// also the only evidence behind an entity, where the messages of a writer may wait after its promise.
+import type { NamedWay } from '../../messages/lineage.ts'
 import { CLOSED, type Origin } from '../records/origin.ts'
 import { type Frontiers, fastestOf, type Pending, promiseOf, type Stage } from './stages.ts'
 
@@ -95,6 +97,7 @@ export class DeclaredTime {
   time: number
   /** Whether the processor has a function `timestamp`. */
   readonly #hasOwnTime: boolean
+  readonly #hasEntities: boolean
   readonly #writers: ReadonlyMap<string, Writer>
   /**
    * The highest time of the records that no named writer has sent; undefined without such a record. It is never
@@ -102,9 +105,10 @@ export class DeclaredTime {
    */
   #others: number | undefined
 
-  constructor(names: readonly string[], hasOwnTime: boolean, stored: StoredDeclared) {
+  constructor({ names, entities }: NamedWay, hasOwnTime: boolean, stored: StoredDeclared) {
     this.time = stored.time ?? NEVER
     this.#hasOwnTime = hasOwnTime
+    this.#hasEntities = entities.length > 0
     this.#others = stored.others ?? undefined
     this.#writers = new Map(names.map((name) => [name, new Writer()]))
     for (const [name, theirs, ours, isShifted] of stored.writers) {
@@ -165,7 +169,7 @@ export class DeclaredTime {
 
   /** Moves the time as far as the promises allow. */
   followPromises(streamTime: number, { reached, believable }: TaskTimes): void {
-    if (this.#hasOwnTime) return
+    if (this.#hasOwnTime || this.#hasEntities) return
     let time = this.#others ?? LATER
     let isProven = true
     for (const { promise, highest, isShifted } of this.#writers.values()) {

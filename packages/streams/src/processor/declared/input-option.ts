@@ -1,14 +1,17 @@
 // Checks the option `filledBy` of a processor's inputs.
 import { invalid } from '@actorlog/runtime/actors'
+import type { NamedWay } from '../../messages/lineage.ts'
+import type { Kind } from '../../messages/topics.ts'
 import type { Declaration } from '../records/declaration.ts'
 import type { ProcessorSettings } from '../settings.ts'
 
 /** What the option is known to be, unless the program is plain JavaScript. */
-type Given = string | { readonly name?: unknown; readonly settings?: Partial<ProcessorSettings> }
+type Given =
+  | string
+  | Readonly<{ name?: unknown; settings?: Partial<ProcessorSettings>; entity?: Kind }>
 
 /** The writers of one input. */
-export interface NamedWriters {
-  readonly names: readonly string[]
+export interface NamedWriters extends NamedWay {
   /** Those that were given as definitions, with all that those name by definition. */
   readonly defined: ReadonlyMap<string, Declaration>
 }
@@ -24,25 +27,30 @@ export function writersIn(
   what: string,
 ): NamedWriters {
   const given: readonly (Given | undefined)[] = [filledBy].flat()
-  if (filledBy === undefined || given.length === 0)
+  const kinds = given.map((it) =>
+    typeof it === 'object' && it?.entity && !('workflow' in it) ? it.entity.name : undefined,
+  )
+  const processors = given.filter((_, at) => kinds[at] === undefined)
+  if (filledBy === undefined || processors.length === 0)
     throw invalid(
-      `${what} names no processor in 'filledBy'. If no processor writes to it, give the topic alone.`,
+      `${what} names no processor in 'filledBy'. With an entity, name the processors that tell it. If no processor is before the topic, give the topic alone.`,
     )
   const defined = new Map<string, Declaration>()
-  const names = given.map((each) => {
+  const names = processors.map((each) => {
     if (typeof each === 'string' && PROCESSOR_NAME.test(each)) return each
     if (typeof each === 'string')
       throw invalid(`${what} has '${each}' in 'filledBy', which cannot be the name of a processor.`)
     const { name, declaration, definedBefore = [] } = each?.settings ?? {}
     if (name === undefined || declaration === undefined)
       throw invalid(
-        `${what} has a 'filledBy' that is not what processor() returns, the name of a processor, or a list of such. Entities, workflows and other producers are not named there.`,
+        `${what} has a 'filledBy' that is not what processor() returns, the name of a processor, what entity() returns, or a list of such. Workflows and other producers carry no event time, and are not named there.`,
       )
     for (const [before, its] of definedBefore) defined.set(before, its)
     defined.set(name, declaration)
     return name
   })
-  return { names: [...new Set(names)], defined }
+  const entities = [...new Set(kinds.flatMap((it) => it ?? []))]
+  return { names: [...new Set(names)], entities, defined }
 }
 
 export function checkNamesLength(writers: readonly string[], owner: string): void {

@@ -1,6 +1,6 @@
 // The processors before a declared input, and what their commits say about their future outputs. Pure.
 
-import type { Declaration } from '../records/declaration.ts'
+import { type Declaration, sendsResults } from '../records/declaration.ts'
 import type { Frontier } from '../records/origin.ts'
 
 /** A processor that writes to a declared input, or to the input of such a processor, and so on. */
@@ -85,8 +85,4 @@ export function pendingThrough(chain: readonly CaughtUp[]): Map<string, Pending 
     through.set(stage.name, earlierOf(pending, before))
   }
   return through
-}
-
-function sendsResults({ isDeclared, resultDelayMs }: Stage): boolean {
-  return !isDeclared || resultDelayMs !== undefined
 }

@@ -1,6 +1,7 @@
 // Finds the processors before a declared input: each named processor names its own writers.
 import { type Client, userDataOf } from '@actorlog/client'
 import { codeOf } from '@actorlog/runtime/actors'
+import { SharedAnswers } from '../../cluster/shared-answers.ts'
 import { findTopic } from '../../cluster/topics.ts'
 import { namesOf, WORKFLOW_PREFIX } from '../../messages/topics.ts'
 import { isRefusal, POLL_MS } from '../groups/upstream-group.ts'
@@ -54,8 +55,7 @@ interface Found {
   readonly refusal?: unknown
 }
 
-/** All tasks of a thread ask for the same. */
-const asked = new WeakMap<Client, Map<string, { at: number; published: Promise<Published> }>>()
+const descriptions = new SharedAnswers(describe)
 
 /** Throws if the declarations form a circle through the surveying processor. */
 export async function survey(
@@ -102,16 +102,16 @@ async function find(
   defined: Declaration | undefined,
 ): Promise<Found> {
   try {
-    const published = await publishedBy(client, name)
+    const published = await descriptions.get(client, name, POLL_MS)
     const { declarations, guessed, isRunning, isUsed, inputs: read } = published
     const declaration = mergeDeclarations([...declarations, ...(defined ? [defined] : [])])
     const inputs = [...new Set([...(declaration?.inputs ?? []), ...read])]
     if (inputs.length === 0)
       return { isOtherGroup: isUsed || (await isEntityOrWorkflow(client, name)) }
     const partitions = await countPartitions(client, inputs)
-    const { writers = [], resultDelayMs, hasOwnTime = false } = declaration ?? {}
+    const { writers = [], entities = [], resultDelayMs, hasOwnTime = false } = declaration ?? {}
     const isDeclared = declaration !== undefined
-    const known = { inputs, writers, resultDelayMs, hasOwnTime, isDeclared }
+    const known = { inputs, writers, entities, resultDelayMs, hasOwnTime, isDeclared }
     return {
       stage: { name, partitions, isRunning, hasRun: isRunning || isUsed, ...known },
       guessed,
@@ -126,7 +126,7 @@ async function find(
 async function isEntityOrWorkflow(client: Client, name: string): Promise<boolean> {
   try {
     const groups = [name, WORKFLOW_PREFIX + name].map((kind) => namesOf(kind).group)
-    const published = await Promise.all(groups.map((group) => publishedBy(client, group)))
+    const published = await Promise.all(groups.map((it) => descriptions.get(client, it, POLL_MS)))
     return published.some(({ isUsed }) => isUsed)
   } catch (error) {
     if (isRefusal(error)) return false
@@ -138,17 +138,6 @@ async function isEntityOrWorkflow(client: Client, name: string): Promise<boolean
 export async function countPartitions(client: Client, inputs: readonly string[]): Promise<number> {
   const topics = await Promise.all(inputs.map((input) => findTopic(client, input)))
   return Math.max(1, ...topics.map((topic) => topic?.partitions ?? 0))
-}
-
-function publishedBy(client: Client, name: string): Promise<Published> {
-  const answers = asked.get(client) ?? new Map<string, never>()
-  asked.set(client, answers)
-  const at = client.doors.clock.now()
-  const last = answers.get(name)
-  if (last !== undefined && at - last.at < POLL_MS) return last.published
-  const published = describe(client, name)
-  answers.set(name, { at, published })
-  return published
 }
 
 async function describe(client: Client, name: string): Promise<Published> {

@@ -2,15 +2,15 @@
 import type { Client } from '@actorlog/client'
 import { messageOf } from '@actorlog/runtime/actors'
 import { warnOnce } from '../../cluster/thread-client.ts'
+import { STANDSTILL_MS } from '../groups/catch-up.ts'
 import { warnOfCircle } from '../groups/circle-warning.ts'
+import { closesBetween } from '../records/windows.ts'
 import type { ProcessorSettings } from '../settings.ts'
-import type { Frontiers, Pending, Stage } from './stages.ts'
+import { type Frontiers, fastestOf, type Pending, type Stage } from './stages.ts'
 import type { Survey } from './survey.ts'
 
 /** Processors that are started together have joined their groups by then. */
 const MISSING_MS = 10_000
-/** A partition whose process has died has a new owner by then. */
-const STANDSTILL_MS = 30_000
 /** A stage that makes progress is reported later, since any backlog causes that. */
 const BUSY_MS = 60_000
 const LATER = Number.POSITIVE_INFINITY
@@ -20,18 +20,22 @@ const NOT_RUNNING =
 
 /** For one wait of a task. Each warning is given once in a system. */
 export class WaitReports {
+  readonly owner: string
   readonly #settings: ProcessorSettings
   readonly #client: Client
   /** False if the processor only passes event time on. The later processor whose windows wait then warns. */
   readonly #isHeldUp: boolean
   /** By the monotonic clock, as are all times here. */
   #missingSince = new Map<string, number>()
-  readonly #behind = new Map<string, { readonly since: number; progressAt: number }>()
+  readonly #behind = new Map<string, { since: number; progressAt: number; position: bigint }>()
   #pending: { readonly id: string; readonly since: number } | undefined
+  /** A window would have closed at `wanted`. `seen` is how far the records had come before the warning was due. */
+  #held: { readonly wanted: number; readonly since: number; seen: number } | undefined
   #uncomparableSince: number | undefined
   #movedAt = Number.NEGATIVE_INFINITY
 
   constructor(settings: ProcessorSettings, client: Client, isHeldUp: boolean) {
+    this.owner = settings.owner
     this.#settings = settings
     this.#client = client
     this.#isHeldUp = isHeldUp
@@ -53,9 +57,9 @@ export class WaitReports {
     for (const { name, namedBy, isOtherGroup, refusal } of missing) {
       const place = `'filledBy' of '${namedBy}'`
       const reason = isOtherGroup
-        ? `whose group is not a processor's. Take that name out of ${place}: entities, workflows and other producers are not named there. If you mean a processor of that name, start it with this release.`
+        ? `whose group is not a processor's. Take that name out of ${place}: an entity is given as its definition, and workflows and other producers are not named there. If you mean a processor of that name, start it with this release.`
         : `${NOT_RUN} Start it, or correct that name in ${place}.`
-      if (refusal !== undefined) this.refused(name, refusal)
+      if (refusal !== undefined) this.#warnOfRefusal(name, refusal)
       else if (isDue(name)) this.#warn(name, reason)
     }
     // A definition tells the inputs of a stage, so nothing waits for the stage while those are empty.
@@ -64,17 +68,22 @@ export class WaitReports {
         this.#warn(name, `${NOT_RUN} Start it, or take it out of 'filledBy'.`)
   }
 
-  refused(name: string, error: unknown): void {
+  readonly refused = (name: string, error: unknown): never => {
+    this.#warnOfRefusal(name, error)
+    throw error
+  }
+
+  #warnOfRefusal(name: string, error: unknown): void {
     const cure = `Allow Describe on the group '${name}' and on its inputs`
     this.#warn(name, `and may not see how far that has come. ${cure}: ${messageOf(error)}`)
   }
 
-  /** A stage has unread records. */
-  behind({ name, isRunning, hasRun }: Stage, hasProgressed: boolean): void {
+  /** A stage has unread records. `position` is the sum of its offsets. */
+  behind({ name, isRunning, hasRun }: Stage, position: bigint): void {
     const now = this.#now()
-    const wait = this.#behind.get(name) ?? { since: now, progressAt: now }
+    const wait = this.#behind.get(name) ?? { since: now, progressAt: now, position }
     this.#behind.set(name, wait)
-    if (hasProgressed) wait.progressAt = now
+    if (position !== wait.position) Object.assign(wait, { progressAt: now, position })
     if (!this.#isHeldUp || !hasRun) return
     if (now - wait.progressAt >= STANDSTILL_MS)
       this.#warn(name, isRunning ? 'which is behind and makes no progress.' : NOT_RUNNING)
@@ -91,19 +100,27 @@ export class WaitReports {
    * stage.
    */
   heldBy(pending: Pending | undefined, frontiers: Frontiers, wanted: number): void {
-    if (pending === undefined || !this.#isHeldUp) {
-      this.#pending = undefined
+    const { windowing } = this.#settings
+    if (pending === undefined || windowing === undefined) {
+      this.#pending = this.#held = undefined
       return
     }
     const { stage, partition, kind } = pending
     const own = frontiers[partition]
     const id = `${stage.name} ${partition} ${kind} ${kind === 'key' ? '' : own?.time}`
     if (this.#pending?.id !== id) this.#pending = { id, since: this.#now() }
+    const delayMs = stage.resultDelayMs ?? 0
+    const holds = (time: number): boolean =>
+      kind === 'window' && closesBetween(windowing, pending.time, time)
+    // The partitions of an idle chain never end at the same time, so a small lead of the others is no cause.
+    const lead = Math.max(wanted, fastestOf(frontiers)) - delayMs
+    const isOvertaken = lead > (own?.time ?? LATER) && holds(Math.min(wanted, lead))
+    if (this.#staysHeld(holds, wanted) && !isOvertaken && delayMs > 0)
+      this.#warn(
+        stage.name,
+        `whose 'unmatched' or 'closed' may still send a record that is ${delayMs / 1000} s old, so windows close that much later. If their results go to another topic, leave that function to a second processor with the same inputs. Otherwise shorten its 'within', 'gap' or 'grace'.`,
+      )
     if (this.#now() - this.#pending.since < STANDSTILL_MS) return
-    // It is worth a warning only if another partition or input has come far enough to close that window.
-    const isOvertaken =
-      wanted > pending.time + (stage.resultDelayMs ?? 0) ||
-      frontiers.some((it) => it !== undefined && own !== undefined && it.closed > own.open)
     const dueAt = new Date(own?.chain?.timerAt ?? LATER)
     if (!stage.isRunning) this.#warn(stage.name, NOT_RUNNING)
     else if (kind === 'key')
@@ -111,7 +128,7 @@ export class WaitReports {
         stage.name,
         "which has keys that keep failing. Mend the cause, or give it 'retry: { attempts }', so that those records become dead letters.",
       )
-    else if (kind === 'window' && isOvertaken)
+    else if (isOvertaken)
       this.#warn(
         stage.name,
         "which has an open window in a partition that gets no records. With 'keyBy: (record) => record.key' there, its other partitions close that window.",
@@ -148,6 +165,14 @@ export class WaitReports {
     if (!this.#isHeldUp || forMs < BUSY_MS) return
     const text = `The processor '${this.#settings.name}' has waited for a minute for the rest of '${topic}'. A producer may have an open transaction there.`
     warnOnce(this.#client, text, text)
+  }
+
+  /** Whether one window has been held for long while later records still come. In an idle chain none do. */
+  #staysHeld(holds: (wanted: number) => boolean, wanted: number): boolean {
+    const now = this.#now()
+    if (!this.#held || !holds(this.#held.wanted)) this.#held = { wanted, since: now, seen: wanted }
+    if (now - this.#held.since < STANDSTILL_MS) this.#held.seen = wanted
+    return wanted > this.#held.seen
   }
 
   #warn(name: string, reason: string): void {

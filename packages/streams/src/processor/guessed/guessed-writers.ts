@@ -24,7 +24,7 @@ export class GuessedWriters {
     this.#settings = settings
     this.#task = task
     this.#input = input
-    const named = settings.filledBy.get(input.topic.name) ?? []
+    const named = settings.filledBy.get(input.topic.name)?.names ?? []
     for (const [name, each] of Object.entries(stored))
       if (!named.includes(name)) this.#add(name, each)
   }

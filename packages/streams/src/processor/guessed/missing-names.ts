@@ -51,10 +51,14 @@ export class MissingNames {
       for (const { name } of guessed.all) if (await this.#mayBeNamed(name)) names.push(name)
       if (names.length === 0) continue
       for (const name of names) unnamed.add(name)
-      const named = filledBy.get(topic.name) ?? []
+      const named = filledBy.get(topic.name)?.names ?? []
       for (const name of named) if (await this.#mayBeMisspelt(name)) unknown.add(name)
       const all = [...named, ...names.toSorted()]
-      const list = all.length === 1 ? quoted(all) : `[${quoted(all)}]`
+      const items = [
+        ...all.map((it) => quoted([it])),
+        ...(filledBy.get(topic.name)?.entities ?? []),
+      ]
+      const list = items.length === 1 ? quoted(all) : `[${items.join(', ')}]`
       lines.push(`{ topic: '${topic.name}', filledBy: ${list} }`)
     }
     if (lines.length === 0) return
@@ -71,8 +75,8 @@ export class MissingNames {
 
   async #mayBeMisspelt(name: string): Promise<boolean> {
     if (this.#settings.definedBefore.has(name)) return false
-    const { frontiers, isRefused } = await readGroup(this.#task.client, name, undefined, 0)
-    return frontiers.length === 0 && isRefused !== true
+    const { frontiers, refusal } = await readGroup(this.#task.client, name, undefined, 0)
+    return frontiers.length === 0 && refusal === undefined
   }
 
   /** A name that closes a circle would be refused. */

@@ -11,12 +11,11 @@ import {
   POLL_MS,
   readGroup,
   type UpstreamGroup,
-  warnOfStandstill,
 } from '../groups/upstream-group.ts'
 import { sourceName } from '../records/watermark.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import { type StoredUpstream, type UpstreamTask, UpstreamTime } from './upstream-time.ts'
-import { UpstreamWait } from './upstream-wait.ts'
+import { UpstreamWait, warnOfStandstill } from './upstream-wait.ts'
 
 interface Answer {
   readonly tasks: readonly UpstreamTask[]
@@ -135,17 +134,17 @@ export class Upstream {
     const { owner } = this.#settings
     if (this.#isNew) await this.#awaitFurtherWriters()
     const hasCaughtUp = this.#waitBefore.isOver
-    const group = await readGroup(client, this.name, owner)
+    const group = await readGroup(client, this.name, { owner })
     this.before = group.upstream
     if (isCheck) {
-      const listed = await listEnds(this.#task, this.name, group, owner)
+      const listed = await listEnds(this.#task, this.name, group, { owner })
       this.#endsBefore = this.#ends ?? listed
       this.#ends = listed
     }
     const ends = this.#ends ?? []
     const [lagging, unfinished] = [behind(group, this.#endsBefore), behind(group, ends)]
     if (lagging.size > 0 && this.#settings.windowing !== undefined && !this.isCircular)
-      warnOfStandstill(client, this.name, group, { owner, what: 'windows and timers' })
+      warnOfStandstill(client, this.name, group, owner)
     const length = ends.reduce(
       (most, it) => Math.max(most, it.partition + 1),
       group.frontiers.length,
@@ -172,7 +171,7 @@ export class Upstream {
   }
 
   async #awaitFurtherWriters(): Promise<void> {
-    const { upstream } = await readGroup(this.#task.client, this.name, this.#settings.owner)
+    const { upstream } = await readGroup(this.#task.client, this.name, this.#settings)
     this.before = upstream
     const isKnown = (name: string): boolean =>
       this.#writers.some((it) => it.name === name || it.before.includes(name))

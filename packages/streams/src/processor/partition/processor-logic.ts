@@ -186,7 +186,10 @@ export class ProcessorLogic implements Logic {
     for (const table of this.#tables) table.prune(this.#floorOf(table.settings, time))
     this.#publish(time, blockedTime)
     if (this.#needsTime) this.#eventTimes.reportIgnored()
-    if (this.#needsTime || this.#clock !== undefined) this.#missingNames.report()
+    if (this.#needsTime || this.#clock !== undefined) {
+      this.#missingNames.report()
+      this.#eventTimes.reportEntities()
+    }
     return {
       ...this.#layout,
       streamTime: watermark.time,
@@ -324,7 +327,7 @@ export class ProcessorLogic implements Logic {
         timerAt,
         reached: this.#reachedTime,
         isShifted: this.#sources.some((it) => it.declared?.times.isShifted),
-        isStateless: !this.#settings.isStateful,
+        isStateless: !this.#settings.isStateful && declaration.entities.length === 0,
       },
     })
   }

@@ -163,7 +163,7 @@ export class RecordLoop {
     // A report may have moved the watermark, and the windows that close now look tables up too.
     const readTo = Math.max(lookupTime, watermark.time)
     if (tables.length > 0 && !readAhead.covers(keyed, carrier.offsetNumber, readTo)) return false
-    const at = clock?.see(raw, this.#origins.read(raw.headers)) ?? 0
+    const at = clock?.see(raw, this.#origins.read(raw, this.#settings.filledBy)) ?? 0
     watermark.advance(sourceName(raw.topic, raw.partition), streamTime)
     const before = this.#stepDue()
     if (before !== false) return before

@@ -4,7 +4,8 @@
 // times would be late there. A processor that such a release has begun therefore neither takes nor marks them.
 import type { Client } from '@actorlog/client'
 import { warnOnce } from '../../cluster/thread-client.ts'
-import { decodeFrontier, type Origin } from './origin.ts'
+import { lineageWarning } from '../../messages/lineage.ts'
+import { decodeFrontier, type Origin, type OriginReader } from './origin.ts'
 
 /** Which times of an origin count: `any` with `timestamp: 'carried'`, `none` in a processor of an earlier release. */
 type CarriedRule = 'any' | 'marked' | 'none'
@@ -57,6 +58,14 @@ export class CarriedTimes {
   ignores(origin: Origin | undefined): origin is Origin {
     return origin?.time !== undefined && origin.mark !== 'replaced' && this.of(origin) === undefined
   }
+}
+
+export function warnOfEntities(client: Client, reader: string, { unfollowed }: OriginReader): void {
+  for (const [topic, lineage] of unfollowed) {
+    const text = lineageWarning(lineage, reader, topic)
+    if (text !== undefined) warnOnce(client, text, text)
+  }
+  unfollowed.clear()
 }
 
 export function warnOfIgnoredTime({ client, subject }: TimeReader, { processor }: Origin): void {

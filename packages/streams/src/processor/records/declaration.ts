@@ -10,6 +10,8 @@ export interface Declaration {
   readonly inputs: readonly string[]
   /** The processors that its inputs name in `filledBy`. */
   readonly writers: readonly string[]
+  /** The kinds of entity that they name there. */
+  readonly entities: readonly string[]
   /** How far a result of `closed` or `unmatched` can lie before its event time. Undefined without those functions. */
   readonly resultDelayMs: number | undefined
   /** Whether it has a function `timestamp`, so that its times may not be those of its writers. */
@@ -18,6 +20,11 @@ export interface Declaration {
 
 /** The processors that each processor names. Undefined for a processor of which nothing is known. */
 export type WritersOf = (name: string) => readonly string[] | undefined
+
+/** Whether a processor may have `closed` or `unmatched`. `isDeclared` is false for a release without declarations. */
+export function sendsResults(stage?: Declaration & { readonly isDeclared?: boolean }): boolean {
+  return stage?.isDeclared === false || stage?.resultDelayMs !== undefined
+}
 
 export function encodeDeclaration(declaration: Declaration): Uint8Array {
   return Buffer.from(JSON.stringify(declaration))
@@ -35,11 +42,12 @@ export function decodeDeclaration(bytes: Uint8Array | undefined): Declaration | 
 /** Undefined unless the parsed JSON is a declaration. */
 export function declarationIn(json: unknown): Declaration | undefined {
   const fields: Partial<Record<keyof Declaration, unknown>> = json ?? {}
-  const { inputs, writers, resultDelayMs, hasOwnTime } = fields
+  const { inputs, writers, entities, resultDelayMs, hasOwnTime } = fields
   if (typeof hasOwnTime !== 'boolean') return undefined
   return {
     inputs: namesIn(inputs),
     writers: namesIn(writers),
+    entities: namesIn(entities),
     resultDelayMs: typeof resultDelayMs === 'number' ? resultDelayMs : undefined,
     hasOwnTime,
   }
@@ -50,7 +58,8 @@ export function isSameDeclaration(stored: Declaration | undefined, now: Declarat
   return (
     stored?.hasOwnTime === now.hasOwnTime &&
     stored.resultDelayMs === now.resultDelayMs &&
-    stored.writers.join() === now.writers.join()
+    stored.writers.join() === now.writers.join() &&
+    stored.entities.join() === now.entities.join()
   )
 }
 
@@ -61,6 +70,7 @@ export function mergeDeclarations(all: readonly Declaration[]): Declaration | un
   return {
     inputs: [...new Set(all.flatMap(({ inputs }) => inputs))],
     writers: [...new Set(all.flatMap(({ writers }) => writers))],
+    entities: [...new Set(all.flatMap(({ entities }) => entities))],
     resultDelayMs: delays.length === 0 ? undefined : Math.max(...delays),
     hasOwnTime: all.some(({ hasOwnTime }) => hasOwnTime),
   }

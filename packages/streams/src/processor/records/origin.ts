@@ -6,9 +6,16 @@
 // The time ends with its mark, and so may the frontier. A mark has the form of an exponent, so that earlier
 // releases still read the number.
 import type { RecordHeaders } from '@actorlog/client'
+import {
+  decodeLineage,
+  isFollowed,
+  type Lineage,
+  type NamedWay,
+  ORIGIN,
+} from '../../messages/lineage.ts'
 import { type Declaration, declarationIn, namesIn } from './declaration.ts'
 
-export const ORIGIN = 'actorlog.origin'
+export { ORIGIN }
 /** The path of what is sent when a window closes. */
 export const CLOSED = 'closed'
 
@@ -32,6 +39,8 @@ export interface Origin {
    * Undefined without `time`, and from a processor that a release before 0.5.0 has begun.
    */
   readonly mark: keyof typeof MARKS | undefined
+  /** Only if an entity has sent it for the processor. */
+  readonly lineage?: Lineage
 }
 
 /** How far a partition of a processor has come with a commit. */
@@ -102,17 +111,23 @@ export function encodeOrigin(origin: Origin): string {
 export class OriginReader {
   #bytes: Uint8Array = new Uint8Array()
   #origin: Origin | undefined
+  /** By topic: the last way through entities that `filledBy` has not named. */
+  readonly unfollowed: Map<string, Lineage> = new Map()
 
-  /** Undefined if no processor has sent the record. */
-  read(headers: RecordHeaders): Origin | undefined {
+  /** Undefined if no processor has sent the record, and no entity that `filledBy` names. */
+  read(
+    { topic, headers }: { topic: string; headers: RecordHeaders },
+    filledBy: ReadonlyMap<string, NamedWay | undefined>,
+  ): Origin | undefined {
     if (headers.size === 0) return undefined
     let bytes: Uint8Array | null = null
     for (const [name, value] of headers) if (name === ORIGIN) bytes = value
     if (bytes === null) return undefined
-    if (isEqual(bytes, this.#bytes)) return this.#origin
+    if (!isEqual(bytes, this.#bytes)) this.#origin = decodeOrigin(headers.get(ORIGIN) ?? '')
     this.#bytes = bytes
-    this.#origin = decodeOrigin(headers.get(ORIGIN) ?? '')
-    return this.#origin
+    const lineage = this.#origin?.lineage
+    if (lineage === undefined || isFollowed(lineage, filledBy.get(topic))) return this.#origin
+    return void this.unfollowed.set(topic, lineage)
   }
 }
 
@@ -188,6 +203,9 @@ function chainFactsIn(json: unknown): ChainFacts | undefined {
 }
 
 function decodeOrigin(text: string): Origin | undefined {
+  const lineage = decodeLineage(text)
+  const mark = lineage?.isReplaced ? 'replaced' : 'carried'
+  if (lineage) return { ...lineage, frontier: NEVER, isOvertaking: true, mark, lineage }
   const [, processor, partition, path = '', frontier, time] = HEADER.exec(text) ?? []
   if (processor === undefined) return undefined
   return {

@@ -81,6 +81,13 @@ export function timeOf(windowing: Windowing, limit: number): number {
   return 'gapMs' in windowing ? limit - windowing.gapMs - 1 : limit - 1
 }
 
+/** Whether a window closes as event time goes from `from` to `to`. For sessions: that of a record at `from`. */
+export function closesBetween(windowing: Windowing, from: number, to: number): boolean {
+  const [first = { start: from, end: from }] =
+    'gapMs' in windowing ? [] : windowsAt(windowing, from)
+  return limitOf(windowing, first) + windowing.graceMs <= to
+}
+
 export function slotOf(
   windowing: Windowing | undefined,
   key: string | null,

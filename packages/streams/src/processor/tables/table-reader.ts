@@ -6,7 +6,7 @@ import { warnOnce } from '../../cluster/thread-client.ts'
 import type { Task } from '../../engine/program/program.ts'
 import { bytesOf, isAscii, latin1, utf8Of } from '../../state/byte-strings.ts'
 import { TableCheck } from '../keys/table-check.ts'
-import { CarriedTimes, warnOfIgnoredTime } from '../records/carried-time.ts'
+import { CarriedTimes, warnOfEntities, warnOfIgnoredTime } from '../records/carried-time.ts'
 import { eventTimeOf, prepareDecode } from '../records/decoding.ts'
 import { CLOSED, type Origin, OriginReader } from '../records/origin.ts'
 import type { KnownProcessor, ProcessorSettings, TableSettings } from '../settings.ts'
@@ -351,9 +351,12 @@ export class TableReader {
     if (removed.hasGaps) removed.rules = await this.#compactionRules()
     const now = client.doors.clock.timestamp()
     const logEnd = Number((records.at(-1)?.offset ?? 0n) + 1n + lag)
+    const filledBy = new Map([[settings.topic.name, settings.filledBy]])
     for (const raw of records) {
       this.isEmpty = false
-      const origin = this.#origins.read(raw.headers)
+      const origin = this.#origins.read(raw, filledBy)
+      if (this.#origins.unfollowed.size > 0)
+        warnOfEntities(this.#host.task.client, this.#host.settings.name, this.#origins)
       if (raw.key === null) {
         this.#warn('has records without a key, which no lookup can find.')
         continue

@@ -1,6 +1,7 @@
 // The windows that a lookup waits for in the stages of a named filler: those that the records before the lookup close.
 // The lookup's own time plays no part, since a later stage or the table may give a result any other time. Pure.
 import type { UpstreamGroup } from '../groups/upstream-group.ts'
+import { sendsResults } from '../records/declaration.ts'
 import type { Frontier } from '../records/origin.ts'
 
 const LATER = Number.POSITIVE_INFINITY
@@ -17,7 +18,7 @@ export class ClosingWindows {
     return frontiers.some(
       (it, partition) =>
         it !== undefined &&
-        sendsResults(it) &&
+        sendsResults(it.chain?.declaration) &&
         it.closing < LATER &&
         it.closing <= (reached[partition] ?? it.closing),
     )
@@ -27,14 +28,9 @@ export class ClosingWindows {
 /** The time of a stage's first open window whose result it is going to send; infinite without such a window. */
 export function firstOpenIn({ frontiers }: UpstreamGroup): number {
   return frontiers.reduce(
-    (first, it) => (it && sendsResults(it) ? Math.min(first, it.open) : first),
+    (first, it) => (it && sendsResults(it.chain?.declaration) ? Math.min(first, it.open) : first),
     LATER,
   )
-}
-
-/** Whether the processor has declared a function `closed` or `unmatched`. */
-export function sendsResults({ chain }: Frontier): boolean {
-  return chain?.declaration.resultDelayMs !== undefined
 }
 
 function reachedBy({ chain, closing, time }: Frontier): number {

@@ -2,7 +2,7 @@
 import type { Client, FetchedRecord } from '@actorlog/client'
 import { messageOf } from '@actorlog/runtime/actors'
 import { warnOnce } from '../../cluster/thread-client.ts'
-import { CarriedTimes, warnOfIgnoredTime } from '../records/carried-time.ts'
+import { CarriedTimes, warnOfEntities, warnOfIgnoredTime } from '../records/carried-time.ts'
 import { type DecodedRecord, eventTimeOf } from '../records/decoding.ts'
 import { type Origin, OriginReader } from '../records/origin.ts'
 import { placeOfRecord } from '../records/steps.ts'
@@ -52,7 +52,18 @@ export class EventTimes {
   }
 
   originOf(raw: FetchedRecord): Origin | undefined {
-    return this.#origins.read(raw.headers)
+    return this.#origins.read(raw, this.#settings.filledBy)
+  }
+
+  /** Gives the record of a named entity the timestamp of the processor before it, since timers go by timestamps. */
+  restamp(raw: FetchedRecord): void {
+    if (this.#settings.declaration.entities.length === 0) return
+    const lineage = this.originOf(raw)?.lineage
+    if (lineage && !lineage.isReplaced) Object.assign(raw, { timestampMs: lineage.timestamp })
+  }
+
+  reportEntities(): void {
+    warnOfEntities(this.#client, this.#settings.name, this.#origins)
   }
 
   /** Throws if the time is invalid, and the processor needs it. Otherwise the time of the records `before` counts. */

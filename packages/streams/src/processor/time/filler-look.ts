@@ -98,7 +98,9 @@ export class FillerLook {
       this.#stages.flatMap((stage) => inputsOf(stage).map((input) => [input, stage.name] as const)),
     )
     const found = [...readers].map(([input, name]) =>
-      findTopic(client, input).catch((error: unknown) => warnIfRefused(client, name, owner, error)),
+      findTopic(client, input).catch((error: unknown) =>
+        warnIfRefused(client, name, { owner }, error),
+      ),
     )
     return (await Promise.all(found)).flatMap((topic) => (topic ? partitionsOf(topic) : []))
   }

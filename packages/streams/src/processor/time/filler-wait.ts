@@ -2,6 +2,7 @@
 import type { Client } from '@actorlog/client'
 import { warn } from '../../cluster/thread-client.ts'
 import type { Task } from '../../engine/program/program.ts'
+import { kindOfInbox } from '../../messages/topics.ts'
 import {
   type InputEnd,
   sumOf,
@@ -144,6 +145,8 @@ export class FillerWait {
   async #warn(): Promise<void> {
     const cause = this.#cause
     if (cause === undefined || (cause.type === 'transaction' && !(await cause.isOpen()))) return
+    // The wait for an entity has a warning of its own.
+    if (cause.type === 'processor' && isEntity(cause)) return
     const { client } = this.#task
     const { topic } = this.#table
     const now = client.doors.clock.now()
@@ -156,6 +159,10 @@ export class FillerWait {
       `${state}, and the lookups of ${this.#owner} wait for it in the table '${topic.name}', for ${LONG_WAIT_MS / 1000} s or more so far. ${cure}To limit the wait, give the table a 'maxWait'.`,
     )
   }
+}
+
+function isEntity({ group, ends }: Extract<Cause, { type: 'processor' }>): boolean {
+  return kindOfInbox(ends[0]?.topic ?? group.inputs[0] ?? '') !== undefined
 }
 
 function stateOf(cause: Cause): string {
@@ -172,12 +179,12 @@ function describe(cause: Cause, now: number): [state: string, cure: string] {
   if (cause.type === 'absent' && group.offsets.size > 0)
     return [
       `${subject} has never run`,
-      "The group of that name belongs to something else, such as an entity or a workflow. Take it out of 'filledBy', which takes only processors. ",
+      "The group of that name belongs to something else, such as an entity or a workflow. Take it out of 'filledBy', which takes an entity only as its definition. ",
     ]
   if (cause.type === 'absent' || group.offsets.size === 0)
     return [
       `${subject} has not started, or has committed nothing yet`,
-      "Start it, or take it out of 'filledBy', which takes no entity or workflow. ",
+      "Start it, or take it out of 'filledBy', which takes no entity or workflow by name. ",
     ]
   const { ends, movedAt } = cause
   if (

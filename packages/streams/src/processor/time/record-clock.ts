@@ -4,7 +4,7 @@ import { ActorlogError, type FetchedRecord } from '@actorlog/client'
 import type { Task } from '../../engine/program/program.ts'
 import { EarlierStages } from '../declared/earlier-stages.ts'
 import { WaitReports } from '../declared/wait-reports.ts'
-import { caughtUp } from '../groups/upstream-group.ts'
+import { caughtUp } from '../guessed/upstream-wait.ts'
 import type { Origin } from '../records/origin.ts'
 import { sourceName, type Watermark } from '../records/watermark.ts'
 import type { ProcessorSettings } from '../settings.ts'
@@ -48,11 +48,11 @@ export class RecordClock {
     this.#settings = settings
     this.#parts = parts
     this.#times = new Map(stored?.times)
-    const { writers } = settings.declaration
+    const { writers, entities } = settings.declaration
     this.#upstream = new Set(stored?.upstream.filter((name) => !writers.includes(name)))
     if (writers.length === 0) return
     const reports = new WaitReports(settings, parts.task.client, true)
-    this.#declared = new EarlierStages(settings, parts.task, writers, reports)
+    this.#declared = new EarlierStages(settings, parts.task, { names: writers, entities }, reports)
   }
 
   get stored(): StoredClock {
@@ -71,7 +71,8 @@ export class RecordClock {
       if (!isNamed && this.#upstream.size < PATHS_MAX) this.#upstream.add(origin.processor)
       name += this.#times.size < PATHS_MAX ? ` ${origin.partition} ${origin.path}` : ' '
     }
-    const before = this.#times.get(name) ?? 0
+    // Entities overtake each other, so their records keep no order.
+    const before = origin?.lineage ? 0 : (this.#times.get(name) ?? 0)
     // A record that was stored long after its timestamp may have others behind it that its timers must wait for.
     this.#reached = Math.min(this.#reached, Math.max(time || 0, before))
     // A wrong timestamp in the future would let timers overtake the records behind it.
@@ -126,9 +127,7 @@ export class RecordClock {
   /** With `keyBy` every partition of the inputs is a source, so `Input.hasReachedTime` would not do. */
   async #listEnds(time: number): Promise<void> {
     const { task, sources } = this.#parts
-    const { name, owner } = this.#settings
-    const waiter = { owner, what: 'windows and timers' }
-    const guessed = [...this.#upstream].map((each) => caughtUp(task, each, name, waiter))
+    const guessed = [...this.#upstream].map((each) => caughtUp(task, each, this.#settings, true))
     await Promise.all([...guessed, this.#declared?.catchUp()])
     this.#ends = { time, offsets: await listSourceEnds(task, this.#settings, sources) }
   }

@@ -105,6 +105,7 @@ export class Source {
 
   /** The codecs must be prepared for the record. */
   decode(raw: FetchedRecord): void {
+    this.#eventTimes.restamp(raw)
     try {
       const record = raw.decoded(this.topic)
       const { streamTime } = this

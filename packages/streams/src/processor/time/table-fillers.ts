@@ -5,13 +5,15 @@
 import { sleep, warnOnce } from '../../cluster/thread-client.ts'
 import type { Task } from '../../engine/program/program.ts'
 import { survey } from '../declared/survey.ts'
+import { catchUp, catchUpEntities, entitiesBefore } from '../groups/catch-up.ts'
 import { awaitOtherProcessors } from '../groups/other-processors.ts'
-import { catchUp, POLL_MS, readGroup, type UpstreamGroup } from '../groups/upstream-group.ts'
+import { POLL_MS, readGroup, type UpstreamGroup } from '../groups/upstream-group.ts'
+import { sendsResults } from '../records/declaration.ts'
 import { ANY_PROCESSOR, type Frontier } from '../records/origin.ts'
 import type { KnownProcessor, ProcessorSettings } from '../settings.ts'
 import type { TableEnds } from '../tables/table-log.ts'
 import type { TableReader } from '../tables/table-reader.ts'
-import { ClosingWindows, firstOpenIn, sendsResults } from './closing-windows.ts'
+import { ClosingWindows, firstOpenIn } from './closing-windows.ts'
 import { FillerLook, type LookMemory, type Stage } from './filler-look.ts'
 import { FillerWait } from './filler-wait.ts'
 
@@ -57,6 +59,7 @@ export class TableFillers {
   readonly table: TableReader
   readonly #settings: ProcessorSettings
   readonly #task: Task
+  readonly #entities: readonly string[]
   /** From this time on, the table lacks what a filler has yet to send for records that it has taken. */
   #pendingFrom = LATER
   #memory: LookMemory = { places: undefined, reached: new Map() }
@@ -73,6 +76,7 @@ export class TableFillers {
     this.table = table
     this.#settings = settings
     this.#task = task
+    this.#entities = table.settings.filledBy?.entities ?? []
     this.#mayAwaitFirstRecord = isNew && table.settings.fillers.length === 0
     for (const { name, inputs } of table.settings.fillers)
       if (inputs.length === 0) this.#surveyed.set(name, undefined)
@@ -125,6 +129,12 @@ export class TableFillers {
       last ? look.list(log.partitions, this.#settings.owner) : log.listEnds('read_committed'),
     )
     for (const filler of awaited) await this.#await(filler, round)
+    if (this.#entities.length > 0) {
+      round.look = undefined
+      round.onWait()
+      const waiter = { owner: this.#settings.owner, givesUp: round.wait.givesUp }
+      await catchUpEntities(this.#task, this.#entities, waiter)
+    }
     if (round.look === undefined) ends = undefined
     this.#memory = look.memory(round.wait.missed === undefined)
     for (;;) {
@@ -196,7 +206,7 @@ export class TableFillers {
   async #stagesOf(filler: KnownProcessor, ageMsMax: number): Promise<Stage[]> {
     const stageOf = async (processor: KnownProcessor): Promise<Stage> => {
       const read = (age: number): Promise<UpstreamGroup> =>
-        readGroup(this.#task.client, processor.name, this.#settings.owner, age)
+        readGroup(this.#task.client, processor.name, this.#settings, age)
       const group = await read(ageMsMax)
       // Without offsets it has named no inputs, so nothing would show that it has moved.
       return { ...processor, group: group.offsets.size > 0 ? group : await read(POLL_MS) }
@@ -225,7 +235,7 @@ export class TableFillers {
         this.#surveyed.set(name, [...refused, ...others])
         return
       }
-      const group = await readGroup(client, absent.name, settings.owner)
+      const group = await readGroup(client, absent.name, settings)
       if (round.wait.givesUpAbsent(absent.name, group)) return
       round.onWait()
       await sleep(client.doors, POLL_MS)
@@ -283,33 +293,30 @@ export class TableFillers {
   #noteStages(filler: string, groups: readonly UpstreamGroup[]): void {
     const frontiers = groups.flatMap((group) => group.frontiers.flatMap((it) => it ?? []))
     const { stateless } = this.table.order
-    this.#hasWindowStage ||= frontiers.some(sendsResults)
+    this.#hasWindowStage ||= frontiers.some((it) => sendsResults(it.chain?.declaration))
     const hasCommitted = (groups.at(-1)?.offsets.size ?? 0) > 0
     this.table.openWindows.set(filler, Math.min(...groups.map(firstOpenIn)))
     if (hasCommitted) this.#committed.add(filler)
-    if (hasCommitted && frontiers.every(({ chain }) => chain?.isStateless)) stateless.add(filler)
+    const isStateless = frontiers.every(({ chain }) => chain?.isStateless)
+    if (hasCommitted && isStateless && this.#entities.length === 0) stateless.add(filler)
     else stateless.delete(filler)
   }
 
   /** The group of a stage once that has caught up, or the wait has given it up. Undefined in a circle. */
   async #catchUp(
-    stage: KnownProcessor,
+    stage: Stage,
     filler: KnownProcessor,
     round: Round,
   ): Promise<UpstreamGroup | undefined> {
-    const { look, wait } = round
+    // A look does not cover the entities before a stage.
+    const look = entitiesBefore(stage, stage.group).length === 0 ? round.look : undefined
     const idle = look?.idleGroupOf(stage.name)
     if (idle !== undefined) return idle
     round.look = undefined
     round.onWait()
-    const waiter = {
-      owner: this.#settings.owner,
-      // The wait has a warning of its own.
-      what: undefined,
-      isCircular: () => this.#isCircular(filler.name),
-      givesUp: wait.givesUp,
-    }
-    return catchUp(this.#task, stage, waiter, look?.endsOf(stage.name))
+    const isVoid = (): Promise<boolean> => this.#isCircular(filler.name)
+    const waiter = { owner: this.#settings.owner, isVoid, givesUp: round.wait.givesUp }
+    return (await catchUp(this.#task, stage, waiter, look?.endsOf(stage.name)))?.last
   }
 
   /** A table with a function `timestamp` has other times than its filler, so any of its lookups may need a key. */
@@ -327,7 +334,7 @@ export class TableFillers {
     const names = new Set([filler])
     for (const each of names) {
       if (names.has(name) || names.has(ANY_PROCESSOR) || names.size > DEPENDENCIES_MAX) return true
-      const { upstream, fillers } = await readGroup(this.#task.client, each, owner, ageMsMax)
+      const { upstream, fillers } = await readGroup(this.#task.client, each, { owner }, ageMsMax)
       for (const other of [...upstream, ...fillers]) names.add(other)
     }
     return false
