@@ -178,11 +178,12 @@ export function processor<
   const declaration: Declaration = {
     inputs: [...inputs.map((topic) => topic.name), ...trimmed],
     writers: [...new Set([...named.values()].flatMap(({ names }) => names))],
+    entities: [...new Set([...named.values()].flatMap(({ entities }) => entities))],
     resultDelayMs: resultDelayOf(steps, windowing),
     hasOwnTime: steps.timestamp !== undefined,
   }
   const definedBefore = new Map([...named.values()].flatMap(({ defined }) => [...defined]))
-  checkNamesLength(declaration.writers, owner)
+  checkNamesLength([...declaration.writers, ...declaration.entities], owner)
   checkNoCircle(name, declaration.writers, (each) => definedBefore.get(each)?.writers)
   if (steps.join !== undefined && inputs.length !== 2)
     throw invalid(`${subject} has 'join', which needs two inputs: input: [Left, Right].`)
@@ -197,7 +198,7 @@ export function processor<
     name,
     owner,
     inputs,
-    filledBy: new Map([...named].map(([topic, { names }]) => [topic, names])),
+    filledBy: named,
     declaration,
     definedBefore,
     tables,
@@ -328,6 +329,7 @@ function tablesOf(tables: object, owner: string): TableSettings[] {
     const { timestamp, history, filledBy = [] } = options
     if (timestamp !== undefined && timestamp !== CARRIED && typeof timestamp !== 'function')
       throw invalid(`${what} has a 'timestamp' that is not a function.`)
+    const named = [filledBy].flat().length === 0 ? undefined : writersIn(filledBy, what)
     return {
       name,
       topic: topicOf(options.topic, what),
@@ -335,7 +337,8 @@ function tablesOf(tables: object, owner: string): TableSettings[] {
       takesAnyCarriedTime: timestamp === CARRIED,
       historyMs: history === undefined ? undefined : wholeMs(history, 'history'),
       maxWaitMs: limitOf(options.maxWait ?? Number.POSITIVE_INFINITY, 'maxWait'),
-      fillers: [filledBy].flat().length === 0 ? [] : fillersOf(writersIn(filledBy, what)),
+      fillers: named === undefined ? [] : fillersOf(named),
+      filledBy: named,
     }
   })
 }
@@ -346,9 +349,9 @@ function fillersOf({ names, defined }: NamedWriters): KnownProcessor[] {
   const visited = new Set<string>()
   const visit = (name: string): void => {
     if (visited.size === visited.add(name).size) return
-    const { inputs = [], writers = [] } = defined.get(name) ?? {}
+    const { inputs = [], writers = [], entities = [] } = defined.get(name) ?? {}
     for (const writer of writers) visit(writer)
-    fillers.push({ name, inputs })
+    fillers.push({ name, inputs, entities })
   }
   for (const name of names) visit(name)
   return fillers

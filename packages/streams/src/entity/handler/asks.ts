@@ -1,5 +1,6 @@
 // The asks of one attempt. Each has the same idempotency key whenever the handler runs again (`ask-numbers.ts`), and
 // is not sent at all if the message's log has its answer (`ask-log.ts`).
+
 import { invalid } from '@actorlog/runtime/actors'
 import type { TraceHeaders } from '../../cluster/tracing.ts'
 import type { Task } from '../../engine/program/program.ts'
@@ -8,6 +9,7 @@ import { type AskLog, askName, type SentAsk, SentAsks } from '../../messages/ask
 import { AskNumbers, differentAskError, isNumberRefusal } from '../../messages/ask-numbers.ts'
 import { type Invocation, labelOf } from '../../messages/envelopes.ts'
 import { CHAIN_MAX, VALUE_BYTES_MAX } from '../../messages/limits.ts'
+import type { Lineage } from '../../messages/lineage.ts'
 import { callStart } from '../../messages/operations.ts'
 import { askLogIn, decodeOutcome, isFailure } from '../../messages/outcomes.ts'
 import type { Target } from '../../messages/ref.ts'
@@ -15,6 +17,7 @@ import type { Kind } from '../../messages/topics.ts'
 import { hashOf, utf8Of } from '../../state/byte-strings.ts'
 import { decodeValue, encodeValue, fingerprintOf } from '../../state/values.ts'
 import { Caller, type Request } from '../calls/caller.ts'
+import type { Lineages } from '../mailbox/lineages.ts'
 import { askLogOf, type Mail } from '../mailbox/mail.ts'
 import type { Mailbox, Mailboxes } from '../mailbox/mailboxes.ts'
 import type { Sequences } from '../store/sequences.ts'
@@ -32,6 +35,7 @@ export interface AskHost {
   readonly destinations: Destinations
   readonly sequences: Sequences
   readonly openAsks: OpenAskCounts
+  readonly lineages: Lineages
   readonly mailboxes: Pick<Mailboxes, 'changed'>
 }
 
@@ -40,6 +44,7 @@ export interface Asker {
   readonly mail: Mail
   readonly status: 'running' | 'succeeded' | 'failed'
   readonly causedAt: number
+  readonly lineage?: Lineage | undefined
   readonly trace: TraceHeaders | undefined
 }
 
@@ -171,13 +176,14 @@ export class HandlerAsks {
 
   async #ask(target: Target, invocation: Invocation, name: string): Promise<unknown> {
     const { task, mailboxes } = this.#host
-    const { mail, causedAt, trace } = this.#asker
+    const { mail, causedAt, trace, lineage = this.#host.lineages.lost } = this.#asker
     // A read is answered anew each time.
     const sent = target.kind.reads.includes(invocation.message) ? undefined : this.#sent
     const before = sent?.get(name)
     const { answer, sentAt, askLog } = before ?? {}
     if (answer !== undefined) return decodeOutcome(answer)
     Object.assign(invocation, { causedAt }, sentAt && { sentAt }, askLog && { askLog })
+    if (lineage !== undefined) invocation.lineage = lineage
     const operation = task.telemetry?.begin(
       callStart('send', 'ask', target, invocation.message, trace),
     )

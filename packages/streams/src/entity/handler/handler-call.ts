@@ -19,6 +19,7 @@ import {
 } from '../../handlers/timers.ts'
 import { type Invocation, labelOf } from '../../messages/envelopes.ts'
 import { checkSize, EFFECT_BYTES_MAX, EFFECTS_MAX } from '../../messages/limits.ts'
+import { type Lineage, lostIn } from '../../messages/lineage.ts'
 import type { Sender, Target } from '../../messages/ref.ts'
 import { envelopeOf } from '../../messages/tells.ts'
 import { TOKEN_LENGTH } from '../../messages/workflow-tells.ts'
@@ -121,6 +122,10 @@ export class HandlerCall implements Sender, TimerHost, Asker {
     return this.now - (behindMs > LATE_MS ? behindMs : 0)
   }
 
+  get lineage(): Lineage | undefined {
+    return this.#host.lineages.of(this.attempt.invocation)
+  }
+
   get trace(): TraceHeaders | undefined {
     return this.#host.task.telemetry?.activeTrace ?? this.mail.trace
   }
@@ -174,11 +179,11 @@ export class HandlerCall implements Sender, TimerHost, Asker {
   send(topic: AnyTopic | string, record: ProducerRecord<unknown, unknown>): void {
     this.#change(0)
     this.#outputs ??= new Outputs(this.#host.task, this.#host.destinations)
-    this.#outputs.add(topic, record, undefined, this.trace)
+    this.#outputs.add(topic, record, undefined, this.trace, this.lineage)
   }
 
   tell(target: Target, message: string, args: unknown[]): Promise<void> {
-    const envelope = envelopeOf(target, { message, args, causedAt: this.causedAt })
+    const envelope = envelopeOf(target, { message, args, causedAt: this.causedAt }, this.lineage)
     this.#change(envelope.length)
     this.#outputs ??= new Outputs(this.#host.task, this.#host.destinations)
     this.#outputs.tell({ target, envelope, trace: this.trace }, message)
@@ -212,12 +217,14 @@ export class HandlerCall implements Sender, TimerHost, Asker {
       throw invalid(`The entity '${kind.name}' has no handler '${message}'.`)
     const serial = this.#host.sequences.next()
     const earliest = this.attempt.firing ? earliestAfter(this.#time, this.elapsedMs) : 0
+    const lineage = this.lineage && lostIn(kind.name, this.lineage, now)
     const encoded = encodeValue({
       message,
       args,
       dueAt: Math.ceil(Math.max(now + delayMs, earliest)),
       delayMs,
       ...repetition,
+      ...(lineage && !this.attempt.firing && !isRepeating(repetition) && { lineage }),
       serial,
       // A trace would otherwise never end.
       trace: isRepeating(repetition) ? null : (this.trace ?? null),

@@ -57,7 +57,7 @@ export class LateReports {
     const { name, filledBy } = this.#settings
     const cure = "raise the window's grace, or take them with the function 'late'"
     if (writer === undefined || writer === name) return cure
-    return filledBy.get(topic)?.includes(writer)
+    return filledBy.get(topic)?.names.includes(writer)
       ? `check that '${writer}' and the processors before it name their writers in 'filledBy'; if they do, ${cure}`
       : `name the processor '${writer}' in 'filledBy' of that input; if records are still late, ${cure}`
   }

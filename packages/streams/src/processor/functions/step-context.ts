@@ -126,6 +126,8 @@ export class StepContext extends TimerContext implements Cause {
       return
     }
     const { raw } = step
+    // A record that is repeated after a failure has been read anew.
+    this.#host.eventTimes.restamp(raw)
     this.raw = raw
     this.time = step.time
     this.lookupTime = step.lookupTime
@@ -187,7 +189,8 @@ export class StepContext extends TimerContext implements Cause {
     return {
       tell: (target, message, args) => {
         this.#check()
-        const envelope = envelopeOf(target, { message, args, causedAt: this.now })
+        const lineage = this.#host.effects.lineageOf(this, this.timestamp)
+        const envelope = envelopeOf(target, { message, args, causedAt: this.now }, lineage)
         this.#host.effects.tell({ target, envelope, trace: this.#trace() }, message)
         if (this.step === undefined) this.#host.task.wake()
         return DONE

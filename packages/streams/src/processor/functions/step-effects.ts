@@ -17,6 +17,7 @@ import type { TraceHeaders } from '../../cluster/tracing.ts'
 import type { Task } from '../../engine/program/program.ts'
 import { BATCH_HEADER_BYTES, Destinations } from '../../handlers/destinations.ts'
 import { Outputs } from '../../handlers/outputs.ts'
+import type { Lineage } from '../../messages/lineage.ts'
 import type { Told } from '../../messages/tells.ts'
 import { hashOf } from '../../state/byte-strings.ts'
 import { CLOSED, encodeOrigin, ORIGIN, type Origin } from '../records/origin.ts'
@@ -167,6 +168,15 @@ export class StepEffects {
     const own = record.timestamp ?? undefined
     const isReplaced = own !== undefined && Number(own) !== timestamp
     this.#times[this.#outputs.records.length - 1] = { time: cause.time, isReplaced }
+  }
+
+  /** For a tell. A record without an event time gives its tells the time of the clock, as it does its outputs. */
+  lineageOf(cause: Cause, given: number): Lineage {
+    const toldAt = Math.floor(this.now)
+    const timestamp = given >= 0 ? Math.floor(given) : toldAt
+    const time = Number.isFinite(cause.time) ? cause.time : timestamp
+    const { processor, partition, path } = this.#originOf(cause, time, time, false, false).origin
+    return { processor, partition, path, time, timestamp, toldAt, kinds: [] }
   }
 
   tell(told: Told, message: string): void {
