@@ -149,6 +149,19 @@ story("an entity's timer that loses the time of a backlog is reported", async (t
   t.match(it.warnings, [/A timer of 'stock' goes by the clock/])
 })
 
+story('a processor whose tells come back to it is reported on a backlog', async (t, it) => {
+  const both = processor('both', {
+    input: [Orders, Reserved],
+    process(_, { topic, key, value }) {
+      if (topic === 'orders') void this.entity(stock, key).tell.take(value)
+    },
+  })
+  await it.backlog()
+  for (const each of [stock, both]) await it.system.run(each)
+  await it.pass(3)
+  t.match(it.warnings, [/through the entity 'stock'. That is a circle/])
+})
+
 story('a workflow that loses the time of a backlog is reported', async (t, it) => {
   const ship = workflow('ship', {
     partitions: 1,

@@ -36,6 +36,8 @@ export interface NamedWay {
 
 /** An event time that is closer to the clock is hardly changed when the clock takes its place. */
 const BEHIND_MS = 10_000
+/** So long after a backlog, the timers and workflows that follow from it still cause the warning. */
+const LOST_KEPT_MS = 3_600_000
 
 /** Undefined for any other value, since anybody may write to an inbox or a topic. */
 export function lineageIn(value: Lineage | null | undefined): Lineage | undefined {
@@ -60,7 +62,7 @@ export function passedThrough(lineage: Lineage, kind: string): Lineage {
 
 /** For a timer or a workflow, which go by the clock. Undefined if the event time was about that of the clock. */
 export function lostIn(kind: string, lineage: Lineage, now: number): Lineage | undefined {
-  if (lineage.lostIn !== undefined) return lineage
+  if (lineage.lostIn !== undefined) return now - lineage.toldAt > LOST_KEPT_MS ? undefined : lineage
   return now - lineage.time > BEHIND_MS ? { ...lineage, lostIn: kind, toldAt: now } : undefined
 }
 
@@ -73,18 +75,22 @@ export function isFollowed(
   return way.names.includes(processor) && kinds.every((it) => way.entities.includes(it))
 }
 
-/** For a reader that does not follow the lineage. Undefined if the user can do nothing more. */
+/** For a reader that does not follow the lineage. Undefined if no warning is due. */
 export function lineageWarning(
   lineage: Lineage,
   reader: string,
   topic: string,
 ): string | undefined {
   const { processor, kinds, lostIn, isReplaced } = lineage
-  // A processor that names itself is refused as a circle.
-  if (processor === reader || (lostIn !== undefined && isReplaced === true)) return undefined
+  if (lostIn !== undefined && isReplaced === true) return undefined
   const way = kinds.map(describeKind).join(' and ')
   const start = `The processor '${reader}' reads records of '${topic}' that come from the processor '${processor}' through ${way}.`
   const effect = 'so on a backlog its windows, joins, timers and lookups can miss those records'
+  // A processor that names itself is refused as a circle, so only a backlog is worth a warning.
+  if (lostIn === undefined && processor === reader)
+    return lineage.toldAt - lineage.time > BEHIND_MS
+      ? `${start} That is a circle, which nothing waits for, ${effect}. Leave the tells to a further processor, and name that processor and each entity in 'filledBy'.`
+      : undefined
   if (lostIn === undefined)
     return `${start} It neither waits for that way nor takes the event time from there, ${effect}. Name the processor and each entity for that topic, with the entities as definitions: filledBy: [${[processor, ...kinds].join(', ')}].`
   const cause = lostIn.startsWith(WORKFLOW_PREFIX) ? 'A workflow' : `A timer of '${lostIn}'`

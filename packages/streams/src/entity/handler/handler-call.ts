@@ -224,7 +224,7 @@ export class HandlerCall implements Sender, TimerHost, Asker {
       dueAt: Math.ceil(Math.max(now + delayMs, earliest)),
       delayMs,
       ...repetition,
-      ...(lineage && !this.attempt.firing && !isRepeating(repetition) && { lineage }),
+      ...(lineage && !isRepeating(repetition) && { lineage }),
       serial,
       // A trace would otherwise never end.
       trace: isRepeating(repetition) ? null : (this.trace ?? null),

@@ -9,8 +9,6 @@ import type { Mailboxes } from './mailboxes.ts'
 import type { SpilledMail } from './spilled-mail.ts'
 
 const LATER = Number.POSITIVE_INFINITY
-/** So long after a backlog, the calls of a workflow still cause the warning. */
-const LOST_KEPT_MS = 3_600_000
 
 /** One for each partition. */
 export class Lineages {
@@ -58,7 +56,7 @@ export class Lineages {
 
   /** Before each commit. */
   flush(mailboxes: Mailboxes, spilled: SpilledMail, now: number): void {
-    if (this.lost !== undefined && now - this.lost.toldAt > LOST_KEPT_MS) this.lost = undefined
+    this.lost &&= lostIn(this.#kind, this.lost, now)
     if (this.#newest === undefined) return
     let oldest = spilled.told?.oldest ?? LATER
     for (const { first } of mailboxes.all)
