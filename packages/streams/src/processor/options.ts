@@ -26,7 +26,7 @@ type Named = AnyTopic | string
 interface FilledInput {
   /** The topic to read. */
   readonly topic: Named
-  /** The processors that write to the topic, or their names, and the entities between. Windows and timers wait for them. */
+  /** The processors that write to the topic, or their names, and the entities between. Windows and timers wait. */
   readonly filledBy: NamedProcessor | string | readonly (NamedProcessor | string)[]
 }
 
