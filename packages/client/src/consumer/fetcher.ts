@@ -611,11 +611,20 @@ export class Fetcher {
     const byTime = groupBy(flows, (flow) =>
       flow.fetchOffset === undefined ? timestampOf(flow.reset as Reset) : undefined,
     )
+    // Each time has its own request for offsets. One request for topic ids goes before them all.
+    const unplaced = flows.filter((flow) => flow.fetchOffset === undefined)
+    let ids: Promise<TopicIds> | undefined
+    const topicIds = (): Promise<TopicIds> => {
+      ids ??= topicIdsFrom(this.#cluster, link, unplaced)
+      return ids
+    }
     for (const [timestamp, its] of byTime) {
       leader.lookups += 1
       for (const flow of its) flow.isAsking = true
       const lookup =
-        timestamp === undefined ? this.#check(link, its) : this.#locate(link, its, timestamp)
+        timestamp === undefined
+          ? this.#check(link, its)
+          : this.#locate(link, its, timestamp, topicIds)
       const ended = (): void => {
         leader.lookups -= 1
         for (const flow of its) flow.isAsking = false
@@ -628,12 +637,17 @@ export class Fetcher {
     }
   }
 
-  #locate(link: BrokerLink, flows: readonly PartitionFlow[], timestamp: number): Promise<void> {
+  #locate(
+    link: BrokerLink,
+    flows: readonly PartitionFlow[],
+    timestamp: number,
+    topicIds: () => Promise<TopicIds>,
+  ): Promise<void> {
     const rounds = flows.map((flow) => flow.round)
     // A deposed leader refuses the offsets that only its successor has.
     const refusedFlows = flows.filter(({ lost }) => lost?.leaderEpoch !== undefined)
     const confirmed = confirmLeaders(this.#cluster, refusedFlows)
-    return Promise.all([this.#offsetsAt(link, flows, timestamp), confirmed]).then(
+    return Promise.all([this.#offsetsAt(link, flows, timestamp, topicIds), confirmed]).then(
       ([[ids, answers]]) => {
         const found = new Map(answers.map((answer) => [placeOf(answer), answer]))
         for (const [index, flow] of flows.entries()) {
@@ -648,6 +662,7 @@ export class Fetcher {
     link: BrokerLink,
     flows: readonly PartitionFlow[],
     timestamp: number,
+    topicIds: () => Promise<TopicIds>,
   ): Promise<[TopicIds, LeaderAnswer<LeaderOffset>[]]> {
     const { isolation } = this.#options.fetch
     const ask = (): Promise<LeaderAnswer<LeaderOffset>[]> =>
@@ -658,7 +673,7 @@ export class Fetcher {
       if (answers.every(({ offset }) => offset <= 0)) return [new Map(), answers]
     }
     // Not one after the other: a record that is sent right after a seek to the end must come behind that end.
-    return await Promise.all([topicIdsFrom(this.#cluster, link, flows), ask()])
+    return await Promise.all([topicIds(), ask()])
   }
 
   #located(
