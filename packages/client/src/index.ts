@@ -34,7 +34,7 @@ export type {
   TopicListing,
   TopicRecordCount,
 } from './admin/admin.ts'
-export { refuseUnknownOptions } from './admin/arguments.ts'
+export { expectGiven, refuseUnknownOptions } from './admin/arguments.ts'
 export { userDataOf } from './admin/group-descriptions.ts'
 export type {
   Acl,

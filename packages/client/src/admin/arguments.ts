@@ -1,4 +1,4 @@
-// Checks the arguments of calls that delete, move or overwrite. Elsewhere an unknown field gets a warning; here it may
+// Checks the arguments of calls. An unknown field gets a warning, unless the call deletes, moves or overwrites: there it may
 // be the caller's limit (`offset`, `dryRun`), and ignoring it would destroy more than was meant.
 
 import { inspect } from 'node:util'
@@ -22,6 +22,34 @@ export function refuseUnknownOptions(call: string, options: unknown, known: Name
   if (name !== undefined) throw unknown(`${call}: unknown option`, name, known)
   if ('validateOnly' in options && typeof (options.validateOnly ?? false) !== 'boolean')
     throw invalid(`${call}: validateOnly must be true or false`, options.validateOnly)
+}
+
+/** Throws INVALID_ARGUMENT for the first of these arguments that is left out. */
+export function expectGiven(call: string, args: Readonly<Record<string, unknown>>): void {
+  for (const [name, value] of Object.entries(args))
+    if (value === undefined || value === null) throw invalid(`${call} needs '${name}'`, value)
+}
+
+/** Throws INVALID_ARGUMENT unless an argument has all these fields. */
+export function expectFields<Given extends object>(
+  call: string,
+  given: Given,
+  fields: readonly (keyof Given & string)[],
+): void {
+  if (fields.some((field) => (given?.[field] ?? null) === null))
+    throw invalid(`${call}: expected { ${fields.join(', ')} }`, given)
+}
+
+/** As `expectFields`, for each entry of a list. */
+export function expectEntries<Entry extends object>(
+  call: string,
+  entries: readonly Entry[],
+  fields: readonly (keyof Entry & string)[],
+): void {
+  if (typeof entries?.[Symbol.iterator] !== 'function')
+    throw invalid(`${call}: expected an array of { ${fields.join(', ')} }`, entries)
+  // Checking an iterator would use it up.
+  if (Array.isArray(entries)) for (const entry of entries) expectFields(call, entry, fields)
 }
 
 export function expectNames(call: string, names: readonly string[]): void {

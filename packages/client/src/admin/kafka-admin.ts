@@ -42,6 +42,9 @@ import type {
 import {
   expectChanges,
   expectDeletions,
+  expectEntries,
+  expectFields,
+  expectGiven,
   expectNames,
   expectPartitions,
   expectPositions,
@@ -122,6 +125,7 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
     count: number,
     options: Parameters<Admin['createPartitions']>[2] = {},
   ): Promise<void> {
+    expectGiven('createPartitions', { topic, count })
     const calls = this.#destructive('createPartitions', options, { assignment: true })
     return await createPartitions(calls, topic, count, options.assignment)
   }
@@ -136,6 +140,7 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
     names: readonly string[],
     options: PartialOptions & { readonly offsets?: boolean } = {},
   ): Promise<TopicDescription[]> {
+    expectNames('describeTopics', listOf(names))
     const calls = this.#calls(options, { offsets: true, onUnavailable: true })
     return await calls.deadline.race(() =>
       describeTopics(calls, listOf(names), options.offsets ?? true),
@@ -146,6 +151,7 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
     topics: readonly string[],
     options: PartialOptions = {},
   ): Promise<TopicRecordCount[]> {
+    expectNames('countRecords', listOf(topics))
     return await countTopics(this.#calls(options, { onUnavailable: true }), listOf(topics))
   }
 
@@ -153,6 +159,7 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
     ranges: readonly RecordRange[],
     options: CallOptions = {},
   ): Promise<RecordTotal[]> {
+    expectEntries('countRanges', ranges, ['topic', 'partition', 'from', 'to'])
     return await countRanges(this.#calls(options), ranges)
   }
 
@@ -160,6 +167,7 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
     position: PartitionPosition,
     options: CallOptions = {},
   ): Promise<TransactionStates> {
+    expectFields('transactionStates', position, ['topic', 'partition', 'offset'])
     return await transactionStates(this.#calls(options), position)
   }
 
@@ -173,6 +181,7 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
     resource: ConfigResource,
     options: CallOptions & { readonly synonyms?: boolean } = {},
   ): Promise<ConfigDescription[]> {
+    expectFields('describeConfigs', resource, ['type', 'name'])
     const calls = this.#calls(options, { synonyms: true })
     return await describeConfigs(calls, resource, null, options.synonyms)
   }
@@ -186,12 +195,13 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
     return await alterConfigs(
       this.#destructive('alterConfigs', options, { validateOnly: true }),
       resource,
-      changes,
+      changes.map((change) => ({ ...change, operation: change.operation ?? 'set' })),
       options.validateOnly ?? false,
     )
   }
 
   async awaitChange(change: MetadataChange, options: CallOptions = {}): Promise<ChangeVisibility> {
+    expectFields('awaitChange', change, ['type'])
     return await awaitChange(this.#calls(options), change)
   }
 
@@ -203,6 +213,7 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
     groups: readonly string[],
     options: DescribeGroupsOptions = {},
   ): Promise<GroupDescription[]> {
+    expectNames('describeGroups', listOf(groups))
     const calls = this.#calls(options, {
       lag: true,
       allPartitions: true,
@@ -276,6 +287,8 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
     levels: Readonly<Record<string, number>>,
     options: CallOptions & { readonly validateOnly?: boolean } = {},
   ): Promise<void> {
+    expectGiven('upgradeFeatures', { levels })
+    expectGiven('upgradeFeatures', levels)
     const calls = this.#destructive('upgradeFeatures', options, { validateOnly: true })
     return await upgradeFeatures(calls, levels, options.validateOnly === true)
   }
@@ -291,6 +304,7 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
     at: 'earliest' | 'latest' | Date | { readonly last: number },
     options: NonNullable<Parameters<Admin['listOffsets']>[2]> = {},
   ): Promise<ListedOffset[]> {
+    expectEntries('listOffsets', partitions, ['topic', 'partition'])
     const ownNames = { isolation: true, confirmLeaders: true, onUnavailable: true } as const
     return await listOffsets(this.#calls(options, ownNames), partitions, at, options)
   }
@@ -298,6 +312,7 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
   async describeGroupEpochs(
     group: Parameters<Admin['describeGroupEpochs']>[0],
   ): ReturnType<Admin['describeGroupEpochs']> {
+    expectFields('describeGroupEpochs', group, ['group'])
     return await describeGroupEpochs(this.#calls({}), group)
   }
 
@@ -373,14 +388,16 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
     transactionalIds: readonly string[],
     options: CallOptions = {},
   ): Promise<TransactionDescription[]> {
+    expectNames('describeTransactions', listOf(transactionalIds))
     const calls = this.#calls(options)
-    return await Promise.all(transactionalIds.map((id) => describeTransaction(calls, id)))
+    return await Promise.all(listOf(transactionalIds).map((id) => describeTransaction(calls, id)))
   }
 
   async describeProducers(
     partitions: readonly TopicPartition[],
     options: CallOptions = {},
   ): Promise<ProducerDescription[]> {
+    expectEntries('describeProducers', partitions, ['topic', 'partition'])
     return await describeProducers(this.#calls(options), partitions)
   }
 
@@ -388,6 +405,8 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
     transaction: string | (TopicPartition & { readonly startOffset: bigint }),
     options: CallOptions = {},
   ): Promise<void> {
+    if (typeof transaction !== 'string')
+      expectFields('abortTransaction', transaction, ['topic', 'partition', 'startOffset'])
     const calls = this.#destructive('abortTransaction', options)
     if (typeof transaction === 'string') await abortById(calls, transaction)
     else await abortInPartition(calls, transaction)

@@ -4,7 +4,7 @@ import type { CallOptions, Duration } from '../duration.ts'
 import type { ScramMechanism } from '../security/sasl-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { createAcls, deleteAcls, describeTopicAccess, listAcls } from './acl-calls.ts'
-import { expectAclFilter, invalid } from './arguments.ts'
+import { expectAclFilter, expectGiven, expectNames, invalid } from './arguments.ts'
 import { type Calls, callsFor, destructiveCalls } from './calls.ts'
 import {
   createDelegationToken,
@@ -37,6 +37,7 @@ export class KafkaSecurityAdmin implements SecurityAdmin {
   }
 
   async createAcls(acls: readonly Acl[], options: CallOptions = {}): Promise<void> {
+    for (const acl of [acls].flat()) expectGiven('createAcls', { acl })
     await createAcls(this.#calls(options), [acls].flat())
   }
 
@@ -53,6 +54,7 @@ export class KafkaSecurityAdmin implements SecurityAdmin {
     names: readonly string[],
     options: CallOptions = {},
   ): Promise<TopicAccess[]> {
+    expectNames('describeTopicAccess', [names].flat())
     return await describeTopicAccess(this.#calls(options), [names].flat())
   }
 
@@ -61,6 +63,9 @@ export class KafkaSecurityAdmin implements SecurityAdmin {
   }
 
   async setUserPassword(credential: ScramCredential, options: CallOptions = {}): Promise<void> {
+    expectGiven('setUserPassword', { credential })
+    // Field by field, so that no error shows the password.
+    expectGiven('setUserPassword', { user: credential.user, password: credential.password })
     await setUserPassword(this.#destructive('setUserPassword', options), credential)
   }
 
@@ -69,6 +74,7 @@ export class KafkaSecurityAdmin implements SecurityAdmin {
     mechanism: ScramMechanism,
     options: CallOptions = {},
   ): Promise<void> {
+    expectGiven('deleteUserPassword', { user })
     await deleteUserPassword(this.#destructive('deleteUserPassword', options), user, mechanism)
   }
 
@@ -89,10 +95,12 @@ export class KafkaSecurityAdmin implements SecurityAdmin {
   }
 
   async renewDelegationToken(hmac: string, options: CallOptions = {}): Promise<Date> {
+    expectGiven('renewDelegationToken', { hmac })
     return await renewDelegationToken(this.#calls(options), hmac)
   }
 
   async expireDelegationToken(hmac: string, options: CallOptions = {}): Promise<void> {
+    expectGiven('expireDelegationToken', { hmac })
     await expireDelegationToken(this.#destructive('expireDelegationToken', options), hmac)
   }
 
@@ -105,6 +113,7 @@ export class KafkaSecurityAdmin implements SecurityAdmin {
     values: Readonly<Record<string, number | null>>,
     options: CallOptions & { readonly validateOnly?: boolean } = {},
   ): Promise<void> {
+    expectGiven('alterQuotas', { entity, values })
     for (const [name, value] of Object.entries(values)) {
       // It would go over the wire as a limit of 0.
       if (value === undefined) throw invalid(`alterQuotas: ${name} needs a number, or null`, value)

@@ -1,6 +1,7 @@
 // Implements the Consumer interface: connects the loop, the fetcher, the group and the commits.
 
 import type { Millis } from '@actorlog/ports'
+import { expectGiven } from '../admin/arguments.ts'
 import { Deadline } from '../deadline.ts'
 import type { CallOptions } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
@@ -251,6 +252,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   }
 
   seek(partition: TopicPartition, offset: bigint | 'earliest' | 'latest' | Date): void {
+    expectGiven('seek', { partition })
     const flow = this.#assigned.find(partition)
     const { topic, partition: index } = partition
     if (flow === undefined) {
@@ -280,6 +282,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   }
 
   position(partition: TopicPartition): bigint | undefined {
+    if (!partition) expectGiven('position', { partition })
     const position = this.#assigned.find(partition)?.position
     return position === undefined ? undefined : BigInt(position)
   }

@@ -8,6 +8,7 @@ import {
   type CallOptions,
   callOptionNames,
   durationMs,
+  expectGiven,
   onAbort,
   warnOfUnknownOptions,
 } from '@actorlog/client'
@@ -81,11 +82,12 @@ export class AdminUntil implements Until {
     this.#sources = sources
   }
 
-  leader(
+  async leader(
     topic: string,
     partition: number,
     { not, ...options }: CallOptions & { readonly not?: number } = {},
   ): Promise<number> {
+    expectGiven('until.leader', { topic, partition })
     const other = not === undefined ? '' : ` other than ${not}`
     return this.#until(`${topic}-${partition} has no leader${other}`, options, async (call) => {
       const leader = (await this.#partition(topic, partition, call))?.leader ?? -1
@@ -99,6 +101,7 @@ export class AdminUntil implements Until {
     count: number,
     options: CallOptions = {},
   ): Promise<void> {
+    expectGiven('until.isr', { topic, partition, count })
     const fault = `${topic}-${partition} has fewer than ${plural(count, 'replica')} in sync`
     await this.#until(fault, options, async (call) => {
       const isr = (await this.#partition(topic, partition, call))?.isr ?? []
@@ -127,6 +130,7 @@ export class AdminUntil implements Until {
     group: string,
     { members, ...options }: CallOptions & { readonly members?: number } = {},
   ): Promise<void> {
+    expectGiven('until.stable', { group })
     let seen = 'does not exist'
     const wanted = members === undefined ? '' : ` with ${plural(members, 'member')}`
     const fault = (): string => `group ${group} is not stable${wanted}: it ${seen}`
@@ -140,6 +144,7 @@ export class AdminUntil implements Until {
   }
 
   async lag(group: string, records: number | bigint = 0, options: CallOptions = {}): Promise<void> {
+    expectGiven('until.lag', { group })
     if (!(typeof records === 'bigint' || typeof records === 'number') || !(records >= 0)) {
       throw new ActorlogError('INVALID_ARGUMENT', 'the lag must be a number from 0 on', {
         hint: 'call until.lag(group, 0, options)',
