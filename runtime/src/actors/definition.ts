@@ -143,7 +143,10 @@ export function actor<State, On extends Handlers<never>, Input = undefined, Even
   if (typeof options?.on !== 'object' || options.on === null)
     throw invalid(`The actor '${name}' needs 'on', an object of handlers.`)
   for (const key of Object.keys(options)) {
-    if (!KEYS.includes(key)) throw invalid(`The actor '${name}' has an unknown option '${key}'.`)
+    if (!KEYS.includes(key))
+      throw invalid(
+        `The actor '${name}' has an unknown option '${key}'. Every actor has: ${KEYS.join(', ')}.`,
+      )
   }
   for (const [message, handler] of Object.entries(options.on)) {
     if (typeof handler !== 'function')
