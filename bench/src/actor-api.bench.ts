@@ -1,13 +1,15 @@
 // The same jobs on worker threads with actorlog/actors, piscina and comlink. `one` is one actor beside one thread of
 // the others, and `pool` has two threads on each side. A load gives all its jobs at once; `numbers` and `objects` keep
 // 256 calls outstanding, and `lone` one. `module/start` starts the pool of a plain module. Arguments pick figures by
-// their beginning: `pool`, `one/text`.
-import { argv } from 'node:process'
+// their beginning: `pool`, `one/text`. `--beside CHECKOUT` adds another built checkout as a side.
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { pathToFileURL } from 'node:url'
+import { parseArgs } from 'node:util'
 import { MessageChannel, Worker } from 'node:worker_threads'
 import { transfer, wrap } from 'comlink'
 import { Piscina } from 'piscina'
-import { actors, worker } from './actor-api-actor.ts'
+import * as own from './actor-api-actor.ts'
 import type * as Jobs from './actor-api-jobs.ts'
 import { bench, type Figure } from './bench.ts'
 
@@ -24,17 +26,31 @@ interface Side {
   close(): Promise<unknown>
 }
 
+const { values, positionals } = parseArgs({
+  options: { beside: { type: 'string' } },
+  allowPositionals: true,
+  strict: false,
+})
+
+async function sideOf({ actors, worker }: typeof own, threads: number): Promise<Side> {
+  const system = await actors.System.start({ workers: threads })
+  const { ask } = await (threads === 1 ? system.spawn(worker, 'a') : system.pool(worker, 'a'))
+  return {
+    add: ask.add,
+    order: ask.order,
+    run: (job, moved) => ask.run(moved ? actors.transfer(job, [moved]) : job),
+    close: () => system.close(),
+  }
+}
+
+const other: typeof own | undefined =
+  typeof values.beside !== 'string'
+    ? undefined
+    : await import(pathToFileURL(join(values.beside, 'bench/dist/actor-api-actor.js')).href)
+
 const SIDES: Readonly<Record<string, (threads: number) => Promise<Side>>> = {
-  async actorlog(threads) {
-    const system = await actors.System.start({ workers: threads })
-    const { ask } = await (threads === 1 ? system.spawn(worker, 'a') : system.pool(worker, 'a'))
-    return {
-      add: ask.add,
-      order: ask.order,
-      run: (job, moved) => ask.run(moved ? actors.transfer(job, [moved]) : job),
-      close: () => system.close(),
-    }
-  },
+  actorlog: (threads) => sideOf(own, threads),
+  ...(other && { beside: (threads: number) => sideOf(other, threads) }),
   async piscina(threads) {
     const pool = new Piscina({
       filename: new URL('./actor-api-jobs.js', import.meta.url).href,
@@ -144,12 +160,12 @@ async function starting(
 }
 
 async function openModule(threads: number): Promise<Pick<Side, 'run' | 'close'>> {
-  const system = await actors.System.start({ workers: threads })
+  const system = await own.actors.System.start({ workers: threads })
   const { ask } = await system.pool<typeof Jobs>(new URL('./actor-api-jobs.js', import.meta.url))
   return { run: (job) => ask.run(job), close: () => system.close() }
 }
 
-const words = argv.slice(2).filter((word) => !word.startsWith('-'))
+const words = positionals
 const figures: Record<string, Figure> = {}
 const ratios: Record<string, [string, string]> = {}
 const opened: Side[] = []
