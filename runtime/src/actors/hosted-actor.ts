@@ -19,6 +19,8 @@ import { STOPPED } from './dropped-messages.ts'
 import type { Endpoint } from './endpoint.ts'
 import type { HasRun, Journal } from './extension.ts'
 import { STOP } from './frames.ts'
+import type { Contents } from './guards/state-contents.ts'
+import { StateGuard } from './guards/state-guard.ts'
 import {
   drop,
   type Envelope,
@@ -82,6 +84,8 @@ interface Work {
   readonly instance: Instance
   readonly call: HandlerCall
   readonly outbox: Outbox | undefined
+  /** The state before the handler, if the guard compares this call. */
+  readonly before: Contents | undefined
 }
 
 /** Messages are taken only while it is 'running'. It is 'starting' between two instances too. */
@@ -102,6 +106,9 @@ const SLICE_MS = 2
 const FAILED_STARTS_MAX = 5
 const START_PAUSE_MS_MIN = 10
 const START_PAUSE_MS_MAX = 1000
+/** A message to a durable actor costs far more than a message in memory, so its guard may read more. */
+const MEMORY_GUARD = { states: 'memory', valuesPerCall: 1 / 32 } as const
+const DURABLE_GUARD = { states: 'kept', valuesPerCall: 16 } as const
 
 /** An actor across its instances. */
 export class HostedActor implements Member {
@@ -121,6 +128,7 @@ export class HostedActor implements Member {
   readonly #intake: PoolIntake | undefined
   readonly #mailbox = new Fifo<Envelope>()
   #definition: AnyDefinition | undefined
+  #guard: StateGuard | undefined
   #instance: Instance | undefined
   #phase: Phase = 'starting'
   /** From the end of the hook `start` until the hook `stop` is called. */
@@ -253,6 +261,12 @@ export class HostedActor implements Member {
     assert(this.#phase === 'starting', 'an instance begins after the last has ended')
     if (this.#endedStates > 0) this.#reportEscalation()
     const { behavior } = definition
+    this.#guard =
+      behavior.state &&
+      StateGuard.of(behavior, {
+        owner: `the actor '${definition.name}'`,
+        ...(definition.openJournal === undefined ? MEMORY_GUARD : DURABLE_GUARD),
+      })
     const { endpoint } = this.#host
     try {
       await this.#cleanup
@@ -381,7 +395,8 @@ export class HostedActor implements Member {
     )
     assert(this.#current === undefined, 'an actor handles one message at a time')
     this.#current = call
-    const work: Work = { instance, call, outbox: this.journal && new Outbox() }
+    const before = this.#guard?.before(instance.state)
+    const work: Work = { instance, call, outbox: this.journal && new Outbox(), before }
     let result: unknown
     try {
       endpoint.table.enterCall(call.dueAt)
@@ -477,7 +492,18 @@ export class HostedActor implements Member {
   }
 
   #succeeded(work: Work, value: unknown): void {
-    const { instance, call, outbox } = work
+    const { instance, call, outbox, before } = work
+    if (before !== undefined) {
+      const resultIs = call.isAsk ? 'reply' : 'tolerated'
+      this.#guard?.after({
+        handler: call.message,
+        state: instance.state,
+        before,
+        result: value,
+        resultIs,
+        holder: instance,
+      })
+    }
     const committing = this.journal?.commit(instance.state)
     let packed: Packed
     let refusal: unknown
@@ -518,9 +544,12 @@ export class HostedActor implements Member {
     const journal = this.#instance === instance ? this.journal : undefined
     const outbox = journal && new Outbox()
     const hook = this.#definition?.behavior[name]
+    const { state } = instance
+    const before = this.#guard?.before(state)
     try {
       await this.#callHook(name, outbox, () => hook?.call(instance.context, instance.state))
       if (this.#instance !== instance) return outbox?.drop('not-committed')
+      this.#guard?.after({ handler: name, state, before, resultIs: 'tolerated', holder: instance })
       // Without a hook, `stop` has nothing to commit; the failure of an earlier commit is reported already.
       if (hook !== undefined || name === 'start') await journal?.commit(instance.state)
       outbox?.send()

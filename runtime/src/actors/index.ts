@@ -19,6 +19,8 @@ export {
 export type { ActorEvent } from './events.ts'
 export { type Journal, type JournalOwner, type Thread, threadOf } from './extension.ts'
 export type { HandlerOrigin } from './fatal-calls.ts'
+export { type Contents, unsharedState } from './guards/state-contents.ts'
+export { StateGuard } from './guards/state-guard.ts'
 export { isThenable } from './handler-deadline.ts'
 export type { ImportListener, ImportWatch } from './imports/recovery.ts'
 export {
@@ -46,7 +48,7 @@ export {
   startParts,
 } from './system.ts'
 export { storableLimit } from './time-limit.ts'
-export { isHandle } from './values/classes.ts'
+export { isHandle, warnIfEmptied } from './values/classes.ts'
 export { checkSerializer, deserialize, serialize } from './values/serialized.ts'
 export { codeOf, messageOf, packThrown, type Thrown, unpackThrown } from './values/thrown.ts'
 export { transfer } from './values/transfer.ts'

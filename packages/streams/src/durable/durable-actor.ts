@@ -4,6 +4,7 @@ import {
   type ActorDefinition,
   type ActorOptions,
   checkInteger,
+  checkNoGenerator,
   type Handlers,
   invalid,
   type MessagesOf,
@@ -82,6 +83,7 @@ export function actor<State, On extends Handlers<never>, Input = undefined, Even
   if (options.state === undefined) throw invalid(`The durable actor '${name}' needs 'state'.`)
   if (apply !== undefined && typeof apply !== 'function')
     throw invalid(`'apply' of the actor '${name}' must be a function.`)
+  checkNoGenerator(apply, `'apply' of the actor '${name}'`)
   checkInteger(snapshotEvery, 'snapshotEvery', 1)
   onDemand.checkTopicOptions(topics, `the actor '${name}'`, ['snapshots'])
   const versioning = onDemand.versioningOf(options, `The actor '${name}'`)

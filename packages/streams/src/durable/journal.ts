@@ -10,6 +10,7 @@ import {
   type JournalOwner,
   messageOf,
   type Thread,
+  unsharedState,
 } from '@actorlog/runtime/actors'
 import { isExpiredId } from '../cluster/recovery.ts'
 import {
@@ -23,6 +24,7 @@ import { TransactionSize } from '../cluster/transaction-size.ts'
 import { discard, transact } from '../cluster/transactions.ts'
 import { serializeValue } from '../state/serialize-value.ts'
 import { checkStorable } from '../state/storable.ts'
+import { applyEvent } from './guarded-apply.ts'
 import {
   fencedError,
   type JournalActor,
@@ -118,7 +120,7 @@ export class LogJournal implements Journal {
     this.#release()
     const client = await clientOf(this.#thread)
     const hasExpired = isExpiredId(this.#failure?.cause)
-    const opened = await recoverJournal(client, this.#actor, initial, hasExpired)
+    const opened = await recoverJournal(client, this.#actor, unsharedState(initial), hasExpired)
     const { state, replay } = opened
     this.#release()
     this.#opened = opened
@@ -144,7 +146,7 @@ export class LogJournal implements Journal {
     if (apply === undefined) this.#lastState = serializeValue(state)
     else {
       this.#replayed = new ReplayedState(label, state, (copy, event) =>
-        apply(copy, decodeEntry(event, topic.value)),
+        applyEvent(this.#settings, copy, decodeEntry(event, topic.value), 'stored'),
       )
     }
     return state
@@ -160,7 +162,10 @@ export class LogJournal implements Journal {
       checkFinished(apply(structuredClone(state), decodeEntry(encoded, topic.value)), name)
     try {
       // The event as recovery will see it.
-      checkFinished(apply(state, decodeEntry(encoded, topic.value)), name)
+      checkFinished(
+        applyEvent(this.#settings, state, decodeEntry(encoded, topic.value), 'new'),
+        name,
+      )
     } catch (cause) {
       this.#failedApply = { cause }
       throw cause
@@ -175,6 +180,7 @@ export class LogJournal implements Journal {
     if (replayed === undefined) this.#stageState(state)
     else if (this.#staged.length > 0) replayed.add(this.#staged, state)
     this.#checkFailedApply(state)
+    replayed?.handled(state)
     if (this.#staged.length === 0) return this.#pending?.committed
     const opened = this.#current()
     const staged = this.#staged.splice(0)
@@ -238,7 +244,14 @@ export class LogJournal implements Journal {
   }
 
   #stageState(state: unknown): void {
-    const value = serializeValue(state)
+    let value: Uint8Array
+    try {
+      value = serializeValue(state)
+    } catch (error) {
+      // Its error also says what a state may hold.
+      checkStorable(state, this.#actor.label)
+      throw error
+    }
     if (Buffer.compare(value, this.#lastState) === 0) return
     checkStorable(state, this.#actor.label)
     this.#lastState = value

@@ -7,6 +7,7 @@ import type { TopicOptions } from '../cluster/topic-options.ts'
 import { deserializeValue } from '../state/deserialize-value.ts'
 import { isPlainObject } from '../state/storable.ts'
 import { checkVersion, type Shape, upgraded, type Versioning } from '../state/versions.ts'
+import { applyEvent } from './guarded-apply.ts'
 import { decodeEntry, type Entry, type Snapshot } from './records.ts'
 
 /** What the journals of one definition share. */
@@ -95,7 +96,7 @@ export class Replay {
       if (entry.sequence !== this.sequence + 1) throw this.#missing(entry.sequence - 1)
       if (apply === undefined)
         throw invalid(`'${topic.name}' holds events of ${label}, which has no 'apply'.`)
-      apply(this.#current(), decodeEntry(entry, topic.value))
+      applyEvent(this.#settings, this.#current(), decodeEntry(entry, topic.value), 'stored')
     }
     this.sequence = entry.sequence
   }

@@ -23,6 +23,7 @@ export class ReplayedState {
   #events: Encoded[] = []
   #checksToSkip = 0
   #hasWarned = false
+  #handlers = 0
 
   constructor(label: string, state: unknown, apply: (state: unknown, event: Encoded) => void) {
     this.#label = label
@@ -53,6 +54,11 @@ export class ReplayedState {
       // It holds a value that cannot be stored, which the replayed state does not.
       return false
     }
+  }
+
+  /** Compares the states after 2, 4, 8, … handlers, since a handler that forgets `persist` leads to no snapshot. */
+  handled(live: unknown): void {
+    if (++this.#handlers > 1 && Number.isInteger(Math.log2(this.#handlers))) this.snapshot(live)
   }
 
   snapshot(live: unknown): Uint8Array | undefined {

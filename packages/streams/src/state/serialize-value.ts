@@ -1,6 +1,6 @@
-// Writes a value in the format of `value-format.ts`. The bytes depend on the value alone. Pure.
+// Writes a value in the format of `value-format.ts`. The bytes depend on the value alone.
 import { types } from 'node:util'
-import { ActorError, isHandle, messageOf, serialize } from '@actorlog/runtime/actors'
+import { ActorError, isHandle, messageOf, serialize, warnIfEmptied } from '@actorlog/runtime/actors'
 import { isPlainObject, placeOf } from './storable.ts'
 import {
   ERROR_CLASSES,
@@ -61,6 +61,10 @@ class Writer {
     if (typeof value === 'bigint') return this.#bigint(TAG.BIGINT, value)
     if (value === undefined) return this.#byte(TAG.UNDEFINED)
     if (value === null) return this.#byte(TAG.NULL)
+    if (typeof value === 'function')
+      throw new TypeError(
+        `${placeOf(value, this.#root)} is a function. Pass on plain data instead.`,
+      )
     if (typeof value !== 'object') {
       this.#checkCloneable()
       throw new TypeError(`it holds a ${typeof value}`)
@@ -74,9 +78,11 @@ class Writer {
       if (this.#builtIn(value, depth + 1)) return
       if (isHandle(value)) {
         const place = placeOf(value, this.#root)
-        throw new TypeError(`${place} is an instance of ${value.constructor?.name}`)
+        const cure = types.isPromise(value) ? '. Await it first.' : ''
+        throw new TypeError(`${place} is an instance of ${value.constructor?.name}${cure}`)
       }
       this.#checkCloneable()
+      warnIfEmptied(value)
     }
     this.#byte(TAG.OBJECT)
     this.#fields(value, Object.keys(value), TAG.OBJECT_END, depth + 1)

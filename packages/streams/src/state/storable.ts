@@ -76,8 +76,8 @@ export function placeOf(part: object, root: unknown): string {
 function* objectsIn(root: unknown): Generator<{ object: object; visit: Visit; isEmpty: boolean }> {
   const visits = new Map<object, Visit>()
   const add = (value: unknown, parent: Visit | undefined, key: unknown): void => {
-    if (typeof value === 'object' && value !== null && !visits.has(value))
-      visits.set(value, { value, parent, key })
+    const isObject = typeof value === 'function' || (typeof value === 'object' && value !== null)
+    if (isObject && !visits.has(value)) visits.set(value, { value, parent, key })
   }
   add(root, undefined, undefined)
   for (const [object, visit] of visits) {
@@ -115,6 +115,7 @@ function flawOf(object: object): string | undefined {
   if (types.isProxy(object)) return 'is a Proxy'
   if (isPlainObject(object)) return undefined
   const name: string = Object.getPrototypeOf(object).constructor?.name ?? ''
+  if (types.isPromise(object)) return 'is an instance of Promise. Await it first'
   if (!BUILT_IN.test(name)) return `is an instance of ${name || 'a class'}`
   if (ArrayBuffer.isView(object) && types.isSharedArrayBuffer(object.buffer))
     return 'is a view of a SharedArrayBuffer'

@@ -3,7 +3,7 @@
 // A record with a state or an event has the header `version`, unless that is 1. One with a state also has `fields`:
 // the names in the initial state at the time, as JSON. They tell a field that is new from one that was deleted.
 import type { RecordHeaders } from '@actorlog/client'
-import { checkInteger, invalid } from '@actorlog/runtime/actors'
+import { checkInteger, checkNoGenerator, invalid, unsharedState } from '@actorlog/runtime/actors'
 import { checkStorable } from './storable.ts'
 
 /** The options for a state that changes its shape. */
@@ -41,6 +41,7 @@ export function versioningOf(options: VersionOptions<unknown>, owner: string): V
   checkInteger(version, 'version', 1)
   if (migrate !== undefined && typeof migrate !== 'function')
     throw invalid(`${owner} has a 'migrate' that is not a function.`)
+  checkNoGenerator(migrate, `${owner} has a 'migrate' that`)
   if (migrate !== undefined && version === 1)
     throw invalid(`${owner} has 'migrate', which never runs without a 'version' above 1.`)
   return { version, migrate }
@@ -96,9 +97,20 @@ export function upgraded(state: unknown, stored: Shape, current: CurrentShape): 
       if (!Object.hasOwn(state, field)) Reflect.set(state, field, Reflect.get(values, field))
     return state
   }
-  const migrated = migrate?.(state, stored.version) ?? state
+  const result = migrate?.(state, stored.version) ?? state
+  const migrated = isAssignedField(result, state, fields) ? state : result
   if (typeof migrated !== 'object' || migrated === null || 'then' in migrated)
     throw invalid(`'migrate' of ${owner} must return the state, and cannot be async.`)
   checkStorable(migrated, owner)
-  return migrated
+  return unsharedState(migrated)
+}
+
+/** Whether `migrate` has returned a field by accident, as `(state) => (state.tags = [])` does. */
+function isAssignedField(result: unknown, state: unknown, fields: readonly string[]): boolean {
+  const has = (value: unknown, field: string): boolean => Object.hasOwn(Object(value), field)
+  return (
+    fields.some((field) => Object(state)[field] === result) &&
+    fields.every((field) => has(state, field)) &&
+    !fields.every((field) => has(result, field))
+  )
 }

@@ -54,6 +54,11 @@ export function warnOfEmpty(object: object): void {
   process.emitWarning(text, 'ActorWarning')
 }
 
+/** For an instance that is no handle. */
+export function warnIfEmptied(object: object): void {
+  if (cloneKindOf(object) === 'empty') warnOfEmpty(object)
+}
+
 /** Whether it is the prototype of an object literal, in this realm or in that of a test runner. */
 export function isPlainPrototype(prototype: object | null): boolean {
   if (prototype === Object.prototype || prototype === null) return true

@@ -1,10 +1,11 @@
 // The states of one partition's entities. Each handler gets a copy that is decoded for it, so a throw leaves nothing
 // to undo, and an idle entity is nothing but its entry in the store.
-import { invalid, messageOf } from '@actorlog/runtime/actors'
+import { type Contents, invalid, messageOf, type StateGuard } from '@actorlog/runtime/actors'
 import type { Store, Stored } from '../../engine/program/program.ts'
 import { holdError, holdReasonOf } from '../../handlers/holds.ts'
 import { labelOf } from '../../messages/envelopes.ts'
 import { checkSize } from '../../messages/limits.ts'
+import { currentShape } from '../../state/initial-state.ts'
 import { checkStorable } from '../../state/storable.ts'
 import { decodeValue, encodeValue } from '../../state/values.ts'
 import {
@@ -28,6 +29,8 @@ export interface LoadedState {
   watch: WriteWatch | undefined
   /** The encoded state that the handler got, if that is read-only or the state is new. */
   given: string | undefined
+  /** The state before its handler, if the guard compares this call. */
+  before?: Contents | undefined
 }
 
 /** States by id. */
@@ -35,6 +38,7 @@ export class States {
   count: number
   /** Of all states that were ever stored. */
   highestVersion: number
+  readonly guard: StateGuard
   readonly #store: Store
   readonly #kind: string
   readonly #shape: CurrentShape
@@ -50,23 +54,15 @@ export class States {
     progress: Partial<EntityProgress>,
   ) {
     const owner = `the entity '${kind}'`
-    const initial = (): object => {
-      const state = create()
-      if (typeof state === 'object' && state !== null && !('then' in state)) return state
-      throw invalid(
-        `'state' of ${owner} must return an object, such as { balance: 0 }, and cannot be async.`,
-      )
-    }
-    const state = initial()
-    checkStorable(state, owner)
-    const fields = Object.keys(state)
+    const shape = currentShape(create, versioning, owner, 'entity')
+    this.guard = shape.guard
     this.count = progress.entities ?? 0
     this.highestVersion = (this.count > 0 ? progress.version : undefined) ?? versioning.version
     this.#store = store
     this.#kind = kind
-    this.#shape = { ...versioning, owner, fields, initial }
-    this.#headers = shapeHeaders({ version: versioning.version, fields })
-    this.#initial = encodeValue(state)
+    this.#shape = shape
+    this.#headers = shapeHeaders(shape)
+    this.#initial = encodeValue(shape.first)
   }
 
   /** Throws if the state is damaged, or only other code can use it. */
@@ -109,17 +105,18 @@ export class States {
   }
 
   /** Makes the state what a handler expects. This runs the user's `state` or `migrate`. */
-  prepare(loaded: LoadedState, isReadOnly: boolean): void {
+  prepare(loaded: LoadedState, isReadOnly: boolean, isGuarded = false): void {
     const { stored } = loaded
     if (stored === undefined) {
       loaded.given = encodeValue(this.#shape.initial())
-      // A copy too, as `state()` may return objects that it shares.
       loaded.state = decodeValue(loaded.given)
+      if (isGuarded) loaded.before = this.guard.before(loaded.state)
       if (!isReadOnly) loaded.watch = new WriteWatch(loaded.state)
       return
     }
     if (!this.#isCurrent(stored))
       loaded.state = upgraded(loaded.state, storedShape(stored.headers), this.#shape)
+    if (isGuarded) loaded.before = this.guard.before(loaded.state)
     if (isReadOnly) loaded.given = encodeValue(loaded.state)
   }
 

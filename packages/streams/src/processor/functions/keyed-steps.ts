@@ -2,6 +2,7 @@
 import { invalid, isThenable } from '@actorlog/runtime/actors'
 import { holdError } from '../../handlers/holds.ts'
 import { bytesOf } from '../../state/byte-strings.ts'
+import { guarded } from '../../state/guarded-call.ts'
 import { isPlainObject } from '../../state/storable.ts'
 import { type DecodedRecord, inputNamed, rekeyed } from '../records/decoding.ts'
 import { keyIn } from '../records/repartition-record.ts'
@@ -124,7 +125,10 @@ export class KeyedSteps {
     context.isDeleted = false
     return this.#withKey(context, key, () => {
       const state = steps.state && this.state.touch(slot)
-      return context.next(handler.call(context, state, ...args), () => {
+      const { guard } = this.state.shape
+      const before = guard.before(state)
+      const result = handler.call(context, state, ...args)
+      return context.next(guarded(guard, timer.message, state, before, result), () => {
         timers?.finish(key, context.busyMs)
         return context.isDeleted ? this.#processed(context, slot) : timers?.keep(key, at)
       })
@@ -188,7 +192,11 @@ export class KeyedSteps {
     const { steps } = this.settings
     context.window = slot.window
     context.isDeleted = false
-    const result = steps.process?.call(context, steps.state && this.state.touch(slot), record)
+    const { guard } = this.state.shape
+    const state = steps.state && this.state.touch(slot)
+    const before = guard.before(state)
+    const returned = steps.process?.call(context, state, record)
+    const result = guarded(guard, 'process', state, before, returned, record)
     return context.nextWith(result, this.#processed, slot)
   }
 

@@ -1,10 +1,10 @@
 // The states of one partition of a processor, by key and window. The store has them serialized; those in use are
 // objects until the next `flush`.
-import { invalid } from '@actorlog/runtime/actors'
 import type { Store, Stored } from '../../engine/program/program.ts'
 import { holdError } from '../../handlers/holds.ts'
 import { bytesOf, latin1 } from '../../state/byte-strings.ts'
 import { deserializeValue } from '../../state/deserialize-value.ts'
+import { currentShape, type GuardedShape } from '../../state/initial-state.ts'
 import { serializeValue } from '../../state/serialize-value.ts'
 import { checkStorable } from '../../state/storable.ts'
 import { type CurrentShape, shapeHeaders, storedShape, upgraded } from '../../state/versions.ts'
@@ -24,15 +24,13 @@ const GUESSED_BYTES = 1024
 const JOIN_READ_BYTES_MAX = 4 * 1024 * 1024
 
 /** What today's code expects of a state. */
-export function shapeOf({ steps, owner, versioning }: ProcessorSettings): CurrentShape {
-  const initial = (): object => {
-    const state = steps.state === undefined ? {} : steps.state()
-    if (typeof state === 'object' && state !== null && !('then' in state)) return state
-    throw invalid(`'state' of ${owner} must return an object, such as { count: 0 }.`)
-  }
-  const first = initial()
-  checkStorable(first, owner)
-  return { ...versioning, owner, fields: Object.keys(first), initial }
+export function shapeOf({ steps, owner, versioning }: ProcessorSettings): GuardedShape {
+  return currentShape(
+    () => (steps.state === undefined ? {} : steps.state()),
+    versioning,
+    owner,
+    'processor',
+  )
 }
 
 /** A stored state in today's shape. */
@@ -47,7 +45,7 @@ export class KeyedState {
   /** Undefined without windows. */
   readonly windows: OpenWindows | undefined
   readonly #store: Store
-  readonly #shape: CurrentShape
+  readonly shape: GuardedShape
   readonly #checkSize: (sizeBytes: number) => void
   /** Its states hold only records, and nothing of the user's. */
   readonly #isJoin: boolean
@@ -62,13 +60,13 @@ export class KeyedState {
   constructor(
     store: Store,
     windowing: Windowing | undefined,
-    shape: CurrentShape,
+    shape: GuardedShape,
     checkSize: (sizeBytes: number) => void,
   ) {
     this.headers = shapeHeaders(shape)
     this.windows = windowing && new OpenWindows(windowing)
     this.#store = store
-    this.#shape = shape
+    this.shape = shape
     this.#isJoin = windowing !== undefined && 'isJoin' in windowing
     const headerBytes = Buffer.byteLength(JSON.stringify(this.headers))
     this.#checkSize = (sizeBytes) => checkSize(sizeBytes + headerBytes)
@@ -95,7 +93,7 @@ export class KeyedState {
   touch(slot: Slot): unknown {
     const changed = this.#changed.get(slot.id)?.state
     if (changed !== undefined) return changed
-    const state = this.find(slot) ?? this.#shape.initial()
+    const state = this.find(slot) ?? this.shape.initial()
     this.put(slot, state)
     return state
   }
@@ -111,7 +109,7 @@ export class KeyedState {
     this.#noteSize(stored.value)
     if (id.startsWith(OWN)) return deserializeValue(bytesOf(stored.value))
     try {
-      const state = stateOf(stored, this.#shape)
+      const state = stateOf(stored, this.shape)
       if (this.#isJoin) this.#keepRead(slot, state, stored.value.length)
       return state
     } catch (cause) {
@@ -129,6 +127,7 @@ export class KeyedState {
   take<State>(slot: Slot): State | undefined {
     const state = this.find<State>(slot)
     this.delete(slot)
+    this.shape.guard.release(state)
     return state
   }
 
@@ -157,7 +156,8 @@ export class KeyedState {
     for (const [id, { slot, state }] of this.#changed) {
       if (state === undefined) continue
       try {
-        if (!this.#isJoin) checkStorable(state, this.#shape.owner)
+        if (!this.#isJoin) checkStorable(state, this.shape.owner)
+        if (!this.#isJoin && !id.startsWith(OWN)) this.shape.guard.stored(state, slot.key)
         const value = latin1(serializeValue(state))
         this.#checkSize(id.length + value.length)
         values.set(id, value)

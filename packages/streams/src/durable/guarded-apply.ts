@@ -1,0 +1,41 @@
+// Calls the `apply` of a durable actor under the guard of states, live and in a replay.
+import { isThenable, StateGuard } from '@actorlog/runtime/actors'
+import type { JournalSettings } from './replay.ts'
+
+const VALUES_PER_EVENT = 4
+
+/** Returns what `apply` returns. Only a 'new' event can be refused: a journal must open whatever it holds. */
+export function applyEvent(
+  settings: JournalSettings,
+  state: unknown,
+  event: unknown,
+  age: 'new' | 'stored',
+): unknown {
+  const { apply, name } = settings
+  if (apply === undefined) return undefined
+  const owner = `the actor '${name}'`
+  const guard = StateGuard.of(settings.topic, {
+    owner,
+    states: 'applied',
+    valuesPerCall: VALUES_PER_EVENT,
+  })
+  const before = guard.before(state)
+  const result: unknown = apply(state, event)
+  const resultIs = age === 'new' && result !== event ? 'unused' : 'tolerated'
+  guard.after({ handler: 'apply', state, before, result, resultIs })
+  if (age === 'new' && isThenable(result)) {
+    result.then(
+      (value) =>
+        guard.after({
+          handler: 'apply',
+          state,
+          before: undefined,
+          result: value,
+          resultIs: 'tolerated',
+        }),
+      // `persist` refuses an event whose `apply` has rejected.
+      () => {},
+    )
+  }
+  return result
+}

@@ -1,0 +1,38 @@
+// Makes the new states of entities and processors from the user's `state`.
+import { invalid, StateGuard, unsharedState } from '@actorlog/runtime/actors'
+import { checkStorable } from './storable.ts'
+import type { CurrentShape, Versioning } from './versions.ts'
+
+/** A shape with the guard of its states. */
+export interface GuardedShape extends CurrentShape {
+  /** What `state` has returned first. */
+  readonly first: object
+  readonly guard: StateGuard
+}
+
+/** A message costs an entity far more than a record costs a processor, so its guard may read more. */
+const GUARDS = {
+  entity: { states: 'decoded', valuesPerCall: 4 },
+  processor: { states: 'kept', valuesPerCall: 1 / 64 },
+} as const
+
+/** Calls `create` once, and throws unless that gives a state that can be stored. */
+export function currentShape(
+  create: () => unknown,
+  versioning: Versioning,
+  owner: string,
+  kind: 'entity' | 'processor',
+): GuardedShape {
+  const created = (): object => {
+    const state = create()
+    if (typeof state === 'object' && state !== null && !('then' in state)) return state
+    throw invalid(
+      `'state' of ${owner} must return an object, such as { count: 0 }, and cannot be async.`,
+    )
+  }
+  const first = created()
+  checkStorable(first, owner)
+  const initial = (): object => unsharedState(created())
+  const guard = StateGuard.of(versioning, { owner, ...GUARDS[kind] })
+  return { ...versioning, owner, fields: Object.keys(first), initial, first, guard }
+}

@@ -1,0 +1,213 @@
+// Guards the states of every kind of definition against three mistakes: an object that several states share, a new state
+// that is returned, and a change after the function has ended.
+//
+// It compares a state before and after a call, which can cost more than the call. So it has a budget of values to read:
+// enough for a definition's first calls on a thread, and then a little for each further call.
+import { isDeepStrictEqual } from 'node:util'
+import { invalid } from '../options.ts'
+import { LateChanges } from './late-changes.ts'
+import { likenessOf } from './returned-state.ts'
+import {
+  areSame,
+  type Contents,
+  dataTypeOf,
+  hasChanged,
+  isFlat,
+  isObject,
+  readContents,
+  replaceByCopies,
+} from './state-contents.ts'
+
+/** How a kind treats its states. */
+export interface GuardOptions {
+  /** Follows "of" in messages: "the entity 'cart'". */
+  readonly owner: string
+  /**
+   * 'memory': never stored, so it may share an object on purpose. 'kept': stored, and kept in memory between calls.
+   * 'applied': as 'kept', but the calls happen within a handler. 'decoded': each call gets a copy of the stored state.
+   */
+  readonly states: 'memory' | 'kept' | 'applied' | 'decoded'
+  /** What each call adds to the budget. */
+  readonly valuesPerCall: number
+}
+
+/** A call that has succeeded. */
+export interface GuardedCall {
+  readonly handler: string
+  readonly state: unknown
+  /** What `before` has returned. */
+  readonly before: Contents | undefined
+  readonly result?: unknown
+  /** A 'reply' may look like a state on purpose. Nobody reads the others, but a 'tolerated' one is never refused. */
+  readonly resultIs: 'reply' | 'unused' | 'tolerated'
+  /** Tells the owners of states in memory apart. */
+  readonly holder?: unknown
+}
+
+/** An object when it was first met in a state. Without `values`, a call may have changed it before. */
+interface Sighting {
+  readonly holder: unknown
+  readonly values: readonly unknown[] | undefined
+}
+
+const FIRST_VALUES = 50_000
+const STATE_VALUES_MAX = 20_000
+/** What a reading costs beside its values. */
+const READING_VALUES = 10
+const VALUES_PER_STORED_STATE = 4
+/** A definition that has returned so many objects does that on purpose. Only compared calls are checked from then on. */
+const RESULTS_MAX = 1000
+
+const guards = new WeakMap<object, StateGuard>()
+
+/** One for each definition and thread. It gives each warning once. */
+export class StateGuard {
+  readonly #options: GuardOptions
+  readonly #sightings = new WeakMap<object, Sighting>()
+  readonly #warned = new Set<string>()
+  readonly #late: LateChanges | undefined
+  #budget = FIRST_VALUES
+  #storeBudget = FIRST_VALUES
+  #results = 0
+  #hasSkipped = false
+  #changesInPlace = false
+  /** The copies of objects that were put into states more than once. */
+  readonly #copiedConstants = new WeakSet<object>()
+  /** Such a copy has been changed. The definition is right only with the copies, so every call is compared. */
+  #needsCopies = false
+
+  /** `definition` is any object that lasts as long as the definition. */
+  static of(definition: object, options: GuardOptions): StateGuard {
+    const guard = guards.get(definition) ?? new StateGuard(options)
+    guards.set(definition, guard)
+    return guard
+  }
+
+  private constructor(options: GuardOptions) {
+    this.#options = options
+    if (options.states !== 'kept' && options.states !== 'decoded') return
+    this.#late = new LateChanges((handler) =>
+      this.#warn(
+        'late',
+        `A state of ${options.owner} was changed after '${handler}' had ended, and such a change may be lost. Await all that changes the state; forEach does not await an async function.`,
+      ),
+    )
+  }
+
+  /** Before a call that may change the state. Undefined if this call is not compared. */
+  before(state: unknown): Contents | undefined {
+    if (!isObject(state)) return undefined
+    if (this.#budget < FIRST_VALUES) this.#budget += this.#options.valuesPerCall
+    const isDue = this.#budget > 0
+    if (isDue) this.#budget -= this.#late?.check() ?? 0
+    this.#late?.remove(state)
+    if (isDue || this.#needsCopies) return this.#read(state)
+    this.#hasSkipped = true
+    return undefined
+  }
+
+  /** In place of `before`, for a state that is not used again. */
+  release(state: unknown): void {
+    this.#late?.remove(state)
+  }
+
+  /** Gives the state its own copies of what the call has put into it. Throws if the call's change would be lost. */
+  after(call: GuardedCall): void {
+    const { state, before, result, handler, holder } = call
+    if (!isObject(state)) return
+    if (before !== undefined) this.#changesInPlace ||= hasChanged(before)
+    if (isObject(result) && result !== state) this.#checkResult(call, state, result)
+    const contents = before && this.#read(state)
+    if (before === undefined || contents === undefined) return
+    const { states } = this.#options
+    if (states === 'memory') {
+      for (const [object, values] of contents) this.#see(object, values, { holder, values })
+      return
+    }
+    this.#needsCopies ||= hasChanged(
+      new Map([...before].filter(([object]) => this.#copiedConstants.has(object))),
+    )
+    const added = [...contents].filter(([object]) => !before.has(object))
+    const constants = added.filter(([object]) => this.#sightings.has(object))
+    for (const [object, values] of added) this.#see(object, values, { holder: Symbol(), values })
+    if (states !== 'decoded' && added.length > 0) {
+      const copies = replaceByCopies(
+        contents,
+        added.map(([object]) => object),
+      )
+      for (const [object] of constants) this.#copiedConstants.add(copies.get(object) ?? object)
+      // The originals stay in `contents`, as work that was not awaited still has those.
+      for (const [object, values] of (this.#late && this.#read(state)) ?? [])
+        contents.set(object, values)
+    }
+    this.#late?.add(state, handler, contents)
+  }
+
+  /** For a kind that stores a state after many calls: finds what the calls that were not compared have shared. */
+  stored(state: unknown, holder: unknown): void {
+    if (!this.#hasSkipped || !isObject(state)) return
+    if (Object.getPrototypeOf(state) === Object.prototype && isFlat(state)) return
+    this.#storeBudget += VALUES_PER_STORED_STATE
+    if (this.#storeBudget <= 0) return
+    const { contents = [], count } = readContents(state, STATE_VALUES_MAX)
+    this.#storeBudget -= READING_VALUES + count
+    for (const [object, values] of contents)
+      this.#see(object, values, { holder, values: Object.isFrozen(object) ? values : undefined })
+  }
+
+  #read(state: object): Contents | undefined {
+    const { contents, count } = readContents(state, STATE_VALUES_MAX)
+    this.#budget -= READING_VALUES + count
+    this.#hasSkipped ||= contents === undefined
+    return contents
+  }
+
+  /** A constant that nobody changes does no harm. */
+  #see(object: object, values: readonly unknown[], sighting: Sighting): void {
+    const first = this.#sightings.get(object)
+    if (first === undefined) this.#sightings.set(object, sighting)
+    else if (first.holder !== sighting.holder && !(first.values && areSame(first.values, values)))
+      this.#warn(
+        'shared',
+        `The states of ${this.#options.owner} share one ${dataTypeOf(object)}, so a change to one state shows in the others. Give each state its own, as with structuredClone(EMPTY); { ...EMPTY } copies only the top level.`,
+      )
+  }
+
+  #checkResult({ handler, before, resultIs }: GuardedCall, state: object, result: object): void {
+    if (resultIs === 'reply' && (before === undefined || this.#changesInPlace)) return
+    if (before === undefined ? ++this.#results > RESULTS_MAX : before.has(result)) return
+    const likeness = likenessOf(result, state)
+    if (likeness === undefined || (likeness === 'part' && resultIs === 'reply')) return
+    // An arrow function may return a part of the state, or anything else after it has changed the state.
+    if (
+      before !== undefined &&
+      hasChanged(before) &&
+      (likeness === 'part' || resultIs !== 'unused')
+    )
+      return
+    const contents = this.#read(state)
+    if (contents?.has(state) !== true || contents.has(result)) return
+    const next =
+      dataTypeOf(state) === 'object'
+        ? Object.assign(Object.create(Object.getPrototypeOf(state)), state, result)
+        : result
+    if (isDeepStrictEqual(next, state)) return
+    const subject = `'${handler}' of ${this.#options.owner}`
+    const text =
+      'returned a new state, which does not replace the state. Change the state in place, as with Object.assign(state, next).'
+    const isCertain = likeness === 'whole' && !this.#changesInPlace && !this.#hasSkipped
+    if (resultIs !== 'unused' || !isCertain)
+      return this.#warn(`returned ${handler}`, `${subject} seems to have ${text}`)
+    // The next attempt must be compared too.
+    this.#budget = FIRST_VALUES
+    throw invalid(`${subject} has ${text}`)
+  }
+
+  #warn(cause: string, text: string): void {
+    if (this.#warned.has(cause)) return
+    this.#warned.add(cause)
+    // A change to a shared object looks like a late change to the other states.
+    if (cause === 'shared') this.#warned.add('late')
+    process.emitWarning(text, 'ActorWarning')
+  }
+}
