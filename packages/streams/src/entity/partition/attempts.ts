@@ -28,7 +28,7 @@ export interface AttemptsParts {
   readonly host: HandlerHost
   readonly mailboxes: Pick<Mailboxes, 'countAttempt' | 'isFull'>
   readonly budget: SpillBudget
-  readonly states: Pick<States, 'find' | 'findUnread' | 'prepare'>
+  readonly states: Pick<States, 'find' | 'findUnread' | 'prepare' | 'guard'>
   readonly guard: CrashGuard
   readonly running: RunningCalls
   readonly results: Results
@@ -90,7 +90,7 @@ export class Attempts {
     let isCalled = false
     const work = (): unknown => {
       isCalled = true
-      states.prepare(loaded, handler.isReadOnly)
+      states.prepare(loaded, handler.isReadOnly, !handler.isReadOnly && !call.extension)
       const handle = (): unknown => handler.handle.call(context, loaded.state, ...args)
       if (call.operation !== undefined) return call.operation.run(handle)
       return telemetry === undefined ? handle() : telemetry.within(call.mail.trace, handle)
@@ -106,6 +106,9 @@ export class Attempts {
     }
     const returned = (value: unknown): Ending => {
       loaded.watch?.stop()
+      const { state, before } = loaded
+      const resultIs = invocation.reply === undefined ? 'tolerated' : 'reply'
+      if (before) states.guard.after({ handler: message, state, before, result: value, resultIs })
       call.end('succeeded')
       const succeeded = (): (() => void) => {
         const apply = results.succeeded(call, loaded, value)
