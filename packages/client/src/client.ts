@@ -4,6 +4,7 @@ import { tlsClientSockets } from '@actorlog/node-ports'
 import type { Address } from '@actorlog/ports'
 import type { Api } from '@actorlog/protocol'
 import type { Admin } from './admin/admin.ts'
+import { expectFields } from './admin/arguments.ts'
 import { callsFor } from './admin/calls.ts'
 import { committedOffsetsOf, type NextOffset } from './admin/committed-offsets.ts'
 import { KafkaAdmin } from './admin/kafka-admin.ts'
@@ -150,6 +151,7 @@ export class Client implements AsyncDisposable {
 
   /** Reports an event of code that builds on the client, like the client's own: to `onEvent`, or as a warning. */
   emit(event: ClientEvent): void {
+    expectFields('emit', event, ['type'])
     this.#cluster.events.emit(event)
   }
 

@@ -1,5 +1,5 @@
-// Checks the arguments of calls. An unknown field gets a warning, unless the call deletes, moves or overwrites: there it may
-// be the caller's limit (`offset`, `dryRun`), and ignoring it would destroy more than was meant.
+// Checks the arguments of calls. An unknown field gets a warning, unless the call deletes, moves or overwrites. There
+// it may be the caller's limit (`offset`, `dryRun`), and ignoring it would destroy more than was meant.
 
 import { inspect } from 'node:util'
 import type { TopicPartition } from '../consumer/consumer.ts'

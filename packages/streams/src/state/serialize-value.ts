@@ -63,7 +63,7 @@ class Writer {
     if (value === null) return this.#byte(TAG.NULL)
     if (typeof value === 'function')
       throw new TypeError(
-        `${placeOf(value, this.#root)} is a function. Pass on plain data instead.`,
+        `${placeOf(value, this.#root)} is a function, which structuredClone refuses. Pass on plain data instead.`,
       )
     if (typeof value !== 'object') {
       this.#checkCloneable()

@@ -1,4 +1,4 @@
-// Guards the states of every kind of definition against three mistakes: an object that several states share, a new state
+// Guards the states of every kind against three mistakes: an object that several states share, a new state
 // that is returned, and a change after the function has ended.
 //
 // It compares a state before and after a call, which can cost more than the call. So it has a budget of values to read:
@@ -55,7 +55,7 @@ const STATE_VALUES_MAX = 20_000
 /** What a reading costs beside its values. */
 const READING_VALUES = 10
 const VALUES_PER_STORED_STATE = 4
-/** A definition that has returned so many objects does that on purpose. Only compared calls are checked from then on. */
+/** A definition that has returned so many objects does that on purpose. Only compared calls are then checked. */
 const RESULTS_MAX = 1000
 
 const guards = new WeakMap<object, StateGuard>()
