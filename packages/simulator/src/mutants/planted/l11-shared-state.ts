@@ -8,8 +8,8 @@ export const sharedState: Mutant = {
   edits: [
     {
       in: 'streams/entity/store/states',
-      find: 'prepare(loaded, isReadOnly) {',
-      put: 'prepare(loaded, isReadOnly) { const kept = (this.kept ??= new Map()); if (kept.has(loaded.id)) loaded.state = kept.get(loaded.id); else { this.fresh(loaded, true); kept.set(loaded.id, loaded.state); } } fresh(loaded, isReadOnly) {',
+      find: 'prepare(loaded, isReadOnly, isGuarded = false) {',
+      put: 'prepare(loaded, isReadOnly, isGuarded = false) { const kept = (this.kept ??= new Map()); if (kept.has(loaded.id)) loaded.state = kept.get(loaded.id); else { this.fresh(loaded, true); kept.set(loaded.id, loaded.state); } } fresh(loaded, isReadOnly, isGuarded) {',
     },
   ],
 }
