@@ -9,7 +9,7 @@ import { parseArgs } from 'node:util'
 import { MessageChannel, Worker } from 'node:worker_threads'
 import { transfer, wrap } from 'comlink'
 import { Piscina } from 'piscina'
-import * as own from './actor-api-actor.ts'
+import { actors, worker } from './actor-api-actor.ts'
 import type * as Jobs from './actor-api-jobs.ts'
 import { bench, type Figure } from './bench.ts'
 
@@ -31,6 +31,8 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   strict: false,
 })
+
+const own = { actors, worker }
 
 async function sideOf({ actors, worker }: typeof own, threads: number): Promise<Side> {
   const system = await actors.System.start({ workers: threads })
@@ -160,7 +162,7 @@ async function starting(
 }
 
 async function openModule(threads: number): Promise<Pick<Side, 'run' | 'close'>> {
-  const system = await own.actors.System.start({ workers: threads })
+  const system = await actors.System.start({ workers: threads })
   const { ask } = await system.pool<typeof Jobs>(new URL('./actor-api-jobs.js', import.meta.url))
   return { run: (job) => ask.run(job), close: () => system.close() }
 }
