@@ -140,6 +140,8 @@ export interface ActorDefinition<Messages = AnyMessages, Input = undefined> exte
 const HOOKS = ['state', 'start', 'stop', 'terminated'] as const
 const KEYS: readonly string[] = ['module', 'on', 'supervise', 'mailbox', 'services', ...HOOKS]
 
+const warnedOf = new WeakSet<AnyDefinition>()
+
 /** Defines an actor. Nothing runs until it is spawned. */
 export function actor<State, On extends Handlers<never>, Input = undefined, Event = never>(
   name: string,
@@ -190,10 +192,14 @@ export function signatureOf({
   )
 }
 
-/** A worker's loader may hide the module's name from a stack, so an export need not be known to be by its module. */
+/** The file that has made the export must have made the given definition too. A module may only pass the export on. */
 export function isExport(given: Signature | undefined, exported: Signature | undefined): boolean {
-  if (exported?.isByModule === true && given?.isByModule !== true) return false
-  return given?.serial === exported?.serial && given?.names === exported?.names
+  if (given === undefined || exported === undefined) return given === exported
+  const maker = exported.callers.at(-1)
+  const hasSameMaker = exported.isByModule
+    ? given.isByModule
+    : given.isByModule || maker === undefined || given.callers.includes(maker)
+  return hasSameMaker && given.serial === exported.serial && given.names === exported.names
 }
 
 /** Whether a value came from `actor`. */
@@ -207,6 +213,17 @@ export function checkIdentity(definition: unknown, id: unknown): void {
     throw invalid('The first argument must be a definition, as actor() returns it.')
   if (typeof id !== 'string' || id === '')
     throw invalid(`The id of a '${definition.name}' actor must be a string that is not empty.`)
+}
+
+/** `{ ...counter, on }` looks like a stub, but still has the handlers of `counter`. */
+export function warnOfIgnoredParts(definition: AnyDefinition): void {
+  const part = ['on', 'state', 'apply', 'run', 'process', 'services'].find((it) => it in definition)
+  if (part === undefined || warnedOf.has(definition)) return
+  warnedOf.add(definition)
+  process.emitWarning(
+    `'${part}' was added to the finished definition '${definition.name}', and has no effect. Make a new definition, or give a fake through service().`,
+    'ActorWarning',
+  )
 }
 
 /** Identifies an actor among its siblings. */

@@ -19,8 +19,9 @@ import { STOPPED } from './dropped-messages.ts'
 import type { Endpoint } from './endpoint.ts'
 import type { HasRun, Journal } from './extension.ts'
 import { STOP } from './frames.ts'
+import * as onDemand from './guards/on-demand.ts'
 import type { Contents } from './guards/state-contents.ts'
-import { StateGuard } from './guards/state-guard.ts'
+import type { StateGuard } from './guards/state-guard.ts'
 import {
   drop,
   type Envelope,
@@ -263,7 +264,7 @@ export class HostedActor implements Member {
     const { behavior } = definition
     this.#guard =
       behavior.state &&
-      StateGuard.of(behavior, {
+      onDemand.StateGuard.of(behavior, {
         owner: `the actor '${definition.name}'`,
         ...(definition.openJournal === undefined ? MEMORY_GUARD : DURABLE_GUARD),
       })

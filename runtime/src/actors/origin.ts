@@ -11,11 +11,15 @@ export interface Origin {
   readonly isByModule: boolean
   /** Counts the definitions that agree in name, module and `isByModule`, from 1. Negative if unknown. */
   readonly serial: number
+  /** The files of its synchronous callers, the nearest first, without folders and endings. */
+  readonly callers: readonly string[]
 }
 
 interface Series {
   /** The calls that have made the first definition. */
   readonly firstCalls: string
+  /** The URL of the outermost call if Node runs it as an ES module, which it does only once for each URL. */
+  readonly url: string | undefined
   /** False while the code that has made the first definition still runs, which may be a loop. */
   hasYielded: boolean
   count: number
@@ -30,29 +34,37 @@ const allSeries = new Map<string, Series>()
 export function nextOrigin(name: string, module: string): Origin {
   const sites = callSites()
   const stem = stemOf(module)
-  const isInModule = (site: NodeJS.CallSite): boolean =>
-    stemOf(site.getFileName() ?? site.getEvalOrigin() ?? '') === stem
+  const files = sites.map((site) => site.getFileName() ?? site.getEvalOrigin() ?? '')
+  const stems = files.map(stemOf)
   // A module that merely requires a file comes after Node's loader, and has no part in that file's calls.
-  const first = sites.find((site) => isInModule(site) || site.getFileName()?.startsWith('node:'))
-  const isByModule = first !== undefined && isInModule(first)
-  const calls = (isByModule ? sites.slice(0, sites.findLastIndex(isInModule) + 1) : sites)
+  const loaderAt = files.findIndex((file) => file.startsWith('node:'))
+  const ownStems = loaderAt < 0 ? stems : stems.slice(0, loaderAt)
+  const isByModule = ownStems.includes(stem)
+  const callers = ownStems.filter((each, at) => each !== '' && sites[at]?.isAsync?.() !== true)
+  const depth = isByModule ? stems.lastIndexOf(stem) + 1 : ownStems.length
+  const calls = sites
+    .slice(0, depth)
     .map((site) => `${site.getLineNumber()}:${site.getColumnNumber()}`)
     .join()
+  const url = files[depth - 1]?.startsWith('file:') ? files[depth - 1] : undefined
   const key = JSON.stringify([name, module, isByModule])
   const known = allSeries.get(key)
   // The same calls at a later time: the module runs again, after a failed import or a test runner's `resetModules`.
-  if (known !== undefined && !(known.hasYielded && known.firstCalls === calls))
-    return { isByModule, serial: ++known.count }
+  const runsAgain =
+    known?.hasYielded === true &&
+    known.firstCalls === calls &&
+    (url === undefined || url !== known.url)
+  if (known !== undefined && !runsAgain) return { isByModule, callers, serial: ++known.count }
   // No two threads then agree.
   if (known === undefined && allSeries.size >= SERIES_MAX)
-    return { isByModule, serial: -1 - threadId }
-  const series: Series = { firstCalls: calls, hasYielded: false, count: 1 }
+    return { isByModule, callers, serial: -1 - threadId }
+  const series: Series = { firstCalls: calls, url, hasYielded: false, count: 1 }
   allSeries.set(key, series)
   // Not `queueMicrotask`, which fake timers replace.
   void Promise.resolve().then(() => {
     series.hasYielded = true
   })
-  return { isByModule, serial: 1 }
+  return { isByModule, callers, serial: 1 }
 }
 
 /** As objects, since the text of a stack would have Node read source maps. */

@@ -15,6 +15,7 @@ import {
   checkIdentity,
   type SpawnArguments,
   signatureOf,
+  warnOfIgnoredParts,
 } from './definition.ts'
 import { Directory } from './directory.ts'
 import { closedError, Endpoint, MAIN, REPORT } from './endpoint.ts'
@@ -376,6 +377,8 @@ export class System implements AsyncDisposable {
    * states and failures that no asker receives become process warnings.
    */
   watch(listener: (event: ActorEvent) => void): () => void {
+    if (typeof listener !== 'function')
+      throw invalid('watch() takes a function, which gets each event.')
     this.#listeners.add(listener)
     return () => void this.#listeners.delete(listener)
   }
@@ -455,6 +458,7 @@ export class System implements AsyncDisposable {
 
   #blueprintOf(definition: AnyDefinition): Blueprint {
     this.checkOpen()
+    warnOfIgnoredParts(definition)
     const { name, behavior } = definition
     const module = this.#hostsOf(definition).moduleOf(definition)
     return { name, messages: Object.keys(behavior.on), module, definition }

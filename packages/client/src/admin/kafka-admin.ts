@@ -341,6 +341,7 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
   }
 
   async describeDirectories(broker: number, options: CallOptions = {}): Promise<LogDirectory[]> {
+    expectGiven('describeDirectories', { broker })
     return await describeDirectories(this.#calls(options), broker)
   }
 
@@ -349,6 +350,7 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
     moves: readonly ReplicaMove[],
     options: CallOptions = {},
   ): Promise<void> {
+    expectGiven('moveReplicas', { broker })
     expectPartitions('moveReplicas', moves)
     expectNames(
       'moveReplicas',

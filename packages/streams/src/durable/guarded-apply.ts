@@ -4,21 +4,25 @@ import type { JournalSettings } from './replay.ts'
 
 const VALUES_PER_EVENT = 4
 
-/** Returns what `apply` returns. Only a 'new' event can be refused: a journal must open whatever it holds. */
+export function guardOf({ topic, name }: JournalSettings): StateGuard {
+  const owner = `the actor '${name}'`
+  return StateGuard.of(topic, {
+    owner,
+    states: 'applied',
+    valuesPerCall: VALUES_PER_EVENT,
+  })
+}
+
+/** Returns what `apply` returns. */
 export function applyEvent(
   settings: JournalSettings,
   state: unknown,
   event: unknown,
   age: 'new' | 'stored',
 ): unknown {
-  const { apply, name } = settings
+  const { apply } = settings
   if (apply === undefined) return undefined
-  const owner = `the actor '${name}'`
-  const guard = StateGuard.of(settings.topic, {
-    owner,
-    states: 'applied',
-    valuesPerCall: VALUES_PER_EVENT,
-  })
+  const guard = guardOf(settings)
   const before = guard.before(state)
   const result: unknown = apply(state, event)
   const resultIs = age === 'new' && result !== event ? 'unused' : 'tolerated'

@@ -10,7 +10,6 @@ import {
   type JournalOwner,
   messageOf,
   type Thread,
-  unsharedState,
 } from '@actorlog/runtime/actors'
 import { isExpiredId } from '../cluster/recovery.ts'
 import {
@@ -24,7 +23,7 @@ import { TransactionSize } from '../cluster/transaction-size.ts'
 import { discard, transact } from '../cluster/transactions.ts'
 import { serializeValue } from '../state/serialize-value.ts'
 import { checkStorable } from '../state/storable.ts'
-import { applyEvent } from './guarded-apply.ts'
+import { applyEvent, guardOf } from './guarded-apply.ts'
 import {
   fencedError,
   type JournalActor,
@@ -120,7 +119,12 @@ export class LogJournal implements Journal {
     this.#release()
     const client = await clientOf(this.#thread)
     const hasExpired = isExpiredId(this.#failure?.cause)
-    const opened = await recoverJournal(client, this.#actor, unsharedState(initial), hasExpired)
+    const opened = await recoverJournal(
+      client,
+      this.#actor,
+      guardOf(this.#settings).initial(initial),
+      hasExpired,
+    )
     const { state, replay } = opened
     this.#release()
     this.#opened = opened

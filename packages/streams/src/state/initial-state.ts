@@ -1,5 +1,5 @@
 // Makes the new states of entities and processors from the user's `state`.
-import { invalid, StateGuard, unsharedState } from '@actorlog/runtime/actors'
+import { invalid, StateGuard } from '@actorlog/runtime/actors'
 import { checkStorable } from './storable.ts'
 import type { CurrentShape, Versioning } from './versions.ts'
 
@@ -32,7 +32,7 @@ export function currentShape(
   }
   const first = created()
   checkStorable(first, owner)
-  const initial = (): object => unsharedState(created())
   const guard = StateGuard.of(versioning, { owner, ...GUARDS[kind] })
+  const initial = (): object => guard.initial(created())
   return { ...versioning, owner, fields: Object.keys(first), initial, first, guard }
 }

@@ -1,5 +1,5 @@
 // Reads and copies the plain data in a state, without running any getter. An instance of a class, a function, a handle
-// and a frozen object of primitives are taken as they are: they are neither entered nor copied. Pure.
+// and deeply frozen data are taken as they are: they are neither entered nor copied. Pure.
 import { types } from 'node:util'
 import { isPlainPrototype } from '../values/classes.ts'
 
@@ -21,12 +21,22 @@ export function readContents(
     if (count > countMax) return { count }
     const values = valuesOf(object, type)
     if (values === undefined) continue
-    const isFixed = type === 'object' && values.length > 0 && Object.isFrozen(object)
-    if (isFixed && object !== state && !values.some(isObject)) continue
+    if (object !== state && Object.isFrozen(object) && isDeeplyFrozen(object)) continue
     contents.set(object, values)
     for (const value of values) if (isObject(value)) objects.add(value)
   }
   return { contents, count }
+}
+
+/** Freezing does not protect the entries of a Map or a Set, or the time of a Date. */
+function isDeeplyFrozen(root: object): boolean {
+  const objects = new Set([root])
+  for (const object of objects) {
+    const type = dataTypeOf(object)
+    if ((type !== 'object' && type !== 'array') || !Object.isFrozen(object)) return false
+    for (const value of valuesOf(object, type) ?? []) if (isObject(value)) objects.add(value)
+  }
+  return true
 }
 
 /** Whether any of the objects now holds something else. */
@@ -41,10 +51,14 @@ export function areSame(some: readonly unknown[], others: readonly unknown[]): b
 }
 
 /** A copy of what `state()` or `migrate` has returned, which may be a constant or hold one. */
-export function unsharedState(state: object): object {
-  if (Object.getPrototypeOf(state) === Object.prototype && isFlat(state)) return { ...state }
-  const { contents = new Map() } = readContents(state, Number.POSITIVE_INFINITY)
-  return replaceByCopies(contents, [...contents.keys()]).get(state) ?? state
+export function unsharedState(
+  state: object,
+  contents: Contents | undefined = readContents(state, Number.POSITIVE_INFINITY).contents,
+): object {
+  const copies = new Map<unknown, object>()
+  for (const original of contents?.keys() ?? []) copies.set(original, shallowCopy(original))
+  for (const copy of copies.values()) replaceParts(copy, copies)
+  return copies.get(state) ?? state
 }
 
 /** Whether no field of a plain object holds an object. */
@@ -53,32 +67,20 @@ export function isFlat(state: object): boolean {
   return true
 }
 
-/** Puts a copy in each place that holds one of the originals, and returns the copies. No original is changed. */
-export function replaceByCopies(
-  contents: Contents,
-  originals: readonly object[],
-): Map<unknown, object> {
-  const copies = new Map<unknown, object>(originals.map((it) => [it, shallowCopy(it)]))
+function replaceParts(copy: object, copies: ReadonlyMap<unknown, object>): void {
   const replaced = (value: unknown): unknown => copies.get(value) ?? value
-  for (const [original, values] of contents) {
-    if (!values.some((value) => copies.has(value))) continue
-    const object = copies.get(original) ?? original
-    if (types.isMap(object)) {
-      // Filling it again would make a running loop over it start over.
-      const entries = [...object]
-      if (entries.some(([key]) => copies.has(key))) object.clear()
-      for (const [key, value] of entries) object.set(replaced(key), replaced(value))
-    } else if (types.isSet(object)) {
-      for (const value of values.slice(values.findIndex((it) => copies.has(it)))) {
-        object.delete(value)
-        object.add(replaced(value))
-      }
-    } else {
-      for (const [key, value] of Object.entries(object))
-        if (copies.has(value)) Reflect.set(object, key, replaced(value))
-    }
+  if (types.isMap(copy)) {
+    const entries = [...copy]
+    copy.clear()
+    for (const [key, value] of entries) copy.set(replaced(key), replaced(value))
+  } else if (types.isSet(copy)) {
+    const values = [...copy]
+    copy.clear()
+    for (const value of values) copy.add(replaced(value))
+  } else if (!types.isTypedArray(copy)) {
+    for (const [key, value] of Object.entries(copy))
+      if (copies.has(value)) Reflect.set(copy, key, replaced(value))
   }
-  return copies
 }
 
 export function isObject(value: unknown): value is object {

@@ -22,18 +22,32 @@ function guardedCalls(test: typeof t) {
   return { guard, call, spend, warnings }
 }
 
-t.test('a definition that needs its copies gets them beyond the budget', async (t) => {
-  const { call, spend, warnings } = guardedCalls(t as never)
+t.test('a changed constant of state() is warned of beyond the budget', async (t) => {
+  const { guard, call, spend, warnings } = guardedCalls(t as never)
   const EMPTY = { items: [] }
-  const shop = (item: string) =>
-    call(
-      call({ items: [] }, (it) => Object.assign(it, EMPTY)),
-      (it) => it.items.push(item),
-    ).items
-  t.strictSame(['a', 'b'].map(shop), [['a'], ['b']])
   spend()
-  t.strictSame(['c', 'd'].map(shop), [['c'], ['d']])
+  call(
+    guard.initial({ ...EMPTY }) as Basket,
+    (it) => void Object.assign(it, EMPTY as Basket).items.push('tea'),
+  )
+  guard.initial({ ...EMPTY })
+  t.match(warnings, [/share one array/])
+})
+
+t.test('a state keeps the objects that a call has put into it, and frozen constants', async (t) => {
+  const { guard, call, warnings } = guardedCalls(t as never)
+  const items = ['tea']
+  t.equal(call({ items: [] }, (it) => Object.assign(it, { items })).items, items)
+  const OPEN = Object.freeze({ next: Object.freeze([]) })
+  for (const _ of [1, 2]) t.equal(Reflect.get(guard.initial({ status: OPEN }), 'status'), OPEN)
   t.strictSame(warnings, [])
+})
+
+t.test('a returned state is warned of after many harmless results', async (t) => {
+  const { call, warnings } = guardedCalls(t as never)
+  for (let at = 0; at < 5000; at++) call({ items: [] }, (it) => it.items)
+  call({ items: ['tea'] }, () => ({ items: [] }))
+  t.match(warnings, [/returned a new state/])
 })
 
 t.test('a mistake that first happens beyond the budget is warned of', async (t) => {

@@ -1,10 +1,10 @@
-// Guards the states of every kind against three mistakes: an object that several states share, a new state
-// that is returned, and a change after the function has ended.
+// Guards the states of every kind against four mistakes: an object that several states share, a new state
+// that is returned, a change after the function has ended, and data that is kept on `this`.
 //
 // It compares a state before and after a call, which can cost more than the call. So it has a budget of values to read:
-// enough for a definition's first calls on a thread, and then a little for each further call.
+// enough for a definition's first calls on a thread, and then a little for each further call. What
+// it samples must not decide a result, so a comparison only ever warns.
 import { isDeepStrictEqual } from 'node:util'
-import { invalid } from '../options.ts'
 import { LateChanges } from './late-changes.ts'
 import { likenessOf } from './returned-state.ts'
 import {
@@ -15,7 +15,7 @@ import {
   isFlat,
   isObject,
   readContents,
-  replaceByCopies,
+  unsharedState,
 } from './state-contents.ts'
 
 /** How a kind treats its states. */
@@ -38,7 +38,7 @@ export interface GuardedCall {
   /** What `before` has returned. */
   readonly before: Contents | undefined
   readonly result?: unknown
-  /** A 'reply' may look like a state on purpose. Nobody reads the others, but a 'tolerated' one is never refused. */
+  /** A 'reply' may look like a state on purpose. Nobody reads the others, but a 'tolerated' one may be an input. */
   readonly resultIs: 'reply' | 'unused' | 'tolerated'
   /** Tells the owners of states in memory apart. */
   readonly holder?: unknown
@@ -55,8 +55,9 @@ const STATE_VALUES_MAX = 20_000
 /** What a reading costs beside its values. */
 const READING_VALUES = 10
 const VALUES_PER_STORED_STATE = 4
-/** A definition that has returned so many objects does that on purpose. Only compared calls are then checked. */
+/** A definition that has returned so many likenesses does that on purpose. Only compared calls are then checked. */
 const RESULTS_MAX = 1000
+const CONTEXTS_MAX = 1000
 
 const guards = new WeakMap<object, StateGuard>()
 
@@ -70,11 +71,15 @@ export class StateGuard {
   #storeBudget = FIRST_VALUES
   #results = 0
   #hasSkipped = false
-  #changesInPlace = false
-  /** The copies of objects that were put into states more than once. */
-  readonly #copiedConstants = new WeakSet<object>()
-  /** Such a copy has been changed. The definition is right only with the copies, so every call is compared. */
-  #needsCopies = false
+  /** The handlers that were seen to change a state in place. */
+  readonly #changingInPlace = new Set<string>()
+  /** The objects that were put into states more than once. */
+  readonly #constants = new WeakSet<object>()
+  #contexts = 0
+  /** The `this` of the latest call, with the number of fields that it began with. */
+  #lastContext: { readonly context: object; readonly fields: number } | undefined
+  /** Of the latest result of `state()`. */
+  #lastInitial: Contents | undefined
 
   /** `definition` is any object that lasts as long as the definition. */
   static of(definition: object, options: GuardOptions): StateGuard {
@@ -94,6 +99,44 @@ export class StateGuard {
     )
   }
 
+  /**
+   * A copy of what `state()` has returned. An object that two results have in common is a constant, and if it has
+   * changed between them, the change of one state has reached all new states. This check has no budget.
+   */
+  initial(created: object): object {
+    if (Object.getPrototypeOf(created) === Object.prototype && isFlat(created))
+      return { ...created }
+    const { contents } = readContents(created, Number.POSITIVE_INFINITY)
+    for (const [object, values] of contents ?? []) {
+      const earlier = this.#lastInitial?.get(object)
+      if (earlier === undefined) continue
+      this.#constants.add(object)
+      if (!areSame(earlier, values)) this.#warnOfShared(object)
+      // A handler that only ever gets decoded states cannot have relied on the constant itself.
+      else if (this.#options.states !== 'decoded' && object !== created)
+        this.#warn(
+          'copied',
+          `'state' of ${this.#options.owner} returns the same ${dataTypeOf(object)} each time. Each state gets a copy, which === tells from the constant. Use structuredClone(EMPTY), or Object.freeze for a constant that never changes.`,
+        )
+    }
+    this.#lastInitial = contents
+    return unsharedState(created, contents)
+  }
+
+  /** For a kind that gives each call a new `this`. Users of classes keep their state there. */
+  nextContext(context: object): void {
+    if (this.#contexts === CONTEXTS_MAX) return
+    const last = this.#lastContext
+    const added = last && Object.keys(last.context)[last.fields]
+    if (added !== undefined)
+      this.#warn(
+        'context',
+        `A function of ${this.#options.owner} has set this.${added}, but each call gets a new 'this'. Keep data in the state, which is the first argument.`,
+      )
+    const fields = Object.keys(context).length
+    this.#lastContext = ++this.#contexts < CONTEXTS_MAX ? { context, fields } : undefined
+  }
+
   /** Before a call that may change the state. Undefined if this call is not compared. */
   before(state: unknown): Contents | undefined {
     if (!isObject(state)) return undefined
@@ -101,7 +144,7 @@ export class StateGuard {
     const isDue = this.#budget > 0
     if (isDue) this.#budget -= this.#late?.check() ?? 0
     this.#late?.remove(state)
-    if (isDue || this.#needsCopies) return this.#read(state)
+    if (isDue) return this.#read(state)
     this.#hasSkipped = true
     return undefined
   }
@@ -111,11 +154,11 @@ export class StateGuard {
     this.#late?.remove(state)
   }
 
-  /** Gives the state its own copies of what the call has put into it. Throws if the call's change would be lost. */
+  /** Warns of what the call has done wrong. */
   after(call: GuardedCall): void {
     const { state, before, result, handler, holder } = call
     if (!isObject(state)) return
-    if (before !== undefined) this.#changesInPlace ||= hasChanged(before)
+    if (before !== undefined && hasChanged(before)) this.#changingInPlace.add(handler)
     if (isObject(result) && result !== state) this.#checkResult(call, state, result)
     const contents = before && this.#read(state)
     if (before === undefined || contents === undefined) return
@@ -124,21 +167,13 @@ export class StateGuard {
       for (const [object, values] of contents) this.#see(object, values, { holder, values })
       return
     }
-    this.#needsCopies ||= hasChanged(
-      new Map([...before].filter(([object]) => this.#copiedConstants.has(object))),
-    )
-    const added = [...contents].filter(([object]) => !before.has(object))
-    const constants = added.filter(([object]) => this.#sightings.has(object))
-    for (const [object, values] of added) this.#see(object, values, { holder: Symbol(), values })
-    if (states !== 'decoded' && added.length > 0) {
-      const copies = replaceByCopies(
-        contents,
-        added.map(([object]) => object),
-      )
-      for (const [object] of constants) this.#copiedConstants.add(copies.get(object) ?? object)
-      // The originals stay in `contents`, as work that was not awaited still has those.
-      for (const [object, values] of (this.#late && this.#read(state)) ?? [])
-        contents.set(object, values)
+    for (const [object, values] of contents) {
+      const earlier = before.get(object)
+      if (earlier === undefined) {
+        if (this.#sightings.has(object)) this.#constants.add(object)
+        this.#see(object, values, { holder: Symbol(), values })
+      } else if (this.#constants.has(object) && !areSame(earlier, values))
+        this.#warnOfShared(object)
     }
     this.#late?.add(state, handler, contents)
   }
@@ -167,17 +202,22 @@ export class StateGuard {
     const first = this.#sightings.get(object)
     if (first === undefined) this.#sightings.set(object, sighting)
     else if (first.holder !== sighting.holder && !(first.values && areSame(first.values, values)))
-      this.#warn(
-        'shared',
-        `The states of ${this.#options.owner} share one ${dataTypeOf(object)}, so a change to one state shows in the others. Give each state its own, as with structuredClone(EMPTY); { ...EMPTY } copies only the top level.`,
-      )
+      this.#warnOfShared(object)
+  }
+
+  #warnOfShared(object: object): void {
+    this.#warn(
+      'shared',
+      `The states of ${this.#options.owner} share one ${dataTypeOf(object)}, so a change to one state shows in the others. Give each state its own, as with structuredClone(EMPTY); { ...EMPTY } copies only the top level.`,
+    )
   }
 
   #checkResult({ handler, before, resultIs }: GuardedCall, state: object, result: object): void {
-    if (resultIs === 'reply' && (before === undefined || this.#changesInPlace)) return
-    if (before === undefined ? ++this.#results > RESULTS_MAX : before.has(result)) return
+    if (resultIs === 'reply' && (before === undefined || this.#changingInPlace.has(handler))) return
+    if (before === undefined ? this.#results > RESULTS_MAX : before.has(result)) return
     const likeness = likenessOf(result, state)
     if (likeness === undefined || (likeness === 'part' && resultIs === 'reply')) return
+    this.#results++
     // An arrow function may return a part of the state, or anything else after it has changed the state.
     if (
       before !== undefined &&
@@ -192,15 +232,11 @@ export class StateGuard {
         ? Object.assign(Object.create(Object.getPrototypeOf(state)), state, result)
         : result
     if (isDeepStrictEqual(next, state)) return
-    const subject = `'${handler}' of ${this.#options.owner}`
-    const text =
-      'returned a new state, which does not replace the state. Change the state in place, as with Object.assign(state, next).'
-    const isCertain = likeness === 'whole' && !this.#changesInPlace && !this.#hasSkipped
-    if (resultIs !== 'unused' || !isCertain)
-      return this.#warn(`returned ${handler}`, `${subject} seems to have ${text}`)
-    // The next attempt must be compared too.
-    this.#budget = FIRST_VALUES
-    throw invalid(`${subject} has ${text}`)
+    // Only the shape says so, and a right program may return a row that looks like its state. So it is not refused.
+    this.#warn(
+      `returned ${handler}`,
+      `'${handler}' of ${this.#options.owner} seems to have returned a new state, which does not replace the state. Change the state in place, as with Object.assign(state, next).`,
+    )
   }
 
   #warn(cause: string, text: string): void {

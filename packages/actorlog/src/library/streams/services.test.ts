@@ -54,6 +54,14 @@ export default await withBank('real')`,
 const [fake, real] = ['fake', 'real'].map((name) => make(import.meta.url, () => ({ name })))
 export const withBank = () => fake
 export default real`,
+  'paused.mjs': `import { make } from './factory.mjs'
+const all = []
+for (const name of ['fake', 'real']) all.push(make(import.meta.url, await (() => ({ name }))))
+export const withBank = () => all[0]
+export default all[1]`,
+  'barrel.mjs': `export { default } from './inner.mjs'`,
+  'inner.mjs': `import { make } from './factory.mjs'
+export default make(new URL('./barrel.mjs', import.meta.url), () => ({ name: 'real' }))`,
   'reloaded.mjs': `import { make } from './factory.mjs'
 export default make(import.meta.url.split('?')[0], () => ({ name: 'real' }))`,
   'relay.mjs': `${IMPORT}
@@ -174,6 +182,9 @@ t.test('mistakes with services are named', async (t) => {
     [Empty, /has returned nothing/],
   ] as const)
     await t.rejects(system.spawn(actor('user', { services: [used], on: {} }), 'a'), error)
+  const stub = { ...child, on: {} }
+  t.equal((await warningsOf(/'on' was added/, () => system.spawn(stub, 'stub'))).length, 1)
+  t.throws(() => system.watch(undefined as never), /takes a function/)
   await system.close()
   t.same(failures, ['bank Error: stuck'])
   t.throws(() => Bank.withSettings({ token() {} } as never), /settings\.token/)
@@ -218,16 +229,23 @@ t.test("all kinds that a factory has made run on the caller's thread", async (t)
   )
 })
 
+t.test('a definition that its module passes on runs on a worker', async (t) => {
+  await using system = await System.start({ workers: 1 })
+  t.equal(await paidBy(system, (await project(t).load('barrel')).default.plain), 'real worker')
+})
+
 t.test('only the exported definition runs on a worker', async (t) => {
   const { load, url } = project(t)
   await using system = await System.start({ workers: 1 })
   const early = (await load('factory')).make(url('made'), () => ({ name: 'fake' }))
   t.equal(await paidBy(system, early.plain), 'fake main', 'before its module was imported')
-  for (const name of ['made', 'awaited', 'looped']) {
+  for (const name of ['made', 'awaited', 'looped', 'paused']) {
     const { default: real, withBank } = await load(name)
     t.equal(await paidBy(system, (await withBank('fake')).plain, `${name} 1`), 'fake main', name)
     t.equal(await paidBy(system, real.plain, `${name} 2`), 'real worker', name)
   }
+  const beside = (await load('factory')).make(url('barrel'), () => ({ name: 'fake' }))
+  t.equal(await paidBy(system, beside.plain, 'b'), 'fake main', 'its module passes an export on')
   for (const query of ['?1', '?2']) {
     const { plain } = (await import(url('reloaded') + query)).default
     t.equal(await paidBy(system, plain, query), 'real worker', 'a module that has run again')

@@ -91,6 +91,7 @@ export class Attempts {
     const work = (): unknown => {
       isCalled = true
       states.prepare(loaded, handler.isReadOnly, !handler.isReadOnly && !call.extension)
+      states.guard.nextContext(context)
       const handle = (): unknown => handler.handle.call(context, loaded.state, ...args)
       if (call.operation !== undefined) return call.operation.run(handle)
       return telemetry === undefined ? handle() : telemetry.within(call.mail.trace, handle)

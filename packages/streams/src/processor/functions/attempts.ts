@@ -98,6 +98,7 @@ export class Attempts {
     const { task, effects } = this.#keyed.host
     const context = new StepContext(this.#keyed.host, this.#context)
     this.#context = context
+    this.#keyed.state.shape.guard.nextContext(context)
     context.begin(step, number)
     const operation = task.telemetry?.begin(this.#startOf(step, number, context.trace))
     this.#operation = operation
