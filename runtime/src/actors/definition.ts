@@ -196,9 +196,12 @@ export function signatureOf({
 export function isExport(given: Signature | undefined, exported: Signature | undefined): boolean {
   if (given === undefined || exported === undefined) return given === exported
   const maker = exported.callers.at(-1)
-  const hasSameMaker = exported.isByModule
-    ? given.isByModule
-    : given.isByModule || maker === undefined || given.callers.includes(maker)
+  // A factory's file may have the name of the file that calls it, as `lib/order.js` and `prod/order.js` do.
+  const countIn = ({ callers }: Signature): number => callers.filter((it) => it === maker).length
+  const hasSameMaker =
+    exported.isByModule === given.isByModule
+      ? countIn(given) >= countIn(exported)
+      : given.isByModule
   return hasSameMaker && given.serial === exported.serial && given.names === exported.names
 }
 

@@ -11,7 +11,7 @@ export interface Origin {
   readonly isByModule: boolean
   /** Counts the definitions that agree in name, module and `isByModule`, from 1. Negative if unknown. */
   readonly serial: number
-  /** The files of its synchronous callers, the nearest first, without folders and endings. */
+  /** The files of its synchronous callers up to the module, the nearest first, without folders and endings. */
   readonly callers: readonly string[]
 }
 
@@ -40,8 +40,11 @@ export function nextOrigin(name: string, module: string): Origin {
   const loaderAt = files.findIndex((file) => file.startsWith('node:'))
   const ownStems = loaderAt < 0 ? stems : stems.slice(0, loaderAt)
   const isByModule = ownStems.includes(stem)
-  const callers = ownStems.filter((each, at) => each !== '' && sites[at]?.isAsync?.() !== true)
   const depth = isByModule ? stems.lastIndexOf(stem) + 1 : ownStems.length
+  const ownFiles = files
+    .slice(0, isByModule ? ownStems.lastIndexOf(stem) + 1 : ownStems.length)
+    .filter((file, at) => file !== '' && sites[at]?.isAsync?.() !== true)
+  const callers = [...new Set(ownFiles)].map(stemOf)
   const calls = sites
     .slice(0, depth)
     .map((site) => `${site.getLineNumber()}:${site.getColumnNumber()}`)

@@ -471,6 +471,11 @@ export class System implements AsyncDisposable {
     const { name, module, definition } = blueprint
     const { id, settings, workers, isPool, ...limit } = placement
     const input = packReusable(given, endpoint.refs, 'input')
+    if (Number.isFinite(limit.jobTimeoutMs) && workers.includes(MAIN) && this.workers > 0)
+      process.emitWarning(
+        `The pool '${name}' runs on the caller's thread, where 'jobTimeout' cannot end a job that never yields.`,
+        'ActorWarning',
+      )
     const idOf = (member: number): string => (isPool ? `${id}#${member}` : id)
     const targets = workers.map((worker, member) => ({
       worker,

@@ -57,7 +57,9 @@ const READING_VALUES = 10
 const VALUES_PER_STORED_STATE = 4
 /** A definition that has returned so many likenesses does that on purpose. Only compared calls are then checked. */
 const RESULTS_MAX = 1000
-const CONTEXTS_MAX = 1000
+const FIRST_CONTEXTS = 1000
+/** A prime, so that no regular pattern of calls escapes the sample. */
+const CONTEXT_INTERVAL = 61
 
 const guards = new WeakMap<object, StateGuard>()
 
@@ -116,7 +118,7 @@ export class StateGuard {
       else if (this.#options.states !== 'decoded' && object !== created)
         this.#warn(
           'copied',
-          `'state' of ${this.#options.owner} returns the same ${dataTypeOf(object)} each time. Each state gets a copy, which === tells from the constant. Use structuredClone(EMPTY), or Object.freeze for a constant that never changes.`,
+          `'state' of ${this.#options.owner} returns the same ${dataTypeOf(object)} each time. Each state gets a copy, which === tells from the constant. Compare it by its fields. To end this warning, return structuredClone(EMPTY), or freeze a constant of objects and arrays at every level.`,
         )
     }
     this.#lastInitial = contents
@@ -125,7 +127,6 @@ export class StateGuard {
 
   /** For a kind that gives each call a new `this`. Users of classes keep their state there. */
   nextContext(context: object): void {
-    if (this.#contexts === CONTEXTS_MAX) return
     const last = this.#lastContext
     const added = last && Object.keys(last.context)[last.fields]
     if (added !== undefined)
@@ -133,8 +134,8 @@ export class StateGuard {
         'context',
         `A function of ${this.#options.owner} has set this.${added}, but each call gets a new 'this'. Keep data in the state, which is the first argument.`,
       )
-    const fields = Object.keys(context).length
-    this.#lastContext = ++this.#contexts < CONTEXTS_MAX ? { context, fields } : undefined
+    const isDue = ++this.#contexts < FIRST_CONTEXTS || this.#contexts % CONTEXT_INTERVAL === 0
+    this.#lastContext = isDue ? { context, fields: Object.keys(context).length } : undefined
   }
 
   /** Before a call that may change the state. Undefined if this call is not compared. */
@@ -201,8 +202,13 @@ export class StateGuard {
   #see(object: object, values: readonly unknown[], sighting: Sighting): void {
     const first = this.#sightings.get(object)
     if (first === undefined) this.#sightings.set(object, sighting)
-    else if (first.holder !== sighting.holder && !(first.values && areSame(first.values, values)))
-      this.#warnOfShared(object)
+    else if (first.holder === sighting.holder) return
+    else if (first.values === undefined)
+      this.#warn(
+        'perhaps shared',
+        `The states of ${this.#options.owner} share one ${dataTypeOf(object)}. If it never changes, freeze it. Otherwise give each state its own, as with structuredClone(EMPTY).`,
+      )
+    else if (!areSame(first.values, values)) this.#warnOfShared(object)
   }
 
   #warnOfShared(object: object): void {

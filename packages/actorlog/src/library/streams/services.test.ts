@@ -59,6 +59,10 @@ const all = []
 for (const name of ['fake', 'real']) all.push(make(import.meta.url, await (() => ({ name }))))
 export const withBank = () => all[0]
 export default all[1]`,
+  prod: {
+    'factory.mjs': `import { make } from '../factory.mjs'
+export default make(import.meta.url, () => ({ name: 'real' }))`,
+  },
   'barrel.mjs': `export { default } from './inner.mjs'`,
   'inner.mjs': `import { make } from './factory.mjs'
 export default make(new URL('./barrel.mjs', import.meta.url), () => ({ name: 'real' }))`,
@@ -246,6 +250,10 @@ t.test('only the exported definition runs on a worker', async (t) => {
   }
   const beside = (await load('factory')).make(url('barrel'), () => ({ name: 'fake' }))
   t.equal(await paidBy(system, beside.plain, 'b'), 'fake main', 'its module passes an export on')
+  const namesake = (await load('factory')).make(url('prod/factory'), () => ({ name: 'fake' }))
+  t.equal(await paidBy(system, namesake.plain, 'c'), 'fake main', 'two files have one name')
+  const limited = () => system.pool(namesake.member, 'p', { jobTimeout: '1m' })
+  t.equal((await warningsOf(/cannot end a job/, limited)).length, 1)
   for (const query of ['?1', '?2']) {
     const { plain } = (await import(url('reloaded') + query)).default
     t.equal(await paidBy(system, plain, query), 'real worker', 'a module that has run again')
