@@ -52,6 +52,9 @@ function urlParts(start: string, scheme: string, rest: string): AddressParts | s
   // SQL Server has its settings behind semicolons, where an @ ends no login.
   if (whole === undefined || (!dialect && /:\d+;/.test(login ?? '')))
     return plainParts(start + rest)
+  // gRPC writes `dns:///host:port`.
+  const inPath = !dialect && !host ? plainParts(start + rest) : undefined
+  if (inPath !== undefined) return inPath
   const fields = Object.entries({ ...loginOf(login), host, port, database })
   const decodedFields = Object.fromEntries(fields.map(([name, it]) => [name, it && decoded(it)]))
   const hasParameter = /(^|&)(host|port)=/i.test(query ?? '')

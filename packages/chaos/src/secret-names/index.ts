@@ -2,7 +2,7 @@
 
 /** How the name of a secret setting ends. */
 export const SECRET_ENDING: RegExp =
-  /password|passwd|pwd|(?:[_.-]|db|pg)(?:pass|pw)|secret(?:(?:[_.-]access)?[_.-]?key(?:_base)?)?|token|(?<!client)_auth|api[_.-]?key|user[._]info|keystore[._]key|[._]key[._]pem/
+  /password|passwd|pwd|(?:[_.-]|db|pg)(?:pass|pw)|secret(?:(?:[_.-]access)?[_.-]?key(?:_base)?)?|token|(?<!ssl[._]client)_auth|api[_.-]?key|user[._]info|keystore[._]key|[._]key[._]pem/
 
 /** JAAS has settings of its own within its value. */
 const SETTING = new RegExp(

@@ -1,5 +1,6 @@
 // Pairs the input records of an expectation with their output, and with the attempts to send it.
 
+import { keepsValue } from './kept-values.ts'
 import {
   ANYWHERE,
   type DeliveryExpectation,
@@ -171,9 +172,20 @@ export function compare(
   // A topic that also gets most of the stored records is an output, whatever its name.
   const stored = judged.filter(({ outputs }) => outputs.length > 0)
   const sent = judged.flatMap(({ attempts }) => attempts.map(({ send }) => send))
+  // An alert has the id of a record too, but nobody could process the record from it.
+  const keepsValues = (topic: string): boolean =>
+    judged.every(({ inputs, attempts }) =>
+      attempts.every(
+        ({ send, index }) =>
+          send.topic !== topic ||
+          inputs.some(({ record }) =>
+            keepsValue(send.records[index]?.text?.value, record.text?.value),
+          ),
+      ),
+    )
   const aside = (isToStore(expectation) ? history.topics : []).filter(
     (topic) =>
-      (isForFailures(history, topic, sent) || isDeadLetter(topic, from)) &&
+      ((isForFailures(history, topic, sent) && keepsValues(topic)) || isDeadLetter(topic, from)) &&
       2 * stored.filter((it) => it.attempts.some(({ send }) => send.topic === topic)).length <=
         stored.length,
   )

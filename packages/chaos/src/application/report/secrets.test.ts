@@ -21,6 +21,7 @@ t.test('a password is hidden alone, decoded and cut short', async (t) => {
 t.test('the usual clients take a password in ways of their own', async (t) => {
   const commands = ['mongosh -u a -p X7', 'sqlcmd -P X7', 'etl --password X7', 'curl -u a:X7 b']
   commands.push("curl -H 'Authorization: Bearer X7'", 'REDISCLI_AUTH=X7 b', "PGPASSWORD='a X7' b")
+  commands.push('API_CLIENT_AUTH=X7 b')
   for (const each of commands) t.equal(withoutSecrets(each), each.replace(/(a )?X7/, 'PASSWORD'))
   const secrets = new Secrets()
   secrets.add({ POSTGRES_PASSWORD: 'orders' })

@@ -69,7 +69,15 @@ function whyUntested(coverage: readonly CoverageCell[], trials: readonly Trial[]
   return [`no fault has acted, so nothing was tested${reasons[0] ? `: ${reasons.join('; ')}` : ''}`]
 }
 
+/** For each application alone, since another application may process the same topic well. */
 function onlyDeadLetters(coverage: readonly CoverageCell[]): string[] {
+  const names = new Set(coverage.map(({ application }) => application))
+  return [...names].flatMap((name) =>
+    rejectedTopics(coverage.filter(({ application }) => application === name)),
+  )
+}
+
+function rejectedTopics(coverage: readonly CoverageCell[]): string[] {
   return inputTopicsOf(coverage).flatMap((topic) => {
     const own = coverage.filter(({ from }) => from === topic)
     return own.every(({ output }) => output === 'dead-letters')

@@ -1,5 +1,6 @@
 // The paths of one application, read from its ledger.
 
+import { wrapsValue } from '../../facts/kept-values.ts'
 import { isStore } from '../../../plan/application.ts'
 import type { Scenario } from '../../../scenario/scenario.ts'
 import { inputTopics } from '../../facts/backlog.ts'
@@ -122,11 +123,11 @@ export function perhapsRejected(
   })
 }
 
-/** Whether a topic gets the values as they came. */
+/** Whether a topic gets the values as they came, perhaps wrapped. */
 function getsCopies({ matches }: Pairing, topic: string): boolean {
   return matches.every(({ inputs: [input], outputs }) =>
     outputs.every(
-      (it) => it.topic !== topic || it.record.text?.value === input?.record.text?.value,
+      (it) => it.topic !== topic || wrapsValue(it.record.text?.value, input?.record.text?.value),
     ),
   )
 }

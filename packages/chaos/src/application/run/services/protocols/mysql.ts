@@ -11,7 +11,13 @@ import {
 const HEADER_BYTES = 4
 const COMMANDS = { query: 0x03, prepare: 0x16, execute: 0x17, longData: 0x18, close: 0x19 }
 const RESPONSES = { ok: 0x00, error: 0xff }
-const CAPABILITIES = { compress: 1 << 5, protocol41: 1 << 9, ssl: 1 << 11, zstd: 1 << 26 }
+const CAPABILITIES = {
+  compress: 1 << 5,
+  protocol41: 1 << 9,
+  ssl: 1 << 11,
+  zstd: 1 << 26,
+  attributes: 1 << 27,
+}
 const OPAQUE = CAPABILITIES.compress | CAPABILITIES.ssl | CAPABILITIES.zstd
 /** The zeros in a client's first packet. MariaDB uses the four bytes after them. */
 const FILLER = { start: 13, bytes: Buffer.alloc(19) }
@@ -28,6 +34,19 @@ const LOCK_WAIT_TIMEOUT = packetOf(
   '\xb5\x04#HY000Lock wait timeout exceeded; try restarting transaction (injected by actorlog)',
 )
 
+/** Where the response to a prepare has the number of parameters, and where their part of an execution begins. */
+const PARAMETERS_AT = { prepared: HEADER_BYTES + 7, execute: HEADER_BYTES + 10 }
+/** A larger number of parameters takes three bytes in an execution. */
+const SHORT_COUNT_MAX = 250
+
+interface Statement {
+  readonly parameters: number
+  /** False for the first execution, and for one that uses up long data. The server must get both. */
+  mayFail: boolean
+  /** The types of the parameters that the server has, if they are known. */
+  types?: string | undefined
+}
+
 export const mysql: DatabaseProtocol = {
   recognizes: (first) =>
     sequenceOf(first) === 1 &&
@@ -39,11 +58,8 @@ export const mysql: DatabaseProtocol = {
 class MysqlSession implements ProtocolSession {
   readonly #calls = new MessageReader(HEADER_BYTES, sizeOf)
   readonly #responses = new MessageReader(HEADER_BYTES, sizeOf)
-  /**
-   * By the id of each prepared statement that reads or writes rows: whether its next execution may fail. The server
-   * must get the first, which alone may have the types of the parameters, and one that uses up long data.
-   */
-  readonly #mayFail = new Map<number, boolean>()
+  /** The prepared statements that read or write rows, by their ids. */
+  readonly #statements = new Map<number, Statement>()
   #capabilities: number | undefined
   #awaitsId = false
 
@@ -63,7 +79,11 @@ class MysqlSession implements ProtocolSession {
     return this.#responses.read(bytes).flatMap((message) => {
       const { head } = message
       const isPrepared = this.#awaitsId && head[HEADER_BYTES] === RESPONSES.ok
-      if (isPrepared && this.#mayFail.size < STATEMENTS_MAX) this.#mayFail.set(idOf(head), false)
+      if (isPrepared && this.#statements.size < STATEMENTS_MAX) {
+        const at = PARAMETERS_AT.prepared
+        const parameters = head.length < at + 2 ? 0 : head.readUInt16LE(at)
+        this.#statements.set(idOf(head), { parameters, mayFail: false })
+      }
       this.#awaitsId = false
       const isRefusal = head[HEADER_BYTES] === RESPONSES.error && head.includes(MARKER)
       return isRefusal ? replacing(message, LOCK_WAIT_TIMEOUT) : []
@@ -80,12 +100,28 @@ class MysqlSession implements ProtocolSession {
       return isData
     }
     const id = idOf(head)
-    const mayFail = this.#mayFail.get(id)
-    if (mayFail === undefined) return false
-    if (command === COMMANDS.close) this.#mayFail.delete(id)
-    if (command === COMMANDS.longData) this.#mayFail.set(id, false)
-    if (command === COMMANDS.execute) this.#mayFail.set(id, true)
-    return command === COMMANDS.execute && mayFail
+    const statement = this.#statements.get(id)
+    if (statement === undefined) return false
+    if (command === COMMANDS.close) this.#statements.delete(id)
+    if (command === COMMANDS.longData) statement.mayFail = false
+    if (command !== COMMANDS.execute) return false
+    const { mayFail } = statement
+    statement.mayFail = true
+    return this.#keepsTypes(statement, head) && mayFail
+  }
+
+  /** A driver sends changed types only once. A server that missed them would read later values wrongly. */
+  #keepsTypes(statement: Statement, head: Buffer): boolean {
+    const { parameters, types } = statement
+    if (parameters === 0) return true
+    // With query attributes, the parameters are counted first, and each has an empty name.
+    const isNamed = ((this.#capabilities ?? 0) & CAPABILITIES.attributes) !== 0
+    const countBytes = !isNamed ? 0 : parameters > SHORT_COUNT_MAX ? 3 : 1
+    const flagAt = PARAMETERS_AT.execute + countBytes + Math.ceil(parameters / 8)
+    if (head[flagAt] === 0) return true
+    const end = flagAt + 1 + parameters * (isNamed ? 3 : 2)
+    statement.types = end > head.length ? undefined : head.toString('hex', flagAt + 1, end)
+    return types !== undefined && types === statement.types
   }
 }
 

@@ -60,3 +60,16 @@ t.test('a transaction of MongoDB is left alone, and is named as a gap', async (t
   const gap = { gap: 'errors of statements within the transactions of DB' }
   t.match([statementError.needs[1]?.(subject), statementError.gaps?.(subject)[1]], [gap, gap])
 })
+
+t.test('MySQL gets each execution that changes the types of its parameters', async (t) => {
+  const packet = (sequence: number, body: string) =>
+    bytes(`${String.fromCharCode(body.length, 0, 0, sequence)}${body}`)
+  const statements = new Statements()
+  statements.call(packet(1, '\0\x02'.padEnd(34, '\0')))
+  statements.call(packet(0, '\x16insert into t values (?)'))
+  statements.response(packet(1, '\0\x01\0\0\0\0\0\x01\0\0\0\0'))
+  const mayFail = (parameters: string) =>
+    statements.call(packet(0, `\x17\x01\0\0\0\0\x01\0\0\0${parameters}`)) !== undefined
+  const [isNull, tiny, untyped] = ['\x01\x01\x06\0', '\0\x01\x01\0*', '\0\0*']
+  t.same([isNull, tiny, tiny, untyped].map(mayFail), [false, false, true, true])
+})
