@@ -1,4 +1,5 @@
 // Notices that a state changes after its function has ended, which is the sign of a forgotten await.
+import { setTimeout } from 'node:timers'
 import { inEmptyContext } from '../async-context.ts'
 import { type Contents, hasChanged } from './state-contents.ts'
 
@@ -19,7 +20,8 @@ export class LateChanges {
     // The oldest stay, so that slow work is noticed under load too.
     if (this.#left.size === STATES_MAX) this.#left.delete([...this.#left.keys()].at(-1))
     this.#left.set(state, { handler, contents })
-    // It only warns, so it need not follow a virtual clock.
+    // Not the global function, which is virtual in a simulation. A guard outlives simulated processes and runs, so
+    // it would restart the timer of a dead process, and one seed would not give one run.
     this.#timer ??= inEmptyContext(() => setTimeout(() => this.#checkLast(), LAST_CHECK_MS))
     this.#timer.refresh?.().unref()
   }

@@ -1,6 +1,5 @@
 // Pairs the input records of an expectation with their output, and with the attempts to send it.
 
-import { keepsValue } from './kept-values.ts'
 import {
   ANYWHERE,
   type DeliveryExpectation,
@@ -16,6 +15,7 @@ import { isAcknowledged, type Send } from '../tap/sends.ts'
 import { owesDeduplication } from './duplicate-events.ts'
 import type { ApplicationEvidence, Located } from './evidence.ts'
 import { abortedRecords, extrasOf } from './feed.ts'
+import { keepsValue } from './kept-values.ts'
 import { selects } from './where.ts'
 
 const DEAD_LETTER =

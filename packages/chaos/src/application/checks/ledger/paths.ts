@@ -1,6 +1,5 @@
 // The paths of one application, read from its ledger.
 
-import { wrapsValue } from '../../facts/kept-values.ts'
 import { isStore } from '../../../plan/application.ts'
 import type { Scenario } from '../../../scenario/scenario.ts'
 import { inputTopics } from '../../facts/backlog.ts'
@@ -10,6 +9,7 @@ import { type ApplicationEvidence, onceForEach } from '../../facts/evidence.ts'
 import { firstFaultMs } from '../../facts/exposure.ts'
 import { isMadeUp } from '../../facts/feed.ts'
 import { MAIN_SHARE, mainOutput, withInferredExpectations } from '../../facts/infer.ts'
+import { wrapsValue } from '../../facts/kept-values.ts'
 import { isConstant } from '../../facts/totals.ts'
 import { ledgerOf, tracedHops } from './ledger.ts'
 
