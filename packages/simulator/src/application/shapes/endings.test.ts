@@ -1,6 +1,5 @@
 // What a run says without a full verdict: when no fault acts, when it is stuck, and when it is interrupted.
 import { type Judged, type RunEvent, reportLines, systemReport } from '@actorlog/chaos/application'
-import { ApplicationRunner } from '@actorlog/chaos/runner'
 import t, { containing } from 'tap'
 import { runShape, type ShapeOptions } from './run-shape.ts'
 import { shapeOfText } from './shape.ts'
@@ -50,21 +49,15 @@ t.test('a pass with one instance says that two were not tried', async (t) => {
 t.test('a trial that stays open is named at once, and a step ends at its second', async (t) => {
   const said: string[] = []
   let tries = 0
-  const fail = () => {
+  const random = () => {
     tries += 1
     throw new Error('no instance')
   }
-  const { prepareFeeds } = ApplicationRunner.prototype
-  t.teardown(() => void Object.assign(ApplicationRunner.prototype, { prepareFeeds }))
-  ApplicationRunner.prototype.prepareFeeds = function (...all) {
-    this.windows.open = fail
-    prepareFeeds.apply(this, all)
-  }
-  const shown = { noticed: (text: string) => void said.push(text) }
-  const { report } = await run('bug=none', { step: 'crash-after-call', shown })
-  const reason = 'a crash after call 2 of 4 never fired: no instance'
+  const shown = { random, noticed: (text: string) => void said.push(text) }
+  const { report } = await run('bug=none', { step: 'crash-before-first-commit', shown })
+  const reason = 'a crash before the first records of a partition never fired: no instance'
   t.equal(said.at(-1), `no pass is possible, but further faults may show a violation: ${reason}`)
-  t.same([report.verdict, report.trials.length, tries], ['inconclusive', 4, 2])
+  t.same([report.verdict, report.trials.length, tries], ['inconclusive', 3, 2])
 })
 
 t.test('an application that is stuck is named before the wait after the faults', async (t) => {

@@ -156,8 +156,8 @@ export const HARNESS_MUTANTS: readonly HarnessMutant[] = [
   {
     summary: 'a finding about one table ends the faults for the others',
     edits: [edit('facts/tables', 'violated.includes(undefined)', 'violated.length > 0')],
-    shape: 'tables=log side=shop_consumerlog kinds=4',
-    step: 'crash-after-call',
+    shape: 'tables=log side=shop_consumerlog',
+    step: 'redelivery',
     mistake: 'no verdict',
   },
   {

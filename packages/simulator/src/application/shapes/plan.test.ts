@@ -30,7 +30,7 @@ t.test('a dual write is found although the service listens to its own topic', as
     severity: 'violation',
     remedy: /dual write/,
   })
-  t.match(reportLines(report)[0], /^\d+ rows? of the store never reached /)
+  t.match(reportLines(report)[0], /^at least \d+ rows? of the store never reached /)
 })
 
 t.test('an API and its relay get the verdicts of one process', async (t) => {

@@ -74,6 +74,8 @@ export const STEPS: readonly BatteryStep[] = [
 /** For `--step`. */
 export const BATTERY_STEPS: readonly string[] = STEPS.map(({ name }) => name)
 
+/** A step that is run alone has its moments so many times, unless it has `enough` of them. */
+const REPEATS = { times: 3, enough: 12 }
 const PLACES = ['first', undefined, 'last']
 
 /** A moment with its step, and the applications that it is a trial of. One that is alone has no name. */
@@ -110,12 +112,15 @@ export function standardBattery(
   const rank = ({ step, place }: OwnedMoment): number =>
     PLACES.indexOf(place) * STEPS.length + BATTERY_STEPS.indexOf(step)
   const all = [...merged.values()].sort((a, b) => rank(a) - rank(b))
+  const isRepeated = options.step && steps[0]?.repeatsAlone && all.length < REPEATS.enough
   let time = 0
-  const moments = all.map((each) => {
-    const atMs = time
-    time += Math.round(1_000 * each.seconds)
-    return { ...each, atMs }
-  })
+  const moments = Array.from({ length: isRepeated ? REPEATS.times : 1 }, () => all)
+    .flat()
+    .map((each) => {
+      const atMs = time
+      time += Math.round(1_000 * each.seconds)
+      return { ...each, atMs }
+    })
   const faults = moments.flatMap(({ faults, atMs: at }) => faults.map((it) => ({ ...it, at })))
   return { moments, inapplicable: planned.filter((it) => 'state' in it), faults, time }
 }

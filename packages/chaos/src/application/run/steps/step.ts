@@ -16,6 +16,8 @@ export interface BatteryStep {
   readonly needs: readonly Need[]
   /** It goes on until each path has met this, within a limit. */
   readonly danger: Danger
+  /** When it is run alone, its moments are repeated, since not each one finds what it can. */
+  readonly repeatsAlone?: boolean
   moments(subject: Subject, setting: Setting): readonly Moment[]
   /** What stays untried although it applies. */
   gaps?(subject: Subject): readonly (Obstacle | false)[]

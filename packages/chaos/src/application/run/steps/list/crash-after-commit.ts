@@ -8,6 +8,7 @@ export const crashAfterCommit: BatteryStep = {
   name: 'crash-after-commit',
   summary: 'A crash just after a commit.',
   needs: [commits],
+  repeatsAlone: true,
   danger: {
     text: 'a crash came just after a commit of the input',
     isPerInput: true,

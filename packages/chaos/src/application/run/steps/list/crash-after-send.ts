@@ -8,6 +8,7 @@ export const crashAfterSend: BatteryStep = {
   name: 'crash-after-send',
   summary: 'A crash just after a send.',
   needs: [sends],
+  repeatsAlone: true,
   danger: {
     text: 'a crash came just after a send to the output',
     isPerInput: true,

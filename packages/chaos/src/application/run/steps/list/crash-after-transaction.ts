@@ -8,6 +8,7 @@ export const crashAfterTransaction: BatteryStep = {
   name: 'crash-after-transaction',
   summary: 'A crash just after the commit of a transaction.',
   needs: [transacts],
+  repeatsAlone: true,
   danger: {
     text: 'a crash came just after the transaction for an input',
     isPerInput: true,

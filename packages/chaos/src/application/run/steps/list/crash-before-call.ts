@@ -8,6 +8,7 @@ export const crashBeforeCall: BatteryStep = {
   name: 'crash-before-call',
   summary: 'A crash while the calls to a service are held back.',
   needs: [calls],
+  repeatsAlone: true,
   danger: {
     text: 'a crash came while a call for an input was held back',
     isPerInput: true,

@@ -8,6 +8,7 @@ export const crashBeforeFirstCommit: BatteryStep = {
   name: 'crash-before-first-commit',
   summary: 'A crash before the first records of a partition. The new process must not skip them.',
   needs: [joins],
+  repeatsAlone: true,
   danger: beforeWork('a new process got records after the first crash', isFromTopic),
   moments(subject) {
     const { faults, ...rest } = crash(subject, 'first-commit')

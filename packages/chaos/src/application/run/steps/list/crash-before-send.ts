@@ -8,6 +8,7 @@ export const crashBeforeSend: BatteryStep = {
   name: 'crash-before-send',
   summary: 'A crash while the sends are held back.',
   needs: [sends],
+  repeatsAlone: true,
   danger: {
     text: 'a crash came while a send for an input was held back',
     isPerInput: true,

@@ -13,6 +13,7 @@ export const crashDuringWork: BatteryStep = {
   name: 'crash-during-work',
   summary: 'A crash in the middle of the work. It is repeated if a database has no proxy.',
   needs: [(subject) => (servesOnly(subject.history) ? undefined : reads(subject))],
+  repeatsAlone: true,
   danger: {
     text: 'a crash came while inputs were received and not yet finished',
     isPerInput: true,

@@ -7,6 +7,7 @@ export const deployment: BatteryStep = {
   name: 'deployment',
   summary: 'SIGTERM amid a batch, and a new process.',
   needs: [],
+  repeatsAlone: true,
   danger: {
     text: 'SIGTERM came while inputs were received and not yet finished',
     isPerInput: true,

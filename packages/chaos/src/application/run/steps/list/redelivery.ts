@@ -14,6 +14,7 @@ export const redelivery: BatteryStep = {
       'the application commits in transactions',
     ),
   ],
+  repeatsAlone: true,
   danger: {
     text: 'a crash kept a commit of the input from the broker',
     isPerInput: true,
