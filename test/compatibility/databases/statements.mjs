@@ -118,6 +118,27 @@ for (const { name, query, error, committed, inserts } of servers) {
   }
 }
 
+await check('PostgreSQL: COPY and EXECUTE fail, and the connection goes on', async () => {
+  await postgres.query('prepare twice(int) as select 2 * $1 as n')
+  for (const sql of ['copy refused from stdin', 'execute twice(2)'])
+    await rejects(
+      underFault(() => postgres.query(sql)),
+      { code: '40P01' },
+    )
+  deepStrictEqual((await postgres.query('execute twice(2)')).rows, [{ n: 4 }])
+})
+
+await check('MySQL: an execution with other types passes, and the next fails', async () => {
+  const echo = async (value) => String((await my.execute('select ? as it', [value]))[0][0].it)
+  await echo(1)
+  deepStrictEqual(await underFault(() => echo('a')), 'a')
+  await rejects(
+    underFault(() => echo('b')),
+    { code: 'ER_LOCK_WAIT_TIMEOUT' },
+  )
+  deepStrictEqual(await echo('c'), 'c')
+})
+
 await check('MySQL: a compressed connection is left alone, and known as such', async () => {
   const compressed = await mysql.createConnection({ uri: urls.mysql, compress: true })
   const [rows] = await underFault(() => compressed.query('select 1 as one'))

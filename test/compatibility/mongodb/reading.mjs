@@ -28,13 +28,30 @@ await check('each type of BSON is read as the text that an input would have', as
     ['at', new Date(0), '1970-01-01T00:00:00.000Z'],
     ['bytes', new Binary(Buffer.from('order-1')), 'order-1'],
     ['a"b', '007', '007'],
-    ['A"B', true, 'true'],
+    ['A"B', true, '1'],
+    ['wide', Decimal128.fromString('12345678901234567891'), '12345678901234567891'],
     ['doc', { lines: [{ _id: new ObjectId(id), n: 1 }] }, `{"lines":[{"_id":"${id}","n":1}]}`],
   ]
   await client.db('types').collection('all').insertOne(Object.fromEntries(fields))
   deepStrictEqual(await select(open('types'), 'select * from "all"'), [fields.map((it) => it[2])])
   deepStrictEqual(await select(open(''), 'select _id from "types.all"'), [[id]])
 })
+
+await check(
+  'a query compares booleans and numeric ids as such, and no text becomes a number',
+  async () => {
+    const documents = [
+      { _id: 9, paid: true, code: 1 },
+      { _id: 10, paid: true, code: '007' },
+      { _id: 11, paid: false },
+    ]
+    await client.db('queries').collection('orders').insertMany(documents)
+    deepStrictEqual(
+      await select(open('queries'), 'select max(_id), code from orders where paid = true'),
+      [['10', '007']],
+    )
+  },
+)
 
 await check('a new field makes no old document new, and no new document old', async () => {
   const orders = client.db('fields').collection('orders')

@@ -487,7 +487,7 @@ t.test('the verdict says so if the checked database may have no proxy', async (t
     callsByKind: [],
     called: new Set(['any']),
     opaque: [],
-    withSkippedTransactions: [],
+    skippedStatements: [],
   }
   const policy = policyOf(compileScenario({}), 'battery')
   const runner = {
@@ -513,7 +513,7 @@ t.test('the verdict does not ask for a proxy in front of a file', async (t) => {
     callsByKind: [],
     called: new Set(),
     opaque: [],
-    withSkippedTransactions: [],
+    skippedStatements: [],
   }
   const policy = policyOf(compileScenario({}), 'battery')
   const runner = {

@@ -15,6 +15,7 @@ export interface AddressParts {
 type Fields = Readonly<Record<string, string | undefined>>
 
 export const SEVERAL_HOSTS = 'lists several hosts; give one'
+export const INVALID_URL = 'is no valid URL; in a password, write / as %2F and ? as %3F'
 const SCHEME = /^(?:jdbc:|r2dbc:(?:pool:)?)?([a-z][a-z\d]*)(?:\+[\w+]+)?:(?=\/\/)/i
 const DATABASE_SCHEMES: readonly (readonly [RegExp, string])[] = [
   [/^(postgres(ql)?|pgsql|pgx\d?|postgis)$/i, 'postgres'],
@@ -47,8 +48,7 @@ function urlParts(start: string, scheme: string, rest: string): AddressParts | s
   if (/^\/\/([^/?]*@)?[^/?@;]*,[^/?@=]*($|[/?])/.test(rest)) return SEVERAL_HOSTS
   const dialect = DATABASE_SCHEMES.find(([pattern]) => pattern.test(scheme))?.[1]
   const [whole, login, host, port, end = '', database, query] = URL_REST.exec(rest) ?? []
-  if (dialect && (whole === undefined || database?.includes('@')))
-    return 'is no valid URL; in a password, write / as %2F and ? as %3F'
+  if (dialect && (whole === undefined || database?.includes('@'))) return INVALID_URL
   // SQL Server has its settings behind semicolons, where an @ ends no login.
   if (whole === undefined || (!dialect && /:\d+;/.test(login ?? '')))
     return plainParts(start + rest)
@@ -107,7 +107,7 @@ function keywordParts(text: string): AddressParts | undefined {
 }
 
 /** A port alone, or any other text with `host:port`. */
-function plainParts(text: string): AddressParts | string | undefined {
+export function plainParts(text: string): AddressParts | string | undefined {
   if (/^\d+$/.test(text))
     return {
       scheme: '',

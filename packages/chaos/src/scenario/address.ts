@@ -1,6 +1,13 @@
 // What an address means: to the reader of a database, and to the proxy of a service.
 
-import { type AddressParts, addressParts, decoded, SEVERAL_HOSTS } from './address-forms.ts'
+import {
+  type AddressParts,
+  addressParts,
+  decoded,
+  INVALID_URL,
+  plainParts,
+  SEVERAL_HOSTS,
+} from './address-forms.ts'
 
 /** A server of PostgreSQL, MySQL or MariaDB. */
 export interface ServerAddress {
@@ -164,7 +171,9 @@ export function withDirectConnection(url: string): string {
 
 /** A clause says why a client would go past the proxy. */
 function proxied(given: string, variables: Variables): ServiceAddress | string | undefined {
-  const parts = addressParts(given.trim())
+  const parsed = addressParts(given.trim())
+  // Some drivers take a slash in a password, and a proxy needs only the host and the port.
+  const parts = parsed === INVALID_URL ? (plainParts(given.trim()) ?? parsed) : parsed
   if (typeof parts !== 'object') return parts
   const { settings, hasSecondPlace } = parts
   const { host, port } = placeOf(parts, variables)

@@ -95,6 +95,11 @@ export function explainNoRow(
         topic === input.topic && latestStarts.some(({ atMs }) => atMs > last.atMs),
     )
     if (startsAtEnd && endOf(last.instance)) return told('latest', endOf(last.instance))
+    // A process that has exited at the first failure after its fetch has not swallowed the error.
+    const exit = endAfter(evidence, first.instance, first.atMs)
+    const failure = suspects.find((it) => failsCalls(it) && it.toMs >= first.atMs)
+    if (exit?.kind === 'exit' && failure && exit.fromMs <= failure.toMs)
+      return told('taken-as-done', failure, exit)
     return told(failsCalls(fault) ? 'store-error' : 'taken-as-done', fault)
   }
   // A process that has stored a later record had got past this one.

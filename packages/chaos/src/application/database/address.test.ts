@@ -103,3 +103,10 @@ t.test('the proxy and the reader take an address for the same server', async (t)
   }
   t.equal(serviceAddress('postgres://db/shop', { PGPORT: '6' })?.port, 6)
 })
+
+t.test('a service may have a slash in its password', async (t) => {
+  t.equal(
+    serviceAddress('postgres://u:p/a@localhost:5432/x')?.via(9),
+    'postgres://u:p/a@localhost:9/x',
+  )
+})

@@ -100,7 +100,8 @@ export function reviewOf(
       ]
     }),
   )
-  const addends = withSetAside(addendsOf(wholes), deadLettersOf(wholes, 0)).filter(
+  const allInputs = addendsOf(wholes)
+  const addends = withSetAside(allInputs, deadLettersOf(wholes, 0, allInputs)).filter(
     ({ state }) => state !== 'unknown',
   )
   const summed = earlier.tables.filter(

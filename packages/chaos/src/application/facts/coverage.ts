@@ -16,6 +16,8 @@ export interface Path {
 /** What a danger is decided on: one fault of its step, and one path. */
 export interface Encounter {
   readonly fault: Disturbance
+  /** When the step of the fault began. */
+  readonly stepMs: number
   readonly path: Path
   /** All paths of the application. */
   readonly paths: readonly Path[]

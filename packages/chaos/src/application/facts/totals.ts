@@ -13,6 +13,7 @@ import {
 } from './compare.ts'
 import type { ApplicationEvidence, Located } from './evidence.ts'
 import { extrasOf, feedsOf } from './feed.ts'
+import { keepsValue } from './kept-values.ts'
 import { isGivenUp } from './progress.ts'
 import { mayAddUpTo, outsideOf, plainChoice, sumOf } from './subset-sums.ts'
 
@@ -154,6 +155,7 @@ export function addendsOf(wholes: readonly ApplicationEvidence[]): Addend[] {
 export function deadLettersOf(
   wholes: readonly ApplicationEvidence[],
   sinceMs: number,
+  inputs: readonly Addend[],
 ): (RecordText | undefined)[] {
   return wholes.flatMap((evidence) => {
     const { history, plan } = evidence
@@ -162,15 +164,21 @@ export function deadLettersOf(
     const ofOneInput = (sends[0] && feedsOf(plan)[1] ? storeComparisons(evidence) : []).flatMap(
       ({ matches, isSetAside }) => matches.flatMap(({ attempts }) => attempts.filter(isSetAside)),
     )
-    const topics = history.topics.filter(
-      (topic) =>
-        isDeadLetter(topic) ||
-        isForFailures(history, topic, history.sends.all) ||
-        ofOneInput.some(({ send }) => send.topic === topic),
-    )
-    return sends
-      .filter(({ topic }) => topics.includes(topic))
-      .flatMap(({ records }) => records.map(({ text }) => text))
+    return history.topics.flatMap((topic) => {
+      const letters = sends
+        .filter((send) => send.topic === topic)
+        .flatMap(({ records }) => records.map(({ text }) => text))
+      if (isDeadLetter(topic) || ofOneInput.some(({ send }) => send.topic === topic)) return letters
+      if (!isForFailures(history, topic, history.sends.all)) return []
+      // An alert has the key of an input too, but nobody could add the input from it.
+      return letters.filter((letter) =>
+        inputs.some(
+          ({ text }) =>
+            text?.value === letter?.value ||
+            (text?.key === letter?.key && keepsValue(letter?.value, text?.value)),
+        ),
+      )
+    })
   })
 }
 

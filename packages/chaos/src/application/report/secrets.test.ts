@@ -51,3 +51,15 @@ t.test('no part of a password is left, whatever its characters and their escapes
   }
   t.equal(withoutSecrets('host=db password=a&b;c port=1'), 'host=db password=PASSWORD port=1')
 })
+
+t.test('an address that is refused has its password hidden too', async (t) => {
+  const addresses = [
+    'mongodb://db/shop?authMechanismProperties=AWS_SESSION_TOKEN:X7',
+    'mongodb://app:a/X7@db/shop',
+    'mongodb+srv://app:$X7@db/shop',
+    'mongodb://app:$X7@a:1,b:2/shop',
+    'http://api:8080/users/a@b',
+  ]
+  for (const each of addresses)
+    t.equal(withoutPassword(each), each.replace(/(a\/|\$)?X7/, 'PASSWORD'))
+})

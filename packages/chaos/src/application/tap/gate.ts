@@ -4,8 +4,11 @@ import type { Origin } from './events.ts'
 /** What becomes of held bytes. A connection whose bytes are dropped is reset. */
 export type HoldEnd = 'release' | 'drop'
 
+/** `topics` are those of a send, as far as its first bytes show them. */
+type HoldTest = (origin: Origin, topics: () => readonly string[]) => boolean
+
 interface Hold {
-  readonly isHeld: (origin: Origin) => boolean
+  readonly isHeld: HoldTest
   readonly connections: ((how: HoldEnd) => void)[]
 }
 
@@ -14,7 +17,7 @@ export class Gate {
   readonly #holds = new Set<Hold>()
 
   /** Holds the connections for which `isHeld` is true when they next send, until the result is called. */
-  hold(isHeld: (origin: Origin) => boolean): (how: HoldEnd) => void {
+  hold(isHeld: HoldTest): (how: HoldEnd) => void {
     const hold: Hold = { isHeld, connections: [] }
     this.#holds.add(hold)
     return (how) => {
@@ -23,9 +26,13 @@ export class Gate {
   }
 
   /** Whether a connection must keep these bytes, and all that follow, until `ended` is called. */
-  takes(origin: () => Origin, ended: (how: HoldEnd) => void): boolean {
+  takes(
+    origin: () => Origin,
+    ended: (how: HoldEnd) => void,
+    topics: () => readonly string[] = () => [],
+  ): boolean {
     for (const { isHeld, connections } of this.#holds)
-      if (isHeld(origin())) return connections.push(ended) > 0
+      if (isHeld(origin(), topics)) return connections.push(ended) > 0
     return false
   }
 }

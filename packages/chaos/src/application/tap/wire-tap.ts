@@ -169,7 +169,12 @@ export class WireTap {
     }
     const isHeld: TappedConnection['isHeld'] = (bytes, ended) => {
       const isSend = bytes[API_KEY_AT] === 0 && bytes[API_KEY_AT + 1] === produceApi.key
-      return isSend && requests.isEmpty && !isOfHarness && this.sends.takes(originOf, ended)
+      return (
+        isSend &&
+        requests.isEmpty &&
+        !isOfHarness &&
+        this.sends.takes(originOf, ended, () => topicsIn(bytes, shared))
+      )
     }
     return { request, response, isHeld, dropped: (chunks) => readDropped(chunks, shared) }
   }
@@ -212,6 +217,15 @@ function readDropped(
       decodeRequest(apiKey, reader, { ...exchange, request: 0, version, emit })
   })
   for (const chunk of chunks) read(chunk)
+}
+
+function topicsIn(bytes: Uint8Array, exchange: Parameters<typeof readDropped>[1]): string[] {
+  const topics: string[] = []
+  const emit = (event: WireEvent): void => {
+    if (event.type === 'produceDropped') topics.push(...event.batches.map(({ topic }) => topic))
+  }
+  readDropped([bytes], { ...exchange, emit })
+  return topics
 }
 
 function tokenCountOf(handshake: Reader): number {

@@ -9,6 +9,8 @@ import type { Contents } from './mongodb.ts'
 
 /** SQLite allows 2,000 columns. */
 const FIELDS_MAX = 1_000
+/** A double keeps so many decimal digits. */
+const DOUBLE_DIGITS = 15
 
 interface Field {
   readonly column: string
@@ -60,7 +62,10 @@ export class CollectionTables {
         )
         continue
       }
-      const columns = [...fields.values()].map(({ column, type }) => `${sqlName(column)} ${type}`)
+      const columns = [...fields].map(
+        ([field, { column }]) =>
+          `${sqlName(column)} ${affinityOf(field, typeof documents === 'string' ? [] : documents)}`,
+      )
       copy.run(`create table ${sqlName(table)} (${columns.join()})`)
       insert(copy, table, rows)
     }
@@ -93,9 +98,23 @@ function typeOf(value: unknown): Field['type'] {
     : 'text'
 }
 
+/** SQLite would turn the text `007` in a numeric column into 7, and round a long decimal. */
+function affinityOf(field: string, documents: readonly Document[]): 'numeric' | 'text' {
+  const fits = (value: unknown): boolean =>
+    value instanceof Decimal128
+      ? value
+          .toString()
+          .replace(/E.*|\D/g, '')
+          .replace(/^0+|0+$/g, '').length <= DOUBLE_DIGITS
+      : typeof value === 'boolean' || typeOf(value ?? 0) === 'numeric'
+  return documents.every((it) => fits(it[field])) ? 'numeric' : 'text'
+}
+
 function cellOf(value: unknown): string | null {
   const own = plain(value) ?? null
   if (own === null) return null
+  // In SQLite's SQL, `true` is 1.
+  if (typeof own === 'boolean') return own ? '1' : '0'
   return typeof own === 'object' ? JSON.stringify(own) : String(own)
 }
 

@@ -62,6 +62,16 @@ export const pathsOf: (evidence: ApplicationEvidence) => readonly Path[] = onceF
     ...fetched.map((from): Source => ({ input: 'topic', from })),
     ...(history.http.accepted[0] ? [REQUESTS] : []),
   ]
+  // A sum that stays the same does not show that an input has reached it.
+  const isRejected = (from: string): boolean =>
+    hops.some(
+      (hop) =>
+        hop.expectation.from === from &&
+        hop.matches.length > 0 &&
+        hop.matches.filter((each) => reachedBy(hop, each).some((it) => deadLetters.includes(it)))
+          .length >=
+          MAIN_SHARE * hop.matches.length,
+    )
   const followed = [
     ...requests.flatMap(({ comparison: { targets, accepted } }) =>
       accepted.some(({ isStored }) => isStored) ? targets.map((to) => pathTo(REQUESTS, to)) : [],
@@ -75,7 +85,9 @@ export const pathsOf: (evidence: ApplicationEvidence) => readonly Path[] = onceF
     }),
     ...totals.flatMap(({ name, title = name, measure }) =>
       sources
-        .filter(({ from }) => isConstant(measure) || measure.factors.get(from) !== 0)
+        .filter(({ from }) =>
+          isConstant(measure) ? !isRejected(from) : measure.factors.get(from) !== 0,
+        )
         .map((source): Path => ({ ...source, output: 'store', to: title })),
     ),
   ]

@@ -199,7 +199,7 @@ function inputsSince(
       (each): Addend =>
         unknown.has(each.name) ? { ...each, state: 'unknown', isOverdue: true } : each,
     )
-  return withSetAside(own, deadLettersOf(wholes, knownMs))
+  return withSetAside(own, deadLettersOf(wholes, knownMs, own))
 }
 
 /** An input of unknown fate may still be on its way, as through an outbox, so it stays open for `withinMs`. */

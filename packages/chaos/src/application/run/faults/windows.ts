@@ -285,6 +285,12 @@ export class Windows {
     return lastOf(reads.filter(({ topic }) => topic === path.from)) === lastOf(reads)
   }
 
+  /** Whether a send goes only to other outputs than that of `path`. The send to that output may be waiting for it. */
+  #isBesidePath(topics: readonly string[]): boolean {
+    const { path } = this
+    return path !== undefined && isToTopic(path) && topics.length > 0 && !topics.includes(path.to)
+  }
+
   get #hasOutput(): boolean {
     return this.#runner.context.history.sends.counts.sent > 0 || this.#runner.services.hasCalls
   }
@@ -352,7 +358,8 @@ export class Windows {
     let isAlone =
       this.#runner.policy.searches && (aim === 'held-call' || (unsent.keepsKeys && isTelling))
     let held: Origin | undefined
-    const end = gate.hold((origin) => {
+    const end = gate.hold((origin, topics) => {
+      if (held === undefined && this.#isBesidePath(topics())) return false
       held ??= origin
       this.heldSinceMs ??= world.nowMs
       return isAlone ? origin === held : origin.instance === held.instance

@@ -3,6 +3,7 @@
 import type { Peer } from '@actorlog/ports'
 import type { Origin } from '../../tap/events.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
+import { SKIPPED } from './protocols/protocol.ts'
 import { Statements } from './protocols/statements.ts'
 import { RoundTrips } from './services.ts'
 
@@ -37,7 +38,9 @@ export function serviceConnection(
     const usual = type === 'call' ? bytes : statements.response(bytes)
     const pass = (): void => passOn(usual)
     if (statements.isOpaque) services.opaque.add(service)
-    if (statements.skipsTransactions) services.withSkippedTransactions.add(service)
+    for (const where of statements.skipped)
+      services.skippedStatements.add(`${SKIPPED[where]} ${service}`)
+    statements.skipped.clear()
     const event = {
       service,
       type,

@@ -65,11 +65,12 @@ export class Services {
   hasStatements = false
   /** The databases that have had an encrypted or compressed connection. */
   readonly opaque: Set<string> = new Set()
-  /** The databases that have had a transaction whose statements cannot be made to fail. */
-  readonly withSkippedTransactions: Set<string> = new Set()
+  /** Where statements could not have been made to fail: `within the transactions of DB`. */
+  readonly skippedStatements: Set<string> = new Set()
 
   forgetCalled(): void {
     this.called.clear()
+    this.skippedStatements.clear()
     this.hasStatements = false
   }
 

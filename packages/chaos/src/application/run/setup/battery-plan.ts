@@ -72,7 +72,7 @@ export function batteryOf(
       services: [...own.called],
       hasStatements: own.hasStatements,
       opaqueDatabases: [...own.opaque].filter((each) => own.called.has(each)),
-      withSkippedTransactions: [...own.withSkippedTransactions],
+      skippedStatements: [...own.skippedStatements],
       duplicates: whyNoDuplicates(plan, policy, feeds.topics) ?? ('judged' as const),
       receivers: receivers.filter((each) => own.called.has(each)),
       // Another application may be the one that uses the proxy.

@@ -35,11 +35,12 @@ export function rowOf(
     }),
   )
   const faults = disturbancesOf(history).filter((it) => it.kind !== 'exit' && events.has(it.event))
+  const stepMs = [...events][0]?.atMs ?? 0
   return paths.map((path) => {
     const danger = isUsual(path) ? fitting(given, paths) : given
     const cell = { step, ...path, danger: danger.text }
     if (!danger.appliesTo(path)) return { ...cell, state: 'inapplicable' }
-    const isMet = faults.some((fault) => danger.isMet({ fault, path, paths, history }))
+    const isMet = faults.some((fault) => danger.isMet({ fault, stepMs, path, paths, history }))
     return { ...cell, state: isMet ? 'met' : 'unmet' }
   })
 }

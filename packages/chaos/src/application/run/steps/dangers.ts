@@ -92,6 +92,30 @@ export function isAmidWork(at: Encounter): boolean {
     : isUnfinished(at, event.atMs, event.atMs, instanceOf(at))
 }
 
+/** As `isAmidWork`, but not for finished records that only wait for the timer of commits. */
+export function isAmidBatch(at: Encounter): boolean {
+  const { event } = at.fault
+  if ('heldSinceMs' in event || at.path.input !== 'topic') return isAmidWork(at)
+  const isAtWork = (reads: PartitionReads): boolean => {
+    const fetched = lastFetch(reads, event.atMs, instanceOf(at))
+    if (fetched === undefined) return false
+    const isPartlyCommitted = reads.commits.some(
+      ({ atMs, offset }) => atMs > fetched.atMs && offset > fetched.from && offset < fetched.to,
+    )
+    return isPartlyCommitted || event.atMs - fetched.atMs <= WORK_MS
+  }
+  return isAmidWork(at) && readsOf(at).some(isAtWork)
+}
+
+/** A send to the path's output was held back, and lost in the crash. */
+export function hasLostSend(at: Encounter): boolean {
+  const lost = at.history.dropped.filter(
+    ({ instance }) => (instance ?? instanceOf(at)) === instanceOf(at),
+  )
+  // Of a large send, only the beginning may have been read.
+  return lost.length === 0 ? isUsual(at.path) : lost.some(({ topic }) => topic === at.path.to)
+}
+
 /** The last commit of the instance was for the path's input. */
 export function isAtCommit(at: Encounter): boolean {
   const { atMs } = at.fault.event
@@ -104,7 +128,10 @@ export function isAtCommit(at: Encounter): boolean {
 
 /** The danger of a step whose faults act only at a call to a service. */
 export function atCall(text: string): Danger {
-  return { text, appliesTo: isUsual, isMet: isLatestInput }
+  // A worker calls after the commit of its input, so any input of the step will do. The rows of a store come unseen.
+  const hasHadInput = (at: Encounter): boolean =>
+    !['topic', 'requests'].includes(at.path.input) || isUnfinished(at, at.stepMs, at.fault.toMs)
+  return { text, appliesTo: isUsual, isMet: (at) => isLatestInput(at) && hasHadInput(at) }
 }
 
 /** The danger of a step whose faults hit all paths at once. `what` begins its text. */

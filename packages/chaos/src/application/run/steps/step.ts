@@ -75,8 +75,8 @@ export interface Subject {
   readonly hasStatements?: boolean
   /** Those of its databases whose statements no proxy can read. */
   readonly opaqueDatabases?: readonly string[]
-  /** Those in whose transactions no statement can be made to fail. */
-  readonly withSkippedTransactions?: readonly string[]
+  /** Where its statements cannot be made to fail: `within the transactions of DB`. */
+  readonly skippedStatements?: readonly string[]
   /** Whether the run can judge what it makes of an event at two offsets. */
   readonly duplicates?: 'judged' | Obstacle
   /** Those of its services that are built-in receivers. */

@@ -13,9 +13,8 @@ export interface Message {
   readonly end: number
 }
 
-/** Empty if a part of the message has been passed on already. */
 export function replacing({ start, end }: Message, bytes: Buffer): Replacement[] {
-  return start < 0 ? [] : [{ start, end, bytes }]
+  return [{ start, end, bytes }]
 }
 
 /** One direction of one connection. */

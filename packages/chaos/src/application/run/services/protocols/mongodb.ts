@@ -5,6 +5,7 @@ import {
   MARKER,
   type ProtocolSession,
   type Replacement,
+  type Skipped,
 } from './protocol.ts'
 
 const HEADER_BYTES = 16
@@ -35,15 +36,19 @@ const LOCK_TIMEOUT = {
 
 export const mongodb: DatabaseProtocol = {
   recognizes: (first) => /^(hello|ismaster)$/i.test(commandOf(first)),
-  open: () => new MongoSession(),
+  open: (skipped) => new MongoSession(skipped),
 }
 
 class MongoSession implements ProtocolSession {
   isOpaque = false
   isHousekeeping = false
-  skipsTransactions = false
   readonly #calls = new MessageReader(HEADER_BYTES, sizeOf)
   readonly #responses = new MessageReader(HEADER_BYTES, sizeOf)
+  readonly #skipped: Set<Skipped>
+
+  constructor(skipped: Set<Skipped>) {
+    this.#skipped = skipped
+  }
 
   call(bytes: Buffer): readonly Replacement[] {
     const messages = this.#calls.read(bytes)
@@ -55,7 +60,7 @@ class MongoSession implements ProtocolSession {
     )
     this.isHousekeeping = commands.length > 0 && commands.every((it) => HOUSEKEEPING.test(it))
     if (bytes.includes(IN_TRANSACTION)) {
-      this.skipsTransactions = true
+      this.#skipped.add('transaction')
       return []
     }
     return messages

@@ -2,10 +2,12 @@
 import { type Message, MessageReader, replacing } from './message-reader.ts'
 import {
   type DatabaseProtocol,
+  hasLaterStatement,
   isDataStatement,
   MARKER,
   type ProtocolSession,
   type Replacement,
+  type Skipped,
 } from './protocol.ts'
 
 const HEADER_BYTES = 4
@@ -52,7 +54,7 @@ export const mysql: DatabaseProtocol = {
     sequenceOf(first) === 1 &&
     first.subarray(FILLER.start, FILLER.start + FILLER.bytes.length).equals(FILLER.bytes) &&
     (first.readUInt32LE(HEADER_BYTES) & CAPABILITIES.protocol41) !== 0,
-  open: () => new MysqlSession(),
+  open: (skipped) => new MysqlSession(skipped),
 }
 
 class MysqlSession implements ProtocolSession {
@@ -62,6 +64,11 @@ class MysqlSession implements ProtocolSession {
   readonly #statements = new Map<number, Statement>()
   #capabilities: number | undefined
   #awaitsId = false
+  readonly #skipped: Set<Skipped>
+
+  constructor(skipped: Set<Skipped>) {
+    this.#skipped = skipped
+  }
 
   get isOpaque(): boolean {
     return ((this.#capabilities ?? 0) & OPAQUE) !== 0
@@ -97,6 +104,7 @@ class MysqlSession implements ProtocolSession {
       const sql = head.toString('latin1', HEADER_BYTES + 1).replace(NO_ATTRIBUTES, '')
       const isData = isDataStatement(sql)
       this.#awaitsId = isData && command === COMMANDS.prepare
+      if (hasLaterStatement(sql)) this.#skipped.add('script')
       return isData
     }
     const id = idOf(head)

@@ -2,10 +2,12 @@
 import { type Message, MessageReader, replacing } from './message-reader.ts'
 import {
   type DatabaseProtocol,
+  hasLaterStatement,
   isDataStatement,
   MARKER,
   type ProtocolSession,
   type Replacement,
+  type Skipped,
 } from './protocol.ts'
 
 /** How the first message of a client goes on after its length: a startup, or a request for GSS or TLS. */
@@ -23,7 +25,7 @@ const DEADLOCK = messageOf(
 
 export const postgres: DatabaseProtocol = {
   recognizes: (first) => START.test(first.toString('hex', 4, 8)),
-  open: () => new PostgresSession(),
+  open: (skipped) => new PostgresSession(skipped),
 }
 
 class PostgresSession implements ProtocolSession {
@@ -35,6 +37,11 @@ class PostgresSession implements ProtocolSession {
   readonly #prepared = new Set<string>()
   /** The last portal that was bound, if its statement is among those. */
   #portal: string | undefined
+  readonly #skipped: Set<Skipped>
+
+  constructor(skipped: Set<Skipped>) {
+    this.#skipped = skipped
+  }
 
   call(bytes: Buffer): readonly Replacement[] {
     if (!this.#hasStarted) {
@@ -54,6 +61,7 @@ class PostgresSession implements ProtocolSession {
     const type = typeOf(message.head)
     const [first = '', second = ''] = message.head.toString('latin1', HEADER_BYTES).split('\0', 2)
     if (type === 'Q' && isDataStatement(first)) return replacing(message, INVALID_QUERY)
+    if (type === 'Q' && hasLaterStatement(first)) this.#skipped.add('script')
     // Parse and Bind pass, since a driver may remember them as done.
     if (type === 'E' && first === this.#portal) return replacing(message, UNKNOWN_PORTAL)
     if (type === 'B') this.#portal = this.#prepared.has(second) ? first : undefined

@@ -53,10 +53,10 @@ t.test('a transaction of MongoDB is left alone, and is named as a gap', async (t
   }
   const statements = after(command('hello').toString('latin1'))
   t.ok(statements.call(command('insert')))
-  t.notOk(statements.skipsTransactions)
+  t.same([...statements.skipped], [])
   t.notOk(statements.call(command('insert', '\x08autocommit\0\0')))
-  t.ok(statements.skipsTransactions)
-  const subject = { withSkippedTransactions: ['DB'] } as never
+  t.same([...statements.skipped], ['transaction'])
+  const subject = { skippedStatements: ['within the transactions of DB'] } as never
   const gap = { gap: 'errors of statements within the transactions of DB' }
   t.match([statementError.needs[1]?.(subject), statementError.gaps?.(subject)[1]], [gap, gap])
 })
@@ -73,3 +73,24 @@ t.test('MySQL gets each execution that changes the types of its parameters', asy
   const [isNull, tiny, untyped] = ['\x01\x01\x06\0', '\0\x01\x01\0*', '\0\0*']
   t.same([isNull, tiny, tiny, untyped].map(mayFail), [false, false, true, true])
 })
+
+t.test(
+  'a statement fails or is known as skipped, and the test of a connection is neither',
+  async (t) => {
+    const fateOf = (sql: string) => {
+      const statements = after(STARTUP)
+      return statements.call(bytes(message('Q', `${sql}\0`)))
+        ? 'fails'
+        : [...statements.skipped].join()
+    }
+    const queries = [
+      'COPY t FROM STDIN',
+      'execute p(1)',
+      'select 1 from t',
+      'begin; delete from t',
+      'SELECT 1;',
+    ]
+    t.same(queries.map(fateOf), ['fails', 'fails', 'fails', 'script', ''])
+    t.same([...after(STARTUP, INSERT.slice(0, 9), INSERT.slice(9)).skipped], ['split'])
+  },
+)

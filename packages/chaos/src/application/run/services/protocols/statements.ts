@@ -3,12 +3,14 @@
 import { mongodb } from './mongodb.ts'
 import { mysql } from './mysql.ts'
 import { postgres } from './postgres.ts'
-import type { DatabaseProtocol, ProtocolSession, Replacement } from './protocol.ts'
+import type { DatabaseProtocol, ProtocolSession, Replacement, Skipped } from './protocol.ts'
 
 const PROTOCOLS: readonly DatabaseProtocol[] = [mongodb, postgres, mysql]
 
 /** One connection to any service. It gets each read of either direction once, in order. */
 export class Statements {
+  /** Where statements have passed that could not have been made to fail. */
+  readonly skipped: Set<Skipped> = new Set()
   #session: ProtocolSession | undefined
   #hasCalled = false
 
@@ -22,24 +24,26 @@ export class Statements {
     return this.#session?.isHousekeeping === true
   }
 
-  /** Statements within a transaction have passed, and could not have been made to fail. */
-  get skipsTransactions(): boolean {
-    return this.#session?.skipsTransactions === true
-  }
-
   /** The bytes with which the first statement of this call would fail; undefined if it has none that may. */
   call(bytes: Buffer): Buffer | undefined {
-    if (!this.#hasCalled) this.#session = PROTOCOLS.find((each) => each.recognizes(bytes))?.open()
+    if (!this.#hasCalled)
+      this.#session = PROTOCOLS.find((each) => each.recognizes(bytes))?.open(this.skipped)
     this.#hasCalled = true
-    const first = this.isOpaque ? undefined : this.#session?.call(bytes)[0]
+    const all = this.isOpaque ? undefined : this.#session?.call(bytes)
+    const first = all?.find(isWithinRead)
+    if (all?.[0] !== first) this.skipped.add('split')
     return first && replaced(bytes, first)
   }
 
   /** The bytes that the client is to get. */
   response(bytes: Buffer): Buffer {
     const errors = this.isOpaque ? undefined : this.#session?.response(bytes)
-    return errors?.reduceRight(replaced, bytes) ?? bytes
+    return errors?.filter(isWithinRead).reduceRight(replaced, bytes) ?? bytes
   }
+}
+
+function isWithinRead({ start }: Replacement): boolean {
+  return start >= 0
 }
 
 function replaced(read: Buffer, { start, end, bytes }: Replacement): Buffer {

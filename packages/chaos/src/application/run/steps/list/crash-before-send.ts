@@ -1,5 +1,5 @@
 // Finds input that counts as done before its record is sent.
-import { isAmidWork, isToTopic, isUsual } from '../dangers.ts'
+import { hasLostSend, isAmidWork, isToTopic } from '../dangers.ts'
 import { crash } from '../moments.ts'
 import { sends } from '../needs.ts'
 import type { BatteryStep } from '../step.ts'
@@ -13,10 +13,7 @@ export const crashBeforeSend: BatteryStep = {
     text: 'a crash came while a send for an input was held back',
     isPerInput: true,
     appliesTo: isToTopic,
-    isMet: (at) =>
-      isUsual(at.path)
-        ? isAmidWork(at)
-        : at.history.dropped.some(({ topic }) => topic === at.path.to),
+    isMet: (at) => isAmidWork(at) && hasLostSend(at),
   },
   moments: (subject) => [crash(subject, 'held-send')],
 }

@@ -1,5 +1,5 @@
 // Finds an application that exits without finishing its work.
-import { isAmidWork, isUsual } from '../dangers.ts'
+import { isAmidBatch, isUsual } from '../dangers.ts'
 import { moment, own } from '../moments.ts'
 import type { BatteryStep } from '../step.ts'
 
@@ -12,7 +12,7 @@ export const deployment: BatteryStep = {
     text: 'SIGTERM came while inputs were received and not yet finished',
     isPerInput: true,
     appliesTo: isUsual,
-    isMet: isAmidWork,
+    isMet: isAmidBatch,
   },
   moments: (subject) => [moment('a deployment', 1, own(subject, 'deployment'))],
 }

@@ -10,11 +10,11 @@ function whyOpaque({ opaqueDatabases = [] }: Subject): Obstacle | undefined {
   return { reason, gap: `errors of statements, since ${reason}` }
 }
 
-function whySkipped({ withSkippedTransactions = [] }: Subject): Obstacle | undefined {
-  if (withSkippedTransactions.length === 0) return undefined
-  const where = `within the transactions of ${withSkippedTransactions.join(' and ')}`
+function whySkipped({ skippedStatements = [] }: Subject): Obstacle | undefined {
+  if (skippedStatements.length === 0) return undefined
+  const where = skippedStatements.join(', and ')
   return {
-    reason: `no statement can be made to fail ${where}`,
+    reason: `statements ${where} cannot be made to fail`,
     gap: `errors of statements ${where}`,
   }
 }
