@@ -52,10 +52,12 @@ prepare_windows() {
   on_windows node --version
 }
 
+# Debian's Wine has no preloader, which reserves the addresses that Windows needs. Linux may put a heap anywhere in a
+# gigabyte around them, and that process then fails to start. `setarch -R` keeps the heap below them.
 in_wine() {
   WINEPREFIX=$folder/windows/prefix WINEDEBUG=-all LANG=C.UTF-8 WINEPATH=Z:$folder/windows/bin \
     WINE_NPM=Z:$(dirname "$(dirname "$(realpath "$(command -v npm)")")") \
-    WINEDLLOVERRIDES='mscoree=;mshtml=;winemenubuilder.exe=' isolated "$@"
+    WINEDLLOVERRIDES='mscoree=;mshtml=;winemenubuilder.exe=' isolated setarch -R "$@"
 }
 
 # Under Wine, Node can use a file of Linux as its output, but no pipe or terminal.
