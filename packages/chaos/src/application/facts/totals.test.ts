@@ -3,7 +3,14 @@
 import t from 'tap'
 import { type TotalAccount, withReading } from '../checks/ledger/total-fates.ts'
 import { sumOf } from './subset-sums.ts'
-import { type Addend, balanceOf, measuresOf, measureText, withSetAside } from './totals.ts'
+import {
+  type Addend,
+  balanceOf,
+  deadLettersOf,
+  measuresOf,
+  measureText,
+  withSetAside,
+} from './totals.ts'
 
 const addend = (amount: number, state: Addend['state'] = 'due', source = 'in'): Addend => ({
   ...{ name: `${amount}`, source, state },
@@ -115,4 +122,23 @@ t.test('a total that has some of many unanswered requests is not called right', 
   }
   const clicks = Array.from({ length: 20 }, () => addend(1, 'unknown'))
   t.equal(typeOf(clicks, 510), 'ambiguous')
+})
+
+t.test('an alert with the key of an input is no dead letter', async (t) => {
+  const lettersOf = (value: string) => {
+    const send = {
+      topic: 'other',
+      atMs: 20,
+      result: { errorCode: 0 },
+      records: [{ text: { key: 'k', value } }],
+    }
+    const history = {
+      topics: ['other'],
+      reads: [],
+      events: [{ type: 'step', atMs: 10 }],
+      sends: { all: [send] },
+    }
+    return deadLettersOf([{ plan: { workloads: [] }, history } as never], 0, [addend(7)]).length
+  }
+  t.same(['the database is down', '{"error":"down","amount":7,"n":1000}'].map(lettersOf), [0, 1])
 })

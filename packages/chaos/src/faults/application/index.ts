@@ -108,7 +108,7 @@ export const applicationFaults: readonly AnyFaultKind[] = [
     id: 'A08',
     name: 'fail-service-statement',
     summary:
-      'After `skip` calls, one statement that reads or writes rows fails: with a deadlock in PostgreSQL, and with a lock wait timeout in MySQL. The connection stays open. It must not use TLS or compression.',
+      'After `skip` calls, one statement that reads or writes rows fails: with a deadlock in PostgreSQL, and with a lock timeout in MySQL and MongoDB. The connection stays open. It must not use TLS or compression.',
     params: { skip: { type: 'number', min: 0, max: 4, mild: 0 } },
   },
   {
