@@ -12,6 +12,7 @@ import {
 import type { RecordPart } from '@actorlog/records'
 import { ActorlogError } from './errors.ts'
 import { pathOf, withExpectedNumbers } from './expected-numbers.ts'
+import { JsonLosses } from './json-losses.ts'
 import {
   bigintIfRounded,
   conversionOf,
@@ -201,6 +202,7 @@ function jsonCodec(
   options: JsonCodecOptions | undefined,
 ): Codec<never, never> {
   const convert = conversionOf(options ?? {})
+  const losses = new JsonLosses()
   const decoded = (written: string): unknown => {
     if (convert === undefined)
       return schema ? asExpected(schema, written) : parsed(written, bigintIfRounded)
@@ -213,17 +215,12 @@ function jsonCodec(
       if (schema !== undefined) checked(schema, value)
       const written = encodedJson(value, schema && decoded)
       if (written === undefined) throw refused(`cannot encode ${kind(value)} as JSON`)
-      if (written.includes('{}')) JSON.stringify(value, refusePromise)
+      const promise = losses.check(value, written)
+      if (promise !== undefined) throw refused(`cannot encode ${promise}: await it`)
       return written
     }),
     decode: decoding((written) => decoded(written) as never),
   }
-}
-
-/** JSON would make an empty object of it. */
-function refusePromise(key: string, value: unknown): unknown {
-  if (!(value instanceof Promise)) return typeof value === 'bigint' ? null : value
-  throw refused(`cannot encode ${key === '' ? 'a promise' : `the promise in '${key}'`}: await it`)
 }
 
 function encodedJson(

@@ -187,8 +187,7 @@ export class System implements AsyncDisposable {
     checkKeys(options, ['input', 'supervise', 'mailbox', 'worker'], 'spawn()')
     const { worker } = options
     // Ignored without worker threads, so that a program runs unchanged with `workers: 0`.
-    const hosts = this.#hostsOf(definition)
-    const isPlaced = worker !== undefined && hosts !== this.#inline
+    const isPlaced = worker !== undefined && this.#hostsOf(definition) !== this.#inline
     if (isPlaced) checkInteger(worker, 'worker', 1, this.workers)
     const settings = settingsOf(definition.behavior, options)
     const retried = this.#retryImport(definition)
@@ -196,7 +195,9 @@ export class System implements AsyncDisposable {
     // A thread that has the definition can take the actor at once.
     if (retried !== undefined && (isPlaced || !this.#workers.imports?.isLoaded(source)))
       await retried
-    const workers = isPlaced ? [worker] : this.#place(hosts, source, 1)
+    // Another spawn may have shown meanwhile that no worker thread has this definition.
+    const hosts = this.#hostsOf(definition)
+    const workers = isPlaced && hosts !== this.#inline ? [worker] : this.#place(hosts, source, 1)
     const placement = { id, settings, workers, isPool: false }
     return this.#spawn(this.#blueprintOf(definition), placement, options.input)
   }

@@ -342,6 +342,18 @@ export class TestRun implements RunState {
   }
 
   #fail(error: unknown): void {
+    // No caller gets the error of a processor, so the test may have seen only that an output is missing.
+    const last = this.events.findLast((event) => event.type === 'actorFailed')
+    const reason = last && messageOf(last.error)
+    if (
+      reason &&
+      this.#end === undefined &&
+      !messageOf(this.#mistake?.error ?? error).includes(reason)
+    )
+      process.emitWarning(
+        `Before the test failed, '${last.name}' had failed: ${reason}`,
+        'ActorWarning',
+      )
     this.#end ??= { failure: this.#mistake ?? { error: this.#turns.explained(error) } }
   }
 

@@ -1,16 +1,42 @@
 // Calls the `apply` of a durable actor under the guard of states, live and in a replay.
+import { types } from 'node:util'
 import { isThenable, StateGuard } from '@actorlog/runtime/actors'
 import type { JournalSettings } from './replay.ts'
 
 const VALUES_PER_EVENT = 4
 
-export function guardOf({ topic, name }: JournalSettings): StateGuard {
-  const owner = `the actor '${name}'`
-  return StateGuard.of(topic, {
+const guards = new WeakMap<JournalSettings, StateGuard>()
+
+function guardOf(settings: JournalSettings): StateGuard {
+  const known = guards.get(settings)
+  if (known !== undefined) return known
+  const owner = `the actor '${settings.name}'`
+  const guard = StateGuard.of(settings.topic, {
     owner,
     states: 'applied',
     valuesPerCall: VALUES_PER_EVENT,
   })
+  guards.set(settings, guard)
+  return guard
+}
+
+/** The state that a recovery begins with, from what `state` has returned. */
+export function initialState(settings: JournalSettings, created: object): object {
+  const guard = guardOf(settings)
+  guard.compareWith(() => furtherState(settings))
+  return guard.initial(created)
+}
+
+/** Each replay of events begins with the result of `state`, so a function that needs nothing can be called again. */
+function furtherState({ apply, state }: JournalSettings): unknown {
+  if (apply === undefined || state?.length !== 0 || types.isAsyncFunction(state)) return undefined
+  try {
+    const created = state()
+    return isThenable(created) ? void created.then(undefined, () => {}) : created
+  } catch {
+    // It needs its `this`. The second state then shows the constants.
+    return undefined
+  }
 }
 
 /** Returns what `apply` returns. */

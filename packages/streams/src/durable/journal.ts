@@ -23,7 +23,7 @@ import { TransactionSize } from '../cluster/transaction-size.ts'
 import { discard, transact } from '../cluster/transactions.ts'
 import { serializeValue } from '../state/serialize-value.ts'
 import { checkStorable } from '../state/storable.ts'
-import { applyEvent, guardOf } from './guarded-apply.ts'
+import { applyEvent, initialState } from './guarded-apply.ts'
 import {
   fencedError,
   type JournalActor,
@@ -122,7 +122,7 @@ export class LogJournal implements Journal {
     const opened = await recoverJournal(
       client,
       this.#actor,
-      guardOf(this.#settings).initial(initial),
+      initialState(this.#settings, initial),
       hasExpired,
     )
     const { state, replay } = opened

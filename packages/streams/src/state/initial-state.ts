@@ -33,6 +33,10 @@ export function currentShape(
   const first = created()
   checkStorable(first, owner)
   const guard = StateGuard.of(versioning, { owner, ...GUARDS[kind] })
-  const initial = (): object => guard.initial(created())
+  const firstOf = (): object => first
+  const initial = (): object => {
+    guard.compareWith(firstOf)
+    return guard.initial(created())
+  }
   return { ...versioning, owner, fields: Object.keys(first), initial, first, guard }
 }

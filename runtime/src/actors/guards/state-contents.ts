@@ -61,8 +61,9 @@ export function unsharedState(
   return copies.get(state) ?? state
 }
 
-/** Whether no field of a plain object holds an object. */
+/** Whether it is a plain object of which no field holds an object. */
 export function isFlat(state: object): boolean {
+  if (Object.getPrototypeOf(state) !== Object.prototype) return false
   for (const key in state) if (isObject((state as Record<string, unknown>)[key])) return false
   return true
 }

@@ -106,8 +106,7 @@ export class StateGuard {
    * changed between them, the change of one state has reached all new states. This check has no budget.
    */
   initial(created: object): object {
-    if (Object.getPrototypeOf(created) === Object.prototype && isFlat(created))
-      return { ...created }
+    if (isFlat(created)) return { ...created }
     const { contents } = readContents(created, Number.POSITIVE_INFINITY)
     for (const [object, values] of contents ?? []) {
       const earlier = this.#lastInitial?.get(object)
@@ -123,6 +122,15 @@ export class StateGuard {
     }
     this.#lastInitial = contents
     return unsharedState(created, contents)
+  }
+
+  /** Takes a result of `state()` that no state is made of, so that `initial` knows the constants of the first state. */
+  compareWith(create: () => unknown): void {
+    if (this.#lastInitial !== undefined) return
+    const created = create()
+    this.#lastInitial = isObject(created)
+      ? readContents(created, Number.POSITIVE_INFINITY).contents
+      : new Map()
   }
 
   /** For a kind that gives each call a new `this`. Users of classes keep their state there. */
@@ -159,8 +167,9 @@ export class StateGuard {
   after(call: GuardedCall): void {
     const { state, before, result, handler, holder } = call
     if (!isObject(state)) return
-    if (before !== undefined && hasChanged(before)) this.#changingInPlace.add(handler)
-    if (isObject(result) && result !== state) this.#checkResult(call, state, result)
+    const isChanged = before !== undefined && hasChanged(before)
+    if (isChanged) this.#changingInPlace.add(handler)
+    if (isObject(result) && result !== state) this.#checkResult(call, state, result, isChanged)
     const contents = before && this.#read(state)
     if (before === undefined || contents === undefined) return
     const { states } = this.#options
@@ -182,7 +191,7 @@ export class StateGuard {
   /** For a kind that stores a state after many calls: finds what the calls that were not compared have shared. */
   stored(state: unknown, holder: unknown): void {
     if (!this.#hasSkipped || !isObject(state)) return
-    if (Object.getPrototypeOf(state) === Object.prototype && isFlat(state)) return
+    if (isFlat(state)) return
     this.#storeBudget += VALUES_PER_STORED_STATE
     if (this.#storeBudget <= 0) return
     const { contents = [], count } = readContents(state, STATE_VALUES_MAX)
@@ -218,19 +227,19 @@ export class StateGuard {
     )
   }
 
-  #checkResult({ handler, before, resultIs }: GuardedCall, state: object, result: object): void {
+  #checkResult(
+    { handler, before, resultIs }: GuardedCall,
+    state: object,
+    result: object,
+    isChanged: boolean,
+  ): void {
     if (resultIs === 'reply' && (before === undefined || this.#changingInPlace.has(handler))) return
     if (before === undefined ? this.#results > RESULTS_MAX : before.has(result)) return
     const likeness = likenessOf(result, state)
     if (likeness === undefined || (likeness === 'part' && resultIs === 'reply')) return
     this.#results++
     // An arrow function may return a part of the state, or anything else after it has changed the state.
-    if (
-      before !== undefined &&
-      hasChanged(before) &&
-      (likeness === 'part' || resultIs !== 'unused')
-    )
-      return
+    if (isChanged && (likeness === 'part' || resultIs !== 'unused')) return
     const contents = this.#read(state)
     if (contents?.has(state) !== true || contents.has(result)) return
     const next =

@@ -4,7 +4,7 @@ import { types } from 'node:util'
 import { classNameOf, Refusal } from './refusal.ts'
 
 /**
- * 'fields' arrives as a plain object, and 'empty' as one that lacks its data. A 'handle' is cloned by the platform, and
+ * 'fields' arrives as a plain object, and 'empty' as one that lacks some data. A 'handle' is cloned by the platform, and
  * 'transfer' can only be moved.
  */
 export type CloneKind = 'fields' | 'empty' | 'handle' | 'transfer'
@@ -31,7 +31,7 @@ export function cloneKindOf(object: object): CloneKind {
     return 'fields'
   }
   const isPlain = isPlainPrototype(Object.getPrototypeOf(clone))
-  const kind = !isPlain ? 'handle' : arrivesEmpty(object) ? 'empty' : 'fields'
+  const kind = !isPlain ? 'handle' : losesData(object) ? 'empty' : 'fields'
   kinds.set(prototype, kind)
   return kind
 }
@@ -50,7 +50,10 @@ export function warnOfEmpty(object: object): void {
   const prototype: object = Object.getPrototypeOf(object)
   if (warned.has(prototype)) return
   warned.add(prototype)
-  const text = `An instance of ${classNameOf(object)} in a message arrives as {}, as with structuredClone. Send its data instead, such as url.href.`
+  const text =
+    Object.keys(object).length > 0
+      ? `An instance of ${classNameOf(object)} in a message arrives without its getter '${getterOf(object)}', as with structuredClone. Send its data instead, in a plain object.`
+      : `An instance of ${classNameOf(object)} in a message arrives as {}, as with structuredClone. Send its data instead, such as url.href.`
   process.emitWarning(text, 'ActorWarning')
 }
 
@@ -78,12 +81,17 @@ function hasHiddenSlots(object: object): boolean {
   return [isPromise, isWeakMap, isWeakSet, isGeneratorObject].some((is) => is(object))
 }
 
-/** As a URL does: it has no fields, and shows its data through getters or methods. */
-function arrivesEmpty(object: object): boolean {
-  if (Object.keys(object).length > 0) return false
-  if (Symbol.toStringTag in object) return true
+/** As a URL does, which shows its data through getters or methods. */
+function losesData(object: object): boolean {
+  return (
+    getterOf(object) !== undefined ||
+    (Symbol.toStringTag in object && Object.keys(object).length === 0)
+  )
+}
+
+function getterOf(object: object): string | undefined {
   const members = Object.getOwnPropertyDescriptors(Object.getPrototypeOf(object))
-  return Object.values(members).some((member) => member.get !== undefined)
+  return Object.keys(members).find((name) => members[name]?.get !== undefined)
 }
 
 export function instanceName(object: object): string {

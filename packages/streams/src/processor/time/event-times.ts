@@ -10,6 +10,8 @@ import type { ProcessorSettings } from '../settings.ts'
 import type { Progress } from './progress.ts'
 
 const NEVER = Number.NEGATIVE_INFINITY
+/** As seconds, the years from 2001 to 2096. As ms, five weeks of 1970. */
+const EPOCH_SECONDS = { min: 1e9, max: 4e9 }
 
 /** One for each task. */
 export class EventTimes {
@@ -25,6 +27,7 @@ export class EventTimes {
   readonly #origins = new OriginReader()
   /** The earlier processors that a warning has named. */
   readonly #ignored = new Set<string>()
+  #isFirst = true
   #unreported: Origin | undefined
   /** The event time of the record that `lagMs` is from. */
   #lastTime: number
@@ -70,8 +73,11 @@ export class EventTimes {
   of(raw: FetchedRecord, record: DecodedRecord, before: number = NEVER): number {
     const { steps, usesTime, owner } = this.#settings
     try {
-      if (steps.timestamp !== undefined) return eventTimeOf(steps.timestamp(record))
-      return eventTimeOf(this.#carriedBy(raw) ?? record.timestamp)
+      const time = eventTimeOf(
+        steps.timestamp ? steps.timestamp(record) : (this.#carriedBy(raw) ?? record.timestamp),
+      )
+      if (this.#isFirst) this.#checkUnit(raw, time)
+      return time
     } catch (error) {
       if (usesTime) throw error
       if (steps.timestamp !== undefined)
@@ -108,6 +114,18 @@ export class EventTimes {
     this.#unreported = undefined
     this.#ignored.add(origin.processor)
     warnOfIgnoredTime({ client: this.#client, subject: this.#settings.owner }, origin)
+  }
+
+  /** Only a task's first record, since a test that counts from 0 may reach such times too. */
+  #checkUnit(raw: FetchedRecord, time: number): void {
+    const { usesTime, owner } = this.#settings
+    this.#isFirst = false
+    if (!usesTime || time < EPOCH_SECONDS.min || time > EPOCH_SECONDS.max) return
+    warnOnce(
+      this.#client,
+      `${owner} counts seconds`,
+      `${placeOfRecord(raw)} has the event time ${new Date(time).toISOString()}. If ${time} counts seconds, multiply it by 1000 in 'timestamp' of ${owner}.`,
+    )
   }
 
   #carriedBy(raw: FetchedRecord): number | undefined {

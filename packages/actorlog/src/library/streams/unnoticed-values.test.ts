@@ -1,0 +1,60 @@
+// Values that a codec or a processor takes without an error, although they cannot be meant.
+import t from 'tap'
+import { codec, topic } from '../../index.ts'
+import { processor } from '../actors/index.ts'
+import { withSystem } from '../test/with-system.ts'
+
+async function warningsOf(work: () => unknown) {
+  const warnings: string[] = []
+  const { emitWarning } = process
+  process.emitWarning = (text) => void warnings.push(`${text}`)
+  try {
+    await work()
+  } finally {
+    process.emitWarning = emitWarning
+  }
+  return warnings
+}
+
+const input = topic('times', { key: codec.string, value: codec.json<number>(), partitions: 1 })
+
+t.test('what JSON loses is named once', async (t) => {
+  const { encode } = codec.json()
+  const value = { tags: new Set([1]), stock: new Map([[1, 2]]), total: Number.NaN }
+  t.same(await warningsOf(() => encode({ none: null, empty: new Set() })), [])
+  const warnings = await warningsOf(() => [encode(value), encode(value)])
+  t.match(warnings, [/a Set in "tags" as \{\}/, /a Map in "stock"/, /NaN .* in "total" as null/])
+  t.equal(warnings.length, 3)
+})
+
+t.test('an event time in seconds is named', async (t) => {
+  const counted = (value: number) => {
+    const job = processor('counts', {
+      input,
+      window: { size: '1m' },
+      timestamp: (it) => it.value,
+      process() {},
+    })
+    return withSystem({ topics: [input], run: [job] }, async ({ cluster, advance }) => {
+      await cluster.producer().send(input, { key: 'a', value })
+      await advance('1s')
+    })
+  }
+  t.match(await warningsOf(counted(1_700_000_000)), [/1970-01-20.*multiply it by 1000/])
+  t.same(await warningsOf(counted(60_000)), [])
+})
+
+t.test("a failed test shows its processor's error", async (t) => {
+  const job = processor('prices', {
+    input,
+    process() {
+      throw new Error('no price')
+    },
+  })
+  const body = withSystem({ topics: [input], run: [job] }, async ({ cluster, advance }) => {
+    await cluster.producer().send(input, { key: 'a', value: 1 })
+    await advance('1s')
+    throw new Error('no output')
+  })
+  t.match(await warningsOf(() => t.rejects(body(), /no output/)), [/'prices' had failed.*no price/])
+})
