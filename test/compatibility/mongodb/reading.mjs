@@ -46,6 +46,9 @@ await check(
       { _id: 11, paid: false },
     ]
     await client.db('queries').collection('orders').insertMany(documents)
+    deepStrictEqual(await select(open('queries'), 'select _id from orders where code = 1.0'), [
+      ['9'],
+    ])
     deepStrictEqual(
       await select(open('queries'), 'select max(_id), code from orders where paid = true'),
       [['10', '007']],

@@ -172,8 +172,11 @@ export function withDirectConnection(url: string): string {
 /** A clause says why a client would go past the proxy. */
 function proxied(given: string, variables: Variables): ServiceAddress | string | undefined {
   const parsed = addressParts(given.trim())
-  // Some drivers take a slash in a password, and a proxy needs only the host and the port.
-  const parts = parsed === INVALID_URL ? (plainParts(given.trim()) ?? parsed) : parsed
+  // Some drivers of SQL take a slash in a password, and their proxy needs only the host and the port.
+  const parts =
+    parsed === INVALID_URL && !/^\s*mongodb/i.test(given)
+      ? (plainParts(given.trim()) ?? parsed)
+      : parsed
   if (typeof parts !== 'object') return parts
   const { settings, hasSecondPlace } = parts
   const { host, port } = placeOf(parts, variables)

@@ -57,13 +57,15 @@ export function awaitsRequests(port: number, policy: Policy): string[] {
 
 /** For services whose proxies have had no call, so that none of their faults would show anything. */
 export function whyBypassed(
-  { services = [] }: Plan,
+  { services = [], databases = [] }: Plan,
   called: readonly string[],
   variables: Readonly<Record<string, string | undefined>> = {},
 ): string[] | undefined {
   const unused = services.find(({ name }) => !called.includes(name))
-  const address = databaseAddress(unused?.address ?? variables[unused?.env ?? ''] ?? '')
-  const isMongo = typeof address !== 'string' && address.dialect === 'mongodb'
+  // A service may be only the port of a database.
+  const isMongo = [unused, ...databases]
+    .map((each) => databaseAddress(each?.address ?? variables[each?.env ?? ''] ?? ''))
+    .some((address) => typeof address !== 'string' && address.dialect === 'mongodb')
   return (
     unused && [
       `the application's queries go past the proxy: it made no call to ${unused.env ? `the address in ${unused.env}` : unused.name} for its input, so the faults of that service would not reach it`,

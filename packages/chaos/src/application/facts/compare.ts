@@ -173,24 +173,22 @@ export function compare(
   const stored = judged.filter(({ outputs }) => outputs.length > 0)
   const sent = judged.flatMap(({ attempts }) => attempts.map(({ send }) => send))
   // An alert has the id of a record too, but nobody could process the record from it.
-  const keepsValues = (topic: string): boolean =>
-    judged.every(({ inputs, attempts }) =>
-      attempts.every(
-        ({ send, index }) =>
-          send.topic !== topic ||
-          inputs.some(({ record }) =>
-            keepsValue(send.records[index]?.text?.value, record.text?.value),
-          ),
-      ),
+  const isCopy = ({ send, index }: SentRecord): boolean => {
+    const letter = send.records[index]
+    return (letter ? matchesAt(letter, [...places, by]) : []).some(({ inputs }) =>
+      inputs.some(({ record }) => keepsValue(letter?.text?.value, record.text?.value)),
     )
+  }
   const aside = (isToStore(expectation) ? history.topics : []).filter(
     (topic) =>
-      ((isForFailures(history, topic, sent) && keepsValues(topic)) || isDeadLetter(topic, from)) &&
+      (isForFailures(history, topic, sent) || isDeadLetter(topic, from)) &&
       2 * stored.filter((it) => it.attempts.some(({ send }) => send.topic === topic)).length <=
         stored.length,
   )
-  const isSetAside = ({ send }: SentRecord): boolean =>
-    isAcknowledged(send) && aside.includes(send.topic)
+  const isSetAside = ({ send, index }: SentRecord): boolean =>
+    isAcknowledged(send) &&
+    aside.includes(send.topic) &&
+    (isDeadLetter(send.topic, from) || isCopy({ send, index }))
   // A store must have one row for an id, however often the application before has sent it.
   const isOnce = isToStore(expectation) && evidence.relayed?.includes(from ?? '')
   const isMissing = ({ inputs, outputs, attempts }: Match): boolean =>

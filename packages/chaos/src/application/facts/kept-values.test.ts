@@ -15,3 +15,10 @@ t.test('an alert is no dead letter, and a wrapped value is', async (t) => {
   ] as const)
     t.same([wrapsValue(output, ORDER), keepsValue(output, ORDER)], [wraps, keeps], `${output}`)
 })
+
+t.test('a value is kept in any spelling, and only by whole words', async (t) => {
+  const input = '{"name":"Zo\\u00eb","amount":10.50}'
+  const letters = [{ ...JSON.parse(input), error: 'down' }, { input }, { input: btoa(input) }]
+  for (const each of letters) t.ok(keepsValue(JSON.stringify(each), input))
+  for (const each of ['7', '支付', undefined]) t.notOk(keepsValue('failed order-17', each))
+})

@@ -12,5 +12,23 @@ export function wrapsValue(output: Value, input: Value): boolean {
 
 /** Each word and number of the value, since JSON that was parsed may come back in another order, with more fields. */
 export function keepsValue(output: Value, input: Value): boolean {
-  return (input?.match(/\w+/g) ?? []).every((word) => output?.includes(word))
+  if (!input) return input !== undefined
+  if (!output) return false
+  const kept = new Set(wordsOf(output))
+  return (
+    wordsOf(input).every((word) => kept.has(word)) ||
+    output.includes(`"${Buffer.from(input).toString('base64')}"`)
+  )
+}
+
+/** Without the escapes of JSON, however often it was nested, and with `10.50` as `10.5`. */
+function wordsOf(text: string): string[] {
+  const plain = text
+    .replace(/\\+/g, '\\')
+    .replace(/\\u([\da-f]{4})/gi, (_, code: string) =>
+      String.fromCharCode(Number.parseInt(code, 16)),
+    )
+    .replace(/\\[nrt]/g, ' ')
+  const words = plain.match(/\d+(\.\d+)?|\p{L}+/gu) ?? []
+  return words.map((word) => (/^\d/.test(word) ? String(Number(word)) : word))
 }

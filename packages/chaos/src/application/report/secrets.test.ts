@@ -58,8 +58,12 @@ t.test('an address that is refused has its password hidden too', async (t) => {
     'mongodb://app:a/X7@db/shop',
     'mongodb+srv://app:$X7@db/shop',
     'mongodb://app:$X7@a:1,b:2/shop',
+    'postgres://app:12/X7@db/shop',
+    'postgres://app:$a/X7@db/shop',
+    'postgres://app:a@a/X7@db/shop',
+    'postgres://db:5432/shop?user=a@b',
+    '{"url":"http://api:8080","path":"/a","mail":"a@b"}',
     'http://api:8080/users/a@b',
   ]
-  for (const each of addresses)
-    t.equal(withoutPassword(each), each.replace(/(a\/|\$)?X7/, 'PASSWORD'))
+  for (const each of addresses) t.equal(withoutPassword(each), each.replace(/[^:]*X7/, 'PASSWORD'))
 })

@@ -5,11 +5,11 @@ import { mayBeSecret, SECRET_ENDING } from '../../secret-names/index.ts'
 import { cutPasswordPattern, passwordPattern, placedPasswordPattern } from './password-forms.ts'
 
 const SECRETS = [
+  // In the URL of a database, also with a slash that was not escaped: the name of a database has no @.
+  /(\b(?:postgres(?:ql)?|mysql|mariadb|mongodb|rediss?|amqps?)(?:\+\w+)?:\/\/[^\s:/@[]*:)[^\s$][^\s?;,'"]*(?=@)/g,
   // In a URL, and in the address of Go's MySQL driver.
   /(:\/\/[^\s:/]*:)[^\s$][^\s/]*(?=@)/g,
   /(\w:)[^\s$/]\S*(?=@(?:tcp|unix)?\(|@\/)/g,
-  // The same with a slash that was not escaped. Digits before the slash would be a port.
-  /(:\/\/[^\s:/@[]*:)(?!\d+[/;?,]|\$)[^\s/@]*\/[^\s@]*(?=@)/g,
   // Among MongoDB's `authMechanismProperties`.
   /(SESSION_TOKEN(?::|%3A))[^\s$&,'"][^\s&,'"]*/gi,
   // Among libpq's keywords, only a space ends a value.
@@ -37,7 +37,7 @@ export function withoutSecrets(text: string): string {
 export function withoutPassword(text: string): string {
   const address = databaseAddress(text)
   if (typeof address === 'string' || address.dialect === 'sqlite' || !address.password)
-    return withoutSecrets(text.replace(/^([\w+:]+:\/\/[^\s:/]*:)\$[^\s/]*(?=@)/, '$1PASSWORD'))
+    return withoutSecrets(text.replace(/^([\w+:]+:\/\/[^\s:/]*:)\$[^\s?]*(?=@)/, '$1PASSWORD'))
   return withoutSecrets(
     text.replace(placedPasswordPattern(address.password, address.user), 'PASSWORD'),
   )

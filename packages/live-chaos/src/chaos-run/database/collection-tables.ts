@@ -9,8 +9,6 @@ import type { Contents } from './mongodb.ts'
 
 /** SQLite allows 2,000 columns. */
 const FIELDS_MAX = 1_000
-/** A double keeps so many decimal digits. */
-const DOUBLE_DIGITS = 15
 
 interface Field {
   readonly column: string
@@ -62,12 +60,7 @@ export class CollectionTables {
         )
         continue
       }
-      const columns = [...fields].map(
-        ([field, { column }]) =>
-          `${sqlName(column)} ${affinityOf(field, typeof documents === 'string' ? [] : documents)}`,
-      )
-      copy.run(`create table ${sqlName(table)} (${columns.join()})`)
-      insert(copy, table, rows)
+      createTable(copy, table, fields, typeof documents === 'string' ? [] : documents, rows)
     }
     copy.run('commit')
   }
@@ -98,16 +91,35 @@ function typeOf(value: unknown): Field['type'] {
     : 'text'
 }
 
-/** SQLite would turn the text `007` in a numeric column into 7, and round a long decimal. */
-function affinityOf(field: string, documents: readonly Document[]): 'numeric' | 'text' {
-  const fits = (value: unknown): boolean =>
-    value instanceof Decimal128
-      ? value
-          .toString()
-          .replace(/E.*|\D/g, '')
-          .replace(/^0+|0+$/g, '').length <= DOUBLE_DIGITS
-      : typeof value === 'boolean' || typeOf(value ?? 0) === 'numeric'
-  return documents.every((it) => fits(it[field])) ? 'numeric' : 'text'
+/** A numeric column would turn the text `007` into 7. So a column with both has no type, and its numbers are cast. */
+function createTable(
+  copy: Database,
+  table: string,
+  fields: ReadonlyMap<string, Field>,
+  documents: readonly Document[],
+  rows: readonly Cells[],
+): void {
+  const columns = [...fields].map(([field, { column }]) => {
+    const numberRows = documents.flatMap((it, at) => (isNumber(it[field]) ? at + 1 : []))
+    const hasText = documents.some((it) => !isNumber(it[field] ?? 0))
+    const type = numberRows.length === 0 ? 'text' : hasText ? '' : 'numeric'
+    return { name: sqlName(column), type, numberRows }
+  })
+  copy.run(
+    `create table ${sqlName(table)} (${columns.map(({ name, type }) => `${name} ${type}`).join()})`,
+  )
+  insert(copy, table, rows)
+  for (const { name, numberRows } of columns.filter(({ type }) => type === ''))
+    copy.run(
+      `update ${sqlName(table)} set ${name} = cast(${name} as numeric) where _rowid_ in (${numberRows.join()})`,
+    )
+}
+
+/** A decimal whose whole part a double would round may be an id, and stays text. */
+function isNumber(value: unknown): boolean {
+  if (value instanceof Decimal128)
+    return Math.abs(Number(value.toString())) <= Number.MAX_SAFE_INTEGER
+  return typeof value === 'boolean' || value instanceof Long || Number.isFinite(value)
 }
 
 function cellOf(value: unknown): string | null {

@@ -9,7 +9,7 @@ import { type ApplicationEvidence, onceForEach } from '../../facts/evidence.ts'
 import { firstFaultMs } from '../../facts/exposure.ts'
 import { isMadeUp } from '../../facts/feed.ts'
 import { MAIN_SHARE, mainOutput, withInferredExpectations } from '../../facts/infer.ts'
-import { wrapsValue } from '../../facts/kept-values.ts'
+import { keepsValue, wrapsValue } from '../../facts/kept-values.ts'
 import { isConstant } from '../../facts/totals.ts'
 import { ledgerOf, tracedHops } from './ledger.ts'
 
@@ -40,7 +40,9 @@ export function deadLettersOf(
   )
   const isAlternative = (topic: string): boolean =>
     isInferred ? early.length > 0 && !early.includes(topic) : topic !== targets[0]
-  return reached.filter((topic) => isAlternative(topic) && getsCopies(comparison, topic))
+  // Beside a declared output that gets records, a topic with further fields may be a second output.
+  const isCopy = !isInferred && reached.includes(targets[0] ?? '') ? wrapsValue : keepsValue
+  return reached.filter((topic) => isAlternative(topic) && getsCopies(comparison, topic, isCopy))
 }
 
 /** Each input has a path, even if none of its ids is followed. */
@@ -136,10 +138,10 @@ export function perhapsRejected(
 }
 
 /** Whether a topic gets the values as they came, perhaps wrapped. */
-function getsCopies({ matches }: Pairing, topic: string): boolean {
+function getsCopies({ matches }: Pairing, topic: string, isCopy = wrapsValue): boolean {
   return matches.every(({ inputs: [input], outputs }) =>
     outputs.every(
-      (it) => it.topic !== topic || wrapsValue(it.record.text?.value, input?.record.text?.value),
+      (it) => it.topic !== topic || isCopy(it.record.text?.value, input?.record.text?.value),
     ),
   )
 }

@@ -113,7 +113,10 @@ export function hasLostSend(at: Encounter): boolean {
     ({ instance }) => (instance ?? instanceOf(at)) === instanceOf(at),
   )
   // Of a large send, only the beginning may have been read.
-  return lost.length === 0 ? isUsual(at.path) : lost.some(({ topic }) => topic === at.path.to)
+  const outputs = at.paths.filter(({ from, output }) => from === at.path.from && output === 'topic')
+  return lost.length === 0
+    ? isUsual(at.path) && outputs.length === 1
+    : lost.some(({ topic }) => topic === at.path.to)
 }
 
 /** The last commit of the instance was for the path's input. */

@@ -128,6 +128,7 @@ class MysqlSession implements ProtocolSession {
     const flagAt = PARAMETERS_AT.execute + countBytes + Math.ceil(parameters / 8)
     if (head[flagAt] === 0) return true
     const end = flagAt + 1 + parameters * (isNamed ? 3 : 2)
+    if (end > head.length) this.#skipped.add('parameters')
     statement.types = end > head.length ? undefined : head.toString('hex', flagAt + 1, end)
     return types !== undefined && types === statement.types
   }

@@ -15,6 +15,7 @@ export interface Replacement {
 export const SKIPPED = {
   transaction: 'within the transactions of',
   script: 'behind another command in one query of',
+  parameters: 'with hundreds of parameters in',
   split: 'that are sent in several parts to',
 } as const
 
@@ -42,7 +43,7 @@ export interface DatabaseProtocol {
 
 const COMMENTS = /\/\*.*?\*\/|--[^\n]*/gs
 const DATA_STATEMENT =
-  /^[\s(]*(select|insert|update|delete|merge|replace|with|call|execute|copy)\b/i
+  /^[\s(]*(select|insert|update|delete|merge|replace|with|call|execute|copy|do)\b/i
 /** Pools test their connections so, and hide a failure from the application. */
 const CONSTANT_QUERY = /^\s*select\s+\d+(\s+from\s+dual)?[\s;]*$/i
 
@@ -57,5 +58,8 @@ export function isDataStatement(sql: string): boolean {
 
 /** Whether such a statement follows another command, as in `BEGIN; INSERT …`. The server must get that command. */
 export function hasLaterStatement(sql: string): boolean {
-  return sql.split(';').findIndex(isDataStatement) > 0
+  // A pool resets a connection with such a query, which selects from no table.
+  const usesTable = (part: string): boolean =>
+    isDataStatement(part) && (!/^\s*select\b/i.test(part) || /\bfrom\b/i.test(part))
+  return !isDataStatement(sql) && sql.split(';').some(usesTable)
 }
