@@ -18,10 +18,10 @@ export class JsonLosses {
 
   /** Warns of what `written` lacks of the value. Returns the place of a promise, which is never meant. */
   check(value: unknown, written: string): string | undefined {
+    if (written.includes('{}')) return search(value)
+    if (!written.includes('null')) return undefined
     const isSampled = ++this.#count <= NULL_SAMPLE.first || this.#count % NULL_SAMPLE.interval === 0
-    return written.includes('{}') || (isSampled && written.includes('null'))
-      ? search(value)
-      : undefined
+    return isSampled ? search(value) : undefined
   }
 }
 
