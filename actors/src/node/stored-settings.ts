@@ -1,5 +1,5 @@
 // The settings of a broker that were changed through the Admin API, as the metadata has them.
-import { ConfigResource, configOf } from '@actorlog/metadata'
+import { ConfigResource, configKey, configOf } from '@actorlog/metadata'
 import type { BrokerView } from '../view/broker-view.ts'
 
 /** Without the settings of properties and the defaults, which DescribeConfigs lists too. */
@@ -8,10 +8,16 @@ export interface StoredSettings {
   readonly own: readonly string[]
   /** Those for all brokers. */
   readonly shared: readonly (readonly [name: string, value: string])[]
+  /** The groups that have settings. */
+  readonly groups: readonly string[]
 }
 
 export function storedSettings({ image, brokerId }: BrokerView): StoredSettings {
+  const prefix = configKey(ConfigResource.group, '')
   return {
+    groups: [...image.configs.keys()].flatMap((key) =>
+      key.startsWith(prefix) ? key.slice(prefix.length) : [],
+    ),
     own: [...configOf(image, ConfigResource.broker, `${brokerId}`).keys()],
     shared: [...configOf(image, ConfigResource.broker, '')],
   }

@@ -41,6 +41,7 @@ export {
   type ConfigImage,
   ConfigResource,
   type ControllerImage,
+  configKey,
   configOf,
   EMPTY_IMAGE,
   type ListenerImage,

@@ -9,6 +9,7 @@ import {
   type ConfigChange,
   type ConfigResource,
   Deadline,
+  type GroupListing,
   nodeDoors,
 } from '@actorlog/client'
 import { faultsOf } from '@actorlog/live-chaos/live/faults'
@@ -29,6 +30,7 @@ export interface ResetTarget {
   readonly provide: (admin: Admin) => Promise<void>
 }
 
+const GROUPS_AT_ONCE = 100
 const allBrokers: ConfigResource = { type: 'broker', name: '' }
 const storedSources = {
   broker: /^DYNAMIC_BROKER_CONFIG$/,
@@ -63,7 +65,7 @@ async function resetAlone(target: ResetTarget, call: CallOptions): Promise<void>
   await awaitMetadata(brokers)
   const busy: string[] = []
   await keepingSchemaIds(client, call, async () => {
-    busy.push(...(await removeEverything(client.admin, call)))
+    busy.push(...(await removeEverything(brokers, client.admin, call)))
     if (!(await hasFirstSettings(target))) await restoreBrokers(client.admin, target.defaults, call)
     await awaitMetadata(brokers)
   })
@@ -81,24 +83,48 @@ async function resetAlone(target: ResetTarget, call: CallOptions): Promise<void>
 }
 
 /** Resolves with the groups that have kept their members. */
-async function removeEverything(admin: Admin, call: CallOptions): Promise<string[]> {
+async function removeEverything(
+  brokers: Brokers,
+  admin: Admin,
+  call: CallOptions,
+): Promise<string[]> {
   const busy: string[] = []
+  const groups = await admin.listGroups(call)
   // Before the topics, whose deletion lets groups without members expire with their settings left behind.
-  for (const { group, type } of await admin.listGroups(call)) {
-    await restore(admin, { type: 'group', name: group }, storedSources.group, new Map(), call)
-    try {
-      // Static members never leave, and neither do those whose process or coordinator has died.
-      if (type !== 'share') await admin.removeGroupMembers(group, call)
-      await admin.deleteGroups([group], call)
-    } catch (error) {
-      const code = error instanceof ActorlogError ? error.code : undefined
-      if (code === 'NON_EMPTY_GROUP') busy.push(group)
-      else if (code !== 'GROUP_ID_NOT_FOUND') throw error
-    }
+  const settings = await brokers.measures.storedSettings()
+  const configured = new Set(settings.flatMap((each) => each.groups))
+  for (const { group: name } of groups)
+    if (settings.length === 0 || configured.has(name))
+      await restore(admin, { type: 'group', name }, storedSources.group, new Map(), call)
+  for (let at = 0; at < groups.length; at += GROUPS_AT_ONCE) {
+    const removals = groups
+      .slice(at, at + GROUPS_AT_ONCE)
+      .map((each) => removeGroup(admin, each, call))
+    // After a failure, no removal may go on into the next test.
+    await Promise.allSettled(removals)
+    busy.push(...(await Promise.all(removals)).flat())
   }
   const topics = (await admin.listTopics(call)).map(({ name }) => name)
   if (topics.length > 0) await admin.deleteTopics(topics, call)
   return busy
+}
+
+/** Resolves with its name if it has kept its members. */
+async function removeGroup(
+  admin: Admin,
+  { group, type, state }: GroupListing,
+  call: CallOptions,
+): Promise<string[]> {
+  try {
+    // Static members never leave, and neither do those whose process or coordinator has died.
+    if (type !== 'share' && state !== 'Empty') await admin.removeGroupMembers(group, call)
+    await admin.deleteGroups([group], call)
+  } catch (error) {
+    const code = error instanceof ActorlogError ? error.code : undefined
+    if (code === 'NON_EMPTY_GROUP') return [group]
+    if (code !== 'GROUP_ID_NOT_FOUND') throw error
+  }
+  return []
 }
 
 /** Few tests change a broker's settings, and describing all of them would take a quarter of a reset's time. */
