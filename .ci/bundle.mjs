@@ -126,7 +126,14 @@ export async function writeBundle(folder, programs) {
   for (const { name, fileName, facadeModuleId, isEntry, exports } of output) {
     if (!isEntry || fileName.endsWith(ON_DEMAND)) continue
     if (exported.has(name) && fileName === `${name}.js`) {
-      write(fileName, NODE_CHECK, BUNDLE_CHECK, `module.exports = require('./code/${fileName}')`)
+      const cached = `globalThis[Symbol.for('actorlog.load ' + __dirname)]?.('${name}')`
+      write(
+        fileName,
+        NODE_CHECK,
+        BUNDLE_CHECK,
+        cached,
+        `module.exports = require('./code/${fileName}')`,
+      )
       write(`${name}.mjs`, `import all from './${fileName}'`, ...exports.map(reexport))
       continue
     }

@@ -21,6 +21,8 @@ export function load(name: string): Exports {
   if (modules === undefined) {
     const first = new BundledModules(folder, name)
     modules = first
+    // A user's module may import the package on this thread. The exports find the cached code here (.ci/bundle.mjs).
+    if (!isMainThread) Reflect.set(globalThis, Symbol.for(`actorlog.load ${folder}`), load)
     setTimeout(() => first.keep(), STARTED_MS).unref()
     // Most commands finish earlier than that.
     if (isMainThread) process.once('exit', () => first.keep())

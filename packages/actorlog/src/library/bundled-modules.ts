@@ -75,7 +75,8 @@ export class BundledModules {
       if (!existsSync(this.#folder)) return
       try {
         mkdirSync(this.#kept, { recursive: true })
-        writeFileSync(unfinished, Buffer.concat([headerOf(checksum, code), code]), { flush: true })
+        // Without a sync, since the checksum shows what a power cut has left unwritten.
+        writeFileSync(unfinished, Buffer.concat([headerOf(checksum, code), code]))
         renameSync(unfinished, path)
       } catch {
         return

@@ -4,7 +4,10 @@
 
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 
-/** Calls `use` with a file's bytes between two ASCII texts. They are gone when it returns. */
+/** Most files are small, and mapping memory for each would cost more than reading it. */
+const reused = Buffer.allocUnsafeSlow(128 * 1024)
+
+/** Calls `use` with a file's bytes between two ASCII texts. They are gone when it returns, or reads another file. */
 export function withFileBytes<T>(
   path: string,
   use: (bytes: Buffer) => T,
@@ -14,8 +17,8 @@ export function withFileBytes<T>(
   try {
     const end = before.length + fstatSync(file).size
     const size = end + after.length
-    const memory = new ArrayBuffer(size, { maxByteLength: size })
-    const bytes = Buffer.from(memory, 0, size)
+    const memory = size > reused.length ? new ArrayBuffer(size, { maxByteLength: size }) : undefined
+    const bytes = memory ? Buffer.from(memory, 0, size) : reused.subarray(0, size)
     bytes.write(before, 'latin1')
     for (let at = before.length; at < end; ) {
       const count = readSync(file, bytes, at, end - at, null)
@@ -24,7 +27,7 @@ export function withFileBytes<T>(
     }
     bytes.write(after, end, 'latin1')
     const result = use(bytes)
-    memory.resize(0)
+    memory?.resize(0)
     return result
   } finally {
     closeSync(file)

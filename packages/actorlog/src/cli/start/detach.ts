@@ -46,10 +46,12 @@ export async function detach(
   const begun = performance.now()
   const flags = (['json', 'quiet', 'verbose'] as const).filter((flag) => globals[flag])
   const words = ['start', DETACHED_FLAG, '--name', options.name, ...flags.map((it) => `--${it}`)]
+  // The supervisor makes no TLS connections, and Node would read these certificates at its start.
+  const { NODE_EXTRA_CA_CERTS: _, ...env } = io.env
   const child = spawn(process.execPath, [programIn(own.claim.files, program), ...words], {
     detached: true,
     stdio: ['ignore', log, log, 'ipc'],
-    env: io.env,
+    env,
     windowsHide: true,
   })
   closeSync(log)

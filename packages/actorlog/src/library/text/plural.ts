@@ -7,6 +7,8 @@ export function plural(number: number, what: string): string {
 
 /** A number with thousands separators. */
 export function count(value: number): string {
+  // The first use of a locale loads its data, which takes longer than the election of a controller.
+  if (Number.isSafeInteger(value)) return String(value).replace(/\B(?=(\d{3})+$)/g, ',')
   return value.toLocaleString('en-US')
 }
 
