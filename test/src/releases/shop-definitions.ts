@@ -4,11 +4,15 @@
 //                           ▼
 //   orders ──────────────▶ route ──▶ routed ──▶ settle ──▶ settled ──▶ hours, visits ──▶ totals
 //   payments ─────────────────────────────────────▲
+//
+// Since 0.7.0, `route` tells the entity `stock`, and that sends to `routed`.
 import type { Cluster } from 'actorlog'
-import type { ProcessorDefinition } from 'actorlog/actors'
+import type { EntityDefinition, ProcessorDefinition } from 'actorlog/actors'
 
 type Library = Pick<typeof import('actorlog'), 'codec' | 'topic'> &
-  Pick<typeof import('actorlog/actors'), 'processor'>
+  Pick<typeof import('actorlog/actors'), 'processor' | 'entity'>
+
+type Stage = ProcessorDefinition | EntityDefinition<{ reserve(order: Order): void }>
 
 /** An order, or its payment. The later stages add to `note`. */
 interface Order {
@@ -35,9 +39,10 @@ const MINUTE = 60_000
 
 /** In the order of the chain. With `isDeclared`, each input and table names the processor that writes it. */
 export function shopOf(
-  { processor, topic, codec }: Library,
+  { processor, entity, topic, codec }: Library,
   isDeclared = false,
-): ProcessorDefinition[] {
+  hasEntity = false,
+): Stage[] {
   const ordersIn = (name: string) => topic(name, { key: codec.string, value: codec.json<Order>() })
   const textsIn = (name: string) => topic(name, { key: codec.string, value: codec.string })
   const [routed, settled, customers] = [
@@ -45,7 +50,7 @@ export function shopOf(
     ordersIn('settled'),
     textsIn('customers'),
   ]
-  const from = <T>(topic: T, filledBy: ProcessorDefinition): T =>
+  const from = <T>(topic: T, filledBy: Stage | Stage[]): T =>
     isDeclared ? ({ topic, filledBy } as T) : topic
   const minuteOf = (time: number): number => (time - DAY) / MINUTE
   const tidy = processor('tidy', {
@@ -54,16 +59,25 @@ export function shopOf(
       this.send(customers, { key, value: value.toLowerCase() })
     },
   })
+  const stock = entity('stock', {
+    partitions: 2,
+    on: {
+      reserve(_, value: Order) {
+        this.send(routed, { key: this.id, value })
+      },
+    },
+  })
   const route = processor('route', {
     input: ordersIn('orders'),
     tables: { customers: from(customers, tidy) },
     process(_, { key, value }) {
       const note = this.tables.customers.get(value.customer) ?? 'unknown'
-      this.send(routed, { key, value: { ...value, note } })
+      if (hasEntity) this.entity(stock, key).tell.reserve({ ...value, note })
+      else this.send(routed, { key, value: { ...value, note } })
     },
   })
   const settle = processor('settle', {
-    input: [from(routed, route), ordersIn('payments')],
+    input: [from(routed, hasEntity ? [route, stock] : route), ordersIn('payments')],
     window: { within: '15m' },
     join({ key, value }) {
       this.send(settled, { key, value: { ...value, note: `${value.note} paid` } })
@@ -97,7 +111,7 @@ export function shopOf(
     collector('hours', { size: '1h' }),
     collector('visits', { gap: '25m' }, { merge }),
   ]
-  return [tidy, route, settle, hours, visits]
+  return [tidy, route, ...(hasEntity ? [stock] : []), settle, hours, visits]
 }
 
 /**

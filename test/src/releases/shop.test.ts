@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Cluster, codec, topic } from 'actorlog'
-import { processor, System } from 'actorlog/actors'
+import { entity, processor, System } from 'actorlog/actors'
 import t from 'tap'
 import { temporaryFolder } from '../scenarios/temporary-folder.ts'
 import { releaseFile, releasesWith } from './release-files.ts'
@@ -31,8 +31,13 @@ for (const { release, isDeclared } of shops)
     await using system = await System.start({ workers: 0, cluster })
     const failures: unknown[] = []
     system.watch((event) => event.type === 'actorFailed' && failures.push(event))
+    const hasEntity = !['0.5.0', '0.6.0'].includes(release)
     // The later stages come first, and so have to wait for the earlier ones.
-    for (const definition of shopOf({ processor, codec, topic }, isDeclared).reverse())
+    for (const definition of shopOf(
+      { processor, entity, codec, topic },
+      isDeclared,
+      hasEntity,
+    ).reverse())
       await system.run(definition)
     await orderTheRest(cluster)
     t.same(await totalsOf(cluster), expected)

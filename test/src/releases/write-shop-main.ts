@@ -15,7 +15,7 @@ const { resolve: fileOf } = createRequire(join(checkout, 'packages/actorlog/pack
 const urlOf = (name: string): string => pathToFileURL(fileOf(name)).href
 const release: typeof import('actorlog') = await import(urlOf('actorlog'))
 const actors: typeof import('actorlog/actors') = await import(urlOf('actorlog/actors'))
-const shop = shopOf({ ...release, ...actors }, true)
+const shop = shopOf({ ...release, ...actors }, true, true)
 const parent = mkdtempSync(join(tmpdir(), 'actorlog-release-'))
 const options = { storage: 'durable', dir: join(parent, 'data'), port: 'auto', brokers: 1 } as const
 
@@ -31,7 +31,7 @@ const options = { storage: 'durable', dir: join(parent, 'data'), port: 'auto', b
   const jobs = await Promise.all(shop.map((definition) => system.run(definition)))
   while (jobs.length > 0) {
     for (const { name } of shop.slice(0, jobs.length))
-      await cluster.until.lag(name, 0, { timeout: '60s' })
+      await cluster.until.lag(name === 'stock' ? 'entity.stock' : name, 0, { timeout: '60s' })
     await jobs.pop()?.close()
     await order(cluster, written, written + 2)
     written += 2
