@@ -34,6 +34,10 @@ export class InstalledPackage {
     npm(folder, 'install', ...flags, join(folder, tarball), KAFKAJS, ...morePackages)
   }
 
+  get folder(): string {
+    return this.#folder
+  }
+
   /** The file that `npx actorlog` runs. */
   get commandLine(): string {
     return join(this.#folder, 'node_modules/.bin/actorlog')

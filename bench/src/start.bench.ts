@@ -115,28 +115,35 @@ function addImport(figure: string, name: string): void {
 }
 
 /** From before the process is spawned until it says that the cluster is ready. */
-function addStart(figure: string, program: string, options: Parameters<typeof run>[1]): void {
+function addStart(
+  figure: string,
+  program: string,
+  optionsOf: () => Parameters<typeof run>[1],
+): void {
   let started: StartedCluster
   const round = async (): Promise<number> => {
-    started = await run(program, options, (cluster) => cluster)
+    started = await run(program, optionsOf(), (cluster) => cluster)
     return started.waitMs
   }
   figures[figure] = { unit: 'ms', round }
   figures[`${figure}Cpu`] = { unit: 'CPU-s', round: () => started.cpuSeconds }
 }
 
-// These first starts also leave V8's compiled code for all later ones.
+// These first starts also leave V8's compiled code for all later ones. That of the command line is in its state folder.
 const filled = { home: newHome() }
 const idleLibrary = await run(library, {}, idleMb)
-await run(installed.commandLine, { words: ['--memory'] }, idleMb)
+await run(installed.commandLine, { ...filled, words: ['--memory'] }, idleMb)
 const memory = { idleLibrary, ...(await run(installed.commandLine, filled, memoryOf)) }
 
 addImport('import', 'actorlog')
 addImport('importKafkajs', 'kafkajs')
-addStart('library', library, {})
-addStart('commandLine', installed.commandLine, { words: ['--memory'] })
-addStart('disk', installed.commandLine, {})
-addStart('restart', installed.commandLine, filled)
+addStart('library', library, () => ({}))
+addStart('commandLine', installed.commandLine, () => ({ ...filled, words: ['--memory'] }))
+addStart('disk', installed.commandLine, () => ({
+  ...filled,
+  words: ['--dir', join(newHome(), 'data')],
+}))
+addStart('restart', installed.commandLine, () => filled)
 for (const [name, mb] of Object.entries(memory)) figures[name] = { unit: 'MB', round: () => mb }
 
 /** What it may cost at most, as a share of it that is used. */

@@ -21,7 +21,7 @@ import { type Application, LOADS, type Load, loadsIn } from './processor-loads.t
 import { ProcessorProcess } from './processor-process.ts'
 import { skip } from './skipped.ts'
 import { StartedCluster } from './started-cluster.ts'
-import { warmUp } from './warm-up.ts'
+import { type WarmUp, warmUp } from './warm-up.ts'
 
 /** As in `load`: the seconds for which the rate of a side's first load, and of a later one, must be level. */
 const FIRST_LEVEL = 8
@@ -44,6 +44,7 @@ const { values } = parseArgs({
   },
 })
 const loads = loadsIn(values.loads)
+const warmUps: Record<string, WarmUp> = {}
 const home = mkdtempSync(join(tmpdir(), 'actorlog-bench-'))
 atExit(() => rmSync(home, { recursive: true, force: true, maxRetries: 10 }))
 
@@ -65,7 +66,8 @@ async function figuresOf(
   }
   const label = `${name} ${load}`
   const level = load === loads[0] ? FIRST_LEVEL : LATER_LEVEL
-  const { isLevel } = await warmUp(label, run, { level, most: Number(values['warm-up']) })
+  warmUps[label] = await warmUp(label, run, { level, most: Number(values['warm-up']) })
+  const { isLevel } = warmUps[label]
   return {
     [label]: { unit: 'records/s', isLevel, round: async () => (await run()).rate },
     [`${label}, CPU`]: { unit: 'µs a record', isLevel, round: () => micros.own },
@@ -113,7 +115,7 @@ async function compare(servers: string, brokerPid: number | undefined): Promise<
         const name = `${load}, against Kafka Streams`
         return [{ name, value: own.median / other.median, atLeast: 1 }]
       }),
-    details: { records: backlog.records },
+    details: { records: backlog.records, warmUps },
   })
 }
 

@@ -1,4 +1,4 @@
-// The runs that the README and the performance page quote. Together they should take under half an hour on two cores.
+// The runs that the README and the performance page quote. Each can be measured and stored alone.
 import { readFileSync } from 'node:fs'
 import { POM } from '../apache-kafka.ts'
 import { STREAMS_POM } from '../kafka-streams.ts'
@@ -22,6 +22,7 @@ const ENTITIES = 'entities-http --seconds 1.5 --rounds 3'
 /** By the name of the result's file. */
 export const ENTRIES: Readonly<Record<string, Entry>> = {
   start: { command: 'start', needs: [] },
+  commands: { command: 'commands', needs: [] },
   failover: { command: 'failover', needs: ['kcat'] },
   'test-steps': {
     command: `test-steps --sides fast,apache-kafka --steps ${STEPS.map(({ name }) => name).join()}`,
@@ -31,7 +32,7 @@ export const ENTRIES: Readonly<Record<string, Entry>> = {
   clients: { command: 'clients', needs: ["cc with librdkafka's headers"] },
   // Of the seven loads, these are our worst and our best beside Kafka Streams, and the slowest on both sides.
   'windowed-count': {
-    command: 'windowed-count --loads lookup,by-key,join --records 400000 --warm-up 45',
+    command: 'windowed-count --loads lookup,by-key,join --records 400000',
     needs: JAVA,
     against: [`Kafka Streams ${kafkaVersionIn(STREAMS_POM)}`],
   },
@@ -49,7 +50,7 @@ export const ENTRIES: Readonly<Record<string, Entry>> = {
   'pool-memory': { command: 'pool-memory', needs: [], against: [dependency('piscina')] },
   // Apache Kafka is faster with a connection for each request than in the load `big`.
   load: {
-    command: 'load --only connectionsBig,consume,java --warm-up 80 --rounds 3',
+    command: 'load --only connectionsBig,consume,java --rounds 3',
     needs: JAVA,
     against: [APACHE_KAFKA],
   },
