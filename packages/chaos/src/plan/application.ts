@@ -139,6 +139,8 @@ export type TablePlan = {
   readonly excuses?: readonly string[]
   /** The table in which the inputs were seen to wait before they came here. */
   readonly inbox?: string
+  /** For a total that may be the position of a relay: the generated column whose highest value it had. */
+  readonly mayFollow?: string
 }
 
 /** A number outside the cluster to which each input adds. */

@@ -84,8 +84,12 @@ export function faultParamsAt(
 function paramAt(field: Field, name: string, range: ParamRange): Json {
   if (range.type === 'flag') return field.flag()
   if (range.type === 'choice' && range.isOpen) return field.text()
-  if (range.type === 'choice')
-    return range.also?.find((value) => value === field.value) ?? field.choice(range.of)
+  if (range.type === 'choice') {
+    if (range.also === undefined) return field.choice(range.of)
+    const found = [...range.of, ...range.also].find((value) => value === field.value)
+    if (found === undefined) throw field.wrong(`a name such as ${range.of.join(', ')}`)
+    return found
+  }
   return name === 'ms' || name.endsWith('Ms') || /Ms[A-Z]/.test(name) ? field.ms() : field.number()
 }
 

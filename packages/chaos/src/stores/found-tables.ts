@@ -206,13 +206,16 @@ export class FoundTables implements TableSearch {
       queues: queues.map(({ survey, traces }) =>
         tableOf([survey.table], [placeText(traces[0].place)]),
       ),
-      totals: totals.map(({ name, query, table, column, measure, value }) => ({
+      totals: totals.map(({ mayFollow, name, query, table, column, measure, value }) => ({
         plan: {
           ...{ command: query, ...(measure && { of: measure.of }) },
           table:
             column === undefined
               ? tableOf([table], ['number of rows'])
-              : tableOf([table], [`sum of ${column}`], `.${column}`),
+              : {
+                  ...tableOf([table], [`sum of ${column}`], `.${column}`),
+                  ...(mayFollow && { mayFollow }),
+                },
         },
         ...{
           title: name,

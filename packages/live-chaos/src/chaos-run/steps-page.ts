@@ -9,6 +9,8 @@ const introduction = `# The steps of the battery
 [The standard battery](chaos-run.md#the-standard-battery) of \`chaos run\` tries these steps in this order. The report lists the
 steps that do not apply to your application. \`--step NAME\` runs one step alone.
 
+A step may aim at work that lies on no path, such as sends without ids. Its danger is then that a fault acted amid inputs.
+
 | Step | What happens | Its [danger](chaos-run.md#paths-and-dangers) is met if |
 | --- | --- | --- |
 `

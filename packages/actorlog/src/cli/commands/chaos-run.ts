@@ -43,7 +43,7 @@ const GIVEN = [
 ] as const
 
 interface Flags extends ServiceFlags {
-  readonly step?: string
+  readonly step?: readonly string[]
   readonly oneAddress?: boolean
   readonly seed?: string
   readonly time?: string
@@ -140,7 +140,11 @@ export function chaosRunCommand(io: Io, exit: (code: number) => void): Command {
       repeated,
       [],
     )
-    .option('--step <name>', 'run only this step of the standard battery')
+    .option(
+      '--step <name>',
+      'run only this step of the standard battery',
+      (name: string, names: readonly string[] = []) => [...names, name],
+    )
     .option(
       '--accept <name>',
       'list this finding, and go on without failing (repeatable)',
@@ -235,8 +239,11 @@ function wordsAfterDashes(self: Command): number | undefined {
 
 async function expectStep(
   scenario: Scenario,
-  { step, quick }: Flags,
+  { step: names = [], quick }: Flags,
+  warn: Warn,
 ): Promise<RunStep | undefined> {
+  const step = names.at(-1)
+  if (new Set(names).size > 1) warn(`a run takes one --step, so only the last is tried: ${step}`)
   if (step === undefined) return undefined
   const { BATTERY_STEPS, FILE_STEP, hasBattery } = await import('@actorlog/chaos/application')
   const steps: RunStep[] = [
@@ -291,7 +298,7 @@ async function run(
     const written = file === undefined ? {} : await scenarioOf(file, warn)
     const scenario = withServiceFlags(withFeeds(written, feeds), flags)
     expectCommands(file, scenario, words, flags)
-    const step = await expectStep(scenario, flags)
+    const step = await expectStep(scenario, flags, warn)
     const schemas = await schemasOf(io, flags, warn)
     return await runApplication({
       scenario,
@@ -339,7 +346,7 @@ async function run(
     if (seen !== undefined) await showInterrupted(seen)
     const isLate = limit.signal.aborted
     throw new CommandError(
-      `${isLate ? 'timed out' : 'interrupted'} before a verdict; the application was stopped`,
+      `${isLate ? 'timed out' : 'interrupted'} before ${seen?.verdict === 'violated' ? 'its last fault' : 'a verdict'}; the application was stopped`,
       {
         code: isLate ? 'TIMEOUT' : 'INTERRUPTED',
         exitCode: isLate ? exitCodes.unreachable : exitCodes.interrupted,

@@ -156,7 +156,8 @@ export class ClusterChaos implements Chaos {
       ({ id }) => id === broker,
     )
     if (found !== undefined) return found.state
-    throw invalid(`unknown broker ${broker}`)
+    const hint = "; give a broker's id as a number, or aim at a role with inject({ kind, target })"
+    throw invalid(`unknown broker ${broker}${typeof broker === 'number' ? '' : hint}`)
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { errorOf } from '@actorlog/protocol'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
+import { disturbancesOf, failsCalls } from '../facts/exposure.ts'
 import { extrasOf } from '../facts/feed.ts'
 import { healedMs } from '../facts/progress.ts'
 import { counted, eventSteps, fetchStep, storyOf } from '../facts/story.ts'
@@ -10,6 +11,9 @@ import { type Check, earliestOfEach, type Found } from './finding.ts'
 import { stuckWork } from './ledger/stuck.ts'
 import type { OpenWork } from './ledger/work.ts'
 import { contentOf, hasFetchedAll, SET_ASIDE, stuckFields, waitingText } from './stuck-consumer.ts'
+
+const RECONNECT =
+  'calls to a service had failed before; check that the application connects again, and that each failure gives its connection back to the pool; if the record was stored in part, its repeat must succeed'
 
 export const consumerLivelocked: Check = {
   name: 'consumer-livelocked',
@@ -50,6 +54,11 @@ function explainLoop(evidence: ApplicationEvidence, work: OpenWork): Found[] {
   const isDuplicate = extrasOf(evidence.plan, log).get(record) === 'duplicate'
   // A record whose output is there, or whose commit was tried, has been processed.
   const isProcessed = (first === undefined && !isDuplicate) || refused !== undefined
+  // Records like it were finished before, so the record itself is hardly the cause.
+  const isAfterFailedCall =
+    !extrasOf(evidence.plan, log).has(record) &&
+    disturbancesOf(history).some((it) => failsCalls(it) && it.fromMs <= (fetches[1]?.atMs ?? 0))
+  const cure = isAfterFailedCall ? RECONNECT : SET_ASIDE
   const fields = stuckFields(evidence, work, record)
   const ending = `it was fetched ${counted(fetches.length, 'time')}, and never committed`
   return [
@@ -66,7 +75,7 @@ function explainLoop(evidence: ApplicationEvidence, work: OpenWork): Found[] {
       ),
       remedy: isProcessed
         ? 'the work is done, but no commit succeeds; if a batch outlasts max.poll.interval.ms or the session, take fewer records at a time'
-        : `${SET_ASIDE}; if its batch outlasts max.poll.interval.ms, take fewer records at a time`,
+        : `${cure}; if its batch outlasts max.poll.interval.ms, take fewer records at a time`,
     },
   ]
 }

@@ -130,6 +130,14 @@ export function explainNoRow(
     !isPassed(end) &&
     !hasGoneOn(end)
   const isOwnCommit = 'offset' in commit && commit.offset === input.record.offset + 1
+  // It shares its fetch and its commit with records that came again, and a batch may be dropped for one of them.
+  const reads = evidence.history.readsOf(input)
+  const again = reads?.fetches.findLast(
+    ({ from, to, instance }) => instance < first.instance && from <= first.from && first.from < to,
+  )
+  const isInRepeatedBatch = again !== undefined && reads?.commitOf(first.from) === commit
+  if (isAtCommit && isInRepeatedBatch && earlier.length === 0)
+    return told('unknown', endAfter(evidence, again.instance, 0), end)
   if (isAtCommit && (earlier.length === 0 || isOwnCommit)) return told(early, end)
   const heldMs = end?.event.type === 'crashed' ? end.event.heldSinceMs : undefined
   // Its call was held back, and other work committed past it.
@@ -159,13 +167,7 @@ export function explainNoRow(
   )?.outputs[0]?.record
   const inHand = earlier.find(({ toMs }) => toMs >= (before?.absentMs ?? 0)) ?? earlier.at(-1)
   if (inHand) return told('taken-as-done', inHand)
-  // It shares its fetch and its commit with records that came again, and a batch may be dropped for one of them.
-  const reads = evidence.history.readsOf(input)
-  const again = reads?.fetches.findLast(
-    ({ from, to, instance }) => instance < first.instance && from <= first.from && first.from < to,
-  )
-  if (again && reads?.commitOf(first.from) === commit)
-    return told('taken-as-done', endAfter(evidence, again.instance, 0))
+  if (isInRepeatedBatch) return told('taken-as-done', endAfter(evidence, again.instance, 0))
   return end && !isPassed(end) ? told(early, end) : told('unknown', ...suspects.slice(0, 2))
 }
 
@@ -275,7 +277,7 @@ export function explainNoRecord(
   const story = storyOf(steps, ending, endMs)
   if (!isEnded && !last && acting.length === 0) {
     const slow = within(disturbancesOf(history), absentMs, timestamp).findLast(
-      ({ kind }) => kind === 'slow-service',
+      ({ kind }) => kind === 'slow-service' || kind === 'pause-client',
     )
     if (slow === undefined) return explanation(row, 'dropped', story)
     const told = storyOf([seen, ...stepsOf([slow])], ending, endMs)

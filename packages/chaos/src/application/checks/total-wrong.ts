@@ -39,9 +39,11 @@ export const totalWrong: Check = {
     ),
   doubts: (evidence) => [
     ...ledgerOf(evidence).totals.flatMap(({ name, title = name, rows }) =>
-      rows.flatMap((row) =>
-        row.fate === 'undecided' ? { reason: undecidedText(title, row) } : [],
-      ),
+      [
+        ...new Set(
+          rows.flatMap((row) => (row.fate === 'undecided' ? undecidedText(title, row) : [])),
+        ),
+      ].map((reason) => ({ reason })),
     ),
     ...(evidence.policy.hasFile ? [] : uncounted(evidence)).map((topic) => ({
       reason: `delivery was not checked: the records of ${topic} do not change the total; if they are not meant to, name the feeds and the totals in a file`,
@@ -59,6 +61,8 @@ function undecidedText(total: string, row: TotalRow & { readonly fate: 'undecide
   const after = row.step ? ` after the step ${row.step}` : ''
   if (row.cause === 'ambiguous')
     return `${total} could not be checked${after}: it has some of ${counted(row.unknown, 'input')} that failed or went to a dead-letter topic, and those may hide a lost or doubled input; check a table with the id of each input instead, with --stored or --database`
+  if (row.cause === 'position')
+    return `${total} grew by more than the count of the inputs; if it is a relay's position in ${row.column}, which may have gaps, add --ignore-table ${row.excuse}; if it is a count, an input was added twice, which --total shows`
   if (!('difference' in row)) return unreadText(total, row)
   const off = `${total} was off by ${numberText(row.difference)}`
   return row.cause === 'rounding'

@@ -6,7 +6,13 @@ import type { Addend } from '../facts/totals.ts'
 import { fieldOf } from '../tap/record-fields.ts'
 import { ANY_COUNT, unchecked } from './excuses.ts'
 import { type Candidate, doubledCount, type FoundStore, followedTables } from './followed-tables.ts'
-import { type Following, type FoundTotal, totalsOf, unsummed } from './found-totals.ts'
+import {
+  type Following,
+  type FoundTotal,
+  totalsOf,
+  unsummed,
+  withFollowedColumn,
+} from './found-totals.ts'
 import { type Inputs, idFieldsOf, type Trace } from './id-places.ts'
 import { type Survey, type Table, type TableSurvey, tableName } from './survey.ts'
 
@@ -58,7 +64,10 @@ export function findingsIn({ tables }: Pick<Survey, 'tables'>, given: Given): Da
       )
       .flatMap((each) => totalsOf(each, given.addends, followingOf(each.table))),
   )
-  const totals = sums.slice(0, TOTALS_MAX)
+  const relayed = stores
+    .flatMap((it) => it.candidates)
+    .flatMap((it) => (sums[0] && topicsAfter(it, given)[0] ? it.survey : []))
+  const totals = sums.slice(0, TOTALS_MAX).map((each) => withFollowedColumn(each, relayed))
   const growing = totals.filter(({ measure }) => measure !== undefined)
   const whyUnchecked = ({ table, skipped, changed }: TableSurvey): UncheckedTable[] => {
     const other = found.others.find(({ survey }) => survey.table === table)

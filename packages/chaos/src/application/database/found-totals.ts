@@ -32,6 +32,8 @@ export interface FoundTotal {
   readonly measure: Measure | undefined
   /** What it is now. */
   readonly value: number
+  /** As in `TablePlan`. */
+  readonly mayFollow?: string
 }
 
 /**
@@ -85,6 +87,23 @@ export function totalsOf(
     changed.includes(ROWS) &&
     (isFollowed ? following === 'varying-rows' : ofColumns.length === 0)
   return [...(isCounted ? totalOf(undefined) : []), ...ofColumns]
+}
+
+/**
+ * A relay may store the highest id that it has sent. That grows as a count of the inputs does, until a rollback leaves a
+ * gap in the ids. `relayed` are the tables whose rows reach a topic.
+ */
+export function withFollowedColumn(total: FoundTotal, relayed: readonly TableSurvey[]): FoundTotal {
+  const [mayFollow] = relayed.flatMap(({ table, rows }) =>
+    table.columns
+      .filter(
+        ({ isGenerated }, at) =>
+          isGenerated && rows.some((cells) => cells[at] === `${total.value}`),
+      )
+      .map(({ name }) => `${tableName(table)}.${name}`),
+  )
+  const isCount = total.column !== undefined && total.measure?.of === 'count'
+  return isCount && mayFollow !== undefined ? { ...total, mayFollow } : total
 }
 
 /** The numbers of a table that have changed and are in none of these totals, without its keys and times. */

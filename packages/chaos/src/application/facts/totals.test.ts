@@ -2,6 +2,7 @@
 
 import t from 'tap'
 import { type TotalAccount, withReading } from '../checks/ledger/total-fates.ts'
+import { withFollowedColumn } from '../database/found-totals.ts'
 import { sumOf } from './subset-sums.ts'
 import {
   type Addend,
@@ -141,4 +142,37 @@ t.test('an alert with the key of an input is no dead letter', async (t) => {
     return deadLettersOf([{ plan: { workloads: [] }, history } as never], 0, [addend(7)]).length
   }
   t.same(['the database is down', '{"error":"down","amount":7,"n":1000}'].map(lettersOf), [0, 1])
+})
+
+t.test("a count that may be a relay's position is not called doubled", async (t) => {
+  const measure = { of: 'count', factors: new Map([['in', 1]]) }
+  const outbox = {
+    table: { name: 'outbox', columns: [{ name: 'n', isGenerated: true }] },
+    rows: [['20']],
+  }
+  const rowAfter = (value: number) => {
+    const { mayFollow } = withFollowedColumn({ column: 'sent', measure, value } as never, [
+      outbox as never,
+    ])
+    const plan = { workloads: [], totals: [{ table: { mayFollow } }] }
+    const wholes = [
+      { plan, logs: { all: [] }, history: { topics: [], sends: { all: [] } } } as never,
+    ]
+    const start = {
+      name: 'the total',
+      measure,
+      knownMs: 0,
+      rightMs: 0,
+      rows: [],
+      unknown: new Map(),
+    }
+    const reading = { atMs: 1, value: value + 2, addends: [addend(7)], wholes, steadyMs: 60_000 }
+    const occasion = { step: undefined, application: undefined }
+    return withReading({ ...start, known: { value, inputs: new Set() } }, reading, occasion, 1)
+      ?.rows[0]
+  }
+  t.match(
+    [rowAfter(20), rowAfter(50)],
+    [{ fate: 'undecided', column: 'outbox.n' }, { fate: 'doubled' }],
+  )
 })

@@ -77,6 +77,13 @@ export type TotalRow = {
     }
   | ({ readonly fate: 'undecided' } & Unread)
   | { readonly fate: 'undecided'; readonly cause: 'ambiguous'; readonly unknown: number }
+  /** It is too high, but may be a relay's position in that column. */
+  | {
+      readonly fate: 'undecided'
+      readonly cause: 'position'
+      readonly column: string
+      readonly excuse: string
+    }
   /** `uncommitted`: inputs may yet come. `rounding`: it is off by less than any input. */
   | {
       readonly fate: 'undecided'

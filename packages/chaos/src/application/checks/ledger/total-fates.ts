@@ -2,6 +2,7 @@
 
 import { DUPLICATE_EVENT, fedTwice } from '../../facts/duplicate-events.ts'
 import type { ApplicationEvidence } from '../../facts/evidence.ts'
+import { tableOf } from '../../facts/tables.ts'
 import {
   type Addend,
   amountOf,
@@ -148,6 +149,10 @@ function rowOf(
   const [whole] = about.step === DUPLICATE_EVENT ? wholes : []
   if (whole && isOffByDuplicates(whole, measure, reading.addends, difference))
     return { ...about, fate: 'delivered', byDuplicates: difference }
+  const { mayFollow: column, excuses = [] } =
+    (wholes[0] && tableOf(wholes[0].plan, account.name)) ?? {}
+  if (column !== undefined && balance.type === 'doubled')
+    return { ...about, fate: 'undecided', cause: 'position', column, excuse: excuses.join(', ') }
   // An application that keeps its offsets elsewhere never shows by a commit that it has finished an input.
   if (balance.type === 'pending' && wholes.every(({ history }) => history.counts.commits === 0)) {
     const loss = rowOf(account, own, reading, { type: 'lost', difference }, about)

@@ -133,18 +133,22 @@ function statementRule(
   }
 }
 
-/** The rule of a fault of services. */
+/** The rule of a fault of services. A connection that is slowed alone is chosen by `isWork`, so not for an empty poll. */
 export function serviceRule(
   name: string,
   { params }: PlannedFault,
   fired: (where: string) => void,
+  isWork: (event: ServiceEvent) => boolean = () => true,
 ): Rule<ServiceEvent, ServiceFate> {
   if (name === 'fail-service-statement') return statementRule(params, fired)
   const { skip = 0, status, connections } = params
   const slowed = new Set<Origin>()
   let [calls, responses] = [0, 0]
-  return ({ service, type, isUncounted, origin }) => {
+  const working = new WeakSet<Origin>()
+  return (event) => {
+    const { service, type, isUncounted, origin } = event
     if ((params['service'] ?? service) !== service) return undefined
+    if (connections !== undefined && isWork(event)) working.add(origin())
     if (name !== 'cut-service' && type !== 'response') return undefined
     if (name === 'cut-service' && type === 'response') return undefined
     if (name === 'lose-service-response' && (isUncounted || ++responses % (Number(skip) + 1) !== 0))
@@ -154,7 +158,8 @@ export function serviceRule(
     if (type === 'connect' && (status !== undefined || (skip !== 0 && calls <= Number(skip))))
       return undefined
     if (connections !== undefined) {
-      if (!isUncounted && slowed.size < Number(connections)) slowed.add(origin())
+      if (!isUncounted && working.has(origin()) && slowed.size < Number(connections))
+        slowed.add(origin())
       if (!slowed.has(origin())) return undefined
     }
     fired(service)

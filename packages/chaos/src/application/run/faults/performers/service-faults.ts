@@ -4,6 +4,7 @@ import type { PlannedFault } from '../../../../plan/plan.ts'
 import type { Removal } from '../../../../world/hook.ts'
 import { seconds } from '../../../facts/story.ts'
 import { type Outage, outageText } from '../../../facts/trials.ts'
+import { isWork } from '../../inputs/polls.ts'
 import { atNextInput } from '../../inputs/single-inputs.ts'
 import type { ApplicationRunner } from '../../runner/runner.ts'
 import { serviceRule } from '../../services/services.ts'
@@ -53,11 +54,16 @@ async function disturbService(
   let acted: { readonly firstMs: number; lastMs: number } | undefined
   let hasExited = false
   const ruleOf = (): ReturnType<typeof serviceRule> =>
-    serviceRule(kind, fault, (where) => {
-      if (isAimed && acted === undefined) note()
-      acted = { firstMs: acted?.firstMs ?? world.nowMs, lastMs: world.nowMs }
-      fired(where)
-    })
+    serviceRule(
+      kind,
+      fault,
+      (where) => {
+        if (isAimed && acted === undefined) note()
+        acted = { firstMs: acted?.firstMs ?? world.nowMs, lastMs: world.nowMs }
+        fired(where)
+      },
+      (event) => isWork(services.poll, event),
+    )
   const hasActed = (): boolean => acted !== undefined
   const atOnce = (): Removal => {
     note()

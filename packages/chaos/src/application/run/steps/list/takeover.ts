@@ -13,7 +13,11 @@ export const takeover: BatteryStep = {
   name: 'takeover',
   summary:
     'With [several instances](chaos-run.md#several-instances), an instance is paused until another has taken its records over. That is tried after each call for an input.',
-  needs: [need(({ instances = 1 }) => instances > 1, 'one instance runs'), joins, reads],
+  needs: [
+    need(({ instances = 1 }) => instances > 1, 'one instance runs; a file can say instances: 2'),
+    joins,
+    reads,
+  ],
   danger: {
     text: 'another instance got a record that the paused instance still held',
     isPerInput: true,
