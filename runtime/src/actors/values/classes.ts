@@ -4,7 +4,7 @@ import { types } from 'node:util'
 import { classNameOf, Refusal } from './refusal.ts'
 
 /**
- * 'fields' arrives as a plain object, and 'empty' as one that lacks some data. A 'handle' is cloned by the platform, and
+ * 'fields' arrives as a plain object, and 'empty' as one that lacks data. A 'handle' is cloned by the platform, and
  * 'transfer' can only be moved.
  */
 export type CloneKind = 'fields' | 'empty' | 'handle' | 'transfer'
