@@ -37,8 +37,6 @@ export interface ApacheKafkaOptions {
   readonly nodes?: number
   /** Broker settings for every node. */
   readonly settings?: Readonly<Record<string, string>>
-  /** Adds a listener named SECURED; brokers keep talking to each other in plaintext. */
-  readonly secured?: 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL'
 }
 
 /** The ports of one node. */
@@ -46,14 +44,11 @@ interface NodePorts {
   readonly id: number
   readonly client: number
   readonly controller: number
-  readonly secured: number
 }
 
 /** A running cluster of Apache Kafka. */
 export class ApacheKafka {
   readonly bootstrapServers: string
-  /** The addresses of the listener that `secured` asked for. */
-  readonly securedServers: string
   /** From the formatting of the directories until every broker is listed, without Maven's time. */
   startMs = 0
   readonly #folder = mkdtempSync(join(tmpdir(), 'actorlog-kafka-'))
@@ -82,7 +77,6 @@ export class ApacheKafka {
 
   private constructor(nodes: readonly NodePorts[]) {
     this.bootstrapServers = nodes.map(({ client }) => `${HOST}:${client}`).join()
-    this.securedServers = nodes.map(({ secured }) => `${HOST}:${secured}`).join()
   }
 
   get pids(): number[] {
@@ -159,21 +153,20 @@ export async function classPathOf(pom: string, folder: string): Promise<string> 
 function settingsOf(
   node: NodePorts,
   nodes: readonly NodePorts[],
-  { settings, secured }: ApacheKafkaOptions,
+  { settings }: ApacheKafkaOptions,
   folder: string,
 ): Readonly<Record<string, string | number>> {
   const replicas = Math.min(3, nodes.length)
   const inSync = replicas < 3 ? 1 : 2
-  const advertised = [`PLAINTEXT://${HOST}:${node.client}`]
-  if (secured !== undefined) advertised.push(`SECURED://${HOST}:${node.secured}`)
+  const advertised = `PLAINTEXT://${HOST}:${node.client}`
   return {
     'process.roles': 'broker,controller',
     'node.id': node.id,
     'controller.quorum.voters': nodes.map((it) => `${it.id}@${HOST}:${it.controller}`).join(),
-    listeners: [...advertised, `CONTROLLER://${HOST}:${node.controller}`].join(),
-    'advertised.listeners': advertised.join(),
+    listeners: [advertised, `CONTROLLER://${HOST}:${node.controller}`].join(),
+    'advertised.listeners': advertised,
     'controller.listener.names': 'CONTROLLER',
-    'listener.security.protocol.map': `CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SECURED:${secured ?? 'SSL'}`,
+    'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT',
     'log.dirs': folder,
     'offsets.topic.replication.factor': replicas,
     'transaction.state.log.replication.factor': replicas,
@@ -193,9 +186,9 @@ function settingsOf(
 }
 
 async function portsOf(nodes: number): Promise<NodePorts[]> {
-  const ports = await freePorts(3 * nodes)
+  const ports = await freePorts(2 * nodes)
   return Array.from({ length: nodes }, (_, at) => {
-    const [client = 0, controller = 0, secured = 0] = ports.slice(3 * at)
-    return { id: at + 1, client, controller, secured }
+    const [client = 0, controller = 0] = ports.slice(2 * at)
+    return { id: at + 1, client, controller }
   })
 }

@@ -7,10 +7,10 @@ import { System } from 'actorlog/actors'
 import { callCounters, counterEntity } from './counter-load.ts'
 import type { CounterOptions, Loaded, LoadOrder } from './counter-process.ts'
 
-const { servers, name, partitions, stateDir }: CounterOptions = JSON.parse(process.argv[2] ?? '')
+const { servers, name, partitions }: CounterOptions = JSON.parse(process.argv[2] ?? '')
 const counter = counterEntity(name, partitions)
 const cluster = await Cluster.connect(servers)
-const system = await System.start({ workers: 0, cluster, ...(stateDir && { stateDir }) })
+const system = await System.start({ workers: 0, cluster })
 await system.run(counter)
 
 // POST /counter/ID/add, as Restate's ingress takes it.

@@ -15,15 +15,9 @@ export interface Counter {
   add(by: number): number
 }
 
-/** Only a system with workers needs `module`. */
-export function counterEntity(
-  name: string,
-  partitions?: number,
-  module?: string,
-): EntityDefinition<Counter> {
+export function counterEntity(name: string, partitions?: number): EntityDefinition<Counter> {
   return entity(name, {
     ...(partitions !== undefined && { partitions }),
-    ...(module !== undefined && { module }),
     state: () => ({ count: 0 }),
     on: { add: (state, by: number) => (state.count += by) },
   })

@@ -8,7 +8,6 @@ export interface CounterOptions {
   readonly servers: string
   readonly name: string
   readonly partitions?: number | undefined
-  readonly stateDir?: string | undefined
 }
 
 /** The arguments of `callCounters`. */

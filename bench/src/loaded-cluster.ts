@@ -68,21 +68,14 @@ export function warmUpRunOf({ millionsPerSecond, seconds }: Throughput): WarmUpR
 export class LoadedCluster {
   readonly #client: Client
   readonly #pids: readonly number[]
-  readonly #ca: string | undefined
   #topics = 0
 
-  /** With `ca`, everything goes over TLS. */
-  static async connect(
-    bootstrapServers: string,
-    pids: readonly number[],
-    ca?: string,
-  ): Promise<LoadedCluster> {
-    const client = await Client.connect(bootstrapServers, ca === undefined ? {} : { tls: { ca } })
-    return new LoadedCluster(client, pids, ca)
+  static async connect(bootstrapServers: string, pids: readonly number[]): Promise<LoadedCluster> {
+    const client = await Client.connect(bootstrapServers)
+    return new LoadedCluster(client, pids)
   }
 
-  private constructor(client: Client, pids: readonly number[], ca: string | undefined) {
-    this.#ca = ca
+  private constructor(client: Client, pids: readonly number[]) {
     this.#client = client
     this.#pids = pids
   }
@@ -98,7 +91,7 @@ export class LoadedCluster {
   consume(load: Load, passes: number): Promise<Throughput> {
     return this.#withTopic(load.partitions, async (topic) => {
       await fill(topic, load)
-      const filled = await LoadedTopic.find(this.#client, topic.name, this.#ca)
+      const filled = await LoadedTopic.find(this.#client, topic.name)
       await this.untilIdle()
       const throughput = await this.#measured(async () => {
         let records = 0
@@ -157,9 +150,9 @@ export class LoadedCluster {
     const name = `load-${process.pid}-${this.#topics++}`
     await admin.createTopics([{ name, partitions, replicas: REPLICAS }])
     // The first record of a partition waits for its followers to start.
-    await (await LoadedTopic.find(this.#client, name, this.#ca)).fillWith(plainBatch(1), 0, 1)
+    await (await LoadedTopic.find(this.#client, name)).fillWith(plainBatch(1), 0, 1)
     await this.untilIdle()
-    const result = await work(await LoadedTopic.find(this.#client, name, this.#ca))
+    const result = await work(await LoadedTopic.find(this.#client, name))
     await admin.deleteTopics([name])
     await this.untilIdle()
     return result
@@ -178,7 +171,7 @@ export class LoadedCluster {
   }
 
   async #addedTo({ name, records }: LoadedTopic): Promise<number> {
-    return (await LoadedTopic.find(this.#client, name, this.#ca)).records - records
+    return (await LoadedTopic.find(this.#client, name)).records - records
   }
 
   #measured(work: () => Promise<number>): Promise<Throughput> {

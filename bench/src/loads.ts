@@ -38,14 +38,14 @@ export class LoadedTopic {
   readonly name: string
   readonly #leaders: readonly Leader[]
 
-  /** Finds the leaders as they are now. With `ca`, the loads use TLS. */
-  static async find(client: Client, name: string, ca?: string): Promise<LoadedTopic> {
+  /** Finds the leaders as they are now. */
+  static async find(client: Client, name: string): Promise<LoadedTopic> {
     const { brokers } = await client.admin.describeCluster()
     const topic = await described(client, name)
     const leaders = brokers.map((address) => {
       const led = topic.partitions.filter(({ leader }) => leader === address.id)
       const ends = led.map(({ partition, highWatermark }) => [partition, Number(highWatermark)])
-      return { address: { ...address, ca }, ends: new Map(ends as [number, number][]) }
+      return { address, ends: new Map(ends as [number, number][]) }
     })
     return new LoadedTopic(
       name,

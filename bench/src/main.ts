@@ -23,7 +23,7 @@ import { tableOf } from './table.ts'
 const SUFFIX = '.bench.js'
 /** These stop the side that is idle. */
 const ALTERNATING = ['load', 'kept']
-const BESIDE_KAFKA = [...ALTERNATING, 'transactions', 'share-group', 'consumer-group']
+const BESIDE_KAFKA = [...ALTERNATING, 'transactions', 'share-group']
 /** These print tables of their own, unless they get `--json`. */
 const OWN_TABLES = ['test-steps']
 const KNOWN = readdirSync(new URL('.', import.meta.url))

@@ -38,11 +38,6 @@ export function residentMib(pid: number): number {
   return statusMib(pid, /VmRSS:\s+(\d+)/)
 }
 
-/** The part of it that is not mapped from files. */
-export function anonymousMib(pid: number): number {
-  return statusMib(pid, /RssAnon:\s+(\d+)/)
-}
-
 /** The most resident memory that a process and each of its children have had, added up. */
 export function peakResidentMib(pid: number): number {
   return statusMib(pid, /VmHWM:\s+(\d+)/)

@@ -2,7 +2,6 @@
 // client. Answers come in the order of the requests.
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
-import { connect as connectTls } from 'node:tls'
 import { Reader } from '@actorlog/bytes'
 import { type Api, encodeRequest, readResponseHeader } from '@actorlog/protocol'
 
@@ -12,8 +11,6 @@ const READ_BYTES = 1024 * 1024
 export interface RawAddress {
   readonly host: string
   readonly port: number
-  /** The authority of a TLS listener, as PEM. */
-  readonly ca?: string | undefined
   /** The id with which the connection introduces itself there. */
   readonly clientId?: string | undefined
 }
@@ -34,11 +31,11 @@ export class RawConnection {
 
   static async open(address: RawAddress): Promise<RawConnection> {
     const connection = new RawConnection(address)
-    await once(connection.#socket, address.ca === undefined ? 'connect' : 'secureConnect')
+    await once(connection.#socket, 'connect')
     return connection
   }
 
-  private constructor({ host, port, ca, clientId = 'bench' }: RawAddress) {
+  private constructor({ host, port, clientId = 'bench' }: RawAddress) {
     this.#clientId = clientId
     const buffer = (): Uint8Array => this.#memory.subarray(this.#end)
     const callback = (length: number): boolean => {
@@ -46,7 +43,7 @@ export class RawConnection {
       return true
     }
     const options = { host, port, onread: { buffer, callback } }
-    this.#socket = ca === undefined ? connect(options) : connectTls({ ...options, ca })
+    this.#socket = connect(options)
     this.#socket.setNoDelay(true)
     this.#socket.on('error', (error) => this.fail(error))
     this.#socket.on('end', () => this.fail(new Error(`${host}:${port} closed the connection`)))
