@@ -6,7 +6,14 @@ copy_programs() {
   mkdir -p "$1/compatibility" "$1/dist"
   echo '{ "private": true, "type": "module" }' >"$1/package.json"
   cp -r "$root"/test/compatibility/{entities,workflows,workflow-patterns,hosted-kafka,earlier-release} "$1/compatibility" &&
-    cp -r "$root"/test/dist/{driver,eventually.js} "$1/dist"
+    cp -r "$root"/test/dist/driver "$1/dist" || return
+  # npm would remove the package from the project's own node_modules.
+  local copy
+  for copy in "$1"/{compatibility,dist}/node_modules/@actorlog/assert; do
+    mkdir -p "$copy/dist" &&
+      cp "$root/packages/assert/package.json" "$copy" &&
+      cp "$root/packages/assert/dist/eventually.js" "$copy/dist" || return
+  done
 }
 
 # install_service TARBALL PROJECT: such a project, with that package.

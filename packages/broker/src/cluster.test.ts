@@ -1,4 +1,5 @@
 // The owner of brokers that do not do as they are told.
+import { eventually } from '@actorlog/assert/eventually'
 import type { ActorSystem } from '@actorlog/runtime'
 import t from 'tap'
 import { Cluster } from './cluster.ts'
@@ -64,7 +65,7 @@ t.test('a broker that does not stop in time is ended, and may start again', asyn
 t.test('a broker that still answers takes its time to close its logs', async (t) => {
   let looks = 0
   const close = async () => {
-    while (looks < 50) await new Promise(setImmediate)
+    await eventually(() => looks >= 50, { intervalMs: 0 })
     return { endOffset: 1 }
   }
   const { host } = nodes(close, async () => {

@@ -4,6 +4,7 @@ import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { MessageChannel } from 'node:worker_threads'
+import { eventually } from '@actorlog/assert/eventually'
 import t, { type Test } from 'tap'
 import { BEGUN, DONE, fates, GATE } from './fixtures/fates.ts'
 import {
@@ -32,13 +33,10 @@ async function start(options: SystemOptions, isWatched = true) {
     Atomics.store(words, GATE, 1)
     Atomics.notify(words, GATE)
   }
-  const reached = (word: number, count: number) => until(() => Atomics.load(words, word) >= count)
+  const reached = (word: number, count: number) =>
+    eventually(() => Atomics.load(words, word) >= count, { intervalMs: 0 })
   const close = () => system.close({ timeout: 0 })
   return { system, events, words, spawn, open, reached, [Symbol.asyncDispose]: close }
-}
-
-async function until(isTrue: () => unknown): Promise<void> {
-  while (!isTrue()) await setImmediate()
 }
 
 function warningsOf(t: Test): string[] {
@@ -150,7 +148,7 @@ for (const kind of ['spawn', 'pool'] as const) {
     void ref.tell.work()
     void ref.tell.exit()
     void ref.tell.add(1)
-    await until(() => it.events.some(({ type }) => type === 'workerDied'))
+    await eventually(() => it.events.some(({ type }) => type === 'workerDied'), { intervalMs: 0 })
     const lost = (message: string) => ({ message, reason: 'worker-died', outcome: 'unknown' })
     t.match(it.events.slice(0, kind === 'pool' ? 2 : 3), [
       lost('exit'),
@@ -176,7 +174,7 @@ for (const workers of [1, 0]) {
     await t.test('a failure of a child that restarts its parent tells of that state', async (t) => {
       await using it = await start({ workers })
       await (await it.spawn('spawn')).ask.failChild()
-      await until(() => it.events.length === 2)
+      await eventually(() => it.events.length === 2, { intervalMs: 0 })
       t.match(it.events, [
         { id: 'child', handler: 'fail', lostStates: 1 },
         { id: '1', handler: 'child', isAsk: false, lostStates: 1 },
@@ -310,7 +308,7 @@ t.test('a signal that is derived after the abort is aborted', async (t) => {
 t.test('an error after handlerTimeout is reported too', async (t) => {
   await using it = await start({ workers: 0, handlerTimeout: 1 })
   await errorOf((await it.spawn('spawn')).ask.failAfterEnd())
-  await until(() => it.events.length === 2)
+  await eventually(() => it.events.length === 2, { intervalMs: 0 })
   t.match(it.events[1], { isAsk: false, error: { message: 'a late bug' } })
 })
 
@@ -327,7 +325,7 @@ t.test('a dropped message closes its file and cancels its stream', async (t) => 
     },
   })
   await t.rejects(ref.ask.work([transfer(file), transfer(stream)]), { code: 'ACTOR_DEAD' })
-  await until(() => isCanceled && !isOpen(fd))
+  await eventually(() => isCanceled && !isOpen(fd), { intervalMs: 0 })
 })
 
 t.test('the warning of a close is out when the close resolves', async (t) => {

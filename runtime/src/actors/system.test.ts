@@ -1,14 +1,10 @@
 // Defined actors as a user meets them: the same cases on worker threads and on the caller's thread.
 import { deepStrictEqual, rejects, throws } from 'node:assert/strict'
-import { setImmediate } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { broken, counter, family, gate, hidden, oneShot } from './fixtures/actors.ts'
 import { slow } from './fixtures/slow-import.ts'
 import { type ActorError, type ActorEvent, actor, type Ref, System } from './index.ts'
-
-async function until(isTrue: () => unknown): Promise<void> {
-  while (!(await isTrue())) await setImmediate()
-}
 
 function failureOf(promise: Promise<unknown>): Promise<ActorError> {
   return promise.then(
@@ -28,7 +24,7 @@ for (const workers of [2, 0]) {
       const log = await spawn()
       const ref: Ref = await system.spawn(family, id, { input: { log }, ...options })
       const logged = async (count: number) => {
-        await until(async () => (await log.ask.seen()).length >= count)
+        await eventually(async () => (await log.ask.seen()).length >= count, { intervalMs: 0 })
         return log.ask.seen()
       }
       return { ref, logged }

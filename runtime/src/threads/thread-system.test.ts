@@ -2,6 +2,7 @@
 import { mock } from 'node:test'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
+import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import type { ActorRef } from '../actor.ts'
 import type { SystemEvent } from '../system.ts'
@@ -33,10 +34,6 @@ function next(system: ThreadSystem, type: SystemEvent['type'], node: string): Pr
       resolve(event)
     })
   })
-}
-
-async function eventually(holds: () => Promise<boolean>): Promise<void> {
-  while (!(await holds())) await new Promise((resolve) => setImmediate(resolve))
 }
 
 t.test('tells and asks reach actors of any thread, from outside and from each other', async (t) => {
@@ -81,7 +78,7 @@ t.test('long messages travel through the arena and leave nothing there', async (
     t.same(await system.ask(far, { type: 'measure', bytes, isKept: false }), { sum: 2 * length })
   }
   t.equal(system.tell(far, { type: 'note', value: 1 }), true)
-  await eventually(async () => (await system.inspect('b')).lentBlocks === 0)
+  await eventually(async () => (await system.inspect('b')).lentBlocks === 0, { intervalMs: 0 })
   await t.rejects(
     system.ask(far, { type: 'measure', bytes: new Uint8Array(2 ** 21), isKept: false }),
     {
@@ -109,7 +106,7 @@ t.test('a batch shared with two followers is one block, held until both let go',
   )
   t.match(await system.inspect('a'), { arenaBlocks: 1 })
   await system.killNode('c')
-  await eventually(async () => (await system.inspect('a')).arenaBlocks === 0)
+  await eventually(async () => (await system.inspect('a')).arenaBlocks === 0, { intervalMs: 0 })
   t.same(await system.ask(leader, { ...batch, isKept: false }), { sum: 1_000_000 }, 'c is dead')
   t.same(await system.ask(leader, { ...batch, isKept: false, sizeBytes: 2 ** 27 }), { sum: -1 })
 })
@@ -125,7 +122,7 @@ t.test(
     const gone = system.ask(work, { type: 'await', target: far })
     const ended = system.terminated(far)
     const driven = system.ask(work, { type: 'drive', target: far, total: 2e9, window: 256 })
-    await eventually(async () => (await system.counters('b')).received > 100_000)
+    await eventually(async () => (await system.counters('b')).received > 100_000, { intervalMs: 0 })
     const open = system.ask(far, { type: 'letGo' }).catch((error) => error.code)
     const back = next(system, 'nodeStarted', 'b')
     await system.killNode('b')
@@ -260,7 +257,7 @@ t.test('a paused thread is excused, and what was sent to it waits', async (t) =>
     isAwake = true
   })
   t.match(await system.ask(far, { type: 'echo', value: 3 }), { value: 3 })
-  await eventually(async () => isAwake)
+  await eventually(async () => isAwake, { intervalMs: 0 })
   t.same(system.nodes, ['a', 'b'])
 })
 
@@ -285,7 +282,9 @@ t.test('a full link refuses tells and fails asks; nothing is lost in silence', a
   t.match(await system.ask(work, order), { overloaded: 1 })
   t.match(await system.counters('a'), { overloaded: 1000 - taken + 1 })
   system.resumeNode('b')
-  await eventually(async () => (await system.ask(far, { type: 'total' })).notes === taken)
+  await eventually(async () => (await system.ask(far, { type: 'total' })).notes === taken, {
+    intervalMs: 0,
+  })
 })
 
 // The sender's one turn is long. Only Linux tells how much of it was waiting for a CPU, which is not being stuck.
@@ -345,7 +344,9 @@ t.test('links fail as asked, one way, also after a restart, and say how often', 
   const counts = await system.links.counts('a', 'b')
   t.ok(counts !== undefined && counts.dropped > 150 && counts.dropped < 350)
   const arriving = 500 - (counts?.dropped ?? 0)
-  await eventually(async () => (await system.ask(far, { type: 'total' })).notes === arriving)
+  await eventually(async () => (await system.ask(far, { type: 'total' })).notes === arriving, {
+    intervalMs: 0,
+  })
   await system.links.set('a', 'b', undefined)
   const order = { type: 'drive', target: far, total: 50, window: 10 } as const
   t.match(await system.ask(work, order), { answered: 50 })
@@ -410,7 +411,7 @@ t.test('a closed system leaves no handle and answers that it is closed', async (
   await asked
   await system.close()
   await system.close()
-  await eventually(async () => process.getActiveResourcesInfo().length <= before)
+  await eventually(async () => process.getActiveResourcesInfo().length <= before, { intervalMs: 0 })
   await t.rejects(system.ask(near, { type: 'echo', value: 1 }), { code: 'ACTOR_SYSTEM_CLOSED' })
   t.throws(() => system.tell(near, { type: 'note', value: 1 }), { code: 'ACTOR_SYSTEM_CLOSED' })
 })
@@ -420,7 +421,9 @@ t.test("a device's event costs one turn", async (t) => {
   const actor = await system.spawn(mischief, undefined)
   const before = await system.counters('a')
   system.tell(actor, { type: 'misbehave', how: 'call a device' })
-  await eventually(async () => (await system.counters('a')).named['device.done'] === 1)
+  await eventually(async () => (await system.counters('a')).named['device.done'] === 1, {
+    intervalMs: 0,
+  })
   const after = await system.counters('a')
   t.equal(after.received - before.received, 101)
   t.ok(after.turns - before.turns < 150, `${after.turns - before.turns} turns`)

@@ -1,8 +1,8 @@
 // Orders transfers without a pause, and keeps what it was told about each.
 import { setTimeout } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 import { repeatUntilStopped } from '../../dist/driver/driver.js'
 import { readToEnd } from '../../dist/driver/read-back.js'
-import { eventually } from '../../dist/eventually.js'
 import { account, LEDGER } from './bank.mjs'
 
 const CALLERS = 100
@@ -36,7 +36,10 @@ export class Load {
   /** Waits until the callers have got further. All of them soon wait for any partition that is stuck. */
   async progress() {
     const wanted = this.#answered + 3 * this.#callers.length
-    await eventually('calls are answered', () => this.#answered >= wanted, WAIT_MS)
+    await eventually(() => this.#answered >= wanted, {
+      what: 'calls are answered',
+      timeoutMs: WAIT_MS,
+    })
   }
 
   async stop() {
@@ -54,7 +57,11 @@ export class Load {
       if (isSame && kind.backlog + kind.waiting + kind.timers === 0) return true
       return setTimeout(500, false)
     }
-    await eventually('all messages and timers are done', isSettled, WAIT_MS, () => kind)
+    await eventually(isSettled, {
+      what: 'all messages and timers are done',
+      timeoutMs: WAIT_MS,
+      seen: () => kind,
+    })
     const balances = await this.balances()
     const records = await readToEnd(this.#client, LEDGER, 1)
     const ledger = records.map(({ key, value }) => ({ id: key, ...JSON.parse(value) }))

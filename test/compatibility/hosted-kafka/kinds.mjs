@@ -1,7 +1,7 @@
 // Short uses of entities, processors and durable actors. Each resolves with a list of what is wrong.
 import { isDeepStrictEqual } from 'node:util'
+import { eventually } from '@actorlog/assert/eventually'
 import { actor, entity, processor, System } from 'actorlog/actors'
-import { eventually } from '../../dist/eventually.js'
 import { WAIT_MS } from './rollout.mjs'
 import { whileProgressing } from './while-progressing.mjs'
 
@@ -54,7 +54,10 @@ export async function eachKind(prefix, admin, app) {
     const ofProcessor = async (system) => {
       await admin.producer().send(`${prefix}-lines`, { value: 'word' })
       const job = await system.run(words)
-      await eventually('it is counted', async () => (await job.get('word'))?.n >= round, WAIT_MS)
+      await eventually(async () => (await job.get('word'))?.n >= round, {
+        what: 'it is counted',
+        timeoutMs: WAIT_MS,
+      })
       return (await job.get('word')).n
     }
     const ofActor = async (system) => {

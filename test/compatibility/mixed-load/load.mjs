@@ -7,10 +7,10 @@ import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
 import { promisify } from 'node:util'
+import { eventually } from '@actorlog/assert/eventually'
 import { Client } from '@actorlog/client'
 import { drive, report } from '../../dist/driver/driver.js'
 import { readToEnd } from '../../dist/driver/read-back.js'
-import { eventually } from '../../dist/eventually.js'
 
 const CLI = `${import.meta.dirname}/../../../packages/actorlog/dist/cli.js`
 const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
@@ -54,7 +54,12 @@ let restarted = 0
 
 // On a busy machine the first kill and restart outlast a short run.
 void pause(Number(seconds) * 1_000)
-  .then(() => eventually('a broker is killed and comes back', () => restarted > 0, 300_000))
+  .then(() =>
+    eventually(() => restarted > 0, {
+      what: 'a broker is killed and comes back',
+      timeoutMs: 300_000,
+    }),
+  )
   .catch(wrong)
   .then(() => ending.abort())
 

@@ -3,9 +3,9 @@
 import { deepStrictEqual, notDeepStrictEqual, ok } from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
+import { eventually } from '@actorlog/assert/eventually'
 import { Cluster } from 'actorlog'
 import { System } from 'actorlog/actors'
-import { eventually } from '../../dist/eventually.js'
 import { ALL_KEYS, casesOf, processorOf, textTopic } from './streams-cases.mjs'
 
 const [folder, seeds, java, ...javaOptions] = process.argv.slice(2)
@@ -63,7 +63,10 @@ async function resultsOf(name) {
     if (value === null) results.delete(key)
     else if (!key.startsWith('end@')) results.set(key, value)
   })
-  await eventually(`${name} is read`, () => (consumer.position(place) ?? 0n) >= end, WAIT_MS)
+  await eventually(() => (consumer.position(place) ?? 0n) >= end, {
+    what: `${name} is read`,
+    timeoutMs: WAIT_MS,
+  })
   await consumer.close()
   await reading
   return results
@@ -177,22 +180,20 @@ const system = await System.start({ workers: 0, cluster })
 const jobs = await Promise.all(cases.map((each) => system.run(processorOf(each))))
 const until = (group, topics) =>
   eventually(
-    `${group} has read all`,
     // The group is unknown before its first member.
     () =>
       isDone(group, topics).catch((error) =>
         error.code === 'GROUP_ID_NOT_FOUND' ? false : Promise.reject(error),
       ),
-    WAIT_MS,
+    { what: `${group} has read all`, timeoutMs: WAIT_MS },
   )
 for (const { name, inputs } of cases) await until(name, [...inputs.keys()])
 for (const job of jobs.filter((_, at) => !/join|within/.test(cases[at].kind)))
   for (const key of ALL_KEYS)
-    await eventually(
-      'the windows are closed',
-      async () => (await job.get(key)).length === 0,
-      WAIT_MS,
-    )
+    await eventually(async () => (await job.get(key)).length === 0, {
+      what: 'the windows are closed',
+      timeoutMs: WAIT_MS,
+    })
 await until(
   'judge',
   cases.flatMap(({ inputs }) => [...inputs.keys()]),

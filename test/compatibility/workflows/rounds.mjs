@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
+import { eventually } from '@actorlog/assert/eventually'
 import { Cluster } from 'actorlog'
 import { System } from 'actorlog/actors'
 import { startBrokers } from '../../dist/driver/brokers.js'
 import { drive, report, reportJudged, say } from '../../dist/driver/driver.js'
 import { Members } from '../../dist/driver/members.js'
-import { eventually } from '../../dist/eventually.js'
 import { judge, madeAgain, PLANS } from './judge.mjs'
 import { Mock } from './mock.mjs'
 import { order } from './order.js'
@@ -99,7 +99,8 @@ async function inStep(round, at) {
   while (orders.size < total) await place()
   const isInStep = () => mock.delayed.some(({ pid }) => pid === members.all[at].process.pid)
   // All of those may have gone to the other process.
-  while (!isInStep()) await eventually('it is in a step', isInStep, 5000).catch(place)
+  while (!isInStep())
+    await eventually(isInStep, { what: 'it is in a step', timeoutMs: 5000 }).catch(place)
   return release
 }
 

@@ -2,7 +2,7 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
 import process from 'node:process'
-import { eventually } from '../eventually.ts'
+import { eventually } from '@actorlog/assert/eventually'
 import { atExit } from './cleanup.ts'
 
 const ANSWER_MS_MAX = 180_000
@@ -27,7 +27,7 @@ export class Child {
     const call = this.#calls++
     this.process.send({ call, name, args })
     const isOver = () => this.#answers.has(call) || !this.process.connected
-    await eventually(`a process answers '${name}'`, isOver, ANSWER_MS_MAX)
+    await eventually(isOver, { what: `a process answers '${name}'`, timeoutMs: ANSWER_MS_MAX })
     const answer = this.#answers.get(call)
     if (!this.#answers.delete(call)) throw new Error(`a process has ended during '${name}'`)
     return answer as Answer

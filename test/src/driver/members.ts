@@ -1,8 +1,8 @@
 // The processes of an application, which share the partitions of its entities, processors or workflows.
 import { fileURLToPath } from 'node:url'
+import { eventually } from '@actorlog/assert/eventually'
 import type { Cluster } from 'actorlog'
 import type { System, SystemOptions } from 'actorlog/actors'
-import { eventually } from '../eventually.ts'
 import { Child } from './child.ts'
 
 const PROJECT = fileURLToPath(new URL('../..', import.meta.url))
@@ -73,7 +73,7 @@ export class Members {
   }
 
   /** Like `eventually`, but fails at once if a process ends by itself. */
-  until(
+  async until(
     what: string,
     isTrue: () => boolean | Promise<boolean>,
     seen?: () => unknown,
@@ -83,6 +83,6 @@ export class Members {
       throw new Error(`a process has ended before ${what}`)
     }
     const held = () => [this.all.map(({ held }) => held), this.failures.slice(-3)]
-    return eventually(what, look, this.#waitMs, seen ?? held)
+    await eventually(look, { what, timeoutMs: this.#waitMs, seen: seen ?? held })
   }
 }

@@ -1,10 +1,10 @@
 // Sends clicks while a test kills things, computes the totals that they must give, and compares the processor's with
 // them: every output once, and no other.
 import { deepStrictEqual, ok } from 'node:assert/strict'
+import { eventually } from '@actorlog/assert/eventually'
 import type { ConnectedCluster, Producer } from 'actorlog'
 import { repeatUntilStopped } from '../driver/driver.ts'
 import { readToEnd } from '../driver/read-back.ts'
-import { eventually } from '../eventually.ts'
 import { clickCounts, clicks, GRACE_MS, PARTITIONS, totals, WINDOW_MS } from './click-counts.ts'
 
 const PAGES = 20
@@ -104,6 +104,6 @@ export class ClickLoad {
         ),
       )
     }
-    await eventually(what, look, WAIT_MS, () => seen)
+    await eventually(look, { what, timeoutMs: WAIT_MS, seen: () => seen })
   }
 }

@@ -3,6 +3,7 @@
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
+import { eventually } from '@actorlog/assert/eventually'
 import { LONG } from '@actorlog/assert/long-tests'
 import { WITH_LMDB } from '@actorlog/assert/wine-limits'
 import { Client } from '@actorlog/client'
@@ -10,7 +11,6 @@ import { describeEntityKind, readEntity } from '@actorlog/streams'
 import { Cluster, codec, topic } from 'actorlog'
 import { entity, processor, System } from 'actorlog/actors'
 import t, { type Test } from 'tap'
-import { eventually } from '../eventually.ts'
 import { temporaryFolder } from '../scenarios/temporary-folder.ts'
 import { definitionsOf, eventsAt, KEYED, KEYS, VALUES } from './entity-definitions.ts'
 import { releaseFile, releasesWith } from './release-files.ts'
@@ -42,7 +42,7 @@ async function checkEntities(t: Test, system: System, client: Client): Promise<v
   t.same({ waiting, timers, backlog }, { waiting: 11, timers: 4, backlog: 2 }, 'as it was left')
   await Promise.all([system.run(list), system.run(note)])
   const isDone = async () => (await describeEntityKind(client, 'list')).timers === 1
-  await eventually('the overdue timers have fired', isDone, WAIT_MS)
+  await eventually(isDone, { what: 'the overdue timers have fired', timeoutMs: WAIT_MS })
 
   const keyed = (idempotencyKey: string) => system.entity(list, 'keyed').with({ idempotencyKey })
   for (const [at, value] of KEYED.entries())
@@ -88,7 +88,7 @@ async function checkProcessors(t: Test, system: System, client: Client): Promise
   t.same(results.sort(), expected.sort())
   const isCounted = async () =>
     isDeepStrictEqual(await latest.get(b), { count: 6, at: new Date(900) })
-  await eventually('the state of a key is continued', isCounted, WAIT_MS)
+  await eventually(isCounted, { what: 'the state of a key is continued', timeoutMs: WAIT_MS })
 }
 
 async function checkRelease(t: Test, release: string, hasStateDir: boolean): Promise<void> {

@@ -1,6 +1,6 @@
 // Runs with handlers, draws, sends and children, for any release to leave in the middle and any other to finish.
+import { eventually } from '@actorlog/assert/eventually'
 import type { System, WorkflowDefinition, workflow } from 'actorlog/actors'
-import { eventually } from '../eventually.ts'
 
 type Shop = WorkflowDefinition<string | undefined>
 
@@ -53,7 +53,7 @@ export async function beginShops(system: System, shop: Shop): Promise<void> {
       const { waitingFor, signals } = await run.status()
       return signals.length === 0 && waitingFor.some(({ name }) => name === 'end')
     }
-    await eventually(`${id} waits`, waits, 60_000)
+    await eventually(waits, { what: `${id} waits` })
   }
 }
 

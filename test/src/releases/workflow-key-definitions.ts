@@ -1,7 +1,7 @@
 // Subscriptions that start an invoice for each month, across a release that has removed another `start`. Every step
 // returns its key.
+import { eventually } from '@actorlog/assert/eventually'
 import type { System, WorkflowDefinition, workflow } from 'actorlog/actors'
-import { eventually } from '../eventually.ts'
 
 /** The keys of each run's steps, by its id. */
 export type StepKeys = Record<string, string[]>
@@ -92,7 +92,7 @@ export class Billing {
         await run.signal('renewed', month)
         const invoice = system.workflow(this.#invoice, `${id}/${month}`)
         const waits = async (): Promise<boolean> => (await invoice.status()).status === 'waiting'
-        await eventually(`the invoice ${id}/${month} waits`, waits, 60_000)
+        await eventually(waits, { what: `the invoice ${id}/${month} waits` })
       }
     await job.close()
   }

@@ -1,6 +1,6 @@
 // Runs whose handlers send, for any release to leave in the middle and any other to finish.
+import { eventually } from '@actorlog/assert/eventually'
 import type { System, WorkflowDefinition, workflow } from 'actorlog/actors'
-import { eventually } from '../eventually.ts'
 
 type Club = WorkflowDefinition<string | undefined>
 
@@ -54,7 +54,7 @@ export async function beginClubs(system: System, club: Club): Promise<void> {
     await run.start(undefined)
     for (const month of [1, 2]) await run.ask('renew', month)
     await run.ask('where')
-    await eventually(`${id} waits`, waits, 60_000)
+    await eventually(waits, { what: `${id} waits` })
     await run.signal('go')
     // That run is meant to fail, and its result only tells when it has.
     await (id === 'failed' ? run.result().catch(() => {}) : run.ask('where'))

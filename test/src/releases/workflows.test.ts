@@ -2,12 +2,12 @@
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { eventually } from '@actorlog/assert/eventually'
 import { Client } from '@actorlog/client'
 import { retryWorkflowRun } from '@actorlog/streams'
 import { Cluster } from 'actorlog'
 import { entity, System, workflow } from 'actorlog/actors'
 import t from 'tap'
-import { eventually } from '../eventually.ts'
 import { temporaryFolder } from '../scenarios/temporary-folder.ts'
 import { releaseFile, releasesWith } from './release-files.ts'
 import { definitionsOf, VALUE } from './workflow-definitions.ts'
@@ -42,7 +42,7 @@ t.test('the runs that were left after a race end as they did in their release', 
   for (const id of RACES) {
     const run = system.workflow(races, id)
     await run.signal('add', 'rum')
-    await eventually(`${id} waits`, async () => (await run.status()).status === 'waiting', 60_000)
+    await eventually(async () => (await run.status()).status === 'waiting', { what: `${id} waits` })
     await run.signal('end', 'done')
     results[id] = await run.result()
   }

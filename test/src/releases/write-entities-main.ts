@@ -6,7 +6,7 @@ import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { eventually } from '../eventually.ts'
+import { eventually } from '@actorlog/assert/eventually'
 import { FOREVER } from './actor-definitions.ts'
 import {
   CENTURY_MS,
@@ -51,7 +51,10 @@ await Promise.all([list, note, ...processors].map((definition) => system.run(def
 await cluster.producer().sendAll('events', eventsAt(110, 120, 310, 320))
 for (const { name } of processors) await cluster.until.lag(name, 0)
 await cluster.producer().sendAll('events', eventsAt(STUCK_AT).slice(0, 1))
-await eventually('a record is stuck', () => failures.includes('actorFailed sessions'), WAIT_MS)
+await eventually(() => failures.includes('actorFailed sessions'), {
+  what: 'a record is stuck',
+  timeoutMs: WAIT_MS,
+})
 
 const of = (id: string) => system.entity(list, id)
 for (const value of VALUES.slice(0, 5)) await of('json').ask.add(value)
@@ -72,15 +75,17 @@ await of('timers').ask.addLater('first', SOON_MS, 1)
 await of('ticks').ask.tickEvery(SOON_MS / 2)
 await system.entity(note, 'dead').ask.add('stored')
 await system.entity(note, 'dead').tell.fail(VALUES)
-await eventually('there is a dead letter', () => failures.includes('deadLetter note'), WAIT_MS)
+await eventually(() => failures.includes('deadLetter note'), {
+  what: 'there is a dead letter',
+  timeoutMs: WAIT_MS,
+})
 
 // Two entities become busy, so the messages of further entities are spilled. An entity between attempts is not busy.
 await of('asking').tell.relay('asked', 7n)
-await eventually(
-  'the ask is handled',
-  async () => (await of('asked').ask.get()).length === 1,
-  WAIT_MS,
-)
+await eventually(async () => (await of('asked').ask.get()).length === 1, {
+  what: 'the ask is handled',
+  timeoutMs: WAIT_MS,
+})
 await of('retried').tell.fail('first')
 await of('parked').tell.hang(1n)
 for (const id of ['parked', 'retried', 'spilled', 'spilled-too'])

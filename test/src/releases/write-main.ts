@@ -5,8 +5,8 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { eventually } from '@actorlog/assert/eventually'
 import type { Cluster } from 'actorlog'
-import { eventually } from '../eventually.ts'
 import { readContents } from './contents.ts'
 
 const CODECS = ['gzip', 'snappy', 'lz4', 'zstd'] as const
@@ -95,13 +95,16 @@ async function writeCompacted(cluster: Cluster): Promise<void> {
       await producer.send('prices', { key, value, timestamp })
     }
   }
-  await eventually('the first round is compacted on every broker', async () => {
-    const { topics } = await readContents(cluster)
-    const logs = (broker: number): string[] =>
-      readdirSync(join(dir, `broker-${broker}/prices-0`)).filter((name) => name.endsWith('.log'))
-    const isMerged = [1, 2, 3].every((broker) => logs(broker).length === 2)
-    return isMerged && topics['prices']?.partitions[0]?.records.length === 5
-  })
+  await eventually(
+    async () => {
+      const { topics } = await readContents(cluster)
+      const logs = (broker: number): string[] =>
+        readdirSync(join(dir, `broker-${broker}/prices-0`)).filter((name) => name.endsWith('.log'))
+      const isMerged = [1, 2, 3].every((broker) => logs(broker).length === 2)
+      return isMerged && topics['prices']?.partitions[0]?.records.length === 5
+    },
+    { what: 'the first round is compacted on every broker' },
+  )
 }
 
 async function writeSettings({ admin }: Cluster): Promise<void> {

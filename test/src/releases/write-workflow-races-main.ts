@@ -6,7 +6,7 @@ import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { eventually } from '../eventually.ts'
+import { eventually } from '@actorlog/assert/eventually'
 import { RACES, racesOf } from './workflow-race-definitions.ts'
 
 const WAIT_MS = 60_000
@@ -34,10 +34,10 @@ for (const isFirst of [true, false]) {
     }
     if (isFirst) await run.start()
     for (const item of isFirst ? ['tea', 'milk'] : ['rum']) {
-      await eventually(`${id} waits`, waits, WAIT_MS)
+      await eventually(waits, { what: `${id} waits`, timeoutMs: WAIT_MS })
       await run.signal('add', item)
     }
-    await eventually(`${id} waits`, waits, WAIT_MS)
+    await eventually(waits, { what: `${id} waits`, timeoutMs: WAIT_MS })
     if (isFirst) continue
     await run.signal('end', 'done')
     results[id] = await run.result()

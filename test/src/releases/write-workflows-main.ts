@@ -6,7 +6,7 @@ import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { eventually } from '../eventually.ts'
+import { eventually } from '@actorlog/assert/eventually'
 import { definitionsOf, VALUE } from './workflow-definitions.ts'
 
 const WAIT_MS = 60_000
@@ -40,7 +40,7 @@ const isReady = async (): Promise<boolean> => {
   const runs = await Promise.all(['raced', 'child', 'sleeping'].map((id) => of(id).status()))
   return runs.every(({ status }) => status === 'waiting') && calls.some((it) => !it.includes(' '))
 }
-await eventually('the runs wait', isReady, WAIT_MS)
+await eventually(isReady, { what: 'the runs wait', timeoutMs: WAIT_MS })
 await running.close()
 await of('unread').start('input')
 await system.close()

@@ -1,10 +1,10 @@
 // Rounds of breaking a cluster that works: in each, one thing goes wrong and is put right, and afterwards every
 // record that was acknowledged must be there once, in order, on every replica.
 import { setTimeout as pause } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 import { Client } from '@actorlog/client'
 import { drive } from '../driver/driver.ts'
 import { endsOf, readBack } from '../driver/read-back.ts'
-import { eventually } from '../eventually.ts'
 import type { History } from './history.ts'
 import { differences } from './replica-files.ts'
 import { Workload } from './workload.ts'
@@ -87,12 +87,11 @@ export async function playRounds(
   }
   const settle = async (roundsDone: number): Promise<string | undefined> => {
     if (roundsDone === 0) return flows(history).then(() => undefined)
-    await eventually(
-      'every replica is in sync',
-      () => isWhole(world),
-      WHOLE_MS_MAX,
-      () => world.statuses(),
-    )
+    await eventually(() => isWhole(world), {
+      what: 'every replica is in sync',
+      timeoutMs: WHOLE_MS_MAX,
+      seen: () => world.statuses(),
+    })
     await flows(history)
     const now = performance.now()
     const gapMs = Math.max(...history.lanes.map((lane) => lane.gapMs(now)))
@@ -123,7 +122,11 @@ async function isWhole(world: World): Promise<boolean> {
 async function flows({ lanes }: History): Promise<void> {
   const since = performance.now()
   const silent = () => lanes.filter(({ lastAckAt }) => lastAckAt <= since).map(({ name }) => name)
-  await eventually('records flow', () => silent().length === 0, FLOW_MS_MAX, silent)
+  await eventually(() => silent().length === 0, {
+    what: 'records flow',
+    timeoutMs: FLOW_MS_MAX,
+    seen: silent,
+  })
 }
 
 /** Holds the producers until the group has read everything and the replicas are equal. */
@@ -137,8 +140,16 @@ async function compare(folder: string, client: Client, workload: Workload): Prom
     await client.admin.describeGroups(['rounds']),
     workload.members(),
   ]
-  await eventually('the group has read all', () => behind().length === 0, GROUP_MS_MAX, seen)
+  await eventually(() => behind().length === 0, {
+    what: 'the group has read all',
+    timeoutMs: GROUP_MS_MAX,
+    seen,
+  })
   const differ = () => differences(folder, BROKERS)
-  await eventually('replicas are equal', () => differ().length === 0, FLOW_MS_MAX, differ)
+  await eventually(() => differ().length === 0, {
+    what: 'replicas are equal',
+    timeoutMs: FLOW_MS_MAX,
+    seen: differ,
+  })
   workload.release(performance.now())
 }

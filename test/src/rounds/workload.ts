@@ -1,6 +1,6 @@
 // Producers with acks=all and a consumer group, at a modest pace, all the time. Every producer writes to every
 // partition with several records under way, so that retries could reorder if anything did.
-import { setTimeout as pause } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 import type { Client, Consumer, Producer } from '@actorlog/client'
 import { repeatUntilStopped } from '../driver/driver.ts'
 import { History, Lane, nameOf } from './history.ts'
@@ -9,6 +9,8 @@ const PRODUCERS = 3
 const CONSUMERS = 2
 /** Between two sends of a lane. */
 const PACE_MS = 10
+/** Longer than a send may take to fail. */
+const HOLD_MS_MAX = 300_000
 const IN_FLIGHT_MAX = 16
 
 export interface WorkloadOptions {
@@ -45,7 +47,7 @@ export class Workload {
   /** Sends nothing more until `release`; resolves when nothing is under way. */
   async hold(): Promise<void> {
     this.#isHeld = true
-    while (this.#underWay > 0) await pause(PACE_MS)
+    await eventually(() => this.#underWay === 0, { timeoutMs: HOLD_MS_MAX })
   }
 
   release(now: number): void {

@@ -2,6 +2,7 @@
 import { once } from 'node:events'
 import { rmSync } from 'node:fs'
 import { connect } from 'node:net'
+import { eventually } from '@actorlog/assert/eventually'
 import { startLocal } from '@actorlog/broker'
 import { Reader } from '@actorlog/bytes'
 import { Client } from '@actorlog/client'
@@ -11,7 +12,6 @@ import { addRaftVoterApi } from '@actorlog/protocol/client/80-add-raft-voter'
 import { removeRaftVoterApi } from '@actorlog/protocol/client/81-remove-raft-voter'
 import { METADATA_TOPIC } from '@actorlog/raft'
 import t from 'tap'
-import { eventually } from '../eventually.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
 const NOBODY = 'AAAAAAAAAAAAAAAAAAAAAA'
@@ -48,28 +48,37 @@ t.test('the leader is removed, another one leads, and it is added again', async 
   const { cluster, ask, quorum } = await started({
     'controller.quorum.bootstrap.servers': 'localhost:9093',
   })
-  await eventually('the log says who votes', async () => {
-    const { voters } = await quorum()
-    return voters.length === 3 && voters.every((voter) => voter.replicaDirectoryId !== NOBODY)
-  })
+  await eventually(
+    async () => {
+      const { voters } = await quorum()
+      return voters.length === 3 && voters.every((voter) => voter.replicaDirectoryId !== NOBODY)
+    },
+    { what: 'the log says who votes' },
+  )
   const { leaderId, voters } = await quorum()
   const leader = voters.find(({ replicaId }) => replicaId === leaderId)
   const key = { voterId: leaderId, voterDirectoryId: leader?.replicaDirectoryId ?? NOBODY }
   const removal = { clusterId: cluster.clusterId, ...key }
   t.match(await ask(removeRaftVoterApi, removal), { errorCode: errorCodes.NONE })
-  await eventually('another one leads two voters', async () => {
-    const now = await quorum()
-    return now.leaderId >= 0 && now.leaderId !== leaderId && now.voters.length === 2
-  })
+  await eventually(
+    async () => {
+      const now = await quorum()
+      return now.leaderId >= 0 && now.leaderId !== leaderId && now.voters.length === 2
+    },
+    { what: 'another one leads two voters' },
+  )
   const client = await Client.connect(cluster.bootstrapServers)
   await client.admin.createTopics({ name: 'orders', partitions: 3 })
   await client.close()
   const listeners = [{ name: 'CONTROLLER', host: 'localhost', port: 9093 }]
   const addition = { ...removal, timeoutMs: 2000, listeners, ackWhenCommitted: true }
-  await eventually('it has caught up and votes again', async () => {
-    const { errorCode } = await ask(addRaftVoterApi, addition)
-    return errorCode === errorCodes.NONE || errorCode === errorCodes.DUPLICATE_VOTER
-  })
+  await eventually(
+    async () => {
+      const { errorCode } = await ask(addRaftVoterApi, addition)
+      return errorCode === errorCodes.NONE || errorCode === errorCodes.DUPLICATE_VOTER
+    },
+    { what: 'it has caught up and votes again' },
+  )
   t.match(await ask(addRaftVoterApi, addition), { errorCode: errorCodes.DUPLICATE_VOTER })
   t.match(await ask(removeRaftVoterApi, { ...removal, voterId: 9 }), {
     errorCode: errorCodes.VOTER_NOT_FOUND,
@@ -91,15 +100,18 @@ t.test('a voter that lost its disk votes with the new one', async (t) => {
     return voters.map((voter) => voter.replicaDirectoryId)
   }
   const areListed = (ids: readonly string[]) => ids.length === 3 && !ids.includes(NOBODY)
-  await eventually('the log says who votes', async () => areListed(await directories()))
+  await eventually(async () => areListed(await directories()), { what: 'the log says who votes' })
   const before = await directories()
   await cluster.kill(2)
   rmSync(`${folder}/broker-2`, { recursive: true })
   await cluster.restart(2)
-  await eventually('all three vote, one with another disk', async () => {
-    const now = await directories()
-    return areListed(now) && now[1] !== before[1] && now[0] === before[0]
-  })
+  await eventually(
+    async () => {
+      const now = await directories()
+      return areListed(now) && now[1] !== before[1] && now[0] === before[0]
+    },
+    { what: 'all three vote, one with another disk' },
+  )
   t.same((await quorum()).places, places)
   await cluster.close()
 })

@@ -1,8 +1,8 @@
 // Our consumer in a consumer group (KIP-848): partitions move one by one, and no record is lost or read twice while
 // members come and go, change protocol, or lose their coordinator.
+import { eventually } from '@actorlog/assert/eventually'
 import { Cluster, type ConsumerOptions } from 'actorlog'
 import t, { type Test } from 'tap'
-import { eventually } from '../eventually.ts'
 
 t.setTimeout(120_000)
 
@@ -62,15 +62,18 @@ async function scene(t: Test, name: string) {
   }
   /** Sends records while the group rebalances, until its members own these numbers of partitions. */
   const settle = (counts: Record<string, number>) =>
-    eventually(`the members own ${JSON.stringify(counts)}`, async () => {
-      await send()
-      const owned = [...owners.values()]
-      return Object.entries(counts).every(
-        ([who, count]) => owned.filter((it) => it === who).length === count,
-      )
-    })
+    eventually(
+      async () => {
+        await send()
+        const owned = [...owners.values()]
+        return Object.entries(counts).every(
+          ([who, count]) => owned.filter((it) => it === who).length === count,
+        )
+      },
+      { what: `the members own ${JSON.stringify(counts)}` },
+    )
   const verify = async () => {
-    await eventually('everything is read', () => read.length >= sent.length)
+    await eventually(() => read.length >= sent.length, { what: 'everything is read' })
     t.same(read.toSorted(), sent.toSorted(), 'every record is read once')
     t.same(overlaps, [], 'no partition had two owners')
   }
@@ -173,11 +176,11 @@ for (const groupProtocol of ['classic', 'consumer'] as const) {
     for (const [at, name] of [first, second].entries()) {
       await cluster.admin.createTopics({ name, partitions: 2 })
       await producer.send(name, { value: 'x' })
-      await eventually(`${name} is read`, () => read.includes(name))
-      await eventually(`${name} is shared`, owned(at + 1))
+      await eventually(() => read.includes(name), { what: `${name} is read` })
+      await eventually(owned(at + 1), { what: `${name} is shared` })
     }
     await cluster.admin.deleteTopics([first])
-    await eventually(`${first} is given up`, owned(1))
+    await eventually(owned(1), { what: `${first} is given up` })
     for (const { consumer, ended } of members) await Promise.all([consumer.close(), ended])
     t.same(read, [first, second])
   })

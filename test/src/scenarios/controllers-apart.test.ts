@@ -1,9 +1,9 @@
 // Controllers that are nodes of their own (process.roles=controller): the brokers follow their quorum, and outlive its
 // leader; both are found again in their folder.
+import { eventually } from '@actorlog/assert/eventually'
 import { startLocal } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
 import t from 'tap'
-import { eventually } from '../eventually.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
 t.test('three brokers and three controllers', async (t) => {
@@ -33,10 +33,13 @@ t.test('three brokers and three controllers', async (t) => {
   await client.admin.createTopics({ name: 'orders', partitions: 3, replicas: 3 })
 
   await cluster.kill(leaderId)
-  await eventually('another controller leads', async () => {
-    const now = await client.admin.describeQuorum()
-    return now.leaderId !== leaderId && now.leaderId > 3
-  })
+  await eventually(
+    async () => {
+      const now = await client.admin.describeQuorum()
+      return now.leaderId !== leaderId && now.leaderId > 3
+    },
+    { what: 'another controller leads' },
+  )
   await client.admin.createTopics({ name: 'payments', partitions: 1, replicas: 3 })
   await cluster.restart(leaderId)
   await client.close()

@@ -1,9 +1,9 @@
 // A partition, a coordinator and a controller throw in the middle of their work while records flow with acks=all.
 // Brokers have three nodes each on this thread, so every message that may cross threads also passes its codec.
 import { kinds } from '@actorlog/actors'
+import { eventually } from '@actorlog/assert/eventually'
 import { startLocal } from '@actorlog/broker'
 import t from 'tap'
-import { eventually } from '../eventually.ts'
 import { playRounds } from '../rounds/rounds.ts'
 import { killsOnly, ROUNDS_TOPIC } from '../rounds/world.ts'
 import { temporaryFolder } from './temporary-folder.ts'
@@ -54,7 +54,7 @@ t.test('nothing that was acknowledged is lost or doubled', async (t) => {
   const kill = async (broker: number) => {
     const { kind, type } = victims.shift() ?? VICTIMS[0]
     armed = { kind, type, node: kind === 'group-shard' ? '' : `broker-${broker}` }
-    await eventually(`a ${kind} crashes`, () => failures.includes(`the ${kind} crashes`), 30_000)
+    await eventually(() => failures.includes(`the ${kind} crashes`), { what: `a ${kind} crashes` })
   }
   // The supervision restarts the coordinator, and the cluster the broker of the others.
   const world = killsOnly({

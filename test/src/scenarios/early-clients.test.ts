@@ -2,7 +2,7 @@
 // brokers for a fault, and an administrator's request of it then waits until its time is up.
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
-import { setImmediate as turn } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 import { Reader } from '@actorlog/bytes'
 import { encodeRequest, readResponseHeader } from '@actorlog/protocol'
 import { metadataApi } from '@actorlog/protocol/client/03-metadata'
@@ -18,16 +18,15 @@ const REQUEST = Buffer.concat(
   ),
 )
 
-async function connectedAtLast(port: number, host: string): Promise<Socket> {
-  for (;;) {
+function connectedAtLast(port: number, host: string): Promise<Socket> {
+  const connected = () => {
     const socket = connect(port, host)
-    const isThere = await once(socket, 'connect').then(
-      () => true,
-      () => false,
+    return once(socket, 'connect').then(
+      () => socket,
+      () => undefined,
     )
-    if (isThere) return socket
-    await turn()
   }
+  return eventually(connected, { intervalMs: 0 })
 }
 
 t.test('the first answer of a broker that starts names it', async (t) => {

@@ -1,5 +1,6 @@
 // Fetches over TCP whose records are regions of files: they count like any others, and fail like any other read.
 import { connect } from 'node:net'
+import { eventually } from '@actorlog/assert/eventually'
 import { startLocal } from '@actorlog/broker'
 import { Reader } from '@actorlog/bytes'
 import { Client } from '@actorlog/client'
@@ -7,7 +8,6 @@ import { type File, FileError, type Files, faultyFiles, MemoryFiles } from '@act
 import { encodeRequest } from '@actorlog/protocol'
 import { fetchApi } from '@actorlog/protocol/client/01-fetch'
 import t from 'tap'
-import { eventually } from '../eventually.ts'
 
 const VALUE = Uint8Array.from({ length: 100_000 }, (_, at) => at % 251)
 
@@ -87,7 +87,9 @@ t.test('a read error within a region is reported as one of the disk', async (t) 
   t.teardown(close)
   const consumer = client.consumer({ topics: 'large', from: 'earliest' })
   const reading = consumer[Symbol.asyncIterator]().next()
-  await eventually('the broker reports EIO', () => events.some((event) => event.includes('EIO')))
+  await eventually(() => events.some((event) => event.includes('EIO')), {
+    what: 'the broker reports EIO',
+  })
   await consumer.close()
   t.match(await reading, { done: true })
   t.notOk(events.some((event) => event.includes('connection lost')))

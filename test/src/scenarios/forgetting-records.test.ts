@@ -1,10 +1,10 @@
 // A topic forgets what is too much, and what somebody deletes: on every replica, also after a restart, and whoever
 // asks for it is told where the topic begins now.
 
+import { eventually } from '@actorlog/assert/eventually'
 import { Client } from '@actorlog/client'
 import t from 'tap'
 import { startThreads } from '../bundled-threads.ts'
-import { eventually } from '../eventually.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
 const PROPERTIES = {
@@ -41,7 +41,7 @@ t.test('old segments go, then records that somebody deletes', async (t) => {
     await client.admin.createTopics({ name: 'clicks', partitions: 1, replicas: 3, config })
     await write(client, 40)
     // A segment has four records, and three segments are the fewest with as much as is to be kept.
-    await eventually('old segments are gone', async () => (await begins(client)) >= 28n)
+    await eventually(async () => (await begins(client)) >= 28n, { what: 'old segments are gone' })
     begin = await begins(client)
     t.equal(begin, 28n, 'but no more than that')
     t.equal(await firstRead(client), begin)

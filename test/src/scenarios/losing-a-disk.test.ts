@@ -1,10 +1,10 @@
 // Brokers with two disks: replicas are spread over them, and the loss of the second one takes only its own along.
+import { eventually } from '@actorlog/assert/eventually'
 import { type LocalCluster, startLocal } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
 import { NodeRandom, nodeClock } from '@actorlog/node-ports'
 import { type Files, faultyFiles, MemoryFiles } from '@actorlog/ports'
 import t from 'tap'
-import { eventually } from '../eventually.ts'
 
 const PARTITIONS = 6
 
@@ -72,24 +72,30 @@ t.test('a lost disk moves its leaders, and its broker goes on with the other', a
     })
     return isRight === true
   }
-  await eventually('the lost replicas are led by others', async () => {
-    await send()
-    return await isMoved()
-  })
+  await eventually(
+    async () => {
+      await send()
+      return await isMoved()
+    },
+    { what: 'the lost replicas are led by others' },
+  )
   t.match(local.cluster.brokers[0], { id: 1, state: 'running' })
 
   await local.cluster.kill(1)
   await local.cluster.restart(1)
-  await eventually('what it has left is in sync again', isMoved)
+  await eventually(isMoved, { what: 'what it has left is in sync again' })
   t.same(disks.kept(1, '/broker-1'), left, 'no second copy of what lies on the lost disk')
 
   disks.broken.clear()
   await local.cluster.kill(1)
   await local.cluster.restart(1)
-  await eventually('the disk is back, and all it had', async () => {
-    const [topic] = await admin.describeTopics(['spread'], { offsets: false })
-    return topic?.partitions.every(({ isr }) => isr.length === 3) === true
-  })
+  await eventually(
+    async () => {
+      const [topic] = await admin.describeTopics(['spread'], { offsets: false })
+      return topic?.partitions.every(({ isr }) => isr.length === 3) === true
+    },
+    { what: 'the disk is back, and all it had' },
+  )
 
   await producer.close()
   await client.close()

@@ -1,10 +1,10 @@
 // A replica moves to another disk of its broker while records come and go, is the same there, and stays there.
+import { eventually } from '@actorlog/assert/eventually'
 import { startLocal } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
 import { NodeRandom, nodeClock } from '@actorlog/node-ports'
 import { MemoryFiles } from '@actorlog/ports'
 import t from 'tap'
-import { eventually } from '../eventually.ts'
 
 const RECORDS = 300
 
@@ -59,10 +59,13 @@ t.test('records are written and read while their replica moves', async (t) => {
   await admin.moveReplicas(1, [move])
   t.same((await homes()).sort(), [home, `${path} soon`].sort(), 'both are shown')
   while (sent < RECORDS) await send()
-  await eventually('it has arrived', async () => {
-    const now = await homes()
-    return now.length === 1 && now[0] === path
-  })
+  await eventually(
+    async () => {
+      const now = await homes()
+      return now.length === 1 && now[0] === path
+    },
+    { what: 'it has arrived' },
+  )
 
   await cluster.kill(1)
   await cluster.restart(1)

@@ -1,10 +1,10 @@
 // Every kind of actor that holds state is crashed, and brokers are added and removed, while idempotent producers,
 // a consumer group, transactions and a share group all work with acks=all. Nothing is lost or doubled.
+import { eventually } from '@actorlog/assert/eventually'
 import { LONG } from '@actorlog/assert/long-tests'
 import { Client, Cluster, type ClusterOptions, codec, topic } from 'actorlog'
 import t, { type Test } from 'tap'
 import { endsOf, readBack } from '../driver/read-back.ts'
-import { eventually } from '../eventually.ts'
 import { Workload } from '../rounds/workload.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
@@ -58,12 +58,15 @@ function transactionalLoad(cluster: Cluster) {
     flows: async () => {
       const before = [committed.length, taken.size] as const
       const grew = () => committed.length > before[0] && taken.size > before[1]
-      await Promise.race([eventually('jobs flow', grew, WAIT_MS), failed])
+      await Promise.race([eventually(grew, { what: 'jobs flow', timeoutMs: WAIT_MS }), failed])
     },
     check: async (t: Test) => {
       isOver = true
       await writing
-      await eventually('all jobs are taken', () => committed.every((it) => taken.has(it)), WAIT_MS)
+      await eventually(() => committed.every((it) => taken.has(it)), {
+        what: 'all jobs are taken',
+        timeoutMs: WAIT_MS,
+      })
       await queue.close()
       await taking
       t.equal(taken.size, committed.length, 'the share group got no aborted record')
@@ -106,11 +109,10 @@ async function underLoad(
   const flows = async (): Promise<void> => {
     await cluster.until.healthy({ timeout: WAIT_MS })
     const since = performance.now()
-    await eventually(
-      'records flow',
-      () => history.lanes.every((it) => it.lastAckAt > since),
-      WAIT_MS,
-    )
+    await eventually(() => history.lanes.every((it) => it.lastAckAt > since), {
+      what: 'records flow',
+      timeoutMs: WAIT_MS,
+    })
     await transactional.flows()
   }
   try {
@@ -120,7 +122,7 @@ async function underLoad(
     await transactional.check(t)
     const ends = await endsOf(client, PLAIN.topic, PLAIN.partitions)
     const hasRead = () => ends.every((end, at) => history.deliveredTo(at) >= end)
-    await eventually('the group has read all', hasRead, WAIT_MS)
+    await eventually(hasRead, { what: 'the group has read all', timeoutMs: WAIT_MS })
     history.check(await readBack(client, PLAIN.topic, ends))
   } finally {
     await workload.stop()
@@ -135,7 +137,7 @@ t.test('crashing partitions, coordinators and controllers', LONG, (t) =>
     const crash = async (pattern: string, outcome: string): Promise<void> => {
       // A coordinator may be just moving back to its preferred broker.
       const isThere = () => actors.inspect(pattern).then(Boolean, () => false)
-      await eventually(`${pattern} runs`, isThere, WAIT_MS)
+      await eventually(isThere, { what: `${pattern} runs`, timeoutMs: WAIT_MS })
       t.match(await actors.crash(pattern), { outcome }, pattern)
       await flows()
     }

@@ -1,4 +1,5 @@
 // Durable clusters on the disks of macOS and Windows, as `modelledFiles` emulates them.
+import { eventually } from '@actorlog/assert/eventually'
 import { type LocalClusterOptions, startLocal } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
 import { NodeRandom, nodeClock } from '@actorlog/node-ports'
@@ -10,7 +11,6 @@ import {
   modelledFiles,
 } from '@actorlog/ports'
 import t from 'tap'
-import { eventually } from '../eventually.ts'
 
 const FOLDERS = { 'case-insensitive': '/data', windows: 'C:\\kafka\\data' }
 
@@ -68,8 +68,9 @@ for (const model of ['case-insensitive', 'windows'] satisfies DiskModel[]) {
       replicas.some(({ topic }) => topic === 'orders')
     const path = (await where()).find((it) => !hasOrders(it))?.path ?? ''
     await first.admin.moveReplicas(1, [{ topic: 'orders', partition: 0, path }])
-    await eventually('it has moved', async () =>
-      (await where()).every((it) => hasOrders(it) === (it.path === path)),
+    await eventually(
+      async () => (await where()).every((it) => hasOrders(it) === (it.path === path)),
+      { what: 'it has moved' },
     )
     await first.cluster.kill(1)
     await first.cluster.restart(1)
@@ -88,7 +89,9 @@ for (const model of ['case-insensitive', 'windows'] satisfies DiskModel[]) {
     await admin.createTopics({ name: 'orders' })
     await t.rejects(admin.createTopics({ name: 'Orders' }), refusal)
     await t.rejects(producer.send('ORDERS', { value: 'x' }), { code: refusal.code }, 'on demand')
-    await eventually('the log has the cause', async () => /ORDERS.*case-insens/.test(events.join()))
+    await eventually(async () => /ORDERS.*case-insens/.test(events.join()), {
+      what: 'the log has the cause',
+    })
     await t.rejects(admin.createTopics([{ name: 'both' }, { name: 'Both' }]))
     const device = admin.createTopics({ name: 'aux.events' })
     await (model === 'windows' ? t.rejects(device, { message: /for a device/ }) : device)

@@ -1,9 +1,9 @@
 // Settings and request fields at the ends of their ranges, and placement beside a broker that is down.
+import { eventually } from '@actorlog/assert/eventually'
 import { startLocal } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
 import { Cluster } from 'actorlog'
 import t, { containing } from 'tap'
-import { eventually } from '../eventually.ts'
 import { SessionConsumer } from './fixtures/session-consumer.ts'
 
 async function started(properties: Record<string, string>) {
@@ -33,9 +33,11 @@ for (const minBytes of [0, -1]) {
       const consumer = new SessionConsumer(sockets, broker, 'orders', [0], minBytes)
       for (const count of [1, 2, 3]) {
         const { responses } = consumer
-        await eventually('the session has found nothing', () => consumer.responses > responses + 2)
+        await eventually(() => consumer.responses > responses + 2, {
+          what: 'the session has found nothing',
+        })
         await client.producer().send('orders', { value: 'a' })
-        await eventually('the record is read', () => consumer.offsets.get(0) === count)
+        await eventually(() => consumer.offsets.get(0) === count, { what: 'the record is read' })
       }
       consumer.close()
       t.equal((await partitionOf('orders'))?.isr.length, 3)

@@ -1,7 +1,7 @@
 // Our share consumer against whole clusters: acknowledgements, locks, transactions, administration, dying brokers.
+import { eventually } from '@actorlog/assert/eventually'
 import { type AcquiredRecord, Cluster, codec, type ShareConsumer, topic } from 'actorlog'
 import t from 'tap'
-import { eventually } from '../eventually.ts'
 
 t.setTimeout(120_000)
 
@@ -98,10 +98,13 @@ t.test('a lock runs out unless it is renewed', async (t) => {
   await using other = cluster.shareConsumer(options)
   let again: Job[] | undefined
   const waiting = take(other, 1, (record) => other.accept(record)).then((it) => (again = it))
-  await eventually('the other member has the record', async () => {
-    await slow.renew(kept)
-    return again !== undefined
-  })
+  await eventually(
+    async () => {
+      await slow.renew(kept)
+      return again !== undefined
+    },
+    { what: 'the other member has the record' },
+  )
   t.equal(named(await waiting), '1#2')
   await t.rejects(slow.renew(lost), { code: 'INVALID_RECORD_STATE' })
   slow.accept(kept)
@@ -120,10 +123,13 @@ t.test('aborted records and markers are not delivered', async (t) => {
   }
   await using consumer = cluster.shareConsumer(options)
   const reading = take(consumer, 3, (record) => t.match(record.value, /kept|last/))
-  await eventually('the lag is 0', async () => {
-    const [group] = await admin.describeGroups(['committed']).catch(() => [])
-    return group?.offsets[0]?.lag === 0n
-  })
+  await eventually(
+    async () => {
+      const [group] = await admin.describeGroups(['committed']).catch(() => [])
+      return group?.offsets[0]?.lag === 0n
+    },
+    { what: 'the lag is 0' },
+  )
   await consumer.close()
   t.equal(named(await reading), 'kept#1 last#1')
 })
@@ -211,14 +217,16 @@ t.test(
     )
     for (const broker of [1, 2, 3]) {
       const sending = send(numbers(300, 300 * (broker - 1)))
-      await eventually('records are being read', () => seen.size > 300 * (broker - 1))
+      await eventually(() => seen.size > 300 * (broker - 1), { what: 'records are being read' })
       const fault = await cluster.chaos.kill(broker)
       await sending
-      await eventually('all records are read', () => seen.size === 300 * broker, 30_000)
+      await eventually(() => seen.size === 300 * broker, { what: 'all records are read' })
       await fault.heal()
       await cluster.until.healthy()
     }
-    await eventually('all records are accepted', async () => (await lagOf('failover')) === 0n)
+    await eventually(async () => (await lagOf('failover')) === 0n, {
+      what: 'all records are accepted',
+    })
     await Promise.all([...consumers.map((it) => it.close()), ...loops])
     t.same(again, [])
     const starts = await admin.listOffsets(

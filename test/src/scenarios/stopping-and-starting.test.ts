@@ -6,12 +6,12 @@ import { appendFileSync, existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { eventually } from '@actorlog/assert/eventually'
 import { type Cluster, startLocal } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
 import { MemoryFiles, readWhole } from '@actorlog/ports'
 import t from 'tap'
 import { startThreads } from '../bundled-threads.ts'
-import { eventually } from '../eventually.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
 const MARKER = '.kafka_cleanshutdown'
@@ -101,7 +101,7 @@ t.test('a broker that waits in vain for the others may stop, its logs as they we
     )
     return Promise.race([answer, pause(100, true)])
   }
-  await eventually('it waits', isThere)
+  await eventually(isThere, { what: 'it waits' })
   t.equal(found()[2], 'undefined')
   await cluster.stop(1)
   await waiting

@@ -1,9 +1,9 @@
 // A start and a stop sync only what has changed. On macOS each sync flushes the whole drive.
+import { eventually } from '@actorlog/assert/eventually'
 import { startLocal } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
 import { faultyFiles, MemoryFiles } from '@actorlog/ports'
 import t from 'tap'
-import { eventually } from '../eventually.ts'
 
 t.setTimeout(240_000)
 
@@ -45,7 +45,9 @@ t.test('360 replicas cost five syncs each if they have changed, and none otherwi
     const hosted = async () => (await cluster.statuses()).flatMap(({ replicas }) => replicas)
     const wanted = REPLICAS * (work === 'create' ? 1 : 2)
     const records = async () => (await hosted()).reduce((sum, { endOffset }) => sum + endOffset, 0)
-    await eventually('all replicas have all records', async () => (await records()) === wanted)
+    await eventually(async () => (await records()) === wanted, {
+      what: 'all replicas have all records',
+    })
     const whileRunning = synced.splice(0)
     await cluster.close()
     disk.losePower()

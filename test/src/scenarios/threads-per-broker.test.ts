@@ -1,4 +1,5 @@
 // One broker on several real threads: its data outlives kills, and its directory opens with any number of threads.
+import { eventually } from '@actorlog/assert/eventually'
 import type { Cluster } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
 import { nodeFiles } from '@actorlog/node-ports'
@@ -7,7 +8,6 @@ import { Cluster as Library } from 'actorlog'
 import t, { seededBytes } from 'tap'
 import { startThreads } from '../bundled-threads.ts'
 import { endsOf, readBack } from '../driver/read-back.ts'
-import { eventually } from '../eventually.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
 const PARTITIONS = [0, 1, 2, 3, 4, 5]
@@ -73,7 +73,9 @@ t.test(
       t.same(directory?.replicas.map(({ partition }) => partition).sort(), PARTITIONS)
       const file = `${folder}/broker-1/${OFFSET_CHECKPOINTS.logStart}`
       const starts = () => readOffsetCheckpoint(nodeFiles, file).map(({ offset }) => offset)
-      await eventually('one file has all log starts', () => starts().join('') === '111111')
+      await eventually(() => starts().join('') === '111111', {
+        what: 'one file has all log starts',
+      })
       await cluster.kill(1)
     }
     {

@@ -1,4 +1,5 @@
 // With the timing 'fast', a member keeps its place if an injected fault ends its connection, or makes its client do so.
+import { eventually } from '@actorlog/assert/eventually'
 import { NodeSockets } from '@actorlog/node-ports'
 import { errorCodes } from '@actorlog/protocol'
 import { findCoordinatorApi } from '@actorlog/protocol/client/10-find-coordinator'
@@ -6,7 +7,6 @@ import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'
 import { heartbeatApi } from '@actorlog/protocol/client/12-heartbeat'
 import { Cluster, type FaultSpec } from 'actorlog'
 import t from 'tap'
-import { eventually } from '../eventually.ts'
 import { RawConnection } from './fixtures/raw-connection.ts'
 
 t.setTimeout(120_000)
@@ -43,7 +43,7 @@ for (const threads of [false, true]) {
       const { connection, beat } = await join(spec.kind)
       const fault = await cluster.chaos.inject(spec)
       void connection.call(heartbeatApi, 3, beat)
-      await eventually('the fault has acted', () => fault.fired > 0)
+      await eventually(() => fault.fired > 0, { what: 'the fault has acted' })
       await fault.heal()
       connection.end()
     }
@@ -51,7 +51,9 @@ for (const threads of [false, true]) {
     ;(await join('killed')).connection.end()
     const membersOf = async (groups: string[]) =>
       (await cluster.admin.describeGroups(groups)).map(({ members }) => members.length)
-    await eventually('the member is removed', async () => (await membersOf(['killed']))[0] === 0)
+    await eventually(async () => (await membersOf(['killed']))[0] === 0, {
+      what: 'the member is removed',
+    })
     t.strictSame(await membersOf(FAULTS.map(({ kind }) => kind)), [1, 1, 1])
   })
 }

@@ -1,7 +1,7 @@
 // What a transaction tells its caller is true, also when answers are lost, in both protocols.
+import { eventually } from '@actorlog/assert/eventually'
 import { type ActorlogError, Cluster } from 'actorlog'
 import t from 'tap'
-import { eventually } from '../eventually.ts'
 import { useOldProtocol } from './old-transactions.ts'
 
 const topic = 'payments'
@@ -98,7 +98,7 @@ for (const level of [2, 0]) {
     const producer = cluster.producer({ transactionalId: 'idle' })
     await producer.initTransactions()
     const isExpired = async () => (await cluster.admin.listTransactions()).length === 0
-    await eventually('the id has expired', isExpired, 60_000)
+    await eventually(isExpired, { what: 'the id has expired' })
     t.match(await failureOf(producer.transaction((tx) => tx.send(topic, { value: 'never' }))), {
       code: 'INVALID_PRODUCER_ID_MAPPING',
       outcome: 'aborted',

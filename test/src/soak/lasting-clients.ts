@@ -1,6 +1,6 @@
 // The clients that stay for the whole soak: a producer for each codec, a transactional one, a consumer of each kind.
+import { eventually } from '@actorlog/assert/eventually'
 import type { Client, Producer } from '@actorlog/client'
-import { eventually } from '../eventually.ts'
 
 const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const
 const PARTITIONS = 12
@@ -72,12 +72,11 @@ export class LastingClients {
 
   async round(round: number): Promise<void> {
     await Promise.all([this.#produce(), this.#transact(round)])
-    await eventually(
-      'the lasting consumers have read everything',
-      () => this.#readers.every(({ read }) => read >= this.#sent),
-      CATCH_UP_MS_MAX,
-      () => ({ sent: this.#sent, read: this.#readers.map(({ read }) => read) }),
-    )
+    await eventually(() => this.#readers.every(({ read }) => read >= this.#sent), {
+      what: 'the lasting consumers have read everything',
+      timeoutMs: CATCH_UP_MS_MAX,
+      seen: () => ({ sent: this.#sent, read: this.#readers.map(({ read }) => read) }),
+    })
   }
 
   async close(): Promise<void> {

@@ -1,7 +1,7 @@
 // What comes and goes in each round, through the shipped client and always under new names: a topic, producers, groups
 // of each kind, a user with a token, an ACL and a quota.
+import { eventually } from '@actorlog/assert/eventually'
 import { ActorlogError, type Admin, Client } from '@actorlog/client'
-import { eventually } from '../eventually.ts'
 import type { SoakCluster } from './soak-cluster.ts'
 
 const SPREADS_MS_MAX = 60_000
@@ -119,13 +119,13 @@ async function administer(admin: Admin, topic: string): Promise<void> {
 }
 
 /** A broker may hear of a change a little later than the one that made it. */
-function untilKnown(code: RegExp, work: () => Promise<void>): Promise<void> {
+async function untilKnown(code: RegExp, work: () => Promise<void>): Promise<void> {
   const isDone = (): Promise<boolean> =>
     work().then(
       () => true,
       (error: unknown) => (hasCode(error, code) ? false : Promise.reject(error)),
     )
-  return eventually(`no ${code.source} error`, isDone, SPREADS_MS_MAX)
+  await eventually(isDone, { what: `no ${code.source} error`, timeoutMs: SPREADS_MS_MAX })
 }
 
 function hasCode(error: unknown, code: RegExp): boolean {

@@ -4,10 +4,10 @@
 import process from 'node:process'
 import { setTimeout as pause } from 'node:timers/promises'
 import { inspect, parseArgs } from 'node:util'
+import { eventually } from '@actorlog/assert/eventually'
 import { unpack } from '@actorlog/telemetry'
 import { scratchFolder } from '../driver/cleanup.ts'
 import { drive, report, say } from '../driver/driver.ts'
-import { eventually } from '../eventually.ts'
 import { growthOf, type Sample } from './growth.ts'
 import { startMixedLoad } from './mixed-load.ts'
 import { PLANT_VARIABLE, PLANTED_LEAKS } from './planted-leaks.ts'
@@ -65,11 +65,19 @@ async function untilReleased({ cluster }: SoakCluster): Promise<void> {
     ['memory.arena_blocks', 'memory.arena_lent_blocks'].flatMap(await countersOf(cluster))
   // A fetch between brokers may be on its way.
   const isEmpty = async (): Promise<boolean> => (await blocks()).every((count) => count <= 1)
-  await eventually('the arenas are empty', isEmpty, RELEASE_MS_MAX, blocks)
+  await eventually(isEmpty, {
+    what: 'the arenas are empty',
+    timeoutMs: RELEASE_MS_MAX,
+    seen: blocks,
+  })
   if (process.platform !== 'linux')
     return say('skipped the check for deleted files: it needs Linux')
   const deleted = (): string[] => openDeletedFiles(folder)
-  await eventually('no deleted file is open', () => deleted().length === 0, RELEASE_MS_MAX, deleted)
+  await eventually(() => deleted().length === 0, {
+    what: 'no deleted file is open',
+    timeoutMs: RELEASE_MS_MAX,
+    seen: deleted,
+  })
 }
 
 /** Runs all rounds; resolves to the samples after the warm-up. */

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { setFlagsFromString, writeHeapSnapshot } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { BroadcastChannel, threadId } from 'node:worker_threads'
-import { eventually } from '../eventually.ts'
+import { eventually } from '@actorlog/assert/eventually'
 
 const CHANNEL = 'actorlog-soak'
 const ANSWER_MS_MAX = 120_000
@@ -53,7 +53,10 @@ export class Threads {
   async measure(): Promise<ThreadMemory[]> {
     const asked = this.#started.size
     this.#channel.postMessage({ type: 'measure' } satisfies Message)
-    await eventually('every thread answers', () => this.#answers.length >= asked, ANSWER_MS_MAX)
+    await eventually(() => this.#answers.length >= asked, {
+      what: 'every thread answers',
+      timeoutMs: ANSWER_MS_MAX,
+    })
     const answers = this.#answers.splice(0)
     if (answers.some(({ isPlanted }) => !isPlanted))
       throw new Error('the file of the planted leak was not loaded')

@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process'
 import { execPath } from 'node:process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import { eventually } from '@actorlog/assert/eventually'
 import { searchSize } from '@actorlog/assert/long-tests'
 import { Cluster, codec, topic } from 'actorlog'
 import { processor, System } from 'actorlog/actors'
@@ -33,7 +34,7 @@ t.test(`${KEYS} keys in a heap of ${HEAP_MIB} MiB`, async (t) => {
     input,
     ['k0', 'k1', 'k1'].map((key) => ({ key, value: '' })),
   )
-  while ((await job.get('k1'))?.n !== 2);
+  await eventually(async () => (await job.get('k1'))?.n === 2, { intervalMs: 0 })
   await job.close()
   const stored = new Map<
     string,

@@ -1,6 +1,6 @@
 // Lag and the last records where offsets hold none: behind markers, in aborted transactions, after compaction.
 
-import { setTimeout as pause } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 import { searchSize } from '@actorlog/assert/long-tests'
 import t, { containing } from 'tap'
 import { Cluster } from '../index.ts'
@@ -28,7 +28,9 @@ async function transact(topic: string, end: 'commit' | 'abort', values: readonly
   await transaction[end]()
   const endFor = async (isolation: 'read_committed' | 'read_uncommitted') =>
     (await admin.listOffsets([{ topic, partition: 0 }], 'latest', { isolation }))[0]?.offset
-  while ((await endFor('read_committed')) !== (await endFor('read_uncommitted'))) await pause(5)
+  await eventually(
+    async () => (await endFor('read_committed')) === (await endFor('read_uncommitted')),
+  )
 }
 
 async function lagsFrom(topic: string, offsets: readonly number[]) {
@@ -93,8 +95,10 @@ t.test('records that were compacted away or deleted are no lag', async (t) => {
   }))
   await plain.sendAll('compacted', records)
   await plain.send('compacted', { key: 'last', value: 'last', timestamp: Date.now() + 1000 })
-  while ((await run('consume', 'compacted', '-e', '-f', '%v ')).stdout !== '0 99 last ')
-    await pause(20)
+  await eventually(
+    async () => (await run('consume', 'compacted', '-e', '-f', '%v ')).stdout === '0 99 last ',
+    { intervalMs: 20 },
+  )
   t.same(await lagsFrom('compacted', [0, 1, 100]), [3, 2, 1])
   t.equal(await tail('compacted', 3), '0 99 last ')
   await plain.sendAll('trimmed', records)

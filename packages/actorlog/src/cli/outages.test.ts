@@ -3,6 +3,7 @@
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { setTimeout } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { Cluster } from '../index.ts'
 import { groupLag } from '../library/groups/lag.ts'
@@ -131,7 +132,7 @@ t.test('nothing is saved or moved by start offsets that cannot be read', async (
   await admin.createTopics([{ name: 'orders', assignment: [[1]] }])
   await admin.alterShareGroupOffsets('jobs', [{ topic: 'orders', partition: 0, offset: 0n }])
   await admin.reassignPartitions([{ topic: '__share_group_state', partition: 0, replicas: [2] }])
-  while ((await admin.listReassignments()).length > 0);
+  await eventually(async () => (await admin.listReassignments()).length === 0, { intervalMs: 0 })
   await chaos.kill(2)
   const path = join(t.testdir(), 'saved.snapshot')
   for (const line of [`snapshot save ${path}`, 'group seek jobs --to end --execute']) {

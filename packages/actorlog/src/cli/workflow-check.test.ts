@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { eventually } from '@actorlog/assert/eventually'
 import { Client } from '@actorlog/client'
 import {
   acceptDifferences,
@@ -90,7 +91,10 @@ t.test('a person accepts a difference', async (t) => {
   t.match(await run('accept', 'cart', 'c-0'), { code: 4, stderr: /is not held/ })
   const refs = IDS.slice(20, 23).map((id) => system.workflow(cart, id))
   for (const ref of refs) await ref.signal('checkout', ref.id)
-  while (((await system.workflowRuns(cart)).counts.held ?? 0) < refs.length);
+  await eventually(
+    async () => ((await system.workflowRuns(cart)).counts.held ?? 0) >= refs.length,
+    { intervalMs: 0 },
+  )
   t.match(await run('get', 'cart', 'c-20'), { stdout: /40 in place of 20.*workflow accept/ })
   t.match(await run('accept', 'cart', 'c-20'), { code: 0, stdout: /cart\/c-20 will go on/ })
   t.equal(await refs[0]?.result(), 'c-20')
@@ -154,7 +158,9 @@ t.test('a process that has not answered accepts later, unless it has begun since
   const record = { partition, key: 'c-25', value: JSON.stringify(command) }
   await producer.send('entity.workflow.cart.inbox', record)
   await system.workflow(cart, 'c-25').signal('checkout', 1)
-  while (((await system.workflowRuns(cart)).counts.held ?? 0) === 0);
+  await eventually(async () => ((await system.workflowRuns(cart)).counts.held ?? 0) !== 0, {
+    intervalMs: 0,
+  })
   t.match(warnings, [/c-24: A person has accepted/, /c-25: An acceptance is ignored/])
 })
 

@@ -1,4 +1,5 @@
 // The runs of one workflow, as the command line and the console's routes show and change them.
+import { eventually } from '@actorlog/assert/eventually'
 import { System, workflow } from '@actorlog/streams'
 import t from 'tap'
 import { Cluster } from '../index.ts'
@@ -60,7 +61,7 @@ t.test('runs are shown with their steps and errors, and text stays text', async 
       arrivals.set(id, resolve)
       void runOf(id).start(id === ODD ? ODD : 'tea')
     })
-    while ((await runOf(id).status()).status !== 'waiting');
+    await eventually(async () => (await runOf(id).status()).status === 'waiting', { intervalMs: 0 })
   }
   t.match((await run()).stdout, /^WORKFLOW +RUNNING +WAITING .*\norder +0 +4 +0 +0 +0 +0\n$/)
   t.match(await run('list', 'order', '--limit', '2'), {
@@ -112,7 +113,7 @@ t.test('a run is signalled, cancelled, retried and deleted', async (t) => {
   )
   isDown = false
   t.match(await run('retry', 'order', 'o-3'), { code: 0 })
-  while ((await runOf('o-3').status()).status === 'failed');
+  await eventually(async () => (await runOf('o-3').status()).status !== 'failed', { intervalMs: 0 })
   t.equal(await runOf('o-3').result(), 'fragile')
 
   await runCommand('entity', 'delete', 'workflow.order', ODD, '-y', '-b', cluster.bootstrapServers)
@@ -139,7 +140,9 @@ t.test('progress, checkpoints and warnings are shown', async (t) => {
   const its = system.workflow(copy, 'c')
   await its.signal('odd')
   await its.start()
-  while ((await its.status()).waitingFor[0]?.error === undefined);
+  await eventually(async () => (await its.status()).waitingFor[0]?.error !== undefined, {
+    intervalMs: 0,
+  })
   const { stdout } = await run('get', 'copy', 'c')
   t.match(stdout, /\nprogress \{ pages: 2n \}\nwarning +The handler.*'odd'.*checkpoint 'page 2'/s)
   t.match(

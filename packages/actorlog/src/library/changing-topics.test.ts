@@ -1,6 +1,6 @@
 // Calls and consumers that outlive a change of their topic.
 
-import { setImmediate } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { Cluster } from '../index.ts'
 
@@ -20,7 +20,7 @@ t.test('a deletion that is repeated spares a new topic of that name', async (t) 
   const target = { calls: { api: 'DeleteTopics' } }
   await cluster.chaos.inject({ kind: 'lost-answer', target, times: 1 })
   const deletion = client.admin.deleteTopics(['again', 'once'])
-  while ((await admin.listTopics()).length > 0) await setImmediate()
+  await eventually(async () => (await admin.listTopics()).length === 0, { intervalMs: 0 })
   await admin.createTopics({ name: 'again' })
   await deletion
   t.same(

@@ -1,5 +1,6 @@
 // Pools. The jobs count their own runs in shared memory, so the count owes nothing to the code that is tested.
 import { setImmediate } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 import fc from 'fast-check'
 import t from 'tap'
 import { jobs } from '../fixtures/jobs.ts'
@@ -28,7 +29,9 @@ async function start(options: SystemOptions, poolOptions: PoolOptions = {}, syst
     Atomics.notify(runs, gate)
   }
   const begun = async (...indexes: number[]) => {
-    while (!indexes.every((index) => Atomics.load(runs, index) > 0)) await setImmediate()
+    await eventually(() => indexes.every((index) => Atomics.load(runs, index) > 0), {
+      intervalMs: 0,
+    })
   }
   const close = () => (system as System).close()
   return { system, pool, runs, events, open, begun, [Symbol.asyncDispose]: close }
@@ -178,7 +181,7 @@ for (const workers of [2, 0]) {
       const held = it.pool.ask.hold(0, GATE)
       await errorOf(it.pool.ask.fail('{'))
       const queued = [it.pool.ask.run(1), it.pool.ask.run(2)]
-      while (it.events.length < 8) await setImmediate()
+      await eventually(() => it.events.length >= 8, { intervalMs: 0 })
       it.open()
       t.same(await Promise.all([held, ...queued]), [0, 1, 2])
       it.runs[it.runs.length - 1] = 0

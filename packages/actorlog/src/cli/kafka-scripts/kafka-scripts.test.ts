@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
+import { eventually } from '@actorlog/assert/eventually'
 import t, { containing } from 'tap'
 import { Cluster } from '../../library/cluster/cluster.ts'
 import { runAttended, runCommand } from '../testing/command-in-process.ts'
@@ -119,14 +120,16 @@ t.test('a topic from the HTTP API is described with the broker that it has lost'
   await cluster.until.healthy()
   t.equal(await described('--unavailable-partitions'), '')
   await cluster.chaos.kill(3)
-  let text = ''
-  while (text === '') text = await described('--unavailable-partitions')
+  let text = await eventually(() => described('--unavailable-partitions'))
   t.match(
     text,
     /^\tTopic: alone\tPartition: 0\tLeader: none\tReplicas: 3\tIsr: \tElr: 3\t[^\n]*\n$/,
   )
   await cluster.admin.reassignPartitions([{ topic: 'moving', partition: 0, replicas: [1, 3] }])
-  while (!text.includes('Replicas: 1,3')) text = await described('--topic=moving')
+  await eventually(async () => {
+    text = await described('--topic=moving')
+    return text.includes('Replicas: 1,3')
+  })
   t.match(text, /ReplicationFactor: 1\t.*\tIsr: 1\tAdding Replicas: 3\tRemoving Replicas: \tElr/s)
   t.notMatch(await described('--under-replicated-partitions'), 'moving')
 })

@@ -5,9 +5,9 @@ import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
-import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { gunzipSync, gzipSync } from 'node:zlib'
+import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
 import { runAttended } from '../testing/command-in-process.ts'
@@ -184,7 +184,7 @@ async function longRestore(): Promise<() => Promise<void>> {
   await commit('app', 't', 2n)
   const [, old] = await topicIds()
   return async () => {
-    while ((await topicIds()).includes(old ?? '')) await pause(1)
+    await eventually(async () => !(await topicIds()).includes(old ?? ''), { intervalMs: 1 })
   }
 }
 
@@ -222,6 +222,6 @@ t.test('so does kill -9 of the command', async (t) => {
   await once(child, 'exit')
   const isBack = async () => JSON.stringify(await state()) === JSON.stringify(old)
   // A topic may be deleted while its offsets are looked up.
-  while (!(await isBack().catch(() => false))) await pause(50)
+  await eventually(() => isBack().catch(() => false), { intervalMs: 50 })
   t.equal(await read('t'), 'saved later ')
 })

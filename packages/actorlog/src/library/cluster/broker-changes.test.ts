@@ -2,6 +2,7 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
+import { eventually } from '@actorlog/assert/eventually'
 import { startLocal } from '@actorlog/broker'
 import t, { type Test } from 'tap'
 import type { BrokerProgress } from './broker-changes.ts'
@@ -101,7 +102,7 @@ t.test('a dead controller is removed, unless it has the only copy of a partition
   const { leaderId } = await cluster.admin.describeQuorum()
   await cluster.admin.createTopics({ name: 'single', assignment: [[leaderId]] })
   await cluster.chaos.kill(leaderId)
-  while ((await ids(cluster)).brokers.includes(leaderId));
+  await eventually(async () => !(await ids(cluster)).brokers.includes(leaderId), { intervalMs: 0 })
   await t.rejects(cluster.removeBroker(leaderId), { code: 'LEADER_NOT_AVAILABLE' })
   await cluster.admin.deleteTopics(['single'])
   await cluster.removeBroker(leaderId)
@@ -170,7 +171,7 @@ t.test('closing the cluster takes back a broker that is starting', async (t) => 
     isInternal: true,
   })
   const refused = t.rejects(cluster.addBroker(), { code: 'CLOSED' })
-  while (!existsSync(`${options.dir}/broker-2`)) await new Promise(setImmediate)
+  await eventually(() => existsSync(`${options.dir}/broker-2`), { intervalMs: 0 })
   await cluster.close()
   await refused
   t.notOk(existsSync(`${options.dir}/broker-2`))

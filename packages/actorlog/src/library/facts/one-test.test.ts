@@ -1,5 +1,6 @@
 // The facts of one test, as a fixture gets them from the HTTP API.
 
+import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { Cluster } from '../cluster/cluster.ts'
 import type { ClusterOptions } from '../cluster/cluster-options.ts'
@@ -25,7 +26,11 @@ async function started(options: ClusterOptions = {}) {
     },
     connect: (clientId: string) => Cluster.connect(cluster.bootstrapServers, { clientId }),
     async untilFetched(client: string) {
-      while (!(await notes()).some((it) => it.readings.some((each) => each.client === client)));
+      await eventually(
+        async () =>
+          (await notes()).some((it) => it.readings.some((each) => each.client === client)),
+        { intervalMs: 0 },
+      )
     },
     [Symbol.asyncDispose]: () => cluster.close(),
   }
@@ -187,7 +192,7 @@ for (const isJoinSeen of [true, false]) {
       (await cluster.ownBrokers.history.read('mark')).activity?.successes.some(
         (it) => it.api === 'Heartbeat',
       )
-    while (!(await hasBeaten()));
+    await eventually(hasBeaten, { intervalMs: 0 })
     await cluster.producer().send('orders', { value: 'a' })
     const facts: readonly { kind: string; cause?: string }[] = outcomeOf(
       await notes.read('mark'),

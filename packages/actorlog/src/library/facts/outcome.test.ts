@@ -1,4 +1,5 @@
 // The counts and facts of `exec`, from the notes of brokers in this process.
+import { eventually } from '@actorlog/assert/eventually'
 import type { Activity } from '@actorlog/broker'
 import fc from 'fast-check'
 import t from 'tap'
@@ -188,7 +189,7 @@ t.test('a topic that was written, deleted and created again is not called unwrit
   await using consumer = reader.consumer({ topics: 'orders', from: 'earliest' })
   void consumer[Symbol.asyncIterator]().next()
   const hasFetched = async () => (await world.activity())?.readings.length
-  while (!(await hasFetched()));
+  await eventually(hasFetched, { intervalMs: 0 })
   t.match((await world.outcome()).facts, [
     { kind: 'unread-records', topic: 'orders', records: 1, cause: 'topic-deleted' },
   ])

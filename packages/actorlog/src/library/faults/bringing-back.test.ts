@@ -1,8 +1,8 @@
 // A broker that is restarted or resumed is free of the faults that stopped it, however they were written.
 
+import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { Cluster, type FaultSpec } from '../../index.ts'
-import { eventually } from './fixtures/lab.ts'
 
 const cluster = await Cluster.start({ brokers: 3, http: true })
 const { chaos } = cluster

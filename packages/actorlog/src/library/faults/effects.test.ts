@@ -1,10 +1,11 @@
 // Every kind of fault has its effect on a live cluster, which recovers when it is healed; or it is simulation-only.
 // Arguments: `threads` for brokers on threads, and the kinds to test if not all.
 
+import { eventually } from '@actorlog/assert/eventually'
 import { faultKinds, isLiveOnly, whySimulationOnly } from '@actorlog/chaos/faults'
 import t from 'tap'
 import { type Case, cases } from './fixtures/cases.ts'
-import { eventually, Lab } from './fixtures/lab.ts'
+import { Lab } from './fixtures/lab.ts'
 
 const words = process.argv.slice(2)
 const threads = words.includes('threads')

@@ -1,8 +1,9 @@
 // Faults of a live cluster as users ask for them: their limits, their targets, and connections that are already in use.
 
+import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
-import { eventually, Lab } from './fixtures/lab.ts'
+import { Lab } from './fixtures/lab.ts'
 
 const lab = await Lab.start({ http: true })
 const { chaos } = lab.cluster

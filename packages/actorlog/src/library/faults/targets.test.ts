@@ -1,8 +1,8 @@
 // The methods of `cluster.chaos` take the targets and the limits of the commands.
 
+import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
-import { eventually } from './fixtures/lab.ts'
 
 const cluster = await Cluster.start({ brokers: 3 })
 const { chaos } = cluster

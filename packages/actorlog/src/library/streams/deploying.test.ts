@@ -2,6 +2,7 @@
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
+import { eventually } from '@actorlog/assert/eventually'
 import { LONG } from '@actorlog/assert/long-tests'
 import { WITH_LMDB } from '@actorlog/assert/wine-limits'
 import { Client } from '@actorlog/client'
@@ -233,7 +234,9 @@ t.test('a send does not wait behind a DeleteRecords', async (t) => {
     () => 'trimmed',
     () => 'aborted',
   )
-  while ((await admin.listOffsets([place], 'earliest'))[0]?.offset !== 1n);
+  await eventually(async () => (await admin.listOffsets([place], 'earliest'))[0]?.offset === 1n, {
+    intervalMs: 0,
+  })
   await producer.send('trimmed', { value: 'b' })
   stop.abort()
   t.equal(await trimmed, 'aborted')

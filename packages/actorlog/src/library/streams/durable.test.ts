@@ -1,6 +1,6 @@
 // Durable actors on a cluster without a port.
 import { rejects } from 'node:assert/strict'
-import { setImmediate } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
 import { actor, entity, System } from '../actors/index.ts'
@@ -137,7 +137,7 @@ t.test('a shortened close leaves no timer of the patient one', async (t) => {
   const patient = inline.close({ timeout: Number.POSITIVE_INFINITY })
   const long = () => made.calls.filter(({ args }) => Number(args[1]) > 1e9)
   // That of the close itself, and that of the partitions' stop.
-  while (long().length < 2) await setImmediate()
+  await eventually(() => long().length >= 2, { intervalMs: 0 })
   await Promise.all([patient, inline.close({ timeout: 0 })])
   const gone = cleared.calls.map(({ args }) => args[0])
   t.same(long().filter((call) => !gone.includes(Reflect.get(call, 'returned'))).length, 0)

@@ -1,6 +1,6 @@
 // Entities as their users see them. Kills and pauses of whole processes are in test/compatibility/entities.
 import { rejects, throws } from 'node:assert/strict'
-import { setTimeout } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 import { Client } from '@actorlog/client'
 import { readEntity } from '@actorlog/streams'
 import t, { containing } from 'tap'
@@ -16,10 +16,6 @@ t.teardown(async () => {
   await system.close()
   await cluster.close()
 })
-
-async function until(holds: () => unknown): Promise<void> {
-  while (!(await holds())) await setTimeout(5)
-}
 
 async function first(topics: string) {
   await using consumer = cluster.consumer({ topics, from: 'earliest', isolation: 'read_committed' })
@@ -52,7 +48,7 @@ t.test('the bank, on a worker thread, called by a system that does not run it', 
   await ada.ask.creditLater(300, 1)
   await owner.killWorker(1)
   await once.ask.transfer('bob', 4)
-  await until(async () => (await ada.ask.balance()) === 7)
+  await eventually(async () => (await ada.ask.balance()) === 7)
   t.equal(await system.entity(account, 'bob').ask.balance(), 4)
   t.equal(String((await first('transfers')).value), '4')
 })
@@ -111,7 +107,7 @@ t.test('a throw undoes all, and a tell that keeps failing is a dead letter', asy
   const { key, value, headers } = await first('entity.flaky.dead-letters')
   t.same([String(key), String(value)], ['ü', '{"message":"fail","args":[[1]]}'])
   t.equal(headers.get('dead-letter.error'), 'never')
-  await until(() => events.some(({ type }) => type === 'deadLetter'))
+  await eventually(() => events.some(({ type }) => type === 'deadLetter'))
   t.match(events.splice(0), [{ name: 'flaky', id: 'ü', reason: 'failed', error: { status: 402 } }])
   const { cause } = await one.ask.fail([]).then(
     () => ({}),
@@ -132,7 +128,7 @@ t.test('a throw undoes all, and a tell that keeps failing is a dead letter', asy
   await rejects(one.ask.unsendable(), /structuredClone/)
   await cluster.producer().send('entity.flaky.inbox', { key: 'ü', value: 'garbage' })
   t.strictSame(await one.ask.log(), values)
-  await until(() => events.splice(0).some(({ type }) => type === 'deadLetter'))
+  await eventually(() => events.splice(0).some(({ type }) => type === 'deadLetter'))
 })
 
 t.test(
@@ -249,7 +245,7 @@ t.test('a refusal of a repeated ask holds for the first one, which still waits',
     },
   })
   const waitFor = (id: string) =>
-    until(async () => (await readEntity(client, 'repeater', id)).waiting === 2)
+    eventually(async () => (await readEntity(client, 'repeater', id)).waiting === 2)
   await using client = await Client.connect(
     cluster.connection.bootstrap,
     cluster.connection.options,
@@ -263,7 +259,7 @@ t.test('a refusal of a repeated ask holds for the first one, which still waits',
   await system.run(peer)
   await waitFor('x')
   again.open()
-  await until(() => outcome)
+  await eventually(() => outcome)
   t.equal(outcome, 'ACTOR_DEADLOCK not-written')
   t.equal(await system.entity(peer, 'y').ask.add(), 1)
 })
@@ -386,9 +382,9 @@ t.test('timers are replaced, repeated and cancelled, and go with the state', asy
   at('b').tell.add('old')
   at('b').tell.set()
   at('b').tell.remove()
-  await until(async () => (await at('a').ask.add('')) === 'nttt')
+  await eventually(async () => (await at('a').ask.add('')) === 'nttt')
   await at('c').ask.set()
-  await until(async () => (await at('c').ask.add('')) === 'due')
+  await eventually(async () => (await at('c').ask.add('')) === 'due')
   held.open()
   t.equal(await at('b').ask.add(''), '', 'a timer that was due behind the deletion')
   t.equal(await at('a').ask.add(''), 'nttt')
@@ -406,7 +402,7 @@ t.test('a state gains fields and migrates, and waits under other code', async (t
     const shape = entity('shape', { on, ...options })
     await using _ = await system.run(shape)
     await system.entity(shape, 'a').tell.get()
-    await until(() => events.length > 0)
+    await eventually(() => events.length > 0)
     return events.splice(0)[0]
   }
   await call({}, 'set')
@@ -434,7 +430,7 @@ t.test('a key is forgotten after its time, and a call without an answer is unkno
   await system.run(brief)
   const keyed = one.with({ idempotencyKey: 'k' })
   t.equal(await keyed.ask.add(), 2)
-  await until(async () => (await keyed.ask.add()) === 3)
+  await eventually(async () => (await keyed.ask.add()) === 3)
 })
 
 t.test('added partitions move no entity, or are refused', async (t) => {
@@ -461,7 +457,7 @@ t.test('added partitions move no entity, or are refused', async (t) => {
         'error' in each && /spread over 1/.test(`${each.error}`) ? [each.id] : [],
       ),
     )
-  await until(() => refused().size === 3)
+  await eventually(() => refused().size === 3)
 })
 
 t.test('what is wrong with a definition or a call is said at once', async () => {

@@ -4,6 +4,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { rmSync, truncateSync, writeFileSync } from 'node:fs'
 import Module from 'node:module'
 import { join } from 'node:path'
+import { eventually } from '@actorlog/assert/eventually'
 import { LONG } from '@actorlog/assert/long-tests'
 import { WITH_LMDB } from '@actorlog/assert/wine-limits'
 import { Client } from '@actorlog/client'
@@ -126,7 +127,10 @@ t.test('processed messages are deleted from the inbox', LONG, async (t) => {
   await system.run(brief)
   await system.entity(brief, 'a').ask.nothing()
   const inbox = [{ topic: 'entity.brief.inbox', partition: 0 }]
-  while ((await cluster.admin.listOffsets(inbox, 'earliest'))[0]?.offset !== 1n);
+  await eventually(
+    async () => (await cluster.admin.listOffsets(inbox, 'earliest'))[0]?.offset === 1n,
+    { intervalMs: 0 },
+  )
   t.pass()
 })
 

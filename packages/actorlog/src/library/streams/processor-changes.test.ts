@@ -1,6 +1,6 @@
 // A processor whose input, changelog or code changes skips nothing and forgets nothing in silence.
 import { rejects } from 'node:assert/strict'
-import { setTimeout } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 import { LONG } from '@actorlog/assert/long-tests'
 import t from 'tap'
 import { type ClientEvent, Cluster } from '../../index.ts'
@@ -17,16 +17,10 @@ const cluster = await Cluster.start({ onEvent: (event) => events.push(event) })
 const producer = cluster.producer()
 t.teardown(() => cluster.close())
 
-async function until<Found>(find: () => Found | undefined | false): Promise<Found> {
-  for (;;) {
-    const found = find()
-    if (found) return found
-    await setTimeout(5)
-  }
-}
-
 const eventOf = (type: string, topic: string) =>
-  until(() => events.find((each) => each.type === type && 'topic' in each && each.topic === topic))
+  eventually(() =>
+    events.find((each) => each.type === type && 'topic' in each && each.topic === topic),
+  )
 
 async function fill(name: string, count: number, key = 'k'): Promise<void> {
   await cluster.admin.createTopics({ name, partitions: 1 }, { ifNotExists: true })
@@ -58,7 +52,7 @@ function counting(
 async function run({ definition, seen }: ReturnType<typeof counting>, count: number) {
   await using system = await System.start({ workers: 0, cluster })
   await system.run(definition)
-  await until(() => seen.length >= count)
+  await eventually(() => seen.length >= count)
   await cluster.until.lag(definition.name, 0)
   return seen.at(-1)
 }
@@ -163,7 +157,7 @@ t.test('more partitions are refused with a state, and taken without', async (t) 
   await cluster.admin.createPartitions('spread', 2)
   await producer.send('spread', { partition: 1, value: 'x' })
   await system.run(plain)
-  await until(() => partitions.length === 2)
+  await eventually(() => partitions.length === 2)
   t.same(partitions, [0, 1])
 })
 
@@ -176,15 +170,16 @@ t.test('partitions that are added before the first commit are refused too', asyn
   await system.run(definition)
   // A partition is taken with a marker in the changelog.
   const changelog = [{ topic: 'unused-changelog', partition: 0 }]
-  while ((await cluster.admin.listOffsets(changelog, 'latest'))[0]?.offset === 0n)
-    await setTimeout(5)
+  await eventually(
+    async () => (await cluster.admin.listOffsets(changelog, 'latest'))[0]?.offset !== 0n,
+  )
   // Its member would refuse too, but only after a rebalance.
   const fault = await cluster.chaos.respond('JoinGroup', { error: 'COORDINATOR_LOAD_IN_PROGRESS' })
   await cluster.admin.createPartitions('early', 3)
   // The key has moved between two of the old partitions.
   for (const partition of [0, 1]) await producer.send('early', { key: 'k', value: 'x', partition })
   const count = (id: string) => failures.filter((each) => each.id === id).length
-  await until(() => seen.length > 0 || count('0') >= 2 || count('group') > 0)
+  await eventually(() => seen.length > 0 || count('0') >= 2 || count('group') > 0)
   await fault.heal()
   t.same(seen, [], 'a partition refuses also when it starts again')
   t.match(String(failures[0]?.error), /'early' has 3 partitions, .* for 2, .*new name and 'keyBy/)
@@ -227,7 +222,7 @@ t.test('new partitions refuse also if the changelog has grown with the input', a
     if (event.type === 'actorFailed') failures.set(event.id, String(event.error))
   })
   await system.run(definition)
-  await until(() => seen.length > 0 || failures.size === 4)
+  await eventually(() => seen.length > 0 || failures.size === 4)
   t.same(seen, [])
   for (const failure of failures.values())
     t.match(
@@ -248,7 +243,7 @@ t.test('an idle processor finds an added partition', LONG, async (t) => {
   await cluster.until.lag('idle', 0)
   await cluster.admin.createPartitions('widened', 2)
   await producer.send('widened', { partition: 1, value: 'x' })
-  await until(() => partitions.length === 2)
+  await eventually(() => partitions.length === 2)
   t.same(partitions, [0, 1])
 })
 
@@ -271,7 +266,7 @@ t.test('all new keys go on when the input comes back with fewer partitions', LON
     'narrowed',
     keys.map((value) => ({ value, partition: 0 })),
   )
-  await until(() => seen.size === keys.length)
+  await eventually(() => seen.size === keys.length)
   t.same([...seen].sort(), keys)
 })
 
@@ -314,7 +309,7 @@ t.test("late records on a worker thread reach the cluster's hook", async (t) => 
       (sum, it) => sum + (it.type === 'recordsLate' && it.topic === 'arrivals' ? it.count : 0),
       0,
     )
-  await until(() => reported() >= 2)
+  await eventually(() => reported() >= 2)
   t.equal(reported(), 2)
 })
 

@@ -1,7 +1,7 @@
 // Processors with `keyBy`, tables, several inputs, and `get`. Windows are compared with Kafka Streams in
 // test/compatibility/processors.
 import { rejects, throws } from 'node:assert/strict'
-import { setTimeout } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 import { LONG } from '@actorlog/assert/long-tests'
 import { WITH_LMDB } from '@actorlog/assert/wine-limits'
 import t from 'tap'
@@ -31,10 +31,6 @@ async function created(name: string, partitions = 1) {
   return made
 }
 
-async function until(isTrue: () => unknown): Promise<void> {
-  while (!(await isTrue())) await setTimeout(5)
-}
-
 async function failureOf(definition: ProcessorDefinition): Promise<string> {
   await using system = await start()
   const failed = new Promise((resolve) => system.watch((it) => 'error' in it && resolve(it.error)))
@@ -55,7 +51,7 @@ function summing(name: string, input: string | string[], more: object = {}) {
 async function count(definition: ReturnType<typeof summing>, n: number): Promise<void> {
   await using system = await start()
   const job = await system.run(definition)
-  await until(async () => (await job.get('all'))?.n === n)
+  await eventually(async () => (await job.get('all'))?.n === n)
 }
 
 for (const order of ['a backlog', 'a backlog that comes after a quiet time'])
@@ -97,17 +93,17 @@ for (const order of ['a backlog', 'a backlog that comes after a quiet time'])
     if (order !== 'a backlog') {
       await producer.send(orders, { key: 'nobody', value: BASE - 2 * MINUTE, partition: 0 })
       await producer.send(orders, { key: 'nobody', value: BASE, partition: 0 })
-      await until(() => totals.delete('-1@-2'))
+      await eventually(() => totals.delete('-1@-2'))
       await producer.sendBatch(orders, records)
     }
-    await until(() => totals.has('2@59') && totals.has('1@59') && totals.has('0@59'))
+    await eventually(() => totals.has('2@59') && totals.has('1@59') && totals.has('0@59'))
     totals.delete('-1@0')
     t.same([totals.size, new Set(totals.values())], [180, new Set([20])])
     t.same(
       events.filter(({ type }) => type === 'recordsLate'),
       [],
     )
-    await until(async () => (await job.get(-1)).length === 2)
+    await eventually(async () => (await job.get(-1)).length === 2)
     t.same(
       (await job.get(-1)).map(({ start }) => start),
       [BASE + 60 * MINUTE, 9e12],
@@ -132,7 +128,7 @@ t.test('a record keeps its place, headers and time, and a late one is reported',
     invalid: ({ key }, error) => seen.push(`${key}: ${error}`),
   })
   await system.run(definition)
-  await until(() => events.some((it) => it.type === 'recordsLate' && it.topic === 'carried'))
+  await eventually(() => events.some((it) => it.type === 'recordsLate' && it.topic === 'carried'))
   t.match(events.at(-1), { topic: 'carried', offset: 1n, count: 1 })
   t.match(seen, [/^c: .*'keyBy' is NaN/, ['carried', 0n, 'é1', 'a', MINUTE, 'x']])
 })
@@ -183,7 +179,7 @@ t.test('with a state directory, sessions go on after a restart', WITH_LMDB, asyn
     )
     await using system = await System.start({ workers: 0, cluster, stateDir })
     const job = await system.run(definition)
-    await until(async () => isDone((await job.get('all')).length))
+    await eventually(async () => isDone((await job.get('all')).length))
   }
   await run(
     [
@@ -229,7 +225,7 @@ t.test('a table gives the committed value at the time of the record', async (t) 
       'priced',
       times.map((ms) => at('other', '0', ms)),
     )
-    await until(() => seen.length === 2 * times.length)
+    await eventually(() => seen.length === 2 * times.length)
     return seen.splice(0)
   }
   await using system = await start()
@@ -300,9 +296,9 @@ t.test('a lookup and get do not trust a deposed leader that still answers', asyn
     await using writer = three.producer()
     await writer.send('rates', { key: 'k', value: rate })
     await writer.send('sales', { key: 'k', value: '' })
-    await until(() => seen.length >= Number(rate))
+    await eventually(() => seen.length >= Number(rate))
   }
-  const committed = () => until(async () => (await job.get('k'))?.rate === seen.at(-1))
+  const committed = () => eventually(async () => (await job.get('k'))?.rate === seen.at(-1))
   await sell('1')
   await committed()
   await other.processor(definition).get('k')
@@ -366,14 +362,14 @@ t.test('several inputs are read in the order of their times', async (t) => {
   await using system = await start()
   const job = await system.run(merging(inputs))
   await cluster.until.lag('merged', 0)
-  await until(async () => (await job.get('k'))?.values.length === 20)
+  await eventually(async () => (await job.get('k'))?.values.length === 20)
   t.same(await job.get('k'), { values: [...Array(20).keys()] })
   await job.close()
 
   const third = await created('third')
   await producer.send(third, { key: 'k', value: 20 })
   const added = await system.run(merging([third, ...inputs.toReversed()]))
-  await until(async () => (await added.get('k'))?.values.length === 21)
+  await eventually(async () => (await added.get('k'))?.values.length === 21)
   await added.close()
   t.match(await failureOf(merging([third])), /'(odd|even)' is no longer read/)
   t.match(await failureOf(merging([third, await created('wide', 2)])), /'wide' has 2.*'keyBy/)
@@ -405,10 +401,10 @@ t.test('while it runs, it finds partitions of any input, and trims its topic', L
     'grows',
     [0, 1, 2].map((partition) => ({ value: '0', partition })),
   )
-  await until(async () => (await job.get('all'))?.n === 3)
+  await eventually(async () => (await job.get('all'))?.n === 3)
   t.same(job.partitions, [0, 1, 2])
   const places = [0, 1].map((partition) => ({ topic: 'growing-repartition', partition }))
-  await until(async () =>
+  await eventually(async () =>
     (await cluster.admin.listOffsets(places, 'earliest')).some(({ offset }) => offset !== 0n),
   )
 })
@@ -492,7 +488,7 @@ for (const keyBy of [undefined, () => 'k'])
         },
       })
       const job = await system.run(definition)
-      await until(async () => (await job.get('k'))[0]?.state.count === 2)
+      await eventually(async () => (await job.get('k'))[0]?.state.count === 2)
       t.same(
         (await job.get('k')).map(({ state }) => state.sum.n),
         [2, 2, 2],

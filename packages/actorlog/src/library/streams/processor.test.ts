@@ -1,6 +1,6 @@
 // Processors with keyed state. Windows and kills are in test/src/processors.
 import { rejects, throws } from 'node:assert/strict'
-import { setImmediate } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
 import { processor, System } from '../actors/index.ts'
@@ -35,7 +35,7 @@ t.test('two systems share the partitions, and state moves with them', async (t) 
   t.same(await round(1), ['a=1', 'b=1', 'c=1'])
   await using second = await System.start({ workers: 0, cluster })
   const two = await second.run(sums)
-  while (one.partitions.length + two.partitions.length !== 3) await setImmediate()
+  await eventually(() => one.partitions.length + two.partitions.length === 3, { intervalMs: 0 })
   t.ok(one.partitions.length > 0 && two.partitions.length > 0)
   t.same(await round(2), ['a=3', 'b=3', 'c=3'])
   await round(0)

@@ -1,6 +1,6 @@
 // What a durable actor recovers, and who owns its journal, when leaders, instances and topics change.
 import { rejects } from 'node:assert/strict'
-import { setImmediate } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
 import { type ActorDefinition, actor, System } from '../actors/index.ts'
@@ -184,7 +184,7 @@ t.test('events that were deleted are missed', async (t) => {
   const failures: string[] = []
   system.watch((event) => event.type === 'actorFailed' && failures.push(String(event.error)))
   ref.tell.crash()
-  while (failures.length < 2) await setImmediate()
+  await eventually(() => failures.length >= 2, { intervalMs: 0 })
   t.match(failures[1], /changes 1 to 1 of counter\/a were deleted from 'gone'/)
   await system.stop(ref, { timeout: 0 })
 })

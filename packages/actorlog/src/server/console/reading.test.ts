@@ -1,5 +1,5 @@
 // Searches in escaped JSON, older pages, and topics that are created again, against what the test has written.
-import { setTimeout } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 import fc from 'fast-check'
 import t from 'tap'
 import { runCommand } from '../../cli/testing/command-in-process.ts'
@@ -187,10 +187,12 @@ t.test('the older pages hold each record once, newest first', async (t) => {
       }
     }
     const places = [0, 1, 2, 3].map((partition) => ({ topic, partition }))
-    while (
-      (await admin.describeProducers(places)).some((it) => it.transactionStartOffset !== undefined)
+    await eventually(
+      async () =>
+        !(await admin.describeProducers(places)).some(
+          (it) => it.transactionStartOffset !== undefined,
+        ),
     )
-      await setTimeout(5)
     for (const readCommitted of [false, true]) {
       const all = written.filter((it) => !(readCommitted && it.isAborted)).map((it) => it.value)
       const wanted = Array.from({ length: Math.max(1, Math.ceil(all.length / 100)) }, (_, at) =>
@@ -227,8 +229,10 @@ t.test(
     const last = { key: 'last', value: 'last', timestamp: Date.now() + 60_000 }
     await send('compacted', [last])
     const kept = keys.flatMap((key, n) => (keys.lastIndexOf(key) === n ? [`${n}`] : []))
-    while (Number((await admin.countRecords(['compacted']))[0]?.records) > kept.length + 1)
-      await setTimeout(50)
+    await eventually(
+      async () => Number((await admin.countRecords(['compacted']))[0]?.records) <= kept.length + 1,
+      { intervalMs: 50 },
+    )
     const pages = await pagesOf({ topic: 'compacted' })
     t.strictSame(valuesOf(pages.flat()), [...kept, 'last'].reverse())
     t.strictSame(
@@ -295,14 +299,17 @@ t.test("a group's lag in time is that of the topic that exists now", async (t) =
     await admin.createTopics({ name: 'aged', partitions: 1 })
     await send('aged', [{ value: 'v', timestamp: Date.now() - hours * 3_600_000 }])
     await admin.alterGroupOffsets('slow', [{ topic: 'aged', partition: 0, offset: 0n }])
-    for (const since = Date.now(); ; await setTimeout(100)) {
+    const since = Date.now()
+    const newSample = async () => {
       await call('overview')
       const later = (await call('group?group=slow')).lagSeconds.filter(
         ([at]: number[]) => Number(at) > since,
       )
       // The first sample may have begun before the commit.
-      if (later.length > 1) return Math.round(later.at(-1)[1] / 3_600)
+      return later.length > 1 && later.at(-1)
     }
+    const [, seconds] = await eventually(newSample, { intervalMs: 100 })
+    return Math.round(seconds / 3_600)
   }
   t.equal(await lagAfter(5), 5)
   await admin.deleteTopics(['aged'])

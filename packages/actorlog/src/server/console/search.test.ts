@@ -1,5 +1,5 @@
 // Searches and the marks of transactions, against what the test itself has written.
-import { setTimeout } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 import type { Transaction } from '@actorlog/client'
 import fc from 'fast-check'
 import t from 'tap'
@@ -65,7 +65,7 @@ t.test('each record has the mark of its transaction, however they interleave', a
       (await admin.describeProducers([{ topic, partition: 0 }])).filter(
         (it) => it.transactionStartOffset !== undefined,
       )
-    while ((await stillOpen()).length > open.size) await setTimeout(5)
+    await eventually(async () => (await stillOpen()).length <= open.size)
     const marksOf = (records: unknown[]) =>
       records.map((it) => (it as { transaction?: string }).transaction)
     t.strictSame(marksOf((await search({ topic })).records), marks)
@@ -208,7 +208,7 @@ t.test('a search waits for its reader, and ends with its request', async (t) => 
   )
   stop.abort()
   const query = { topic: 'large', from: { offset: '119' } }
-  while ((await search(query)).code === 'LIMIT_REACHED') await setTimeout(20)
+  await eventually(async () => (await search(query)).code !== 'LIMIT_REACHED', { intervalMs: 20 })
   t.match(await search(query), { state: 'complete', matched: 1 })
 })
 

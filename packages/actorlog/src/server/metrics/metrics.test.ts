@@ -1,6 +1,6 @@
 // What a scrape shows of a cluster that works, and of one that does not.
 
-import { setImmediate } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 import { localHistogram, pack } from '@actorlog/telemetry'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
@@ -68,7 +68,7 @@ t.test('/metrics, /health and /ready follow the cluster', async (t) => {
   await cluster.chaos.kill(2)
   const leaderOf = async () =>
     (await cluster.admin.describeTopics(['orders'], { offsets: false }))[0]?.partitions[0]?.leader
-  while ((await leaderOf()) !== -1);
+  await eventually(async () => (await leaderOf()) === -1, { intervalMs: 0 })
   t.same([(await get('/health')).status, (await get('/ready')).status], [200, 503])
   const broken = await scraped()
   t.ok(broken.includes('actorlog_broker_up{broker="2"} 0'))
@@ -89,7 +89,9 @@ t.test(
     await using other = await Cluster.connect(cluster.bootstrapServers)
     await cluster.actors.stall('partition-slow-0', 60_000)
     const sent = first.sendAll('slow', [{ value: 'b' }, { value: 'c' }])
-    while ((await cluster.actors.inspect('partition-slow-0')).mailbox === 0) await setImmediate()
+    await eventually(async () => (await cluster.actors.inspect('partition-slow-0')).mailbox !== 0, {
+      intervalMs: 0,
+    })
     await other.producer().send('other', { value: 'x'.repeat(1000) })
     await cluster.actors.stall('partition-slow-0', 0)
     await sent
