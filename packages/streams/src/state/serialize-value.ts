@@ -113,14 +113,14 @@ class Writer {
 
   /** False if the object is of no class that the format knows. */
   #builtIn(object: object, depth: number): boolean {
-    if (ArrayBuffer.isView(object)) this.#view(object)
-    else if (types.isDate(object)) this.#double(TAG.DATE, Date.prototype.getTime.call(object))
+    if (types.isDate(object)) this.#double(TAG.DATE, Date.prototype.getTime.call(object))
     else if (types.isMap(object)) {
       const items: unknown[] = []
       Map.prototype.forEach.call(object, (item, key) => items.push(key, item))
       this.#items(TAG.MAP, items, TAG.MAP_END, depth)
     } else if (types.isSet(object))
       this.#items(TAG.SET, [...Set.prototype.values.call(object)], TAG.SET_END, depth)
+    else if (ArrayBuffer.isView(object)) this.#view(object)
     else if (types.isArrayBuffer(object)) this.#arrayBuffer(object)
     else if (types.isNativeError(object)) this.#error(object, depth)
     else if (types.isRegExp(object)) {
@@ -156,11 +156,7 @@ class Writer {
       throw new TypeError(`it holds a ${name} on a SharedArrayBuffer. Store a copy of it.`)
     this.#tagged(TAG.VIEW, number)
     this.#varint(view.byteLength)
-    this.#raw(
-      view instanceof Uint8Array
-        ? view
-        : new Uint8Array(view.buffer, view.byteOffset, view.byteLength),
-    )
+    this.#raw(new Uint8Array(view.buffer, view.byteOffset, view.byteLength))
   }
 
   #arrayBuffer(buffer: ArrayBuffer & { resizable?: boolean; maxByteLength?: number }): void {

@@ -42,13 +42,8 @@ export function joinRecord(
   if (key === null) return steps.unmatched?.call(context, record)
   const marksPartners = steps.unmatched !== undefined
   const partners = partnersOf(state, { key, time, topic: raw.topic }, windowing, marksPartners)
-  const input = inputNamed(inputs, raw.topic) ?? inputs[0]
-  const plain = plainRecord(
-    raw,
-    textDecoderOf(input.value) !== undefined,
-    textDecoderOf(input.key) !== undefined,
-  )
-  const own = { record: plain, isMatched: partners.length > 0 }
+  const isText = textDecoderOf((inputNamed(inputs, raw.topic) ?? inputs[0]).value) !== undefined
+  const own = { record: plainRecord(raw, isText), isMatched: partners.length > 0 }
   const end = marksPartners ? time : time + windowing.gapMs
   keep(state, windowing, key, { start: time, end }, own)
   if (partners.length === 0) return undefined

@@ -34,16 +34,12 @@ interface Entries {
 const PART_BYTES = 256 * 1024
 const DIGITS = 14
 
-/** Copies the bytes, which are part of a whole fetch. Bytes that no function gets, as those of a text, may share memory. */
-export function plainRecord(
-  raw: FetchedRecord,
-  isValueText = false,
-  isKeyText = false,
-): PlainRecord {
+/** Copies the bytes, which are part of a whole fetch. If no function gets the value's bytes, they may share memory. */
+export function plainRecord(raw: FetchedRecord, isValueText = false): PlainRecord {
   const headers: PlainRecord['headers'] = []
   for (const [name, value] of raw.headers) headers.push([name, copy(value)])
   const { topic, partition, offset, timestamp, leaderEpoch, rare } = raw
-  const [key, value] = [copy(raw.key, isKeyText), copy(raw.value, isValueText)]
+  const [key, value] = [copy(raw.key), copy(raw.value, isValueText)]
   const plain = { topic, partition, offset, timestamp, key, value, headers, leaderEpoch }
   return rare === undefined ? plain : { ...plain, ...rare }
 }
