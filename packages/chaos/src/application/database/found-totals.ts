@@ -90,7 +90,7 @@ export function totalsOf(
 }
 
 /**
- * A relay may store the highest id that it has sent. That grows as a count of the inputs does, until a rollback leaves a
+ * A relay may store the highest id that it has sent. That grows like a count of the inputs, until a rollback leaves a
  * gap in the ids. `relayed` are the tables whose rows reach a topic.
  */
 export function withFollowedColumn(total: FoundTotal, relayed: readonly TableSurvey[]): FoundTotal {

@@ -133,7 +133,7 @@ function statementRule(
   }
 }
 
-/** The rule of a fault of services. A connection that is slowed alone is chosen by `isWork`, so not for an empty poll. */
+/** The rule of a fault of services. `isWork` chooses a connection to slow alone, so that no empty poll takes it. */
 export function serviceRule(
   name: string,
   { params }: PlannedFault,
