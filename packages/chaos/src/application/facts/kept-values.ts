@@ -29,6 +29,6 @@ function wordsOf(text: string): string[] {
       String.fromCharCode(Number.parseInt(code, 16)),
     )
     .replace(/\\[nrt]/g, ' ')
-  const words = plain.match(/\d+(\.\d+)?|\p{L}+/gu) ?? []
+  const words = plain.match(/\d+(\.\d+)?([eE][+-]?\d\d?\b)?|\p{L}+/gu) ?? []
   return words.map((word) => (/^\d/.test(word) ? String(Number(word)) : word))
 }

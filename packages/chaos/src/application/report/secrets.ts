@@ -10,6 +10,8 @@ const SECRETS = [
   // In a URL, and in the address of Go's MySQL driver.
   /(:\/\/[^\s:/]*:)[^\s$][^\s/]*(?=@)/g,
   /(\w:)[^\s$/]\S*(?=@(?:tcp|unix)?\(|@\/)/g,
+  // Any other URL with such a slash. Digits before the slash would be a port.
+  /(:\/\/[^\s:/@[]*:)(?!\d+[/;?,]|\$)[^\s/@'"{<]*\/[^\s@'"]*(?=@)/g,
   // Among MongoDB's `authMechanismProperties`.
   /(SESSION_TOKEN(?::|%3A))[^\s$&,'"][^\s&,'"]*/gi,
   // Among libpq's keywords, only a space ends a value.
