@@ -24,8 +24,7 @@ function guardOf(settings: JournalSettings): StateGuard {
 export function initialState(settings: JournalSettings, created: object): object {
   const guard = guardOf(settings)
   guard.compareWith(() => furtherState(settings))
-  const { apply } = settings
-  return guard.initial(created, apply !== undefined && !types.isAsyncFunction(apply))
+  return guard.initial(created)
 }
 
 /** Each replay of events begins with the result of `state`, so a function that needs nothing can be called again. */
@@ -51,7 +50,7 @@ export function applyEvent(
   if (apply === undefined) return undefined
   const guard = guardOf(settings)
   const before = guard.before(state)
-  const result = guard.changing(state, () => apply(state, event))
+  const result: unknown = apply(state, event)
   const resultIs = age === 'new' && result !== event ? 'unused' : 'tolerated'
   guard.after({ handler: 'apply', state, before, result, resultIs })
   if (age === 'new' && isThenable(result)) {

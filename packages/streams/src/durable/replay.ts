@@ -2,7 +2,7 @@
 // than all of its entries do. Pure.
 
 import type { Codec, NewTopic } from '@actorlog/client'
-import { invalid, unsharedState } from '@actorlog/runtime/actors'
+import { invalid } from '@actorlog/runtime/actors'
 import type { TopicOptions } from '../cluster/topic-options.ts'
 import { deserializeValue } from '../state/deserialize-value.ts'
 import { isPlainObject } from '../state/storable.ts'
@@ -127,13 +127,7 @@ export class Replay {
     if (stored === undefined) return this.#state
     const { label: owner, initial } = this.#start
     const state = decodeEntry({ encoding: 'state', value: stored.bytes }, undefined)
-    // `migrate` may change the new fields, and those may still hold constants.
-    const current = {
-      ...this.#settings,
-      owner,
-      fields: this.fields,
-      initial: () => unsharedState(initial),
-    }
+    const current = { ...this.#settings, owner, fields: this.fields, initial: () => initial }
     this.#state = upgraded(state, stored.shape, current)
     this.#stored = undefined
     return this.#state

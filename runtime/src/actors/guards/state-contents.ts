@@ -55,15 +55,10 @@ export function unsharedState(
   state: object,
   contents: Contents | undefined = readContents(state, Number.POSITIVE_INFINITY).contents,
 ): object {
-  return copiesOf(contents).get(state) ?? state
-}
-
-/** By their originals. The copies hold each other as the originals do. */
-export function copiesOf(contents: Contents | undefined): Map<unknown, object> {
   const copies = new Map<unknown, object>()
   for (const original of contents?.keys() ?? []) copies.set(original, shallowCopy(original))
   for (const copy of copies.values()) replaceParts(copy, copies)
-  return copies
+  return copies.get(state) ?? state
 }
 
 /** Whether it is a plain object of which no field holds an object. */
@@ -73,8 +68,7 @@ export function isFlat(state: object): boolean {
   return true
 }
 
-/** Puts each copy in the place of its original, in one object. */
-export function replaceParts(copy: object, copies: ReadonlyMap<unknown, object>): void {
+function replaceParts(copy: object, copies: ReadonlyMap<unknown, object>): void {
   const replaced = (value: unknown): unknown => copies.get(value) ?? value
   if (types.isMap(copy)) {
     const entries = [...copy]

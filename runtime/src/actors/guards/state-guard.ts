@@ -4,9 +4,7 @@
 // It compares a state before and after a call, which can cost more than the call. So it has a budget of values to read:
 // enough for a definition's first calls on a thread, and then a little for each further call. What
 // it samples must not decide a result, so a comparison only ever warns.
-
 import { isDeepStrictEqual } from 'node:util'
-import { KeptConstants } from './kept-constants.ts'
 import { LateChanges } from './late-changes.ts'
 import { likenessOf } from './returned-state.ts'
 import {
@@ -71,7 +69,6 @@ export class StateGuard {
   readonly #sightings = new WeakMap<object, Sighting>()
   readonly #warned = new Set<string>()
   readonly #late: LateChanges | undefined
-  readonly #kept = new KeptConstants()
   #budget = FIRST_VALUES
   #storeBudget = FIRST_VALUES
   #results = 0
@@ -107,39 +104,24 @@ export class StateGuard {
   /**
    * A copy of what `state()` has returned. An object that two results have in common is a constant, and if it has
    * changed between them, the change of one state has reached all new states. This check has no budget.
-   * With `keepsConstants`, each change of the state must go through `changing`.
    */
-  initial(created: object, keepsConstants = false): object {
+  initial(created: object): object {
     if (isFlat(created)) return { ...created }
     const { contents } = readContents(created, Number.POSITIVE_INFINITY)
-    const copied = keepsConstants ? new Map(contents) : contents
-    for (const [object, values] of copied ?? []) {
+    for (const [object, values] of contents ?? []) {
       const earlier = this.#lastInitial?.get(object)
       if (earlier === undefined) continue
-      const kept = keepsConstants && object !== created ? this.#kept.keep(object) : []
-      for (const part of kept) copied?.delete(part)
       this.#constants.add(object)
       if (!areSame(earlier, values)) this.#warnOfShared(object)
       // A handler that only ever gets decoded states cannot have relied on the constant itself.
-      else if (this.#options.states !== 'decoded' && object !== created && kept.length === 0)
+      else if (this.#options.states !== 'decoded' && object !== created)
         this.#warn(
           'copied',
           `'state' of ${this.#options.owner} returns the same ${dataTypeOf(object)} each time. Each state gets a copy, which === tells from the constant. Compare it by its fields. To end this warning, return structuredClone(EMPTY), or freeze a constant of objects and arrays at every level.`,
         )
     }
     this.#lastInitial = contents
-    return unsharedState(created, copied)
-  }
-
-  /** Makes a synchronous call that may change the constants which `initial` has kept. */
-  changing(state: unknown, call: () => unknown): unknown {
-    if (!isObject(state)) return call()
-    return this.#kept.during(state, call, () =>
-      this.#warn(
-        'copied',
-        `'state' of ${this.#options.owner} returns the same object each time. Each state gets a copy at its first change. To end this warning, return structuredClone(EMPTY).`,
-      ),
-    )
+    return unsharedState(created, contents)
   }
 
   /** Takes a result of `state()` that no state is made of, so that `initial` knows the constants of the first state. */
