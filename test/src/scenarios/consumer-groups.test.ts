@@ -4,6 +4,9 @@ import { eventually } from '@actorlog/assert/eventually'
 import { Cluster, type ConsumerOptions } from 'actorlog'
 import t, { type Test } from 'tap'
 
+/** With a longer wait, a session of 45 s would hide a member that does not leave. */
+const WAIT_MS_MAX = 25_000
+
 t.setTimeout(120_000)
 
 const cluster = await Cluster.start({
@@ -70,10 +73,13 @@ async function scene(t: Test, name: string) {
           ([who, count]) => owned.filter((it) => it === who).length === count,
         )
       },
-      { what: `the members own ${JSON.stringify(counts)}` },
+      { what: `the members own ${JSON.stringify(counts)}`, timeoutMs: WAIT_MS_MAX },
     )
   const verify = async () => {
-    await eventually(() => read.length >= sent.length, { what: 'everything is read' })
+    await eventually(() => read.length >= sent.length, {
+      what: 'everything is read',
+      timeoutMs: WAIT_MS_MAX,
+    })
     t.same(read.toSorted(), sent.toSorted(), 'every record is read once')
     t.same(overlaps, [], 'no partition had two owners')
   }
@@ -176,11 +182,14 @@ for (const groupProtocol of ['classic', 'consumer'] as const) {
     for (const [at, name] of [first, second].entries()) {
       await cluster.admin.createTopics({ name, partitions: 2 })
       await producer.send(name, { value: 'x' })
-      await eventually(() => read.includes(name), { what: `${name} is read` })
-      await eventually(owned(at + 1), { what: `${name} is shared` })
+      await eventually(() => read.includes(name), {
+        what: `${name} is read`,
+        timeoutMs: WAIT_MS_MAX,
+      })
+      await eventually(owned(at + 1), { what: `${name} is shared`, timeoutMs: WAIT_MS_MAX })
     }
     await cluster.admin.deleteTopics([first])
-    await eventually(owned(1), { what: `${first} is given up` })
+    await eventually(owned(1), { what: `${first} is given up`, timeoutMs: WAIT_MS_MAX })
     for (const { consumer, ended } of members) await Promise.all([consumer.close(), ended])
     t.same(read, [first, second])
   })

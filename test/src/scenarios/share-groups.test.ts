@@ -3,6 +3,9 @@ import { eventually } from '@actorlog/assert/eventually'
 import { type AcquiredRecord, Cluster, codec, type ShareConsumer, topic } from 'actorlog'
 import t from 'tap'
 
+/** With a longer wait, the default lock of 30 s would hide a lock that is not released. */
+const WAIT_MS_MAX = 25_000
+
 t.setTimeout(120_000)
 
 const cluster = await Cluster.start({
@@ -103,7 +106,7 @@ t.test('a lock runs out unless it is renewed', async (t) => {
       await slow.renew(kept)
       return again !== undefined
     },
-    { what: 'the other member has the record' },
+    { what: 'the other member has the record', timeoutMs: WAIT_MS_MAX },
   )
   t.equal(named(await waiting), '1#2')
   await t.rejects(slow.renew(lost), { code: 'INVALID_RECORD_STATE' })
@@ -128,7 +131,7 @@ t.test('aborted records and markers are not delivered', async (t) => {
       const [group] = await admin.describeGroups(['committed']).catch(() => [])
       return group?.offsets[0]?.lag === 0n
     },
-    { what: 'the lag is 0' },
+    { what: 'the lag is 0', timeoutMs: WAIT_MS_MAX },
   )
   await consumer.close()
   t.equal(named(await reading), 'kept#1 last#1')
@@ -217,7 +220,10 @@ t.test(
     )
     for (const broker of [1, 2, 3]) {
       const sending = send(numbers(300, 300 * (broker - 1)))
-      await eventually(() => seen.size > 300 * (broker - 1), { what: 'records are being read' })
+      await eventually(() => seen.size > 300 * (broker - 1), {
+        what: 'records are being read',
+        timeoutMs: WAIT_MS_MAX,
+      })
       const fault = await cluster.chaos.kill(broker)
       await sending
       await eventually(() => seen.size === 300 * broker, { what: 'all records are read' })
@@ -226,6 +232,7 @@ t.test(
     }
     await eventually(async () => (await lagOf('failover')) === 0n, {
       what: 'all records are accepted',
+      timeoutMs: WAIT_MS_MAX,
     })
     await Promise.all([...consumers.map((it) => it.close()), ...loops])
     t.same(again, [])
