@@ -1,5 +1,7 @@
 // Has a thread read its rings whenever another thread has written to one. In between, it sleeps on Node's event loop.
+
 import { availableParallelism } from 'node:os'
+import timers from 'node:timers'
 import { Sleeper } from 'sharedarraybuffer-ringbuffer'
 import type { PeerLoop } from './peers.ts'
 
@@ -10,7 +12,7 @@ import type { PeerLoop } from './peers.ts'
 const AWAKE = { ms: 0.1, turnsMax: 200 }
 const HAS_SEVERAL_CORES = availableParallelism() > 1
 /** Taken before a test installs fake timers, which would count these turns among its own. */
-const nextTurn = setImmediate
+const nextTurn = timers.setImmediate
 
 /** The loop of one thread. It does not keep the event loop alive. */
 export class PollLoop implements PeerLoop {

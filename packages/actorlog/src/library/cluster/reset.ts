@@ -112,7 +112,7 @@ async function removeEverything(
 /** Resolves with its name if it has kept its members. */
 async function removeGroup(
   admin: Admin,
-  { group, type, state }: GroupListing,
+  { group, type, state }: Pick<GroupListing, 'group' | 'type' | 'state'>,
   call: CallOptions,
 ): Promise<string[]> {
   try {
@@ -121,7 +121,11 @@ async function removeGroup(
     await admin.deleteGroups([group], call)
   } catch (error) {
     const code = error instanceof ActorlogError ? error.code : undefined
-    if (code === 'NON_EMPTY_GROUP') return [group]
+    // A member may have joined since the groups were listed.
+    if (code === 'NON_EMPTY_GROUP')
+      return state === 'Empty'
+        ? await removeGroup(admin, { group, type, state: '' }, call)
+        : [group]
     if (code !== 'GROUP_ID_NOT_FOUND') throw error
   }
   return []
