@@ -3,8 +3,16 @@
 import { AsyncResource } from 'node:async_hooks'
 
 const TYPE = 'actorlog.actor'
-const empty = new AsyncResource(TYPE)
-const create = (): AsyncResource => new AsyncResource(TYPE)
+
+/** Jest lists each resource as an open handle, unless it says that it keeps no process alive. */
+class EmptyContext extends AsyncResource {
+  hasRef(): boolean {
+    return false
+  }
+}
+
+const create = (): AsyncResource => new EmptyContext(TYPE)
+const empty = create()
 
 /** Calls `work` in a new, empty context: a shared one would keep what `enterWith` puts into it. */
 export function inEmptyContext<Result>(work: () => Result): Result {

@@ -1,5 +1,7 @@
 // Defined actors as a user meets them: the same cases on worker threads and on the caller's thread.
+
 import { deepStrictEqual, rejects, throws } from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
 import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { broken, counter, family, gate, hidden, oneShot } from './fixtures/actors.ts'
@@ -317,3 +319,18 @@ t.test('wrong arguments are named', async (t) => {
   await rejects(here.ask.echo(there), { code: 'ACTOR_NOT_ENCODABLE' })
   t.equal(await here.ask.get(), 0n)
 })
+
+t.test(
+  'a system of threads closes under a faked setImmediate, and shows Jest no handle',
+  async (t) => {
+    const program = `const resources = []
+    require('node:async_hooks').createHook({ init: (_, type, __, it) => type === 'actorlog.actor' && resources.push(it) }).enable()
+    import('${new URL('./index.js', import.meta.url)}').then(async ({ System }) => {
+      const system = await System.start({ workers: 1 })
+      globalThis.setImmediate = () => ({})
+      await system.close({ timeout: '1h' })
+      process.exit(resources[0].hasRef() ? 1 : 7)
+    })`
+    t.equal(spawnSync(process.execPath, ['-e', program], { timeout: 60_000 }).status, 7)
+  },
+)

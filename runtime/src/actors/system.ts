@@ -137,6 +137,7 @@ export class System implements AsyncDisposable {
   readonly #listeners = new Set<(event: ActorEvent) => void>()
   readonly #warnings = new Warnings()
   #serial = 0
+  #hasSpawnedInline = false
   #modulePools = 0
   #closing: { readonly done: Promise<void>; readonly limit: TimeLimit } | undefined
 
@@ -471,6 +472,7 @@ export class System implements AsyncDisposable {
     const directory = this.#directory
     const { name, module, definition } = blueprint
     const { id, settings, workers, isPool, ...limit } = placement
+    this.#hasSpawnedInline ||= workers.includes(MAIN)
     const input = packReusable(given, endpoint.refs, 'input')
     if (Number.isFinite(limit.jobTimeoutMs) && workers.includes(MAIN) && this.workers > 0)
       process.emitWarning(
@@ -572,7 +574,9 @@ export class System implements AsyncDisposable {
   async #stopActors(timeoutMs: Millis): Promise<void> {
     await this.quiesce(timeoutMs)
     const endpoint = this.#endpoint
-    const indexes = [...new Set([MAIN, ...this.#workers.indexes])]
+    const all = [...new Set([MAIN, ...this.#workers.indexes])]
+    // A call to this thread itself needs `setImmediate`, which a test of worker threads may have faked.
+    const indexes = this.#hasSpawnedInline ? all : this.#workers.indexes
     // Messages pass between threads while they are asked, so only two equal answers in a row prove that none is left.
     for (let before = -1; !endpoint.isClosed; ) {
       const asked = indexes.map((index) => endpoint.call<Activity>(index, 'the system', 'activity'))
@@ -587,7 +591,7 @@ export class System implements AsyncDisposable {
     }
     await Promise.allSettled(indexes.map((index) => endpoint.call(index, 'the system', 'close')))
     // The hooks `stop` may have sent messages, each of which is handled or becomes a dead letter.
-    while (!endpoint.isClosed && this.#unfinishedOf(indexes) > 0) await pause()
+    while (!endpoint.isClosed && this.#unfinishedOf(all) > 0) await pause()
   }
 
   /** Their jobs would wait for an import until the time of `close` is over. They become dead letters instead. */
