@@ -48,6 +48,7 @@ export interface BenchResult {
   /** By operation. */
   readonly counts?: Readonly<Record<string, Counts>>
   readonly machine: { readonly cpu: string; readonly cores: number; readonly node: string }
+  /** Its hash and its subject, by which it can still be found after a rebase. */
   readonly commit: string
   /** The sides that were left out. */
   readonly skipped: readonly string[]
@@ -124,8 +125,10 @@ function commit(): string {
   const folder = fileURLToPath(new URL('.', import.meta.url))
 
   try {
-    const git = ['-C', folder, 'rev-parse', '--short', 'HEAD']
-    return execFileSync('git', git, { encoding: 'utf8' }).trim()
+    const git = (...words: readonly string[]): string =>
+      execFileSync('git', ['-C', folder, ...words], { encoding: 'utf8' }).trim()
+    const changed = git('status', '--porcelain', '--', ':/*.ts', ':/*.mjs')
+    return git('log', '-1', '--format=%h %s') + (changed === '' ? '' : ', with uncommitted code')
   } catch {
     return 'unknown'
   }

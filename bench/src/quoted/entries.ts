@@ -22,7 +22,6 @@ const ENTITIES = 'entities-http --seconds 1.5 --rounds 3'
 /** By the name of the result's file. */
 export const ENTRIES: Readonly<Record<string, Entry>> = {
   start: { command: 'start', needs: [] },
-  commands: { command: 'commands', needs: [] },
   failover: { command: 'failover', needs: ['kcat'] },
   'test-steps': {
     command: `test-steps --sides fast,apache-kafka --steps ${STEPS.map(({ name }) => name).join()}`,

@@ -25,7 +25,6 @@ t.test('a figure keeps its mark, and a missing figure is an error', async (t) =>
   const loss = { unit: '×', median: 0.4567, min: 0.4, max: 0.5 }
   const run = new StoredRun('load', {
     version: '1.2.3',
-    commit: 'abcd1234',
     command: 'load',
     against: [],
     seconds: 1,

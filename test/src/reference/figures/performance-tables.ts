@@ -191,7 +191,7 @@ function originOf({ result, machine }: StoredRun): string {
     it.includes('@') ? code(it) : it,
   )
   const used = others.length === 0 ? '' : ` It used ${others.join(', ')}.`
-  return `${code(result.command)} measured actorlog ${result.version} at commit ${result.commit} on ${machine}.${used}`
+  return `${code(result.command)} measured actorlog ${result.version} on ${machine}.${used}`
 }
 
 const TABLES: Readonly<Record<string, (run: StoredRun) => string>> = {

@@ -19,7 +19,6 @@ interface Reading {
 /** The fields that the pages use. */
 interface Result {
   readonly version: string
-  readonly commit: string
   readonly command: string
   readonly against: readonly string[]
   readonly packages?: readonly string[]
