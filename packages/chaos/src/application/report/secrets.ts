@@ -11,7 +11,7 @@ const SECRETS = [
   /(:\/\/[^\s:/]*:)[^\s$][^\s/]*(?=@)/g,
   /(\w:)[^\s$/]\S*(?=@(?:tcp|unix)?\(|@\/)/g,
   // Any other URL with such a slash. Digits before the slash would be a port.
-  /(:\/\/[^\s:/@[]*:)(?!\d+[/;?,]|\$)[^\s/@'"{<]*\/[^\s@'"]*(?=@)/g,
+  /(:\/\/[^\s:/[]*:)(?!\d+[/;?,]|\$)[^\s/@'"{<]*\/[^\s'"]*(?=@)/g,
   // Among MongoDB's `authMechanismProperties`.
   /(SESSION_TOKEN(?::|%3A))[^\s$&,'"][^\s&,'"]*/gi,
   // Among libpq's keywords, only a space ends a value.
