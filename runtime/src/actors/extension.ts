@@ -35,8 +35,8 @@ export interface Thread {
 
 /** Keeps the state of one actor across its instances. */
 export interface Journal {
-  /** The state that the journal holds, or `initial`. Called for each instance. */
-  recover(initial: unknown): Promise<unknown>
+  /** The state that the journal holds, or `initial`. Called for each instance. `further` calls `state` again. */
+  recover(initial: unknown, further?: () => unknown): Promise<unknown>
   /** After `recover`: whether the write before it, whose outcome was unknown, turned out to be committed. */
   readonly wasCommitted: boolean
   /** Applies an event of the current handler to the state. */

@@ -286,7 +286,14 @@ export class HostedActor implements Member {
       const hasInput = input !== undefined
       const owner = { id: this.path, key: this.parts.key, hasRun: this.hasRun, hasInput }
       this.journal ??= definition.openJournal?.(endpoint, owner)
-      if (this.journal !== undefined) instance.state = await this.journal.recover(instance.state)
+      // With only the id for its context, a further call of `state` can neither spawn nor send.
+      const further = (): unknown => {
+        const context = { id: Reflect.get(instance.context, 'id') }
+        const again = copy(unpack(this.parts.input, endpoint.refs), endpoint.refs)
+        return behavior.state && Reflect.apply(behavior.state, context, [again, context])
+      }
+      if (this.journal !== undefined)
+        instance.state = await this.journal.recover(instance.state, further)
       for (const outbox of this.#inDoubt.splice(0)) {
         if (this.journal?.wasCommitted === true) outbox.send()
         else outbox.drop('not-committed')

@@ -21,22 +21,32 @@ function guardOf(settings: JournalSettings): StateGuard {
 }
 
 /** The state that a recovery begins with, from what `state` has returned. */
-export function initialState(settings: JournalSettings, created: object): object {
+export function initialState(
+  settings: JournalSettings,
+  created: object,
+  further?: () => unknown,
+): object {
   const guard = guardOf(settings)
-  guard.compareWith(() => furtherState(settings))
+  // Most states begin with numbers and empty lists, and need no further call.
+  if (further && Object.values(created).some(isRecord))
+    guard.compareWith(() => furtherState(settings, further))
   return guard.initial(created)
 }
 
-/** Each replay of events begins with the result of `state`, so a function that needs nothing can be called again. */
-function furtherState({ apply, state }: JournalSettings): unknown {
-  if (apply === undefined || state?.length !== 0 || types.isAsyncFunction(state)) return undefined
+/** Each replay of events begins with the result of `state`, so that function can be called again. */
+function furtherState({ apply, state }: JournalSettings, further: () => unknown): unknown {
+  if (apply === undefined || types.isAsyncFunction(state)) return undefined
   try {
-    const created = state()
+    const created = further()
     return isThenable(created) ? void created.then(undefined, () => {}) : created
   } catch {
-    // It needs its `this`. The second state then shows the constants.
+    // It needs more of its `this`. The second state then shows the constants.
     return undefined
   }
+}
+
+function isRecord(value: unknown): boolean {
+  return typeof value === 'object' && value !== null && Object.keys(value).length > 0
 }
 
 /** Returns what `apply` returns. */

@@ -108,7 +108,7 @@ export class LogJournal implements Journal {
     }
   }
 
-  async recover(initial: unknown): Promise<unknown> {
+  async recover(initial: unknown, further?: () => unknown): Promise<unknown> {
     const { apply, topic, snapshotEvery } = this.#settings
     const { label } = this.#actor
     if (typeof initial !== 'object' || initial === null)
@@ -122,7 +122,7 @@ export class LogJournal implements Journal {
     const opened = await recoverJournal(
       client,
       this.#actor,
-      initialState(this.#settings, initial),
+      initialState(this.#settings, initial, further),
       hasExpired,
     )
     const { state, replay } = opened

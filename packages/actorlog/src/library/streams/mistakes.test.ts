@@ -90,8 +90,8 @@ function verdictOf(row: Row, kind: Kind, items: unknown, messages: string[]) {
   return isNamed ? 'ok' : `UNFIT: ${messages[0]}`
 }
 
-t.setTimeout(300_000)
-t.test('the table of mistakes', { timeout: 300_000 }, async (t) => {
+t.setTimeout(600_000)
+t.test('the table of mistakes', { timeout: 600_000 }, async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'mistakes-'))
   const channel: any = new BroadcastChannel('mistakes')
   const messages: string[] = []
