@@ -29,6 +29,13 @@ const STEP_SUMS: Labels = {
   'sum without kills': 'The same without killed consumers',
 }
 
+const PUBLIC_SUITES: Labels = {
+  newrelic: "New Relic's Node agent, kafkajs",
+  gocdk: 'Go CDK, Sarama',
+  faststream: 'FastStream, aiokafka',
+  kombu: 'kombu, librdkafka',
+}
+
 const START: Labels = {
   import: "`import 'actorlog'`",
   importKafkajs: "`import 'kafkajs'`, for comparison",
@@ -90,6 +97,19 @@ function testSteps(run: StoredRun): string {
   const { untimed = [] } = run.result
   const note = untimed.length === 0 ? '' : `\n\nLeft out on both sides: ${untimed.join('; ')}.`
   return table(['Step', 'actorlog', 'Apache Kafka'], [...rows, ...sums]) + note
+}
+
+function publicSuites(run: StoredRun): string {
+  const columns = ['passed', 'default', 'fast', 'apache']
+  const rows = rowsOf(PUBLIC_SUITES, (name) => columns.map((it) => run.figure(`${name} ${it}`)))
+  const head = [
+    'Project and client',
+    'Passing',
+    '`--timing default`',
+    '`--timing fast`',
+    'Apache Kafka',
+  ]
+  return `${table(head, rows)}\n\nWith \`fast\`, that is ${run.ratioRange('all', 'Apache Kafka')}.`
 }
 
 function start(run: StoredRun): string {
@@ -196,6 +216,7 @@ function originOf({ result, machine }: StoredRun): string {
 
 const TABLES: Readonly<Record<string, (run: StoredRun) => string>> = {
   'test-steps': testSteps,
+  'public-suites': publicSuites,
   start,
   failover,
   load: brokers,

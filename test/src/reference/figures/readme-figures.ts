@@ -2,7 +2,7 @@
 import { table } from '../markdown.ts'
 import { NOT_LEVEL, StoredRun } from './stored-run.ts'
 
-const RUNS = ['start', 'test-steps', 'load', 'actor-api']
+const RUNS = ['start', 'test-steps', 'public-suites', 'load', 'actor-api']
 
 export function readmeFigures(): string {
   const origins = new Set(RUNS.map(StoredRun.read).map(originOf))
@@ -47,6 +47,11 @@ function rows(): string[][] {
       'Usual test steps of six clients, with `--timing fast`',
       steps.figure('sum without kills fast'),
       `Apache Kafka: ${steps.figure('sum without kills apache-kafka')}`,
+    ],
+    [
+      'Four public test suites, with `--timing fast`',
+      '',
+      StoredRun.read('public-suites').ratioRange('all', 'Apache Kafka'),
     ],
     loadRow("Java's producer", 'javaProduce'),
     loadRow("Java's consumer", 'javaConsume'),

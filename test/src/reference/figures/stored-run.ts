@@ -65,6 +65,10 @@ export class StoredRun {
     return marked(`${medianOf(reading, RATIO_DIGITS)} the rate of ${other}`, reading)
   }
 
+  ratioRange(name: string, other: string): string {
+    return `${rangeOf(this.#find('ratios', name), RATIO_DIGITS)} × the rate of ${other}`
+  }
+
   ratioWithRange(name: string): string {
     const reading = this.#find('ratios', name)
     return marked(`${medianOf(reading, RATIO_DIGITS)} (${rangeOf(reading, RATIO_DIGITS)})`, reading)
