@@ -1,20 +1,10 @@
 // Values that a codec or a processor takes without an error, although they cannot be meant.
+
 import t from 'tap'
 import { codec, topic } from '../../index.ts'
 import { processor } from '../actors/index.ts'
 import { withSystem } from '../test/with-system.ts'
-
-async function warningsOf(work: () => unknown) {
-  const warnings: string[] = []
-  const { emitWarning } = process
-  process.emitWarning = (text) => void warnings.push(`${text}`)
-  try {
-    await work()
-  } finally {
-    process.emitWarning = emitWarning
-  }
-  return warnings
-}
+import { warningsOf } from './fixtures/workflows.ts'
 
 const input = topic('times', { key: codec.string, value: codec.json<number>(), partitions: 1 })
 
