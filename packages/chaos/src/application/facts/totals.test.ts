@@ -144,6 +144,30 @@ t.test('an alert with the key of an input is no dead letter', async (t) => {
   t.same(['the database is down', '{"error":"down","amount":7,"n":1000}'].map(lettersOf), [0, 1])
 })
 
+t.test('nor is it beside a dead letter of another record, with two inputs', async (t) => {
+  const record = (key: string, value: string) => ({ text: { key, value, headers: [] } })
+  const inputs = [record('a', '{"amount":7}'), record('b', '{"amount":8}')]
+  const send = (atMs: number, ...records: unknown[]) => ({
+    ...{ topic: 'other', atMs, records },
+    result: { errorCode: 0 },
+  })
+  const [copy, alert] = [record('a', '{"error":"down","amount":7}'), record('b', 'it is down')]
+  const evidence = {
+    plan: {
+      workloads: ['in', 'second'].map((topic) => ({ kind: 'feed', params: { topic } })),
+      expect: [{ from: 'in', to: 'table orders', by: 'key' }],
+    },
+    policy: {},
+    logs: { ofTopic: (topic: string) => (topic === 'in' ? [{ topic, records: inputs }] : []) },
+    history: {
+      ...{ topics: ['other'], reads: [], bys: [], events: [{ type: 'step', atMs: 10 }] },
+      sends: { all: [send(5, record('of second', 'rejected')), send(20, copy, alert)] },
+    },
+  }
+  const addends = inputs.map((input) => ({ ...addend(0), ...input }))
+  t.same(deadLettersOf([evidence as never], 10, addends), [copy.text])
+})
+
 t.test("a count that may be a relay's position is not called doubled", async (t) => {
   const measure = { of: 'count', factors: new Map([['in', 1]]) }
   const outbox = {

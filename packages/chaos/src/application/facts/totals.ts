@@ -175,15 +175,22 @@ export function deadLettersOf(
       const letters = sends
         .filter((send) => send.topic === topic)
         .flatMap(({ records }) => records.map(({ text }) => text))
-      if (isDeadLetter(topic) || ofOneInput.some(({ send }) => send.topic === topic)) return letters
-      if (!isForFailures(history, topic, history.sends.all)) return []
+      if (isDeadLetter(topic)) return letters
+      const setAside = new Set(
+        ofOneInput
+          .filter(({ send }) => send.topic === topic)
+          .map(({ send, index }) => send.records[index]?.text),
+      )
+      if (setAside.size === 0 && !isForFailures(history, topic, history.sends.all)) return []
       // An alert has the key of an input too, but nobody could add the input from it.
-      return letters.filter((letter) =>
-        inputs.some(
-          ({ text }) =>
-            text?.value === letter?.value ||
-            (text?.key === letter?.key && keepsValue(letter?.value, text?.value)),
-        ),
+      return letters.filter(
+        (letter) =>
+          setAside.has(letter) ||
+          inputs.some(
+            ({ text }) =>
+              text?.value === letter?.value ||
+              (text?.key === letter?.key && keepsValue(letter?.value, text?.value)),
+          ),
       )
     })
   })
