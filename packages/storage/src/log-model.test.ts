@@ -71,7 +71,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 /** A log and its model, a list of batches. */
 class Pair {
   /** A low limit on open files, so that they are reopened all the time. */
-  readonly #files: Files
+  readonly #mount: () => Files
+  #files: Files
   #log: Log
   #batches: Uint8Array[] = []
   #logStart = 0
@@ -80,7 +81,8 @@ class Pair {
 
   constructor(model?: DiskModel) {
     const disk = new MemoryFiles()
-    this.#files = limitOpenFiles(model ? modelledFiles(disk, model) : disk, model ? 50 : 2)
+    this.#mount = () => limitOpenFiles(model ? modelledFiles(disk, model) : disk, model ? 50 : 2)
+    this.#files = this.#mount()
     this.#log = open(this.#files).log
   }
 
@@ -188,6 +190,8 @@ class Pair {
   #open(cleanShutdown: boolean): void {
     const activeBase = this.#log.segments().at(-1)?.baseOffset ?? 0
     if (cleanShutdown) this.#log.close()
+    // A killed process holds no files open, which on Windows would block their names.
+    else this.#files = this.#mount()
     const { log, report } = open(this.#files, {
       cleanShutdown,
       recoveryPoint: this.#recoveryPoint,
