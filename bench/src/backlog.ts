@@ -38,7 +38,6 @@ export interface Taken {
 }
 
 export interface RunOptions {
-  readonly workers?: number
   /** Called with the application's name once it has stopped, while its topics still exist. */
   readonly inspect?: (name: string) => Promise<void>
 }
@@ -84,12 +83,12 @@ export class Backlog implements AsyncDisposable {
   }
 
   async run(application: Application, load: Load, options: RunOptions = {}): Promise<Taken> {
-    const { workers = 0, inspect } = options
+    const { inspect } = options
     const name = `${this.#prefix}-${this.#runs++}`
     const output = topic(`${name}-output`, text)
     await this.cluster.admin.createTopics([output])
     const before = cpuSeconds(application.pid)
-    const job = { load, name, inputs: this.#prefix, output: output.name, workers }
+    const job = { load, name, inputs: this.#prefix, output: output.name }
     const [started, begun] = [application.start(job), await this.#assignedAt(name)]
     const check =
       load === 'by-key' || load === 'by-new-key' ? this.#windows(load) : this.#each(load)

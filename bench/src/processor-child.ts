@@ -11,8 +11,7 @@ const { System }: typeof import('actorlog/actors') = await import(
   `${library}/library/actors/index.js`
 )
 const cluster = await Cluster.connect(servers)
-/** By their number of workers. They stay, so that those are warm too. */
-const systems = new Map<number, import('actorlog/actors').System>()
+let system: import('actorlog/actors').System | undefined
 let stop = async (): Promise<unknown> => undefined
 let counting: { promises: number; readonly end: () => void } | undefined
 
@@ -22,9 +21,8 @@ async function start(job: Job): Promise<void> {
     stop = () => done
     return
   }
-  const { workers } = job
-  const system = systems.get(workers) ?? (await System.start({ workers, cluster }))
-  systems.set(workers, system)
+  // Kafka Streams has one thread too.
+  system ??= await System.start({ workers: 0, cluster })
   const query = new URLSearchParams({ library, job: JSON.stringify(job) })
   const { definition }: typeof import('./processor-thread.ts') = await import(
     `./processor-thread.js?${query}`

@@ -14,8 +14,6 @@ export interface Job {
   /** Begins the names of the inputs: `-input` and `-table`, `-left` and `-right`, `-not-ascii`, or `-json`. */
   readonly inputs: string
   readonly output: string
-  /** Those of a processor's system; with 0 it runs on the main thread. Kafka Streams always has one thread. */
-  readonly workers: number
 }
 
 /** A process that runs one job at a time. */
