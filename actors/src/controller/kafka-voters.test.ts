@@ -1,5 +1,6 @@
 // Apache Kafka may keep its voters in the log (kraft.version 1, as in its quick start). They must be repeated in every
 // snapshot, or Kafka would have no quorum.
+import { eventually } from '@actorlog/assert/eventually'
 import { BrokerSettings, NO_LAYERS } from '@actorlog/config'
 import { EMPTY_IMAGE, type MetadataImage } from '@actorlog/metadata'
 import { MemoryFiles, readWhole } from '@actorlog/ports'
@@ -46,10 +47,10 @@ t.test('the next snapshot has the voters of the formatted directory and the log'
   for (const { endOffset, epoch } of log.batches(0, 1)) image = { ...image, endOffset, epoch }
   t.same(log.voters, voters(19_093), 'Kafka has moved its controller since')
   const taking = new SnapshotTaking(log, settings, 0, () => {})
-  while (files.list(FOLDER).files.length > 0 && log.latestSnapshot === undefined) {
-    taking.step(image, Number.MAX_SAFE_INTEGER)
-    await new Promise((done) => setImmediate(done))
-  }
+  await eventually(() => {
+    if (log.latestSnapshot === undefined) taking.step(image, Number.MAX_SAFE_INTEGER)
+    return log.latestSnapshot
+  })
   const bytes = readWhole(files, `${FOLDER}/00000000000000000001-0000000001.checkpoint`)
   t.same(readSnapshot(bytes as Uint8Array).voters, voters(19_093))
 })

@@ -3,7 +3,7 @@
 import { createHash, createHmac, pbkdf2Sync, sign } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { argv, exit } from 'node:process'
-import { setTimeout as pause } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 import { Cluster } from 'actorlog'
 import { api } from '../authorization/side.mjs'
 import { Broker } from '../differences/broker.mjs'
@@ -165,8 +165,8 @@ async function prepare({ PLAINTEXT, PASSWORDS }) {
   const upsertions = [{ ...user, saltedPassword: salted('secret', salt, 4096) }]
   await admin.ask(api('AlterUserScramCredentials'), 0, { deletions: [], upsertions })
   admin.close()
-  while ((await outcome(PASSWORDS, CLIENTS.PASSWORDS['SCRAM, stored'])) === 'refused')
-    await pause(50)
+  const logIn = () => outcome(PASSWORDS, CLIENTS.PASSWORDS['SCRAM, stored'])
+  await eventually(async () => (await logIn()) !== 'refused', { intervalMs: 50 })
 }
 await Promise.all(sides.map(prepare))
 

@@ -1,7 +1,8 @@
 // One of the two clusters of the matrix: its connections, and the topics, groups, transaction, token and ACLs that the
 // administrator gives it.
-import { setTimeout as pause } from 'node:timers/promises'
+
 import { inspect } from 'node:util'
+import { eventually } from '@actorlog/assert/eventually'
 import { apis } from '@actorlog/protocol/apis'
 import { streamsJoin } from '../../../actors/dist/api/fixtures/requests.js'
 import { Broker } from '../differences/broker.mjs'
@@ -34,11 +35,12 @@ export class Side {
   /** Repeats a request of the administrator until its response is as wanted. */
   async until(name, version, request, isWanted = () => true) {
     let response
-    for (const end = Date.now() + 60_000; Date.now() < end; await pause(20)) {
+    const ask = async () => {
       response = await this.admin.ask(api(name), version, request).catch((error) => error)
-      if (!(response instanceof Error) && isWanted(response)) return response
+      return !(response instanceof Error) && isWanted(response) && response
     }
-    throw new Error(`${name} was never answered as expected: ${inspect(response, { depth: 5 })}`)
+    const seen = () => inspect(response, { depth: 5 })
+    return await eventually(ask, { what: `${name} is answered as expected`, intervalMs: 20, seen })
   }
 
   async prepare() {

@@ -4,8 +4,8 @@ import { once } from 'node:events'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { setTimeout } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { eventually as poll } from '@actorlog/assert/eventually'
 
 const { chromium } = createRequire(join(process.env.CLIENT_FOLDER, 'x.js'))('playwright-core')
 export const cli = fileURLToPath(
@@ -57,13 +57,18 @@ export function cellsOf(where) {
 
 /** Repeats `work` until it does not throw. */
 export async function eventually(work) {
-  for (const end = Date.now() + 40_000; ; await setTimeout(100)) {
+  let failure
+  const attempt = async () => {
     try {
-      return await work()
+      return { result: await work() }
     } catch (error) {
-      if (Date.now() > end) throw error
+      failure = error
     }
   }
+  return await poll(attempt, { timeoutMs: 40_000, intervalMs: 100 }).then(
+    ({ result }) => result,
+    () => Promise.reject(failure),
+  )
 }
 
 export async function check(name, work) {

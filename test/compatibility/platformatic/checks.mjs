@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { createRequire } from 'node:module'
 import { argv, env, exit, stdout } from 'node:process'
-import { setTimeout as pause } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 
 const { Admin, Consumer, Producer, stringDeserializers, stringSerializers } = createRequire(
   `${env.CLIENT_FOLDER}/`,
@@ -34,12 +34,7 @@ async function check(name, act) {
   for (const consumer of open) await leave(consumer)
 }
 
-async function until(what, isTrue) {
-  for (const end = Date.now() + 20_000; !(await isTrue()); await pause(20)) {
-    assert(Date.now() < end, `still not: ${what}`)
-  }
-}
-
+const until = (what, isTrue) => eventually(isTrue, { what, timeoutMs: 20_000, intervalMs: 20 })
 const create = (topic) => admin.createTopics({ topics: [topic], partitions: 4, replicas: 3 })
 const numbered = (topic, prefix, length) =>
   Array.from({ length }, (_, at) => ({ topic, partition: at % 4, value: `${prefix}${at}` }))

@@ -5,6 +5,7 @@ import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
+import { eventually } from '@actorlog/assert/eventually'
 import { SchemaRegistryClient } from '@actorlog/schema-registry/client'
 
 const [cli, name, url, secondUrl, kills = '2'] = process.argv.slice(2)
@@ -39,7 +40,7 @@ async function registerAll(client) {
 
 async function progress() {
   const goal = answered.length + 40
-  while (answered.length < goal) await sleep(20)
+  await eventually(() => answered.length >= goal, { timeoutMs: 180_000 })
 }
 
 const clients = Promise.all(Array.from({ length: 20 }, (_, client) => registerAll(client)))

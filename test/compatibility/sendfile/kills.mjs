@@ -1,8 +1,10 @@
 // Kills brokers at random moments: of their start, of their first fetch, which loads the binding, and of later ones.
 // Several clusters share the process, so that threads load the binding while others end.
+
 import { existsSync, readdirSync, readlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 import { fetchUntilClosed, fill, report, segmentIn, startBroker } from './large-fetch.mjs'
 
 const CLUSTERS = 5
@@ -22,10 +24,8 @@ function read(cluster, segment) {
     fetchUntilClosed(cluster, segment, got, { isSlow }).then(() => (isCut = true)),
   )
   const until = async (bytes) => {
-    while (got.bytes < bytes) {
-      if (isCut) throw new Error('a running broker has closed a connection')
-      await sleep(1)
-    }
+    await eventually(() => got.bytes >= bytes || isCut, { intervalMs: 1, seen: () => got })
+    if (got.bytes < bytes) throw new Error('a running broker has closed a connection')
   }
   const ended = async () => {
     await Promise.all(readers)

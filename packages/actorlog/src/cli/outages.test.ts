@@ -84,11 +84,12 @@ async function problemsOf(broken: BrokenCluster, state: State, row: Row): Promis
 /** Rows wait side by side but work one at a time, so that a slow machine makes no running broker look silent. */
 async function untilDoneOrIdle(work: Promise<unknown>): Promise<void> {
   const done = work.then(() => true)
-  for (;;) {
+  const isDoneOrIdle = async (): Promise<boolean> => {
     const before = performance.eventLoopUtilization()
-    if (await Promise.race([done, setTimeout(25, false)])) return
-    if (performance.eventLoopUtilization(before).utilization < 0.5) return
+    const isDone = await Promise.race([done, setTimeout(25, false)])
+    return isDone || performance.eventLoopUtilization(before).utilization < 0.5
   }
+  await eventually(isDoneOrIdle, { intervalMs: 0, timeoutMs: 300_000 })
 }
 
 t.test('each gives what can be had, names what is missing, and keeps its timeout', async (t) => {

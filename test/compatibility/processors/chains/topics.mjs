@@ -1,15 +1,13 @@
 // What both sides need of the cluster: topics, their records, and whether a group has processed them.
-import { setTimeout as pause } from 'node:timers/promises'
+import { eventually, PollTimeoutError } from '@actorlog/assert/eventually'
 import { textTopic } from './product.mjs'
 
 /** Whether it has come true within that time. */
 export async function until(isTrue, timeoutMs) {
-  const end = performance.now() + timeoutMs
-  while (!(await isTrue())) {
-    if (performance.now() > end) return false
-    await pause(200)
-  }
-  return true
+  return await eventually(isTrue, { timeoutMs, intervalMs: 200 }).then(
+    () => true,
+    (error) => (error instanceof PollTimeoutError ? false : Promise.reject(error)),
+  )
 }
 
 export const createTopics = (cluster, topics) =>

@@ -1,4 +1,5 @@
 // `cluster.actors` on the caller's thread, on threads, and with several threads per broker.
+import { eventually } from '@actorlog/assert/eventually'
 import t, { containing } from 'tap'
 import { Cluster } from './cluster.ts'
 
@@ -42,7 +43,7 @@ for (const placement of PLACEMENTS) {
     await trace.ready
     const stall = await actors.stall(partition, '1m')
     const sent = send()
-    while ((await actors.inspect(partition)).mailbox === 0) await admin.describeCluster()
+    await eventually(async () => (await actors.inspect(partition)).mailbox > 0)
     t.match(await actors.inspect(partition), { status: 'stalled', state: { endOffset: 1 } })
     await stall.heal()
     await sent

@@ -1,7 +1,9 @@
 // Entities through stops, new code and rollbacks, and the options of single handlers. In virtual time.
+
 import { throws } from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { inspect } from 'node:util'
+import { eventually } from '@actorlog/assert/eventually'
 import { describeEntityKind, settleEntityFailures } from '@actorlog/streams'
 import t from 'tap'
 import { codec, topic } from '../../index.ts'
@@ -154,7 +156,7 @@ t.test('a stop finishes an ask that had to wait in the store before it began', a
     const running = await system.run(kind)
     await system.entity(kind, 'asker').tell.order()
     for (const name of ['first', 'second']) await system.entity(kind, 'asked').tell.work(name)
-    while (!calls.includes('first')) await sleep(100)
+    await eventually(() => calls.includes('first'), { intervalMs: 100 })
     await running.close()
     atStop = [...calls]
     await system.run(kind)

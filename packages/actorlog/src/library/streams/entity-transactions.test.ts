@@ -1,5 +1,7 @@
 // What goes into one transaction of a partition of entities. In virtual time.
+
 import { setTimeout as sleep } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 import type { Client } from '@actorlog/client'
 import t from 'tap'
 import { entity } from '../actors/index.ts'
@@ -42,7 +44,7 @@ t.test(
       await cluster.admin.createTopics([{ name: 'reports' }])
       for (let id = 0; id < COUNT; id++) await system.entity(report, `${id}`).tell.publish()
       const running = await system.run(report)
-      while (calls < COUNT) await sleep(10)
+      await eventually(() => calls >= COUNT)
       await running.close({ timeout: '20s' })
       largest = Math.max(...(await transactionSizes(cluster, 'reports')))
     })()
