@@ -8,6 +8,7 @@
 //      └───────────┴── failing ──▶ gone
 //
 // After the death of its thread it begins with:  loading ◀──▶ unloadable, and from either ──▶ starting
+
 import { assert } from '@actorlog/assert'
 import { exponentialBackoffMs, type Millis } from '@actorlog/ports'
 import type { AnyRef } from '../actor.ts'
@@ -36,7 +37,7 @@ import { type DropReason, Outbox } from './outbox.ts'
 import type { Peer } from './peers.ts'
 import { GRACE_MS, jobTimeoutError } from './pools/job-timeout.ts'
 import type { Member, PoolIntake } from './pools/pool-intake.ts'
-import { type Address, labelOf, stoppedError } from './ref.ts'
+import { type Address, labelOf, stoppedError, withoutSending } from './ref.ts'
 import { traceHandler } from './stray-errors.ts'
 import { copy, discard, type Packed, pack, unpack } from './values/packed.ts'
 import { codeOf, isError, messageOf, packThrown } from './values/thrown.ts'
@@ -286,14 +287,14 @@ export class HostedActor implements Member {
       const hasInput = input !== undefined
       const owner = { id: this.path, key: this.parts.key, hasRun: this.hasRun, hasInput }
       this.journal ??= definition.openJournal?.(endpoint, owner)
-      // With only the id for its context, a further call of `state` can neither spawn nor send.
+      // With only the id for its context, a further call of `state` cannot spawn.
       const further = (): unknown => {
         const context = { id: Reflect.get(instance.context, 'id') }
         const again = copy(unpack(this.parts.input, endpoint.refs), endpoint.refs)
         return behavior.state && Reflect.apply(behavior.state, context, [again, context])
       }
       if (this.journal !== undefined)
-        instance.state = await this.journal.recover(instance.state, further)
+        instance.state = await this.journal.recover(instance.state, () => withoutSending(further))
       for (const outbox of this.#inDoubt.splice(0)) {
         if (this.journal?.wasCommitted === true) outbox.send()
         else outbox.drop('not-committed')

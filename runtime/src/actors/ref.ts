@@ -99,6 +99,18 @@ export function refsMetBy(serialize: () => void): ThreadRef[] {
   return met
 }
 
+let isMuted = false
+
+/** Runs user code that is only inspected. Its tells and asks are not sent, and never settle, so nothing follows them. */
+export function withoutSending<Result>(work: () => Result): Result {
+  isMuted = true
+  try {
+    return work()
+  } finally {
+    isMuted = false
+  }
+}
+
 type Methods = Record<string, (...args: unknown[]) => Promise<unknown>>
 
 /** A ref on the thread that uses it. */
@@ -174,7 +186,7 @@ export class ThreadRef implements Ref {
   #methods(send: (message: string, args: unknown[]) => Promise<unknown>): Methods {
     const methods: Methods = {}
     for (const message of this.#address.messages)
-      methods[message] = (...args) => send(message, args)
+      methods[message] = (...args) => (isMuted ? new Promise(() => {}) : send(message, args))
     return methods
   }
 }

@@ -28,7 +28,7 @@ export function initialState(
 ): object {
   const guard = guardOf(settings)
   // Most states begin with numbers and empty lists, and need no further call.
-  if (further && Object.values(created).some(isRecord))
+  if (further && Object.values(created).some(hasContents))
     guard.compareWith(() => furtherState(settings, further))
   return guard.initial(created)
 }
@@ -45,7 +45,9 @@ function furtherState({ apply, state }: JournalSettings, further: () => unknown)
   }
 }
 
-function isRecord(value: unknown): boolean {
+function hasContents(value: unknown): boolean {
+  if (types.isMap(value) || types.isSet(value)) return value.size > 0
+  if (types.isDate(value)) return true
   return typeof value === 'object' && value !== null && Object.keys(value).length > 0
 }
 

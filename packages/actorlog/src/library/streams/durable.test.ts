@@ -1,10 +1,12 @@
 // Durable actors on a cluster without a port.
+
 import { rejects } from 'node:assert/strict'
 import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
 import { actor, entity, System } from '../actors/index.ts'
 import { account, cart, payments } from './fixtures/shop.ts'
+import { warningsOf } from './fixtures/warnings.ts'
 
 const cluster = await Cluster.start()
 const system = await System.start({ workers: 1, cluster })
@@ -38,6 +40,25 @@ t.test('the state survives a throw, a dead thread and a new system', async (t) =
   for await (const { key, value } of consumer)
     if (key === 'ada' && amounts.push(value.amount) === 9) break
   t.same(amounts, [1, 2, 3, 4, 5, 6, 7, 2, 1], 'any consumer can read the events')
+})
+
+t.test('the search for constants in a first state repeats no message', async (t) => {
+  await using own = await System.start({ workers: 0, cluster })
+  const counter = actor('counter', { state: () => ({ n: 0 }), on: { add: (state) => ++state.n } })
+  const outer = await own.spawn(counter, 'members')
+  for (const [at, limits] of [{ max: 1 }, new Map([[1, 2]]), new Set([1]), new Date(0)].entries()) {
+    const member = actor(`member-${at}`, {
+      journal: `members-${at}`,
+      state(given: typeof outer) {
+        for (const ref of [given, outer]) ref.tell.add()
+        return { limits }
+      },
+      apply() {},
+      on: {},
+    })
+    const warnings = await warningsOf(/=== tells/, () => own.spawn(member, 'a', { input: outer }))
+    t.same([warnings.length, await outer.ask.add()], [1, 3 * (at + 1)])
+  }
 })
 
 t.test('a snapshot stands for the events before it', async (t) => {
