@@ -60,6 +60,8 @@ t.test('an address that is refused has its password hidden too', async (t) => {
     'mongodb://app:$X7@a:1,b:2/shop',
     'https://app:a/X7@api/shop',
     'https://me@shop:a/b@X7@api/shop',
+    'https://app:a@b/X7@api/shop',
+    'postgres://me@srv:a@b/X7@db/shop',
     'postgres://app:12/X7@db/shop',
     'postgres://app:$a/X7@db/shop',
     'postgres://app:a@a/X7@db/shop',
