@@ -76,6 +76,20 @@ t.test(
   },
 )
 
+t.test('a dead letter that wraps a value excuses only an input with that value', async (t) => {
+  const addends = [addend(7), addend(8), addend(7)]
+  const statesAfter = (key: string | null, original: unknown) =>
+    withSetAside(addends, [
+      { key, value: JSON.stringify({ error: 'down', original }), headers: [] },
+    ]).map(({ state }) => state)
+  const value = addend(7).text?.value ?? ''
+  for (const key of ['k', 'another', null])
+    for (const original of [value, JSON.parse(value), Buffer.from(value).toString('base64')])
+      t.same(statesAfter(key, original), ['unknown', 'due', 'due'])
+  t.same(statesAfter('k', null), ['unknown', 'unknown', 'unknown'])
+  t.same(statesAfter(null, null), ['due', 'due', 'due'])
+})
+
 t.test('what many unanswered requests have added hides no loss', async (t) => {
   const unanswered = Array.from({ length: 20 }, (_, at) => addend(100 + at, 'unknown'))
   const lastRow = (factor: number, values: number[]) => {

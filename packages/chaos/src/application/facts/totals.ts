@@ -13,7 +13,7 @@ import {
 } from './compare.ts'
 import type { ApplicationEvidence, Located } from './evidence.ts'
 import { extrasOf, feedsOf } from './feed.ts'
-import { keepsValue } from './kept-values.ts'
+import { keepsValue, keptValueFinder } from './kept-values.ts'
 import { isGivenUp } from './progress.ts'
 import { mayAddUpTo, outsideOf, plainChoice, sumOf } from './subset-sums.ts'
 
@@ -221,19 +221,27 @@ export function withStoredDue(
   )
 }
 
-/** Each dead letter makes the fate of one input with its value unknown. With only a key, it may stand for any. */
+/**
+ * Each dead letter makes the fate of one input with its value unknown, also if it wraps that value. With only a key, it
+ * may stand for any.
+ */
 export function withSetAside(
   addends: readonly Addend[],
   letters: readonly (RecordText | undefined)[],
 ): Addend[] {
   const aside = new Set<Addend>()
+  const values = letters.length > 0 ? addends.flatMap(({ text }) => text?.value || []) : []
+  const keptBy = keptValueFinder(values)
   for (const letter of letters) {
-    const alike = (field: 'key' | 'value'): Addend[] =>
-      addends.filter(({ text }) => letter?.[field] && text?.[field] === letter[field])
-    const [byKey, byValue] = [alike('key'), alike('value')]
-    const both = byValue.filter((it) => byKey.includes(it))
-    const input = (both[0] ? both : byValue).find((it) => !aside.has(it))
-    for (const each of input ? [input] : byValue[0] ? [] : byKey) aside.add(each)
+    const byKey = addends.filter(({ text }) => letter?.key && text?.key === letter.key)
+    const exact = values.find((value) => value === letter?.value)
+    // The words of an error may spell the value of another key by chance, whereas an equal value is a copy.
+    const isOfKey = exact ? byKey.some(({ text }) => text?.value === exact) : byKey.length > 0
+    const candidates = (exact ? [exact] : keptBy(letter?.value))
+      .map((value) => (isOfKey ? byKey : addends).filter(({ text }) => text?.value === value))
+      .filter((alike) => alike.length > 0)
+    const inputs = candidates.flatMap((alike) => alike.find((it) => !aside.has(it)) ?? [])
+    for (const each of candidates.length > 0 ? inputs : byKey) aside.add(each)
   }
   return addends.map((each) => (aside.has(each) ? { ...each, state: 'unknown' } : each))
 }
