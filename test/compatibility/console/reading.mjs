@@ -151,7 +151,10 @@ await check(
       assert.ok(
         (await button('Older').isDisabled()) && !(await page.getByLabel('Live').isChecked()),
       )
-      while (!(await page.getByLabel('Live').isChecked())) await click('Newer')
+      for (let pages = 0; !(await page.getByLabel('Live').isChecked()); pages++) {
+        assert.ok(pages < all.length, 'Newer leads back to the live page')
+        await click('Newer')
+      }
       await expectValues(all.slice(0, 100))
     }
   },

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
-import { eventually } from '@actorlog/assert/eventually'
+import { eventually as poll } from '@actorlog/assert/eventually'
 import { checkTransactions } from './transactions.mjs'
 
 const clientFolder = process.env.CLIENT_FOLDER ?? '.'
@@ -25,6 +25,8 @@ async function check(name, act) {
   }
 }
 
+const eventually = (isTrue, what) => poll(isTrue, { what, timeoutMs: 20_000, intervalMs: 20 })
+
 /** A member waits for its last fetch before it leaves: a short one keeps these checks short. */
 const consumerOf = (groupId) =>
   kafka.consumer({ groupId, sessionTimeout: 10_000, heartbeatInterval: 300, maxWaitTimeInMs: 100 })
@@ -43,10 +45,7 @@ async function readAll(topic, count, groupId = `read-${topic}`) {
       messages.push({ partition, ...message })
     },
   })
-  await eventually(() => messages.length >= count, {
-    what: `${count} records`,
-    seen: () => messages.length,
-  })
+  await eventually(() => messages.length >= count, `${count} records, only ${messages.length}`)
   await consumer.disconnect()
   return messages
 }
@@ -117,13 +116,10 @@ await check('refuses a topic that cannot be', async () => {
 
 await check('describes topics, adds partitions', async () => {
   await admin.createPartitions({ topicPartitions: [{ topic: 'one', count: 3 }] })
-  await eventually(
-    async () => {
-      const { topics } = await admin.fetchTopicMetadata({ topics: ['one'] })
-      return topics[0].partitions.length === 3 && topics[0].partitions.every((p) => p.leader > 0)
-    },
-    { what: 'three partitions with leaders' },
-  )
+  await eventually(async () => {
+    const { topics } = await admin.fetchTopicMetadata({ topics: ['one'] })
+    return topics[0].partitions.length === 3 && topics[0].partitions.every((p) => p.leader > 0)
+  }, 'three partitions with leaders')
   const { topics } = await admin.fetchTopicMetadata({ topics: ['one'] })
   for (const partition of topics[0].partitions) assert.equal(partition.replicas.length, 3)
 })
@@ -134,32 +130,24 @@ await check('describes and alters configs', async () => {
     validateOnly: false,
     resources: [{ ...resource, configEntries: [{ name: 'retention.ms', value: '7200000' }] }],
   })
-  await eventually(
-    async () => {
-      const { resources } = await admin.describeConfigs({
-        includeSynonyms: true,
-        resources: [resource],
-      })
-      const entry = resources[0].configEntries.find(
-        ({ configName }) => configName === 'retention.ms',
-      )
-      return entry.configValue === '7200000' && entry.configSource === 1
-    },
-    { what: 'the new retention' },
-  )
+  await eventually(async () => {
+    const { resources } = await admin.describeConfigs({
+      includeSynonyms: true,
+      resources: [resource],
+    })
+    const entry = resources[0].configEntries.find(({ configName }) => configName === 'retention.ms')
+    return entry.configValue === '7200000' && entry.configSource === 1
+  }, 'the new retention')
 })
 
 for (const acks of [0, 1, -1]) {
   await check(`produces with acks=${acks}`, async () => {
     const answer = await sent('acks', numbered(`acks${acks}`, 100), {}, { acks })
     if (acks !== 0) assert.equal(answer[0].errorCode, 0)
-    await eventually(
-      async () => {
-        const [offsets] = await admin.fetchTopicOffsets('acks')
-        return Number(offsets.high) === { 0: 100, 1: 200, '-1': 300 }[acks]
-      },
-      { what: 'the records are stored' },
-    )
+    await eventually(async () => {
+      const [offsets] = await admin.fetchTopicOffsets('acks')
+      return Number(offsets.high) === { 0: 100, 1: 200, '-1': 300 }[acks]
+    }, 'the records are stored')
   })
 }
 
@@ -212,31 +200,32 @@ await check('seeks back and forth', async () => {
   await consumer.subscribe({ topic: 'seeks', fromBeginning: true })
   consumer.run({ eachMessage: async ({ message }) => void seen.push(Number(message.offset)) })
   consumer.seek({ topic: 'seeks', partition: 0, offset: '150' })
-  await eventually(() => seen.length >= 50, { what: 'the last 50' })
+  await eventually(() => seen.length >= 50, 'the last 50')
   assert.equal(seen[0], 150)
   seen.length = 0
   consumer.seek({ topic: 'seeks', partition: 0, offset: '10' })
-  await eventually(() => seen.includes(199), { what: 'from the tenth on' })
+  await eventually(() => seen.includes(199), 'from the tenth on')
   assert.equal(seen[0], 10)
   consumer.pause([{ topic: 'seeks' }])
   await sent('seeks', numbered('later', 1))
   consumer.resume([{ topic: 'seeks' }])
-  await eventually(() => seen.includes(200), { what: 'the one after the pause' })
+  await eventually(() => seen.includes(200), 'the one after the pause')
   await consumer.disconnect()
 })
 
 await check('a group of two: shares, hands over, resumes', async () => {
   await sent('shared', numbered('a', 300))
   const first = await member('team', 'shared')
-  await eventually(() => first.seen.length === 300, { what: 'the first reads all' })
+  await eventually(() => first.seen.length === 300, 'the first reads all')
   const second = await member('team', 'shared')
-  await eventually(() => first.assigned.length === 3 && second.assigned.length === 3, {
-    what: 'three partitions each',
-  })
+  await eventually(
+    () => first.assigned.length === 3 && second.assigned.length === 3,
+    'three partitions each',
+  )
   assert.deepEqual([...first.assigned, ...second.assigned].sort(), [0, 1, 2, 3, 4, 5])
   await sent('shared', numbered('b', 300))
   const ofB = ({ seen }) => seen.filter((value) => value.startsWith('b-'))
-  await eventually(() => ofB(first).length + ofB(second).length >= 300, { what: 'both read b' })
+  await eventually(() => ofB(first).length + ofB(second).length >= 300, 'both read b')
   assert.equal(new Set([...ofB(first), ...ofB(second)]).size, 300)
   assert.ok(ofB(first).length > 0 && ofB(second).length > 0)
 
@@ -246,11 +235,11 @@ await check('a group of two: shares, hands over, resumes', async () => {
   assert.ok((await admin.listGroups()).groups.some(({ groupId }) => groupId === 'team'))
 
   await first.consumer.disconnect()
-  await eventually(() => second.assigned.length === 6, { what: 'the second takes over' })
+  await eventually(() => second.assigned.length === 6, 'the second takes over')
   await second.consumer.disconnect()
   await sent('shared', numbered('c', 100))
   const third = await member('team', 'shared')
-  await eventually(() => third.seen.length >= 100, { what: 'the third resumes' })
+  await eventually(() => third.seen.length >= 100, 'the third resumes')
   assert.deepEqual([...new Set(third.seen.map((value) => value[0]))], ['c'])
   await third.consumer.disconnect()
 })
@@ -278,13 +267,10 @@ await check('reads, sets, resets and deletes committed offsets', async () => {
 
 await check('deletes topics', async () => {
   await admin.deleteTopics({ topics: ['one', 'zipped'] })
-  await eventually(
-    async () => {
-      const left = await admin.listTopics()
-      return !left.includes('one') && !left.includes('zipped') && left.includes('once')
-    },
-    { what: 'both gone from the list' },
-  )
+  await eventually(async () => {
+    const left = await admin.listTopics()
+    return !left.includes('one') && !left.includes('zipped') && left.includes('once')
+  }, 'both gone from the list')
 })
 
 await checkTransactions({ kafka, admin, check, consumerOf, eventually })

@@ -1,6 +1,8 @@
 // node kills.mjs BOOTSTRAP PID COMMAND…, in the project that `run` has installed. PID is the broker's, and COMMAND starts it.
+
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
+import { eventually } from '@actorlog/assert/eventually'
 import { Cluster } from 'actorlog'
 import { System } from 'actorlog/actors'
 import { startBrokers } from '../../dist/driver/brokers.js'
@@ -27,13 +29,14 @@ const members = new Members(
 
 /** Repeats a call whose outcome a fault has left unknown, as a user would. */
 async function persist(call) {
-  for (;;) {
+  const attempt = async () => {
     try {
-      return await call()
+      return { result: await call() }
     } catch (error) {
       if (error.outcome !== 'unknown' && error.code !== 'ACTOR_ASK_DEADLINE') throw error
     }
   }
+  return (await eventually(attempt, { what: `${call} has an outcome`, timeoutMs: 600_000 })).result
 }
 
 let isShopping = true

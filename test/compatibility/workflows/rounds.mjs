@@ -41,13 +41,14 @@ const env = { SHOP_URL: await mock.listen() }
 
 /** Repeats a call whose outcome a fault has left unknown, as a user would. */
 async function persist(call) {
-  for (;;) {
+  const attempt = async () => {
     try {
-      return await call()
+      return { result: await call() }
     } catch (error) {
       if (error.outcome !== 'unknown') throw error
     }
   }
+  return (await eventually(attempt, { what: `${call} has an outcome`, timeoutMs: 600_000 })).result
 }
 
 function review(id) {
@@ -99,8 +100,8 @@ async function inStep(round, at) {
   while (orders.size < total) await place()
   const isInStep = () => mock.delayed.some(({ pid }) => pid === members.all[at].process.pid)
   // All of those may have gone to the other process.
-  while (!isInStep())
-    await eventually(isInStep, { what: 'it is in a step', timeoutMs: 5000 }).catch(place)
+  const attempt = () => eventually(isInStep, { timeoutMs: 5000 }).catch(place).then(isInStep)
+  await eventually(attempt, { what: 'it is in a step', timeoutMs: 600_000 })
   return release
 }
 

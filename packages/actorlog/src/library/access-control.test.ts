@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { eventually } from '@actorlog/assert/eventually'
 import {
   alterClientQuotasApi,
   consumerGroupHeartbeatApi,
@@ -68,12 +69,10 @@ t.test('a user gets what ACLs allow, also after a restart', async (t) => {
     await cluster.admin.deleteAcls(READ)
     // Until every broker knows of the change, a record may still arrive.
     const readOn = async () => {
-      for (;;) {
-        await cluster.producer().send('orders', { value: 'b' })
-        await records.next()
-      }
+      await cluster.producer().send('orders', { value: 'b' })
+      await records.next()
     }
-    await t.rejects(readOn(), DENIED, 'an open fetch session loses its topic')
+    await t.rejects(eventually(readOn), DENIED, 'an open fetch session loses its topic')
 
     const token = await ann.admin.createDelegationToken()
     t.equal(token.owner, principal)

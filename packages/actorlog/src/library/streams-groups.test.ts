@@ -1,4 +1,5 @@
 // A streams group in a running cluster: its internal topics are created, and the admin client shows and removes it.
+import { eventually } from '@actorlog/assert/eventually'
 import { findCoordinatorApi, streamsGroupHeartbeatApi } from '@actorlog/protocol/client'
 import t from 'tap'
 import { Cluster } from '../index.ts'
@@ -29,15 +30,15 @@ async function join(groupId: string, replicationFactor: number, wanted: RegExp):
     ...{ repartitionSinkTopics: [], repartitionSourceTopics: [], copartitionGroups: [] },
     stateChangelogTopics: [changelog],
   }
-  for (;;) {
+  return await eventually(async () => {
     const { activeTasks, status } = await ask(cluster, streamsGroupHeartbeatApi, 0, {
       ...{ groupId, memberId: 'anna', memberEpoch: 0, endpointInformationEpoch: 0 },
       ...{ activeTasks: [], standbyTasks: [], warmupTasks: [], rebalanceTimeoutMs: 60_000 },
       topology: { epoch: 0, subtopologies: [subtopology] },
     })
     const text = JSON.stringify([activeTasks, status])
-    if (wanted.test(text)) return text
-  }
+    return wanted.test(text) && text
+  })
 }
 
 t.test('a group is described with the partitions that its tasks read, and removed', async (t) => {

@@ -1,7 +1,9 @@
 // Actors come back after their module could not be imported, and the others on their thread go on meanwhile.
+
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { eventually } from '@actorlog/assert/eventually'
 import t, { type Test } from 'tap'
 import { type ActorEvent, codeOf, messageOf, System } from '../index.ts'
 
@@ -62,13 +64,12 @@ type Counter = { ask: { add(): Promise<number> }; tell: { add(): Promise<void> }
 
 /** The first answer. Until the import has succeeded, an ask is refused, or ends with the replaced thread. */
 async function answerOf({ ask }: Counter): Promise<number> {
-  for (;;) {
-    try {
-      return await ask.add()
-    } catch (error) {
-      if (!['ACTOR_NOT_LOADABLE', 'ACTOR_DEAD'].includes(`${codeOf(error)}`)) throw error
-    }
-  }
+  return await eventually(() =>
+    ask.add().catch((error) => {
+      if (['ACTOR_NOT_LOADABLE', 'ACTOR_DEAD'].includes(`${codeOf(error)}`)) return undefined
+      throw error
+    }),
+  )
 }
 
 for (const [fault, cause] of [

@@ -234,9 +234,10 @@ t.test('deserializers, and what the transcript has no member for', async (t) => 
   const groups = async (flags: string) =>
     (await runCommand('kafka-consumer-groups', server, ...flags.split(' '))).stdout
   await cluster.until.stable('g')
-  let members = ''
-  while (!/n:0 .*n:0/.test(members))
-    members = await groups('--describe --group g --members --verbose')
+  const members = await eventually(async () => {
+    const text = await groups('--describe --group g --members --verbose')
+    return /n:0 .*n:0/.test(text) && text
+  })
   t.match(
     members,
     /GROUP-INSTANCE-ID .* TARGET-ASSIGNMENT +\ng +\S+ +one .* 1 +\d+ +n:0 +\d+ +n:0 +\n$/,

@@ -1,5 +1,6 @@
 // What `exec --testcontainers` refuses, warns of, counts and leaves behind. The libraries themselves run in
 // test/compatibility/testcontainers.
+
 import { once } from 'node:events'
 import {
   existsSync,
@@ -13,6 +14,7 @@ import {
 import { type AddressInfo, connect, createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
+import { eventually } from '@actorlog/assert/eventually'
 import t, { containing } from 'tap'
 import { CommandHome, WITH_SIGNALS } from '../testing/command-line.ts'
 import { Docker, tarOf } from './fixtures/docker.ts'
@@ -516,8 +518,10 @@ t.test('output that nobody reads ends its command', async (t) => {
   const unread = connect(docker.socketPath).pause()
   unread.write(`POST ${path}/start HTTP/1.1\r\nHost: docker\r\nContent-Length: 2\r\n\r\n{}`)
   let exitCode: unknown
-  while (typeof exitCode !== 'number')
+  await eventually(async () => {
     exitCode = JSON.parse((await docker.call(`GET ${path}/json`)).text).ExitCode
+    return typeof exitCode === 'number'
+  })
   unread.destroy()
   t.equal(exitCode, 127)
   t.match(await docker.end(), /16777216 bytes of unread output/)

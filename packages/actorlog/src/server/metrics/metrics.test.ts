@@ -25,10 +25,13 @@ async function scrape(cluster: Cluster, path = '/metrics') {
 }
 
 async function scrapeUntil(cluster: Cluster, name: string, value: number) {
-  for (;;) {
-    const sum = await scrape(cluster)
-    if (sum(name) >= value) return sum
-  }
+  return await eventually(
+    async () => {
+      const sum = await scrape(cluster)
+      return sum(name) >= value && sum
+    },
+    { what: `${name} reaches ${value}` },
+  )
 }
 
 t.test('/metrics, /health and /ready follow the cluster', async (t) => {
