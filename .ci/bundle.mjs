@@ -46,7 +46,7 @@ const THREAD_CHUNKS = Object.entries({
   'actor-values': [
     'runtime/dist/actors/(origin|services/(service|thread-services))',
     'runtime/dist/actors/values/[\\w-]+',
-    'runtime/dist/actors/(async-context|definition|handler-deadline|options|ref|stray-errors|time-limit)',
+    'runtime/dist/actors/(async-context|definition|handler-deadline|options|ref|sent-count|stray-errors|time-limit)',
   ],
   'actor-host': [
     'runtime/dist/actors/(actor-thread|batch|cell|channels?|dropped-messages|endpoint|frame-link|handler-call)',

@@ -37,7 +37,8 @@ import { type DropReason, Outbox } from './outbox.ts'
 import type { Peer } from './peers.ts'
 import { GRACE_MS, jobTimeoutError } from './pools/job-timeout.ts'
 import type { Member, PoolIntake } from './pools/pool-intake.ts'
-import { type Address, labelOf, stoppedError, withoutSending } from './ref.ts'
+import { type Address, labelOf, stoppedError } from './ref.ts'
+import { sentCount } from './sent-count.ts'
 import { traceHandler } from './stray-errors.ts'
 import { copy, discard, type Packed, pack, unpack } from './values/packed.ts'
 import { codeOf, isError, messageOf, packThrown } from './values/thrown.ts'
@@ -280,21 +281,28 @@ export class HostedActor implements Member {
       if (this.#instance !== instance) return
       // Copied again, so that no instance sees what an earlier one did to its input.
       const input = copy(unpack(this.parts.input, endpoint.refs), endpoint.refs)
-      instance.state = await this.#callHook('state', undefined, () =>
-        behavior.state?.call(instance.context, input, instance.context),
-      )
+      let hasEffects = false
+      instance.state = await this.#callHook('state', undefined, () => {
+        const sent = sentCount()
+        const created = behavior.state?.call(instance.context, input, instance.context)
+        hasEffects = sentCount() !== sent || isThenable(created)
+        return created
+      })
       if (this.#instance !== instance) return
       const hasInput = input !== undefined
       const owner = { id: this.path, key: this.parts.key, hasRun: this.hasRun, hasInput }
       this.journal ??= definition.openJournal?.(endpoint, owner)
-      // With only the id for its context, a further call of `state` cannot spawn.
+      // With only the id for its context, a further call of `state` cannot spawn. It must not repeat a message either.
       const further = (): unknown => {
         const context = { id: Reflect.get(instance.context, 'id') }
         const again = copy(unpack(this.parts.input, endpoint.refs), endpoint.refs)
         return behavior.state && Reflect.apply(behavior.state, context, [again, context])
       }
       if (this.journal !== undefined)
-        instance.state = await this.journal.recover(instance.state, () => withoutSending(further))
+        instance.state = await this.journal.recover(
+          instance.state,
+          hasEffects ? undefined : further,
+        )
       for (const outbox of this.#inDoubt.splice(0)) {
         if (this.journal?.wasCommitted === true) outbox.send()
         else outbox.drop('not-committed')

@@ -36,6 +36,7 @@ export {
 } from './options.ts'
 export type { FunctionsOf } from './pools/plain-module.ts'
 export type { AskOptions, Asks, Ref, Tells } from './ref.ts'
+export { countSent } from './sent-count.ts'
 export {
   type AnyService,
   checkProviders,

@@ -1,8 +1,10 @@
 // Refs: the address of an actor or a pool, with a method for each of its messages.
+
 import { inspect } from 'node:util'
 import type { Duration, Millis } from '@actorlog/ports'
 import { ActorError, type ActorOutcome } from '../errors.ts'
 import { checkKeys, invalid, limitOf } from './options.ts'
+import { countSent } from './sent-count.ts'
 
 /** The messages of an actor whose definition is not known. */
 // biome-ignore lint/suspicious/noExplicitAny: such a ref accepts every message.
@@ -99,18 +101,6 @@ export function refsMetBy(serialize: () => void): ThreadRef[] {
   return met
 }
 
-let isMuted = false
-
-/** Runs user code that is only inspected. Its tells and asks are not sent, and never settle, so nothing follows them. */
-export function withoutSending<Result>(work: () => Result): Result {
-  isMuted = true
-  try {
-    return work()
-  } finally {
-    isMuted = false
-  }
-}
-
 type Methods = Record<string, (...args: unknown[]) => Promise<unknown>>
 
 /** A ref on the thread that uses it. */
@@ -186,7 +176,10 @@ export class ThreadRef implements Ref {
   #methods(send: (message: string, args: unknown[]) => Promise<unknown>): Methods {
     const methods: Methods = {}
     for (const message of this.#address.messages)
-      methods[message] = (...args) => (isMuted ? new Promise(() => {}) : send(message, args))
+      methods[message] = (...args) => {
+        countSent()
+        return send(message, args)
+      }
     return methods
   }
 }

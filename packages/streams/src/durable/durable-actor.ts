@@ -91,7 +91,6 @@ export function actor<State, On extends Handlers<never>, Input = undefined, Even
     name,
     topic: { ...topic, name: topic.name },
     apply,
-    state: options.state,
     snapshotEvery,
     topics,
     transactionTimeoutMs: onDemand.transactionTimeoutOf(transactionTimeout),

@@ -34,8 +34,8 @@ export function initialState(
 }
 
 /** Each replay of events begins with the result of `state`, so that function can be called again. */
-function furtherState({ apply, state }: JournalSettings, further: () => unknown): unknown {
-  if (apply === undefined || types.isAsyncFunction(state)) return undefined
+function furtherState({ apply }: JournalSettings, further: () => unknown): unknown {
+  if (apply === undefined) return undefined
   try {
     const created = further()
     return isThenable(created) ? void created.then(undefined, () => {}) : created

@@ -15,8 +15,6 @@ export interface JournalSettings extends Versioning {
   readonly name: string
   readonly topic: NewTopic & { readonly value?: Codec<unknown> }
   readonly apply: { apply(state: unknown, event: unknown): void }['apply'] | undefined
-  /** The `state` of the definition. */
-  readonly state?: (...given: never[]) => unknown
   readonly snapshotEvery: number
   readonly topics?: TopicOptions
   readonly transactionTimeoutMs?: number

@@ -42,22 +42,30 @@ t.test('the state survives a throw, a dead thread and a new system', async (t) =
   t.same(amounts, [1, 2, 3, 4, 5, 6, 7, 2, 1], 'any consumer can read the events')
 })
 
-t.test('the search for constants in a first state repeats no message', async (t) => {
+t.test('a constant in the only state gets a warning', async (t) => {
   await using own = await System.start({ workers: 0, cluster })
-  const counter = actor('counter', { state: () => ({ n: 0 }), on: { add: (state) => ++state.n } })
-  const outer = await own.spawn(counter, 'members')
   for (const [at, limits] of [{ max: 1 }, new Map([[1, 2]]), new Set([1]), new Date(0)].entries()) {
-    const member = actor(`member-${at}`, {
-      journal: `members-${at}`,
-      state(given: typeof outer) {
-        for (const ref of [given, outer]) ref.tell.add()
-        return { limits }
-      },
-      apply() {},
-      on: {},
-    })
-    const warnings = await warningsOf(/=== tells/, () => own.spawn(member, 'a', { input: outer }))
-    t.same([warnings.length, await outer.ask.add()], [1, 3 * (at + 1)])
+    const journal = `limited-${at}`
+    const limited = actor(journal, { journal, state: () => ({ limits }), apply() {}, on: {} })
+    t.equal((await warningsOf(/=== tells/, () => own.spawn(limited, 'a'))).length, 1)
+  }
+})
+
+t.test('the search for such a constant repeats no message', async (t) => {
+  await using own = await System.start({ workers: 0, cluster })
+  const counting = { state: () => ({ n: 0 }), on: { add: (state: { n: number }) => ++state.n } }
+  const kind = entity('members', { ...counting, partitions: 1 })
+  await own.run(kind)
+  const counters = [await own.spawn(actor('counter', counting), 'a'), own.entity(kind, 'a')]
+  for (const [at, counter] of counters.entries()) {
+    let joined: Promise<number> | undefined
+    const state = () => {
+      joined = counter.ask.add()
+      return { limits: { max: 1 } }
+    }
+    const journal = `member-${at}`
+    await own.spawn(actor(journal, { journal, state, apply() {}, on: {} }), 'a')
+    t.same([await joined, await counter.ask.add()], [1, 2])
   }
 })
 
