@@ -6,12 +6,12 @@ import { cutPasswordPattern, passwordPattern, placedPasswordPattern } from './pa
 
 const SECRETS = [
   // In the URL of a database, also with a slash that was not escaped: the name of a database has no @.
-  /(\b(?:postgres(?:ql)?|mysql|mariadb|mongodb|rediss?|amqps?)(?:\+\w+)?:\/\/[^\s:/[]*:)[^\s$][^\s?;,'"]*(?=@)/g,
+  /(\b(?:postgres(?:ql)?|mysql|mariadb|mongodb|rediss?|amqps?)(?:\+\w+)?:\/\/(?:[^\s:/@[]*:|[^\s:/[]*:(?!\d+\b)))[^\s$][^\s?;,'"]*(?=@)/g,
   // In a URL, and in the address of Go's MySQL driver.
   /(:\/\/[^\s:/]*:)[^\s$][^\s/]*(?=@)/g,
   /(\w:)[^\s$/]\S*(?=@(?:tcp|unix)?\(|@\/)/g,
   // Any other URL with such a slash. Digits before the slash would be a port.
-  /(:\/\/[^\s:/[]*:)(?!\d+[/;?,]|\$)[^\s/'"{<]*\/[^\s'"]*(?=@)/g,
+  /(:\/\/[^\s:/[]*:)(?!\d+[/;?,]|\$)[^\s/@'"{<]*\/[^\s'"]*(?=@)/g,
   // Among MongoDB's `authMechanismProperties`.
   /(SESSION_TOKEN(?::|%3A))[^\s$&,'"][^\s&,'"]*/gi,
   // Among libpq's keywords, only a space ends a value.
