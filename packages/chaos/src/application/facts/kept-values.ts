@@ -13,23 +13,12 @@ export function wrapsValue(output: Value, input: Value): boolean {
 /** Each word and number of the value, since JSON that was parsed may come back in another order, with more fields. */
 export function keepsValue(output: Value, input: Value): boolean {
   if (!input) return input !== undefined
-  return keptValueFinder([input])(output).length > 0
-}
-
-/** Finds the values that an output keeps. Each value is split into its words only once. */
-export function keptValueFinder(values: readonly string[]): (output: Value) => string[] {
-  const known = [...new Set(values)].map((value) => ({
-    value,
-    words: wordsOf(value),
-    encoded: Buffer.from(value).toString('base64'),
-  }))
-  return (output) => {
-    if (!output) return []
-    const [kept, quoted] = [new Set(wordsOf(output)), new Set(output.split('"').slice(1, -1))]
-    return known
-      .filter(({ words, encoded }) => words.every((word) => kept.has(word)) || quoted.has(encoded))
-      .map(({ value }) => value)
-  }
+  if (!output) return false
+  const kept = new Set(wordsOf(output))
+  return (
+    wordsOf(input).every((word) => kept.has(word)) ||
+    output.includes(`"${Buffer.from(input).toString('base64')}"`)
+  )
 }
 
 /** Without the escapes of JSON, however often it was nested, and with `10.50` as `10.5`. */

@@ -80,13 +80,15 @@ t.test('a dead letter that wraps a value excuses only an input with that value',
   const addends = [addend(7), addend(8), addend(7)]
   const statesAfter = (key: string | null, original: unknown) =>
     withSetAside(addends, [
-      { key, value: JSON.stringify({ error: 'down', original }), headers: [] },
+      { key, value: JSON.stringify({ error: 'no amount', attempts: 8, original }), headers: [] },
     ]).map(({ state }) => state)
   const value = addend(7).text?.value ?? ''
   for (const key of ['k', 'another', null])
     for (const original of [value, JSON.parse(value), Buffer.from(value).toString('base64')])
       t.same(statesAfter(key, original), ['unknown', 'due', 'due'])
-  t.same(statesAfter('k', null), ['unknown', 'unknown', 'unknown'])
+  t.same(statesAfter('k', { amount: 8, tries: 7, n: 1_000 }), ['due', 'unknown', 'due'])
+  t.same(statesAfter('k', [value, value]), ['unknown', 'due', 'unknown'], 'a batch')
+  t.same(statesAfter('k', { n: 1_000 }), ['unknown', 'unknown', 'unknown'])
   t.same(statesAfter(null, null), ['due', 'due', 'due'])
 })
 

@@ -13,9 +13,10 @@ import {
 } from './compare.ts'
 import type { ApplicationEvidence, Located } from './evidence.ts'
 import { extrasOf, feedsOf } from './feed.ts'
-import { keepsValue, keptValueFinder } from './kept-values.ts'
+import { keepsValue } from './kept-values.ts'
 import { isGivenUp } from './progress.ts'
 import { mayAddUpTo, outsideOf, plainChoice, sumOf } from './subset-sums.ts'
+import { wrappedValueFinder } from './wrapped-values.ts'
 
 /** A total may also go down with its inputs, and may be kept in cents. */
 const FACTORS = [1, -1, 100, -100, 0.01, -0.01]
@@ -222,8 +223,8 @@ export function withStoredDue(
 }
 
 /**
- * Each dead letter makes the fate of one input with its value unknown, also if it wraps that value. With only a key, it
- * may stand for any.
+ * Each value that a dead letter has or wraps makes the fate of one input with that value unknown. With only a key, the
+ * letter may stand for any input of that key.
  */
 export function withSetAside(
   addends: readonly Addend[],
@@ -231,17 +232,22 @@ export function withSetAside(
 ): Addend[] {
   const aside = new Set<Addend>()
   const values = letters.length > 0 ? addends.flatMap(({ text }) => text?.value || []) : []
-  const keptBy = keptValueFinder(values)
+  const wrappedIn = wrappedValueFinder(values)
+  const withValue = (inputs: readonly Addend[], value: string): Addend[] =>
+    inputs.filter(({ text }) => text?.value === value)
   for (const letter of letters) {
     const byKey = addends.filter(({ text }) => letter?.key && text?.key === letter.key)
-    const exact = values.find((value) => value === letter?.value)
-    // The words of an error may spell the value of another key by chance, whereas an equal value is a copy.
-    const isOfKey = exact ? byKey.some(({ text }) => text?.value === exact) : byKey.length > 0
-    const candidates = (exact ? [exact] : keptBy(letter?.value))
-      .map((value) => (isOfKey ? byKey : addends).filter(({ text }) => text?.value === value))
-      .filter((alike) => alike.length > 0)
-    const inputs = candidates.flatMap((alike) => alike.find((it) => !aside.has(it)) ?? [])
-    for (const each of candidates.length > 0 ? inputs : byKey) aside.add(each)
+    const copied = values.find((value) => value === letter?.value)
+    const found = copied ? [copied] : wrappedIn(letter?.value)
+    if (!copied && byKey[0] && !found.some((value) => withValue(byKey, value)[0])) {
+      for (const each of byKey) aside.add(each)
+      continue
+    }
+    for (const value of found) {
+      const both = withValue(byKey, value)
+      const input = (both[0] ? both : withValue(addends, value)).find((it) => !aside.has(it))
+      if (input) aside.add(input)
+    }
   }
   return addends.map((each) => (aside.has(each) ? { ...each, state: 'unknown' } : each))
 }
