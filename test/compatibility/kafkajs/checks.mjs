@@ -45,7 +45,7 @@ async function readAll(topic, count, groupId = `read-${topic}`) {
       messages.push({ partition, ...message })
     },
   })
-  await eventually(() => messages.length >= count, `${count} records, only ${messages.length}`)
+  await eventually(() => messages.length >= count, `${count} records`)
   await consumer.disconnect()
   return messages
 }

@@ -21,7 +21,7 @@ export function judgeEvents(account: Account, events: readonly HistoryEvent[]): 
     const take = (claim: Fields): Entry | undefined => {
       const entry = [...unused].find((it) => isDuring(it, event) && agrees(it, claim))
       if (entry !== undefined) unused.delete(entry)
-      return entry
+      return entry ?? earlierMarker(account, event, claim)
     }
     found[at] = entriesOf(event, take)
   }
@@ -124,6 +124,18 @@ function entriesOf(
     default:
       return times.map(() => take({ ...event }))
   }
+}
+
+/** A range of sent records may span an offset without a record, which the client has got before the range began. */
+function earlierMarker(
+  { entries }: Account,
+  event: HistoryEvent,
+  claim: Fields,
+): Entry | undefined {
+  if (event.kind !== 'sent') return undefined
+  if (claim['offset'] === event.firstOffset || claim['offset'] === event.lastOffset)
+    return undefined
+  return entries.find((it) => it.isOptional && it.to <= event.timestamp && agrees(it, claim))
 }
 
 function isDuring({ from, to }: Entry, { timestamp, lastTimestamp }: HistoryEvent): boolean {

@@ -66,6 +66,9 @@ t.test('the unread records are those that no consumer got, in any order of steps
         })
         for await (const { offset } of consumer) if (Number(offset) === log.length - 1) break
         for (const record of log) record.isRead ||= !isOwn
+        // Until a broker has seen the connection's end, it sends new records to the fetch that waits.
+        await reader.close()
+        await writer.admin.describeTopics([topic])
       }
     }
     const unread = logs.flat().filter(({ isOwn, isRead }) => !isOwn && !isRead).length
