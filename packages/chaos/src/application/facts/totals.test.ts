@@ -90,6 +90,16 @@ t.test('a dead letter that wraps a value excuses only an input with that value',
   t.same(statesAfter('k', [value, value]), ['unknown', 'due', 'unknown'], 'a batch')
   t.same(statesAfter('k', { n: 1_000 }), ['unknown', 'unknown', 'unknown'])
   t.same(statesAfter(null, null), ['due', 'due', 'due'])
+  t.same(statesAfter(null, { raw: value, parsed: JSON.parse(value) }), ['unknown', 'due', 'due'])
+  const input = (key: string, value: string) => ({
+    ...addend(0),
+    text: { key, value, headers: [] },
+  })
+  addends[2] = input('k', '{ "amount": 7, "n": 1000 }')
+  addends[1] = input('another', '{"amount":8}')
+  t.same(statesAfter('k', [value, value, { amount: 8 }]), ['unknown', 'due', 'unknown'])
+  addends[1] = input('k', `${'{"a":'.repeat(20_000)}1${'}'.repeat(20_000)}`)
+  t.same(statesAfter('k', value), ['unknown', 'due', 'due'])
 })
 
 t.test('what many unanswered requests have added hides no loss', async (t) => {

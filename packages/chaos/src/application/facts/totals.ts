@@ -233,19 +233,21 @@ export function withSetAside(
   const aside = new Set<Addend>()
   const values = letters.length > 0 ? addends.flatMap(({ text }) => text?.value || []) : []
   const wrappedIn = wrappedValueFinder(values)
-  const withValue = (inputs: readonly Addend[], value: string): Addend[] =>
-    inputs.filter(({ text }) => text?.value === value)
   for (const letter of letters) {
-    const byKey = addends.filter(({ text }) => letter?.key && text?.key === letter.key)
-    const copied = values.find((value) => value === letter?.value)
-    const found = copied ? [copied] : wrappedIn(letter?.value)
-    if (!copied && byKey[0] && !found.some((value) => withValue(byKey, value)[0])) {
-      for (const each of byKey) aside.add(each)
-      continue
-    }
-    for (const value of found) {
-      const both = withValue(byKey, value)
-      const input = (both[0] ? both : withValue(addends, value)).find((it) => !aside.has(it))
+    const alike = (field: 'key' | 'value'): Addend[] =>
+      addends.filter(({ text }) => letter?.[field] && text?.[field] === letter[field])
+    const [byKey, byValue] = [alike('key'), alike('value')]
+    const both = byValue.filter((it) => byKey.includes(it))
+    const wrapped = (): Addend[][] =>
+      wrappedIn(letter?.value)
+        .map((texts) =>
+          (byKey[0] ? byKey : addends).filter(({ text }) => texts.has(text?.value ?? '')),
+        )
+        .filter((inputs) => inputs.length > 0)
+    const choices = byValue[0] ? [both[0] ? both : byValue] : wrapped()
+    if (choices.length === 0) for (const each of byKey) aside.add(each)
+    for (const inputs of choices) {
+      const input = inputs.find((it) => !aside.has(it))
       if (input) aside.add(input)
     }
   }

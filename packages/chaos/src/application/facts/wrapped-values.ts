@@ -7,30 +7,37 @@ const DEPTH_MAX = 8
 const BASE64_OBJECT = 'ey'
 
 type Fields = Readonly<Record<string, unknown>>
+/** The texts that have one content, as with other spaces or another order of fields. */
+type Spellings = ReadonlySet<string>
 
 /** Returns a function that lists those of `values` that a letter has, each as often as it occurs. */
-export function wrappedValueFinder(values: readonly string[]): (letter: unknown) => string[] {
-  const byContent = new Map<string, string>()
+export function wrappedValueFinder(values: readonly string[]): (letter: unknown) => Spellings[] {
+  const byContent = new Map<string, Set<string>>()
   const shapes = new Map<string, readonly string[]>()
   for (const value of values) {
     const fields = parsed(value)
     const names = isFields(fields) ? Object.keys(fields).sort() : []
-    if (names.length === 0) continue
+    const content = contentOf(fields)
+    if (names.length === 0 || content === undefined) continue
     shapes.set(JSON.stringify(names), names)
-    byContent.set(contentOf(fields), value)
+    byContent.set(content, (byContent.get(content) ?? new Set<string>()).add(value))
   }
   const largestFirst = [...shapes.values()].sort((a, b) => b.length - a.length)
-  const valuesIn = (part: unknown, depth: number): string[] => {
+  const valuesIn = (part: unknown, depth: number): Spellings[] => {
     if (depth > DEPTH_MAX) return []
     if (typeof part === 'string') return valuesIn(parsed(decoded(part)), depth + 1)
     if (Array.isArray(part)) return part.flatMap((each) => valuesIn(each, depth + 1))
     if (!isFields(part)) return []
     // The error's fields may stand beside those of the input.
     for (const names of largestFirst.filter((each) => each.every((name) => name in part))) {
-      const value = byContent.get(contentOf(picked(part, names)))
+      const value = byContent.get(contentOf(picked(part, names)) ?? '')
       if (value !== undefined) return [value]
     }
-    return valuesIn(Object.values(part), depth)
+    // Only a list repeats a value. Two fields may have one record, raw and parsed.
+    const found: Spellings[] = []
+    for (const field of Object.values(part))
+      found.push(...valuesIn(field, depth + 1).filter((each) => !found.includes(each)))
+    return found
   }
   return (letter) => valuesIn(letter, 0)
 }
@@ -48,11 +55,15 @@ function parsed(text: string): unknown {
   }
 }
 
-/** The same text for any order of fields. */
-function contentOf(value: unknown): string {
-  return JSON.stringify(value, (_, it: unknown) =>
-    isFields(it) ? picked(it, Object.keys(it).sort()) : it,
-  )
+/** The same text for any order of fields; undefined if the value is nested more deeply than the stack allows. */
+function contentOf(value: unknown): string | undefined {
+  try {
+    return JSON.stringify(value, (_, it: unknown) =>
+      isFields(it) ? picked(it, Object.keys(it).sort()) : it,
+    )
+  } catch {
+    return undefined
+  }
 }
 
 function picked(fields: Fields, names: readonly string[]): Fields {
