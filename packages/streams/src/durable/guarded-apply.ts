@@ -47,7 +47,6 @@ function furtherState({ apply }: JournalSettings, further: () => unknown): unkno
 
 function hasContents(value: unknown): boolean {
   if (types.isMap(value) || types.isSet(value)) return value.size > 0
-  if (types.isDate(value)) return true
   return typeof value === 'object' && value !== null && Object.keys(value).length > 0
 }
 

@@ -44,7 +44,7 @@ t.test('the state survives a throw, a dead thread and a new system', async (t) =
 
 t.test('a constant in the only state gets a warning', async (t) => {
   await using own = await System.start({ workers: 0, cluster })
-  for (const [at, limits] of [{ max: 1 }, new Map([[1, 2]]), new Set([1]), new Date(0)].entries()) {
+  for (const [at, limits] of [{ max: 1 }, new Map([[1, 2]]), new Set([1])].entries()) {
     const journal = `limited-${at}`
     const limited = actor(journal, { journal, state: () => ({ limits }), apply() {}, on: {} })
     t.equal((await warningsOf(/=== tells/, () => own.spawn(limited, 'a'))).length, 1)
