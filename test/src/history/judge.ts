@@ -126,13 +126,13 @@ function entriesOf(
   }
 }
 
-/** A range of sent records may span an offset without a record, which the client has got before the range began. */
+/** A range without a group may join two consumers of one client id, across a marker that either has got earlier. */
 function earlierMarker(
   { entries }: Account,
   event: HistoryEvent,
   claim: Fields,
 ): Entry | undefined {
-  if (event.kind !== 'sent') return undefined
+  if (event.kind !== 'sent' || event.group !== undefined) return undefined
   if (claim['offset'] === event.firstOffset || claim['offset'] === event.lastOffset)
     return undefined
   return entries.find((it) => it.isOptional && it.to <= event.timestamp && agrees(it, claim))

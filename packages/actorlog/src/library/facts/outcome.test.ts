@@ -74,8 +74,10 @@ t.test('the unread records are those that no consumer got, in any order of steps
     const unread = logs.flat().filter(({ isOwn, isRead }) => !isOwn && !isRead).length
     const { facts, records } = await world.outcome()
     t.equal(records, written)
+    const found = facts.filter((fact) => 'topic' in fact && fact.topic === topic)
+    t.equal(found.length, Math.min(unread, 1))
     t.match(
-      facts.filter((fact) => 'topic' in fact && fact.topic === topic),
+      found,
       unread === 0 ? [] : [{ kind: 'unread-records', client: 'writer', records: unread }],
     )
   }
