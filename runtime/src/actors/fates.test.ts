@@ -25,7 +25,10 @@ async function start(options: SystemOptions, isWatched = true) {
   if (isWatched) system.watch((event) => events.push(event))
   const words = new Int32Array(new SharedArrayBuffer(12))
   let ids = 0
-  const spawn = (kind: 'spawn' | 'pool', options: PoolOptions = {}): Promise<Ref> =>
+  const spawn = (
+    kind: 'spawn' | 'pool',
+    options: PoolOptions & { worker?: number } = {},
+  ): Promise<Ref> =>
     kind === 'pool'
       ? system.pool(fates, `${++ids}`, { size: 1, ...options, input: words })
       : system.spawn(fates, `${++ids}`, { ...options, input: words })
@@ -368,4 +371,15 @@ t.test('the pools that follow a stopped pool allocate no shared memory', async (
   t.intercept(globalThis, 'SharedArrayBuffer', { value })
   for (const _ of range(5)) await use()
   t.equal(allocations, 0)
+})
+
+t.test('a thread that dies while it wakes another leaves that thread reachable', async (t) => {
+  await using it = await start({ workers: 2 })
+  const [other, dying] = [
+    await it.spawn('spawn', { worker: 1 }),
+    await it.spawn('spawn', { worker: 2 }),
+  ]
+  await dying.ask.dieWhileWaking(other)
+  await eventually(() => it.events.some(({ type }) => type === 'workerDied'))
+  t.match(await other.ask.items(), ['last'])
 })

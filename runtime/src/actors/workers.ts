@@ -285,9 +285,9 @@ export class WorkerThreads implements Workers {
           .map(({ address }) => address.id),
       isEmpty: (worker) => directory.countOn(worker) === 0,
       isDelayed: (worker) => {
-        // It may be this thread that was blocked.
+        // It may be this thread that was blocked, so that it has not read the report, or not even started the worker.
         endpoint.receiveAll()
-        return isDebugged || endpoint.table.isInCall(worker)
+        return isDebugged || !this.#starts.has(worker) || endpoint.table.isInCall(worker)
       },
       tryImport: (...args) => tryImport(trials, ...args),
       import: (worker, source) => endpoint.notify(worker, 'import', source),
@@ -383,6 +383,8 @@ export class WorkerThreads implements Workers {
     const endpoint = this.#endpoint
     const generation = this.#generations.get(worker) ?? 0
     this.#starts.delete(worker)
+    // The thread may have died between signaling a sleeper and waking it, after which no other thread would wake it.
+    for (const { word } of [this.#main, ...this.#starts.values()]) Atomics.notify(word, 0)
     this.watchdog.died(worker)
     endpoint.peers.down(worker, generation, reason)
     for (const other of this.#starts.keys())

@@ -134,6 +134,8 @@ export class MainHost implements Inbound {
     this.#mesh.leave(index)
     this.#arena.endLeasesOf(index)
     this.#outside.threadLost(thread)
+    // The peer may have died between signaling this thread and waking it.
+    this.#loop.turnSoon()
   }
 
   // ---- for the loop ----

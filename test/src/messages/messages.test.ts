@@ -27,6 +27,10 @@ t.test(
   },
 )
 
+t.test('a main thread that blocks before a restart makes no import overdue', async (t) => {
+  t.equal(await judge('--from', 891, '--seeds', 1), 'seeds from 891: 1 passed, 0 failed\n')
+})
+
 t.test('each message has one fate on real threads', async (t) => {
   const seeds = searchSize(3, 150)
   t.equal(await judge('--seeds', seeds, '--real'), `seeds from 1: ${seeds} passed, 0 failed\n`)
