@@ -24,7 +24,8 @@ const startProcess = () => fork(file, ['--run-job', cluster.bootstrapServers], {
 /** Resolves when it is committed that the run's step has become a long one for the `count`th time. */
 async function untilLong(id: string, count: number): Promise<void> {
   const topics = 'entity.workflow.job.changelog'
-  for await (const { key, value } of cluster.consumer({ topics, from: 'earliest' }))
+  const committed = cluster.consumer({ topics, from: 'earliest', isolation: 'read_committed' })
+  for await (const { key, value } of committed)
     if (`${key}`.startsWith(`j:${id}\0k`) && `${value}` === `${count}`) return
 }
 
