@@ -87,7 +87,11 @@ t.test('a dead letter that wraps a value excuses only an input with that value',
     for (const original of [value, JSON.parse(value), Buffer.from(value).toString('base64')])
       t.same(statesAfter(key, original), ['unknown', 'due', 'due'])
   t.same(statesAfter('k', { amount: 8, tries: 7, n: 1_000 }), ['due', 'unknown', 'due'])
-  t.same(statesAfter('k', [value, value]), ['unknown', 'due', 'unknown'], 'a batch')
+  t.same(
+    statesAfter('k', { first: value, all: [value, value] }),
+    ['unknown', 'due', 'unknown'],
+    'a batch',
+  )
   t.same(statesAfter('k', { n: 1_000 }), ['unknown', 'unknown', 'unknown'])
   t.same(statesAfter(null, null), ['due', 'due', 'due'])
   t.same(statesAfter(null, { raw: value, parsed: JSON.parse(value) }), ['unknown', 'due', 'due'])

@@ -34,12 +34,18 @@ export function wrappedValueFinder(values: readonly string[]): (letter: unknown)
       if (value !== undefined) return [value]
     }
     // Only a list repeats a value. Two fields may have one record, raw and parsed.
-    const found: Spellings[] = []
-    for (const field of Object.values(part))
-      found.push(...valuesIn(field, depth + 1).filter((each) => !found.includes(each)))
-    return found
+    return Object.values(part)
+      .map((field) => valuesIn(field, depth + 1))
+      .reduce(union, [])
   }
   return (letter) => valuesIn(letter, 0)
+}
+
+/** Each value as often as the list that has more of it. */
+function union(first: readonly Spellings[], second: readonly Spellings[]): Spellings[] {
+  const further = [...second]
+  for (const each of first) if (further.includes(each)) further.splice(further.indexOf(each), 1)
+  return [...first, ...further]
 }
 
 function decoded(text: string): string {
