@@ -1,4 +1,4 @@
-// The processor of one job. A worker thread must find it among the exports, so the job is in this module's URL.
+// The processor of one job. The job is in this module's URL, so each job gets its own instance of the module.
 import type { System } from 'actorlog/actors'
 import { JOIN_MS, type Job, WINDOW_MS } from './processor-loads.ts'
 

@@ -2,11 +2,10 @@
 
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { eventually } from '@actorlog/assert/eventually'
 import { Cluster } from 'actorlog'
 import { System } from 'actorlog/actors'
 import { startBrokers } from '../../dist/driver/brokers.js'
-import { drive, report, reportJudged, say } from '../../dist/driver/driver.js'
+import { drive, persist, report, reportJudged, say } from '../../dist/driver/driver.js'
 import { Members } from '../../dist/driver/members.js'
 import { cart } from './cart.js'
 import { CALLS } from './services.js'
@@ -27,31 +26,21 @@ const members = new Members(
   [0, 1].map((workers) => ({ bootstrap, file, run: { cart: 8, nightly: 8 }, system: { workers } })),
 )
 
-/** Repeats a call whose outcome a fault has left unknown, as a user would. */
-async function persist(call) {
-  const attempt = async () => {
-    try {
-      return { result: await call() }
-    } catch (error) {
-      if (error.outcome !== 'unknown' && error.code !== 'ACTOR_ASK_DEADLINE') throw error
-    }
-  }
-  return (await eventually(attempt, { what: `${call} has an outcome`, timeoutMs: 600_000 })).result
-}
+const outcomeOf = (call) => persist(call, ['ACTOR_ASK_DEADLINE'])
 
 let isShopping = true
 const carts = Array.from({ length: CARTS }, (_, at) => ({ id: `c${at}`, items: [], answers: [] }))
 
 async function shop(it) {
   const run = system.workflow(cart, it.id)
-  await persist(() => run.start())
+  await outcomeOf(() => run.start())
   while (isShopping) {
     const item = `${it.id}-${it.items.length}`
     it.items.push(item)
-    it.answers.push(await persist(() => run.with({ idempotencyKey: item }).ask('add', item)))
+    it.answers.push(await outcomeOf(() => run.with({ idempotencyKey: item }).ask('add', item)))
   }
-  await persist(() => run.with({ idempotencyKey: 'checkout' }).signal('checkout'))
-  it.result = await persist(() => run.result())
+  await outcomeOf(() => run.with({ idempotencyKey: 'checkout' }).signal('checkout'))
+  it.result = await outcomeOf(() => run.result())
 }
 
 const calls = () => readFileSync(CALLS, 'utf8').split('\n').slice(0, -1).map(JSON.parse)

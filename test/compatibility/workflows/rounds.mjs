@@ -6,7 +6,7 @@ import { eventually } from '@actorlog/assert/eventually'
 import { Cluster } from 'actorlog'
 import { System } from 'actorlog/actors'
 import { startBrokers } from '../../dist/driver/brokers.js'
-import { drive, report, reportJudged, say } from '../../dist/driver/driver.js'
+import { drive, persist, report, reportJudged, say } from '../../dist/driver/driver.js'
 import { Members } from '../../dist/driver/members.js'
 import { judge, madeAgain, PLANS } from './judge.mjs'
 import { Mock } from './mock.mjs'
@@ -38,18 +38,6 @@ const orders = new Map()
 const runOf = (id) => system.workflow(order, id)
 const mock = new Mock((id) => orders.get(id).plan, review)
 const env = { SHOP_URL: await mock.listen() }
-
-/** Repeats a call whose outcome a fault has left unknown, as a user would. */
-async function persist(call) {
-  const attempt = async () => {
-    try {
-      return { result: await call() }
-    } catch (error) {
-      if (error.outcome !== 'unknown') throw error
-    }
-  }
-  return (await eventually(attempt, { what: `${call} has an outcome`, timeoutMs: 600_000 })).result
-}
 
 function review(id) {
   const { plan } = orders.get(id)

@@ -2,6 +2,7 @@
 // This folder is copied into projects that have only the package `actorlog`. See ../../README.md.
 import process from 'node:process'
 import { setTimeout as pause } from 'node:timers/promises'
+import { eventually } from '@actorlog/assert/eventually'
 
 export interface Plan<Name extends string> {
   /** Each injects a fault and ends it. Rounds count from 0. */
@@ -42,6 +43,23 @@ export function repeatUntilStopped(
     isStopped = true
     return running
   }
+}
+
+/** Repeats a call whose outcome a fault has left unknown, as a user would; also after an error with one of `codes`. */
+export async function persist<Result>(
+  call: () => Promise<Result>,
+  codes: readonly string[] = [],
+): Promise<Result> {
+  const attempt = async (): Promise<{ result: Result } | undefined> => {
+    try {
+      return { result: await call() }
+    } catch (error) {
+      const { outcome, code } = Object(error)
+      if (outcome === 'unknown' || codes.includes(code)) return undefined
+      throw error
+    }
+  }
+  return (await eventually(attempt, { what: `${call} has an outcome`, timeoutMs: 600_000 })).result
 }
 
 /** Prints a check's line, as `checks_of` in harness.bash counts it. It has failed if anything is `wrong`. */
