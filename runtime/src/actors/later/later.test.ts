@@ -94,7 +94,8 @@ for (const worker of [0, 1]) {
     for (const how of ['awaited', 'late'] as const)
       t.match(await errorOf(ask.askSelf(how)), { cause: { code: 'ACTOR_DEADLOCK' } }, how)
     t.same([await ask.askSelf('detached'), await ask.askSelf('deferred')], ['sent', 2])
-    t.same(await ask.seen(), ['detached', 'deferred'])
+    t.equal(await ask.raceSelf(), 'timer')
+    t.same(await ask.seen(), ['detached', 'deferred', 'raced', 'chained'])
   })
 }
 

@@ -20,10 +20,36 @@ export interface SelfAsker extends Awaiter {
 const markers = new WeakMap<object, string>()
 let lastMarker = 0
 
-export async function askUnlessAwaited(
+type Send = (onOpen: NonNullable<AskLimits['onOpen']>) => Promise<unknown>
+
+/** A handler that races an ask, as against a timer, goes on without the answer. */
+interface Race {
+  isSeen: boolean
+}
+
+export function askUnlessAwaited(
+  actor: SelfAsker,
+  owner: ChannelOwner,
+  send: Send,
+): Promise<unknown> {
+  const race: Race = { isSeen: false }
+  return notingRace(askAndCheck(actor, owner, send, race), race)
+}
+
+/** An async stack trace has no frame for `Promise.race`. But a race calls `then`, and `await` does not. */
+function notingRace(promise: Promise<unknown>, race: Race): Promise<unknown> {
+  const then = (...handlers: Parameters<Promise<unknown>['then']>): Promise<unknown> => {
+    race.isSeen ||= callSites(then)[0]?.getFunctionName() === 'race'
+    return notingRace(Promise.prototype.then.apply(promise, handlers), race)
+  }
+  return Object.defineProperty(promise, 'then', { value: then, writable: true, configurable: true })
+}
+
+async function askAndCheck(
   actor: SelfAsker,
   { asks, peers, index }: ChannelOwner,
-  send: (onOpen: NonNullable<AskLimits['onOpen']>) => Promise<unknown>,
+  send: Send,
+  race: Race,
 ): Promise<unknown> {
   const sent: { ask?: OpenAsk } = {}
   const answer = send((ask) => {
@@ -35,7 +61,7 @@ export async function askUnlessAwaited(
   const [{ ask }, handler] = [sent, actor.awaited]
   for (const pauseMs of PAUSES_MS) {
     if (!ask || !handler || actor.awaited !== handler || !asks.isOpen(ask)) break
-    if (isAwaitedBy(handler)) {
+    if (!race.isSeen && isAwaitedBy(handler)) {
       asks.withdraw(ask)
       // The frame of the withdrawal could come after the message's turn.
       actor.abort(peers.at(index), ask.number)
