@@ -9,6 +9,7 @@ import { labelOf, type Target } from '../ref.ts'
 import { HASTY_CLOSE_MS } from '../services/thread-services.ts'
 import type { SystemParts } from '../system.ts'
 import { settlesWithin, TIMER_MS_MAX, type TimeLimit } from '../time-limit.ts'
+import { codeOf } from '../values/thrown.ts'
 import * as onDemand from './on-demand.ts'
 import { type HookedRoot, type Unfinished, unfinishedOf } from './thread-closing.ts'
 
@@ -136,10 +137,12 @@ export class Closing {
   async #runHooks(roots: readonly HookedRoot[], limit: TimeLimit, endsAt: Millis): Promise<void> {
     if (roots.length === 0) return
     const { clock } = this.#parts.endpoint
+    const sentBefore = await this.#countSent()
     const order = new onDemand.StopOrder(roots, {
       clock,
       stop: (targets) => this.#stop(targets),
       drain: () => this.#awaitEffects(),
+      hasSent: async () => (await this.#countSent()) !== sentBefore,
       cutOff: limit.reached,
     })
     const timeMs = Math.max(0, endsAt - clock.now())
@@ -149,6 +152,11 @@ export class Closing {
     // Even behind a hook that hangs, the actors without hooks get a moment to stop.
     limit.restart(lastStartAt === undefined ? ANSWER_MS : lastStartAt + timeMs - clock.now())
     await this.#awaitEffects()
+  }
+
+  async #countSent(): Promise<number> {
+    const answers = await this.#callAll<Activity>('activity')
+    return answers.reduce((sum, each) => sum + (each?.sent ?? 0), 0)
   }
 
   /** Only its thread knows whether a message that is put aside is still at work, as with a deferred promise. */
@@ -190,9 +198,17 @@ export class Closing {
     ...args: unknown[]
   ): Promise<Result | undefined> {
     if (this.#isCutShort) return undefined
-    return await this.#parts.endpoint
-      .call<Result>(thread, 'the system', step, ...args)
-      .catch(() => undefined)
+    try {
+      return await this.#parts.endpoint.call<Result>(thread, 'the system', step, ...args)
+    } catch (error) {
+      // The later steps must still run, or the threads would keep the process alive.
+      if (codeOf(error) !== 'ACTOR_DEAD' && codeOf(error) !== 'ACTOR_SYSTEM_CLOSED')
+        process.emitWarning(
+          `The step '${step}' of close() failed on thread ${thread}: ${error}`,
+          'ActorWarning',
+        )
+      return undefined
+    }
   }
 
   // ---- after the timeout ----

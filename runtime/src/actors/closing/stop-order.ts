@@ -4,6 +4,9 @@
 //
 //   one at a time ── a definition's hooks are too slow for their number ──▶ one definition at a time
 //        └──────────────── the time is over ──▶ all that are left ◀────────────────┘
+//
+// Hooks that send no message gain nothing from turns, and their program may count on the timeout of `close`. So the
+// order gets all the time only once a hook has sent a message.
 import type { Clock, Millis } from '@actorlog/ports'
 import { serialOf } from '../keys.ts'
 import type { Target } from '../ref.ts'
@@ -12,6 +15,8 @@ import type { HookedRoot } from './thread-closing.ts'
 
 /** Also without a timeout, since a hook may wait for the end of an earlier actor. */
 const ORDER_MS_MAX = 30_000
+/** The share of the time that the order may take while no hook has sent a message. */
+const UNUSED_SHARE = 1 / 4
 /** The hooks of one definition take turns while all of them would fit into this share of the time. */
 const TURNS_SHARE = 1 / 2
 /** Their pace is not judged before they have used this share, so that one pause of a thread does not decide. */
@@ -26,6 +31,8 @@ export interface Stopper {
   stop(targets: readonly Target[]): Promise<unknown>
   /** Resolves when no message is unfinished. */
   drain(): Promise<void>
+  /** Whether any message was sent since the first hook began. */
+  hasSent(): Promise<boolean>
   /** Ends all waits. */
   readonly cutOff: Promise<void>
 }
@@ -68,12 +75,18 @@ export class StopOrder {
   async run(timeMs: Millis): Promise<Millis | undefined> {
     const { clock, cutOff } = this.#stopper
     const orderMs = Math.min(timeMs, ORDER_MS_MAX)
-    await settlesWithin(orderMs, Promise.race([this.#takeTurns(orderMs), cutOff]))
+    const turns = Promise.race([this.#takeTurns(orderMs), cutOff])
+    await settlesWithin(orderMs, this.#awaitIfUsed(turns, timeMs * UNUSED_SHARE))
     this.#isOver = true
     void this.#stop(this.#units)
     for (const { since, stopped } of this.#running)
       await settlesWithin(since + timeMs - clock.now(), Promise.race([stopped, cutOff]))
     return this.#running.size === 0 ? this.#lastStartAt : undefined
+  }
+
+  async #awaitIfUsed(turns: Promise<void>, unusedMs: Millis): Promise<void> {
+    if (await settlesWithin(unusedMs, turns)) return
+    if (await Promise.race([this.#stopper.hasSent(), turns])) await turns
   }
 
   async #takeTurns(orderMs: Millis): Promise<void> {

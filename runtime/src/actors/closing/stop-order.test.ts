@@ -1,0 +1,27 @@
+// Node fires timers in the order of their ends, so a busy machine does not change these results.
+import { setTimeout as delay } from 'node:timers/promises'
+import t from 'tap'
+import { StopOrder } from './stop-order.ts'
+
+async function eventsOf(hasSent: boolean) {
+  const events: string[] = []
+  const roots = ['1', '2'].map((key) => ({ worker: 0, key, name: key, pool: undefined }))
+  const order = new StopOrder(roots, {
+    clock: { now: () => 0 } as never,
+    async stop([target]) {
+      events.push(`${target?.key} begins`)
+      if (target?.key === '2') await delay(600)
+      events.push(`${target?.key} ends`)
+    },
+    drain: async () => {},
+    hasSent: async () => hasSent,
+    cutOff: new Promise(() => {}),
+  })
+  await order.run(1000)
+  return events
+}
+
+t.test('a slow hook holds up the earlier actors only if a hook has sent a message', async (t) => {
+  t.same(await eventsOf(false), ['2 begins', '1 begins', '1 ends', '2 ends'])
+  t.same(await eventsOf(true), ['2 begins', '2 ends', '1 begins', '1 ends'])
+})
