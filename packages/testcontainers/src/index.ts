@@ -9,7 +9,7 @@ export type {
   ScriptCall,
 } from './containers/services.ts'
 export { EngineError } from './decisions/errors.ts'
-export { declaredImages } from './decisions/images.ts'
+export { declaredImages, findImage } from './decisions/images.ts'
 export { engineVariables, OTHER_ENGINE_VARIABLES } from './decisions/library-variables.ts'
 export type { RegistrySettings } from './decisions/registry-settings.ts'
 export { isBetweenNodes } from './decisions/routine-settings.ts'

@@ -1,4 +1,5 @@
 // What the user has told the Testcontainers libraries about Ryuk, in variables or in ~/.testcontainers.properties.
+import { findImage } from '@actorlog/testcontainers'
 import type { Io } from '../io.ts'
 
 interface RyukChoices {
@@ -8,15 +9,24 @@ interface RyukChoices {
   readonly env: { readonly TESTCONTAINERS_RYUK_DISABLED: string }
 }
 
-export function ryukChoices(env: Io['env'], properties: ReadonlyMap<string, string>): RyukChoices {
+/** `ownImages` are those of `--testcontainers-image`. */
+export function ryukChoices(
+  env: Io['env'],
+  properties: ReadonlyMap<string, string>,
+  ownImages: RyukChoices['declared'],
+): RyukChoices {
   const images = [
     env['RYUK_CONTAINER_IMAGE'],
     env['TESTCONTAINERS_RYUK_CONTAINER_IMAGE'],
     properties.get('ryuk.container.image'),
   ].flatMap((it) => it?.trim().replace(/@.*/, '') || [])
   const disabled = env['TESTCONTAINERS_RYUK_DISABLED'] || properties.get('ryuk.disabled')
+  // Code that gives Kafka's image a company's name, such as Java's ImageNameSubstitutor, may rename Ryuk's image too.
+  // The engine would refuse that name and fail every test, so such a suite gets Ryuk only on request.
+  const services = Object.values(ownImages).map((known) => findImage(known, {})?.service)
+  const mayBeRenamed = images.length === 0 && services.length > 0 && !services.includes('ryuk')
   return {
     declared: Object.fromEntries(images.map((it) => [it, 'testcontainers/ryuk'])),
-    env: { TESTCONTAINERS_RYUK_DISABLED: disabled?.trim() || 'false' },
+    env: { TESTCONTAINERS_RYUK_DISABLED: disabled?.trim() || String(mayBeRenamed) },
   }
 }

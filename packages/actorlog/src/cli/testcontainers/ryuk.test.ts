@@ -85,12 +85,24 @@ t.test("the user's image of Ryuk counts, and so does the choice to have none", a
     process.env['TESTCONTAINERS_RYUK_DISABLED'] || 'false',
   )
   t.same(
-    ryukChoices({ RYUK_CONTAINER_IMAGE: 'a/b@sha256:0' }, new Map([['ryuk.disabled', 'true']])),
+    ryukChoices({ RYUK_CONTAINER_IMAGE: 'a/b@sha256:0' }, new Map([['ryuk.disabled', 'true']]), {}),
     {
       declared: { 'a/b': 'testcontainers/ryuk' },
       env: { TESTCONTAINERS_RYUK_DISABLED: 'true' },
     },
   )
+})
+
+t.test('a suite with renamed images gets Ryuk only on request', async (t) => {
+  const kafka = { 'acme/mirror:kafka': 'apache/kafka' }
+  for (const [env, images, disabled] of [
+    [{}, {}, 'false'],
+    [{}, kafka, 'true'],
+    [{}, { ...kafka, 'acme/mirror:reaper': 'testcontainers/ryuk:0.11.0' }, 'false'],
+    [{ RYUK_CONTAINER_IMAGE: 'acme/reaper' }, kafka, 'false'],
+    [{ TESTCONTAINERS_RYUK_DISABLED: 'false' }, kafka, 'false'],
+  ] as const)
+    t.equal(ryukChoices(env, new Map(), images).env.TESTCONTAINERS_RYUK_DISABLED, disabled)
 })
 
 t.test('exec says nothing of Ryuk', async (t) => {

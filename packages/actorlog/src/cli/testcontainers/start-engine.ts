@@ -34,7 +34,7 @@ export async function startEngine({
     name,
     warn,
   )
-  const ryuk = ryukChoices(context.io.env, properties)
+  const ryuk = ryukChoices(context.io.env, properties, declared)
   const outcomes = new ContainerOutcomes()
   const facts = new ContainerFacts()
   const engine = new Engine({
