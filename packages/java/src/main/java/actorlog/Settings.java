@@ -2,6 +2,7 @@ package actorlog;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.toList;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,12 +11,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.regex.Pattern;
 
 /** The user's choices: system properties, and then the resource actorlog.properties. */
 final class Settings {
   private static final String FILE = "actorlog.properties";
   private static final List<String> NAMES =
       List.of("actorlog.enabled", "actorlog.docker", "actorlog.args", "actorlog.cache");
+  private static final String QUOTED = "\"([^\"]*)\"|'([^']*)'";
+  private static final Pattern WORD = Pattern.compile("(?:[^\\s\"']+|" + QUOTED + ")+");
 
   private final Properties file = new Properties();
 
@@ -43,9 +47,16 @@ final class Settings {
     return isOn("actorlog.docker", "false") || args().contains("--docker");
   }
 
+  /** As in a shell, quotes keep the spaces of a path or a setting. */
   List<String> args() {
-    String words = text("actorlog.args", "");
-    return words.isEmpty() ? List.of() : List.of(words.split("\\s+"));
+    String line = text("actorlog.args", "");
+    if (!WORD.matcher(line).replaceAll("").isBlank()) {
+      throw new ActorlogException("actorlog.args has a quote that is not closed");
+    }
+    return WORD.matcher(line)
+        .results()
+        .map(word -> word.group().replaceAll(QUOTED, "$1$2"))
+        .collect(toList());
   }
 
   Path cacheParent() {
