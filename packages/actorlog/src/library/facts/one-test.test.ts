@@ -57,6 +57,15 @@ for (const path of ['mark', 'reset']) {
   })
 }
 
+t.test('format=set-up has the history, and no facts', async (t) => {
+  await using world = await started()
+  await world.mark()
+  await world.send('seed')
+  const text = await (await world.call('facts?format=set-up')).text()
+  t.match(text, /^actorlog's history of the set-up.*wrote seed-0/s)
+  t.notMatch(text, /saw this/)
+})
+
 t.test('all=true lists every fact by its time, and a wrong query is refused', async (t) => {
   await using world = await started()
   await world.mark()

@@ -23,7 +23,7 @@ export const factRoutes: readonly Route<FactsContext>[] = [
     path: '/v1/facts',
     summary: 'What clients have done since the last mark or reset that may explain a failed test',
     query: v.strictObject({
-      format: v.optional(v.picklist(['json', 'text']), 'json'),
+      format: v.optional(v.picklist(['json', 'text', 'set-up']), 'json'),
       all: v.optional(v.picklist(['true', 'false']), 'false'),
       history: v.optional(v.picklist(['none', 'end', 'all']), 'none'),
     }),
@@ -49,8 +49,11 @@ export const factRoutes: readonly Route<FactsContext>[] = [
           ...outcomeJson(outcome),
           ...(history && { history: historyJson(history, isEnd ? END_LINES : undefined) }),
         }
-      const lines =
-        history && testHistoryText(history, isEnd ? '; history=all shows all' : undefined)
+      const howToSeeAll = isEnd ? '; history=all shows all' : undefined
+      // A set-up gets no facts, since the records that it leaves unread are there for its tests.
+      if (query.format === 'set-up')
+        return new Response(testHistoryText(notes.history, howToSeeAll, 'the set-up'))
+      const lines = history && testHistoryText(history, howToSeeAll)
       return new Response([testText(outcome), lines].filter(Boolean).join('\n'))
     },
   }),

@@ -8,7 +8,7 @@ import java.util.Set;
 /** Divides what the brokers see among the tests. Asking for facts never fails a test. */
 final class TestFacts {
   private static final String FACTS = "/v1/facts?format=text&history=end";
-  private static final String HISTORY_HEADING = "actorlog's history of the test";
+  private static final String SET_UP = "/v1/facts?format=set-up&history=end";
 
   private final Set<String> running = new HashSet<>();
 
@@ -50,16 +50,10 @@ final class TestFacts {
     classInSetUp = caveat.isEmpty() ? testClass : null;
   }
 
-  /** Without the facts, since records that are unread after a set-up are there for its tests. */
   private static String setUpHistory(Fixture fixture) {
     try {
-      String text = "\n" + fixture.request("GET", FACTS, null);
-      int at = text.indexOf("\n" + HISTORY_HEADING);
-      if (at < 0) {
-        return "";
-      }
-      String lines = text.substring(at + 1 + HISTORY_HEADING.length());
-      return "actorlog's history of the set-up" + lines + "\n";
+      String text = fixture.request("GET", SET_UP, null);
+      return text.isEmpty() ? "" : text + "\n";
     } catch (ActorlogException error) {
       return "The set-up has no history: " + error.getMessage() + "\n";
     }
