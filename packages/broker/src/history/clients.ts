@@ -7,7 +7,8 @@ import { GroupOffsets, placeOf } from './group-offsets.ts'
 import type { Tell } from './history-event.ts'
 import { LogStarts } from './log-starts.ts'
 import { type Member, Members } from './members.ts'
-import { type Reader, Readers } from './readers.ts'
+import type { Reader } from './partition-use.ts'
+import { Readers } from './readers.ts'
 import { RecentMap } from './tables.ts'
 import { type Correction, Topics } from './topics.ts'
 
@@ -64,7 +65,7 @@ export class Clients {
         return { connection, member: this.members.joinAnswered(event, connection) }
       case 'assigned': {
         const member = this.members.assigned(event, connection)
-        if (member !== undefined) this.#readers.assigned(member)
+        if (member !== undefined) this.#readers.attribution.assigned(member)
         return { connection, member }
       }
       case 'heartbeat':
@@ -126,7 +127,7 @@ export class Clients {
       case 'groupDeleted':
         return this.members.groupDeleted(event)
       case 'topicOrdered':
-        this.#readers.usedBy(client, 'others')
+        this.#readers.attribution.usedBy(client, 'others')
         return this.topics.ordered(event)
       case 'refused':
         return this.#refused(event, connection)

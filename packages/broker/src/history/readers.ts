@@ -1,90 +1,25 @@
-// Follows who reads each partition, from where, and for which group. A Fetch names neither its group nor the reason
-// for its offset. But the same client has asked for a group's committed offset, or for the end, just before.
-//
-// Consumers of several groups may share a client id. Where more than one of their lookups fits a Fetch, the reader's
-// group stays unknown.
+// Follows who reads each partition, and from where. A Fetch does not name the reason for its offset. But the same
+// client has asked for a group's committed offset, or for the end, just before.
 import { type ClientEventOf, type Place, withoutMarkers } from '@actorlog/actors'
 import type { Connection } from './connections.ts'
 import { Deliveries, type Delivery } from './deliveries.ts'
 import { type GroupOffsets, placeOf } from './group-offsets.ts'
 import type { Happening, Tell } from './history-event.ts'
 import type { LogStarts } from './log-starts.ts'
-import { isGone, type Member, type Members } from './members.ts'
-import { type OffsetRange, OffsetRanges } from './offset-ranges.ts'
+import { isGone, type Members } from './members.ts'
+import { OffsetRanges } from './offset-ranges.ts'
 import { Overlaps } from './overlaps.ts'
+import { type Lookup, type ReadEvent, type Reader, type Use, withLatest } from './partition-use.ts'
+import { fittingLookups, movedReader, ReaderAttribution } from './reader-attribution.ts'
 import { keyOf, RecentMap } from './tables.ts'
-
-/** Of one client id in one partition. */
-const ENTRIES_MAX = 32
-
-/** What one consumer fetches of one partition on one connection. */
-export interface Reader extends Place {
-  readonly connection: Connection
-  /** Without `member`, the consumer has assigned the partition to itself. */
-  group: string | undefined
-  member: Member | undefined
-  /** Consumers of several groups use the connection, so an offset that is sent twice means nothing. */
-  isShared: boolean
-  /** Undefined: it began at the beginning, or at an offset that it knew by itself. */
-  readonly origin: 'end' | 'commit' | undefined
-  /** When it looked its offset up. For a group, that is before it fetches any of its partitions. */
-  readonly beganAt: number
-  readonly maxWaitMs: number
-  /** The offset that it asks for next; -1 for a share consumer. */
-  position: number
-  /** Its position before its last records. */
-  previousPosition?: number
-  heldBackAt: number
-  readonly sent: Deliveries
-  /** Its first Fetch did not wait. All consumers of a client may use such a connection beside their own. */
-  readonly isExtra: boolean
-  /** Another connection of this client id has read the partition from this broker at the same time. */
-  hasPeer: boolean
-  /** The offsets that its client has last asked for twice by itself. Empty after another step back. */
-  routine?: OffsetRange | undefined
-  /** It has had such offsets. */
-  hadRoutine?: boolean
-}
-
-/** A client was told a group's committed offset, or -1. */
-interface Lookup {
-  readonly group: string
-  readonly member: Member | undefined
-  readonly offset: number
-  readonly at: number
-}
-
-/** One client id in one partition. */
-interface Use {
-  readonly topicId: string
-  /** Those that no Fetch has followed yet. */
-  lookups: Lookup[]
-  ends: { readonly offset: number; readonly at: number }[]
-  /** The latest, also of closed connections. */
-  readers: Reader[]
-  /** When the last reader began that was not known to be a member. */
-  otherReaderAt?: number
-  /** The latest readers, with or without a member. Their connections were open when the last began. */
-  recent: Reader[]
-  /** Of all readers. */
-  readonly sent: OffsetRanges
-  readonly overlaps: Overlaps
-  /** Of the reader that was last active. */
-  position: number
-}
-
-type ReadEvent = ClientEventOf<'positioned' | 'polled' | 'sent' | 'belowMinimum'>
 
 /** The readers of one cluster. A method returns the reader that its event is about. */
 export class Readers {
+  readonly attribution: ReaderAttribution
   readonly #tell: Tell
   readonly #members: Members
   readonly #offsets: GroupOffsets
   readonly #logStarts: LogStarts
-  /** By client id: the member that has this id to itself, as far as the brokers have seen. */
-  readonly #users = new RecentMap<Member | 'others'>()
-  /** By client id and topic: the latest members that were assigned some of its partitions. */
-  readonly #owners = new RecentMap<Member[]>()
   readonly #topicsWithMarkers = new RecentMap<true>()
   readonly #uses: RecentMap<Use>
   readonly #byConnection = new WeakMap<Connection, RecentMap<Reader>>()
@@ -96,6 +31,7 @@ export class Readers {
     logStarts: LogStarts,
     onLimit: (dropped: { readonly topicId: string }) => void,
   ) {
+    this.attribution = new ReaderAttribution(members)
     this.#tell = tell
     this.#members = members
     this.#offsets = offsets
@@ -103,28 +39,9 @@ export class Readers {
     this.#uses = new RecentMap<Use>(onLimit)
   }
 
-  /** 'others' stands for any client that is no member. */
-  usedBy(client: string, user: Member | 'others'): void {
-    const before = this.#users.get(client)
-    if (before === user || before === 'others') return
-    this.#users.set(client, before === undefined || isGone(before) ? user : 'others')
-  }
-
   wrote({ client, topicId, transactionalId }: ClientEventOf<'wrote'>): void {
-    this.usedBy(client, 'others')
+    this.attribution.usedBy(client, 'others')
     if (transactionalId !== undefined) this.#topicsWithMarkers.set(topicId, true)
-  }
-
-  assigned(member: Member): void {
-    this.usedBy(member.client, member)
-    if (member.join?.protocol === 'share') return
-    for (const { topic } of member.assignment ?? []) {
-      const key = keyOf(member.client, topic)
-      this.#owners.set(
-        key,
-        withLatest(this.#owners.get(key) ?? [], member, (it) => it === member || isGone(it)),
-      )
-    }
   }
 
   lookedUp(event: ClientEventOf<'lookedUp'>, connection: Connection): void {
@@ -134,7 +51,7 @@ export class Readers {
       use.ends = withLatest(use.ends, { offset, at }, (it) => it.offset === offset)
       return
     }
-    const member = this.#ownerOf(event, group, connection)
+    const member = this.attribution.ownerOf(event, group, connection)
     const isReplaced = (it: Lookup): boolean => it.group === group
     use.lookups = withLatest(use.lookups, { group, member, offset, at }, isReplaced)
     if (offset >= 0) this.#offsets.of(group, event).committed ??= offset
@@ -158,7 +75,7 @@ export class Readers {
     const hasExtra = event.isExtra || use.recent.some((it) => it.isExtra && it.connection.isOpen)
     const isSwitch = hasExtra && this.#mayFollow(event, use)
     const own = fitting.find((it) => it.group === known?.group)
-    const lookup = own ?? this.#certain(fitting, event, connection)
+    const lookup = own ?? this.attribution.certain(fitting, event, use, connection)
     const isCommitted = (own ? [own] : fitting).some((it) => it.offset >= 0)
     const isAtStart = offset <= this.#logStarts.of(event)
     // A consumer that has looked at the end may as well have read up to there, on its other connection.
@@ -171,14 +88,16 @@ export class Readers {
     const goesOn = known !== undefined && known.member?.leftAt === undefined
     const earlier = goesOn || fitting.length > 0 ? undefined : movedReader(use, offset, connection)
     const moved =
-      earlier && !this.#hasRival(earlier.member, event, connection) ? earlier : undefined
+      earlier && !this.attribution.hasRival(earlier.member, event, use, connection)
+        ? earlier
+        : undefined
     const source =
       lookup ??
       moved ??
       (hasExtra && !goesOn && fitting.length === 0
-        ? this.#switched(event, use, connection)
+        ? this.attribution.switched(event, use, connection)
         : undefined) ??
-      (goesOn || fitting.length > 0 ? undefined : this.#onlyUser(event, use, connection))
+      (goesOn || fitting.length > 0 ? undefined : this.attribution.onlyUser(event, use, connection))
     const reader = goesOn
       ? known
       : this.#add(event, connection, { origin, beganAt: lookup?.at ?? end?.at ?? at })
@@ -194,7 +113,7 @@ export class Readers {
       reader.member = source?.member
       if (reader.member === undefined && !reader.isExtra) {
         use.otherReaderAt = at
-        this.usedBy(client, 'others')
+        this.attribution.usedBy(client, 'others')
       }
       use.lookups = use.lookups.filter((it) => (own ? it !== own : !fitting.includes(it)))
     } else if (
@@ -304,7 +223,7 @@ export class Readers {
     ofGroup?.add(range, member ?? connection)
     // Members of several groups get the same offsets, so each can only be compared with itself.
     const isOneOfSeveral =
-      member !== undefined && reader.hasPeer && this.#onlyOwner(event, use) !== member
+      member !== undefined && reader.hasPeer && this.attribution.onlyOwner(event, use) !== member
     const fresh = isOneOfSeveral
       ? parts.filter((it) => !it.isRefetch)
       : use.overlaps.add(parts, range.from, member)
@@ -342,45 +261,6 @@ export class Readers {
     return reader
   }
 
-  /** The only fitting lookup, unless its member may be reading already, or the Fetch may be another member's. */
-  #certain(
-    [lookup, ...others]: readonly Lookup[],
-    event: ReadEvent,
-    connection: Connection,
-  ): Lookup | undefined {
-    if (lookup === undefined || others.length > 0) return undefined
-    const { otherReaderAt = Number.NEGATIVE_INFINITY } = this.#useOf(event)
-    const mayBeReading = otherReaderAt >= (lookup.member?.servedAt ?? Number.POSITIVE_INFINITY)
-    return mayBeReading || this.#hasRival(lookup.member, event, connection) ? undefined : lookup
-  }
-
-  /** Another member with this client id has yet to fetch the partition here, and may do so without a lookup. */
-  #hasRival(member: Member | undefined, event: ReadEvent, connection: Connection): boolean {
-    const use = this.#useOf(event)
-    return (this.#owners.get(keyOf(event.client, event.topic)) ?? []).some(
-      (it) =>
-        it !== member &&
-        it.disconnectedAt === undefined &&
-        owns(it, event) &&
-        !readsElsewhere(it, use, connection) &&
-        !use.lookups.some((lookup) => lookup.member === it),
-    )
-  }
-
-  /** A member that seeks has no lookup that fits. It is still known if nobody else has its client id. */
-  #onlyUser(
-    event: ReadEvent,
-    use: Use,
-    connection: Connection,
-  ): Pick<Reader, 'group' | 'member'> | undefined {
-    const member = this.#users.get(event.client)
-    if (member === undefined || member === 'others' || member.join?.protocol === 'share')
-      return undefined
-    const isReader =
-      member.connection.isOpen && owns(member, event) && !readsElsewhere(member, use, connection)
-    return isReader ? { group: member.group, member } : undefined
-  }
-
   /** No overlap of two fetches explains the reader's new position. */
   #hasGoneBack(reader: Reader, { overlaps }: Use, at: number): boolean {
     const { group, position, isExtra, hasPeer } = reader
@@ -399,45 +279,13 @@ export class Readers {
     )
   }
 
-  /** The member that is the partition's only consumer with this client id. */
-  #onlyOwner(event: ReadEvent, { recent }: Use): Member | undefined {
-    const owners = this.#owners.get(keyOf(event.client, event.topic)) ?? []
-    const [owner, other] = owners.filter((it) => owns(it, event))
-    const hasUntied = recent.some((it) => !it.isExtra && !it.member && it.connection.isOpen)
-    return other === undefined && !hasUntied ? owner : undefined
-  }
-
-  /** A member goes on over an extra connection, or has begun there and goes on over its own. */
-  #switched(
-    event: ClientEventOf<'positioned'>,
-    use: Use,
-    connection: Connection,
-  ): Pick<Reader, 'group' | 'member'> | undefined {
-    const member = this.#onlyOwner(event, use)
-    if (member === undefined || !use.readers.some((it) => it.member === member)) return undefined
-    return event.isExtra || !readsElsewhere(member, use, connection)
-      ? { group: member.group, member }
-      : undefined
-  }
-
   /** Each Fetch on an extra connection may be for another consumer. */
   #tieExtra(reader: Reader, event: ReadEvent): void {
     const use = this.#useOf(event)
-    const member = this.#onlyOwner(event, use)
+    const member = this.attribution.onlyOwner(event, use)
     if ((member ?? reader.member) !== undefined) reader.group = member?.group
     reader.member = member
     reader.isShared = member === undefined && use.recent.length > 1
-  }
-
-  #ownerOf(
-    event: ClientEventOf<'lookedUp'>,
-    group: string,
-    connection: Connection,
-  ): Member | undefined {
-    const isOwner = (member: Member | undefined): boolean =>
-      member?.client === event.client && owns(member, event)
-    const near = this.#members.lastOn(connection, group)
-    return isOwner(near) ? near : this.#members.of(group).findLast(isOwner)
   }
 
   #find({ topicId, partition }: Place, connection: Connection): Reader | undefined {
@@ -518,59 +366,4 @@ function isUnmovedOnce(
 /** The client reads the partition both on an extra connection and on a usual connection. */
 function hasTwoLanes({ recent }: Use): boolean {
   return recent.some((it) => it.isExtra && it.connection.isOpen) && recent.some((it) => !it.isExtra)
-}
-
-function owns({ assignment = [] }: Member, { topic, partition }: Place): boolean {
-  return assignment.some((it) => it.topic === topic && it.partitions.includes(partition))
-}
-
-function readsElsewhere(member: Member, { readers }: Use, connection: Connection): boolean {
-  return readers.some(
-    ({ member: own, connection: its, isExtra }) =>
-      own === member &&
-      !isExtra &&
-      its !== connection &&
-      its.isOpen &&
-      its.broker === connection.broker,
-  )
-}
-
-/** The lookups that may have led to a Fetch at this offset. Those of members rule out those of other clients. */
-function fittingLookups(use: Use, offset: number, connection: Connection): Lookup[] {
-  const fitting = use.lookups.filter(
-    (it) =>
-      (it.offset < 0 || it.offset === offset) &&
-      (it.member === undefined ||
-        !(isGone(it.member) || readsElsewhere(it.member, use, connection))),
-  )
-  const ofMembers = fitting.filter((it) => it.member !== undefined)
-  return ofMembers.length > 0 ? ofMembers : fitting
-}
-
-/** The reader of a member that goes on at this offset, after a lost connection or at a new leader. */
-function movedReader(
-  { readers, otherReaderAt }: Use,
-  offset: number,
-  connection: Connection,
-): Reader | undefined {
-  if (otherReaderAt !== undefined) return undefined
-  const latest = new Map(readers.map((it) => [it.member, it]))
-  const found = [...latest.values()].filter(
-    ({ member, position, connection: its, ...place }) =>
-      member !== undefined &&
-      !isGone(member) &&
-      member.disconnectedAt === undefined &&
-      owns(member, place) &&
-      position === offset &&
-      (!its.isOpen || its.broker !== connection.broker),
-  )
-  return found.length === 1 ? found[0] : undefined
-}
-
-function withLatest<Entry>(
-  entries: readonly Entry[],
-  latest: Entry,
-  isOutdated: (entry: Entry) => boolean,
-): Entry[] {
-  return [...entries.filter((it) => !isOutdated(it)), latest].slice(-ENTRIES_MAX)
 }

@@ -3,7 +3,7 @@ import type { ClientEventOf, Place } from '@actorlog/actors'
 import type { LogStart, OffsetRun, Reading, Repeat, Transactions, Writing } from './activity.ts'
 import { placeOf } from './group-offsets.ts'
 import type { HistoryEventOf } from './history-event.ts'
-import type { Reader } from './readers.ts'
+import type { Reader } from './partition-use.ts'
 import { keyOf, Table } from './tables.ts'
 
 /** Further runs of one writer in a partition are merged into the last. */
