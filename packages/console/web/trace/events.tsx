@@ -4,13 +4,13 @@ import type { TraceEvent, TraceRecord, TraceView } from '@actorlog/console'
 import { Fragment, type VNode } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import type { TimeSpan } from '../../src/history-filter.ts'
+import { secondsAfter } from '../../src/seconds.ts'
 import { count, plural, time } from '../format.ts'
 import { EventRow } from '../history-parts.tsx'
 import { BytesView } from '../json-view.tsx'
 import { Badge, Card, Table } from '../parts.tsx'
 import { Lanes } from './lanes.tsx'
 import { usePaging } from './paging.tsx'
-import { secondsAfter } from './seconds.ts'
 
 const PAGE_SIZE = 500
 const RECORDS_PAGE_SIZE = 20

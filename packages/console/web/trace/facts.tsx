@@ -8,9 +8,9 @@ import {
   namesMatch,
   type TimeSpan,
 } from '../../src/history-filter.ts'
+import { secondsAfter } from '../../src/seconds.ts'
 import { Card, Table } from '../parts.tsx'
 import { usePaging } from './paging.tsx'
-import { secondsAfter } from './seconds.ts'
 
 const PAGE_SIZE = 10
 

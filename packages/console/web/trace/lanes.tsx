@@ -3,10 +3,10 @@
 import type { TraceEvent } from '@actorlog/console'
 import type { VNode } from 'preact'
 import type { TimeSpan } from '../../src/history-filter.ts'
+import { secondsAfter } from '../../src/seconds.ts'
 import { TONES } from '../history-parts.tsx'
 import { Badge, Card, type Tone } from '../parts.tsx'
 import { usePaging } from './paging.tsx'
-import { secondsAfter } from './seconds.ts'
 
 const PAGE_SIZE = 20
 /** Marks of one color that begin and end in the same columns are drawn once. */

@@ -3,10 +3,10 @@
 import type { TraceTest, TraceView } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
+import { secondsAfter } from '../../src/seconds.ts'
 import { count, duration } from '../format.ts'
 import { Badge, Card, Search, Table, type Tone } from '../parts.tsx'
 import { usePaging } from './paging.tsx'
-import { secondsAfter } from './seconds.ts'
 
 const PAGE_SIZE = 100
 const TONES: Readonly<Record<TraceTest['result'], Tone>> = {

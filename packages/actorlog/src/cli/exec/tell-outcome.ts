@@ -130,7 +130,8 @@ export function outcomeTeller(
         `consumers took ${Math.round(idleMs / 1_000)} s to close, waiting for brokers that have none of their partitions; --brokers 1 ends that`,
       )
     if (failure !== undefined && !json && !quiet)
-      for (const line of await linesOfFailure(failure, whole, history, output)) print(line)
+      for (const line of await linesOfFailure(failure, { whole, chosen: outcome }, history, output))
+        print(line)
     if (showsHistory === true && !json)
       for (const line of historyLines(history, 'the history')) print(line)
     if (failure?.tracePath !== undefined) output.say(`trace at ${printable(failure.tracePath)}`)
@@ -167,7 +168,7 @@ function misuseWarning(own: Outcome, containers: ContainersResult | undefined): 
 /** The facts and events of the failed tests. If no test is known, those of the run's end. `whole` has all facts. */
 async function linesOfFailure(
   { failedTests = [] }: FailureReport,
-  whole: Outcome,
+  { whole, chosen }: { readonly whole: Outcome; readonly chosen: Outcome },
   history: ShownHistory,
   { showsAllFacts, showsHistory }: Output,
 ): Promise<string[]> {
@@ -182,7 +183,7 @@ async function linesOfFailure(
   }
   const end = { lines: END_LINES, howToSeeAll: '; --history shows all' }
   return [
-    ...failureLines(showsAllFacts ? whole : sumOfOutcomes([whole], 'first')),
+    ...failureLines(chosen),
     ...(showsEvents ? historyLines(history, 'the history', end) : []),
   ]
 }

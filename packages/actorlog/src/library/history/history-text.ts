@@ -1,5 +1,6 @@
 // A history for people and as JSON.
 import type { History, HistoryEvent } from '@actorlog/broker'
+import { secondsAfter } from '@actorlog/console/seconds'
 import { plural } from '../text/plural.ts'
 import { printable } from '../text/printable.ts'
 import { durationText, eventText, subjectText, wordingOf } from './event-text.ts'
@@ -54,7 +55,7 @@ export function historyLines(history: ShownHistory, title: string, end?: History
   const all = linesOf(history.events)
   const lines = all.slice(Math.max(0, all.length - (end?.lines ?? all.length)))
   if (all.length + dropped === 0) return []
-  const time = ({ timestamp }: Line): string => secondsText(timestamp - startedAt)
+  const time = ({ timestamp }: Line): string => secondsAfter(startedAt, timestamp)
   const widthOf = (text: (line: Line) => string): number =>
     lines.reduce((most, line) => Math.max(most, text(line).length), 0)
   const timeWidth = widthOf(time)
@@ -106,10 +107,6 @@ export function eventJson(event: HistoryEvent): object {
     afterOffset: undefined,
     message: eventText(event),
   }
-}
-
-export function secondsText(ms: number): string {
-  return (Math.max(0, ms) / 1_000).toFixed(2)
 }
 
 /** In local time, like the brokers' log lines. */

@@ -1,15 +1,12 @@
 // The facts and events of the failed tests, as `exec --junit` prints them.
 import type { TraceTest } from '@actorlog/console'
 import { isWithin, type TimeSpan } from '@actorlog/console/history-filter'
+import { secondsAfter } from '@actorlog/console/seconds'
 import { sum } from '../../../library/facts/fact.ts'
 import { type Outcome, sumOfOutcomes, type TimedFact } from '../../../library/facts/outcome.ts'
 import { factLines, incompleteLines } from '../../../library/facts/outcome-text.ts'
 import { namesOf, namesOfFact } from '../../../library/history/history-filter.ts'
-import {
-  historyLines,
-  type ShownHistory,
-  secondsText,
-} from '../../../library/history/history-text.ts'
+import { historyLines, type ShownHistory } from '../../../library/history/history-text.ts'
 import { plural } from '../../../library/text/plural.ts'
 import { printable } from '../../../library/text/printable.ts'
 
@@ -67,7 +64,7 @@ function partsOf(failed: readonly TraceTest[]): Part[] {
 
 function headingOf({ tests, from, to }: Part, startedAt: number): string[] {
   const caveats = [...new Set(tests.flatMap((it) => it.caveat ?? []))]
-  const seconds = `the seconds ${secondsText(from - startedAt)} to ${secondsText(to - startedAt)}`
+  const seconds = `the seconds ${secondsAfter(startedAt, from)} to ${secondsAfter(startedAt, to)}`
   return [
     ...tests.slice(0, NAMES_MAX).map(({ name }) => `failed: ${printable(name)}`),
     ...(tests.length > NAMES_MAX
