@@ -16,10 +16,17 @@ const FAST_CHECK_MS = 250
 /** For what expires after minutes at the earliest. */
 const FAST_EXPIRY_CHECK_MS = 5_000
 
+/**
+ * Members that a test starts together send their JoinGroup requests a few milliseconds apart. Without this wait, the
+ * first may complete a rebalance alone, and it learns of the others only at its heartbeat, 3 s later.
+ */
+const FAST_INITIAL_REBALANCE_MS = 5
+
 const NEWER_GROUPS = ['consumer', 'share', 'streams'] as const
 
 const FAST: Readonly<Record<string, number>> = {
   ...Object.fromEntries(NEWER_GROUPS.map((type) => [`group.${type}.assignment.interval.ms`, 0])),
+  'group.initial.rebalance.delay.ms': FAST_INITIAL_REBALANCE_MS,
   'group.streams.initial.rebalance.delay.ms': 0,
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': FAST_CHECK_MS,
   'transaction.remove.expired.transaction.cleanup.interval.ms': FAST_EXPIRY_CHECK_MS,

@@ -339,6 +339,20 @@ t.test(
   },
 )
 
+t.test('members that start together share the first rebalance', async (t) => {
+  for (const [properties, members] of [
+    [{}, 2],
+    [{ 'group.initial.rebalance.delay.ms': '0' }, 1],
+  ] as const) {
+    await using it = await start('fast', properties)
+    const [first, second] = [await it.connect(), await it.connect()]
+    const joined = first.call(joinGroupApi, 3, joinRequest('billing'))
+    await it.pass(3)
+    void second.call(joinGroupApi, 3, joinRequest('billing'))
+    t.equal((await it.settled(joined))?.members.length, members)
+  }
+})
+
 t.test('the newer groups have short heartbeats, unless the user says otherwise', async (t) => {
   for (const [properties, expected] of [
     [{}, 100],
