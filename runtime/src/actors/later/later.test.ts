@@ -94,8 +94,11 @@ for (const worker of [0, 1]) {
     for (const how of ['awaited', 'late'] as const)
       t.match(await errorOf(ask.askSelf(how)), { cause: { code: 'ACTOR_DEADLOCK' } }, how)
     t.same([await ask.askSelf('detached'), await ask.askSelf('deferred')], ['sent', 2])
-    t.equal(await ask.raceSelf(), 'timer')
-    t.same(await ask.seen(), ['detached', 'deferred', 'raced', 'chained'])
+    for (const how of ['mapped', 'returned'])
+      t.match(await errorOf(ask.awaitSelf(how)), { cause: { code: 'ACTOR_DEADLOCK' } }, how)
+    const races = ['raced', 'chained', 'gathered', 'forwarded']
+    for (const how of races) t.equal(await ask.awaitSelf(how), 'timer', how)
+    t.same(await ask.seen(), ['detached', 'deferred', ...races])
   })
 }
 

@@ -19,12 +19,14 @@ export interface SelfAsker extends Awaiter {
 /** The name of a function that awaits each such handler, and so appears in the trace of whatever that awaits. */
 const markers = new WeakMap<object, string>()
 let lastMarker = 0
+const warned = new WeakSet<SelfAsker>()
 
 type Send = (onOpen: NonNullable<AskLimits['onOpen']>) => Promise<unknown>
 
-/** A handler that races an ask, as against a timer, goes on without the answer. */
-interface Race {
-  isSeen: boolean
+/** What the handler does with the promise of an ask. */
+interface Wait {
+  /** Something else may end the wait, such as a timer in `Promise.race`. */
+  mayBeRaced: boolean
 }
 
 export function askUnlessAwaited(
@@ -32,24 +34,39 @@ export function askUnlessAwaited(
   owner: ChannelOwner,
   send: Send,
 ): Promise<unknown> {
-  const race: Race = { isSeen: false }
-  return notingRace(askAndCheck(actor, owner, send, race), race)
+  const wait: Wait = { mayBeRaced: false }
+  return notingRaces(askAndCheck(actor, owner, send, wait), wait)
 }
 
-/** An async stack trace has no frame for `Promise.race`. But a race calls `then`, and `await` does not. */
-function notingRace(promise: Promise<unknown>, race: Race): Promise<unknown> {
+/**
+ * `Promise.race` and `ask.then(resolve)` forward the answer to a promise that others may settle first. An async stack
+ * trace follows that link without a frame. But the link is made by a call of `then` with a function of the engine.
+ * For `return ask`, the engine makes the same call in a microtask, and nothing else can settle that promise.
+ */
+function notingRaces(promise: Promise<unknown>, wait: Wait): Promise<unknown> {
   const then = (...handlers: Parameters<Promise<unknown>['then']>): Promise<unknown> => {
-    race.isSeen ||= callSites(then)[0]?.getFunctionName() === 'race'
-    return notingRace(Promise.prototype.then.apply(promise, handlers), race)
+    wait.mayBeRaced ||= isNative(handlers[0]) && callSites(then).some(isRunningProgram)
+    return notingRaces(Promise.prototype.then.apply(promise, handlers), wait)
   }
   return Object.defineProperty(promise, 'then', { value: then, writable: true, configurable: true })
+}
+
+function isNative(handler: unknown): boolean {
+  return (
+    typeof handler === 'function' &&
+    Function.prototype.toString.call(handler).endsWith('[native code] }')
+  )
+}
+
+function isRunningProgram(site: NodeJS.CallSite): boolean {
+  return !site.isAsync() && site.getFileName()?.startsWith('node:') === false
 }
 
 async function askAndCheck(
   actor: SelfAsker,
   { asks, peers, index }: ChannelOwner,
   send: Send,
-  race: Race,
+  wait: Wait,
 ): Promise<unknown> {
   const sent: { ask?: OpenAsk } = {}
   const answer = send((ask) => {
@@ -61,11 +78,16 @@ async function askAndCheck(
   const [{ ask }, handler] = [sent, actor.awaited]
   for (const pauseMs of PAUSES_MS) {
     if (!ask || !handler || actor.awaited !== handler || !asks.isOpen(ask)) break
-    if (!race.isSeen && isAwaitedBy(handler)) {
+    if (isAwaitedBy(handler)) {
+      const text = `${ask.label} awaits its own answer to '${ask.message}', which can only begin after this handler. Call a function, use tell, or return this.defer(ask).`
+      if (wait.mayBeRaced) {
+        if (!warned.has(actor)) process.emitWarning(text, 'ActorWarning')
+        warned.add(actor)
+        break
+      }
       asks.withdraw(ask)
       // The frame of the withdrawal could come after the message's turn.
       actor.abort(peers.at(index), ask.number)
-      const text = `${ask.label} awaits its own answer to '${ask.message}', which can only begin after this handler. Call a function, use tell, or return this.defer(ask).`
       throw new ActorError('ACTOR_DEADLOCK', text, { outcome: 'not-written' })
     }
     await new Promise((resolve) => {
