@@ -80,6 +80,8 @@ export interface ActorHost {
   /** True from a handler that took long until the event loop has run. */
   readonly isYielding: boolean
   readonly isClosing: boolean
+  /** Told of each message from a ref, once the system has begun to stop its actors. */
+  readonly onLateMessage?: (actor: HostedActor) => void
   /** Calls `resume` after the event loop has run. */
   yield(resume: () => void): void
   /** The actor has stopped for good. */
@@ -490,6 +492,7 @@ export class HostedActor implements Member {
       return drop(envelope, { reason: 'given-up', outcome: 'not-written' })
     const handler = take === undefined ? this.#handlerOf(message) : take(envelope.isAside === true)
     if (handler === undefined) return
+    if (take === undefined) this.#host.onLateMessage?.(this)
     let args: unknown[]
     try {
       args = envelope.values ?? (unpack(envelope.args, endpoint.refs) as unknown[])

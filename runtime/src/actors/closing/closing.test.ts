@@ -25,6 +25,15 @@ for (const workers of [0, 2]) {
     t.same(it.events, [])
   })
 
+  t.test(`a used order outlasts a quarter of the time, with ${workers} workers`, async (t) => {
+    await using it = await startLife(t.testdir(), workers)
+    const to = await it.system.pool(writer, 'w', { size: 1 })
+    await it.system.spawn(batcher, 'slow', { input: { to, takesMs: 2200 } })
+    await it.system.spawn(batcher, 'quick', { input: { to } })
+    await it.system.close({ timeout: '8s' })
+    t.same([it.lines().slice(0, 3), it.events], [['quick', 'slow', 'stopped'], []])
+  })
+
   t.test(`a thousand slow hooks finish, with ${workers} workers`, async (t) => {
     await using it = await startLife(t.testdir(), workers)
     const input = { to: await it.system.spawn(writer, 'w'), takesMs: 500 }

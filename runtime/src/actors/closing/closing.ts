@@ -136,13 +136,12 @@ export class Closing {
 
   async #runHooks(roots: readonly HookedRoot[], limit: TimeLimit, endsAt: Millis): Promise<void> {
     if (roots.length === 0) return
-    const { clock } = this.#parts.endpoint
-    const sentBefore = await this.#countSent()
+    const { clock, table } = this.#parts.endpoint
     const order = new onDemand.StopOrder(roots, {
       clock,
       stop: (targets) => this.#stop(targets),
       drain: () => this.#awaitEffects(),
-      hasSent: async () => (await this.#countSent()) !== sentBefore,
+      isOrderUsed: () => this.#allThreads.some((thread) => table.usesStopOrder(thread)),
       cutOff: limit.reached,
     })
     const timeMs = Math.max(0, endsAt - clock.now())
@@ -152,11 +151,6 @@ export class Closing {
     // Even behind a hook that hangs, the actors without hooks get a moment to stop.
     limit.restart(lastStartAt === undefined ? ANSWER_MS : lastStartAt + timeMs - clock.now())
     await this.#awaitEffects()
-  }
-
-  async #countSent(): Promise<number> {
-    const answers = await this.#callAll<Activity>('activity')
-    return answers.reduce((sum, each) => sum + (each?.sent ?? 0), 0)
   }
 
   /** Only its thread knows whether a message that is put aside is still at work, as with a deferred promise. */

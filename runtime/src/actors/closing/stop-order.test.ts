@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import t from 'tap'
 import { StopOrder } from './stop-order.ts'
 
-async function eventsOf(hasSent: boolean) {
+async function eventsOf(isUsed: boolean) {
   const events: string[] = []
   const roots = ['1', '2'].map((key) => ({ worker: 0, key, name: key, pool: undefined }))
   const order = new StopOrder(roots, {
@@ -14,14 +14,14 @@ async function eventsOf(hasSent: boolean) {
       events.push(`${target?.key} ends`)
     },
     drain: async () => {},
-    hasSent: async () => hasSent,
+    isOrderUsed: () => isUsed,
     cutOff: new Promise(() => {}),
   })
   await order.run(1000)
   return events
 }
 
-t.test('a slow hook holds up the earlier actors only if a hook has sent a message', async (t) => {
+t.test('a slow hook holds up the earlier actors only if they have got a message', async (t) => {
   t.same(await eventsOf(false), ['2 begins', '1 begins', '1 ends', '2 ends'])
   t.same(await eventsOf(true), ['2 begins', '2 ends', '1 begins', '1 ends'])
 })

@@ -5,8 +5,8 @@
 //   one at a time ── a definition's hooks are too slow for their number ──▶ one definition at a time
 //        └──────────────── the time is over ──▶ all that are left ◀────────────────┘
 //
-// Hooks that send no message gain nothing from turns, and their program may count on the timeout of `close`. So the
-// order gets all the time only once a hook has sent a message.
+// Hooks that do not use each other's actors gain nothing from turns, and their program may count on the timeout of
+// `close`. So the order gets all the time only once an actor that waits for its turn has got a message.
 import type { Clock, Millis } from '@actorlog/ports'
 import { serialOf } from '../keys.ts'
 import type { Target } from '../ref.ts'
@@ -15,7 +15,7 @@ import type { HookedRoot } from './thread-closing.ts'
 
 /** Also without a timeout, since a hook may wait for the end of an earlier actor. */
 const ORDER_MS_MAX = 30_000
-/** The share of the time that the order may take while no hook has sent a message. */
+/** The share of the time that the order may take while nothing uses it. */
 const UNUSED_SHARE = 1 / 4
 /** The hooks of one definition take turns while all of them would fit into this share of the time. */
 const TURNS_SHARE = 1 / 2
@@ -31,8 +31,8 @@ export interface Stopper {
   stop(targets: readonly Target[]): Promise<unknown>
   /** Resolves when no message is unfinished. */
   drain(): Promise<void>
-  /** Whether any message was sent since the first hook began. */
-  hasSent(): Promise<boolean>
+  /** Whether an actor has got a message while it waited for its turn. */
+  isOrderUsed(): boolean
   /** Ends all waits. */
   readonly cutOff: Promise<void>
 }
@@ -85,8 +85,8 @@ export class StopOrder {
   }
 
   async #awaitIfUsed(turns: Promise<void>, unusedMs: Millis): Promise<void> {
-    if (await settlesWithin(unusedMs, turns)) return
-    if (await Promise.race([this.#stopper.hasSent(), turns])) await turns
+    await settlesWithin(unusedMs, turns)
+    if (this.#stopper.isOrderUsed()) await turns
   }
 
   async #takeTurns(orderMs: Millis): Promise<void> {

@@ -22,20 +22,24 @@ export function serveClosing(host: Host): void {
   const { endpoint, actors } = host
   const roots = (): HostedActor[] =>
     [...actors.values()].filter(({ parts }) => parts.parent === undefined)
+  let awaitingTurn = new Set<HostedActor>()
   endpoint.serve('beginStops', (): HookedRoot[] => {
     host.isStopping = true
-    return roots()
-      .filter(hasHooks)
-      .map(({ parts: { key, pool, address } }) => ({
-        worker: endpoint.index,
-        key,
-        pool,
-        name: address.name,
-      }))
+    awaitingTurn = new Set(roots().filter(hasHooks))
+    host.onLateMessage = (actor) => {
+      if (awaitingTurn.has(rootOf(actor))) endpoint.table.noteUseOfStopOrder()
+    }
+    return [...awaitingTurn].map(({ parts: { key, pool, address } }) => ({
+      worker: endpoint.index,
+      key,
+      pool,
+      name: address.name,
+    }))
   })
   endpoint.serve('stopActors', async (_, keys?: string[]) => {
-    const chosen = keys?.map((key) => actors.get(key)) ?? roots().reverse()
-    await Promise.all(chosen.map((actor) => actor?.stopAfterMailbox()))
+    const chosen = keys?.flatMap((key) => actors.get(key) ?? []) ?? roots().reverse()
+    for (const actor of chosen) awaitingTurn.delete(actor)
+    await Promise.all(chosen.map((actor) => actor.stopAfterMailbox()))
   })
   endpoint.serve('close', async () => {
     await endpoint.userServices.close()
@@ -58,6 +62,10 @@ export function unfinishedOf({ actors, endpoint }: Host): Unfinished {
     unstopped: labels((actor) => actor.isIdle && actor.hasStopHook),
     services: endpoint.userServices.unclosed,
   }
+}
+
+function rootOf(actor: HostedActor): HostedActor {
+  return actor.parts.parent === undefined ? actor : rootOf(actor.parts.parent)
 }
 
 function hasHooks(actor: HostedActor): boolean {
