@@ -45,21 +45,24 @@ export function askUnlessAwaited(
  */
 function notingRaces(promise: Promise<unknown>, wait: Wait): Promise<unknown> {
   const then = (...handlers: Parameters<Promise<unknown>['then']>): Promise<unknown> => {
-    wait.mayBeRaced ||= isNative(handlers[0]) && callSites(then).some(isRunningProgram)
+    wait.mayBeRaced ||= isResolver(handlers[0]) && isForwarding(callSites(then))
     return notingRaces(Promise.prototype.then.apply(promise, handlers), wait)
   }
   return Object.defineProperty(promise, 'then', { value: then, writable: true, configurable: true })
 }
 
-function isNative(handler: unknown): boolean {
+function isResolver(handler: unknown): boolean {
   return (
     typeof handler === 'function' &&
+    handler.name === '' &&
     Function.prototype.toString.call(handler).endsWith('[native code] }')
   )
 }
 
-function isRunningProgram(site: NodeJS.CallSite): boolean {
-  return !site.isAsync() && site.getFileName()?.startsWith('node:') === false
+/** `finally` also passes functions of the engine, but its promise waits for the answer. */
+function isForwarding(sites: readonly NodeJS.CallSite[]): boolean {
+  if (sites[0]?.getFunctionName() === 'finally') return false
+  return sites.some((site) => !site.isAsync() && site.getFileName()?.startsWith('node:') === false)
 }
 
 async function askAndCheck(
