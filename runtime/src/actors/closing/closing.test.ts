@@ -1,6 +1,6 @@
 // The order in which a system ends, on worker threads and on the caller's thread.
 import t from 'tap'
-import { batcher, busy, hanging, relay, writer } from '../fixtures/life.ts'
+import { batcher, busy, hanging, relay, slowRelay, writer } from '../fixtures/life.ts'
 import { startLife } from '../fixtures/life-system.ts'
 
 t.setTimeout(300_000)
@@ -32,6 +32,15 @@ for (const workers of [0, 2]) {
     await it.system.spawn(batcher, 'quick', { input: { to } })
     await it.system.close({ timeout: '8s' })
     t.same([it.lines().slice(0, 3), it.events], [['quick', 'slow', 'stopped'], []])
+  })
+
+  t.test(`a message under way keeps the order, with ${workers} workers`, async (t) => {
+    await using it = await startLife(t.testdir(), workers)
+    const input = { to: await it.system.spawn(writer, 'w'), takesMs: 2200 }
+    const to = await it.system.spawn(slowRelay, 'r', { input })
+    await it.system.spawn(batcher, 'b', { input: { to, by: 'tell' } })
+    await it.system.close({ timeout: '8s' })
+    t.same([it.lines(), it.events], [['b', 'stopped', 'closed'], []])
   })
 
   t.test(`a thousand slow hooks finish, with ${workers} workers`, async (t) => {

@@ -141,7 +141,8 @@ export class Closing {
       clock,
       stop: (targets) => this.#stop(targets),
       drain: () => this.#awaitEffects(),
-      isOrderUsed: () => this.#allThreads.some((thread) => table.usesStopOrder(thread)),
+      isOrderUsed: () =>
+        this.#allThreads.some((it) => table.usesStopOrder(it) || table.underWayOf(it) > 0),
       cutOff: limit.reached,
     })
     const timeMs = Math.max(0, endsAt - clock.now())

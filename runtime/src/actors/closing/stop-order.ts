@@ -6,7 +6,7 @@
 //        └──────────────── the time is over ──▶ all that are left ◀────────────────┘
 //
 // Hooks that do not use each other's actors gain nothing from turns, and their program may count on the timeout of
-// `close`. So the order gets all the time only once an actor that waits for its turn has got a message.
+// `close`. So the order gets all the time only if it is used.
 import type { Clock, Millis } from '@actorlog/ports'
 import { serialOf } from '../keys.ts'
 import type { Target } from '../ref.ts'
@@ -31,7 +31,7 @@ export interface Stopper {
   stop(targets: readonly Target[]): Promise<unknown>
   /** Resolves when no message is unfinished. */
   drain(): Promise<void>
-  /** Whether an actor has got a message while it waited for its turn. */
+  /** Whether an actor has got a message while it waited for its turn, or a message under way may lead to that. */
   isOrderUsed(): boolean
   /** Ends all waits. */
   readonly cutOff: Promise<void>
