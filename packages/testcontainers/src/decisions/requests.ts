@@ -93,9 +93,10 @@ const CONTAINER = v.looseObject({
   Image: v.pipe(v.string(), v.maxLength(512)),
   // An empty list removes the image's entry point, and null keeps it.
   Entrypoint: v.nullish(v.unwrap(words)),
-  StopSignal: text,
+  // These three have no default, since inspecting a container must not claim that its image has an empty value.
+  StopSignal: v.nullish(v.string()),
   StopTimeout: v.nullish(v.number()),
-  User: text,
+  User: v.nullish(v.string()),
   Hostname: text,
   Labels: labels,
   ExposedPorts: v.nullish(v.record(v.string(), v.unknown()), {}),
@@ -173,7 +174,7 @@ export function containerSpec(body: unknown, declared: DeclaredImages): Containe
         )
         .map((key) => `HostConfig.${key}`),
       // Every command here may do what root may.
-      ...(/^(root|0)?(:|$)/.test(config.User) ? [] : ['User']),
+      ...(/^(root|0)?(:|$)/.test(config.User ?? '') ? [] : ['User']),
       ...['OpenStdin', 'NetworkDisabled'].filter((key) => isSet(config[key])),
       ...mounts.flatMap(({ source, target }) =>
         HOST_PATH.test(source) ? [] : `the volume at ${target}`,
