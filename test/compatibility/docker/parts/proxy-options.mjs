@@ -89,7 +89,7 @@ await scenario(
   },
 )
 
-for (const [timing, delay] of Object.entries({ kafka: '3000', fast: '0' }))
+for (const [timing, delay] of Object.entries({ kafka: '3000', fast: '5' }))
   await scenario(`--timing ${timing} applies`, () =>
     underExec(`--docker --timing ${timing}`, async () => {
       runKafka('apache/kafka:4.0.0')
