@@ -8,6 +8,7 @@ const data: SourceHooksOptions = { edits, made }
 register('./source-hooks.js', import.meta.url, { data })
 
 // Tap listens for the signal of the CPU limit, but an endless loop never lets a listener run. Without one it is fatal.
+// Not `process.nextTick`: if the hooks' thread answers at once, only microtasks lie between tap's start and the loop.
 process.on('newListener', (event) => {
-  if (event === 'SIGXCPU') process.nextTick(() => process.removeAllListeners(event))
+  if (event === 'SIGXCPU') queueMicrotask(() => process.removeAllListeners(event))
 })
