@@ -10,7 +10,7 @@ import { isActorThread } from './actor-thread.ts'
 import { inEmptyContext } from './async-context.ts'
 import type { CallerThreadRules } from './caller-thread.ts'
 import { loadChannels } from './channels.ts'
-import type { Closing } from './closing/closing.ts'
+import type { CloseTimeout, Closing } from './closing/closing.ts'
 import {
   type ActorDefinition,
   type AnyDefinition,
@@ -444,7 +444,10 @@ export class System implements AsyncDisposable {
     const timeoutMs = closeTimeoutOf(timeout ?? this.defaultCloseTimeoutMs)
     if (this.#closing === undefined) {
       const limit = new TimeLimit(timeoutMs)
-      this.#closing = { limit, done: this.#close(limit, timeoutMs) }
+      this.#closing = {
+        limit,
+        done: this.#close(limit, { timeoutMs, isDeclared: timeout !== undefined }),
+      }
     } else if (timeout !== undefined) this.#closing.limit.shorten(timeoutMs)
     await this.#closing.done
   }
@@ -578,8 +581,8 @@ export class System implements AsyncDisposable {
     return address && this.#endpoint.refs.refOf(address)
   }
 
-  async #close(limit: TimeLimit, timeoutMs: Millis): Promise<void> {
-    const cutShort = await this.#end.run(limit, timeoutMs)
+  async #close(limit: TimeLimit, timeout: CloseTimeout): Promise<void> {
+    const cutShort = await this.#end.run(limit, timeout)
     if (cutShort !== undefined) this.emit(cutShort)
     this.#warnings.flush()
     // Node prints a warning in the next tick, and the caller may end the process at once.

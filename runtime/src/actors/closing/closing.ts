@@ -24,6 +24,13 @@ export interface ClosingParts
   quiesce(timeoutMs: Millis): Promise<void>
 }
 
+/** The time of the first call of `close`. */
+export interface CloseTimeout {
+  readonly timeoutMs: Millis
+  /** The caller has given this time, so it may have a deadline of its own. */
+  readonly isDeclared: boolean
+}
+
 /** One for each system. */
 export class Closing {
   readonly #parts: ClosingParts
@@ -34,19 +41,19 @@ export class Closing {
   }
 
   /** Resolves with the event that says what was cut short, if anything was. */
-  async run(limit: TimeLimit, timeoutMs: Millis): Promise<ActorEvent | undefined> {
+  async run(limit: TimeLimit, timeout: CloseTimeout): Promise<ActorEvent | undefined> {
     // The short waits below keep no process alive, since some of them are never ended.
     const alive = setTimeout(() => {}, TIMER_MS_MAX)
     try {
-      return await this.#end(limit, timeoutMs)
+      return await this.#end(limit, timeout)
     } finally {
       clearTimeout(alive)
     }
   }
 
-  async #end(limit: TimeLimit, timeoutMs: Millis): Promise<ActorEvent | undefined> {
+  async #end(limit: TimeLimit, timeout: CloseTimeout): Promise<ActorEvent | undefined> {
     const { endpoint, inline, workers } = this.#parts
-    this.#isCutShort = !(await limit.allows(this.#finish(limit, timeoutMs)))
+    this.#isCutShort = !(await limit.allows(this.#finish(limit, timeout)))
     const left = this.#isCutShort ? await this.#findUnfinished() : new Map<number, Unfinished>()
     await endpoint.release()
     endpoint.receiveAll()
@@ -65,7 +72,7 @@ export class Closing {
     if (!this.#isCutShort && dropped === 0 && services.length === 0) return undefined
     return {
       type: 'closeTimedOut',
-      timeoutMs: limit.passedMs ?? timeoutMs,
+      timeoutMs: limit.passedMs ?? timeout.timeoutMs,
       dropped,
       ...(actors.length > 0 && { actors }),
       ...(services.length > 0 && { services }),
@@ -87,7 +94,7 @@ export class Closing {
 
   // ---- within the time ----
 
-  async #finish(limit: TimeLimit, timeoutMs: Millis): Promise<void> {
+  async #finish(limit: TimeLimit, { timeoutMs, isDeclared }: CloseTimeout): Promise<void> {
     const endsAt = this.#parts.endpoint.clock.now() + timeoutMs
     await this.#parts.quiesce(timeoutMs)
     await this.#awaitIdle()
@@ -96,6 +103,7 @@ export class Closing {
       hooked.flatMap((roots) => roots ?? []),
       limit,
       endsAt,
+      isDeclared,
     )
     await this.#callAll('stopActors')
     await this.#drain('unfinishedOf')
@@ -134,7 +142,12 @@ export class Closing {
     }
   }
 
-  async #runHooks(roots: readonly HookedRoot[], limit: TimeLimit, endsAt: Millis): Promise<void> {
+  async #runHooks(
+    roots: readonly HookedRoot[],
+    limit: TimeLimit,
+    endsAt: Millis,
+    isDeclared: boolean,
+  ): Promise<void> {
     if (roots.length === 0) return
     const { clock, table } = this.#parts.endpoint
     const order = new onDemand.StopOrder(roots, {
@@ -148,7 +161,7 @@ export class Closing {
     const timeMs = Math.max(0, endsAt - clock.now())
     // The wait for its turn must not cost a hook its time, so the order keeps the time meanwhile.
     limit.restart(TIMER_MS_MAX)
-    const lastStartAt = await order.run(timeMs)
+    const lastStartAt = await order.run(timeMs, { isDeclared })
     // Even behind a hook that hangs, the actors without hooks get a moment to stop.
     limit.restart(lastStartAt === undefined ? ANSWER_MS : lastStartAt + timeMs - clock.now())
     await this.#awaitEffects()

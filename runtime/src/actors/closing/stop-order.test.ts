@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import t from 'tap'
 import { StopOrder } from './stop-order.ts'
 
-async function eventsOf(isUsed: boolean) {
+async function eventsOf({ isUsed = false, isDeclared = true }) {
   const events: string[] = []
   const roots = ['1', '2'].map((key) => ({ worker: 0, key, name: key, pool: undefined }))
   const order = new StopOrder(roots, {
@@ -17,11 +17,18 @@ async function eventsOf(isUsed: boolean) {
     isOrderUsed: () => isUsed,
     cutOff: new Promise(() => {}),
   })
-  await order.run(1000)
+  await order.run(1000, { isDeclared })
   return events
 }
 
-t.test('a slow hook holds up the earlier actors only if they have got a message', async (t) => {
-  t.same(await eventsOf(false), ['2 begins', '1 begins', '1 ends', '2 ends'])
-  t.same(await eventsOf(true), ['2 begins', '2 ends', '1 begins', '1 ends'])
+t.test(
+  'within a declared timeout, a slow hook keeps its turn only if the order is used',
+  async (t) => {
+    t.same(await eventsOf({ isUsed: false }), ['2 begins', '1 begins', '1 ends', '2 ends'])
+    t.same(await eventsOf({ isUsed: true }), ['2 begins', '2 ends', '1 begins', '1 ends'])
+  },
+)
+
+t.test('without a declared timeout, a slow hook keeps its turn', async (t) => {
+  t.same(await eventsOf({ isDeclared: false }), ['2 begins', '2 ends', '1 begins', '1 ends'])
 })

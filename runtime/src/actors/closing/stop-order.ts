@@ -5,8 +5,8 @@
 //   one at a time ── a definition's hooks are too slow for their number ──▶ one definition at a time
 //        └──────────────── the time is over ──▶ all that are left ◀────────────────┘
 //
-// Hooks that do not use each other's actors gain nothing from turns, and their program may count on the timeout of
-// `close`. So the order gets all the time only if it is used.
+// Hooks that do not use each other's actors gain nothing from turns, and a program that gives `close` a timeout may
+// count on it. The order gets all of such a time only if it is used.
 import type { Clock, Millis } from '@actorlog/ports'
 import { serialOf } from '../keys.ts'
 import type { Target } from '../ref.ts'
@@ -15,7 +15,7 @@ import type { HookedRoot } from './thread-closing.ts'
 
 /** Also without a timeout, since a hook may wait for the end of an earlier actor. */
 const ORDER_MS_MAX = 30_000
-/** The share of the time that the order may take while nothing uses it. */
+/** The share of a declared time that the order may take while nothing uses it. */
 const UNUSED_SHARE = 1 / 4
 /** The hooks of one definition take turns while all of them would fit into this share of the time. */
 const TURNS_SHARE = 1 / 2
@@ -72,11 +72,17 @@ export class StopOrder {
    * Each hook has `timeMs` from its own start. Resolves with the time at which the last one began, or with undefined
    * if one has not finished.
    */
-  async run(timeMs: Millis): Promise<Millis | undefined> {
+  async run(
+    timeMs: Millis,
+    { isDeclared }: { readonly isDeclared: boolean },
+  ): Promise<Millis | undefined> {
     const { clock, cutOff } = this.#stopper
     const orderMs = Math.min(timeMs, ORDER_MS_MAX)
     const turns = Promise.race([this.#takeTurns(orderMs), cutOff])
-    await settlesWithin(orderMs, this.#awaitIfUsed(turns, timeMs * UNUSED_SHARE))
+    await settlesWithin(
+      orderMs,
+      isDeclared ? this.#awaitIfUsed(turns, timeMs * UNUSED_SHARE) : turns,
+    )
     this.#isOver = true
     void this.#stop(this.#units)
     for (const { since, stopped } of this.#running)
