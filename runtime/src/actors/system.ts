@@ -448,7 +448,10 @@ export class System implements AsyncDisposable {
         limit,
         done: this.#close(limit, { timeoutMs, isDeclared: timeout !== undefined }),
       }
-    } else if (timeout !== undefined) this.#closing.limit.shorten(timeoutMs)
+    } else if (timeout !== undefined) {
+      this.#closing.limit.shorten(timeoutMs)
+      this.#end.shorten(timeoutMs)
+    }
     await this.#closing.done
   }
 

@@ -27,7 +27,7 @@ export class TimeLimit {
   readonly reached: Promise<void>
   /** The timeout that has passed, once one has. */
   passedMs: Millis | undefined
-  readonly #timers = new Map<Millis, NodeJS.Timeout>()
+  readonly #timers = new Map<Millis | 'first', NodeJS.Timeout>()
   readonly #firstMs: Millis
   #reach = (): void => {}
   #isOver = false
@@ -37,7 +37,7 @@ export class TimeLimit {
       this.#reach = resolve
     })
     this.#firstMs = timeoutMs
-    this.shorten(timeoutMs)
+    this.restart(timeoutMs)
   }
 
   /** The limit is reached after `timeoutMs` from now, unless that happens earlier. */
@@ -47,18 +47,18 @@ export class TimeLimit {
 
   /** The first timeout passes after `delayMs` from now instead. Those of `shorten` stay. */
   restart(delayMs: Millis): void {
-    clearTimeout(this.#timers.get(this.#firstMs))
-    this.#start(this.#firstMs, delayMs)
+    clearTimeout(this.#timers.get('first'))
+    this.#start('first', delayMs)
   }
 
-  #start(timeoutMs: Millis, delayMs: Millis): void {
+  #start(timeout: Millis | 'first', delayMs: Millis): void {
     if (this.#isOver) return
     const reach = (): void => {
-      this.passedMs = timeoutMs
+      this.passedMs = timeout === 'first' ? this.#firstMs : timeout
       this.end()
       this.#reach()
     }
-    this.#timers.set(timeoutMs, setTimeout(reach, timerDelayOf(delayMs)))
+    this.#timers.set(timeout, setTimeout(reach, timerDelayOf(delayMs)))
   }
 
   /** Waits for `work` until the limit; false if the limit came first. */

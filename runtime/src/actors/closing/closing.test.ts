@@ -1,7 +1,9 @@
 // The order in which a system ends, on worker threads and on the caller's thread.
+import { setTimeout as delay } from 'node:timers/promises'
 import t from 'tap'
 import { batcher, busy, hanging, relay, slowRelay, writer } from '../fixtures/life.ts'
 import { startLife } from '../fixtures/life-system.ts'
+import { actor } from '../index.ts'
 
 t.setTimeout(300_000)
 
@@ -75,3 +77,54 @@ for (const workers of [0, 2]) {
     t.same(it.events, [{ type: 'closeTimedOut', timeoutMs: 20, dropped: 1, ...cut }])
   })
 }
+
+/** The later actor's hook waits for the hook of the earlier actor, and then needs half a second. */
+async function spawnLocked({ system }: Awaited<ReturnType<typeof startLife>>, onWait = () => {}) {
+  const log: string[] = []
+  let release = () => {}
+  const released = new Promise<void>((resolve) => {
+    release = resolve
+  })
+  await system.spawn(actor('holder', { on: {}, stop: () => release() }), 'h')
+  const stop = async () => {
+    onWait()
+    await released
+    log.push(await delay(500, 'flushed'))
+  }
+  await system.spawn(actor('waiter', { on: {}, stop }), 'w')
+  return log
+}
+
+t.test("a hook that waits for an earlier actor's hook has time after it", async (t) => {
+  await using it = await startLife(t.testdir(), 0)
+  const log = await spawnLocked(it)
+  await it.system.close()
+  t.same([log, it.events], [['flushed'], []])
+})
+
+for (const when of ['before', 'during'])
+  t.test(`a second close ${when} the turns lets the waiting hooks begin in time`, async (t) => {
+    await using it = await startLife(t.testdir(), 0)
+    const again = () => void it.system.close({ timeout: '6s' })
+    const log = await spawnLocked(it, when === 'during' ? again : undefined)
+    const closed = it.system.close({ timeout: Number.POSITIVE_INFINITY })
+    if (when === 'before') again()
+    await closed
+    t.same([log, it.events], [['flushed'], []])
+  })
+
+t.test('a deferred message from a hook keeps the order', async (t) => {
+  await using it = await startLife(t.testdir(), 0)
+  const last = await it.system.spawn(writer, 'w')
+  const deferring = actor('deferring', {
+    on: {
+      save(_, row: string) {
+        return this.defer(delay(2200).then(() => last.tell.save(row)))
+      },
+    },
+  })
+  const to = await it.system.spawn(deferring, 'd')
+  await it.system.spawn(batcher, 'b', { input: { to, by: 'tell' } })
+  await it.system.close({ timeout: '8s' })
+  t.same([it.lines(), it.events], [['b', 'stopped', 'closed'], []])
+})

@@ -35,6 +35,9 @@ export interface CloseTimeout {
 export class Closing {
   readonly #parts: ClosingParts
   #isCutShort = false
+  #order: onDemand.StopOrder | undefined
+  /** When the earliest timeout of a later call of `close` passes. */
+  #cutOffAt: Millis = Number.POSITIVE_INFINITY
 
   constructor(parts: ClosingParts) {
     this.#parts = parts
@@ -49,6 +52,14 @@ export class Closing {
     } finally {
       clearTimeout(alive)
     }
+  }
+
+  /** A later call of `close` has set a limit, which the hooks cannot extend. */
+  shorten(timeoutMs: Millis): void {
+    const at = this.#parts.endpoint.clock.now() + timeoutMs
+    if (at >= this.#cutOffAt) return
+    this.#cutOffAt = at
+    this.#order?.shorten(timeoutMs)
   }
 
   async #end(limit: TimeLimit, timeout: CloseTimeout): Promise<ActorEvent | undefined> {
@@ -103,7 +114,7 @@ export class Closing {
       hooked.flatMap((roots) => roots ?? []),
       limit,
       endsAt,
-      isDeclared,
+      isDeclared ? timeoutMs : undefined,
     )
     await this.#callAll('stopActors')
     await this.#drain('unfinishedOf')
@@ -146,7 +157,7 @@ export class Closing {
     roots: readonly HookedRoot[],
     limit: TimeLimit,
     endsAt: Millis,
-    isDeclared: boolean,
+    declaredMs: Millis | undefined,
   ): Promise<void> {
     if (roots.length === 0) return
     const { clock, table } = this.#parts.endpoint
@@ -158,10 +169,12 @@ export class Closing {
         this.#allThreads.some((it) => table.usesStopOrder(it) || table.underWayOf(it) > 0),
       cutOff: limit.reached,
     })
+    this.#order = order
+    if (Number.isFinite(this.#cutOffAt)) order.shorten(this.#cutOffAt - clock.now())
     const timeMs = Math.max(0, endsAt - clock.now())
     // The wait for its turn must not cost a hook its time, so the order keeps the time meanwhile.
     limit.restart(TIMER_MS_MAX)
-    const lastStartAt = await order.run(timeMs, { isDeclared })
+    const lastStartAt = await order.run(timeMs, declaredMs)
     // Even behind a hook that hangs, the actors without hooks get a moment to stop.
     limit.restart(lastStartAt === undefined ? ANSWER_MS : lastStartAt + timeMs - clock.now())
     await this.#awaitEffects()

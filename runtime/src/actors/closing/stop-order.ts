@@ -17,6 +17,10 @@ import type { HookedRoot } from './thread-closing.ts'
 const ORDER_MS_MAX = 30_000
 /** The share of a declared time that the order may take while nothing uses it. */
 const UNUSED_SHARE = 1 / 4
+/** The share of a later call's timeout that the order may take, used or not. */
+const SHORTENED_SHARE = 1 / 4
+/** A hook may have waited for what an earlier actor's hook releases, so it gets this share after the last has begun. */
+const AFTER_TURNS_SHARE = 1 / 2
 /** The hooks of one definition take turns while all of them would fit into this share of the time. */
 const TURNS_SHARE = 1 / 2
 /** Their pace is not judged before they have used this share, so that one pause of a thread does not decide. */
@@ -61,6 +65,12 @@ export class StopOrder {
   readonly #running = new Set<{ readonly since: Millis; readonly stopped: Promise<unknown> }>()
   #lastStartAt: Millis = 0
   #isOver = false
+  /** So many waits for what a hook has sent are open. */
+  #drains = 0
+  #endTurns = (): void => {}
+  readonly #turnsEnded = new Promise<void>((resolve) => {
+    this.#endTurns = resolve
+  })
 
   constructor(roots: readonly HookedRoot[], stopper: Stopper) {
     this.#stopper = stopper
@@ -70,45 +80,59 @@ export class StopOrder {
 
   /**
    * Each hook has `timeMs` from its own start. Resolves with the time at which the last one began, or with undefined
-   * if one has not finished.
+   * if one has not finished. `declaredMs` is the timeout that the caller of `close` has given.
    */
-  async run(
-    timeMs: Millis,
-    { isDeclared }: { readonly isDeclared: boolean },
-  ): Promise<Millis | undefined> {
+  async run(timeMs: Millis, declaredMs?: Millis): Promise<Millis | undefined> {
     const { clock, cutOff } = this.#stopper
     const orderMs = Math.min(timeMs, ORDER_MS_MAX)
-    const turns = Promise.race([this.#takeTurns(orderMs), cutOff])
+    const turns = Promise.race([this.#takeTurns(orderMs), cutOff, this.#turnsEnded])
     await settlesWithin(
       orderMs,
-      isDeclared ? this.#awaitIfUsed(turns, timeMs * UNUSED_SHARE) : turns,
+      declaredMs === undefined ? turns : this.#awaitIfUsed(turns, declaredMs * UNUSED_SHARE),
     )
     this.#isOver = true
+    this.#endTurns()
     void this.#stop(this.#units)
-    for (const { since, stopped } of this.#running)
-      await settlesWithin(since + timeMs - clock.now(), Promise.race([stopped, cutOff]))
+    for (const { since, stopped } of this.#running) {
+      const endsAt = Math.max(since + timeMs, this.#lastStartAt + timeMs * AFTER_TURNS_SHARE)
+      await settlesWithin(endsAt - clock.now(), Promise.race([stopped, cutOff]))
+    }
     return this.#running.size === 0 ? this.#lastStartAt : undefined
+  }
+
+  /** All hooks will be cut off in `leftMs`, so the waiting hooks must begin well before that. */
+  shorten(leftMs: Millis): void {
+    void settlesWithin(leftMs * SHORTENED_SHARE, this.#turnsEnded).then(this.#endTurns)
   }
 
   async #awaitIfUsed(turns: Promise<void>, unusedMs: Millis): Promise<void> {
     await settlesWithin(unusedMs, turns)
-    if (this.#stopper.isOrderUsed()) await turns
+    if (this.#drains > 0 || this.#stopper.isOrderUsed()) await turns
+  }
+
+  async #drain(): Promise<void> {
+    this.#drains++
+    await this.#stopper.drain()
+    this.#drains--
   }
 
   async #takeTurns(orderMs: Millis): Promise<void> {
-    const { clock, drain } = this.#stopper
+    const { clock } = this.#stopper
     for (let place = this.#units.length - 1; place >= 0 && !this.#isOver; place--) {
       const unit = this.#units[place] as Unit
       if (unit.stopped !== undefined) continue
       const group = this.#groups[place] as Group
       const share = Math.max(SAMPLE_SHARE, (TURNS_SHARE * ++group.turns) / group.places.length)
       const since = clock.now()
-      await settlesWithin(orderMs * share - group.spentMs, this.#stop([unit]).then(drain))
+      await settlesWithin(
+        orderMs * share - group.spentMs,
+        this.#stop([unit]).then(() => this.#drain()),
+      )
       group.spentMs += clock.now() - since
       // A timer may fire a little before the clock has reached its time.
       if (group.spentMs + 1 >= orderMs * share || this.#running.size > 0)
         await this.#stopByDefinition(group.places[0] as number, place)
-      else await drain()
+      else await this.#drain()
     }
   }
 
@@ -118,7 +142,7 @@ export class StopOrder {
     const groups = [...new Set(this.#groups.slice(first, last + 1))]
     for (const { places } of groups.sort((a, b) => meanOf(b) - meanOf(a))) {
       await this.#stop(places.flatMap((place) => (place < first ? [] : (this.#units[place] ?? []))))
-      await this.#stopper.drain()
+      await this.#drain()
     }
   }
 
