@@ -448,7 +448,7 @@ export class System implements AsyncDisposable {
         limit,
         done: this.#close(limit, { timeoutMs, isDeclared: timeout !== undefined }),
       }
-    } else if (timeout !== undefined) {
+    } else if (timeout !== undefined && timeoutMs < this.#closing.limit.firstMs) {
       this.#closing.limit.shorten(timeoutMs)
       this.#end.shorten(timeoutMs)
     }

@@ -25,10 +25,10 @@ function timerDelayOf(delayMs: Millis): Millis {
 /** A limit that runs from its creation, and that a later caller may shorten. */
 export class TimeLimit {
   readonly reached: Promise<void>
+  readonly firstMs: Millis
   /** The timeout that has passed, once one has. */
   passedMs: Millis | undefined
-  readonly #timers = new Map<Millis | 'first', NodeJS.Timeout>()
-  readonly #firstMs: Millis
+  readonly #timers = new Map<Millis, NodeJS.Timeout>()
   #reach = (): void => {}
   #isOver = false
 
@@ -36,8 +36,8 @@ export class TimeLimit {
     this.reached = new Promise((resolve) => {
       this.#reach = resolve
     })
-    this.#firstMs = timeoutMs
-    this.restart(timeoutMs)
+    this.firstMs = timeoutMs
+    this.shorten(timeoutMs)
   }
 
   /** The limit is reached after `timeoutMs` from now, unless that happens earlier. */
@@ -47,18 +47,18 @@ export class TimeLimit {
 
   /** The first timeout passes after `delayMs` from now instead. Those of `shorten` stay. */
   restart(delayMs: Millis): void {
-    clearTimeout(this.#timers.get('first'))
-    this.#start('first', delayMs)
+    clearTimeout(this.#timers.get(this.firstMs))
+    this.#start(this.firstMs, delayMs)
   }
 
-  #start(timeout: Millis | 'first', delayMs: Millis): void {
+  #start(timeoutMs: Millis, delayMs: Millis): void {
     if (this.#isOver) return
     const reach = (): void => {
-      this.passedMs = timeout === 'first' ? this.#firstMs : timeout
+      this.passedMs = timeoutMs
       this.end()
       this.#reach()
     }
-    this.#timers.set(timeout, setTimeout(reach, timerDelayOf(delayMs)))
+    this.#timers.set(timeoutMs, setTimeout(reach, timerDelayOf(delayMs)))
   }
 
   /** Waits for `work` until the limit; false if the limit came first. */

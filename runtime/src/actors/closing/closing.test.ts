@@ -78,8 +78,12 @@ for (const workers of [0, 2]) {
   })
 }
 
-/** The later actor's hook waits for the hook of the earlier actor, and then needs half a second. */
-async function spawnLocked({ system }: Awaited<ReturnType<typeof startLife>>, onWait = () => {}) {
+/** The later actor's hook waits for the hook of the earlier actor, and then needs `takesMs`. */
+async function spawnLocked(
+  { system }: Awaited<ReturnType<typeof startLife>>,
+  onWait = () => {},
+  takesMs = 500,
+) {
   const log: string[] = []
   let release = () => {}
   const released = new Promise<void>((resolve) => {
@@ -89,7 +93,7 @@ async function spawnLocked({ system }: Awaited<ReturnType<typeof startLife>>, on
   const stop = async () => {
     onWait()
     await released
-    log.push(await delay(500, 'flushed'))
+    log.push(await delay(takesMs, 'flushed'))
   }
   await system.spawn(actor('waiter', { on: {}, stop }), 'w')
   return log
@@ -97,7 +101,7 @@ async function spawnLocked({ system }: Awaited<ReturnType<typeof startLife>>, on
 
 t.test("a hook that waits for an earlier actor's hook has time after it", async (t) => {
   await using it = await startLife(t.testdir(), 0)
-  const log = await spawnLocked(it)
+  const log = await spawnLocked(it, undefined, 3000)
   await it.system.close()
   t.same([log, it.events], [['flushed'], []])
 })
@@ -113,18 +117,21 @@ for (const when of ['before', 'during'])
     t.same([log, it.events], [['flushed'], []])
   })
 
-t.test('a deferred message from a hook keeps the order', async (t) => {
-  await using it = await startLife(t.testdir(), 0)
-  const last = await it.system.spawn(writer, 'w')
-  const deferring = actor('deferring', {
-    on: {
-      save(_, row: string) {
-        return this.defer(delay(2200).then(() => last.tell.save(row)))
+t.test(
+  'a deferred message from a hook keeps the order, also if close is called twice',
+  async (t) => {
+    await using it = await startLife(t.testdir(), 0)
+    const last = await it.system.spawn(writer, 'w')
+    const deferring = actor('deferring', {
+      on: {
+        save(_, row: string) {
+          return this.defer(delay(2200).then(() => last.tell.save(row)))
+        },
       },
-    },
-  })
-  const to = await it.system.spawn(deferring, 'd')
-  await it.system.spawn(batcher, 'b', { input: { to, by: 'tell' } })
-  await it.system.close({ timeout: '8s' })
-  t.same([it.lines(), it.events], [['b', 'stopped', 'closed'], []])
-})
+    })
+    const to = await it.system.spawn(deferring, 'd')
+    await it.system.spawn(batcher, 'b', { input: { to, by: 'tell' } })
+    await Promise.all([it.system.close({ timeout: '8s' }), it.system.close({ timeout: '8s' })])
+    t.same([it.lines(), it.events], [['b', 'stopped', 'closed'], []])
+  },
+)

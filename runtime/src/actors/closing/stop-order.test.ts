@@ -1,7 +1,6 @@
 // Node fires timers in the order of their ends, so a busy machine does not change these results.
 import { setTimeout as delay } from 'node:timers/promises'
 import t from 'tap'
-import { TimeLimit } from '../time-limit.ts'
 import { StopOrder } from './stop-order.ts'
 
 async function eventsOf({ isUsed = false, isDeclared = true, declaredMs = 1000 }) {
@@ -36,12 +35,4 @@ t.test('without a declared timeout, a slow hook keeps its turn', async (t) => {
 
 t.test('the time that messages have used does not shorten the turns', async (t) => {
   t.same(await eventsOf({ declaredMs: 4000 }), ['2 begins', '2 ends', '1 begins', '1 ends'])
-})
-
-t.test('the turns do not extend a second timeout that equals the first', async (t) => {
-  const limit = new TimeLimit(1)
-  limit.shorten(1)
-  limit.restart(60_000)
-  t.equal(await limit.allows(delay(20)), false)
-  limit.end()
 })

@@ -19,8 +19,6 @@ const ORDER_MS_MAX = 30_000
 const UNUSED_SHARE = 1 / 4
 /** The share of a later call's timeout that the order may take, used or not. */
 const SHORTENED_SHARE = 1 / 4
-/** A hook may have waited for what an earlier actor's hook releases, so it gets this share after the last has begun. */
-const AFTER_TURNS_SHARE = 1 / 2
 /** The hooks of one definition take turns while all of them would fit into this share of the time. */
 const TURNS_SHARE = 1 / 2
 /** Their pace is not judged before they have used this share, so that one pause of a thread does not decide. */
@@ -62,7 +60,7 @@ export class StopOrder {
   readonly #units: Unit[]
   /** By the place of a unit. */
   readonly #groups: Group[]
-  readonly #running = new Set<{ readonly since: Millis; readonly stopped: Promise<unknown> }>()
+  readonly #running = new Set<Promise<unknown>>()
   #lastStartAt: Millis = 0
   #isOver = false
   /** So many waits for what a hook has sent are open. */
@@ -79,8 +77,8 @@ export class StopOrder {
   }
 
   /**
-   * Each hook has `timeMs` from its own start. Resolves with the time at which the last one began, or with undefined
-   * if one has not finished. `declaredMs` is the timeout that the caller of `close` has given.
+   * The hooks have `timeMs` from the start of the last. Resolves with the time of that start, or with undefined if a
+   * hook has not finished. `declaredMs` is the timeout that the caller of `close` has given.
    */
   async run(timeMs: Millis, declaredMs?: Millis): Promise<Millis | undefined> {
     const { clock, cutOff } = this.#stopper
@@ -93,10 +91,9 @@ export class StopOrder {
     this.#isOver = true
     this.#endTurns()
     void this.#stop(this.#units)
-    for (const { since, stopped } of this.#running) {
-      const endsAt = Math.max(since + timeMs, this.#lastStartAt + timeMs * AFTER_TURNS_SHARE)
-      await settlesWithin(endsAt - clock.now(), Promise.race([stopped, cutOff]))
-    }
+    // A running hook may have waited for what an earlier actor's hook releases, so its time begins anew.
+    const leftMs = this.#lastStartAt + timeMs - clock.now()
+    await settlesWithin(leftMs, Promise.race([Promise.all(this.#running), cutOff]))
     return this.#running.size === 0 ? this.#lastStartAt : undefined
   }
 
@@ -152,9 +149,8 @@ export class StopOrder {
       this.#lastStartAt = this.#stopper.clock.now()
       const stopped: Promise<unknown> = this.#stopper
         .stop(fresh.flatMap(({ targets }) => targets).reverse())
-        .then(() => this.#running.delete(step))
-      const step = { since: this.#lastStartAt, stopped }
-      this.#running.add(step)
+        .then(() => this.#running.delete(stopped))
+      this.#running.add(stopped)
       for (const unit of fresh) unit.stopped = stopped
     }
     return Promise.all(new Set(units.map(({ stopped }) => stopped)))
