@@ -31,17 +31,23 @@ export class PollLoop implements PeerLoop {
   }
 
   pollSoon(): void {
-    if (this.#isClosed) return
-    this.#immediate ??= setImmediate(() => {
-      this.#immediate = undefined
-      this.#turn()
-    })
+    if (this.#isClosed || this.#immediate !== undefined) return
+    this.#immediate = setImmediate(this.#turnIfDue)
+    // A fake timer may never fire, and nothing else wakes the loop now. Either function may be the fake, since a test
+    // can also load this module under fake timers.
+    if (setImmediate !== nextTurn) nextTurn(this.#turnIfDue)
   }
 
   close(): void {
     this.#isClosed = true
     clearImmediate(this.#immediate)
     this.#sleeper.close()
+  }
+
+  readonly #turnIfDue = (): void => {
+    if (this.#isClosed || this.#immediate === undefined) return
+    this.#immediate = undefined
+    this.#turn()
   }
 
   readonly #turn = (): void => {

@@ -7,6 +7,7 @@ import t from 'tap'
 import { broken, counter, family, gate, hidden, oneShot } from './fixtures/actors.ts'
 import { slow } from './fixtures/slow-import.ts'
 import { type ActorError, type ActorEvent, actor, type Ref, System } from './index.ts'
+import { PollLoop } from './poll-loop.ts'
 
 function failureOf(promise: Promise<unknown>): Promise<ActorError> {
   return promise.then(
@@ -334,3 +335,22 @@ t.test(
     t.equal(spawnSync(process.execPath, ['-e', program], { timeout: 60_000 }).status, 7)
   },
 )
+
+t.test('a poll that is due happens once under a faked setImmediate', async (t) => {
+  let polls = 0
+  const loop = new PollLoop(
+    new Int32Array(new SharedArrayBuffer(64)),
+    () => polls++,
+    () => {},
+  )
+  t.teardown(() => loop.close())
+  const real = setImmediate
+  const faked: (() => void)[] = []
+  Object.assign(globalThis, { setImmediate: (callback: () => void) => faked.push(callback) })
+  loop.pollSoon()
+  globalThis.setImmediate = real
+  await new Promise((resolve) => setImmediate(resolve))
+  t.equal(polls, 1)
+  for (const callback of faked) callback()
+  t.equal(polls, 1)
+})
