@@ -83,6 +83,8 @@ class Cell implements Actor<CellProtocol> {
         return () => void actor.begin(definition, this.#instanceOf(context))
       },
       stop: () => context.stop(context.self),
+      abortSignal: () => HandlerContext.abortSignal(handlerContext),
+      renewSignal: () => HandlerContext.renewSignal(handlerContext),
       end: () => HandlerContext.end(handlerContext),
     }
     return instance

@@ -80,7 +80,15 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
     context.#ownReason = context.#actor.ending.reason
     for (const cancel of context.#watches?.values() ?? []) cancel()
     context.#watches = undefined
+    HandlerContext.abortSignal(context)
+  }
+
+  static abortSignal(context: HandlerContext): void {
     context.#controller?.abort(context.#endedError())
+  }
+
+  static renewSignal(context: HandlerContext): void {
+    if (context.#controller?.signal.aborted === true) context.#controller = undefined
   }
 
   /** For the actors that packages above the runtime define. */

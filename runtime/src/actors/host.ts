@@ -41,7 +41,6 @@ export class Host implements Receiver, ActorHost, Spawner {
   isYielding = false
   isClosing = false
   isStopping = false
-  onLateMessage?: (actor: HostedActor) => void
   readonly actors: Map<string, HostedActor> = new Map()
   readonly #runtime: HostRuntime
   readonly #pools = new Map<string, PoolIntake>()

@@ -70,6 +70,10 @@ export interface Instance {
   replace(): () => void
   /** Stops the cell. */
   stop(): void
+  /** Aborts `this.signal` before the instance ends. */
+  abortSignal(): void
+  /** Replaces an aborted `this.signal`, so that a handler can still work. */
+  renewSignal(): void
   /** Cancels what the instance has started. */
   end(): void
 }
@@ -80,8 +84,7 @@ export interface ActorHost {
   /** True from a handler that took long until the event loop has run. */
   readonly isYielding: boolean
   readonly isClosing: boolean
-  /** Told of each message from a ref, once the system has begun to stop its actors. */
-  readonly onLateMessage?: (actor: HostedActor) => void
+  readonly isStopping: boolean
   /** Calls `resume` after the event loop has run. */
   yield(resume: () => void): void
   /** The actor has stopped for good. */
@@ -282,6 +285,11 @@ export class HostedActor implements Member {
     const stop = { from: undefined, window: 0, ask: 0, deadline: 0, message: STOP, args: undefined }
     if (!this.isGone) this.enqueue(stop)
     return this.#whenGone()
+  }
+
+  /** Ends the work that waits for `this.signal`. The actor still handles messages, with a new signal. */
+  abortSignal(): void {
+    this.#instance?.abortSignal()
   }
 
   #whenGone(): Promise<void> {
@@ -492,7 +500,7 @@ export class HostedActor implements Member {
       return drop(envelope, { reason: 'given-up', outcome: 'not-written' })
     const handler = take === undefined ? this.#handlerOf(message) : take(envelope.isAside === true)
     if (handler === undefined) return
-    if (take === undefined) this.#host.onLateMessage?.(this)
+    if (this.#host.isStopping) instance.renewSignal()
     let args: unknown[]
     try {
       args = envelope.values ?? (unpack(envelope.args, endpoint.refs) as unknown[])

@@ -10,7 +10,7 @@ import { isActorThread } from './actor-thread.ts'
 import { inEmptyContext } from './async-context.ts'
 import type { CallerThreadRules } from './caller-thread.ts'
 import { loadChannels } from './channels.ts'
-import type { CloseTimeout, Closing } from './closing/closing.ts'
+import type { Closing } from './closing/closing.ts'
 import {
   type ActorDefinition,
   type AnyDefinition,
@@ -75,6 +75,11 @@ export interface SystemOptions {
    * bundle. Worker threads run that export in their place, so never list a definition that has a fake.
    */
   readonly sameAsExport?: readonly AnyDefinition[]
+  /**
+   * How the hooks `stop` run at `close`. With `'reverse'` they take turns, the latest spawn first, so that a hook can use
+   * an earlier actor that has a hook too. Default `'together'`.
+   */
+  readonly stopOrder?: 'together' | 'reverse'
 }
 
 /** Options of `system.spawn`. */
@@ -123,6 +128,7 @@ export interface SystemParts {
   readonly directory: Directory
   /** The least of the default timeouts, so that a thread may stand at a breakpoint. */
   readonly breakpointMs: Millis
+  readonly stopOrder: NonNullable<SystemOptions['stopOrder']>
 }
 
 /** Only a worker waits with these, since a test may reset its modules or mock `fs` before it starts a system. */
@@ -175,6 +181,7 @@ export class System implements AsyncDisposable {
     rules,
     directory,
     breakpointMs,
+    stopOrder,
   }: SystemParts) {
     this.breakpointMs = breakpointMs
     this.#endpoint = endpoint
@@ -187,6 +194,7 @@ export class System implements AsyncDisposable {
       workers,
       inline,
       directory,
+      stopOrder,
       hasSpawnedInline: () => this.#hasSpawnedInline,
       quiesce: (timeoutMs) => this.quiesce(timeoutMs),
     })
@@ -444,10 +452,7 @@ export class System implements AsyncDisposable {
     const timeoutMs = closeTimeoutOf(timeout ?? this.defaultCloseTimeoutMs)
     if (this.#closing === undefined) {
       const limit = new TimeLimit(timeoutMs)
-      this.#closing = {
-        limit,
-        done: this.#close(limit, { timeoutMs, isDeclared: timeout !== undefined }),
-      }
+      this.#closing = { limit, done: this.#close(limit) }
     } else if (timeout !== undefined && timeoutMs < this.#closing.limit.firstMs) {
       this.#closing.limit.shorten(timeoutMs)
       this.#end.shorten(timeoutMs)
@@ -584,8 +589,8 @@ export class System implements AsyncDisposable {
     return address && this.#endpoint.refs.refOf(address)
   }
 
-  async #close(limit: TimeLimit, timeout: CloseTimeout): Promise<void> {
-    const cutShort = await this.#end.run(limit, timeout)
+  async #close(limit: TimeLimit): Promise<void> {
+    const cutShort = await this.#end.run(limit)
     if (cutShort !== undefined) this.emit(cutShort)
     this.#warnings.flush()
     // Node prints a warning in the next tick, and the caller may end the process at once.
@@ -594,7 +599,7 @@ export class System implements AsyncDisposable {
 
   /** Tells the listeners. */
   protected emit(event: ActorEvent): void {
-    if (this.#listeners.size === 0) this.#warnings.add(event)
+    if (this.#listeners.size === 0) this.#warnings.add(event, this.#end.areHooksRunningTogether)
     for (const listener of [...this.#listeners]) {
       try {
         listener(event)
@@ -617,6 +622,7 @@ export const SYSTEM_OPTIONS: readonly string[] = [
   'resourceLimits',
   'services',
   'sameAsExport',
+  'stopOrder',
 ]
 
 /** The `timeout` of `close` in ms. `Infinity` is the longest time that a timer can have. */
@@ -651,7 +657,9 @@ export async function startParts(
   )
   if (blockedTimeoutMs < BLOCKED_TIMEOUT_MS_MIN)
     throw invalid(`'blockedTimeout' must be at least ${BLOCKED_TIMEOUT_MS_MIN} ms.`)
-  const { resourceLimits, services = [] } = options
+  const { resourceLimits, services = [], stopOrder = 'together' } = options
+  if (stopOrder !== 'together' && stopOrder !== 'reverse')
+    throw invalid("'stopOrder' takes 'together' or 'reverse'.")
   checkProviders(services)
   const rules = new hosting.CallerThreadRules(services, options.sameAsExport ?? [])
   if (resourceLimits !== undefined) checkResourceLimits(resourceLimits)
@@ -681,5 +689,5 @@ export async function startParts(
     hosting.startInline(endpoint, seed),
     starting,
   ])
-  return { endpoint, workers, inline, rules, directory, breakpointMs }
+  return { endpoint, workers, inline, rules, directory, breakpointMs, stopOrder }
 }

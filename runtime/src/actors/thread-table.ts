@@ -18,8 +18,6 @@ const LAST_DUE_AT = 4
 const OTHER_HANDLERS = 5
 /** The messages that their actors have put aside. They count here in place of UNFINISHED. */
 const ASIDE = 6
-/** 1 once an actor has got a message while it waited for the turn of its hook `stop`. */
-const USES_STOP_ORDER = 7
 
 const NO_LIMIT = -1
 
@@ -77,15 +75,7 @@ export class ThreadTable {
     this.#showLimitedJobs()
   }
 
-  noteUseOfStopOrder(): void {
-    this.#cells[this.#row + USES_STOP_ORDER] = 1
-  }
-
   // ---- any row ----
-
-  usesStopOrder(thread: number): boolean {
-    return this.#at(thread * ROW + USES_STOP_ORDER) !== 0
-  }
 
   unfinishedOf(thread: number): number {
     return this.underWayOf(thread) + this.#at(thread * ROW + ASIDE)

@@ -3,6 +3,7 @@
 import { describeError } from '../errors.ts'
 import type { ActorEvent } from './events.ts'
 import { labelOf } from './ref.ts'
+import { codeOf } from './values/thrown.ts'
 
 /** Events of one kind, of the actors of one definition. */
 interface Tally {
@@ -26,21 +27,25 @@ const WHY_DROPPED: Readonly<Record<string, string>> = {
   'worker-died': 'the worker thread has died',
 }
 
+const STOP_ORDER_HINT =
+  " To let a hook 'stop' use an earlier actor that has such a hook too, add stopOrder: 'reverse' to System.start()."
+
 /** The warnings of one system. */
 export class Warnings {
   readonly #tallies = new Map<string, Tally>()
   /** Set while a flush is due. */
   #cancel: (() => void) | undefined
 
-  add(event: ActorEvent): void {
+  add(event: ActorEvent, areHooksRunningTogether = false): void {
+    const hint = areHooksRunningTogether && hasMetStoppedActor(event) ? STOP_ORDER_HINT : ''
     const single = warningOf(event)
-    if (single !== undefined) return process.emitWarning(single, 'ActorWarning')
+    if (single !== undefined) return process.emitWarning(single + hint, 'ActorWarning')
     if (event.type === 'deadLetter') {
       const { message, reason, outcome } = event
       const fate = outcome === 'unknown' ? 'may not have been handled' : 'dropped'
-      this.#count(`${reason} ${outcome}`, event, 1, (count, actors) => {
+      this.#count(`${reason} ${outcome}${hint}`, event, 1, (count, actors) => {
         const verb = outcome === 'unknown' ? '' : count === 1 ? 'was ' : 'were '
-        return `${counted(count, 'tell')} to ${actors} ${verb}${fate}: ${WHY_DROPPED[reason]}. The first was '${message}'.`
+        return `${counted(count, 'tell')} to ${actors} ${verb}${fate}: ${WHY_DROPPED[reason]}. The first was '${message}'.${hint}`
       })
     } else if (event.type === 'actorFailed' && event.lostStates !== undefined) {
       this.#count('state', event, event.lostStates, (count, actors) => {
@@ -106,6 +111,11 @@ function warningOf(event: ActorEvent): string | undefined {
   if (event.dropped === 0)
     return `Actors had not stopped ${event.timeoutMs} ms after close(). No message was dropped.${names}`
   return `Actors were still busy ${event.timeoutMs} ms after close(), which has dropped ${counted(event.dropped, 'unfinished message')}. close({ timeout: Infinity }) waits for all messages.${names}`
+}
+
+function hasMetStoppedActor(event: ActorEvent): boolean {
+  if (event.type === 'deadLetter') return event.reason === 'stopped'
+  return event.type === 'actorFailed' && codeOf(event.error) === 'ACTOR_DEAD'
 }
 
 function listed(title: string, names: readonly string[] | undefined): string {

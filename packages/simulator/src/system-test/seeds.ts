@@ -28,6 +28,7 @@ const KEYS = [
   'brokers',
   'askTimeout',
   'handlerTimeout',
+  'stopOrder',
   'stateDir',
 ]
 const SEEDS = 5
@@ -71,6 +72,7 @@ async function runSeeds(options: SystemTestOptions, body: SystemTest): Promise<v
     now: options.now === undefined ? undefined : timeOf(options.now),
     askTimeoutMs: timeoutOf(options, 'askTimeout'),
     handlerTimeoutMs: timeoutOf(options, 'handlerTimeout'),
+    stopOrder: options.stopOrder,
     stateDir: options.stateDir === undefined ? undefined : directoryOf(options.stateDir),
   }
   if (crashBetweenSteps && !settings.run.some((each) => 'workflow' in each))

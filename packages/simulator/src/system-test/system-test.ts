@@ -57,6 +57,8 @@ export interface SystemTestOptions {
   readonly askTimeout?: Duration
   /** As in `System.start`. Default 5 min. */
   readonly handlerTimeout?: Duration
+  /** As in `System.start`. */
+  readonly stopOrder?: 'together' | 'reverse'
   /** A real directory, in which each simulated process leaves a new folder with its state. Default: in memory. */
   readonly stateDir?: string | URL
 }

@@ -58,6 +58,7 @@ export interface RunSettings
   readonly crashesBetweenSteps?: boolean
   readonly askTimeoutMs?: number | undefined
   readonly handlerTimeoutMs?: number | undefined
+  readonly stopOrder?: SystemTestOptions['stopOrder']
   readonly stateDir?: string | undefined
   /** Further settings of the brokers. */
   readonly properties?: Readonly<Record<string, number>>
@@ -241,6 +242,7 @@ export class TestRun implements RunState {
       },
       stateDir,
       services: this.#settings.services ?? [],
+      stopOrder: this.#settings.stopOrder ?? 'together',
       ...(askTimeoutMs === undefined ? {} : { askTimeout: askTimeoutMs }),
       ...(handlerTimeoutMs === undefined ? {} : { handlerTimeout: handlerTimeoutMs }),
     })

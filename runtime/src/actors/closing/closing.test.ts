@@ -7,9 +7,11 @@ import { actor } from '../index.ts'
 
 t.setTimeout(300_000)
 
+const IN_TURNS = { stopOrder: 'reverse' } as const
+
 for (const workers of [0, 2]) {
   t.test(`a hook reaches the actors from before its own, with ${workers} workers`, async (t) => {
-    await using it = await startLife(t.testdir(), workers)
+    await using it = await startLife(t.testdir(), workers, IN_TURNS)
     const { system } = it
     const pool = await system.pool(writer, 'w', { size: 2 })
     let to = await system.spawn(relay, 'r', { input: pool })
@@ -27,8 +29,8 @@ for (const workers of [0, 2]) {
     t.same(it.events, [])
   })
 
-  t.test(`a used order outlasts a quarter of the time, with ${workers} workers`, async (t) => {
-    await using it = await startLife(t.testdir(), workers)
+  t.test(`a slow hook keeps its turn, with ${workers} workers`, async (t) => {
+    await using it = await startLife(t.testdir(), workers, IN_TURNS)
     const to = await it.system.pool(writer, 'w', { size: 1 })
     await it.system.spawn(batcher, 'slow', { input: { to, takesMs: 2200 } })
     await it.system.spawn(batcher, 'quick', { input: { to } })
@@ -37,7 +39,7 @@ for (const workers of [0, 2]) {
   })
 
   t.test(`a message under way keeps the order, with ${workers} workers`, async (t) => {
-    await using it = await startLife(t.testdir(), workers)
+    await using it = await startLife(t.testdir(), workers, IN_TURNS)
     const input = { to: await it.system.spawn(writer, 'w'), takesMs: 2200 }
     const to = await it.system.spawn(slowRelay, 'r', { input })
     await it.system.spawn(batcher, 'b', { input: { to, by: 'tell' } })
@@ -46,7 +48,7 @@ for (const workers of [0, 2]) {
   })
 
   t.test(`a thousand slow hooks finish, with ${workers} workers`, async (t) => {
-    await using it = await startLife(t.testdir(), workers)
+    await using it = await startLife(t.testdir(), workers, IN_TURNS)
     const input = { to: await it.system.spawn(writer, 'w'), takesMs: 500 }
     const ids = Array.from({ length: 1000 }, (_, id) => `${id}`)
     await Promise.all(ids.map((id) => it.system.spawn(batcher, id, { input })))
@@ -54,28 +56,41 @@ for (const workers of [0, 2]) {
     t.same(it.lines().slice(0, 1000).sort(), ids.sort())
     t.same([it.lines().slice(1000), it.events], [['stopped', 'closed'], []])
   })
+}
 
-  t.test(`a hook that hangs is named, and the others run, with ${workers} workers`, async (t) => {
-    await using it = await startLife(t.testdir(), workers)
-    await it.system.spawn(writer, 'w')
-    await it.system.spawn(hanging, 'h')
-    await it.system.close({ timeout: 1500 })
-    t.same(it.lines(), ['stopped', 'closed'])
-    t.same(it.events, [
-      { type: 'closeTimedOut', timeoutMs: 1500, dropped: 0, actors: ['hanging/h'] },
-    ])
-  })
+for (const [workers, stopOrder] of [
+  [0, 'together'],
+  [2, 'together'],
+  [0, 'reverse'],
+  [2, 'reverse'],
+] as const) {
+  t.test(
+    `a hook that hangs is named, and the others run, ${stopOrder}, with ${workers} workers`,
+    async (t) => {
+      await using it = await startLife(t.testdir(), workers, { stopOrder })
+      await it.system.spawn(writer, 'w')
+      await it.system.spawn(hanging, 'h')
+      await it.system.close({ timeout: 1500 })
+      t.same(it.lines(), ['stopped', 'closed'])
+      t.same(it.events, [
+        { type: 'closeTimedOut', timeoutMs: 1500, dropped: 0, actors: ['hanging/h'] },
+      ])
+    },
+  )
 
-  t.test(`services close last when the time runs out, with ${workers} workers`, async (t) => {
-    await using it = await startLife(t.testdir(), workers)
-    await it.system.spawn(writer, 'w', { worker: 1 })
-    const ref = await it.system.spawn(busy, 'b', { worker: 1 })
-    const asked = t.rejects(ref.ask.never(), { code: 'ACTOR_SYSTEM_CLOSED', outcome: 'unknown' })
-    await Promise.all([it.system.close({ timeout: 20 }), asked])
-    t.same(it.lines(), workers === 0 ? ['stopped', 'closed'] : ['closed'])
-    const cut = { actors: ['busy/b', 'writer/w'], services: ['stuck'] }
-    t.same(it.events, [{ type: 'closeTimedOut', timeoutMs: 20, dropped: 1, ...cut }])
-  })
+  t.test(
+    `services close last when the time runs out, ${stopOrder}, with ${workers} workers`,
+    async (t) => {
+      await using it = await startLife(t.testdir(), workers, { stopOrder })
+      await it.system.spawn(writer, 'w', { worker: 1 })
+      const ref = await it.system.spawn(busy, 'b', { worker: 1 })
+      const asked = t.rejects(ref.ask.never(), { code: 'ACTOR_SYSTEM_CLOSED', outcome: 'unknown' })
+      await Promise.all([it.system.close({ timeout: 20 }), asked])
+      t.same(it.lines(), workers === 0 ? ['stopped', 'closed'] : ['closed'])
+      const cut = { actors: ['busy/b', 'writer/w'], services: ['stuck'] }
+      t.same(it.events, [{ type: 'closeTimedOut', timeoutMs: 20, dropped: 1, ...cut }])
+    },
+  )
 }
 
 /** The later actor's hook waits for the hook of the earlier actor, and then needs `takesMs`. */
@@ -100,7 +115,7 @@ async function spawnLocked(
 }
 
 t.test("a hook that waits for an earlier actor's hook has time after it", async (t) => {
-  await using it = await startLife(t.testdir(), 0)
+  await using it = await startLife(t.testdir(), 0, IN_TURNS)
   const log = await spawnLocked(it, undefined, 3000)
   await it.system.close()
   t.same([log, it.events], [['flushed'], []])
@@ -108,7 +123,7 @@ t.test("a hook that waits for an earlier actor's hook has time after it", async 
 
 for (const when of ['before', 'during'])
   t.test(`a second close ${when} the turns lets the waiting hooks begin in time`, async (t) => {
-    await using it = await startLife(t.testdir(), 0)
+    await using it = await startLife(t.testdir(), 0, IN_TURNS)
     const again = () => void it.system.close({ timeout: '6s' })
     const log = await spawnLocked(it, when === 'during' ? again : undefined)
     const closed = it.system.close({ timeout: Number.POSITIVE_INFINITY })
@@ -120,7 +135,7 @@ for (const when of ['before', 'during'])
 t.test(
   'a deferred message from a hook keeps the order, also if close is called twice',
   async (t) => {
-    await using it = await startLife(t.testdir(), 0)
+    await using it = await startLife(t.testdir(), 0, IN_TURNS)
     const last = await it.system.spawn(writer, 'w')
     const deferring = actor('deferring', {
       on: {

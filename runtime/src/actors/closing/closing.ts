@@ -19,20 +19,15 @@ const IDLE_POLL_MS = 2
 
 /** What the end uses of its system. */
 export interface ClosingParts
-  extends Pick<SystemParts, 'endpoint' | 'workers' | 'inline' | 'directory'> {
+  extends Pick<SystemParts, 'endpoint' | 'workers' | 'inline' | 'directory' | 'stopOrder'> {
   hasSpawnedInline(): boolean
   quiesce(timeoutMs: Millis): Promise<void>
 }
 
-/** The time of the first call of `close`. */
-export interface CloseTimeout {
-  readonly timeoutMs: Millis
-  /** The caller has given this time, so it may have a deadline of its own. */
-  readonly isDeclared: boolean
-}
-
 /** One for each system. */
 export class Closing {
+  /** True once the hooks `stop` have begun without an order. */
+  areHooksRunningTogether = false
   readonly #parts: ClosingParts
   #isCutShort = false
   #order: onDemand.StopOrder | undefined
@@ -44,11 +39,11 @@ export class Closing {
   }
 
   /** Resolves with the event that says what was cut short, if anything was. */
-  async run(limit: TimeLimit, timeout: CloseTimeout): Promise<ActorEvent | undefined> {
+  async run(limit: TimeLimit): Promise<ActorEvent | undefined> {
     // The short waits below keep no process alive, since some of them are never ended.
     const alive = setTimeout(() => {}, TIMER_MS_MAX)
     try {
-      return await this.#end(limit, timeout)
+      return await this.#end(limit)
     } finally {
       clearTimeout(alive)
     }
@@ -62,9 +57,9 @@ export class Closing {
     this.#order?.shorten(timeoutMs)
   }
 
-  async #end(limit: TimeLimit, timeout: CloseTimeout): Promise<ActorEvent | undefined> {
+  async #end(limit: TimeLimit): Promise<ActorEvent | undefined> {
     const { endpoint, inline, workers } = this.#parts
-    this.#isCutShort = !(await limit.allows(this.#finish(limit, timeout)))
+    this.#isCutShort = !(await limit.allows(this.#finish(limit)))
     const left = this.#isCutShort ? await this.#findUnfinished() : new Map<number, Unfinished>()
     await endpoint.release()
     endpoint.receiveAll()
@@ -83,7 +78,7 @@ export class Closing {
     if (!this.#isCutShort && dropped === 0 && services.length === 0) return undefined
     return {
       type: 'closeTimedOut',
-      timeoutMs: limit.passedMs ?? timeout.timeoutMs,
+      timeoutMs: limit.passedMs ?? limit.firstMs,
       dropped,
       ...(actors.length > 0 && { actors }),
       ...(services.length > 0 && { services }),
@@ -105,17 +100,18 @@ export class Closing {
 
   // ---- within the time ----
 
-  async #finish(limit: TimeLimit, { timeoutMs, isDeclared }: CloseTimeout): Promise<void> {
-    const endsAt = this.#parts.endpoint.clock.now() + timeoutMs
-    await this.#parts.quiesce(timeoutMs)
+  async #finish(limit: TimeLimit): Promise<void> {
+    const { endpoint, stopOrder } = this.#parts
+    const endsAt = endpoint.clock.now() + limit.firstMs
+    await this.#parts.quiesce(limit.firstMs)
     await this.#awaitIdle()
     const hooked = await this.#callAll<HookedRoot[]>('beginStops')
-    await this.#runHooks(
-      hooked.flatMap((roots) => roots ?? []),
-      limit,
-      endsAt,
-      isDeclared ? timeoutMs : undefined,
-    )
+    const roots = hooked.flatMap((ofThread) => ofThread ?? [])
+    if (roots.length > 0) {
+      if (stopOrder === 'together') await this.#runHooksTogether(roots)
+      else await this.#runHooksInTurns(roots, limit, endsAt)
+      await this.#awaitEffects()
+    }
     await this.#callAll('stopActors')
     await this.#drain('unfinishedOf')
     await this.#callAll('close')
@@ -153,20 +149,23 @@ export class Closing {
     }
   }
 
-  async #runHooks(
+  /** The default, since turns add up the hooks' times, and leave the earlier actors sending to those that have stopped. */
+  async #runHooksTogether(roots: readonly HookedRoot[]): Promise<void> {
+    this.areHooksRunningTogether = true
+    await this.#callAll('abortSignals')
+    await this.#stop(roots.toReversed())
+  }
+
+  async #runHooksInTurns(
     roots: readonly HookedRoot[],
     limit: TimeLimit,
     endsAt: Millis,
-    declaredMs: Millis | undefined,
   ): Promise<void> {
-    if (roots.length === 0) return
-    const { clock, table } = this.#parts.endpoint
+    const { clock } = this.#parts.endpoint
     const order = new onDemand.StopOrder(roots, {
       clock,
       stop: (targets) => this.#stop(targets),
       drain: () => this.#awaitEffects(),
-      isOrderUsed: () =>
-        this.#allThreads.some((it) => table.usesStopOrder(it) || table.underWayOf(it) > 0),
       cutOff: limit.reached,
     })
     this.#order = order
@@ -174,10 +173,9 @@ export class Closing {
     const timeMs = Math.max(0, endsAt - clock.now())
     // The wait for its turn must not cost a hook its time, so the order keeps the time meanwhile.
     limit.restart(TIMER_MS_MAX)
-    const lastStartAt = await order.run(timeMs, declaredMs)
+    const lastStartAt = await order.run(timeMs)
     // Even behind a hook that hangs, the actors without hooks get a moment to stop.
     limit.restart(lastStartAt === undefined ? ANSWER_MS : lastStartAt + timeMs - clock.now())
-    await this.#awaitEffects()
   }
 
   /** Only its thread knows whether a message that is put aside is still at work, as with a deferred promise. */

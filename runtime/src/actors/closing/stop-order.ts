@@ -1,12 +1,9 @@
-// The order of the hooks `stop` when a system closes: one at a time, the latest actor first, so that each hook can use
-// the actors from before its own. Nothing shows which actor a hook will use, and a thousand slow hooks cannot take
-// turns. So the order is loosened as far as the time demands:
+// The hooks `stop` of a closing system with `stopOrder: 'reverse'`: one at a time, the latest actor first, so that each
+// hook can use the actors from before its own. Nothing shows which actor a hook will use, and a thousand slow hooks
+// cannot take turns. So the order is loosened as far as the time demands:
 //
 //   one at a time ── a definition's hooks are too slow for their number ──▶ one definition at a time
 //        └──────────────── the time is over ──▶ all that are left ◀────────────────┘
-//
-// Hooks that do not use each other's actors gain nothing from turns, and a program that gives `close` a timeout may
-// count on it. The order gets all of such a time only if it is used.
 import type { Clock, Millis } from '@actorlog/ports'
 import { serialOf } from '../keys.ts'
 import type { Target } from '../ref.ts'
@@ -15,9 +12,7 @@ import type { HookedRoot } from './thread-closing.ts'
 
 /** Also without a timeout, since a hook may wait for the end of an earlier actor. */
 const ORDER_MS_MAX = 30_000
-/** The share of a declared time that the order may take while nothing uses it. */
-const UNUSED_SHARE = 1 / 4
-/** The share of a later call's timeout that the order may take, used or not. */
+/** The share of a later call's timeout that the order may take. */
 const SHORTENED_SHARE = 1 / 4
 /** The hooks of one definition take turns while all of them would fit into this share of the time. */
 const TURNS_SHARE = 1 / 2
@@ -33,8 +28,6 @@ export interface Stopper {
   stop(targets: readonly Target[]): Promise<unknown>
   /** Resolves when no message is unfinished. */
   drain(): Promise<void>
-  /** Whether an actor has got a message while it waited for its turn, or a message under way may lead to that. */
-  isOrderUsed(): boolean
   /** Ends all waits. */
   readonly cutOff: Promise<void>
 }
@@ -63,8 +56,6 @@ export class StopOrder {
   readonly #running = new Set<Promise<unknown>>()
   #lastStartAt: Millis = 0
   #isOver = false
-  /** So many waits for what a hook has sent are open. */
-  #drains = 0
   #endTurns = (): void => {}
   readonly #turnsEnded = new Promise<void>((resolve) => {
     this.#endTurns = resolve
@@ -78,16 +69,12 @@ export class StopOrder {
 
   /**
    * The hooks have `timeMs` from the start of the last. Resolves with the time of that start, or with undefined if a
-   * hook has not finished. `declaredMs` is the timeout that the caller of `close` has given.
+   * hook has not finished.
    */
-  async run(timeMs: Millis, declaredMs?: Millis): Promise<Millis | undefined> {
+  async run(timeMs: Millis): Promise<Millis | undefined> {
     const { clock, cutOff } = this.#stopper
     const orderMs = Math.min(timeMs, ORDER_MS_MAX)
-    const turns = Promise.race([this.#takeTurns(orderMs), cutOff, this.#turnsEnded])
-    await settlesWithin(
-      orderMs,
-      declaredMs === undefined ? turns : this.#awaitIfUsed(turns, declaredMs * UNUSED_SHARE),
-    )
+    await settlesWithin(orderMs, Promise.race([this.#takeTurns(orderMs), cutOff, this.#turnsEnded]))
     this.#isOver = true
     this.#endTurns()
     void this.#stop(this.#units)
@@ -102,17 +89,6 @@ export class StopOrder {
     void settlesWithin(leftMs * SHORTENED_SHARE, this.#turnsEnded).then(this.#endTurns)
   }
 
-  async #awaitIfUsed(turns: Promise<void>, unusedMs: Millis): Promise<void> {
-    await settlesWithin(unusedMs, turns)
-    if (this.#drains > 0 || this.#stopper.isOrderUsed()) await turns
-  }
-
-  async #drain(): Promise<void> {
-    this.#drains++
-    await this.#stopper.drain()
-    this.#drains--
-  }
-
   async #takeTurns(orderMs: Millis): Promise<void> {
     const { clock } = this.#stopper
     for (let place = this.#units.length - 1; place >= 0 && !this.#isOver; place--) {
@@ -123,13 +99,13 @@ export class StopOrder {
       const since = clock.now()
       await settlesWithin(
         orderMs * share - group.spentMs,
-        this.#stop([unit]).then(() => this.#drain()),
+        this.#stop([unit]).then(() => this.#stopper.drain()),
       )
       group.spentMs += clock.now() - since
       // A timer may fire a little before the clock has reached its time.
       if (group.spentMs + 1 >= orderMs * share || this.#running.size > 0)
         await this.#stopByDefinition(group.places[0] as number, place)
-      else await this.#drain()
+      else await this.#stopper.drain()
     }
   }
 
@@ -139,7 +115,7 @@ export class StopOrder {
     const groups = [...new Set(this.#groups.slice(first, last + 1))]
     for (const { places } of groups.sort((a, b) => meanOf(b) - meanOf(a))) {
       await this.#stop(places.flatMap((place) => (place < first ? [] : (this.#units[place] ?? []))))
-      await this.#drain()
+      await this.#stopper.drain()
     }
   }
 

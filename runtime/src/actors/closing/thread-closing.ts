@@ -22,23 +22,24 @@ export function serveClosing(host: Host): void {
   const { endpoint, actors } = host
   const roots = (): HostedActor[] =>
     [...actors.values()].filter(({ parts }) => parts.parent === undefined)
-  let awaitingTurn = new Set<HostedActor>()
   endpoint.serve('beginStops', (): HookedRoot[] => {
     host.isStopping = true
-    awaitingTurn = new Set(roots().filter(hasHooks))
-    host.onLateMessage = (actor) => {
-      if (awaitingTurn.has(rootOf(actor))) endpoint.table.noteUseOfStopOrder()
-    }
-    return [...awaitingTurn].map(({ parts: { key, pool, address } }) => ({
+    const hooked = roots().filter(hasHooks)
+    return hooked.map(({ parts: { key, pool, address } }) => ({
       worker: endpoint.index,
       key,
       pool,
       name: address.name,
     }))
   })
+  // The actors without hooks stay only for the hooks' messages. Their background work, such as a polling loop, must end
+  // before the hooks begin, or it would send to actors that have stopped.
+  endpoint.serve('abortSignals', () => {
+    const unhooked = new Set(roots().filter((root) => !hasHooks(root)))
+    for (const actor of actors.values()) if (unhooked.has(rootOf(actor))) actor.abortSignal()
+  })
   endpoint.serve('stopActors', async (_, keys?: string[]) => {
     const chosen = keys?.flatMap((key) => actors.get(key) ?? []) ?? roots().reverse()
-    for (const actor of chosen) awaitingTurn.delete(actor)
     await Promise.all(chosen.map((actor) => actor.stopAfterMailbox()))
   })
   endpoint.serve('close', async () => {

@@ -4,8 +4,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import t, { type Test } from 'tap'
 import { type ActorEvent, actor, type Ref, System } from '../index.ts'
 
-async function start(t: Test): Promise<{ system: System; events: ActorEvent[] }> {
-  const system = await System.start({ workers: 0, askTimeout: '10s' })
+async function start(t: Test, options = {}): Promise<{ system: System; events: ActorEvent[] }> {
+  const system = await System.start({ workers: 0, askTimeout: '10s', ...options })
   const events: ActorEvent[] = []
   system.watch((event) => events.push(event))
   t.teardown(() => system.close())
@@ -131,7 +131,7 @@ for (const message of ['stashes', 'defers', 'streams'])
   })
 
 t.test('close waits for the deferred work that a hook has caused', async (t) => {
-  const { system, events } = await start(t)
+  const { system, events } = await start(t, { stopOrder: 'reverse' })
   const lines: string[] = []
   const write = async (row: string): Promise<void> => {
     for (let turn = 0; turn < 20_000; turn++) await nextTurn()
