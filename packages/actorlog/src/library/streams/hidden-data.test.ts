@@ -1,4 +1,4 @@
-// No durable kind stores an argument without its data.
+// No durable kind stores an argument without any of its data.
 // biome-ignore-all lint/suspicious/noExplicitAny: one loop calls every kind.
 import t from 'tap'
 import { Cluster } from '../../index.ts'
@@ -11,8 +11,12 @@ class Money {
   }
 }
 
-class Price extends Money {
-  currency = 'EUR'
+class Deposit {
+  cents = 5
+  readonly #madeAt = new Date()
+  toString() {
+    return `made at ${this.#madeAt}`
+  }
 }
 
 class Computed {
@@ -42,7 +46,7 @@ const on = {
   },
 }
 
-t.test('private fields are refused, and a computed getter is not', async (t) => {
+t.test('an argument without any data is refused, and lost parts get a warning', async (t) => {
   await using cluster = await Cluster.start({ brokers: 1 })
   await using system = await System.start({ workers: 0, cluster })
   system.watch(() => {})
@@ -52,9 +56,9 @@ t.test('private fields are refused, and a computed getter is not', async (t) => 
   const durable: any = actor('durable', { journal: 'j', state, on })
   const refs: any[] = [system.entity(account, 'a'), await system.spawn(durable, 'a')]
   const refused = { code: 'ACTOR_NOT_ENCODABLE', outcome: 'not-written' }
-  // Its fields cannot be watched, and that must not count for its class.
-  await system.workflow(credit, 'frozen').start(Object.freeze(new Price()))
-  for (const money of [new Money(), new Price(), new Map([[1, new Price()]])]) {
+  const warnings: string[] = []
+  t.capture(process, 'emitWarning', (text: unknown) => void warnings.push(String(text)))
+  for (const money of [new Money(), { price: new Money() }, new Set([new Money()])]) {
     for (const ref of refs) await t.rejects(async () => ref.ask.credit([money]), refused)
     for (const ref of refs) await t.rejects(async () => ref.tell.credit([money]), refused)
     await t.rejects(async () => system.workflow(credit, 'a').start(money), refused)
@@ -66,5 +70,8 @@ t.test('private fields are refused, and a computed getter is not', async (t) => 
     await t.rejects(ref.ask.later(), /The timer 'credit' holds an instance of Money/)
     t.equal(await ref.ask.credit([new Computed()]), 105)
     t.equal(await ref.ask.credit([Object.freeze(new (class extends Computed {})())]), 110)
+    t.equal(await ref.ask.credit([new Deposit()]), 115)
+    t.equal(await ref.ask.credit([{ cents: 5, query: new URLSearchParams('a=1') }]), 120)
   }
+  t.match(warnings.join(), /Deposit .* without its private fields.*URLSearchParams .* as \{\}/)
 })
