@@ -227,6 +227,12 @@ export class HostedActor implements Member {
     return this.#current
   }
 
+  get runningFunctions(): readonly ({ readonly name: string } | undefined)[] {
+    const { on, state, start, stop, terminated } = this.#definition?.behavior ?? {}
+    if (this.#current === undefined) return [state, start, stop]
+    return [on?.[this.#current.message] ?? terminated]
+  }
+
   /** After an `await`, nothing tells whose code runs. Looking into every ask of the thread would slow them all down. */
   get mayAskItself(): boolean {
     return this.hasOwnRef || (this.#phase === 'running' && this.#current !== undefined)

@@ -94,9 +94,17 @@ for (const worker of [0, 1]) {
     for (const how of ['awaited', 'late'] as const)
       t.match(await errorOf(ask.askSelf(how)), { cause: { code: 'ACTOR_DEADLOCK' } }, how)
     t.same([await ask.askSelf('detached'), await ask.askSelf('deferred')], ['sent', 2])
-    for (const how of ['mapped', 'returned'])
+    for (const how of ['mapped', 'direct'])
       t.match(await errorOf(ask.awaitSelf(how)), { cause: { code: 'ACTOR_DEADLOCK' } }, how)
-    const races = ['raced', 'chained', 'gathered', 'forwarded']
+    t.match(await errorOf(ask.returnSelf()), { cause: { code: 'ACTOR_DEADLOCK' } })
+    const races = [
+      'raced',
+      'chained',
+      'gathered',
+      'forwarded',
+      'returnedByHelper',
+      'awaitedByHelper',
+    ]
     for (const how of races) t.equal(await ask.awaitSelf(how), 'timer', how)
     t.same(await ask.seen(), ['detached', 'deferred', ...races])
   })

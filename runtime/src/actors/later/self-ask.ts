@@ -13,6 +13,8 @@ const PAUSES_MS = [1, 10, 100, 1000, 5000]
 
 /** An actor whose own code may be the asker. */
 export interface SelfAsker extends Awaiter {
+  /** The running handler, or else the hooks that may be running. */
+  readonly runningFunctions: readonly ({ readonly name: string } | undefined)[]
   abort(from: Peer, ask: number): void
 }
 
@@ -39,13 +41,13 @@ export function askUnlessAwaited(
 }
 
 /**
- * `Promise.race` and `ask.then(resolve)` forward the answer to a promise that others may settle first. An async stack
- * trace follows that link without a frame. But the link is made by a call of `then` with a function of the engine.
- * For `return ask`, the engine makes the same call in a microtask, and nothing else can settle that promise.
+ * `Promise.race`, `ask.then(resolve)` and an async function's `return ask` forward the answer to another promise. An
+ * async stack trace follows that link without a frame, and so does not show whether something else may end the wait.
+ * But the link is made by a call of `then` with a function of the engine.
  */
 function notingRaces(promise: Promise<unknown>, wait: Wait): Promise<unknown> {
   const then = (...handlers: Parameters<Promise<unknown>['then']>): Promise<unknown> => {
-    wait.mayBeRaced ||= isResolver(handlers[0]) && isForwarding(callSites(then))
+    wait.mayBeRaced ||= isResolver(handlers[0]) && !isFinally(callSites(then))
     return notingRaces(Promise.prototype.then.apply(promise, handlers), wait)
   }
   return Object.defineProperty(promise, 'then', { value: then, writable: true, configurable: true })
@@ -60,9 +62,8 @@ function isResolver(handler: unknown): boolean {
 }
 
 /** `finally` also passes functions of the engine, but its promise waits for the answer. */
-function isForwarding(sites: readonly NodeJS.CallSite[]): boolean {
-  if (sites[0]?.getFunctionName() === 'finally') return false
-  return sites.some((site) => !site.isAsync() && site.getFileName()?.startsWith('node:') === false)
+function isFinally(sites: readonly NodeJS.CallSite[]): boolean {
+  return sites[0]?.getFunctionName() === 'finally'
 }
 
 async function askAndCheck(
@@ -81,9 +82,13 @@ async function askAndCheck(
   const [{ ask }, handler] = [sent, actor.awaited]
   for (const pauseMs of PAUSES_MS) {
     if (!ask || !handler || actor.awaited !== handler || !asks.isOpen(ask)) break
-    if (isAwaitedBy(handler)) {
+    const waiters = waitersUpTo(handler)
+    if (waiters !== undefined) {
       const text = `${ask.label} awaits its own answer to '${ask.message}', which can only begin after this handler. Call a function, use tell, or return this.defer(ask).`
-      if (wait.mayBeRaced) {
+      // The handler may race the promise of a helper function, which the trace does not show.
+      const isDirect =
+        waiters.length === 0 || actor.runningFunctions.some((it) => it?.name === waiters[0])
+      if (wait.mayBeRaced || !isDirect) {
         if (!warned.has(actor)) process.emitWarning(text, 'ActorWarning')
         warned.add(actor)
         break
@@ -101,11 +106,17 @@ async function askAndCheck(
   return await answer
 }
 
-/** With `Promise.any`, the handler may go on without the answer. */
-function isAwaitedBy(handler: Promise<void>): boolean {
+/**
+ * The names of the async functions that wait for the caller, innermost first. Undefined if the handler does not wait.
+ * With `Promise.any`, the handler may go on without the answer.
+ */
+function waitersUpTo(handler: Promise<void>): (string | null)[] | undefined {
   const marker = markerOf(handler)
-  const names = callSites().map((site) => site.getFunctionName())
-  return names.includes(marker) && !names.includes('any')
+  const names = callSites()
+    .filter((site) => site.isAsync())
+    .map((site) => site.getFunctionName())
+  if (!names.includes(marker) || names.includes('any')) return undefined
+  return names.slice(0, names.indexOf(marker))
 }
 
 function markerOf(handler: Promise<void>): string {
