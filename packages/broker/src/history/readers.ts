@@ -350,15 +350,17 @@ export class Readers {
 }
 
 /**
- * With the consumer protocol, Java's client may send its next Fetch before it has moved its position, and then drops
- * the response. If that response had further records, it comes back for those. A retry after a handler's error looks
- * the same, so only a reader's first repeat counts as that race.
+ * With the consumer or streams protocol, Java's client may send its next Fetch before it has moved its position, and
+ * then drops the response. If that response had further records, it comes back for those. A retry after a handler's
+ * error looks the same, so only a reader's first repeat counts as that race.
  */
 function isUnmovedOnce(
   { routine, position, previousPosition, member, hadRoutine, isExtra }: Reader,
   { offset, isUnmoved }: ClientEventOf<'positioned'>,
 ): boolean {
-  if (member?.join?.protocol !== 'consumer' || isExtra || offset >= position) return false
+  const protocol = member?.join?.protocol
+  if ((protocol !== 'consumer' && protocol !== 'streams') || isExtra || offset >= position)
+    return false
   if (offset === routine?.from) return false
   return (isUnmoved && !hadRoutine) || (offset === routine?.to && previousPosition === routine.from)
 }

@@ -142,3 +142,23 @@ t.test('a run of commits makes no repeat of a response from before its end', asy
     isRefetch: true,
   })
 })
+
+for (const [protocol, refetches] of [
+  ['classic', 1],
+  ['consumer', 0],
+  ['streams', 0],
+] as const)
+  t.test(`the first unmoved Fetch of a ${protocol} member has ${refetches} lines`, async (t) => {
+    const { recorder, apply } = recording()
+    const member = { group: 'billing', memberId: 'm', instanceId: null }
+    apply(0, 'joining', { ...member, protocol })
+    apply(0, 'joinAnswered', { ...member, newMemberId: 'm', errorCode: 0 })
+    apply(0, 'assigned', { ...member, assignment: [{ topic: 'orders', partitions: [0] }] })
+    apply(0, 'lookedUp', { ...PLACE, group: 'billing', offset: 0 })
+    for (const at of [1, 2]) {
+      apply(at, 'positioned', { ...PLACE, offset: 0, isUnmoved: at === 2 })
+      apply(at, 'sent', { ...PLACE, from: 0, to: 9 })
+    }
+    const { events } = recorder.history('run')
+    t.equal(events.filter((it) => 'isRefetch' in it && it.isRefetch).length, refetches)
+  })
