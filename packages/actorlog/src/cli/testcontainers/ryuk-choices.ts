@@ -9,24 +9,32 @@ interface RyukChoices {
   readonly env: { readonly TESTCONTAINERS_RYUK_DISABLED: string }
 }
 
-/** `ownImages` are those of `--testcontainers-image`. */
+/** `ownImages` are those of `--testcontainers-image`, and `projectImages` the names for Ryuk in the project's files. */
 export function ryukChoices(
   env: Io['env'],
   properties: ReadonlyMap<string, string>,
   ownImages: RyukChoices['declared'],
+  projectImages: readonly string[] = [],
 ): RyukChoices {
   const images = [
     env['RYUK_CONTAINER_IMAGE'],
     env['TESTCONTAINERS_RYUK_CONTAINER_IMAGE'],
     properties.get('ryuk.container.image'),
-  ].flatMap((it) => it?.trim().replace(/@.*/, '') || [])
+  ].flatMap(referenceOf)
   const disabled = env['TESTCONTAINERS_RYUK_DISABLED'] || properties.get('ryuk.disabled')
   // Code that gives Kafka's image a company's name, such as Java's ImageNameSubstitutor, may rename Ryuk's image too.
   // The engine would refuse that name and fail every test, so such a suite gets Ryuk only on request.
   const services = Object.values(ownImages).map((known) => findImage(known, {})?.service)
   const mayBeRenamed = images.length === 0 && services.length > 0 && !services.includes('ryuk')
   return {
-    declared: Object.fromEntries(images.map((it) => [it, 'testcontainers/ryuk'])),
+    declared: Object.fromEntries(
+      [...images, ...projectImages.flatMap(referenceOf)].map((it) => [it, 'testcontainers/ryuk']),
+    ),
     env: { TESTCONTAINERS_RYUK_DISABLED: disabled?.trim() || String(mayBeRenamed) },
   }
+}
+
+/** Without a digest. An empty setting names no image. */
+function referenceOf(setting: string | undefined): string | [] {
+  return setting?.trim().replace(/@.*/, '') || []
 }

@@ -5,7 +5,22 @@ import t from 'tap'
 import { Docker } from './fixtures/docker.ts'
 import { ryukChoices } from './ryuk-choices.ts'
 
-const home = t.testdir({ '.testcontainers.properties': 'ryuk.container.image=acme/reaper:1' })
+const home = t.testdir({
+  '.testcontainers.properties': 'ryuk.container.image=acme/reaper:1',
+  'pom.xml': '<project/>',
+  shop: {
+    src: {
+      test: {
+        resources: {
+          'testcontainers.properties': Buffer.from(
+            '# f\xfcr CI\r\nryuk.container.image = acme/cleaner\\:2\r\n',
+            'latin1',
+          ),
+        },
+      },
+    },
+  },
+})
 const docker = await Docker.start(home, '--fixture')
 t.teardown(() => docker.end())
 
@@ -78,7 +93,7 @@ t.test("Go's named container stays for reuse, until its name is created again", 
 })
 
 t.test("the user's image of Ryuk counts, and so does the choice to have none", async (t) => {
-  for (const image of ['mirror.example/ryuk:0.5.1', 'acme/reaper:1'])
+  for (const image of ['mirror.example/ryuk:0.5.1', 'acme/reaper:1', 'acme/cleaner:2'])
     t.equal((await client(await startRyuk('1h', image), 'label=none\n')).answer, 'ACK\n')
   t.equal(
     docker.env['TESTCONTAINERS_RYUK_DISABLED'],

@@ -4,6 +4,7 @@ import { Engine, engineVariables, serveEngine } from '@actorlog/testcontainers'
 import type { Cluster } from '../../library/cluster/cluster.ts'
 import type { Warn } from '../../library/warn.ts'
 import { scriptTable } from '../kafka-scripts/script-table.ts'
+import { ryukImagesOfProject } from './class-path-ryuk.ts'
 import { type BrokerContext, ContainerBroker } from './container-broker.ts'
 import { ContainerFacts } from './container-facts.ts'
 import { ContainerOutcomes } from './container-outcomes.ts'
@@ -34,7 +35,8 @@ export async function startEngine({
     name,
     warn,
   )
-  const ryuk = ryukChoices(context.io.env, properties, declared)
+  const ofProject = await ryukImagesOfProject(process.cwd(), warn)
+  const ryuk = ryukChoices(context.io.env, properties, declared, ofProject)
   const outcomes = new ContainerOutcomes()
   const facts = new ContainerFacts()
   const engine = new Engine({
