@@ -196,6 +196,8 @@ export interface Activity {
   readonly knownTopics: readonly KnownTopic[]
   /** The topics that clients have deleted. */
   readonly deletedTopics: readonly string[]
+  /** The topics for which clients have committed offsets. */
+  readonly committedTopics: readonly string[]
   /** The topics that exist now. */
   readonly existingTopics: readonly string[]
   /** The ids of the topics that ignored clients have written. */

@@ -31,6 +31,7 @@ export class Totals {
     groups: new Names(),
     topics: new Names(),
     deletedTopics: new Names(),
+    committedTopics: new Names(),
     otherWrites: new Names(),
     knownTopics: new Table<KnownTopic>(),
     autoCreations: new Table<Activity['autoCreations'][number]>(),
@@ -127,6 +128,7 @@ export class Totals {
       groups: tables.groups.values(),
       knownTopics: tables.knownTopics.values(),
       deletedTopics: tables.deletedTopics.values(),
+      committedTopics: tables.committedTopics.values(),
       existingTopics: this.#known.topics.names,
       autoCreations: tables.autoCreations.values(),
       earlyRemovals: tables.earlyRemovals.values(),
@@ -175,6 +177,7 @@ export class Totals {
         tables.topics.note(event.topic)
         return this.#records.wrote(event)
       case 'committed':
+        tables.committedTopics.note(event.topic)
         return tables.groups.note(event.group)
       case 'askedForTopics':
         if (event.topics === undefined && !connection.hasWritten)

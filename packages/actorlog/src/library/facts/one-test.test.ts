@@ -234,3 +234,19 @@ t.test('a shared consumer that has left is the cause in later tests, until a res
     t.match(await world.facts(), [{ kind: 'unread-records', cause }])
   }
 })
+
+t.test('a topic with a commit is not said to have had no consumer', async (t) => {
+  await using world = await started()
+  await world.mark()
+  for (const topic of ['committed', 'other']) await world.send(topic)
+  const client = await world.connect('assigned')
+  await client.admin.alterGroupOffsets('billing', [
+    { topic: 'committed', partition: 0, offset: 0n },
+  ])
+  await client.close()
+  const facts: { topic: string; cause?: string }[] = await world.facts()
+  t.same(Object.fromEntries(facts.map((it) => [it.topic, it.cause ?? 'unknown'])), {
+    committed: 'unknown',
+    other: 'no-consumer',
+  })
+})

@@ -31,6 +31,7 @@ export class UnreadCauses {
   readonly #starts: ReadonlyMap<string, readonly Start[]>
   readonly #logStarts: ReadonlyMap<string, Activity['logStarts']>
   readonly #createdAt: ReadonlyMap<string, number>
+  readonly #committedTopics: ReadonlySet<string>
   /** The next four by topic. */
   readonly #subscribers: ReadonlyMap<string, readonly GroupMember[]>
   readonly #owners: ReadonlyMap<string, readonly GroupMember[]>
@@ -52,6 +53,7 @@ export class UnreadCauses {
     this.#starts = groupBy(readings, (it) => [it.topic])
     this.#logStarts = groupBy(activity.logStarts, (it) => [it.topicId, it.partition])
     this.#createdAt = new Map(activity.knownTopics.map((it) => [it.topic, it.firstAt]))
+    this.#committedTopics = new Set(activity.committedTopics)
     this.#subscribers = byTopic(members, (it) => it.subscription)
     this.#owners = byTopic(members, (it) => it.topics)
     this.#departures = byTopic(activity.departures, (it) => it.topics)
@@ -138,7 +140,8 @@ export class UnreadCauses {
       ['left-group', this.#departures.get(topic)?.at(-1)],
     ]
     for (const [cause, consumer] of candidates) if (consumer) return about(cause, consumer)
-    return isKnown ? { cause: 'no-consumer' } : undefined
+    // A commit may be that of a consumer with assigned partitions that closed before its first Fetch, or that of a tool.
+    return isKnown && !this.#committedTopics.has(topic) ? { cause: 'no-consumer' } : undefined
   }
 }
 
