@@ -1,4 +1,5 @@
 // The flags of `exec` for the trace and the JUnit XML files of a failed command.
+import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { repeated } from '../globals.ts'
@@ -41,6 +42,9 @@ export function failureChoices(flags: Readonly<Record<string, unknown>>): Failur
   const isMissing = (word: string): boolean => word === '' || word.startsWith('-')
   if (path !== undefined && isMissing(path)) throw usageError('--trace needs a path', EXAMPLE)
   if (junit.some(isMissing)) throw usageError('--junit needs a path', EXAMPLE)
+  // Only an XML file counts, since both flags may name the same folder.
+  if (path?.toLowerCase().endsWith('.xml') && junit.some((it) => resolve(it) === resolve(path)))
+    throw usageError(`--trace would overwrite ${path}, which --junit reads`, EXAMPLE)
   if (flags['fixture'] === true && (junit.length > 0 || path !== undefined || hasRecords))
     throw usageError('--junit, --trace and --trace-records need a command', EXAMPLE)
   if (flags['trace'] === false && hasRecords)

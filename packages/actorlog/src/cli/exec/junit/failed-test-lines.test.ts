@@ -47,7 +47,7 @@ t.test('a time without events is told from a time whose events were dropped', as
     '(the history has dropped its 7 oldest events)',
     'failed: b',
     'that was in the seconds 3.00 to 3.10',
-    'the history has no event in that time',
+    'the history has no event in that time; --history shows all',
   ])
 })
 

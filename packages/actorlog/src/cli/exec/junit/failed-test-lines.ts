@@ -109,5 +109,7 @@ function eventsOf(span: TimeSpan, history: ShownHistory, lines: number): string[
   const own = { ...history, events, dropped: isKept ? 0 : history.dropped }
   const end = { lines, howToSeeAll: '; --history shows all' }
   const printed = historyLines(own, 'the history of that time', end)
-  return printed.length > 0 ? printed : ['the history has no event in that time']
+  return printed.length > 0
+    ? printed
+    : ['the history has no event in that time; --history shows all']
 }

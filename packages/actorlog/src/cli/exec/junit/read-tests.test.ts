@@ -109,6 +109,7 @@ t.test('ordinary variants of a file give the same span', async (t) => {
     suite(THREE),
     `\ufeff<?xml version="1.0"?>\r\n${suite(THREE)}\r\n`,
     Buffer.from(`\ufeff${suite(THREE)}`, 'utf16le'),
+    Buffer.from(`<?xml version="1.0" encoding="ISO-8859-1"?>${suite(THREE)}`, 'latin1'),
     suite(THREE, `${local}.000`),
     suite(THREE, '2027-01-02T10:00:10.000'),
     suite(THREE, '2027-01-02T08:00:10.000-02:00'),

@@ -1,4 +1,5 @@
 // Finds and reads the files that `exec --junit` names.
+import { isUtf8 } from 'node:buffer'
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { relative, sep } from 'node:path'
 import type { TraceTest } from '@actorlog/console'
@@ -13,6 +14,7 @@ const FILE_BYTES_MAX = 64 * 1024 * 1024
 const FILES_MAX = 10_000
 const VISITS_MAX = 8
 const TESTS_MAX = 100_000
+const DECLARES_LATIN_1 = /^<\?xml[^>]*encoding=["'](ISO-8859-1|windows-1252)["']/i
 const RESULTS: readonly TraceTest['result'][] = ['failed', 'flaky', 'passed', 'skipped']
 
 /** The failed tests come first. It never throws, and warns of every file that it leaves out. */
@@ -95,6 +97,8 @@ function readFile(path: string, startedAt: number): JunitFile {
   if (stats.mtimeMs < startedAt - CLOCK_ERROR_MS) throw new Error('an earlier run wrote it')
   if (stats.size > FILE_BYTES_MAX)
     throw new Error(`it has more than ${FILE_BYTES_MAX / 2 ** 20} MiB`)
-  const xml = wholeAsUtf8(readFileSync(path), 'the file').toString()
+  const bytes = wholeAsUtf8(readFileSync(path), 'the file')
+  const isLatin1 = !isUtf8(bytes) && DECLARES_LATIN_1.test(bytes.toString('latin1', 0, 100))
+  const xml = bytes.toString(isLatin1 ? 'latin1' : 'utf8')
   return { ...parseJunit(xml), writtenAt: stats.mtimeMs }
 }

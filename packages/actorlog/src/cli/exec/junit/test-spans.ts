@@ -19,7 +19,7 @@ const FILLED_SHARE_MIN = 2 / 3
 
 const CAVEATS = {
   order:
-    'the XML gives only order and durations, so this holds if its tests ran one at a time, as listed',
+    'the XML gives only order and durations, so a test that was shuffled or ran in parallel may lie outside it',
   suite: "the XML gives only the suite's time",
   run: 'the XML does not say when the suite ran',
   overlap: 'the times of tests overlap',

@@ -76,6 +76,7 @@ t.test('flags that cannot take effect are refused before the command runs', asyn
   for (const [words, message] of [
     [['--trace', ...exiting(0)], /--trace needs a path/],
     [['--fixture', '--junit', xml], /need a command/],
+    [['--junit', xml, '--trace', xml, ...exiting(0)], /would overwrite/],
     [['--no-trace', '--trace-records', ...exiting(0)], /cannot be combined/],
   ] as const)
     t.match(await exec(...words), { code: 2, stderr: message })
