@@ -2,6 +2,7 @@
 // the handler, so the mere ask proves nothing. V8's async stack trace shows who waits for a promise.
 import { ActorError } from '../../errors.ts'
 import type { ChannelOwner } from '../channels.ts'
+import { HandlerContext } from '../handler-context.ts'
 import type { Awaiter } from '../handler-deadline.ts'
 import type { OpenAsk } from '../open-asks.ts'
 import { callSites } from '../origin.ts'
@@ -85,10 +86,7 @@ async function askAndCheck(
     const waiters = waitersUpTo(handler)
     if (waiters !== undefined) {
       const text = `${ask.label} awaits its own answer to '${ask.message}', which can only begin after this handler. Call a function, use tell, or return this.defer(ask).`
-      // The handler may race the promise of a helper function, which the trace does not show.
-      const isDirect =
-        waiters.length === 0 || actor.runningFunctions.some((it) => it?.name === waiters[0])
-      if (wait.mayBeRaced || !isDirect) {
+      if (wait.mayBeRaced || !waiters.every((site, at) => at === 0 && isHandler(site, actor))) {
         if (!warned.has(actor)) process.emitWarning(text, 'ActorWarning')
         warned.add(actor)
         break
@@ -107,16 +105,23 @@ async function askAndCheck(
 }
 
 /**
- * The names of the async functions that wait for the caller, innermost first. Undefined if the handler does not wait.
- * With `Promise.any`, the handler may go on without the answer.
+ * The async functions that wait for the caller, innermost first. Undefined if the handler does not wait. With
+ * `Promise.any`, the handler may go on without the answer.
  */
-function waitersUpTo(handler: Promise<void>): (string | null)[] | undefined {
+function waitersUpTo(handler: Promise<void>): NodeJS.CallSite[] | undefined {
   const marker = markerOf(handler)
-  const names = callSites()
-    .filter((site) => site.isAsync())
-    .map((site) => site.getFunctionName())
+  const sites = callSites().filter((site) => site.isAsync())
+  const names = sites.map((site) => site.getFunctionName())
   if (!names.includes(marker) || names.includes('any')) return undefined
-  return names.slice(0, names.indexOf(marker))
+  return sites.slice(0, names.indexOf(marker))
+}
+
+/** Any other function may be a helper whose promise the handler races, which the trace does not show. */
+function isHandler(site: NodeJS.CallSite, { runningFunctions }: SelfAsker): boolean {
+  const name = site.getFunctionName()
+  return (
+    site.getTypeName() === HandlerContext.name && runningFunctions.some((it) => it?.name === name)
+  )
 }
 
 function markerOf(handler: Promise<void>): string {
