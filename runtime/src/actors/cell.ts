@@ -84,7 +84,6 @@ class Cell implements Actor<CellProtocol> {
       },
       stop: () => context.stop(context.self),
       abortSignal: () => HandlerContext.abortSignal(handlerContext),
-      renewSignal: () => HandlerContext.renewSignal(handlerContext),
       end: () => HandlerContext.end(handlerContext),
     }
     return instance

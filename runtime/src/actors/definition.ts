@@ -57,7 +57,10 @@ export interface ActorContext<Event = never> extends ServiceContext {
   readonly parent: Ref | undefined
   /** The number of this actor's worker thread, from 1; 0 with `workers: 0`. */
   readonly worker: number
-  /** Aborted when this instance ends, by a stop or a restart. At `close`, an actor without a hook `stop` may see that earlier. */
+  /**
+   * Aborted when this instance ends, by a stop or a restart. At `close`, an actor without a hook `stop` may see that
+   * earlier.
+   */
   readonly signal: AbortSignal
   /**
    * Aborted when the caller of the current ask has aborted it or has reached its timeout. `aborted` and

@@ -61,6 +61,8 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
   readonly #definition: AnyDefinition
   readonly #cell: CellOperations
   #controller: AbortController | undefined
+  /** Set once `signal` has aborted for the end of the system. It serves the handlers that still run. */
+  #lateController: AbortController | undefined
   #watches: Map<unknown, () => void> | undefined
   #isOver = false
   #ownReason: StopReason | undefined
@@ -80,15 +82,13 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
     context.#ownReason = context.#actor.ending.reason
     for (const cancel of context.#watches?.values() ?? []) cancel()
     context.#watches = undefined
-    HandlerContext.abortSignal(context)
+    context.#controller?.abort(context.#endedError())
+    context.#lateController?.abort(context.#endedError())
   }
 
   static abortSignal(context: HandlerContext): void {
+    context.#lateController = new AbortController()
     context.#controller?.abort(context.#endedError())
-  }
-
-  static renewSignal(context: HandlerContext): void {
-    if (context.#controller?.signal.aborted === true) context.#controller = undefined
   }
 
   /** For the actors that packages above the runtime define. */
@@ -115,8 +115,10 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
   }
 
   get signal(): AbortSignal {
+    const late = this.#lateController
+    if (late !== undefined && this.#actor.isInHandler) return late.signal
     this.#controller ??= new AbortController()
-    if (this.#isOver) this.#controller.abort(this.#endedError())
+    if (this.#isOver || late !== undefined) this.#controller.abort(this.#endedError())
     return this.#controller.signal
   }
 

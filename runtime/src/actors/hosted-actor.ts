@@ -72,8 +72,6 @@ export interface Instance {
   stop(): void
   /** Aborts `this.signal` before the instance ends. */
   abortSignal(): void
-  /** Replaces an aborted `this.signal`, so that a handler can still work. */
-  renewSignal(): void
   /** Cancels what the instance has started. */
   end(): void
 }
@@ -84,7 +82,6 @@ export interface ActorHost {
   /** True from a handler that took long until the event loop has run. */
   readonly isYielding: boolean
   readonly isClosing: boolean
-  readonly isStopping: boolean
   /** Calls `resume` after the event loop has run. */
   yield(resume: () => void): void
   /** The actor has stopped for good. */
@@ -293,7 +290,7 @@ export class HostedActor implements Member {
     return this.#whenGone()
   }
 
-  /** Ends the work that waits for `this.signal`. The actor still handles messages, with a new signal. */
+  /** Ends the work that waits for `this.signal`. The actor still handles messages, which get another signal. */
   abortSignal(): void {
     this.#instance?.abortSignal()
   }
@@ -506,7 +503,6 @@ export class HostedActor implements Member {
       return drop(envelope, { reason: 'given-up', outcome: 'not-written' })
     const handler = take === undefined ? this.#handlerOf(message) : take(envelope.isAside === true)
     if (handler === undefined) return
-    if (this.#host.isStopping) instance.renewSignal()
     let args: unknown[]
     try {
       args = envelope.values ?? (unpack(envelope.args, endpoint.refs) as unknown[])

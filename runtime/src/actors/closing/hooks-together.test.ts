@@ -49,10 +49,12 @@ t.test(
   async (t) => {
     await using it = await startLife(t.testdir(), 0)
     const seen: boolean[] = []
+    let isAborted = () => false
     let first: AbortSignal | undefined
     const poller = actor('poller', {
       start() {
         first = this.signal
+        isAborted = () => this.signal.aborted
       },
       on: {
         save() {
@@ -64,10 +66,11 @@ t.test(
     const stop = async function (this: { signal: AbortSignal }) {
       seen.push(first?.aborted === true, this.signal.aborted)
       await to.ask.save()
+      seen.push(isAborted())
     }
     await it.system.spawn(actor('batcher', { on: {}, stop }), 'b')
     await it.system.close()
-    t.same([seen, it.events], [[true, false, false], []])
+    t.same([seen, it.events], [[true, false, false, true], []])
   },
 )
 
