@@ -76,8 +76,8 @@ export interface SystemOptions {
    */
   readonly sameAsExport?: readonly AnyDefinition[]
   /**
-   * How the hooks `stop` run at `close`. With `'reverse'` they take turns, the latest spawn first, so that a hook can use
-   * an earlier actor that has a hook too. Default `'together'`.
+   * How the hooks `stop` run at `close`. With `'reverse'` they take turns, the latest spawn first, so that a hook can
+   * use an earlier actor that has a hook too. Default `'together'`.
    */
   readonly stopOrder?: 'together' | 'reverse'
 }

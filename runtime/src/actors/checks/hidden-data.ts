@@ -1,5 +1,6 @@
 // Finds a value that a durable kind would store without its data, as a URL or an instance with private fields. The
-// value is refused only if nothing of it would be left. Otherwise its reader may need only the rest, so it gets a warning.
+// value is refused only if nothing of it would be left. Otherwise it gets a warning, since its reader may need only the
+// rest. Private fields that no getter or conversion shows cannot be found.
 import { types } from 'node:util'
 import { ActorError } from '../../errors.ts'
 import { isHandle, isPlainPrototype, warnOfEmpty } from '../values/classes.ts'

@@ -149,7 +149,7 @@ export class Closing {
     }
   }
 
-  /** The default, since turns add up the hooks' times, and leave the earlier actors sending to those that have stopped. */
+  /** The default, since turns add up the hooks' times, and let earlier actors send to actors that have stopped. */
   async #runHooksTogether(roots: readonly HookedRoot[]): Promise<void> {
     this.areHooksRunningTogether = true
     await this.#callAll('abortSignals')

@@ -140,7 +140,7 @@ export class UnreadCauses {
       ['left-group', this.#departures.get(topic)?.at(-1)],
     ]
     for (const [cause, consumer] of candidates) if (consumer) return about(cause, consumer)
-    // A commit may be that of a consumer with assigned partitions that closed before its first Fetch, or that of a tool.
+    // A commit may come from a tool, or from a consumer with assigned partitions that closed before its first Fetch.
     return isKnown && !this.#committedTopics.has(topic) ? { cause: 'no-consumer' } : undefined
   }
 }
