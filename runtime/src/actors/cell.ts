@@ -83,7 +83,6 @@ class Cell implements Actor<CellProtocol> {
         return () => void actor.begin(definition, this.#instanceOf(context))
       },
       stop: () => context.stop(context.self),
-      abortSignal: () => HandlerContext.abortSignal(handlerContext),
       end: () => HandlerContext.end(handlerContext),
     }
     return instance

@@ -86,6 +86,7 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
     context.#lateController?.abort(context.#endedError())
   }
 
+  /** Ends the work that waits for `signal`. The actor still handles messages, which get another signal. */
   static abortSignal(context: HandlerContext): void {
     context.#lateController = new AbortController()
     context.#controller?.abort(context.#endedError())

@@ -70,8 +70,6 @@ export interface Instance {
   replace(): () => void
   /** Stops the cell. */
   stop(): void
-  /** Aborts `this.signal` before the instance ends. */
-  abortSignal(): void
   /** Cancels what the instance has started. */
   end(): void
 }
@@ -202,7 +200,7 @@ export class HostedActor implements Member {
   }
 
   get hasStopHook(): boolean {
-    return this.#definition?.behavior.stop !== undefined
+    return this.behavior?.stop !== undefined
   }
 
   /** The hook `stop` of an instance that was ended without waiting for it. */
@@ -224,10 +222,12 @@ export class HostedActor implements Member {
     return this.#current
   }
 
-  get runningFunctions(): readonly ({ readonly name: string } | undefined)[] {
-    const { on, state, start, stop, terminated } = this.#definition?.behavior ?? {}
-    if (this.#current === undefined) return [state, start, stop]
-    return [on?.[this.#current.message] ?? terminated]
+  get behavior(): AnyDefinition['behavior'] | undefined {
+    return this.#definition?.behavior
+  }
+
+  get context(): object | undefined {
+    return this.#instance?.context
   }
 
   /** After an `await`, nothing tells whose code runs. Looking into every ask of the thread would slow them all down. */
@@ -288,11 +288,6 @@ export class HostedActor implements Member {
     const stop = { from: undefined, window: 0, ask: 0, deadline: 0, message: STOP, args: undefined }
     if (!this.isGone) this.enqueue(stop)
     return this.#whenGone()
-  }
-
-  /** Ends the work that waits for `this.signal`. The actor still handles messages, which get another signal. */
-  abortSignal(): void {
-    this.#instance?.abortSignal()
   }
 
   #whenGone(): Promise<void> {
@@ -553,7 +548,7 @@ export class HostedActor implements Member {
 
   #handlerOf(message: string): Handler {
     return (
-      this.#definition?.behavior.on[message] ??
+      this.behavior?.on[message] ??
       (() => {
         throw new ActorError(
           'ACTOR_NOT_LOADABLE',
@@ -676,7 +671,7 @@ export class HostedActor implements Member {
   async #runHook(name: 'start' | 'stop', instance: Instance): Promise<void> {
     const journal = this.#instance === instance ? this.journal : undefined
     const outbox = journal && new Outbox()
-    const hook = this.#definition?.behavior[name]
+    const hook = this.behavior?.[name]
     const { state } = instance
     const before = this.#guard?.before(state)
     const leave = (): void => {
@@ -770,7 +765,7 @@ export class HostedActor implements Member {
 
   /** How many states in memory end with the instance: its own, and those of its children. */
   get #states(): number {
-    const isOwn = this.#definition?.behavior.state !== undefined && this.journal === undefined
+    const isOwn = this.behavior?.state !== undefined && this.journal === undefined
     let count = isOwn && this.#isStarted ? 1 : 0
     for (const child of this.children.values()) count += child.#states
     return count
@@ -784,7 +779,7 @@ export class HostedActor implements Member {
 
   #directiveFor(error: unknown): Directive {
     const { settings, decide } = this.parts
-    const own = settings.isDefaultSupervise ? deciderOf(this.#definition?.behavior ?? {}) : decide
+    const own = settings.isDefaultSupervise ? deciderOf(this.behavior ?? {}) : decide
     try {
       return directiveOf(settings.supervise, own, error)
     } catch (cause) {
@@ -796,7 +791,7 @@ export class HostedActor implements Member {
   #restartSiblings(error: unknown): void {
     const { parent } = this.parts
     if (parent === undefined) return
-    restartSiblings(parent.#definition?.behavior.strategy, parent.children.values(), this, error)
+    restartSiblings(parent.behavior?.strategy, parent.children.values(), this, error)
   }
 
   endWithSibling(error: unknown): (() => void) | undefined {

@@ -1,5 +1,6 @@
 // A thread's part in the end of its system. The main thread says when each step is due (`closing.ts`).
 import { MAIN, SERVICES_CLOSED } from '../endpoint.ts'
+import { HandlerContext } from '../handler-context.ts'
 import type { Host } from '../host.ts'
 import type { HostedActor } from '../hosted-actor.ts'
 import { labelOf, type Target } from '../ref.ts'
@@ -35,8 +36,7 @@ export function serveClosing(host: Host): void {
   // The actors without hooks stay only for the hooks' messages. Their background work, such as a polling loop, must end
   // before the hooks begin, or it would send to actors that have stopped.
   endpoint.serve('abortSignals', () => {
-    const unhooked = new Set(roots().filter((root) => !hasHooks(root)))
-    for (const actor of actors.values()) if (unhooked.has(rootOf(actor))) actor.abortSignal()
+    for (const root of roots()) if (!hasHooks(root)) abortSignals(root)
   })
   endpoint.serve('stopActors', async (_, keys?: string[]) => {
     const chosen = keys?.flatMap((key) => actors.get(key) ?? []) ?? roots().reverse()
@@ -65,8 +65,9 @@ export function unfinishedOf({ actors, endpoint }: Host): Unfinished {
   }
 }
 
-function rootOf(actor: HostedActor): HostedActor {
-  return actor.parts.parent === undefined ? actor : rootOf(actor.parts.parent)
+function abortSignals({ context, children }: HostedActor): void {
+  if (context instanceof HandlerContext) HandlerContext.abortSignal(context)
+  children.forEach(abortSignals)
 }
 
 function hasHooks(actor: HostedActor): boolean {

@@ -2,7 +2,7 @@
 // the handler, so the mere ask proves nothing. V8's async stack trace shows who waits for a promise.
 import { ActorError } from '../../errors.ts'
 import type { ChannelOwner } from '../channels.ts'
-import { HandlerContext } from '../handler-context.ts'
+import type { AnyDefinition } from '../definition.ts'
 import type { Awaiter } from '../handler-deadline.ts'
 import type { OpenAsk } from '../open-asks.ts'
 import { callSites } from '../origin.ts'
@@ -14,8 +14,11 @@ const PAUSES_MS = [1, 10, 100, 1000, 5000]
 
 /** An actor whose own code may be the asker. */
 export interface SelfAsker extends Awaiter {
-  /** The running handler, or else the hooks that may be running. */
-  readonly runningFunctions: readonly ({ readonly name: string } | undefined)[]
+  readonly behavior: AnyDefinition['behavior'] | undefined
+  /** `this` of its handlers. */
+  readonly context: object | undefined
+  /** Undefined in a hook. */
+  readonly currentCall: { readonly message: string } | undefined
   abort(from: Peer, ask: number): void
 }
 
@@ -86,7 +89,9 @@ async function askAndCheck(
     const waiters = waitersUpTo(handler)
     if (waiters !== undefined) {
       const text = `${ask.label} awaits its own answer to '${ask.message}', which can only begin after this handler. Call a function, use tell, or return this.defer(ask).`
-      if (wait.mayBeRaced || !waiters.every((site, at) => at === 0 && isHandler(site, actor))) {
+      // Any other function may be a helper whose promise the handler races, which the trace does not show.
+      const isDirect = waiters.every((site, at) => at === 0 && isRunning(site, actor))
+      if (wait.mayBeRaced || !isDirect) {
         if (!warned.has(actor)) process.emitWarning(text, 'ActorWarning')
         warned.add(actor)
         break
@@ -116,12 +121,12 @@ function waitersUpTo(handler: Promise<void>): NodeJS.CallSite[] | undefined {
   return sites.slice(0, names.indexOf(marker))
 }
 
-/** Any other function may be a helper whose promise the handler races, which the trace does not show. */
-function isHandler(site: NodeJS.CallSite, { runningFunctions }: SelfAsker): boolean {
-  const name = site.getFunctionName()
-  return (
-    site.getTypeName() === HandlerContext.name && runningFunctions.some((it) => it?.name === name)
-  )
+/** Whether the frame is that of the running handler or hook. A helper may share its name, but has another receiver. */
+function isRunning(site: NodeJS.CallSite, { behavior, context, currentCall }: SelfAsker): boolean {
+  if (behavior === undefined || site.getTypeName() !== context?.constructor.name) return false
+  const { on, state, start, stop, terminated } = behavior
+  const running = currentCall ? [on[currentCall.message] ?? terminated] : [state, start, stop]
+  return running.some((it) => it?.name === site.getFunctionName())
 }
 
 function markerOf(handler: Promise<void>): string {
