@@ -106,8 +106,8 @@ for (const worker of [0, 1]) {
       'awaitedByHelper',
     ]
     for (const how of races) t.equal(await ask.awaitSelf(how), 'timer', how)
-    t.equal(await ask.racesNamesake(), 'timer')
-    t.same(await ask.seen(), ['detached', 'deferred', ...races, 'namesake'])
+    t.same([await ask.racesNamesake(), await ask.decorated()], ['timer', 'timer'])
+    t.same(await ask.seen(), ['detached', 'deferred', ...races, 'namesake', 'decorated'])
   })
 }
 

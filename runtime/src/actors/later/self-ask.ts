@@ -1,5 +1,6 @@
 // Fails an ask to an actor whose own running handler awaits it. An ask to oneself that is not awaited is answered after
 // the handler, so the mere ask proves nothing. V8's async stack trace shows who waits for a promise.
+import { types } from 'node:util'
 import { ActorError } from '../../errors.ts'
 import type { ChannelOwner } from '../channels.ts'
 import type { AnyDefinition } from '../definition.ts'
@@ -121,12 +122,15 @@ function waitersUpTo(handler: Promise<void>): NodeJS.CallSite[] | undefined {
   return sites.slice(0, names.indexOf(marker))
 }
 
-/** Whether the frame is that of the running handler or hook. A helper may share its name, but has another receiver. */
+/**
+ * Whether the frame is that of the running handler or hook. A helper that shares its name mostly has another receiver.
+ * A decorator may pass on both, and then is no async function, so the waiting frame cannot be the decorator's.
+ */
 function isRunning(site: NodeJS.CallSite, { behavior, context, currentCall }: SelfAsker): boolean {
   if (behavior === undefined || site.getTypeName() !== context?.constructor.name) return false
   const { on, state, start, stop, terminated } = behavior
   const running = currentCall ? [on[currentCall.message] ?? terminated] : [state, start, stop]
-  return running.some((it) => it?.name === site.getFunctionName())
+  return running.some((it) => types.isAsyncFunction(it) && it?.name === site.getFunctionName())
 }
 
 function markerOf(handler: Promise<void>): string {
