@@ -192,5 +192,6 @@ async function linesOfFailure(
 
 function testJson(test: RunTest): object {
   const { name, span, caveat = null, overlapping, overlappingCount, isUnfinished } = test
-  return { name, ...span, caveat, overlapping, overlappingCount, isUnfinished }
+  const isOnlyInXml = test.isOnlyInXml || undefined
+  return { name, ...span, caveat, overlapping, overlappingCount, isUnfinished, isOnlyInXml }
 }

@@ -2,55 +2,85 @@
 // the XML keeps its name, and only takes its span from the runner.
 import type { RunTest, XmlName } from './run-test.ts'
 
-/** Further failures of the XML keep their own spans, and further tests of one name stay as they are. */
-const MATCHED_MAX = 500
+/** With more failed tests of one name, none of them is joined, since each would be compared with all. */
+const NAMESAKES_MAX = 500
+/** Some writers leave out the parameters of a Java method. */
+const PARAMETERS = /(?<=\w)\([\w, ]*\)$/
+/** The class that node:test gives to every test. */
+const NODE_CLASS = 'test'
+
+/** A failed test of the runner. */
+interface Candidate {
+  readonly test: RunTest
+  readonly parts: readonly string[]
+  readonly words: ReadonlySet<string>
+}
 
 /** The failed tests come first. A failure that is not the same single test in both sources stays as it is. */
 export function withReportedSpans(
   failedInXml: readonly RunTest[],
   reported: readonly RunTest[],
 ): RunTest[] {
-  const failed = reported.filter(({ result }) => result === 'failed')
-  const byEnding = new Map<string, RunTest[]>()
-  for (const test of failed) {
-    for (const ending of endingsOf(test.name)) {
-      const namesakes = byEnding.get(ending) ?? []
-      if (namesakes.length < MATCHED_MAX) namesakes.push(test)
-      byEnding.set(ending, namesakes)
-    }
-  }
-  const matches = failedInXml
-    .slice(0, MATCHED_MAX)
-    .map(
-      ({ xmlName }) => xmlName && onlyOf(byEnding.get(endingsOf(xmlName.name)[0] ?? ''), xmlName),
-    )
-  const matched = new Set<RunTest>()
+  const failed = reported
+    .filter(({ result }) => result === 'failed')
+    .map((test) => ({ test, parts: partsOf(test.name), words: new Set(wordsOf(test.name)) }))
+  const exact = byEnding(failed, (name) => name)
+  const withoutParameters = byEnding(failed, (name) => name.replace(PARAMETERS, ''))
+  const matches = failedInXml.map(({ xmlName }) => {
+    if (xmlName === undefined) return undefined
+    const name = partsOf(xmlName.name).join(' ')
+    return onlyOf(exact.get(name), xmlName) ?? onlyOf(withoutParameters.get(name), xmlName)
+  })
+  const claims = new Map<RunTest | undefined, number>()
+  for (const match of matches) claims.set(match, (claims.get(match) ?? 0) + 1)
   const joined = failedInXml.map((test, at): RunTest => {
     const match = matches[at]
-    if (match === undefined || matches.indexOf(match) !== matches.lastIndexOf(match))
-      return { ...test, isOnlyInXml: failed.length > 0 }
-    matched.add(match)
-    return { ...match, name: test.name }
+    return match !== undefined && claims.get(match) === 1
+      ? { ...match, name: test.name }
+      : { ...test, isOnlyInXml: failed.length > 0 }
   })
-  return [...joined, ...reported.filter((test) => !matched.has(test))]
+  return [...joined, ...reported.filter((test) => claims.get(test) !== 1)]
 }
 
-/**
- * The whole name, and then the name without each further suite. Writers separate the parts in different ways, and some
- * leave out the parameters of a Java method.
- */
-function endingsOf(name: string): string[] {
-  const parts = name.replace(/(?<=\w)\([\w, ]*\)$/, '').split(/ > |::/)
-  return parts.map((_, at) => parts.slice(at).join(' '))
+/** Each test under its whole name, and under that name without each further suite. */
+function byEnding(
+  candidates: readonly Candidate[],
+  spelled: (name: string) => string,
+): Map<string, Candidate[]> {
+  const found = new Map<string, Candidate[]>()
+  for (const candidate of candidates) {
+    const parts = partsOf(spelled(candidate.test.name))
+    for (const at of parts.keys()) {
+      const ending = parts.slice(at).join(' ')
+      const namesakes = found.get(ending) ?? []
+      namesakes.push(candidate)
+      found.set(ending, namesakes)
+    }
+  }
+  return found
 }
 
-/** Among several tests of one name, the class decides. A runner may give it without its package. */
-function onlyOf(namesakes: readonly RunTest[] = [], { className }: XmlName): RunTest | undefined {
-  const simpleName = className.slice(className.lastIndexOf('.') + 1)
+/** Writers separate the parts of a name in different ways. */
+function partsOf(name: string): string[] {
+  return name.split(/ > |::/)
+}
+
+function wordsOf(name: string): string[] {
+  return name.match(/\w+/g) ?? []
+}
+
+/** A test of another class is no match. A runner may give the class without its package. */
+function onlyOf(
+  namesakes: readonly Candidate[] = [],
+  { className, name }: XmlName,
+): RunTest | undefined {
+  if (namesakes.length > NAMESAKES_MAX) return undefined
+  const simpleName = wordsOf(className).at(-1)
+  // jest-junit repeats the name as the class.
+  const hasNoClass = simpleName === undefined || className === name || className === NODE_CLASS
   const choices = [
-    namesakes,
-    namesakes.filter(({ name }) => name.split(' > ').includes(className)),
-    namesakes.filter(({ name }) => name.split(/\W+/).includes(simpleName)),
+    namesakes.filter(({ parts }) => parts.includes(className)),
+    hasNoClass ? namesakes : namesakes.filter(({ words }) => words.has(simpleName)),
   ]
-  return choices.find((tests) => tests.length === 1)?.[0]
+  return choices.find((candidates) => candidates.length === 1)?.[0]?.test
 }

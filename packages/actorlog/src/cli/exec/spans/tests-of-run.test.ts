@@ -215,9 +215,39 @@ t.test(
       { name: 'q.A > x', isOnlyInXml: true },
       { name: 'A > x' },
     ])
-    t.match((await read([begin('x', 10)], xml('A'))).tests, [{ name: 'A > x', isUnfinished: true }])
+    t.match((await read([begin('A > x', 10)], xml('p.A'))).tests, [
+      { name: 'p.A > x', isUnfinished: true },
+    ])
+    t.same(await rowsOf('a.cjs > pays', 'test', 'pays'), ['test > pays failed 10-50 []'])
+    t.same(await rowsOf('A > B > pays()', 'p.A$B', 'pays'), ['p.A$B > pays failed 10-50 []'])
   },
 )
+
+const failedXml = (...names: [string, string][]) =>
+  names
+    .map(([of, name]) => `<testcase classname="${of}" name="${name}"><failure/></testcase>`)
+    .join('')
+
+t.test('a namesake of another class keeps its own name and span', async (t) => {
+  const lines = [...ran('Refund > pays back', 10, 20, 'failed'), begin('Order > works()', 500)]
+  t.same((await read(lines, failedXml(['shop.Refund', 'works']))).rows, [
+    'shop.Refund > works failed 0-10000 []',
+    'Refund > pays back failed 10-20 []',
+    'Order > works() failed 500-10000 []',
+  ])
+})
+
+t.test('each of many failures is listed once, also if only parentheses differ', async (t) => {
+  const names = Array.from({ length: 600 }, (_, n) => `add(${n})`)
+  const { rows } = await read(
+    names.flatMap((name, n) => ran(`a.js > ${name}`, n * 10, n * 10 + 5, 'failed')),
+    failedXml(...names.map((name): [string, string] => ['a.js', name])),
+  )
+  t.same(
+    rows,
+    names.map((name, n) => `a.js > ${name} failed ${n * 10}-${n * 10 + 5} []`),
+  )
+})
 
 t.test('a failure that only one source has is listed', async (t) => {
   const failed = '<testcase name="x"><failure/></testcase>'
