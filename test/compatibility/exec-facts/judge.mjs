@@ -137,6 +137,11 @@ const REPORTED = [
     ...kafkajs('handler never returns'),
     lines: [/1 record .*reached no consumer.*billing.*reader.*did not ask again/],
   },
+  {
+    ...kafkajs('new owner of a partition is paused'),
+    flags: '--brokers 1 --topic orders:2',
+    lines: [/1 record .*reached no consumer.*billing.*"second".*did not fetch it/],
+  },
   { ...kafkajs('SASL on a plain port'), lines: [/checkout.*log in with SASL.*has no SASL/] },
   {
     ...kafkajs('consumer is not ready when the test writes'),

@@ -114,6 +114,17 @@ const tests = {
     await send('orders', ['b'])
     assert.fail('the second record did not arrive')
   },
+  async 'new owner of a partition is paused'() {
+    const first = await consume('first', 'billing', ['orders'], true)
+    await first.fetched()
+    const second = await connected(kafka('second').consumer({ groupId: 'billing' }))
+    second.on(second.events.GROUP_JOIN, () => second.pause([{ topic: 'orders' }]))
+    await second.subscribe({ topics: ['orders'], fromBeginning: true })
+    await second.run({ eachMessage: async () => {} })
+    await send('orders', ['a', 'b'])
+    await first.until(1)
+    assert.fail('only one record arrived')
+  },
   async 'SASL on a plain port'() {
     const sasl = { mechanism: 'plain', username: 'admin', password: 'secret' }
     await connected(kafka('checkout', { sasl, retry: { retries: 0 } }).producer())

@@ -104,7 +104,11 @@ function entriesOf(
       return found.length === event.records * times.length ? found : [undefined]
     }
     case 'looked-up':
-      return event.offsets.map((it) => take({ ...event, ...it }))
+      return event.offsets.flatMap(({ partition, offset, lastOffset }) =>
+        (lastOffset === undefined ? [offset] : [offset, lastOffset]).map((answer) =>
+          take({ ...event, partition, offset: answer }),
+        ),
+      )
     case 'records-deleted': {
       if (event.cause === 'compaction') {
         const candidates = range(event.firstOffset ?? 0, event.lastOffset)

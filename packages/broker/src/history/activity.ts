@@ -1,5 +1,5 @@
 // The totals of one span's events, for the counts and the facts. Times are those of the wall clock, in ms.
-import type { Place, Subject } from '@actorlog/actors'
+import type { AssignedTopic, Place, Subject } from '@actorlog/actors'
 import type { MemberRemoval } from './history-event.ts'
 
 /** Since the history began, or since the last mark, with which a test begins. */
@@ -27,6 +27,8 @@ export interface Reading extends Place {
   /** The consumer is from before the mark. */
   readonly isEarlier: boolean
   readonly group: string | undefined
+  /** Its group is a share group, of which any member may get a record. */
+  readonly isOfShareGroup?: boolean
   /** Undefined: it began at the beginning, or at an offset that it knew by itself. */
   readonly origin: 'end' | 'commit' | undefined
   /** When it looked its first offset up. */
@@ -124,6 +126,8 @@ export interface GroupMember {
   readonly isEarlier?: boolean
   /** The topics of its last assignment; left out until it has an assignment. */
   topics?: readonly string[]
+  /** The first partitions of that assignment. */
+  partitions?: readonly AssignedTopic[]
   /** The topics that it last subscribed to; undefined if they are too many, cannot be read, or were not seen. */
   subscription?: readonly string[] | undefined
   /** The regular expression that a member of a consumer group has sent. */

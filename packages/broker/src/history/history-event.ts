@@ -89,8 +89,12 @@ interface Kinds {
     readonly topic: string
     readonly topicId: string
     readonly query: ClientEventOf<'lookedUp'>['query']
-    /** The last answers. An offset is -1 if there is none. */
-    readonly offsets: readonly { readonly partition: number; readonly offset: number }[]
+    /** The first answer for each partition, and the last if that differs. An offset is -1 if there is none. */
+    readonly offsets: readonly {
+      readonly partition: number
+      readonly offset: number
+      readonly lastOffset?: number
+    }[]
   }
   acknowledged: Deliveries & { readonly outcome: 'accepted' | 'released' | 'rejected' }
   unacknowledged: Deliveries & { readonly cause: 'lock-expired' | 'session-closed' }

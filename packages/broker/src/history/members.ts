@@ -149,7 +149,7 @@ export class Members {
       kind: isFirst ? 'joined' : 'assigned',
       ...namesOf(member),
       ...(!isFirst && { reason: member.join?.reason }),
-      assignment: assignment && firstPartitions(assignment),
+      assignment: assignment && member.partitions,
       partitionCount: assignment?.reduce((sum, it) => sum + it.partitions.length, 0) ?? 0,
       unassignedTopics: subscription.filter((topic) => !topics.includes(topic)),
     })
@@ -319,6 +319,7 @@ function noteTopics(member: Member, assignment: readonly AssignedTopic[], at: nu
     member.idleUntil = undefined
   }
   member.topics = assignment.slice(0, PARTITIONS_SHOWN_MAX).map(({ topic }) => topic)
+  member.partitions = firstPartitions(assignment)
 }
 
 function firstPartitions(assignment: readonly AssignedTopic[]): AssignedTopic[] {

@@ -87,6 +87,7 @@ export class RecordTotals {
         ...placeOf(event),
         isEarlier,
         group: reader.group,
+        isOfShareGroup: 'hasBegun' in reader,
         firstAt: at,
         lastAt,
         origin: isStart ? reader.origin : undefined,
@@ -110,7 +111,7 @@ export class RecordTotals {
   shareStarted(reader: ShareReader, isEarlier: boolean): void {
     const { client, group, origin, beganAt: at, position: firstOffset } = reader
     const reading = this.readings.get(reader) ?? {
-      ...{ client, ...placeOf(reader), isEarlier, group },
+      ...{ client, ...placeOf(reader), isEarlier, group, isOfShareGroup: true },
       ...{ firstAt: at, lastAt: at, isHeldBack: false, highWatermark: 0 },
     }
     this.readings.add(reader, { ...reading, origin, at, firstOffset })

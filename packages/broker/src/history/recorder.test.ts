@@ -173,7 +173,7 @@ t.test('like lookups are one event until a pause, and a mark forgets a Fetch', a
   lookUp(1, 0, 3)
   lookUp(2, 0, 4)
   lookUp(5_000, 0, 5)
-  t.same(answers('run').map(String), ['0,4,1,0', '0,5'])
+  t.same(answers('run').map(String), ['0,3,4,1,0', '0,5'], 'with the first and the last answer')
   apply(5_001, 'polled', { ...PLACE, highWatermark: 5, heldBackAt: -1 })
   t.same(answers('run'), [])
   recorder.mark(6_000)
@@ -182,6 +182,37 @@ t.test('like lookups are one event until a pause, and a mark forgets a Fetch', a
   const assignment = [{ topic: 'orders', partitions: [0] }]
   apply(6_002, 'assigned', { group: 'billing', memberId: 'm', assignment })
   t.same(answers('mark'), [], 'a member is about to fetch')
+})
+
+t.test('every lookup of a monitor is shown or counted', async (t) => {
+  const { recorder, apply } = recording()
+  const lookUp = (round: number) =>
+    apply(round * 5_000, 'lookedUp', { ...PLACE, query: 'end', offset: round })
+  for (let round = 0; round < 7_000; round++) lookUp(round)
+  recorder.mark(7_000 * 5_000)
+  lookUp(7_000)
+  t.match(recorder.history('run'), { events: { length: 1_000 }, dropped: 6_001 })
+  t.match(recorder.history('mark'), { events: { length: 1 }, dropped: 0 })
+})
+
+t.test('a member that joins a share group at work resumes nothing', async (t) => {
+  const { recorder, apply } = recording()
+  const start = (at: number, memberId: string, offset: number) => {
+    const member = { ...PLACE, group: 'workers', memberId }
+    const sender = { ...member, client: memberId, connection: at }
+    apply(at, 'joining', { ...sender, protocol: 'share', instanceId: null })
+    apply(at, 'sharePolled', sender)
+    recorder.apply({ type: 'shareStarted', at, lastAt: at, ...member, offset, origin: 'commit' }, 1)
+  }
+  start(1, 'a', 2)
+  start(2, 'b', 3)
+  for (const memberId of ['a', 'b'])
+    apply(3, 'left', { group: 'workers', memberId, instanceId: null })
+  start(4, 'c', 5)
+  t.same(
+    recorder.history('run').events.flatMap((it) => (it.kind === 'positioned' ? it.client : [])),
+    ['a', 'c'],
+  )
 })
 
 t.test(

@@ -113,7 +113,7 @@ export class Recorder {
   history(span: ActivitySpan, now: number = this.#times.lastAt): History {
     const startedAt = this.#startedAt[span]
     const { events, dropped } = this.#list.read(span)
-    const lookups = this.#lookups.read(startedAt)
+    const lookups = this.#lookups.read(startedAt, span === 'run' ? 0 : this.#clients.members.mark)
     const all = [...events, ...this.#stalls.read(startedAt, now), ...lookups.events]
     all.sort((a, b) => a.timestamp - b.timestamp)
     return { startedAt, events: all, dropped: dropped + lookups.dropped }

@@ -19,7 +19,7 @@ export interface ShareReader extends Place {
   origin: Reader['origin']
   beganAt: number
   position: number
-  /** The history has its start, or records that it was sent. */
+  /** The history has its start or that of its group, or records that it was sent. */
   hasBegun: boolean
 }
 
@@ -57,12 +57,19 @@ export class ShareReaders {
     return reader
   }
 
-  /** Undefined if the start means nothing to a member: a new leader also loads the group's stored start. */
+  /** Undefined if the start means nothing to a member: a new leader or session also loads the stored start. */
   started(event: ClientEventOf<'shareStarted'>): ShareReader | undefined {
-    const { offset, at } = event
+    const { at } = event
     const reader = this.#all.get(readerKey(event))
-    if (event.origin === 'commit' && reader?.hasBegun !== false) return undefined
-    const firstOffset = event.origin === 'end' ? this.#logStarts.of(event) : 0
+    if (event.origin === 'commit') {
+      if (reader?.hasBegun !== false) return undefined
+      reader.hasBegun = this.#isGroupReading(event)
+      if (reader.hasBegun) return undefined
+    }
+    const logStart = this.#logStarts.of(event)
+    // Records may have been deleted since the start was stored.
+    const offset = event.origin === 'commit' ? Math.max(event.offset, logStart) : event.offset
+    const firstOffset = event.origin === 'end' ? logStart : 0
     const origin = offset > firstOffset ? event.origin : undefined
     const names = { ...this.#namesOf(event), ...placeOf(event) }
     this.#tell({ kind: 'positioned', ...names, offset, origin, isFirst: true })
@@ -95,6 +102,13 @@ export class ShareReaders {
     else if (outcome === 'lock-expired' || outcome === 'session-closed')
       this.#tell({ kind: 'unacknowledged', ...fields, cause: outcome })
     else this.#tell({ kind: 'acknowledged', ...fields, outcome })
+  }
+
+  #isGroupReading(place: MemberPlace): boolean {
+    return this.#members.of(place.group).some(({ id, disconnectedAt }) => {
+      const reader = this.#all.get(readerKey({ ...place, memberId: String(id) }))
+      return reader?.hasBegun === true && disconnectedAt === undefined
+    })
   }
 
   /** The history may have begun after the member's last ShareFetch. */

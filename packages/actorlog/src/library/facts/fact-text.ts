@@ -17,7 +17,8 @@ const CAUSES: Readonly<Record<UnreadCause, (who: string, records: number) => str
   'other-partitions': () => 'consumers fetched only other partitions',
   'still-joining': (who) => `${who} had subscribed, but was still joining`,
   'no-partition': (who) => `${who} had subscribed, but had no partition of the topic`,
-  'never-fetched': (who) => `${who} had its partitions, but did not fetch`,
+  'never-fetched': (who, records) =>
+    `${who} had partitions of the topic, but did not fetch ${them(records)}`,
   'topic-came-later': (who) =>
     `${who} asked for the topic before it existed, and has not found it since`,
   pattern: (who) =>
@@ -97,9 +98,13 @@ export function factText(fact: Fact): string {
         cause === 'no-consumer' && fact.otherClient !== undefined
           ? `'s records; ${named('client', otherClient)} only asked for its metadata`
           : ''
+      const idler =
+        fact.idleClient === undefined
+          ? ''
+          : `; ${named('client', fact.idleClient)} connected, but named no topic`
       const word = partitions.length === 1 ? 'partition' : 'partitions'
       const part = partitions.length === 0 ? '' : `${word} ${someOf(partitions.map(String))} of `
-      return `${plural(fact.records, 'record')} that ${client} wrote to ${part}${named('topic', fact.topic)} reached no consumer${why}${asker}`
+      return `${plural(fact.records, 'record')} that ${client} wrote to ${part}${named('topic', fact.topic)} reached no consumer${why}${asker}${idler}`
     }
     default:
       return fact satisfies never

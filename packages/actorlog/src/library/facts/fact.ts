@@ -38,6 +38,8 @@ export type UnreadCause =
 export interface Explanation {
   readonly cause: UnreadCause
   readonly otherClient?: string
+  /** With `no-consumer`: a client that has connected, and has named no topic. */
+  readonly idleClient?: string
   readonly group?: string | undefined
 }
 

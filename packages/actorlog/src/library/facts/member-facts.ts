@@ -91,6 +91,6 @@ function onlyUnsubscribed(
   return [{ fact: { kind: 'no-partition', ...fact }, at: Math.min(goneAtOf(member), endAt) }]
 }
 
-function goneAtOf({ leftAt, disconnectedAt, removedAt }: GroupMember): number {
+export function goneAtOf({ leftAt, disconnectedAt, removedAt }: GroupMember): number {
   return leftAt ?? disconnectedAt ?? removedAt ?? Number.POSITIVE_INFINITY
 }

@@ -55,6 +55,8 @@ class Traffic {
   readonly #writtenNames: ReadonlySet<string>
   /** When a consumer last got records: by client and group, and by client, group and topic. */
   readonly #sentAt = new Map<string, number>()
+  /** When any member of a share group last got records, by group and topic. */
+  readonly #sharedAt = new Map<string, number>()
 
   constructor(activity: Activity) {
     const starts = activity.readings
@@ -77,8 +79,12 @@ class Traffic {
         it.highWatermark > 0 || it.firstOffset > 0 || it.sent ? [it.topicId] : [],
       ),
     ])
-    for (const { client, group, topicId, sent } of starts) {
+    for (const { client, group, topicId, sent, isOfShareGroup } of starts) {
       if (sent === undefined) continue
+      if (isOfShareGroup) {
+        const key = keyOf(group, topicId)
+        this.#sharedAt.set(key, Math.max(sent.lastAt, this.#sharedAt.get(key) ?? 0))
+      }
       for (const key of [keyOf(client, group), keyOf(client, group, topicId)])
         this.#sentAt.set(key, Math.max(sent.lastAt, this.#sentAt.get(key) ?? 0))
     }
@@ -97,7 +103,10 @@ class Traffic {
     }
     // After a reconnect, the group of a consumer is not known.
     const keys = [keyOf(client, group, topicId), keyOf(client, undefined, topicId)]
-    const sentAt = largest(keys, (key) => this.#sentAt.get(key) ?? 0)
+    const sentAt = Math.max(
+      largest(keys, (key) => this.#sentAt.get(key) ?? 0),
+      this.#sharedAt.get(keyOf(group, topicId)) ?? 0,
+    )
     const atEnd = groupBy(
       starts.filter(({ origin }) => origin === 'end'),
       partitionOf,

@@ -2,6 +2,7 @@
 import type { Activity } from '@actorlog/broker'
 import { errorCodes } from '@actorlog/protocol'
 import { type Explanation, groupBy, keyOf, largest, type UnreadCause } from './fact.ts'
+import { goneAtOf } from './member-facts.ts'
 
 type Start = Activity['readings'][number]
 type Writing = Activity['writings'][number]
@@ -24,6 +25,15 @@ const INSPECTING_APIS: ReadonlySet<string> = new Set([
   'ConsumerGroupDescribe',
   'ShareGroupDescribe',
   'StreamsGroupDescribe',
+])
+
+/** Every client sends these when it connects. */
+const CONNECTING_APIS: ReadonlySet<string> = new Set([
+  'ApiVersions',
+  'SaslHandshake',
+  'SaslAuthenticate',
+  'Metadata',
+  'GetTelemetrySubscriptions',
 ])
 
 const JOINING_API = /^(JoinGroup|\w+GroupHeartbeat)$/
@@ -56,6 +66,8 @@ export class UnreadCauses {
   readonly #refusedJoiner: Seeker | undefined
   /** A client whose connection the brokers have closed may have come for any topic. */
   readonly #hasClosings: boolean
+  /** The last client that has only connected, as a consumer has if its first poll was too short. */
+  readonly #idleClient: string | undefined
 
   constructor(activity: Activity) {
     const { readings, members } = activity
@@ -104,6 +116,18 @@ export class UnreadCauses {
       )
       .findLast((it) => !joined.has(keyOf(it.client, it.group)))
     this.#hasClosings = activity.closings.length > 0
+    const active = new Set(
+      [
+        ...activity.successes.filter((it) => !CONNECTING_APIS.has(it.api)),
+        ...activity.refusals,
+        ...activity.metadataRequests,
+        ...activity.writings,
+        ...activity.seekers,
+        ...readings,
+        ...members,
+      ].map((it) => it.client),
+    )
+    this.#idleClient = activity.clients.findLast((client) => !active.has(client))
   }
 
   /** Undefined if the brokers cannot tell. */
@@ -113,7 +137,7 @@ export class UnreadCauses {
     const starts = ofName.filter((it) => it.topicId === topicId)
     const found = this.#deletion(unread) ?? this.#waitingMember(topic, starts)
     if (found !== undefined) return found
-    if (starts.length > 0) return whyNotFetched(unread, starts)
+    if (starts.length > 0) return whyNotFetched(unread, starts, this.#owners.get(topic) ?? [])
     const wroteAt = largest(unread.writings, (it) => it.lastAt)
     const ofNextLife = ofName.find((it) => it.firstAt >= wroteAt)
     return ofNextLife ? about('topic-deleted', ofNextLife) : this.#whyNobodyFetched(topic)
@@ -174,7 +198,9 @@ export class UnreadCauses {
     if (lookup !== undefined) return about('only-looked-up', lookup)
     if (this.#hasClosings) return undefined
     const request = this.#metadataRequests.get(topic)?.at(-1)
-    return { cause: 'no-consumer', ...(request && { otherClient: request.client }) }
+    if (request !== undefined) return { cause: 'no-consumer', otherClient: request.client }
+    const idleClient = this.#idleClient
+    return { cause: 'no-consumer', ...(idleClient !== undefined && { idleClient }) }
   }
 }
 
@@ -193,10 +219,11 @@ function byTopic<Item>(
   return found
 }
 
-/** `starts` are those of the records' topic. */
+/** `starts` and `owners` are those of the records' topic. */
 function whyNotFetched(
   { writings, hasBelow }: Unread,
   starts: readonly Start[],
+  owners: readonly GroupMember[],
 ): Explanation | undefined {
   const byPartition = groupBy(starts, (it) => [it.partition])
   const fetched = writings.flatMap((writing) => {
@@ -215,9 +242,22 @@ function whyNotFetched(
     const last = same.reduce((a, b) => (b.lastAt > a.lastAt ? b : a))
     if (hasBelow(writing, first.firstOffset)) return about('later-offset', first)
     if (last.isHeldBack) return about('open-transaction', last)
-    if (last.lastAt <= writing.lastAt) return about('stopped-fetching', last)
+    if (last.lastAt > writing.lastAt) continue
+    const nextOwner = owners.findLast((it) => hasTakenOver(it, last))
+    return nextOwner ? about('never-fetched', nextOwner) : about('stopped-fetching', last)
   }
   return undefined
+}
+
+/** A rebalance has given the partition to this member, so its last reader was right to stop. */
+function hasTakenOver(member: GroupMember, last: Start): boolean {
+  const { group, client, partitions: assignment = [] } = member
+  return (
+    group === last.group &&
+    client !== last.client &&
+    goneAtOf(member) >= last.lastAt &&
+    assignment.some((it) => it.topic === last.topic && it.partitions.includes(last.partition))
+  )
 }
 
 function about(

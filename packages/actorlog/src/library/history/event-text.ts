@@ -191,7 +191,13 @@ function lookupText({ topic, group, query, offsets }: HistoryEventOf<'looked-up'
     other: 'an offset of',
   }
   const partitions = someOf(offsets.map(({ partition }) => partitionText({ topic, partition })))
-  const answers = someOf(offsets.map(({ offset }) => (offset < 0 ? 'none' : `offset ${offset}`)))
+  const answer = (offset: number): string => (offset < 0 ? 'none' : `offset ${offset}`)
+  const answers = someOf(
+    offsets.map(
+      ({ offset, lastOffset }) =>
+        answer(offset) + (lastOffset === undefined ? '' : ` (at last ${answer(lastOffset)})`),
+    ),
+  )
   const forGroup = group === undefined ? '' : ` for ${quoted(group)}`
   return `looked up ${queries[query]} ${partitions}${forGroup}: ${answers}`
 }
@@ -203,8 +209,8 @@ function deliveryEndWording(
   const item = recordsText(event)
   const after = ` for ${quoted(event.group)}${often}`
   if (event.kind === 'archived') {
-    const limit = `${event.deliveryCount} ${event.deliveryCount === 1 ? 'delivery' : 'deliveries'}`
-    return { before: 'had ', item, after: ` archived${after}: the limit is ${limit}` }
+    const deliveries = `${event.deliveryCount} ${event.deliveryCount === 1 ? 'delivery' : 'deliveries'}`
+    return { before: 'had ', item, after: ` archived${after} at the limit, after ${deliveries}` }
   }
   if (event.kind === 'unacknowledged') {
     const why = event.cause === 'lock-expired' ? 'its lock expired' : 'its share session ended'

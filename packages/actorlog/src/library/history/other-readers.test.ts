@@ -84,6 +84,30 @@ t.test('a share group that an earlier member has finished resumes at its start',
   t.match(await facts(), [/"done" .* resumed topic "done"/, /"worker"\) began at a later offset/])
 })
 
+t.test('a share group that has resumed is served by any of its members', async (t) => {
+  await begin('tasks', 1, { 'share.auto.offset.reset': 'earliest' })
+  const work = async (client: Pick<Cluster, 'shareConsumer'>) => {
+    await using consumer = client.shareConsumer({ group: 'tasks', topics: 'tasks' })
+    for await (const record of consumer) return void consumer.accept(record)
+  }
+  await work(cluster)
+  await notes.mark()
+  await joinAndLeave('tasks')
+  t.match(await facts(), [/"worker"\) resumed topic "tasks"/])
+  await shop.producer().send('tasks', { value: 'b' })
+  await work(shop)
+  t.same(await facts(), [])
+})
+
+t.test('a client that has only connected is not denied', async (t) => {
+  await begin('quotes', 1)
+  await using reader = await connect('reader')
+  await reader.admin.listTopics()
+  t.match(await facts(), [
+    /no consumer came for the topic; client "reader" connected, but named no/,
+  ])
+})
+
 t.test('a rejected record and a record at its delivery limit are archived', async (t) => {
   await begin('mails', 3, {
     'share.auto.offset.reset': 'earliest',
@@ -106,7 +130,7 @@ t.test('a rejected record and a record at its delivery limit are archived', asyn
       'worker accepted mails-0 offset 0 for "mails"',
       'worker rejected mails-0 offset 1 for "mails": archived, and not delivered again',
       'worker released mails-0 offset 2 for "mails"',
-      'worker had mails-0 offset 2 archived for "mails": the limit is 2 deliveries',
+      'worker had mails-0 offset 2 archived for "mails" at the limit, after 2 deliveries',
     ],
   )
   const { facts: found } = outcomeOf(await notes.read('mark'), 'all')
