@@ -107,6 +107,12 @@ export const FULL_RUNS = [
     command: `${PYTEST} ${PLAIN_PYTHON} --junitxml=junit.xml`,
     flags: '--junit junit.xml',
   },
+  {
+    title: 'JUnit with its XML too',
+    command: `${JUNIT} -c B --reports-dir reports`,
+    flags: '--junit reports',
+    failed: [[/^B > shop\(String\)\[2\]$/, 'b2']],
+  },
   ...ofVitest('vitest 3', 'earlier'),
   ...ofJest('Jest 29', 'earlier'),
   ...[22, 24, 26].flatMap((major) => ofNode(`node:test ${major}`, major)),

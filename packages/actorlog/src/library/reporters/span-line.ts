@@ -18,6 +18,8 @@ export interface BeginLine {
   /** In ms since 1970. */
   readonly time: number
   readonly name: string
+  /** `CLASS > NAME` as in JUnit XML, if `name` may differ from that. */
+  readonly alias?: string | undefined
   /** The id of the suite or test that contains it. */
   readonly parent?: string | undefined
 }

@@ -10,6 +10,7 @@ const DEPTH_MAX = 100
 /** One run of a test or a suite. */
 export interface Attempt {
   readonly name: string
+  readonly alias?: string | undefined
   readonly parent: Attempt | undefined
   readonly depth: number
   from: number
@@ -41,7 +42,8 @@ export class Attempts {
     const outer = line.parent === undefined ? undefined : this.#open.get(line.parent)
     const parent = outer !== undefined && outer.depth < DEPTH_MAX ? outer : undefined
     const depth = (parent?.depth ?? 0) + 1
-    const attempt = { name: shortName(line.name), parent, depth, from: line.time }
+    const alias = line.alias && shortName(line.alias)
+    const attempt = { name: shortName(line.name), alias, parent, depth, from: line.time }
     this.#open.set(line.id, attempt)
     this.all.add(attempt)
   }

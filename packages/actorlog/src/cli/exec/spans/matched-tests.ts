@@ -8,10 +8,14 @@ const NAMESAKES_MAX = 500
 const PARAMETERS = /(?<=\w)\([\w, ]*\)$/
 /** The class that node:test gives to every test. */
 const NODE_CLASS = 'test'
+/** vitest gives a file as the class, and Go a package. */
+const PATH = /\/|\.[cm]?[jt]sx?$/
 
 /** A failed test of the runner. */
 interface Candidate {
   readonly test: RunTest
+  /** Its name, and its alias. */
+  readonly names: readonly string[]
   readonly parts: readonly string[]
   readonly words: ReadonlySet<string>
 }
@@ -21,9 +25,7 @@ export function withReportedSpans(
   failedInXml: readonly RunTest[],
   reported: readonly RunTest[],
 ): RunTest[] {
-  const failed = reported
-    .filter(({ result }) => result === 'failed')
-    .map((test) => ({ test, parts: partsOf(test.name), words: new Set(wordsOf(test.name)) }))
+  const failed = reported.filter(({ result }) => result === 'failed').map(candidateOf)
   const exact = byEnding(failed, (name) => name)
   const withoutParameters = byEnding(failed, (name) => name.replace(PARAMETERS, ''))
   const matches = failedInXml.map(({ xmlName }) => {
@@ -42,16 +44,22 @@ export function withReportedSpans(
   return [...joined, ...reported.filter((test) => claims.get(test) !== 1)]
 }
 
-/** Each test under its whole name, and under that name without each further suite. */
+function candidateOf(test: RunTest): Candidate {
+  const names = test.alias === undefined ? [test.name] : [test.name, test.alias]
+  return { test, names, parts: names.flatMap(partsOf), words: new Set(names.flatMap(wordsOf)) }
+}
+
+/** Each test under its whole names, and under those names without each further suite. */
 function byEnding(
   candidates: readonly Candidate[],
   spelled: (name: string) => string,
 ): Map<string, Candidate[]> {
   const found = new Map<string, Candidate[]>()
   for (const candidate of candidates) {
-    const parts = partsOf(spelled(candidate.test.name))
-    for (const at of parts.keys()) {
-      const ending = parts.slice(at).join(' ')
+    const endings = candidate.names.flatMap((name) =>
+      partsOf(spelled(name)).map((_, at, parts) => parts.slice(at).join(' ')),
+    )
+    for (const ending of new Set(endings)) {
       const namesakes = found.get(ending) ?? []
       namesakes.push(candidate)
       found.set(ending, namesakes)
@@ -78,9 +86,15 @@ function onlyOf(
   const simpleName = wordsOf(className).at(-1)
   // jest-junit repeats the name as the class.
   const hasNoClass = simpleName === undefined || className === name || className === NODE_CLASS
+  const isOfClass = ({ parts, words }: Candidate): boolean => {
+    if (hasNoClass) return true
+    if (!PATH.test(className)) return words.has(simpleName)
+    // The two paths may be relative to different folders.
+    return parts.some((it) => it.endsWith(`/${className}`) || className.endsWith(`/${it}`))
+  }
   const choices = [
     namesakes.filter(({ parts }) => parts.includes(className)),
-    hasNoClass ? namesakes : namesakes.filter(({ words }) => words.has(simpleName)),
+    namesakes.filter(isOfClass),
   ]
   return choices.find((candidates) => candidates.length === 1)?.[0]?.test
 }

@@ -22,8 +22,10 @@ function spanLineOf(fields: Fields): SpanLine | undefined {
   const { event, time, name } = fields
   const id = idOf(fields['id'])
   if (id === undefined || typeof time !== 'number' || !Number.isFinite(time)) return undefined
-  if (event === 'begin' && typeof name === 'string')
-    return { event, id, time, name, parent: idOf(fields['parent']) }
+  if (event === 'begin' && typeof name === 'string') {
+    const alias = typeof fields['alias'] === 'string' ? fields['alias'] : undefined
+    return { event, id, time, name, alias, parent: idOf(fields['parent']) }
+  }
   const result = TEST_RESULTS.find((it) => it === fields['result'])
   if (event !== 'end' || result === undefined) return undefined
   const [suite, retryOf] = [fields['suite'] === true, idOf(fields['retryOf'])]

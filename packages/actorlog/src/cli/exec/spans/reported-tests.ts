@@ -77,13 +77,14 @@ function hasRun({ attempt, span }: Placed): boolean {
 }
 
 function testOf({ attempt, span, caveat }: Placed, isFlaky: boolean): RunTest {
-  const { name, result } = attempt
+  const { name, alias, result } = attempt
   return {
     name,
     result: isFlaky ? 'flaky' : (result ?? 'failed'),
     durationMs: caveat === undefined ? span.to - span.from : undefined,
     span,
     caveat,
+    ...(result !== 'passed' && alias && { alias }),
     ...(result === undefined && { isUnfinished: true }),
   }
 }

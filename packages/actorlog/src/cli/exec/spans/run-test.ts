@@ -16,6 +16,8 @@ export interface XmlName {
 export interface RunTest extends TraceTest {
   /** Of a failed test of JUnit XML. */
   readonly xmlName?: XmlName
+  /** Of a failed test of a runner: its name in JUnit XML. */
+  readonly alias?: string
 }
 
 /** For sorting: the failed tests come first, and those that have ended before the others. */

@@ -237,6 +237,28 @@ t.test('a namesake of another class keeps its own name and span', async (t) => {
   ])
 })
 
+t.test('a namesake in another file keeps its own name and span', async (t) => {
+  const rowsOf = async (own: string, file: string) =>
+    (await read(ran(`${own} > pays`, 10, 20, 'failed'), failedXml([file, 'pays']))).rows
+  t.same(await rowsOf('b.test.ts', 'a.test.ts'), [
+    'a.test.ts > pays failed 0-10000 []',
+    'b.test.ts > pays failed 10-20 []',
+  ])
+  t.same(await rowsOf('shop/a.test.ts', 'a.test.ts'), ['a.test.ts > pays failed 10-20 []'])
+})
+
+t.test('an alias joins a test whose two names differ', async (t) => {
+  const alias = 'shop.Refund > works()'
+  const lines = [
+    { ...begin('Returns > pay back', 10), alias },
+    end('Returns > pay back', 20, 'failed'),
+  ]
+  for (const name of ['works', 'works()', 'pay back'])
+    t.same((await read(lines, failedXml(['shop.Refund', name]))).rows, [
+      `shop.Refund > ${name} failed 10-20 []`,
+    ])
+})
+
 t.test('each of many failures is listed once, also if only parentheses differ', async (t) => {
   const names = Array.from({ length: 600 }, (_, n) => `add(${n})`)
   const { rows } = await read(

@@ -9,6 +9,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
@@ -41,9 +42,24 @@ public final class TestSpansListener implements TestExecutionListener {
     String name = (isOutermost ? "" : parent.name + " > ") + test.getDisplayName();
     Begun begun = new Begun(PREFIX + COUNT.incrementAndGet(), name, parent == null);
     running.put(test.getUniqueId(), begun);
-    String shortName = name.substring(0, Math.min(name.length(), NAME_LENGTH_MAX));
-    String fields = field("name", shortName) + field("parent", parent == null ? null : parent.id);
+    String fields =
+        field("name", shortened(name))
+            + field("alias", aliasOf(test))
+            + field("parent", parent == null ? null : parent.id);
     append("begin", begun.id, System.currentTimeMillis(), fields);
+  }
+
+  /** The name in Surefire's XML, which ignores display names. Null if the test is no method. */
+  private static String aliasOf(TestIdentifier test) {
+    return test.getSource()
+        .filter(MethodSource.class::isInstance)
+        .map(source -> ((MethodSource) source).getClassName())
+        .map(className -> shortened(className + " > " + test.getLegacyReportingName()))
+        .orElse(null);
+  }
+
+  private static String shortened(String name) {
+    return name.substring(0, Math.min(name.length(), NAME_LENGTH_MAX));
   }
 
   @Override
