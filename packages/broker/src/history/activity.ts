@@ -234,6 +234,8 @@ export interface Activity {
   /** The last for each topic. */
   readonly lookups: readonly Inquiry[]
   readonly metadataRequests: readonly Inquiry[]
+  /** The clients that have named any topic in Metadata, also on connections from before the mark. */
+  readonly topicAskers: readonly string[]
   readonly autoCreations: readonly AutoCreation[]
   readonly earlyRemovals: readonly EarlyRemoval[]
   readonly logStarts: readonly LogStart[]

@@ -184,15 +184,35 @@ t.test('like lookups are one event until a pause, and a mark forgets a Fetch', a
   t.same(answers('mark'), [], 'a member is about to fetch')
 })
 
+t.test('a consumer from before the mark is known to have named a topic', async (t) => {
+  const { recorder, apply } = recording()
+  apply(0, 'positioned', { ...PLACE, offset: 0 })
+  recorder.mark(1)
+  apply(2, 'askedForTopics', { topics: ['invoices'] })
+  t.hasStrict(recorder.activity('mark', 3), { topicAskers: ['shop'] })
+})
+
 t.test('every lookup of a monitor is shown or counted', async (t) => {
   const { recorder, apply } = recording()
   const lookUp = (round: number) =>
     apply(round * 5_000, 'lookedUp', { ...PLACE, query: 'end', offset: round })
-  for (let round = 0; round < 7_000; round++) lookUp(round)
-  recorder.mark(7_000 * 5_000)
-  lookUp(7_000)
-  t.match(recorder.history('run'), { events: { length: 1_000 }, dropped: 6_001 })
+  for (let round = 0; round < 35_000; round++) lookUp(round)
+  recorder.mark(35_000 * 5_000)
+  lookUp(35_000)
+  t.match(recorder.history('run'), { events: { length: 1_000 }, dropped: 34_001 })
   t.match(recorder.history('mark'), { events: { length: 1 }, dropped: 0 })
+})
+
+t.test('a share group whose stored start is deleted begins at the start of the log', async (t) => {
+  const { recorder, apply } = recording()
+  const member = { ...PLACE, group: 'workers', memberId: 'm' }
+  apply(0, 'recordsDeleted', { ...PLACE, to: 5 })
+  apply(1, 'sharePolled', member)
+  recorder.apply(
+    { type: 'shareStarted', at: 2, lastAt: 2, ...member, offset: 2, origin: 'commit' },
+    1,
+  )
+  t.hasStrict(recorder.history('run').events.at(-1), { offset: 5, origin: undefined })
 })
 
 t.test('a member that joins a share group at work resumes nothing', async (t) => {

@@ -69,7 +69,7 @@ export class ShareReaders {
     const logStart = this.#logStarts.of(event)
     // Records may have been deleted since the start was stored.
     const offset = event.origin === 'commit' ? Math.max(event.offset, logStart) : event.offset
-    const firstOffset = event.origin === 'end' ? logStart : 0
+    const firstOffset = event.origin === 'end' || offset > event.offset ? logStart : 0
     const origin = offset > firstOffset ? event.origin : undefined
     const names = { ...this.#namesOf(event), ...placeOf(event) }
     this.#tell({ kind: 'positioned', ...names, offset, origin, isFirst: true })

@@ -35,6 +35,7 @@ export class Totals {
     deletedTopics: new Names(),
     committedTopics: new Names(),
     otherWrites: new Names(),
+    topicAskers: new Names(),
     knownTopics: new Table<KnownTopic>(),
     autoCreations: new Table<Activity['autoCreations'][number]>(),
     earlyRemovals: new Table<EarlyRemoval>(),
@@ -165,6 +166,7 @@ export class Totals {
       archivings: records.archivings.values(),
       lookups: tables.lookups.values(),
       metadataRequests: [...this.#metadataRequests.values()],
+      topicAskers: tables.topicAskers.values(),
       logStarts: copies(records.logStarts),
       transactions: copies(records.transactions),
       // Producers and admin clients list the topics too, and may share their client id with a consumer.
@@ -204,6 +206,7 @@ export class Totals {
       case 'askedForTopics':
         if (event.topics === undefined && !connection.hasWritten)
           tables.listers.add(connection, connection)
+        if (event.topics?.length) tables.topicAskers.note(client)
         for (const topic of this.#isEarlier(connection) ? [] : (event.topics ?? []))
           this.#metadataRequests.set(keyOf(client, topic), { client, topic })
         return

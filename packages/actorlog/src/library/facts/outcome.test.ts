@@ -83,6 +83,32 @@ t.test('the unread records are those that no consumer got, in any order of steps
   }
 })
 
+t.test('a cause names the client that had the partition when the record came', async (t) => {
+  await using world = await started()
+  const empty = await world.activity()
+  const place = { topic: 'orders', topicId: 'id', partition: 1 }
+  const runs = [{ from: 0, to: 1, records: 1 }]
+  const writings = [{ ...place, client: 'shop', isCompacted: false, records: 1, runs, lastAt: 50 }]
+  const factWith = (fields: Partial<Activity>) =>
+    outcomeOfBrokers(empty && { ...empty, writings, ...fields }).facts.at(-1)
+  const reading = {
+    ...{ ...place, client: 'first', group: 'billing', isEarlier: false, origin: undefined },
+    ...{ at: 1, firstAt: 1, lastAt: 10, isHeldBack: false, firstOffset: 0, highWatermark: 0 },
+  }
+  const withSecond = (partition: number, leftAt?: number) => {
+    const partitions = [{ topic: 'orders', partitions: [partition] }]
+    const second = { client: 'second', group: 'billing', topics: ['orders'], partitions, leftAt }
+    return factWith({ readings: [reading], members: [second] })
+  }
+  t.has(withSecond(1), { cause: 'never-fetched', otherClient: 'second' })
+  t.has(withSecond(1, 60), { cause: 'never-fetched', otherClient: 'second' })
+  t.has(withSecond(1, 40), { cause: 'stopped-fetching', otherClient: 'first' })
+  t.has(withSecond(0), { cause: 'stopped-fetching', otherClient: 'first' })
+
+  const clients = ['idle', 'listener', 'shop']
+  t.has(factWith({ clients, topicAskers: ['listener'] }), { idleClient: 'idle' })
+})
+
 t.test('records of a share group, and with acks=0, count as read', async (t) => {
   await using world = await started()
   const { admin } = world.cluster

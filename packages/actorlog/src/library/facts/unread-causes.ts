@@ -116,18 +116,18 @@ export class UnreadCauses {
       )
       .findLast((it) => !joined.has(keyOf(it.client, it.group)))
     this.#hasClosings = activity.closings.length > 0
+    const askers = new Set(activity.topicAskers)
     const active = new Set(
       [
         ...activity.successes.filter((it) => !CONNECTING_APIS.has(it.api)),
         ...activity.refusals,
-        ...activity.metadataRequests,
         ...activity.writings,
         ...activity.seekers,
         ...readings,
         ...members,
       ].map((it) => it.client),
     )
-    this.#idleClient = activity.clients.findLast((client) => !active.has(client))
+    this.#idleClient = activity.clients.findLast((it) => !active.has(it) && !askers.has(it))
   }
 
   /** Undefined if the brokers cannot tell. */
@@ -243,7 +243,9 @@ function whyNotFetched(
     if (hasBelow(writing, first.firstOffset)) return about('later-offset', first)
     if (last.isHeldBack) return about('open-transaction', last)
     if (last.lastAt > writing.lastAt) continue
-    const nextOwner = owners.findLast((it) => hasTakenOver(it, last))
+    const nextOwner = owners.findLast(
+      (it) => hasTakenOver(it, last) && goneAtOf(it) >= writing.lastAt,
+    )
     return nextOwner ? about('never-fetched', nextOwner) : about('stopped-fetching', last)
   }
   return undefined
@@ -255,7 +257,6 @@ function hasTakenOver(member: GroupMember, last: Start): boolean {
   return (
     group === last.group &&
     client !== last.client &&
-    goneAtOf(member) >= last.lastAt &&
     assignment.some((it) => it.topic === last.topic && it.partitions.includes(last.partition))
   )
 }
