@@ -26,12 +26,18 @@ export interface TimeSpan {
 }
 
 /** Faults and gaps match every filter, since they may explain any other event. */
-export function namesMatch(event: EventNames, { topic, group, client }: HistoryFilter): boolean {
+export function namesMatch(
+  event: EventNames,
+  { topic, group, client }: HistoryFilter,
+  matches: (name: string, wanted: string) => boolean = Object.is,
+): boolean {
   if (event.kind === 'fault' || event.kind === 'gap') return true
+  const has = (wanted: string | undefined, names: readonly (string | undefined)[]): boolean =>
+    wanted === undefined || names.some((name) => name !== undefined && matches(name, wanted))
   return (
-    (topic === undefined || event.topics.includes(topic)) &&
-    (group === undefined || event.group === group) &&
-    (client === undefined || event.client === client || event.otherClient === client)
+    has(topic, event.topics) &&
+    has(group, [event.group]) &&
+    has(client, [event.client, event.otherClient])
   )
 }
 

@@ -1,7 +1,13 @@
 // Decides what the page of a trace shows: what its filters match, which facts belong to a time, and their events.
 
 import { withEscapes } from './escapes.ts'
-import { type EventNames, type HistoryFilter, isWithin, type TimeSpan } from './history-filter.ts'
+import {
+  type EventNames,
+  type HistoryFilter,
+  isWithin,
+  namesMatch,
+  type TimeSpan,
+} from './history-filter.ts'
 import type { EventPattern, TraceEvent, TraceFact } from './trace-view.ts'
 
 /** The facts of a span, each list with the likeliest cause first. */
@@ -13,14 +19,7 @@ export interface SpanFacts {
 
 /** As `namesMatch`, but with any part of a name, in any case. The names of a trace have their escapes already. */
 export function partsMatch(names: EventNames, filter: HistoryFilter): boolean {
-  if (names.kind === 'fault' || names.kind === 'gap') return true
-  const has = (part: string | undefined, candidates: readonly (string | undefined)[]): boolean =>
-    part === undefined || candidates.some((name) => name !== undefined && hasPart(name, part))
-  return (
-    has(filter.topic, names.topics) &&
-    has(filter.group, [names.group]) &&
-    has(filter.client, [names.client, names.otherClient])
-  )
+  return namesMatch(names, filter, hasPart)
 }
 
 export function hasPart(name: string, part: string): boolean {

@@ -4,8 +4,8 @@ import { keyOf } from './tables.ts'
 
 type DeliveryEnd = HistoryEventOf<'acknowledged' | 'unacknowledged' | 'archived'>
 
-/** After a longer pause, records begin a new event, so that the history shows the pause. */
-const PAUSE_MS_MAX = 2_000
+/** After a longer pause, records and lookups begin a new event, so that the history shows the pause. */
+export const PAUSE_MS_MAX = 2_000
 
 /** Equal for events that may be one run; undefined for an event that stands alone, and ends all runs. */
 export function runKeyOf(event: HistoryEvent): string | undefined {

@@ -1,11 +1,10 @@
 // Finds the clients that have looked offsets of a topic up, and have neither fetched it nor been assigned it. Every
 // consumer looks its start up, and a later Fetch takes the event back. So it is made when the history is read.
 import type { ClientEvent, ClientEventOf } from '@actorlog/actors'
+import { PAUSE_MS_MAX } from './event-runs.ts'
 import type { HistoryEventOf } from './history-event.ts'
 import { keyOf, RecentMap } from './tables.ts'
 
-/** Like lookups with a longer pause between them are two events. */
-const PAUSE_MS_MAX = 2_000
 /** Of one event. */
 const PARTITIONS_MAX = 100
 /** Of one history, so that a monitor leaves room for other events. */
