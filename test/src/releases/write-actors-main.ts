@@ -1,12 +1,12 @@
 // Has a built checkout of a release write the journals, snapshots and changelog that `actors.test.ts` opens:
 // `node test/dist/releases/write-actors-main.js CHECKOUT test/releases/VERSION`.
-import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { clicksAt, definitionsOf, FOREVER, WRITTEN } from './actor-definitions.ts'
+import { writeArchive } from './archive.ts'
 
 const [checkout, target] = process.argv.slice(2).map((path) => resolve(path))
 if (checkout === undefined || target === undefined) throw new Error('usage: CHECKOUT FOLDER')
@@ -38,6 +38,5 @@ for (const times of [
 }
 await system.close()
 await cluster.close()
-const neutral = ['--sort=name', '--owner=0', '--group=0', '--numeric-owner', '--sparse']
-execFileSync('tar', [...neutral, '-czf', join(target, 'actors.tar.gz'), '-C', parent, 'data'])
+writeArchive(join(target, 'actors.tar.gz'), parent, 'data')
 rmSync(parent, { recursive: true })

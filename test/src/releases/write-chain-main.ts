@@ -1,12 +1,12 @@
 // Has a built checkout of a release write the topics that `chains.test.ts` opens, and then finish the chain itself:
 // `node test/dist/releases/write-chain-main.js CHECKOUT test/releases/VERSION`.
-import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { FOREVER } from './actor-definitions.ts'
+import { writeArchive } from './archive.ts'
 import { CHAIN_TOPICS, chainOf, finish, sell } from './chain-definitions.ts'
 
 /** Four hours of the first till, and two of the second. */
@@ -39,8 +39,7 @@ const options = { storage: 'durable', dir: join(parent, 'data'), port: 'auto', b
   await sell(cluster, [7], [0])
 }
 mkdirSync(target, { recursive: true })
-const neutral = ['--sort=name', '--owner=0', '--group=0', '--numeric-owner', '--sparse']
-execFileSync('tar', [...neutral, '-czf', join(target, 'chain.tar.gz'), '-C', parent, 'data'])
+writeArchive(join(target, 'chain.tar.gz'), parent, 'data')
 {
   await using cluster = await release.Cluster.start(options)
   await using system = await actors.System.start({ workers: 0, cluster })

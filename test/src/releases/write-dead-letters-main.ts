@@ -1,11 +1,11 @@
 // Has a built checkout of a release write the data directory that `dead-letters.test.ts` opens:
 // `node test/dist/releases/write-dead-letters-main.js CHECKOUT test/releases/VERSION`.
-import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { FOREVER } from './actor-definitions.ts'
+import { writeArchive } from './archive.ts'
 
 const [checkout, target] = process.argv.slice(2).map((path) => resolve(path))
 if (checkout === undefined || target === undefined) throw new Error('usage: CHECKOUT FOLDER')
@@ -54,9 +54,8 @@ const features = (await cluster.admin.describeFeatures()).map(({ name, level }) 
 }))
 await cluster.close()
 writeFileSync(join(target, 'dead-letters.expected.json'), `${JSON.stringify(features, null, 2)}\n`)
-const neutral = ['--sort=name', '--owner=0', '--group=0', '--numeric-owner', '--sparse']
 const archive = join(target, 'dead-letters.tar.gz')
-execFileSync('tar', [...neutral, '-czf', archive, '-C', parent, 'data'])
+writeArchive(archive, parent, 'data')
 rmSync(parent, { recursive: true })
 
 /** Writes a job for each key, and gives the job that acknowledgement. */

@@ -1,6 +1,5 @@
 // Has a built checkout of a release write the topics and the state directory that `entities.test.ts` opens:
 // `node test/dist/releases/write-entities-main.js CHECKOUT test/releases/VERSION`.
-import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
@@ -8,6 +7,7 @@ import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { eventually } from '@actorlog/assert/eventually'
 import { FOREVER } from './actor-definitions.ts'
+import { writeArchive } from './archive.ts'
 import {
   CENTURY_MS,
   definitionsOf,
@@ -97,7 +97,6 @@ const caller = await actors.System.start({ workers: 0, cluster })
 for (const id of ['spilled', 'unread']) await caller.entity(list, id).tell.add(new Date(1))
 await caller.close()
 await cluster.close()
-const neutral = ['--sort=name', '--owner=0', '--group=0', '--numeric-owner', '--sparse']
 const archive = join(target, 'entities.tar.gz')
-execFileSync('tar', [...neutral, '-czf', archive, '-C', parent, 'data', 'state'])
+writeArchive(archive, parent, 'data', 'state')
 rmSync(parent, { recursive: true })

@@ -1,12 +1,12 @@
 // Has a built checkout of a release write the data directory that `releases.test.ts` opens:
 // `node test/dist/releases/write-main.js CHECKOUT test/releases/VERSION`. Only the release's own code touches the data.
-import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { eventually } from '@actorlog/assert/eventually'
 import type { Cluster } from 'actorlog'
+import { writeArchive } from './archive.ts'
 import { readContents } from './contents.ts'
 
 const CODECS = ['gzip', 'snappy', 'lz4', 'zstd'] as const
@@ -39,8 +39,7 @@ const contents = await readContents(cluster)
 await cluster.chaos.kill(3)
 await cluster.close()
 writeFileSync(join(target, 'data.expected.json'), `${JSON.stringify(contents, null, 1)}\n`)
-const neutral = ['--sort=name', '--owner=0', '--group=0', '--numeric-owner', '--sparse']
-execFileSync('tar', [...neutral, '-czf', join(target, 'data.tar.gz'), '-C', parent, 'data'])
+writeArchive(join(target, 'data.tar.gz'), parent, 'data')
 rmSync(parent, { recursive: true })
 
 async function writeTopics(cluster: Cluster): Promise<void> {

@@ -1,11 +1,11 @@
 // What the programs share that have a release leave runs of a workflow. Their arguments are CHECKOUT FOLDER [OTHER].
-import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { System, workflow } from 'actorlog/actors'
+import { writeArchive } from './archive.ts'
 
 /** A system of one release, on a cluster of that release. */
 export interface Release {
@@ -37,8 +37,7 @@ export async function writeRuns(
     return await parts[part]({ system, workflow: actors.workflow, checkout, bootstrap })
   }
   await run(first, 'begin')
-  const neutral = ['--sort=name', '--owner=0', '--group=0', '--numeric-owner', '--sparse']
-  execFileSync('tar', [...neutral, '-czf', join(target, `${name}.tar.gz`), '-C', parent, 'data'])
+  writeArchive(join(target, `${name}.tar.gz`), parent, 'data')
   const results = JSON.stringify(await run(last, 'finish'), null, 2)
   writeFileSync(join(target, `${name}.expected.json`), `${results}\n`)
   rmSync(parent, { recursive: true })

@@ -1,12 +1,12 @@
 // Has a built checkout of a release write the shop that `shop.test.ts` opens, and then finish the shop itself:
 // `node test/dist/releases/write-shop-main.js CHECKOUT test/releases/VERSION`.
-import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { FOREVER } from './actor-definitions.ts'
+import { writeArchive } from './archive.ts'
 import { LEFT_AT, order, orderTheRest, SHOP_TOPICS, shopOf, totalsOf } from './shop-definitions.ts'
 
 const [checkout, target] = process.argv.slice(2).map((path) => resolve(path))
@@ -38,8 +38,7 @@ const options = { storage: 'durable', dir: join(parent, 'data'), port: 'auto', b
   }
 }
 mkdirSync(target, { recursive: true })
-const neutral = ['--sort=name', '--owner=0', '--group=0', '--numeric-owner', '--sparse']
-execFileSync('tar', [...neutral, '-czf', join(target, 'shop.tar.gz'), '-C', parent, 'data'])
+writeArchive(join(target, 'shop.tar.gz'), parent, 'data')
 {
   await using cluster = await release.Cluster.start(options)
   await using system = await actors.System.start({ workers: 0, cluster })

@@ -1,12 +1,12 @@
 // Has a built checkout of a release leave runs after a race, and then finish them for the expected results:
 // `node test/dist/releases/write-workflow-races-main.js CHECKOUT test/releases/FOLDER`.
-import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { eventually } from '@actorlog/assert/eventually'
+import { writeArchive } from './archive.ts'
 import { RACES, racesOf } from './workflow-race-definitions.ts'
 
 const WAIT_MS = 60_000
@@ -44,9 +44,7 @@ for (const isFirst of [true, false]) {
   }
   await system.close()
   await cluster.close()
-  const neutral = ['--sort=name', '--owner=0', '--group=0', '--numeric-owner', '--sparse']
-  if (isFirst)
-    execFileSync('tar', [...neutral, '-czf', join(target, 'races.tar.gz'), '-C', parent, 'data'])
+  if (isFirst) writeArchive(join(target, 'races.tar.gz'), parent, 'data')
 }
 writeFileSync(join(target, 'races.expected.json'), `${JSON.stringify(results, null, 2)}\n`)
 rmSync(parent, { recursive: true })

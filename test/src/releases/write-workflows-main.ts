@@ -1,12 +1,12 @@
 // Has a built checkout of a release write the topics that `workflows.test.ts` opens:
 // `node test/dist/releases/write-workflows-main.js CHECKOUT test/releases/FOLDER`.
-import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { eventually } from '@actorlog/assert/eventually'
+import { writeArchive } from './archive.ts'
 import { definitionsOf, VALUE } from './workflow-definitions.ts'
 
 const WAIT_MS = 60_000
@@ -48,6 +48,5 @@ await cluster.close()
 
 const key = calls.find((it) => !it.includes(' '))
 writeFileSync(join(target, 'workflows.expected.json'), `${JSON.stringify({ key }, null, 2)}\n`)
-const neutral = ['--sort=name', '--owner=0', '--group=0', '--numeric-owner', '--sparse']
-execFileSync('tar', [...neutral, '-czf', join(target, 'workflows.tar.gz'), '-C', parent, 'data'])
+writeArchive(join(target, 'workflows.tar.gz'), parent, 'data')
 rmSync(parent, { recursive: true })

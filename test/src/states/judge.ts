@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { Cluster } from 'actorlog'
+import { writeArchive } from '../releases/archive.ts'
 import { FEATURES, type FeatureName } from './features.ts'
 import { isStored, moduleOf, type Program, programOf, rightSums, type Sums } from './program.ts'
 import { type Release, runProgram, type Setting } from './run-program.ts'
@@ -34,8 +35,7 @@ export async function record(release: Release, seeds: number[], folder: string):
     for (const program of right.map((seed) => programOf(seed)).filter(isStored))
       await runProgram({ release, cluster }, program, moduleOf(program, 'constant'), 0)
     await cluster.close()
-    const neutral = ['--sort=name', '--owner=0', '--group=0', '--numeric-owner', '--sparse']
-    execFileSync('tar', [...neutral, '-czf', join(folder, DATA), '-C', parent, 'data'])
+    writeArchive(join(folder, DATA), parent, 'data')
   })
 }
 
