@@ -1,4 +1,4 @@
-// The manual and the examples as the main package ships them. Every link among them stays inside the package.
+// The manual, the changelog and the examples as the main package ships them. Every link among them stays inside the package.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { ROOT } from './workspaces.mjs'
@@ -18,6 +18,7 @@ export const LEFT_BY_EXAMPLES = [
 /** The contents of the files, by their paths in the package. */
 export function manualFiles() {
   const places = new Map([
+    ['CHANGELOG.md', 'CHANGELOG.md'],
     ...filesUnder('examples').map((path) => [path, path]),
     ...filesUnder('packages/docs')
       .filter((path) => !/^packages\/docs\/(package\.json$|internals\/)/.test(path))

@@ -21,7 +21,7 @@ import { programName } from './bundle-plugin.mjs'
 import { writeDeclarations } from './declarations.mjs'
 import { LEFT_BY_EXAMPLES, manualFiles } from './manual.mjs'
 import { ready, readyInClone } from './ready.mjs'
-import { CHECKOUT_MANIFEST, CHECKOUT_README, restoreCheckout } from './restore.mjs'
+import { CHECKOUT_MANIFEST, CHECKOUT_PAGES, restoreCheckout } from './restore.mjs'
 import { exportsOf, MAIN, neededFolders, ROOT, readManifest, thirdParty } from './workspaces.mjs'
 
 const here = relative(ROOT, cwd()).replaceAll('\\', '/')
@@ -49,14 +49,16 @@ async function prepack() {
 }
 
 function writeManual(place) {
-  for (const [path, content] of manualFiles()) {
+  const files = manualFiles()
+  if (here === '') {
+    for (const [name, kept] of Object.entries(CHECKOUT_PAGES)) renameSync(place(name), place(kept))
+    copyFileSync(join(ROOT, MAIN, 'README.md'), place('README.md'))
+  }
+  for (const [path, content] of files) {
     if (here === '' && path.startsWith('examples/')) continue // The root has them already.
     mkdirSync(dirname(place(path)), { recursive: true })
     writeFileSync(place(path), content)
   }
-  if (here !== '') return
-  renameSync(place('README.md'), place(CHECKOUT_README))
-  copyFileSync(join(ROOT, MAIN, 'README.md'), place('README.md'))
 }
 
 /** Bundles a package with its types; resolves to its package.json for users. */
@@ -77,7 +79,8 @@ async function bundled(folder, manifest) {
     default: { types: `${bundle}/${name}.d.ts`, default: `${bundle}/${name}.js` },
   })
   const documents = manifest.files.filter((path) => path.endsWith('.md'))
-  const manual = ['docs', 'examples', ...LEFT_BY_EXAMPLES.map((name) => `!examples/**/${name}`)]
+  const leftOut = LEFT_BY_EXAMPLES.map((name) => `!examples/**/${name}`)
+  const manual = ['CHANGELOG.md', 'docs', 'examples', ...leftOut]
   return {
     ...manifest,
     bin: Object.fromEntries(bins.map(([name, path]) => [name, binOf(path)])),

@@ -5,8 +5,11 @@ import { MAIN, ROOT } from './workspaces.mjs'
 
 /** Where the checkout's package.json is kept while its package is packed. */
 export const CHECKOUT_MANIFEST = '.package.checkout.json'
-/** The same for the root's README. */
-export const CHECKOUT_README = '.readme.checkout.md'
+/** The same for the pages of the root, by their names. The package has other links in them. */
+export const CHECKOUT_PAGES = {
+  'README.md': '.readme.checkout.md',
+  'CHANGELOG.md': '.changelog.checkout.md',
+}
 
 /** Restores a folder from the root, if it was changed for packing. */
 export function restoreCheckout(folder) {
@@ -15,9 +18,11 @@ export function restoreCheckout(folder) {
   for (const name of folder === '' ? ['NOTICE'] : ['NOTICE', 'LICENSE']) {
     rmSync(place(name), { force: true })
   }
-  for (const name of { '': ['docs'], [MAIN]: ['docs', 'examples'] }[folder] ?? []) {
+  for (const name of { '': ['docs'], [MAIN]: ['CHANGELOG.md', 'docs', 'examples'] }[folder] ?? []) {
     rmSync(place(name), { recursive: true, force: true })
   }
-  if (existsSync(place(CHECKOUT_README))) renameSync(place(CHECKOUT_README), place('README.md'))
+  for (const [name, kept] of Object.entries(CHECKOUT_PAGES)) {
+    if (existsSync(place(kept))) renameSync(place(kept), place(name))
+  }
   renameSync(place(CHECKOUT_MANIFEST), place('package.json'))
 }

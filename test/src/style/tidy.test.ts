@@ -22,6 +22,7 @@ const pages = [
   ...sources('examples', 'README.md'),
   ...all.flatMap(({ folder }) => sources(folder, '.md')),
   readSource('README.md'),
+  readSource('CHANGELOG.md'),
 ]
 
 /** One rule over many files: `look` names what is wrong, with its line. */

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 
 /** What a newcomer sees at the top of the repository. */
 export const TOP_LEVEL: readonly string[] = [
+  'CHANGELOG.md',
   'LICENSE',
   'README.md',
   'actors',

@@ -11,7 +11,7 @@ const pages = ['docs', 'examples'].flatMap((folder) =>
     .filter((path) => path.endsWith('.md'))
     .map((path) => join(folder, path)),
 )
-const links = ['README.md', ...pages].flatMap((page) => {
+const links = ['README.md', 'CHANGELOG.md', ...pages].flatMap((page) => {
   const prose = read(page).replace(/^```[\s\S]*?^```/gm, '')
   const found = [...prose.matchAll(/\]\((?!https?:)([^)#\s]+)/g)]
   return found.map(([, link]) => ({ page, to: join(root, dirname(page), link) }))
