@@ -26,6 +26,8 @@ export type ActorErrorCode =
   | 'ACTOR_REAL_WORLD'
   /** An actor failed: with `fail` or `escalate`, or because a handler threw the error that is the `cause`. */
   | 'ACTOR_FAILED'
+  /** A handler has refused the message by throwing a `RefusalError`. */
+  | 'ACTOR_REFUSED'
   /** A definition, an id or an option is not valid. */
   | 'ACTOR_INVALID_ARGUMENT'
   /** A worker thread cannot load the module of a definition, or does not find the definition in it. */

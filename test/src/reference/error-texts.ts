@@ -267,6 +267,8 @@ export const ACTOR_ACTIONS: Readonly<Record<string, string>> = {
   ACTOR_NOT_DETERMINISTIC:
     'Use `this.now` and `this.random()`, or read the value in a step. Let a step return it, and set no variable.',
   ACTOR_DEAD: 'Spawn it again. `system.watch` reports why an actor fails.',
+  ACTOR_REFUSED:
+    'Read the message, which the handler has written. The same call would be refused again.',
   ACTOR_DEADLOCK: 'Use `tell` for one of the calls.',
   ACTOR_FAILED: 'Read `cause`.',
   ACTOR_FENCED: 'Run only one instance with this id.',

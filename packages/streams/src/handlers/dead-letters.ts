@@ -1,4 +1,5 @@
 // What every dead letter has, of an entity or of a processor: its headers, and the event that follows its commit.
+import { isRefusal } from '@actorlog/runtime/actors'
 import type { Task } from '../engine/program/program.ts'
 import { summaryOf } from '../messages/outcomes.ts'
 import type { FailedAttempt } from './retry.ts'
@@ -20,6 +21,7 @@ export function reportDeadLetter(
       'messaging.consumer.group.name': task.program.name,
       'messaging.destination.partition.id': `${task.partition}`,
     })
-    task.thread.report({ type: 'deadLetter', name, id, message, reason: 'failed', error })
+    const reason = isRefusal(error) ? 'refused' : 'failed'
+    task.thread.report({ type: 'deadLetter', name, id, message, reason, error })
   })
 }

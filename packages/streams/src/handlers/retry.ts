@@ -5,6 +5,7 @@ import {
   checkKeys,
   codeOf,
   invalid,
+  isRefusal,
   isThenable,
   millisOf,
   type Thread,
@@ -19,7 +20,7 @@ export interface EntityRetryOptions {
   readonly attempts?: number
   /** The first pause, which is doubled up to 30 s. Default 100 ms. */
   readonly backoff?: Duration
-  /** Return false for an error that is not retried: its message is a dead letter at once. May be async. */
+  /** Return false for an error that is not retried: its message is a dead letter at once. May be async. A `RefusalError` is never retried. */
   // biome-ignore lint/suspicious/noExplicitAny: as in a promise's `catch`, only the caller knows the error's type.
   readonly if?: (error: any) => boolean | PromiseLike<boolean>
 }
@@ -49,6 +50,7 @@ export function isRetried(
   retry: Retry,
   { name, id, handler, attempts, error }: FailedAttempt,
 ): boolean | Promise<boolean> {
+  if (isRefusal(error)) return false
   if (retry.outlastsOutages === true && codeOf(error) === 'ACTOR_SERVICE_BROKEN') return true
   if (attempts >= retry.attempts) return false
   const failed = (cause: unknown): true => {

@@ -5,6 +5,7 @@ import {
   codeOf,
   messageOf,
   packThrown,
+  RefusalError,
   type Thrown,
   unpackThrown,
 } from '@actorlog/runtime/actors'
@@ -20,13 +21,16 @@ export function resultOutcome(result: unknown): string {
 }
 
 /** `askLog` has the asks of the handler that has failed, for when its asker makes it run again. */
-export function errorOutcome(error: ActorError, askLog?: AskLog): string {
+export function errorOutcome(error: ActorError | RefusalError, askLog?: AskLog): string {
   const encoded = encodeValue({
     ...packThrown(withoutCredentials(error)),
     ...(askLog && { askLog }),
   })
   if (encoded.length <= VALUE_BYTES_MAX) return `E${encoded}`
-  const short = new ActorError(error.code, summaryOf(error), { outcome: 'not-written' })
+  const short =
+    error instanceof ActorError
+      ? new ActorError(error.code, summaryOf(error), { outcome: 'not-written' })
+      : new RefusalError(summaryOf(messageOf(error)))
   return errorOutcome(short, askLog)
 }
 

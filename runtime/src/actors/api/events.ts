@@ -24,7 +24,8 @@ export type ActorEvent =
   /**
    * A tell was not finished: its actor had stopped, its mailbox was full and rejects, its arguments could not cross,
    * its actor's thread has died or cannot import its module, or the durable handler that sent it did not commit, or is
-   * not known to have. With 'failed', an entity's handler has thrown `error` in each attempt.
+   * not known to have. With 'refused', its handler has thrown the `RefusalError` in `error`. With 'failed', an entity's
+   * handler has thrown `error` in each attempt.
    */
   | {
       /** What happened. */
@@ -39,6 +40,7 @@ export type ActorEvent =
       readonly reason:
         | 'stopped'
         | 'full'
+        | 'refused'
         | 'failed'
         | 'not-encodable'
         | 'not-loadable'
@@ -59,6 +61,17 @@ export type ActorEvent =
       readonly id: string
       /** What `result()` rejects with, or the warning. */
       readonly error: unknown
+    }
+  /** The event loop of a worker thread has not turned for 10 s, so all actors of that thread wait. */
+  | {
+      /** What happened. */
+      readonly type: 'workerBlocked'
+      /** The number of the worker thread. */
+      readonly worker: number
+      /** How long it has been blocked, in milliseconds. */
+      readonly blockedMs: number
+      /** After how many milliseconds in all the thread is ended. It may be `Infinity`. */
+      readonly limitMs: number
     }
   | {
       /** What happened. */

@@ -7,6 +7,8 @@ import { assert } from '@actorlog/assert'
 import type { Clock, Millis } from '@actorlog/ports'
 import { ActorError } from '../../errors.ts'
 import { type Address, labelOf } from '../api/address.ts'
+import type { ActorEvent } from '../api/events.ts'
+import type { RefusalError } from '../api/refusal-error.ts'
 import type { Contents } from '../guards/state-contents.ts'
 import { inEmptyContext } from '../scheduling/async-context.ts'
 import { DROPPED, type FailedHandler, type Frame, type Loss, STOP } from '../transport/frames.ts'
@@ -21,6 +23,7 @@ import type { Outbox } from './outbox.ts'
 export interface AnsweringThread {
   readonly clock: Clock
   readonly peers: Peers
+  report(event: ActorEvent): void
   failureOf(window: number, ask: number, error: unknown, failed?: FailedHandler): Frame
 }
 
@@ -219,6 +222,14 @@ export class HandlerCall {
     from?.credit(window)
     // The credits of an actor's tells wait for each other. Each job of a pool holds a slot.
     if (window < 0) this.#endpoint.peers.flush(from)
+  }
+
+  /** The handler has thrown a `RefusalError`. A tell has no asker to get it, and becomes a dead letter. */
+  rejectAsRefused({ name, id }: Address, error: RefusalError): void {
+    const { message } = this
+    if (this.#envelope.ask === 0)
+      this.#endpoint.report({ type: 'deadLetter', name, id, message, reason: 'refused', error })
+    this.reject(error)
   }
 
   reject(error: unknown, failed?: FailedHandler): void {

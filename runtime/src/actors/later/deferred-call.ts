@@ -1,4 +1,5 @@
 // `this.defer()`: an answer that a later handler, or any other code of the thread, gives.
+import { isRefusal } from '../api/refusal-error.ts'
 import type { Deferred } from '../definitions/definition.ts'
 import { failureIn, type HandlerCall, refusedResult } from '../delivery/handler-call.ts'
 import { pack } from '../values/packed.ts'
@@ -54,6 +55,10 @@ export class DeferredCall implements OpenCall {
     if (!this.#isOpen) return false
     const { call } = this
     const { owner } = this.#all
+    if (isRefusal(error)) {
+      this.#answer(() => call.rejectAsRefused(owner.parts.address, error))
+      return true
+    }
     if (!call.isAsk) owner.report(call.message, error)
     this.#answer(() => call.reject(failureIn(owner.parts.address, call.message, error)))
     return true

@@ -197,7 +197,7 @@ for (const workers of [1, 0]) {
         "1 tell to fates/1 may not have been handled: the actor has stopped. The first was 'hang'.",
         "2 tells to fates/1 were dropped: the actor has stopped. The first was 'hang'.",
         "97 tells to fates/1 were dropped: the mailbox was full, and has overflow: 'reject' or a full stash. The first was 'hang'.",
-        "fates/2 lost 1 state: a handler threw, first 'fail'. With supervise: 'resume', an actor keeps its state.",
+        "fates/2 lost 1 state: a handler threw, first 'fail'. To refuse a message and keep the state, throw a RefusalError.",
       ])
     })
 

@@ -3,7 +3,7 @@
 import { describeError } from '../../errors.ts'
 import { labelOf } from '../api/address.ts'
 import type { ActorEvent } from '../api/events.ts'
-import { codeOf } from '../values/thrown.ts'
+import { codeOf, messageOf } from '../values/thrown.ts'
 
 /** Events of one kind, of the actors of one definition. */
 interface Tally {
@@ -40,7 +40,12 @@ export class Warnings {
     const hint = areHooksRunningTogether && hasMetStoppedActor(event) ? STOP_ORDER_HINT : ''
     const single = warningOf(event)
     if (single !== undefined) return process.emitWarning(single + hint, 'ActorWarning')
-    if (event.type === 'deadLetter') {
+    if (event.type === 'deadLetter' && event.reason === 'refused') {
+      const first = `The first was '${event.message}': ${messageOf(event.error)}`
+      this.#count('refused', event, 1, (count, actors) => {
+        return `${actors} refused ${counted(count, 'message')} that no asker waits for. ${first}`
+      })
+    } else if (event.type === 'deadLetter') {
       const { message, reason, outcome } = event
       const fate = outcome === 'unknown' ? 'may not have been handled' : 'dropped'
       this.#count(`${reason} ${outcome}${hint}`, event, 1, (count, actors) => {
@@ -50,7 +55,7 @@ export class Warnings {
     } else if (event.type === 'actorFailed' && event.lostStates !== undefined) {
       this.#count('state', event, event.lostStates, (count, actors) => {
         const cause = `a handler threw, first '${event.handler}'`
-        return `${actors} lost ${counted(count, 'state')}: ${cause}. With supervise: 'resume', an actor keeps its state.`
+        return `${actors} lost ${counted(count, 'state')}: ${cause}. To refuse a message and keep the state, throw a RefusalError.`
       })
     }
   }
@@ -98,6 +103,11 @@ function warningOf(event: ActorEvent): string | undefined {
     return `'${event.message}' to ${labelOf(event)} is a dead letter: ${describeError(event.error)}`
   if (event.type === 'workflowFailed' || event.type === 'workflowWarning')
     return event.error instanceof Error ? event.error.message : describeError(event.error)
+  if (event.type === 'workerBlocked') {
+    const { worker, blockedMs, limitMs } = event
+    const end = Number.isFinite(limitMs) ? ` It is ended after ${limitMs} ms in all.` : ''
+    return `Worker ${worker} has been blocked for ${blockedMs} ms, and all its actors wait.${end} If that is meant, give the pool a 'jobTimeout', or the system a 'blockedTimeout'.`
+  }
   if (event.type === 'workerDied') {
     const { worker, reason, actors, unfinished } = event
     const lines = [`Worker ${worker} died and restarts: ${reason}`]

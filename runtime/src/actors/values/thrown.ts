@@ -2,6 +2,7 @@
 // such as `code`, and would refuse the whole error for one field that holds a function.
 import { inspect, types } from 'node:util'
 import { ActorError, type ActorErrorCode } from '../../errors.ts'
+import { REFUSAL_MARK, RefusalError } from '../api/refusal-error.ts'
 import { packReusable, unpack } from './packed.ts'
 import { fromStored, toStored } from './serialized.ts'
 import type { RefTable } from './thread-ref.ts'
@@ -76,11 +77,13 @@ function packMembers(field: unknown, refs: RefTable | undefined): unknown {
   }
 }
 
-/** An error of a built-in class keeps its class; any other becomes an Error with the same name and fields. */
+/** A refusal and an error of a built-in class keep their class; any other becomes an Error with the same name and fields. */
 export function unpackThrown(thrown: Thrown, refs?: RefTable): unknown {
   if ('value' in thrown) return unpackOrError(thrown.value, refs)
   if ('errors' in thrown) return thrown.errors.map((each) => unpackThrown(each, refs))
-  const error = errorOf(thrown.name, thrown.message)
+  const error = thrown.fields.some(([key]) => key === REFUSAL_MARK)
+    ? new RefusalError(thrown.message)
+    : errorOf(thrown.name, thrown.message)
   const define = (key: string, value: unknown, enumerable: boolean): unknown =>
     Object.defineProperty(error, key, { value, enumerable, writable: true, configurable: true })
   if (error.name !== thrown.name) define('name', thrown.name, false)

@@ -21,6 +21,7 @@ export {
   type PoolStats,
   type Ref,
   type RefOf,
+  RefusalError,
   type RestartOptions,
   type ServiceDefinition,
   type ServiceOptions,

@@ -1,7 +1,7 @@
 // The asks of one attempt. Each has the same idempotency key whenever the handler runs again (`ask-numbers.ts`), and
 // is not sent at all if the message's log has its answer (`ask-log.ts`).
 
-import { invalid } from '@actorlog/runtime/actors'
+import { invalid, isRefusal } from '@actorlog/runtime/actors'
 import type { TraceHeaders } from '../../cluster/tracing.ts'
 import type { Task } from '../../engine/program/program.ts'
 import type { Destinations } from '../../handlers/destinations.ts'
@@ -153,7 +153,8 @@ export class HandlerAsks {
     const failed = (error: unknown): false => {
       const { outcome, code } = Object(error)
       const isAnswer = code === 'ACTOR_FAILED' || code === 'ACTOR_DEADLOCK'
-      if (isNumberRefusal(error) || (isAnswer && outcome === 'not-written')) return false
+      if (isRefusal(error) || isNumberRefusal(error)) return false
+      if (isAnswer && outcome === 'not-written') return false
       this.#fetched.delete(name)
       throw error
     }

@@ -1,5 +1,5 @@
 // The ends of messages that leave the partition: replies and dead letters.
-import { ActorError, messageOf } from '@actorlog/runtime/actors'
+import { ActorError, isRefusal, messageOf } from '@actorlog/runtime/actors'
 import type { Reply, Task } from '../../engine/program/program.ts'
 import { deadLetterHeaders, reportDeadLetter } from '../../handlers/dead-letters.ts'
 import { type Invocation, labelOf } from '../../messages/envelopes.ts'
@@ -42,7 +42,9 @@ export class Outcomes {
 
   /** The outcome of an ask that has failed. A handler that repeats it passes the log of its asks back. */
   failure(mail: Mail, { chain }: Invocation, text: string, cause: unknown): string {
-    const error = new ActorError('ACTOR_FAILED', text, { cause, outcome: 'not-written' })
+    const error = isRefusal(cause)
+      ? cause
+      : new ActorError('ACTOR_FAILED', text, { cause, outcome: 'not-written' })
     return errorOutcome(error, chain && passedAskLog(mail, this.#origin))
   }
 

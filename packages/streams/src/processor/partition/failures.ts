@@ -1,6 +1,6 @@
 // What becomes of a step that fails: the error that names its key, and its dead letter.
 import { ActorlogError, checkedRecord, type RawRecord as RawOutput } from '@actorlog/client'
-import { ActorError, codeOf, messageOf } from '@actorlog/runtime/actors'
+import { ActorError, codeOf, isRefusal, messageOf } from '@actorlog/runtime/actors'
 import type { Stored } from '../../engine/program/program.ts'
 import { deadLetterHeaders, reportDeadLetter } from '../../handlers/dead-letters.ts'
 import type { FailedAttempt } from '../../handlers/retry.ts'
@@ -67,7 +67,9 @@ export async function giveUp(keyed: KeyedSteps, step: Step, failure: Failure): P
   else if (step.kind === 'closed' && step.unmatched && windowing && 'gapMs' in windowing)
     extendFirst(state, step.slot, windowing)
   else if (step.kind === 'closed') state.delete(step.slot)
-  const error = errorOf(settings, step, failure.error, `It is in '${topic}'.`)
+  const error = isRefusal(failure.error)
+    ? failure.error
+    : errorOf(settings, step, failure.error, `It is in '${topic}'.`)
   reportDeadLetter(task, failedAttemptOf(settings, step, { ...failure, error }))
 }
 

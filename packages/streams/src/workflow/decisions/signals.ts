@@ -1,5 +1,5 @@
 // The signals and asks that a run has stored, and the answers to the asks. Pure.
-import { ActorError, invalid, messageOf, unpackThrown } from '@actorlog/runtime/actors'
+import { ActorError, invalid, isRefusal, messageOf, unpackThrown } from '@actorlog/runtime/actors'
 import { summaryOf } from '../../messages/outcomes.ts'
 import { canonicalHash } from '../../state/fingerprint.ts'
 import { encodeValue } from '../../state/values.ts'
@@ -129,7 +129,8 @@ export function handlerEnded(changes: Changes, entry: Entry, outcome: Outcome): 
     return
   }
   const text = `${changes.label} failed in '${name}': ${summaryOf(messageOf(cause))}`
-  const failure = (): Outcome => thrownOutcome(new ActorError('ACTOR_FAILED', text, { cause }))
+  const failure = (): Outcome =>
+    isRefusal(cause) ? outcome : thrownOutcome(new ActorError('ACTOR_FAILED', text, { cause }))
   answer(changes, request, 'error' in outcome ? failure() : outcome)
 }
 
