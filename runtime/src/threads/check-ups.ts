@@ -2,6 +2,7 @@
 // thread works, and only as often as the heartbeat needs while it is idle, since each wake-up costs CPU.
 import type { Millis } from '@actorlog/ports'
 import type { LoopLoad } from '../inspection/reports.ts'
+import { endThread } from './end-thread.ts'
 import { oldGeneration } from './heap.ts'
 import { LoopMeter } from './loop-meter.ts'
 import type { Vitals } from './vitals.ts'
@@ -52,6 +53,7 @@ export class CheckUps {
     const share = usedBytes / limitBytes
     // A single reading may include garbage that is about to be collected.
     this.#fullLooks = share > HEAP_SHARE_MAX ? this.#fullLooks + 1 : 0
-    if (this.#fullLooks > 1) throw new Error(`the heap is full to ${Math.round(share * 100)} %`)
+    if (this.#fullLooks > 1)
+      endThread(new Error(`the heap is full to ${Math.round(share * 100)} %`))
   }
 }

@@ -10,7 +10,7 @@ import type { SpawnOrder, WorkerInit, WorkerReport } from './control-plane.ts'
 import type { LinkFaults } from './link-faults.ts'
 import { RestartClock, type RestartPolicy } from './restart-policy.ts'
 import type { PeerMemory, ThreadMemory, Topology } from './topology.ts'
-import { Watch } from './vitals.ts'
+import { type Silence, Watch } from './vitals.ts'
 import { WorkerThread } from './worker-thread.ts'
 
 // A thread that is not up after this time has failed to start, which counts as a death. On a starved machine, loading
@@ -45,7 +45,7 @@ export interface SupervisorOptions {
     memory: ThreadMemory,
   ) => Omit<WorkerInit, 'port' | 'guard'>
   readonly heartbeatTimeoutMs: number
-  readonly heartbeatAdvice: string
+  readonly reasonToEnd: (thread: string, silence: Silence) => string | undefined
   readonly mayBlock: ((thread: string) => boolean) | undefined
   readonly spareDelayMs: number
   readonly spareFrom: 'start' | 'first-restart'
@@ -290,8 +290,8 @@ export class Supervisor {
     for (const { life, options } of this.#children.values()) {
       if (life?.isReady !== true || this.#options.mayBlock?.(options.name) === true) continue
       if (!life.watch.isStuck(now)) continue
-      const { heartbeatTimeoutMs, heartbeatAdvice } = this.#options
-      void this.kill(options.name, `no sign of life for ${heartbeatTimeoutMs} ms${heartbeatAdvice}`)
+      const reason = this.#options.reasonToEnd(options.name, life.watch.silence)
+      if (reason !== undefined) void this.kill(options.name, reason)
     }
   }
 

@@ -28,6 +28,7 @@ import { PauseGate } from './pause-gate.ts'
 import { Supervisor, type ThreadOptions } from './supervisor.ts'
 import { importThreadModule } from './thread-module.ts'
 import { Topology, type TopologyOptions } from './topology.ts'
+import type { Silence } from './vitals.ts'
 import type { WorkerThread } from './worker-thread.ts'
 
 const ASK_TIMEOUT_MS = 30_000
@@ -55,8 +56,8 @@ export interface ThreadSystemOptions extends TopologyOptions, OutboxOptions {
   readonly askTimeoutMs?: number
   /** A thread without a heartbeat for this long is terminated. Default 5 s. */
   readonly heartbeatTimeoutMs?: number
-  /** Follows the reason of such a termination. */
-  readonly heartbeatAdvice?: string
+  /** Asked again and again while such a thread is silent. It is terminated only once a reason is returned. */
+  readonly reasonToEnd?: (thread: string, silence: Silence) => string | undefined
   /** While it is true of a thread, that thread may go without a heartbeat. */
   readonly mayBlock?: (thread: string) => boolean
   /** How long after a start the spare worker for the next restart is begun. Default 0. */
@@ -142,7 +143,7 @@ export class ThreadSystem implements ActorSystem {
       execArgv: options.execArgv,
       spares: options.spares ?? [],
       heartbeatTimeoutMs,
-      heartbeatAdvice: options.heartbeatAdvice ?? '',
+      reasonToEnd: options.reasonToEnd ?? (() => `no sign of life for ${heartbeatTimeoutMs} ms`),
       mayBlock: options.mayBlock,
       spareDelayMs: options.spareDelayMs ?? 0,
       spareFrom: options.spareFrom ?? 'start',

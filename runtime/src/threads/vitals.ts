@@ -72,6 +72,14 @@ export class Vitals {
   }
 }
 
+/** A time without a heartbeat. */
+export interface Silence {
+  /** When the last heartbeat was seen. */
+  readonly sinceMs: Millis
+  /** Without the time in which the worker has waited for a CPU. */
+  readonly forMs: Millis
+}
+
 /** The supervisor's side: detects a worker without a heartbeat. */
 export class Watch {
   readonly #words: Int32Array
@@ -80,6 +88,7 @@ export class Watch {
   #heartbeats = -1
   #heartbeatAt: Millis = 0
   #checkedAt: Millis = 0
+  #silentMs: Millis = 0
   /** The worker's times, when it was first found without a heartbeat. */
   #before: { readonly waitedMs: Millis; readonly ranMs: Millis } | undefined
 
@@ -87,6 +96,11 @@ export class Watch {
     this.#words = words
     this.#timeoutMs = timeoutMs
     this.#probes = { cpuWaitOf, cpuTimeOf, isDebugged, ...probes }
+  }
+
+  /** After `isStuck` has returned true. */
+  get silence(): Silence {
+    return { sinceMs: this.#heartbeatAt, forMs: this.#silentMs }
   }
 
   /** True if the worker has given no heartbeat for the timeout. Call it at least four times per timeout. */
@@ -108,8 +122,8 @@ export class Watch {
     const ranMs = this.#probes.cpuTimeOf(taskId) ?? 0
     this.#before ??= { waitedMs, ranMs }
     // On an overloaded machine, a second of work can take ten, which is not the worker's fault.
-    const silentMs = now - this.#heartbeatAt - (waitedMs - this.#before.waitedMs)
-    if (silentMs <= Math.max(this.#timeoutMs, isImporting ? IMPORT_MS_MIN : 0)) return false
+    this.#silentMs = now - this.#heartbeatAt - (waitedMs - this.#before.waitedMs)
+    if (this.#silentMs <= Math.max(this.#timeoutMs, isImporting ? IMPORT_MS_MIN : 0)) return false
     if (!this.#probes.isDebugged()) return true
     // A thread at a breakpoint uses no CPU, and one in an endless loop does.
     return ranMs - this.#before.ranMs > Math.max(this.#timeoutMs, DEBUGGED_CPU_MS_MIN)

@@ -35,6 +35,7 @@ import type {
   WorkerInit,
   WorkerReport,
 } from './control-plane.ts'
+import { endThread } from './end-thread.ts'
 import type { FaultCounts, LinkFaults } from './link-faults.ts'
 import { Mesh } from './mesh.ts'
 import * as onDemand from './on-demand.ts'
@@ -133,10 +134,7 @@ export class WorkerHost implements ThreadHost, WorkerControl {
 
   failed(error: unknown): void {
     this.#loop.close()
-    // Deliberately uncaught: the error reaches the supervisor, and the thread ends.
-    setImmediate(() => {
-      throw error instanceof Error ? error : new Error(String(error))
-    })
+    setImmediate(() => endThread(error instanceof Error ? error : new Error(String(error))))
   }
 
   progressed(): void {

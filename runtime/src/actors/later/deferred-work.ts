@@ -7,12 +7,14 @@
 // line stays without a mark.
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { HandlerCall } from '../delivery/handler-call.ts'
+import type { ThreadTable } from '../transport/thread-table.ts'
 
 const marks = new AsyncLocalStorage<HandlerCall | undefined>()
 let pendingOnThread = 0
 
 /** The pending work of one instance. */
 export class DeferredWork {
+  readonly #table: Pick<ThreadTable, 'countPlainWork'>
   readonly #calls = new WeakSet<HandlerCall>()
   /** The messages whose handlers have called `defer`, and whether any such call has left a promise pending. */
   readonly #messages = new Map<string, boolean>()
@@ -20,6 +22,10 @@ export class DeferredWork {
   #isInMarkedCall = false
   #isInArgument = false
   #unmarked: HandlerCall | undefined
+
+  constructor(table: Pick<ThreadTable, 'countPlainWork'>) {
+    this.#table = table
+  }
 
   needsMark(message: string): boolean {
     return this.#count > 0 || this.#messages.get(message) === true
@@ -64,6 +70,7 @@ export class DeferredWork {
     if (this.#count++ === 0 && marks.getStore() !== call) this.#unmarked = call
     this.#messages.set(call.message, true)
     this.#calls.add(call)
+    this.#table.countPlainWork(1)
     pendingOnThread++
   }
 
@@ -85,6 +92,7 @@ export class DeferredWork {
 
   #release(count: number): void {
     this.#count -= count
+    this.#table.countPlainWork(-count)
     pendingOnThread -= count
     if (pendingOnThread === 0) marks.disable()
   }

@@ -6,6 +6,7 @@ import { ActorError } from '../../errors.ts'
 import { THREADS_MAX } from '../../threads/topology.ts'
 import { labelOf } from '../api/address.ts'
 import { invalid, STASH_SURPLUS_MAX } from '../api/options.ts'
+import { isRefusal } from '../api/refusal-error.ts'
 import type { Deferred } from '../definitions/definition.ts'
 import { CLOSED, STOPPED } from '../delivery/dropped-messages.ts'
 import {
@@ -34,7 +35,7 @@ let lastSerial = 0
 /** Stashed messages outlast a restart, as those in the mailbox do. The others end with their instance. */
 export class MessagesAside implements OpenCalls {
   readonly owner: CallOwner
-  work: DeferredWork = new DeferredWork()
+  work: DeferredWork
   readonly #stash = new Stash<Envelope>()
   readonly #open = new Map<Envelope, OpenCall>()
   /** The asks among both, by their sender and their number. */
@@ -49,6 +50,7 @@ export class MessagesAside implements OpenCalls {
 
   constructor(owner: CallOwner) {
     this.owner = owner
+    this.work = new DeferredWork(owner.endpoint.table)
   }
 
   get isAtWork(): boolean {
@@ -112,7 +114,8 @@ export class MessagesAside implements OpenCalls {
       // The work of an ended instance fails with that end, which is no failure of the next instance.
       const isNews =
         pending === this.work ? !isCausedByAbort(error, () => false) : !isCausedByEnd(error)
-      if (!answer.reject(error) && isNews) this.owner.report(call.message, error)
+      if (!answer.reject(error) && isNews && !isRefusal(error))
+        this.owner.report(call.message, error)
     }
     const accept = (): void => {
       call.sequel = deferred
@@ -128,7 +131,7 @@ export class MessagesAside implements OpenCalls {
       else begin()
     }
     deferred.isAtWork = typeof work !== 'function'
-    // Before the checks, as the work has begun, and its rejection would otherwise end the thread.
+    // Before the checks, as the work has begun, and its rejection would otherwise be a stray error.
     if (typeof work !== 'function') Promise.resolve(work).then(succeeded, failed)
     this.#checkHandler(call, 'defer')
     if (this.#hasRoomFor(call)) return accept()
@@ -206,7 +209,7 @@ export class MessagesAside implements OpenCalls {
   /** The deferred work so far is told to end, and belongs to no call from now on. */
   forgetWork(): void {
     this.work.end()
-    this.work = new DeferredWork()
+    this.work = new DeferredWork(this.owner.endpoint.table)
   }
 
   endInstance(): void {

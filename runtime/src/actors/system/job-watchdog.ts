@@ -21,8 +21,6 @@ export class JobWatchdog {
   readonly #parts: JobWatchdogParts
   /** The threads that it has told to end, until they have. */
   readonly #ending = new Set<number>()
-  /** The threads of each stop that has run out of time, until that stop is over. */
-  readonly #forcedStops = new Set<readonly number[]>()
   #timer: NodeJS.Timeout | undefined
 
   constructor(parts: JobWatchdogParts) {
@@ -32,21 +30,6 @@ export class JobWatchdog {
   /** Called for each pool that has a limit. */
   start(): void {
     this.#timer ??= setInterval(() => this.#look(), LOOK_MS).unref()
-  }
-
-  /** Whether a job within its limit may be what blocks the thread, so that `blockedTimeout` does not apply. */
-  mayBlock(worker: number): boolean {
-    const { table, clock } = this.#parts
-    if ([...this.#forcedStops].some((workers) => workers.includes(worker))) return false
-    return (
-      clock.now() < (table.blockingJobsOf(worker)?.lastDueAt ?? Number.NEGATIVE_INFINITY) + GRACE_MS
-    )
-  }
-
-  /** A stop waits for these threads, so `blockedTimeout` applies to them whatever their jobs are allowed. */
-  excuseNoJob(workers: readonly number[], until: Promise<void>): void {
-    this.#forcedStops.add(workers)
-    void until.then(() => this.#forcedStops.delete(workers))
   }
 
   died(worker: number): void {

@@ -6,12 +6,14 @@ import type { Context } from '../../context.ts'
 import { type ActorKind, type AnyKind, actorKind } from '../../kinds.ts'
 import type { EarlierDeaths } from '../definitions/fatal-calls.ts'
 import { contentsOf } from '../definitions/plain-module.ts'
+import { isCausedByEnd } from '../delivery/handler-call.ts'
 import { Importer } from '../imports/importer.ts'
 import { DefinitionLoader } from '../imports/load-definition.ts'
 import { plainSourceOf, type Source } from '../imports/source.ts'
 import { Host, type SpawnOrder } from '../life/host.ts'
 import { Endpoint, type EndpointOptions } from '../thread/endpoint.ts'
 import * as onDemand from '../thread/on-demand.ts'
+import { reportUntracedErrors } from '../thread/stray-errors.ts'
 import type { Route } from '../transport/frame-link.ts'
 import { PollLoop } from '../transport/poll-loop.ts'
 import type { Packed } from '../values/packed.ts'
@@ -58,6 +60,8 @@ class Router implements Actor<object> {
     process.on('exit', () => peers.flush())
     const host = new Host(endpoint, context.random)
     serveClosing(host)
+    // When the system ends, the asks of background loops reject.
+    reportUntracedErrors(endpoint, (error) => host.isStopping && isCausedByEnd(error))
     const importer = new Importer(host, new DefinitionLoader(tsx, endpoint.userServices))
     serveSpawns(host, importer)
     endpoint.serve('contents', async (_, module: string) =>

@@ -269,7 +269,7 @@ t.test('a dead thread fails its asks at once, and its actors come back', async (
   const fragile = await system.spawn(counter, 'fragile', { worker: 1, supervise: 'stop' })
   const witness = await system.spawn(counter, 'witness', { worker: 2 })
   witness.tell.add(7n)
-  const deaths = { exit: /code 3/, uncaught: /nobody catches this/, spin: /no sign of life/ }
+  const deaths = { exit: /code 3/, spin: /no sign of life/ }
   for (const [message, reason] of Object.entries(deaths)) {
     victim.tell.add(1n)
     const errors = await Promise.all([
@@ -286,7 +286,7 @@ t.test('a dead thread fails its asks at once, and its actors come back', async (
   await victim.ask.get()
   await system.killWorker(1)
   t.equal(await victim.ask.worker(), 1)
-  t.equal(events.filter(({ type }) => type === 'workerDied').length, 5)
+  t.equal(events.filter(({ type }) => type === 'workerDied').length, 4)
 
   await rejects(system.spawn(hidden.inner, 'x'), {
     code: 'ACTOR_NOT_LOADABLE',

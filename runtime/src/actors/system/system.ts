@@ -69,10 +69,14 @@ export interface SystemOptions {
    */
   readonly askTimeout?: Duration
   /**
-   * An async handler or hook that has not settled after this time fails its actor. It may be `Infinity`. Default 5 min.
+   * An async handler or hook that has not settled after this time fails its actor. One that computes for so long without
+   * yielding ends its worker thread. It may be `Infinity`. Default 5 min.
    */
   readonly handlerTimeout?: Duration
-  /** A worker whose event loop is blocked for this long is restarted. It may be `Infinity`. Default 10 s. */
+  /**
+   * A worker whose event loop is blocked for this long is restarted. It may be `Infinity`. By default, an entity, a
+   * processor or a workflow may block for 10 s, and any other handler for `handlerTimeout`.
+   */
   readonly blockedTimeout?: Duration
   /** The limits of each worker thread, as for Node's `Worker`. A thread that exceeds its heap is restarted. */
   readonly resourceLimits?: ResourceLimits
@@ -399,10 +403,7 @@ export class System implements AsyncDisposable {
     limit.end()
     if (isInTime) return
     for (const { worker, key } of address.targets) endpoint.notify(worker, 'kill', key)
-    this.#workers.watchdog?.excuseNoJob(
-      address.targets.map(({ worker }) => worker),
-      stopped,
-    )
+    this.#workers.blocked?.forceStop(address, stopped)
     await stopped
   }
 
@@ -664,11 +665,11 @@ export async function startParts(
     'askTimeout',
   )
   const handlerTimeoutMs = limitOf(options.handlerTimeout ?? '5m', 'handlerTimeout')
-  const blockedTimeoutMs = Math.min(
-    TIMER_MS_MAX,
-    limitOf(options.blockedTimeout ?? '10s', 'blockedTimeout'),
-  )
-  if (blockedTimeoutMs < BLOCKED_TIMEOUT_MS_MIN)
+  const blockedTimeoutMs =
+    options.blockedTimeout === undefined
+      ? undefined
+      : Math.min(TIMER_MS_MAX, limitOf(options.blockedTimeout, 'blockedTimeout'))
+  if (blockedTimeoutMs !== undefined && blockedTimeoutMs < BLOCKED_TIMEOUT_MS_MIN)
     throw invalid(`'blockedTimeout' must be at least ${BLOCKED_TIMEOUT_MS_MIN} ms.`)
   const { resourceLimits, services = [], stopOrder = 'together' } = options
   if (stopOrder !== 'together' && stopOrder !== 'reverse')

@@ -31,6 +31,7 @@ import { WATCH } from '../transport/frames.ts'
 import { PollLoop } from '../transport/poll-loop.ts'
 import { packThrown, unpackThrown } from '../values/thrown.ts'
 import { transfer } from '../values/transfer.ts'
+import { BLOCKED_MS, BlockedThreads } from './blocked-threads.ts'
 import { serveClosing } from './closing/thread-closing.ts'
 import type { Directory } from './directory.ts'
 import { JobWatchdog } from './job-watchdog.ts'
@@ -42,8 +43,6 @@ import { SpawnOrders } from './spawn-orders.ts'
 const UNUSED_BYTES = 4096
 /** A worker that loads its modules would take a core from the first messages. */
 const SPARE_DELAY_MS = 1000
-const BLOCKED_ADVICE =
-  ". If a handler computes for that long, raise 'blockedTimeout' in System.start()."
 const IMPORT_PATIENCE_MS = 10_000
 /** How long the actors of a thread that is to be replaced may take to finish their messages. */
 const RETIRE_MS = 10_000
@@ -55,8 +54,6 @@ export interface Workers {
   readonly indexes: readonly number[]
   /** Only the caller's thread has it. */
   readonly host?: Host
-  /** Undefined without worker threads. */
-  readonly watchdog?: JobWatchdog
   readonly imports?: ImportRecovery
   /** What a thread imports to get the definition; throws if it could not. */
   moduleOf(definition: AnyDefinition): string | undefined
@@ -65,6 +62,8 @@ export interface Workers {
   /** `definition` is undefined for a plain module. */
   spawn(worker: number, order: SpawnOrder, definition: AnyDefinition | undefined): Promise<void>
   kill(worker: number): Promise<void>
+  /** Undefined without worker threads. */
+  readonly blocked?: BlockedThreads
   /** Once `cutOff` has resolved, no thread is waited for, as it may not answer. */
   close(cutOff?: Promise<void>): Promise<void>
 }
@@ -100,7 +99,8 @@ export function startInline(endpoint: Endpoint, seed: string | undefined): Worke
 /** Options of `WorkerThreads.start`. */
 export interface WorkerThreadsOptions {
   readonly count: number
-  readonly blockedTimeoutMs: Millis
+  /** Undefined unless the user has set it. */
+  readonly blockedTimeoutMs: Millis | undefined
   readonly resourceLimits: ResourceLimits | undefined
   /** The threads run all modules of the process's `--import` and `--require`, and not only the loaders. */
   readonly inheritsPreloads: boolean
@@ -119,7 +119,8 @@ export class WorkerThreads implements Workers {
   readonly #main: ThreadStart = { index: MAIN, generation: 1, word: createStateWord() }
   readonly #loop: PollLoop
   readonly #orders: SpawnOrders
-  readonly watchdog: JobWatchdog
+  readonly #watchdog: JobWatchdog
+  readonly blocked: BlockedThreads
   readonly imports: ImportRecovery
   readonly #tsx: string | undefined
   /** The threads that were told to end, until they have. */
@@ -154,7 +155,7 @@ export class WorkerThreads implements Workers {
   ): Promise<WorkerThreads> {
     const { resourceLimits } = options
     const execArgv = [...flags, ...preloads]
-    let mayBlock = (_worker: number): boolean => false
+    const blocked = new BlockedThreads(endpoint, options.directory, options.blockedTimeoutMs)
     const system = await ThreadSystem.start({
       kinds: ownFile(() => new URL('./actors-thread.js', import.meta.url)),
       outlines: kinds,
@@ -167,19 +168,18 @@ export class WorkerThreads implements Workers {
       arenaBytes: UNUSED_BYTES,
       dataRingBytes: UNUSED_BYTES,
       controlRingBytes: UNUSED_BYTES,
-      mayBlock: (thread) => mayBlock(Number(thread)),
-      heartbeatTimeoutMs: options.blockedTimeoutMs,
-      heartbeatAdvice: BLOCKED_ADVICE,
+      mayBlock: (thread) => blocked.mayBlock(Number(thread)),
+      heartbeatTimeoutMs: options.blockedTimeoutMs ?? BLOCKED_MS,
+      reasonToEnd: (thread, silence) => blocked.reasonToEnd(Number(thread), silence),
       spareDelayMs: SPARE_DELAY_MS,
       spareFrom: 'first-restart',
     })
-    const workers = new WorkerThreads(endpoint, system, options, {
+    const workers = new WorkerThreads(endpoint, system, blocked, options, {
       execArgv,
       resourceLimits,
       tsx,
       serviceSettings: endpoint.options.serviceSettings,
     })
-    mayBlock = (worker) => workers.watchdog.mayBlock(worker)
     try {
       await Promise.all(workers.indexes.map((index) => workers.#connect(index)))
     } catch (error) {
@@ -192,6 +192,7 @@ export class WorkerThreads implements Workers {
   private constructor(
     endpoint: Endpoint,
     system: ThreadSystem,
+    blocked: BlockedThreads,
     options: WorkerThreadsOptions,
     trials: TrialOptions,
   ) {
@@ -205,7 +206,7 @@ export class WorkerThreads implements Workers {
     const { peers, table, clock } = endpoint
     this.#loop = new PollLoop(this.#main.word, endpoint.poll)
     peers.loop = this.#loop
-    this.watchdog = new JobWatchdog({
+    this.#watchdog = new JobWatchdog({
       table,
       clock,
       workers: this.indexes,
@@ -216,6 +217,7 @@ export class WorkerThreads implements Workers {
       },
       kill: (worker, reason) => void this.kill(worker, reason),
     })
+    this.blocked = blocked
     this.imports = this.#recoverImports(trials)
     this.#unwatch = system.watch((event) => this.#changed(event))
   }
@@ -233,10 +235,15 @@ export class WorkerThreads implements Workers {
     return Promise.any(asked).catch((failure: AggregateError) => Promise.reject(failure.errors[0]))
   }
 
-  async spawn(worker: number, order: SpawnOrder): Promise<void> {
+  async spawn(
+    worker: number,
+    order: SpawnOrder,
+    definition: AnyDefinition | undefined,
+  ): Promise<void> {
     this.imports.checkAllowed(worker, sourceOf(order))
+    if (definition?.runsWithoutServices === true) this.blocked.partitionNames.add(definition.name)
     const { jobTimeoutMs = Number.POSITIVE_INFINITY } = order.address
-    if (Number.isFinite(jobTimeoutMs) && !this.#options.isDebugged) this.watchdog.start()
+    if (Number.isFinite(jobTimeoutMs) && !this.#options.isDebugged) this.#watchdog.start()
     await this.#orders.send(worker, order)
   }
 
@@ -247,7 +254,7 @@ export class WorkerThreads implements Workers {
 
   async close(cutOff?: Promise<void>): Promise<void> {
     this.#unwatch()
-    this.watchdog.close()
+    this.#watchdog.close()
     const trialsEnded = this.imports.close()
     for (const { end } of this.#retiring.values()) end()
     await Promise.all([this.#system.close(cutOff), trialsEnded])
@@ -368,7 +375,7 @@ export class WorkerThreads implements Workers {
     this.#starts.delete(worker)
     // The thread may have died between signaling a sleeper and waking it, after which no other thread would wake it.
     for (const { word } of [this.#main, ...this.#starts.values()]) Atomics.notify(word, 0)
-    this.watchdog.died(worker)
+    this.#watchdog.died(worker)
     endpoint.peers.down(worker, generation, reason)
     // The thread's next start says which of its actors have not come back.
     for (const target of this.#options.directory

@@ -2,9 +2,11 @@
 // for the former, so they happen in a process.
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
+import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { fatal } from '../fixtures/fatal-actor.ts'
-import { messageOf, type Ref, System } from '../index.ts'
+import { careless } from '../fixtures/refusing.ts'
+import { type ActorEvent, messageOf, type Ref, System } from '../index.ts'
 
 const PROGRAM = fileURLToPath(new URL('../fixtures/stray-program.js', import.meta.url))
 const TRACED = 'a: awaited late\nrejected: thrown\nc: after the end\nd: not awaited\n'
@@ -48,4 +50,30 @@ t.test('a call that keeps ending its thread is refused, and no other', async (t)
     /'pay' of order\/a is not called, .* died in it 2 times: the thread exited with code 3/,
   )
   t.equal(await ref.ask['handle']('fine'), 'fine')
+})
+
+t.test("a plain actor's stray errors are reported, and end no thread", async (t) => {
+  await using system = await System.start({ workers: 1 })
+  const events: ActorEvent[] = []
+  system.watch((event) => events.push(event))
+  const ref: Ref = await system.spawn(careless, 'a')
+  await ref.ask.add(5)
+  const ways = ['rejection', 'timer', 'microtask', 'emitter']
+  for (const [at, way] of ways.entries()) {
+    await ref.ask[way]()
+    await eventually(() => events.length > at, { intervalMs: 1 })
+  }
+  t.equal(await ref.ask.add(0), 5)
+  t.match(
+    events,
+    ways.map((message) => ({ type: 'actorFailed', name: 'worker', id: '1', error: { message } })),
+  )
+})
+
+t.test('a broken invariant of the library is no stray error, and ends its thread', async (t) => {
+  await using system = await System.start({ workers: 1 })
+  const event = new Promise((resolve) => system.watch(resolve))
+  const ref: Ref = await system.spawn(careless, 'a')
+  await ref.ask.invariant()
+  t.match(await event, { type: 'workerDied', reason: /the library is in order/ })
 })

@@ -1,6 +1,9 @@
-// Traces an unhandled rejection or an uncaught exception to the handler that has left it behind, so that it does not
-// end the thread, and with it the work of every other key. Only the asynchronous context shows whose it is.
+// Keeps an unhandled rejection or an uncaught exception from ending a thread, and with it the work of all other actors.
+// Only the asynchronous context shows whose error it is. Following that context slows down every promise of the thread,
+// so the handlers of plain actors are not traced.
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { AssertionError } from '@actorlog/assert'
+import { endThread } from '../../threads/end-thread.ts'
 import type { Thread } from '../definitions/extension.ts'
 import type { HandlerOrigin } from '../definitions/fatal-calls.ts'
 import { inEmptyContext } from '../scheduling/async-context.ts'
@@ -32,23 +35,52 @@ let announced: TracedCall | undefined
  * Throws without calling it if the call keeps ending the thread (`fatal-calls.ts`).
  */
 export function traceHandler(
-  thread: Pick<Thread, 'report' | 'fatalCalls'>,
+  thread: Pick<Thread, 'report' | 'fatalCalls' | 'table'>,
   origin: HandlerOrigin,
   work: () => unknown,
 ): unknown {
   if (!isIntercepting) intercept()
   const call = new TracedCall(thread, origin)
-  const { fatalCalls } = thread
-  const result = current.run(call, fatalCalls ? () => fatalCalls.run(origin, work) : work)
+  const { fatalCalls, table } = thread
+  let result: unknown
+  table?.countRunningPartitionCalls(1)
+  try {
+    result = current.run(call, fatalCalls ? () => fatalCalls.run(origin, work) : work)
+  } finally {
+    table?.countRunningPartitionCalls(-1)
+  }
   if (!isThenable(result)) return result
+  table?.countPendingPartitionCalls(1)
   return new Promise((resolve, reject) => {
     call.reject = reject
     const settle = (how: (value: unknown) => void) => (value: unknown) => {
+      table?.countPendingPartitionCalls(-1)
       call.reject = undefined
       how(value)
     }
     Promise.resolve(result).then(settle(resolve), settle(reject))
   })
+}
+
+/** For a worker. On the main thread, an error that is not traced may be the application's own. */
+export function reportUntracedErrors(
+  thread: Pick<Thread, 'index' | 'report'>,
+  isExpected: (error: unknown) => boolean,
+): void {
+  const report = (handler: string, error: unknown): void => {
+    // A bug of the library may have left any actor of the thread in disorder.
+    if (error instanceof AssertionError) endThread(error)
+    if (isExpected(error)) return
+    const id = `${thread.index}`
+    thread.report({ type: 'actorFailed', name: 'worker', id, handler, error, isAsk: false })
+  }
+  process.on('unhandledRejection', (error) => report('unhandledRejection', error))
+  // With --unhandled-rejections=strict, a rejection comes as both events.
+  process.on('uncaughtException', (error, origin) => {
+    if (origin === 'uncaughtException') report(origin, error)
+  })
+  // Without a listener, Node warns if a reported rejection gets a `catch` after all.
+  process.on('rejectionHandled', () => {})
 }
 
 /**

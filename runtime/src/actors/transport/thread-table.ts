@@ -23,8 +23,23 @@ const ABANDONED = 7
 /** The started instances whose hook `stop` has not been called. */
 const HOOKS = 8
 const RUNNING_HOOKS = 9
+/** The running hooks and the pending deferred promises of plain actors. */
+const PLAIN_WORK = 13
+/** The calls of entities, processors and workflows: those that have not returned, and those that have not settled. */
+const RUNNING_PARTITION_CALLS = 14
+const PENDING_PARTITION_CALLS = 15
 
 const NO_LIMIT = -1
+
+/** Whose code may be running on a thread. */
+export interface OpenCode {
+  /** A function of an entity, a processor or a workflow has been called, and has not returned. */
+  readonly isInPartitionCall: boolean
+  /** The promise of such a function is pending. */
+  readonly hasPartitionCalls: boolean
+  /** A handler, a hook or deferred work of a plain or durable actor is unfinished. */
+  readonly hasPlainCalls: boolean
+}
 
 /** One thread's view of the table. */
 export class ThreadTable {
@@ -81,6 +96,18 @@ export class ThreadTable {
     this.#cells[this.#row + OTHER_HANDLERS] = this.#at(this.#row + OTHER_HANDLERS) + by
   }
 
+  countPlainWork(by: number): void {
+    this.#add(PLAIN_WORK, by)
+  }
+
+  countRunningPartitionCalls(by: number): void {
+    this.#add(RUNNING_PARTITION_CALLS, by)
+  }
+
+  countPendingPartitionCalls(by: number): void {
+    this.#add(PENDING_PARTITION_CALLS, by)
+  }
+
   addLimitedJob(limitMs: Millis, dueAt: Millis): void {
     this.#limited.set(limitMs, { count: (this.#limited.get(limitMs)?.count ?? 0) + 1, dueAt })
     this.#showLimitedJobs()
@@ -124,6 +151,15 @@ export class ThreadTable {
     return this.#at(thread * ROW + CALL_DUE_AT) !== 0
   }
 
+  openCodeOf(thread: number): OpenCode {
+    const isSet = (column: number): boolean => this.#at(thread * ROW + column) !== 0
+    return {
+      isInPartitionCall: isSet(RUNNING_PARTITION_CALLS),
+      hasPartitionCalls: isSet(PENDING_PARTITION_CALLS),
+      hasPlainCalls: [CALL_DUE_AT, LAST_DUE_AT, OTHER_HANDLERS, PLAIN_WORK].some(isSet),
+    }
+  }
+
   /** When an async job of the thread is due, at the latest. */
   firstDueAtOf(thread: number): Millis {
     return this.#at(thread * ROW + FIRST_DUE_AT) || Number.POSITIVE_INFINITY
@@ -150,6 +186,10 @@ export class ThreadTable {
 
   #at(index: number): number {
     return this.#cells[index] as number
+  }
+
+  #add(column: number, by: number): void {
+    this.#cells[this.#row + column] = this.#at(this.#row + column) + by
   }
 
   #showLimitedJobs(): void {

@@ -280,7 +280,11 @@ export class Runs implements Extension {
     let turn: Turn
     try {
       const take = (): Promise<Turn> => takeTurn(input, message, kept, refusal, test)
-      turn = await (traceHandler({ report }, origin, take) as Promise<Turn>)
+      turn = await (traceHandler(
+        { report, table: task.thread.table },
+        origin,
+        take,
+      ) as Promise<Turn>)
       // Node announces a rejection that nothing handles only afterwards, and its warning belongs in this commit.
       if (turn.hasFailure) await sleep(task.client.doors, 0)
     } finally {

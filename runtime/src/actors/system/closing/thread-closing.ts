@@ -2,7 +2,7 @@
 import type { Millis } from '@actorlog/ports'
 import { labelOf, type Target } from '../../api/address.ts'
 import { CLOSED } from '../../delivery/dropped-messages.ts'
-import { drop, isCausedByEnd } from '../../delivery/handler-call.ts'
+import { drop } from '../../delivery/handler-call.ts'
 import type { Cell } from '../../life/cell.ts'
 import type { Host } from '../../life/host.ts'
 import { finish, stopAfterMailbox, whenGone } from '../../life/stopping.ts'
@@ -10,7 +10,6 @@ import { settlesWithin } from '../../scheduling/time-limit.ts'
 import { HASTY_CLOSE_MS } from '../../services/thread-services.ts'
 import { MAIN, SERVICES_CLOSED } from '../../thread/endpoint.ts'
 import { STOP } from '../../transport/frames.ts'
-import { messageOf } from '../../values/thrown.ts'
 
 /** An actor without a parent that has the hook `stop`, or a descendant with it. */
 export interface HookedRoot extends Target {
@@ -148,8 +147,6 @@ async function awaitEarlierHooks({ earlierCleaning }: Host): Promise<void> {
 /** Drops each message that waits on this thread. A running handler goes on, but its caller waits no more. */
 function endWaiting(host: Host): void {
   host.isClosing = host.isStopping = host.isRefusing = true
-  if (host.endpoint.index !== MAIN)
-    process.off('unhandledRejection', warnOfRejection).on('unhandledRejection', warnOfRejection)
   host.endpoint.channels.endWaiting()
   for (const actor of host.actors.values()) {
     actor.aside?.cutOff()
@@ -158,15 +155,6 @@ function endWaiting(host: Host): void {
       drop(envelope, CLOSED)
     actor.wake()
   }
-}
-
-/** The ask of a background loop rejects now, which must not end its worker before the hooks have run. */
-function warnOfRejection(error: unknown): void {
-  if (!isCausedByEnd(error))
-    process.emitWarning(
-      `A promise was rejected during close(): ${messageOf(error)}`,
-      'ActorWarning',
-    )
 }
 
 /** A hook should not meet a half-changed state, so a handler or start that holds it up has a moment to end. */
