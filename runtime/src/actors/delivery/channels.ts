@@ -51,6 +51,8 @@ export class Channels {
   readonly pools: Map<number, PoolChannel> = new Map()
   /** The channels to actors with a full stash, by key. */
   readonly slowed: Map<string, MailboxChannel> = new Map()
+  /** The channels to actors whose messages wait on this thread, by key. */
+  readonly backlogs: Map<string, MailboxChannel> = new Map()
   /** The promises of tells that `close` has dropped. Their loops would send more, so they go on waiting. */
   readonly parked: (() => void)[] = []
   readonly freeQueues: FreeQueues = new FreeQueues()
@@ -71,6 +73,11 @@ export class Channels {
   get jobValues(): JobValues {
     this.#jobValues ??= new JobValues()
     return this.#jobValues
+  }
+
+  /** The threads with actors that have not finished a message of this thread. */
+  get receivingThreads(): number[] {
+    return [...new Set(this.#windows.flatMap((channel) => channel?.target.worker ?? []))]
   }
 
   /** Returns the number by which credits reach the channel, until it has no message in flight. */

@@ -30,7 +30,9 @@ export class MailboxChannel extends Channel implements AskRoute, Window {
    * After the timeout of `close`, the promises of tells wait for their credits. So a loop that goes on does not fill
    * the mailbox again, ahead of the messages of the hooks.
    */
-  #lateTells: Fifo<{ readonly number: number; readonly accept: () => void }> | undefined
+  #areTellsLate = false
+  /** What waits until so many messages have returned their credits. */
+  #afterCredits: Fifo<{ readonly number: number; readonly accept: () => void }> | undefined
   #window = 0
   #waiting: Fifo<Outgoing> | undefined
   #sent = 0
@@ -103,8 +105,8 @@ export class MailboxChannel extends Channel implements AskRoute, Window {
     if (!this.isFull) this.#transmit(message, args, ask)
     else if (ask !== undefined) this.#wait({ message, args, ask, accepted: undefined })
     else return new Promise((accepted) => this.#wait({ message, args, ask, accepted }))
-    if (this.#lateTells === undefined || ask !== undefined) return ACCEPTED
-    return new Promise((accept) => this.#lateTells?.push({ number: this.#sent, accept }))
+    if (!this.#areTellsLate || ask !== undefined) return ACCEPTED
+    return new Promise((accept) => this.#acceptAt(this.#sent, accept))
   }
 
   protected sendStop(): void {
@@ -155,8 +157,23 @@ export class MailboxChannel extends Channel implements AskRoute, Window {
     return false
   }
 
+  /**
+   * Sends the waiting messages beyond the capacity, so that news can follow them without waiting for any handler. Each
+   * still holds back its sender, and counts as waiting, until the mailbox would have had room.
+   */
+  sendBacklog(): void {
+    for (const outgoing of this.#waiting ?? []) {
+      this.#sendOutgoing(outgoing)
+      this.#acceptAt(Math.max(this.#credited + 1, this.#sent - this.address.capacity), () => {
+        this.all.waiting--
+        outgoing.accepted?.()
+      })
+    }
+    this.#endBacklog()
+  }
+
   endWaiting(): void {
-    if (this.#waiting !== undefined) this.#lateTells ??= new Fifo()
+    this.#areTellsLate ||= this.#waiting !== undefined
     for (const { message, args, ask, accepted } of this.#waiting ?? []) {
       this.all.waiting--
       if (accepted !== undefined) this.all.parked.push(accepted)
@@ -166,7 +183,7 @@ export class MailboxChannel extends Channel implements AskRoute, Window {
         this.#skip(args)
       }
     }
-    this.#waiting = undefined
+    this.#endBacklog()
   }
 
   close(): void {
@@ -174,7 +191,7 @@ export class MailboxChannel extends Channel implements AskRoute, Window {
       discard(next.args)
       next.accepted?.()
     }
-    for (const { accept } of this.#lateTells ?? []) accept()
+    for (const { accept } of this.#afterCredits ?? []) accept()
     this.pace?.close()
   }
 
@@ -182,7 +199,7 @@ export class MailboxChannel extends Channel implements AskRoute, Window {
     this.#credited += count
     assert(this.#credited <= this.#sent, 'each message returns one credit')
     this.all.owner.table.countUnfinished(-count)
-    const late = this.#lateTells
+    const late = this.#afterCredits
     while (late?.first !== undefined && late.first.number <= this.#credited) late.shift()?.accept()
     const large = this.#large
     while (large?.[0] !== undefined && large[0].number <= this.#credited)
@@ -196,15 +213,29 @@ export class MailboxChannel extends Channel implements AskRoute, Window {
   #sendWaiting(waiting: Fifo<Outgoing>): void {
     while (waiting.count > 0) {
       if (this.isFull) return
-      const { message, args, ask, accepted } = waiting.shift() as Outgoing
+      const outgoing = waiting.shift() as Outgoing
       this.all.waiting--
-      if (message === STOP) this.all.sendStop(this.target)
-      else if (ask === undefined || this.all.owner.asks.isOpen(ask))
-        this.#transmit(message, args, ask)
-      else this.#skip(args)
-      accepted?.()
+      this.#sendOutgoing(outgoing)
+      outgoing.accepted?.()
     }
+    this.#endBacklog()
+  }
+
+  #sendOutgoing({ message, args, ask }: Outgoing): void {
+    if (message === STOP) this.all.sendStop(this.target)
+    else if (ask === undefined || this.all.owner.asks.isOpen(ask))
+      this.#transmit(message, args, ask)
+    else this.#skip(args)
+  }
+
+  #endBacklog(): void {
     this.#waiting = undefined
+    this.all.backlogs.delete(this.target.key)
+  }
+
+  #acceptAt(number: number, accept: () => void): void {
+    this.#afterCredits ??= new Fifo()
+    this.#afterCredits.push({ number, accept })
   }
 
   /** The arguments of a message that has ended while it waited. */
@@ -238,7 +269,10 @@ export class MailboxChannel extends Channel implements AskRoute, Window {
   }
 
   #wait(outgoing: Outgoing): void {
-    this.#waiting ??= new Fifo()
+    if (this.#waiting === undefined) {
+      this.#waiting = new Fifo()
+      this.all.backlogs.set(this.target.key, this)
+    }
     this.#waiting.push(outgoing)
     this.all.waiting++
   }

@@ -1,14 +1,15 @@
 // The actors that one thread watches. One watch for each actor serves all listeners of the thread.
 import type { Address, Target } from '../api/address.ts'
 import type { StopReason } from '../api/stop-reason.ts'
+import type { Endpoint } from '../thread/endpoint.ts'
 import { WATCH, WATCH_RESTARTS } from '../transport/frames.ts'
 import type { Peers } from '../transport/peers.ts'
 import type { Packed } from '../values/packed.ts'
 
-type Listener = (reason: StopReason) => void
+/** With `isEarly`, the last messages of that actor may not have arrived yet. */
+export type Listener = (reason: StopReason, actor: Target, isEarly: boolean) => void
 
-interface Watch {
-  readonly worker: number
+interface Watch extends Target {
   readonly stopped: Set<Listener>
   restarted?: Set<Listener>
   /** The reason if its thread does not know the actor. */
@@ -28,12 +29,19 @@ export class Watches {
     this.#errorIn = errorIn
   }
 
-  /** Calls `stopped` once all actors of an address have stopped; the returned function cancels that. */
-  add({ targets }: Address, stopped: Listener): () => void {
+  /**
+   * Calls `stopped` once all actors of an address have stopped; the returned function cancels that. `delayed` may hold
+   * back the news of each.
+   */
+  add(
+    { targets }: Address,
+    stopped: (reason: StopReason) => void,
+    delayed: (listener: Listener) => Listener = (listener) => listener,
+  ): () => void {
     let left = targets.length
-    const listener: Listener = (reason) => {
+    const listener = delayed((reason) => {
       if (--left === 0) stopped(reason)
-    }
+    })
     const sets = targets.map((target) => this.#watchOf(target).stopped.add(listener))
     return () => {
       for (const listeners of sets) listeners.delete(listener)
@@ -54,16 +62,30 @@ export class Watches {
     }
   }
 
-  restarted(key: string, type: StopReason['type'], thrown: Packed): void {
-    this.#notify(this.#watches.get(key)?.restarted ?? [], type, thrown)
+  restarted(
+    key: string,
+    type: StopReason['type'] | undefined,
+    isEarly: boolean,
+    thrown: Packed,
+  ): void {
+    const watch = this.#watches.get(key)
+    if (watch?.restarted === undefined) return
+    const reason = this.#reasonOf(type ?? watch.absence, thrown)
+    for (const listener of watch.restarted) listener(reason, watch, isEarly)
   }
 
-  terminated(key: string, type: StopReason['type'] | undefined, thrown: Packed): void {
+  terminated(
+    key: string,
+    type: StopReason['type'] | undefined,
+    isEarly: boolean,
+    thrown: Packed,
+  ): void {
     this.onTerminated?.(key)
     const watch = this.#watches.get(key)
     if (watch === undefined) return
     this.#watches.delete(key)
-    this.#notify(watch.stopped, type ?? watch.absence, thrown)
+    const reason = this.#reasonOf(type ?? watch.absence, thrown)
+    for (const listener of watch.stopped) listener(reason, watch, isEarly)
   }
 
   /** The thread's next start knows which of its actors have come back. */
@@ -77,21 +99,40 @@ export class Watches {
   }
 
   close(): void {
-    for (const key of [...this.#watches.keys()]) this.terminated(key, 'closed', undefined)
+    for (const key of [...this.#watches.keys()]) this.terminated(key, 'closed', false, undefined)
   }
 
-  #notify(listeners: Iterable<Listener>, type: StopReason['type'], thrown: Packed): void {
-    const cause = thrown !== undefined && { error: this.#errorIn(thrown) }
-    for (const listener of listeners) listener({ type, ...cause })
+  #reasonOf(type: StopReason['type'], thrown: Packed): StopReason {
+    return thrown === undefined ? { type } : { type, error: this.#errorIn(thrown) }
   }
 
   #watchOf({ worker, key }: Target): Watch {
     let watch = this.#watches.get(key)
     if (watch === undefined) {
-      watch = { worker, stopped: new Set(), absence: 'unknown' }
+      watch = { worker, key, stopped: new Set(), absence: 'unknown' }
       this.#watches.set(key, watch)
       this.#peers.at(worker).send([WATCH, key])
     }
     return watch
+  }
+}
+
+/**
+ * Holds news back until what its actor had sent is in the mailbox of the actor with the key `watcher`, or without a key
+ * in every mailbox. `life/last-messages.ts` has the other end.
+ */
+export function behindMessages(
+  thread: Pick<Endpoint, 'call' | 'index' | 'table'>,
+  watcher: string | undefined,
+  listener: Listener,
+): Listener {
+  return (reason, actor, isEarly) => {
+    const { worker, key } = actor
+    const passOn = (): void => listener(reason, actor, false)
+    const mayBeUnderWay =
+      watcher === undefined && worker !== thread.index && thread.table.underWayOf(worker) > 0
+    if (!isEarly && !mayBeUnderWay) return passOn()
+    // If the call fails, the thread or the system has ended, and no further message will come.
+    thread.call(worker, 'the system', 'lastMessages', key, watcher).then(passOn, passOn)
   }
 }

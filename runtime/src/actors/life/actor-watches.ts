@@ -6,6 +6,7 @@ import type { StopReason } from '../api/stop-reason.ts'
 import { serialOf } from '../definitions/keys.ts'
 import type { HandlerCall } from '../delivery/handler-call.ts'
 import { Envelope, type Handler } from '../delivery/mailbox.ts'
+import { behindMessages, type Listener } from '../delivery/watches.ts'
 import type { Instance } from './instance.ts'
 
 /** The watches of one instance. */
@@ -42,8 +43,10 @@ export class ActorWatches {
       this.remove(ref)
       return isFamily || !cell.host.isStopping
     }
-    const cancel = cell.endpoint.watches.add(address, (reason) =>
-      this.#enqueue('terminated', ref, reason, isNews),
+    const cancel = cell.endpoint.watches.add(
+      address,
+      (reason) => this.#enqueue('terminated', ref, reason, isNews),
+      (listener) => this.#behindMessages(listener),
     )
     this.#cancels.set(ref, cancel)
   }
@@ -69,11 +72,19 @@ export class ActorWatches {
       if (--unheard > 0) this.#enqueue('restarted', ref, latest, isNews)
       return true
     }
-    const cancel = endpoint.watches.addForRestarts(address, (reason) => {
-      latest = reason
-      if (unheard++ === 0) this.#enqueue('restarted', ref, reason, isNews)
-    })
+    const cancel = endpoint.watches.addForRestarts(
+      address,
+      this.#behindMessages((reason) => {
+        latest = reason
+        if (unheard++ === 0) this.#enqueue('restarted', ref, reason, isNews)
+      }),
+    )
     this.#restartCancels.set(ref, cancel)
+  }
+
+  #behindMessages(listener: Listener): Listener {
+    const { endpoint, parts } = this.#instance.cell
+    return behindMessages(endpoint, parts.key, listener)
   }
 
   /** `isNews` is asked when the message's turn has come. */

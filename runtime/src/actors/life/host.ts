@@ -13,6 +13,7 @@ import type { Peer } from '../transport/peer.ts'
 import { pack } from '../values/packed.ts'
 import { packThrown } from '../values/thrown.ts'
 import { type ActorParts, Cell } from './cell.ts'
+import { LastMessages } from './last-messages.ts'
 import { finish } from './stopping.ts'
 
 /** An actor that the system spawns. */
@@ -41,10 +42,12 @@ export class Host implements Receiver {
   readonly earlierCleaning: Set<Cell> = new Set()
   readonly actors: Map<string, Cell> = new Map()
   readonly #pools = new Map<string, PoolIntake>()
+  readonly #lastMessages: LastMessages
 
   constructor(endpoint: Endpoint, random: Random) {
     this.endpoint = endpoint
     this.random = random
+    this.#lastMessages = new LastMessages(endpoint)
     endpoint.receiver = this
     endpoint.serve('kill', (_, key: string) => this.#kill(key))
     endpoint.serve('jobs', (from, pool: string, offer: QueueOffer) =>
@@ -99,7 +102,9 @@ export class Host implements Receiver {
 
   get isIdle(): boolean {
     return (
-      this.endpoint.channels.busy === 0 && [...this.actors.values()].every((each) => each.isIdle)
+      this.endpoint.channels.busy === 0 &&
+      this.#lastMessages.requests === 0 &&
+      [...this.actors.values()].every((each) => each.isIdle)
     )
   }
 
@@ -132,6 +137,7 @@ export class Host implements Receiver {
     actor.intake?.remove(actor)
     if (actor.intake?.members.size === 0) this.#pools.delete(pool)
     actor.parent?.children?.delete(actor)
+    this.#lastMessages.stopped(actor, reason)
     this.announce(TERMINATED, key, actor.watchers, reason)
   }
 
@@ -143,9 +149,10 @@ export class Host implements Receiver {
     reason: StopReason,
   ): void {
     const { refs, peers } = this.endpoint
+    const isEarly = this.#lastMessages.mayBeLeft(key)
     for (let left = watchers; left !== 0; left &= left - 1) {
       const thrown = 'error' in reason ? pack(packThrown(reason.error, refs), refs) : undefined
-      peers.at(lowestThreadOf(left)).send([news, key, reason.type, thrown])
+      peers.at(lowestThreadOf(left)).send([news, key, reason.type, isEarly, thrown])
     }
   }
 
@@ -157,7 +164,8 @@ export class Host implements Receiver {
 
   watch(from: Peer, key: string): void {
     const actor = this.actors.get(key)
-    if (actor === undefined) return from.send([TERMINATED, key, undefined, undefined])
+    if (actor === undefined)
+      return from.send([TERMINATED, key, undefined, this.#lastMessages.mayBeLeft(key), undefined])
     actor.watchers |= 1 << from.index
   }
 

@@ -40,6 +40,7 @@ import {
 } from '../definitions/keys.ts'
 import { type FunctionsOf, nameOfModule } from '../definitions/plain-module.ts'
 import { closedError } from '../delivery/open-asks.ts'
+import { behindMessages } from '../delivery/watches.ts'
 import { importableUrlOf } from '../imports/load-definition.ts'
 import type { ImportListener, ImportWatch } from '../imports/recovery.ts'
 import { OTHER_DEFINITION, plainSourceOf, type Source } from '../imports/source.ts'
@@ -394,7 +395,8 @@ export class System implements AsyncDisposable {
     const endpoint = this.#endpoint
     const { address, outlet } = endpoint.refs.partsOf(ref)
     const timeoutMs = limitOf(options.timeout ?? endpoint.askTimeoutMs, 'timeout')
-    const stopped = this.terminated(ref)
+    if (endpoint.isClosed) return
+    const stopped = new Promise<void>((resolve) => endpoint.watches.add(address, () => resolve()))
     for (const { key } of address.targets) this.#directory.stopping(key)
     // Not held for the commit of a durable handler that awaits this call.
     inEmptyContext(() => outlet.stop())
@@ -407,7 +409,10 @@ export class System implements AsyncDisposable {
     await stopped
   }
 
-  /** Resolves when the actor has stopped, or the system has closed. Rejects with the signal's reason. */
+  /**
+   * Resolves when the actor has stopped and its messages have reached their mailboxes, or when the system has closed.
+   * Rejects with the signal's reason.
+   */
   terminated(
     ref: Ref<unknown>,
     options: {
@@ -424,10 +429,14 @@ export class System implements AsyncDisposable {
         cancel()
         reject(signal?.reason)
       }
-      const cancel = this.#endpoint.watches.add(address, () => {
-        signal?.removeEventListener('abort', abort)
-        resolve()
-      })
+      const cancel = this.#endpoint.watches.add(
+        address,
+        () => {
+          signal?.removeEventListener('abort', abort)
+          resolve()
+        },
+        (listener) => behindMessages(this.#endpoint, undefined, listener),
+      )
       signal?.addEventListener('abort', abort, { once: true })
     })
   }

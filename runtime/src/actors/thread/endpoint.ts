@@ -258,9 +258,9 @@ export class Endpoint implements Thread, ChannelOwner {
       case WATCH_RESTARTS:
         return this.receiver?.watchRestarts(from, frame[1], frame[2])
       case RESTARTED:
-        return this.watches.restarted(frame[1], frame[2], frame[3])
+        return this.watches.restarted(frame[1], frame[2], frame[3], frame[4])
       case TERMINATED:
-        return this.watches.terminated(frame[1], frame[2], frame[3])
+        return this.watches.terminated(frame[1], frame[2], frame[3], frame[4])
       case ABORT:
         return this.receiver?.abort(from, frame[1], frame[2])
       case WAKE:

@@ -86,10 +86,17 @@ export type Frame =
   | [type: typeof WATCH, key: string]
   /** Follows a WATCH. With `hasDied`, the watch is older than the thread, so it has missed a restart. */
   | [type: typeof WATCH_RESTARTS, key: string, hasDied: boolean]
-  /** A new instance has started. The reason is that of the instance before it. */
-  | [type: typeof RESTARTED, key: string, reason: StopReason['type'], error: Packed]
-  /** The reason is undefined for an actor that the thread no longer knows. */
-  | [type: typeof TERMINATED, key: string, reason: StopReason['type'] | undefined, error: Packed]
+  /**
+   * An actor has stopped, or a new instance of it has started. The reason is that of the instance that has ended, and
+   * undefined for an actor that the thread no longer knows. With `isEarly`, the frame may be ahead of its last messages.
+   */
+  | [
+      type: typeof TERMINATED | typeof RESTARTED,
+      key: string,
+      reason: StopReason['type'] | undefined,
+      isEarly: boolean,
+      error: Packed,
+    ]
   /** The caller no longer waits for this ask. `key` is that of an actor or of a pool. */
   | [type: typeof ABORT, key: string, ask: number]
   /** The queue of this pool has a job. */

@@ -148,3 +148,32 @@ t.test('close delivers the tells that wait for a commit', async (t) => {
   await closing.close({ timeout: '30s' })
   t.same(await Promise.all((await spawn('jo', 'kim')).map((ref) => ref.ask.get())), [70, 130])
 })
+
+for (const end of ['stop', 'kill'] as const)
+  t.test(`'terminated' follows the tells that leave with the last commit: ${end}`, async (t) => {
+    const payer = actor(`payer-${end}`, {
+      journal: `payers-${end}`,
+      state: () => ({ paid: 0 }),
+      on: {
+        pay(s, to: Ref) {
+          for (; s.paid < 3000; s.paid++) void to.tell.credit()
+          if (end === 'stop') this.stop()
+          else void system.stop(this.self, { timeout: 0 })
+        },
+      },
+    })
+    const ref = await system.spawn(payer, 'p')
+    const creditsAtEnd = new Promise((resolve) => {
+      const payee = actor(`payee-${end}`, {
+        state: () => ({ credits: 0 }),
+        start() {
+          this.watch(ref)
+          void ref.tell.pay(this.self)
+        },
+        on: { credit: (s) => s.credits++ },
+        terminated: ({ credits }) => resolve(credits),
+      })
+      void system.spawn(payee, 'p')
+    })
+    t.equal(await creditsAtEnd, 3000)
+  })
