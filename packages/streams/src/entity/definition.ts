@@ -8,7 +8,6 @@ import {
   invalid,
   type MessagesOf,
   millisOf,
-  noteCall,
 } from '@actorlog/runtime/actors'
 import { partitionActor } from '../engine/group/partition-actor.ts'
 import {
@@ -112,7 +111,7 @@ export function entity<State extends object, On extends Handlers<never>>(
     throw invalid(
       `The name of an entity has 1 to 200 of the characters a-z A-Z 0-9 . _ -, unlike '${name}'.`,
     )
-  return noteCall(defineKind(name, options, `entity '${name}'`), entity, options)
+  return defineKind(name, options, `entity '${name}'`)
 }
 
 /** `label` follows 'the' in errors. */

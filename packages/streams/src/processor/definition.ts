@@ -8,7 +8,6 @@ import {
   invalid,
   limitOf,
   millisOf,
-  noteCall,
 } from '@actorlog/runtime/actors'
 import { partitionActor, type RunnableDefinition } from '../engine/group/partition-actor.ts'
 import type { Program } from '../engine/program/program.ts'
@@ -248,7 +247,7 @@ export function processor<
     start: (task) => ProcessorLogic.start(settings, task),
   }
   return {
-    ...noteCall(partitionActor(name, module, program), processor, options),
+    ...partitionActor(name, module, program),
     settings,
     processor: { input: settings.inputs[0].name, changelog, sessionTimeoutMs, hasState },
   }

@@ -6,7 +6,6 @@ import {
   checkNoGenerator,
   invalid,
   millisOf,
-  noteCall,
 } from '@actorlog/runtime/actors'
 import { PROGRAM_OPTIONS, type ProgramOptions } from '../engine/program/program-options.ts'
 import { defineKind, NAME, PARTITIONS } from '../entity/definition.ts'
@@ -119,10 +118,7 @@ export function workflow(
     // A caller asks for the result again after each timeout, which is no error.
     ['attempted', 'resume', 'expire', 'result', 'schedule'],
   )
-  return Object.assign(
-    { ...noteCall(definition, workflow, options), workflow: name },
-    { [SETTINGS]: settings },
-  )
+  return Object.assign({ ...definition, workflow: name }, { [SETTINGS]: settings })
 }
 
 function handlerOf(

@@ -96,7 +96,7 @@ export class Importer {
   async #loadAndCompare(order: SpawnOrder): Promise<AnyDefinition> {
     const definition = await this.loadInTime(sourceOf(order))
     const given: Signature | undefined = order.signature && JSON.parse(order.signature)
-    if (isExport(given, signatureOf(definition, 'export'))) {
+    if (isExport(given, signatureOf(definition))) {
       this.#accepted.set(order.address.name, { order, definition })
       return definition
     }

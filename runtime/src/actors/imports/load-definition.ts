@@ -7,6 +7,7 @@ import { ActorError } from '../../errors.ts'
 import { whileImporting } from '../../threads/vitals.ts'
 import { type AnyDefinition, isDefinition } from '../definitions/definition.ts'
 import { definitionOfModule } from '../definitions/plain-module.ts'
+import { forgetLoads } from '../inference/index.ts'
 import type { ThreadServices } from '../services/thread-services.ts'
 import { codeOf, messageOf } from '../values/thrown.ts'
 import * as onDemand from './on-demand.ts'
@@ -123,6 +124,7 @@ export class DefinitionLoader {
     try {
       return await this.#import(count === 0 ? module : urlOfAttempt(module, count + 1))
     } catch (cause) {
+      forgetLoads()
       this.#failures.set(module, { cause, count: count + 1 })
       if (cause instanceof Object && earlier.includes(cause)) this.#remembered.add(module)
       else this.#repeatable.add(module)

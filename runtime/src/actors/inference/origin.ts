@@ -1,125 +1,130 @@
-// Tells the definition that a module exports from another definition with the same name and module, such as a factory
-// makes. Functions cannot be compared across threads, and under Jest or vitest the main thread cannot import the module
-// without running it a second time. So each thread notes how a definition came to be, and the notes are compared: a
-// module makes its definitions in the same order on every thread.
+// Notes where a definition was made, so that a worker can tell its module's export from another definition with the
+// same name and module, such as a factory makes. Objects cannot be compared across threads. Nor can the main thread
+// import the module to look: the module may be awaiting this very spawn, and a test runner would run it a second time.
+//
+// An export is made while a file loads, and a file makes its definitions with the same calls on every thread.
+import { realpathSync } from 'node:fs'
 import querystring from 'node:querystring'
-import { threadId } from 'node:worker_threads'
+import { fileURLToPath } from 'node:url'
+import { isActorThread } from '../api/actor-thread.ts'
+import { callSites } from './call-sites.ts'
 
-/** How a definition was made on its thread. */
+/** How a definition was made on its thread. Each definition has an object of its own. */
 export interface Origin {
-  /** Whether the code of its module had a part in the call. */
-  readonly isByModule: boolean
-  /** Counts the definitions that agree in name, module and `isByModule`, from 1. Negative if unknown. */
-  readonly serial: number
-  /** The files of its synchronous callers up to the module, the nearest first, without folders and endings. */
-  readonly callers: readonly string[]
-  /** The paths of all its synchronous callers, the nearest first. */
-  readonly paths: readonly string[]
-  readonly modulePath: string
-  /** Set by `literal-call.ts`. */
-  call?: LiteralCall | undefined
+  /** Undefined if no file was loading, as in a test or a handler. Such a definition is no export. */
+  readonly load: Load | undefined
+  /** The line and column of each call from the top level of that file to the definition. */
+  readonly calls: string
+  /** How many definitions the load had made before this one: in all, and with the same calls. */
+  readonly index: number
+  readonly repeat: number
 }
 
-/** A call of `actor` or its like at the top level of a file. */
-export interface LiteralCall {
+/** One run of a file's top level, with its definitions of one name and module. */
+export interface Load {
+  /** The real path. An ES module has its query too, since Node runs it anew for each. */
   readonly file: string
-  readonly line: number
-  /** The source of its functions, and of all its options. */
-  readonly functions: readonly string[]
-  readonly text: string
-}
-
-interface Series {
-  /** The calls that have made the first definition. */
-  readonly firstCalls: string
-  /** The URL of the outermost call if Node runs it as an ES module, which it does only once for each URL. */
-  readonly url: string | undefined
+  /** Node itself runs the file as an ES module, and so only once. */
+  readonly isEsModule: boolean
+  readonly countByCalls: Map<string, number>
+  count: number
   /** False while the code that has made the first definition still runs, which may be a loop. */
   hasYielded: boolean
-  count: number
 }
 
-const SERIES_MAX = 10_000
-const FRAMES_MAX = 30
+const LOADS_MAX = 10_000
+/** The code that runs the top level of a file: Node's, Jest's, vitest's and Vite's. */
+const LOADER =
+  /^node:internal\/modules\/|node_modules[\\/](jest-runtime|vitest|vite|vite-node)[\\/]/
+/** A worker adds these to a module's URL, to repeat a failed import. */
+const RETRY_PARAMETERS = ['attempt', 'tsx-namespace']
 
-const allSeries = new Map<string, Series>()
+const loads = new Map<string, Load>()
 
 /** For a definition that is being made. */
 export function nextOrigin(name: string, module: string): Origin {
-  const sites = callSites()
-  const stem = stemOf(module)
-  const files = sites.map((site) => site.getFileName() ?? site.getEvalOrigin() ?? '')
-  const stems = files.map(stemOf)
-  // A module that merely requires a file comes after Node's loader, and has no part in that file's calls.
-  const loaderAt = files.findIndex((file) => file.startsWith('node:'))
-  const ownStems = loaderAt < 0 ? stems : stems.slice(0, loaderAt)
-  const isByModule = ownStems.includes(stem)
-  const depth = isByModule ? stems.lastIndexOf(stem) + 1 : ownStems.length
-  const ownFiles = files
-    .slice(0, isByModule ? ownStems.lastIndexOf(stem) + 1 : ownStems.length)
-    .filter((file, at) => file !== '' && sites[at]?.isAsync?.() !== true)
-  const callers = [...new Set(ownFiles)].map(stemOf)
-  const syncFiles = files
-    .slice(0, ownStems.length)
-    .filter((file, at) => file !== '' && sites[at]?.isAsync?.() !== true)
-  const made = {
-    isByModule,
-    callers,
-    paths: [...new Set(syncFiles)].map(pathOf),
-    modulePath: pathOf(module),
+  const sites = sitesUpToTopLevel()
+  const calls = sites.map((site) => `${site.getLineNumber()}:${site.getColumnNumber()}`).join()
+  const top = sites.at(-1)
+  const load = top && loadOf(fileNameOf(top), [name, module], calls)
+  if (load === undefined) return { load, calls, index: 0, repeat: 0 }
+  const repeat = load.countByCalls.get(calls) ?? 0
+  load.countByCalls.set(calls, repeat + 1)
+  return { load, calls, index: load.count++, repeat }
+}
+
+/** A worker calls this when an import has failed, because its next attempt runs the files again. */
+export function forgetLoads(): void {
+  loads.clear()
+}
+
+/** Empty if the call comes from no file's top level, neither directly nor through an `await`. */
+function sitesUpToTopLevel(): NodeJS.CallSite[] {
+  const sites = callSites(nextOrigin, Number.POSITIVE_INFINITY).filter((site) => {
+    const file = fileNameOf(site)
+    return LOADER.test(file) || (file !== '' && !file.startsWith('node:'))
+  })
+  const isTopLevel = (site: NodeJS.CallSite, at: number): boolean => {
+    const caller = sites[at + 1]
+    return beginsFile(site) || (caller !== undefined && LOADER.test(fileNameOf(caller)))
   }
-  const calls = sites
-    .slice(0, depth)
-    .map((site) => `${site.getLineNumber()}:${site.getColumnNumber()}`)
-    .join()
-  const url = files[depth - 1]?.startsWith('file:') ? files[depth - 1] : undefined
-  const key = JSON.stringify([name, module, isByModule])
-  const known = allSeries.get(key)
-  // The same calls at a later time: the module runs again, after a failed import or a test runner's `resetModules`.
-  const runsAgain =
-    known?.hasYielded === true &&
-    known.firstCalls === calls &&
-    (url === undefined || url !== known.url)
-  if (known !== undefined && !runsAgain) return { ...made, serial: ++known.count }
-  // No two threads then agree.
-  if (known === undefined && allSeries.size >= SERIES_MAX) return { ...made, serial: -1 - threadId }
-  const series: Series = { firstCalls: calls, url, hasYielded: false, count: 1 }
-  allSeries.set(key, series)
+  return sites.slice(0, sites.findIndex(isTopLevel) + 1)
+}
+
+/** After an `await`, the top level of an ES module has no loader behind it. */
+function beginsFile(site: NodeJS.CallSite): boolean {
+  const isAtStart = site.getEnclosingLineNumber() === 1 && site.getEnclosingColumnNumber() === 1
+  return isAtStart && !site.getFunctionName()
+}
+
+function loadOf(fileName: string, identity: readonly string[], calls: string): Load | undefined {
+  const key = JSON.stringify([fileName, ...identity])
+  const known = loads.get(key)
+  if (known !== undefined && !runsAgain(known, calls)) return known
+  if (known === undefined && loads.size >= LOADS_MAX) return undefined
+  const isEsModule = fileName.startsWith('file:')
+  const file = isEsModule ? fileOfUrl(new URL(fileName)) : realPathOf(pathOf(fileName))
+  const load: Load = { file, isEsModule, countByCalls: new Map(), count: 0, hasYielded: false }
+  loads.set(key, load)
   // Not `queueMicrotask`, which fake timers replace.
   void Promise.resolve().then(() => {
-    series.hasYielded = true
+    load.hasYielded = true
   })
-  return { ...made, serial: 1 }
+  return load
 }
 
-/** As objects, since the text of a stack would have Node read source maps. They begin with the caller of `below`. */
-export function callSites(below?: (...args: never[]) => unknown): NodeJS.CallSite[] {
-  const { prepareStackTrace, stackTraceLimit } = Error
-  const holder: { stack?: NodeJS.CallSite[] | string } = {}
-  Reflect.set(Error, 'prepareStackTrace', (_: unknown, sites: NodeJS.CallSite[]) => sites)
-  Reflect.set(Error, 'stackTraceLimit', FRAMES_MAX)
-  Error.captureStackTrace(holder, below)
-  const sites = Array.isArray(holder.stack) ? holder.stack : []
-  Reflect.set(Error, 'prepareStackTrace', prepareStackTrace)
-  Reflect.set(Error, 'stackTraceLimit', stackTraceLimit)
-  return sites
+/**
+ * The first calls again, at a later time, as after a test runner's `resetModules`. A loop with an `await` looks the
+ * same. A worker counts such a loop as one load, so its definitions never agree with the caller's.
+ */
+function runsAgain(load: Load, calls: string): boolean {
+  const [firstCalls] = load.countByCalls.keys()
+  return load.hasYielded && !load.isEsModule && calls === firstCalls && !isActorThread()
 }
 
-/** Without folder and ending, since a test may run `src/order.ts` and have the threads import `dist/order.js`. */
-export function stemOf(pathOrUrl: string): string {
-  return pathOf(pathOrUrl)
-    .replace(/^.*\//s, '')
-    .replace(/\.\w+$/, '')
+function fileNameOf(site: NodeJS.CallSite): string {
+  return site.getFileName() ?? site.getEvalOrigin() ?? ''
 }
 
-/** With forward slashes. tsx runs CommonJS from a `data:` URL that ends with the file's path. */
-function pathOf(pathOrUrl: string): string {
-  const url = pathOrUrl.startsWith('file:') ? pathOrUrl.replace(/[?#].*/, '') : pathOrUrl
-  const path = /^(file|data):/.test(url) ? querystring.unescape(url) : url
-  // Vite escapes the spaces in a path.
+function fileOfUrl(url: URL): string {
+  for (const name of RETRY_PARAMETERS) url.searchParams.delete(name)
+  return `${realPathOf(fileURLToPath(url))}${url.search}${url.hash}`
+}
+
+/** Vite escapes the spaces in a path. tsx runs CommonJS from a `data:` URL that ends with the file's path. */
+function pathOf(fileName: string): string {
+  const text = fileName.startsWith('data:') ? querystring.unescape(fileName) : fileName
   return querystring
-    .unescape(path)
-    .replace(/^file:\/\/(\/(?=\w:))?|^data:.*filePath=/s, '')
+    .unescape(text)
+    .replace(/^data:.*filePath=/s, '')
     .replace(/(\.\w+)\?[^/\\]*$/, '$1')
-    .replaceAll('\\', '/')
+}
+
+function realPathOf(path: string): string {
+  try {
+    return realpathSync.native(path)
+  } catch {
+    // The code is in no file, as with a `data:` URL, and its name must do.
+    return path
+  }
 }

@@ -2,7 +2,7 @@
 // the handler, so the mere ask proves nothing. V8's async stack trace shows who waits for a promise.
 import { types } from 'node:util'
 import { ActorError } from '../../errors.ts'
-import { callSites } from './origin.ts'
+import { callSites } from './call-sites.ts'
 
 /** A handler may keep the promise, and await it only after something else. */
 const PAUSES_MS = [1, 10, 100, 1000, 5000]

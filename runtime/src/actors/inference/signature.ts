@@ -1,14 +1,23 @@
 // Decides whether the definition that a module exports on a worker thread is the definition that the caller has given.
 import type { ServiceUser } from '../services/service.ts'
-import * as onDemand from './on-demand.ts'
 import type { Origin } from './origin.ts'
 
 /** What two threads compare of a definition. */
-export interface Signature extends Origin {
-  /** The user has declared that it is the export. */
+export interface Signature {
+  /** The user has listed it in `sameAsExport`. */
   readonly isDeclared: boolean
   /** Those of its handlers, services and topics. They show a module that has read other arguments on a worker. */
   readonly names: string
+  /** Undefined if no file has made the definition while it loaded. */
+  readonly place: Place | undefined
+}
+
+/** The file that has made a definition, and which of that file's definitions with this name it is. */
+interface Place {
+  readonly file: string
+  readonly isEsModule: boolean
+  readonly byCalls: string
+  readonly byOrder: string
 }
 
 /** What a signature reads of a definition. */
@@ -21,34 +30,35 @@ interface Signed {
 /** Undefined for a plain module, which only the threads import. */
 export function signatureOf(
   { origin, behavior, topicNames }: Signed,
-  role: 'given' | 'declared' | 'export',
+  isDeclared = false,
 ): Signature | undefined {
   if (origin === undefined) return undefined
   const services = behavior.services?.map(({ name }) => name)
+  const names = JSON.stringify([Object.keys(behavior.on), services, topicNames])
+  return { isDeclared, names, place: placeOf(origin) }
+}
+
+/** The totals show a file that makes further definitions on one of the threads, which shifts the others. */
+function placeOf({ load, calls, index, repeat }: Origin): Place | undefined {
+  if (load === undefined) return undefined
   return {
-    ...origin,
-    names: JSON.stringify([Object.keys(behavior.on), services, topicNames]),
-    // Its text is long, and each spawn sends it.
-    call: role === 'export' || !origin.isByModule ? origin.call : undefined,
-    isDeclared: role === 'declared',
+    file: load.file,
+    isEsModule: load.isEsModule,
+    byCalls: `${calls} ${repeat} of ${load.countByCalls.get(calls)}`,
+    byOrder: `${index} of ${load.count}`,
   }
 }
 
-/** The file that has made the export must have made the given definition too. A module may only pass the export on. */
 export function isExport(given: Signature | undefined, exported: Signature | undefined): boolean {
   if (given === undefined || exported === undefined) return given === exported
   if (given.names !== exported.names) return false
-  if (given.isDeclared) return true
-  const maker = exported.callers.at(-1)
-  // A factory's file may have the name of the file that calls it, as `lib/order.js` and `prod/order.js` do.
-  const countIn = ({ callers }: Signature): number => callers.filter((it) => it === maker).length
-  const hasSameNames =
-    exported.isByModule === given.isByModule
-      ? countIn(given) >= countIn(exported)
-      : given.isByModule
-  return (
-    ((hasSameNames && onDemand.hasSameMaker(given, exported)) ||
-      onDemand.isCopy(given.call, exported.call)) &&
-    given.serial === exported.serial
-  )
+  return given.isDeclared || isSamePlace(given.place, exported.place)
+}
+
+function isSamePlace(given: Place | undefined, exported: Place | undefined): boolean {
+  if (given === undefined || given.file !== exported?.file) return false
+  if (given.byCalls === exported.byCalls) return true
+  // Jest, vitest and hooks of `require` compile a file in their own way, so it has other lines than on a worker.
+  const mayHaveOtherLines = !given.isEsModule || !exported.isEsModule
+  return mayHaveOtherLines && given.byOrder === exported.byOrder
 }

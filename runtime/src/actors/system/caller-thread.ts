@@ -42,8 +42,8 @@ export class CallerThreadRules {
   signatureOf(definition: AnyDefinition): string | undefined {
     const outline = outlineOf(definition)
     if (!this.#signatures.has(outline)) {
-      const role = this.#declared.has(definition.origin) ? 'declared' : 'given'
-      this.#signatures.set(outline, JSON.stringify(signatureOf(definition, role)))
+      const isDeclared = this.#declared.has(definition.origin)
+      this.#signatures.set(outline, JSON.stringify(signatureOf(definition, isDeclared)))
     }
     return this.#signatures.get(outline)
   }
@@ -55,7 +55,7 @@ export class CallerThreadRules {
     if (this.#warned.size === this.#warned.add(name).size) return
     const cure = this.#declared.has(definition.origin)
       ? 'The two have other handlers, services or topics.'
-      : 'If the two are the same, as in two bundles, keep the threads with "sameAsExport: [definition]" in System.start().'
+      : 'If the two are the same, as in two bundles or in a source and its build, keep the threads with "sameAsExport: [definition]" in System.start().'
     process.emitWarning(
       `The given definition '${name}' is not known to be the definition that ${module} exports on a worker thread, so it runs on the caller's thread. ${cure} To give a definition its database, its settings or a fake, export it once with "services: [Bank]", where Bank = service('bank', { open }). Then pass "services: [Bank.withSettings({ url })]" or "[Bank.withValue(fake)]" to System.start().`,
       'ActorWarning',

@@ -2,6 +2,18 @@
 import { actor } from 'actorlog/actors'
 import { Light } from './light'
 
+export const withPower = (watts: number) =>
+  actor('socket', {
+    module: import.meta.url,
+    on: {
+      power() {
+        return `${watts} W on ${this.worker}`
+      },
+    },
+  })
+
+export const socket = withPower(60)
+
 export const lamp = actor('lamp', {
   module: import.meta.url,
   state: () => ({ light: Light.Off, switched: 0n }),

@@ -2,11 +2,9 @@
 import { System } from 'actorlog/actors'
 import { counter } from './counter.mjs'
 
-const system = await System.start({ workers: 1 })
-const ref = await system.spawn(
-  { ...counter, module: `${new URL('counter.mts', import.meta.url)}` },
-  'c',
-)
+const typed = { ...counter, module: `${new URL('counter.mts', import.meta.url)}` }
+const system = await System.start({ workers: 1, sameAsExport: [typed] })
+const ref = await system.spawn(typed, 'c')
 ref.tell.add(2n)
 console.log(await ref.ask.get())
 await system.close()

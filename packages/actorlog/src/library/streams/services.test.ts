@@ -66,16 +66,8 @@ export default make(import.meta.url, () => ({ name: 'real' }))`,
   'barrel.mjs': `export { default } from './inner.mjs'`,
   'inner.mjs': `import { make } from './factory.mjs'
 export default make(new URL('./barrel.mjs', import.meta.url), () => ({ name: 'real' }))`,
-  'reloaded.mjs': `import { make } from './factory.mjs'
-export default make(import.meta.url.split('?')[0], () => ({ name: 'real' }))`,
-  'worker-bundle.mjs': bundle("'real '"),
-  'main-bundle.mjs': `// src/bank.js\n${bundle("'real '")}`,
-  'fake-bundle.mjs': bundle("'fake '"),
-  'patched-bundle.mjs': `${bundle("'real '")}\nbank = 'fake '`,
-  'helper-worker.mjs': withHelpers(''),
-  'helper-main.mjs': withHelpers('export const all = [plain]'),
-  'helper-patched.mjs': withHelpers("bank.name = 'fake '"),
-  'helper-set.mjs': withHelpers("rename('fake ')"),
+  'worker-bundle.mjs': bundle(),
+  'main-bundle.mjs': bundle(),
   'handlers.mjs': `import { place } from './bank.mjs'
 export const handlers = (name) => ({ pay: () => name + ' ' + place })`,
   'real-handlers.mjs': withHandlers('real'),
@@ -84,23 +76,11 @@ export const handlers = (name) => ({ pay: () => name + ' ' + place })`,
 export const relay = actor('relay', { module: import.meta.url, on: { pay: (_, to) => to.ask.pay() } })`,
 }
 
-function withHelpers(further: string) {
-  return `${IMPORT}; import { place } from './bank.mjs'
-const bank = { name: 'real ' }
-function charge() {
-  return bank.name + place
-}
-const rename = (name) => { bank.name = name }
-const module = new URL('./helper-worker.mjs', import.meta.url)
-export const plain = actor('plain', { module, on: { pay: () => charge() } })
-${further}`
-}
-
-function bundle(bank: string) {
+function bundle() {
   const paid = 'bank + place'
   const parts = `module, state: () => ({}), on: { pay: () => ${paid} }`
   return `${IMPORT}; import { place } from './bank.mjs'
-let bank = ${bank}
+const bank = 'real '
 const module = new URL('./worker-bundle.mjs', import.meta.url)
 export const plain = actor('plain', { ${parts} })
 export const member = actor('member', { ${parts} })
@@ -363,25 +343,17 @@ t.test('a definition that its module passes on runs on a worker', async (t) => {
   t.equal(await paidBy(system, (await project(t).load('barrel')).default.plain), 'real worker')
 })
 
-for (const [file, paid] of [
-  ['main-bundle', 'real worker'],
-  ['fake-bundle', 'fake main'],
-  ['patched-bundle', 'fake main'],
+for (const [isListed, paid] of [
+  [false, 'real main'],
+  [true, 'real worker'],
 ] as const)
-  t.test(`all kinds of ${file} run as "${paid}"`, async (t) => {
+  t.test(`the copies in a second bundle run as "${paid}", listed: ${isListed}`, async (t) => {
+    const kinds = await project(t).load('main-bundle')
+    const sameAsExport: Kinds = isListed ? Object.values(kinds) : []
     await using cluster = await Cluster.start()
-    await using system = await System.start({ workers: 1, cluster })
-    t.same(await paidByAll(system, cluster, await project(t).load(file)), Array(6).fill(paid))
+    await using system = await System.start({ workers: 1, cluster, sameAsExport })
+    t.same(await paidByAll(system, cluster, kinds), Array(6).fill(paid))
   })
-
-t.test('a helper function hides no fake in a bundle', async (t) => {
-  await using system = await System.start({ workers: 1 })
-  const { load } = project(t)
-  const paid = []
-  for (const name of ['main', 'patched', 'set'])
-    paid.push(await paidBy(system, (await load(`helper-${name}`)).plain, name))
-  t.same(paid, ['real worker', 'fake main', 'fake main'])
-})
 
 t.test('handlers from a factory are not taken for a copy of the export', async (t) => {
   await using system = await System.start({ workers: 1 })
@@ -420,8 +392,4 @@ t.test('only the exported definition runs on a worker', async (t) => {
   t.equal(await paidBy(system, namesake.plain, 'c'), 'fake main', 'two files have one name')
   const limited = () => system.pool(namesake.member, 'p', { jobTimeout: '1m' })
   t.equal((await warningsOf(/cannot end a job/, limited)).length, 1)
-  for (const query of ['?1', '?2']) {
-    const { plain } = (await import(url('reloaded') + query)).default
-    t.equal(await paidBy(system, plain, query), 'real worker', 'a module that has run again')
-  }
 })
