@@ -1,4 +1,4 @@
-// The public names of every package, as a list that a reviewer sees change. After a change that is
+// The names that users can import, as a list that a reviewer sees change. After a change that is
 // meant: UPDATE=1 node test/dist/style/exports.test.js
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,6 +10,7 @@ const SNAPSHOT = join(ROOT, 'test/golden/public-names.txt')
 
 t.test('the public names are those of the list', async (t) => {
   const names = workspaces()
+    .filter(({ manifest }) => manifest.private !== true)
     .flatMap(entryPoints)
     .flatMap(({ specifier, path }) => publicNames(path).map((name) => `${specifier} ${name}`))
   const text = `${names.join('\n')}\n`
@@ -38,14 +39,11 @@ t.test('whoever checks our types needs none of a browser', async (t) => {
   t.same(declarations.filter(isOfBrowsers), [])
 })
 
-/** Every entry point of a package that users install, and the main entry point of a private package. */
 function entryPoints({ name, folder, manifest }: Workspace) {
-  return Object.entries(manifest.exports ?? {})
-    .filter(([subpath]) => subpath === '.' || manifest.private !== true)
-    .map(([subpath, target]) => ({
-      specifier: name + subpath.slice(1),
-      path: join(ROOT, folder, target.default.replace(/dist\/(.*)\.js$/, 'src/$1.ts')),
-    }))
+  return Object.entries(manifest.exports ?? {}).map(([subpath, target]) => ({
+    specifier: name + subpath.slice(1),
+    path: join(ROOT, folder, target.default.replace(/dist\/(.*)\.js$/, 'src/$1.ts')),
+  }))
 }
 
 /** What an entry point exports: it re-exports by name, so its text is the list. */
