@@ -115,7 +115,7 @@ if (tier === 'test') {
 }
 if (!isFull) {
   say(
-    `left to .ci/run --all: the longest files (npm test -- --tier all), the searches in full (npm test -- --long), ${sum.later} more tests of these files, other platforms, earlier releases and soaks`,
+    `left to .ci/run --all: the longest files (npm test -- --tier all), the searches in full (npm test -- --long), ${sum.later} more tests of these files, other platforms and soaks`,
   )
 }
 for (const file of failed) say(`failed: ${file}`)

@@ -26,7 +26,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # some suites build earlier releases
+          fetch-depth: 0 # the suite `readme full` clones the repository
       - uses: actions/setup-node@v4
         with:
           node-version: 20

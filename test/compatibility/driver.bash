@@ -5,7 +5,7 @@
 copy_programs() {
   mkdir -p "$1/compatibility" "$1/dist"
   echo '{ "private": true, "type": "module" }' >"$1/package.json"
-  cp -r "$root"/test/compatibility/{entities,workflows,workflow-patterns,hosted-kafka,earlier-release} "$1/compatibility" &&
+  cp -r "$root"/test/compatibility/{entities,workflows,workflow-patterns,hosted-kafka} "$1/compatibility" &&
     cp -r "$root"/test/dist/driver "$1/dist" || return
   # npm would remove the package from the project's own node_modules.
   local copy

@@ -9,7 +9,6 @@ const PAUSE_MS = 150
 const STEP_MS = 1000
 /** Longer than any grace, and shorter than a jump that has to be confirmed. */
 const LAST_STEP_MS = 540_000
-const WAIT_MS = 240_000
 
 export const customerOf = (id) => `customer-${id % CUSTOMERS}`
 
@@ -22,11 +21,8 @@ export class OrderLoad {
   #expected = new Map()
   #producer
   #stop
-  #carriesTime
 
-  /** Unless the processes carry event time along the chain, the last records must not overtake any. */
-  constructor(cluster, carriesTime = true) {
-    this.#carriesTime = carriesTime
+  constructor(cluster) {
     this.#cluster = cluster
     this.#producer = cluster.producer()
     this.#stop = repeatUntilStopped(PAUSE_MS, () => this.#feed())
@@ -35,7 +31,6 @@ export class OrderLoad {
   /** Closes all windows, and compares their totals. */
   async finish() {
     await this.#stop()
-    if (!this.#carriesTime) await this.#cluster.until.lag('clean', 0, { timeout: WAIT_MS })
     // For each customer in each partition. Their own windows stay open.
     this.#time += LAST_STEP_MS
     const last = Array.from({ length: 3 * CUSTOMERS }, (_, at) => this.#order(at % 3))

@@ -37,7 +37,7 @@ export class Rollout {
       releases.map((release, at) => rollout.#member(at, release)),
     )
     await rollout.members.shared()
-    rollout.#orders = new OrderLoad(admin, options.carriesTime)
+    rollout.#orders = new OrderLoad(admin)
     return rollout
   }
 
@@ -123,12 +123,11 @@ export class Rollout {
   }
 
   /** The second keeps its state in memory, the others on disk. */
-  #member(at, { version, project = PROJECT }) {
+  #member(at, { version }) {
     const { folder, bootstrap, sasl, env } = this.#options
     return {
       bootstrap,
-      project,
-      file: join(project, 'compatibility/hosted-kafka/service.mjs'),
+      file: join(PROJECT, 'compatibility/hosted-kafka/service.mjs'),
       run: { account: 6, clean: 3, count: 2 },
       connect: { sasl },
       system: { workers: 1, stateDir: at === 1 ? undefined : join(folder, `state-${at}`) },

@@ -6,7 +6,7 @@ import { codec, topic } from 'actorlog'
 import { entity, processor } from 'actorlog/actors'
 import { ACCOUNT, LEDGER, OPENING_BALANCE } from '../entities/bank.mjs'
 
-const { SERVICE_VERSION, SERVICE_CALLS, SERVICE_GRACE, SERVICE_TIMEOUT } = process.env
+const { SERVICE_VERSION, SERVICE_CALLS, SERVICE_TIMEOUT } = process.env
 const isNew = SERVICE_VERSION === '2'
 // A busy machine must not cost a process its session or a commit: that would be no clean stop.
 const common = {
@@ -68,12 +68,6 @@ export const account = entity('account', {
   }),
 })
 
-/** A call from the process that runs this code. Resolves with the answer, or with the message of the error. */
-export function credit(system, id, idempotencyKey, args) {
-  const ref = system.entity(account, id).with({ idempotencyKey, timeout: '60s' })
-  return ref.ask.credit(...args).catch((error) => error.message)
-}
-
 const field = isNew ? 'orders' : 'count'
 const counting = {
   state: () => ({ [field]: 0, sum: 0 }),
@@ -95,7 +89,7 @@ export const count = processor('count', {
   ...common,
   ...counting,
   input: Clean,
-  window: { size: WINDOW_MS, grace: SERVICE_GRACE ?? 0 },
+  window: { size: WINDOW_MS, grace: 0 },
   async process(s, { value }) {
     s[field]++
     s.sum += value.number

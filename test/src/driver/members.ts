@@ -17,8 +17,6 @@ export interface MemberOptions {
   readonly connect?: Parameters<typeof Cluster.connect>[1]
   readonly close?: Parameters<System['close']>[0]
   readonly env?: NodeJS.ProcessEnv
-  /** The project whose `actorlog` it uses, if not this one. */
-  readonly project?: string
 }
 
 type Member = Child & { readonly options: MemberOptions; held: readonly (readonly number[])[] }
@@ -39,7 +37,7 @@ export class Members {
   /** Starts a process in that place, by default like the one before it. */
   start(at: number, changes: Partial<MemberOptions> = {}): void {
     const options = { ...this.all[at]?.options, ...changes } as MemberOptions
-    const program = `${options.project ?? PROJECT}/dist/driver/member-main.js`
+    const program = `${PROJECT}/dist/driver/member-main.js`
     const member = Object.assign(new Child(program, options, options.env), { options, held: [] })
     const failures: string[] = []
     this.started.push({ options, failures })
