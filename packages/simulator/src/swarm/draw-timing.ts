@@ -11,10 +11,7 @@ const KAFKA_RATE = 0.15
 const OWN_INTERVALS_RATE = 0.6
 /** A minimum raises the timing's interval, and either of the last two turns the early checks of retention off. */
 const OVERRULING = [
-  // The drawn initial delay stays, so that a seed keeps the plan that it has in earlier releases.
-  ...Object.keys(timingProperties('fast', {})).filter(
-    (it) => it !== 'group.initial.rebalance.delay.ms',
-  ),
+  ...Object.keys(timingProperties('fast', {})),
   'log.cleaner.backoff.ms',
   'group.consumer.heartbeat.interval.ms',
   'group.streams.heartbeat.interval.ms',

@@ -33,7 +33,7 @@ export interface Probe {
   readonly probe: EntityPlace & { readonly sequence: number }
   readonly chain: readonly string[]
   readonly visited: readonly string[]
-  /** The `reply` of that ask, and of the one that the probe has followed last. Release 0.3.0 drops both. */
+  /** The `reply` of that ask, and of the one that the probe has followed last. */
   readonly waiting?: string | undefined
   readonly followed?: string | undefined
 }
@@ -52,7 +52,7 @@ export interface Command {
   readonly sequence: number
   /** With 'retry': the `fingerprint` of the hold, whose differences are accepted. */
   readonly accepts?: number
-  /** With the sequence 0, which no message has. So releases up to 0.4.0 ignore the command. */
+  /** With the sequence 0, which no message has. */
   readonly acceptance?: Acceptance
 }
 

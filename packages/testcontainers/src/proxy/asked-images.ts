@@ -113,7 +113,7 @@ export class AskedImages {
 
   async #shown(container: ListedContainer, name = ''): Promise<Shown | undefined> {
     const { engine, ownImage, kept } = this.#options
-    const Image = await this.#askedImage(container)
+    const Image = this.#images.askedImage(container)
     if (Image === undefined) return undefined
     const stored = container.Labels ?? {}
     const names = [stored[SERVICE_LABEL], name.replace(/^\//, '')]
@@ -124,18 +124,13 @@ export class AskedImages {
     return { Image, ImageID: (kafka ?? own)?.Id, Labels }
   }
 
-  /** A container that the engine cannot inspect is listed as the engine lists it. */
-  #askedImage(container: ListedContainer): Promise<string | undefined> {
-    return this.#images.askedImage(container).catch(() => undefined)
-  }
-
   /** The engine decides for all other containers. */
   async #descendants(all: readonly Listed[], ancestors: readonly string[]): Promise<Listed[]> {
     const { engine } = this.#options
     const ofEngine = new Set((await engine.containers({ ancestor: ancestors })).map((it) => it.Id))
     const found: Listed[] = []
     for (const each of all) {
-      const asked = await this.#askedImage(each)
+      const asked = this.#images.askedImage(each)
       if (asked ? await this.#descends(asked, ancestors) : ofEngine.has(each.Id)) found.push(each)
     }
     return found

@@ -11,7 +11,7 @@ import {
   partsOf,
   usualReference,
 } from '../decisions/images.ts'
-import { type CreateRequest, replacementOf } from '../decisions/replacement.ts'
+import type { CreateRequest } from '../decisions/replacement.ts'
 import type { ClientConfig } from './client-config.ts'
 import type { EngineClient, ImageInspection, ListedContainer } from './engine-client.ts'
 import type { Changes } from './forward.ts'
@@ -62,13 +62,8 @@ export class KafkaImages {
   }
 
   /** The image that was asked for, if the container has ours in its place. A commit hands labels on to other images. */
-  async askedImage({ Id, Image, Labels }: ListedContainer): Promise<string | undefined> {
-    if (!Image.startsWith('sha256:') && !this.#isOwn(Image)) return undefined
-    const labeled = Labels?.[REPLACED_LABEL]
-    if (labeled !== undefined) return labeled
-    // The containers of 0.8.0 have no label, and only an inspection shows their variables.
-    const config = await this.#configOf(Id)
-    return config && this.#isOwn(config.Image) ? replacementOf(config)?.image : undefined
+  askedImage({ Image, Labels }: ListedContainer): string | undefined {
+    return Image.startsWith('sha256:') || this.#isOwn(Image) ? Labels?.[REPLACED_LABEL] : undefined
   }
 
   /** The id of our image, which the engine then has. */
@@ -187,7 +182,7 @@ export class KafkaImages {
 
   async #replacedContainerOf(reference: string): Promise<ListedContainer | undefined> {
     for (const each of await this.#options.engine.containers()) {
-      const asked = await this.askedImage(each)
+      const asked = this.askedImage(each)
       if (asked && usualReference(asked) === usualReference(reference)) return each
     }
     return undefined

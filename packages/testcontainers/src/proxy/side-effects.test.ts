@@ -1,7 +1,6 @@
 // A client of the proxy sees the images and containers that it has asked for.
 import { hostname } from 'node:os'
 import t, { containing } from 'tap'
-import { REPORT_VARIABLE } from '../decisions/image-layout.ts'
 import { proxied } from './fixtures/proxied.ts'
 
 const KAFKA = 'apache/kafka:4.0.0'
@@ -99,29 +98,6 @@ t.test("Compose hands a replaced container's volume on", async (t) => {
     '/containers/json': [REPLACED],
   })
   t.same((await client.image(KAFKA))?.Config?.Volumes, { '/data': {}, '/var/lib/actorlog': {} })
-})
-
-t.test('a replaced container of 0.8.0, which has no label, is recognised', async (t) => {
-  const Env = [`ACTORLOG_REPLACED_IMAGE=${KAFKA}`, `${REPORT_VARIABLE}=/reports/1`]
-  for (const Image of ['own:0', 'sha256:untagged']) {
-    const { client } = await proxied(t, [], {
-      [IMAGE]: { Id: 'sha256:kafka' },
-      '/containers/json': (query) =>
-        /label|ancestor/.test(query.get('filters') ?? '')
-          ? []
-          : [
-              { Id: 'r', Image },
-              { Id: 'c', Image: 'sha256:committed' },
-            ],
-      '/containers/r/json': { Id: 'r', Config: { Image: 'own:0', Env } },
-      '/containers/c/json': { Id: 'c', Config: { Image: 'committed', Env } },
-    })
-    t.same((await client.image(KAFKA))?.Config?.Volumes, { '/var/lib/actorlog': {} })
-    t.same(await client.containers({ ancestor: [KAFKA] }), [
-      { Id: 'r', Image: KAFKA, ImageID: 'sha256:kafka', Labels: {} },
-    ])
-    t.match(await client.json('GET', '/containers/r/json'), { Config: { Image: KAFKA } })
-  }
 })
 
 t.test("a container that inherits a kept one's anonymous volume keeps its image", async (t) => {

@@ -62,7 +62,7 @@ export function reportAcceptance(
   if (unlisted > 0) warn(`${unlisted} further differences were accepted, and are not listed`)
   if (unanswered > 0)
     warn(
-      `no process with actorlog 0.5.0 or later has replayed ${runsText(unanswered, 'open ')}; to accept their differences, name the code with --module`,
+      `no process has replayed ${runsText(unanswered, 'open ')}; to accept their differences, name the code with --module`,
     )
   if (deferred > 0)
     warn(

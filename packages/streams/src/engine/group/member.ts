@@ -210,8 +210,7 @@ export class Member implements RunningProcessor {
     const consumer = client.consumer({
       group: name,
       topics: division.topic,
-      // The second is for a group that still has members of release 0.1.0.
-      assignors: ['cooperative-sticky', 'range'],
+      assignors: ['cooperative-sticky'],
       commit: 'manual',
       userData: this.#program.memberData,
       // Reading them would wait for the open transaction of a dead owner, which only its successor's start aborts.

@@ -18,9 +18,7 @@ import { join } from 'node:path'
 
 export const DATA_FILE = 'data.mdb'
 const LOCK_FILE = 'lock.mdb'
-/** How long the data file was; earlier releases compare that. */
-const SIZE_FILE = 'size'
-const FILES = [DATA_FILE, LOCK_FILE, SIZE_FILE]
+const FILES = [DATA_FILE, LOCK_FILE]
 /** More than LMDB needs, so that it does not extend the file by a hole. */
 const LOCK_BYTES = 16 * 1024
 const SPARE_BYTES = 128 * 1024
@@ -61,7 +59,6 @@ export function checkRoom(path: string, bytes: number): void {
 
 /** Notices that somebody else has changed the files that LMDB has open. */
 export class FileWatch {
-  readonly #path: string
   readonly #fd: number
   readonly #lockFd: number
   readonly #lockBytes: number
@@ -70,7 +67,6 @@ export class FileWatch {
   #changedAt = 0
 
   constructor(path: string) {
-    this.#path = path
     this.#lockFd = openSync(join(path, LOCK_FILE), 'r+')
     this.#lockBytes = fstatSync(this.#lockFd).size
     this.#lockMagic = magicOf(this.#lockFd)
@@ -87,10 +83,8 @@ export class FileWatch {
   /** After each write of ours. */
   written(): void {
     const { size, mtimeMs } = fstatSync(this.#fd)
-    const hasGrown = size > this.#dataBytes
     this.#dataBytes = size
     this.#changedAt = mtimeMs
-    if (hasGrown) writeFileSync(join(this.#path, SIZE_FILE), `${size}`)
   }
 
   /** Before LMDB closes the files, for which it writes to the lock file's pages. */

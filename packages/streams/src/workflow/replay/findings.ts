@@ -33,7 +33,7 @@ export interface Finding {
   readonly isPartlyChecked?: boolean
 }
 
-/** The argument of a `status` that asks for a `Probed`. Releases up to 0.4.0 ignore it, and answer with the status. */
+/** The argument of a `status` that asks for a `Probed`. */
 export const PROBE = 'finding'
 
 /** The finding is null if the run is not open. */

@@ -1,6 +1,6 @@
 // Accepts differences before they hold their runs. They are found either with the code of a release, which need not
 // run yet, or by the processes that run the workflow.
-import { ActorlogError, type CallOptions, type Client, type Producer } from '@actorlog/client'
+import type { CallOptions, Client, Producer } from '@actorlog/client'
 import { checkKeys, codeOf, invalid } from '@actorlog/runtime/actors'
 import { askEntities, type ToolAskOptions } from '../../entity/tools/asking.ts'
 import { describeGroup, partitionCount, withinLimits } from '../../entity/tools/reading.ts'
@@ -146,8 +146,7 @@ class Accepting {
       const answers = await this.#probe(partition, ids.slice(at, at + PROBES_AT_ONCE))
       for (const [id, probed] of answers) {
         left.delete(id)
-        if (probed === undefined) this.#unanswered++
-        else if (probed.finding !== null) await this.#decide(id, probed.finding)
+        if (probed.finding !== null) await this.#decide(id, probed.finding)
       }
     }
     this.#deferred += left.size
@@ -216,22 +215,16 @@ class Accepting {
   /** The inbox is taken in its order, so an answer shows that the acceptance was taken. */
   async #isTakenIn(partition: number): Promise<boolean> {
     const answers = await this.#probe(partition, [this.#idIn(partition)])
-    if (![...answers.values()].includes(undefined)) return answers.size > 0
-    throw new ActorlogError(
-      'UNSUPPORTED_VERSION',
-      `A process of '${this.#place.workflow}' runs actorlog 0.4.0 or earlier, and has ignored the acceptance. Upgrade actorlog first, and then accept again.`,
-    )
+    return answers.size > 0
   }
 
-  /** An id without an answer is left out. The answer of an earlier release is undefined. */
-  async #probe(partition: number, ids: string[]): Promise<Map<string, Probed | undefined>> {
+  /** An id without an answer is left out. */
+  async #probe(partition: number, ids: string[]): Promise<Map<string, Probed>> {
     const { client, workflow, waitMs, signal } = this.#place
     const place = { kind: kindOfWorkflow(workflow), partition }
-    const probedIn = (answer: unknown): Probed | undefined =>
-      'finding' in Object(answer) ? Object(answer) : undefined
     try {
       const answers = await askEntities(client, place, ids, PROBING, { waitMs, signal })
-      return new Map([...answers].map(([id, answer]) => [id, probedIn(answer)]))
+      return new Map([...answers].map(([id, answer]) => [id, answer as Probed]))
     } catch (error) {
       // A user who may not read the replies can still accept holds.
       if (codeOf(error) === 'TOPIC_AUTHORIZATION_FAILED') return new Map()

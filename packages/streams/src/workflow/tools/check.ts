@@ -124,7 +124,7 @@ export function settingsOf(
   const settings: WorkflowSettings | undefined = Reflect.get(definition, SETTINGS)
   if (settings !== undefined) return settings
   throw invalid(
-    `The workflow '${definition.workflow}' is defined with an earlier release of actorlog.`,
+    `The workflow '${definition.workflow}' was not made by workflow() of this release of actorlog.`,
   )
 }
 
