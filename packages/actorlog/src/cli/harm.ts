@@ -8,12 +8,8 @@ export type Harm =
   | 'disrupts'
   /** Ends the cluster, which loses its data if it is in memory. */
   | 'stops'
-  /** Can lose what the command names, other than a topic: offsets, users, schemas or settings. */
+  /** Can lose records, topics, offsets, users, schemas or settings. */
   | 'deletes'
-  /** Can lose records of the topics with these names or patterns. */
-  | { readonly topics: readonly (string | Pick<RegExp, 'test'>)[] }
-  /** Can lose records of any topic. */
-  | 'empties'
 
 /** A function, if the harm depends on the options or the arguments. */
 export type DeclaredHarm =
@@ -41,22 +37,7 @@ export function losesData(harm: Harm, folder: string | undefined): boolean {
   return harm === 'stops' ? folder === undefined : harm !== 'disrupts'
 }
 
-/** Whether this setting of a topic or a broker decides which records are deleted. */
-export function isRetentionSetting(name: string): boolean {
-  return /^(log\.)?(retention\.(ms|minutes|hours|bytes)|cleanup\.policy)$/.test(name)
-}
-
-/**
- * The harm of `changes`, each `key=value` or a key that returns to its default. Without `topics`, they are changes of
- * brokers or groups.
- */
-export function harmOfSettings(
-  changes: readonly string[],
-  topics: readonly string[] | undefined,
-): Harm | undefined {
-  if (changes.length === 0) return undefined
-  // A word may have several settings, with commas between them.
-  const words = changes.flatMap((change) => change.split(/[\s,=]+/))
-  if (!words.some(isRetentionSetting)) return 'deletes'
-  return topics === undefined ? 'empties' : { topics }
+/** The harm of changing these settings. A new retention, for example, deletes records. */
+export function harmOfSettings(changes: readonly string[]): Harm | undefined {
+  return changes.length === 0 ? undefined : 'deletes'
 }

@@ -374,6 +374,9 @@ t.test('keys: status, kill the one with most leaders, bring back, quit', async (
   const done: string[] = []
   const states = ['running', 'running', 'killed'] as const
   const status: ClusterStatus = {
+    warnings: [],
+    disabledFeatures: [],
+    failures: [],
     clusterId: 'c',
     controllerId: 1,
     brokers: states.map((state, at) => ({

@@ -17,7 +17,6 @@ import { claimsOfOtherProjects, type FoundLife, notRunning, stateText } from './
 import { warner } from './output/warning.ts'
 import { expectOwnInVariables } from './project/inherited-variables.ts'
 import { namingFile } from './project/project-name.ts'
-import { noteUseByRoot } from './project/root-data.ts'
 
 const standardAddress = 'localhost:9092'
 const CONNECT_MS = 10_000
@@ -132,16 +131,8 @@ export async function withClient<T>(
   const timeout = Math.min(globals.timeoutMs, bootstrap === undefined ? guessMs : connectMs)
   return await withCutoff(io, globals.limitMs, async (cutoff) => {
     let hasSentChange = false
-    let noted: Promise<void> | undefined
     const onRequest = (api: string): void => {
       hasSentChange ||= !READING_API.test(api)
-      if (hasSentChange)
-        noted ??= noteUseByRoot(
-          io.env,
-          settings.run?.bootstrapServers ?? bootstrap ?? standardAddress,
-        ).catch((error: unknown) =>
-          warner(io, globals)(`this change was not recorded for other commands: ${error}`),
-        )
     }
     const options = {
       onRequest,
@@ -194,7 +185,6 @@ export async function withClient<T>(
     } finally {
       outages.cancel()
       cancelClose()
-      await noted
       await client.close(cutoff.isReached ? { timeout: 0 } : {})
     }
   })

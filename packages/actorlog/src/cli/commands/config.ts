@@ -67,8 +67,7 @@ async function anyBroker(
 }
 
 function setCommand(io: Io): Command {
-  const harm: DeclaredHarm = (options, words) =>
-    harmOfSettings([...words, ...options['delete']], options['topic'] && [options['topic']])
+  const harm: DeclaredHarm = (options, words) => harmOfSettings([...words, ...options['delete']])
   return ownedSettings(command('set', 'change settings of the running cluster', harm))
     .argument('[key=value...]')
     .option('--delete <key>', 'reset to the default (repeatable)', repeated, [])

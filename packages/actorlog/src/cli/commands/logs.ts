@@ -1,6 +1,6 @@
 // `actorlog logs`: prints what a cluster of `start` has printed, also after it has stopped or crashed.
 
-import { statSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { stripVTControlCharacters } from 'node:util'
 import { isProcessAlive } from '@actorlog/node-ports'
 import type { Command } from 'commander'
@@ -19,6 +19,7 @@ import { type Io, written } from '../io.ts'
 import { isOfOtherNamespace, readClaim } from '../life/claim.ts'
 import { type FoundLife, lifeOf, notRunning } from '../life/find-life.ts'
 import { hasProcesses } from '../life/life-cycle.ts'
+import { otherVersionError } from '../life/other-version.ts'
 import { jsonObjectOf } from '../logs/line-text.ts'
 import { LogReader } from '../logs/log-reader.ts'
 import { printHistory } from '../logs/print-history.ts'
@@ -27,8 +28,6 @@ import { TerminalLog } from '../logs/terminal-log.ts'
 const LOOK_MS = 100
 /** A restart leaves the name without a claim for a moment, and a supervisor prints its last lines after that. */
 const ENDED_MS = 1_000
-/** Some file systems round the time of a change. */
-const TIME_SLACK_MS = 2_000
 
 type Flags = Pick<HistoryFilter, 'topic' | 'group' | 'client'> & {
   readonly history?: boolean
@@ -79,23 +78,19 @@ export function logsCommand(io: Io): Command {
 
 /** Throws unless the file is the log of this cluster. `found` is undefined if nothing has named a cluster. */
 function expectLog({ env }: Io, path: string, life: FoundLife, found: FoundLife | undefined): void {
-  const { name, state, claim, run } = life
-  const changedAt = statSync(path, { throwIfNoEntry: false })?.mtimeMs
+  const { name, state, claim } = life
   if (!hasProcesses(state)) {
-    if (changedAt === undefined) throw notRunning(env, found)
+    if (!existsSync(path)) throw notRunning(env, found)
     return
   }
-  const isOfExec = claim?.command === 'exec'
-  if (!isOfExec && (claim?.isRestartable === true || state === 'starting')) return
-  // An earlier release wrote a log only with -d, so the file may be that of an earlier start.
-  const startedAt = claim?.owner.seenAt ?? run?.startedAt ?? 0
-  if (!isOfExec && changedAt !== undefined && changedAt > startedAt - TIME_SLACK_MS) return
-  throw new CommandError(`cluster "${name}" logs only to its terminal`, {
-    code: 'REFUSED',
-    exitCode: exitCodes.usage,
-    why: [isOfExec ? 'it belongs to exec' : 'an earlier release has started it without -d'],
-    tries: isOfExec ? [`actorlog logs --history --name ${name}`] : [],
-  })
+  if (claim?.command === 'exec')
+    throw new CommandError(`cluster "${name}" logs only to its terminal`, {
+      code: 'REFUSED',
+      exitCode: exitCodes.usage,
+      why: ['it belongs to exec'],
+      tries: [`actorlog logs --history --name ${name}`],
+    })
+  if (claim?.isRestartable !== true && state !== 'starting') throw otherVersionError(life)
 }
 
 /** Asks only whether the pids exist, because to identify a process takes another program outside Linux. */

@@ -90,7 +90,7 @@ async function partitionsOf(admin: Admin, topics: readonly string[], timeout: nu
 function electCommand(io: Io, exit: (code: number) => void): Command {
   return withGlobals(
     command('elect', 'elect preferred leaders', ({ unclean, electionType = '' }) =>
-      unclean || /^unclean$/i.test(electionType) ? 'empties' : undefined,
+      unclean || /^unclean$/i.test(electionType) ? 'deletes' : undefined,
     ),
   )
     .argument('[topic:partition...]', 'a topic alone means all its partitions')

@@ -23,54 +23,35 @@ import { forget } from '../life/end-cluster.ts'
 import { lifeOf, stateText } from '../life/find-life.ts'
 import { answer } from '../life/life-cycle.ts'
 import { confirmed } from '../output/confirmed.ts'
-import { warnAlways } from '../output/warning.ts'
 import { releasePorts } from '../project/checkout-ports.ts'
 import { originOfData, ownerOfData } from '../project/data-owner.ts'
 import { warnOfInheritedName } from '../project/inherited-variables.ts'
-import { expectOwnData } from '../project/ownership.ts'
-import { hasStartedBesideRoot, warnOfPackageData } from '../project/package-clusters.ts'
-import { isInPackage, isOtherProject } from '../project/project-folder.ts'
+import { isOtherProject } from '../project/project-folder.ts'
 import { namingFile } from '../project/project-name.ts'
-import { expectPackageData } from '../project/root-data.ts'
-import { forgetStarters } from '../project/starters.ts'
 import { forgetLastStart } from '../restart/last-start.ts'
 
 export function purgeCommand(io: Io): Command {
   return withGlobals(
-    command('purge', "delete a stopped cluster's data; a folder given as --dir stays", 'empties'),
+    command('purge', "delete a stopped cluster's data; a folder given as --dir stays", 'deletes'),
     { talks: false },
   )
     .option('-y, --yes', 'do not ask')
     .action(async (options: Record<string, unknown>) => {
       const globals = globalsOf(options)
-      const nearest = globals.name === undefined ? await namingFile(io) : undefined
-      const isBesideRoot =
-        nearest && isInPackage(nearest.path) && hasStartedBesideRoot(io.env, nearest.name)
-      const file = isBesideRoot ? undefined : nearest
+      const file = globals.name === undefined ? await namingFile(io) : undefined
       const name = checkedName(globals.name ?? file?.name ?? 'default')
       const folder = dataFolder(io.env, name)
-      if (globals.name === undefined) expectOwnData(io, name, folder, file)
-      else warnOfInheritedName(io, name, originOfData(folder))
-      if (file !== undefined && isInPackage(file.path)) {
-        warnOfPackageData(io, name)
-        if (existsSync(folder)) expectPackageData(io, folder, file)
-      }
+      const owner = ownerOfData(folder)
+      if (globals.name !== undefined) warnOfInheritedName(io, name, originOfData(folder))
+      else if (owner !== undefined && isOtherProject(owner, file?.path))
+        throw usageError(
+          `the data of cluster "${name}" belongs to the project ${shortPath(owner)}; nothing was deleted`,
+          `actorlog purge --name ${name}`,
+        )
       await expectStopped(io, name)
       const isPurged = existsSync(folder)
-      const owner = ownerOfData(folder)
       const whose = owner === undefined ? '' : `, of the project ${printable(shortPath(owner))}`
       if (isPurged) {
-        if (
-          globals.name === undefined &&
-          owner !== undefined &&
-          isOtherProject(owner, file?.path)
-        ) {
-          const foreign = `the data of cluster "${name}" belongs to the project ${shortPath(owner)}`
-          // Elsewhere a script for 0.4.0 may rely on the deletion.
-          if (nearest !== undefined)
-            throw usageError(`${foreign}; nothing was deleted`, `actorlog purge --name ${name}`)
-          warnAlways(io, foreign)
-        }
         const question = `delete all topics, records and groups in ${shortPath(folder)}${whose}`
         if (!(await confirmed(io, options['yes'] === true, question))) return
         // The question may have been open for long.
@@ -81,7 +62,6 @@ export function purgeCommand(io: Io): Command {
         rmSync(logFile(io.env, name), { force: true })
       }
       forgetLastStart(io.env, name)
-      forgetStarters(io.env, name)
       releasePorts(io.env, name)
       rmSync(browsersFile(io.env, name), { force: true })
       const text = isPurged

@@ -21,7 +21,7 @@ export function resetCommand(io: Io): Command {
     command(
       'reset',
       'heal all faults, delete all topics and groups, and create again what the start created',
-      'empties',
+      'deletes',
     ),
     { talks: false },
   )

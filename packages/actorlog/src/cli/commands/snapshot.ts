@@ -45,7 +45,7 @@ export function snapshotCommand(io: Io): Command {
       if (!globals.quiet && !globals.json) io.stderr.write(`${NEVER_SAVED}\n`)
     })
   const restoring = withGlobals(
-    command('restore', "replace the cluster's topics and groups with a snapshot's", 'empties'),
+    command('restore', "replace the cluster's topics and groups with a snapshot's", 'deletes'),
   )
     .argument('<snapshot>', NAME_HELP)
     .option('--keep-others', 'leave topics and groups that the snapshot does not have')

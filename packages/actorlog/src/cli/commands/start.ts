@@ -13,16 +13,13 @@ import { type Claim, OwnClaim } from '../life/claim.ts'
 import { claimName, nameTaken } from '../life/claim-name.ts'
 import type { FoundLife } from '../life/find-life.ts'
 import { copyProgram } from '../life/program-copy.ts'
-import { warnAlways, warner } from '../output/warning.ts'
+import { warner } from '../output/warning.ts'
 import { keepingBorrowedData, warnOfSharedCluster } from '../project/borrowed-data.ts'
 import { foreignDataWarning, ownNameAdvice } from '../project/data-owner.ts'
 import { nameInFile } from '../project/name-in-file.ts'
-import { noteNewRun, noteRunningCluster, type StartCall } from '../project/note-start.ts'
-import { startsBesideRoot, warnOfPackageData } from '../project/package-clusters.ts'
 import { fileOfStart } from '../project/project-file.ts'
-import { isInPackage, projectFolder } from '../project/project-folder.ts'
+import { projectFolder } from '../project/project-folder.ts'
 import { recordName } from '../project/recorded-name.ts'
-import { ownClusterAdvice } from '../project/root-data.ts'
 import { changedFileWarning, startedConfig } from '../project/started-config.ts'
 import { recordStart } from '../restart/last-start.ts'
 import { attended, showReady } from '../start/attended.ts'
@@ -56,25 +53,13 @@ export function startCommand(io: Io, exit: (code: number) => void): Command {
     })
 }
 
-interface StartContext {
-  readonly isBesideRoot?: boolean
-  /** The user has given the name, which lifts the guards. */
-  readonly isNamed?: boolean
-  /** `restart` has changed to this package from another folder, so the start is not the package's own. */
-  readonly isCalledElsewhere?: boolean
-}
-
-/** Does what `start` does with these flags. */
+/** Does what `start` does with these flags. `isNamed`: the user has given the name, which lifts the guards. */
 export async function claimAndStart(
   io: Io,
   globals: Globals,
   flags: Options,
   exit: (code: number) => void,
-  {
-    isBesideRoot = false,
-    isNamed = globals.name !== undefined,
-    isCalledElsewhere = false,
-  }: StartContext = {},
+  isNamed: boolean = globals.name !== undefined,
 ): Promise<void> {
   const warn = warner(io, globals)
   const found = await fileOfStart(flags, io.env, warn)
@@ -88,18 +73,6 @@ export async function claimAndStart(
   const name = checkedName(globals.name ?? fileName ?? 'default')
   const config = await startedConfig(file, name === fileName)
   const wanted = { name, command: 'start', project: projectFolder(file), config } as const
-  const isChosen = isNamed || isCalledElsewhere || typeof flags['config'] === 'string'
-  const rootFile = file && !isChosen && isInPackage(file) ? { path: file, name } : undefined
-  const isBorrowed = name !== fileName && typeof flags['config'] !== 'string'
-  const borrowedFile = file && isBorrowed && isInPackage(file) ? { path: file, name } : undefined
-  const call: StartCall = {
-    io,
-    globals,
-    project: wanted.project,
-    rootFile,
-    borrowedFile,
-    isBesideRoot,
-  }
   const image =
     io.env['ACTORLOG_IMAGE'] === '1' ? await import('../image/image-start.ts') : undefined
   const optionsOf = async (): Promise<StartOptions> => {
@@ -112,25 +85,11 @@ export async function claimAndStart(
   const own = await (ensuring
     ? ensuring.claimOrAwait(io, globals, wanted)
     : claimName(io.env, wanted))
-  const isTaken = !(own instanceof OwnClaim) && !ensuring
-  if (isTaken && rootFile !== undefined && (await startsBesideRoot(rootFile, own))) {
-    // If this start fails, its script may go on, and would then reach the root's cluster.
-    await noteRunningCluster({ ...call, isBesideRoot: true }, own)
-    const what = `another folder runs cluster "${name}", so this package starts "default"`
-    warnAlways(io, `${what}. To use "${name}", add --if-not-running`)
-    return await claimAndStart(io, globals, { ...flags, config: false }, exit, {
-      isBesideRoot: true,
-    })
-  }
-  if (rootFile !== undefined) warnOfPackageData(io, name)
   if (!(own instanceof OwnClaim)) {
     // Wrong arguments are reported whether the cluster runs or not.
     const options = await optionsOf()
     const foreign = foreignLines(io, own, options, wanted)
-    // A script may go on after this error, and the data of the root must be guarded then too.
-    if (ensuring || name !== 'default') await noteRunningCluster(call, own)
-    if (!ensuring)
-      throw nameTaken(own, rootFile ? [...foreign, ownClusterAdvice(io.env, rootFile)] : foreign)
+    if (!ensuring) throw nameTaken(own, foreign)
     const changed = own.claim && changedFileWarning(own.claim, config)
     if (foreign.length > 0) warn(foreign.join('. '))
     else if (changed !== undefined) warn(changed)
@@ -139,7 +98,6 @@ export async function claimAndStart(
   const options = await prepared(io, globals, own, async () => {
     const options = await optionsOf()
     await expectFreePorts(options, 'start', io.env)
-    await noteNewRun(call, own.claim, options)
     if (file === undefined || isNamed || name === 'default') return options
     await warnOfSharedCluster(io, { path: file, name })
     return keepingBorrowedData(io, { path: file, name }, options)

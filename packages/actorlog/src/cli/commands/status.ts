@@ -14,12 +14,10 @@ import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'
 import { type Io, type Styles, stylesFor } from '../io.ts'
 import { type FoundLife, notRunning, stateText } from '../life/find-life.ts'
+import { otherVersionError } from '../life/other-version.ts'
 import { filesNotes, lifeFields, lifeNotes } from '../life/status-notes.ts'
 import { table } from '../output/table.ts'
 import { warnLoudly } from '../output/warning.ts'
-
-const EARLIER_RELEASE =
-  'a cluster of 0.4.0 or earlier cannot respond once its files are gone or replaced'
 
 export function statusCommand(io: Io, exit: (code: number) => void): Command {
   return withGlobals(command('status', 'show where the cluster is running, and its health'), {
@@ -31,10 +29,11 @@ export function statusCommand(io: Io, exit: (code: number) => void): Command {
       if (options['all'] === true) return await showAll(io, globals)
       const { found: file, life } = await findControl(io, globals)
       if (file === undefined) throw notRunning(io.env, life)
+      if (life !== undefined && life.claim === undefined) throw otherVersionError(life)
       const status = await askStatus(file, globals.timeoutMs, io.interrupted).catch((error) => {
         throw life === undefined ? error : explained(error, life)
       })
-      const warnings = [...(file.warnings ?? []), ...(status.warnings ?? [])]
+      const warnings = [...(file.warnings ?? []), ...status.warnings]
       warnLoudly(io, globals, warnings)
       const notes = life === undefined ? [] : lifeNotes(life)
       if (globals.json) {
@@ -56,11 +55,10 @@ function explained(error: unknown, life: FoundLife): unknown {
   if (!(error instanceof CommandError) || error.code === 'INTERRUPTED') return error
   const { message, code, exitCode, why } = error
   const isRefused = code === 'REFUSED'
-  const gone = isRefused && life.claim === undefined ? [EARLIER_RELEASE] : filesNotes(life)
   return new CommandError(message, {
     code,
     exitCode,
-    why: [...why, stateText(life), ...gone],
+    why: [...why, stateText(life), ...filesNotes(life)],
     tries: [`actorlog stop ${isRefused ? '' : '--now '}--name ${life.name}`],
     cause: error,
   })
@@ -120,7 +118,7 @@ function asText(
     `${styles.bold(file.name)}  ${paint[health](health)}${started}${version}\n`,
     `${countsText(status)}${status.controllerId < 0 ? ', no controller' : ''}\n\n`,
     table(['BROKER', 'ADDRESS', 'STATE', 'LEADS', 'REPLICAS'], rows),
-    ...(status.failures ?? []).map(({ timestamp, message }) => {
+    ...status.failures.map(({ timestamp, message }) => {
       const seconds = Math.max(0, Math.round((Date.now() - timestamp) / 1000))
       return `${styles.red(`${seconds} s ago:`)} ${printable(message)}\n`
     }),

@@ -3,7 +3,7 @@
 import type { Command } from 'commander'
 import { jsonLine } from '../../library/text/json.ts'
 import { startedName } from '../control/find-control.ts'
-import { findLife, namedLife } from '../control/find-running.ts'
+import { findLife } from '../control/find-running.ts'
 import { withCutoff } from '../cutoff.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
@@ -20,9 +20,8 @@ import {
 import { answer, hasProcesses } from '../life/life-cycle.ts'
 import { warner } from '../output/warning.ts'
 import { belongsText, expectOwn, otherCheckout } from '../project/ownership.ts'
-import { isInPackage, projectFolder } from '../project/project-folder.ts'
+import { projectFolder } from '../project/project-folder.ts'
 import { namingFile } from '../project/project-name.ts'
-import { isLeftToRoot } from '../project/root-data.ts'
 import { ProgressWatch } from '../start/progress.ts'
 
 export function stopCommand(io: Io): Command {
@@ -77,19 +76,17 @@ export function stopCommand(io: Io): Command {
 
 interface Meant {
   readonly life: FoundLife | undefined
-  /** The other checkout, or the root of the workspace, for which that named cluster runs. */
+  /** The other checkout that has started the cluster. */
   readonly owner?: string | undefined
 }
 
 /** A script may run `stop --if-running` twice. The second call must not end another project's cluster. */
 async function findOwnLife(io: Io): Promise<Meant> {
   const file = await namingFile(io)
-  const life = await (file === undefined ? unnamedLife(io) : namedLife(io, file))
+  const life = await (file === undefined ? unnamedLife(io) : lifeOf(io.env, file.name))
   const isRunning = life.claim !== undefined && hasProcesses(life.state)
-  const isOfRoot = isRunning && life.name === file?.name && isInPackage(file.path)
-  if (isOfRoot && (await isLeftToRoot(io, life))) return { life, owner: life.claim.project }
-  const owner = isRunning && life.name !== 'default' ? otherCheckout(life.claim, file) : undefined
-  if (owner === undefined) await expectOwn(io, life, file)
+  const owner = isRunning ? otherCheckout(life.claim, file) : undefined
+  if (owner === undefined) expectOwn(io, life, file)
   return { life, owner }
 }
 

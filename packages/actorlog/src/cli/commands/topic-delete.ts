@@ -7,7 +7,6 @@ import { explained } from '../../library/topics/deletions.ts'
 import { CommandError, usageError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
-import type { DeclaredHarm } from '../harm.ts'
 import type { Io } from '../io.ts'
 import { confirmed } from '../output/confirmed.ts'
 import { eachOf } from '../output/outcomes.ts'
@@ -15,10 +14,7 @@ import { table } from '../output/table.ts'
 import { withClient } from '../session.ts'
 
 export function topicDeleteCommand(io: Io, exit: (code: number) => void): Command {
-  const harm: DeclaredHarm = ({ regex }, words) => ({
-    topics: regex ? words.map(wholeName) : words,
-  })
-  return withGlobals(command('delete', 'delete topics and all their records', harm))
+  return withGlobals(command('delete', 'delete topics and all their records', 'deletes'))
     .argument('<topic...>')
     .option('-r, --regex', "the topics are regular expressions for whole names: 'test-.*'")
     .option('-d, --dry-run', 'only show what would be deleted')

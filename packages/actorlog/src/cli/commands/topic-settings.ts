@@ -20,10 +20,9 @@ export function topicAlterCommand(io: Io, exit: (code: number) => void): Command
     command(
       'alter',
       'add partitions, or change settings',
-      (options, topics) =>
+      (options) =>
         harmOfSettings(
           [options['topicConfig'], options['config'], options['deleteConfig']].flat(),
-          topics,
         ) ?? (options['partitions'] === undefined ? undefined : 'disrupts'),
     ),
   )
@@ -54,10 +53,7 @@ export function topicAlterCommand(io: Io, exit: (code: number) => void): Command
 export function topicConfigCommand(io: Io): Command {
   return withGlobals(
     command('config', "show or change a topic's settings", (options, words) =>
-      harmOfSettings(
-        [...words.filter((it) => it.includes('=')), ...options['delete']],
-        words.slice(0, 1),
-      ),
+      harmOfSettings([...words.filter((it) => it.includes('=')), ...options['delete']]),
     ),
   )
     .argument('<topic>')

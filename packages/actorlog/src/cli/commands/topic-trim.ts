@@ -7,7 +7,6 @@ import { type Trim, trimTopics } from '../../library/topics/deletions.ts'
 import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
 import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
-import type { DeclaredHarm } from '../harm.ts'
 import type { Io } from '../io.ts'
 import { confirmed } from '../output/confirmed.ts'
 import { sameCommand } from '../output/suggestion.ts'
@@ -17,9 +16,7 @@ import { readPartitionFile } from '../partitions/partition-file.ts'
 import { withClient } from '../session.ts'
 
 export function trimCommand(io: Io): Command {
-  const harm: DeclaredHarm = ({ offsetJsonFile }, topics) =>
-    offsetJsonFile ? 'empties' : { topics }
-  return withGlobals(command('trim', 'empty a topic, or delete its oldest records', harm))
+  return withGlobals(command('trim', 'empty a topic, or delete its oldest records', 'deletes'))
     .argument('[topic]')
     .option('-p, --partition <number>', 'only in this partition')
     .option('--before <offset>', 'keep records from this offset on')

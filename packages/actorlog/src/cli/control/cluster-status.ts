@@ -3,11 +3,8 @@
 import type { ClusterSummary } from '@actorlog/broker'
 import { plural } from '../../library/text/plural.ts'
 
-/** A cluster of an earlier release does not send these. */
-type Newer = 'warnings' | 'disabledFeatures' | 'failures'
-
 /** The current state of the cluster. */
-export type ClusterStatus = Omit<ClusterSummary, Newer> & Partial<Pick<ClusterSummary, Newer>>
+export type ClusterStatus = ClusterSummary
 
 /** The current state of one broker. */
 export type BrokerStatus = ClusterSummary['brokers'][number]

@@ -14,8 +14,6 @@ import {
 import { hasProcesses } from '../life/life-cycle.ts'
 import { warnOfInheritedName } from '../project/inherited-variables.ts'
 import { expectOwn } from '../project/ownership.ts'
-import { lifeInPackage } from '../project/package-clusters.ts'
-import { isInPackage } from '../project/project-folder.ts'
 import { type NamingFile, namingFile } from '../project/project-name.ts'
 import type { RunFile } from './run-file.ts'
 
@@ -37,15 +35,9 @@ export async function findProjectLife(
   file: NamingFile | undefined,
   look: ProcessLook = 'sure',
 ): Promise<FoundLife | undefined> {
-  const life = await (file === undefined ? unnamedLife(io, look) : namedLife(io, file, look))
-  if (life !== undefined) await expectOwn(io, life, file)
+  const life = await (file === undefined ? unnamedLife(io, look) : lifeOf(io.env, file.name, look))
+  if (life !== undefined) expectOwn(io, life, file)
   return life
-}
-
-/** The cluster that a command means where a file has a name. */
-export async function namedLife(io: Io, file: NamingFile, look?: ProcessLook): Promise<FoundLife> {
-  const life = await lifeOf(io.env, file.name, look)
-  return isInPackage(file.path) ? await lifeInPackage(io, life) : life
 }
 
 async function unnamedLife(io: Io, look: ProcessLook): Promise<FoundLife | undefined> {

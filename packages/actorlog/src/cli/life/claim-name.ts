@@ -28,7 +28,7 @@ export async function claimName(
   }
 }
 
-/** A cluster that answers needs no look at its processes. A cluster of 0.4.0 or earlier has no claim to look at. */
+/** A cluster that answers needs no look at its processes. */
 async function servingCluster(env: Io['env'], name: string): Promise<FoundLife | undefined> {
   if (readRunFile(env, name) === undefined) return undefined
   const life = await lifeOf(env, name, 'quick')

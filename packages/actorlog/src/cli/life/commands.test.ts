@@ -110,22 +110,27 @@ t.test('a pid that another process has now is never signalled', WITH_SIGNALS, as
   t.ok(isProcessAlive(pid))
 })
 
-t.test('a cluster with only a run file, as of 0.4.0, is found and stopped', async (t) => {
+t.test('a cluster of a version without claims is named, with the way to stop it', async (t) => {
   const { home, json } = homeFor(t)
   const script = `
     const server = require('node:http').createServer((request, response) => {
-      response.end('{}', () => request.url === '/v1/stop' && process.exit(0))
+      response.end('{}')
     }).listen(0, '127.0.0.1', () => console.log(server.address().port))`
   const earlier = spawn(process.execPath, ['-e', script])
   t.teardown(() => void earlier.kill())
   const control = { port: Number(await once(earlier.stdout, 'data')), token: 'secret' }
   const file = { name: 'default', pid: earlier.pid, control, brokers: [{ id: 1, port: 9092 }] }
   mkdirSync(join(home.folder, 'run'))
-  writeFileSync(join(home.folder, 'run/default.json'), JSON.stringify(file))
+  writeFileSync(
+    join(home.folder, 'run/default.json'),
+    JSON.stringify({ ...file, version: '0.4.0' }),
+  )
   t.match(await json('status', '--all'), [{ state: 'running', pid: earlier.pid, ports: [9092] }])
   t.match(await home.run('start', ...SMALL), { code: 8 })
-  t.match(await json('stop'), { stopped: true })
-  t.equal(isProcessAlive(earlier.pid ?? 0), false)
+  const stderr = new RegExp(`runs actorlog 0.4.0, .*SIGTERM to pid ${earlier.pid}`, 's')
+  for (const word of ['status', 'stop', 'restart', 'logs'])
+    t.match(await home.run(word), { code: 2, stderr }, word)
+  t.ok(isProcessAlive(earlier.pid ?? 0))
 })
 
 t.test('the cluster of exec is listed, reached and stopped by its name', async (t) => {

@@ -1,11 +1,10 @@
 // Ends a cluster in any state, and waits until its processes are gone. A signal goes only to a process that was
 // identified just before.
 
-import { describeProcess, identifyProcess, type ProcessMark } from '@actorlog/node-ports'
+import { identifyProcess, type ProcessMark } from '@actorlog/node-ports'
 import type { Warn } from '../../library/warn.ts'
 import { CommandError } from '../command-error.ts'
-import { askStop, isAbsent } from '../control/control-client.ts'
-import { type RunFile, readRunFile, removeRunFile } from '../control/run-file.ts'
+import { readRunFile, removeRunFile } from '../control/run-file.ts'
 import type { Cutoff } from '../cutoff.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { Io } from '../io.ts'
@@ -13,6 +12,7 @@ import { failureError, uncleanShutdown } from '../start/failure.ts'
 import type { ProgressWatch } from '../start/progress.ts'
 import { type Claim, isOfOtherNamespace, readClaim, removeClaim } from './claim.ts'
 import { type FoundLife, pidsText } from './find-life.ts'
+import { otherVersionError } from './other-version.ts'
 import { StopRequest, signal } from './stop-request.ts'
 
 const LOOK_MS = 20
@@ -35,11 +35,12 @@ export interface Stopping {
 }
 
 /** Resolves to the pids that had to be killed. */
-export async function endCluster({ claim, run }: FoundLife, stopping: Stopping): Promise<number[]> {
-  if (claim !== undefined && run !== undefined && isOfOtherNamespace(claim))
+export async function endCluster(life: FoundLife, stopping: Stopping): Promise<number[]> {
+  const { claim, run } = life
+  if (claim === undefined) throw otherVersionError(life)
+  if (run !== undefined && isOfOtherNamespace(claim))
     return await endInOtherNamespace(claim, stopping)
-  if (claim !== undefined) return await endClaimed(claim, stopping)
-  return run === undefined ? [] : await endUnclaimed(run, stopping)
+  return await endClaimed(claim, stopping)
 }
 
 async function endClaimed(first: Claim, stopping: Stopping): Promise<number[]> {
@@ -141,46 +142,6 @@ function isUnchanged({ env }: Io, { name, id, owner, brokers }: Claim): boolean 
   const current = readClaim(env, name)
   if (current?.id !== id) return true
   return current.owner.pid === owner.pid && current.brokers?.pid === brokers?.pid
-}
-
-/** A cluster of 0.4.0 or earlier takes a request over HTTP, and SIGTERM where its files are gone. */
-async function endUnclaimed(run: RunFile, stopping: Stopping): Promise<number[]> {
-  const { io, now, cutoff, progress } = stopping
-  const brokers = { pid: run.pid, seenAt: run.startedAt }
-  const killed: number[] = []
-  try {
-    await askStop(run, now, now ? graceOf(cutoff) : cutoff.remainingMs, io.interrupted)
-  } catch (error) {
-    if (!(error instanceof CommandError) || io.interrupted.aborted) throw error
-    if (!now && error.code === 'TIMED_OUT') throw gaveUp(run.name, [brokers], stopping)
-    const processes = isAbsent(error.cause) ? [] : processesOf(brokers)
-    if (processes.length === 0) throw error
-    // Windows has no signal for a clean shutdown.
-    if (!now && process.platform === 'win32') throw gaveUp(run.name, [brokers], stopping)
-    if (!now) signal(brokers, 'SIGTERM')
-    else killed.push(...processes.filter((it) => signal(it, 'SIGKILL')).map(({ pid }) => pid))
-  }
-  const isAlive = aliveTest()
-  for (;;) {
-    const file = readRunFile(io.env, run.name)
-    if (file?.pid !== run.pid || !isAlive(brokers)) break
-    progress.heard(file.stopping)
-    if (cutoff.isReached) throw gaveUp(run.name, [brokers], stopping)
-    await cutoff.pause(LOOK_MS)
-  }
-  tidy(() => removeRunFile(io.env, run.name, run.pid))
-  return killed
-}
-
-/** The supervisor first, or it would start the brokers again. Empty unless the pid is surely that of the brokers. */
-function processesOf(brokers: ProcessMark): ProcessMark[] {
-  const facts = describeProcess(brokers.pid)
-  if (!facts?.commandLine.includes('cluster-process.js') || identifyProcess(brokers) !== 'same')
-    return []
-  // An orphan's parent is whichever process has adopted it.
-  const parent = describeProcess(facts.parent)?.commandLine ?? ''
-  const isSupervisor = /^(\S*|"[^"]*)node(\.exe)?"? .*(actorlog|cli)(\.js)?"? (.* )?(start|demo)\b/
-  return isSupervisor.test(parent) ? [{ ...brokers, pid: facts.parent }, brokers] : [brokers]
 }
 
 function graceOf(cutoff: Cutoff): number {

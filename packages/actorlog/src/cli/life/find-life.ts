@@ -1,5 +1,4 @@
-// Finds out the state of a named cluster, from its claim and its run file, and says it in words. A cluster of 0.4.0 or
-// earlier has only a run file.
+// Finds out the state of a named cluster, from its claim and its run file, and says it in words.
 
 import { existsSync } from 'node:fs'
 import type { ProcessLook } from '@actorlog/node-ports'

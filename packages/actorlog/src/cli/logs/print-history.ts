@@ -13,7 +13,8 @@ import { withCutoff } from '../cutoff.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { Globals } from '../globals.ts'
 import { type Io, written } from '../io.ts'
-import { notRunning } from '../life/find-life.ts'
+import { lifeOf, notRunning } from '../life/find-life.ts'
+import { otherVersionError } from '../life/other-version.ts'
 import { warner } from '../output/warning.ts'
 import { readChanges } from './change-reader.ts'
 import { historyLineText } from './line-text.ts'
@@ -68,12 +69,7 @@ function printStream(
       // A cluster that stops closes its connections.
       if (isFollowing && (cutoff.isReached || code === 'UNREACHABLE')) return
       if (cutoff.isReached) throw cutoff.error('the history was not printed to its end')
-      if (code !== 'UNKNOWN_ROUTE') throw error
-      throw new CommandError(`cluster "${cluster.name}" has no history`, {
-        code: 'REFUSED',
-        exitCode: exitCodes.usage,
-        why: ['an earlier release has started it'],
-      })
+      throw code === 'UNKNOWN_ROUTE' ? otherVersionError(await lifeOf(io.env, cluster.name)) : error
     }
   })
 }

@@ -8,8 +8,6 @@ import type { Origin } from './data-owner.ts'
 import { belongsText, expectOwn, otherCheckout } from './ownership.ts'
 import { nearestFile } from './project-file.ts'
 import { namingFile } from './project-name.ts'
-import { expectRootDataKept } from './root-data.ts'
-import { ownStart, startersOf } from './starters.ts'
 
 /**
  * For a command that takes its addresses from `variable`. The variables of `actorlog env` do not lift the guard of
@@ -20,10 +18,7 @@ export async function expectOwnInVariables(io: Io, variable: string): Promise<vo
   for (const life of await startedClustersAt(io.env, io.env[variable]?.split(',') ?? [])) {
     if (io.env['ACTORLOG_TOKEN'] && harmOf(io.command?.()) !== undefined) {
       const advice = "The variables of 'actorlog env' in this shell name that cluster"
-      await expectOwn(io, life, await namingFile(io), advice)
-    } else if (life.claim?.config && ownStart(startersOf(io.env, life))?.rootTopics !== undefined) {
-      // The script may expect a cluster of its own at that address, as it has run `start`.
-      await expectRootDataKept(io, life, { name: life.name, path: life.claim.config.path })
+      expectOwn(io, life, await namingFile(io), advice)
     }
     warnOfVariable(io, variable, life.name, life.claim)
   }

@@ -22,11 +22,8 @@ const FILE = 'actorlog.config.yaml'
 const NAMED = 'name: shop'
 const START = ['start', '-d', '-n', '1', '-p', 'auto', '--topic', 'orders', '--json']
 
-/**
- * `own`: commands work on the cluster. `shared`: they read it, but neither end nor empty it. `default`: they do not
- * empty it. `apart`: they miss it.
- */
-type Relation = 'own' | 'shared' | 'default' | 'apart'
+/** `own`: commands work on the cluster. `shared`: they read it, but neither end nor empty it. `apart`: they miss it. */
+type Relation = 'own' | 'shared' | 'apart'
 
 interface Layout {
   readonly files: Record<string, string>
@@ -96,11 +93,17 @@ const LAYOUTS: Record<string, Layout> = {
       ...repository('bank'),
       ...npm('a/packages/api'),
     },
-    from: { worktree: 'default', bank: 'default', 'a/packages/api': 'own', elsewhere: 'own' },
+    from: {
+      worktree: 'shared',
+      bank: 'shared',
+      'a/packages/api': 'own',
+      elsewhere: 'own',
+      a: 'own',
+    },
   },
   'no name, started outside any repository': {
     files: { ...npm('a'), ...repository('bank'), ...config('brokers: 1', 'a', 'plain') },
-    from: { plain: 'own', bank: 'own' },
+    from: { plain: 'own', bank: 'own', a: 'own' },
   },
   "a name from a flag, and another repository's file": {
     files: {
@@ -180,7 +183,7 @@ for (const [title, layout] of Object.entries(LAYOUTS)) {
     for (const [folder, relation] of folders) {
       const { code } = await run(folder, 'status')
       t.equal(code === 0, relation !== 'apart', `status in ${folder}`)
-      const lines = ['own', 'default'].includes(relation) ? ['reset -y'] : ['reset -y', 'stop']
+      const lines = relation === 'own' ? ['reset -y'] : ['reset -y', 'stop']
       await Promise.all(lines.map((line) => run(folder, line)))
       t.equal(await state(), relation === 'own' ? 'emptied' : 'whole', `${lines} in ${folder}`)
       await mark()
@@ -297,33 +300,10 @@ t.test("a worktree that has started on another's data may stop, but not delete",
   t.match(await run('a', 'stop'), { code: 2, stderr: /belongs to the checkout .*src.b\b/ })
   t.match(await run('b', 'topic list'), { stdout: containing('mark') })
   t.match(await run('b', 'stop'), { code: 0 })
-  t.match(await run('b', 'purge -y'), { code: 2, stderr })
+  t.match(await run('b', 'purge -y'), { code: 2, stderr: /belongs to the project .*src.a\b/ })
   rmSync(join(root, 'a'), { recursive: true, maxRetries: 10 })
   t.match(await run('b', 'purge -y --json'), { stdout: containing('"purged":true') })
 })
-
-t.test(
-  'in a package with data of 0.5.0, a command that deletes must name its cluster',
-  async (t) => {
-    const { root, run, state } = await started(t, WORKTREES)
-    const { dir } = JSON.parse((await run('a/api', [...START, '--no-config'])).stdout)
-    await run('a/api', 'stop --name default')
-    writeFileSync(
-      join(dir, '.actorlog-project.json'),
-      JSON.stringify({ project: join(root, 'a/api') }),
-    )
-    const refusal = { code: 2, stderr: /data of the workspace.*--name default.*--name shop/s }
-    for (const line of ['reset -y', 'topic delete mark -y'])
-      t.match(await run('a/api', line), refusal)
-    t.equal(await state(), 'whole')
-    await run('a', 'stop')
-    t.match(await run('a/api', 'purge -y'), refusal)
-    t.equal(await state(), 'stopped')
-    await run('a/api', 'purge -y --name default')
-    await run('a/api', 'purge -y --name shop')
-    t.equal(await state(), 'purged')
-  },
-)
 
 t.test(
   'with perCheckout, each checkout has its own snapshots, and finds the shared ones',
@@ -372,80 +352,28 @@ t.test(
 const WORKSPACE = {
   files: { ...repository('a'), ...npm('a/api'), ...npm('a/web'), ...config(NAMED, 'a') },
 }
-const OF_ROOT = { code: 2, stderr: /data of the workspace.*--name default.*--name shop/s }
 
-t.test("a package that starts the root's cluster deletes only its own topics", async (t) => {
-  const { run } = await started(t, WORKSPACE)
+t.test('a package means the cluster of its workspace, and starts no other', async (t) => {
+  const { run, state } = await started(t, WORKSPACE)
+  t.match(await run('a/api', START), { code: 8, stderr: containing('"shop" is already running') })
+  t.match(await run('a/api', [...START, '--if-not-running']), { code: 0 })
+  for (const [line = '', after] of [
+    ['reset -y', 'emptied'],
+    ['stop --if-running', 'stopped'],
+    ['purge -y', 'purged'],
+  ]) {
+    await run('a/web', line)
+    t.equal(await state(), after, line)
+  }
+})
+
+t.test("a package's other name does not get the dir of the root's cluster", async (t) => {
+  const files = { ...WORKSPACE.files, ...config(`${NAMED}\ndir: data`, 'a') }
+  const { run } = await started(t, { files })
   await run('a', 'stop')
-  t.match(await run('a/api', [...START, '--set', 'log.retention.ms=1']), OF_ROOT)
-  t.match(await run('a/api', [...START, '--topic', 'mine']), { code: 0 })
-  const lines = [
-    'reset -y',
-    'snapshot restore empty -y',
-    'topic delete mine mark -y',
-    'topic delete -r m.* -y',
-    'topic trim mark -y',
-    'topic config mark retention.ms=1',
-    'topic alter mark -c cleanup.policy=compact',
-    'config set -t mark --delete retention.ms',
-    'config set log.retention.bytes=1',
-  ]
-  for (const line of lines) t.match(await run('a/api', line), OF_ROOT, line)
-  await run('a/api', 'stop')
-  t.match(await run('a/api', 'purge -y'), OF_ROOT)
-  await run('a/api', START)
-  t.match(await run('a/api', 'topic delete -r mi.* -y'), { code: 0 }, 'also in its next run')
-  t.match(await run('a', 'topic describe mark'), { code: 0 })
-})
-
-t.test('a package empties the data that it has made, until the root starts it', async (t) => {
-  const { run, mark, state } = await started(t, { ...WORKSPACE, startIn: 'a/api' })
-  await run('a', 'topic list')
-  t.match(await run('a/api', 'reset -y -q'), { code: 0, stderr: /^warning: .*of the workspace/ })
-  await mark()
-  await run('a', [...START, '--if-not-running'])
-  t.match(await run('a/api', 'reset -y'), OF_ROOT)
-  await run('a/api', 'stop')
-  t.match(await run('a/api', 'purge -y'), OF_ROOT)
-  await run('a', 'purge -y')
-  for (const line of [START, 'stop']) await run('a/api', line)
-  t.match(await run('a/api', 'purge -y'), { code: 0 })
-  t.equal(await state(), 'purged')
-})
-
-t.test("a package purges its own records, and not another package's", async (t) => {
-  const { run, state } = await started(t, { ...WORKSPACE, startIn: 'a/api' })
-  await run('a/api', 'stop')
-  t.match(await run('a/web', 'purge -y'), OF_ROOT)
-  t.match(await run('a/api', 'purge -y'), { code: 0 })
-  t.equal(await state(), 'purged')
-})
-
-for (const flags of [[], ['--memory']])
-  t.test(`a package's script may do what loses no record of the root ${flags}`, async (t) => {
-    const { run, mark, state } = await started(t, { ...WORKSPACE, flags })
-    const ensure = [...START, '--if-not-running']
-    await run('a/api', ensure)
-    t.match(await run('a/api', 'reset -y'), OF_ROOT)
-    t.match(await run('a/api', 'topic delete orders -y'), { code: 0 }, 'an empty topic')
-    await run('a', 'topic delete mark -y')
-    await run('a/api', ensure)
-    t.match(await run('a/api', 'reset -y'), { code: 0 })
-    await mark()
-    if (flags.length > 0) await run('a/api', ensure)
-    t.match(await run('a/api', 'reset -y'), { code: 0 }, 'the records of its own tests')
-    t.equal(await state(), 'emptied')
-    t.match(await run('a/api', 'stop --if-running --json'), { stdout: /"stopped":true/ })
-    t.match(await run('a/api', 'purge -y'), { code: 0 })
-  })
-
-t.test("a package's script runs beside the root's cluster in memory", async (t) => {
-  const { run, state } = await started(t, { ...WORKSPACE, flags: ['--memory'] })
-  const left = { code: 0, stderr: /left running.*--name shop/ }
-  t.match(await run('a/api', 'stop --if-running'), left)
-  for (const line of [START, 'reset -y --json', 'stop --json', 'purge -y --json'])
-    t.match(await run('a/api', line), { code: 0, stdout: containing('"name":"default"') })
-  t.equal(await state(), 'whole')
+  const { stderr } = await run('a/api', [...START, '--name', 'api'])
+  t.match(stderr, containing('its dir has the data of cluster "shop"'))
+  t.notMatch((await run('a/api', 'topic list --name api')).stdout, /mark/)
 })
 
 t.test("the root's file reaches no data in a package that was made without it", async (t) => {
@@ -476,24 +404,26 @@ t.test("the root's file reaches no data in a package that was made without it", 
   t.equal(await retention('a/api'), -1, "the package's data, under the file's name")
 })
 
-t.test('whoever has started default may change it, with a warning', async (t) => {
+t.test("another checkout's cluster `default` is guarded as a named one is", async (t) => {
   const files = { ...repository('a'), ...repository('b') }
   const { run, state } = await started(t, { files })
-  const warned = { code: 0, stderr: /warning: .*belongs to the (checkout|project) .*src.a\b/ }
-  const refused = { code: 2, stderr: containing('--name default') }
-  t.match(await run('b', 'stop --if-running'), warned)
-  t.equal(await state(), 'stopped')
-  t.match(await run('b', 'purge -y'), refused)
-  await run('b', START)
-  for (const line of ['config set -t mark retention.ms=1', 'topic delete mark -y', 'reset -y -q'])
-    t.match(await run('b', line), warned, line)
-  await run('b', 'stop')
-  t.match(await run('b', 'purge -y -q'), warned)
-  t.equal(await state(), 'purged')
-  await run('a', [...START, '--memory'])
-  t.match(await run('b', 'stop --if-running'), refused, 'that stop would lose the data')
+  const refused = {
+    code: 2,
+    stderr: /belongs to the (checkout|project) .*src.a\b.*--name default/s,
+  }
+  t.match(await run('b', 'stop --if-running'), { code: 0, stderr: containing('left running') })
   await run('b', [...START, '--if-not-running'])
-  t.match(await run('b', 'stop'), warned)
+  for (const line of ['stop', 'reset -y']) t.match(await run('b', line), refused, line)
+  t.equal(await state(), 'whole')
+  await run('a', 'stop')
+  await run('b', START)
+  for (const line of ['config set -t mark retention.ms=1', 'topic delete mark -y', 'reset -y'])
+    t.match(await run('b', line), refused, line)
+  t.match(await run('b', 'stop'), { code: 0 }, 'it has started this run')
+  t.match(await run('b', 'purge -y'), refused)
+  t.equal(await state(), 'stopped')
+  await run('b', 'purge -y --name default')
+  t.equal(await state(), 'purged')
 })
 
 t.test("a command says that a variable leads it to another checkout's cluster", async (t) => {
@@ -514,27 +444,6 @@ t.test("a command says that a variable leads it to another checkout's cluster", 
   }
 })
 
-t.test("a package's script leaves what the root has used, or runs", async (t) => {
-  const { variables, run, state } = await started(t, { ...WORKSPACE, startIn: 'a/api' })
-  await run('a', 'topic create of-root')
-  variables['KAFKA_BROKERS'] = JSON.parse((await run('a', 'env --json')).stdout).KAFKA_BROKERS
-  t.match(await run('a/api', 'topic delete mark -y'), OF_ROOT, 'also by its address')
-  delete variables['KAFKA_BROKERS']
-  for (const line of [START, 'stop', 'stop --if-running'])
-    t.match(await run('a/web', line), { code: 0 })
-  t.equal(await state(), 'whole')
-  await run('a/api', 'stop')
-  const stderr = containing('add --name api to each command')
-  t.match(await run('a/api', 'purge -y'), { code: 2, stderr }, 'default has the data of web')
-})
-
-t.test("a package hears that the root's file keeps nothing", async (t) => {
-  const files = { ...WORKSPACE.files, ...config(`${NAMED}\nstorage: memory`, 'a') }
-  const { run } = await started(t, { files })
-  await run('a', 'stop')
-  t.match(await run('a/api', START), { code: 0, stderr: /storage: memory.*--no-config/ })
-})
-
 t.test(
   "a worktree's retention spares the data of another, and perCheckout names that data",
   async (t) => {
@@ -549,24 +458,6 @@ t.test(
     t.match(await run('a', START), { code: 0, stderr: /earlier cluster, add --name shop/ })
   },
 )
-
-t.test("the root's restart of a package's cluster guards its data", async (t) => {
-  const { run } = await started(t, { ...WORKSPACE, startIn: 'a/api' })
-  for (const line of ['stop', 'restart', 'stop']) await run('a', line)
-  t.match(await run('a/api', 'purge -y'), OF_ROOT)
-})
-
-for (const way of ['--name', '-b', 'a variable'])
-  t.test(`the root's write through ${way} guards its data`, async (t) => {
-    const { variables, run } = await started(t, { ...WORKSPACE, startIn: 'a/api' })
-    const { KAFKA_BROKERS } = JSON.parse((await run('a', 'env --json')).stdout)
-    const flags = { '--name': [way, 'shop'], '-b': [way, KAFKA_BROKERS] }[way]
-    if (flags === undefined) variables['KAFKA_BROKERS'] = KAFKA_BROKERS
-    t.match(await run('a', ['topic', 'create', 'of-root', ...(flags ?? [])]), { code: 0 })
-    delete variables['KAFKA_BROKERS']
-    await run('a/api', 'stop')
-    t.match(await run('a/api', 'purge -y'), OF_ROOT)
-  })
 
 t.test('each cluster in a variable guards its data', async (t) => {
   const { variables, run } = await started(t, WORKTREES)

@@ -67,7 +67,7 @@ export async function knownName(path: string, env: Io['env']): Promise<KnownName
   }
 }
 
-/** Release 0.4.0 refused that key, so none of its scripts meets the error of a bad name. */
+/** Whether the file has the key `name`, even with a value that cannot be read. */
 export async function hasNameKey(path: string, env: Io['env']): Promise<boolean> {
   const { contentOf } = await import('../start/config-content.ts')
   // No key is empty, so no variable is filled in.

@@ -1,9 +1,6 @@
 // One checkout never ends or empties the cluster of another, unless the command names that cluster. A cluster belongs
 // to the checkout that started it, and its data to the checkout that made the data. What was started outside any
 // checkout, or in a folder that is gone, belongs to nobody. A command outside any checkout is never refused.
-//
-// All projects without a name share `default`. So each of them may end it if no data is lost, and whoever has started
-// it may empty it. Both get a warning.
 
 import { existsSync } from 'node:fs'
 import { shortPath } from '../../library/state-folder.ts'
@@ -14,25 +11,21 @@ import type { Io } from '../io.ts'
 import { type FoundLife, folderOfLife } from '../life/find-life.ts'
 import { hasProcesses } from '../life/life-cycle.ts'
 import { sameCommand } from '../output/suggestion.ts'
-import { warnAlways } from '../output/warning.ts'
 import { configFilesIn } from '../start/config-file-path.ts'
 import { checkoutOfFile, repositoryOf } from './checkout.ts'
 import { type Origin, originOfData, perCheckoutAdvice } from './data-owner.ts'
-import { isInPackage } from './project-folder.ts'
 import type { NamingFile } from './project-name.ts'
-import { expectRootDataKept } from './root-data.ts'
-import { type Run, startersOf } from './starters.ts'
 
 /**
  * Throws if the running command would end or empty what belongs to another checkout. `file` is that of the current
  * directory, if it has a name.
  */
-export async function expectOwn(
+export function expectOwn(
   io: Io,
   life: FoundLife,
   file: NamingFile | undefined,
   advice: string = adviceFor(file),
-): Promise<void> {
+): void {
   const harm = harmOf(io.command?.())
   if (harm === undefined || !hasProcesses(life.state)) return
   const { name, claim } = life
@@ -43,38 +36,9 @@ export async function expectOwn(
   const isBorrowed = origin !== undefined && origin.project !== claim?.project
   const maker = isLoss && isBorrowed ? otherCheckout(origin, file) : undefined
   const owner = starter ?? maker
-  if (owner !== undefined) {
-    const whose = `${starter === undefined ? 'the data of ' : ''}${belongsText(name, owner)}`
-    const isAllowed = name === 'default' && (!isLoss || hasStarted(io, life, origin, file))
-    if (!isAllowed) throw refusal(io, whose, name, [...borrowedDataLines(life, file), advice])
-    warnAlways(io, `${whose}. ${advice}`)
-  }
-  if (name === file?.name && isInPackage(file.path)) await expectRootDataKept(io, life, file)
-}
-
-/** The same for the data of a stopped cluster. */
-export function expectOwnData(
-  io: Io,
-  name: string,
-  folder: string,
-  file: NamingFile | undefined,
-): void {
-  const origin = originOfData(folder)
-  const maker = origin && otherCheckout(origin, file)
-  if (maker === undefined || (name === 'default' && hasStarted(io, { name }, origin, file))) return
-  throw refusal(io, `the data of ${belongsText(name, maker)}`, name, [adviceFor(file)])
-}
-
-/** Whether the current checkout has run `start` for this run, or for the run that made the data. */
-function hasStarted(
-  { env }: Io,
-  run: Run,
-  data: Origin | undefined,
-  file: NamingFile | undefined,
-): boolean {
-  const here = currentCheckout(file)
-  const starts = [...startersOf(env, run), ...(data === undefined ? [] : [data])]
-  return starts.flatMap((it) => checkoutsOf(it, file)).some((checkout) => checkout === here)
+  if (owner === undefined) return
+  const whose = `${starter === undefined ? 'the data of ' : ''}${belongsText(name, owner)}`
+  throw refusal(io, whose, name, [...borrowedDataLines(life, file), advice])
 }
 
 function currentCheckout(file: Pick<NamingFile, 'path'> | undefined): string | undefined {

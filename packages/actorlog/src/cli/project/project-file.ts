@@ -1,6 +1,6 @@
 // Which configuration file applies: the nearest one, from the current directory up to the root of the repository. A
-// file above the current directory applies only if it has a `name`. Release 0.4.0 read no file above and refused that
-// key, so its scripts keep their cluster. A file above the current package applies unless stored records could be lost.
+// file above the current directory applies only if it has a `name`. A file above the current package does not apply to
+// stored data that was made without it.
 
 import { statSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
@@ -12,7 +12,6 @@ import { isRepository, repositoryOf, upwards } from './checkout.ts'
 import { isMadeHere, originOfData } from './data-owner.ts'
 import { knownName, nameInFile } from './name-in-file.ts'
 import { isInPackage, projectFolder } from './project-folder.ts'
-import { storedTopics, withRecords } from './stored-records.ts'
 
 /** A file that may apply. */
 export interface NearestFile {
@@ -74,8 +73,8 @@ async function whyOfOtherCluster(
   const isOtherName = name !== undefined && name !== named
   if (useLogDirs === true) return '--use-log-dirs may name the data of another cluster'
   const [given] = typeof dir === 'string' ? dir.split(',') : []
-  if (isOtherName && given === undefined && (await hasRootRecordsInDir(path, env)))
-    return `its dir has the records of cluster "${named}"`
+  if (isOtherName && given === undefined && (await hasRootDataInDir(path, env)))
+    return `its dir has the data of cluster "${named}"`
   const meant = name ?? known.name
   const folder = given ?? (typeof meant === 'string' ? dataFolder(env, meant) : undefined)
   if (folder === undefined || homesIn(folder).brokers === 0) return undefined
@@ -87,11 +86,11 @@ async function whyOfOtherCluster(
   return isOther ? `the data in ${shortPath(folder)} may have been made without it` : undefined
 }
 
-async function hasRootRecordsInDir(path: string, env: Io['env']): Promise<boolean> {
+async function hasRootDataInDir(path: string, env: Io['env']): Promise<boolean> {
   const { readConfigFile } = await import('../start/config-file.ts')
   const { dir } = (await readConfigFile(path, env, () => {})).flags
   if (typeof dir !== 'string') return false
-  return !isMadeHere(dir) && withRecords(storedTopics([dir])).length > 0
+  return !isMadeHere(dir) && homesIn(dir).brokers > 0
 }
 
 async function whyUnnamed(path: string, env: Io['env']): Promise<string | undefined> {

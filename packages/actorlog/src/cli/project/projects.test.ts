@@ -219,7 +219,7 @@ t.test("a cluster that another project's file has named is meant only by its nam
     stderr: /"shop" of the project .*shop in/,
   })
   await shop.run(...START, '--no-config', '--name', 'flagged')
-  t.match(await other.json('stop'), { name: 'flagged' }, 'a name from a flag is chosen as in 0.4.0')
+  t.match(await other.json('stop'), { name: 'flagged' }, 'a name from a flag is chosen')
 })
 
 t.test('a start that finds its cluster running says what the file has gained', async (t) => {
@@ -313,14 +313,6 @@ t.test('a cluster from before the name of the file is named in the error', async
     code: 9,
     stderr: containing('"default" was started in this project: to use it, add --name default'),
   })
-})
-
-t.test('stop in a package ends the cluster that was started there', async (t) => {
-  const { project } = projects(t)
-  const api = project('shop/api', '{}', 'package.json')
-  project('shop', 'name: shop')
-  await api.run(...START, '--no-config')
-  t.match(await api.json('stop'), { name: 'default', stopped: true })
 })
 
 t.test('a broken file means the name that it gave, and never that of a flag', async (t) => {

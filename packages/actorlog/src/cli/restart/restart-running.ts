@@ -11,6 +11,7 @@ import type { Io } from '../io.ts'
 import { type Claim, isOfOtherNamespace, readClaim } from '../life/claim.ts'
 import { endCluster } from '../life/end-cluster.ts'
 import type { FoundLife } from '../life/find-life.ts'
+import { otherVersionError } from '../life/other-version.ts'
 import { confirmed } from '../output/confirmed.ts'
 import { sameCommand } from '../output/suggestion.ts'
 import { warner } from '../output/warning.ts'
@@ -60,7 +61,8 @@ export async function restartRunning(
 }
 
 /** Throws, before anything is stopped, for a cluster that would not come back. */
-function restartableClaim({ name, claim, state }: FoundLife): Claim {
+function restartableClaim(life: FoundLife): Claim {
+  const { name, claim, state } = life
   const refusal = (why: string, ...tries: readonly string[]): CommandError =>
     new CommandError(`cluster "${name}" cannot be restarted, and is left as it is`, {
       code: 'REFUSED',
@@ -73,10 +75,7 @@ function restartableClaim({ name, claim, state }: FoundLife): Claim {
     throw refusal("it runs in another pid namespace, such as a container's: restart it there")
   if (claim?.isRestartable === true) return claim
   if (state === 'starting') throw refusal('it has only just begun to start', 'actorlog wait ready')
-  throw refusal(
-    'an earlier release has started it, which kept no flags: stop it, and start it with its flags',
-    'actorlog stop',
-  )
+  throw otherVersionError(life)
 }
 
 async function mayLoseData(io: Io, name: string, isSure: boolean): Promise<boolean> {

@@ -1,13 +1,6 @@
 // `restart`, `logs` and `env`, with clusters in the background, in the foreground, stopped and dead.
 import { execFileSync } from 'node:child_process'
-import {
-  appendFileSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs'
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { containing, type Test } from 'tap'
 import { type Claim, readClaim } from '../life/claim.ts'
@@ -163,10 +156,8 @@ t.test('a cluster of exec, or of an earlier release, is left running', async (t)
   const { isRestartable: _, ...earlier } = claim()
   const folder = join(home.folder, 'run')
   writeFileSync(join(folder, 'default.claim', `${earlier.id}.json`), JSON.stringify(earlier))
-  t.match(await run('restart'), { code: 2, stderr: /an earlier release/ })
-  t.match(await run('logs'), { code: 0, stdout: /"ready"/ })
-  utimesSync(join(folder, 'default.log'), 1, 1)
-  t.match(await run('logs'), { code: 2, stdout: '', stderr: /only to its terminal/ })
+  for (const word of ['restart', 'logs'])
+    t.match(await run(word), { code: 2, stderr: /runs actorlog .*actorlog stop --name default/s })
   t.equal(claim().brokers?.pid, pid)
 
   const wait = "console.log('up'); setInterval(() => {}, 1000)"

@@ -7,7 +7,7 @@ import { claimAndStart } from '../commands/start.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { Globals } from '../globals.ts'
 import type { Io } from '../io.ts'
-import { isOtherProject, projectOf } from '../project/project-folder.ts'
+import { isOtherProject } from '../project/project-folder.ts'
 import { namingFile } from '../project/project-name.ts'
 import { type LastStart, readLastStart } from './last-start.ts'
 
@@ -29,15 +29,11 @@ export async function startAgain(io: Io, globals: Globals, name: string): Promis
   }
   const obstacle = obstacleOf(last, io.env)
   if (obstacle !== undefined) throw refusal(obstacle, last.command)
-  const isCalledElsewhere = projectOf('.') !== projectOf(last.directory)
   process.chdir(last.directory)
   const flags = { ...last.flags, name, detach: true }
   const verbose = globals.verbose || last.flags?.['verbose'] === true
   const isNamed = (globals.name ?? last.flags?.['name']) !== undefined
-  await claimAndStart(io, { ...globals, name, verbose }, flags, () => {}, {
-    isNamed,
-    isCalledElsewhere,
-  })
+  await claimAndStart(io, { ...globals, name, verbose }, flags, () => {}, isNamed)
 }
 
 /** A cluster must not come back without a password or a setting that it had. */
