@@ -1,5 +1,5 @@
 import { codec, topic } from 'actorlog'
-import { entity, processor } from 'actorlog/actors'
+import { entity, processor, RefusalError } from 'actorlog/actors'
 
 const amounts = { key: codec.string, value: codec.json<number>() }
 export const Transfers = topic('transfers', { ...amounts, partitions: 2 })
@@ -12,7 +12,7 @@ export const account = entity('account', {
     credit: (s, n: number) => (s.balance += n),
     balance: (s) => s.balance,
     transfer(s, to: string, n: number): void {
-      if (n > s.balance) throw new Error('no funds')
+      if (n > s.balance) throw new RefusalError('no funds')
       s.balance -= n
       this.entity(account, to).tell.credit(n)
       this.send(Transfers, { key: this.id, value: n })

@@ -1,4 +1,4 @@
-import { type WorkflowContext, workflow } from 'actorlog/actors'
+import { RefusalError, type WorkflowContext, workflow } from 'actorlog/actors'
 import { services } from './services.ts'
 
 type Signals = { add: (item: string) => number; checkout: undefined }
@@ -9,7 +9,7 @@ export const cart = workflow('cart', {
   async run(this: WorkflowContext<Signals>) {
     const items: string[] = []
     this.on('add', async (item) => {
-      if (item === '') throw new RangeError('an item needs a name')
+      if (item === '') throw new RefusalError('an item needs a name')
       await this.step('reserve', ({ key }) => services.call(`reserve ${item}`, key))
       items.push(item)
       this.setProgress(items)

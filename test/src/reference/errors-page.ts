@@ -23,7 +23,7 @@ export function errorsPage(): string {
     ACTOR_ACTIONS[name] ?? 'Follow the message.',
   ])
   return page('Errors', 'the errors in the code, and test/src/reference/error-texts.ts', [
-    'Every error has a `code` that never changes its meaning, so compare the code and not the message. The client and the cluster throw an `ActorlogError`, and actors throw an `ActorError`. A command prints its error with a command to try next; with `--json` it prints the code too.',
+    'Every error has a `code` that never changes its meaning, so compare the code and not the message. The client and the cluster throw an `ActorlogError`, and actors throw an `ActorError` or pass on the `RefusalError` of a handler. A command prints its error with a command to try next; with `--json` it prints the code too.',
     '## Was my record written?',
     'The error of a send, a commit or a transaction has an `outcome`. Decide by it whether to send again; `retriable` only says that another try may succeed.',
     table(

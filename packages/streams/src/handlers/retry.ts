@@ -20,7 +20,10 @@ export interface EntityRetryOptions {
   readonly attempts?: number
   /** The first pause, which is doubled up to 30 s. Default 100 ms. */
   readonly backoff?: Duration
-  /** Return false for an error that is not retried: its message is a dead letter at once. May be async. A `RefusalError` is never retried. */
+  /**
+   * Return false for an error that is not retried: its message is a dead letter at once. May be async. A `RefusalError`
+   * is never retried.
+   */
   // biome-ignore lint/suspicious/noExplicitAny: as in a promise's `catch`, only the caller knows the error's type.
   readonly if?: (error: any) => boolean | PromiseLike<boolean>
 }

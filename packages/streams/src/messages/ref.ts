@@ -34,7 +34,10 @@ export interface EntityRef<Messages> {
   readonly id: string
   /** Sends a message, and resolves when the cluster has stored it. In a handler it is part of the commit. */
   readonly tell: Tells<Messages>
-  /** Resolves with the handler's result once that is committed. It rejects with the handler's `RefusalError`, or for another error with ACTOR_FAILED. */
+  /**
+   * Resolves with the handler's result once that is committed. It rejects with the handler's `RefusalError`, or for
+   * another error with ACTOR_FAILED.
+   */
   readonly ask: Asks<Messages>
   /**
    * Deletes the state and the timers, after the entity's earlier messages. Those that are held or would be retried are

@@ -16,7 +16,7 @@ export interface PoolStats {
 export interface PoolRef<Messages = AnyMessages> extends Ref<Messages> {
   /** Sends to all members. An ask resolves with their answers in the order of the members, as `Promise.all` does. */
   readonly broadcast: Pick<Ref<FromAll<Messages>>, 'ask' | 'tell' | 'with'>
-  /** The member for this key. It is the same on every thread, and after restarts. */
+  /** The member for this key. It is the same on every thread, after restarts, and even if that member has stopped. */
   route(key: string | number | bigint): Ref<Messages>
   /** Counts the jobs that the calling thread has sent. */
   stats(): PoolStats

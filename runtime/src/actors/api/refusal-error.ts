@@ -5,8 +5,8 @@ import type { ActorErrorCode } from '../../errors.ts'
 export const REFUSAL_MARK = 'isActorRefusal'
 
 /**
- * Throw it in a handler to refuse the message. An asker receives this error, and a tell becomes a dead letter. The actor
- * keeps its state, and nothing is retried. The `name` and the fields of a subclass reach the asker too.
+ * Throw it in a handler to refuse the message. An asker receives this error, and a tell becomes a dead letter. The
+ * actor keeps its state, and nothing is retried. The `name` and the fields of a subclass reach the asker too.
  *
  * @example
  * ```ts

@@ -1,7 +1,8 @@
 // Decides what becomes of a worker whose event loop is blocked.
 //
-// The end of a thread costs each plain actor there its state, so by default plain code gets `handlerTimeout`. An entity, a
-// processor or a workflow loses nothing with its thread, but holds up all keys of its partition, so its thread ends at once.
+// The end of a thread costs each plain actor there its state, so by default plain code gets `handlerTimeout`. An
+// entity, a processor or a workflow loses nothing with its thread, but holds up all keys of its partition, so its
+// thread ends at once.
 import type { Millis } from '@actorlog/ports'
 import type { Silence } from '../../threads/vitals.ts'
 import { type Address, keyOf } from '../api/address.ts'
@@ -39,7 +40,9 @@ export class BlockedThreads {
     void stopped.then(() => this.#forcedStops.delete(address))
   }
 
-  /** Whether a job within its `jobTimeout` may be what blocks the thread. That excuses no thread which a stop waits for. */
+  /**
+   * Whether a job within its `jobTimeout` may be what blocks the thread. That excuses no thread which a stop waits for.
+   */
   mayBlock(worker: number): boolean {
     const { table, clock } = this.#main
     const stopping = [...this.#forcedStops].flatMap(({ targets }) => targets)

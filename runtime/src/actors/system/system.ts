@@ -70,8 +70,8 @@ export interface SystemOptions {
    */
   readonly askTimeout?: Duration
   /**
-   * An async handler or hook that has not settled after this time fails its actor. One that computes for so long without
-   * yielding ends its worker thread. It may be `Infinity`. Default 5 min.
+   * An async handler or hook that has not settled after this time fails its actor. One that computes for so long
+   * without yielding ends its worker thread. It may be `Infinity`. Default 5 min.
    */
   readonly handlerTimeout?: Duration
   /**
@@ -79,7 +79,10 @@ export interface SystemOptions {
    * processor or a workflow may block for 10 s, and any other handler for `handlerTimeout`.
    */
   readonly blockedTimeout?: Duration
-  /** The limits of each worker thread, as for Node's `Worker`. A thread that exceeds its heap is restarted. */
+  /**
+   * The limits of each worker thread, as for Node's `Worker`. A thread that exceeds its heap is restarted. Buffers do
+   * not count, and `maxYoungGenerationSizeMb` is 48 by default.
+   */
   readonly resourceLimits?: ResourceLimits
   /** What stands behind the services that definitions declare, such as `[Bank.withSettings({ url })]`. */
   readonly services?: readonly ServiceProvider[]

@@ -77,7 +77,10 @@ function packMembers(field: unknown, refs: RefTable | undefined): unknown {
   }
 }
 
-/** A refusal and an error of a built-in class keep their class; any other becomes an Error with the same name and fields. */
+/**
+ * A refusal and an error of a built-in class keep their class; any other becomes an Error with the same name and
+ * fields.
+ */
 export function unpackThrown(thrown: Thrown, refs?: RefTable): unknown {
   if ('value' in thrown) return unpackOrError(thrown.value, refs)
   if ('errors' in thrown) return thrown.errors.map((each) => unpackThrown(each, refs))
