@@ -235,14 +235,13 @@ export class System extends ActorSystem {
   }
 
   /**
-   * Lets the actors finish the messages they have, and entities and processors their running handlers, and ends the
-   * threads. What is unfinished after `timeout` is dropped. The default is 5 s, or a second more than the
-   * longest `stopTimeout` of what the system runs. A second call waits for the first; if it has a `timeout`, it
-   * shortens the wait to that.
+   * Lets the actors finish the messages they have, as long as one finishes every 5 s. Entities and processors finish
+   * their running handlers within their `stopTimeout`. Then it runs the hooks `stop` in turns, and ends the threads.
+   * What is unfinished is dropped. A second call waits for the first; if it has a `timeout`, it shortens the wait to that.
    */
   override async close(
     options: {
-      /** How long to wait for the work in progress. `Infinity` waits for all messages to actors and pools. */
+      /** A hard limit for the work in progress, and again for the hooks. `Infinity` waits for all messages to actors. */
       readonly timeout?: Duration
     } = {},
   ): Promise<void> {

@@ -49,6 +49,8 @@ type LifeFact =
       readonly actor: string
     }
   | { readonly type: 'blocked'; readonly worker: number }
+  | { readonly type: 'counted'; readonly count: number }
+  | { readonly type: 'worked' }
 
 /** After 'idle' and 'warm', a program about delivery starts, uses and stops some pools. */
 export type Phase = 'spawned' | 'idle' | 'warm' | 'closing' | 'closed'

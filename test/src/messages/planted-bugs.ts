@@ -83,8 +83,26 @@ export const PLANTED_BUGS: Readonly<Record<string, PlantedBug>> = {
   'open work costs the hooks their time': {
     kind: 'life',
     rule: 'stop-once',
-    find: "areOwed({ passedMs, firstMs }, test = 'hasHooks') {",
-    put: "areOwed({ passedMs, firstMs }, test = 'hasHooks') { return false;",
+    find: 'get owingThreads() {',
+    put: 'get owingThreads() { return [];',
+  },
+  'the earliest definition stops first': {
+    kind: 'life',
+    rule: 'stop-finishes',
+    find: 'turn.reverse()).reverse()',
+    put: 'turn.reverse())',
+  },
+  'a finished message gives the close no time': {
+    kind: 'life',
+    rule: 'close-finishes',
+    find: 'noteProgress(now) {',
+    put: 'noteProgress(now) { return;',
+  },
+  'news overtakes the last tells': {
+    kind: 'life',
+    rule: 'news-order',
+    find: 'mayBeLeft(key) {',
+    put: 'mayBeLeft(key) { return false;',
   },
   'the close counts no message of a worker': {
     kind: 'life',

@@ -13,6 +13,7 @@ export class AsideWindow implements Window {
   readonly #all: Channels
   /** The name of a tell. Undefined for an ask. */
   readonly #tell: string | undefined
+  #isMarked = false
 
   constructor(all: Channels, number: number, address: Address, target: Target, tell?: string) {
     this.target = target
@@ -21,10 +22,15 @@ export class AsideWindow implements Window {
     this.#tell = tell
     all.owner.table.countAside(1)
     this.#end = () => {
+      if (this.#isMarked) all.progressed()
       all.aside.delete(number)
       all.slowed.get(target.key)?.pace?.progressed()
       all.owner.table.countAside(-1)
     }
+  }
+
+  markAccepted(): void {
+    this.#isMarked = true
   }
 
   handled(): void {

@@ -39,6 +39,7 @@ export interface Window {
   handled(tells: number): void
   dropped(message: string, ask: number, loss: Loss): void
   threadDied(reason: string): void
+  markAccepted(): void
   putAside?(ask: number, newWindow: number, isSurplus: boolean): void
 }
 
@@ -128,6 +129,17 @@ export class Channels {
     for (const channel of this.slowed.values())
       if (channel.target.worker === worker) channel.stashHasRoom()
     for (const pool of [...this.pools.values()]) pool.threadDied(worker, reason)
+  }
+
+  /** `close` waits for the messages so far as long as they keep finishing. Later messages are no such progress. */
+  markAccepted(): void {
+    for (const channel of [...this.#windows, ...this.aside.values(), ...this.pools.values()])
+      channel?.markAccepted()
+  }
+
+  /** A message from before `markAccepted` has finished. */
+  progressed(): void {
+    this.owner.table.noteProgress(this.owner.clock.now())
   }
 
   endWaiting(): void {

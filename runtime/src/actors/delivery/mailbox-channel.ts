@@ -38,6 +38,8 @@ export class MailboxChannel extends Channel implements AskRoute, Window {
   #sent = 0
   #credited = 0
   #skipped = 0
+  /** The number of the last message before `markAccepted`. */
+  #marked = 0
   /** The names of the tells in flight, for the dead letters if the actor's thread dies and this thread lives. */
   #tells: Fifo<string> | undefined
   /** The large messages in flight. An actor returns its credits in the order of the messages. */
@@ -128,7 +130,9 @@ export class MailboxChannel extends Channel implements AskRoute, Window {
   putAside(ask: number, newWindow: number, isSurplus: boolean): void {
     const { all, address, target } = this
     const tell = ask === 0 ? this.#tells?.shift() : undefined
-    all.aside.set(newWindow, new AsideWindow(all, newWindow, address, target, tell))
+    const aside = new AsideWindow(all, newWindow, address, target, tell)
+    if (this.#credited < this.#marked) aside.markAccepted()
+    all.aside.set(newWindow, aside)
     if (isSurplus) {
       all.slowed.set(target.key, this)
       this.openPace().stashIsFull({
@@ -172,6 +176,10 @@ export class MailboxChannel extends Channel implements AskRoute, Window {
     this.#endBacklog()
   }
 
+  markAccepted(): void {
+    this.#marked = this.#sent + (this.#waiting?.count ?? 0)
+  }
+
   endWaiting(): void {
     this.#areTellsLate ||= this.#waiting !== undefined
     for (const { message, args, ask, accepted } of this.#waiting ?? []) {
@@ -196,6 +204,7 @@ export class MailboxChannel extends Channel implements AskRoute, Window {
   }
 
   #credit(count: number): void {
+    if (this.#credited < this.#marked) this.all.progressed()
     this.#credited += count
     assert(this.#credited <= this.#sent, 'each message returns one credit')
     this.all.owner.table.countUnfinished(-count)

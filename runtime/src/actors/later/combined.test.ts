@@ -131,7 +131,7 @@ for (const message of ['stashes', 'defers', 'streams'])
   })
 
 t.test('close waits for the deferred work that a hook has caused', async (t) => {
-  const { system, events } = await start(t, { stopOrder: 'reverse' })
+  const { system, events } = await start(t)
   const lines: string[] = []
   const write = async (row: string): Promise<void> => {
     for (let turn = 0; turn < 20_000; turn++) await nextTurn()

@@ -95,7 +95,11 @@ export class ActorWatches {
     isNews: () => boolean,
   ): void {
     const instance = this.#instance
+    const { host, endpoint } = instance.cell
+    const isBeforeClose = !host.isClosing
     const handler: Handler = (state) => {
+      // News has no sender that would count it.
+      if (isBeforeClose && host.isClosing) endpoint.channels.progressed()
       this.#news = { call: instance.call, reason }
       return instance.definition.behavior[hook]?.call(instance.context, state, ref)
     }

@@ -50,6 +50,7 @@ export class Host implements Receiver {
     this.#lastMessages = new LastMessages(endpoint)
     endpoint.receiver = this
     endpoint.serve('kill', (_, key: string) => this.#kill(key))
+    endpoint.serve('lastTakenAt', (_, key: string) => this.actors.get(key)?.lastTakenAt ?? 0)
     endpoint.serve('jobs', (from, pool: string, offer: QueueOffer) =>
       this.#pools.get(pool)?.add(endpoint.peers.at(from), offer),
     )

@@ -22,43 +22,30 @@ export function timerDelayOf(delayMs: Millis): Millis {
   return Math.max(0, Math.min(Math.ceil(delayMs), TIMER_MS_MAX))
 }
 
-/** A limit that runs from its creation, and that a later caller may shorten. */
+/** A limit that runs from its creation. */
 export class TimeLimit {
   readonly reached: Promise<void>
-  readonly firstMs: Millis
-  /** The timeout that has passed, once one has. */
-  passedMs: Millis | undefined
-  readonly #timers = new Map<Millis, NodeJS.Timeout>()
+  hasPassed = false
+  readonly #timers = new Set<NodeJS.Timeout>()
   #reach = (): void => {}
   #isOver = false
 
-  constructor(timeoutMs: Millis) {
+  /** Each time that the limit is due, `extension` may give it further time. */
+  constructor(timeoutMs: Millis, extension?: () => Millis | Promise<Millis>) {
     this.reached = new Promise((resolve) => {
       this.#reach = resolve
     })
-    this.firstMs = timeoutMs
-    this.shorten(timeoutMs)
-  }
-
-  /** The limit is reached after `timeoutMs` from now, unless that happens earlier. */
-  shorten(timeoutMs: Millis): void {
-    if (!this.#timers.has(timeoutMs)) this.#start(timeoutMs, timeoutMs)
-  }
-
-  /** The first timeout passes after `delayMs` from now instead. Those of `shorten` stay. */
-  restart(delayMs: Millis): void {
-    clearTimeout(this.#timers.get(this.firstMs))
-    this.#start(this.firstMs, delayMs)
-  }
-
-  #start(timeoutMs: Millis, delayMs: Millis): void {
-    if (this.#isOver) return
-    const reach = (): void => {
-      this.passedMs = timeoutMs
-      this.end()
-      this.#reach()
+    const due = async (): Promise<void> => {
+      const furtherMs = (await extension?.()) ?? 0
+      if (furtherMs > 0) this.#after(furtherMs, due)
+      else this.#pass()
     }
-    this.#timers.set(timeoutMs, setTimeout(reach, timerDelayOf(delayMs)))
+    this.#after(timeoutMs, due)
+  }
+
+  /** The limit is reached after `timeoutMs` from now at the latest. */
+  shorten(timeoutMs: Millis): void {
+    this.#after(timeoutMs, () => this.#pass())
   }
 
   /** Waits for `work` until the limit; false if the limit came first. */
@@ -68,6 +55,16 @@ export class TimeLimit {
 
   end(): void {
     this.#isOver = true
-    for (const timer of this.#timers.values()) clearTimeout(timer)
+    for (const timer of this.#timers) clearTimeout(timer)
+  }
+
+  #after(delayMs: Millis, due: () => unknown): void {
+    if (!this.#isOver) this.#timers.add(setTimeout(due, timerDelayOf(delayMs)))
+  }
+
+  #pass(): void {
+    this.hasPassed = true
+    this.end()
+    this.#reach()
   }
 }

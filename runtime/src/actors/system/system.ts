@@ -47,7 +47,7 @@ import { OTHER_DEFINITION, plainSourceOf, type Source } from '../imports/source.
 import type { SpawnOrder } from '../life/host.ts'
 import * as attachments from '../life/on-demand.ts'
 import { inEmptyContext } from '../scheduling/async-context.ts'
-import { TIMER_MS_MAX, TimeLimit } from '../scheduling/time-limit.ts'
+import { settlesWithin, TIMER_MS_MAX, TimeLimit } from '../scheduling/time-limit.ts'
 import { checkProviders, type ServiceProvider } from '../services/service.ts'
 import { serviceSettingsOf } from '../services/thread-services.ts'
 import { Endpoint, MAIN, REPORT } from '../thread/endpoint.ts'
@@ -57,6 +57,7 @@ import { packReusable, unpack } from '../values/packed.ts'
 import { type Thrown, unpackThrown } from '../values/thrown.ts'
 import type { CallerThreadRules } from './caller-thread.ts'
 import type { Closing } from './closing/closing.ts'
+import type { ClosingParts } from './closing/closing-threads.ts'
 import type { Directory } from './directory.ts'
 import * as onDemand from './on-demand.ts'
 import type { Workers } from './workers.ts'
@@ -92,8 +93,8 @@ export interface SystemOptions {
    */
   readonly sameAsExport?: readonly AnyDefinition[]
   /**
-   * How the hooks `stop` run at `close`. With `'reverse'` they take turns, the latest spawn first, so that a hook can
-   * use an earlier actor that has a hook too. Default `'together'`.
+   * How the hooks `stop` run at `close`. By default, `'reverse'`, definitions take turns, the latest first.
+   * With `'together'` all share one turn, which is quicker, but a hook can then use no actor that has a hook too.
    */
   readonly stopOrder?: 'together' | 'reverse'
 }
@@ -182,11 +183,11 @@ export class System implements AsyncDisposable {
   protected readonly breakpointMs: Millis
   readonly #listeners = new Set<(event: ActorEvent) => void>()
   readonly #warnings = new hosting.Warnings()
-  readonly #end: Closing
+  readonly #stopOrder: SystemParts['stopOrder']
   #serial = 0
   #hasSpawnedInline = false
   #modulePools = 0
-  #closing: { readonly done: Promise<void>; readonly limit: TimeLimit } | undefined
+  #closing: { readonly done: Promise<void>; readonly closing: Closing } | undefined
 
   /** Resolves when all worker threads are running. */
   static async start(options: SystemOptions = {}): Promise<System> {
@@ -209,15 +210,7 @@ export class System implements AsyncDisposable {
     this.#inline = inline
     this.#rules = rules
     this.#directory = directory
-    this.#end = new hosting.Closing({
-      endpoint,
-      workers,
-      inline,
-      directory,
-      stopOrder,
-      hasSpawnedInline: () => this.#hasSpawnedInline,
-      quiesce: (timeoutMs) => this.quiesce(timeoutMs),
-    })
+    this.#stopOrder = stopOrder
     endpoint.watches.onTerminated = (key) => this.#freePlaces(directory.ended(key))
     endpoint.serve('lookup', (_, name: string, id: string) => this.#find(name, id))
     endpoint.serve(REPORT, (_, event: ActorEvent) => {
@@ -385,13 +378,13 @@ export class System implements AsyncDisposable {
   }
 
   /**
-   * Stops an actor after the messages already sent from this thread; resolves when it has stopped. After `timeout`
-   * (default: `askTimeout`) it is stopped without waiting for its handler or its hook `stop`.
+   * Stops an actor after the messages already sent from this thread; resolves when it has stopped. After `timeout` it
+   * is stopped without waiting for its handler or its hook `stop`.
    */
   async stop(
     ref: Ref<unknown>,
     options: {
-      /** How long to wait for the actor and its children, or `Infinity`. The default is `askTimeout`. */
+      /** How long to wait for the actor and its children, or `Infinity`. By default, each message has `askTimeout`. */
       readonly timeout?: Duration
     } = {},
   ): Promise<void> {
@@ -403,13 +396,28 @@ export class System implements AsyncDisposable {
     for (const { key } of address.targets) this.#directory.stopping(key)
     // Not held for the commit of a durable handler that awaits this call.
     inEmptyContext(() => outlet.stop())
-    const limit = new TimeLimit(timeoutMs)
+    const limit = new TimeLimit(
+      timeoutMs,
+      options.timeout === undefined ? () => this.#leftForMessage(address, timeoutMs) : undefined,
+    )
     const isInTime = await limit.allows(stopped)
     limit.end()
     if (isInTime) return
     for (const { worker, key } of address.targets) endpoint.notify(worker, 'kill', key)
     this.#workers.blocked?.forceStop(address, stopped)
     await stopped
+  }
+
+  /** Only so many messages are ahead of a stop, so an actor that keeps taking messages will reach it. */
+  async #leftForMessage({ targets }: Address, timeoutMs: Millis): Promise<Millis> {
+    const endpoint = this.#endpoint
+    let latest = Number.NEGATIVE_INFINITY
+    const asked = targets.map(async ({ worker, key }) => {
+      const takenAt = await endpoint.call<Millis>(worker, 'the system', 'lastTakenAt', key)
+      latest = Math.max(latest, takenAt)
+    })
+    await settlesWithin(timeoutMs, Promise.allSettled(asked))
+    return latest + timeoutMs - endpoint.clock.now()
   }
 
   /**
@@ -464,25 +472,22 @@ export class System implements AsyncDisposable {
   }
 
   /**
-   * Lets the actors finish the messages they have, stops them, and ends the threads. What is unfinished after `timeout`
-   * (default 5 s) is dropped, and counted in the event `closeTimedOut`. The hooks `stop` then get that time again.
+   * Lets the actors finish the messages they have, as long as one finishes every 5 s. Then it runs their hooks `stop` in
+   * turns, and ends the threads. What is unfinished is dropped, and counted in the event `closeTimedOut`.
    * A second call waits for the first; if it has a `timeout`, it shortens the wait to that.
    */
   async close(
     options: {
-      /** How long to wait for actors that are still busy. `Infinity` waits for all messages. */
+      /** A hard limit for the messages, and again for the hooks. `Infinity` waits for all messages. */
       readonly timeout?: Duration
     } = {},
   ): Promise<void> {
     const { timeout } = options
-    const timeoutMs = closeTimeoutOf(timeout ?? this.defaultCloseTimeoutMs)
+    const timeoutMs = timeout === undefined ? undefined : closeTimeoutOf(timeout)
     if (this.#closing === undefined) {
-      const limit = new TimeLimit(timeoutMs)
-      this.#closing = { limit, done: this.#close(limit) }
-    } else if (timeout !== undefined && timeoutMs < this.#closing.limit.firstMs) {
-      this.#closing.limit.shorten(timeoutMs)
-      this.#end.hooks.shorten(timeoutMs)
-    }
+      const closing = new hosting.Closing(this.#closingParts, this.defaultCloseTimeoutMs, timeoutMs)
+      this.#closing = { closing, done: this.#close(closing) }
+    } else if (timeoutMs !== undefined) this.#closing.closing.time.limit(timeoutMs)
     await this.#closing.done
   }
 
@@ -615,8 +620,20 @@ export class System implements AsyncDisposable {
     return address && this.#endpoint.refs.refOf(address)
   }
 
-  async #close(limit: TimeLimit): Promise<void> {
-    const cutShort = await this.#end.run(limit)
+  get #closingParts(): ClosingParts {
+    return {
+      endpoint: this.#endpoint,
+      workers: this.#workers,
+      inline: this.#inline,
+      directory: this.#directory,
+      stopOrder: this.#stopOrder,
+      hasSpawnedInline: () => this.#hasSpawnedInline,
+      quiesce: (timeoutMs) => this.quiesce(timeoutMs),
+    }
+  }
+
+  async #close(closing: Closing): Promise<void> {
+    const cutShort = await closing.run()
     if (cutShort !== undefined) this.emit(cutShort)
     this.#warnings.flush()
     // Node prints a warning in the next tick, and the caller may end the process at once.
@@ -625,7 +642,7 @@ export class System implements AsyncDisposable {
 
   /** Tells the listeners. */
   protected emit(event: ActorEvent): void {
-    if (this.#listeners.size === 0) this.#warnings.add(event, this.#end.hooks.areRunningTogether)
+    if (this.#listeners.size === 0) this.#warnings.add(event)
     for (const listener of [...this.#listeners]) {
       try {
         listener(event)
@@ -683,7 +700,7 @@ export async function startParts(
       : Math.min(TIMER_MS_MAX, limitOf(options.blockedTimeout, 'blockedTimeout'))
   if (blockedTimeoutMs !== undefined && blockedTimeoutMs < BLOCKED_TIMEOUT_MS_MIN)
     throw invalid(`'blockedTimeout' must be at least ${BLOCKED_TIMEOUT_MS_MIN} ms.`)
-  const { resourceLimits, services = [], stopOrder = 'together' } = options
+  const { resourceLimits, services = [], stopOrder = 'reverse' } = options
   if (stopOrder !== 'together' && stopOrder !== 'reverse')
     throw invalid("'stopOrder' takes 'together' or 'reverse'.")
   checkProviders(services)

@@ -3,7 +3,7 @@
 import { describeError } from '../../errors.ts'
 import { labelOf } from '../api/address.ts'
 import type { ActorEvent } from '../api/events.ts'
-import { codeOf, messageOf } from '../values/thrown.ts'
+import { messageOf } from '../values/thrown.ts'
 
 /** Events of one kind, of the actors of one definition. */
 interface Tally {
@@ -27,19 +27,15 @@ const WHY_DROPPED: Readonly<Record<string, string>> = {
   'worker-died': 'the worker thread has died',
 }
 
-const STOP_ORDER_HINT =
-  " To let a hook 'stop' use an earlier actor that has such a hook too, add stopOrder: 'reverse' to System.start()."
-
 /** The warnings of one system. */
 export class Warnings {
   readonly #tallies = new Map<string, Tally>()
   /** Set while a flush is due. */
   #cancel: (() => void) | undefined
 
-  add(event: ActorEvent, areHooksRunningTogether = false): void {
-    const hint = areHooksRunningTogether && hasMetStoppedActor(event) ? STOP_ORDER_HINT : ''
+  add(event: ActorEvent): void {
     const single = warningOf(event)
-    if (single !== undefined) return process.emitWarning(single + hint, 'ActorWarning')
+    if (single !== undefined) return process.emitWarning(single, 'ActorWarning')
     if (event.type === 'deadLetter' && event.reason === 'refused') {
       const first = `The first was '${event.message}': ${messageOf(event.error)}`
       this.#count('refused', event, 1, (count, actors) => {
@@ -48,9 +44,9 @@ export class Warnings {
     } else if (event.type === 'deadLetter') {
       const { message, reason, outcome } = event
       const fate = outcome === 'unknown' ? 'may not have been handled' : 'dropped'
-      this.#count(`${reason} ${outcome}${hint}`, event, 1, (count, actors) => {
+      this.#count(`${reason} ${outcome}`, event, 1, (count, actors) => {
         const verb = outcome === 'unknown' ? '' : count === 1 ? 'was ' : 'were '
-        return `${counted(count, 'tell')} to ${actors} ${verb}${fate}: ${WHY_DROPPED[reason]}. The first was '${message}'.${hint}`
+        return `${counted(count, 'tell')} to ${actors} ${verb}${fate}: ${WHY_DROPPED[reason]}. The first was '${message}'.`
       })
     } else if (event.type === 'actorFailed' && event.lostStates !== undefined) {
       this.#count('state', event, event.lostStates, (count, actors) => {
@@ -119,13 +115,8 @@ function warningOf(event: ActorEvent): string | undefined {
   if (event.type !== 'closeTimedOut') return undefined
   const names = listed('Cut short', event.actors) + listed('Services not closed', event.services)
   if (event.dropped === 0)
-    return `Actors had not stopped ${event.timeoutMs} ms after close(). No message was dropped.${names}`
-  return `Actors were still busy ${event.timeoutMs} ms after close(), which has dropped ${counted(event.dropped, 'unfinished message')}. close({ timeout: Infinity }) waits for all messages.${names}`
-}
-
-function hasMetStoppedActor(event: ActorEvent): boolean {
-  if (event.type === 'deadLetter') return event.reason === 'stopped'
-  return event.type === 'actorFailed' && codeOf(event.error) === 'ACTOR_DEAD'
+    return `Actors had not stopped at the timeout of close(), ${event.timeoutMs} ms. No message was dropped.${names}`
+  return `Actors were still busy at the timeout of close(), ${event.timeoutMs} ms. That has dropped ${counted(event.dropped, 'unfinished message')}. close({ timeout: Infinity }) waits for all messages.${names}`
 }
 
 function listed(title: string, names: readonly string[] | undefined): string {

@@ -23,6 +23,8 @@ const ABANDONED = 7
 /** The started instances whose hook `stop` has not been called. */
 const HOOKS = 8
 const RUNNING_HOOKS = 9
+/** When a message that `close` waits for has last finished, or 0. */
+const PROGRESS_AT = 10
 /** The running hooks and the pending deferred promises of plain actors. */
 const PLAIN_WORK = 13
 /** The calls of entities, processors and workflows: those that have not returned, and those that have not settled. */
@@ -79,6 +81,10 @@ export class ThreadTable {
     this.#cells[this.#row + RUNNING_HOOKS] = this.#at(this.#row + RUNNING_HOOKS) + by
   }
 
+  noteProgress(now: Millis): void {
+    this.#cells[this.#row + PROGRESS_AT] = now
+  }
+
   countJobs(by: number): void {
     this.#cells[this.#row + JOBS] = this.#at(this.#row + JOBS) + by
   }
@@ -120,6 +126,12 @@ export class ThreadTable {
   }
 
   // ---- any row ----
+
+  /** The latest of all threads. */
+  get progressAt(): Millis {
+    const times = Array.from({ length: THREADS_MAX }, (_, it) => this.#at(it * ROW + PROGRESS_AT))
+    return Math.max(...times)
+  }
 
   unfinishedOf(thread: number): number {
     return this.underWayOf(thread) + this.#at(thread * ROW + ASIDE)

@@ -177,9 +177,17 @@ export const hookedUser: ActorDefinition<unknown, RoleInput> = define('hookedUse
   usesService: true,
 })
 
+function defineStore(name: string, hooks: object): ActorDefinition<unknown, SharedArrayBuffer> {
+  return actor(name, {
+    module: import.meta.url,
+    state: (account: SharedArrayBuffer) => ({ account }),
+    on: { save: ({ account }, instance: number) => note(account, { type: 'saved', instance }) },
+    ...hooks,
+  })
+}
+
 /** Takes what the hooks `stop` send. */
-export const store: ActorDefinition<unknown, SharedArrayBuffer> = actor('store', {
-  module: import.meta.url,
-  state: (account: SharedArrayBuffer) => ({ account }),
-  on: { save: ({ account }, instance: number) => note(account, { type: 'saved', instance }) },
+export const store: ActorDefinition<unknown, SharedArrayBuffer> = defineStore('store', {})
+export const hookedStore: ActorDefinition<unknown, SharedArrayBuffer> = defineStore('hookedStore', {
+  stop() {},
 })

@@ -41,6 +41,9 @@ const OPEN_WORK = [
 /** One of `OPEN_WORK`. */
 export type OpenWork = (typeof OPEN_WORK)[number]
 
+/** The work that holds up a hook `stop`. */
+const STALLING: readonly (OpenWork | undefined)[] = ['outage', 'blockedThread']
+
 /** One task. */
 export interface Task {
   readonly name: string
@@ -63,12 +66,29 @@ export interface Role {
   readonly stashCapacity: number
   readonly usesService: boolean
   readonly hasChild: boolean
-  /** What its hook `stop` does. 'tell' and 'ask' go to an actor without a hook. It hangs only at the close. */
+  /** What its hook `stop` does. 'tell' and 'ask' go to the store. It hangs only at the close. */
   readonly hook: 'absent' | 'return' | 'tell' | 'ask' | 'throw' | 'hang'
   readonly hookMs: number
   readonly tasks: readonly Task[]
   readonly openWork: OpenWork | undefined
   readonly openWorkClient: Client
+}
+
+/** An actor sends tells to its watcher, and then ends. */
+export interface LastTells {
+  readonly from: number
+  readonly to: number
+  readonly count: number
+  readonly end: 'stop' | 'failure' | 'restart'
+  readonly isInHook: boolean
+}
+
+/** Slow messages that are accepted before the close. */
+export interface Backlog {
+  readonly worker: number
+  readonly client: Client
+  readonly isPool: boolean
+  readonly capacity: number
 }
 
 /** A whole program. */
@@ -91,6 +111,12 @@ export interface LifePlan {
     | undefined
   readonly stopOrder: 'together' | 'reverse'
   readonly closeTimeoutMs: number
+  /** Without it, `closeTimeoutMs` is the default. */
+  readonly isTimeoutGiven: boolean
+  /** The store is the first actor, and so has the last turn. */
+  readonly hasStoreHook: boolean
+  readonly lastTells: LastTells
+  readonly backlog: Backlog | undefined
 }
 
 /** The placement changes no draw, so that a seed is the same program in each. */
@@ -143,7 +169,7 @@ export function lifePlanOf(
     how: random.pick(['kill', 'exit'] as const),
   }
   const watcherCount = hasFakeTimers ? 0 : random.pick([0, 0, 1, 3])
-  return {
+  const plan = {
     workers,
     hasFakeTimers,
     roles,
@@ -154,8 +180,33 @@ export function lifePlanOf(
       restarts: random.chance(0.7),
     })),
     death: random.chance(0.3) && !hasFakeTimers && death.worker > 0 ? death : undefined,
-    stopOrder: random.pick(['together', 'together', 'reverse']),
+    stopOrder: random.pick(['together', 'reverse', 'reverse'] as const),
     closeTimeoutMs,
+  }
+  const isTimeoutGiven = random.chance(0.3) || closeTimeoutMs !== 5000
+  const backlog = {
+    worker: drawWorker(),
+    client: drawClient(),
+    isPool: random.chance(0.4),
+    capacity: random.pick([1, 1024]),
+  }
+  return {
+    ...plan,
+    isTimeoutGiven,
+    // A given timeout may end the turns early, and a hook that is held up misses its turn.
+    hasStoreHook:
+      plan.stopOrder === 'reverse' &&
+      !roles.some(
+        ({ hook, openWork }) => (hook === 'hang' && isTimeoutGiven) || STALLING.includes(openWork),
+      ),
+    lastTells: {
+      from: drawWorker(),
+      to: drawWorker(),
+      count: random.pick([1, 3, 20]),
+      end: random.pick(['stop', 'failure', 'restart']),
+      isInHook: random.chance(0.4),
+    },
+    backlog: random.chance(0.6) && !isTimeoutGiven ? backlog : undefined,
   }
 }
 

@@ -3,9 +3,18 @@ import { mock } from 'node:test'
 import { type Ref, System } from '@actorlog/runtime/actors'
 import { entriesOf, note, noteEvent } from '../account.ts'
 import { wait } from '../performer.ts'
-import { Database, hooked, hookedUser, plain, plainUser, store as storeActor } from './actors.ts'
+import {
+  Database,
+  hooked,
+  hookedStore,
+  hookedUser,
+  plain,
+  plainUser,
+  store as storeActor,
+} from './actors.ts'
 import { client } from './client.ts'
 import { LifeHistory } from './history.ts'
+import { counter, leaveBacklog, leaver, sendLastTells, slow } from './last-work.ts'
 import { leaveWorkOpen } from './open-work.ts'
 import type { LifePlan } from './plan.ts'
 import { type Scene, sendFrom, until } from './scene.ts'
@@ -20,13 +29,25 @@ export async function runProgram(plan: LifePlan, account: SharedArrayBuffer): Pr
     stopOrder: plan.stopOrder,
     services: [Database.withSettings(outages)],
     // On virtual threads, no stack shows which module has made a definition.
-    sameAsExport: [hooked, hookedUser, plain, plainUser, storeActor, watcher, client],
+    sameAsExport: [
+      hooked,
+      hookedUser,
+      plain,
+      plainUser,
+      storeActor,
+      hookedStore,
+      watcher,
+      client,
+      leaver,
+      counter,
+      slow,
+    ],
     askTimeout: '10m',
     handlerTimeout: '10m',
     blockedTimeout: '10m',
   })
   system.watch((event) => noteEvent(account, event))
-  const store = await system.spawn(storeActor, 'store', {
+  const store = await system.spawn(plan.hasStoreHook ? hookedStore : storeActor, 'store', {
     worker: plan.storeWorker,
     input: account,
   })
@@ -54,15 +75,18 @@ export async function runProgram(plan: LifePlan, account: SharedArrayBuffer): Pr
   }
   if (plan.hasFakeTimers) mock.timers.reset()
   await settle()
+  const first = scenes[0] as Scene
+  await sendLastTells(first, plan.lastTells)
   const dying = scenes.find(({ role }) => role.worker === plan.death?.worker)
   if (plan.death !== undefined && dying !== undefined) {
     await endThread(dying, plan.death)
     await settle()
   }
   note(account, { type: 'phase', phase: 'idle' })
+  if (plan.backlog !== undefined) await leaveBacklog(first, plan.backlog)
   await leaveWorkOpen(scenes)
   note(account, { type: 'phase', phase: 'closing' })
-  await system.close({ timeout: plan.closeTimeoutMs })
+  await system.close(plan.isTimeoutGiven ? { timeout: plan.closeTimeoutMs } : {})
   note(account, { type: 'phase', phase: 'closed' })
 }
 

@@ -3,6 +3,7 @@ import type { Entry } from '../account.ts'
 import type { EntryOf } from '../history.ts'
 import type { Verdict, VirtualFacts } from '../subject.ts'
 import { LifeHistory } from './history.ts'
+import { BACKLOG } from './last-work.ts'
 import { countOf, type LifePlan, type OpenWork, type Task } from './plan.ts'
 
 type Rule = (history: LifeHistory, virtual: VirtualFacts | undefined) => Iterable<string>
@@ -28,6 +29,8 @@ const ENDLESS_MESSAGES = ['hang', 'deferPromise', 'endlessItems']
 const SHORT_MS = 900
 /** What `close` may take beyond its timeouts, for blocked threads and for services. */
 const CLOSE_EXTRA_MS = 4000
+/** Without a timeout: the messages, the turns of two definitions, the hooks that still run, and a blocked thread. */
+const DEFAULT_STEPS_MAX = 5
 
 const RULES: Readonly<Record<string, Rule>> = {
   /** A sender that awaits its tells loses none to a bound. */
@@ -74,7 +77,7 @@ const RULES: Readonly<Record<string, Rule>> = {
         yield `the hook of ${instance.actor} has not run, beside ${openWorkOf(history)}`
   },
 
-  /** A hook has the time to finish, and what it sends to an actor without a hook is handled once. */
+  /** A hook has the time to finish, and what it sends to the store is handled once. */
   *'stop-finishes'(history, virtual) {
     const isStoreBlocked = isBlocked(history, history.plan.storeWorker, virtual)
     for (const instance of dueHooks(history, virtual)) {
@@ -95,11 +98,12 @@ const RULES: Readonly<Record<string, Rule>> = {
 
   /** `close` waits for the work that can finish, and takes no longer than its timeouts allow. */
   *'close-time'(history, virtual) {
-    const { roles, closeTimeoutMs, stopOrder } = history.plan
+    const { roles, closeTimeoutMs, isTimeoutGiven, backlog } = history.plan
     const tookMs = history.phase('closed').at - history.phase('closing').at
     const isAnyBlocked = history.all('blocked').length > 0
     const allowedMs =
-      (stopOrder === 'reverse' ? 3 : 2) * closeTimeoutMs +
+      (isTimeoutGiven ? 2 : DEFAULT_STEPS_MAX) * closeTimeoutMs +
+      (backlog === undefined ? 0 : BACKLOG.count * BACKLOG.ms) +
       (closeTimeoutMs > 0 || isAnyBlocked ? CLOSE_EXTRA_MS : 500)
     if (virtual !== undefined && !isHeldUp(history, virtual) && tookMs > allowedMs)
       yield `a close with a timeout of ${closeTimeoutMs} ms has taken ${Math.round(tookMs)} ms`
@@ -116,6 +120,22 @@ const RULES: Readonly<Record<string, Rule>> = {
     )
     if (canFinish && history.events('closeTimedOut').length > 0)
       yield `the close has timed out, beside ${openWorkOf(history)}`
+  },
+
+  /** A close without a timeout finishes the messages that were accepted before it. */
+  *'close-finishes'(history, virtual) {
+    const { length } = history.all('worked')
+    const isAnyBlocked = history.all('blocked').length > 0 || isHeldUp(history, virtual)
+    if (history.plan.backlog !== undefined && !isAnyBlocked && length !== BACKLOG.count)
+      yield `${length} of ${BACKLOG.count} accepted messages were handled`
+  },
+
+  /** The news of a stop or a restart comes behind the actor's tells. */
+  *'news-order'(history) {
+    const { count, end } = history.plan.lastTells
+    const counts = history.all('counted').map((entry) => entry.count)
+    if (counts[0] !== count)
+      yield `at the news of a ${end}, ${counts[0]} of ${count} tells had come`
   },
 
   /** What the close ends is counted or a dead letter, and its caller learns of it. */
@@ -163,7 +183,7 @@ const RULES: Readonly<Record<string, Rule>> = {
   /** Only the planned handlers fail before the close, and only a long wait gets a warning. */
   *'no-warning'(history, virtual) {
     for (const { event, index } of history.all('event')) {
-      const isPlanned = ['fail', 'stop', 'watch', 'open'].includes(event.handler ?? '')
+      const isPlanned = ['fail', 'leave', 'stop', 'watch', 'open'].includes(event.handler ?? '')
       if (event.type === 'actorFailed' && !isPlanned && index < history.phase('closing').index)
         yield `'${event.handler}' of ${event.id} has failed`
     }

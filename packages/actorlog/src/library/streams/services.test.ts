@@ -307,7 +307,7 @@ t.test("the outage of a service makes no processor's record a dead letter", asyn
 
 t.test('in a simulation, slow hooks reach a durable actor from before their own', async (t) => {
   const totals: number[] = []
-  await withSystem({ stopOrder: 'reverse' }, async ({ system }) => {
+  await withSystem({}, async ({ system }) => {
     const state = () => ({ rows: 0 })
     const store = actor('store', {
       journal: 'rows',

@@ -51,6 +51,8 @@ class Job implements AskRoute {
   extent: Extent | undefined
   /** What it counts for in `SenderPace`. */
   sizeBytes = 0
+  /** It was sent before `markAccepted`. */
+  isMarked = false
 
   constructor(channel: PoolChannel, message: string, ask: OpenAsk | undefined) {
     this.channel = channel
@@ -269,6 +271,10 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
     this.#advance()
   }
 
+  markAccepted(): void {
+    for (const job of [...this.#slots, ...this.#waiting]) if (job !== undefined) job.isMarked = true
+  }
+
   endWaiting(): void {
     for (const job of this.#withdrawAll()) this.#drop(job, CLOSED)
     for (const { accept } of this.#tells) this.all.parked.push(accept)
@@ -429,6 +435,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
 
   #end(job: Job): void {
     assert(job.slot !== ENDED, 'a job ends once')
+    if (job.isMarked) this.all.progressed()
     if (job.slot >= 0) {
       this.#slots[job.slot] = undefined
       this.#freeSlots.push(job.slot)

@@ -8,9 +8,13 @@ import { codeOf } from '../../values/thrown.ts'
 import type { SystemParts } from '../system.ts'
 import type { Activity } from './thread-closing.ts'
 
-/** After the timeout, a thread that does not answer within this time counts as blocked. */
-export const ANSWER_MS = 250
-const IDLE_POLL_MS = 2
+const POLL_MS_MIN = 2
+/** Each look at a thread reads all its actors, so a long wait looks less often. */
+const POLL_MS_MAX = 100
+const LOOKS_PER_MS_OF_POLL = 25
+
+type Limit = Pick<TimeLimit, 'hasPassed'>
+type Count = 'underWayOf' | 'unfinishedOf'
 
 /** What the end uses of its system. */
 export interface ClosingParts
@@ -19,7 +23,7 @@ export interface ClosingParts
   quiesce(timeoutMs: Millis): Promise<void>
 }
 
-/** One for each system. */
+/** One for each system that closes. */
 export class ClosingThreads {
   /** Once it is true, no further step begins. */
   isCutShort = false
@@ -42,11 +46,19 @@ export class ClosingThreads {
     return this.#parts.hasSpawnedInline() ? this.#allThreads : this.#parts.workers.indexes
   }
 
-  async awaitIdle(limit?: TimeLimit): Promise<void> {
+  /** From now on, each message that is unfinished so far is progress when it finishes. */
+  markAccepted(): void {
+    const { endpoint } = this.#parts
+    endpoint.channels.markAccepted()
+    for (const thread of this.workerThreads) endpoint.notify(thread, 'markAccepted')
+    endpoint.peers.flush()
+  }
+
+  async awaitIdle(limit: Limit): Promise<void> {
     const { endpoint } = this.#parts
     const indexes = this.hostThreads
     // Messages pass between threads while they are asked, so only two equal answers in a row prove that none is left.
-    for (let before = -1; !endpoint.isClosed && limit?.passedMs === undefined; ) {
+    for (let before = -1, looks = 0; !endpoint.isClosed && !limit.hasPassed; looks++) {
       const asked = indexes.map((index) => endpoint.call<Activity>(index, 'the system', 'activity'))
       const answers: Activity[] = await Promise.all(asked).catch(() => [{ isIdle: false, sent: 0 }])
       const isIdle = endpoint.channels.busy === 0 && answers.every((each) => each.isIdle)
@@ -55,7 +67,7 @@ export class ClosingThreads {
       before = isIdle ? sent : -1
       if (isIdle) continue
       this.#endUnloadablePools()
-      await pause()
+      await pause(looks)
     }
   }
 
@@ -74,29 +86,33 @@ export class ClosingThreads {
     }
   }
 
-  /** Only its thread knows whether a message that is put aside is still at work, as with a deferred promise. */
-  async awaitEffects(): Promise<void> {
-    await this.drain()
-    if (this.#allThreads.some((thread) => this.#parts.endpoint.table.unfinishedOf(thread) > 0))
-      await this.awaitIdle()
+  /** Waits for what hooks have sent, and what that has caused. So many messages were `stuck` before the hooks. */
+  async awaitEffects(limit: Limit, stuck: number): Promise<void> {
+    if (this.countOf('unfinishedOf') > 0) this.markAccepted()
+    await this.drain(limit, 'underWayOf', stuck)
+    // Only its thread knows whether a message that is put aside is still at work, as with a deferred promise.
+    if (stuck === 0 && this.countOf('unfinishedOf') > 0) await this.awaitIdle(limit)
   }
 
-  stop(targets: readonly Target[]): Promise<unknown> {
+  stop(targets: readonly Target[], graceMs: Millis | undefined): Promise<unknown> {
     const stops = this.hostThreads.map((thread) => {
       const keys = targets.filter(({ worker }) => worker === thread).map(({ key }) => key)
       for (const key of keys) this.#parts.directory.stopping(key)
-      return keys.length > 0 && this.call(thread, 'stopActors', keys)
+      return keys.length > 0 && this.call(thread, 'stopActors', keys, graceMs)
     })
     return Promise.all(stops)
   }
 
-  /** Waits for what the hooks have sent, and what that has caused. What is put aside may end only with its actor. */
-  async drain(count: 'underWayOf' | 'unfinishedOf' = 'underWayOf'): Promise<void> {
-    const { endpoint } = this.#parts
-    const hasAny = (): boolean =>
-      this.#allThreads.some((thread) => endpoint.table[count](thread) > 0)
+  countOf(count: Count): number {
+    return this.#allThreads.reduce((sum, it) => sum + this.#parts.endpoint.table[count](it), 0)
+  }
+
+  /** What is put aside may end only with its actor, and so is not waited for by default. */
+  async drain(limit?: Limit, count: Count = 'underWayOf', stuck = 0): Promise<void> {
+    const isOver = (): boolean => this.#parts.endpoint.isClosed || limit?.hasPassed === true
     // Twice, since a message may cause another on a thread whose count was read just before.
-    while (!endpoint.isClosed && (hasAny() || hasAny())) await pause()
+    const hasAny = (): boolean => this.countOf(count) > stuck || this.countOf(count) > stuck
+    for (let looks = 0; !isOver() && hasAny(); looks++) await pause(looks)
   }
 
   callAll<Result>(
@@ -127,6 +143,7 @@ export class ClosingThreads {
   }
 }
 
-function pause(): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, IDLE_POLL_MS))
+function pause(looks: number): Promise<void> {
+  const delayMs = Math.min(POLL_MS_MIN + Math.floor(looks / LOOKS_PER_MS_OF_POLL), POLL_MS_MAX)
+  return new Promise((resolve) => setTimeout(resolve, delayMs))
 }

@@ -1,46 +1,45 @@
 // The order in which a system ends, on worker threads and on the caller's thread.
 import { setTimeout as delay } from 'node:timers/promises'
 import t from 'tap'
-import { batcher, busy, hanging, relay, slowRelay, writer } from '../../fixtures/life.ts'
+import {
+  batcher,
+  busy,
+  hanging,
+  parentOfBatcher,
+  relay,
+  slowRelay,
+  writer,
+} from '../../fixtures/life.ts'
 import { startLife } from '../../fixtures/life-system.ts'
 import { actor } from '../../index.ts'
 
 t.setTimeout(300_000)
 
-const IN_TURNS = { stopOrder: 'reverse' } as const
-
-for (const workers of [0, 2]) {
+for (const workers of [0, 1, 2]) {
   t.test(`a hook reaches the actors from before its own, with ${workers} workers`, async (t) => {
-    await using it = await startLife(t.testdir(), workers, IN_TURNS)
+    await using it = await startLife(t.testdir(), workers)
     const { system } = it
     const pool = await system.pool(writer, 'w', { size: 2 })
-    let to = await system.spawn(relay, 'r', { input: pool })
-    for (const [id, by] of [
-      ['a', 'tell'],
-      ['b', 'ask'],
-      ['c', 'tell'],
-    ] as const)
-      to = await system.spawn(batcher, id, { input: { to, by, takesMs: 5 } })
+    const last = await system.spawn(relay, 'r', { input: pool })
+    const middle = await system.spawn(batcher, 'a', { input: { to: last, by: 'tell', takesMs: 5 } })
+    const to = await system.spawn(parentOfBatcher, 'p', { input: middle })
+    // A definition has the place of its oldest actor.
+    await system.spawn(writer, 'latest', { worker: workers && 1 })
     const stashed = t.rejects(pool.route(1).ask.wait(), { code: 'ACTOR_DEAD' })
     await pool.ask.follow(to)
     await system.close({ timeout: Number.POSITIVE_INFINITY })
-    t.same(it.lines(), ['c b a', 'stopped', 'stopped', ...Array(workers || 1).fill('closed')])
+    t.same(it.lines(), [
+      'child a',
+      ...Array(3).fill('stopped'),
+      ...Array(workers || 1).fill('closed'),
+    ])
     await stashed
     t.same(it.events, [])
   })
 
-  t.test(`a slow hook keeps its turn, with ${workers} workers`, async (t) => {
-    await using it = await startLife(t.testdir(), workers, IN_TURNS)
-    const to = await it.system.pool(writer, 'w', { size: 1 })
-    await it.system.spawn(batcher, 'slow', { input: { to, takesMs: 2200 } })
-    await it.system.spawn(batcher, 'quick', { input: { to } })
-    await it.system.close({ timeout: '8s' })
-    t.same([it.lines().slice(0, 3), it.events], [['quick', 'slow', 'stopped'], []])
-  })
-
   t.test(`a message under way keeps the order, with ${workers} workers`, async (t) => {
-    await using it = await startLife(t.testdir(), workers, IN_TURNS)
-    const input = { to: await it.system.spawn(writer, 'w'), takesMs: 2200 }
+    await using it = await startLife(t.testdir(), workers)
+    const input = { to: await it.system.spawn(writer, 'w'), takesMs: 100 }
     const to = await it.system.spawn(slowRelay, 'r', { input })
     await it.system.spawn(batcher, 'b', { input: { to, by: 'tell' } })
     await it.system.close({ timeout: '8s' })
@@ -48,7 +47,7 @@ for (const workers of [0, 2]) {
   })
 
   t.test(`a thousand slow hooks finish, with ${workers} workers`, async (t) => {
-    await using it = await startLife(t.testdir(), workers, IN_TURNS)
+    await using it = await startLife(t.testdir(), workers)
     const input = { to: await it.system.spawn(writer, 'w'), takesMs: 500 }
     const ids = Array.from({ length: 1000 }, (_, id) => `${id}`)
     await Promise.all(ids.map((id) => it.system.spawn(batcher, id, { input })))
@@ -58,49 +57,34 @@ for (const workers of [0, 2]) {
   })
 }
 
-for (const [workers, stopOrder] of [
-  [0, 'together'],
-  [2, 'together'],
-  [0, 'reverse'],
-  [2, 'reverse'],
-] as const) {
-  t.test(
-    `a hook that hangs is named, and the others run, ${stopOrder}, with ${workers} workers`,
-    async (t) => {
-      await using it = await startLife(t.testdir(), workers, { stopOrder })
-      await it.system.spawn(writer, 'w')
-      await it.system.spawn(hanging, 'h')
-      await it.system.close({ timeout: 1500 })
-      t.same(it.lines(), ['stopped', 'closed'])
-      t.same(it.events, [
-        { type: 'closeTimedOut', timeoutMs: 1500, dropped: 0, actors: ['hanging/h'] },
-      ])
-    },
-  )
+for (const workers of [0, 2]) {
+  t.test(`a hook that hangs is named, and the others run, with ${workers} workers`, async (t) => {
+    await using it = await startLife(t.testdir(), workers)
+    await it.system.spawn(writer, 'w')
+    await it.system.spawn(hanging, 'h')
+    await it.system.close({ timeout: 1500 })
+    t.same(it.lines(), ['stopped', 'closed'])
+    t.same(it.events, [
+      { type: 'closeTimedOut', timeoutMs: 1500, dropped: 0, actors: ['hanging/h'] },
+    ])
+  })
 
-  t.test(
-    `services close last when the time runs out, ${stopOrder}, with ${workers} workers`,
-    async (t) => {
-      await using it = await startLife(t.testdir(), workers, { stopOrder })
-      await it.system.spawn(writer, 'w', { worker: 1 })
-      const ref = await it.system.spawn(busy, 'b', { worker: 1 })
-      const asked = t.rejects(ref.ask.never(), { code: 'ACTOR_SYSTEM_CLOSED', outcome: 'unknown' })
-      // Its start follows the handler's, which on a busy machine may take longer than the timeout.
-      await it.system.spawn(busy, 'idle', { worker: 1 })
-      await Promise.all([it.system.close({ timeout: 20 }), asked])
-      t.same(it.lines(), ['stopped', 'closed'])
-      const cut = { actors: ['busy/b'], services: ['stuck'] }
-      t.same(it.events, [{ type: 'closeTimedOut', timeoutMs: 20, dropped: 1, ...cut }])
-    },
-  )
+  t.test(`services close last when the time runs out, with ${workers} workers`, async (t) => {
+    await using it = await startLife(t.testdir(), workers)
+    await it.system.spawn(writer, 'w', { worker: 1 })
+    const ref = await it.system.spawn(busy, 'b', { worker: 1 })
+    const asked = t.rejects(ref.ask.never(), { code: 'ACTOR_SYSTEM_CLOSED', outcome: 'unknown' })
+    // Its start follows the handler's, which on a busy machine may take longer than the timeout.
+    await it.system.spawn(busy, 'idle', { worker: 1 })
+    await Promise.all([it.system.close({ timeout: 20 }), asked])
+    t.same(it.lines(), ['stopped', 'closed'])
+    const cut = { actors: ['busy/b'], services: ['stuck'] }
+    t.same(it.events, [{ type: 'closeTimedOut', timeoutMs: 20, dropped: 1, ...cut }])
+  })
 }
 
-/** The later actor's hook waits for the hook of the earlier actor, and then needs `takesMs`. */
-async function spawnLocked(
-  { system }: Awaited<ReturnType<typeof startLife>>,
-  onWait = () => {},
-  takesMs = 500,
-) {
+/** The later actor's hook waits for the hook of the earlier actor. */
+async function spawnLocked({ system }: Awaited<ReturnType<typeof startLife>>, onWait = () => {}) {
   const log: string[] = []
   let release = () => {}
   const released = new Promise<void>((resolve) => {
@@ -110,23 +94,23 @@ async function spawnLocked(
   const stop = async () => {
     onWait()
     await released
-    log.push(await delay(takesMs, 'flushed'))
+    log.push(await delay(100, 'flushed'))
   }
   await system.spawn(actor('waiter', { on: {}, stop }), 'w')
   return log
 }
 
 t.test("a hook that waits for an earlier actor's hook has time after it", async (t) => {
-  await using it = await startLife(t.testdir(), 0, IN_TURNS)
-  const log = await spawnLocked(it, undefined, 3000)
-  await it.system.close()
+  await using it = await startLife(t.testdir(), 0)
+  const log = await spawnLocked(it)
+  await it.system.close({ timeout: '2s' })
   t.same([log, it.events], [['flushed'], []])
 })
 
 for (const when of ['before', 'during'])
   t.test(`a second close ${when} the turns lets the waiting hooks begin in time`, async (t) => {
-    await using it = await startLife(t.testdir(), 0, IN_TURNS)
-    const again = () => void it.system.close({ timeout: '6s' })
+    await using it = await startLife(t.testdir(), 0)
+    const again = () => void it.system.close({ timeout: '2s' })
     const log = await spawnLocked(it, when === 'during' ? again : undefined)
     const closed = it.system.close({ timeout: Number.POSITIVE_INFINITY })
     if (when === 'before') again()
@@ -137,12 +121,12 @@ for (const when of ['before', 'during'])
 t.test(
   'a deferred message from a hook keeps the order, also if close is called twice',
   async (t) => {
-    await using it = await startLife(t.testdir(), 0, IN_TURNS)
+    await using it = await startLife(t.testdir(), 0)
     const last = await it.system.spawn(writer, 'w')
     const deferring = actor('deferring', {
       on: {
         save(_, row: string) {
-          return this.defer(delay(2200).then(() => last.tell.save(row)))
+          return this.defer(delay(100).then(() => last.tell.save(row)))
         },
       },
     })
@@ -152,3 +136,20 @@ t.test(
     t.same([it.lines(), it.events], [['b', 'stopped', 'closed'], []])
   },
 )
+
+for (const isPool of [false, true])
+  t.test(
+    `a stop on a worker outlasts askTimeout while messages finish, pool: ${isPool}`,
+    async (t) => {
+      await using it = await startLife(t.testdir(), 1, { askTimeout: '2s' })
+      const options = { input: { to: await it.system.spawn(writer, 'w'), takesMs: 100 } }
+      const ref = await (isPool
+        ? it.system.pool(slowRelay, 'r', options)
+        : it.system.spawn(slowRelay, 'r', options))
+      const rows = Array.from({ length: 25 }, (_, row) => `${row}`)
+      for (const row of rows) void ref.tell.save(row)
+      await it.system.stop(ref)
+      await it.system.close()
+      t.same([it.lines(), it.events], [[...rows, 'stopped', 'closed'], []])
+    },
+  )

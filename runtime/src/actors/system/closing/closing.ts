@@ -1,56 +1,55 @@
 // The end of a system, as the main thread leads it: the actors finish their messages, their hooks `stop` run, the other
-// actors stop, the services close, and the threads end. The messages and the hooks each have the time of `close`.
+// actors stop, the services close, and the threads end.
+import type { Millis } from '@actorlog/ports'
 import { labelOf } from '../../api/address.ts'
 import type { ActorEvent } from '../../api/events.ts'
 import { settlesWithin, TIMER_MS_MAX, type TimeLimit } from '../../scheduling/time-limit.ts'
 import { HASTY_CLOSE_MS } from '../../services/thread-services.ts'
 import { MAIN, SERVICES_CLOSED } from '../../thread/endpoint.ts'
-import { ANSWER_MS, type ClosingParts, ClosingThreads } from './closing-threads.ts'
+import { type ClosingParts, ClosingThreads } from './closing-threads.ts'
+import { ANSWER_MS, ClosingTime } from './closing-time.ts'
 import { StopHooks } from './stop-hooks.ts'
 import { type Unfinished, unfinishedOf } from './thread-closing.ts'
 
-/** One for each system. */
+/** One for each system that closes. */
 export class Closing {
-  readonly hooks: StopHooks
+  readonly time: ClosingTime
   readonly #parts: ClosingParts
   readonly #threads: ClosingThreads
+  readonly #hooks: StopHooks
 
-  constructor(parts: ClosingParts) {
+  constructor(parts: ClosingParts, defaultMs: Millis, givenMs: Millis | undefined) {
+    this.time = new ClosingTime(parts.endpoint, defaultMs, givenMs)
     this.#parts = parts
     this.#threads = new ClosingThreads(parts)
-    this.hooks = new StopHooks(parts, this.#threads)
+    this.#hooks = new StopHooks(parts, this.#threads, this.time)
   }
 
   /** Resolves with the event that says what was cut short, if anything was. */
-  async run(limit: TimeLimit): Promise<ActorEvent | undefined> {
+  async run(): Promise<ActorEvent | undefined> {
     // The short waits below keep no process alive, since some of them are never ended.
     const alive = setTimeout(() => {}, TIMER_MS_MAX)
     try {
-      return await this.#end(limit)
+      return await this.#end()
     } finally {
       clearTimeout(alive)
     }
   }
 
-  async #end(limit: TimeLimit): Promise<ActorEvent | undefined> {
+  async #end(): Promise<ActorEvent | undefined> {
     const { endpoint, inline, workers } = this.#parts
-    const isIdle = await limit.allows(this.#finishMessages(limit))
-    // This thread sends even if it hosts no actor.
-    if (!isIdle) endpoint.channels.endWaiting()
-    if (!isIdle && this.hooks.needTime(limit)) await this.hooks.runAfterTimeout(limit)
-    this.#threads.isCutShort = !isIdle || !(await limit.allows(this.#stopAll(limit)))
-    const left = this.#threads.isCutShort
-      ? await this.#findUnfinished()
-      : new Map<number, Unfinished>()
-    if (this.#threads.isCutShort && this.hooks.areOwed(this.hooks.extension ?? limit))
-      await this.hooks.force()
+    const isCutShort = !(await this.#stopInTime())
+    this.#threads.isCutShort = isCutShort
+    const left = isCutShort ? await this.#findUnfinished() : new Map<number, Unfinished>()
+    if (isCutShort) await this.#hooks.force()
     await endpoint.release()
     endpoint.receiveAll()
     let dropped = endpoint.table.lostOf(MAIN)
     endpoint.close()
     const unclosed = await Promise.all([this.#closeInline(), this.#closeServicesOfWorkers(left)])
-    if (workers !== inline) await workers.close(limit.reached)
-    limit.end()
+    if (workers !== inline)
+      await workers.close(isCutShort ? Promise.resolve() : this.time.stepReached)
+    this.time.end()
     // Only now are the threads' events and counts final.
     endpoint.receiveAll()
     endpoint.peers.close()
@@ -58,16 +57,16 @@ export class Closing {
     const all = [...left.values()]
     const actors = [
       ...new Set([
-        ...this.hooks.busy,
+        ...this.#hooks.busy,
         ...all.flatMap((it) => it.busy),
         ...all.flatMap((it) => it.unstopped),
       ]),
     ]
     const services = [...new Set(unclosed.flat())]
-    if (!this.#threads.isCutShort && dropped === 0 && services.length === 0) return undefined
+    if (!isCutShort && dropped === 0 && services.length === 0) return undefined
     return {
       type: 'closeTimedOut',
-      timeoutMs: limit.passedMs ?? limit.firstMs,
+      timeoutMs: this.time.stepMs,
       dropped,
       ...(actors.length > 0 && { actors }),
       ...(services.length > 0 && { services }),
@@ -76,19 +75,25 @@ export class Closing {
 
   // ---- within the time ----
 
+  /** False if the time has run out. */
+  async #stopInTime(): Promise<boolean> {
+    if (await this.time.allows((limit) => this.#finishMessages(limit), 0))
+      return (await this.#hooks.run()) && (await this.time.allows((limit) => this.#stopRest(limit)))
+    // This thread sends even if it hosts no actor.
+    this.#parts.endpoint.channels.endWaiting()
+    if (this.#hooks.owingThreads.length > 0) await this.#hooks.runAfterTimeout()
+    return false
+  }
+
   async #finishMessages(limit: TimeLimit): Promise<void> {
-    await this.#parts.quiesce(limit.firstMs)
+    this.#threads.markAccepted()
+    await this.#parts.quiesce(this.time.stepMs)
     await this.#threads.awaitIdle(limit)
   }
 
-  async #stopAll(limit: TimeLimit): Promise<void> {
-    const timeMs = limit.firstMs && Math.max(limit.firstMs, ANSWER_MS)
-    if (this.hooks.needTime(limit)) limit.restart(timeMs)
-    await this.hooks.run(this.#threads.hostThreads, limit, timeMs)
-    await this.#threads.awaitEffects()
-    if (limit.passedMs !== undefined) return
+  async #stopRest(limit: TimeLimit): Promise<void> {
     await this.#threads.callAll('stopActors')
-    await this.#threads.drain('unfinishedOf')
+    await this.#threads.drain(limit, 'unfinishedOf')
     await this.#threads.callAll('close')
   }
 

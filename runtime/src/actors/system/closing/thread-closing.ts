@@ -14,7 +14,6 @@ import { STOP } from '../../transport/frames.ts'
 /** An actor without a parent that has the hook `stop`, or a descendant with it. */
 export interface HookedRoot extends Target {
   readonly name: string
-  readonly pool: string | undefined
 }
 
 /** Whether a thread has work, and a number that changes whenever it sends. */
@@ -33,6 +32,7 @@ export interface Unfinished {
 
 export function serveClosing(host: Host): void {
   const { endpoint, actors } = host
+  endpoint.serve('markAccepted', () => endpoint.channels.markAccepted())
   endpoint.serve('activity', (): Activity => {
     // Timers no longer fire, so none may count as work while it waits for a broken service.
     for (const actor of host.isClosing ? [] : actors.values())
@@ -44,10 +44,9 @@ export function serveClosing(host: Host): void {
     host.isClosing = true
     return { isIdle: host.isIdle, sent: endpoint.channels.sent }
   })
-  endpoint.serve('endWaiting', (_, graceMs: Millis): readonly string[] => {
+  endpoint.serve('endWaiting', (): readonly string[] => {
     const { busy } = unfinishedOf(host)
     endWaiting(host)
-    for (const root of host.roots.filter(hasHooks)) killIfStuck(root, graceMs)
     // A hook that runs already may be waiting for such a tell.
     if (endpoint.table.runsHooks(endpoint.index)) endpoint.channels.releaseParked()
     return busy
@@ -55,47 +54,35 @@ export function serveClosing(host: Host): void {
   endpoint.serve('beginStops', (): HookedRoot[] => {
     host.isStopping = true
     host.isRefusing = false
-    const hooked = host.roots.filter(hasHooks)
-    return hooked.map(({ parts: { key, pool, address } }) => ({
-      worker: endpoint.index,
-      key,
-      pool,
-      name: address.name,
-    }))
-  })
-  // The actors without hooks stay only for the hooks' messages. Their background work, such as a polling loop, must end
-  // before the hooks begin, or it would send to actors that have stopped.
-  endpoint.serve('abortSignals', () => {
+    // The actors without hooks stay only for the hooks' messages. Their background work, such as a polling loop, must
+    // end before the hooks begin, or it would send to actors that have stopped.
     for (const root of host.roots) if (!hasHooks(root)) abortSignals(root)
+    return host.roots
+      .filter(hasHooks)
+      .map(({ parts: { key, address } }) => ({ worker: endpoint.index, key, name: address.name }))
   })
-  endpoint.serve('limitServiceWaits', (_, endsAt: Millis): boolean => {
-    const { userServices, clock } = endpoint
-    if (!userServices.isDisturbed) return false
-    const hooked = [...actors.values()].filter(({ hasStopHook }) => hasStopHook)
-    const waits = hooked.flatMap(({ serviceUser }) => userServices.briefWait(serviceUser) ?? [])
-    void settlesWithin(endsAt - clock.now(), Promise.all(waits)).then(
-      (isOver) => isOver || userServices.endBriefWaits(),
-    )
-    return waits.length > 0
-  })
-  endpoint.serve('stopActors', async (_, keys?: string[]) => {
+  endpoint.serve('stopActors', async (_, keys?: string[], graceMs?: Millis) => {
     const chosen = keys?.flatMap((key) => actors.get(key) ?? []) ?? host.roots.reverse()
+    const earlier = new Set(host.cleaning)
     chosen.forEach(stopAfterMailbox)
+    if (graceMs !== undefined) for (const root of chosen) killIfStuck(root, graceMs)
     // Between two hooks, a timer of the second actor could send to the first, which has stopped.
     if (keys !== undefined) endpoint.runQueue.keepRoundWhole()
     await whenGone(chosen)
+    await cleanupsOf([...host.cleaning].filter((actor) => !earlier.has(actor)))
   })
   endpoint.serve('cleanups', async () => {
     await awaitEarlierHooks(host)
-    await cleanupsOf(host)
+    await cleanupsOf(host.cleaning)
   })
   endpoint.serve('forceHooks', () => {
     endWaiting(host)
     host.isRefusing = false
     endpoint.userServices.endBriefWaits()
     const hooked = host.roots.filter(hasHooks)
+    const running = [...actors.values()].filter(({ phase }) => phase === 'stopping')
     for (const root of hooked.reverse()) finish(root)
-    return cleanupsOf(host)
+    return cleanupsOf([...running, ...host.cleaning])
   })
   endpoint.serve('close', async () => {
     await endpoint.userServices.close()
@@ -125,17 +112,14 @@ export function unfinishedOf({ actors, cleaning, endpoint }: Host): Unfinished {
   }
 }
 
-async function cleanupsOf({ cleaning }: Host): Promise<void> {
-  await Promise.all([...cleaning].map(({ cleanup }) => cleanup))
+async function cleanupsOf(actors: Iterable<Cell>): Promise<void> {
+  await Promise.all([...actors].map(({ cleanup }) => cleanup))
 }
 
 /** Such a hook may wait for the very handler that its stop has given up on, so it gets only a moment. */
 async function awaitEarlierHooks({ earlierCleaning }: Host): Promise<void> {
   if (earlierCleaning.size === 0) return
-  await settlesWithin(
-    HASTY_CLOSE_MS,
-    Promise.all([...earlierCleaning].map(({ cleanup }) => cleanup)),
-  )
+  await settlesWithin(HASTY_CLOSE_MS, cleanupsOf(earlierCleaning))
   const [first] = earlierCleaning
   if (first !== undefined)
     process.emitWarning(

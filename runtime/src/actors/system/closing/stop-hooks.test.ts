@@ -1,5 +1,4 @@
-// Without `stopOrder`, the hooks `stop` run together, and the actors without a hook outlive them.
-import { on } from 'node:events'
+// The turns of the hooks `stop`, and the actors without a hook, which outlive them.
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import t from 'tap'
 import { batcher, plainWriter, relay } from '../../fixtures/life.ts'
@@ -19,26 +18,29 @@ for (const workers of [0, 2])
     t.same([it.lines().slice(0, 2).sort(), it.lines()[2], it.events], [['a', 'b'], 'closed', []])
   })
 
-t.test('every hook begins before a slow hook ends', async (t) => {
-  await using it = await startLife(t.testdir(), 0)
-  const log: string[] = []
-  for (const name of ['a', 'b', 'c']) {
-    const stop = async () => {
-      log.push(name)
+for (const [options, expected] of [
+  [{}, 'b2 b1 end end a2 a1 end end'],
+  [{ stopOrder: 'together' }, 'a2 b2 b1 a1 end end end end'],
+] as const)
+  t.test(`the hooks run in the order ${expected}`, async (t) => {
+    await using it = await startLife(t.testdir(), 0, options)
+    const log: string[] = []
+    async function stop(this: { id: string }) {
+      log.push(this.id)
       for (let turn = 0; turn < 100; turn++) await nextTurn()
-      log.push('ended')
+      log.push('end')
     }
-    await it.system.spawn(actor(name, { on: {}, stop }), name)
-  }
-  await it.system.close({ timeout: Number.POSITIVE_INFINITY })
-  t.same(log, ['c', 'b', 'a', 'ended', 'ended', 'ended'])
-})
+    const [a, b] = [actor('a', { on: {}, stop }), actor('b', { on: {}, stop })]
+    for (const id of ['a1', 'b1', 'b2', 'a2']) await it.system.spawn(id < 'b' ? a : b, id)
+    await it.system.close()
+    t.equal(log.join(' '), expected)
+  })
 
-t.test("no timer of an earlier actor runs between a later actor's hook and its own", async (t) => {
+t.test('no timer runs between the hooks of one turn', async (t) => {
   let skippedMs = 0
   const now = performance.now.bind(performance)
   t.capture(performance, 'now', () => now() + skippedMs)
-  await using it = await startLife(t.testdir(), 0)
+  await using it = await startLife(t.testdir(), 0, { stopOrder: 'together' })
   const log: string[] = []
   const stop = () => {
     // The hook uses up the thread's time slice.
@@ -81,19 +83,15 @@ t.test(
   },
 )
 
-for (const by of ['ask', 'tell'] as const)
-  t.test(
-    `a hook's ${by} to an actor with a hook gets a warning that names the option`,
-    async (t) => {
-      const system = await System.start({ workers: 0 })
-      const to: Ref = await system.spawn(sink, 's')
-      await system.spawn(actor('batcher', { on: {}, stop: () => to[by].put() }), 'b')
-      const warnings = on(process, 'warning')
-      await system.close()
-      t.match((await warnings.next()).value[0].message, /sink\/s.*add stopOrder: 'reverse'/s)
-      await warnings.return?.()
-    },
-  )
+t.test("a hook's tell to an actor that has had its turn is a dead letter", async (t) => {
+  await using it = await startLife(t.testdir(), 0)
+  await it.system.spawn(actor('batcher', { on: {}, stop: () => to.tell.put() }), 'b')
+  const to: Ref = await it.system.spawn(sink, 's')
+  await it.system.close()
+  t.same(it.events, [
+    { type: 'deadLetter', name: 'sink', id: 's', message: 'put', reason: 'stopped' },
+  ])
+})
 
 t.test('an unknown stopOrder is refused', async (t) => {
   await t.rejects(System.start({ workers: 0, stopOrder: 'first' as never }), {
