@@ -237,11 +237,11 @@ export class System extends ActorSystem {
   /**
    * Lets the actors finish the messages they have, as long as one finishes every 5 s. Entities and processors finish
    * their running handlers within their `stopTimeout`. Then it runs the hooks `stop` in turns, and ends the threads.
-   * What is unfinished is dropped. A second call waits for the first; if it has a `timeout`, it shortens the wait to that.
+   * What is unfinished is dropped. A second call waits for the first; if it has a `timeout`, it shortens the wait.
    */
   override async close(
     options: {
-      /** A hard limit for the work in progress, and again for the hooks. `Infinity` waits for all messages to actors. */
+      /** A hard limit for the work in progress, and again for the hooks. `Infinity` waits for all messages. */
       readonly timeout?: Duration
     } = {},
   ): Promise<void> {

@@ -96,7 +96,7 @@ export type ActorEvent =
   | {
       /** What happened. */
       readonly type: 'closeTimedOut'
-      /** How long `close` had waited, in milliseconds. */
+      /** The timeout of `close`, or its default, in milliseconds. */
       readonly timeoutMs: number
       /** How many messages were still queued or being handled. */
       readonly dropped: number

@@ -1,9 +1,9 @@
 // The actors that one thread watches. One watch for each actor serves all listeners of the thread.
 import type { Address, Target } from '../api/address.ts'
 import type { StopReason } from '../api/stop-reason.ts'
-import type { Endpoint } from '../thread/endpoint.ts'
 import { WATCH, WATCH_RESTARTS } from '../transport/frames.ts'
 import type { Peers } from '../transport/peers.ts'
+import type { ThreadTable } from '../transport/thread-table.ts'
 import type { Packed } from '../values/packed.ts'
 
 /** With `isEarly`, the last messages of that actor may not have arrived yet. */
@@ -117,12 +117,19 @@ export class Watches {
   }
 }
 
+/** What `behindMessages` uses of its thread. */
+export interface WatchingThread {
+  readonly index: number
+  readonly table: ThreadTable
+  call(thread: number, label: string, name: string, ...args: unknown[]): Promise<unknown>
+}
+
 /**
  * Holds news back until what its actor had sent is in the mailbox of the actor with the key `watcher`, or without a key
  * in every mailbox. `life/last-messages.ts` has the other end.
  */
 export function behindMessages(
-  thread: Pick<Endpoint, 'call' | 'index' | 'table'>,
+  thread: WatchingThread,
   watcher: string | undefined,
   listener: Listener,
 ): Listener {

@@ -88,7 +88,7 @@ export type Frame =
   | [type: typeof WATCH_RESTARTS, key: string, hasDied: boolean]
   /**
    * An actor has stopped, or a new instance of it has started. The reason is that of the instance that has ended, and
-   * undefined for an actor that the thread no longer knows. With `isEarly`, the frame may be ahead of its last messages.
+   * undefined for an actor that the thread no longer knows. With `isEarly`, the frame may overtake its last messages.
    */
   | [
       type: typeof TERMINATED | typeof RESTARTED,

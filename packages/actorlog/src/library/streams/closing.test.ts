@@ -1,7 +1,7 @@
 // How long a close and a stop wait by default, in virtual time.
 import t from 'tap'
-import { withSystem } from '../test/index.ts'
 import { actor, type Ref, type System } from '../actors/index.ts'
+import { withSystem } from '../test/index.ts'
 
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms))
 const never = () => new Promise(() => {})
@@ -54,7 +54,10 @@ async function outcomeOf(
     done = 0
     const since = Date.now()
     await end(system, ref)
-    outcome = { done, dropped, seconds: Math.floor((Date.now() - since) / 1000) }
+    const seconds = Math.floor((Date.now() - since) / 1000)
+    // A dead letter may follow the end of a stop.
+    await sleep(1)
+    outcome = { done, dropped, seconds }
   })()
   return outcome
 }

@@ -1,6 +1,6 @@
 // The hooks `stop` of a closing system. Definitions take turns, and the actors of one definition stop together, each
 // with its children. A definition has the place of its oldest living actor, and the latest is first: that actor cannot
-// have got a ref at its spawn to any actor of a later definition. A hook that outlasts its turn runs on beside the next.
+// have got a ref at its spawn to any actor of a later definition. A hook that outlasts its turn runs on.
 import { serialOf } from '../../definitions/keys.ts'
 import { settlesWithin } from '../../scheduling/time-limit.ts'
 import { HASTY_CLOSE_MS } from '../../services/thread-services.ts'
