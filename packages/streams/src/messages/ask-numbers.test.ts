@@ -2,7 +2,7 @@
 import t from 'tap'
 import { AskNumbers, type MadeAsk } from './ask-numbers.ts'
 
-const argsOf = (value: number) => ({ canonical: value, legacy: -value })
+const argsOf = (value: number) => ({ canonical: value, legacy: () => -value })
 
 function attempts() {
   const made: MadeAsk[] = []

@@ -4,7 +4,7 @@
 // A number belongs to its arguments. An ask with new ones may be meant as an earlier ask, as when they hold the time.
 // So it gets a new number only when each earlier ask is repeated, or known not to have been applied.
 import { type ActorError, codeOf, invalid } from '@actorlog/runtime/actors'
-import type { Fingerprint } from '../state/values.ts'
+import { type Fingerprint, NO_LEGACY } from '../state/values.ts'
 
 /**
  * The hashes of an ask's entity and message, and the fingerprint of its arguments; null once its number was refused.
@@ -107,7 +107,7 @@ export class AskNumbers {
   /** `isStored` is false if a later attempt will know the ask only by its place. */
   add(target: number, args: Fingerprint): { readonly number: number; readonly isStored: boolean } {
     const isStored = this.#made.length < MADE_MAX
-    if (isStored) this.#made.push([target, args.legacy, args.canonical])
+    if (isStored) this.#made.push([target, NO_LEGACY, args.canonical])
     return { number: ++this.#asksTo(target).count, isStored }
   }
 
@@ -131,5 +131,5 @@ export class AskNumbers {
 
 function hasArguments([, legacy, canonical]: MadeAsk, args: Fingerprint): boolean {
   if (legacy === null) return false
-  return canonical === undefined ? legacy === args.legacy : canonical === args.canonical
+  return canonical === undefined ? legacy === args.legacy() : canonical === args.canonical
 }

@@ -7,13 +7,19 @@ import { canonicalHash } from './fingerprint.ts'
 import { serializeValue } from './serialize-value.ts'
 import { HEADER } from './value-format.ts'
 
-/** The hashes of a value. Both are stored, as processes of two releases may share a kind. */
+/** The hashes of a value. */
 export interface Fingerprint {
   /** The same for equal values. */
   readonly canonical: number
-  /** The only one that the first release with entities knows. It depends on V8 and on the order of fields. */
-  readonly legacy: number
+  /**
+   * For an entry of release 0.2.0, which has no other. It depends on V8 and on the order of fields. Call it before the
+   * value can change.
+   */
+  legacy(): number
 }
+
+/** What is stored in the place of the legacy hash. */
+export const NO_LEGACY = 0
 
 const JSON_DEPTH_MAX = 32
 
@@ -32,25 +38,29 @@ export function decodeValue(encoded: string): unknown {
   return JSON.parse(textIn(encoded))
 }
 
-/** Of a value that a handler has made. Throws as `encodeValue` does. */
+/** Of a value that a handler has made, and that can be encoded. */
 export function fingerprintOf(value: unknown): Fingerprint {
-  const encoded = isJson(value, new Set(), 0) ? encodeValue(value) : latin1(serialize(value))
-  return { canonical: canonicalHash(value), legacy: hashOf(encoded) }
+  return { canonical: canonicalHash(value), legacy: () => legacyHashOf(value) }
 }
 
 /** Of a message that has arrived. */
 export function fingerprintOfCall(message: string, args: readonly unknown[]): Fingerprint {
   const call = [message, args]
-  if (isJson(call, new Set(), 0)) return fingerprintOf(call)
-  const canonical = canonicalHash(call)
-  try {
-    // V8 writes the arrays that it has read in another way than others.
-    const legacy = hashOf(latin1(serialize([message, deserialize(serializeValue(args))])))
-    return { canonical, legacy }
-  } catch {
-    // A release that leaves the reading to this V8 could not take the message either.
-    return { canonical, legacy: canonical }
+  const legacy = (): number => {
+    if (isJson(call, new Set(), 0)) return legacyHashOf(call)
+    try {
+      // V8 writes the arrays that it has read in another way than others.
+      return legacyHashOf([message, deserialize(serializeValue(args))])
+    } catch {
+      // A release that left the reading to this V8 could not take the message either.
+      return NO_LEGACY
+    }
   }
+  return { canonical: canonicalHash(call), legacy }
+}
+
+function legacyHashOf(value: unknown): number {
+  return hashOf(isJson(value, new Set(), 0) ? encodeValue(value) : latin1(serialize(value)))
 }
 
 function isJson(value: unknown, seen: Set<object>, depth: number): boolean {

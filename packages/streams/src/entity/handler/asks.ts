@@ -102,13 +102,13 @@ export class HandlerAsks {
     const [chain, attempt] = [this.#chain, this.#attempt]
     if (chain.length > CHAIN_MAX) throw invalid(`Asks within asks go at most ${CHAIN_MAX} deep.`)
     const label = labelOf(target.kind.name, target.id)
+    const encoded = encodeValue(args)
     const fingerprint = fingerprintOf(args)
     if (target.idempotencyKey !== undefined) {
       const name = askName(label, target.idempotencyKey, message, fingerprint.canonical)
       return this.#ask(target, { message, args, chain }, name)
     }
     checkArguments(target.kind, message, args)
-    const encoded = encodeValue(args)
     const numbers = this.#numbers
     const to = hashOf(utf8Of(`${label} ${message}`))
     const keyOf = (number: number): string =>

@@ -13,7 +13,7 @@ function opened(entry?: string) {
     put: (key: string, stored: Stored) => entries.set(key, stored),
     range: () => [],
   }
-  return { entries, keys: new Idempotency(store as unknown as Store, 1000) }
+  return { keys: new Idempotency(store as unknown as Store, 1000) }
 }
 
 const call = (...args: unknown[]) =>
@@ -27,16 +27,13 @@ t.test('equal arguments get the first answer, and others are refused', async (t)
   t.equal(keys.recall(call({ to: { b: 2, a: 1 }, sum: 5, due: new Date(0) }), 0), 'R5')
 })
 
-t.test('the fingerprints of the first release match, and are still written', async (t) => {
+t.test('the fingerprints of the first release match', async (t) => {
   for (const [fingerprint, argument] of [
     [243353322, { amount: 5, note: 'é' }],
     [436718862, { list: [1n, 'x'], at: new Date(0) }],
   ] as const) {
-    const { keys, entries } = opened(`[${fingerprint},0,1000,1]R5`)
+    const { keys } = opened(`[${fingerprint},0,1000,1]R5`)
     t.equal(keys.recall(call(argument), 0), 'R5')
     t.match(decodeOutcome(keys.recall(call(7), 0) ?? ''), { outcome: 'unknown' })
-    entries.clear()
-    keys.remember(call(argument), 'R5', 0, 1)
-    t.match(entries.get(KEY)?.value, new RegExp(`^\\[${fingerprint},0,1000,1,`))
   }
 })

@@ -5,7 +5,12 @@ import type { AskLog } from '../../messages/ask-log.ts'
 import { differentAskError } from '../../messages/ask-numbers.ts'
 import type { Invocation } from '../../messages/envelopes.ts'
 import { askLogIn, errorOutcome, isFailure } from '../../messages/outcomes.ts'
-import { type Fingerprint, fingerprintOf, fingerprintOfCall } from '../../state/values.ts'
+import {
+  type Fingerprint,
+  fingerprintOf,
+  fingerprintOfCall,
+  NO_LEGACY,
+} from '../../state/values.ts'
 import { EXPIRY, idempotencyKeyOf, namesIn } from './records.ts'
 import { Schedule } from './schedule.ts'
 
@@ -71,7 +76,7 @@ export class Idempotency {
       return errorOutcome(new ActorError('ACTOR_FAILED', text, { outcome: 'unknown' }))
     }
     if (known === undefined || (known.expiresAt <= now && sentAt === undefined)) return undefined
-    if (known.canonical === undefined && known.legacy !== fingerprint.legacy) {
+    if (known.canonical === undefined && known.legacy !== fingerprint.legacy()) {
       const text =
         'The idempotency key was used for another message or other arguments, or for these with their fields in another order.'
       return errorOutcome(new ActorError('ACTOR_INVALID_ARGUMENT', text, { outcome: 'unknown' }))
@@ -110,8 +115,7 @@ export class Idempotency {
     const known = this.#get(key)
     if (known !== undefined) this.#schedule.remove(known.expiresAt, known.serial)
     const expiresAt = now + this.#keepMsOf(call)
-    const { legacy, canonical } = fingerprint
-    const head = [legacy, attempt, expiresAt, serial, canonical]
+    const head = [NO_LEGACY, attempt, expiresAt, serial, fingerprint.canonical]
     if (typeof call.argsHash === 'number') head.push(call.argsHash)
     this.#store.put(key, { value: JSON.stringify(head) + outcome })
     this.#schedule.add(expiresAt, serial, key)
