@@ -30,6 +30,8 @@ export type ActorErrorCode =
   | 'ACTOR_REFUSED'
   /** A definition, an id or an option is not valid. */
   | 'ACTOR_INVALID_ARGUMENT'
+  /** A call has made a mistake with a stored state, so nothing of the call is stored. */
+  | 'ACTOR_INVALID_STATE'
   /** A worker thread cannot load the module of a definition, or does not find the definition in it. */
   | 'ACTOR_NOT_LOADABLE'
   /** A service has reported that it is broken, and is not yet open again. */

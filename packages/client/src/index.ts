@@ -161,6 +161,7 @@ export type {
 export {
   appenderOf,
   fenceAndMark,
+  identityOf,
   recordWriterOf,
   sendWritten,
 } from './transactions/transactional-producer.ts'

@@ -275,6 +275,8 @@ export const ACTOR_ACTIONS: Readonly<Record<string, string>> = {
   ACTOR_HANDLER_TIMEOUT:
     "Make the handler faster, or raise `handlerTimeout` or the pool's `jobTimeout`.",
   ACTOR_INVALID_ARGUMENT: 'Correct what the message names.',
+  ACTOR_INVALID_STATE:
+    'Correct the function as the message says. See [Mistakes with a state](actors.md#mistakes-with-a-state).',
   ACTOR_NAME_TAKEN: 'Choose another id, or stop the other actor first.',
   ACTOR_NOT_ENCODABLE:
     'Leave out the part that the message names. See [Values](actors.md#values) and the [limits](limits.md).',

@@ -1,5 +1,4 @@
 // What the state of a generated program may hold, and what its handler does with that.
-import { EventEmitter } from 'node:events'
 
 /** How much of a constant is frozen. */
 export type Freezing = 'none' | 'top' | 'deep'
@@ -23,6 +22,8 @@ export interface FeatureOptions {
   /** The round of the first change. */
   readonly from: number
   readonly rows: number
+  /** Whether a plain object takes the place of a Date or a Map, which cannot be frozen. */
+  readonly isPlain?: boolean
 }
 
 /** The names of the features. */
@@ -33,8 +34,6 @@ export type FeatureName =
   | 'template'
   | 'reset template'
   | 'cache'
-  | 'connection'
-  | 'instance'
   | 'table'
   | 'changed table'
   | 'wrapped list'
@@ -48,8 +47,6 @@ export const FEATURES: Record<FeatureName, (options: FeatureOptions) => Feature>
   template,
   'reset template': resetTemplate,
   cache,
-  connection,
-  instance,
   table,
   'changed table': changedTable,
   'wrapped list': wrappedList,
@@ -64,8 +61,9 @@ function frozen<Value extends object>(value: Value, freezing: Freezing): Value {
 }
 
 /** The first message replaces the marker, so it is never stored. */
-function marker({ freezing, variant }: FeatureOptions): Feature<object> {
-  const markers = [{ name: 'nobody' }, [], new Date(0), new Map(), { tags: [] }]
+function marker({ freezing, variant, isPlain }: FeatureOptions): Feature<object> {
+  const builtIns = isPlain ? [{}, {}] : [new Date(0), new Map()]
+  const markers = [{ name: 'nobody' }, [], ...builtIns, { tags: [] }]
   const NOBODY = frozen(markers[variant % markers.length] ?? {}, freezing)
   return {
     initial: () => NOBODY,
@@ -182,14 +180,6 @@ function cache(): Feature<Map<number, number>> {
   }
 }
 
-function connection(): Feature<{ database: EventEmitter }> {
-  const CONNECTIONS = { database: new EventEmitter().on('query', () => {}) }
-  return {
-    initial: () => CONNECTIONS,
-    step: ({ value }) => Number(value === CONNECTIONS && value.database.emit('query')),
-  }
-}
-
 class Basket {
   readonly #items: number[]
 
@@ -200,10 +190,6 @@ class Basket {
   add(amount: number): number {
     return this.#items.push(amount)
   }
-}
-
-function instance(): Feature<Basket> {
-  return { initial: () => new Basket([]), step: ({ value }, amount) => value.add(amount) }
 }
 
 /** A list that is new in each state, and that the module knows through an instance of a class. */

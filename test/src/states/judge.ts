@@ -1,4 +1,5 @@
-// Judges the guards of states by right programs: what an earlier release got right must stay right.
+// Judges a release by the stored states of earlier ones: each program goes on rightly, or is refused until it has taken
+// the changelog's step.
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -6,9 +7,8 @@ import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { Cluster } from 'actorlog'
 import { writeArchive } from '../releases/archive.ts'
-import { FEATURES, type FeatureName } from './features.ts'
-import { isStored, moduleOf, type Program, programOf, rightSums, type Sums } from './program.ts'
-import { type Release, runProgram, type Setting } from './run-program.ts'
+import { moduleOf, type Program, programOf, rightSums, type Sums, withStep } from './program.ts'
+import { type Release, runProgram } from './run-program.ts'
 
 /** What a release has made of some seeds. */
 export interface Recorded {
@@ -16,112 +16,63 @@ export interface Recorded {
   readonly right: readonly number[]
 }
 
+/** What has become of the programs of one release. */
+export interface Verdict {
+  /** How many go on rightly as they are. */
+  unchanged: number
+  /** How many are refused, and are right after the step. */
+  refused: number
+  readonly findings: string[]
+}
+
 export const RESULTS = 'states.expected.json'
 const DATA = 'states.tar.gz'
+const REFUSAL = /'state' of .* returns the same object as state\.fields\[\d\]\.value/
 
 export function recordedIn(folder: string): Recorded {
   return JSON.parse(readFileSync(join(folder, RESULTS), 'utf8'))
 }
 
-/** Writes which programs the release gets right, and the data of their first runs. */
-export async function record(release: Release, seeds: number[], folder: string): Promise<void> {
-  const right: number[] = []
-  for (const program of seeds.map((seed) => programOf(seed)))
-    if (isDeepStrictEqual(await runWhole(release, program), rightSums(program)))
-      right.push(program.seed)
-  writeFileSync(join(folder, RESULTS), `${JSON.stringify({ seeds, right })}\n`)
-  await inTemporaryFolder(async (parent) => {
+/** Writes the data of the programs' first runs, and which of those the release gets right. */
+export function record(release: Release, seeds: number[], folder: string): Promise<void> {
+  return inTemporaryFolder(async (parent) => {
     const cluster = await durableCluster(release, parent)
-    for (const program of right.map((seed) => programOf(seed)).filter(isStored))
-      await runProgram({ release, cluster }, program, moduleOf(program, 'constant'), 0)
+    const right: number[] = []
+    for (const program of seeds.flatMap((seed) => programOf(seed) ?? []).map(withStep)) {
+      const sums = await runProgram({ release, cluster }, program, moduleOf(program, 'constant'), 0)
+      if (isDeepStrictEqual(sums, rightSums(program)[0])) right.push(program.seed)
+    }
     await cluster.close()
+    writeFileSync(join(folder, RESULTS), `${JSON.stringify({ seeds, right })}\n`)
     writeArchive(join(folder, DATA), parent, 'data')
   })
 }
 
-/** All runs of a program, on a cluster of its own. */
-export async function runWhole(
-  release: Release,
-  program: Program,
-  more: Pick<Setting, 'options' | 'onFault'> = {},
-): Promise<(Sums | string)[]> {
-  await using cluster = await release.Cluster.start({ brokers: 1 })
-  const setting: Setting = { release, cluster, ...more }
-  const module = moduleOf(program, 'constant')
-  const first = await runProgram(setting, program, module, 0)
-  if (!isStored(program)) return [first]
-  const next = program.isNewProcess ? moduleOf(program, 'constant') : module
-  return [first, await runProgram(setting, program, next, 1)]
-}
-
-/** Whether a durable actor's handler would have to run twice, so that the program must say what it means. */
-export function needsOption(program: Program): boolean {
-  const { kind, features, keys, order, isSlow, awaits, hasNeighbor } = program
-  const has = (wanted: FeatureName): boolean => features.some(({ name }) => name === wanted)
-  // Its state holds the whole constant, as that of a program which shares a list on purpose.
-  const isOnlyHolder = hasNeighbor !== true && (keys[0]?.length === 1 || order === 'in turn')
-  const readsOwnChange = has('reset template') && isOnlyHolder
-  if (kind === 'durable' && (readsOwnChange || has('locked defaults'))) return true
-  // The search for constants ends before it reaches those of the features.
-  if (kind === 'events' && readsOwnChange) return true
-  // Overlapping calls change a Map or a Set, and then await.
-  const values = features.map((options) => FEATURES[options.name](options).initial())
-  const changesCollection = values.some(
-    (value, at) =>
-      features[at]?.name !== 'marker' && (value instanceof Map || value instanceof Set),
-  )
-  return kind === 'events' && isSlow === true && awaits === 'after' && changesCollection
-}
-
-function optionsOf(program: Program): object {
-  return needsOption(program) ? { constants: 'copy' } : {}
-}
-
-/** Returns the findings. Even where no release was right, a restart must find what was acknowledged. */
-export async function judgeRuns(
-  release: Release,
-  seeds: readonly number[],
-  folders: readonly string[],
-): Promise<string[]> {
-  const wereRight = new Set(folders.flatMap((folder) => recordedIn(folder).right))
-  const findings: string[] = []
-  for (const program of seeds.map((seed) => programOf(seed))) {
-    const onFault = (text: string): void => void findings.push(findingOf(program, text))
-    const runs = await runWhole(release, program, { options: optionsOf(program), onFault })
-    const [first = {}, second] = runs
-    if (typeof first === 'string' || typeof second === 'string')
-      findings.push(findingOf(program, `fails: ${typeof first === 'string' ? first : second}`))
-    else if (second && Object.keys(first).some((key) => first[key]?.at(-1) !== second[key]?.[0]))
-      findings.push(findingOf(program, 'loses acknowledged changes at a restart'))
-    else if (wereRight.has(program.seed) && !isDeepStrictEqual(runs, rightSums(program)))
-      findings.push(findingOf(program, 'was right, and is wrong'))
-  }
-  return findings
-}
-
-/** Continues the data that `record` has written, and returns the findings. */
-export function judgeData(
-  release: Release,
-  seeds: readonly number[],
-  folder: string,
-): Promise<string[]> {
-  const right = recordedIn(folder).right.filter((seed) => seeds.includes(seed))
+/** Continues the data that `record` has written, for the first `count` programs. */
+export function judgeData(release: Release, folder: string, count?: number): Promise<Verdict> {
+  const programs = recordedIn(folder).right.flatMap((seed) => programOf(seed) ?? [])
   return inTemporaryFolder(async (parent) => {
     execFileSync('tar', ['-xzf', join(folder, DATA), '-C', parent])
     await using cluster = await durableCluster(release, parent)
-    const findings: string[] = []
-    for (const program of right.map((seed) => programOf(seed)).filter(isStored)) {
-      const setting = { release, cluster, options: optionsOf(program) }
-      const sums = await runProgram(setting, program, moduleOf(program, 'constant'), 1)
-      if (typeof sums === 'string') findings.push(findingOf(program, `does not open: ${sums}`))
-      else if (!isDeepStrictEqual(sums, rightSums(program)[1]))
-        findings.push(findingOf(program, 'goes on from stored data with another state'))
+    const run = (program: Program): Promise<Sums | string> =>
+      runProgram({ release, cluster }, program, moduleOf(program, 'constant'), 1)
+    const verdict: Verdict = { unchanged: 0, refused: 0, findings: [] }
+    for (const program of programs.slice(0, count)) {
+      const first = await run(program)
+      const isRefused = typeof first === 'string' && REFUSAL.test(first)
+      const sums = isRefused ? await run(withStep(program)) : first
+      if (isDeepStrictEqual(sums, rightSums(program)[1])) {
+        verdict[isRefused ? 'refused' : 'unchanged']++
+        continue
+      }
+      const fault = typeof sums === 'string' ? `fails: ${sums}` : 'goes on with another state'
+      verdict.findings.push(findingOf(program, isRefused ? `after the step ${fault}` : fault))
     }
-    return findings
+    return verdict
   })
 }
 
-export function findingOf({ seed, kind, features }: Program, text: string): string {
+function findingOf({ seed, kind, features }: Program, text: string): string {
   const parts = features.map(({ name, freezing }) => `${name}, frozen: ${freezing}`)
   return `seed ${seed} (${kind}; ${parts.join('; ')}) ${text}`
 }

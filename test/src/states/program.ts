@@ -3,9 +3,9 @@ import { Random } from '../messages/random.ts'
 import { FEATURES, type Feature, type FeatureName, type FeatureOptions } from './features.ts'
 
 /** 'durable' stores whole states, and 'events' is a durable actor with `apply`. */
-export type Kind = 'actor' | 'pool' | 'workflow' | 'durable' | 'events' | 'entity' | 'processor'
+export type Kind = 'durable' | 'events' | 'entity' | 'processor'
 
-/** A program, as data. It runs twice, with a restart between the two runs if its kind stores states. */
+/** A program, as data. It runs twice, with a restart between the two runs. */
 export interface Program {
   readonly seed: number
   readonly kind: Kind
@@ -19,8 +19,7 @@ export interface Program {
   /** 'in turn' spawns an actor only when the actor before it has had all its messages. */
   readonly order: 'in turn' | 'alternating' | 'at once'
   readonly snapshotEvery: number
-  /** Whether the restart also loads the constants again. */
-  readonly isNewProcess: boolean
+  readonly constants?: 'copy'
   /** Whether a durable actor of another definition uses the same constants first. */
   readonly hasNeighbor?: boolean
   /** Whether the calls that may make the first change await for so long that they overlap. */
@@ -45,36 +44,29 @@ export interface Module {
 export type Sums = Record<string, number[]>
 
 const READ: FeatureName[] = ['named enum', 'cache', 'table', 'wrapped list']
-const IN_MEMORY: FeatureName[] = [...READ, 'marker', 'enum', 'connection', 'instance']
 const STORED: FeatureName[] = [...READ, 'template', 'template', 'reset template', 'changed table']
 
-/** No release keeps an identity in a state that it has decoded, or copies a template in memory. */
+/** No release keeps an identity in a state that it has decoded. */
 const FEATURES_OF: Record<Kind, FeatureName[]> = {
-  actor: IN_MEMORY,
-  pool: IN_MEMORY,
-  workflow: IN_MEMORY,
   durable: [...STORED, 'marker', 'marker'],
   events: [...STORED, 'marker', 'enum', 'enum', 'enum'],
   entity: STORED,
   processor: [...STORED, 'marker', 'marker'],
 }
-const KINDS: Kind[] = ['actor', 'pool', 'workflow', 'entity', 'events']
+/** The stored data fixes these draws, of which three give no program. */
+const KINDS: (Kind | undefined)[] = [undefined, undefined, undefined, 'entity', 'events']
 const KEPT: Kind[] = ['durable', 'events', 'processor']
 
-export function isStored({ kind }: Program): boolean {
-  return kind === 'entity' || KEPT.includes(kind)
-}
-
-/** `scale` multiplies the messages and the rows of tables. */
-export function programOf(seed: number, scale = 1): Program {
+export function programOf(seed: number): Program | undefined {
   const random = new Random(seed)
   const kind = random.pick([...KINDS, ...KEPT, ...KEPT])
+  if (kind === undefined) return undefined
   const features = Array.from({ length: random.integer(1, 2) }, () => ({
     name: random.pick(FEATURES_OF[kind]),
     freezing: random.pick(['none', 'top', 'deep'] as const),
     variant: random.integer(0, 34),
     from: random.pick([0, 0, 2]),
-    rows: 100 * scale,
+    rows: 100,
   }))
   const keys = ['ada', 'bob', 'eve'].slice(0, random.integer(1, 3))
   const program: Program = {
@@ -83,12 +75,23 @@ export function programOf(seed: number, scale = 1): Program {
     features,
     awaits: random.pick(['never', 'never', 'before', 'after'] as const),
     keys: [keys, [...keys, 'new']],
-    rounds: random.integer(3, 7) * scale,
+    rounds: random.integer(3, 7),
     order: random.pick(['in turn', 'alternating', 'at once'] as const),
-    snapshotEvery: random.pick([2 * scale, 5 * scale, 100]),
-    isNewProcess: random.chance(0.5),
+    snapshotEvery: random.pick([2, 5, 100]),
   }
-  return isStored(program) ? { ...program, ...complicationOf(program, random) } : program
+  // The stored data was made with this draw.
+  random.chance(0.5)
+  return { ...program, ...complicationOf(program, random) }
+}
+
+/** The changelog's step: a constant that is compared with === becomes a deeply frozen plain object. Others are copied. */
+export function withStep(program: Program): Program {
+  const isCompared = ({ name }: { name: FeatureName }): boolean =>
+    name === 'marker' || name === 'enum'
+  const features = program.features.map((feature) =>
+    isCompared(feature) ? ({ ...feature, freezing: 'deep', isPlain: true } as const) : feature,
+  )
+  return { ...program, features, ...(!features.every(isCompared) && { constants: 'copy' }) }
 }
 
 /** What is right only if each stored state has a copy of its constants. */
@@ -142,7 +145,7 @@ export function moduleOf(program: Program, templates: 'constant' | 'own'): Modul
 export function rightSums(program: Program): Sums[] {
   const { state: initial, handle } = moduleOf(program, 'own')
   const states = new Map<string, State>()
-  return program.keys.slice(0, isStored(program) ? 2 : 1).map((keys) => {
+  return program.keys.map((keys) => {
     const sums: Sums = {}
     for (const key of keys) {
       const state = states.get(key) ?? initial()

@@ -12,10 +12,6 @@ export type Release = typeof import('actorlog') & typeof import('actorlog/actors
 export interface Setting {
   readonly release: Release
   readonly cluster: Cluster
-  /** Further options of the definition. */
-  readonly options?: object
-  /** Told of a fault that shows in no sum. */
-  readonly onFault?: (text: string) => void
 }
 
 interface Run extends Setting {
@@ -32,7 +28,7 @@ interface Counter {
   readonly ask: { add(amount: number): Promise<number>; sum(): Promise<number> }
 }
 
-/** Longer than the calls of durable actors wait for each other. */
+/** Long enough for the calls of several keys to overlap. */
 const SLOW_MS = 150
 const OUTPUT_WAIT_MS = 10_000
 
@@ -52,15 +48,10 @@ export async function runProgram(
   }
   const reload = index === 0 && module.reload ? reloadNow : undefined
   const run: Run = { ...setting, reload, system, program, module, keys, name: `p${program.seed}` }
-  // A processor gets its copy of a locked constant at a retry, and reports the attempts before that.
-  const isRetried = (error: unknown): boolean =>
-    program.kind === 'processor' &&
-    program.features.some(({ name }) => name === 'locked defaults') &&
-    Object(error).cause?.name === 'TypeError'
   const failure = new Promise<never>((_, reject) =>
-    system.watch((event) => 'error' in event && !isRetried(event.error) && reject(event.error)),
+    system.watch((event) => 'error' in event && reject(event.error)),
   )
-  const runs = { processor: runProcessor, workflow: runWorkflow, entity: runEntity }
+  const runs = { processor: runProcessor, entity: runEntity }
   const perform: (run: Run) => Promise<Sums> = Reflect.get(runs, program.kind) ?? runActor
   const performed = runNeighbor(run).then(() => perform(run))
   const sums = await Promise.race([performed, failure]).catch(String)
@@ -69,9 +60,17 @@ export async function runProgram(
   return sums
 }
 
-async function runNeighbor({ release, system, program, name, module }: Run): Promise<void> {
+function stateOptions({ module, program: { constants } }: Run): {
+  state(): State
+  constants?: 'copy'
+} {
+  return { state: module.state, ...(constants && { constants }) }
+}
+
+async function runNeighbor(run: Run): Promise<void> {
+  const { release, system, program, name, module } = run
   if (program.hasNeighbor !== true) return
-  const options = { journal: 'journal', state: module.state, on: { add: module.handle } }
+  const options = { ...stateOptions(run), journal: 'journal', on: { add: module.handle } }
   const { ask } = await system.spawn(release.actor(`${name}-neighbor`, options), 'one')
   for (const amount of [51, 52, 53]) await ask.add(amount)
 }
@@ -113,17 +112,13 @@ async function askAll(
 }
 
 async function runActor(run: Run): Promise<Sums> {
-  const { release, system, program, name, module, keys } = run
+  const { release, system, program, name, module } = run
   const { kind, snapshotEvery } = program
-  let states = 0
   const definition = release.actor(name, {
-    state: (): State => {
-      states++
-      return module.state()
-    },
-    ...((kind === 'durable' || kind === 'events') && { journal: 'journal', snapshotEvery }),
+    ...stateOptions(run),
+    journal: 'journal',
+    snapshotEvery,
     ...(kind === 'events' && { apply: module.handle }),
-    ...run.options,
     on: {
       add(state, amount: number) {
         return awaiting(program, state, () => {
@@ -135,18 +130,14 @@ async function runActor(run: Run): Promise<Sums> {
       sum: (state) => state.sum,
     },
   })
-  const sums = await askAll(run, (key) =>
-    kind === 'pool' ? system.pool(definition, key, { size: 1 }) : system.spawn(definition, key),
-  )
-  if (states !== keys.length) run.onFault?.(`calls 'state' ${states} times for ${keys.length}`)
-  return sums
+  return askAll(run, (key) => system.spawn(definition, key))
 }
 
 async function runEntity(run: Run): Promise<Sums> {
   const { release, system, program, name, module } = run
   const definition = release.entity(name, {
     partitions: 1,
-    state: module.state,
+    ...stateOptions(run),
     on: {
       add: (state, amount: number) => awaiting(program, state, () => module.handle(state, amount)),
       sum: (state) => state.sum,
@@ -154,26 +145,6 @@ async function runEntity(run: Run): Promise<Sums> {
   })
   await system.run(definition)
   return askAll(run, (key) => system.entity(definition, key))
-}
-
-async function runWorkflow({ release, system, program, name, module, keys }: Run): Promise<Sums> {
-  const definition = release.workflow(name, {
-    partitions: 1,
-    async run(key: string) {
-      const state = module.state()
-      const seen = [state.sum]
-      for (let round = 0; round < program.rounds; round++)
-        seen.push(module.handle(state, await this.step('draw', () => amountOf(key, round))))
-      return seen
-    },
-  })
-  await system.run(definition)
-  const sums: Sums = {}
-  for (const key of keys) {
-    await system.workflow(definition, key).start(key)
-    sums[key] = await system.workflow(definition, key).result()
-  }
-  return sums
 }
 
 async function runProcessor(run: Run): Promise<Sums> {
@@ -190,11 +161,11 @@ async function runProcessor(run: Run): Promise<Sums> {
   if (program.order === 'in turn') records.sort((one, other) => one.key.localeCompare(other.key))
   await using producer = cluster.producer()
   const afterReload = run.reload ? records.splice(keys.length) : []
-  await producer.sendAll(input, records)
+  // A definition that is refused must leave no input behind.
   await system.run(
     release.processor(name, {
       input,
-      state: module.state,
+      ...stateOptions(run),
       process(state, { key, value }) {
         return awaiting(program, state, () =>
           this.send(output, { key, value: [state.sum, module.handle(state, value)] }),
@@ -202,6 +173,7 @@ async function runProcessor(run: Run): Promise<Sums> {
       },
     }),
   )
+  await producer.sendAll(input, records)
   await cluster.until.lag(name)
   if (run.reload) {
     run.reload()

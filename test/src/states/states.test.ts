@@ -1,15 +1,12 @@
-// The generated programs that an earlier release got right are right today, also on that release's data.
+// Each program whose states a release has stored goes on rightly, or is refused and is right after the changelog's step.
 import { searchSize } from '@actorlog/assert/long-tests'
 import * as library from 'actorlog'
 import * as actors from 'actorlog/actors'
 import t from 'tap'
 import { releaseFile, releasesWith } from '../releases/release-files.ts'
-import { judgeData, judgeRuns, RESULTS, recordedIn } from './judge.ts'
+import { judgeData, RESULTS } from './judge.ts'
 
 const today = { ...library, ...actors }
-const releases = releasesWith(RESULTS)
-const folders = releases.map((release) => releaseFile(release, ''))
-const seeds = recordedIn(folders[0] ?? '').seeds.slice(0, searchSize(60, 120))
 const timeout = 300_000
 
 const { emitWarning } = process
@@ -17,15 +14,10 @@ process.emitWarning = () => {}
 t.teardown(() => void Object.assign(process, { emitWarning }))
 t.setTimeout(3 * timeout)
 
-t.test('what a release got right is right', { timeout }, async (t) => {
-  t.strictSame(await judgeRuns(today, seeds, folders), [])
-})
-
-t.test('calls wait for each other while they share any row of a template', async (t) => {
-  t.strictSame(await judgeRuns(today, [1050899810, 1050899963], folders), [])
-})
-
-for (const release of releases)
+for (const release of releasesWith(RESULTS))
   t.test(`the states of ${release} open whole`, { timeout }, async (t) => {
-    t.strictSame(await judgeData(today, seeds, releaseFile(release, '')), [])
+    const verdict = await judgeData(today, releaseFile(release, ''), searchSize(45, 120))
+    t.strictSame(verdict.findings, [])
+    t.ok(verdict.unchanged > 0, `${verdict.unchanged} go on unchanged`)
+    t.ok(verdict.refused > 0, `${verdict.refused} are refused, and are right after the step`)
   })

@@ -176,7 +176,7 @@ t.test('in streams, no import runs sideways or up', async (t) => {
   // From the bottom up. Those of one line do not know each other.
   const layers = [
     'state/',
-    'cluster/ inference/',
+    'cluster/',
     'durable/ engine/program/',
     'engine/store/',
     'engine/input/ engine/commit/',

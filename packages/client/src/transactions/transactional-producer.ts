@@ -156,6 +156,11 @@ export class TransactionalProducer implements Producer {
     return this.#appender.isOpen && this.#closing === undefined ? this.#appender : undefined
   }
 
+  /** See `identityOf`. */
+  get identity(): TransactionSession['identity'] {
+    return this.#session.identity
+  }
+
   /** See `recordWriterOf`. */
   newWriter(): RecordWriter {
     return this.#producer.newWriter()
@@ -241,6 +246,12 @@ export async function fenceAndMark(
 /** What writes one batch between two transactions of the producer; undefined if only a transaction can write now. */
 export function appenderOf(producer: Producer): FencedAppender | undefined {
   return producer instanceof TransactionalProducer ? producer.appender : undefined
+}
+
+/** The id and epoch that the coordinator has last given the producer. */
+export function identityOf(producer: Producer): TransactionSession['identity'] {
+  assert(producer instanceof TransactionalProducer, 'the producer has a transactionalId')
+  return producer.identity
 }
 
 /** For the records of one transaction of the producer, which may be written while the one before it commits. */

@@ -11,18 +11,26 @@ import { readValues, type ValuePlace, writeValue } from './single-values.ts'
 /** The claim of one spawn. */
 export class Ownership {
   readonly #token: string
+  /** How the tokens of this system begin. */
+  readonly #prefix: string
   #hasClaimed: JournalOwner['hasRun']
   /** Where this thread has written the claim; no later one lies before it. */
   #written: { readonly topicId: string; readonly offset: bigint } | undefined
 
-  constructor(token: string, hasClaimed: JournalOwner['hasRun']) {
-    this.#token = token
+  constructor(systemId: string, key: string, hasClaimed: JournalOwner['hasRun']) {
+    this.#token = JSON.stringify([systemId, key])
+    this.#prefix = `[${JSON.stringify(systemId)},`
     this.#hasClaimed = hasClaimed
   }
 
   /** Whether a claim is that of another spawn. */
   isForeign(claim: string | undefined): boolean {
     return claim !== undefined && claim !== this.#token
+  }
+
+  /** Within one system, an earlier spawn has ended before the next begins. */
+  isOfOtherSystem(claim: string | undefined): boolean {
+    return claim !== undefined && !claim.startsWith(this.#prefix)
   }
 
   /** Claims the journal the first time; afterwards, finds out whether the claim still holds. */

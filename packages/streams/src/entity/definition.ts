@@ -19,6 +19,7 @@ import type { EntityRetryOptions } from '../handlers/retry.ts'
 import { WAITING_MAX } from '../messages/limits.ts'
 import type { EntityDefinition } from '../messages/ref.ts'
 import { checkKind, namesOf } from '../messages/topics.ts'
+import { checkState } from '../state/initial-state.ts'
 import { type VersionOptions, versioningOf } from '../state/versions.ts'
 import type { EntityContext } from './handler/context.ts'
 import { EntityLogic, type Extend } from './partition/entity-logic.ts'
@@ -159,7 +160,10 @@ export function defineKind<State extends object, On extends Handlers<never>>(
     offsetIntervalMs: OFFSET_INTERVAL_MS,
     ...program,
     hasState: true,
-    prepare: (client) => checkKind(client, kind),
+    async prepare(client) {
+      checkState(state, settings.versioning, `the ${label}`)
+      return await checkKind(client, kind)
+    },
     start: (task) => new EntityLogic(task, settings, extend),
   })
   return { ...definition, entity: kind }

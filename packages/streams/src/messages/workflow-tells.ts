@@ -1,7 +1,7 @@
 // Starts, signals and cancellations of a workflow's run, as anything that can tell an entity sends them. Pure.
 import { ActorError, invalid } from '@actorlog/runtime/actors'
 import type { RunnableDefinition } from '../engine/group/partition-actor.ts'
-import { checkNotEmptied } from '../inference/index.ts'
+import { checkNotEmptied } from '../state/hidden-data.ts'
 import { HEADER } from '../state/value-format.ts'
 import { encodeValue } from '../state/values.ts'
 import { checkName, ID_BYTES_MAX, NAME_BYTES_MAX } from './limits.ts'

@@ -13,6 +13,7 @@ import { partitionActor, type RunnableDefinition } from '../engine/group/partiti
 import type { Program } from '../engine/program/program.ts'
 import { PROGRAM_OPTIONS, programSettings } from '../engine/program/program-options.ts'
 import { retryOf } from '../handlers/retry.ts'
+import { checkState } from '../state/initial-state.ts'
 import { isPlainObject } from '../state/storable.ts'
 import { versioningOf } from '../state/versions.ts'
 import {
@@ -239,6 +240,7 @@ export function processor<
     // With `keyBy`, the partitions of the inputs do not decide where a state is.
     hasState: settings.isStateful && repartition === undefined,
     async prepare(client, topics) {
+      if (hasState) checkState(() => steps.state?.(), settings.versioning, owner)
       // Processors that name each other by strings show their circle only in their groups.
       await survey(client, settings, declaration.writers)
       await prepareTopics(client, settings, topics)

@@ -5,6 +5,7 @@ import { type Contents, isThenable, type StateGuard } from '@actorlog/runtime/ac
 export function guarded(
   guard: StateGuard,
   handler: string,
+  holder: unknown,
   state: unknown,
   before: Contents | undefined,
   result: unknown,
@@ -12,18 +13,19 @@ export function guarded(
 ): unknown {
   if (state === undefined || (before === undefined && typeof result !== 'object')) return result
   if (isThenable(result))
-    return Promise.resolve(result).then(later(guard, handler, state, before, given))
+    return Promise.resolve(result).then(later(guard, handler, holder, state, before, given))
   const resultIs = result === given?.value ? 'tolerated' : 'unused'
-  return guard.after({ handler, state, before, result, resultIs })
+  return guard.after({ handler, holder, state, before, result, resultIs })
 }
 
 /** A closure within `guarded` would make each call allocate. */
 function later(
   guard: StateGuard,
   handler: string,
+  holder: unknown,
   state: unknown,
   before: Contents | undefined,
   given: { readonly value: unknown } | undefined,
 ): (result: unknown) => unknown {
-  return (result) => guarded(guard, handler, state, before, result, given)
+  return (result) => guarded(guard, handler, holder, state, before, result, given)
 }

@@ -56,31 +56,41 @@ export function checkStorable(state: unknown, owner: string): number {
 
 /** Where an object is in a value, as in `value.links[0]`. */
 export function placeOf(part: object, root: unknown): string {
-  for (const { object, visit } of objectsIn(root))
-    if (object === part) return pathOf(visit, 'value')
+  for (const { object, path } of partsOf(root)) if (object === part) return path('value')
   // No field leads to the cause of an error.
   return 'a part of the value'
 }
 
-/** Each object in a value once, the nearest first, without views of bytes. */
-export function* objectsIn(
-  root: unknown,
-): Generator<{ object: object; visit: Visit; isEmpty: boolean }> {
+/** An object within a value. */
+export interface Part {
+  readonly object: object
+  /** Whether it has no fields or entries. */
+  readonly isEmpty: boolean
+  /** Where it is, as in `root.links[0]`. */
+  path(root: string): string
+}
+
+/** Each object in a value once, the nearest first, without those that `skips` chooses and all within them. */
+export function* partsOf(root: unknown, skips?: (part: object) => boolean): Generator<Part> {
   const visits = new Map<object, Visit>()
   const add = (value: unknown, parent: Visit | undefined, key: unknown): void => {
     const isObject = typeof value === 'function' || (typeof value === 'object' && value !== null)
-    if (isObject && !visits.has(value)) visits.set(value, { value, parent, key })
+    if (isObject && !visits.has(value) && !skips?.(value)) visits.set(value, { value, parent, key })
   }
   add(root, undefined, undefined)
   for (const [object, visit] of visits) {
-    if (ArrayBuffer.isView(object)) continue
+    const path = (name: string): string => pathOf(visit, name)
+    if (ArrayBuffer.isView(object)) {
+      yield { object, path, isEmpty: false }
+      continue
+    }
     const isCollection = types.isMap(object) || types.isSet(object)
     const fields = isCollection ? [...object.entries()] : Object.entries(object)
     for (const [key, item] of fields) {
       add(key, visit, undefined)
       add(item, visit, Array.isArray(object) && /^\d+$/.test(`${key}`) ? Number(key) : key)
     }
-    yield { object, visit, isEmpty: fields.length === 0 }
+    yield { object, path, isEmpty: fields.length === 0 }
   }
 }
 

@@ -3,13 +3,8 @@
 // A record with a state or an event has the header `version`, unless that is 1. One with a state also has `fields`:
 // the names in the initial state at the time, as JSON. They tell a field that is new from one that was deleted.
 import type { RecordHeaders } from '@actorlog/client'
-import {
-  type Contents,
-  checkInteger,
-  checkNoGenerator,
-  invalid,
-  readContents,
-} from '@actorlog/runtime/actors'
+import { checkInteger, checkNoGenerator, invalid } from '@actorlog/runtime/actors'
+import { type Constants, ownState } from './constants.ts'
 import { checkStorable } from './storable.ts'
 
 /** The options for a state that changes its shape. */
@@ -20,9 +15,9 @@ export interface VersionOptions<State> {
   // biome-ignore lint/suspicious/noExplicitAny: the type of an earlier shape is no longer in the program.
   readonly migrate?: (state: any, fromVersion: number) => NoInfer<State> | undefined
   /**
-   * For a constant that `state` or `migrate` puts into a state. With 'copy', each state gets its own copy at once,
-   * unless the constant is deeply frozen. With 'share', states share it until they are read back from their topic.
-   * By default states share it until a call changes it.
+   * Allows `state` to return a constant that is not deeply frozen; by default such a definition is refused. With
+   * 'copy', each state gets its own copy. With 'share', states share the constant until they are read back from their
+   * topic. An entity's state is read back for each call, so an entity gets a copy with both.
    */
   readonly constants?: 'copy' | 'share'
 }
@@ -31,7 +26,7 @@ export interface VersionOptions<State> {
 export interface Versioning {
   readonly version: number
   readonly migrate: ((state: unknown, fromVersion: number) => unknown) | undefined
-  readonly constants?: 'copy' | 'share' | undefined
+  readonly constants?: Constants
 }
 
 /** The shape that a state was stored in. Release 0.1.0 stored no fields. */
@@ -102,32 +97,25 @@ export function checkUpgradable(stored: number, versioning: Versioning, owner: s
 
 /**
  * A stored state, migrated if its version is lower; at the same version, with the fields that `state()` has gained.
- * Both may bring constants, so the result then passes through `adopt`, with the objects that were stored.
+ * Both may bring constants, so the result is then a copy.
  */
-export function upgraded(
-  state: unknown,
-  stored: Shape,
-  current: CurrentShape,
-  adopt: (state: object, decoded: Contents) => object,
-): unknown {
-  const { version, migrate, owner, fields, initial } = current
+export function upgraded(state: unknown, stored: Shape, current: CurrentShape): unknown {
+  const { version, migrate, owner, fields, initial, constants } = current
   checkUpgradable(stored.version, current, owner)
   if (stored.version === version) {
     const added = fields.filter((field) => stored.fields?.includes(field) === false)
     if (added.length === 0 || typeof state !== 'object' || state === null) return state
-    const { contents } = readContents(state)
     const values = initial()
     for (const field of added)
       if (!Object.hasOwn(state, field)) Reflect.set(state, field, Reflect.get(values, field))
-    return adopt(state, contents)
+    return ownState(state, constants)
   }
-  const { contents } = readContents(Object(state))
   const result = migrate?.(state, stored.version) ?? state
   const migrated = isAssignedField(result, state, fields) ? state : result
   if (typeof migrated !== 'object' || migrated === null || 'then' in migrated)
     throw invalid(`'migrate' of ${owner} must return the state, and cannot be async.`)
   checkStorable(migrated, owner)
-  return adopt(migrated, contents)
+  return ownState(migrated, constants)
 }
 
 /** Whether `migrate` has returned a field by accident, as `(state) => (state.tags = [])` does. */

@@ -43,6 +43,11 @@ export class Outbox {
     for (const message of this.#close()) message.drop(reason)
   }
 
+  /** For a call whose messages were never meant to leave. They are no dead letters. */
+  discard(): void {
+    this.#close()
+  }
+
   #close(): HeldMessage[] {
     this.isOpen = false
     return this.#held.splice(0)

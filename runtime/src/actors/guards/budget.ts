@@ -24,6 +24,6 @@ export function earn(values: number): boolean {
 }
 
 /** After a reading. The budget may go below zero. */
-export function spend(values: number): void {
-  valuesLeft -= READING_VALUES + values
+export function spend(values: number, overhead: number = READING_VALUES): void {
+  valuesLeft -= overhead + values
 }

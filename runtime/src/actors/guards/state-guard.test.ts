@@ -13,7 +13,14 @@ function guardedCalls(test: typeof t) {
   const guard = StateGuard.of({}, { owner: 'the shop', states: 'kept', valuesPerCall: 0 })
   const call = (state: Basket, change: (state: Basket) => unknown) => {
     const before = guard.before(state)
-    guard.after({ handler: 'add', state, before, result: change(state), resultIs: 'unused' })
+    guard.after({
+      handler: 'add',
+      state,
+      before,
+      result: change(state),
+      resultIs: 'unused',
+      holder: state,
+    })
     return state
   }
   const spend = () => {

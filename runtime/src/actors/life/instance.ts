@@ -22,6 +22,8 @@ export class Instance {
   readonly beganAt: Millis
   state: unknown
   guard: StateGuard | undefined
+  /** The owner of the state, for the guard. A durable actor is the same owner in all its instances. */
+  holder: unknown = this
   /** From the end of the hook `start` until the hook `stop` is called. */
   isStarted = false
   /** Why it ends, once that is decided. */

@@ -41,37 +41,6 @@ t.test('the state survives a throw, a dead thread and a new system', async (t) =
   t.same(amounts, [1, 2, 3, 4, 5, 6, 7, 2, 1], 'any consumer can read the events')
 })
 
-t.test('a constant in the only state keeps its identity', async (t) => {
-  await using own = await System.start({ workers: 0, cluster })
-  for (const [at, limits] of [{ max: 1 }, new Map([[1, 2]]), new Set([1])].entries()) {
-    const journal = `limited-${at}`
-    const limited = actor(journal, {
-      journal,
-      state: () => ({ limits }),
-      on: { isSame: (it) => it.limits === limits },
-    })
-    t.ok(await (await own.spawn(limited, 'a')).ask.isSame())
-  }
-})
-
-t.test("'state' sends its messages once", async (t) => {
-  await using own = await System.start({ workers: 0, cluster })
-  const counting = { state: () => ({ n: 0 }), on: { add: (state: { n: number }) => ++state.n } }
-  const kind = entity('members', { ...counting, partitions: 1 })
-  await own.run(kind)
-  const counters = [await own.spawn(actor('counter', counting), 'a'), own.entity(kind, 'a')]
-  for (const [at, counter] of counters.entries()) {
-    let joined: Promise<number> | undefined
-    const state = () => {
-      joined = counter.ask.add()
-      return { limits: { max: 1 } }
-    }
-    const journal = `member-${at}`
-    await own.spawn(actor(journal, { journal, state, apply() {}, on: {} }), 'a')
-    t.same([await joined, await counter.ask.add()], [1, 2])
-  }
-})
-
 t.test('a snapshot stands for the events before it', async (t) => {
   const ref = await system.spawn(account, 'cy')
   for (let i = 0; i < 5; i++) await ref.ask.pay(1)
@@ -96,6 +65,58 @@ t.test('a second instance fences the first', async (t) => {
   await rejects(first.ask.pay(100), { code: 'ACTOR_FENCED' })
   await system.terminated(first)
   t.equal(await second.ask.pay(1), 6)
+})
+
+t.test('a replaced instance gives no answer that lacks a change of its successor', async (t) => {
+  await using older = await System.start({ workers: 0, cluster })
+  await using other = await System.start({ workers: 0, cluster })
+  older.watch(() => {})
+  const counter = actor('counter', {
+    journal: 'counters',
+    state: () => ({ n: 0 }),
+    on: {
+      add: (state) => ++state.n,
+      get: (state) => state.n,
+      refuse() {
+        throw new Error('too small')
+      },
+    },
+  })
+  for (const message of ['get', 'refuse'] as const) {
+    const first = await older.spawn(counter, message)
+    await first.ask.add()
+    const second = await other.spawn(counter, message)
+    t.equal(await second.ask.add(), 2)
+    await rejects(first.ask[message](), { code: 'ACTOR_FENCED', outcome: 'not-written' })
+    await older.terminated(first)
+    t.equal(await second.ask.add(), 3)
+  }
+})
+
+t.test('the confirmation of a read writes nothing', async (t) => {
+  await using own = await System.start({ workers: 0, cluster })
+  const options = { journal: 'read', state: () => ({ n: 0 }), on: { get: () => 0 } }
+  const ref = await own.spawn(actor('reader', options), 'a')
+  const ends = async () => {
+    const [snapshots] = await cluster.admin.describeTopics(['read-snapshots'])
+    return JSON.stringify(snapshots, (_, value) => (typeof value === 'bigint' ? `${value}` : value))
+  }
+  const before = await ends()
+  const error = 'COORDINATOR_LOAD_IN_PROGRESS'
+  await using fault = await cluster.chaos.respond('DescribeTransactions', { error, times: 1 })
+  await eventually(async () => (await ref.ask.get()) === 0 && fault.fired > 0)
+  t.equal(await ends(), before)
+})
+
+t.test('brokers that cannot describe a transaction confirm by the claims', async (t) => {
+  await using other = await System.start({ workers: 0, cluster })
+  const error = 'UNSUPPORTED_VERSION'
+  await using _ = await cluster.chaos.respond('DescribeTransactions', { error })
+  const first = await system.spawn(account, 'fay')
+  const second = await other.spawn(account, 'fay')
+  await second.ask.pay(1)
+  await rejects(first.ask.balance(), { code: 'ACTOR_FENCED' })
+  t.equal(await second.ask.balance(), 1)
 })
 
 t.test('without apply, the whole state is kept, and a refused write changes nothing', async (t) => {

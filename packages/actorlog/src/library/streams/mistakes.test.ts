@@ -83,9 +83,6 @@ async function shop(
 
 function verdictOf(row: Row, kind: Kind, items: unknown, messages: string[]) {
   const isRight = row.right !== null && isDeepStrictEqual(items, row.right ?? ['milk'])
-  // The result is right, unless the states were meant to share the constant.
-  if (isRight && messages.every((it) => /each state gets a copy|To keep the two apart/.test(it)))
-    return 'ok'
   if (messages.length === 0) return isRight ? 'ok' : `SILENT: ${JSON.stringify(items)}`
   const isNamed = messages.some((it) => row.message?.test(it)) && !row.mustBeRight?.includes(kind)
   return isNamed ? 'ok' : `UNFIT: ${messages[0]}`

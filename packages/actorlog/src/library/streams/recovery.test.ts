@@ -105,7 +105,7 @@ t.test('a replaced instance does not take its journal back', async (t) => {
 
   await using next = await start()
   const newest = await next.spawn(account, 'ada')
-  await rejects(owner.ask.pay(-100), { message: /overdrawn/ })
+  await owner.tell.pay(-100)
   await current.terminated(owner)
   t.equal(await newest.ask.pay(1), 3, 'after a throw')
 })

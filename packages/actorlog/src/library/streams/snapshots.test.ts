@@ -1,6 +1,5 @@
 // A snapshot and a replay give the same state, also when the code changes.
 import { rejects, throws } from 'node:assert/strict'
-import { once } from 'node:events'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
 import { type ActorDefinition, actor, type DurableOptions, System } from '../actors/index.ts'
@@ -80,14 +79,6 @@ t.test('a whole state gains new fields, keeps deleted ones deleted, and migrates
   t.strictSame(await run(define('whole', { state, version: 2, migrate }), 'a'), { total: 1 })
 })
 
-t.test('a change outside apply reaches no snapshot, and is reported', async (t) => {
-  const scribbling = define('outside', v1, (s) => count(s, 'n'))
-  const warned = once(process, 'warning')
-  t.same(await run(scribbling, 'a', 3), { n: 6 })
-  t.match((await warned)[0].message, /differs from what its events give/)
-  t.same(await run(scribbling, 'a'), { n: 3 })
-})
-
 const OPEN = Object.freeze({ name: 'open' })
 
 /** Counts its events, but from the event `from` on only while it has the very constant. */
@@ -124,10 +115,9 @@ t.test('a restart after a failure keeps the events that compare with ===', async
 })
 
 t.test('an actor without snapshots is migrated all the same, and stays so', async (t) => {
-  const scribble = (s: State) => void Object.assign(s, { seen: s['n'] })
-  await run(define('scribbled', v1, scribble), 'a', 4)
-  const migrate = (s: State) => ({ ...s, m: 100 })
-  const next = define('scribbled', { ...v2, version: 2, migrate }, scribble)
+  await run(define('differing', comparing(0)), 'a', 4)
+  const migrate = (s: State) => ({ n: s['n'], m: 100 })
+  const next = define('differing', { ...v2, version: 2, migrate })
   t.match(await run(next, 'a', 1), { n: 5, m: 101 })
   t.match(await run(next, 'a'), { n: 5, m: 101 })
 })
@@ -135,7 +125,7 @@ t.test('an actor without snapshots is migrated all the same, and stays so', asyn
 t.test('snapshots return once the events give the same state from them', async (t) => {
   await run(define('cured', comparing(0)), 'a', 4)
   const cured = define('cured', comparing(Number.POSITIVE_INFINITY))
-  t.equal((await warningsOf(/now gets a snapshot/, () => run(cured, 'a', 1))).length, 1)
+  await run(cured, 'a', 1)
   await cluster.admin.deleteRecords([{ topic: 'cured', partition: 0 }])
   t.same(
     await warningsOf(/differs|cannot be replayed/, async () =>

@@ -124,7 +124,7 @@ export class StateReader implements ProcessorReader {
     const { windowing } = this.#settings
     const states = slots.map(([id, stored]) => ({
       ...parseSlot(windowing, id).window,
-      state: stateOf(stored, shape),
+      state: stateOf(stored, { ...shape, constants: 'copy' }),
     }))
     if (windowing === undefined) return states[0]?.state
     return states.sort((a, b) => (a.start ?? 0) - (b.start ?? 0))

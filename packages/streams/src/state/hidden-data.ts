@@ -1,14 +1,14 @@
 // Finds a part of a value that would be stored without its data. Pure.
 import { types } from 'node:util'
 import { ActorError } from '@actorlog/runtime/actors'
-import { isPlainObject, objectsIn, placeOf } from '../state/storable.ts'
+import { isPlainObject, partsOf } from './storable.ts'
 
 /** Throws ACTOR_NOT_ENCODABLE, naming the place, if a part of a value would come back as `{}`, as a `URL` would. */
 export function checkNotEmptied(root: unknown): void {
-  for (const { object, isEmpty } of objectsIn(root)) {
+  for (const { object, isEmpty, path } of partsOf(root)) {
     if (!isEmpty || !hasHiddenData(object)) continue
     const name: string = Object.getPrototypeOf(object).constructor?.name || 'a class'
-    const text = `${placeOf(object, root)} is an instance of ${name}, which would come back as {}. Pass on plain data instead, such as response.json() or url.href.`
+    const text = `${path('value')} is an instance of ${name}, which would come back as {}. Pass on plain data instead, such as response.json() or url.href.`
     throw new ActorError('ACTOR_NOT_ENCODABLE', text)
   }
 }

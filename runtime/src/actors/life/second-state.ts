@@ -1,0 +1,63 @@
+// The second call of a durable actor's `state`, whose result the journal compares with the first. What the call starts
+// through its context, and its tells, have no effect: the first call has done the same.
+import type { Ref } from '../api/ref.ts'
+import type { AnyDefinition, Timer } from '../definitions/definition.ts'
+import type { Journal } from '../definitions/extension.ts'
+import { Outbox } from '../delivery/outbox.ts'
+import type { Endpoint } from '../thread/endpoint.ts'
+import { HandlerContext } from './handler-context.ts'
+import type { Instance } from './instance.ts'
+import { callHook } from './user-code.ts'
+
+/** Long enough for `Date.now()` to change. */
+const CLOCK_TICK_MS = 2
+const IDLE_TIMER: Timer = { cancel() {} }
+
+/** By thread, the definitions whose `state` has given equal results at two times. */
+const timeless = new WeakMap<Endpoint, WeakSet<AnyDefinition>>()
+
+class SecondContext extends HandlerContext {
+  /** Those that the first call has spawned, in order. */
+  readonly #children: Ref[]
+
+  constructor(instance: Instance) {
+    super(instance)
+    this.#children = [...(instance.cell.children ?? [])].map(({ ref }) => ref)
+  }
+
+  override spawn(...args: Parameters<HandlerContext['spawn']>): Ref {
+    return this.child(args[0], args[1]) ?? this.#children.shift() ?? super.spawn(...args)
+  }
+
+  override after(): Timer {
+    return IDLE_TIMER
+  }
+
+  override every(): Timer {
+    return IDLE_TIMER
+  }
+}
+
+/** Throws if the journal refuses the two results. `input` is a copy of its own. */
+export async function checkState(
+  instance: Instance,
+  journal: Journal,
+  input: unknown,
+): Promise<void> {
+  const { cell, definition } = instance
+  const { compares } = journal
+  if (compares === 'nothing') return
+  const known = timeless.get(cell.endpoint) ?? new WeakSet()
+  timeless.set(cell.endpoint, known)
+  // Otherwise a `state` that reads the clock would be refused only by chance.
+  if (compares === 'values' && !known.has(definition)) await instance.pause(CLOCK_TICK_MS)
+  const context = new SecondContext(instance)
+  const outbox = new Outbox()
+  try {
+    const again = (): unknown => definition.behavior.state?.call(context, input, context)
+    journal.checkInitial(instance.state, await callHook(cell, 'state', outbox, again))
+  } finally {
+    outbox.discard()
+  }
+  known.add(definition)
+}
