@@ -1,5 +1,5 @@
 // Notices that other code than `apply` changes the state of an actor with events.
-import { type Contents, hasChanged, readContents } from '@actorlog/runtime/actors'
+import { type Contents, hasChanged, readContents, refreshContents } from '@actorlog/runtime/actors'
 
 /** A state with more values is watched in the first handlers of an instance, and then in a sample of them. */
 const VALUES_PER_HANDLER = 100
@@ -20,10 +20,15 @@ export class OutsideChanges {
   /** Runs the `apply` of one event. */
   around(state: object, apply: () => void): void {
     this.#compare()
-    const isWatched = this.#contents !== undefined
+    const contents = this.#contents
     this.#contents = undefined
     apply()
-    if (isWatched) this.#read(state)
+    if (contents === undefined || this.#credit <= 0) return
+    const size = refreshContents(contents)
+    if (size === undefined) return this.#read(state)
+    this.#contents = contents
+    this.#size = size
+    this.#spend()
   }
 
   /** At the end of a handler: whether such a change was seen since the end of the last one. */
