@@ -55,7 +55,7 @@ const THREAD_CHUNKS = Object.entries({
   ],
   'actor-host': [
     'runtime/dist/actors/transport/[\\w-]+',
-    'runtime/dist/actors/life/(cell|handler-context|handling|host|instance|starting|stopping|supervision|user-code)',
+    'runtime/dist/actors/life/(cell|handler-context|handling|host|instance|second-state|starting|stopping|supervision|user-code)',
     'runtime/dist/actors/(api/actor-thread|definitions/(keys|plain-module)|scheduling/(run-queue|timers))',
     'runtime/dist/actors/delivery/(channels|dropped-messages|handler-call|mailbox|open-asks|outbox|watches)',
     'runtime/dist/actors/delivery/pools/(job-timeout|pool-intake)',
