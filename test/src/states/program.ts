@@ -84,7 +84,7 @@ export function programOf(seed: number): Program | undefined {
   return { ...program, ...complicationOf(program, random) }
 }
 
-/** The changelog's step: a constant that is compared with === becomes a deeply frozen plain object. Others are copied. */
+/** The changelog's step: what is compared with === becomes a deeply frozen plain object. The rest is copied. */
 export function withStep(program: Program): Program {
   const isCompared = ({ name }: { name: FeatureName }): boolean =>
     name === 'marker' || name === 'enum'

@@ -1,4 +1,4 @@
-// Each program whose states a release has stored goes on rightly, or is refused and is right after the changelog's step.
+// Each stored program of a release goes on rightly, or is refused and is right after the changelog's step.
 import { searchSize } from '@actorlog/assert/long-tests'
 import * as library from 'actorlog'
 import * as actors from 'actorlog/actors'

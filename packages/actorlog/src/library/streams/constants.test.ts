@@ -1,6 +1,5 @@
 // The rule for constants: `state` returns new objects or deeply frozen ones, unless the definition has `constants`.
 import { rejects, throws } from 'node:assert/strict'
-import { randomUUID } from 'node:crypto'
 import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import {
@@ -28,6 +27,8 @@ const holding = (part: () => unknown, more: Partial<Program> = {}): Program => (
 const durable = (name: string, options: object): ActorDefinition =>
   actor(name, { journal: 'journal', state: () => ({}), on: { get: (it) => it }, ...options })
 
+let ids = 0
+const nextId = (): string => `id-${++ids}`
 const bytes = new ArrayBuffer(8)
 const cycle: Record<string, unknown> = {}
 cycle['self'] = cycle
@@ -132,7 +133,7 @@ t.test('each spawn is checked, with its own id and a copy of its input', async (
 })
 
 t.test("with 'apply', two results of 'state' must be equal", async (t) => {
-  const draws = [randomUUID, Date.now, () => new Date(), () => [Math.random()]]
+  const draws = [nextId, Date.now, () => new Date(), () => [nextId()]]
   for (const draw of draws)
     for (const options of [{}, { constants: 'copy' }, { constants: 'share' }]) {
       const state = () => ({ n: 0, meta: { id: draw() } })
@@ -140,7 +141,7 @@ t.test("with 'apply', two results of 'state' must be equal", async (t) => {
         message: /gives another state\.meta\.id each time.*in an event/,
       })
     }
-  const whole = await system.spawn(durable('whole', { state: () => ({ id: randomUUID() }) }), 'a')
+  const whole = await system.spawn(durable('whole', { state: () => ({ id: nextId() }) }), 'a')
   t.type((await whole.ask.get()).id, 'string', 'a whole state may draw one')
   const state = () => ({ at: new Date(Number.NaN), n: Number.NaN })
   t.ok(await system.spawn(durable('invalid-date', { state, apply() {} }), 'a'))
@@ -155,7 +156,7 @@ t.test("the tells, children and timers of 'state' are made once", async (t) => {
     async state(_: undefined, context: ActorContext) {
       await top.tell.note('tell')
       await context.spawn(log, 'named').tell.note('named child')
-      await context.spawn(log, randomUUID()).tell.note('unnamed child')
+      await context.spawn(log, nextId()).tell.note('unnamed child')
       context.after(0, 'fire')
       context.after(1, 'end')
       return {}

@@ -1,7 +1,6 @@
 // A guard that is certain of a mistake fails the call before its commit. It fails no right program, and no replay.
 // biome-ignore-all lint/suspicious/noExplicitAny: these programs are wrong on purpose.
 import { rejects } from 'node:assert/strict'
-import { randomUUID } from 'node:crypto'
 import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
 import { codec, topic } from '../../index.ts'
@@ -248,7 +247,8 @@ t.test('a handler may make the change that its event makes too', async (t) => {
 })
 
 t.test("an 'apply' that draws a value stores no event", async (t) => {
-  const definition = ledger((state: any) => inPlace(state, { n: randomUUID() }))
+  let draws = 0
+  const definition = ledger((state: any) => inPlace(state, { n: ++draws }))
   const ref: any = await system.spawn(definition, 'a')
   t.equal(await ref.ask.get(), 0)
   await rejects(ref.ask.set(1), { message: /gives another state each time/ })
