@@ -2,7 +2,7 @@
 // handler holds back.
 import { addOutcome } from '@actorlog/ports'
 import { ActorError } from '../../errors.ts'
-import { type Address, labelOf } from '../api/address.ts'
+import { type Address, labelOf, type Target } from '../api/address.ts'
 import type { Ref } from '../api/ref.ts'
 import type { Loss } from '../transport/frames.ts'
 import { discard, type Packed } from '../values/packed.ts'
@@ -39,10 +39,17 @@ export abstract class Channel<Args extends Packed = Packed> implements Outlet {
     this.all = all
   }
 
+  get targets(): readonly Target[] {
+    return this.address.targets
+  }
+
   protected openPace(): SenderPace {
     this.pace ??= new SenderPace(this.all.owner.clock)
     return this.pace
   }
+
+  /** Whether it has a message in flight. */
+  abstract get isBusy(): boolean
 
   /** Whether a further message would exceed the capacity. */
   protected abstract get isFull(): boolean

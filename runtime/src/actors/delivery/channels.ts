@@ -76,9 +76,10 @@ export class Channels {
     return this.#jobValues
   }
 
-  /** The threads with actors that have not finished a message of this thread. */
-  get receivingThreads(): number[] {
-    return [...new Set(this.#windows.flatMap((channel) => channel?.target.worker ?? []))]
+  /** The actors, and the members of each pool, that have not finished a message of this thread. */
+  get receivers(): (readonly Target[])[] {
+    const channels = [...this.#windows, ...this.pools.values()]
+    return channels.flatMap((channel) => (channel?.isBusy ? [channel.targets] : []))
   }
 
   /** Returns the number by which credits reach the channel, until it has no message in flight. */

@@ -85,6 +85,10 @@ export class MailboxChannel extends Channel implements AskRoute, Window {
     return { unfinished, ended: this.#credited + this.#skipped }
   }
 
+  get isBusy(): boolean {
+    return this.#sent > this.#credited
+  }
+
   protected get isFull(): boolean {
     return this.#sent - this.#credited >= this.address.capacity
   }

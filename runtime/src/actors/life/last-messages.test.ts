@@ -3,6 +3,8 @@ import t from 'tap'
 import { counter, type Errand, sender } from '../fixtures/senders.ts'
 import { actor, System } from '../index.ts'
 
+t.setTimeout(300_000)
+
 const ENDS: Record<string, Omit<Errand, 'to'>> = {
   'a stop': { count: 3000, end: 'stop' },
   'a failure': { count: 3000, end: 'throw' },

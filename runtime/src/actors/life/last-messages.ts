@@ -47,7 +47,8 @@ export class LastMessages {
     if (watcher !== undefined) return channels.backlogs.get(watcher)?.sendBacklog()
     for (const channel of channels.backlogs.values()) channel.sendBacklog()
     // The answer follows the messages to the caller's thread, but could overtake those to a third.
-    const others = channels.receivingThreads.filter((it) => it !== MAIN && it !== endpoint.index)
+    const threads = new Set(channels.receivers.flat().map(({ worker }) => worker))
+    const others = [...threads].filter((it) => it !== MAIN && it !== endpoint.index)
     await Promise.allSettled(others.map((thread) => endpoint.call(thread, 'the system', 'ping')))
   }
 }

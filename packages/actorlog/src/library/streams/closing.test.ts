@@ -140,6 +140,22 @@ t.test('a given timeout limits all turns together, and each hook is called', asy
   t.same(await outcomeOf(spawnAll, close), { done: 10, dropped: 0, seconds: 22 })
 })
 
+t.test('a message to a handler that hangs costs the later turns no time', async (t) => {
+  const spawnAll = async (system: System, ref: Ref) => {
+    await system.spawn(
+      hooked('last', () => sleep(4000).then(() => done++)),
+      'l',
+    )
+    await system.spawn(
+      hooked('first', () => ref.tell.send()),
+      'f',
+    )
+    void ref.tell.hang()
+  }
+  const close = (system: System) => system.close({ timeout: '5s' })
+  t.same(await outcomeOf(spawnAll, close), { done: 1, dropped: 2, seconds: 9 })
+})
+
 t.test('the hooks keep their turns after the messages have run out of time', async (t) => {
   const spawnAll = async (system: System, ref: Ref) => {
     const batcher = actor('batcher', {

@@ -127,6 +127,10 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
     return { queued: unfinished - running, running, completed }
   }
 
+  get isBusy(): boolean {
+    return this.#sent > this.#ended
+  }
+
   protected get isFull(): boolean {
     return this.#phase === 'open' && this.#sent - this.#ended >= this.#capacity
   }

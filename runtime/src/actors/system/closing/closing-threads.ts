@@ -6,12 +6,8 @@ import type { TimeLimit } from '../../scheduling/time-limit.ts'
 import { MAIN } from '../../thread/endpoint.ts'
 import { codeOf } from '../../values/thrown.ts'
 import type { SystemParts } from '../system.ts'
-import type { Activity } from './thread-closing.ts'
-
-const POLL_MS_MIN = 2
-/** Each look at a thread reads all its actors, so a long wait looks less often. */
-const POLL_MS_MAX = 100
-const LOOKS_PER_MS_OF_POLL = 25
+import { type Activity, activityOf, areIdle } from './activity.ts'
+import { pause } from './closing-time.ts'
 
 type Limit = Pick<TimeLimit, 'hasPassed'>
 type Count = 'underWayOf' | 'unfinishedOf'
@@ -28,6 +24,9 @@ export class ClosingThreads {
   /** Once it is true, no further step begins. */
   isCutShort = false
   readonly #parts: ClosingParts
+  #timedOutAt: Millis | undefined
+  /** The threads that have not answered since then. */
+  readonly #blocked = new Set<number>()
 
   constructor(parts: ClosingParts) {
     this.#parts = parts
@@ -54,21 +53,38 @@ export class ClosingThreads {
     endpoint.peers.flush()
   }
 
+  /** A step has run out of time. The later steps do not wait for the actors and threads that it has waited for. */
+  timedOut(): void {
+    this.#timedOutAt = this.#parts.endpoint.clock.now()
+    for (const thread of this.workerThreads) {
+      this.#blocked.add(thread)
+      void this.call(thread, 'ping').then(() => this.#blocked.delete(thread))
+    }
+  }
+
   async awaitIdle(limit: Limit): Promise<void> {
     const { endpoint } = this.#parts
-    const indexes = this.hostThreads
     // Messages pass between threads while they are asked, so only two equal answers in a row prove that none is left.
     for (let before = -1, looks = 0; !endpoint.isClosed && !limit.hasPassed; looks++) {
-      const asked = indexes.map((index) => endpoint.call<Activity>(index, 'the system', 'activity'))
-      const answers: Activity[] = await Promise.all(asked).catch(() => [{ isIdle: false, sent: 0 }])
-      const isIdle = endpoint.channels.busy === 0 && answers.every((each) => each.isIdle)
-      const sent = answers.reduce((sum, each) => sum + each.sent, endpoint.channels.sent)
+      const answers = await this.#activities().catch(() => undefined)
+      const isIdle = answers !== undefined && areIdle(answers, this.#blocked)
+      const sent = answers?.reduce((sum, each) => sum + each.sent, 0) ?? 0
       if (isIdle && sent === before) break
       before = isIdle ? sent : -1
       if (isIdle) continue
       this.#endUnloadablePools()
       await pause(looks)
     }
+  }
+
+  /** Rejects if a thread dies. This thread sends even if it hosts no actor. */
+  async #activities(): Promise<Activity[]> {
+    const { endpoint, inline } = this.#parts
+    const asked = this.hostThreads
+      .filter((thread) => !this.#blocked.has(thread))
+      .map((thread) => endpoint.call<Activity>(thread, 'the system', 'activity', this.#timedOutAt))
+    const answers = await Promise.all(asked)
+    return inline.host ? [...answers, activityOf(inline.host, this.#timedOutAt)] : answers
   }
 
   /** Their jobs would wait for an import until the time of `close` is over. They become dead letters instead. */
@@ -86,33 +102,32 @@ export class ClosingThreads {
     }
   }
 
-  /** Waits for what hooks have sent, and what that has caused. So many messages were `stuck` before the hooks. */
-  async awaitEffects(limit: Limit, stuck: number): Promise<void> {
-    if (this.countOf('unfinishedOf') > 0) this.markAccepted()
-    await this.drain(limit, 'underWayOf', stuck)
-    // Only its thread knows whether a message that is put aside is still at work, as with a deferred promise.
-    if (stuck === 0 && this.countOf('unfinishedOf') > 0) await this.awaitIdle(limit)
+  /** Waits for what hooks have sent, and what that has caused. */
+  async awaitEffects(limit: Limit): Promise<void> {
+    if (!this.#hasAny('unfinishedOf')) return
+    this.markAccepted()
+    await this.awaitIdle(limit)
   }
 
-  stop(targets: readonly Target[], graceMs: Millis | undefined): Promise<unknown> {
+  stop(targets: readonly Target[]): Promise<unknown> {
     const stops = this.hostThreads.map((thread) => {
       const keys = targets.filter(({ worker }) => worker === thread).map(({ key }) => key)
       for (const key of keys) this.#parts.directory.stopping(key)
-      return keys.length > 0 && this.call(thread, 'stopActors', keys, graceMs)
+      return keys.length > 0 && this.call(thread, 'stopActors', keys)
     })
     return Promise.all(stops)
   }
 
-  countOf(count: Count): number {
-    return this.#allThreads.reduce((sum, it) => sum + this.#parts.endpoint.table[count](it), 0)
+  /** What is put aside may end only with its actor, and so is not waited for by default. */
+  async drain(limit?: Limit, count: Count = 'underWayOf'): Promise<void> {
+    const isOver = (): boolean => this.#parts.endpoint.isClosed || limit?.hasPassed === true
+    for (let looks = 0; !isOver() && this.#hasAny(count); looks++) await pause(looks)
   }
 
-  /** What is put aside may end only with its actor, and so is not waited for by default. */
-  async drain(limit?: Limit, count: Count = 'underWayOf', stuck = 0): Promise<void> {
-    const isOver = (): boolean => this.#parts.endpoint.isClosed || limit?.hasPassed === true
+  #hasAny(count: Count): boolean {
+    const { table } = this.#parts.endpoint
     // Twice, since a message may cause another on a thread whose count was read just before.
-    const hasAny = (): boolean => this.countOf(count) > stuck || this.countOf(count) > stuck
-    for (let looks = 0; !isOver() && hasAny(); looks++) await pause(looks)
+    return [...this.#allThreads, ...this.#allThreads].some((thread) => table[count](thread) > 0)
   }
 
   callAll<Result>(
@@ -141,9 +156,4 @@ export class ClosingThreads {
       return undefined
     }
   }
-}
-
-function pause(looks: number): Promise<void> {
-  const delayMs = Math.min(POLL_MS_MIN + Math.floor(looks / LOOKS_PER_MS_OF_POLL), POLL_MS_MAX)
-  return new Promise((resolve) => setTimeout(resolve, delayMs))
 }

@@ -19,9 +19,6 @@ export class StopHooks {
   #waiting: readonly HookedRoot[] = []
   /** The turns whose hooks have not finished. */
   readonly #running = new Set<Promise<unknown>>()
-  #areMessagesCutOff = false
-  /** Once a step has run out of time, messages may be under way that never finish. */
-  #hasTimedOut = false
 
   constructor(parts: ClosingParts, threads: ClosingThreads, time: ClosingTime) {
     this.#parts = parts
@@ -48,16 +45,17 @@ export class StopHooks {
   /** The time of the messages has run out, so those that still wait are dropped first. */
   async runAfterTimeout(): Promise<void> {
     const threads = this.#threads
-    this.#areMessagesCutOff = this.#hasTimedOut = true
     const ended = threads.hostThreads.map(async (thread) => {
       const busy = await threads.call<string[]>(thread, 'endWaiting')
       this.busy = this.busy.concat(busy ?? [])
     })
     // A thread that still computes must not hold up the others. Its hooks get their turns when it answers.
-    const prompt = settlesWithin(ANSWER_MS, Promise.all(ended))
-    const begun = threads.hostThreads.map((thread) => prompt.then(() => this.#begin(thread)))
-    await prompt
-    await settlesWithin(ANSWER_MS, Promise.all([...begun, threads.drain()]))
+    await settlesWithin(HANDLER_GRACE_MS + ANSWER_MS, Promise.all(ended))
+    threads.timedOut()
+    const begun = threads.hostThreads.map((thread, at) =>
+      ended[at]?.then(() => this.#begin(thread)),
+    )
+    await settlesWithin(ANSWER_MS, Promise.all(begun))
     await this.#takeTurns()
     const { table } = this.#parts.endpoint
     const late = threads.hostThreads.map((thread, at) => table.hasHooks(thread) && begun[at])
@@ -104,19 +102,15 @@ export class StopHooks {
   /** Waits for hooks, and then for what they have sent. False if the hooks have not finished in time. */
   async #awaitHooks(hooks: () => Promise<unknown>): Promise<boolean> {
     const threads = this.#threads
-    const stuck = this.#hasTimedOut ? threads.countOf('underWayOf') : 0
-    const leastMs = this.#areMessagesCutOff ? this.#time.stepMs + HANDLER_GRACE_MS : 0
-    const isInTime = await this.#time.allows(hooks, leastMs + ANSWER_MS)
-    const isHandled =
-      isInTime && (await this.#time.allows((limit) => threads.awaitEffects(limit, stuck)))
-    this.#hasTimedOut ||= !isHandled
+    const isInTime = await this.#time.allows(hooks)
+    const isHandled = isInTime && (await this.#time.allows((limit) => threads.awaitEffects(limit)))
+    if (!isHandled) threads.timedOut()
     return isInTime
   }
 
   #stop(roots: readonly HookedRoot[]): Promise<unknown> {
-    const graceMs = this.#areMessagesCutOff ? HANDLER_GRACE_MS : undefined
     const stopped: Promise<unknown> = this.#threads
-      .stop(roots, graceMs)
+      .stop(roots)
       .then(() => this.#running.delete(stopped))
     this.#running.add(stopped)
     return stopped

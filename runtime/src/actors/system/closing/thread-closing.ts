@@ -10,16 +10,12 @@ import { settlesWithin } from '../../scheduling/time-limit.ts'
 import { HASTY_CLOSE_MS } from '../../services/thread-services.ts'
 import { MAIN, SERVICES_CLOSED } from '../../thread/endpoint.ts'
 import { STOP } from '../../transport/frames.ts'
+import { type Activity, activityOf } from './activity.ts'
+import { HANDLER_GRACE_MS, pause } from './closing-time.ts'
 
 /** An actor without a parent that has the hook `stop`, or a descendant with it. */
 export interface HookedRoot extends Target {
   readonly name: string
-}
-
-/** Whether a thread has work, and a number that changes whenever it sends. */
-export interface Activity {
-  readonly isIdle: boolean
-  readonly sent: number
 }
 
 /** What a thread has not finished, by names. */
@@ -32,8 +28,10 @@ export interface Unfinished {
 
 export function serveClosing(host: Host): void {
   const { endpoint, actors } = host
+  /** When the time of the messages ran out. */
+  let cutOffAt: Millis | undefined
   endpoint.serve('markAccepted', () => endpoint.channels.markAccepted())
-  endpoint.serve('activity', (): Activity => {
+  endpoint.serve('activity', (_, timedOutAt?: Millis): Activity => {
     // Timers no longer fire, so none may count as work while it waits for a broken service.
     for (const actor of host.isClosing ? [] : actors.values())
       if (
@@ -42,13 +40,21 @@ export function serveClosing(host: Host): void {
       )
         actor.missTimer()
     host.isClosing = true
-    return { isIdle: host.isIdle, sent: endpoint.channels.sent }
+    return activityOf(host, timedOutAt)
   })
-  endpoint.serve('endWaiting', (): readonly string[] => {
+  endpoint.serve('endWaiting', async (): Promise<readonly string[]> => {
     const { busy } = unfinishedOf(host)
     endWaiting(host)
     // A hook that runs already may be waiting for such a tell.
     if (endpoint.table.runsHooks(endpoint.index)) endpoint.channels.releaseParked()
+    cutOffAt = endpoint.clock.now()
+    // A hook should not meet a half-changed state, so handlers and starts have a moment to end. What they send meanwhile
+    // is refused, which ends an actor that keeps telling itself.
+    let running = [...actors.values()].filter(isInUserCode)
+    while (running.length > 0 && endpoint.clock.now() < cutOffAt + HANDLER_GRACE_MS) {
+      await pause()
+      running = running.filter(isInUserCode)
+    }
     return busy
   })
   endpoint.serve('beginStops', (): HookedRoot[] => {
@@ -61,11 +67,11 @@ export function serveClosing(host: Host): void {
       .filter(hasHooks)
       .map(({ parts: { key, address } }) => ({ worker: endpoint.index, key, name: address.name }))
   })
-  endpoint.serve('stopActors', async (_, keys?: string[], graceMs?: Millis) => {
+  endpoint.serve('stopActors', async (_, keys?: string[]) => {
     const chosen = keys?.flatMap((key) => actors.get(key) ?? []) ?? host.roots.reverse()
     const earlier = new Set(host.cleaning)
     chosen.forEach(stopAfterMailbox)
-    if (graceMs !== undefined) for (const root of chosen) killIfStuck(root, graceMs)
+    if (cutOffAt !== undefined) for (const root of chosen) killIfStuck(root, cutOffAt)
     // Between two hooks, a timer of the second actor could send to the first, which has stopped.
     if (keys !== undefined) endpoint.runQueue.keepRoundWhole()
     await whenGone(chosen)
@@ -141,17 +147,15 @@ function endWaiting(host: Host): void {
   }
 }
 
-/** A hook should not meet a half-changed state, so a handler or start that holds it up has a moment to end. */
-function killIfStuck(actor: Cell, graceMs: Millis): void {
-  const { instance, currentCall, phase } = actor
-  if (instance === undefined) return finish(actor)
-  if (phase === 'waiting' || phase === 'starting')
-    instance.startTimer(graceMs, () =>
-      actor.endpoint.runQueue.callSoon(() => {
-        if (actor.phase === phase && actor.currentCall === currentCall) finish(actor)
-      }),
-    )
-  for (const child of actor.children ?? []) killIfStuck(child, graceMs)
+function isInUserCode({ phase }: Cell): boolean {
+  return phase === 'waiting' || phase === 'starting'
+}
+
+/** Its hook then runs beside the handler that has outlasted its moment. */
+function killIfStuck(actor: Cell, cutOffAt: Millis): void {
+  const isStuck = isInUserCode(actor) && actor.lastTakenAt <= cutOffAt
+  if (isStuck || actor.instance === undefined) finish(actor)
+  else for (const child of actor.children ?? []) killIfStuck(child, cutOffAt)
 }
 
 function abortSignals({ instance, children }: Cell): void {
