@@ -26,6 +26,7 @@ import { confirmed } from '../output/confirmed.ts'
 import { releasePorts } from '../project/checkout-ports.ts'
 import { originOfData, ownerOfData } from '../project/data-owner.ts'
 import { warnOfInheritedName } from '../project/inherited-variables.ts'
+import { expectDataOfPackage } from '../project/ownership.ts'
 import { isOtherProject } from '../project/project-folder.ts'
 import { namingFile } from '../project/project-name.ts'
 import { forgetLastStart } from '../restart/last-start.ts'
@@ -48,6 +49,8 @@ export function purgeCommand(io: Io): Command {
           `the data of cluster "${name}" belongs to the project ${shortPath(owner)}; nothing was deleted`,
           `actorlog purge --name ${name}`,
         )
+      if (file !== undefined && existsSync(folder))
+        expectDataOfPackage(io, originOfData(folder), file)
       await expectStopped(io, name)
       const isPurged = existsSync(folder)
       const whose = owner === undefined ? '' : `, of the project ${printable(shortPath(owner))}`

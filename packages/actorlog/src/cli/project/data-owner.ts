@@ -47,10 +47,10 @@ export function ownerOfData(folder: string): string | undefined {
   return originOfData(folder)?.project
 }
 
-/** Whether a start in the current project or package has made the data. */
-export function isMadeHere(folder: string): boolean {
-  const madeIn = originOfData(folder)?.startedIn
-  return madeIn !== undefined && projectOf(madeIn) === projectFolder(undefined)
+/** Whether that start was in the current project or package. */
+export function isStartedHere(origin: Origin | undefined): boolean {
+  const startedIn = origin?.startedIn
+  return startedIn !== undefined && projectOf(startedIn) === projectFolder(undefined)
 }
 
 /** A project that has moved cannot be told from another project. */

@@ -22,8 +22,11 @@ const FILE = 'actorlog.config.yaml'
 const NAMED = 'name: shop'
 const START = ['start', '-d', '-n', '1', '-p', 'auto', '--topic', 'orders', '--json']
 
-/** `own`: commands work on the cluster. `shared`: they read it, but neither end nor empty it. `apart`: they miss it. */
-type Relation = 'own' | 'shared' | 'apart'
+/**
+ * `own`: commands work on the cluster. `shared`: they read it, but neither end nor empty it. `package`: they do not
+ * empty it. `apart`: they miss it.
+ */
+type Relation = 'own' | 'shared' | 'package' | 'apart'
 
 interface Layout {
   readonly files: Record<string, string>
@@ -66,8 +69,8 @@ const LAYOUTS: Record<string, Layout> = {
       'a/vendor/nested': 'apart',
       'a/services/bank': 'apart',
       elsewhere: 'apart',
-      'a/services/go': 'own',
-      'a/packages/api/src': 'own',
+      'a/services/go': 'package',
+      'a/packages/api/src': 'package',
       'a/test': 'own',
     },
   },
@@ -122,7 +125,7 @@ const LAYOUTS: Record<string, Layout> = {
       ...config(`${NAMED}\nperCheckout: true`, 'a', 'worktree', 'export'),
       ...npm('a/packages/api'),
     },
-    from: { worktree: 'apart', export: 'apart', 'a/packages/api': 'own', a: 'own' },
+    from: { worktree: 'apart', export: 'apart', 'a/packages/api': 'package', a: 'own' },
   },
   'a moved project': {
     files: { ...repository('a'), ...config(NAMED, 'a') },
@@ -183,7 +186,7 @@ for (const [title, layout] of Object.entries(LAYOUTS)) {
     for (const [folder, relation] of folders) {
       const { code } = await run(folder, 'status')
       t.equal(code === 0, relation !== 'apart', `status in ${folder}`)
-      const lines = relation === 'own' ? ['reset -y'] : ['reset -y', 'stop']
+      const lines = ['own', 'package'].includes(relation) ? ['reset -y'] : ['reset -y', 'stop']
       await Promise.all(lines.map((line) => run(folder, line)))
       t.equal(await state(), relation === 'own' ? 'emptied' : 'whole', `${lines} in ${folder}`)
       await mark()
@@ -261,8 +264,7 @@ t.test('a second worktree neither ends nor empties the cluster, unless it names 
 
 t.test('a path through a link is the same checkout', { ...WITH_LINKS }, async (t) => {
   const { root, run, state } = await started(t, WORKTREES)
-  for (const it of ['a/api', 'b'])
-    symlinkSync(join(root, it), join(root, `to-${it[0]}`), 'junction')
+  for (const it of ['a', 'b']) symlinkSync(join(root, it), join(root, `to-${it[0]}`), 'junction')
   await run('to-b', 'reset -y')
   t.equal(await state(), 'whole')
   await run('to-a', 'reset -y')
@@ -353,18 +355,40 @@ const WORKSPACE = {
   files: { ...repository('a'), ...npm('a/api'), ...npm('a/web'), ...config(NAMED, 'a') },
 }
 
-t.test('a package means the cluster of its workspace, and starts no other', async (t) => {
-  const { run, state } = await started(t, WORKSPACE)
-  t.match(await run('a/api', START), { code: 8, stderr: containing('"shop" is already running') })
-  t.match(await run('a/api', [...START, '--if-not-running']), { code: 0 })
-  for (const [line = '', after] of [
-    ['reset -y', 'emptied'],
-    ['stop --if-running', 'stopped'],
-    ['purge -y', 'purged'],
-  ]) {
-    await run('a/web', line)
-    t.equal(await state(), after, line)
-  }
+const OF_WORKSPACE = { code: 2, stderr: /belongs to the workspace .*--name shop/s }
+
+t.test(
+  "a package uses the cluster of its workspace, but deletes none of the root's data",
+  async (t) => {
+    const { run, state } = await started(t, WORKSPACE)
+    t.match(await run('a/api', START), { code: 8, stderr: containing('is already running') })
+    t.match(await run('a/api', [...START, '--if-not-running']), { code: 0 })
+    for (const line of ['reset -y', 'topic delete mark -y', 'topic config mark retention.ms=1'])
+      t.match(await run('a/api', line), OF_WORKSPACE, line)
+    t.equal(await state(), 'whole')
+    for (const line of ['stop', START, 'stop']) t.match(await run('a/api', line), { code: 0 })
+    t.match(await run('a/api', 'purge -y'), OF_WORKSPACE)
+    t.equal(await state(), 'stopped')
+    await run('a/api', 'purge -y --name shop')
+    t.equal(await state(), 'purged')
+  },
+)
+
+t.test("a package does not stop the root's cluster in memory", async (t) => {
+  const { run, state } = await started(t, { ...WORKSPACE, flags: ['--memory'] })
+  for (const line of ['stop', 'stop --if-running']) t.match(await run('a/api', line), OF_WORKSPACE)
+  t.equal(await state(), 'whole')
+})
+
+t.test("a package deletes the data that it has made, and not another package's", async (t) => {
+  const { run, state } = await started(t, { ...WORKSPACE, startIn: 'a/api' })
+  t.match(await run('a/web', 'reset -y'), OF_WORKSPACE)
+  await run('a/api', 'reset -y')
+  t.equal(await state(), 'emptied')
+  await run('a/api', 'stop')
+  t.match(await run('a/web', 'purge -y'), OF_WORKSPACE)
+  await run('a/api', 'purge -y')
+  t.equal(await state(), 'purged')
 })
 
 t.test("a package's other name does not get the dir of the root's cluster", async (t) => {
@@ -372,7 +396,7 @@ t.test("a package's other name does not get the dir of the root's cluster", asyn
   const { run } = await started(t, { files })
   await run('a', 'stop')
   const { stderr } = await run('a/api', [...START, '--name', 'api'])
-  t.match(stderr, containing('its dir has the data of cluster "shop"'))
+  t.match(stderr, containing('its dir has the data of cluster'))
   t.notMatch((await run('a/api', 'topic list --name api')).stdout, /mark/)
 })
 

@@ -1,6 +1,7 @@
 // One checkout never ends or empties the cluster of another, unless the command names that cluster. A cluster belongs
 // to the checkout that started it, and its data to the checkout that made the data. What was started outside any
 // checkout, or in a folder that is gone, belongs to nobody. A command outside any checkout is never refused.
+// Likewise, a package of a workspace loses only the data that a start in that package has made.
 
 import { existsSync } from 'node:fs'
 import { shortPath } from '../../library/state-folder.ts'
@@ -13,7 +14,8 @@ import { hasProcesses } from '../life/life-cycle.ts'
 import { sameCommand } from '../output/suggestion.ts'
 import { configFilesIn } from '../start/config-file-path.ts'
 import { checkoutOfFile, repositoryOf } from './checkout.ts'
-import { type Origin, originOfData, perCheckoutAdvice } from './data-owner.ts'
+import { isStartedHere, type Origin, originOfData, perCheckoutAdvice } from './data-owner.ts'
+import { isInPackage, projectFolder } from './project-folder.ts'
 import type { NamingFile } from './project-name.ts'
 
 /**
@@ -36,9 +38,22 @@ export function expectOwn(
   const isBorrowed = origin !== undefined && origin.project !== claim?.project
   const maker = isLoss && isBorrowed ? otherCheckout(origin, file) : undefined
   const owner = starter ?? maker
-  if (owner === undefined) return
-  const whose = `${starter === undefined ? 'the data of ' : ''}${belongsText(name, owner)}`
-  throw refusal(io, whose, name, [...borrowedDataLines(life, file), advice])
+  if (owner !== undefined) {
+    const whose = `${starter === undefined ? 'the data of ' : ''}${belongsText(name, owner)}`
+    throw refusal(io, whose, name, [...borrowedDataLines(life, file), advice])
+  }
+  if (isLoss && name === file?.name)
+    expectDataOfPackage(io, folder === undefined ? claim : origin, file)
+}
+
+/** In a package below `file`, throws unless the data of the file's cluster was made in that package. */
+export function expectDataOfPackage(io: Io, origin: Origin | undefined, file: NamingFile): void {
+  if (!isInPackage(file.path) || isStartedHere(origin)) return
+  const workspace = shortPath(projectFolder(file.path))
+  const whose = `the data of cluster "${file.name}" belongs to the workspace ${workspace}`
+  throw refusal(io, whose, file.name, [
+    'For a cluster of this package, give each command another --name',
+  ])
 }
 
 function currentCheckout(file: Pick<NamingFile, 'path'> | undefined): string | undefined {
@@ -92,7 +107,7 @@ function refusal(io: Io, what: string, name: string, why: readonly string[]): Co
   return new CommandError(`${what}; nothing was changed`, {
     code: 'USAGE',
     exitCode: exitCodes.usage,
-    why: [...why, `If you do mean the other checkout's cluster, add --name ${name}`],
+    why: [...why, `If you do mean that cluster, add --name ${name}`],
     tries: [sameCommand(io, { add: ['--name', name] })],
   })
 }

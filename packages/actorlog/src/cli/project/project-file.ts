@@ -9,7 +9,7 @@ import type { Warn } from '../../library/warn.ts'
 import type { Io } from '../io.ts'
 import { configFilePath, configFilesIn } from '../start/config-file-path.ts'
 import { isRepository, repositoryOf, upwards } from './checkout.ts'
-import { isMadeHere, originOfData } from './data-owner.ts'
+import { isStartedHere, originOfData } from './data-owner.ts'
 import { knownName, nameInFile } from './name-in-file.ts'
 import { isInPackage, projectFolder } from './project-folder.ts'
 
@@ -90,7 +90,7 @@ async function hasRootDataInDir(path: string, env: Io['env']): Promise<boolean> 
   const { readConfigFile } = await import('../start/config-file.ts')
   const { dir } = (await readConfigFile(path, env, () => {})).flags
   if (typeof dir !== 'string') return false
-  return !isMadeHere(dir) && homesIn(dir).brokers > 0
+  return !isStartedHere(originOfData(dir)) && homesIn(dir).brokers > 0
 }
 
 async function whyUnnamed(path: string, env: Io['env']): Promise<string | undefined> {

@@ -177,28 +177,23 @@ t.test('a file with a name counts in the subfolders of its project', async (t) =
   t.match(await home.run('status', '--name', 'default'), { code: 0 })
 })
 
-t.test(
-  "purge says whose data it is, and refuses another project's under a named file",
-  async (t) => {
-    const { project } = projects(t)
-    const owner = project('owner', '{}', 'package.json')
-    await owner.run(...START)
-    await owner.run('stop')
-    const whose = 'the data of cluster "default" belongs to the project .*owner'
-    t.match(await project('bank', 'name: default').run('purge', '-y'), {
-      code: 2,
-      stderr: new RegExp(`${whose}; nothing.*--name default`, 's'),
-    })
-    const { code, stdout, stderr } = await project('old', '{}', 'package.json').run(
-      'purge',
-      '-y',
-      '--json',
-    )
-    t.equal(code, 0)
-    t.match(JSON.parse(stdout), { name: 'default', purged: true, project: owner.folder })
-    t.match(JSON.parse(stderr), { warning: { message: new RegExp(whose) } })
-  },
-)
+t.test("purge says whose data it is, and refuses another project's without --name", async (t) => {
+  const { project } = projects(t)
+  const owner = project('owner', '{}', 'package.json')
+  await owner.run(...START)
+  await owner.run('stop')
+  const whose = 'the data of cluster "default" belongs to the project .*owner'
+  t.match(await project('bank', 'name: default').run('purge', '-y'), {
+    code: 2,
+    stderr: new RegExp(`${whose}; nothing.*--name default`, 's'),
+  })
+  const other = project('other', '{}', 'package.json')
+  t.match(await other.run('purge', '-y'), { code: 2, stderr: new RegExp(whose) })
+  t.match(await other.json('purge', '-y', '--name', 'default'), {
+    purged: true,
+    project: owner.folder,
+  })
+})
 
 t.test("a cluster that another project's file has named is meant only by its name", async (t) => {
   const { project } = projects(t)
