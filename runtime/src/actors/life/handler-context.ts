@@ -56,7 +56,7 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
   }
 
   get self(): Ref {
-    this.#instance.cell.hasOwnRef = true
+    this.#instance.cell.noteOwnRef()
     return this.#instance.cell.ref
   }
 
@@ -159,7 +159,7 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
     const input = packReusable(options.input, endpoint.refs, 'input')
     const child = parent.host.add(
       { key, address, settings, input, decide: deciderOf(options) },
-      parent,
+      { parent },
     )
     child.start(definition)
     return child.ref
@@ -176,14 +176,14 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
   async lookup(definition: AnyDefinition, id: string): Promise<Ref | undefined> {
     checkIdentity(definition, id)
     const { name } = definition
-    this.#instance.cell.hasOwnRef ||= name === this.#instance.definition.name && id === this.id
+    if (name === this.#instance.definition.name && id === this.id) this.#instance.cell.noteOwnRef()
     return this.#instance.cell.endpoint.call(MAIN, labelOf({ name, id }), 'lookup', name, id)
   }
 
   stop(ref?: Ref): void {
     if (ref !== undefined) return this.#instance.cell.endpoint.refs.partsOf(ref).outlet.stop()
     if (this.#instance.isOver) return
-    this.#instance.cell.isStopRequested = true
+    this.#instance.cell.requestStop()
     stopAfterMailbox(this.#instance.cell)
   }
 

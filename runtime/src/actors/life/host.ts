@@ -6,14 +6,15 @@ import { STOPPED } from '../delivery/dropped-messages.ts'
 import { drop } from '../delivery/handler-call.ts'
 import type { Envelope } from '../delivery/mailbox.ts'
 import { PoolIntake } from '../delivery/pools/pool-intake.ts'
-import { type Endpoint, MAIN, type Receiver } from '../thread/endpoint.ts'
+import type { Endpoint, Receiver } from '../thread/endpoint.ts'
 import { RESTARTED, TERMINATED } from '../transport/frames.ts'
 import { lowestThreadOf, type QueueOffer } from '../transport/job-queue.ts'
 import type { Peer } from '../transport/peer.ts'
 import { pack } from '../values/packed.ts'
 import { packThrown } from '../values/thrown.ts'
-import { type ActorParts, Cell } from './cell.ts'
+import { type ActorParts, type Birth, Cell } from './cell.ts'
 import { LastMessages } from './last-messages.ts'
+import type { FirstStart } from './lifecycle.ts'
 import { finish } from './stopping.ts'
 
 /** An actor that the system spawns. */
@@ -56,23 +57,19 @@ export class Host implements Receiver {
     )
     endpoint.onThreadDied((thread) => {
       for (const intake of this.#pools.values()) intake.threadDied()
-      for (const actor of this.actors.values()) {
-        actor.watchers &= ~(1 << thread)
-        actor.restartWatchers &= ~(1 << thread)
-        actor.aside?.threadDied()
-      }
+      for (const actor of this.actors.values()) actor.threadDied(thread)
     })
   }
 
   /** Resolves when the actor has started. Its messages wait from now on, while the definition loads. */
   spawn(order: SpawnOrder, definition: AnyDefinition | Promise<AnyDefinition>): Promise<void> {
     return new Promise((resolve, reject) => {
-      const actor = this.add(partsOf(order))
       // The caller hears of a failure after the listeners of its event.
-      actor.firstStart = {
+      const firstStart: FirstStart = {
         resolve,
         reject: (error) => this.endpoint.runQueue.callSoon(() => reject(error)),
       }
+      const actor = this.add(partsOf(order), { firstStart, intake: this.#intakeOf(order) })
       if (isDefinition(definition)) return actor.start(definition)
       definition.then(
         (loaded) => actor.start(loaded),
@@ -86,9 +83,7 @@ export class Host implements Receiver {
 
   /** An actor of a thread that has died. It waits for `start`, and its supervision applies from then on. */
   respawn(order: SpawnOrder): Cell {
-    const actor = this.add(partsOf(order))
-    actor.hasRun = 'yes'
-    return actor
+    return this.add(partsOf(order), { hasRun: 'yes', intake: this.#intakeOf(order) })
   }
 
   /** The actors without a parent, in the order of their spawns. */
@@ -114,20 +109,9 @@ export class Host implements Receiver {
     for (const intake of this.#pools.values()) intake.leave()
   }
 
-  add(parts: ActorParts, parent?: Cell): Cell {
-    const actor = new Cell(this, parts, parent)
+  add(parts: ActorParts, birth: Birth): Cell {
+    const actor = new Cell(this, parts, birth)
     this.actors.set(parts.key, actor)
-    if (parts.pool !== undefined) actor.intake = this.#intakeOf(parts.pool)
-    actor.intake?.members.add(actor)
-    if (parent === undefined) {
-      // For its directory.
-      actor.watchers = 1 << MAIN
-      return actor
-    }
-    if (!parent.isStarted && (parent.lastReason !== undefined || parent.hasRun !== 'no'))
-      actor.hasRun = 'perhaps'
-    parent.children ??= new Set()
-    parent.children.add(actor)
     return actor
   }
 
@@ -137,7 +121,7 @@ export class Host implements Receiver {
     this.actors.delete(key)
     actor.intake?.remove(actor)
     if (actor.intake?.members.size === 0) this.#pools.delete(pool)
-    actor.parent?.children?.delete(actor)
+    actor.leaveParent()
     this.#lastMessages.stopped(actor, reason)
     this.announce(TERMINATED, key, actor.watchers, reason)
   }
@@ -167,16 +151,16 @@ export class Host implements Receiver {
     const actor = this.actors.get(key)
     if (actor === undefined)
       return from.send([TERMINATED, key, undefined, this.#lastMessages.mayBeLeft(key), undefined])
-    actor.watchers |= 1 << from.index
+    actor.addWatcher(from.index)
   }
 
   watchRestarts(from: Peer, key: string, hasDied: boolean): void {
     const actor = this.actors.get(key)
     if (actor === undefined) return
-    actor.restartWatchers |= 1 << from.index
+    actor.addRestartWatcher(from.index)
     if (!hasDied) return
     if (actor.isStarted) this.announce(RESTARTED, key, 1 << from.index, { type: 'worker-died' })
-    else actor.lastReason ??= { type: 'worker-died' }
+    else actor.noteThreadDeath()
   }
 
   abort(from: Peer, key: string, ask: number): void {
@@ -197,7 +181,8 @@ export class Host implements Receiver {
     this.#pools.get(pool)?.wake()
   }
 
-  #intakeOf(pool: string): PoolIntake {
+  #intakeOf({ pool }: ActorParts): PoolIntake | undefined {
+    if (pool === undefined) return undefined
     const intake = this.#pools.get(pool) ?? new PoolIntake(this.endpoint)
     this.#pools.set(pool, intake)
     return intake

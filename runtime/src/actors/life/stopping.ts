@@ -28,7 +28,7 @@ export function whenGone(cells: readonly Cell[]): Promise<void> {
       if (--left === 0) resolve()
     }
     if (left === 0) resolve()
-    for (const cell of living) cell.onGone = [...(cell.onGone ?? []), gone]
+    for (const cell of living) cell.onGone(gone)
   })
 }
 
@@ -40,13 +40,13 @@ export function mayHoldUpChild(parent: Cell, { from }: Envelope): boolean {
 /** The actor has handled its last message. Its children stop, and then its hook runs. */
 export async function stopInOrder(instance: Instance): Promise<void> {
   const { cell } = instance
-  cell.phase = 'stopping'
+  cell.toStopping()
   cell.endpoint.runQueue.hasMicrotasks = true
   instance.reason = { type: cell.host.isClosing ? 'closed' : 'stopped' }
   if (hasChildren(cell)) await stopChildren(instance)
   if (instance.isOver) return
   const stopped = callStop(instance)
-  cell.cleanup = stopped
+  cell.noteCleanup(stopped)
   const hasSucceeded = stopped === undefined || (await stopped)
   if (cell.commits !== undefined)
     await cell.commits.journal.close(hasSucceeded ? instance.state : undefined)
@@ -58,9 +58,7 @@ export function endInstance(cell: Cell, inherited: StopReason = KILLED): void {
   const { instance, currentCall } = cell
   if (instance === undefined) return
   instance.reason ??= inherited
-  cell.lastReason = instance.reason
-  cell.instance = undefined
-  if (cell.phase !== 'gone') cell.phase = 'ended'
+  cell.toEnded(instance.reason)
   if (cell.children !== undefined) {
     const { reason } = instance
     const below: StopReason =
@@ -72,7 +70,7 @@ export function endInstance(cell: Cell, inherited: StopReason = KILLED): void {
   cell.leaveCall()
   currentCall?.sequel?.cancel()
   currentCall?.drop('stopped')
-  if (instance.isStarted) cell.cleanup = callStop(instance)
+  if (instance.isStarted) cell.noteCleanup(callStop(instance))
   cell.aside?.endInstance()
   const { host, cleanup } = cell
   if (cleanup === undefined || !cell.isOwedStopHook) return
@@ -84,7 +82,7 @@ export function endInstance(cell: Cell, inherited: StopReason = KILLED): void {
 /** Stops an actor at once. No instance follows. */
 export function finish(cell: Cell, inherited: StopReason = KILLED): void {
   if (cell.phase === 'gone') return
-  cell.phase = 'gone'
+  const listeners = cell.toGone()
   endInstance(cell, inherited)
   const { mailbox, restarts } = cell
   if (restarts?.backoff !== undefined) cell.endpoint.runQueue.timers.cancel(restarts.backoff)
@@ -93,7 +91,7 @@ export function finish(cell: Cell, inherited: StopReason = KILLED): void {
   cell.aside?.dropAll()
   for (let next = mailbox.shift(); next !== undefined; next = mailbox.shift()) drop(next, STOPPED)
   cell.commits?.close()
-  for (const gone of cell.onGone ?? []) gone()
+  for (const gone of listeners) gone()
 }
 
 function hasChildren({ children }: Cell): boolean {

@@ -2,7 +2,7 @@
 // the back-off are those of the core.
 import type { Millis } from '@actorlog/ports'
 import { ActorError } from '../../errors.ts'
-import { FailureHistory } from '../../supervision.ts'
+import type { FailureHistory } from '../../supervision.ts'
 import { labelOf } from '../api/address.ts'
 import { type Directive, deciderOf, directiveOf, supervisionOf } from '../api/options.ts'
 import type { PendingTimer } from '../scheduling/timers.ts'
@@ -15,11 +15,6 @@ export interface Restarts {
   readonly failures: FailureHistory
   failedStarts: number
   backoff?: PendingTimer
-}
-
-export function restartsOf(cell: Cell): Restarts {
-  cell.restarts ??= { failures: new FailureHistory(), failedStarts: 0 }
-  return cell.restarts
 }
 
 export function directiveFor(cell: Cell, error: unknown): Directive {
@@ -80,7 +75,7 @@ function hasStateInMemory({ behavior, commits, isStarted }: Cell): boolean {
 /** Returns the back-off, or undefined if the actor has used up its restarts. */
 function countFailure({ cell, beganAt }: Instance): Millis | undefined {
   const supervision = supervisionOf(cell.parts.settings.supervise)
-  const { failures } = restartsOf(cell)
+  const { failures } = cell.openRestarts()
   failures.started(beganAt)
   failures.failed(supervision, cell.endpoint.clock.now())
   return failures.isEnough(supervision)
@@ -90,7 +85,7 @@ function countFailure({ cell, beganAt }: Instance): Millis | undefined {
 
 function restart({ cell, definition }: Instance, backoffMs: Millis): void {
   endInstance(cell)
-  restartsOf(cell).backoff = cell.endpoint.runQueue.timers.start(backoffMs, () =>
+  cell.openRestarts().backoff = cell.endpoint.runQueue.timers.start(backoffMs, () =>
     cell.start(definition),
   )
 }

@@ -241,7 +241,7 @@ export class WorkerThreads implements Workers {
     definition: AnyDefinition | undefined,
   ): Promise<void> {
     this.imports.checkAllowed(worker, sourceOf(order))
-    if (definition?.runsWithoutServices === true) this.blocked.partitionNames.add(definition.name)
+    if (definition?.isPartition === true) this.blocked.partitionNames.add(definition.name)
     const { jobTimeoutMs = Number.POSITIVE_INFINITY } = order.address
     if (Number.isFinite(jobTimeoutMs) && !this.#options.isDebugged) this.#watchdog.start()
     await this.#orders.send(worker, order)

@@ -72,5 +72,5 @@ export function partitionActor(
       return ended
     },
   })
-  return { ...definition, topicNames: program.inputs, program, runsWithoutServices: true }
+  return { ...definition, topicNames: program.inputs, program, isPartition: true }
 }
