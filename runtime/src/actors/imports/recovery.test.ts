@@ -19,7 +19,7 @@ import { readFileSync } from 'node:fs'
 const fault = readFileSync(new URL('./fault', import.meta.url), 'utf8')
 if (fault === 'throws') throw new Error('no database')
 if (fault === 'exits') process.exit(7)
-if (fault === 'throws later') setImmediate(() => { throw new Error('no database') })
+if (fault === 'exits later') setImmediate(() => process.exit(7))
 if (fault === 'hangs') await new Promise(() => {})`
 
 /** Except in `direct.mjs`, the failure is in an imported module, which Node does not run again on its thread. */
@@ -75,7 +75,7 @@ async function answerOf({ ask }: Counter): Promise<number> {
 for (const [fault, cause] of [
   ['throws', /no database/],
   ['exits', /exited with code 7/],
-  ['throws later', /no database/],
+  ['exits later', /exited with code 7/],
 ] as const)
   t.test(`an import that ${fault} is tried again, beside a healthy actor`, async (t) => {
     const { system, events, attempts, until, setFault, ...definitions } = await setUp(t)
