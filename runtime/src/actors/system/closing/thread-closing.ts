@@ -48,8 +48,8 @@ export function serveClosing(host: Host): void {
     // A hook that runs already may be waiting for such a tell.
     if (endpoint.table.runsHooks(endpoint.index)) endpoint.channels.releaseParked()
     cutOffAt = endpoint.clock.now()
-    // A hook should not meet a half-changed state, so handlers and starts have a moment to end. What they send meanwhile
-    // is refused, which ends an actor that keeps telling itself.
+    // A hook should not meet a half-changed state, so handlers and starts have a moment to end. What they send
+    // meanwhile is refused, which ends an actor that keeps telling itself.
     let running = [...actors.values()].filter(isInUserCode)
     while (running.length > 0 && endpoint.clock.now() < cutOffAt + HANDLER_GRACE_MS) {
       await pause()
