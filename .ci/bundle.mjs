@@ -35,7 +35,7 @@ const THREAD_CHUNKS = Object.entries({
     'assert/dist/(assert|sometimes)',
     'ports/dist/(abort-outcome|backoff|duration|timer-heap)',
     'node-ports/dist/random',
-    'runtime/dist/(codec/codec|core/fifo|errors|hosting/node-doors|kinds|random/keyed-random|refs)',
+    'runtime/dist/(codec/codec|core/fifo|errors|hosting/node-doors|kinds|random/keyed-random|refs|threads/end-thread)',
   ],
   rings: [
     'sharedarraybuffer-ringbuffer/dist/(consumer|copy|layout|producer|wake)',
@@ -50,17 +50,18 @@ const THREAD_CHUNKS = Object.entries({
   'actor-values': [
     'runtime/dist/actors/(inference/(index|signature)|services/(service|thread-services))',
     'runtime/dist/actors/values/[\\w-]+',
-    'runtime/dist/actors/(api/(address|options)|definitions/definition|thread/(handler-deadline|stray-errors))',
+    'runtime/dist/actors/(api/(address|options|refusal-error)|definitions/definition|thread/(handler-deadline|stray-errors))',
     'runtime/dist/actors/scheduling/(async-context|time-limit)',
   ],
   'actor-host': [
     'runtime/dist/actors/transport/[\\w-]+',
-    'runtime/dist/actors/life/(cell|handler-context|handling|host|instance|second-state|starting|stopping|supervision|user-code)',
+    'runtime/dist/actors/life/(cell|handler-context|handling|host|instance|last-messages|lifecycle|second-state)',
+    'runtime/dist/actors/life/(starting|stopping|supervision|user-code)',
     'runtime/dist/actors/(api/actor-thread|definitions/(keys|plain-module)|scheduling/(run-queue|timers))',
     'runtime/dist/actors/delivery/(channels|dropped-messages|handler-call|mailbox|open-asks|outbox|watches)',
     'runtime/dist/actors/delivery/pools/(job-timeout|pool-intake)',
     'runtime/dist/actors/(imports/(importer|load-definition|source)|thread/(endpoint|local-peer))',
-    'runtime/dist/actors/system/(router|closing/thread-closing)',
+    'runtime/dist/actors/system/(router|closing/(activity|thread-closing))',
   ],
 }).map(([name, paths]) => {
   const pattern = new RegExp(`/(${paths.join('|')})\\.js$`)

@@ -12,30 +12,17 @@ function hookOf(type: 'heardStop' | 'heardRestart') {
   }
 }
 
-function define(hooks: object): ActorDefinition<unknown, SharedArrayBuffer> {
-  return actor('watcher', {
-    module: import.meta.url,
-    state: (account: SharedArrayBuffer): State => ({ account }),
-    terminated: hookOf('heardStop'),
-    ...hooks,
-    on: {
-      async watch(_, ref: Ref, restarts: boolean) {
-        if (restarts) this.watch(ref, { restarts })
-        else this.watch(ref)
-        // The answer shows that the watch has arrived.
-        await ref.ask.tick()
-      },
+export const watcher: ActorDefinition<unknown, SharedArrayBuffer> = actor('watcher', {
+  module: import.meta.url,
+  state: (account: SharedArrayBuffer): State => ({ account }),
+  terminated: hookOf('heardStop'),
+  restarted: hookOf('heardRestart'),
+  on: {
+    async watch(_, ref: Ref, restarts: boolean) {
+      if (restarts) this.watch(ref, { restarts })
+      else this.watch(ref)
+      // The answer shows that the watch has arrived.
+      await ref.ask.tick()
     },
-  })
-}
-
-function defineForAnyRelease(): ActorDefinition<unknown, SharedArrayBuffer> {
-  try {
-    return define({ restarted: hookOf('heardRestart') })
-  } catch {
-    // 0.8.0 refuses the hook. It then breaks the rule about restarts, and the other rules can still judge it.
-    return define({})
-  }
-}
-
-export const watcher: ActorDefinition<unknown, SharedArrayBuffer> = defineForAnyRelease()
+  },
+})

@@ -7,7 +7,7 @@ import { MAIN } from '../../thread/endpoint.ts'
 import { codeOf } from '../../values/thrown.ts'
 import type { SystemParts } from '../system.ts'
 import { type Activity, activityOf, areIdle } from './activity.ts'
-import { pause } from './closing-time.ts'
+import { pause } from './thread-closing.ts'
 
 type Limit = Pick<TimeLimit, 'hasPassed'>
 type Count = 'underWayOf' | 'unfinishedOf'

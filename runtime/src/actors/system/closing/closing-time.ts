@@ -6,13 +6,8 @@ import type { Endpoint } from '../../thread/endpoint.ts'
 
 /** After the timeout, a thread that does not answer within this time counts as blocked. */
 export const ANSWER_MS = 250
-/** How long a handler that has outlasted the timeout may still hold up the hooks. */
-export const HANDLER_GRACE_MS = 500
 /** What all steps together have beyond twice a given timeout. */
 const EXTRA_MS = 1250
-const POLL_MS_MIN = 2
-const POLL_MS_MAX = 100
-const LOOKS_PER_MS_OF_POLL = 25
 
 /** One for each system that closes. */
 export class ClosingTime {
@@ -69,10 +64,4 @@ export class ClosingTime {
     this.#endpoint.receiveAll()
     return Math.min(table.progressAt + this.stepMs, this.#endsAt) - clock.now()
   }
-}
-
-/** Between two looks at the threads. Each look reads all actors, so a long wait looks less often. */
-export function pause(looks = 0): Promise<void> {
-  const delayMs = Math.min(POLL_MS_MIN + Math.floor(looks / LOOKS_PER_MS_OF_POLL), POLL_MS_MAX)
-  return new Promise((resolve) => setTimeout(resolve, delayMs))
 }

@@ -5,8 +5,8 @@ import { serialOf } from '../../definitions/keys.ts'
 import { settlesWithin } from '../../scheduling/time-limit.ts'
 import { HASTY_CLOSE_MS } from '../../services/thread-services.ts'
 import type { ClosingParts, ClosingThreads } from './closing-threads.ts'
-import { ANSWER_MS, type ClosingTime, HANDLER_GRACE_MS } from './closing-time.ts'
-import type { HookedRoot } from './thread-closing.ts'
+import { ANSWER_MS, type ClosingTime } from './closing-time.ts'
+import { HANDLER_GRACE_MS, type HookedRoot } from './thread-closing.ts'
 
 /** One for each system that closes. */
 export class StopHooks {

@@ -11,7 +11,12 @@ import { HASTY_CLOSE_MS } from '../../services/thread-services.ts'
 import { MAIN, SERVICES_CLOSED } from '../../thread/endpoint.ts'
 import { STOP } from '../../transport/frames.ts'
 import { type Activity, activityOf } from './activity.ts'
-import { HANDLER_GRACE_MS, pause } from './closing-time.ts'
+
+/** How long a handler that has outlasted the timeout may still hold up the hooks. */
+export const HANDLER_GRACE_MS = 500
+const POLL_MS_MIN = 2
+const POLL_MS_MAX = 100
+const LOOKS_PER_MS_OF_POLL = 25
 
 /** An actor without a parent that has the hook `stop`, or a descendant with it. */
 export interface HookedRoot extends Target {
@@ -165,4 +170,10 @@ function abortSignals({ instance, children }: Cell): void {
 
 function hasHooks(actor: Cell): boolean {
   return actor.hasStopHook || [...(actor.children ?? [])].some(hasHooks)
+}
+
+/** Between two looks at the threads. Each look reads all actors, so a long wait looks less often. */
+export function pause(looks = 0): Promise<void> {
+  const delayMs = Math.min(POLL_MS_MIN + Math.floor(looks / LOOKS_PER_MS_OF_POLL), POLL_MS_MAX)
+  return new Promise((resolve) => setTimeout(resolve, delayMs))
 }
