@@ -150,7 +150,9 @@ const RULES: Readonly<Record<string, Rule>> = {
       const isRight = isRefused || (code === undefined ? thread !== 0 : code === 'ok' && !isAsk)
       if (!isRight)
         yield `the ${isAsk ? 'ask' : 'tell'} '${message}' to ${actor} has ended with ${code}`
-      if (isAsk ? ENDLESS_MESSAGES.includes(message) : code === 'ok') unreported++
+      // With a timeout of 0, an actor may stop before the asker's thread ends. That error is then the ask's report.
+      const isCutOffAsk = ENDLESS_MESSAGES.includes(message) && code !== 'ACTOR_DEAD'
+      if (isAsk ? isCutOffAsk : code === 'ok') unreported++
     }
     unreported -= (timeouts[0]?.dropped ?? 0) + history.events('deadLetter').length
     if (unreported > 0)
