@@ -52,8 +52,16 @@ t.test("a partition's code ends its thread, unless a plain handler may be the ca
 t.test('a thread ends at once if no state would be lost', async (t) => {
   const [partitions, stopping] = [start(), start()]
   partitions.blocked.partitionNames.add(COUNTER.name)
-  stopping.blocked.forceStop(COUNTER, new Promise(() => {}))
+  stopping.blocked.forceStop(COUNTER, new Promise(() => {}), () => t.fail('spared'))
   t.match([partitions.after(10_001), stopping.after(10_001)], [ENDS_AT_ONCE, ENDS_AT_ONCE])
+})
+
+t.test('a stop learns that its thread is spared for another actor', async (t) => {
+  const { blocked, after } = start()
+  let spared = 0
+  const other = { ...COUNTER, id: 'b', targets: [{ worker: 1, key: '2' }] }
+  blocked.forceStop(other, new Promise(() => {}), () => spared++)
+  t.same([after(10_001), spared], [undefined, 1])
 })
 
 t.test("the user's limits decide", async (t) => {

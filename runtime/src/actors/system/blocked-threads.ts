@@ -15,6 +15,11 @@ export const BLOCKED_MS = 10_000
 
 type MainThread = Pick<Endpoint, 'table' | 'clock' | 'handlerTimeoutMs' | 'report'>
 
+interface ForcedStop {
+  readonly address: Address
+  onSpared(): void
+}
+
 /** One for each system with worker threads. */
 export class BlockedThreads {
   /** The names of the definitions whose actors run partitions. */
@@ -22,8 +27,8 @@ export class BlockedThreads {
   readonly #main: MainThread
   readonly #directory: Directory
   readonly #blockedTimeoutMs: Millis | undefined
-  /** The actors and pools whose stop has run out of time, until that stop is over. */
-  readonly #forcedStops = new Set<Address>()
+  /** The stops that have run out of time, until they are over. */
+  readonly #forcedStops = new Set<ForcedStop>()
   /** The start of each thread's last reported silence. */
   readonly #reported = new Map<number, Millis>()
 
@@ -34,10 +39,11 @@ export class BlockedThreads {
     this.#blockedTimeoutMs = blockedTimeoutMs
   }
 
-  /** A stop has run out of time, and waits for threads that may be blocked. */
-  forceStop(address: Address, stopped: Promise<void>): void {
-    this.#forcedStops.add(address)
-    void stopped.then(() => this.#forcedStops.delete(address))
+  /** A stop has run out of time. `onSpared` is called while a thread that it waits for is blocked, and is not ended. */
+  forceStop(address: Address, stopped: Promise<void>, onSpared: () => void): void {
+    const stop = { address, onSpared }
+    this.#forcedStops.add(stop)
+    void stopped.then(() => this.#forcedStops.delete(stop))
   }
 
   /**
@@ -45,8 +51,7 @@ export class BlockedThreads {
    */
   mayBlock(worker: number): boolean {
     const { table, clock } = this.#main
-    const stopping = [...this.#forcedStops].flatMap(({ targets }) => targets)
-    if (stopping.some((target) => target.worker === worker)) return false
+    if (this.#stopsOn(worker).length > 0) return false
     const jobs = table.blockingJobsOf(worker)
     return jobs !== undefined && clock.now() < jobs.lastDueAt + GRACE_MS
   }
@@ -60,7 +65,14 @@ export class BlockedThreads {
     if (this.#reported.get(worker) !== sinceMs)
       this.#main.report({ type: 'workerBlocked', worker, blockedMs: Math.round(forMs), limitMs })
     this.#reported.set(worker, sinceMs)
+    for (const { onSpared } of this.#stopsOn(worker)) onSpared()
     return undefined
+  }
+
+  #stopsOn(worker: number): ForcedStop[] {
+    return [...this.#forcedStops].filter(({ address }) =>
+      address.targets.some((target) => target.worker === worker),
+    )
   }
 
   /** After an `await`, nothing shows whose code runs. If calls of both kinds are unfinished, the states count more. */
@@ -73,7 +85,7 @@ export class BlockedThreads {
 
   /** An actor that is being stopped by force has no state left to lose. */
   #hasPlainActors(worker: number): boolean {
-    const ending = new Set([...this.#forcedStops].map(keyOf))
+    const ending = new Set(this.#stopsOn(worker).map(({ address }) => keyOf(address)))
     return this.#directory
       .addressesOn(worker)
       .some((address) => !this.partitionNames.has(address.name) && !ending.has(keyOf(address)))

@@ -7,7 +7,7 @@ import type { Duration, Millis } from '@actorlog/ports'
 import { ActorError } from '../../errors.ts'
 import { THREADS_MAX } from '../../threads/topology.ts'
 import { isActorThread } from '../api/actor-thread.ts'
-import { type Address, keyOf } from '../api/address.ts'
+import { type Address, keyOf, labelOf } from '../api/address.ts'
 import type { ActorEvent } from '../api/events.ts'
 import {
   checkInteger,
@@ -379,7 +379,8 @@ export class System implements AsyncDisposable {
 
   /**
    * Stops an actor after the messages already sent from this thread; resolves when it has stopped. After `timeout` it
-   * is stopped without waiting for its handler or its hook `stop`.
+   * is stopped without waiting for its handler or its hook `stop`. If its thread stays blocked for 10 s, and has other
+   * plain actors, a call with a `timeout` rejects with ACTOR_HANDLER_TIMEOUT.
    */
   async stop(
     ref: Ref<unknown>,
@@ -404,8 +405,14 @@ export class System implements AsyncDisposable {
     limit.end()
     if (isInTime) return
     for (const { worker, key } of address.targets) endpoint.notify(worker, 'kill', key)
-    this.#workers.blocked?.forceStop(address, stopped)
-    await stopped
+    await new Promise<void>((resolve, reject) => {
+      void stopped.then(resolve)
+      this.#workers.blocked?.forceStop(address, stopped, () => {
+        if (options.timeout === undefined) return
+        const text = `${labelOf(address)} stops only when its blocked worker thread goes on. To end that thread, with the states of its other actors, call system.killWorker().`
+        reject(new ActorError('ACTOR_HANDLER_TIMEOUT', text, { outcome: 'unknown' }))
+      })
+    })
   }
 
   /** Only so many messages are ahead of a stop, so an actor that keeps taking messages will reach it. */

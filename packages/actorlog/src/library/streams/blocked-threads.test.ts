@@ -37,6 +37,16 @@ async function outcomeOf(begin: (scene: Scene) => Promise<unknown>) {
   return `${type} ${count}`
 }
 
+/** Stops an actor that blocks its thread, beside another actor. */
+async function stopBlocked(): Promise<void> {
+  const system = await System.start({ workers: 1, askTimeout: '4m' })
+  system.watch(() => {})
+  await system.spawn(plain, 'counter')
+  const other: Ref = await system.spawn(plain, 'other')
+  void other.tell.now()
+  await system.stop(other, { timeout: '1s' }).finally(() => system.close({ timeout: 0 }))
+}
+
 const besideEntity =
   (begin: (scene: Scene) => Promise<unknown>) =>
   async (scene: Scene): Promise<unknown> => {
@@ -59,8 +69,13 @@ t.test('plain code keeps its thread, and the code of an entity ends it', async (
     ({ entity }: Scene) => entity.tell.now(),
     ({ entity }: Scene) => entity.tell.later(),
   ]
+  const stopping = t.rejects(stopBlocked(), {
+    code: 'ACTOR_HANDLER_TIMEOUT',
+    message: /killWorker/,
+  })
   t.same(await Promise.all([...kept, ...ended].map(outcomeOf)), [
     ...kept.map(() => 'workerBlocked 5'),
     ...ended.map(() => 'workerDied 0'),
   ])
+  await stopping
 })

@@ -93,6 +93,42 @@ t.test('a replaced instance gives no answer that lacks a change of its successor
   }
 })
 
+t.test('a replaced instance tells nobody its old state', async (t) => {
+  await using older = await System.start({ workers: 0, cluster })
+  await using other = await System.start({ workers: 0, cluster })
+  older.watch(() => {})
+  const heard: number[] = []
+  const ear = await older.spawn(
+    actor('ear', { on: { hear: (_, n: number) => heard.push(n) } }),
+    'a',
+  )
+  const teller = actor('teller', {
+    journal: 'tellers',
+    state: () => ({ n: 0 }),
+    on: { add: (state) => ++state.n, report: (state) => void ear.tell.hear(state.n) },
+  })
+  const first = await older.spawn(teller, 'a')
+  await first.ask.add()
+  await (await other.spawn(teller, 'a')).ask.add()
+  await first.tell.report()
+  await older.terminated(first, { signal: AbortSignal.timeout(60_000) })
+  t.same(heard, [])
+})
+
+t.test('a read that cannot be confirmed fails, but its actor does not', async (t) => {
+  await using own = await System.start({ workers: 0, cluster })
+  const options = { journal: 'unconfirmed', state: () => ({ n: 0 }), on: { get: () => 0 } }
+  const ref = await own.spawn(actor('unconfirmed', options), 'a', { supervise: 'stop' })
+  {
+    const error = 'TOPIC_AUTHORIZATION_FAILED'
+    await using _ = await cluster.chaos.respond('DescribeTransactions', { error })
+    await using __ = await cluster.chaos.respond('Produce', { error })
+    const failure = await eventually(() => ref.ask.get().catch(String))
+    t.match(failure, /unknown whether a newer instance/)
+  }
+  t.equal(await ref.ask.get(), 0)
+})
+
 t.test('the confirmation of a read writes nothing', async (t) => {
   await using own = await System.start({ workers: 0, cluster })
   const options = { journal: 'read', state: () => ({ n: 0 }), on: { get: () => 0 } }
