@@ -56,6 +56,7 @@ export class System extends ActorSystem {
   /** By member, for a system with a state directory that has not warned of the limit on open files. */
   #partitionsOnDisk: Map<string, number> | undefined
   #caller: Caller | undefined
+  #isReleased = false
   readonly #readers = new WeakMap<object, StateReader>()
 
   /**
@@ -82,6 +83,9 @@ export class System extends ActorSystem {
     const system = new System(
       await startParts(options, access, access?.systemId, inheritsPreloads, access?.breakpointMs),
     )
+    system.thread.onClose(async () => {
+      system.#isReleased = true
+    })
     if (stateDir !== undefined) system.#partitionsOnDisk = new Map()
     if (connection !== undefined) onDemand.connectMainThread(system.thread, connection)
     return system
@@ -152,9 +156,7 @@ export class System extends ActorSystem {
 
   /** The entity with this id. This system need not run its kind. */
   entity<Messages>(definition: EntityDefinition<Messages>, id: string): EntityRef<Messages> {
-    this.checkOpen()
-    this.#caller ??= onDemand.Caller.of(this.thread)
-    return onDemand.refOf(this.#caller, definition, id)
+    return onDemand.refOf(this.#openCaller(), definition, id)
   }
 
   /** The run of a workflow with this id, whether it was started or not. This system need not run the workflow. */
@@ -162,9 +164,14 @@ export class System extends ActorSystem {
     definition: WorkflowDefinition<Input, Result, Signals>,
     id: string,
   ): WorkflowRef<Input, Result, Signals> {
-    this.checkOpen()
+    return onDemand.workflowRefOf(this.thread, this.#openCaller(), definition, id)
+  }
+
+  /** The handlers and hooks that `close` lets finish may still call entities. */
+  #openCaller(): Caller {
+    if (this.#isReleased) this.checkOpen()
     this.#caller ??= onDemand.Caller.of(this.thread)
-    return onDemand.workflowRefOf(this.thread, this.#caller, definition, id)
+    return this.#caller
   }
 
   /** A page of the committed runs. No process needs to run the workflow. Each call reads its whole changelog. */
@@ -251,6 +258,10 @@ export class System extends ActorSystem {
   protected override get defaultCloseTimeoutMs(): number {
     const wanted = [...this.#members.values()].map(({ stopTimeoutMs }) => stopTimeoutMs)
     return Math.max(super.defaultCloseTimeoutMs, Math.max(...wanted) + LEAVE_MS_MAX)
+  }
+
+  protected override async flushTells(): Promise<void> {
+    if (this.#caller?.hasTells === true) await this.#caller.drain(DRAIN_MS)
   }
 
   protected override async quiesce(timeoutMs: number): Promise<void> {

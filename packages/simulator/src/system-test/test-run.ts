@@ -242,7 +242,7 @@ export class TestRun implements RunState {
       },
       stateDir,
       services: this.#settings.services ?? [],
-      stopOrder: this.#settings.stopOrder ?? 'reverse',
+      ...(this.#settings.stopOrder && { stopOrder: this.#settings.stopOrder }),
       ...(askTimeoutMs === undefined ? {} : { askTimeout: askTimeoutMs }),
       ...(handlerTimeoutMs === undefined ? {} : { handlerTimeout: handlerTimeoutMs }),
     })

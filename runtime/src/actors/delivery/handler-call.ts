@@ -107,6 +107,10 @@ export class HandlerCall {
   outbox: Outbox | undefined
   /** The state before the handler, if the guard compares this call. */
   before: Contents | undefined
+  /** Of a plain async handler: see `asyncIdOfLatestCall`. */
+  asyncId: number | undefined
+  /** Ends the wait for an async handler with an error. */
+  interrupt: ((error: unknown) => void) | undefined
   /** Takes an async handler out of the thread's table. */
   uncount: (() => void) | undefined
   /** An error of ours that ends the handler but is no failure of the actor, with the answer in its place. */

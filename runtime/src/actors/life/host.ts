@@ -3,7 +3,7 @@ import type { Random } from '@actorlog/ports'
 import type { StopReason } from '../api/stop-reason.ts'
 import { type AnyDefinition, isDefinition } from '../definitions/definition.ts'
 import { STOPPED } from '../delivery/dropped-messages.ts'
-import { drop } from '../delivery/handler-call.ts'
+import { drop, isCausedByEnd } from '../delivery/handler-call.ts'
 import type { Envelope } from '../delivery/mailbox.ts'
 import { PoolIntake } from '../delivery/pools/pool-intake.ts'
 import type { Endpoint, Receiver } from '../thread/endpoint.ts'
@@ -175,6 +175,21 @@ export class Host implements Receiver {
   selfAskerOf(key: string): Cell | undefined {
     const actor = this.actors.get(key)
     return actor?.mayAskItself === true ? actor : undefined
+  }
+
+  /** Fails the waiting handler that has this async id. False if there is none. */
+  interrupt(asyncId: number, error: unknown): boolean {
+    for (const { currentCall } of this.actors.values()) {
+      if (currentCall?.asyncId !== asyncId) continue
+      currentCall.interrupt?.(error)
+      return true
+    }
+    return false
+  }
+
+  /** When the system ends, the asks of background loops reject. */
+  expects(error: unknown): boolean {
+    return this.isStopping && isCausedByEnd(error)
   }
 
   wake(pool: string): void {

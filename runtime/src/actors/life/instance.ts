@@ -44,6 +44,11 @@ export class Instance {
     return this.cell.instance !== this
   }
 
+  /** Whether its end would cancel a timer or a watch. */
+  get expectsMessages(): boolean {
+    return (this.#timers?.size ?? 0) > 0 || this.watches !== undefined
+  }
+
   /** The call that the running code belongs to. */
   get call(): HandlerCall | undefined {
     const { aside, currentCall } = this.cell

@@ -59,8 +59,8 @@ export function fail(
 export function undoChanges(instance: Instance, handler: string, refusal: Error): void {
   const { cell } = instance
   const lostStates = statesOf(cell)
-  if (lostStates > 0) {
-    const text = `${labelOf(cell.parts.address)} restarts, because '${handler}' had changed the state before it refused.`
+  if (instance.expectsMessages || (cell.children?.size ?? 0) > 0) {
+    const text = `${labelOf(cell.parts.address)} restarts, because '${handler}' had changed the state before it refused. That ends its timers, watches and children, so refuse first.`
     cell.report(handler, new ActorError('ACTOR_FAILED', text), false, lostStates)
   }
   instance.reason = { type: 'failed', error: refusal }

@@ -13,6 +13,7 @@ class EmptyContext extends AsyncResource {
 
 const create = (): AsyncResource => new EmptyContext(TYPE)
 const empty = create()
+let latestCallId = 0
 
 /** Calls `work` in a new, empty context: a shared one would keep what `enterWith` puts into it. */
 export function inEmptyContext<Result>(work: () => Result): Result {
@@ -26,5 +27,14 @@ export function callInNewContext(
   state: unknown,
   args: unknown[],
 ): unknown {
-  return create().runInAsyncScope(handler, self, state, ...args)
+  const context = create()
+  latestCallId = context.asyncId()
+  return context.runInAsyncScope(handler, self, state, ...args)
+}
+
+/**
+ * The async id of the latest `callInNewContext`. It is the trigger id of each callback that the handler itself has set.
+ */
+export function asyncIdOfLatestCall(): number {
+  return latestCallId
 }

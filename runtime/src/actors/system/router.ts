@@ -6,7 +6,6 @@ import type { Context } from '../../context.ts'
 import { type ActorKind, type AnyKind, actorKind } from '../../kinds.ts'
 import type { EarlierDeaths } from '../definitions/fatal-calls.ts'
 import { contentsOf } from '../definitions/plain-module.ts'
-import { isCausedByEnd } from '../delivery/handler-call.ts'
 import { Importer } from '../imports/importer.ts'
 import { DefinitionLoader } from '../imports/load-definition.ts'
 import { plainSourceOf, type Source } from '../imports/source.ts'
@@ -60,8 +59,7 @@ class Router implements Actor<object> {
     process.on('exit', () => peers.flush())
     const host = new Host(endpoint, context.random)
     serveClosing(host)
-    // When the system ends, the asks of background loops reject.
-    reportUntracedErrors(endpoint, (error) => host.isStopping && isCausedByEnd(error))
+    reportUntracedErrors(endpoint, host)
     const importer = new Importer(host, new DefinitionLoader(tsx, endpoint.userServices))
     serveSpawns(host, importer)
     endpoint.serve('contents', async (_, module: string) =>

@@ -93,8 +93,9 @@ export interface SystemOptions {
    */
   readonly sameAsExport?: readonly AnyDefinition[]
   /**
-   * How the hooks `stop` run at `close`. By default, `'reverse'`, definitions take turns, the latest first.
-   * With `'together'` all share one turn, which is quicker, but a hook can then use no actor that has a hook too.
+   * How the hooks `stop` run at `close`. By default, definitions take turns, the latest first. With `'reverse'`, each
+   * actor or pool has a turn of its own, which takes longer. With `'together'`, all share one turn, so a hook can use
+   * no actor that has a hook too.
    */
   readonly stopOrder?: 'together' | 'reverse'
 }
@@ -146,7 +147,7 @@ export interface SystemParts {
   readonly directory: Directory
   /** The least of the default timeouts, so that a thread may stand at a breakpoint. */
   readonly breakpointMs: Millis
-  readonly stopOrder: NonNullable<SystemOptions['stopOrder']>
+  readonly stopOrder: SystemOptions['stopOrder']
 }
 
 /** Only a worker waits with these, since a test may reset its modules or mock `fs` before it starts a system. */
@@ -515,6 +516,9 @@ export class System implements AsyncDisposable {
   /** The first step of `close`, for a subclass whose actors never become idle by themselves. */
   protected async quiesce(_timeoutMs: Millis): Promise<void> {}
 
+  /** After the last handler and hook of `close`, for a subclass that stores messages. */
+  protected async flushTells(): Promise<void> {}
+
   protected checkOpen(): void {
     if (this.#closing !== undefined) throw closedError()
   }
@@ -634,6 +638,7 @@ export class System implements AsyncDisposable {
       inline: this.#inline,
       directory: this.#directory,
       stopOrder: this.#stopOrder,
+      flushTells: () => this.flushTells(),
       hasSpawnedInline: () => this.#hasSpawnedInline,
       quiesce: (timeoutMs) => this.quiesce(timeoutMs),
     }
@@ -707,8 +712,8 @@ export async function startParts(
       : Math.min(TIMER_MS_MAX, limitOf(options.blockedTimeout, 'blockedTimeout'))
   if (blockedTimeoutMs !== undefined && blockedTimeoutMs < BLOCKED_TIMEOUT_MS_MIN)
     throw invalid(`'blockedTimeout' must be at least ${BLOCKED_TIMEOUT_MS_MIN} ms.`)
-  const { resourceLimits, services = [], stopOrder = 'reverse' } = options
-  if (stopOrder !== 'together' && stopOrder !== 'reverse')
+  const { resourceLimits, services = [], stopOrder } = options
+  if (stopOrder !== undefined && stopOrder !== 'together' && stopOrder !== 'reverse')
     throw invalid("'stopOrder' takes 'together' or 'reverse'.")
   checkProviders(services)
   const rules = new hosting.CallerThreadRules(services, options.sameAsExport ?? [])

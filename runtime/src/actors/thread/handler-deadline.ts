@@ -18,7 +18,7 @@ export type SettledLate = (failure: { readonly error: unknown } | undefined) => 
 
 /** Keeps the end of the chain of promises behind the handler that it waits for. */
 export interface Awaiter {
-  noteAwaited(awaited: Promise<void>): void
+  noteAwaited(awaited: Promise<void>, interrupt: (error: unknown) => void): void
 }
 
 /** Settles as `result` does, or rejects with a HandlerTimeout; then `settledLate` is told how `result` settles. */
@@ -48,7 +48,7 @@ export function withDeadline<Result>(
         else reject(error)
       },
     )
-    awaiter?.noteAwaited(awaited)
+    awaiter?.noteAwaited(awaited, reject)
   })
 }
 

@@ -77,3 +77,19 @@ t.test('a broken invariant of the library is no stray error, and ends its thread
   await ref.ask.invariant()
   t.match(await event, { type: 'workerDied', reason: /the library is in order/ })
 })
+
+t.test(
+  'a callback that throws fails the waiting handler that has set it, and no other',
+  async (t) => {
+    await using system = await System.start({ workers: 1 })
+    system.watch(() => {})
+    const pool: Ref = await system.pool(careless, 'pool', { size: 2 })
+    const jobs = ['1', '{bad', '2', '3'].map((text) => pool.ask.parse(text))
+    t.match(await Promise.allSettled(jobs), [
+      { value: 1 },
+      { reason: { code: 'ACTOR_FAILED', cause: { name: 'SyntaxError' } } },
+      { value: 2 },
+      { value: 3 },
+    ])
+  },
+)

@@ -1,7 +1,7 @@
 // Keeps an unhandled rejection or an uncaught exception from ending a thread, and with it the work of all other actors.
 // Only the asynchronous context shows whose error it is. Following that context slows down every promise of the thread,
 // so the handlers of plain actors are not traced.
-import { AsyncLocalStorage } from 'node:async_hooks'
+import { AsyncLocalStorage, triggerAsyncId } from 'node:async_hooks'
 import { AssertionError } from '@actorlog/assert'
 import { endThread } from '../../threads/end-thread.ts'
 import type { Thread } from '../definitions/extension.ts'
@@ -62,15 +62,23 @@ export function traceHandler(
   })
 }
 
+/** What the actors of a thread know of an error that is not traced. */
+interface PlainActors {
+  interrupt(asyncId: number, error: unknown): boolean
+  expects(error: unknown): boolean
+}
+
 /** For a worker. On the main thread, an error that is not traced may be the application's own. */
 export function reportUntracedErrors(
   thread: Pick<Thread, 'index' | 'report'>,
-  isExpected: (error: unknown) => boolean,
+  actors: PlainActors,
 ): void {
   const report = (handler: string, error: unknown): void => {
     // A bug of the library may have left any actor of the thread in disorder.
     if (error instanceof AssertionError) endThread(error)
-    if (isExpected(error)) return
+    // A callback that has thrown may have been the one to settle its handler's promise.
+    if (handler === 'uncaughtException' && actors.interrupt(triggerAsyncId(), error)) return
+    if (actors.expects(error)) return
     const id = `${thread.index}`
     thread.report({ type: 'actorFailed', name: 'worker', id, handler, error, isAsk: false })
   }

@@ -109,7 +109,7 @@ export interface LifePlan {
   readonly death:
     | { readonly worker: number; readonly tells: number; readonly how: 'kill' | 'exit' }
     | undefined
-  readonly stopOrder: 'together' | 'reverse'
+  readonly stopOrder: 'together' | 'reverse' | 'default'
   readonly closeTimeoutMs: number
   /** Without it, `closeTimeoutMs` is the default. */
   readonly isTimeoutGiven: boolean
@@ -180,7 +180,7 @@ export function lifePlanOf(
       restarts: random.chance(0.7),
     })),
     death: random.chance(0.3) && !hasFakeTimers && death.worker > 0 ? death : undefined,
-    stopOrder: random.pick(['together', 'reverse', 'reverse'] as const),
+    stopOrder: random.pick(['together', 'default', 'reverse'] as const),
     closeTimeoutMs,
   }
   const isTimeoutGiven = random.chance(0.3) || closeTimeoutMs !== 5000
@@ -195,7 +195,7 @@ export function lifePlanOf(
     isTimeoutGiven,
     // A given timeout may end the turns early, and a hook that is held up misses its turn.
     hasStoreHook:
-      plan.stopOrder === 'reverse' &&
+      plan.stopOrder !== 'together' &&
       !roles.some(
         ({ hook, openWork }) => (hook === 'hang' && isTimeoutGiven) || STALLING.includes(openWork),
       ),

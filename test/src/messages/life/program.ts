@@ -26,7 +26,7 @@ export async function runProgram(plan: LifePlan, account: SharedArrayBuffer): Pr
   const outages = new Int32Array(new SharedArrayBuffer(4))
   const system = await System.start({
     workers: plan.workers,
-    stopOrder: plan.stopOrder,
+    ...(plan.stopOrder !== 'default' && { stopOrder: plan.stopOrder }),
     services: [Database.withSettings(outages)],
     // On virtual threads, no stack shows which module has made a definition.
     sameAsExport: [

@@ -173,6 +173,10 @@ export class Caller implements Sender {
     })
   }
 
+  get hasTells(): boolean {
+    return [...this.#calls.values()].some(({ request }) => !request.isAsk)
+  }
+
   /** Waits until no call is open, at most `timeoutMs`. */
   async drain(timeoutMs: number): Promise<void> {
     if (this.#calls.size === 0) return

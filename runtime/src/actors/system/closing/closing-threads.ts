@@ -17,6 +17,7 @@ export interface ClosingParts
   extends Pick<SystemParts, 'endpoint' | 'workers' | 'inline' | 'directory' | 'stopOrder'> {
   hasSpawnedInline(): boolean
   quiesce(timeoutMs: Millis): Promise<void>
+  flushTells(): Promise<void>
 }
 
 /** One for each system that closes. */

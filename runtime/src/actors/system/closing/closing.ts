@@ -94,6 +94,7 @@ export class Closing {
   async #stopRest(limit: TimeLimit): Promise<void> {
     await this.#threads.callAll('stopActors')
     await this.#threads.drain(limit, 'unfinishedOf')
+    await this.#parts.flushTells()
     await this.#threads.callAll('close')
   }
 

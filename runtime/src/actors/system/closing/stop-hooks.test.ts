@@ -20,6 +20,7 @@ for (const workers of [0, 2])
 
 for (const [options, expected] of [
   [{}, 'b2 b1 end end a2 a1 end end'],
+  [{ stopOrder: 'reverse' }, 'a2 end b2 end b1 end a1 end'],
   [{ stopOrder: 'together' }, 'a2 b2 b1 a1 end end end end'],
 ] as const)
   t.test(`the hooks run in the order ${expected}`, async (t) => {

@@ -121,7 +121,8 @@ export class StopHooks {
 function turnsOf(roots: readonly HookedRoot[], order: ClosingParts['stopOrder']): HookedRoot[][] {
   const turns = new Map<string, HookedRoot[]>()
   for (const root of roots.toSorted((a, b) => serialOf(a.key) - serialOf(b.key))) {
-    const name = order === 'together' ? '' : root.name
+    const name =
+      order === undefined ? root.name : order === 'reverse' ? (root.pool ?? root.key) : ''
     const turn = turns.get(name) ?? []
     turn.push(root)
     turns.set(name, turn)

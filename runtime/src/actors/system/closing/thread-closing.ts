@@ -21,6 +21,8 @@ const LOOKS_PER_MS_OF_POLL = 25
 /** An actor without a parent that has the hook `stop`, or a descendant with it. */
 export interface HookedRoot extends Target {
   readonly name: string
+  /** The key of the pool that it is a member of. */
+  readonly pool: string | undefined
 }
 
 /** What a thread has not finished, by names. */
@@ -70,7 +72,12 @@ export function serveClosing(host: Host): void {
     for (const root of host.roots) if (!hasHooks(root)) abortSignals(root)
     return host.roots
       .filter(hasHooks)
-      .map(({ parts: { key, address } }) => ({ worker: endpoint.index, key, name: address.name }))
+      .map(({ parts: { key, address, pool } }) => ({
+        worker: endpoint.index,
+        key,
+        name: address.name,
+        pool,
+      }))
   })
   endpoint.serve('stopActors', async (_, keys?: string[]) => {
     const chosen = keys?.flatMap((key) => actors.get(key) ?? []) ?? host.roots.reverse()
