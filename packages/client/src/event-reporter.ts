@@ -129,7 +129,7 @@ function summaryOf(
   const others = isShared ? ' and others' : ''
   switch (event?.type) {
     case 'recordsLate':
-      return `the processor '${event.processor}'${others} dropped ${count} more late record${s} of ${event.topic}${others} ${SINCE}`
+      return `the processor '${event.processor}'${others} got ${count} more late record${s} of ${event.topic}${others} ${SINCE}`
     case 'lookupsLate':
       return `the processor '${event.processor}'${others} made ${count} more lookup${s} further back than the history of the table '${event.topic}'${others} ${SINCE}`
     case 'lookupsIncomplete':

@@ -237,7 +237,7 @@ t.test('what warnings leave out is summed up after a minute, and at the close', 
     events.emit({ type: 'offsetReset', message: `reset ${count}`, reason: 'truncated', ...offsets })
   }
   const sums = (count: number, last: number, resets: string) => [
-    `the processor 'totals' dropped ${count} more late records of sales since the last such warning`,
+    `the processor 'totals' got ${count} more late records of sales since the last such warning`,
     `the processor 'totals' made ${count} more lookups further back than the history of the table 'sales' since the last such warning`,
     `the processor 'totals' made ${count} more lookups that may have missed a value of the table 'sales' since the last such warning; the last time: gone ${last}`,
     `${count} more offsets of sales skipped since the last such warning; the last time: skipped ${last}`,

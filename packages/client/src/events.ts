@@ -78,7 +78,7 @@ export interface RecordsSkippedEvent {
   readonly to: bigint
 }
 
-/** A processor has dropped records, because their window had closed. */
+/** A processor has put records among its dead letters, because their window had closed. */
 export interface RecordsLateEvent {
   /** Tells this event from the others. */
   readonly type: 'recordsLate'
@@ -92,7 +92,7 @@ export interface RecordsLateEvent {
   readonly partition: number
   /** The offset of the first of them. */
   readonly offset: bigint
-  /** The number of records that were dropped. */
+  /** The number of late records. */
   readonly count: number
 }
 

@@ -543,14 +543,9 @@ export function limitSections(): Section[] {
           '`processor` throws',
         ],
         [
-          'Earlier processors that a window waits for without `filledBy`',
-          count('packages/streams/src/processor/guessed/guessed-writers.ts', 'UPSTREAM_MAX'),
-          'The records of a further processor may be late',
-        ],
-        [
-          'Processors that fill a table, and that a lookup waits for',
-          count('packages/streams/src/processor/tables/table-reader.ts', 'FILLERS_MAX'),
-          'A further processor is not waited for',
+          'Former values that a table keeps for blocked keys',
+          size('packages/streams/src/processor/tables/table-reader.ts', 'BLOCKED_HISTORY_BYTES'),
+          'A warning, and the lookups of those keys may find later values',
         ],
         [
           'Missed intervals that `every` makes up for',

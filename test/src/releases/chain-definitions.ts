@@ -17,14 +17,17 @@ export const CHAIN_TOPICS: readonly string[] = ['sales', 'tidied', 'passed']
 const DAY = Date.UTC(2024, 4, 1)
 const MINUTE = 60_000
 
-/** `suffix` and `options` are for the later two processors and their outputs. */
+/** `suffix` and `options` are for the later two processors and their outputs. Release 0.4.0 had no `filledBy`. */
 export function chainOf(
   { processor, topic, codec }: Library,
+  isDeclared = false,
   suffix = '',
   options: { readonly timestamp?: 'carried' } = {},
 ): ProcessorDefinition[] {
   const salesIn = (name: string) => topic(name, { key: codec.string, value: codec.json<Sale>() })
   const [sales, tidied, passed] = [salesIn('sales'), salesIn('tidied'), salesIn(`passed${suffix}`)]
+  const from = <T>(topic: T, filledBy: string): T =>
+    isDeclared ? ({ topic, filledBy } as T) : topic
   return [
     processor('tidy', {
       input: sales,
@@ -35,13 +38,13 @@ export function chainOf(
     }),
     processor(`pass${suffix}`, {
       ...options,
-      input: tidied,
+      input: from(tidied, 'tidy'),
       process(_, { key, value, partition }) {
         this.send(passed, { key, value, partition })
       },
     }),
     processor(`hours${suffix}`, {
-      input: passed,
+      input: from(passed, `pass${suffix}`),
       idleTimeout: 500,
       window: { size: '1h' },
       state: (): { ids: number[] } => ({ ids: [] }),

@@ -7,7 +7,6 @@ import { Cluster, codec, topic } from 'actorlog'
 import { processor, System } from 'actorlog/actors'
 import t from 'tap'
 import { temporaryFolder } from '../scenarios/temporary-folder.ts'
-import { UNDECLARED } from '../streams/fixtures/chain-parts.ts'
 import { FOREVER } from './actor-definitions.ts'
 import { chainOf, finish, totalsIn } from './chain-definitions.ts'
 
@@ -28,8 +27,8 @@ t.test('the chain of 0.4.0', async (t) => {
   })
   await using system = await System.start({ workers: 0, cluster })
   const warnings: string[] = []
-  process.on('warning', ({ message }) => UNDECLARED.test(message) || warnings.push(message))
-  await Promise.all(chainOf(library).map((definition) => system.run(definition)))
+  process.on('warning', ({ message }) => warnings.push(message))
+  await Promise.all(chainOf(library, true).map((definition) => system.run(definition)))
   const expected: string[] = JSON.parse(readFileSync(fileOf('chain.expected.json'), 'utf8'))
   t.same(await finish(cluster, 'totals', expected.length), expected, 'has the same results')
   t.equal(warnings.length, 1)
@@ -39,7 +38,7 @@ t.test('the chain of 0.4.0', async (t) => {
     { name: 'passed-2', partitions: 2, config: FOREVER },
     { name: 'totals-2', partitions: 1, config: FOREVER },
   ])
-  const later = chainOf(library, '-2', { timestamp: 'carried' }).slice(1)
+  const later = chainOf(library, true, '-2', { timestamp: 'carried' }).slice(1)
   await Promise.all(later.map((definition) => system.run(definition)))
   t.same(
     await totalsIn(cluster, 'totals-2', expected.length),

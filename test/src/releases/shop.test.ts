@@ -11,14 +11,9 @@ import { orderTheRest, shopOf, totalsOf } from './shop-definitions.ts'
 
 t.setTimeout(300_000)
 
-// Release 0.5.0 had no `filledBy`, so its shop is continued both as it was and with the declarations added.
-const shops = [
-  { release: '0.5.0', isDeclared: false },
-  ...releasesWith('shop.tar.gz').map((release) => ({ release, isDeclared: true })),
-]
-
-for (const { release, isDeclared } of shops)
-  t.test(`the shop of ${release}, ${isDeclared ? 'declared' : 'undeclared'}`, async (t) => {
+// Release 0.5.0 had no `filledBy`, so its shop has stored guesses, and is continued with the declarations added.
+for (const release of releasesWith('shop.tar.gz'))
+  t.test(`the shop of ${release}`, async (t) => {
     const expected = JSON.parse(readFileSync(releaseFile(release, 'shop.expected.json'), 'utf8'))
     const parent = temporaryFolder(t)
     execFileSync('tar', ['-xzf', releaseFile(release, 'shop.tar.gz'), '-C', parent])
@@ -33,11 +28,7 @@ for (const { release, isDeclared } of shops)
     system.watch((event) => event.type === 'actorFailed' && failures.push(event))
     const hasEntity = !['0.5.0', '0.6.0'].includes(release)
     // The later stages come first, and so have to wait for the earlier ones.
-    for (const definition of shopOf(
-      { processor, entity, codec, topic },
-      isDeclared,
-      hasEntity,
-    ).reverse())
+    for (const definition of shopOf({ processor, entity, codec, topic }, true, hasEntity).reverse())
       await system.run(definition)
     await orderTheRest(cluster)
     t.same(await totalsOf(cluster), expected)

@@ -57,50 +57,65 @@ async function firstOf({ cluster }: TestSystem, count: number, topic = Routes): 
 
 const north = (count: number) => Array(count).fill('NORTH')
 
+const after = (filledBy: unknown) => ({ input: { topic: Tidied, filledBy } })
+const TIDY = { filledBy: 'tidy' }
+
 const FILLERS = {
   'a map': [tidying()],
   'a new key': [tidying('tidy', Signups, Customers, { keyBy: ({ key }: { key: string }) => key })],
-  'the first of two': [tidying('tidy', Signups, Tidied), tidying('second', Tidied, Customers)],
+  'the first of two': [
+    tidying('tidy', Signups, Tidied),
+    tidying('second', Tidied, Customers, after('tidy')),
+  ],
 }
 for (const [name, [first = tidying(), ...others]] of Object.entries(FILLERS))
   t.test(`a lookup waits while its table's processor is down: ${name}`, (t) => {
     const warnings = warningsOf(t)
-    return runSystemTest({ run: [routing(), ...others], topics }, async (test) => {
-      const job = await test.system.run(first)
-      await signUpAndOrder(test, 'first')
-      t.same(await firstOf(test, 1), north(1), 'the table is empty at the start')
-      await job.close()
-      await signUpAndOrder(test, 'a', 'b', 'c')
-      await pause(test, 9000)
-      t.same(warnings, [])
-      await pause(test, 50_000)
-      t.match(warnings, [/'tidy' is behind and makes no progress, and the lookups of .*'route'/])
-      await test.system.run(first)
-      t.same(await firstOf(test, 4), north(4))
+    return runSystemTest(
+      { run: [routing({ filledBy: others[0] ?? first }), ...others], topics },
+      async (test) => {
+        const job = await test.system.run(first)
+        await signUpAndOrder(test, 'first')
+        t.same(await firstOf(test, 1), north(1), 'the table is empty at the start')
+        await job.close()
+        await signUpAndOrder(test, 'a', 'b', 'c')
+        await pause(test, 9000)
+        t.same(warnings, [])
+        await pause(test, 50_000)
+        t.match(warnings, [/'tidy' is behind and makes no progress, and the lookups of .*'route'/])
+        await test.system.run(first)
+        t.same(await firstOf(test, 4), north(4))
 
-      const { clock } = test.cluster.doors
-      const beganAt = clock.now()
-      await signUpAndOrder(test, 'live')
-      t.same(await firstOf(test, 5), north(5))
-      t.ok(clock.now() - beganAt < 2000, 'it does not wait for transaction markers to be passed')
-    })
+        const { clock } = test.cluster.doors
+        const beganAt = clock.now()
+        await signUpAndOrder(test, 'live')
+        t.same(await firstOf(test, 5), north(5))
+        t.ok(clock.now() - beganAt < 2000, 'it does not wait for transaction markers to be passed')
+      },
+    )
   })
 
-t.test('a lookup goes on when the group of a retired processor is deleted', (t) =>
-  runSystemTest({ run: [routing()], topics }, async (test) => {
-    const job = await test.system.run(tidying())
+t.test("a table's unnamed writer fails the processor, until 'noWaitFor' names it", (t) =>
+  runSystemTest({ topics }, async (test) => {
+    const tidy = await test.system.run(tidying())
     await signUpAndOrder(test, 'first')
-    await firstOf(test, 1)
-    await job.close()
+    await firstOf(test, 1, Customers)
+    await tidy.close()
     await signUpAndOrder(test, 'second')
+    const job = await test.system.run(routing())
     await pause(test, 10_000)
-    await test.cluster.admin.deleteGroups(['tidy'])
+    t.match(test.events.find((it) => it.type === 'actorFailed')?.error, {
+      message:
+        /in 'tables':\n.*'customers', filledBy: 'tidy' .*\n.*'customers', noWaitFor: 'tidy' /,
+    })
+    await job.close()
+    await test.system.run(routing({ noWaitFor: 'tidy' }))
     t.same(await firstOf(test, 2), ['NORTH', 'unknown'])
   }),
 )
 
 t.test("a lookup goes on when its processor's input is created again", (t) =>
-  runSystemTest({ run: [routing()], topics }, async (test) => {
+  runSystemTest({ run: [routing(TIDY)], topics }, async (test) => {
     const job = await test.system.run(tidying())
     await signUpAndOrder(test, 'first')
     await firstOf(test, 1)
@@ -121,7 +136,7 @@ t.test('a lookup waits for a key that its processor tries again', (t) => {
       this.send(Customers, { key, value: value.toUpperCase() })
     },
   })
-  return runSystemTest({ run: [flaky, routing()], topics }, async (test) => {
+  return runSystemTest({ run: [flaky, routing(TIDY)], topics }, async (test) => {
     await signUpAndOrder(test, 'first', 'flaky')
     t.same(await firstOf(test, 2), north(2))
   })
@@ -155,7 +170,7 @@ t.test('a lookup waits for a window that only an idle partition holds open', (t)
       this.send(Customers, { key, value: `${count}` })
     },
   })
-  return runSystemTest({ run: [counting, routing()], topics, now: EVENING }, async (test) => {
+  return runSystemTest({ run: [counting, routing(TIDY)], topics, now: EVENING }, async (test) => {
     const send = (topic: Topic<string, string>, minute: number) =>
       test.cluster
         .producer()
@@ -169,7 +184,11 @@ t.test('a lookup waits for a window that only an idle partition holds open', (t)
 })
 
 t.test('a lookup does not wait for a window that needs further records', (t) => {
-  const counting = (name: string, input: typeof Orders, output: typeof Orders) =>
+  const counting = (
+    name: string,
+    input: typeof Orders | { topic: typeof Orders; filledBy: string },
+    output: typeof Orders,
+  ) =>
     processor(name, {
       input,
       window: { size: '1m' },
@@ -179,7 +198,11 @@ t.test('a lookup does not wait for a window that needs further records', (t) => 
         this.send(output, { key, value: `${count}` })
       },
     })
-  const run = [counting('a', Signups, Tidied), counting('b', Tidied, Customers), routing()]
+  const run = [
+    counting('a', Signups, Tidied),
+    counting('b', { topic: Tidied, filledBy: 'a' }, Customers),
+    routing({ filledBy: 'b' }),
+  ]
   return runSystemTest({ run, topics, now: EVENING }, async (test) => {
     const producer = test.cluster.producer()
     for (let minute = 0; minute < 10; minute++)
@@ -194,7 +217,7 @@ t.test('a lookup does not wait for a window that needs further records', (t) => 
 })
 
 t.test("a lookup does not wait for an aborted transaction in its processor's input", (t) => {
-  const run = [tidying('tidy', Signups, Customers, { idleTimeout: '1h' }), routing()]
+  const run = [tidying('tidy', Signups, Customers, { idleTimeout: '1h' }), routing(TIDY)]
   return runSystemTest({ run, topics }, async (test) => {
     await signUpAndOrder(test, 'a')
     await firstOf(test, 1)
@@ -224,18 +247,17 @@ t.test('a processor that starts long after the lookups', async (t) => {
   const warnings = warningsOf(t)
   t.same(await routes({ filledBy: tidy }), north(2), "is waited for with 'filledBy'")
   t.match(warnings.splice(0), [/^The processor 'tidy' has not started, .* lookups of .*'route'/])
-  t.same(await routes({}), ['unknown', 'unknown'])
-  t.match(warnings, [/was looked up before the processor 'tidy' had written to it.*'filledBy'/])
+  t.same(await routes({ noWaitFor: tidy }), ['unknown', 'unknown'])
+  t.same(warnings, [])
 })
 
 t.test('a table waits for the processors that its own names, whoever starts last', async (t) => {
   const parse = tidying('parse', Signups, Tidied)
-  const after = (filledBy: unknown) =>
-    tidying('tidy', Tidied, Customers, { input: { topic: Tidied, filledBy } })
+  const behind = (filledBy: unknown) => tidying('tidy', Tidied, Customers, after(filledBy))
   const forms = {
-    definitions: [after(parse), after(parse)],
-    names: [after('parse'), 'tidy'],
-    both: [after('parse'), after('parse')],
+    definitions: [behind(parse), behind(parse)],
+    names: [behind('parse'), 'tidy'],
+    both: [behind('parse'), behind('parse')],
   } as const
   const warnings = warningsOf(t)
   for (const [form, [tidy, filledBy]] of Object.entries(forms))
@@ -287,29 +309,32 @@ async function behindImport(table: object) {
   })
   const delays: number[] = []
   let routes: string[] = []
-  await runSystemTest({ run: [slow, routing(table)], topics }, async (test) => {
-    const producer = test.cluster.producer()
-    const { clock } = test.cluster.doors
-    await producer.send(Signups, { key: 'ada', value: 'north' })
-    await firstOf(test, 1, Customers)
-    await pause(test, 1000)
-    await producer.send(Orders, { key: 'ada', value: '' })
-    await firstOf(test, 1)
-    const imported = Array.from({ length: 60 }, (_, at) => `${at}`)
-    await producer.sendAll(
-      Signups,
-      imported.map((key) => ({ key, value: 'south', partition: 0 })),
-    )
-    const orders = ['ada', '59', 'ada'].map(async (key, at) => {
-      await pause(test, at * 2000)
-      const sentAt = clock.now()
-      await producer.send(Orders, { key, value: '' })
-      routes = (await firstOf(test, at + 2)).slice(1)
-      delays.push(Math.round((clock.now() - sentAt) / 1000))
-    })
-    await Promise.all(orders)
-    await pause(test, 1000)
-  })
+  await runSystemTest(
+    { run: [slow, routing({ filledBy: slow, ...table })], topics },
+    async (test) => {
+      const producer = test.cluster.producer()
+      const { clock } = test.cluster.doors
+      await producer.send(Signups, { key: 'ada', value: 'north' })
+      await firstOf(test, 1, Customers)
+      await pause(test, 1000)
+      await producer.send(Orders, { key: 'ada', value: '' })
+      await firstOf(test, 1)
+      const imported = Array.from({ length: 60 }, (_, at) => `${at}`)
+      await producer.sendAll(
+        Signups,
+        imported.map((key) => ({ key, value: 'south', partition: 0 })),
+      )
+      const orders = ['ada', '59', 'ada'].map(async (key, at) => {
+        await pause(test, at * 2000)
+        const sentAt = clock.now()
+        await producer.send(Orders, { key, value: '' })
+        routes = (await firstOf(test, at + 2)).slice(1)
+        delays.push(Math.round((clock.now() - sentAt) / 1000))
+      })
+      await Promise.all(orders)
+      await pause(test, 1000)
+    },
+  )
   await new Promise(setImmediate)
   return { routes, delays }
 }
@@ -331,44 +356,43 @@ t.test('a lookup behind a busy processor', async (t) => {
 
 t.test("'maxWait' reports nothing while the processors keep up", async (t) => {
   const warnings = warningsOf(t)
-  const chain = [tidying('parse', Signups, Tidied), tidying('tidy', Tidied, Customers)]
+  const chain = [
+    tidying('parse', Signups, Tidied),
+    tidying('tidy', Tidied, Customers, after('parse')),
+  ]
   for (const maxWait of [0, '5s'])
-    await runSystemTest({ run: [...chain, routing({ maxWait })], topics }, async (test) => {
-      for (const [at, key] of ['a', 'b', 'c'].entries()) {
-        await test.cluster.producer().send(Signups, { key, value: 'north' })
-        if (maxWait === 0) await firstOf(test, at + 1, Customers).then(() => pause(test, 500))
-        await test.cluster.producer().send(Orders, { key, value: '' })
-        t.same(await firstOf(test, at + 1), north(at + 1))
-      }
-      await pause(test, 1000)
-    })
+    await runSystemTest(
+      { run: [...chain, routing({ ...TIDY, maxWait })], topics },
+      async (test) => {
+        for (const [at, key] of ['a', 'b', 'c'].entries()) {
+          await test.cluster.producer().send(Signups, { key, value: 'north' })
+          if (maxWait === 0) await firstOf(test, at + 1, Customers).then(() => pause(test, 500))
+          await test.cluster.producer().send(Orders, { key, value: '' })
+          t.same(await firstOf(test, at + 1), north(at + 1))
+        }
+        await pause(test, 1000)
+      },
+    )
   await new Promise(setImmediate)
   t.same(warnings, [])
 })
 
 t.test("an open transaction in a filled table is reported, and ends at 'maxWait'", (t) => {
   const warnings = warningsOf(t)
-  return runSystemTest({ run: [tidying(), routing({ maxWait: '15s' })], topics }, async (test) => {
-    await signUpAndOrder(test, 'a')
-    await firstOf(test, 1)
-    const open = await test.cluster.producer({ transactionalId: 'x' }).transaction()
-    await open.send(Customers, { key: 'a', value: 'SOUTH' })
-    await test.cluster.producer().send(Orders, { key: 'a', value: '' })
-    t.same(await firstOf(test, 2), north(2))
-    t.match(warnings, [/^The processor 'tidy' or another producer has a transaction open/])
-    await open.abort()
-  })
+  return runSystemTest(
+    { run: [tidying(), routing({ ...TIDY, maxWait: '15s' })], topics },
+    async (test) => {
+      await signUpAndOrder(test, 'a')
+      await firstOf(test, 1)
+      const open = await test.cluster.producer({ transactionalId: 'x' }).transaction()
+      await open.send(Customers, { key: 'a', value: 'SOUTH' })
+      await test.cluster.producer().send(Orders, { key: 'a', value: '' })
+      t.same(await firstOf(test, 2), north(2))
+      t.match(warnings, [/^The processor 'tidy' or another producer has a transaction open/])
+      await open.abort()
+    },
+  )
 })
-
-t.test('an empty table is not waited for while the other processors have nothing to do', (t) =>
-  runSystemTest({ run: [routing(), tidying('other', Tidied, Signups)], topics }, async (test) => {
-    const { clock } = test.cluster.doors
-    const beganAt = clock.now()
-    await signUpAndOrder(test, 'a')
-    t.same(await firstOf(test, 1), ['unknown'])
-    t.ok(clock.now() - beganAt < 2000)
-  }),
-)
 
 t.test("processors that fill each other's tables do not wait for each other", (t) => {
   // Their names do not fit into the metadata of an offset.
@@ -376,7 +400,9 @@ t.test("processors that fill each other's tables do not wait for each other", (t
   const crossing = (input: typeof Orders, table: typeof Orders, output: typeof Orders) =>
     processor(`from-${input.name}`, {
       input: [input, ...unused],
-      tables: { other: table },
+      tables: {
+        other: { topic: table, filledBy: `from-${input === Orders ? 'signups' : 'orders'}` },
+      },
       process(_, { key }) {
         this.send(output, { key, value: this.tables.other.get(key) ?? 'unknown' })
       },
@@ -394,7 +420,7 @@ t.test("processors that fill each other's tables do not wait for each other", (t
 
 t.test('the values of a table hold from the event time that its processor gives them', (t) => {
   const byValue = { timestamp: ({ value }: { value: string }) => DAY + Number(value) * MINUTE }
-  const run = [tidying('tidy', Signups, Customers, byValue), routing({}, byValue)]
+  const run = [tidying('tidy', Signups, Customers, byValue), routing(TIDY, byValue)]
   return runSystemTest({ run, topics, now: EVENING }, async ({ cluster, records }) => {
     const sendAll = (topic: typeof Orders, values: string[]) =>
       cluster.producer().sendAll(
@@ -474,7 +500,7 @@ t.test('a table that is read before its first lookup has the same order', async 
     return found.join()
   }
   t.equal(await lookUp({ filledBy: tidy }), '1')
-  t.equal(await lookUp({}), '0', 'without filledBy, the last record written counts')
+  t.equal(await lookUp({ noWaitFor: tidy }), '0', 'with noWaitFor, the last record written counts')
 })
 
 t.test('changes that have come the same way count in their order', (t) => {

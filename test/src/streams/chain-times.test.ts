@@ -20,9 +20,13 @@ const sum = {
   },
 }
 
+/** The processor 'b' writes to `Further`, and 'a' to all other topics but `Sales`. */
+const named = (topic: typeof Sales) =>
+  topic === Sales ? topic : { topic, filledBy: topic === Further ? 'b' : 'a' }
+
 function passing(name: string, input = Sales, output = Middle, more = {}) {
   return processor(name, {
-    input,
+    input: named(input),
     process(_, { key, value }) {
       this.send(output, { key, value })
     },
@@ -32,7 +36,7 @@ function passing(name: string, input = Sales, output = Middle, more = {}) {
 
 function summing(name: string, input: typeof Sales, output: typeof Sales, more: object) {
   return processor(name, {
-    input,
+    input: named(input),
     window: { size: '1m' },
     ...sum,
     closed({ amount }, { key }) {
@@ -44,7 +48,7 @@ function summing(name: string, input: typeof Sales, output: typeof Sales, more: 
 
 function hourly(input = Middle, more = {}) {
   return processor('hourly', {
-    input,
+    input: named(input),
     window: { size: '1h' },
     ...sum,
     process(state, record) {
@@ -158,7 +162,11 @@ t.test('two processors that start together with a third are both waited for', (t
         this.send(Middle, { key, value })
       },
     })
-    const all = [passing('a', Sales, Middle, byPayload), slow, hourly()]
+    const all = [
+      passing('a', Sales, Middle, byPayload),
+      slow,
+      hourly(Middle, { input: { topic: Middle, filledBy: ['a', slow] } }),
+    ]
     await Promise.all(all.map((definition) => test.system.run(definition)))
     await new Promise<void>((resolve) => test.cluster.doors.timer(10_000, resolve))
     t.same(await totalsOf(test), { ...MORNING, 9: 160, 12: 1 })
@@ -166,15 +174,20 @@ t.test('two processors that start together with a third are both waited for', (t
 )
 
 t.test('a time without a mark counts once its processor has marked one', (t) =>
-  runSystemTest({ run: [hourly()], topics, now: EVENING }, async (test) => {
-    // As from a processor that is rolled back to 0.4.0 after its first output.
-    for (const mark of ['e+0', '']) {
-      const headers = { 'actorlog.origin': `a 0 1 - ${DAY + 9 * HOUR}${mark}` }
-      await test.cluster.producer().send(Middle, { key: 'k', value: { at: 0, amount: 1 }, headers })
-      await test.restart({ downFor: 1 })
-    }
-    t.same(await totalsOf(test), { 9: 2 })
-  }),
+  runSystemTest(
+    { run: [hourly(Middle, { input: { topic: Middle, noWaitFor: 'a' } })], topics, now: EVENING },
+    async (test) => {
+      // As from a processor that is rolled back to 0.4.0 after its first output.
+      for (const mark of ['e+0', '']) {
+        const headers = { 'actorlog.origin': `a 0 1 - ${DAY + 9 * HOUR}${mark}` }
+        await test.cluster
+          .producer()
+          .send(Middle, { key: 'k', value: { at: 0, amount: 1 }, headers })
+        await test.restart({ downFor: 1 })
+      }
+      t.same(await totalsOf(test), { 9: 2 })
+    },
+  ),
 )
 
 t.test("the later processor's own timestamp function comes first", (t) => {

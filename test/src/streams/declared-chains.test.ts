@@ -22,7 +22,7 @@ const [Split, Spread, Results] = [
 ]
 type Minutes = typeof Orders
 type Writers = string | ProcessorDefinition | (string | ProcessorDefinition)[]
-type Input = Minutes | { topic: Minutes; filledBy: Writers }
+type Input = Minutes | { topic: Minutes; filledBy?: Writers; noWaitFor?: Writers }
 
 const NINE = DAY + 9 * HOUR
 const range = (from: number, to: number, step = 1) =>
@@ -45,7 +45,7 @@ function story(
 ): void {
   const topics = [Orders, Refunds, Checks, Further, Split, Spread, Results]
   void t.test(name, async (t) => {
-    const warnings = warningsOf(t, true)
+    const warnings = warningsOf(t)
     await runSystemTest({ topics, now: EVENING, brokers: 1 }, (test) =>
       body(t, {
         ...test,
@@ -98,6 +98,11 @@ function hourly(input: Input | Input[], more = {}) {
     },
     ...more,
   })
+}
+
+function failuresOf({ events }: Story, name: string): string[] {
+  const failed = events.flatMap((it) => (it.type === 'actorFailed' && it.name === name ? it : []))
+  return [...new Set(failed.map(({ error }) => (error as Error).message))]
 }
 
 const TWO_HOURS = ['10: 6', '9: 6']
@@ -415,37 +420,93 @@ story('a timer waits for a writer that has not run yet', async (t, it) => {
   t.same(await it.results(), ['k1 has expired'])
 })
 
-story('an undeclared chain warns once, and can be declared in the middle', async (t, it) => {
-  const [a, b] = [passing('a', Split, Spread), passing('b', Refunds, Spread)]
-  const [job] = await Promise.all([it.system.run(hourly(Spread)), it.start(a)])
-  for (const partition of [0, 1, 2]) await it.send(Split, [10 * partition], partition)
-  await it.pass(15)
-  t.same(it.warnings, [
-    "The processor 'hourly' reads the records of 'a', which its 'input' does not name, so records can be late. Write { topic: 'spread', filledBy: 'a' } in 'input'. Where you have given the topic as a value, keep that value as 'topic', for its codecs.",
+story('windows fail at the first record of an unnamed writer, and lose nothing', async (t, it) => {
+  const a = passing('a', Split, Checks)
+  const seen: number[] = []
+  const keyBy = ({ value }: { value: number }) => seen.push(value) && 'all'
+  await it.send(Checks, [0])
+  await it.send(Split, range(10, 120, 20), 0)
+  await it.send(Split, range(20, 120, 20), 1)
+  await it.start(a)
+  await it.pass(2)
+  const job = await it.system.run(hourly(Checks, { keyBy }))
+  await it.pass(30)
+  t.same(failuresOf(it, 'hourly'), [
+    `The processor 'hourly' has not named the processor 'a', whose records come to 'checks'. Its windows, timers and lookups could miss such records, so it stops before the first. Write one of these in 'input':
+  { topic: 'checks', filledBy: 'a' } // waits for that writer
+  { topic: 'checks', noWaitFor: 'a' } // does not wait, as for a writer that was renamed or retired, or in a circle
+If the topic is given as a value, keep that value as 'topic', for its codecs.`,
   ])
+  t.same(seen, [0], 'the records before it are committed, and not repeated')
   await job.close()
-  await it.send(Refunds, [30, 40])
-  await it.send(Split, range(50, 120, 10))
-  await it.start(hourly({ topic: Spread, filledBy: [a, b] }))
-  await it.pass(20)
-  await it.start(b)
+  await it.start(hourly({ topic: Checks, filledBy: a }))
   await it.pass(20)
   t.same(await it.results(), TWO_HOURS)
-  t.equal(it.warnings.length, 2)
-  t.match(it.warnings[1], /'hourly' waits for the processor 'b', which has not run/)
 })
 
-story('a writer that a declared input does not name is reported with the line', async (t, it) => {
-  const a = passing('a', Orders, Checks)
-  await it.start(a, passing('b', Refunds, Checks), hourly({ topic: Checks, filledBy: a }))
-  await it.send(Refunds, range(10, 110, 20))
-  await it.send(Orders, range(0, 120, 20))
-  await it.pass(30)
-  t.match(it.warnings, [
-    /records of 'b', which .* Write { topic: 'checks', filledBy: \['a', 'b'\] }/,
-  ])
-  t.same(await it.results(), TWO_HOURS)
+const READERS = {
+  'a timer': [{ on: { ring() {} } }, true],
+  'a state that expires': [{ state: () => ({}), expireAfter: '1d' }, true],
+  'a table': [{ tables: { other: Refunds } }, true],
+  'only a state and a new key': [{ state: () => ({}), keyBy: () => 'all' }, false],
+} as const
+for (const [name, [more, fails]] of Object.entries(READERS))
+  story(
+    `an unnamed writer ${fails ? 'fails' : 'is taken by'} a processor with ${name}`,
+    async (t, it) => {
+      await it.start(passing('a', Orders, Checks), passing('b', Checks, Further, more))
+      await it.send(Orders, [0])
+      await it.pass(3)
+      t.equal(failuresOf(it, 'b').length, Number(fails))
+      t.equal((await it.cluster.committedOffsets('b')).length === 0, fails)
+    },
+  )
+
+story('the lines of the error keep the writers that are named', async (t, it) => {
+  const input = { topic: Checks, filledBy: 'a', noWaitFor: 'old' }
+  await it.start(passing('b', Refunds, Checks), hourly(input))
+  await it.send(Refunds, [10])
+  await it.pass(3)
+  const [message] = failuresOf(it, 'hourly')
+  t.ok(message?.includes("{ topic: 'checks', filledBy: ['a', 'b'], noWaitFor: 'old' }"))
+  t.ok(message?.includes("{ topic: 'checks', filledBy: 'a', noWaitFor: ['old', 'b'] }"))
 })
+
+story('the backlog of a retired writer is not late, and nothing waits for it', async (t, it) => {
+  const job = await it.system.run(passing('old', Split, Checks))
+  for (const partition of [0, 1]) {
+    await it.send(Split, range(10 * partition, 120 + 10 * partition, 20), partition)
+    await it.pass(2)
+  }
+  await job.close()
+  await it.send(Split, [130])
+  await it.start(hourly({ topic: Checks, noWaitFor: 'old' }))
+  await it.pass(20)
+  t.same([await it.results(), failuresOf(it, 'hourly'), it.warnings], [TWO_HOURS, [], []])
+})
+
+for (const stages of [1, 2])
+  story(`windows fail for an unnamed writer ${stages} stages before them`, async (t, it) => {
+    const job = await it.system.run(passing('b', Checks, Further))
+    const last =
+      stages === 1 ? { topic: Further, filledBy: 'b' } : { topic: Refunds, filledBy: 'c' }
+    await it.start(
+      passing('a', Split, Checks),
+      passing('c', { topic: Further, filledBy: 'b' }, Refunds),
+      hourly(last),
+    )
+    for (const partition of [0, 1]) {
+      await it.send(Split, range(10 * partition, 120 + 10 * partition, 20), partition)
+      await it.pass(15)
+    }
+    t.match(failuresOf(it, 'hourly'), [
+      /^The processor 'hourly' waits for the processor 'b', which has not named the processor 'a'.*\n.*filledBy: 'a' .*\n.*noWaitFor: 'a' /,
+    ])
+    await job.close()
+    await it.start(passing('b', { topic: Checks, filledBy: 'a' }, Further))
+    await it.pass(40)
+    t.same(await it.results(), TWO_HOURS)
+  })
 
 story('a writer whose group has lost its offsets commits them again', async (t, it) => {
   const a = passing('a', Split, Checks)
@@ -487,29 +548,18 @@ story("the name of an entity or workflow is reported as not a processor's", asyn
   t.equal(it.warnings.length, 2)
 })
 
-story('the line to add points out a name that may be misspelt', async (t, it) => {
-  await it.start(passing('screen', Orders, Checks), hourly({ topic: Checks, filledBy: 'scren' }))
-  await it.send(Orders, [0])
-  await it.pass(5)
-  t.match(it.warnings, [/No processor has committed anything as 'scren': leave out a name/])
-})
-
-for (const [name, input, cure] of [
-  ['an unnamed', Further, /; name the processor 'b' in 'filledBy' of that input;/],
-  ['a named', { topic: Further, filledBy: 'b' }, /; check that 'b' and the processors before it/],
-] as const)
-  story(
-    `the late records of ${name} writer are reported with 'filledBy'`,
-    async (_, it) => {
-      await it.start(passing('b', Checks, Further), hourly([Orders, input], { late: undefined }))
-      await it.send(Orders, [0, 120])
-      await it.pass(30)
-      await it.send(Refunds, [10])
-      await it.start(passing('a', Refunds, Checks))
-      await it.pass(10)
-    },
-    cure,
-  )
+story(
+  "the late records of a writer in 'noWaitFor' are reported with 'filledBy'",
+  async (_, it) => {
+    await it.start(hourly([Orders, { topic: Further, noWaitFor: 'b' }], { late: undefined }))
+    await it.send(Orders, [0, 120])
+    await it.pass(30)
+    await it.send(Refunds, [10])
+    await it.start(passing('b', Refunds, Further))
+    await it.pass(10)
+  },
+  /; move 'b' from 'noWaitFor' to 'filledBy', or raise/,
+)
 
 story('the records of a partition that is added to the first topic are not late', async (t, it) => {
   const a = processor('a', {
@@ -656,42 +706,37 @@ story('the processors of a circle that start at the same moment fail', async (t,
   t.match(failed[0]?.error, { message: CIRCLE })
 })
 
-story(
-  'a circle with an undeclared input warns, and waits for a stage that is down',
-  async (t, it) => {
-    const check = (name: string) =>
-      processor(name, {
-        input: Orders,
-        process(_, { key, value }) {
-          if (value >= 0) this.send(Checks, { key, value })
-        },
-      })
-    const [fraud, stock] = [check('fraud'), check('stock')]
-    const decide = processor('decide', {
-      input: { topic: Checks, filledBy: [fraud, stock] },
-      window: { gap: '5m' },
-      state: () => ({ count: 0 }),
-      merge() {},
-      process(state, { key, value }) {
-        if (++state.count < 2) return
-        this.send(Orders, { key, value: -1 })
-        this.send(Results, { key, value: `${value}` })
+story("a circle that 'noWaitFor' closes waits for a stage that is down", async (t, it) => {
+  const check = (name: string) =>
+    processor(name, {
+      input: { topic: Orders, noWaitFor: 'decide' },
+      process(_, { key, value }) {
+        if (value >= 0) this.send(Checks, { key, value })
       },
     })
-    const [job] = await Promise.all([it.system.run(fraud), it.start(stock, decide)])
-    await it.send(Orders, [10])
-    await it.pass(10)
-    await job.close()
-    await it.send(Orders, range(20, 90, 10))
-    await it.pass(20)
-    await it.start(fraud)
-    await it.pass(5)
-    t.same(await it.results(), range(10, 90, 10).map(String))
-    t.match(it.warnings, [
-      /^The processor 'decide' is in a circle: its outputs come back to its input through/,
-    ])
-  },
-)
+  const [fraud, stock] = [check('fraud'), check('stock')]
+  const decide = processor('decide', {
+    input: { topic: Checks, filledBy: [fraud, stock] },
+    window: { gap: '5m' },
+    state: () => ({ count: 0 }),
+    merge() {},
+    process(state, { key, value }) {
+      if (++state.count < 2) return
+      this.send(Orders, { key, value: -1 })
+      this.send(Results, { key, value: `${value}` })
+    },
+  })
+  const [job] = await Promise.all([it.system.run(fraud), it.start(stock, decide)])
+  await it.send(Orders, [10])
+  await it.pass(10)
+  await job.close()
+  await it.send(Orders, range(20, 90, 10))
+  await it.pass(20)
+  await it.start(fraud)
+  await it.pass(5)
+  t.same(await it.results(), range(10, 90, 10).map(String))
+  t.same([failuresOf(it, 'decide'), it.warnings], [[], []])
+})
 
 t.test('bad declarations are refused', async (t) => {
   const refuses = (input: unknown, message: RegExp) =>
@@ -699,6 +744,9 @@ t.test('bad declarations are refused', async (t) => {
   const none = /^The input 'checks' of the processor 'b' names no processor in 'filledBy'/
   refuses({ topic: Checks }, none)
   refuses([Orders, { topic: Checks, filledBy: [] }], none)
+  refuses({ topic: Checks, noWaitFor: [] }, none)
+  refuses({ topic: Checks, noWaitFor: Orders }, /a 'noWaitFor' that is not a processor/)
+  refuses({ topic: Checks, filledBy: 'a', noWaitFor: 'a' }, /'a' in both/)
   refuses({ filledBy: 'a' }, /takes { topic, filledBy }, but has no 'topic'/)
   refuses({ topic: 1, filledBy: 'a' }, /^'topic' in 'input' of the processor 'b' takes a topic/)
   refuses({ topic: Checks, filledby: 'a' }, /filledby/)

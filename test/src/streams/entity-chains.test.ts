@@ -26,7 +26,7 @@ function story(name: string, body: (t: Test, story: Story) => Promise<void>): vo
     timestamp: DAY + value * 10 * MINUTE,
   }))
   void t.test(name, async (t) => {
-    const warnings = warningsOf(t, true)
+    const warnings = warningsOf(t)
     await runSystemTest({ topics, now: EVENING, brokers: 1 }, (test) =>
       body(t, {
         ...test,
@@ -129,15 +129,21 @@ story('a timer behind an entity fires only for the order without an answer', asy
 
 for (const isNamed of [false, true])
   story(
-    `an unnamed entity is reported, ${isNamed ? 'with' : 'without'} filledBy`,
+    `an unnamed entity fails the join, which then loses nothing, ${isNamed ? 'with' : 'without'} filledBy`,
     async (t, it) => {
       const reserve = reserving()
       await it.backlog()
-      for (const each of [stock, reserve, isNamed ? confirming(reserve) : confirming()])
-        await it.system.run(each)
+      for (const each of [stock, reserve]) await it.system.run(each)
+      const job = await it.system.run(isNamed ? confirming(reserve) : confirming())
       await it.pass(3)
-      t.notOk((await it.results()).includes('met'), 'it goes by the timestamps')
-      t.match(it.warnings, [/through the entity 'stock'.* filledBy: \[reserve, stock\]/])
+      const other = isNamed ? "filledBy: 'reserve', noWaitFor: 'stock'" : "noWaitFor: 'reserve'"
+      const message = `${it.events.find((event) => event.type === 'actorFailed')?.error}`
+      t.ok(message.includes("{ topic: 'reserved', filledBy: ['reserve', stock] }"))
+      t.ok(message.includes(`{ topic: 'reserved', ${other} }`))
+      await job.close()
+      await it.system.run(confirming(reserve, stock))
+      await it.pass(20)
+      t.same(await it.results(), ALL_BUT_ONE)
     },
   )
 

@@ -187,7 +187,7 @@ t.test('in streams, no import runs sideways or up', async (t) => {
     'entity/settings entity/store/ entity/calls/ processor/records/',
     'entity/mailbox/ entity/tools/ processor/settings',
     'processor/keys/ processor/groups/',
-    'processor/declared/ processor/guessed/',
+    'processor/declared/',
     'entity/time/ entity/handler/ processor/tables/ processor/store/',
     'entity/partition/ processor/time/',
     'entity/definition processor/functions/',

@@ -84,6 +84,11 @@ t.test('it serves the routes that a client can, and ends at Ctrl-C', async (t) =
   ])
   await call('DELETE', 'console/group?group=billing')
   t.same(await cluster.admin.listGroups(), [])
+  await post('records', { ...record, topic, headers: [['dead-letter.reason', 'late']] })
+  t.match(await post('records/resend', { original: { ...original, offset: '3' }, topic }), [
+    400,
+    { error: /was late in a processor/ },
+  ])
   await post('topics/empty', { topic })
   t.match(await post('topics/count', { topics: [topic] }), [200, [{ records: 0 }]])
   stop.abort()

@@ -211,6 +211,9 @@ t.test('a record is sent again exactly, or with edits', async (t) => {
   t.match(await run('produce', '--resend', 'sent:3:0'), { code: 9, stderr: /no such partition/ })
   t.match(await run('produce', ...again, '--remove-header', 'c'), { code: 2 })
   t.match(await run('produce', '--resend', 'sent:2'), { code: 2 })
+  await produce('late\n', 'copies', '-p', '0', '-H', 'dead-letter.reason:late')
+  const late = ['--resend', 'copies:0:2', '--remove-header', 'dead-letter.reason']
+  t.match(await run('produce', 'sent', ...late), { code: 2, stderr: /was late in a processor/ })
   await run('topic', 'trim', 'sent', '-y')
   t.match(await run('produce', ...again), { code: 9, stderr: /before 2 were deleted/ })
 })

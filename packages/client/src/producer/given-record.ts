@@ -138,11 +138,12 @@ function headerOf(topic: AnyTopic, key: unknown, value: unknown): HeaderPart {
   throw refused(topic, `header ${key}`, `expected a string or bytes, received ${received}`)
 }
 
-export function timestampOf(given: Date | number | null | undefined): number | undefined {
+export function timestampOf(given: Date | number | bigint | null | undefined): number | undefined {
   if (given === null) return undefined
   const timestamp = typeof given === 'object' ? given.getTime() : given
   if (timestamp === undefined) return undefined
-  if (timestamp >= 0 && timestamp <= Number.MAX_SAFE_INTEGER) return timestamp
+  if (timestamp >= 0 && timestamp <= Number.MAX_SAFE_INTEGER)
+    return typeof timestamp === 'bigint' ? Number(timestamp) : timestamp
   throw invalid(`invalid record timestamp ${timestamp}`)
 }
 

@@ -86,8 +86,8 @@ export type ProducerRecord<K, V> = Optional<'key', K> &
     readonly partition?: number
     /** The headers of the record. By default it has none. */
     readonly headers?: HeadersInput
-    /** The time of the record. The default is now. */
-    readonly timestamp?: Date | number
+    /** The time of the record, as a Date or in ms since 1970. The default is now. */
+    readonly timestamp?: Date | number | bigint
   }
 
 /**

@@ -12,7 +12,7 @@ const COUNTERS = {
   ],
   retries: ['actorlog.retries', '{attempt}', 'Calls of a handler or step after a failed one.'],
   deadLetters: ['actorlog.dead_letters', '{message}', 'Dead letters that were written.'],
-  recordsLate: ['actorlog.records.late', '{message}', 'Late records that a processor has dropped.'],
+  recordsLate: ['actorlog.records.late', '{message}', 'Late records that became dead letters.'],
   lookupsLate: [
     'actorlog.lookups.late',
     '{lookup}',

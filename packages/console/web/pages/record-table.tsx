@@ -194,9 +194,13 @@ export function RecordDetail({ record, showing }: { record: RecordView; showing:
         </pre>
       ))}
       <div class="row wrap">
-        <button type="button" class="primary" onClick={() => onResend(record)}>
-          Send again
-        </button>
+        {headers.some((it) => it.key === 'dead-letter.reason' && it.value === 'late') ? (
+          <span class="muted">A late record is not sent again: a window may have counted it.</span>
+        ) : (
+          <button type="button" class="primary" onClick={() => onResend(record)}>
+            Send again
+          </button>
+        )}
         {value !== null && (
           <button type="button" onClick={() => download(`${name}.value`, exactBytes(value))}>
             Download value

@@ -178,7 +178,7 @@ t.test('advance lets the windows of a chain close, also after a fault', async (t
     },
   })
   const sums = processor('sums', {
-    input: Sales,
+    input: { topic: Sales, filledBy: 'match' },
     keyBy: () => 'all',
     window: { size: '1m' },
     state: () => ({ sum: 0 }),

@@ -68,14 +68,14 @@ export function lostIn(kind: string, lineage: Lineage, now: number): Lineage | u
 
 /** Whether a reader with this `filledBy` goes by the lineage. */
 export function isFollowed(
-  { processor, kinds, lostIn }: Lineage,
+  { processor, kinds, lostIn }: Pick<Lineage, 'processor' | 'kinds' | 'lostIn'>,
   way: NamedWay | undefined,
 ): boolean {
   if (way === undefined || lostIn !== undefined) return false
   return way.names.includes(processor) && kinds.every((it) => way.entities.includes(it))
 }
 
-/** For a reader that does not follow the lineage. Undefined if no warning is due. */
+/** For a lineage that no `filledBy` could make its reader follow. Undefined if no warning is due. */
 export function lineageWarning(
   lineage: Lineage,
   reader: string,
@@ -91,8 +91,7 @@ export function lineageWarning(
     return lineage.toldAt - lineage.time > BEHIND_MS
       ? `${start} That is a circle, which nothing waits for, ${effect}. Leave the tells to a further processor, and name that processor and each entity in 'filledBy'.`
       : undefined
-  if (lostIn === undefined)
-    return `${start} It neither waits for that way nor takes the event time from there, ${effect}. Name the processor and each entity for that topic, with the entities as definitions: filledBy: [${[processor, ...kinds].join(', ')}].`
+  if (lostIn === undefined) return undefined
   const cause = lostIn.startsWith(WORKFLOW_PREFIX) ? 'A workflow' : `A timer of '${lostIn}'`
   return `${start} ${cause} goes by the clock and carries no event time, ${effect}. Pass the time on as an argument, send the record with that 'timestamp', and give the window a 'grace' as long as the backlog.`
 }

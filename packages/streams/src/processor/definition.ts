@@ -20,10 +20,12 @@ import {
   checkNamesLength,
   type NamedWriters,
   PROCESSOR_NAME,
+  type WriterOptions,
   writersIn,
 } from './declared/input-option.ts'
 import { survey } from './declared/survey.ts'
 import type {
+  FilledInput,
   GivenOptions,
   Inputs,
   ReceivedKey,
@@ -31,12 +33,12 @@ import type {
   StateResult,
   WindowOptions,
 } from './options.ts'
-import { prepareTopics } from './partition/internal-topics.ts'
 import { ProcessorLogic } from './partition/processor-logic.ts'
 import { checkNoCircle, type Declaration, encodeDeclaration } from './records/declaration.ts'
 import type { RepartitionKey } from './records/repartition-record.ts'
 import type { Windowing } from './records/windows.ts'
 import type { KnownProcessor, ProcessorSettings, Steps, TableSettings } from './settings.ts'
+import { prepareTopics } from './store/internal-topics.ts'
 
 /** What `processor` returns and `system.run` takes. The type parameters are those of its `ProcessorReader`. */
 export interface ProcessorDefinition<Key = unknown, Result = unknown, ListedKey = unknown>
@@ -65,13 +67,12 @@ export interface ProcessorDefinition<Key = unknown, Result = unknown, ListedKey 
 type TableOption =
   | AnyTopic
   | string
-  | {
+  | (WriterOptions & {
       readonly topic: AnyTopic | string
       readonly timestamp?: TableSettings['timestamp'] | typeof CARRIED
       readonly history?: Duration
       readonly maxWait?: Duration
-      readonly filledBy?: Parameters<typeof writersIn>[0]
-    }
+    })
 
 type GivenSteps = Omit<Steps, 'timestamp'> & {
   readonly timestamp?: Steps['timestamp'] | typeof CARRIED
@@ -105,6 +106,7 @@ const KEYS = [
   ...DURATIONS,
   ...FUNCTIONS,
 ]
+const INPUT_KEYS = ['topic', 'filledBy', 'noWaitFor']
 const TOPICS = ['changelog', 'repartition', 'deadLetters'] as const
 /** Nothing is skipped unless the user says so. */
 const RETRY = { attempts: Number.MAX_SAFE_INTEGER, backoffMs: 100, isRetried: () => true }
@@ -178,11 +180,13 @@ export function processor<
   if ((repartition?.length ?? 0) > TOPIC_LENGTH_MAX)
     throw invalid(`${subject} has too long a name for the topic '${repartition}'.`)
   const { inputs, named } = inputsOf(options.input, owner)
+  const tables = tablesOf(options.tables ?? {}, owner)
   const trimmed = repartition === undefined ? [] : [repartition]
   const declaration: Declaration = {
     inputs: [...inputs.map((topic) => topic.name), ...trimmed],
     writers: [...new Set([...named.values()].flatMap(({ names }) => names))],
     entities: [...new Set([...named.values()].flatMap(({ entities }) => entities))],
+    fillers: [...new Set(tables.flatMap(({ fillers }) => fillers.map((it) => it.name)))],
     resultDelayMs: resultDelayOf(steps, windowing),
     hasOwnTime: steps.timestamp !== undefined,
   }
@@ -191,18 +195,13 @@ export function processor<
   checkNoCircle(name, declaration.writers, (each) => definedBefore.get(each)?.writers)
   if (steps.join !== undefined && inputs.length !== 2)
     throw invalid(`${subject} has 'join', which needs two inputs: input: [Left, Right].`)
-  const tables = tablesOf(options.tables ?? {}, owner)
-  // All that release 0.1.0 could run. Such programs may rely on a single record to close their windows.
-  const isPlain =
-    inputs.length + tables.length === 1 &&
-    (repartition ?? window?.gap ?? options.maxClockSkew) === undefined &&
-    !(windowing !== undefined && 'sizeMs' in windowing && windowing.advanceMs < windowing.sizeMs)
   const common = programSettings(options, owner, TOPICS)
   const settings: ProcessorSettings = {
     name,
     owner,
     inputs,
-    filledBy: named,
+    writers: named,
+    mustNameWriters: windowing !== undefined || hasTimers || tables.length > 0,
     declaration,
     definedBefore,
     tables,
@@ -211,7 +210,6 @@ export function processor<
     windowing,
     idleMs: wholeMs(idleTimeout, 'idleTimeout'),
     clockSkewMs: millisOf(maxClockSkew, 'maxClockSkew'),
-    checksJumps: !isPlain || window === undefined,
     versioning: versioningOf(options, subject),
     steps,
     takesAnyCarriedTime,
@@ -293,7 +291,7 @@ function handlersOf(on: object, owner: string): ProcessorSettings['handlers'] {
   return new Map(Object.entries(on))
 }
 
-/** The topics, and by their names the writers of those that have `filledBy`. */
+/** The topics, and by their names the writers of those that have `filledBy` or `noWaitFor`. */
 function inputsOf(
   input: Inputs,
   owner: string,
@@ -301,18 +299,22 @@ function inputsOf(
   const what = `'input' of ${owner}`
   const named = new Map<string, NamedWriters>()
   const [first, ...others] = [input].flat().map((each) => {
-    if (typeof each !== 'object' || each === null || !('topic' in each || 'filledBy' in each))
-      return topicOf(each, what)
-    if (!('topic' in each)) throw invalid(`${what} takes { topic, filledBy }, but has no 'topic'.`)
-    checkKeys(each, ['topic', 'filledBy'], `An input of ${owner}`)
+    if (!hasInputOptions(each)) return topicOf(each, what)
+    if (each.topic === undefined)
+      throw invalid(`${what} takes { topic, filledBy }, but has no 'topic'.`)
+    checkKeys(each, INPUT_KEYS, `An input of ${owner}`)
     const topic = topicOf(each.topic, `'topic' in ${what}`)
-    named.set(topic.name, writersIn(each.filledBy, `The input '${topic.name}' of ${owner}`))
+    named.set(topic.name, writersIn(each, `The input '${topic.name}' of ${owner}`))
     return topic
   })
   if (first === undefined) throw invalid(`${what} names no topic.`)
   if (new Set([first, ...others].map(({ name }) => name)).size <= others.length)
     throw invalid(`${what} names a topic twice.`)
   return { inputs: [first, ...others], named }
+}
+
+function hasInputOptions(input: AnyTopic | string | FilledInput): input is FilledInput {
+  return typeof input === 'object' && input !== null && INPUT_KEYS.some((key) => key in input)
 }
 
 function resultDelayOf(steps: Steps, windowing: Windowing | undefined): number | undefined {
@@ -330,11 +332,11 @@ function tablesOf(tables: object, owner: string): TableSettings[] {
     const what = `The table '${name}' of ${owner}`
     const given = typeof table === 'object' && table !== null && 'topic' in table
     const options = given ? table : { topic: table }
-    checkKeys(options, ['topic', 'timestamp', 'history', 'filledBy', 'maxWait'], what)
-    const { timestamp, history, filledBy = [] } = options
+    checkKeys(options, [...INPUT_KEYS, 'timestamp', 'history', 'maxWait'], what)
+    const { timestamp, history, filledBy = [], noWaitFor = [] } = options
     if (timestamp !== undefined && timestamp !== CARRIED && typeof timestamp !== 'function')
       throw invalid(`${what} has a 'timestamp' that is not a function.`)
-    const named = [filledBy].flat().length === 0 ? undefined : writersIn(filledBy, what)
+    const named = [filledBy, noWaitFor].flat().length === 0 ? undefined : writersIn(options, what)
     return {
       name,
       topic: topicOf(options.topic, what),
@@ -343,7 +345,7 @@ function tablesOf(tables: object, owner: string): TableSettings[] {
       historyMs: history === undefined ? undefined : wholeMs(history, 'history'),
       maxWaitMs: limitOf(options.maxWait ?? Number.POSITIVE_INFINITY, 'maxWait'),
       fillers: named === undefined ? [] : fillersOf(named),
-      filledBy: named,
+      writers: named,
     }
   })
 }

@@ -22,12 +22,16 @@ import type { Table } from './tables/table-reader.ts'
 
 type Named = AnyTopic | string
 
-/** An input that other processors write to. */
-interface FilledInput {
+type Writers = NamedProcessor | string | readonly (NamedProcessor | string)[]
+
+/** An input that other processors write to. It needs `filledBy`, `noWaitFor`, or both. */
+export interface FilledInput {
   /** The topic to read. */
   readonly topic: Named
   /** The processors that write to the topic, or their names, and the entities between. Windows and timers wait. */
-  readonly filledBy: NamedProcessor | string | readonly (NamedProcessor | string)[]
+  readonly filledBy?: Writers
+  /** The processors or entities whose records are taken without waiting for them, such as one that was renamed. */
+  readonly noWaitFor?: Writers
 }
 
 /** One topic or several, each as a value, by its name, or with the processors that write to it. */
@@ -63,14 +67,16 @@ export type TableOptions<T> =
       /** The topic that holds the values. */
       readonly topic: T
       /** Returns the time from which a value holds. The default, and `'carried'`, are as for the processor's input. */
-      readonly timestamp?: ((record: RecordOf<T>) => number | Date) | 'carried'
+      readonly timestamp?: ((record: RecordOf<T>) => number | bigint | Date) | 'carried'
       /**
        * Makes a lookup go by its record's own event time, even if the record is out of order by up to this long. By
        * default a lookup goes by the highest event time that the record's partition has had.
        */
       readonly history?: Duration
       /** The processors that write to the topic, or their names, and the entities between. Lookups wait for them. */
-      readonly filledBy?: NamedProcessor | string | readonly (NamedProcessor | string)[]
+      readonly filledBy?: Writers
+      /** The processors or entities whose records are taken without waiting for them, such as one that was renamed. */
+      readonly noWaitFor?: Writers
       /**
        * How long a record waits for the processors that fill the table; 0 for not at all. Its lookups then find what
        * the table has, with the event 'lookupsIncomplete'. By default there is no limit.
@@ -203,7 +209,7 @@ interface OtherOptions<
   readonly module?: string | URL
   /**
    * The topic to read, from its earliest record. Several are read in the order of their event times. Give a topic that
-   * other processors write to as `{ topic, filledBy }`.
+   * other processors write to as `{ topic, filledBy }`. With windows, timers or tables, an unnamed writer is an error.
    */
   readonly input: Input
   /** Topics whose values the functions look up by key, as `this.tables.name.get(key)`. */
@@ -219,7 +225,7 @@ interface OtherOptions<
    * The event time of a record. Default: the event time that an earlier processor has given it, or else its timestamp.
    * `'carried'` gives that default also in a chain that a release before 0.5.0 has begun.
    */
-  readonly timestamp?: ((record: RecordOf<TopicsOf<Input>>) => number | Date) | 'carried'
+  readonly timestamp?: ((record: RecordOf<TopicsOf<Input>>) => number | bigint | Date) | 'carried'
   /** Creates the state of a key, in each window: an object that structuredClone copies without loss. */
   readonly state?: () => State
   /** The handlers of timers. Each takes the state of its key, and then the arguments that the timer was set with. */
@@ -251,7 +257,7 @@ interface OtherOptions<
     state: NoInfer<State>,
     window: ClosedWindow<ReceivedKey<Input, NoInfer<Key>>>,
   ) => unknown
-  /** Takes a record, and those of its windows that have closed. Default: the event 'recordsLate'. */
+  /** Takes a record, and those of its windows that have closed. Default: a dead letter, and the event 'recordsLate'. */
   readonly late?: (
     this: ProcessorContext<Tables>,
     record: KeyedRecord<Input, NoInfer<Key>>,
@@ -265,11 +271,7 @@ interface OtherOptions<
   ) => unknown
   /** A partition without new records stops holding windows open after this time. Default 5 s. */
   readonly idleTimeout?: Duration
-  /**
-   * A jump of event time to further than this ahead of the clock closes no window. The default is 1 h,
-   * except for tumbling windows of one input without `keyBy` and `tables`. Those have none, and take
-   * every time at once.
-   */
+  /** A jump of event time to further than this ahead of the clock closes no window. The default is 1 h. */
   readonly maxClockSkew?: Duration
 }
 

@@ -2,14 +2,14 @@
 import type { AnyTopic } from '@actorlog/client'
 import type { TopicOptions } from '../cluster/topic-options.ts'
 import type { Retry } from '../handlers/retry.ts'
-import type { NamedWay } from '../messages/lineage.ts'
 import type { Versioning } from '../state/versions.ts'
 import type { Declaration } from './records/declaration.ts'
 import type { Windowing } from './records/windows.ts'
+import type { TopicWriters } from './records/writers.ts'
 
 /** The user's functions. Methods rather than functions, so that those of any types fit. */
 export interface Steps {
-  timestamp?(record: unknown): number | Date
+  timestamp?(record: unknown): number | bigint | Date
   keyBy?(record: unknown): unknown
   state?(): unknown
   process?(state: unknown, record: unknown): unknown
@@ -26,7 +26,7 @@ export interface TableSettings {
   /** Its name in `this.tables`. */
   readonly name: string
   readonly topic: AnyTopic
-  timestamp?(record: unknown): number | Date
+  timestamp?(record: unknown): number | bigint | Date
   /** Whether its option `timestamp` is `'carried'`. */
   readonly takesAnyCarriedTime: boolean
   /** How far back lookups go by their record's own time; undefined if they go by the stream time. */
@@ -35,7 +35,7 @@ export interface TableSettings {
   readonly maxWaitMs: number
   /** From the option `filledBy`, and from that of their inputs. One that is known only by its name has no inputs. */
   readonly fillers: readonly KnownProcessor[]
-  readonly filledBy: NamedWay | undefined
+  readonly writers: TopicWriters | undefined
 }
 
 /** A processor whose inputs are known before its group has any offset. */
@@ -52,8 +52,10 @@ export interface ProcessorSettings {
   /** For errors: "the processor 'counts'". */
   readonly owner: string
   readonly inputs: readonly [AnyTopic, ...AnyTopic[]]
-  /** By the name of each input that has this option: the processors and entities before it. */
-  readonly filledBy: ReadonlyMap<string, NamedWay>
+  /** By the name of each input that has `filledBy` or `noWaitFor`: the processors and entities before it. */
+  readonly writers: ReadonlyMap<string, TopicWriters>
+  /** Whether its results depend on waiting for its writers, as with windows, timers or tables. */
+  readonly mustNameWriters: boolean
   readonly declaration: Declaration
   /** The processors before it whose definitions it was given, directly or through those definitions. */
   readonly definedBefore: ReadonlyMap<string, Declaration>
@@ -64,8 +66,6 @@ export interface ProcessorSettings {
   readonly windowing: Windowing | undefined
   readonly idleMs: number
   readonly clockSkewMs: number
-  /** Whether a jump of event time counts only when it is confirmed. */
-  readonly checksJumps: boolean
   readonly versioning: Versioning
   readonly steps: Steps
   /** Whether the option `timestamp` is `'carried'`. */

@@ -9,6 +9,9 @@ export const IDLE_MS = 1000
 
 const idOf = ({ value }) => value.split('@')[0]
 
+/** A source has no `kind`, and no processor writes it. */
+const writerOf = (from) => (from.kind === undefined ? {} : { filledBy: processorOf(from) })
+
 /** A number below `bound`, by Java's `String.hashCode`. */
 function hash(text, bound) {
   let sum = 0
@@ -61,7 +64,9 @@ export function processorOf(stage) {
     }),
     join: () => ({ window, join, late, ...(stage.join !== 'inner' && { unmatched }) }),
     lookup: () => ({
-      tables: { rows: { topic: textTopic(table.name), ...(history && { history }) } },
+      tables: {
+        rows: { topic: textTopic(table.name), ...writerOf(table), ...(history && { history }) },
+      },
       process(_, record) {
         const id = idOf(record)
         if (id === PAD) return send(this, record.key, PAD)
@@ -73,7 +78,9 @@ export function processorOf(stage) {
   }
   const keyBy = (it) => (stage.keyBy === 'new' ? newKey('keyBy', it.key, idOf(it)) : it.key)
   return processor(name, {
-    input,
+    input: stage.inputs.map((it, at) =>
+      it.kind ? { topic: input[at], ...writerOf(it) } : input[at],
+    ),
     idleTimeout: IDLE_MS,
     ...(stage.hasTimestampFunction && { timestamp: ({ value }) => Number(value.split('@')[1]) }),
     ...(stage.keyBy && { keyBy }),

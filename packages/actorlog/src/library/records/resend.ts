@@ -78,11 +78,17 @@ export async function firstRecord(
   }
 }
 
-/** It has no timestamp: with the old one, retention might delete it at once. */
+/** It has no timestamp: with the old one, retention might delete it at once. Throws for a late record. */
 export function editedRecord(
   original: RawConsumedRecord,
   edits: RecordEdits,
 ): Pick<RecordToSend, 'key' | 'value' | 'headers' | 'partition'> {
+  if (original.headers.get('dead-letter.reason') === 'late')
+    throw new ActorlogError(
+      'INVALID_ARGUMENT',
+      'this dead letter was late in a processor, and is not sent again: an overlapping window may have counted it, and a new timestamp would put it into a wrong window',
+      { hint: "to count such records, give the processor more 'grace' and a new name" },
+    )
   const { key = original.key, value = original.value } = edits
   const outdated = new Set([
     ...edits.removedHeaders,

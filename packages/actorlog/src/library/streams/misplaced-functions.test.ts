@@ -26,13 +26,6 @@ t.test('a promise is not written as an empty object', async (t) => {
   t.equal(Buffer.from(encode({ a: {} }) ?? []).toString(), '{"a":{}}')
 })
 
-t.test("an 'advance' that is the size gives the windows that have none", async (t) => {
-  const checksJumps = (window: { size: string; advance?: string }) =>
-    processor('p', { input: 'in', process() {}, window: window as never }).settings.checksJumps
-  const windows = [{ size: '1m' }, { size: '1m', advance: '60s' }, { size: '1m', advance: '30s' }]
-  t.strictSame(windows.map(checksJumps), [false, false, true])
-})
-
 t.test("an 'apply' that awaits persists nothing", async (t) => {
   await using cluster = await Cluster.start()
   await using system = await System.start({ workers: 0, cluster })

@@ -18,7 +18,8 @@ const at = (second: number, key = 'k') => ({
   timestamp: BASE + second * 1000,
 })
 
-const passing = (name: string, input: typeof a, output: typeof a) =>
+const from = (topic: typeof a, filledBy: string) => ({ topic, filledBy })
+const passing = (name: string, input: typeof a | ReturnType<typeof from>, output: typeof a) =>
   processor(name, {
     input,
     process(_, { key, value }) {
@@ -34,7 +35,7 @@ for (const input of [b, c])
         const [joined, late]: [string[], string[]] = [[], []]
         const first = passing('first', a, b)
         const pairs = processor('pairs', {
-          input: [other, input],
+          input: [other, from(input, input === b ? 'first' : 'second')],
           window: { within: 100 },
           ...more,
           join: (left) => joined.push(left.value),
@@ -43,7 +44,7 @@ for (const input of [b, c])
         await withSystem({ topics }, async ({ system, cluster }) => {
           await using producer = cluster.producer()
           await system.run(pairs)
-          await system.run(passing('second', b, c))
+          await system.run(passing('second', from(b, 'first'), c))
           // The checks of the processors have phases of their own.
           await sleep(1500)
           let job = await system.run(first)
@@ -66,7 +67,7 @@ async function behind(
 ) {
   const [taken, late]: [string[], string[]] = [[], []]
   const later = processor('later', {
-    input: b,
+    input: from(b, 'earlier'),
     window: { size: '1s' },
     state: () => ({}),
     process: (_, { value }) => taken.push(value),
@@ -146,7 +147,7 @@ t.test('a window waits for a slow partition of a processor further up the chain'
     },
   })
   const last = processor('last', {
-    input: c,
+    input: from(c, 'third'),
     window: { size: '1s' },
     state: () => ({}),
     process: () => count++,
@@ -163,7 +164,11 @@ t.test('a window waits for a slow partition of a processor further up the chain'
     await send(1, 2)
     await system.run(first)
     // So each checks just before it would have heard that the one before it waits.
-    for (const each of [passing('second', b, other), passing('third', other, c), last]) {
+    for (const each of [
+      passing('second', from(b, 'first'), other),
+      passing('third', from(other, 'second'), c),
+      last,
+    ]) {
       await system.run(each)
       await sleep(3000)
     }

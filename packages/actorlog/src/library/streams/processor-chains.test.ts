@@ -7,6 +7,7 @@ import { Processing, until } from './fixtures/processing.ts'
 t.setTimeout(120_000)
 
 type Numbers = Topic<string, number>
+type Input = Numbers | { topic: Numbers; filledBy: string }
 
 const shop = await Processing.start()
 const { cluster, producer } = shop
@@ -31,7 +32,7 @@ async function fill(input: Numbers, partitions: number[], hasTimestamps = true):
   }
 }
 
-function passing(name: string, input: Numbers, output: Numbers, more: object = {}) {
+function passing(name: string, input: Input, output: Numbers, more: object = {}) {
   return processor(name, {
     input,
     idleTimeout,
@@ -43,7 +44,7 @@ function passing(name: string, input: Numbers, output: Numbers, more: object = {
 }
 
 /** Adds up the first 20 minutes. */
-function counting(name: string, input: Numbers, more: object = {}, amountOf = (_: number) => 1) {
+function counting(name: string, input: Input, more: object = {}, amountOf = (_: number) => 1) {
   const totals = { closed: 0, late: 0 }
   const definition = processor(name, {
     input,
@@ -78,9 +79,12 @@ for (const [name, [first, last, hasTimestamps]] of Object.entries(CHAINS))
   t.test(`a backlog through a chain of three (${name})`, async (t) => {
     const [a, b, c] = await topics(name, 4, 2, 1)
     await fill(a, [0, 1, 2], hasTimestamps)
-    const { definition, result } = counting(`${name}-c`, c, last)
+    const { definition, result } = counting(`${name}-c`, { topic: c, filledBy: `${name}-b` }, last)
     await using system = await shop.system()
-    await Promise.all([system.run(definition), system.run(passing(`${name}-b`, b, c))])
+    await Promise.all([
+      system.run(definition),
+      system.run(passing(`${name}-b`, { topic: b, filledBy: `${name}-a` }, c)),
+    ])
     await system.run(passing(`${name}-a`, a, b, first))
     t.same(await result(), EXACT)
   })
@@ -88,7 +92,7 @@ for (const [name, [first, last, hasTimestamps]] of Object.entries(CHAINS))
 t.test('a partition before it that is behind is not taken for idle', async (t) => {
   const [a, b] = await topics('behind', 3, 2)
   await fill(a, [0, 1, 2])
-  const { definition, result } = counting('behind-b', b)
+  const { definition, result } = counting('behind-b', { topic: b, filledBy: 'behind-a' })
   await using system = await shop.system()
   await using other = await shop.system()
   let resume = () => {}
@@ -131,7 +135,12 @@ t.test('the results of windows feed another window', async (t) => {
       this.send(b, { key, value: n })
     },
   })
-  const { definition, result } = counting('nested-b', b, {}, (n) => n)
+  const { definition, result } = counting(
+    'nested-b',
+    { topic: b, filledBy: 'nested-a' },
+    {},
+    (n) => n,
+  )
   await using system = await shop.system()
   await Promise.all([system.run(definition), system.run(minutes)])
   t.same(await result(), EXACT)

@@ -26,45 +26,33 @@ t.test('a function that outlasts the stop causes a warning', async (t) => {
   t.match(warnings.splice(0), [/'slow' has stopped before its running handlers had finished/])
 })
 
-t.test(
-  'windows wait for a renamed processor, with a warning, until its group is deleted',
-  async (t) => {
-    const copying = (name: string) =>
-      processor(name, {
-        input,
-        process(_, { key, value }) {
-          this.send(middle, { key, value })
-        },
-      })
-    const closed = new Set<number>()
-    const windows = processor('windows', {
-      input: middle,
-      window: { size: '1s', grace: '1s' },
-      state: () => ({ value: 0 }),
-      process: (state, { value }) => Object.assign(state, { value }),
-      closed: ({ value }) => closed.add(value),
+t.test("windows do not wait for the former name of a processor in 'noWaitFor'", async (t) => {
+  const copying = (name: string) =>
+    processor(name, {
+      input,
+      process(_, { key, value }) {
+        this.send(middle, { key, value })
+      },
     })
-    const seen: unknown[] = []
-    await withSystem({}, async ({ system, cluster }) => {
-      await cluster.admin.createTopics([input, middle])
-      await using producer = cluster.producer()
-      const send = (value: number) =>
-        producer.send(input, { key: 'a', value }).then(() => sleep(4000))
-      const first = await system.run(copying('before'))
-      await system.run(windows)
-      await send(1)
-      await first.close()
-      await system.run(copying('after'))
-      for (let value = 2; value < 25; value++) await send(value)
-      seen.push(closed.has(20))
-      await cluster.admin.deleteGroups(['before'])
-      await sleep(30_000)
-      seen.push(closed.has(20))
-    })()
-    t.same(seen, [false, true])
-    t.match(warnings, [
-      /filledBy: 'before'/,
-      /'before' is behind and makes no progress.*group delete before$/,
-    ])
-  },
-)
+  const closed = new Set<number>()
+  const windows = processor('windows', {
+    input: { topic: middle, filledBy: 'after', noWaitFor: 'before' },
+    window: { size: '1s', grace: '1s' },
+    state: () => ({ value: 0 }),
+    process: (state, { value }) => Object.assign(state, { value }),
+    closed: ({ value }) => closed.add(value),
+  })
+  await withSystem({}, async ({ system, cluster }) => {
+    await cluster.admin.createTopics([input, middle])
+    await using producer = cluster.producer()
+    const send = (value: number) =>
+      producer.send(input, { key: 'a', value }).then(() => sleep(4000))
+    const first = await system.run(copying('before'))
+    await system.run(windows)
+    await send(1)
+    await first.close()
+    await system.run(copying('after'))
+    for (let value = 2; value < 25; value++) await send(value)
+  })()
+  t.same([closed.has(20), warnings], [true, []])
+})

@@ -10,7 +10,7 @@ const USAGE = `npm run chains -- [--count N] [--from SEED] [--jobs N]
   prints a line for each chain
 npm run chains -- --show SEED
   prints one chain, its events, and its differences from the model
-With both, --undeclared leaves out every filledBy.`
+With both, --undeclared leaves out every filledBy, and a chain must then fail with the line to add.`
 
 const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const
 const { values } = parseArgs({

@@ -9,8 +9,8 @@ import { LAST, StageFunctions } from './stage-functions.ts'
 const HISTORY = '30d'
 
 /**
- * Which writers the inputs and tables name: `all`, `none`, or `forward`, which leaves out the writer that closes a
- * circle, where it comes back to a stage that only drops its records.
+ * Which writers the inputs and tables wait for: `all`, `none`, or `forward`. That has `noWaitFor` for the writer that
+ * closes a circle, where it comes back to a stage that only drops its records.
  */
 export type Declared = 'all' | 'forward' | 'none'
 
@@ -64,8 +64,14 @@ export function definitionsOf(
         ]
       },
     )
-    if (declared === 'none' || writers.length === 0) return undefined
-    return { topic: topicOf(name), filledBy: writers.length === 1 ? writers[0] : writers }
+    const later = writersOf(stages, name).filter((it) => stages.indexOf(it) >= definitions.length)
+    const noWaitFor = declared === 'forward' ? later.map((it) => it.name) : []
+    if (declared === 'none' || writers.length + noWaitFor.length === 0) return undefined
+    return {
+      topic: topicOf(name),
+      filledBy: writers.length === 1 ? writers[0] : writers,
+      noWaitFor,
+    }
   }
   for (const [index, stage] of stages.entries()) {
     const { name, table, keyBy, idleTimeoutMs } = stage

@@ -4,7 +4,13 @@ import { type Chain, isCircle } from './chain.ts'
 import type { Declared } from './definitions.ts'
 import { linesOf, summaryOf } from './describe-chain.ts'
 import { resultsOf } from './model.ts'
-import { type ChainRun, isCircleRefusal, runChain, type Written } from './run-chain.ts'
+import {
+  type ChainRun,
+  isCircleRefusal,
+  isUnnamedWriter,
+  runChain,
+  type Written,
+} from './run-chain.ts'
 
 /** Of each kind of difference. */
 const SHOWN_MAX = 12
@@ -31,21 +37,32 @@ interface Comparison extends ChainRun {
 }
 
 /**
- * A declared circle runs twice. With every writer named it must be refused, before any wrong result. Without the name
- * that closes it, it must equal the model, since no stage of the circle uses a record that comes back.
+ * A declared circle runs twice. With every writer named it must be refused, before any wrong result. With `noWaitFor`
+ * for the name that closes it, it must equal the model, since no stage of the circle uses a record that comes back.
  */
 export async function judgeChain({ chain, isDeclared }: ChainTask): Promise<JudgedChain> {
-  if (!isDeclared) return await judgeResults(chain, 'none')
-  if (!isCircle(chain.stages)) return await judgeResults(chain, 'all')
+  if (!isDeclared) return await judgeUndeclared(chain)
+  if (!isCircle(chain.stages)) return judgeResults(chain, await compare(chain, 'all'))
   const closed = await compare(chain, 'all')
   const isRefused = closed.errors.length > 0 && closed.errors.every(isCircleRefusal)
   const faults = [...countsOf(closed, ['late', 'extra']), ...(isRefused ? [] : ['not refused'])]
   if (faults.length > 0) return judged(chain, closed, ['with the whole circle declared', ...faults])
-  return await judgeResults(chain, 'forward')
+  return judgeResults(chain, await compare(chain, 'forward'))
 }
 
-async function judgeResults(chain: Chain, declared: Declared): Promise<JudgedChain> {
-  const run = await compare(chain, declared)
+/** A stage with windows or a table must fail if another stage writes to it. Any other chain must equal the model. */
+async function judgeUndeclared(chain: Chain): Promise<JudgedChain> {
+  const run = await compare(chain, 'none')
+  const mustFail = chain.stages.some(({ work, table, inputs }, at) => {
+    const topics = work.kind === 'map' && !table ? [] : [...inputs, table?.topic]
+    return run.due.some(({ topic, value }) => value.by !== at && topics.includes(topic))
+  })
+  if (!mustFail) return judgeResults(chain, run)
+  const hasFailed = run.errors.length > 0 && run.errors.every(isUnnamedWriter)
+  return judged(chain, run, hasFailed ? [] : ['no unnamed writer is reported'])
+}
+
+function judgeResults(chain: Chain, run: Comparison): JudgedChain {
   const { errors, late, missing, extra } = run
   const first = chain.stages[Math.min(...[...missing, ...extra].map(({ value }) => value.by))]
   return judged(chain, run, [

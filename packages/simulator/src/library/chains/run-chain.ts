@@ -57,6 +57,10 @@ export function isCircleRefusal(error: unknown): boolean {
   return messageOf(error).includes('is in a circle')
 }
 
+export function isUnnamedWriter(error: unknown): boolean {
+  return messageOf(error).includes('has not named the processor')
+}
+
 class RunningChain {
   readonly #world: SimWorld
   readonly #chain: Chain
@@ -179,7 +183,7 @@ class RunningChain {
     process.run(async () => {
       const all = definitionsOf(this.#chain, this.#declared, this.#eventsOf(process))
       const system = await startSystem(await process.connect(), process, (error) => {
-        if (isCircleRefusal(error)) this.#errors.push(error)
+        if (isCircleRefusal(error) || isUnnamedWriter(error)) this.#errors.push(error)
       })
       const own = (host.runsEntities ? all.entities : all.processors)
         .filter((_, at) => host.stages.includes(at))

@@ -12,8 +12,8 @@ const SEEDS = searchSize(
   [3, 6, 7, 1012],
   [...Array.from({ length: 40 }, (_, at) => at + 1), 1009, 1012, 1016, 1022, 1040],
 )
-/** Without `filledBy` a record can be late. These chains have no late record in release 0.6.0, and must stay so. */
-const UNDECLARED_SEEDS = searchSize([8], [1, 2, 3, 4, 8, 14, 15])
+/** Without `filledBy`, a chain must stop, and name the omission. */
+const UNDECLARED_SEEDS = searchSize([8], [1, 2, 3, 4, 8, 14, 15, 1012])
 
 /** Their seeds are among `SEEDS`, so each passes without its bug. */
 const PLANTED: readonly { summary: string; seed: number; finds: RegExp; edit: Edit }[] = [
@@ -22,9 +22,9 @@ const PLANTED: readonly { summary: string; seed: number; finds: RegExp; edit: Ed
     seed: 6,
     finds: /\d+ late, \d+ missing/,
     edit: {
-      in: 'streams/processor/definition',
-      find: 'named.set(topic.name, writersIn(',
-      put: 'void (topic.name, writersIn(',
+      in: 'streams/processor/time/source',
+      find: 'this.declared?.times.time ?? this.streamTime.time',
+      put: 'this.streamTime.time',
     },
   },
   {
@@ -33,8 +33,8 @@ const PLANTED: readonly { summary: string; seed: number; finds: RegExp; edit: Ed
     finds: /\d+ late, \d+ missing/,
     edit: {
       in: 'streams/processor/declared/input-option',
-      find: 'const given = [filledBy].flat()',
-      put: 'const given = [filledBy].flat().slice(-1)',
+      find: 'names: [...new Set(names)], entities, noWaitFor,',
+      put: 'names: names.slice(-1), entities, noWaitFor: names.slice(0, -1),',
     },
   },
 ]

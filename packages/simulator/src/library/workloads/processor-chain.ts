@@ -107,7 +107,7 @@ export function chainOf(
   })
   const second = processor(`${id}-chain-second`, {
     ...common,
-    input: Middle,
+    input: { topic: Middle, filledBy: first },
     window: { size: WINDOW_MS },
     process(state, { topic, partition, offset, key, value }) {
       const span = [this.window?.start ?? 0, this.window?.end ?? 0] as const

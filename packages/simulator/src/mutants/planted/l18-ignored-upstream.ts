@@ -8,8 +8,8 @@ export const ignoredUpstream: Mutant = {
   edits: [
     {
       in: 'streams/processor/time/source',
-      find: 'if (origin !== undefined && time !== NEVER && isNamed !== true)',
-      put: 'if (false)',
+      find: 'this.declared?.times.time ?? this.streamTime.time',
+      put: 'this.streamTime.time',
     },
   ],
 }

@@ -81,12 +81,11 @@ export class DeclaredInput {
     return Math.max(streamTime, this.times.confirmed(this.#known.believable))
   }
 
-  /** Takes the next record, and returns whether a named writer has sent it. Doing so again changes nothing. */
-  see(raw: FetchedRecord, origin: Origin | undefined, time: number, streamTime: number): boolean {
-    const isNamed = this.times.see(origin, raw.timestampMs, time)
+  /** Takes the next record. Doing so again changes nothing. */
+  see(raw: FetchedRecord, origin: Origin | undefined, time: number, streamTime: number): void {
+    this.times.see(origin, raw.timestampMs, time)
     this.times.followPromises(streamTime, this.#known)
     this.#pauseMs = POLL_MS
-    return isNamed
   }
 
   /** Returns whether anything that is stored or passed on has changed. */

@@ -6,7 +6,8 @@
 //   a catch-up   The task had reached a time, and all that the chain's first topics had after that has come through.
 //
 // A promise is quick, but a partition without records never gives one. A catch-up passes such partitions. It is
-// also the only evidence behind an entity, where the messages of a writer may wait after its promise.
+// also the only evidence behind an entity, where the messages of a writer may wait after its promise. And it is
+// the only one for an input with just `noWaitFor`, where it keeps the records that are already there from being late.
 import type { NamedWay } from '../../messages/lineage.ts'
 import { CLOSED, type Origin } from '../records/origin.ts'
 import { type Frontiers, fastestOf, type Pending, promiseOf, type Stage } from './stages.ts'
@@ -135,13 +136,12 @@ export class DeclaredTime {
     return [...this.#writers].flatMap(([name, { highest }]) => (highest === undefined ? name : []))
   }
 
-  /** Takes the next record, and returns whether a named writer has sent it. Doing so again changes nothing. */
-  see(origin: Origin | undefined, timestampMs: number, time: number): boolean {
+  /** Takes the next record. Doing so again changes nothing. */
+  see(origin: Origin | undefined, timestampMs: number, time: number): void {
     const writer = origin && this.#writers.get(origin.processor)
     if (origin !== undefined && writer !== undefined)
       writer.see(origin, origin.time ?? timestampMs, time)
     else this.#others = Math.max(this.#others ?? time, time)
-    return writer !== undefined
   }
 
   /**
@@ -169,7 +169,7 @@ export class DeclaredTime {
 
   /** Moves the time as far as the promises allow. */
   followPromises(streamTime: number, { reached, believable }: TaskTimes): void {
-    if (this.#hasOwnTime || this.#hasEntities) return
+    if (this.#hasOwnTime || this.#hasEntities || this.#writers.size === 0) return
     let time = this.#others ?? LATER
     let isProven = true
     for (const { promise, highest, isShifted } of this.#writers.values()) {

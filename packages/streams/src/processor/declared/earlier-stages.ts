@@ -7,7 +7,14 @@ import type { NamedWay } from '../../messages/lineage.ts'
 import { catchUp, catchUpEntities, type Waiter } from '../groups/catch-up.ts'
 import { readGroup, sumOf, type UpstreamGroup } from '../groups/upstream-group.ts'
 import type { ProcessorSettings } from '../settings.ts'
-import { type CaughtUp, earlierOf, type Frontiers, pendingOf, type Stage } from './stages.ts'
+import {
+  type CaughtUp,
+  earlierOf,
+  type Frontiers,
+  namesItsWriters,
+  pendingOf,
+  type Stage,
+} from './stages.ts'
 import { countPartitions, survey } from './survey.ts'
 import type { WaitReports } from './wait-reports.ts'
 
@@ -40,7 +47,7 @@ export class EarlierStages {
     ]
   }
 
-  /** The last commits of the writers themselves. Undefined while some stage is not known. */
+  /** The last commits of the writers themselves. Undefined while some stage is not known, or they prove nothing. */
   async readWriters(): Promise<{ stage: Stage; frontiers: Frontiers }[] | undefined> {
     const stages = await this.#stages(this.#settings.idleMs)
     const writers = stages?.filter(({ name }) => this.#way.names.includes(name))
@@ -51,7 +58,11 @@ export class EarlierStages {
       counted.set(group, count)
       return { stage: { ...stage, partitions: await count }, frontiers: group.frontiers }
     })
-    return read && Promise.all(read)
+    const commits = read && (await Promise.all(read))
+    const areNamed = commits?.every((it) =>
+      namesItsWriters(it.stage.name, it.frontiers, this.#settings),
+    )
+    return areNamed ? commits : undefined
   }
 
   /**
@@ -100,6 +111,7 @@ export class EarlierStages {
       if (groups === undefined) return undefined
       this.#reports.caughtUp(stage)
       const { frontiers } = groups.last
+      if (!namesItsWriters(stage.name, frontiers, this.#settings)) return undefined
       // A key that `keyBy` has failed on may have moved on to the repartition topic in between.
       const before = pendingOf(stage, groups.first.frontiers)
       const key = before?.kind === 'key' ? before : undefined

@@ -2,6 +2,8 @@
 
 import { type Declaration, sendsResults } from '../records/declaration.ts'
 import type { Frontier } from '../records/origin.ts'
+import { unnamedBeforeError } from '../records/writers.ts'
+import type { ProcessorSettings } from '../settings.ts'
 
 /** A processor that writes to a declared input, or to the input of such a processor, and so on. */
 export interface Stage extends Declaration {
@@ -37,6 +39,20 @@ export interface CaughtUp {
 
 const NEVER = Number.NEGATIVE_INFINITY
 const LATER = Number.POSITIVE_INFINITY
+
+/**
+ * Whether a stage has named all its writers, without which its commits prove nothing. If not, it throws for a reader
+ * whose results depend on them. Any other reader only stops passing event time on.
+ */
+export function namesItsWriters(
+  stage: string,
+  frontiers: Frontiers,
+  reader: Pick<ProcessorSettings, 'name' | 'mustNameWriters'>,
+): boolean {
+  const unnamed = frontiers.find((it) => it?.chain?.unnamed)?.chain?.unnamed
+  if (unnamed && reader.mustNameWriters) throw unnamedBeforeError(reader.name, stage, unnamed)
+  return unnamed === undefined
+}
 
 /** No later output of the partition has an earlier time, unless the input of the chain is out of order. */
 export function promiseOf(stage: Stage, frontier: Frontier | undefined): number {

@@ -10,7 +10,6 @@ import {
   type Declaration,
   decodeDeclaration,
   mergeDeclarations,
-  wayBack,
 } from '../records/declaration.ts'
 import { decodeFrontier } from '../records/origin.ts'
 import type { ProcessorSettings } from '../settings.ts'
@@ -32,8 +31,6 @@ export interface Survey {
   readonly stages: readonly Stage[]
   /** While there are any, `stages` is incomplete. */
   readonly missing: readonly Missing[]
-  /** A processor whose undeclared input gets the outputs of the surveying processor, however indirectly. */
-  readonly circleThrough: string | undefined
 }
 
 /** What a processor's group says about it. */
@@ -41,8 +38,6 @@ interface Published {
   readonly declarations: readonly Declaration[]
   /** The topics of its offsets; none unless a processor has committed them. */
   readonly inputs: readonly string[]
-  /** The processors whose records its inputs have had without naming them. */
-  readonly guessed: readonly string[]
   readonly isRunning: boolean
   /** Whether it has offsets, or members that have finished joining. */
   readonly isUsed: boolean
@@ -50,7 +45,6 @@ interface Published {
 
 interface Found {
   readonly stage?: Stage
-  readonly guessed?: readonly string[]
   readonly isOtherGroup?: boolean
   readonly refusal?: unknown
 }
@@ -65,34 +59,34 @@ export async function survey(
 ): Promise<Survey> {
   const found = new Map<string, Found>([[own, {}]])
   const namedBy = (name: string): readonly string[] => found.get(name)?.stage?.writers ?? []
-  const before = (name: string): string[] => [...namedBy(name), ...(found.get(name)?.guessed ?? [])]
   for (let names = writers; names.length > 0; ) {
     const fresh = [...new Set(names)].filter((name) => !found.has(name))
     await Promise.all(
       fresh.map(async (name) => found.set(name, await find(client, name, definedBefore.get(name)))),
     )
-    names = fresh.flatMap(before)
+    names = fresh.flatMap(namedBy)
   }
   checkNoCircle(own, writers, namedBy)
 
   const stages: Stage[] = []
   const missing: Missing[] = []
   const visited = new Set<string>()
-  let circleThrough: string | undefined
   const visit = (name: string, reader: string): void => {
     if (visited.size === visited.add(name).size) return
-    const { stage, guessed = [], isOtherGroup = false, refusal } = found.get(name) ?? {}
+    const { stage, isOtherGroup = false, refusal } = found.get(name) ?? {}
     if (stage === undefined)
       return void missing.push({ name, namedBy: reader, isOtherGroup, refusal })
-    // A stage that has not declared its input is given the writers that it has found, as far as they can be followed.
-    const outside = guessed.filter((it) => wayBack(own, [it], before) === undefined)
-    if (outside.length < guessed.length) circleThrough ??= name
-    const all = [...stage.writers, ...outside.filter((it) => found.get(it)?.stage !== undefined)]
-    for (const each of all) visit(each, name)
-    stages.push({ ...stage, writers: all })
+    for (const each of stage.writers) visit(each, name)
+    stages.push(stage)
   }
   for (const name of writers) visit(name, own)
-  return { stages, missing, circleThrough }
+  return { stages, missing }
+}
+
+/** The processors that the members of a group wait for, through inputs or tables. That needs no offset. */
+export async function awaitedBy(client: Client, name: string): Promise<string[]> {
+  const { stage } = await find(client, name, undefined)
+  return stage === undefined ? [] : [...stage.writers, ...stage.fillers]
 }
 
 /** `defined` is known if this program has the processor's definition. */
@@ -103,19 +97,22 @@ async function find(
 ): Promise<Found> {
   try {
     const published = await descriptions.get(client, name, POLL_MS)
-    const { declarations, guessed, isRunning, isUsed, inputs: read } = published
+    const { declarations, isRunning, isUsed, inputs: read } = published
     const declaration = mergeDeclarations([...declarations, ...(defined ? [defined] : [])])
     const inputs = [...new Set([...(declaration?.inputs ?? []), ...read])]
     if (inputs.length === 0)
       return { isOtherGroup: isUsed || (await isEntityOrWorkflow(client, name)) }
     const partitions = await countPartitions(client, inputs)
-    const { writers = [], entities = [], resultDelayMs, hasOwnTime = false } = declaration ?? {}
+    const {
+      writers = [],
+      entities = [],
+      fillers = [],
+      resultDelayMs,
+      hasOwnTime = false,
+    } = declaration ?? {}
     const isDeclared = declaration !== undefined
-    const known = { inputs, writers, entities, resultDelayMs, hasOwnTime, isDeclared }
-    return {
-      stage: { name, partitions, isRunning, hasRun: isRunning || isUsed, ...known },
-      guessed,
-    }
+    const known = { inputs, writers, entities, fillers, resultDelayMs, hasOwnTime, isDeclared }
+    return { stage: { name, partitions, isRunning, hasRun: isRunning || isUsed, ...known } }
   } catch (error) {
     if (isRefusal(error)) return { refusal: error }
     throw error
@@ -153,7 +150,6 @@ async function describe(client: Client, name: string): Promise<Published> {
   return {
     declarations: running.length > 0 ? running : stored,
     inputs: [...new Set([...topics, ...frontiers.flatMap(({ inputs }) => inputs)])],
-    guessed: [...new Set(frontiers.flatMap(({ chain, upstream }) => chain?.guessed ?? upstream))],
     isRunning: members.length > 0,
     isUsed: offsets.length > 0 || state === 'Stable',
   }

@@ -3,7 +3,6 @@ import type { Client } from '@actorlog/client'
 import { messageOf } from '@actorlog/runtime/actors'
 import { warnOnce } from '../../cluster/thread-client.ts'
 import { STANDSTILL_MS } from '../groups/catch-up.ts'
-import { warnOfCircle } from '../groups/circle-warning.ts'
 import { closesBetween } from '../records/windows.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import { type Frontiers, fastestOf, type Pending, type Stage } from './stages.ts'
@@ -46,8 +45,7 @@ export class WaitReports {
     this.#movedAt = this.#now()
   }
 
-  surveyed({ stages, missing, circleThrough }: Survey): void {
-    if (circleThrough !== undefined) warnOfCircle(this.#client, this.#settings, circleThrough)
+  surveyed({ stages, missing }: Survey): void {
     const unstarted = stages.filter(({ hasRun }) => !hasRun)
     const names = [...missing, ...unstarted].map(({ name }) => name)
     const now = this.#now()

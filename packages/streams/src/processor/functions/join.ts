@@ -2,13 +2,20 @@
 //
 // The records of one key and time share a slot, or several if they are many. Its window is that time alone while a
 // partner can come in order. Then `unmatched` is called, and the window is extended by `within`: so a record that is
-// not late finds all its partners.
+// not late finds all its partners. A record whose partner has gone to `unmatched` is late, or that partner would have
+// two results.
 
 import { type FetchedRecord, textDecoderOf } from '@actorlog/client'
 import { isThenable } from '@actorlog/runtime/actors'
 import { type DecodedRecord, inputNamed, prepareDecode } from '../records/decoding.ts'
 import { placeOfRecord } from '../records/steps.ts'
-import { type SessionWindowing, type Slot, slotOf, type TimeWindow } from '../records/windows.ts'
+import {
+  limitOf,
+  type SessionWindowing,
+  type Slot,
+  slotOf,
+  type TimeWindow,
+} from '../records/windows.ts'
 import { type PlainRecord, plainRecord, rawRecord } from '../store/blocked-records.ts'
 import type { KeyedState } from '../store/keyed-state.ts'
 import type { Handled, KeyedSteps } from './keyed-steps.ts'
@@ -21,8 +28,13 @@ interface Kept {
 interface Partner {
   readonly record: PlainRecord
   readonly time: number
+  readonly slot: Slot
+  /** The state of that slot, and the partner's part of it. */
+  readonly kept: Kept
+  readonly entry: Kept['records'][number]
 }
 
+const NO_PARTNERS: readonly Partner[] = []
 /** A slot is read and stored whole, and must fit into a record of the changelog. */
 const SLOT_RECORDS_MAX = 32
 const SLOT_BYTES_MAX = 64 * 1024
@@ -32,16 +44,26 @@ const STORED_RECORDS_MAX = 2
 export function joinRecord(
   keyed: KeyedSteps,
   context: StepContext,
-  { step, record, time }: Handled,
+  handled: Handled,
   windowing: SessionWindowing,
 ): unknown {
+  const { step, record, time } = handled
   const { key, raw, skippedPairs } = step
   const { state, settings } = keyed
   const { steps, inputs } = settings
   // Records without a key have nothing in common.
   if (key === null) return steps.unmatched?.call(context, record)
   const marksPartners = steps.unmatched !== undefined
-  const partners = partnersOf(state, { key, time, topic: raw.topic }, windowing, marksPartners)
+  const partners = partnersOf(state, { key, time, topic: raw.topic }, windowing)
+  const unmarked = marksPartners ? partners.filter(({ entry }) => !entry.isMatched) : NO_PARTNERS
+  for (const { time: start } of unmarked) {
+    const window = { start, end: start }
+    if (limitOf(windowing, window) <= step.closedUpTo) return keyed.late(context, handled, [window])
+  }
+  for (const { slot, kept, entry } of unmarked) {
+    entry.isMatched = true
+    state.put(slot, kept)
+  }
   const isText = textDecoderOf((inputNamed(inputs, raw.topic) ?? inputs[0]).value) !== undefined
   const own = { record: plainRecord(raw, isText), isMatched: partners.length > 0 }
   const end = marksPartners ? time : time + windowing.gapMs
@@ -66,21 +88,16 @@ function partnersOf(
   state: KeyedState,
   { key, time, topic }: { readonly key: string; readonly time: number; readonly topic: string },
   { gapMs }: SessionWindowing,
-  marksPartners: boolean,
 ): Partner[] {
   const partners: Partner[] = []
   const slots = state.windows?.byKey
   for (const slot of slots?.upTo(key, time + gapMs, (it) => time - it.start <= gapMs, topic) ??
     []) {
-    const kept = state.find<Kept>(slot)
+    const kept = state.find<Kept>(slot) ?? { records: [] }
     const before = partners.length
-    for (const each of kept?.records ?? []) {
-      if (each.record.topic === topic) continue
-      partners.push({ record: each.record, time: slot.window.start })
-      if (each.isMatched || !marksPartners) continue
-      each.isMatched = true
-      state.put(slot, kept)
-    }
+    for (const entry of kept.records)
+      if (entry.record.topic !== topic)
+        partners.push({ record: entry.record, time: slot.window.start, slot, kept, entry })
     if (partners.length === before) slots?.skip(slot, topic)
   }
   return partners

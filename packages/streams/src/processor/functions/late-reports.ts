@@ -7,6 +7,7 @@ import type { Task } from '../../engine/program/program.ts'
 import { placeOfRecord } from '../records/steps.ts'
 import { sourceName } from '../records/watermark.ts'
 import type { ProcessorSettings, TableSettings } from '../settings.ts'
+import { deadLettersOf } from '../store/internal-topics.ts'
 import type { IncompleteLookup } from '../tables/incomplete-lookups.ts'
 
 type LateEvent = Extract<ClientEvent, { type: 'recordsLate' | 'lookupsLate' | 'lookupsIncomplete' }>
@@ -27,9 +28,8 @@ export class LateReports {
   countRecord({ topic, partition, offset }: FetchedRecord, writer: string | undefined): void {
     const { name: processor, owner } = this.#settings
     this.#count(sourceName(topic, partition), (count) => {
-      const message = `${owner} dropped ${count} late record${count === 1 ? '' : 's'} of ${topic}-${partition}, from offset ${offset} on; ${this.#cureFor(topic, writer)}`
-      const dropped = { topic, partition, offset, count }
-      return { type: 'recordsLate', message, processor, ...dropped }
+      const message = `${owner} got ${count} late record${count === 1 ? '' : 's'} of ${topic}-${partition}, from offset ${offset} on, and keeps such records in '${deadLettersOf(this.#settings)}'; ${this.#cureFor(topic, writer)}`
+      return { type: 'recordsLate', message, processor, topic, partition, offset, count }
     })
   }
 
@@ -54,12 +54,10 @@ export class LateReports {
   }
 
   #cureFor(topic: string, writer: string | undefined): string {
-    const { name, filledBy } = this.#settings
     const cure = "raise the window's grace, or take them with the function 'late'"
-    if (writer === undefined || writer === name) return cure
-    return filledBy.get(topic)?.names.includes(writer)
-      ? `check that '${writer}' and the processors before it name their writers in 'filledBy'; if they do, ${cure}`
-      : `name the processor '${writer}' in 'filledBy' of that input; if records are still late, ${cure}`
+    if (writer === undefined || !this.#settings.writers.get(topic)?.noWaitFor.includes(writer))
+      return cure
+    return `move '${writer}' from 'noWaitFor' to 'filledBy', or ${cure}`
   }
 
   #count(

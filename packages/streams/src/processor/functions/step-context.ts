@@ -122,6 +122,8 @@ export class StepContext extends TimerContext implements Cause {
     this.time = this.timestamp = step.at
     if (step.kind === 'timer') {
       this.time = this.#host.eventTimes.ofTimer(step.at, this.#host.effects.frontier)
+      // The attempt before may have been that of a record that has waited for long.
+      this.lookupTime = Math.max(this.lookupTime, this.#host.effects.frontier)
       this.#beganAt = this.#host.task.client.doors.clock.timestamp()
       return
     }

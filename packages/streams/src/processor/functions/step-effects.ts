@@ -23,9 +23,11 @@ import { hashOf } from '../../state/byte-strings.ts'
 import { CLOSED, encodeOrigin, ORIGIN, type Origin } from '../records/origin.ts'
 import type { Queue, Step } from '../records/steps.ts'
 import type { ProcessorSettings, TableSettings } from '../settings.ts'
+import { deadLettersOf } from '../store/internal-topics.ts'
 import type { IncompleteLookup } from '../tables/incomplete-lookups.ts'
 import type { EventTimes } from '../time/event-times.ts'
 import type { Progress } from '../time/progress.ts'
+import { letterOf } from './dead-letters.ts'
 import { LateReports } from './late-reports.ts'
 
 type Header = readonly [name: string, value: Uint8Array | null]
@@ -199,7 +201,12 @@ export class StepEffects {
     this.#add(writer.write(undefined, null, value, own ?? NO_HEADERS, partition))
   }
 
-  drop(late: FetchedRecord): void {
+  /** Makes a late record a dead letter. That topic must be prepared. */
+  keepLate(late: FetchedRecord, headers: readonly [string, string][]): void {
+    const topic = deadLettersOf(this.#settings)
+    const checked = checkedRecord(topic, letterOf(late, headers))
+    this.destinations.check({ topic, ...checked })
+    this.#add(this.#task.send(topic, checked.record))
     const writer = this.#eventTimes.originOf(late)?.processor
     this.#late.push(() => this.#reports.countRecord(late, writer))
   }

@@ -1,5 +1,5 @@
-// The one wait for an earlier stage, for windows, timers and lookups, declared or guessed: until the offsets of its
-// group have reached the present ends of its inputs.
+// The one wait for an earlier stage, for windows, timers and lookups: until the offsets of its group have
+// reached the present ends of its inputs.
 import { sleep, warnOnce } from '../../cluster/thread-client.ts'
 import type { Task } from '../../engine/program/program.ts'
 import { mayHaveLeft } from '../../messages/lineage-progress.ts'

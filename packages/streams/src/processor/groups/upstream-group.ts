@@ -77,11 +77,6 @@ export async function listEnds(
   return (await Promise.all(lists)).flat()
 }
 
-/** The partitions that have not committed up to these ends. */
-export function behind(group: UpstreamGroup, ends: readonly InputEnd[]): Set<number> {
-  return new Set(unreached(group, ends).map(({ partition }) => partition))
-}
-
 export function unreached({ offsets }: UpstreamGroup, ends: readonly InputEnd[]): InputEnd[] {
   return ends.filter(
     ({ topic, partition, offset = 0n }) =>

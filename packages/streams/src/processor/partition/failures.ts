@@ -7,13 +7,13 @@ import type { FailedAttempt } from '../../handlers/retry.ts'
 import { bytesOf } from '../../state/byte-strings.ts'
 import { deserializeValue } from '../../state/deserialize-value.ts'
 import { encodeValue } from '../../state/values.ts'
+import { letterOf, prepareForDeadLetter } from '../functions/dead-letters.ts'
 import { extendFirst } from '../functions/join.ts'
 import type { KeyedSteps } from '../functions/keyed-steps.ts'
-import { ORIGIN } from '../records/origin.ts'
 import { keyIn } from '../records/repartition-record.ts'
 import { handlerOf, keyShown, placeOf, type Step } from '../records/steps.ts'
 import type { ProcessorSettings } from '../settings.ts'
-import { prepareDeadLetters } from './internal-topics.ts'
+import { deadLettersOf } from '../store/internal-topics.ts'
 
 /** The attempts at a step that have failed. */
 export interface Failure {
@@ -51,11 +51,9 @@ export async function giveUp(keyed: KeyedSteps, step: Step, failure: Failure): P
   const { settings, host, state } = keyed
   const { task, timers, effects } = host
   const { windowing } = settings
-  const topic = `${settings.name}-dead-letters`
+  const topic = deadLettersOf(settings)
   try {
-    if (!effects.destinations.isPrepared(topic))
-      await prepareDeadLetters(task.client, settings, settings.topics)
-    await effects.destinations.prepareTopic(topic)
+    await prepareForDeadLetter(settings, task, effects.destinations)
     const checked = checkedRecord(topic, deadLetterOf(keyed, step, failure))
     effects.destinations.check({ topic, ...checked })
     task.send(topic, checked.record)
@@ -77,13 +75,7 @@ function deadLetterOf({ settings, host }: KeyedSteps, step: Step, failure: Failu
   const headers = deadLetterHeaders(failedAttemptOf(settings, step, failure))
   if (failure.pair !== undefined) headers.push(['dead-letter.of', `the pair with ${failure.pair}`])
   const raw = step.kind === 'timer' ? undefined : step.kind === 'closed' ? step.unmatched : step.raw
-  if (raw !== undefined) {
-    const { topic, partition, offset, timestamp, key, value } = raw
-    const place = { topic, partition, offset, timestamp: timestamp.getTime() }
-    for (const [name, it] of Object.entries(place)) headers.push([`dead-letter.${name}`, `${it}`])
-    const own = [...raw.headers].filter(([it]) => it !== ORIGIN && !it.startsWith('dead-letter.'))
-    return { key, value, headers: [...own, ...headers] }
-  }
+  if (raw !== undefined) return letterOf(raw, headers)
   const isNew = settings.repartition !== undefined
   const key = step.key === null ? null : isNew ? `${keyIn(step.key)}` : bytesOf(step.key)
   headers.push(['dead-letter.of', placeOf(step)])

@@ -11,6 +11,7 @@ import { FetchedStep, ownQueue, type RecordStep } from '../records/steps.ts'
 import { sourceName, type Watermark } from '../records/watermark.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import { chooseInput, type InputHead } from '../time/input-choice.ts'
+import type { Span } from '../time/progress.ts'
 import type { ReadAhead } from '../time/read-ahead.ts'
 import type { RecordClock } from '../time/record-clock.ts'
 import type { Head, Source } from '../time/source.ts'
@@ -29,6 +30,8 @@ export interface LoopParts {
   readonly readAhead: ReadAhead
   readonly effects: StepEffects
   readonly queues: KeyQueues
+  /** As in `Progress`. */
+  readonly closedAhead: readonly Span[]
 }
 
 const NEVER = Number.NEGATIVE_INFINITY
@@ -40,7 +43,7 @@ export class RecordLoop {
   readonly #parts: LoopParts
   /** Tables, and several inputs, must be read up to a record before it runs. */
   readonly #readsAhead: boolean
-  readonly #origins = new OriginReader()
+  readonly #origins: OriginReader
   readonly #repartitioned = new RepartitionReader()
   #isKeyedTurn = true
   /** The steps of this turn. One that waits ends a run, but not the turn. */
@@ -49,6 +52,7 @@ export class RecordLoop {
   constructor(settings: ProcessorSettings, parts: LoopParts) {
     this.#settings = settings
     this.#parts = parts
+    this.#origins = new OriginReader(settings.writers)
     this.#readsAhead = settings.tables.length + parts.sources.length > 1
   }
 
@@ -87,6 +91,7 @@ export class RecordLoop {
     for (const source of sources) {
       const raw = source.head === undefined ? source.input.peek() : undefined
       if (raw !== undefined) {
+        if (!source.admits(raw)) return false
         const lookup = source.looksUp ? prepareDecode(source.topic, raw, task.signal) : undefined
         if (lookup !== undefined) return decodeAfter(lookup, source, raw)
         source.decode(raw)
@@ -109,7 +114,7 @@ export class RecordLoop {
   }
 
   #handleHead(source: Source, head: Head, now: number): Stepped {
-    const { watermark, clock, readAhead, queues } = this.#parts
+    const { watermark, clock, readAhead, queues, closedAhead } = this.#parts
     const { clockSkewMs, isStateful } = this.#settings
     const { raw, time } = head
     const { input, streamTime } = source
@@ -134,8 +139,14 @@ export class RecordLoop {
     const place = isStateful && head.kind === 'record' ? input.place : undefined
     source.take(head, latest)
     head.lookupTime = lookupTime
-    head.closedUpTo = queues.closedUpTo
+    head.closedUpTo = closedAhead.length === 0 ? queues.closedUpTo : this.#closedUpToAt(time)
     return queues.handle(head, place)
+  }
+
+  #closedUpToAt(time: number): number {
+    const { queues, closedAhead } = this.#parts
+    const [, end = NEVER] = closedAhead.find(([from, to]) => time >= from && time < to) ?? []
+    return Math.max(queues.closedUpTo, end)
   }
 
   #stepKeyed(keyed: Input): Stepped {
@@ -163,7 +174,7 @@ export class RecordLoop {
     // A report may have moved the watermark, and the windows that close now look tables up too.
     const readTo = Math.max(lookupTime, watermark.time)
     if (tables.length > 0 && !readAhead.covers(keyed, carrier.offsetNumber, readTo)) return false
-    const at = clock?.see(raw, this.#origins.read(raw, this.#settings.filledBy)) ?? 0
+    const at = clock?.see(raw, this.#origins.read(raw)) ?? 0
     watermark.advance(sourceName(raw.topic, raw.partition), streamTime)
     const before = this.#stepDue()
     if (before !== false) return before

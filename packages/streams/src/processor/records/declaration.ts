@@ -12,6 +12,8 @@ export interface Declaration {
   readonly writers: readonly string[]
   /** The kinds of entity that they name there. */
   readonly entities: readonly string[]
+  /** The processors that its tables wait for. Its offsets have them in a field of their own. */
+  readonly fillers: readonly string[]
   /** How far a result of `closed` or `unmatched` can lie before its event time. Undefined without those functions. */
   readonly resultDelayMs: number | undefined
   /** Whether it has a function `timestamp`, so that its times may not be those of its writers. */
@@ -42,18 +44,19 @@ export function decodeDeclaration(bytes: Uint8Array | undefined): Declaration | 
 /** Undefined unless the parsed JSON is a declaration. */
 export function declarationIn(json: unknown): Declaration | undefined {
   const fields: Partial<Record<keyof Declaration, unknown>> = json ?? {}
-  const { inputs, writers, entities, resultDelayMs, hasOwnTime } = fields
+  const { inputs, writers, entities, fillers, resultDelayMs, hasOwnTime } = fields
   if (typeof hasOwnTime !== 'boolean') return undefined
   return {
     inputs: namesIn(inputs),
     writers: namesIn(writers),
     entities: namesIn(entities),
+    fillers: namesIn(fillers),
     resultDelayMs: typeof resultDelayMs === 'number' ? resultDelayMs : undefined,
     hasOwnTime,
   }
 }
 
-/** Leaves out the inputs, which offsets name by themselves. */
+/** Leaves out the inputs and fillers, which offsets name by themselves. */
 export function isSameDeclaration(stored: Declaration | undefined, now: Declaration): boolean {
   return (
     stored?.hasOwnTime === now.hasOwnTime &&
@@ -71,6 +74,7 @@ export function mergeDeclarations(all: readonly Declaration[]): Declaration | un
     inputs: [...new Set(all.flatMap(({ inputs }) => inputs))],
     writers: [...new Set(all.flatMap(({ writers }) => writers))],
     entities: [...new Set(all.flatMap(({ entities }) => entities))],
+    fillers: [...new Set(all.flatMap(({ fillers }) => fillers))],
     resultDelayMs: delays.length === 0 ? undefined : Math.max(...delays),
     hasOwnTime: all.some(({ hasOwnTime }) => hasOwnTime),
   }

@@ -69,8 +69,8 @@ export function rekeyed(
 }
 
 /** Throws unless it is a time that a Date can hold. */
-export function eventTimeOf(given: number | Date): number {
-  const time: unknown = given?.valueOf()
+export function eventTimeOf(given: number | bigint | Date): number {
+  const time: unknown = typeof given === 'bigint' ? Number(given) : given?.valueOf()
   if (typeof time === 'number' && Math.abs(time) <= DATE_MS_MAX) return time
   const shown = isThenable(given) ? 'a promise' : given
   throw new RangeError(`its event time is ${shown}, not a Date or a number of ms`)

@@ -6,14 +6,9 @@
 // The time ends with its mark, and so may the frontier. A mark has the form of an exponent, so that earlier
 // releases still read the number.
 import type { RecordHeaders } from '@actorlog/client'
-import {
-  decodeLineage,
-  isFollowed,
-  type Lineage,
-  type NamedWay,
-  ORIGIN,
-} from '../../messages/lineage.ts'
+import { decodeLineage, isFollowed, type Lineage, ORIGIN } from '../../messages/lineage.ts'
 import { type Declaration, declarationIn, namesIn } from './declaration.ts'
+import { isNamed, isUnawaited, type TopicWriters, type Writer, writerIn } from './writers.ts'
 
 export { ORIGIN }
 /** The path of what is sent when a window closes. */
@@ -73,8 +68,8 @@ export interface Frontier {
 /** The part of a `Frontier` for the processors that name this one in `filledBy`. */
 export interface ChainFacts {
   readonly declaration: Declaration
-  /** The processors whose records the partition has had, and which no input names. */
-  readonly guessed: readonly string[]
+  /** A writer whose record the partition has had, and which its input does not name. Its times then prove nothing. */
+  readonly unnamed: Writer | undefined
   /** The earliest event time of a key that is retried, however long it has failed; infinite without one. */
   readonly failing: number
   /** The earliest event time that an output of its timers can have; infinite without a timer. */
@@ -89,6 +84,9 @@ export interface ChainFacts {
   readonly isStateless?: boolean
 }
 
+type Headed = Readonly<{ topic: string; headers: RecordHeaders }>
+
+const NO_KINDS: readonly string[] = []
 const NEVER = Number.NEGATIVE_INFINITY
 const LATER = Number.POSITIVE_INFINITY
 const MARKS = { carried: 'e+0', replaced: 'e-0' } as const
@@ -109,25 +107,47 @@ export function encodeOrigin(origin: Origin): string {
 
 /** Reads the header, which is mostly that of the record before. */
 export class OriginReader {
+  /** By topic: the last way through entities that neither `filledBy` nor `noWaitFor` has named. */
+  readonly unfollowed: Map<string, Lineage> = new Map()
+  readonly #writers: ReadonlyMap<string, TopicWriters | undefined>
+  #headers: RecordHeaders | undefined
   #bytes: Uint8Array = new Uint8Array()
   #origin: Origin | undefined
-  /** By topic: the last way through entities that `filledBy` has not named. */
-  readonly unfollowed: Map<string, Lineage> = new Map()
+
+  /** `writers` are by topic. */
+  constructor(writers: ReadonlyMap<string, TopicWriters | undefined>) {
+    this.#writers = writers
+  }
 
   /** Undefined if no processor has sent the record, and no entity that `filledBy` names. */
-  read(
-    { topic, headers }: { topic: string; headers: RecordHeaders },
-    filledBy: ReadonlyMap<string, NamedWay | undefined>,
-  ): Origin | undefined {
+  read({ topic, headers }: Headed): Origin | undefined {
+    const origin = this.#originIn(headers)
+    const lineage = origin?.lineage
+    if (lineage === undefined) return origin
+    const writers = this.#writers.get(topic)
+    if (isFollowed(lineage, writers)) return origin
+    if (!isUnawaited(lineage, writers)) this.unfollowed.set(topic, lineage)
+    return undefined
+  }
+
+  /** The record's writer, unless the processor `reader` has named it. None can wait for a timer or a workflow. */
+  unnamedWriterOf({ topic, headers }: Headed, reader: string): Writer | undefined {
+    const origin = this.#originIn(headers)
+    if (origin === undefined || origin.lineage?.lostIn !== undefined) return undefined
+    const writer = { topic, processor: origin.processor, kinds: origin.lineage?.kinds ?? NO_KINDS }
+    return isNamed(writer, reader, this.#writers.get(topic)) ? undefined : writer
+  }
+
+  #originIn(headers: RecordHeaders): Origin | undefined {
     if (headers.size === 0) return undefined
+    if (headers === this.#headers) return this.#origin
     let bytes: Uint8Array | null = null
     for (const [name, value] of headers) if (name === ORIGIN) bytes = value
     if (bytes === null) return undefined
     if (!isEqual(bytes, this.#bytes)) this.#origin = decodeOrigin(headers.get(ORIGIN) ?? '')
+    this.#headers = headers
     this.#bytes = bytes
-    const lineage = this.#origin?.lineage
-    if (lineage === undefined || isFollowed(lineage, filledBy.get(topic))) return this.#origin
-    return void this.unfollowed.set(topic, lineage)
+    return this.#origin
   }
 }
 
@@ -146,8 +166,7 @@ export function encodeFrontier({ inputs, upstream, fillers, chain, ...times }: F
     ...fields,
     chain: chain && {
       ...chain,
-      declaration: { ...chain.declaration, inputs: undefined },
-      guessed: lists && chain.guessed,
+      declaration: { ...chain.declaration, inputs: undefined, fillers: undefined },
       // A record that cannot be decoded comes before all times.
       failing: Math.max(chain.failing, Number.MIN_SAFE_INTEGER),
     },
@@ -165,6 +184,7 @@ export function decodeFrontier(metadata: string | undefined): Frontier | undefin
   const { time, open, isWaiting, inputs, upstream, fillers } = fields ?? {}
   const { carriesTime, blocked, closed, closing, unmatchedTo, chain } = fields ?? {}
   if (typeof isWaiting !== 'boolean') return undefined
+  const facts = chainFactsIn(chain)
   const times = {
     time: typeof time === 'number' ? time : NEVER,
     open: typeof open === 'number' ? open : LATER,
@@ -175,24 +195,30 @@ export function decodeFrontier(metadata: string | undefined): Frontier | undefin
     closed: typeof closed === 'number' ? closed : Math.min(times.time, times.open),
     isWaiting,
     inputs: namesIn(inputs),
-    upstream: namesIn(upstream),
+    upstream: hasGuesses(chain) ? (facts?.declaration.writers ?? []) : namesIn(upstream),
     fillers: namesIn(fillers),
     carriesTime: carriesTime === true,
     blocked: typeof blocked === 'number' ? blocked : LATER,
     closing: typeof closing === 'number' ? closing : LATER,
     unmatchedTo: unmatchedTo === undefined ? undefined : namesIn(unmatchedTo),
-    chain: chainFactsIn(chain),
+    chain: facts,
   }
+}
+
+/** Releases up to 0.9.0 have stored guessed writers among `upstream`, and from 0.6.0 also as `guessed`. */
+function hasGuesses(chain: unknown): boolean {
+  const fields: { readonly guessed?: unknown } = chain ?? {}
+  return chain === undefined || namesIn(fields.guessed).length > 0
 }
 
 function chainFactsIn(json: unknown): ChainFacts | undefined {
   const fields: Partial<Record<keyof ChainFacts, unknown>> = json ?? {}
-  const { guessed, failing, timer, timerAt, reached, isShifted, isStateless } = fields
+  const { unnamed, failing, timer, timerAt, reached, isShifted, isStateless } = fields
   const declaration = declarationIn(fields.declaration)
   if (declaration === undefined) return undefined
   return {
     declaration,
-    guessed: namesIn(guessed),
+    unnamed: writerIn(unnamed),
     failing: typeof failing === 'number' ? failing : LATER,
     timer: typeof timer === 'number' ? timer : LATER,
     timerAt: typeof timerAt === 'number' ? timerAt : LATER,

@@ -83,21 +83,13 @@ export class Watermark {
    * further than some source was at that check, so records that are written at about the same time all count.
    */
   passIdle(ends: ReadonlyMap<string, bigint>, isNeverIdle?: (name: string) => boolean): void {
-    this.pass((name, { position, isWaiting, checked }) => {
-      if (isNeverIdle?.(name)) return false
-      // A topic that was created again may have fewer partitions.
-      const end = ends.get(name) ?? 0n
-      return position === checked?.position && position >= end && isWaiting !== true
-    })
-  }
-
-  /** As `passIdle`, for a caller that knows by itself which sources are idle. */
-  pass(isIdle: (name: string, source: Readonly<Source>) => boolean): void {
     let reached = Number.NEGATIVE_INFINITY
     let slowest = Number.POSITIVE_INFINITY
     for (const [name, source] of this.#sources) {
-      const { time, position, checked } = source
-      if (!isIdle(name, source)) slowest = Math.min(slowest, time)
+      const { time, position, isWaiting, checked } = source
+      // A topic that was created again may have fewer partitions.
+      const isQuiet = position === checked?.position && position >= (ends.get(name) ?? 0n)
+      if (!isQuiet || isWaiting === true || isNeverIdle?.(name)) slowest = Math.min(slowest, time)
       reached = Math.max(reached, checked?.time ?? reached)
       source.checked = { time, position }
     }

@@ -9,7 +9,8 @@ import { TableCheck } from '../keys/table-check.ts'
 import { CarriedTimes, warnOfEntities, warnOfIgnoredTime } from '../records/carried-time.ts'
 import { eventTimeOf, prepareDecode } from '../records/decoding.ts'
 import { CLOSED, type Origin, OriginReader } from '../records/origin.ts'
-import type { KnownProcessor, ProcessorSettings, TableSettings } from '../settings.ts'
+import { unnamedWriterError } from '../records/writers.ts'
+import type { ProcessorSettings, TableSettings } from '../settings.ts'
 import { FillOrder } from './fill-order.ts'
 import {
   type IncompleteLookup,
@@ -26,10 +27,10 @@ const NEVER = Number.NEGATIVE_INFINITY
 const LATER = Number.POSITIVE_INFINITY
 const MIB = 1024 * 1024
 const SIZE_BYTES_MAX = 512 * MIB
+/** Former values are kept for blocked keys only up to this size, since a key may be blocked for ever. */
+const BLOCKED_HISTORY_BYTES = 128 * MIB
 /** With more than this in values that no record needs yet, the table is read only as far as the records need. */
 const HISTORY_BYTES = 32 * MIB
-/** Further processors count like any producer. */
-const FILLERS_MAX = 32
 /** Pruning visits each key that has a history, so it waits until this share of the history can go. */
 const PRUNED_SHARE = 1 / 8
 /** An event time that is so far behind its record's timestamp is no delay of the network. */
@@ -77,18 +78,13 @@ export class TableReader {
   readonly order: FillOrder = new FillOrder()
   /** Set while the table lacks what a filler may have had yet to write. */
   missedFiller: MissedFiller | undefined
-  /** The processors that write to the table, by name. */
-  readonly fillers: Map<string, KnownProcessor>
-  /** The fillers whose first record came after a lookup that it may have been meant for. */
-  readonly lateFillers: Set<string> = new Set()
   /** By named filler: the time of the first window that is open in it or before it, and that no lookup waits for. */
   readonly openWindows: Map<string, number> = new Map()
   /** Whether a filler has sent a record when a window closed. */
   hasWindowResults = false
-  isEmpty = true
   readonly #host: TableHost
   readonly #carried: CarriedTimes
-  readonly #origins = new OriginReader()
+  readonly #origins: OriginReader
   readonly #check: TableCheck
   readonly #incomplete: IncompleteLookups
   readonly #skipped: SkippedTimes
@@ -101,16 +97,18 @@ export class TableReader {
   #hasCheckedRule = false
   /** Whether the time of any record differs from its timestamp. */
   #hasOwnTimes = false
-  /** The latest time that was looked up, and when the table had last been read by then, by the wall clock. */
-  #lookedUp = { time: NEVER, readAt: NEVER }
-  #readAt = NEVER
+  /** The latest time that was looked up. */
+  #lookedUp = NEVER
+  /** Only blocked keys need an earlier time. */
+  #floor = NEVER
 
-  constructor(settings: TableSettings, host: TableHost, floor: number) {
+  /** Call `prune` before the first read. */
+  constructor(settings: TableSettings, host: TableHost) {
     const { client, signal } = host.task
     this.settings = settings
     this.#host = host
-    this.fillers = new Map(settings.fillers.map((it) => [it.name, it]))
-    this.#copy = this.#emptyCopy(this.#keptFrom(floor))
+    this.#origins = new OriginReader(new Map([[settings.topic.name, settings.writers]]))
+    this.#copy = this.#emptyCopy(NEVER)
     this.#skipped = new SkippedTimes(host.latestTime)
     this.log = new TableLog(settings.topic.name, {
       client,
@@ -151,8 +149,7 @@ export class TableReader {
     step: LookupStep,
   ): unknown {
     const { topic, historyMs } = this.settings
-    if (streamTime > this.#lookedUp.time) this.#lookedUp.time = streamTime
-    this.#lookedUp.readAt = this.#readAt
+    if (streamTime > this.#lookedUp) this.#lookedUp = streamTime
     if (key instanceof Promise)
       throw invalid('get() was given a promise as its key. Await it first.')
     const encoded = key === null || key === undefined ? null : encodeToText(topic.key, key)
@@ -194,8 +191,21 @@ export class TableReader {
         )
   }
 
-  prune(floor: number): void {
-    this.#versions.prune(this.#keptFrom(floor))
+  /** No lookup needs a time before `floor`, except those of blocked keys, which need `blockedFloor`. */
+  prune(floor: number, blockedFloor: number): void {
+    this.#floor = floor
+    this.#versions.prune(this.#keptFrom(Math.min(floor, blockedFloor)))
+    this.#limitBlockedHistory()
+  }
+
+  #limitBlockedHistory(): void {
+    const floor = this.#keptFrom(this.#floor)
+    if (this.#versions.historyBytes <= BLOCKED_HISTORY_BYTES || this.#versions.floor >= floor)
+      return
+    this.#versions.prune(floor)
+    this.#warn(
+      `keeps no more than ${BLOCKED_HISTORY_BYTES / MIB} MiB of former values for keys that are blocked, so their lookups may find later values. Mend the cause, or give the processor 'retry: { attempts }'.`,
+    )
   }
 
   /** Lists the ends for a read, and meanwhile checks that the topic is still the same. The first call opens the log. */
@@ -226,7 +236,6 @@ export class TableReader {
       const completeBefore = this.#completeIfEnough(behind, time)
       if (completeBefore !== undefined) {
         this.#copy.completeBefore = completeBefore
-        this.#readAt = this.#host.task.client.doors.clock.timestamp()
         return true
       }
       if (limit?.aborted) return false
@@ -282,6 +291,7 @@ export class TableReader {
 
   /** Commits prune the table, but there is none while a record waits for a long read. */
   #shrinkIfLarge(behind: readonly number[], time: number): void {
+    this.#limitBlockedHistory()
     const { versions, extent, sweepAtBytes } = this.#copy
     // Half of that size may be values that are read ahead.
     const isLarge = versions.historyBytes > 2 * HISTORY_BYTES
@@ -347,16 +357,17 @@ export class TableReader {
   async #apply({ records, partition, lag }: TableBatch): Promise<void> {
     const { settings } = this
     const { client, signal } = this.#host.task
+    const { name: reader } = this.#host.settings
     const { versions, extent, removed, completeBefore } = this.#copy
     if (removed.hasGaps) removed.rules = await this.#compactionRules()
     const now = client.doors.clock.timestamp()
     const logEnd = Number((records.at(-1)?.offset ?? 0n) + 1n + lag)
-    const filledBy = new Map([[settings.topic.name, settings.filledBy]])
     for (const raw of records) {
-      this.isEmpty = false
-      const origin = this.#origins.read(raw, filledBy)
-      if (this.#origins.unfollowed.size > 0)
-        warnOfEntities(this.#host.task.client, this.#host.settings.name, this.#origins)
+      const unnamed = this.#origins.unnamedWriterOf(raw, reader)
+      if (unnamed !== undefined)
+        throw unnamedWriterError(reader, 'tables', unnamed, settings.writers)
+      const origin = this.#origins.read(raw)
+      if (this.#origins.unfollowed.size > 0) warnOfEntities(client, reader, this.#origins)
       if (raw.key === null) {
         this.#warn('has records without a key, which no lookup can find.')
         continue
@@ -379,7 +390,7 @@ export class TableReader {
       if (mayGoByTime && completeBefore < LATER) this.#checkOrder(raw, time)
       this.#earliest = Math.min(this.#earliest, time)
       this.#hasOwnTimes ||= time !== raw.timestamp.getTime()
-      if (origin !== undefined) this.#seeFiller(origin, time, raw.timestamp)
+      this.hasWindowResults ||= origin?.path === CLOSED
       const value = bytesToDecode(settings.topic.value, raw.value, raw)
       this.#check.read(key, value)
       if (mayGoByTime && value !== null && versions.mayUndoDeletion(stored, time))
@@ -416,7 +427,7 @@ export class TableReader {
 
   /** For a record that was in the log when the reading paused before it. */
   #checkOrder(raw: TableBatch['records'][number], time: number): void {
-    if (time > this.#lookedUp.time || time >= this.#copy.completeBefore) return
+    if (time > this.#lookedUp || time >= this.#copy.completeBefore) return
     this.#warn(
       `is too large to be read at once, and has a record that is ${this.#tooLate}. Earlier lookups may have missed it`,
       `${raw.topic}-${raw.partition} at offset ${raw.offset}`,
@@ -459,16 +470,6 @@ export class TableReader {
       warnOfIgnoredTime({ client, subject }, origin)
     }
     return this.#carried.of(origin)
-  }
-
-  /** The timestamp of an output tells about when the filler's input was written. */
-  #seeFiller({ processor, path }: Origin, time: number, timestamp: Date): void {
-    this.hasWindowResults ||= path === CLOSED
-    if (this.fillers.has(processor) || this.fillers.size >= FILLERS_MAX) return
-    this.fillers.set(processor, { name: processor, inputs: [] })
-    const lookedUp = this.#lookedUp
-    if (time <= lookedUp.time && timestamp.getTime() <= lookedUp.readAt)
-      this.lateFillers.add(processor)
   }
 
   /** A key whose schema a header names has other bytes than the codec gives the key of a lookup. */

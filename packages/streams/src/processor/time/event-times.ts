@@ -1,11 +1,12 @@
 // Where the event times of a task come from: its `timestamp` option, an earlier processor, or the record timestamps.
-import type { Client, FetchedRecord } from '@actorlog/client'
+import type { AnyTopic, Client, FetchedRecord } from '@actorlog/client'
 import { messageOf } from '@actorlog/runtime/actors'
 import { warnOnce } from '../../cluster/thread-client.ts'
 import { CarriedTimes, warnOfEntities, warnOfIgnoredTime } from '../records/carried-time.ts'
 import { type DecodedRecord, eventTimeOf } from '../records/decoding.ts'
 import { type Origin, OriginReader } from '../records/origin.ts'
 import { placeOfRecord } from '../records/steps.ts'
+import type { Writer } from '../records/writers.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import type { Progress } from './progress.ts'
 
@@ -24,7 +25,7 @@ export class EventTimes {
   readonly #settings: ProcessorSettings
   readonly #client: Client
   readonly #carried: CarriedTimes
-  readonly #origins = new OriginReader()
+  readonly #origins: OriginReader
   /** The earlier processors that a warning has named. */
   readonly #ignored = new Set<string>()
   #isFirst = true
@@ -38,6 +39,7 @@ export class EventTimes {
     this.#lastTime = stored.lastTime ?? NEVER
     this.#carried = new CarriedTimes(settings.takesAnyCarriedTime, carries, stored.marking)
     this.marksOutputs = carries || settings.takesAnyCarriedTime
+    this.#origins = new OriginReader(settings.writers)
     this.#settings = settings
     this.#client = client
   }
@@ -55,7 +57,11 @@ export class EventTimes {
   }
 
   originOf(raw: FetchedRecord): Origin | undefined {
-    return this.#origins.read(raw, this.#settings.filledBy)
+    return this.#origins.read(raw)
+  }
+
+  unnamedWriterOf(raw: FetchedRecord): Writer | undefined {
+    return this.#origins.unnamedWriterOf(raw, this.#settings.name)
   }
 
   /** Gives the record of a named entity the timestamp of the processor before it, since timers go by timestamps. */
@@ -87,6 +93,16 @@ export class EventTimes {
           `'timestamp' of ${owner} has failed for ${placeOfRecord(raw)}: ${messageOf(error)}. For later processors, such a record has the event time of the records before it.`,
         )
       return steps.timestamp !== undefined && this.marksOutputs ? before : NEVER
+    }
+  }
+
+  /** As `of`, for a record that was taken before. If it is invalid, its time comes before all others. */
+  anew(topic: AnyTopic, raw: FetchedRecord, before?: number): number {
+    this.restamp(raw)
+    try {
+      return this.of(raw, raw.decoded(topic), before)
+    } catch {
+      return NEVER
     }
   }
 

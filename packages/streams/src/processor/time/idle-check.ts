@@ -1,6 +1,5 @@
 // Once in each `idleTimeout`, looks at the ends of the logs, so that time passes where no record makes it.
 import type { Task } from '../../engine/program/program.ts'
-import { UpstreamWait } from '../guessed/upstream-wait.ts'
 import { topicOfSource, type Watermark } from '../records/watermark.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import type { ReadAhead } from './read-ahead.ts'
@@ -12,29 +11,20 @@ export interface IdleParts {
   readonly sources: readonly Source[]
   readonly watermark: Watermark
   readonly readAhead: ReadAhead
-  /** Whether event time matters to the processor, or to the readers of its outputs. */
-  needsTime(): boolean
-}
-
-interface Listed {
-  readonly ends: ReadonlyMap<string, bigint>
-  /** Whether they were listed after the earlier processors had caught up with the previous pass. */
-  readonly mayPass: boolean
 }
 
 /** Asks the brokers beside the steps, and changes the times between two of them. */
 export class IdleCheck {
   readonly #settings: ProcessorSettings
   readonly #parts: IdleParts
-  readonly #upstreamWait: UpstreamWait
   /** Infinite while the brokers are asked. */
   #dueAt: number
-  #listed: Listed | undefined
+  /** The ends of the sources, once the brokers have answered. */
+  #listed: ReadonlyMap<string, bigint> | undefined
 
   constructor(settings: ProcessorSettings, parts: IdleParts) {
     this.#settings = settings
     this.#parts = parts
-    this.#upstreamWait = new UpstreamWait(settings, parts.task)
     this.#dueAt = parts.task.client.doors.clock.now()
   }
 
@@ -58,10 +48,9 @@ export class IdleCheck {
     for (const input of task.inputs) input.passMarkers()
     if (!this.#isNeeded()) return false
     this.#dueAt = Number.POSITIVE_INFINITY
-    const mayPass = this.#upstreamWait.isOver
     this.#listEnds().then(
       (ends) => {
-        this.#listed = { ends, mayPass }
+        this.#listed = ends
         task.wake()
       },
       (error: unknown) => task.fail(error),
@@ -85,9 +74,9 @@ export class IdleCheck {
     return listSourceEnds(task, this.#settings, sources)
   }
 
-  #apply({ ends, mayPass }: Listed): boolean {
+  #apply(ends: ReadonlyMap<string, bigint>): boolean {
     const { task, sources, watermark, readAhead } = this.#parts
-    const { repartition, clockSkewMs } = this.#settings
+    const { repartition, clockSkewMs, writers } = this.#settings
     const latest = task.client.doors.clock.timestamp() + clockSkewMs
     const before = watermark.time
     let hasSettled = false
@@ -106,19 +95,8 @@ export class IdleCheck {
       watermark.moved(name, input.position, source.isWaiting)
       watermark.advance(name, source.time)
     }
-    if (mayPass) this.#passIdle(ends)
-    return hasSettled || watermark.time > before
-  }
-
-  /** The task's own offsets name the earlier processors of the other partitions too. */
-  #passIdle(ends: ReadonlyMap<string, bigint>): void {
-    const { sources, watermark } = this.#parts
-    const { name, filledBy } = this.#settings
     // A declared input is never idle: it moves its own time, when its writers have caught up.
-    watermark.passIdle(ends, (source) => filledBy.has(topicOfSource(source)))
-    if (!watermark.hasSourceAhead || !this.#parts.needsTime()) return
-    const known = sources.flatMap(({ guessed }) => guessed.all.map((it) => it.name))
-    const declared = sources.flatMap((it) => it.declared?.stages.names ?? [])
-    this.#upstreamWait.begin(name, known, declared)
+    watermark.passIdle(ends, (source) => writers.has(topicOfSource(source)))
+    return hasSettled || watermark.time > before
   }
 }

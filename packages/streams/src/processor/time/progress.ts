@@ -2,8 +2,8 @@
 // definition that rules out. Pure. JSON has no infinity: a time that has not begun is null.
 import { invalid } from '@actorlog/runtime/actors'
 import type { StoredDeclared } from '../declared/declared-time.ts'
-import type { StoredGuesses } from '../guessed/guessed-writers.ts'
 import type { Windowing } from '../records/windows.ts'
+import type { Writer } from '../records/writers.ts'
 import type { StoredClock } from './record-clock.ts'
 
 /** What the stored states and offsets depend on. */
@@ -23,9 +23,13 @@ export type StoredSource = readonly [
   topic: string,
   time: number | null,
   jump: number | null,
-  guessed?: StoredGuesses,
+  /** Only releases up to 0.9.0 have put anything here. */
+  guessed?: Readonly<Record<string, unknown>>,
   declared?: StoredDeclared,
 ]
+
+/** Event times from the first up to but excluding the second. */
+export type Span = readonly [from: number, to: number]
 
 /** Release 0.1.0 wrote only `windowMs` and `streamTime`. */
 export interface Progress extends Layout {
@@ -33,6 +37,10 @@ export interface Progress extends Layout {
   readonly streamTime?: number | null
   /** Stored, so that a longer grace does not open closed windows again. */
   readonly closedUpTo?: number | null
+  /** Later windows that a wrong stream time has closed. Releases up to 0.9.0 do not write it. */
+  readonly closedAhead?: readonly Span[] | undefined
+  /** As in `ChainFacts`. */
+  readonly unnamed?: Writer | undefined
   readonly times?: readonly StoredSource[]
   readonly sources?: readonly (readonly [
     name: string,

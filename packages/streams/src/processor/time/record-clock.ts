@@ -4,7 +4,6 @@ import { ActorlogError, type FetchedRecord } from '@actorlog/client'
 import type { Task } from '../../engine/program/program.ts'
 import { EarlierStages } from '../declared/earlier-stages.ts'
 import { WaitReports } from '../declared/wait-reports.ts'
-import { caughtUp } from '../guessed/upstream-wait.ts'
 import type { Origin } from '../records/origin.ts'
 import { sourceName, type Watermark } from '../records/watermark.ts'
 import type { ProcessorSettings } from '../settings.ts'
@@ -13,7 +12,6 @@ import { listSourceEnds, type Source } from './source.ts'
 /** What is stored of a `RecordClock`. */
 export interface StoredClock {
   readonly times: readonly (readonly [name: string, time: number])[]
-  readonly upstream: readonly string[]
 }
 
 /** What a clock looks at. */
@@ -34,8 +32,6 @@ export class RecordClock {
   readonly #parts: ClockParts
   /** By source; for the records of another processor, by their path. */
   readonly #times: Map<string, number>
-  /** The processors whose records it has had, and which no input names. */
-  readonly #upstream: Set<string>
   /** Undefined without `filledBy`. */
   readonly #declared: EarlierStages | undefined
   /** All records that were stored before this time are taken. */
@@ -49,7 +45,6 @@ export class RecordClock {
     this.#parts = parts
     this.#times = new Map(stored?.times)
     const { writers, entities } = settings.declaration
-    this.#upstream = new Set(stored?.upstream.filter((name) => !writers.includes(name)))
     if (writers.length === 0) return
     const reports = new WaitReports(settings, parts.task.client, true)
     this.#declared = new EarlierStages(settings, parts.task, { names: writers, entities }, reports)
@@ -57,20 +52,14 @@ export class RecordClock {
 
   get stored(): StoredClock {
     const { sources } = this.#parts.watermark
-    return {
-      times: [...this.#times].filter(([it]) => sources.has(it)),
-      upstream: [...this.#upstream],
-    }
+    return { times: [...this.#times].filter(([it]) => sources.has(it)) }
   }
 
   /** Takes the next record of a source, and returns its place among timers. Doing so again changes nothing. */
   see({ topic, partition, timestampMs: time }: FetchedRecord, origin: Origin | undefined): number {
     let name = sourceName(topic, partition)
-    if (origin !== undefined) {
-      const isNamed = this.#settings.declaration.writers.includes(origin.processor)
-      if (!isNamed && this.#upstream.size < PATHS_MAX) this.#upstream.add(origin.processor)
+    if (origin !== undefined)
       name += this.#times.size < PATHS_MAX ? ` ${origin.partition} ${origin.path}` : ' '
-    }
     // Entities overtake each other, so their records keep no order.
     const before = origin?.lineage ? 0 : (this.#times.get(name) ?? 0)
     // A record that was stored long after its timestamp may have others behind it that its timers must wait for.
@@ -89,8 +78,7 @@ export class RecordClock {
     let slowest = Number.POSITIVE_INFINITY
     for (const name of watermark.sources.keys())
       slowest = Math.min(slowest, this.#times.get(name) ?? NEVER)
-    if (this.#upstream.size === 0 && this.#declared === undefined)
-      this.#reached = Math.max(this.#reached, slowest)
+    if (this.#settings.writers.size === 0) this.#reached = Math.max(this.#reached, slowest)
     if (this.#ends !== undefined && this.#hasReached(this.#ends.offsets)) {
       this.#reached = Math.max(this.#reached, this.#ends.time)
       this.#ends = undefined
@@ -127,8 +115,7 @@ export class RecordClock {
   /** With `keyBy` every partition of the inputs is a source, so `Input.hasReachedTime` would not do. */
   async #listEnds(time: number): Promise<void> {
     const { task, sources } = this.#parts
-    const guessed = [...this.#upstream].map((each) => caughtUp(task, each, this.#settings, true))
-    await Promise.all([...guessed, this.#declared?.catchUp()])
+    await this.#declared?.catchUp()
     this.#ends = { time, offsets: await listSourceEnds(task, this.#settings, sources) }
   }
 }

@@ -5,10 +5,10 @@ import { describeTopic, partitionsOf } from '../../cluster/topics.ts'
 import type { Input, Task } from '../../engine/program/program.ts'
 import { latin1 } from '../../state/byte-strings.ts'
 import { DeclaredInput, type SourceTimes } from '../declared/declared-input.ts'
-import { GuessedWriters } from '../guessed/guessed-writers.ts'
 import type { Origin } from '../records/origin.ts'
 import { FetchedStep } from '../records/steps.ts'
 import { sourceName } from '../records/watermark.ts'
+import { isNamed, unnamedWriterError, type Writer } from '../records/writers.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import type { EventTimes } from './event-times.ts'
 import type { Progress, StoredSource } from './progress.ts'
@@ -42,26 +42,29 @@ export class Source {
   readonly streamTime: StreamTime
   /** Whether a codec may have to look something up before `decode`. */
   readonly looksUp: boolean
-  /** The processors that its input names; undefined without `filledBy`. */
+  /** The processors that its input names; undefined without `filledBy` and `noWaitFor`. */
   readonly declared: DeclaredInput | undefined
-  /** The other processors whose records it has had. */
-  readonly guessed: GuessedWriters
+  /** The first writer of its records that its input does not name. */
+  unnamed: Writer | undefined
   /** The stream time, as far as those processors have come. It never goes back. */
   time: number = NEVER
   head: Head | undefined
   /** The position at the previous check for idle sources. */
   checkedPosition: bigint | undefined
   readonly #settings: ProcessorSettings
+  readonly #task: Task
   readonly #eventTimes: EventTimes
   #hasWarned = false
+  #isStopped = false
 
   constructor(
     settings: ProcessorSettings,
     place: { readonly task: Task; readonly input: Input; readonly topic: AnyTopic },
     eventTimes: EventTimes,
-    { times, streamTime }: Progress,
+    { times, streamTime, unnamed }: Progress,
   ) {
     this.#settings = settings
+    this.#task = place.task
     this.#eventTimes = eventTimes
     this.input = place.input
     this.topic = place.topic
@@ -69,9 +72,12 @@ export class Source {
     this.name = sourceName(place.topic.name, place.task.partition)
     const [, time = streamTime, jump, guessed = {}, declared] =
       times?.find(([name]) => name === place.topic.name) ?? []
-    this.streamTime = new StreamTime(time ?? NEVER, jump ?? undefined, settings.checksJumps)
-    this.guessed = new GuessedWriters(settings, place.task, place.input, guessed)
-    const writers = settings.filledBy.get(place.topic.name)
+    const writers = settings.writers.get(place.topic.name)
+    // Where guessed writers have held the windows open, their slower partitions may still have records to come.
+    const wasHeld = writers === undefined && Object.keys(guessed).length > 0
+    this.streamTime = new StreamTime((wasHeld ? streamTime : time) ?? NEVER, jump ?? undefined)
+    if (unnamed?.topic === place.topic.name && !isNamed(unnamed, settings.name, writers))
+      this.unnamed = unnamed
     // Where the declaration is new, the windows have closed up to the watermark.
     const stored = declared ?? { time: streamTime ?? NEVER, writers: [] }
     this.declared = writers && new DeclaredInput(settings, { ...place, writers }, stored)
@@ -80,27 +86,32 @@ export class Source {
 
   get stored(): StoredSource {
     const { time, jump = null } = this.streamTime
-    const { topic, guessed, declared } = this
-    if (declared !== undefined)
-      return [topic.name, time, jump, guessed.stored, declared.times.stored]
-    return guessed.all.length === 0
-      ? [topic.name, time, jump]
-      : [topic.name, time, jump, guessed.stored]
+    const { topic, declared } = this
+    return declared ? [topic.name, time, jump, {}, declared.times.stored] : [topic.name, time, jump]
   }
 
   /** Whether a processor that writes to it has more to come, so that it is not idle. */
   get isWaiting(): boolean {
-    return this.guessed.isWaiting || this.declared?.isWaiting === true
-  }
-
-  /** How far `time` will come without a further record for the processors that write to it. */
-  get reachableTime(): number {
-    return Math.min(this.streamTime.time, this.guessed.reachableTime)
+    return this.declared?.isWaiting === true
   }
 
   /** The highest time that it has had. Unlike `time`, it does not wait for named writers. */
   get reachedTime(): number {
     return Math.max(this.time, this.declared?.reachedWith(this.streamTime.time) ?? NEVER)
+  }
+
+  /** Whether the next record may be taken. If not, the task fails once the records before it are committed. */
+  admits(raw: FetchedRecord): boolean {
+    const unnamed = this.#eventTimes.unnamedWriterOf(raw)
+    if (unnamed === undefined) return true
+    const { name, writers, mustNameWriters } = this.#settings
+    if (!mustNameWriters) this.unnamed ??= unnamed
+    else if (!this.#isStopped) {
+      this.#isStopped = true
+      const error = unnamedWriterError(name, 'input', unnamed, writers.get(raw.topic))
+      this.#task.afterCommit(() => this.#task.fail(error))
+    }
+    return !mustNameWriters
   }
 
   /** The codecs must be prepared for the record. */
@@ -128,27 +139,22 @@ export class Source {
 
   /** The stream time has seen the next record. Doing so again changes nothing. */
   see(raw: FetchedRecord, time: number): void {
-    const origin = this.originOf(raw)
-    const isNamed = time !== NEVER && this.declared?.see(raw, origin, time, this.streamTime.time)
-    if (origin !== undefined && time !== NEVER && isNamed !== true)
-      this.guessed.see(origin, raw.timestampMs, time, this.time)
+    if (time !== NEVER) this.declared?.see(raw, this.originOf(raw), time, this.streamTime.time)
     this.update()
   }
 
   /** Looks how far the processors before it have come. Returns whether that has changed anything. */
   follow(timesOf: (source: Source) => SourceTimes): boolean {
-    const { declared, guessed, streamTime, time: before } = this
-    if (declared === undefined && guessed.all.length === 0) return false
-    const hasChanged = declared?.step(streamTime.time, timesOf(this)) === true
-    const hasGuessed = guessed.step(Math.max(streamTime.time, declared?.times.time ?? NEVER))
+    const { declared, streamTime, time: before } = this
+    if (declared === undefined) return false
+    const hasChanged = declared.step(streamTime.time, timesOf(this))
     this.update()
-    return hasChanged || hasGuessed || this.time > before
+    return hasChanged || this.time > before
   }
 
   /** After a change of the stream time. */
   update(): void {
-    const { declared, guessed } = this
-    const time = guessed.cap(declared?.times.time ?? guessed.raise(this.streamTime.time))
+    const time = this.declared?.times.time ?? this.streamTime.time
     if (time > this.time) this.time = time
   }
 
@@ -158,15 +164,10 @@ export class Source {
     this.head = undefined
     this.streamTime.took(time)
     if (time <= latest || this.#hasWarned || !this.#settings.usesTime) return
-    const { checksJumps, owner } = this.#settings
-    if (checksJumps && (this.streamTime.jump === undefined || this.streamTime.time === NEVER))
-      return
+    if (this.streamTime.jump === undefined || this.streamTime.time === NEVER) return
     this.#hasWarned = true
-    const effect = checksJumps
-      ? `'maxClockSkew' ahead of the clock, so it closes no window of ${owner}`
-      : `an hour ahead of the clock, and closes all earlier windows of ${owner} in that partition. If such a time can be a mistake, set 'maxClockSkew'`
     warn(
-      `${raw.topic}-${raw.partition} has the event time ${new Date(time).toISOString()} at offset ${raw.offset}. That is more than ${effect}.`,
+      `${raw.topic}-${raw.partition} has the event time ${new Date(time).toISOString()} at offset ${raw.offset}. That is more than 'maxClockSkew' ahead of the clock, so it closes no window of ${this.#settings.owner}.`,
     )
   }
 

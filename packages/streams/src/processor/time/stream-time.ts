@@ -9,17 +9,14 @@ export class StreamTime {
   time: number
   /** The time of the last record, if that was a jump. */
   jump: number | undefined
-  readonly #checksJumps: boolean
 
-  /** Without `checksJumps`, every time counts at once. */
-  constructor(time: number = Number.NEGATIVE_INFINITY, jump?: number, checksJumps = true) {
+  constructor(time: number = Number.NEGATIVE_INFINITY, jump?: number) {
     this.time = time
     this.jump = jump
-    this.#checksJumps = checksJumps
   }
 
   isJump(time: number): boolean {
-    return this.#checksJumps && time > this.time + JUMP_MS
+    return time > this.time + JUMP_MS
   }
 
   /** Looks at the time of the next record. Doing so again changes nothing. */

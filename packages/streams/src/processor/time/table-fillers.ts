@@ -1,12 +1,9 @@
 // Makes the lookups in a table wait for the processors that fill it. Their groups tell how far they have come.
-//
-// Nothing declares where a processor writes, so a filler is known from its first record in the table, or from the
-// option `filledBy`.
-import { sleep, warnOnce } from '../../cluster/thread-client.ts'
+import { sleep } from '../../cluster/thread-client.ts'
 import type { Task } from '../../engine/program/program.ts'
-import { survey } from '../declared/survey.ts'
+import { namesItsWriters } from '../declared/stages.ts'
+import { awaitedBy, survey } from '../declared/survey.ts'
 import { catchUp, catchUpEntities, entitiesBefore } from '../groups/catch-up.ts'
-import { awaitOtherProcessors } from '../groups/other-processors.ts'
 import { POLL_MS, readGroup, type UpstreamGroup } from '../groups/upstream-group.ts'
 import { sendsResults } from '../records/declaration.ts'
 import { ANY_PROCESSOR, type Frontier } from '../records/origin.ts'
@@ -33,8 +30,7 @@ export interface TableRead {
 
 /** What is asked before a read, while the ends of the inputs are listed. */
 export interface Prepared {
-  /** The fillers that were known then, and those of them that can be waited for. */
-  readonly known: readonly KnownProcessor[]
+  /** The fillers that can be waited for. */
   readonly awaited: readonly KnownProcessor[]
   readonly look: FillerLook
 }
@@ -67,17 +63,14 @@ export class TableFillers {
   readonly #surveyed = new Map<string, readonly KnownProcessor[] | undefined>()
   /** The named fillers whose commits have shown what their stages are like. */
   readonly #committed = new Set<string>()
-  #mayAwaitFirstRecord: boolean
   /** Whether a stage of a named filler has declared that it sends the results of windows. */
   #hasWindowStage = false
 
-  /** `isNew`: event time has never moved in the task's partition. */
-  constructor(settings: ProcessorSettings, task: Task, table: TableReader, isNew: boolean) {
+  constructor(settings: ProcessorSettings, task: Task, table: TableReader) {
     this.table = table
     this.#settings = settings
     this.#task = task
-    this.#entities = table.settings.filledBy?.entities ?? []
-    this.#mayAwaitFirstRecord = isNew && table.settings.fillers.length === 0
+    this.#entities = table.settings.writers?.entities ?? []
     for (const { name, inputs } of table.settings.fillers)
       if (inputs.length === 0) this.#surveyed.set(name, undefined)
     // With names, two processors can fill each other's tables. Their offsets tell them not to wait for each other.
@@ -92,13 +85,13 @@ export class TableFillers {
   async prepare(): Promise<Prepared> {
     const { table } = this
     const memory = this.#memory
-    const known = [...table.fillers.values()]
+    const known = table.settings.fillers
     // A window can begin to close without a record in its processor's input.
     const ageMsMax = this.#hasWindowStage || table.hasWindowResults ? POLL_MS : OFFSETS_AGE_MS_MAX
     const areCircular = await Promise.all(known.map((it) => this.#isCircular(it.name, ageMsMax)))
     const awaited = known.filter((_, at) => !areCircular[at])
     const stages = await Promise.all(awaited.map((it) => this.#stagesOf(it, ageMsMax)))
-    return { known, awaited, look: new FillerLook(this.#task, stages.flat(), memory) }
+    return { awaited, look: new FillerLook(this.#task, stages.flat(), memory) }
   }
 
   /** Reads the table for the records that were written before this call. */
@@ -111,21 +104,17 @@ export class TableFillers {
       this.#pendingFrom = round.pendingFrom
       table.missedFiller = wait.missed
     } else {
-      const count = table.fillers.size
       const ends = await table.checked(() => table.log.listEnds('read_committed'))
       await this.#noteUnknownFillers()
       await table.read(read.time, ends)
-      this.#publishIfMoreThan(count)
     }
-    for (const name of table.lateFillers) await this.#reportMissed(name)
   }
 
-  async #readAfterFillers(round: Round, { known, awaited, look }: Prepared): Promise<void> {
+  async #readAfterFillers(round: Round, { awaited, look }: Prepared): Promise<void> {
     const { table } = this
-    const seen = new Set(known.map(({ name }) => name))
-    let last = awaited.at(-1)
+    const last = awaited.at(-1)
     const { log } = table
-    let ends: TableEnds | undefined = await table.checked(() =>
+    const ends = await table.checked(() =>
       last ? look.list(log.partitions, this.#settings.owner) : log.listEnds('read_committed'),
     )
     for (const filler of awaited) await this.#await(filler, round)
@@ -135,22 +124,8 @@ export class TableFillers {
       const waiter = { owner: this.#settings.owner, givesUp: round.wait.givesUp }
       await catchUpEntities(this.#task, this.#entities, waiter)
     }
-    if (round.look === undefined) ends = undefined
     this.#memory = look.memory(round.wait.missed === undefined)
-    for (;;) {
-      await this.#readTable(round, last?.name, ends)
-      if (round.hasRecords && this.#mayAwaitFirstRecord) await this.#awaitFirstRecord(round)
-      this.#publishIfMoreThan(seen.size)
-      const found = [...table.fillers.values()].filter(({ name }) => !seen.has(name))
-      if (found.length === 0) return
-      ends = round.look = undefined
-      for (const filler of found) {
-        seen.add(filler.name)
-        if (await this.#isCircular(filler.name)) continue
-        last = filler
-        await this.#await(filler, round)
-      }
-    }
+    await this.#readTable(round, last?.name, round.look && ends)
   }
 
   /** With a `filler`, it waits for the open transactions in the table too, until the wait's limit. */
@@ -174,32 +149,6 @@ export class TableFillers {
       await table.read(time, committed)
     }
     wait.pause()
-  }
-
-  /** A new filler may look up a table that we fill. It learns from our offsets that it must not wait for us too. */
-  #publishIfMoreThan(count: number): void {
-    if (this.table.fillers.size > count) this.#task.requestCommit()
-  }
-
-  async #reportMissed(filler: string): Promise<void> {
-    const { table } = this
-    table.lateFillers.delete(filler)
-    if (await this.#isCircular(filler, 0)) return
-    const text = `The table '${table.settings.topic.name}' of ${this.#settings.owner} was looked up before the processor '${filler}' had written to it, so those lookups may have missed values. To make them wait from the start, give the table that processor as 'filledBy'.`
-    warnOnce(this.#task.client, text, text)
-  }
-
-  /** When processors start together, the table is still empty, and so its filler is unknown. */
-  async #awaitFirstRecord({ time, wait }: Round): Promise<void> {
-    this.#mayAwaitFirstRecord = false
-    const { table } = this
-    if (!table.isEmpty || wait.limit.aborted) return
-    const hasCome = async (): Promise<boolean> => {
-      const ends = await table.checked(() => table.log.listEnds('read_uncommitted'))
-      await table.read(time, ends, wait.limit)
-      return !table.isEmpty || wait.limit.aborted
-    }
-    await awaitOtherProcessors(this.#task, this.#settings, { isKnown: () => false, hasCome })
   }
 
   /** The processors before a filler, the furthest first, and then the filler. */
@@ -252,7 +201,6 @@ export class TableFillers {
     // The filler may have learnt of a further processor since its offsets were read.
     if (stages.some(({ name }) => round.look?.idleGroupOf(name) === undefined))
       stages = await this.#stagesOf(filler, POLL_MS)
-    const isNamed = this.table.settings.fillers.length > 0
     const closings = new ClosingWindows()
     for (;;) {
       let pendingFrom = LATER
@@ -260,15 +208,16 @@ export class TableFillers {
       for (const stage of stages) {
         const group = await this.#catchUp(stage, filler, round)
         if (group === undefined) return
+        namesItsWriters(stage.name, group.frontiers, this.#settings)
         groups.push(group)
         let own = Math.min(...group.frontiers.flatMap((it) => (it ? this.#pendingIn(it) : [])))
         // While an earlier stage has something pending, this stage has not had all its records.
-        if (isNamed && pendingFrom > time && closings.areLeft(stage.name, group)) own = NEVER
+        if (pendingFrom > time && closings.areLeft(stage.name, group)) own = NEVER
         if (own <= time) round.look = undefined
         if (own <= time && wait.givesUp(stage.name, group, [])) continue
         pendingFrom = Math.min(pendingFrom, own)
       }
-      if (isNamed) this.#noteStages(filler.name, groups)
+      this.#noteStages(filler.name, groups)
       if (pendingFrom > time) {
         round.pendingFrom = Math.min(round.pendingFrom, pendingFrom)
         return
@@ -321,9 +270,9 @@ export class TableFillers {
 
   /** A table with a function `timestamp` has other times than its filler, so any of its lookups may need a key. */
   #pendingIn({ blocked, closing, chain }: Frontier): number {
-    const { timestamp, fillers } = this.table.settings
-    // `blocked` leaves out a key that has failed for a while, but with `filledBy` only `maxWait` ends a wait.
-    const retried = fillers.length > 0 ? Math.min(blocked, chain?.failing ?? LATER) : blocked
+    const { timestamp } = this.table.settings
+    // `blocked` leaves out a key that has failed for a while, but only `maxWait` ends a wait.
+    const retried = Math.min(blocked, chain?.failing ?? LATER)
     if (timestamp !== undefined) return retried < LATER ? NEVER : LATER
     return this.table.hasWindowResults ? Math.min(retried, closing) : retried
   }
@@ -334,8 +283,11 @@ export class TableFillers {
     const names = new Set([filler])
     for (const each of names) {
       if (names.has(name) || names.has(ANY_PROCESSOR) || names.size > DEPENDENCIES_MAX) return true
-      const { upstream, fillers } = await readGroup(this.#task.client, each, { owner }, ageMsMax)
-      for (const other of [...upstream, ...fillers]) names.add(other)
+      const { client } = this.#task
+      const { upstream, fillers, offsets } = await readGroup(client, each, { owner }, ageMsMax)
+      // A processor that waits with its first record has no offset yet.
+      const others = offsets.size > 0 ? [...upstream, ...fillers] : await awaitedBy(client, each)
+      for (const other of others) names.add(other)
     }
     return false
   }

@@ -34,16 +34,17 @@ const NEEDS: Readonly<Record<Role, TopicNeeds>> = {
   },
 }
 
-/** Creates `<name>-dead-letters` unless it exists, and resolves with that name. */
+export function deadLettersOf({ name }: ProcessorSettings): string {
+  return `${name}-dead-letters`
+}
+
+/** Creates `<name>-dead-letters` unless it exists. */
 export async function prepareDeadLetters(
   client: Client,
   settings: ProcessorSettings,
-  options?: TopicOptions,
-): Promise<string> {
-  const name = `${settings.name}-dead-letters`
-  const check = await checkerOf(client, settings, options)
-  await check('deadLetters', name, 1)
-  return name
+): Promise<void> {
+  const check = await checkerOf(client, settings, settings.topics)
+  await check('deadLetters', deadLettersOf(settings), 1)
 }
 
 export async function prepareTopics(
