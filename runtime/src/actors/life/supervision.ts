@@ -68,8 +68,9 @@ export function undoChanges(instance: Instance, handler: string, refusal: Error)
   else restart(instance, 0)
 }
 
-function hasStateInMemory({ behavior, commits, isStarted }: Cell): boolean {
-  return isStarted && behavior?.state !== undefined && commits === undefined
+function hasStateInMemory({ definition, commits, isStarted }: Cell): boolean {
+  const isStored = commits !== undefined || definition?.isPartition === true
+  return isStarted && definition?.behavior.state !== undefined && !isStored
 }
 
 /** Returns the back-off, or undefined if the actor has used up its restarts. */
