@@ -24,6 +24,8 @@ export interface Doors {
   readonly progress?: (name: string, by: number) => void
   /** Injects faults into the node's messages to other nodes, in systems that run in real time. */
   readonly judge?: LinkJudge
+  /** Injects faults in a simulation: whether an actor leaves out this step. Left out: none is. */
+  readonly omits?: (step: object) => boolean
 }
 
 /** Bounded memory whose bytes other threads can read without a copy. */

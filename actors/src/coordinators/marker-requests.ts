@@ -22,6 +22,7 @@ export class MarkerRequests {
     markers: Markers,
     coordinatorEpoch: number,
     image: MetadataImage,
+    omits?: (marker: object) => boolean,
   ) {
     this.transactionalId = transactionalId
     const led = new Map<number, TopicPartitions[]>()
@@ -32,6 +33,9 @@ export class MarkerRequests {
         const leader = known?.[index]?.leader
         // Its topic was deleted.
         if (leader === undefined) this.done.push(one)
+        // Only a simulated fault skips a marker, as Apache Kafka can.
+        else if (omits?.({ ...markers, transactionalId, topic, partition: index, leader }))
+          this.done.push(one)
         else if (led.has(leader)) led.get(leader)?.push(one)
         else if (leader >= 0) led.set(leader, [one])
       }

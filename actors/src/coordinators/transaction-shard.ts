@@ -225,7 +225,13 @@ export class TransactionShardActor implements Actor<Understood> {
 
   #writeMarkers(id: string, markers: Markers, context: Context<Understood>): Effects {
     const view = this.#view
-    const requests = new MarkerRequests(id, markers, this.#props.leaderEpoch, view.image)
+    const requests = new MarkerRequests(
+      id,
+      markers,
+      this.#props.leaderEpoch,
+      view.image,
+      context.doors.omits,
+    )
     const options = { timeoutMs: MARKERS_TIMEOUT_MS, carry: requests }
     for (const [leader, body] of requests.byLeader) {
       const broker = brokerApiOf(view, leader)

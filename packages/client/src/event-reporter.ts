@@ -160,6 +160,7 @@ function deservesWarning(event: ClientEvent): boolean {
 function subjectOf(event: ClientEvent): string {
   if (event.type === 'retry') return ''
   if (event.type === 'commitFailed') return ` ${event.group}`
+  if (event.type === 'transactionHanging') return ` ${event.topic} ${event.partition}`
   return ` ${event.topic} ${'processor' in event ? event.processor : (event.group ?? '')}`
 }
 

@@ -131,6 +131,26 @@ export interface LookupsIncompleteEvent {
   readonly count: number
 }
 
+/** A transaction is open in a partition, and no coordinator will end it. Readers of committed records wait there. */
+export interface TransactionHangingEvent {
+  /** Tells this event from the others. */
+  readonly type: 'transactionHanging'
+  /** Describes the event for a log, with the commands that end the transaction. */
+  readonly message: string
+  /** The name of the topic. */
+  readonly topic: string
+  /** The number of the partition. */
+  readonly partition: number
+  /** The first offset of the transaction. */
+  readonly offset: bigint
+  /** The id of its producer, if the client may read the topic. */
+  readonly producerId?: bigint | undefined
+  /** The transactional id of that producer, if a coordinator still has it. */
+  readonly transactionalId?: string | undefined
+  /** How the transaction has ended, if the client has a proof. */
+  readonly outcome?: 'commit' | 'abort' | undefined
+}
+
 /** Every event has a `type` and a `message` for logs. Later versions may add types. */
 export type ClientEvent =
   | RetryEvent
@@ -140,3 +160,4 @@ export type ClientEvent =
   | RecordsLateEvent
   | LookupsLateEvent
   | LookupsIncompleteEvent
+  | TransactionHangingEvent

@@ -164,5 +164,6 @@ export {
   identityOf,
   recordWriterOf,
   sendWritten,
+  watchCommits,
 } from './transactions/transactional-producer.ts'
 export { callOptionNames, type OptionNames, warnOfUnknownOptions } from './unknown-options.ts'

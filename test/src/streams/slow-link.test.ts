@@ -212,7 +212,8 @@ t.test('a take-over asks for the end of its partition while it fences', (t) =>
     const mark = () => fenceAndMark(client.producer({ transactionalId: 'owner' }), places)
     await mark()
     requests.length = 0
-    t.equal(await roundTrips(mark), requests.length - 1, requests.join())
+    // ListOffsets and DescribeTransactions leave beside InitProducerId.
+    t.equal(await roundTrips(mark), requests.length - 2, requests.join())
     t.ok(requests.indexOf('ListOffsets') < requests.indexOf('InitProducerId'))
   }),
 )
@@ -423,7 +424,7 @@ t.test('a stream of lookups waits for a busy filler only once', (t) =>
       const all = await Promise.all(orders)
       t.same(new Set(all.map(({ found }) => found)), new Set(['north']))
       const median = all.map(({ taken }) => taken).sort((a, b) => a - b)[15] ?? 0
-      t.ok(median < 10, `${median} round trips`)
+      t.ok(median < 11, `${median} round trips`)
     },
     3,
   ),

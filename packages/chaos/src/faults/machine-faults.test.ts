@@ -67,7 +67,7 @@ t.test('every fault acts, reports it, and heals completely', async (t) => {
       if (trial.fired.length !== acted) t.fail(`${said} acts after it has healed`)
     }
   }
-  t.equal(kinds.length, 90)
+  t.equal(kinds.length, 91)
 })
 
 t.test('a fault of the cluster acts on the partition that its target names', async (t) => {

@@ -35,6 +35,7 @@ const reasons: Readonly<Record<string, string>> = {
   'pause-client': APPLICATION,
   'rebalance-storm': APPLICATION,
   'late-retry': 'it cuts off one client, and a live cluster cannot tell which connections are its',
+  'skipped-markers': 'it is a bug of Apache Kafka, which only simulated coordinators imitate',
   'change-voters': MEMBERSHIP,
   'forget-broker': MEMBERSHIP,
   'move-replicas': "it moves replicas between the simulator's two disks of a broker",

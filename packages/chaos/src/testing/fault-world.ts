@@ -19,7 +19,7 @@ import type {
   SegmentFate,
 } from '../world/network.ts'
 import type { Processes, ProcessState } from '../world/processes.ts'
-import type { AdminRequest, Clients, Scheduling, World } from '../world/world.ts'
+import type { AdminRequest, Clients, Marker, Scheduling, World } from '../world/world.ts'
 
 const BROKERS: readonly number[] = [1, 2, 3]
 const CLIENTS: readonly number[] = [1, 2]
@@ -86,6 +86,7 @@ export class FaultWorld implements World {
   readonly #attempts = new Rules<Attempt, AttemptFate>()
   readonly #segments = new Rules<Segment, SegmentFate>()
   readonly #messages = new Rules<PeerMessage, MessageFate>()
+  readonly markers: Rules<Marker, true> = new Rules()
   readonly #bends: { party: string; shift: (timestamp: number, nowMs: number) => number }[] = []
   readonly #states = new Map<number, ProcessState>(BROKERS.map((broker) => [broker, 'running']))
   readonly #snapshots = new Set<number>()
@@ -198,7 +199,14 @@ export class FaultWorld implements World {
 
   /** What is not as it was in the beginning. */
   get ills(): readonly string[] {
-    const rules = [this.#disks, this.#attempts, this.#segments, this.#messages, this.#calls]
+    const rules = [
+      this.#disks,
+      this.#attempts,
+      this.#segments,
+      this.#messages,
+      this.#calls,
+      this.markers,
+    ]
     return [
       ...BROKERS.filter((broker) => this.processes.state(broker) !== 'running').map(
         (broker) => `broker-${broker} is ${this.processes.state(broker)}`,
@@ -253,6 +261,14 @@ export class FaultWorld implements World {
       const fate = this.#disks.fateOf(call)
       if (fate !== undefined) this.diskFates.push({ call, fate })
     }
+    const producer = { transactionalId: 'billing', producerId: 1, producerEpoch: this.nowMs }
+    this.markers.fateOf({
+      ...producer,
+      committed: true,
+      topic: 'orders',
+      partition: 0,
+      leader: broker,
+    })
     const to = `broker-${(broker % BROKERS.length) + 1}`
     const client = linkTo(broker)
     const attempt = this.#attempts.fateOf({ link: client })

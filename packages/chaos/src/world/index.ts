@@ -24,4 +24,4 @@ export type {
   SegmentFate,
 } from './network.ts'
 export type { PowerLoss, Processes, ProcessState } from './processes.ts'
-export type { AdminRequest, Clients, RegistryFate, Scheduling, World } from './world.ts'
+export type { AdminRequest, Clients, Marker, RegistryFate, Scheduling, World } from './world.ts'

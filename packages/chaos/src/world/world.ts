@@ -30,6 +30,18 @@ export type RegistryFate =
   | { readonly type: 'delay'; readonly ms: number }
   | { readonly type: 'refuse' }
 
+/** A transaction marker that a coordinator is about to send. */
+export interface Marker {
+  readonly transactionalId: string
+  readonly producerId: number
+  readonly producerEpoch: number
+  readonly committed: boolean
+  readonly topic: string
+  readonly partition: number
+  /** -1 if the partition has none. */
+  readonly leader: number
+}
+
 /** An environment in which faults can be caused on purpose. */
 export interface World {
   /** Ms since the start. */
@@ -48,6 +60,8 @@ export interface World {
   readonly clients: Clients
   /** Requests such as `GET /subjects`; only a live cluster has them. */
   readonly registryRequests?: Hook<string, RegistryFate>
+  /** A rule that returns true has the marker skipped; only a simulation has this. */
+  readonly markers?: Hook<Marker, true>
   /** Sends an administrator's request; its answer is recorded in the history. */
   administer(request: AdminRequest): void
 }

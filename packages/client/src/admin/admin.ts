@@ -32,6 +32,8 @@ export interface CreatedTopic {
   readonly partitions: number
   /** The number of replicas of a partition. */
   readonly replicas: number
+  /** With `withConfig`: its settings, if the client may describe them. @internal */
+  readonly config?: Readonly<Record<string, string | null>>
 }
 
 /** One entry of `listTopics`. */
@@ -450,6 +452,8 @@ export interface Admin extends SecurityAdmin, TransactionAdmin {
       readonly ifNotExists?: boolean
       /** Checks the request and changes nothing. The default is false. */
       readonly validateOnly?: boolean
+      /** Adds `config` to each result. @internal */
+      readonly withConfig?: boolean
     },
   ): Promise<CreatedTopic[]>
   /** Deletes topics with all their records. */

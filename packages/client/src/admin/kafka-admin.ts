@@ -65,6 +65,7 @@ import {
 } from './group-calls.ts'
 import { describeGroupEpochs } from './group-epochs.ts'
 import { describeGroups } from './group-lag.ts'
+import { expectHanging } from './hanging-transactions.ts'
 import { KafkaSecurityAdmin } from './kafka-security-admin.ts'
 import { listOffsets } from './offset-calls.ts'
 import { findOutages } from './outages.ts'
@@ -88,9 +89,9 @@ import type {
 } from './transaction-admin.ts'
 import {
   abortById,
-  abortInPartition,
   describeProducers,
   describeTransaction,
+  endInPartition,
   listTransactions,
 } from './transaction-calls.ts'
 import { transactionStates } from './transaction-states.ts'
@@ -106,10 +107,10 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
 
   async createTopics(
     topics: AnyTopic | NewTopic | readonly (AnyTopic | NewTopic)[],
-    options: CallOptions & { readonly ifNotExists?: boolean; readonly validateOnly?: boolean } = {},
+    options: Parameters<Admin['createTopics']>[1] = {},
   ): Promise<CreatedTopic[]> {
     return await createTopics(
-      this.#calls(options, { ifNotExists: true, validateOnly: true }),
+      this.#calls(options, { ifNotExists: true, validateOnly: true, withConfig: true }),
       [topics].flat(),
       options,
     )
@@ -411,7 +412,17 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
       expectFields('abortTransaction', transaction, ['topic', 'partition', 'startOffset'])
     const calls = this.#destructive('abortTransaction', options)
     if (typeof transaction === 'string') await abortById(calls, transaction)
-    else await abortInPartition(calls, transaction)
+    else await endInPartition(calls, transaction, 'abort')
+  }
+
+  async commitTransaction(
+    transaction: TopicPartition & { readonly startOffset: bigint },
+    options: CallOptions = {},
+  ): Promise<void> {
+    expectFields('commitTransaction', transaction, ['topic', 'partition', 'startOffset'])
+    const calls = this.#destructive('commitTransaction', options)
+    await expectHanging(calls, transaction)
+    await endInPartition(calls, transaction, 'commit')
   }
 
   async apiVersions(broker?: number, options: CallOptions = {}): Promise<ApiVersionRange[]> {

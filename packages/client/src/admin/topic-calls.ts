@@ -31,7 +31,11 @@ const brokerTimeoutMs = 30_000
 export async function createTopics(
   calls: Calls,
   topics: readonly (AnyTopic | NewTopic)[],
-  options: { readonly ifNotExists?: boolean; readonly validateOnly?: boolean },
+  options: {
+    readonly ifNotExists?: boolean
+    readonly validateOnly?: boolean
+    readonly withConfig?: boolean
+  },
 ): Promise<CreatedTopic[]> {
   for (const topic of topics) expectNewTopic(topic)
   const all = topics.map(({ name }) => name)
@@ -55,7 +59,8 @@ export async function createTopics(
   for (const each of results) {
     if (each.errorCode === 0) {
       const { name, topicId: id, numPartitions: partitions, replicationFactor: replicas } = each
-      created.push({ name, id, partitions, replicas })
+      const config = Object.fromEntries((each.configs ?? []).map((it) => [it.name, it.value]))
+      created.push({ name, id, partitions, replicas, ...(options.withConfig && { config }) })
       continue
     }
     const exists = each.errorCode === errorCodes.TOPIC_ALREADY_EXISTS

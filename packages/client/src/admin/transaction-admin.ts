@@ -85,4 +85,15 @@ export interface TransactionAdmin {
         }),
     options?: CallOptions,
   ): Promise<void>
+  /**
+   * Commits a hanging transaction in one partition, where its coordinator has skipped the marker. Use it only for one
+   * that is known to be committed. It refuses a transaction that its coordinator will still end.
+   */
+  commitTransaction(
+    transaction: TopicPartition & {
+      /** The first offset of the transaction in that partition. */
+      readonly startOffset: bigint
+    },
+    options?: CallOptions,
+  ): Promise<void>
 }

@@ -16,6 +16,7 @@ import { Coordinators, movesCoordinator } from '../wire/coordinators.ts'
 import { askLeaders } from '../wire/leader-calls.ts'
 import { expectNone, refused } from '../wire/refused.ts'
 import type { Calls } from './calls.ts'
+import type { MarkerType } from './log-batches.ts'
 import { fromCoordinators } from './partial-results.ts'
 import type {
   ProducerDescription,
@@ -24,10 +25,12 @@ import type {
   TransactionListing,
 } from './transaction-admin.ts'
 
+type ListFilter = TransactionFilter & { readonly producerIds?: readonly bigint[] }
+
 /** The transactional ids of all brokers. */
 export async function listTransactions(
   calls: Calls,
-  filter: TransactionFilter,
+  filter: ListFilter,
 ): Promise<TransactionListing[]> {
   const lists = await fromCoordinators(calls, '__transaction_state', (id) =>
     listOf(calls.cluster, id, filter),
@@ -39,13 +42,13 @@ export async function listTransactions(
 async function listOf(
   cluster: Cluster,
   coordinator: number,
-  { states = [], olderThan, pattern }: TransactionFilter,
+  { states = [], olderThan, pattern, producerIds = [] }: ListFilter,
 ): Promise<TransactionListing[]> {
   const link = cluster.link(coordinator)
   if (link === undefined) throw refused(errorCodes.COORDINATOR_NOT_AVAILABLE, {})
   const response = await link.call(listTransactionsApi, () => ({
     stateFilters: states,
-    producerIdFilters: [],
+    producerIdFilters: producerIds.map(Number),
     durationFilter: olderThan === undefined ? -1 : Math.ceil(durationMs(olderThan)),
     transactionalIdPattern: pattern ?? null,
   }))
@@ -130,12 +133,12 @@ export async function abortById(calls: Calls, transactionalId: string): Promise<
   await new TransactionSession(calls.cluster, transactionalId, timeoutMs).initialize(calls.deadline)
 }
 
-/** Writes an abort marker to one partition. */
-export async function abortInPartition(
+/** Ends the transaction that starts at an offset, in that partition alone. */
+export async function endInPartition(
   calls: Calls,
   { topic, partition, startOffset }: TopicPartition & { readonly startOffset: bigint },
+  outcome: MarkerType,
 ): Promise<void> {
-  const { cluster, deadline } = calls
   const at = { topic, partition }
   const producers = await describeProducers(calls, [at])
   const open = producers.find(({ transactionStartOffset: start }) => start === BigInt(startOffset))
@@ -143,10 +146,21 @@ export async function abortInPartition(
     const message = `${topic}-${partition}: no open transaction starts at offset ${startOffset}`
     throw new ActorlogError('INVALID_ARGUMENT', message, at)
   }
+  await writeMarker(calls, open, outcome)
+}
+
+/** The marker has the epoch of the open records, so a partition that has had a later one refuses it. */
+export async function writeMarker(
+  { cluster, deadline }: Calls,
+  open: ProducerDescription,
+  outcome: MarkerType,
+): Promise<void> {
+  const { topic, partition } = open
+  const at = { topic, partition }
   const marker = {
     producerId: Number(open.producerId),
     producerEpoch: open.producerEpoch,
-    transactionResult: false,
+    transactionResult: outcome === 'commit',
     topics: [{ name: topic, partitionIndexes: [partition] }],
     // Unknown if the partition has never had a marker of this producer.
     coordinatorEpoch: Math.max(0, open.coordinatorEpoch),

@@ -1,24 +1,14 @@
 // Finds out which records belong to an aborted or an open transaction. A fetch names the aborted ones only before the
 // last stable offset. Behind that, a transaction has ended if its producer's next marker is in the log.
 
-import { RecordBatch, stepBatch } from '@actorlog/records'
 import type { PartitionPosition } from '../consumer/consumer.ts'
-import { isAbortMarker } from '../consumer/fetched-chunk.ts'
-import { askLeaders } from '../wire/leader-calls.ts'
 import type { TransactionStates } from './admin.ts'
 import type { Calls } from './calls.ts'
-import { type FetchedSpan, fetchSpans, readBytesMax } from './record-spans.ts'
+import { type LogBatch as Batch, fetchBatches } from './log-batches.ts'
+import { readBytesMax } from './record-spans.ts'
 import { describeProducers } from './transaction-calls.ts'
 
 const firstReadBytes = 64 * 1024
-
-/** A batch of a transaction, or the marker that ends one. */
-interface Batch {
-  readonly producerId: number
-  readonly from: number
-  readonly to: number
-  readonly marker: 'abort' | 'commit' | undefined
-}
 
 /** For the offsets of one fetch from `offset` on. */
 export async function transactionStates(
@@ -26,11 +16,10 @@ export async function transactionStates(
   { topic, partition, offset }: PartitionPosition,
 ): Promise<TransactionStates> {
   const fetch = async (from: number, isStable: boolean, bytesMax = firstReadBytes) => {
-    const read = { topic, partition, from, to: Number.MAX_SAFE_INTEGER, bytesMax }
-    const [span] = await askLeaders(calls.cluster, [read], calls, (link, asked) =>
-      fetchSpans(link, asked, isStable ? 'read_committed' : 'read_uncommitted'),
-    )
-    return { ...span, ...batchesIn(span, from) }
+    const isolation = isStable ? 'read_committed' : 'read_uncommitted'
+    const span = await fetchBatches(calls, { topic, partition, from, bytesMax }, isolation)
+    const batches = span.batches.filter((it) => it.isTransactional)
+    return { ...span, batches, hasBatches: span.end > from }
   }
   await calls.find([{ topic, partition }])
   const stable = await fetch(Number(offset), true)
@@ -70,28 +59,4 @@ export async function transactionStates(
     for (const batch of [...open, ...undecided]) mark(batch, 'open')
   }
   return { from: offset, to: BigInt(first.end), runs }
-}
-
-/** Those of transactions; `end` is the offset after all. */
-function batchesIn(
-  span: FetchedSpan | undefined,
-  start: number,
-): { batches: Batch[]; end: number; hasBatches: boolean } {
-  const bytes = span?.bytes ?? new Uint8Array(0)
-  const batches: Batch[] = []
-  for (let at = 0, to = start; ; ) {
-    const size = stepBatch(bytes, at, bytes.length, RecordBatch.hasSafeIds)
-    if (typeof size !== 'number') return { batches, end: to, hasBatches: to > start }
-    to = Math.max(to, RecordBatch.nextOffset(bytes, at))
-    if (RecordBatch.isTransactional(bytes, at)) {
-      const isMarker = RecordBatch.isControl(bytes, at)
-      batches.push({
-        producerId: RecordBatch.producerId(bytes, at),
-        from: RecordBatch.baseOffset(bytes, at),
-        to,
-        marker: isMarker ? (isAbortMarker(bytes, at) ? 'abort' : 'commit') : undefined,
-      })
-    }
-    at += size
-  }
 }

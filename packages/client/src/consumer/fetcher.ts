@@ -14,6 +14,7 @@ import { Deadline } from '../deadline.ts'
 import { type ActorlogError, bugOf } from '../errors.ts'
 import { groupBy } from '../group-by.ts'
 import { backoffMs } from '../retry.ts'
+import { StableOffsetWatch } from '../transactions/stable-offset-watch.ts'
 import type { BrokerLink } from '../wire/broker-link.ts'
 import type { Cluster, Lane } from '../wire/cluster.ts'
 import { confirmLeaders } from '../wire/confirm-leaders.ts'
@@ -125,12 +126,14 @@ export class Fetcher {
   #closing: Promise<unknown> | undefined
   #backoffEndsAt = Number.POSITIVE_INFINITY
   #cancelBackoff: (() => void) | undefined
+  readonly #stableOffsets: StableOffsetWatch
   readonly #unsubscribe: () => void
   readonly #noteChange = (flow: PartitionFlow): void => void this.#changed.add(flow)
 
   constructor(cluster: Cluster, options: FetcherOptions) {
     this.#cluster = cluster
     this.#options = options
+    this.#stableOffsets = new StableOffsetWatch(cluster)
     this.#unsubscribe = cluster.onChange(() => this.plan())
   }
 
@@ -141,6 +144,7 @@ export class Fetcher {
       if (kept.has(flow)) continue
       leader?.session.delete(flow)
       flow.onRound = undefined
+      this.#stableOffsets.forget(flow)
       this.#flows.delete(flow)
       this.#changed.delete(flow)
     }
@@ -193,6 +197,7 @@ export class Fetcher {
   /** Stops at once, and resolves when the brokers have ended their sessions. Never rejects. */
   close(): Promise<unknown> {
     this.#unsubscribe()
+    this.#stableOffsets.close()
     this.#cancelBackoff?.()
     for (const { poll } of this.#leaders.values()) poll.cancel?.()
     this.#closing ??= Promise.allSettled(
@@ -522,6 +527,7 @@ export class Fetcher {
     const isCommitted = this.#options.fetch.isolation === 'read_committed'
     const { topic, partition } = flow
     const end = isCommitted ? data.lastStableOffset : data.highWatermark
+    if (isCommitted) this.#stableOffsets.note(flow, end, data.highWatermark)
     if (data.records === null || data.records.length === 0) {
       flow.isBehind = offset < end
       flow.failures = 0

@@ -20,6 +20,7 @@ import type { AnyTopic } from '../topic.ts'
 import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { offsetsOf } from './given-offsets.ts'
+import type { MarkerGuard } from './marker-guard.ts'
 import { type EndAttempts, isStaleEpoch, type TransactionSession } from './session.ts'
 import type { Transaction, TransactionOffsets } from './transaction.ts'
 
@@ -33,6 +34,7 @@ export interface TransactionParts {
   readonly cluster: Cluster
   readonly session: TransactionSession
   readonly producer: KafkaProducer
+  readonly guard?: MarkerGuard | undefined
 }
 
 /** One transaction of a producer. */
@@ -40,6 +42,7 @@ export class KafkaTransaction implements Transaction {
   readonly #cluster: Cluster
   readonly #session: TransactionSession
   readonly #producer: KafkaProducer
+  readonly #guard: MarkerGuard | undefined
   readonly #beganAt: number
   #state: 'open' | 'committing' | 'committed' | 'aborting' | 'aborted' | 'unknown' = 'open'
   readonly #commits: EndAttempts = { unanswered: 0, hasDoubtfulAnswer: false }
@@ -65,7 +68,8 @@ export class KafkaTransaction implements Transaction {
   /** The producer needs a new epoch before its next transaction. */
   needsNewEpoch = false
 
-  constructor({ cluster, session, producer }: TransactionParts) {
+  constructor({ cluster, session, producer, guard }: TransactionParts) {
+    this.#guard = guard
     this.#cluster = cluster
     this.#session = session
     this.#producer = producer
@@ -74,6 +78,10 @@ export class KafkaTransaction implements Transaction {
 
   get isOpen(): boolean {
     return this.#state === 'open'
+  }
+
+  get hasEnded(): boolean {
+    return this.#state === 'committed' || this.#state === 'aborted'
   }
 
   /** Whether the coordinator has confirmed a commit. */
@@ -179,7 +187,7 @@ export class KafkaTransaction implements Transaction {
       const detail = this.#state === 'committing' ? { outcome: this.outcome } : {}
       throw new ActorlogError('INVALID_ARGUMENT', message, detail)
     }
-    this.#fail(abortedError())
+    this.fail(abortedError())
     await this.finish(deadline).catch((error: unknown) => {
       throw withOutcome(error, this.outcome)
     })
@@ -195,7 +203,7 @@ export class KafkaTransaction implements Transaction {
   /** The producer is closing: waits for a commit that was asked for, and otherwise aborts. */
   close(deadline: Deadline): Promise<void> {
     if (this.#isSealed && this.isOpen) return this.commit({ timeout: deadline.remainingMs })
-    this.#fail(abortedError())
+    this.fail(abortedError())
     return this.finish(deadline)
   }
 
@@ -220,6 +228,7 @@ export class KafkaTransaction implements Transaction {
   /** Whether batches may be sent to the partition; if not, the producer is woken when they may. */
   admits(topic: string, partition: number): boolean {
     this.#hasBegun = true
+    if (this.#guard?.admits(topic, partition) === false) return false
     if (this.#session.hasEpochPerTransaction) return true
     const key = `${partition}/${topic}`
     const isAdded = this.#added.get(key)
@@ -238,7 +247,7 @@ export class KafkaTransaction implements Transaction {
       for (const { topic, partition } of partitions) this.#added.set(`${partition}/${topic}`, true)
       this.#producer.wake()
     } catch (error) {
-      this.#fail(error)
+      this.fail(error)
     }
   }
 
@@ -252,7 +261,7 @@ export class KafkaTransaction implements Transaction {
         },
         async (error: unknown) => {
           if (this.isOpen) this.#errorForOthers = forOtherCalls(error)
-          this.#fail(error)
+          this.fail(error)
           this.#settled()
           throw withOutcome(await this.#explained(error, this.#deadline({})), 'aborted')
         },
@@ -273,7 +282,7 @@ export class KafkaTransaction implements Transaction {
   }
 
   /** Aborts without waiting, so that readers of committed records are not held up. */
-  #fail(error: unknown): void {
+  fail(error: unknown): void {
     if (!this.isOpen) return
     this.#state = 'aborting'
     this.#error = error
@@ -295,7 +304,9 @@ export class KafkaTransaction implements Transaction {
     if (!this.#session.hasEpochPerTransaction) await deadline.race(() => this.#producer.idle())
     try {
       const attempts = committed ? this.#commits : this.#aborts
+      const { identity } = this.#session
       if (this.#hasBegun) await this.#session.end(committed, deadline, attempts)
+      this.#guard?.ended(identity, committed)
       // In the old protocol, a request that is still on its way would end the next transaction.
       const isOnItsWay = this.#commits.unanswered + this.#aborts.unanswered > 0
       if (isOnItsWay && !this.#session.hasEpochPerTransaction) this.needsNewEpoch = true

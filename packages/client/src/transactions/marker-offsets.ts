@@ -6,6 +6,7 @@ import { exponentialBackoffMs } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import { fetchApi } from '@actorlog/protocol/client/01-fetch'
 import { RecordBatch, stepBatch } from '@actorlog/records'
+import { placeOf } from '../consumer/assigned.ts'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { lastVersionWithNames } from '../consumer/fetch-exchange.ts'
 import type { Deadline } from '../deadline.ts'
@@ -20,6 +21,8 @@ import type { EndAttempts, TransactionSession } from './session.ts'
 
 const fetchBytes = 1024 * 1024
 const emptyFetchesPerRefresh = 4
+/** A marker that has not come by then may have been skipped, so another is asked for. */
+const markerMs = 3000
 
 /** The offset of a transaction marker. */
 export interface MarkerOffset extends TopicPartition {
@@ -51,27 +54,37 @@ export async function writeMarkers(
   await initialized
   const starts = (await ends).map((end) => ({ ...end, topicId: cluster.view.topic(end.topic)?.id }))
   const { identity } = session
-  await session.addPartitions(partitions, deadline)
-  const attempts: EndAttempts = { unanswered: 0, hasDoubtfulAnswer: false }
-  await session.end(true, deadline, attempts)
-  // In the old protocol, a request that is still on its way would commit the next transaction.
-  if (attempts.unanswered > 0 && !session.hasEpochPerTransaction) await session.initialize(deadline)
-  return Promise.all(
-    starts.map(async ({ topic, partition, topicId, offset: from }) => {
+  const found: MarkerOffset[] = []
+  for (let left = starts; left.length > 0; left = left.filter((it) => !found.some(isAt(it)))) {
+    await session.addPartitions(left, deadline)
+    const attempts: EndAttempts = { unanswered: 0, hasDoubtfulAnswer: false }
+    await session.end(true, deadline, attempts)
+    // In the old protocol, a request that is still on its way would commit the next transaction.
+    if (attempts.unanswered > 0 && !session.hasEpochPerTransaction)
+      await session.initialize(deadline)
+    const find = async ({ topic, partition, topicId, offset: from }: (typeof left)[number]) => {
       const place = { topic, partition, topicId }
       const offset = await findMarker(cluster, place, from, identity, deadline)
-      return { ...place, offset: BigInt(offset) }
-    }),
-  )
+      return offset === undefined ? [] : { ...place, offset: BigInt(offset) }
+    }
+    found.push(...(await Promise.all(left.map(find))).flat())
+  }
+  return found
 }
 
+function isAt(place: TopicPartition): (other: TopicPartition) => boolean {
+  return (other) => placeOf(other) === placeOf(place)
+}
+
+/** Undefined if it does not come in time. */
 async function findMarker(
   cluster: Cluster,
   { topicId, ...place }: Omit<MarkerOffset, 'offset'>,
   from: number,
   { producerId, producerEpoch }: ProducerIdentity,
   deadline: Deadline,
-): Promise<number> {
+): Promise<number | undefined> {
+  const endsAt = cluster.doors.clock.now() + markerMs
   let next = from
   for (let emptyFetches = 0; ; ) {
     const before = next
@@ -94,6 +107,7 @@ async function findMarker(
     // The marker was deleted with its topic.
     if (topicId !== undefined && idNow !== topicId)
       throw refused(errorCodes.UNKNOWN_TOPIC_ID, place)
+    if (next === before && cluster.doors.clock.now() >= endsAt) return undefined
     if (next > before) continue
     if (++emptyFetches % emptyFetchesPerRefresh === 0) cluster.refreshSoon()
     // The coordinator writes markers just after its response, so the first pauses are short.

@@ -9,17 +9,23 @@ import { addPartitionsToTxnApi } from '@actorlog/protocol/client/24-add-partitio
 import { addOffsetsToTxnApi } from '@actorlog/protocol/client/25-add-offsets-to-txn'
 import { endTxnApi } from '@actorlog/protocol/client/26-end-txn'
 import { txnOffsetCommitApi } from '@actorlog/protocol/client/28-txn-offset-commit'
+import {
+  type DescribeTransactionsResponse,
+  describeTransactionsApi,
+} from '@actorlog/protocol/client/65-describe-transactions'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import type { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
 import { groupBy } from '../group-by.ts'
 import type { ProducerIdentity } from '../producer/outgoing-batch.ts'
 import { retrying } from '../retry.ts'
+import type { BrokerLink } from '../wire/broker-link.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import type { RequestFor } from '../wire/connection.ts'
 import { Coordinators, mayFollowWrite, movesCoordinator } from '../wire/coordinators.ts'
 import { clientSoftware } from '../wire/handshake.ts'
 import { expectNone, refused } from '../wire/refused.ts'
+import type { CoordinatorState } from './outcome-proofs.ts'
 import type { TransactionOffsets } from './transaction.ts'
 import { TransactionCompletion } from './transaction-completion.ts'
 
@@ -44,6 +50,8 @@ interface CoordinatorCall<R> {
   readonly codeOf: (response: R) => number
   /** Counts the attempts that may have taken effect. */
   readonly attempts?: EndAttempts
+  /** Sends a request just ahead of each attempt, over the same connection. */
+  readonly ahead?: ((link: BrokerLink) => void) | undefined
 }
 
 /** One producer's use of a transactional id. */
@@ -56,6 +64,8 @@ export class TransactionSession {
   needsSameProducerId = false
   /** Set once another producer has, or may have, taken over the id; final. */
   fenced: ActorlogError | undefined
+  /** What the coordinator had of the id before `takeOver`: false if nothing, undefined if that is unknown. */
+  predecessor: CoordinatorState | false | undefined
   readonly completion: TransactionCompletion = new TransactionCompletion()
   readonly #cluster: Cluster
   readonly #timeoutMs: number
@@ -70,8 +80,26 @@ export class TransactionSession {
     this.#groupCoordinators = new Coordinators(cluster)
   }
 
+  /** The first `initialize`, which also notes how the last transaction has ended, before the coordinator forgets it. */
+  async takeOver(deadline: Deadline): Promise<void> {
+    const request = { transactionalIds: [this.transactionalId] }
+    const answers: Promise<DescribeTransactionsResponse | undefined>[] = []
+    await this.initialize(deadline, (link) => {
+      // InitProducerId reports a coordinator in trouble.
+      answers.push(link.call(describeTransactionsApi, () => request).catch(() => undefined))
+    })
+    const all = (await Promise.all(answers)).flatMap((it) => it?.transactionStates ?? [])
+    const last = all.findLast((it) => it.errorCode === 0 && it.transactionState !== 'Empty')
+    const { producerId, producerEpoch } = this.identity
+    // In the old protocol, a later transaction of that epoch may have been aborted since, which takes a further epoch.
+    const isLast = this.hasEpochPerTransaction || producerEpoch === (last?.producerEpoch ?? 0) + 1
+    if (last !== undefined && isLast) this.predecessor = { ...last, state: last.transactionState }
+    // No partition has records of a new producer id.
+    if (producerEpoch === 0 && producerId !== last?.producerId) this.predecessor ??= false
+  }
+
   /** Gets a new epoch. The first call fences earlier producers; a later one fails if this one was fenced. */
-  async initialize(deadline: Deadline): Promise<void> {
+  async initialize(deadline: Deadline, ahead?: (link: BrokerLink) => void): Promise<void> {
     const { transactionalId, identity } = this
     const { producerId, producerEpoch } = await this.#call(
       initProducerIdApi,
@@ -80,7 +108,7 @@ export class TransactionSession {
         transactionTimeoutMs: this.#timeoutMs,
         ...(version >= firstInitWithEpoch ? identity : {}),
       }),
-      { deadline, codeOf: ({ errorCode }) => errorCode },
+      { deadline, ahead, codeOf: ({ errorCode }) => errorCode },
     )
     if (this.needsSameProducerId && producerId !== identity.producerId) {
       this.fenced ??= refusedTransaction(errorCodes.INVALID_PRODUCER_ID_MAPPING, transactionalId)
@@ -176,7 +204,7 @@ export class TransactionSession {
   #call<Q, QI, R, RI>(
     api: Api<Q, QI, R, RI>,
     request: RequestFor<QI>,
-    { deadline, maxVersion, codeOf, attempts }: CoordinatorCall<R>,
+    { deadline, maxVersion, codeOf, attempts, ahead }: CoordinatorCall<R>,
   ): Promise<R> {
     const id = this.transactionalId
     const options = maxVersion === undefined ? {} : { maxVersion }
@@ -188,7 +216,10 @@ export class TransactionSession {
         if (attempts !== undefined) attempts.unanswered += 1
         return request(version)
       }
-      const response = await this.#coordinators.call(id, api, counted, options)
+      const response = await this.#coordinators.use(id, 'main', (link) => {
+        ahead?.(link)
+        return link.call(api, counted, options)
+      })
       const errorCode = codeOf(response)
       if (attempts !== undefined) {
         attempts.unanswered -= 1

@@ -12,8 +12,10 @@ import type { RecordWriter } from '../producer/record-writer.ts'
 import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { wireMs } from '../wire-number.ts'
+import type { WatchedCommits } from './commit-watch.ts'
 import { type ClockReading, FencedAppender } from './fenced-appender.ts'
 import { coordinatorTimeoutMs, KafkaTransaction } from './kafka-transaction.ts'
+import { MarkerGuard } from './marker-guard.ts'
 import { type MarkerOffset, writeMarkers } from './marker-offsets.ts'
 import { runTransaction, type Work } from './run-transaction.ts'
 import { TransactionSession } from './session.ts'
@@ -31,6 +33,8 @@ const renewalPauseMs = 250
 interface MarkOptions extends CallOptions {
   /** While this returns true, and until the first transaction, the id is renewed so that it does not expire. */
   readonly renewsId?: () => boolean
+  /** A partition that each commit of the id writes to, and no other id. It proves how a transaction has ended. */
+  readonly changelog?: TopicPartition | undefined
 }
 
 /** A producer of transactions over a cluster. */
@@ -44,6 +48,10 @@ export class TransactionalProducer implements Producer {
   #beganAt: ClockReading | undefined
   /** For the epoch that the newest transaction has left. */
   #appender: FencedAppender | undefined
+  /** Set by `mark`. */
+  #guard: MarkerGuard | undefined
+  /** The guard uses the session while no transaction is under way. Never rejects. */
+  #repairing: Promise<void> | undefined
   #isBeginning = false
   #isInitialized = false
   #initializing: { readonly done: Promise<void>; readonly limit: Deadline } | undefined
@@ -113,17 +121,14 @@ export class TransactionalProducer implements Producer {
     const deadline = new Deadline(this.#cluster.doors, options, coordinatorTimeoutMs)
     this.#isBeginning = true
     try {
-      await this.#current?.finish(deadline)
-      if (this.#current?.needsNewEpoch === true) this.#isInitialized = false
-      // An abort of nothing gives a new epoch too. InitProducerId would, from a producer that was fenced, abort the
-      // open transaction of its successor.
-      if (this.#appender?.isUsed === true)
-        await this.#session.end(false, deadline, { unanswered: 0, hasDoubtfulAnswer: false })
-      this.#appender = undefined
-      this.#current = undefined
-      await this.#initialize(deadline)
-      this.#check()
-      const parts = { cluster: this.#cluster, session: this.#session, producer: this.#producer }
+      if (this.#repairing !== undefined) await this.#repairing
+      await this.#prepare(deadline)
+      const parts = {
+        cluster: this.#cluster,
+        session: this.#session,
+        producer: this.#producer,
+        guard: this.#guard,
+      }
       const { clock } = this.#cluster.doors
       this.#beganAt = { now: clock.now(), timestamp: clock.timestamp() }
       this.#current = new KafkaTransaction(parts)
@@ -133,15 +138,68 @@ export class TransactionalProducer implements Producer {
     }
   }
 
+  /** Ends what is left of the last transaction, and gets an epoch for the next. */
+  async #prepare(deadline: Deadline): Promise<void> {
+    await this.#current?.finish(deadline)
+    const owesMarkers = this.#guard?.owesMarkers === true
+    // In the old protocol, only a new epoch keeps a late copy of a marker from ending the next transaction.
+    const mustRenew = owesMarkers && !this.#session.hasEpochPerTransaction
+    if (this.#current?.needsNewEpoch === true || mustRenew) this.#isInitialized = false
+    // An abort of nothing gives a new epoch too. InitProducerId would, from a producer that was fenced, abort the
+    // open transaction of its successor.
+    if (this.#appender?.isUsed === true)
+      await this.#session.end(false, deadline, { unanswered: 0, hasDoubtfulAnswer: false })
+    this.#appender = undefined
+    this.#current = undefined
+    await this.#initialize(deadline)
+    if (owesMarkers) {
+      await this.#guard?.betweenTransactions(deadline).catch((error: unknown) => {
+        // The coordinator may have an open transaction, which must not become a part of the next.
+        this.#isInitialized = false
+        throw error
+      })
+    }
+    this.#check()
+  }
+
+  #repairIfIdle(): void {
+    const isBusy = this.#isBeginning || this.#current?.hasEnded === false
+    if (isBusy || this.#initializing !== undefined) return
+    this.#repairing ??= this.#prepare(new Deadline(this.#cluster.doors, {}, coordinatorTimeoutMs))
+      .catch(() => {
+        // The transaction is found again, and the next one reports a producer that has failed.
+      })
+      .finally(() => {
+        this.#repairing = undefined
+      })
+  }
+
+  /** See `watchCommits`. */
+  watch(watched: WatchedCommits): void {
+    this.#guard?.watch(watched)
+  }
+
   /** See `fenceAndMark`. */
   async mark(partitions: readonly TopicPartition[], options: MarkOptions): Promise<MarkerOffset[]> {
     if (this.#isInitialized) throw new ActorlogError('INVALID_ARGUMENT', 'the producer is in use')
+    this.#check()
     const deadline = new Deadline(this.#cluster.doors, options, coordinatorTimeoutMs)
     const session = this.#session
-    const initialized = this.#initialize(deadline).then(() => {
+    const guarded = {
+      wake: () => this.#producer.wake(),
+      fail: (error: unknown) => this.#current?.fail(error),
+      prepare: () => this.#repairIfIdle(),
+    }
+    const guard = new MarkerGuard(this.#cluster, session, guarded, options.changelog)
+    this.#guard = guard
+    this.#isBeginning = true
+    const initialized = session.takeOver(deadline).then(() => {
+      this.#isInitialized = true
       session.needsSameProducerId = true
+      return deadline.race(() => guard.beforeMarkers(partitions, deadline))
     })
     const markers = await writeMarkers(this.#cluster, session, initialized, partitions, deadline)
+    this.#isBeginning = false
     if (options.renewsId !== undefined) this.#renewWhile(options.renewsId)
     return markers
   }
@@ -149,7 +207,7 @@ export class TransactionalProducer implements Producer {
   /** See `appenderOf`. */
   get appender(): FencedAppender | undefined {
     const { hasEpochPerTransaction, identity } = this.#session
-    const isBetween = this.#current?.isConfirmed === true && !this.#isBeginning
+    const isBetween = this.#current?.isConfirmed === true && !this.#isBeginning && !this.#repairing
     // Only with KIP-890 does a commit leave an epoch without batches.
     if (!isBetween || !hasEpochPerTransaction || this.#beganAt === undefined) return undefined
     this.#appender ??= new FencedAppender(this.#cluster, identity, this.#beganAt)
@@ -177,6 +235,7 @@ export class TransactionalProducer implements Producer {
 
   /** Fails all unsent records immediately. */
   abandon(error: ActorlogError): void {
+    this.#guard?.close()
     this.#producer.abandon(error)
   }
 
@@ -185,6 +244,7 @@ export class TransactionalProducer implements Producer {
     await this.#current?.close(deadline).catch(() => {
       // A commit reports to its own caller, and the coordinator finishes an abort.
     })
+    this.#guard?.close()
     await this.#producer.close()
   }
 
@@ -215,6 +275,8 @@ export class TransactionalProducer implements Producer {
   /** A new epoch counts as a use of the id, and is refused to a producer that was fenced. */
   #renewWhile(isWanted: () => boolean): void {
     if (this.#isBeginning || this.#current !== undefined || !isWanted()) return
+    if (this.#repairing !== undefined)
+      return void this.#repairing.then(() => this.#renewWhile(isWanted))
     const { doors } = this.#cluster
     this.#isInitialized = false
     this.#initialize(new Deadline(doors, {}, coordinatorTimeoutMs)).then(
@@ -232,7 +294,8 @@ export class TransactionalProducer implements Producer {
 
 /**
  * Initializes a new transactional producer, and has a transaction marker written to each partition. All that earlier
- * producers of its id have committed there lies before the marker.
+ * producers of its id have committed there lies before the marker. The producer then repairs skipped markers, as
+ * `marker-guard.ts` describes.
  */
 export async function fenceAndMark(
   producer: Producer,
@@ -241,6 +304,12 @@ export async function fenceAndMark(
 ): Promise<MarkerOffset[]> {
   if (producer instanceof TransactionalProducer) return producer.mark(partitions, options)
   throw new ActorlogError('INVALID_ARGUMENT', 'only a producer with a transactionalId can fence')
+}
+
+/** After `fenceAndMark`: checks in the background that no marker of the producer's id was skipped. */
+export function watchCommits(producer: Producer, watched: WatchedCommits): void {
+  assert(producer instanceof TransactionalProducer, 'the producer has a transactionalId')
+  producer.watch(watched)
 }
 
 /** What writes one batch between two transactions of the producer; undefined if only a transaction can write now. */

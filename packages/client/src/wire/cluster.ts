@@ -109,6 +109,8 @@ export class Cluster {
   readonly #links = new Map<string, BrokerLink>()
   /** Until when a quota has last held back any of the client's writes, by the monotonic clock. */
   writesThrottledUntil: number = Number.NEGATIVE_INFINITY
+  /** How many of its connections have broken, as each does when its broker restarts. */
+  lostConnections = 0
   readonly #interests = new Map<string, Interest>()
   readonly #listeners = new Set<ViewListener>()
   /** The number of unanswered metadata requests on each link that has any. */
@@ -458,7 +460,10 @@ export class Cluster {
     if (known?.address.host === address.host && known.address.port === address.port) return known
     known?.close(gone(known.address))
     // The cluster may have changed. With `acks=0` there is no other sign that a leader has been replaced.
-    const lost = (): void => this.refreshSoon()
+    const lost = (): void => {
+      this.lostConnections += 1
+      this.refreshSoon()
+    }
     const writesThrottled = (until: number): void => {
       this.writesThrottledUntil = Math.max(this.writesThrottledUntil, until)
     }

@@ -8,6 +8,7 @@ import { isCorruption } from '../checkers/index.ts'
 import { chosenKinds, type DrawOptions, drawPlan, wholeCatalogue } from '../swarm/index.ts'
 import { drawLateRetries, steadyMsOf } from './late-retries.ts'
 import type { AimedFault } from './library-workload.ts'
+import { drawSkippedMarkers } from './skipped-markers.ts'
 import { libraryKind, libraryKinds } from './workloads/index.ts'
 
 /** Everything that a simulated plan may contain. */
@@ -83,9 +84,10 @@ export function drawSearchPlan(seed: string, options: Omit<DrawOptions, 'catalog
     ? drawWith({ ...options, brokers: options.brokers ?? LATE_FOLLOWER_BROKERS })
     : usual
   const fromMs = steadyMsOf({ ...plan, faults: retries })
-  const aimed = [...drawAimed(key.child('faults'), plan, fromMs).filter(isChosen), ...retries].map(
-    (fault, at) => ({ id: `F${plan.faults.length + at + 1}`, ...fault }),
-  )
+  const skips = drawSkippedMarkers(key.child('markers'), plan, fromMs)
+  const aimed = [...drawAimed(key.child('faults'), plan, fromMs), ...retries, ...skips]
+    .filter(isChosen)
+    .map((fault, at) => ({ id: `F${plan.faults.length + at + 1}`, ...fault }))
   return {
     ...plan,
     faults: [...plan.faults, ...aimed],

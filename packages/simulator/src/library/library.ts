@@ -5,6 +5,7 @@ import { FINDINGS_MAX, type Finding, isCorruption } from '../checkers/index.ts'
 import type { FaultInjector } from '../run/fault-injector.ts'
 import type { LibraryCounts, RunCounts, TimelineEntry } from '../run/verdict.ts'
 import { slotMs } from '../shrink/sooner-plans.ts'
+import { SKIPPED_MARKERS } from '../swarm/draw-faults.ts'
 import type { RunningWorkload, Stage } from '../workloads/index.ts'
 import type { SimWorld } from '../world/sim-world.ts'
 import { unexpectedError } from './checkers/c87-own-errors.ts'
@@ -16,6 +17,7 @@ import type {
   Violation,
 } from './library-workload.ts'
 import { LogRecorder } from './logs/log-recorder.ts'
+import { Operator } from './operator.ts'
 import { type Override, overridesOf, scheduleTurn } from './process/turns.ts'
 import { libraryKind } from './workloads/index.ts'
 
@@ -62,7 +64,10 @@ export class Library {
   start(kind: LibraryKind, plan: WorkloadPlan, base: Stage): RunningWorkload {
     const errors: Violation[] = []
     const closers: (() => void)[] = []
-    const running = kind.start(this.#stage(plan.id, base, { errors, closers }), plan.params)
+    const stage = this.#stage(plan.id, base, { errors, closers })
+    const running = kind.start(stage, plan.params)
+    if (this.#parts.plan.faults.some((it) => it.kind === SKIPPED_MARKERS))
+      new Operator(stage, this.#parts.world.markers.skipped, errors).start()
     const started = { id: plan.id, kind, running, errors }
     this.#started.push(started)
     base.coordinatorFound(plan.id, -1)

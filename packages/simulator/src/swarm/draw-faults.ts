@@ -42,6 +42,8 @@ const SPARE_DISK_MIN = 3
 const FEWER_VOTERS = 'L23'
 /** Takes up much of a run, so it takes part only by name, and where a workload of the library aims it. */
 export const LATE_RETRY = 'U10'
+/** No plain client survives it, so it takes part only where a workload of the library aims it. */
+export const SKIPPED_MARKERS = 'P19'
 
 /** The share of kinds in a run. */
 const KIND_RATE = 0.5
@@ -142,6 +144,7 @@ function isAllowed(
   { budgets, brokers, isCore }: FaultGround,
   mayLose: boolean,
 ): boolean {
+  if (id === SKIPPED_MARKERS) return false
   if (budgets === undefined) return true
   if (id === LATE_RETRY) return false
   if (brokers < SPARE_DISK_MIN && WHOLE_DISK.includes(id)) return false

@@ -25,6 +25,7 @@ import type { CallPart, ClockPart, DiskPart, NetworkPart } from './parts.ts'
 import { peerJudge } from './peer-judge.ts'
 import { ProgramTap } from './program-tap.ts'
 import { SimClients } from './sim-clients.ts'
+import { SimMarkers } from './sim-markers.ts'
 import { SimProcesses } from './sim-processes.ts'
 import { SimView } from './sim-view.ts'
 import { SystemKernel } from './system-kernel.ts'
@@ -42,6 +43,7 @@ export interface WorldParts {
   readonly clocks: ClockPart
   readonly calls: CallPart
   readonly tap: ProgramTap
+  readonly markers: SimMarkers
 }
 
 /** The active faults, in words, which losses are attributed to. */
@@ -59,6 +61,7 @@ export class SimWorld implements World, WorldParts {
   readonly clocks: ClockPart
   readonly calls: CallPart
   readonly tap: ProgramTap
+  readonly markers: SimMarkers
   readonly clients: SimClients
   readonly scheduling: Scheduling
   /** Shows the invariants what happens. */
@@ -94,6 +97,7 @@ export class SimWorld implements World, WorldParts {
       clocks: openClocks(kernel),
       calls: openCalls(kernel, network),
       tap: new ProgramTap(),
+      markers: new SimMarkers(),
     }
     let world: SimWorld | undefined
     const nowUs = () => kernel.nowUs
@@ -136,6 +140,7 @@ export class SimWorld implements World, WorldParts {
     this.clocks = parts.clocks
     this.calls = parts.calls
     this.tap = parts.tap
+    this.markers = parts.markers
     this.cluster = new SimView(plan)
     this.clients = new SimClients({
       ...parts,
@@ -281,6 +286,7 @@ function doorsOf(
       later,
       sent: (region, bytes) => reader.hold(region, bytes),
     }),
+    omits: parts.markers.omits,
     clock: parts.clocks.door(node, { now, timestamp: () => clock.timestamp() }),
   }
 }

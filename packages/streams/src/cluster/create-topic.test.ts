@@ -1,7 +1,7 @@
 // Our topics under the policies of hosted services, and with settings that somebody else has chosen.
 import { ActorlogError, type NewTopic } from '@actorlog/client'
 import t from 'tap'
-import { acceptedTopic } from './create-topic.ts'
+import { acceptedTopic, withTwoInSync } from './create-topic.ts'
 import { BATCH_BYTES, flawsOf, type TopicNeeds, wantedSettings } from './topic-needs.ts'
 import { checkTopicOptions, type TopicConfig } from './topic-options.ts'
 
@@ -53,6 +53,26 @@ t.test('a topic takes what its source takes, with as much room as is allowed', a
     'cleanup.policy': 'compact',
   })
 })
+
+t.test(
+  'a topic with three replicas asks for two in sync, and never for fewer than it would get',
+  async (t) => {
+    const asked = async (replicas: number, inSync?: string, config = {}, isRefused = false) => {
+      const refusal = new ActorlogError('POLICY_VIOLATION', 'no')
+      const validate = async (topic: NewTopic) =>
+        isRefused && topic.config?.['min.insync.replicas'] ? { refusal } : { replicas, inSync }
+      return (await withTwoInSync(validate, { name: 'ours', config })).config?.[
+        'min.insync.replicas'
+      ]
+    }
+    t.strictSame([await asked(3, '1'), await asked(5, '1')], [2, 2])
+    t.equal(await asked(2, '1'), undefined)
+    t.equal(await asked(5, '3'), undefined)
+    t.equal(await asked(3, undefined), undefined, 'the default is unknown')
+    t.equal(await asked(3, '1', { 'min.insync.replicas': 1 }), 1)
+    t.equal(await asked(3, '1', {}, true), undefined)
+  },
+)
 
 t.test('settings that lose data are refused, and other wrong ones named', async (t) => {
   const flaws = (needs: TopicNeeds, settings: Record<string, string>, config = {}) => {

@@ -19,11 +19,13 @@ interface Trial {
   readonly refusal?: ActorlogError
   /** -1 if they do not tell. */
   readonly replicas?: number | undefined
+  readonly inSync?: string | null | undefined
 }
 
 type Validate = (topic: NewTopic) => Promise<Trial>
 
 const REPLICAS = 3
+const IN_SYNC = 'min.insync.replicas'
 
 /** Resolves with whether this call has created it. `topic.config` replaces the wanted settings, and is needed. */
 export async function createTopic(
@@ -32,15 +34,22 @@ export async function createTopic(
   wanted: readonly WantedSetting[],
 ): Promise<boolean> {
   const { admin } = client
-  const validate: Validate = (topic) =>
-    admin.createTopics(topic, { ifNotExists: true, validateOnly: true }).then(
-      ([valid]) => ({ replicas: valid?.replicas }),
+  const ask: Validate = (topic) =>
+    admin.createTopics(topic, { ifNotExists: true, validateOnly: true, withConfig: true }).then(
+      ([valid]) => ({ replicas: valid?.replicas, inSync: valid?.config?.[IN_SYNC] }),
       (error: unknown) => {
         const isRefusal = codeOf(error) === 'POLICY_VIOLATION' || codeOf(error) === 'INVALID_CONFIG'
         if (isRefusal && error instanceof ActorlogError) return { refusal: error }
         throw error
       },
     )
+  const trials = new Map<string, Trial>()
+  const validate: Validate = async (topic) => {
+    const key = JSON.stringify(topic)
+    const trial = trials.get(key) ?? (await ask(topic))
+    trials.set(key, trial)
+    return trial
+  }
   const brokers = (await admin.describeCluster()).brokers.length
   // Kafka's own default is a single replica, with which the loss of one broker would lose state.
   const replicas = Math.min(REPLICAS, brokers)
@@ -55,12 +64,23 @@ export async function createTopic(
     const raised = { ...topic, replicas }
     if ((await validate(raised)).refusal === undefined) topic = raised
   }
-  const [created] = await admin.createTopics(topic, { ifNotExists: true })
+  const [created] = await admin.createTopics(await withTwoInSync(validate, topic), {
+    ifNotExists: true,
+  })
   if (created !== undefined && mayRaise && (topic.replicas ?? REPLICAS) < REPLICAS)
     warn(
       `'${topic.name}' was created with ${replicas} replicas, as only ${brokers} brokers are running. To decide the number, set the brokers' default.replication.factor.`,
     )
   return created !== undefined
+}
+
+/** With Kafka's default of 1, a leader that is alone in sync acknowledges what is lost with it. */
+export async function withTwoInSync(validate: Validate, topic: NewTopic): Promise<NewTopic> {
+  if (topic.config?.[IN_SYNC] !== undefined) return topic
+  const { replicas = 0, inSync } = await validate(topic)
+  if (replicas < REPLICAS || inSync !== '1') return topic
+  const raised = { ...topic, config: { ...topic.config, [IN_SYNC]: 2 } }
+  return (await validate(raised)).refusal === undefined ? raised : topic
 }
 
 /** The topic with as many of the wanted settings as are accepted. Throws if one that is needed is not. */

@@ -43,6 +43,8 @@ export interface TakeOverOptions<Name extends string> {
   readonly transactionalId: string
   readonly transactionTimeoutMs?: number | undefined
   readonly partitions: Readonly<Record<Name, TopicPartition>>
+  /** The one of them that each commit writes to, and no other id. */
+  readonly changelog?: TopicPartition
   readonly signal: AbortSignal
   /** Keeps the id from expiring during the recovery. Otherwise one that takes longer would be repeated for ever. */
   readonly renewsId: boolean
@@ -69,13 +71,13 @@ export async function takeOver<Name extends string>(
   client: Client,
   order: TakeOverOptions<Name>,
 ): Promise<TakeOver<Name>> {
-  const { transactionalId, partitions, signal, renewsId, beforeFencing } = order
+  const { transactionalId, partitions, changelog, signal, renewsId, beforeFencing } = order
   const { clock } = client.doors
   let renewsUntil = Number.POSITIVE_INFINITY
   const recovered = (): void => {
     renewsUntil = clock.now() + RENEWAL_MS
   }
-  const options = { signal, renewsId: () => renewsId && clock.now() < renewsUntil }
+  const options = { signal, changelog, renewsId: () => renewsId && clock.now() < renewsUntil }
   for (let attempt = 1; ; attempt++) {
     await beforeFencing?.()
     signal.throwIfAborted()

@@ -1,4 +1,4 @@
-// `actorlog txn`: the transactions of a cluster, and a way to abort one.
+// `actorlog txn`: the transactions of a cluster, and ways to end one.
 
 import type { Admin, TransactionDescription } from '@actorlog/client'
 import type { Command } from 'commander'
@@ -28,14 +28,14 @@ interface ListOptions {
   readonly match?: string
 }
 
-interface AbortOptions {
+interface PlaceOptions {
   readonly topic?: string
   readonly partition?: string
   readonly startOffset?: string
 }
 
 export function txnCommand(io: Io): Command {
-  const txn = withGlobals(command('txn', 'transactions: list, describe, abort'))
+  const txn = withGlobals(command('txn', 'transactions: list, describe, abort, commit'))
   txn.action((options: Options) => list(io, globalsOf(options), {}))
   const listing = withGlobals(command('list', 'list transactional ids'))
     .option('--state <state>', 'only in this state, such as Ongoing (repeatable)', repeated, [])
@@ -54,13 +54,22 @@ export function txnCommand(io: Io): Command {
     .option('-t, --topic <topic>', 'instead of an id: a transaction that hangs in one partition')
     .option('-p, --partition <partition>', 'with --topic')
     .option('--start-offset <offset>', 'with --topic: the first offset of the transaction')
-    .action((id: string | undefined, own: AbortOptions, its: Command) => {
+    .action((id: string | undefined, own: PlaceOptions, its: Command) => {
       const globals = globalsOf(its.optsWithGlobals())
-      if (id === undefined) return abortInPartition(io, globals, own)
+      if (id === undefined) return endInPartition(io, globals, own, 'abort')
       if ((own.topic ?? own.partition ?? own.startOffset) !== undefined) throw abortUsage()
       return withClient(io, globals, ({ admin }) => abortById(io, globals, admin, id))
     })
-  return txn.addCommand(listing).addCommand(describing).addCommand(aborting)
+  const committing = withGlobals(
+    command('commit', 'commit a transaction that hangs in one partition', 'deletes'),
+  )
+    .option('-t, --topic <topic>', 'the topic in which it hangs')
+    .option('-p, --partition <partition>', 'the partition in which it hangs')
+    .option('--start-offset <offset>', 'the first offset of the transaction')
+    .action((own: PlaceOptions, its: Command) =>
+      endInPartition(io, globalsOf(its.optsWithGlobals()), own, 'commit'),
+    )
+  return txn.addCommand(listing).addCommand(describing).addCommand(aborting).addCommand(committing)
 }
 
 async function list(
@@ -124,20 +133,26 @@ async function abortById(
   tell(io, globals, { transactionalId, fenced }, `${printable(transactionalId)}: ${said}`)
 }
 
-async function abortInPartition(io: Io, globals: Globals, own: AbortOptions): Promise<void> {
+async function endInPartition(
+  io: Io,
+  globals: Globals,
+  own: PlaceOptions,
+  verb: 'abort' | 'commit',
+): Promise<void> {
   const { topic } = own
   const partition = wholeNumber(own.partition, '--partition', { min: 0 })
   const start = wholeNumber(own.startOffset, '--start-offset', { min: 0 })
-  if (topic === undefined || partition === undefined || start === undefined) throw abortUsage()
+  if (topic === undefined || partition === undefined || start === undefined)
+    throw verb === 'abort' ? abortUsage() : commitUsage()
   const at = { topic, partition, startOffset: BigInt(start) }
   await withClient(io, globals, ({ admin }) =>
-    admin.abortTransaction(at, { timeout: globals.timeoutMs }),
+    admin[`${verb}Transaction`](at, { timeout: globals.timeoutMs }),
   )
   tell(
     io,
     globals,
     at,
-    `${partitionName(at)}: aborted the transaction that starts at offset ${start}`,
+    `${partitionName(at)}: ${verb === 'abort' ? 'aborted' : 'committed'} the transaction that starts at offset ${start}`,
   )
 }
 
@@ -149,5 +164,12 @@ function abortUsage(): Error {
   return usageError(
     'txn abort takes a transactional id, or all of --topic, --partition and --start-offset',
     'actorlog txn list --state Ongoing',
+  )
+}
+
+function commitUsage(): Error {
+  return usageError(
+    'txn commit takes all of --topic, --partition and --start-offset',
+    'actorlog txn commit -t orders -p 0 --start-offset 47',
   )
 }

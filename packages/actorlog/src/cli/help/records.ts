@@ -66,6 +66,10 @@ export const recordsHelp: HelpSection = {
         'actorlog txn abort -t orders -p 0 --start-offset 47',
       ],
     },
+    'txn commit': {
+      examples: ['actorlog txn commit -t orders -p 0 --start-offset 47'],
+      notes: ['Use it only for a transaction that you know to be committed.'],
+    },
   },
 }
 

@@ -35,6 +35,7 @@ const ARGUMENTS: Record<string, unknown[]> = {
   describeTransactions: [['x']],
   describeProducers: [[place]],
   abortTransaction: [{ ...place, startOffset: 0n }],
+  commitTransaction: [{ ...place, startOffset: 0n }],
   createAcls: [
     [{ principal: 'User:a', operation: 'read', resourceType: 'topic', resourceName: 't' }],
   ],

@@ -11,7 +11,7 @@ const cluster = await Cluster.start({
   port: 'auto',
   acl: true,
   sasl: { username: 'root', password: 'secret' },
-  config: { 'default.replication.factor': 2, 'auto.create.topics.enable': false },
+  config: { 'default.replication.factor': 2, 'min.insync.replicas': 1, 'auto.create.topics.enable': false },
 })
 const problems: unknown[] = []
 const warned = ({ message }: Error) => problems.push(message)
@@ -111,6 +111,11 @@ t.test('the listed ACLs are enough, and replicas follow the brokers', async (t) 
   t.same(problems, [])
   for (const { name, replicas } of await cluster.admin.listTopics())
     t.equal(replicas, name.startsWith('ledgers') ? 3 : 2, name)
+  const inSync = async (name: string) =>
+    (await cluster.admin.describeConfigs({ type: 'topic', name })).find(
+      (it) => it.name === 'min.insync.replicas',
+    )?.value
+  t.strictSame([await inSync('ledgers'), await inSync('entity.account.inbox')], ['2', '1'])
 })
 
 t.test('a declared input waits and warns while it may not describe its writer', async (t) => {

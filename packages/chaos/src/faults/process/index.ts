@@ -16,6 +16,7 @@ import { wipe } from './p13-wipe.ts'
 import { staleDisk } from './p14-stale-disk.ts'
 import { rollingRestart } from './p16-rolling-restart.ts'
 import { correlatedCrash } from './p18-correlated-crash.ts'
+import { skippedMarkers } from './p19-skipped-markers.ts'
 
 export const processFaults: readonly AnyFaultKind[] = [
   kill,
@@ -34,4 +35,5 @@ export const processFaults: readonly AnyFaultKind[] = [
   staleDisk,
   rollingRestart,
   correlatedCrash,
+  skippedMarkers,
 ]

@@ -1,5 +1,6 @@
 // The checkers of the library: one file each.
 import type { LibraryChecker } from '../library-workload.ts'
+import { hangingReports } from './c78-hanging-reports.ts'
 import { soughtRecords } from './c79-sought-records.ts'
 import { sendOutcome } from './c80-send-outcome.ts'
 import { transactionOutcome } from './c81-transaction-outcome.ts'
@@ -24,6 +25,7 @@ import { workflowReleases } from './c99-workflow-releases.ts'
 
 /** Every checker, by id. */
 export const libraryCheckers: readonly LibraryChecker[] = [
+  hangingReports,
   soughtRecords,
   sendOutcome,
   transactionOutcome,

@@ -33,6 +33,8 @@ export type CommitEvent =
   | { readonly type: 'started'; readonly owesOffsets: boolean }
   /** Time has passed, or something has arrived. */
   | { readonly type: 'woken' }
+  /** The coordinator has skipped the marker of the group's offsets. */
+  | { readonly type: 'offsetsPending' }
   /** The steps that `step` asked for have ended. */
   | { readonly type: 'stepped'; readonly hasMore: boolean; readonly tookMs: number }
   | {

@@ -108,6 +108,9 @@ export class CommitMachine {
         return this.#proceed(work, now)
       case 'woken':
         return this.#proceed(work, now)
+      case 'offsetsPending':
+        this.#owesOffsets = true
+        return this.#proceed(work, now)
       case 'stepped':
         this.#stepsMs = event.tookMs
         return this.#stepped(event.hasMore, work, now)

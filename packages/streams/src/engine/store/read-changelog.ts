@@ -43,6 +43,8 @@ export interface Progress extends InputProgress, Readonly<Record<string, unknown
   readonly checksum?: number
   /** The number of partitions in use, if the program has fixed it. */
   readonly partitions?: number | undefined
+  /** The topics that the partition has last sent to. Its next owner looks for skipped markers there. */
+  readonly sentTo?: readonly string[] | undefined
   /** The keys and values, in base64, of the replies that are sent after this commit. */
   readonly replies?: readonly (readonly [key: string, value: string])[] | undefined
   /** For those of them that have no copy: the key, and the `request` that `Task.reply` was given. */

@@ -10,6 +10,7 @@ import {
   type RecordWriter,
   recordWriterOf,
   type Telemetry,
+  watchCommits,
 } from '@actorlog/client'
 import { codeOf, messageOf, type Thread } from '@actorlog/runtime/actors'
 import { isFirst, isThreadTraced, sleep, telemetryOf, warn } from '../../cluster/thread-client.ts'
@@ -61,6 +62,7 @@ const SLICE_STEPS = 2000
 const STEPS_PER_CLOCK_READ = 8
 /** No step is made while so many wait for the next transaction, or as much as its size allows. */
 const PENDING_RECORDS_MAX = 20_000
+const SENT_TO_MAX = 32
 const WOKEN: CommitEvent = { type: 'woken' }
 const NOT_STARTED: Logic = { step: () => false, flush: () => ({}), drain() {}, isDrained: true }
 const LEFT = {
@@ -91,6 +93,7 @@ export class PartitionTask implements Task, Work {
   #next: NextCommit
   /** What this owner has last written with the group's offsets. */
   #groupMetadata = ''
+  #sentTo: Progress['sentTo']
   /** For the commit that is under way. */
   #waiting: NextCommit['waiting'] = []
   /** The steps that are running: how many are done, and when their time is up. */
@@ -108,6 +111,7 @@ export class PartitionTask implements Task, Work {
     this.changelog = opened.changelog
     this.store = opened.store
     this.progress = opened.progress
+    this.#sentTo = opened.progress?.sentTo
     this.#opened = opened
     this.#next = new NextCommit(recordWriterOf(opened.producer))
     this.#machine = new CommitMachine({ ...program, renewsId: opened.renewsId })
@@ -164,6 +168,16 @@ export class PartitionTask implements Task, Work {
     const { replies, requests } = this.progress ?? {}
     const stored = [...progressByInput(this.program, this.progress).values()]
     const owesOffsets = (replies ?? requests) !== undefined || stored.some((it) => it.aheadOfGroup)
+    const { program, partition } = this
+    watchCommits(this.#opened.producer, {
+      topics: [
+        ...(this.#sentTo ?? []),
+        ...(this.progress && program.replies ? [program.replies] : []),
+      ],
+      group: program.name,
+      inputs: this.inputs.map(({ topic }) => ({ topic: topic.name, partition })),
+      commitOffsets: () => this.dispatch({ type: 'offsetsPending' }),
+    })
     return new Promise((resolve, reject) => {
       this.#finish = (failure) => (failure === undefined ? resolve() : reject(failure.error))
       this.dispatch({ type: 'started', owesOffsets: owesOffsets || this.#owesMetadata })
@@ -404,6 +418,9 @@ export class PartitionTask implements Task, Work {
     const sizeBytes = this.#pendingBytes
     const changes = store.takeChanges()
     if (withOffsets) for (const input of inputs) input.aheadOfGroup = 0
+    const { outputs, replies } = this.#next
+    const added = outputs.topics.filter((name) => !this.#sentTo?.includes(name))
+    if (added.length > 0) this.#sentTo = [...(this.#sentTo ?? []), ...added].slice(-SENT_TO_MAX)
     const [first, ...others] = inputs
     const progress: Progress = {
       ...first?.progress,
@@ -415,6 +432,7 @@ export class PartitionTask implements Task, Work {
       slots: store.totals.count,
       checksum: store.totals.checksum,
       partitions: this.partitions,
+      sentTo: this.#sentTo,
     }
     const metadata = this.#logic.offsetMetadata ?? ''
     if (withOffsets) this.#groupMetadata = metadata
@@ -423,7 +441,6 @@ export class PartitionTask implements Task, Work {
           offset === undefined ? [] : { topic: topic.name, partition, offset, metadata },
         )
       : undefined
-    const { outputs, replies } = this.#next
     this.#waiting = this.#next.waiting
     this.#next = new NextCommit(recordWriterOf(this.#opened.producer))
     return { changes, progress, outputs, replies, offsets, sizeBytes }

@@ -74,10 +74,12 @@ export class RunningTask {
     try {
       const client = await clientOf(thread)
       const partitions = await prepareForTask(client, program, partition)
+      const place = { topic: program.changelog, partition }
       const taken = await takeOver(client, {
         transactionalId: `${program.name}/${partition}`,
         transactionTimeoutMs: allowingBreakpoints(thread, program.transactionTimeoutMs),
-        partitions: { changelog: { topic: program.changelog, partition } },
+        partitions: { changelog: place },
+        changelog: place,
         signal,
         renewsId,
       })

@@ -1,0 +1,48 @@
+// Reports a hanging transaction as an event, with the commands that end it. All who meet it share one a minute.
+
+import type { MarkerType } from '../admin/log-batches.ts'
+import { placeOf } from '../consumer/assigned.ts'
+import type { TransactionHangingEvent } from '../events.ts'
+import type { Cluster } from '../wire/cluster.ts'
+
+const reportEveryMs = 60_000
+
+/** What is known of a transaction that is left to the operator. */
+export interface HangingReport extends Omit<TransactionHangingEvent, 'type' | 'message'> {
+  /** The right without which the client can do no more, as in 'Alter on the cluster'. */
+  readonly missingRight?: string | undefined
+}
+
+/** For each client: when each transaction was last reported. */
+const reported = new WeakMap<Cluster, Map<string, number>>()
+
+export function reportHanging(cluster: Cluster, report: HangingReport): void {
+  const times = reported.get(cluster) ?? new Map<string, number>()
+  reported.set(cluster, times)
+  const now = cluster.doors.clock.now()
+  for (const [key, at] of times) if (now - at >= reportEveryMs) times.delete(key)
+  const key = `${placeOf(report)} ${report.offset}`
+  if (times.has(key)) return
+  times.set(key, now)
+  const { missingRight: _, ...fields } = report
+  cluster.events.emit({ type: 'transactionHanging', message: messageOf(report), ...fields })
+}
+
+function messageOf(report: HangingReport): string {
+  const { topic, partition, offset, producerId, transactionalId, outcome, missingRight } = report
+  const held = `${topic}-${partition}: readers of committed records wait at offset ${offset}`
+  const command = (verb: MarkerType): string =>
+    `actorlog txn ${verb} -t ${topic} -p ${partition} --start-offset ${offset}`
+  const cure =
+    outcome === undefined
+      ? `Find out how it has ended, as a wrong choice loses or invents records. Then run '${command('commit')}' or '${command('abort')}'`
+      : `Its outcome was ${outcome}, so run '${command(outcome)}'`
+  if (producerId === undefined)
+    return `${held}, for a transaction that may hang. To tell, this client needs ${missingRight}. If it hangs: ${cure}`
+  const whose =
+    transactionalId === undefined
+      ? `producer ${producerId}, which no coordinator knows, unless this client lacks Describe on its transactional id`
+      : `producer ${producerId} (transactional id ${transactionalId}), which its coordinator will not end`
+  const right = missingRight === undefined ? '' : `. This client lacks ${missingRight} to do so`
+  return `${held}, for a transaction of ${whose}. ${cure}${right}`
+}
