@@ -17,5 +17,19 @@ async function paysTheRent({ system, advance, records }: TestSystem) {
   )
 }
 
+async function skipsAWeek({ system, advance, events }: TestSystem) {
+  const ada = system.entity(account, 'ada')
+  await ada.ask.payWeekly('bob', 20)
+  await advance('8d')
+  assert.deepEqual(
+    events.map((event) => event.type === 'deadLetter' && event.reason),
+    ['refused'],
+  )
+  await ada.ask.credit(50)
+  await advance('7d')
+  assert.equal(await ada.ask.balance(), 30)
+}
+
+test('a week without funds is refused, and not retried', withSystem(bank, skipsAWeek))
 test('ada pays the rent', withSystem(bank, paysTheRent))
 test('whatever fails', withSystem({ ...bank, faults: true, seeds: 2 }, paysTheRent))

@@ -40,6 +40,8 @@ export type ActorErrorCode =
   | 'ACTOR_FENCED'
   /** An async handler or hook did not settle within `handlerTimeout`, or a job within its pool's `jobTimeout`. */
   | 'ACTOR_HANDLER_TIMEOUT'
+  /** The `cause` of a failure: the handler is not called, since worker threads keep dying in that call. */
+  | 'ACTOR_FATAL_CALL'
   /** An ask from the handler of an actor or an entity would have waited for itself. */
   | 'ACTOR_DEADLOCK'
   /** The run of a workflow was cancelled. */

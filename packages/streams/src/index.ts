@@ -29,6 +29,7 @@ export {
   readEntity,
 } from './entity/tools/reading.ts'
 export type { EntityTimer, EntityTimers, TimerSchedule } from './handlers/timers.ts'
+export { RETRY_MS } from './messages/limits.ts'
 export type { EntityCallOptions, EntityDefinition, EntityRef } from './messages/ref.ts'
 export type { ToldWorkflow, WorkflowDefinition } from './messages/workflow-tells.ts'
 export type { ProcessorDefinition } from './processor/definition.ts'
@@ -47,6 +48,7 @@ export type {
 } from './processor/reading/state-reader.ts'
 export type { TimeWindow } from './processor/records/windows.ts'
 export type { Table } from './processor/tables/table-reader.ts'
+export { type GroupProgram, programOfGroup } from './program-groups.ts'
 export { System, type SystemOptions } from './system.ts'
 export type {
   WorkflowContext,

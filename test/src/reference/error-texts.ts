@@ -144,6 +144,10 @@ export const COMMAND_ERRORS: Explanations = {
   NEWER_FORMAT: ['The snapshot file was written by a newer version.', 'Upgrade actorlog.'],
   NO_FILE: ['A file does not exist.', 'Check the path.'],
   NO_SCENARIO: ['The module exports no scenario.', 'Make the scenario its default export.'],
+  OFFSETS_NOT_USED: [
+    'The group is that of a processor, an entity or a workflow, which keeps its position in its changelog.',
+    'Give a processor a new name to start again. Use `entity skip` or `workflow cancel` to get past a failure.',
+  ],
   NO_SUCH_DEAD_LETTER: ['There is no such failed message.', 'See `actorlog entity dead-letters`.'],
   NO_SUCH_FILE: ['A file or directory does not exist.', 'Check the path.'],
   NO_SUCH_SNAPSHOT: ['There is no snapshot of this name.', 'See `actorlog snapshot list`.'],
@@ -271,6 +275,8 @@ export const ACTOR_ACTIONS: Readonly<Record<string, string>> = {
     'Read the message, which the handler has written. The same call would be refused again.',
   ACTOR_DEADLOCK: 'Use `tell` for one of the calls.',
   ACTOR_FAILED: 'Read `cause`.',
+  ACTOR_FATAL_CALL:
+    'Look in the handler for an endless loop, `process.exit()` or a lack of memory.',
   ACTOR_FENCED: 'Run only one instance with this id.',
   ACTOR_HANDLER_TIMEOUT:
     "Make the handler faster, or raise `handlerTimeout` or the pool's `jobTimeout`.",

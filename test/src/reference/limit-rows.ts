@@ -346,6 +346,11 @@ export function limitSections(): Section[] {
           'Further messages are deferred. If `concurrency` is used up too, the partition stops reading, unless a handler waits for an ask',
         ],
         [
+          'Blocked entities of a kind that a calling thread knows of',
+          count('packages/streams/src/messages/blockers.ts', 'NOTICES_MAX'),
+          'The timeout of an ask does not name the blocking message',
+        ],
+        [
           'Messages of a partition that wait for a retry',
           `${size('packages/streams/src/entity/mailbox/mailboxes.ts', 'INACTIVE_BYTES_MAX')} beside the queue`,
           'A warning, and the partition stops reading',

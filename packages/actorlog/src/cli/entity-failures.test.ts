@@ -93,10 +93,7 @@ t.test('what was dealt with stays so in a copy, whose offsets differ', async (t)
 t.test('calls at the same time retry each once, and a skipped one never', async (t) => {
   t.match((await run('entity', 'skip', 'order', ODD, '--json')).json(), [{ deadLetters: 1 }])
   const calls = await Promise.all([1, 2, 3].map(() => run('entity', 'retry', 'order', '--all')))
-  t.same(
-    calls.map(({ code }) => code),
-    [0, 0, 0],
-  )
+  t.same(calls.map(({ code }) => code).sort(), [0, 9, 9], 'the others have nothing to retry')
   t.strictSame([await paid('ada'), await paid(ODD), await listed()], [[1n, 1n, 2n], [], []])
 })
 
@@ -150,6 +147,15 @@ t.test('dead letters in partitions that were added are found too', async (t) => 
   t.match((await run('entity', 'retry', 'order', '--offset', '0')).stderr, /Name its id too/)
   t.match((await run('entity', 'retry', 'order', 'p2', '--offset', '0')).stdout, /^sent 1 /)
   t.same([await paid('p1'), await paid('p2')], [[], [9]])
+})
+
+t.test('a command for all refuses if nothing has failed', async (t) => {
+  await run('entity', 'skip', 'order', '--all', '--yes')
+  for (const verb of ['retry', 'skip']) {
+    const words = ['entity', verb, 'order', '--all', ...(verb === 'skip' ? ['--yes'] : [])]
+    t.match(await run(...words), { code: 9, stderr: /there is nothing to/ })
+    t.equal((await http(`/${verb}`, { kind: 'order', all: true })).status, 404)
+  }
 })
 
 t.test('nothing is chosen by accident', async (t) => {

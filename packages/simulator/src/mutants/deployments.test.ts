@@ -16,6 +16,8 @@ const cases: Cases = {
   L19: ['C96', service('entities', { deploys: 'restarts' })],
   L20: ['C97', service('entities', { deploys: 'versions' })],
   L21: ['C97', service('processor', { chain: 'held' })],
+  L44: ['C100', service('entities', { outage: 'short' })],
+  L45: ['C100', service('entities', { downtime: true, skips: true })],
 }
 
 for (const [mutant, its] of Object.entries(cases))

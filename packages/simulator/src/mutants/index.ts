@@ -94,6 +94,8 @@ import { ignoredSeek } from './planted/l40-ignored-seek.ts'
 import { pastCalls } from './planted/l41-past-calls.ts'
 import { repeatedKey } from './planted/l42-repeated-key.ts'
 import { unclearRemoval } from './planted/l43-unclear-removal.ts'
+import { impatientRetry } from './planted/l44-impatient-retry.ts'
+import { unreadSkip } from './planted/l45-unread-skip.ts'
 import { unchangedLeader } from './planted/q01-unchanged-leader.ts'
 import { lateDivergence } from './planted/q02-late-divergence.ts'
 import { lonelyController } from './planted/q07-lonely-controller.ts'
@@ -194,6 +196,8 @@ export const mutants: readonly Mutant[] = [
   pastCalls,
   repeatedKey,
   unclearRemoval,
+  impatientRetry,
+  unreadSkip,
   earlyAnswer,
   noTruncation,
   noComparison,

@@ -35,6 +35,7 @@ export const places: readonly string[] = [
   'eligible.unclean',
   'entity.badRecord',
   'entity.probed',
+  'entity.skippedWhileStopped',
   'fetch.overdue',
   'fetchSession.evicted',
   'group.disconnectedRemoved',

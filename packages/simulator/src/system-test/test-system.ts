@@ -10,7 +10,7 @@ import {
   type ValueOf,
 } from '@actorlog/client'
 import { type ActorEvent, checkKeys, invalid, messageOf } from '@actorlog/runtime/actors'
-import { type RawRecord, readUpTo, type System } from '@actorlog/streams'
+import { type RawRecord, RETRY_MS, readUpTo, type System } from '@actorlog/streams'
 import { backlogOfProcessors, type Logs, type Progress, progressOf } from './progress.ts'
 import type { SkippingClock } from './skipping-clock.ts'
 import type { Runnable, TestSystem } from './system-test.ts'
@@ -23,6 +23,8 @@ const STEPS_MAX = 10_000
 const LOOK_MS = { min: 10, max: 1_000 }
 /** A retry that is further off is not waited for. */
 const RETRY_PAUSE_MS_MAX = 360_000
+/** One wait passes through the retries of so many dead letters that follow each other. */
+const DEAD_LETTERS_MAX = 24
 /** A partition that fails this often while no fault acts will go on failing. */
 const FAILURES_MAX = 12
 const RETRY_HINT = 'to pass through retries that take long, call advance() with a duration'
@@ -158,13 +160,21 @@ function tailOf(run: readonly Runnable[]): number {
 async function throughRetries(parts: Parts): Promise<void> {
   const { client, state } = parts
   const { clock } = client.doors
-  const before = state.events.at(-1)
-  const beganAt = clock.timestamp()
+  const hasEntities = state.definitions.some((it) => 'entity' in it && !('workflow' in it))
+  const limits = { events: state.events, busyMsMax: state.busyMsMax }
+  // By default, an entity gives a message up only after that time.
+  if (hasEntities) limits.busyMsMax += RETRY_MS
+  let before = state.events.at(-1)
+  let beganAt = clock.timestamp()
+  let deadLetters = 0
   for (let { nextRetryAt } = await untilIdle(parts); ; ) {
     const pauseMs = nextRetryAt - clock.timestamp()
     if (pauseMs > RETRY_PAUSE_MS_MAX) return
+    const hasGivenUp = eventsAfter(state.events, before).some(({ type }) => type === 'deadLetter')
+    if (hasGivenUp && ++deadLetters <= DEAD_LETTERS_MAX)
+      [before, beganAt] = [state.events.at(-1), clock.timestamp()]
     const waitedMs = clock.timestamp() - beganAt
-    checkNotStuck(state, before, waitedMs, 'a message or record is retried', RETRY_HINT)
+    checkNotStuck(limits, before, waitedMs, 'a message or record is retried', RETRY_HINT)
     nextRetryAt = (await advance(parts, Math.max(1, pauseMs), LEAD_MS)).nextRetryAt
   }
 }
@@ -198,21 +208,23 @@ async function untilIdle({ client, state }: Parts): Promise<Progress> {
 
 /** `before` is the last event that does not count. */
 function checkNotStuck(
-  { events, busyMsMax }: RunState,
+  { events, busyMsMax }: Pick<RunState, 'events' | 'busyMsMax'>,
   before: ActorEvent | undefined,
   waitedMs: number,
   what: string,
   hint: string,
 ): void {
-  const failures = events
-    .slice(before === undefined ? 0 : events.lastIndexOf(before) + 1)
-    .filter((event) => event.type === 'actorFailed')
+  const failures = eventsAfter(events, before).filter((event) => event.type === 'actorFailed')
   const last = failures.at(-1)
   const repeats = failures.filter(({ name, id }) => name === last?.name && id === last.id).length
   if (waitedMs < busyMsMax && repeats < FAILURES_MAX) return
   const why = last ? `; ${last.name}/${last.id} fails: ${messageOf(last.error)}` : ''
   const message = `still busy after ${Math.round(waitedMs / 1000)} s of virtual time: ${what}${why}`
   throw new ActorlogError('TIMED_OUT', message, { cause: last?.error, hint })
+}
+
+function eventsAfter(events: readonly ActorEvent[], before: ActorEvent | undefined): ActorEvent[] {
+  return events.slice(before === undefined ? 0 : events.lastIndexOf(before) + 1)
 }
 
 async function readAll(

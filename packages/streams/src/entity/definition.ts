@@ -46,8 +46,8 @@ export interface EntityOptions<State, On>
   /** The most entities of one partition that are busy at once, apart from those that a handler asks. Default 5,000. */
   readonly concurrency?: number
   /**
-   * How a tell or a timer is tried again when its handler throws. The default is 3 attempts in all, with a pause of 100
-   * ms that doubles up to 30 s.
+   * How a tell or a timer is tried again when its handler throws. By default that goes on for an hour, with a pause of
+   * 100 ms that doubles up to 30 s. The entity's later messages wait meanwhile.
    */
   readonly retry?: EntityRetryOptions
   /** Options for single handlers, by their names. */

@@ -1,6 +1,7 @@
 // The options of a kind as its tasks use them. Pure.
 import { checkNoGenerator, invalid } from '@actorlog/runtime/actors'
 import { checkObject, type EntityRetryOptions, type Retry, retryOf } from '../handlers/retry.ts'
+import { RETRY_MS } from '../messages/limits.ts'
 import type { Kind } from '../messages/topics.ts'
 import type { Versioning } from '../state/versions.ts'
 
@@ -39,11 +40,13 @@ interface GivenHandlers {
 }
 
 export const RETRY: Retry = { attempts: 3, backoffMs: 100, isRetried: () => true }
+/** Nobody waits for a tell or a timer, so it outlasts an outage. */
+const TELL_RETRY: Retry = { ...RETRY, minMs: RETRY_MS }
 
 /** Throws for options that are not valid. `owner` begins a sentence. */
 export function handlersOf(given: GivenHandlers, owner: string): Map<string, Handler> {
   const { on, handlers: options = {} } = given
-  const common = retryOf(given.retry, RETRY)
+  const common = retryOf(given.retry, TELL_RETRY)
   checkObject(options, Object.keys(on), "'handlers'")
   const handlers = new Map<string, Handler>()
   for (const [message, handle] of Object.entries(on)) {

@@ -14,8 +14,8 @@ import {
 /** How a tell or timer whose handler throws is tried again. */
 export interface EntityRetryOptions {
   /**
-   * The number of attempts in all, so 1 never retries and `Infinity` never gives up. The default is 3, but `Infinity`
-   * for a processor.
+   * The number of attempts in all, so 1 never retries and `Infinity` never gives up. By default, an entity tries for an
+   * hour, a workflow's step makes 3 attempts, and a processor never gives up.
    */
   readonly attempts?: number
   /** The first pause, which is doubled up to 30 s. Default 100 ms. */
@@ -33,6 +33,8 @@ export interface Retry {
   /** For a processor, which does not wait for a broken service. Its outage says nothing about a record. */
   readonly outlastsOutages?: boolean
   readonly attempts: number
+  /** For an entity without `attempts` of the user's: the attempts go on for at least this long (`retry-limits.ts`). */
+  readonly minMs?: number | undefined
   readonly backoffMs: number
   readonly isRetried: (error: unknown) => unknown
 }
@@ -76,7 +78,8 @@ export function retryOf(given: EntityRetryOptions | undefined, defaults: Retry):
   if (attempts !== Number.POSITIVE_INFINITY) checkInteger(attempts, 'attempts', 1)
   if (typeof isRetried !== 'function')
     throw invalid("'if' of 'retry' takes a function, such as (error) => error.status >= 500.")
-  return { attempts, backoffMs: millisOf(backoff, 'backoff'), isRetried }
+  const minMs = given.attempts === undefined ? defaults.minMs : undefined
+  return { attempts, ...(minMs && { minMs }), backoffMs: millisOf(backoff, 'backoff'), isRetried }
 }
 
 export function checkObject(given: object, keys: readonly string[], name: string): void {

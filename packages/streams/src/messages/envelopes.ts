@@ -1,5 +1,6 @@
 // The records of a kind's inbox. The key is the entity's id, and the value an Invocation, a Probe, a Deadlock or a
 // Command, encoded by `state/values.ts`. Trace context is in headers. Pure.
+import { latin1 } from '../state/byte-strings.ts'
 import { decodeValue, encodeValue } from '../state/values.ts'
 import { type AskLog, isAskLog } from './ask-log.ts'
 import type { Lineage } from './lineage.ts'
@@ -78,6 +79,7 @@ export const DELETION = 'actorlog.delete'
 
 /** Of a reply's key and an idempotency key together, so that the latter fits into a key of the store on disk. */
 const NAMES_LENGTH_MAX = 400
+const COMMAND_START = '{"deadlock":0,'
 const NO_LABELS: readonly string[] = []
 
 /** How chains, errors and events name an entity. */
@@ -88,6 +90,20 @@ export function labelOf(kind: string, id: string): string {
 /** The value of an inbox record. To releases without commands it is a Deadlock about no message, which they ignore. */
 export function encodeCommand(command: Command): string {
   return encodeValue({ deadlock: 0, cycle: [], ...command })
+}
+
+/** The skip or retry that a record of the inbox is, if any. No message is decoded for that. */
+export function commandIn(value: Uint8Array): Command | undefined {
+  if (latin1(value.subarray(0, COMMAND_START.length)) !== COMMAND_START) return undefined
+  try {
+    const decoded = decodeEnvelope(latin1(value))
+    if (!('command' in decoded)) return undefined
+    // An acceptance needs its hold, which a new owner has yet to find again.
+    return decoded.sequence > 0 && decoded.accepts === undefined ? decoded : undefined
+  } catch {
+    // It becomes a dead letter in its turn.
+    return undefined
+  }
 }
 
 /** The envelope in a record of the inbox, which anybody may have written; throws if it is none. */

@@ -16,6 +16,8 @@ export const OPEN_CALL_BYTES_MAX: number = 256 * 1024 * 1024
 export const MAILBOX_MAX = 10_000
 export const WAITING_MAX = 100_000
 export const WAITING_BYTES_MAX: number = 64 * 1024 * 1024
+/** How long a tell or timer is tried again by default. */
+export const RETRY_MS = 3_600_000
 /** Asks within asks. */
 export const CHAIN_MAX = 32
 

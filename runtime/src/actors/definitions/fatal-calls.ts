@@ -97,6 +97,7 @@ export class FatalCalls {
       throw new ActorError(
         'ACTOR_FAILED',
         `'${handler}' of ${name}/${id} is not called, as its worker thread has died in it ${DEATHS_MAX} times: ${reason}`,
+        { cause: new ActorError('ACTOR_FATAL_CALL', reason) },
       )
     }
     const outer = running[0] ?? 0

@@ -149,8 +149,9 @@ function report(
 ): void {
   const wanted = choice.offsets?.length ?? Number(choice.id !== undefined)
   const tries = [`actorlog entity dead-letters ${kind}`]
-  const why = ['it was retried or skipped already, or has never failed']
-  if (wanted > 0 && deadLetters + blocked === 0) {
+  const subject = wanted > 0 ? 'it' : 'each message'
+  const why = [`${subject} was retried or skipped already, or has never failed`]
+  if (deadLetters + blocked === 0) {
     const detail = { code: 'NO_SUCH_DEAD_LETTER', exitCode: exitCodes.notFound, why, tries }
     throw new CommandError(`there is nothing to ${verb}`, detail)
   }

@@ -2,6 +2,7 @@
 
 import type { Admin, GroupDescription, TopicPartition } from '@actorlog/client'
 import type { Command } from 'commander'
+import { expectOwnOffsets, positionText, programOf } from '../../library/groups/program-group.ts'
 import { noPartition } from '../../library/partitions/no-partition.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import { deleteGroup } from '../../library/topics/deletions.ts'
@@ -10,6 +11,7 @@ import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { confirmed } from '../output/confirmed.ts'
 import { allOf, eachOf } from '../output/outcomes.ts'
+import { warner } from '../output/warning.ts'
 import { withClient } from '../session.ts'
 
 type Exit = (code: number) => void
@@ -31,9 +33,14 @@ export function groupDeleteCommand(io: Io, exit: Exit): Command {
       const globals = globalsOf(options)
       const what = `delete ${names.join(', ')} and all committed offsets`
       if (!(await confirmed(io, options['yes'] === true, what))) return
-      await withClient(io, globals, ({ admin }) =>
+      await withClient(io, globals, (client) =>
         allOf(io, exit, globals, { head: 'group', names: [...new Set(names)] }, async (name) => {
-          await deleteGroup(admin, name, { timeout: globals.timeoutMs })
+          const call = { timeout: globals.timeoutMs }
+          await deleteGroup(client.admin, name, call)
+          // That is how a program is retired, so it is not refused. The group is gone even if this look fails.
+          const program = await programOf(client, name, call).catch(() => undefined)
+          if (program !== undefined)
+            warner(io, globals)(`${positionText(program)}: if it runs again, it goes on there`)
           return 'OK'
         }),
       )
@@ -54,7 +61,8 @@ export function offsetDeleteCommand(io: Io, exit: Exit): Command {
       const chosen = words.map(chosenOf)
       const what = `delete the offsets of ${group} for ${words.join(' ')}`
       if (!(await confirmed(io, options['yes'] === true, what))) return
-      await withClient(io, globals, async ({ admin }) => {
+      await withClient(io, globals, async (client) => {
+        const { admin } = client
         const [described] = await admin.describeGroups([group], {
           timeout,
           lag: 'offsets',
@@ -70,6 +78,8 @@ export function offsetDeleteCommand(io: Io, exit: Exit): Command {
             return 'OK'
           })
         }
+        const topics = chosen.map(({ topic }) => topic)
+        await expectOwnOffsets(client, group, topics, { timeout })
         const places = await placesOf(admin, chosen, timeout)
         const committed = committedIn(described)
         const names = [...places.keys()]

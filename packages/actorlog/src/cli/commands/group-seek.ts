@@ -1,6 +1,7 @@
 // `actorlog group seek`: moves the committed offsets of a group. Without --execute, it only previews them.
 
 import type { Command } from 'commander'
+import { expectOwnOffsets } from '../../library/groups/program-group.ts'
 import { type Chosen, type Goal, type Seek, seekGroup } from '../../library/groups/seek.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import { shellWord } from '../../library/text/printable.ts'
@@ -67,10 +68,13 @@ export function groupSeekCommand(io: Io): Command {
       )
       const chosen = chosenBy(options, goal)
       const timeout = globals.timeoutMs
-      await withPartialAnswer(io, globals, async ({ admin }, partial) => {
+      await withPartialAnswer(io, globals, async (client, partial) => {
         const executes = options.execute === true && options.dryRun !== true
+        // To save the offsets does no harm, and needs no leader.
+        if (executes || goal.kind !== 'current')
+          await expectOwnOffsets(client, group, chosen?.keys(), { timeout })
         const request = { group, goal, chosen, only: numbersIn(options.partitions), executes }
-        const seeks = await seekGroup(admin, request, { timeout, partial, warn })
+        const seeks = await seekGroup(client.admin, request, { timeout, partial, warn })
         if (options.export)
           io.stdout.write(offsetsCsv(seeks.map((it) => ({ ...it, offset: it.to }))))
         else tell(io, globals, seeks)

@@ -108,7 +108,10 @@ t.test('a throw undoes all, and a tell that keeps failing is a dead letter', asy
   t.same([String(key), String(value)], ['ü', '{"message":"fail","args":[[1]]}'])
   t.equal(headers.get('dead-letter.error'), 'never')
   await eventually(() => events.some(({ type }) => type === 'deadLetter'))
-  t.match(events.splice(0), [{ name: 'flaky', id: 'ü', reason: 'failed', error: { status: 402 } }])
+  t.match(events.splice(0), [
+    { type: 'actorFailed', id: 'ü', handler: 'fail', error: { cause: { status: 402 } } },
+    { name: 'flaky', id: 'ü', reason: 'failed', error: { status: 402 } },
+  ])
   const { cause } = await one.ask.fail([]).then(
     () => ({}),
     (error) => error,
@@ -401,6 +404,7 @@ t.test('a state gains fields and migrates, and waits under other code', async (t
   const refusal = async (options: object) => {
     const shape = entity('shape', { on, ...options })
     await using _ = await system.run(shape)
+    events.length = 0
     await system.entity(shape, 'a').tell.get()
     await eventually(() => events.length > 0)
     return events.splice(0)[0]

@@ -36,6 +36,7 @@ t.test('a dead letter that is sent again, at once and after its keys have expire
   })
   const order = entity('order', {
     partitions: 1,
+    retry: { attempts: 3 },
     on: {
       async pay(_, receiptBytes = 0, idempotencyKey?: string) {
         const its = this.entity(wallet, this.id).with({ idempotencyKey })
@@ -116,6 +117,7 @@ t.test(
     })
     const order = entity('order', {
       partitions: 1,
+      retry: { attempts: 3 },
       on: {
         async charge() {
           await this.entity(payment, this.id).ask.charge(this.attempt)

@@ -112,6 +112,6 @@ t.test("a handler's ask that holds the time fails by name, and is not applied tw
     await system.entity(order, 'a').tell.pay()
     await advance('1m')
     t.equal((await system.entity(ledger, 'a').ask.booked()).length, 1)
-    t.match(events, [{ type: 'deadLetter', error: { message: REFUSED } }])
+    t.match(events.at(-1), { type: 'deadLetter', error: { message: REFUSED } })
   })()
 })

@@ -29,6 +29,7 @@ const statuses: Readonly<Record<string, ErrorStatus>> = {
   BROKER_NOT_EMPTY: 409,
   INVALID_REPLICATION_FACTOR: 409,
   NON_EMPTY_GROUP: 409,
+  OFFSETS_NOT_USED: 409,
   PORT_IN_USE: 409,
   TIMED_OUT: 504,
   LIMIT_REACHED: 429,

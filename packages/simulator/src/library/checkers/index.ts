@@ -22,6 +22,7 @@ import { cleanStop } from './c96-clean-stop.ts'
 import { otherKeys } from './c97-other-keys.ts'
 import { workflowRuns } from './c98-workflow-runs.ts'
 import { workflowReleases } from './c99-workflow-releases.ts'
+import { failingTells } from './c100-failing-tells.ts'
 
 /** Every checker, by id. */
 export const libraryCheckers: readonly LibraryChecker[] = [
@@ -47,4 +48,5 @@ export const libraryCheckers: readonly LibraryChecker[] = [
   otherKeys,
   workflowRuns,
   workflowReleases,
+  failingTells,
 ]

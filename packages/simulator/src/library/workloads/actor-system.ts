@@ -5,6 +5,8 @@ import { System } from '@actorlog/streams'
 import { causesOf } from '../checkers/c87-own-errors.ts'
 import type { SimProcess } from '../process/sim-process.ts'
 
+const RETRY_REPORT = /^Attempt \d+ at /
+
 /** Starts it without worker threads, on the connection of the process; `failed` gets the errors that it reports. */
 export async function startSystem(
   client: Client,
@@ -15,7 +17,8 @@ export async function startSystem(
   system.watch((event) => {
     if (event.type !== 'actorFailed') return
     process.tell(`${event.name}/${event.id} fails in ${event.handler}: ${messageOf(event.error)}`)
-    process.actorFailed(event.error)
+    // The retry of a handler is no failure of its process, so it must excuse nothing.
+    if (!RETRY_REPORT.test(messageOf(event.error))) process.actorFailed(event.error)
     failed(event.error)
   })
   return system

@@ -27,6 +27,8 @@ export interface Bank {
   note(order: number): void
   ring(order: number, times: number): void
   poison(marker: string): void
+  /** Calls a service that may be down. */
+  charge(number: number): void
   /** Makes a state that no record can hold. */
   outgrow(): void
   read(): Account
@@ -41,6 +43,7 @@ export function bank(
   partitions: number,
   concurrency: number,
   { version, padding, outsideCall }: Release,
+  callService: (number: number) => void,
 ): EntityDefinition<Bank> {
   const isNew = version === NEW
   const unit = isNew ? CENTS : 1
@@ -60,6 +63,8 @@ export function bank(
     keepIdempotencyKeys: KEEP_KEYS,
     state: (): Account => ({ balance: 0, traces: [], dueAt: {}, firstDueAt: {} }),
     ...(isNew && { version, migrate }),
+    // They throw for good, and a run does not wait an hour for their dead letters.
+    handlers: { perform: { retry: { attempts: 3 } }, poison: { retry: { attempts: 3 } } },
     on: {
       perform(state: Account, order: Order): string[] | Promise<string[]> {
         const { number, kind, to, amount, ms } = order
@@ -110,6 +115,10 @@ export function bank(
       poison(state: Account, marker: string): void {
         add(state, 'poison', Number.parseInt(marker.slice(POISON.length), 10))
         throw new Error(`${THROWN} ${marker}`)
+      },
+      charge(state: Account, number: number): void {
+        add(state, 'call', number)
+        callService(number)
       },
       outgrow: (state: Account): void => void state.traces.push('x'.repeat(OUTGROWN_LENGTH)),
       read: (state: Account): Account => ({ ...state, balance: state.balance / unit }),

@@ -63,6 +63,8 @@ export interface Deployed<Parts> {
   readonly members: number
   readonly rate: number
   start(client: Client, process: SimProcess, release: Release): Promise<Parts>
+  /** Called in a downtime, which lasts at least until the result returns true. */
+  whileDown?(): () => boolean
 }
 
 /** Yields the conditions that it waits for. */
@@ -76,6 +78,7 @@ export class Deployment<Parts extends { readonly system: System }> {
   readonly #stage: LibraryStage
   readonly #params: DeploymentParams
   readonly #rate: number
+  readonly #whileDown: Deployed<Parts>['whileDown']
   readonly #versions: number[]
   readonly #runs: HandlerRun[] = []
   readonly #lives = new Map<number, ProcessLife>()
@@ -92,6 +95,7 @@ export class Deployment<Parts extends { readonly system: System }> {
     this.#stage = stage
     this.#params = params
     this.#rate = rate
+    this.#whileDown = deployed.whileDown
     this.#versions = Array.from({ length: members }, () => OLD)
     const clientId = params.quota === 'none' ? undefined : `${stage.id}-member`
     this.members = this.#versions.map(
@@ -252,7 +256,9 @@ export class Deployment<Parts extends { readonly system: System }> {
     yield () => this.members.every(({ isStarted }) => isStarted)
     this.#isDown = true
     for (const member of this.members) yield* this.#stop(member)
-    yield this.#after(downMs)
+    const isOver = this.#after(downMs)
+    const isDone = this.#whileDown?.() ?? (() => true)
+    yield () => isDone() && isOver()
     this.#isDown = false
     sometimes('deployment.downtime')
   }

@@ -5,6 +5,7 @@ import type { Random } from '@actorlog/ports'
 import { messageOf } from '@actorlog/runtime/actors'
 import { describeEntityKind, type System } from '@actorlog/streams'
 import { checkKeys } from '../checkers/c97-other-keys.ts'
+import { checkFailingTells } from '../checkers/c100-failing-tells.ts'
 import { checkEntities } from '../checkers/entity-checks.ts'
 import {
   type Account,
@@ -24,8 +25,10 @@ import { Service } from '../process/service.ts'
 import type { SimProcess } from '../process/sim-process.ts'
 import { startSystem } from './actor-system.ts'
 import { bank, THROWN } from './bank.ts'
+import { BankOutages, type OutageParams } from './bank-outages.ts'
 import { BankProbe, type Caller } from './bank-probe.ts'
 import {
+  choice,
   deposedLeader,
   expiryMsOf,
   FLAG,
@@ -40,19 +43,20 @@ import {
 } from './choices.ts'
 import { DEPLOYMENT, Deployment, type DeploymentParams, OLD, type Release } from './deployment.ts'
 
-type EntityParams = DeploymentParams & {
-  readonly rate: number
-  readonly accounts: number
-  readonly members: number
-  readonly partitions: number
-  readonly concurrency: number
-  /** Some handlers wait, or ask another account. */
-  readonly isAsync: boolean
-  /** The inbox also gets records that are no messages, and one entity a state that is too large. */
-  readonly badRecords: boolean
-  /** Most orders neither tell nor send, so most commits are single batches. */
-  readonly fewOutputs: boolean
-}
+type EntityParams = DeploymentParams &
+  OutageParams & {
+    readonly rate: number
+    readonly accounts: number
+    readonly members: number
+    readonly partitions: number
+    readonly concurrency: number
+    /** Some handlers wait, or ask another account. */
+    readonly isAsync: boolean
+    /** The inbox also gets records that are no messages, and one entity a state that is too large. */
+    readonly badRecords: boolean
+    /** Most orders neither tell nor send, so most commits are single batches. */
+    readonly fewOutputs: boolean
+  }
 
 const CALLERS = 2
 const ASK_MS = 8_000
@@ -104,6 +108,8 @@ export const entities: LibraryKind<EntityParams> = {
     ...DEPLOYMENT,
     badRecords: FLAG,
     fewOutputs: FLAG,
+    outage: choice('none', 'none', 'short', 'short', 'short', 'long'),
+    skips: FLAG,
   },
   calls: {
     often: ['Produce', 'EndTxn', 'Fetch', 'TxnOffsetCommit', 'Heartbeat'],
@@ -131,6 +137,7 @@ class Banking implements RunningLibraryWorkload {
   readonly #accounts: readonly string[]
   readonly #deployment: Deployment<{ readonly system: System }>
   readonly #probe: BankProbe
+  readonly #outages: BankOutages
   readonly #callers: readonly Service<Caller>[]
   readonly #calls: Call[] = []
   /** The errors of the dead letters that `system.watch` has reported. */
@@ -152,6 +159,7 @@ class Banking implements RunningLibraryWorkload {
       start: async (client, process, release) => ({
         system: await this.#join(client, process, release),
       }),
+      whileDown: () => this.#outages.skipStuck(),
     })
     const start = async (client: Client, process: SimProcess): Promise<Caller> => ({
       client,
@@ -159,18 +167,20 @@ class Banking implements RunningLibraryWorkload {
     })
     this.#callers = Array.from({ length: CALLERS }, () => new Service(stage, start))
     this.#probe = new BankProbe(stage, params, this.#definition, this.#callers)
+    this.#outages = new BankOutages(stage, params, this.#callers)
   }
 
   get progressAtUs(): number {
-    const times = [this.#progressAtUs, this.#deployment.progressAtUs, this.#probe.progressAtUs]
+    const times = [this.#deployment, this.#probe, this.#outages].map((it) => it.progressAtUs)
     // While orders make further messages, their number need not fall.
     const orderAtUs = lastNewValueAtUs(this.#stage.logs(`${this.#stage.id}-output`))
-    return Math.max(orderAtUs, ...times.map((atUs) => atUs ?? 0))
+    return Math.max(orderAtUs, this.#progressAtUs ?? 0, ...times.map((atUs) => atUs ?? 0))
   }
 
   operate(ordinal: number, isCalm: boolean): void {
     this.#deployment.operate(ordinal, isCalm)
     this.#probe.operate(ordinal)
+    this.#outages.operate(ordinal, this.#definition)
     if (isSilent(this.#stage, ordinal, this.#params.rate)) return
     const random = this.#stage.random(`op/${ordinal}`)
     const order = this.#orderOf(ordinal, random)
@@ -193,6 +203,7 @@ class Banking implements RunningLibraryWorkload {
   }
 
   hold(): void {
+    this.#outages.hold()
     this.#deployment.finish(
       (ordinal) => this.operate(ordinal, true),
       () => this.#probe.look(),
@@ -220,11 +231,13 @@ class Banking implements RunningLibraryWorkload {
       ...checkKeys({ causes: this.#probe.causes, stopped, atUs: this.#stage.nowUs }),
       ...this.#deployment.check((name) => !copied.includes(name)),
       ...this.#checkAudit(),
+      ...(this.#audit ? checkFailingTells(this.#outages.tells, this.#audit) : []),
     ]
   }
 
   #bank(release: Release): ReturnType<typeof bank> {
-    return bank(this.#stage.id, this.#params.partitions, this.#params.concurrency, release)
+    const { partitions, concurrency } = this.#params
+    return bank(this.#stage.id, partitions, concurrency, release, (it) => this.#outages.call(it))
   }
 
   #auditWhenIdle(): void {
@@ -309,7 +322,8 @@ class Banking implements RunningLibraryWorkload {
   /** The members that the faults have left must finish all work; then new ones must recover it. */
   async #tryAudit({ client, system }: Caller, process: SimProcess): Promise<void> {
     const readAll = async (): Promise<Map<string, Account>> => {
-      const read = this.#accounts.map(async (id): Promise<[string, Account]> => {
+      const ids = [...this.#accounts, ...this.#outages.tells.map(({ id }) => id)]
+      const read = ids.map(async (id): Promise<[string, Account]> => {
         const ref = system.entity(this.#definition, id).with({ timeout: AUDIT_ASK_MS })
         return [id, await ref.ask.read()]
       })

@@ -78,11 +78,12 @@ export async function readChangelog(
   return end > from ? end : from
 }
 
-/** The last progress before any open transaction; undefined if there is none. */
+/** The last progress before any open transaction; undefined without one, or one within about `spanMax` offsets. */
 export async function readProgress(
   client: Client,
   place: TopicPartition,
   signal?: AbortSignal,
+  spanMax?: bigint,
 ): Promise<Progress | undefined> {
   let progress: Progress | undefined
   const each = ({ key, value }: RawRecord): void => {
@@ -91,6 +92,7 @@ export async function readProgress(
   }
   let end = await endOf(client, place, { isolation: 'read_committed' })
   for (let span = TAIL_OFFSETS; progress === undefined && end > 0n; span *= 8n) {
+    if (spanMax !== undefined && span > spanMax) break
     const from = end > span ? end - span : 0n
     await readUpTo(client, { ...place, from, end, signal, each })
     end = from

@@ -21,6 +21,7 @@ import {
 import type { TraceHeaders } from '../../cluster/tracing.ts'
 import { discard } from '../../cluster/transactions.ts'
 import { receiveReplies } from '../../engine/commit/local-replies.ts'
+import { Blockers, NOTICE_PREFIX } from '../../messages/blockers.ts'
 import { type Invocation, labelOf } from '../../messages/envelopes.ts'
 import { OPEN_CALL_BYTES_MAX, OPEN_CALLS_MAX } from '../../messages/limits.ts'
 import { callStart } from '../../messages/operations.ts'
@@ -34,7 +35,7 @@ import {
   prepareForCalls,
   prepareKind,
 } from '../../messages/topics.ts'
-import { latin1, recordPartOf } from '../../state/byte-strings.ts'
+import { latin1, recordPartOf, textIn } from '../../state/byte-strings.ts'
 import { type QueuedAsk, QueuedAsks } from './queued-asks.ts'
 
 /** A call that is encoded, so that its arguments can no longer change. */
@@ -67,6 +68,7 @@ interface Route {
   readonly closed: AbortController
   /** The calls that were made before it was open. */
   readonly queued: OpenCall[]
+  readonly blockers: Blockers
   open?: { readonly producer: Producer; readonly asks: QueuedAsks; partitions: number }
   isRefreshing: boolean
   /** The calls that the producer has taken, and those of them that it has settled. */
@@ -270,7 +272,7 @@ export class Caller implements Sender {
 
   #timedOut(call: OpenCall, timeoutMs: number): void {
     const { request, isSent, place } = call
-    const { kind } = request.target
+    const { kind, id } = request.target
     const leftMs = place
       ? place.asks.advancedAt(place.ask) + timeoutMs - this.#doors.clock.now()
       : 0
@@ -278,8 +280,12 @@ export class Caller implements Sender {
       call.cancelTimer = this.#doors.timer(leftMs, () => this.#timedOut(call, timeoutMs))
       return
     }
+    const blockers = request.isAsk ? this.#routes.get(kind.name)?.blockers : undefined
+    const why =
+      blockers?.explain(kind.name, id) ??
+      `Does a process run '${kind.name}'? If so, the entity may be busy or blocked.`
     const hint = isSent
-      ? `It may still be handled. Does a process run '${kind.name}'? If so, the entity may be busy or blocked.`
+      ? `It may still be handled. ${why}`
       : 'It was not sent, as the cluster has not answered.'
     const text = `${describe(request)} got no answer within ${timeoutMs} ms. ${hint}`
     this.#take(request.name)?.reject(
@@ -308,6 +314,7 @@ export class Caller implements Sender {
       inbox: namesOf(kind.name).inbox,
       closed,
       queued: [],
+      blockers: new Blockers(),
       isRefreshing: false,
       written: 0,
       settled: 0,
@@ -369,6 +376,8 @@ export class Caller implements Sender {
       for (const { key, value, partition } of records) {
         const name = key === null ? '' : latin1(key)
         if (value !== null && name.startsWith(this.#id)) replied(name, value, partition)
+        else if (name.startsWith(NOTICE_PREFIX))
+          route.blockers.note(textIn(name.slice(NOTICE_PREFIX.length)), value ? latin1(value) : '')
       }
     }
     throw new Error(`'${topic}' was created again, or the client is closed`)

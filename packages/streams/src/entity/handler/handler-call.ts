@@ -26,6 +26,7 @@ import { TOKEN_LENGTH } from '../../messages/workflow-tells.ts'
 import { decodeValue, encodeValue } from '../../state/values.ts'
 import type { Mail } from '../mailbox/mail.ts'
 import type { Mailbox } from '../mailbox/mailboxes.ts'
+import { unstorableError } from '../mailbox/retry-limits.ts'
 import type { Handler } from '../settings.ts'
 import type { KeyedCall } from '../store/idempotency.ts'
 import { type Firing, isRepeating, type StoredTimer } from '../store/records.ts'
@@ -183,7 +184,11 @@ export class HandlerCall implements Sender, TimerHost, Asker {
   send(topic: AnyTopic | string, record: ProducerRecord<unknown, unknown>): void {
     this.#change(0)
     this.#outputs ??= new Outputs(this.#host.task, this.#host.destinations)
-    this.#outputs.add(topic, record, undefined, this.trace, this.lineage)
+    try {
+      this.#outputs.add(topic, record, undefined, this.trace, this.lineage)
+    } catch (error) {
+      throw unstorableError(error)
+    }
   }
 
   tell(target: Target, message: string, args: unknown[]): Promise<void> {
@@ -280,7 +285,7 @@ export class HandlerCall implements Sender, TimerHost, Asker {
     this.#effectBytes += bytes
     if (this.#effects <= EFFECTS_MAX && this.#effectBytes <= EFFECT_BYTES_MAX) return
     const text = `A handler may make ${EFFECTS_MAX} messages, records and timers, with ${EFFECT_BYTES_MAX} bytes in all.`
-    throw new ActorError('ACTOR_OVERLOADED', text)
+    throw unstorableError(new ActorError('ACTOR_OVERLOADED', text))
   }
 }
 

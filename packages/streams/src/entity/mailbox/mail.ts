@@ -4,7 +4,7 @@ import type { Store } from '../../engine/program/program.ts'
 import type { AskLog } from '../../messages/ask-log.ts'
 import type { MadeAsk } from '../../messages/ask-numbers.ts'
 import { invocationIn } from '../../messages/envelopes.ts'
-import { decodeParked, encodeParked, numberedKey, PARKED } from '../store/records.ts'
+import { decodeParked, encodeParked, type Failing, numberedKey, PARKED } from '../store/records.ts'
 
 /** A message for an entity, or a timer that is due. */
 export interface Mail {
@@ -22,6 +22,7 @@ export interface Mail {
   attempts: number
   /** Of the last one. */
   error?: string | undefined
+  failing?: Failing | undefined
   /** Only if a release without `askLog` has stored it. */
   asks?: MadeAsk[] | undefined
   askLog?: AskLog | undefined
@@ -31,10 +32,12 @@ export interface Mail {
   isRepeat?: boolean | undefined
   /** Since when its entity has waited for other code. */
   heldSince?: number | undefined
-  /** A person has skipped it during an attempt, which is therefore its last. */
+  /** A person has skipped it, so no further attempt begins. */
   isSkipped?: boolean | undefined
   /** The following are not stored. */
   storedIn?: 'parked' | 'spilled' | undefined
+  /** The inbox has been searched for commands since its last attempt. */
+  isSearched?: boolean | undefined
   /** About the size of `askLog`. */
   logBytes?: number | undefined
   /** The `reply` of an ask that a handler waits for. */
@@ -46,12 +49,12 @@ export interface Mail {
 
 export function encodeMail(mail: Mail): string {
   const { id, attempts, error, trace = null, time, causedAt, heldSince, envelope } = mail
-  const { isRead, isRepeat, isSkipped, toldAt, askLog: log } = mail
+  const { isRead, isRepeat, isSkipped, toldAt, failing, askLog: log } = mail
   const asks = log?.made ?? mail.asks
   const askLog = log && { scope: log.scope, attempts: log.attempts, sent: log.sent }
-  const flags = { isRead, isRepeat, isSkipped }
+  const rare = { isRead, isRepeat, isSkipped, failing }
   return encodeParked(
-    { id, attempts, error, trace, asks, askLog, time, causedAt, toldAt, heldSince, ...flags },
+    { id, attempts, error, trace, asks, askLog, time, causedAt, toldAt, heldSince, ...rare },
     envelope,
   )
 }

@@ -219,6 +219,7 @@ export class Mailboxes {
   countAttempt(mailbox: Mailbox): void {
     mailbox.openAsks = undefined
     mailbox.first.attempts++
+    mailbox.first.isSearched = false
     this.#willPark(mailbox.first)
   }
 
@@ -232,6 +233,18 @@ export class Mailboxes {
     if (mailbox.status !== 'active') this.#inactive.bytes += grownBytes
     if (this.#toPark.has(mail)) this.#toParkBytes += grownBytes
     this.#willPark(mail)
+  }
+
+  /** Marks a message as skipped, wherever it waits. Does nothing if it is done. */
+  skip(id: string, sequence: number): void {
+    let mail = this.#byName.get(id)?.first
+    while (mail !== undefined && mail.sequence !== sequence) mail = mail.next
+    if (mail !== undefined) {
+      mail.isSkipped = true
+      return this.#willPark(mail)
+    }
+    const spilled = this.#spilled.get(id, sequence)
+    if (spilled !== undefined) this.#spilled.replace({ ...spilled, isSkipped: true })
   }
 
   /** Removes a message, if it still waits behind another. */

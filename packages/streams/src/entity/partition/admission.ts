@@ -46,7 +46,7 @@ export interface AdmissionParts {
 
 /** Who else is concerned with what arrives. */
 export interface AdmissionListener {
-  command(id: string, command: Command): void
+  command(id: string, command: Command, offset: bigint): void
   /** The message has been added to a mailbox. */
   added(mail: Mail, invocation: Invocation): void
 }
@@ -59,7 +59,8 @@ export class Admission {
     this.#parts = parts
   }
 
-  accept({ key, value, headers }: RawRecord, time: number): void {
+  accept(record: RawRecord, time: number): void {
+    const { key, value, headers } = record
     const { task, settings, sequences, mailboxes, holds, outcomes, listener } = this.#parts
     const id = key === null ? '' : textIn(latin1(key))
     const envelope = value === null ? '' : latin1(value)
@@ -84,7 +85,7 @@ export class Admission {
     }
     if (decoded === undefined) holds.deliver(mail, false)
     else if ('message' in decoded) this.#acceptMessage(mail, decoded)
-    else if ('command' in decoded) listener.command(id, decoded)
+    else if ('command' in decoded) listener.command(id, decoded, record.offset)
     else if ('deadlock' in decoded) this.#endDeadlock(id, decoded)
     else {
       const { followed } = decoded

@@ -8,7 +8,7 @@ import { randomId } from '../../cluster/thread-client.ts'
 import type { Logic, Task } from '../../engine/program/program.ts'
 import { Destinations } from '../../handlers/destinations.ts'
 import { wakeAt } from '../../handlers/timers.ts'
-import { DELETION } from '../../messages/envelopes.ts'
+import { type Command, DELETION } from '../../messages/envelopes.ts'
 import { encodeValue } from '../../state/values.ts'
 import type { Extension, ExtensionHost } from '../handler/extension.ts'
 import { Holds } from '../mailbox/holds.ts'
@@ -31,6 +31,8 @@ import { TimerGrace } from '../time/timer-grace.ts'
 import { Admission, type AdmissionListener } from './admission.ts'
 import { Attempts } from './attempts.ts'
 import { Backpressure } from './backpressure.ts'
+import { BlockedReports } from './blocked-reports.ts'
+import { CommandsAhead } from './commands-ahead.ts'
 import { CrashGuard } from './crash-guard.ts'
 import { Deletions } from './deletions.ts'
 import { Dispatcher } from './dispatcher.ts'
@@ -92,15 +94,25 @@ function assemble(task: Task, settings: EntitySettings, extend: Extend | undefin
   const host = { ...shared, mailboxes, graceMs, extension }
   const running = new RunningCalls(task, mailboxes)
   const outcomes = new Outcomes(task, kind.name, origin, idempotency, progress.deadLetters ?? 0)
-  const ends = { task, mailboxes, timers, dueTimers, guard, outcomes }
+  const reports = new BlockedReports({ task, kind: kind.name, mailboxes, spilled, holds })
+  const ends = { task, mailboxes, timers, dueTimers, guard, outcomes, reports }
   const results = new Results(
     { ...ends, kind, states, idempotency, lineages },
     progress.handled ?? 0,
   )
   const deletions = new Deletions(store)
-  const failures = new Failures({ ...ends, settings, spilled, holds, deletions })
+  const failures = new Failures({ ...ends, settings, holds, deletions })
+  const obey = (id: string, command: Command): void => {
+    if (command.accepts !== undefined) extension?.accept(id, command.accepts)
+    if (command.acceptance === undefined) return failures.obey(id, command)
+    extension?.acceptAhead(id, command.acceptance)
+    // The entity may have been held since its differences were found.
+    const hold = holds.of(id)
+    if (hold !== undefined) holds.release(hold)
+  }
+  const commands = new CommandsAhead(task, mailboxes, obey)
   const attempts = new Attempts(
-    { host, mailboxes, budget, states, guard, running, results, failures },
+    { host, mailboxes, budget, states, commands, guard, running, results, failures },
     progress.failed ?? 0,
   )
 
@@ -108,18 +120,14 @@ function assemble(task: Task, settings: EntitySettings, extend: Extend | undefin
   const dispatcher = new Dispatcher({ ...messages, timers, order, failures, deletions })
   const backpressure = new Backpressure({ task, kind, mailboxes, budget, grace, openAsks })
   const listener: AdmissionListener = {
-    command(id, command) {
-      if (command.accepts !== undefined) extension?.accept(id, command.accepts)
-      if (command.acceptance === undefined) return failures.obey(id, command)
-      extension?.acceptAhead(id, command.acceptance)
-      // The entity may have been held since its differences were found.
-      const hold = holds.of(id)
-      if (hold !== undefined) holds.release(hold)
+    command(id, command, offset) {
+      if (!commands.wasObeyed(offset)) obey(id, command)
     },
     added(mail, invocation) {
       dispatcher.decoded = { mail, invocation }
       if (invocation.chain !== undefined) backpressure.foundAsk()
       if (invocation.message === DELETION) failures.unblock(mail)
+      else if (invocation.reply !== undefined && mail.isRead !== true) reports.asked(mail.id)
     },
   }
   const admission = new Admission({ ...messages, task, sequences, holds, lineages, listener })
@@ -160,7 +168,7 @@ function assemble(task: Task, settings: EntitySettings, extend: Extend | undefin
       version: states.highestVersion,
     }
   }
-  const waits = { failures, holds, grace, backpressure }
+  const waits = { failures, holds, grace, backpressure, commands }
   return {
     mailboxes,
     guard,
@@ -253,12 +261,14 @@ export class EntityLogic implements Logic {
   /** Returns whether it has done anything. If not, the task is woken when there may be more. */
   #takeNext(): boolean {
     const { mailboxes, intake, waits } = this.#parts
-    const { failures, holds, grace, backpressure } = waits
+    const { failures, holds, grace, backpressure, commands } = waits
     const now = this.#task.client.doors.clock.timestamp()
     const mayRead = backpressure.mayRead()
     const hasReleased = failures.endDue(now)
     grace.endDue(now, mayRead)
-    if ((mayRead && intake.step(now)) || hasReleased || mailboxes.hasReady) return true
+    const hasTaken = mayRead && intake.step(now)
+    const hasObeyed = commands.step(holds.count + failures.pauses.count > 0)
+    if (hasTaken || hasObeyed || hasReleased || mailboxes.hasReady) return true
     for (const at of [intake.nextAt, holds.nextAt, failures.pauses.nextAt])
       wakeAt(this.#task, at, now)
     intake.passMarkers()

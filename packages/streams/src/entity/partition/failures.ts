@@ -12,11 +12,11 @@ import { decodeValue, encodeValue } from '../../state/values.ts'
 import type { Holds } from '../mailbox/holds.ts'
 import type { Mail } from '../mailbox/mail.ts'
 import type { Mailbox, Mailboxes } from '../mailbox/mailboxes.ts'
-import type { SpilledMail } from '../mailbox/spilled-mail.ts'
 import type { EntitySettings } from '../settings.ts'
 import { decodeTimer, type Firing } from '../store/records.ts'
 import type { Timers } from '../store/timers.ts'
 import type { DueTimers } from '../time/due-timers.ts'
+import type { BlockedReports } from './blocked-reports.ts'
 import type { CrashGuard } from './crash-guard.ts'
 import type { Deletions } from './deletions.ts'
 import type { Outcomes } from './outcomes.ts'
@@ -26,13 +26,13 @@ export interface FailuresParts {
   readonly task: Task
   readonly settings: EntitySettings
   readonly mailboxes: Mailboxes
-  readonly spilled: Pick<SpilledMail, 'get' | 'replace'>
   readonly holds: Holds
   readonly timers: Pick<Timers, 'storedOf'>
   readonly dueTimers: Pick<DueTimers, 'finish'>
   readonly guard: Pick<CrashGuard, 'ended'>
   readonly outcomes: Outcomes
   readonly deletions: Deletions
+  readonly reports: BlockedReports
 }
 
 /** For the mailboxes of one partition, while they are neither ready nor running. */
@@ -47,11 +47,17 @@ export class Failures {
   }
 
   /** After a failed attempt, which is counted. */
-  pause(mailbox: Mailbox, retry: Retry): void {
+  pause(mailbox: Mailbox, retry: Retry, error: unknown): void {
     if (this.#parts.deletions.isBehind(mailbox.first))
       return this.giveUp(mailbox, deletedError(mailbox.first.error), false)
     this.#parts.mailboxes.suspend(mailbox)
     this.pauses.begin(mailbox, retry, mailbox.first.attempts, this.#now())
+    this.#parts.reports.retrying(mailbox, error)
+  }
+
+  /** Gives up a first message that a person has skipped. */
+  skip(mailbox: Mailbox): void {
+    this.giveUp(mailbox, skippedError(mailbox.first.error), false)
   }
 
   /** Ends the pauses and some of the holds whose time is up. Returns whether there were any holds. */
@@ -73,8 +79,9 @@ export class Failures {
     const mail = mailbox.first
     const { id, sequence } = mail
     const reason = holdReasonOf(cause)
-    if (reason === undefined || mail.isSkipped === true)
-      return this.giveUp(mailbox, cause, isOfMessage)
+    if (reason === undefined) return this.giveUp(mailbox, cause, isOfMessage)
+    if (mail.isSkipped === true)
+      return this.giveUp(mailbox, skippedError(summaryOf(cause)), isOfMessage)
     if (this.#parts.deletions.isBehind(mail))
       return this.giveUp(mailbox, deletedError(summaryOf(cause)), true)
     const now = this.#now()
@@ -92,6 +99,7 @@ export class Failures {
     const hold = { id, reason, sequence, message, error: summaryOf(cause), since, until }
     const fingerprint = holdFingerprintOf(cause)
     holds.add(mailbox, fingerprint === undefined ? hold : { ...hold, fingerprint })
+    this.#parts.reports.held(hold)
     const limit = until === null ? '' : `, for ${Math.ceil((until - now) / 1000)} s at most`
     const text = `${labelOf(kind.name, id)} waits for other code${limit}: ${summaryOf(messageOf(cause))}`
     const error = new ActorError('ACTOR_FAILED', text, { cause })
@@ -106,6 +114,7 @@ export class Failures {
     const { timers, dueTimers, guard, outcomes, mailboxes } = this.#parts
     const mail = mailbox.first
     guard.ended(mail.sequence)
+    this.#parts.reports.ended(mailbox)
     // Decoded anew, as the handler may have changed the arguments that it got.
     const envelope = decodedOrUndefined(mail.envelope, decodeValue<Invocation | Firing | undefined>)
     if (envelope === undefined || 'message' in envelope) outcomes.giveUp(mail, envelope, error)
@@ -115,7 +124,8 @@ export class Failures {
       // As a tell that can be sent again.
       const told = timer && { message: timer.message, args: timer.args }
       outcomes.giveUp({ ...mail, envelope: told ? encodeValue(told) : stored }, told, error)
-      const busyMs = this.#now() - (mail.begunAt ?? this.#now())
+      // The ticks of that time are left out, or a timer that always fails would never let another message through.
+      const busyMs = Math.max(this.#now() - (mail.begunAt ?? this.#now()), mail.failing?.forMs ?? 0)
       dueTimers.finish(mailbox, envelope, endsTimer || told === undefined ? undefined : busyMs)
     }
     mailboxes.finish(mailbox)
@@ -137,7 +147,7 @@ export class Failures {
 
   /** Does nothing unless that message is what the entity waits with, so a command can be sent twice. */
   obey(id: string, { command, sequence }: Command): void {
-    const { holds, mailboxes, spilled } = this.#parts
+    const { holds, mailboxes } = this.#parts
     const hold = holds.of(id)
     if (hold?.sequence === sequence) {
       holds.release(hold, command === 'retry')
@@ -147,20 +157,14 @@ export class Failures {
       return this.giveUp(opened, skippedError(hold.error), hold.until !== null)
     }
     const mailbox = mailboxes.of(id)
-    if (mailbox === undefined && command === 'skip') {
-      // A new owner has released the hold, and has yet to make its attempt.
-      const mail = spilled.get(id, sequence)
-      if (mail?.heldSince !== undefined) spilled.replace({ ...mail, isSkipped: true })
-    }
-    if (mailbox?.first.sequence !== sequence) return
-    if (!this.pauses.has(mailbox)) {
-      if (command === 'retry') return
-      mailbox.first.isSkipped = true
-      return mailboxes.changed(mailbox.first)
+    if (mailbox?.first.sequence !== sequence || !this.pauses.has(mailbox)) {
+      // Its attempt is under way, or about to begin.
+      if (command === 'skip') mailboxes.skip(id, sequence)
+      return
     }
     this.pauses.remove(mailbox)
     if (command === 'retry') mailboxes.resume(mailbox)
-    else this.giveUp(mailbox, skippedError(mailbox.first.error), false)
+    else this.skip(mailbox)
   }
 
   #now(): number {

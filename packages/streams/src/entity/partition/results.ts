@@ -16,6 +16,7 @@ import { encodeTimer, timerKey } from '../store/records.ts'
 import type { LoadedState, States } from '../store/states.ts'
 import type { Timers } from '../store/timers.ts'
 import type { DueTimers } from '../time/due-timers.ts'
+import type { BlockedReports } from './blocked-reports.ts'
 import type { CrashGuard } from './crash-guard.ts'
 import type { Outcomes } from './outcomes.ts'
 
@@ -31,6 +32,7 @@ export interface ResultsParts {
   readonly guard: Pick<CrashGuard, 'ended'>
   readonly lineages: Lineages
   readonly outcomes: Outcomes
+  readonly reports: Pick<BlockedReports, 'ended'>
 }
 
 /** At most so much is stored beside the outcome of an idempotency key. */
@@ -93,6 +95,7 @@ export class Results {
     const { mailbox, invocation, firing, keyed } = call.attempt
     const { mail } = call
     guard.ended(mail.sequence)
+    this.#parts.reports.ended(mailbox)
     if (hasAsked(mail)) this.#parts.lineages.passOn(mail)
     if (keyed !== undefined)
       idempotency.remember(keyed, outcome, task.client.doors.clock.timestamp(), mail.sequence)

@@ -45,6 +45,18 @@ export interface Hold {
   readonly fingerprint?: number
 }
 
+/** The failed attempts at a message, as `retry-limits.ts` counts them. */
+export interface Failing {
+  /** The name of the handler, which the envelope of a timer lacks. */
+  readonly message: string
+  /** When the last one has failed, in ms since 1970. */
+  readonly at: number
+  /** For how long the message has been tried again. */
+  readonly forMs: number
+  /** Those whose error no outage causes. */
+  readonly mistakes: number
+}
+
 /** What is stored with the envelope of a message that is not done. */
 export interface Parked {
   readonly id: string
@@ -56,6 +68,7 @@ export interface Parked {
   /** These are explained in `mail.ts`. */
   readonly isRepeat?: boolean | undefined
   readonly error?: string | undefined
+  readonly failing?: Failing | undefined
   readonly time?: number | undefined
   readonly causedAt?: number | undefined
   readonly toldAt?: number | undefined

@@ -159,7 +159,7 @@ function blockedIn(key: string, value: string): BlockedMessage | undefined {
     status: 'retrying',
     id: parked.id,
     sequence: numberIn(key, PARKED),
-    message: invocationIn(envelope)?.message ?? '',
+    message: parked.failing?.message ?? invocationIn(envelope)?.message ?? '',
     error: parked.error ?? '',
     attempts: parked.attempts,
     since: undefined,

@@ -184,8 +184,10 @@ function settleRoute(verb: 'retry' | 'skip'): Route<ClientContext> {
           blocked: 'sequence' in body ? body.sequence : undefined,
         }
         const settled = await settleEntityFailures(client, body.kind, verb, choice, call)
-        if ('all' in body || settled.deadLetters + settled.blocked > 0) return settled
-        throw new HttpError(404, 'NO_SUCH_DEAD_LETTER', 'the message was dealt with already')
+        if (settled.deadLetters + settled.blocked > 0) return settled
+        const why =
+          'all' in body ? `there is nothing to ${verb}` : 'the message was dealt with already'
+        throw new HttpError(404, 'NO_SUCH_DEAD_LETTER', why)
       }),
   })
 }

@@ -12,6 +12,7 @@ import type {
 import { pageOf } from '@actorlog/console/paging'
 import * as v from 'valibot'
 import { groupLagFields, WHOLE_LAG } from '../../../library/groups/lag.ts'
+import { expectOwnOffsets } from '../../../library/groups/program-group.ts'
 import { type Chosen, type Goal, seekGroup } from '../../../library/groups/seek.ts'
 import { readersOf } from '../../../library/groups/topic-readers.ts'
 import { Unavailable } from '../../../library/operations/unavailable.ts'
@@ -145,7 +146,8 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
       dryRun: v.optional(v.boolean(), false),
     }),
     handle: (request) =>
-      withConsoleClient(request, async ({ admin }, call, partial): Promise<SeekView> => {
+      withConsoleClient(request, async (client, call, partial): Promise<SeekView> => {
+        const { admin } = client
         const { group, topic, partitions: only, allPartitions, to, dryRun } = request.body
         const goal = goalOf(to)
         // A mistyped group is not created.
@@ -159,6 +161,7 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
         if (goal.kind === 'listed') chosen = chosenOf(goal.offsets)
         else if (!allPartitions && only === undefined)
           chosen = chosenOf(known?.offsets.filter((it) => it.topic === (topic ?? it.topic)) ?? [])
+        await expectOwnOffsets(client, group, chosen?.size ? chosen.keys() : undefined, call)
         if (chosen?.size === 0 && known?.members.length === 0)
           throw new HttpError(404, 'UNKNOWN_TOPIC_OR_PARTITION', 'the group has no such offsets')
         const warnings: string[] = []
