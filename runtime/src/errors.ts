@@ -46,9 +46,9 @@ export type ActorErrorCode =
   | 'ACTOR_DEADLOCK'
   /** The run of a workflow was cancelled. */
   | 'ACTOR_CANCELLED'
-  /** In a workflow, an async function that had lost a race has taken a signal. */
+  /** A workflow has taken or stored a signal, and will not act on it. */
   | 'ACTOR_SIGNAL_LOST'
-  /** `withSystem` has found that the way of a workflow's function depends on the clock or on `Math.random()`. */
+  /** `withSystem` has found that a step of a workflow sets a variable of its function, which a replay would lose. */
   | 'ACTOR_NOT_DETERMINISTIC'
 
 /** What became of a message's changes: they are not in the journal and never will be, or they may have taken effect. */

@@ -1,4 +1,4 @@
-export { nodeClock } from './clock.ts'
+export { nodeClock, PROCESS_DATE, wallClockMs } from './clock.ts'
 export { descriptorLimit, descriptorRemedy } from './descriptors.ts'
 export { nodeFiles } from './files.ts'
 export { type MachineLimits, machineLimits } from './machine-limits.ts'

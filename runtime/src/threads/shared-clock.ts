@@ -2,6 +2,7 @@
 // on another. `performance.now()` counts from the start of its thread; the system's counter does not.
 // The global of this name is a getter, which every reading would call.
 import { performance } from 'node:perf_hooks'
+import { wallClockMs } from '@actorlog/node-ports'
 import type { Clock } from '@actorlog/ports'
 
 /** Opens this thread's view of the process-wide clock. */
@@ -9,6 +10,6 @@ export function openSharedClock(): Clock {
   const origin = Number(process.hrtime.bigint()) / 1e6 - performance.now()
   return {
     now: () => origin + performance.now(),
-    timestamp: () => Date.now(),
+    timestamp: wallClockMs,
   }
 }

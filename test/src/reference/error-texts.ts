@@ -268,8 +268,7 @@ export const ACTOR_ACTIONS: Readonly<Record<string, string>> = {
   ACTOR_CANCELLED: 'Undo what the run has done in a `catch`, and throw the error on.',
   ACTOR_SIGNAL_LOST:
     'Race the calls of `this` themselves, or use `this.receive([names], { timeout })`.',
-  ACTOR_NOT_DETERMINISTIC:
-    'Use `this.now` and `this.random()`, or read the value in a step. Let a step return it, and set no variable.',
+  ACTOR_NOT_DETERMINISTIC: 'Let the step return the value, and set the variable outside the step.',
   ACTOR_DEAD: 'Spawn it again. `system.watch` reports why an actor fails.',
   ACTOR_REFUSED:
     'Read the message, which the handler has written. The same call would be refused again.',

@@ -43,6 +43,16 @@ export function definitionsOf(
       ])
       return [winner, await run.receive('go')]
     },
+    async drawing(run) {
+      const drawn = `${Date.now()} ${Math.random()} ${crypto.randomUUID()}`
+      const stored = await run.step('drawn', () => drawn)
+      await run.receive('go')
+      return stored === drawn
+    },
+    givenUp: (run) =>
+      run.step('down', () => (isWriting ? Promise.reject(new Error('down')) : 'up'), {
+        retry: { attempts: 1 },
+      }),
     retrying: (run) =>
       run.step('flaky', ({ attempt }) => (isWriting ? Promise.reject(new Error('down')) : attempt)),
     asking: (run) =>

@@ -6,10 +6,18 @@ type Shop = WorkflowDefinition<string | undefined>
 
 const IDS = ['asked', 'keyed', 'refused', 'signalled']
 
-/** The options are edits of its code. */
+/** Edits of the workflow's code. */
+interface Edits {
+  readonly most?: number
+  readonly weight?: number
+  readonly target?: string
+  /** It has the changelog's step for a `then` that must run after a lost race. */
+  readonly isUpgraded?: boolean
+}
+
 export function shopOf(
   define: typeof workflow,
-  { most = 10, weight = 1, target = 'audit' }: { most?: number; weight?: number; target?: string },
+  { most = 10, weight = 1, target = 'audit', isUpgraded = true }: Edits,
 ): Shop {
   const shop: Shop = define('shop', {
     partitions: 1,
@@ -24,10 +32,11 @@ export function shopOf(
         await saveCheckpoint(1)
         return [id, share]
       })
-      const stop = this.receive('stop').then(() => {
+      const stop = this.receive('stop')
+      const noted = stop.then(() => {
         isStopped = true
       })
-      await Promise.race([stop, this.step('prepare', () => {})])
+      await Promise.race([isUpgraded ? stop : noted, this.step('prepare', () => {})])
       this.on('add', (count: number) => {
         if (count > most) throw new RangeError('too many')
         total += weight * count

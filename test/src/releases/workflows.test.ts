@@ -66,6 +66,7 @@ t.test(
       return check.causes.map(({ cause, ids }) => `${ids}: ${cause}`).join('\n')
     }
     t.match(await system.checkWorkflow(shopOf(workflow, {})), { held: 0, partlyChecked: 4 })
+    t.match(await causes({ isUpgraded: false }), /^asked,keyed,refused,signalled: .*then\(\) of/)
     t.match(await causes({ weight: 2 }), /^keyed: .*another answer to the ask 'add'$/)
     t.match(await causes({ most: 1000 }), /^keyed: .*has refused the ask 'add'.*$/)
     t.match(await causes({ most: 1 }), /^signalled: .*has not refused the signal 'add'.*too many$/m)
@@ -125,7 +126,8 @@ t.test(
 
 for (const release of releasesWith('workflows.tar.gz'))
   t.test(`the runs of ${release}`, async (t) => {
-    const { key } = JSON.parse(
+    // `later` has the runs that not every release has written.
+    const { key, later = [] } = JSON.parse(
       readFileSync(releaseFile(release, 'workflows.expected.json'), 'utf8'),
     )
     await using cluster = await clusterOf(
@@ -154,6 +156,15 @@ for (const release of releasesWith('workflows.tar.gz'))
     }
     for (const [id, result] of Object.entries(results))
       t.strictSame(await of(id).result(), result, id)
+    if (later.includes('drawing')) {
+      await of('drawing').signal('go')
+      t.equal(await of('drawing').result(), true, 'the function draws the same values')
+    }
+    if (later.includes('givenUp')) {
+      await using client = await Client.connect(cluster.bootstrapServers)
+      await retryWorkflowRun(client, 'flow', 'givenUp')
+      t.equal(await of('givenUp').result(), 'up')
+    }
     await t.rejects(of('failed').result(), { cause: { name: 'RangeError', status: 402 } })
     t.same(
       calls.sort(),

@@ -6,12 +6,12 @@ import { writeRuns } from './write-runs.ts'
 
 await writeRuns('handlers', {
   async begin({ system, workflow }) {
-    const shop = shopOf(workflow, {})
+    const shop = shopOf(workflow, { isUpgraded: false })
     await system.run(shop)
     await beginShops(system, shop)
   },
   async finish({ system, workflow }) {
-    const shop = shopOf(workflow, {})
+    const shop = shopOf(workflow, { isUpgraded: false })
     await system.run(shop)
     return await finishShops(system, shop)
   },

@@ -35,9 +35,16 @@ const [running] = await Promise.all([system.run(flow), system.run(counter)])
 const of = (id: string) => system.workflow(flow, id)
 for (const id of ['completed', 'failed', 'parent', 'raced', 'asking', 'sleeping', 'retrying'])
   await of(id).start('input')
+const later = ['drawing', 'givenUp']
+for (const id of later) await of(id).start('input')
+await of('givenUp')
+  .result()
+  .catch(() => {})
 await of('early').signal('go', VALUE)
 const isReady = async (): Promise<boolean> => {
-  const runs = await Promise.all(['raced', 'child', 'sleeping'].map((id) => of(id).status()))
+  const runs = await Promise.all(
+    ['raced', 'child', 'sleeping', 'drawing'].map((id) => of(id).status()),
+  )
   return runs.every(({ status }) => status === 'waiting') && calls.some((it) => !it.includes(' '))
 }
 await eventually(isReady, { what: 'the runs wait', timeoutMs: WAIT_MS })
@@ -47,6 +54,9 @@ await system.close()
 await cluster.close()
 
 const key = calls.find((it) => !it.includes(' '))
-writeFileSync(join(target, 'workflows.expected.json'), `${JSON.stringify({ key }, null, 2)}\n`)
+writeFileSync(
+  join(target, 'workflows.expected.json'),
+  `${JSON.stringify({ key, later }, null, 2)}\n`,
+)
 writeArchive(join(target, 'workflows.tar.gz'), parent, 'data')
 rmSync(parent, { recursive: true })

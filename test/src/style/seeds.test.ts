@@ -18,6 +18,7 @@ const ABOUT_CHANCE = [
   'packages/actorlog/src/library/streams/workflow-mistakes.test.ts',
   'packages/simulator/src/hosted/fixtures/curious.ts',
   'packages/simulator/src/hosted/fixtures/orders-app.ts',
+  'packages/streams/src/workflow/function/globals.test.ts',
   'packages/streams/src/workflow/replay/fitting.test.ts',
   'runtime/src/simulated/simulated-system.test.ts',
   'test/src/style/seeds.test.ts',

@@ -175,3 +175,18 @@ t.test('the HTTP API keeps the digits of a 64-bit integer', async (t) => {
   t.equal(seek.status, 400)
   t.match(await seek.text(), /looks like microseconds/)
 })
+
+t.test('a second cancellation is refused', async (t) => {
+  const undoing = workflow('undoing', {
+    partitions: 1,
+    run() {
+      return this.receive('go').catch(() => this.receive('undone'))
+    },
+  })
+  await system.run(undoing)
+  const ref = system.workflow(undoing, 'a')
+  await ref.tryStart()
+  t.match(await run('cancel', 'undoing', 'a'), { code: 0 })
+  t.match(await ref.status(), { isCancelling: true })
+  t.match(await run('cancel', 'undoing', 'a'), { code: 4, stderr: /told to cancel already/ })
+})

@@ -119,15 +119,15 @@ export interface WorkflowContext<
   readonly id: string
   /** The workflow's `version` when this run started. Newer code takes the old way for older runs by it. */
   readonly version: number
-  /** When the function got its last outcome, or began, in ms since 1970. It is the same in each replay. */
+  /** When the function got its last outcome, or began, in ms since 1970. `Date` follows it. */
   readonly now: number
   /** The calls of handlers that have not ended. Wait for 0 before the function ends. */
   readonly runningHandlers: number
   /** The entries of the journal so far. Call `continueAsNew` long before there are 10,000. */
   readonly stepCount: number
-  /** Like `Math.random()`, with the same values in each replay. */
+  /** Like `Math.random()` in the function, but with a sequence that no logger draws from, and that a replay checks. */
   random(): number
-  /** Like `crypto.randomUUID()`, with the same values in each replay. */
+  /** The same as `crypto.randomUUID()` in the function. Each replay gets the same values. */
   uuid(): string
   /** Calls `work` until it succeeds or has no attempts left, and stores its result or its last error. */
   step<Result>(

@@ -11,15 +11,15 @@ import { PROGRAM_OPTIONS, type ProgramOptions } from '../engine/program/program-
 import { defineKind, NAME, PARTITIONS } from '../entity/definition.ts'
 import { HandlerContext } from '../entity/handler/context.ts'
 import type { HandlerCall } from '../entity/handler/handler-call.ts'
-import { RETRY } from '../entity/settings.ts'
 import { type EntityRetryOptions, retryOf } from '../handlers/retry.ts'
 import { checkName, NAME_BYTES_MAX, WAITING_MAX } from '../messages/limits.ts'
 import type { WorkflowDefinition } from '../messages/workflow-tells.ts'
 import type { WorkflowContext } from './context.ts'
 import { scheduleOf, type WorkflowSchedule } from './decisions/schedule.ts'
+import { replaceRandomUuid } from './function/globals.ts'
 import { isPermanent, Runs } from './partition/runs.ts'
 import { PROBE } from './replay/findings.ts'
-import { SETTINGS, type WorkflowSettings } from './settings.ts'
+import { SETTINGS, STEP_RETRY, type WorkflowSettings } from './settings.ts'
 import { CHANGES, kindOfWorkflow, type RunMessage } from './store/kind.ts'
 import { FORMAT_VERSION, newRunState, type RunState } from './store/records.ts'
 
@@ -34,7 +34,10 @@ export interface WorkflowOptions<Input, Result, Signals = Record<string, unknown
   readonly retry?: EntityRetryOptions
   /** The limit on each attempt at a step. Default 5 min. */
   readonly stepTimeout?: Duration
-  /** How long after its end a run is deleted, which frees its id. `Infinity` keeps it. Default 7 days. */
+  /**
+   * How long after its end a run is deleted, which frees its id. `Infinity` keeps it. Default 7 days, but a run that
+   * has failed in a step stays until you retry or delete it.
+   */
   readonly keep?: Duration
   /** New runs keep it as `this.version`. Code with a lower version holds them. Default 1. */
   readonly version?: number
@@ -46,7 +49,8 @@ export interface WorkflowOptions<Input, Result, Signals = Record<string, unknown
   readonly schedule?: WorkflowSchedule<Input> &
     (undefined extends NoInfer<Input> ? unknown : { readonly input: unknown })
   /**
-   * The signals that start a run, without an input, if their id has none that is open. It replaces one that has ended.
+   * The signals that start a run, without an input, if their id has none that is open. It replaces one that has ended,
+   * unless that has failed in a step.
    */
   readonly startOn?: undefined extends NoInfer<Input>
     ? readonly NoInfer<keyof Signals & string>[]
@@ -90,7 +94,7 @@ export function workflow(
   const owner = `The workflow '${name}'`
   if (typeof options?.run !== 'function') throw invalid(`${owner} needs 'run', an async function.`)
   checkKeys(options, KEYS, owner)
-  const { run, retry, stepTimeout = '5m', keep = '7d', version = 1, ...others } = options
+  const { run, retry, stepTimeout = '5m', keep, version = 1, ...others } = options
   const { concurrency = CONCURRENCY, schedule, startOn = [], ...ofKind } = others
   checkNoGenerator(run, `${owner} has a 'run' that`)
   checkInteger(version, 'version', 1)
@@ -102,14 +106,16 @@ export function workflow(
     run,
     version,
     definedAt: Date.now(),
-    retry: retryOf(retry, RETRY),
+    retry: retryOf(retry, STEP_RETRY),
     stepTimeoutMs: millisOf(stepTimeout, 'stepTimeout'),
-    keepMs: keep === Number.POSITIVE_INFINITY ? keep : millisOf(keep, 'keep'),
+    keepMs: keep === undefined || keep === Number.POSITIVE_INFINITY ? keep : millisOf(keep, 'keep'),
     concurrency,
     partitions: options.partitions ?? PARTITIONS,
     startOn: [...startOn],
     schedule: schedule === undefined ? undefined : scheduleOf(schedule),
   }
+  // Now, since that also updates the named imports of other modules, which a test may be faking later.
+  replaceRandomUuid()
   const definition = defineKind(
     kindOfWorkflow(name),
     { ...ofKind, ...KIND },

@@ -13,12 +13,16 @@ export interface WorkflowSettings {
   readonly definedAt: number
   readonly retry: Retry
   readonly stepTimeoutMs: number
-  readonly keepMs: number
+  /** Undefined without the option `keep`. */
+  readonly keepMs: number | undefined
   readonly concurrency: number
   readonly partitions: number
   readonly startOn: readonly string[]
   readonly schedule?: Schedule | undefined
 }
+
+/** A step gives up soon, unlike an entity's tell, since its function waits for the error. */
+export const STEP_RETRY: Retry = { attempts: 3, backoffMs: 100, isRetried: () => true }
 
 /**
  * The key of a definition's settings. The command line and the module that it checks may each have a copy of this

@@ -220,12 +220,12 @@ export const workflowsHelp: HelpSection = {
     },
     'workflow cancel': {
       examples: ['actorlog workflow cancel order o-17'],
-      notes: [`${OF_DECISION} has ended.`],
+      notes: [`${OF_DECISION} has ended, or was told to cancel already.`],
     },
     'workflow retry': {
       examples: ['actorlog workflow retry order o-17'],
       notes: [
-        'A held run is replayed, and a step that waits for its next attempt is attempted now. A failed run is replayed, and if its last outcome was the error of a step, that step gets its attempts again.',
+        'A held run is replayed, and a step that waits for its next attempt is attempted now. A failed run is replayed, and the steps that have failed since its last call get their attempts again.',
         `${OF_DECISION} has nothing to retry.`,
       ],
     },

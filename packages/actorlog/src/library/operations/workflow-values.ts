@@ -36,6 +36,8 @@ export function runRefusal(
     const message = `${label} has nothing to retry: its status is ${status}, and no step waits for its next attempt`
     return { code: 'WRONG_RUN_STATUS', message }
   }
+  if (action === 'cancel' && run.isCancelling)
+    return { code: 'WRONG_RUN_STATUS', message: `${label} has been told to cancel already` }
   if (action === undefined || endedAt === undefined) return undefined
   return { code: 'WRONG_RUN_STATUS', message: `${label} has ended: its status is ${status}` }
 }

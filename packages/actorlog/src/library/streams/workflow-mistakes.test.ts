@@ -1,4 +1,5 @@
 // What `withSystem` finds in a workflow's function, and how much a run is replayed. In virtual time.
+import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import t from 'tap'
 import { type WorkflowContext, workflow } from '../actors/index.ts'
@@ -22,42 +23,59 @@ function tested(way: (run: WorkflowContext) => unknown, crashBetweenSteps = fals
   })()
 }
 
-t.test('a way that depends on the clock or on Math.random fails the test', async (t) => {
-  const ways: ((run: WorkflowContext) => unknown)[] = [
-    (run) => run.step(Math.random() < 0.01 ? 'rare' : 'usual', () => {}),
-    (run) => new Date().getUTCHours() < 12 && run.step('morning', () => {}),
-    async (run) => {
-      for (const until = Date.now() + 3_600_000; Date.now() < until; )
-        await run.sleep('poll', '20m')
-    },
-  ]
-  for (const way of ways)
-    await t.rejects(tested(way), { code: 'ACTOR_NOT_DETERMINISTIC', message: /flow\/a.*this\.now/ })
-  const later = async (run: WorkflowContext): Promise<void> => {
-    const draw = Math.random()
-    await run.step('first', () => {})
-    if (draw < 1e-9) throw new RangeError('never')
-    await run.step('second', () => {})
+t.test('Date, Math.random and randomUUID are the same after each crash', async (t) => {
+  const [drawn, real, polls] = [new Set<string>(), new Set<string>(), new Set<number>()]
+  const draw = () => `${Date.now()} ${Math.random()} ${crypto.randomUUID()} ${randomUUID()}`
+  const way = async (run: WorkflowContext): Promise<void> => {
+    const values = draw()
+    for (const until = Date.now() + 3_600_000; Date.now() < until; ) {
+      await run.sleep('poll', '20m')
+      polls.add(Date.now() - run.now)
+      await run.step('use', () => void [drawn.add(values), real.add(draw())])
+    }
   }
-  await t.rejects(tested(later), { code: 'ACTOR_NOT_DETERMINISTIC', cause: { message: /calls/ } })
-  const right = async (run: WorkflowContext): Promise<void> => {
-    const logged = [Date.now(), Math.random()]
-    await run.step('draw', () => [logged, Date.now(), Math.random()])
-    for (const until = run.now + 3_600_000; run.now < until; ) await run.sleep('poll', '20m')
-    if (run.random() < 0.5) await run.sleep('jitter', 1)
+  await tested(way, true)
+  t.same([drawn.size, real.size, [...polls]], [1, 3, [0]])
+})
+
+t.test('an async function that has lost a race leaves its signal', async (t) => {
+  for (const crashBetweenSteps of [false, true]) {
+    let answer: unknown
+    const way = async (run: WorkflowContext): Promise<void> => {
+      await Promise.race([(async () => await run.receive('answer'))(), run.sleep('limit', '1h')])
+      await run.sleep('later', '1h')
+      answer = await run.receive(['answer'], { timeout: '1h' })
+    }
+    await tested(way, crashBetweenSteps)
+    t.match(answer, { name: 'answer' })
   }
-  await t.resolves(tested(right))
 })
 
 t.test('a signal that is lost fails the test', async (t) => {
   const way = async (run: WorkflowContext): Promise<void> => {
-    await Promise.race([(async () => await run.receive('answer'))(), run.sleep('limit', '1h')])
+    // No error ends this loser, so nothing shows that the receive is its own.
+    const answer = async (): Promise<unknown> => await run.receive('answer').catch(answer)
+    await Promise.race([answer(), run.sleep('limit', '1h')])
     await run.sleep('later', '1h')
   }
   const lost = { code: 'ACTOR_SIGNAL_LOST', message: /'answer' is lost/ }
   const warnings = await warningsOf(() => t.rejects(tested(way), lost).then(() => {}))
   t.match(warnings, [lost.message])
   await warningsOf(() => t.rejects(tested(way, true), lost, 'with crashes too').then(() => {}))
+})
+
+t.test('the steps of a forEach run before the run completes', async (t) => {
+  for (const crashBetweenSteps of [false, true]) {
+    const mailed: string[] = []
+    const way = async (run: WorkflowContext): Promise<void> => {
+      const mail = async (to: string) => await run.step(`mail ${to}`, () => mailed.push(to))
+      const hang = async () => await run.step('hang', () => new Promise(() => {}))
+      await Promise.race([hang(), run.sleep('limit', '1s')])
+      ;['a', 'b'].forEach(mail)
+    }
+    await tested(way, crashBetweenSteps)
+    t.same([...new Set(mailed)], ['a', 'b'])
+  }
 })
 
 t.test('polling runs are not replayed in each round, however many there are', async (t) => {

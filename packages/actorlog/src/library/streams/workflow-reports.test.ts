@@ -1,5 +1,6 @@
 // Somebody hears of a failed run, of a signal that nothing receives, and of a release that does not fit.
 import assert from 'node:assert/strict'
+import { deleteEntity, retryWorkflowRun } from '@actorlog/streams'
 import t from 'tap'
 import { type ActorEvent, entity, type WorkflowContext, workflow } from '../actors/index.ts'
 import { withSystem } from '../test/index.ts'
@@ -94,6 +95,44 @@ t.test('with startOn, each event is in exactly one run', async (t) => {
     t.same([mailed, events], [[[0, 1], [2, 3], [4], [5]], []])
   })()
 })
+
+t.test(
+  'a digest that has failed in an outage stays with its signals, until a person acts',
+  async (t) => {
+    const mailed: string[] = []
+    let [isDown, attempts] = [true, 0]
+    const digest = workflow('digest', {
+      partitions: 1,
+      startOn: ['event'],
+      async run() {
+        const event = await this.receive('event')
+        await this.step('mail', () => {
+          attempts++
+          if (isDown) throw new Error('connection refused')
+          mailed.push(`${this.id} ${event}`)
+        })
+      },
+    })
+    await withSystem({ run: [digest] }, async ({ system, cluster, advance, restart }) => {
+      const runs = ['retried', 'deleted'].map((id) => system.workflow(digest, id))
+      for (const event of [1, 2, 3]) {
+        for (const run of runs) await run.signal('event', event)
+        await advance('1m')
+        isDown = false
+      }
+      await restart({ downFor: '30d' })
+      await advance('1m')
+      const kept = { status: 'failed', signals: { length: 2 }, warnings: [/'event' waits/] }
+      for (const run of runs) t.match(await run.status(), kept)
+      t.same([mailed, attempts], [[], 6])
+      await retryWorkflowRun(cluster, 'digest', 'retried')
+      await advance('1m')
+      await deleteEntity(cluster, 'workflow.digest', 'deleted')
+      await advance('1m')
+      t.same(mailed, ['retried 1', 'retried 2', 'retried 3', 'deleted 2', 'deleted 3'])
+    })()
+  },
+)
 
 t.test('with startOn, an event that a handler takes too late is reported', async (t) => {
   const digest = workflow('digest', {

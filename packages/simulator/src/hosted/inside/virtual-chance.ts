@@ -42,7 +42,7 @@ export function installChance(random: Random): void {
   // `crypto.getRandomValues` is also looked up here.
   Object.defineProperties(crypto.webcrypto, {
     getRandomValues: { value: fill },
-    randomUUID: { value: randomUUID },
+    randomUUID: { value: randomUUID, writable: true },
   })
 }
 

@@ -41,6 +41,8 @@ export interface StartedRun {
 export interface StepCall {
   readonly input: string
   readonly key: string
+  /** What the function has got from `Date`, `Math.random` and `randomUUID` at its beginning. */
+  readonly drawn: string
   readonly atUs: number
   /** When its process began. */
   readonly processAtUs: number
@@ -145,6 +147,8 @@ function endingOf({ value = '', error }: StoredOutcome): Ending {
 class Judge {
   readonly violations: Violation[] = []
   readonly #evidence: WorkflowEvidence
+  /** By run. */
+  readonly #drawn = new Map<string, string>()
   readonly #journals: ReadonlyMap<string, ReadonlyMap<string, StoredEntry>>
 
   constructor(
@@ -171,19 +175,27 @@ class Judge {
     if (stored === undefined) return undefined
     for (const { leaf, position } of calls)
       if (position < model.position) this.#found(id, `has ended without calling ${leaf.name}`)
-    this.#checkEnd(run)
     const result = endingOf(JSON.parse(stored))
+    const hasLeftSteps = this.#checkEnd(run, result)
+    // A cancellation has stopped the steps that went on after the function had returned.
+    const isStopped =
+      run.isCancelled && hasLeftSteps && !model.isError && CANCELLED.test(result.text)
+    const expected = isStopped ? result : model
     const thrown = (text: string): string => text.replace(FAILED, '')
     const isSame = ({ text, isError }: Ending): boolean =>
-      isError === model.isError && (text === model.text || (isError && thrown(text) === model.text))
+      isError === expected.isError &&
+      (text === expected.text || (isError && thrown(text) === expected.text))
     for (const ending of [result, ...results])
       if (model.position === NEVER.position || !isSame(ending))
         this.#found(id, `has ended with '${ending.text}', and the model with '${model.text}'`)
     return result
   }
 
-  /** Each signal is received or still stored, and each step is finished, a loser, or reported. */
-  #checkEnd({ id, program, signals }: StartedRun): void {
+  /**
+   * Each signal is received or still stored, and each step is finished or a loser. Only a run with an error may
+   * report a step instead. Returns whether a step has not finished.
+   */
+  #checkEnd({ id, program, signals }: StartedRun, { isError }: Ending): boolean {
     const { stored, isSettled } = this.#evidence
     const state: StoredState = JSON.parse(stored.get(`s:${id}`)?.value ?? '')
     const journal = this.#journals.get(id)
@@ -194,9 +206,14 @@ class Judge {
     }
     const mayLose = leavesThatMayLose(program).map(({ name }) => name)
     const isReported = state.warnings?.some((it) => it.includes('without waiting for')) === true
-    for (const { type, name, end } of journal?.values() ?? [])
-      if (type === 'step' && end === undefined && !mayLose.includes(name) && !isReported)
-        this.#found(id, `has given up ${name} without a warning`)
+    const left = [...(journal?.values() ?? [])].filter(({ type, end }) => type === 'step' && !end)
+    for (const { name } of left)
+      if (!mayLose.includes(name) && !(isError && isReported))
+        this.#found(
+          id,
+          isError ? `has given up ${name} without a warning` : `has completed without ${name}`,
+        )
+    return left.length > 0
   }
 
   #outcomeOf(run: StartedRun, call: ModelCall, entry: StoredEntry): Timed {
@@ -245,6 +262,9 @@ class Judge {
     if (other) this.#found(id, `has called ${name} with '${other.input}', not with '${input}'`)
     if (new Set(calls.map(({ key }) => key)).size > 1) this.#found(id, `has two keys for ${name}`)
     for (const [at, call] of calls.entries()) {
+      const drawn = this.#drawn.get(id) ?? call.drawn
+      this.#drawn.set(id, drawn)
+      if (call.drawn !== drawn) this.#found(id, `has drawn '${drawn}', and then '${call.drawn}'`)
       if (end === undefined || call.atUs <= atUs) continue
       const isOwner = call.processAtUs > atUs || call.processAtUs === calls[at - 1]?.processAtUs
       const excuse = isOwner ? undefined : 'a step that a former owner began'

@@ -277,16 +277,17 @@ class Workflows implements RunningLibraryWorkload {
     const definition = workflow(name, {
       ...{ ...common, concurrency, keep: Number.POSITIVE_INFINITY, retry: { attempts: ATTEMPTS } },
       async run(program: Program): Promise<string> {
-        const text = await runProgram(this, host, program)
+        const drawn = `${Date.now()} ${Math.random()} ${crypto.randomUUID()}`
+        const text = await runProgram(this, hostOf(drawn), program)
         void this.workflow(tally, TALLY_ID).signal('add', this.id)
         return text
       },
     })
-    const host: ProgramHost = {
+    const hostOf = (drawn: string): ProgramHost => ({
       definition,
       perform: async (id, leaf, input, { key, attempt, entity, checkpoint, saveCheckpoint }) => {
         const step = `${id} ${leaf.name}`
-        const call = { input, key, atUs: this.#stage.nowUs, processAtUs }
+        const call = { input, key, drawn, atUs: this.#stage.nowUs, processAtUs }
         this.#calls.set(step, [...(this.#calls.get(step) ?? []), call])
         // By keys, it goes on after what this process or another one is known to have booked.
         const first = leaf.resumes === 'keys' ? (this.#booked.get(step) ?? 0) : (checkpoint ?? 0)
@@ -304,7 +305,7 @@ class Workflows implements RunningLibraryWorkload {
         if (attempt <= leaf.failures) throw new Error(failureText(leaf.name))
         return stepText(leaf.name, input)
       },
-    }
+    })
     return { counter, definition, tally }
   }
 

@@ -40,9 +40,9 @@ t.test('what is not awaited is reported, and the loser of a race is not', async 
     [
       async function () {
         await this.step('first', nothing)
-        for (const name of ['ada', 'bob']) void (async () => await this.step(name, nothing))()
+        for (const name of ['ada', 'bob']) void (async () => await this.sleep(name, '1h'))()
       },
-      /without waiting for the step 'ada' and 1 more calls/,
+      /without waiting for the sleep 'ada' and 1 more calls/,
     ],
     [
       async function () {
@@ -134,7 +134,7 @@ t.test('a random value cannot be drawn where a replay would skip it', async (t) 
   t.match(run.state, { status: 'failed', error: /Call this\.random\(\) in the function/ })
 })
 
-t.test('a call in a finally around continueAsNew is reported', async (t) => {
+t.test('a call in a finally around continueAsNew is made or reported', async (t) => {
   const awaited: Run = async function () {
     try {
       await this.continueAsNew()
@@ -149,12 +149,13 @@ t.test('a call in a finally around continueAsNew is reported', async (t) => {
       await this.step('unlock', nothing)
     }
   }
-  for (const way of [awaited, returned]) {
-    const run = storedRun(way)
-    await run.start()
-    t.match(run.mistakes, [{ text: /step 'unlock'.*continueAsNew\(\).* after the try/ }])
-    t.match(run.state, { status: 'running', entries: 0, warnings: [/'unlock'/] })
-  }
+  const [left, waiting] = [storedRun(awaited), storedRun(returned)]
+  await left.start()
+  t.match(left.mistakes, [{ text: /step 'unlock'.*continueAsNew\(\).* after the try/ }])
+  t.match(left.state, { status: 'running', entries: 0, warnings: [/'unlock'/] })
+  await waiting.start()
+  await waiting.finish(1)
+  t.same([waiting.state.continuedAt, waiting.mistakes], [2, []], 'a step that was called finishes')
 })
 
 t.test('a finally without calls runs at continueAsNew, and the next line does not', async (t) => {

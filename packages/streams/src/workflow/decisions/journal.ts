@@ -87,18 +87,18 @@ export function fullError({ label }: Changes, effect = ''): ActorError {
   return new ActorError('ACTOR_OVERLOADED', `The journal of ${label} is full${effect}. ${LIMITS}`)
 }
 
-/** Takes back the error of a step that has made the function fail, unless it has called something since. */
-export function reopenFailedStep(changes: Changes): void {
+/** Takes back the errors of steps that the function has got since its last call. It has not acted on them. */
+export function reopenFailedSteps(changes: Changes): void {
   const { state } = changes.run
-  const position = state.endedAfter ?? state.outcomes
+  const { outcomes } = state
   const entries = changes.readEntries()
-  const last = entries.find(({ end }) => end?.position === position)
-  if (last?.type !== 'step' || last.isRefused || entries.some(({ after }) => after >= position))
-    return
-  const { end, ...entry } = last
-  if (end === undefined || !('error' in end.outcome)) return
-  changes.save({ ...entry, attemptsBefore: entry.attempts ?? 0 })
-  if (position === state.outcomes) state.outcomes--
+  const lastCall = entries.reduce((last, { after }) => Math.max(last, after), 0)
+  for (const { end, ...entry } of entries) {
+    if (entry.type !== 'step' || entry.isRefused || end === undefined) continue
+    if (end.position <= lastCall || !('error' in end.outcome)) continue
+    changes.save({ ...entry, attemptsBefore: entry.attempts ?? 0 })
+    if (end.position === outcomes) state.outcomes--
+  }
 }
 
 /** Deletes the entries with all that their steps have stored. */

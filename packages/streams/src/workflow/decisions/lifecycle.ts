@@ -5,7 +5,7 @@
 //                          │   └─continue─┘                    │
 //                          └───────────────retry───────────────┘ (only failed)
 //
-// With `startOn`, a signal also leads from `notStarted` and from each end to a new run.
+// With `startOn`, a signal also leads from `notStarted` and from each end to a new run, unless the run `awaitsRetry`.
 import { ActorError, codeOf, messageOf, unpackThrown } from '@actorlog/runtime/actors'
 import { summaryOf } from '../../messages/outcomes.ts'
 import { keyOf } from '../function/calls.ts'
@@ -15,12 +15,14 @@ import {
   type BufferedSignal,
   type Entry,
   type Outcome,
+  RULES,
   type RunState,
   thrownOutcome,
 } from '../store/records.ts'
 import { type Changes, CONTINUATION, EXPIRY } from './changes.ts'
 import { addParent, answerParent, cancelChild, mayCancel } from './children.ts'
-import { clearJournal, reopenFailedStep } from './journal.ts'
+import { awaitsRetry, waitingSignalText } from './failed-runs.ts'
+import { clearJournal, reopenFailedSteps } from './journal.ts'
 import {
   carrySignalsOver,
   checkRoom,
@@ -29,6 +31,7 @@ import {
   storeSignal,
 } from './signals.ts'
 
+const KEEP_MS = 7 * 24 * 3_600_000
 const ADVICE = "To have such a signal start the next run, name it in the option 'startOn'."
 
 /** Stores what the message brings. Returns whether the function has to learn of it. */
@@ -44,6 +47,7 @@ export function accept(changes: Changes, message: RunMessage): boolean {
       if (parent !== null) addParent(changes, parent)
       if (state.status !== 'notStarted') return false
       Object.assign(state, { status: 'running', token, version: settings.version, startedAt: now })
+      state.rules = RULES
       state.bytes += changes.write(changes.keys.input, input)
       changes.timers.set(EXPIRY, null)
       changes.hasStarted = true
@@ -52,19 +56,21 @@ export function accept(changes: Changes, message: RunMessage): boolean {
     case 'signal':
       storeSignal(changes, message.args[0], message.args[1])
       if (isActive(state)) break
-      if (settings.startOn.includes(message.args[0])) {
+      if (settings.startOn.includes(message.args[0]) && !awaitsRetry(changes)) {
         startBySignal(changes)
         break
       }
       checkRoom(changes)
       if (state.status === 'notStarted') expireLater(changes)
+      else if (awaitsRetry(changes)) reportWaiting(changes, message.args[0])
       else {
         const text = `The signal '${message.args[0]}' has come after the run's end, so nothing receives it. ${ADVICE}`
         changes.unreceived = [1, text]
       }
       break
     case 'resume':
-      if (state.endedAt !== null && hasNextRun(changes)) startBySignal(changes)
+      if (state.endedAt !== null && hasNextRun(changes) && !awaitsRetry(changes))
+        startBySignal(changes)
       break
     case 'request':
       return storeRequest(changes, ...message.args)
@@ -80,11 +86,35 @@ export function accept(changes: Changes, message: RunMessage): boolean {
       if (state.status === 'failed') reopen(changes)
       break
     case 'expire':
-      changes.isDeleted = !isActive(state)
-      if (changes.isDeleted && state.signals.length > 0) changes.warn(unreceivedText(state))
-      return false
+      return !isActive(state) && expire(changes)
   }
   return isActive(state)
+}
+
+/** Returns whether a new run takes its place. */
+function expire(changes: Changes): boolean {
+  const { state, settings } = changes.run
+  // Again and again, since a later release may set `keep`.
+  if (settings.keepMs === undefined && awaitsRetry(changes)) expireLater(changes)
+  else if (hasWaitingRun(changes)) startBySignal(changes)
+  else {
+    changes.isDeleted = true
+    if (state.signals.length > 0) changes.warn(unreceivedText(state))
+  }
+  return isActive(state)
+}
+
+/** Whether a signal would have started the next run, if this one did not await a retry. */
+export function hasWaitingRun(changes: Changes): boolean {
+  const { signals, endedAt } = changes.run.state
+  const isLate = (it: BufferedSignal): boolean =>
+    it.at >= (endedAt ?? 0) && it.serial !== changes.run.state.startedBy && startsRun(changes, it)
+  return (hasNextRun(changes) || signals.some(isLate)) && awaitsRetry(changes)
+}
+
+function reportWaiting({ mistakes, label, run }: Changes, signal: string): void {
+  const text = `${label}: ${waitingSignalText(run.settings.name, run.id, signal)}`
+  mistakes.push({ text, level: 'warning' })
 }
 
 /** The function is over. `open` has the entries that it leaves. */
@@ -110,11 +140,14 @@ export function finish(changes: Changes, end: End, open: Iterable<Entry>): void 
   changes.result = result
   for (const parent of state.parents.splice(0)) answerParent(changes, parent, result)
   state.endedAt = now
+  delete state.awaitsRetry
   refuseRequests(changes)
   expireLater(changes)
   const [first] = state.signals
-  if (hasNextRun(changes)) changes.timers.set(CONTINUATION, now)
-  else if (first !== undefined) {
+  if (first === undefined) return
+  if (awaitsRetry(changes)) reportWaiting(changes, first.name)
+  else if (hasNextRun(changes)) changes.timers.set(CONTINUATION, now)
+  else {
     const others = state.signals.length > 1 ? ` and ${state.signals.length - 1} more` : ''
     const text = `The run has ended without receiving the signal '${first.name}'${others}.`
     changes.unreceived = [
@@ -172,13 +205,14 @@ function beginAgain(changes: Changes, input: Outcome): void {
   // The new token gives its steps new keys, and tells the messages for the old journal apart.
   const token = keyOf(state.token, 'continued')
   Object.assign(state, { status: 'running', token, version: settings.version, continuedAt: now })
+  state.rules = RULES
   if (state.cancellation === 'thrown') state.cancellation = 'none'
   delete state.endedAfter
 }
 
 function reopen(changes: Changes): void {
   const { state } = changes.run
-  reopenFailedStep(changes)
+  reopenFailedSteps(changes)
   Object.assign(state, { status: 'running', endedAt: null, error: null })
   delete state.endedAfter
   // Code that no longer fails goes further.
@@ -188,7 +222,7 @@ function reopen(changes: Changes): void {
 }
 
 function expireLater({ timers, run }: Changes): void {
-  timers.set(EXPIRY, run.now + run.settings.keepMs)
+  timers.set(EXPIRY, run.now + (run.settings.keepMs ?? KEEP_MS))
 }
 
 function unreceivedText({ status, signals }: RunState): string {

@@ -6,7 +6,7 @@
 // What the function may still do depends on its phase, which follows from the stored state:
 //
 //   working ──cancel──▶ cancelling ──nothing runs: the error is thrown──▶ working
-//      └──the function ends, and no handler needs a step──▶ ending ──no uncancellable step is left──▶ over
+//      └──the function ends, and nothing goes on beside it──▶ ending ──no uncancellable step is left──▶ over
 import { ActorError, unpackThrown } from '@actorlog/runtime/actors'
 import { summaryOf } from '../../messages/outcomes.ts'
 import { type Call, callId, describeCall, type StepWork, signalsOf } from '../function/calls.ts'
@@ -105,7 +105,7 @@ export class RunMachine {
     const { end } = report
     this.#note(report)
     if (message !== undefined) this.#apply(message, report)
-    if (end !== undefined && this.#phase !== 'ending' && !this.#handlersGoOn(report)) this.#end()
+    if (end !== undefined && this.#phase !== 'ending' && !this.#workGoesOn(report)) this.#end()
     const refusal = addEntries(changes, report.calls, (entry, call) => {
       const repeats = this.#open.leftOut.get(callId(entry))
       if (repeats !== undefined) entry.repeats = repeats
@@ -246,13 +246,18 @@ export class RunMachine {
     return true
   }
 
-  /** A handler that has begun may finish, for as long as that depends on no further signal or time. */
-  #handlersGoOn({ end = {}, runningHandlers, calls, met }: Report): boolean {
-    if (runningHandlers.size === 0 || 'error' in end) return false
-    const isWork = ({ type, hasLost }: Call): boolean =>
-      !hasLost && (type === 'step' || type === 'child' || type === 'send')
-    const open = [...this.#open.active].map(({ call }) => call)
-    return met !== undefined || [...calls, ...open].some(isWork)
+  /**
+   * After the function's end, the steps that have not lost a race finish. So does a handler that has begun, for as long
+   * as that depends on no further signal or time.
+   */
+  #workGoesOn({ end = {}, runningHandlers, calls, met }: Report): boolean {
+    if ('error' in end) return false
+    const all = [...calls, ...[...this.#open.active].map(({ call }) => call)]
+    const has = (type: Call['type']): boolean => all.some((it) => it.type === type && !it.hasLost)
+    if (this.#phase === 'working' && has('step')) return true
+    return (
+      runningHandlers.size > 0 && (met !== undefined || has('step') || has('child') || has('send'))
+    )
   }
 
   #end(): void {
@@ -287,9 +292,15 @@ export class RunMachine {
         `The signal '${missed.name}' was not handled, as its receive had lost a race, and no callback of that receive has run. To set a flag whenever it comes, use this.on().`,
       )
     for (const entry of runningHandlers) handlerAbandoned(changes, entry)
+    // A run whose steps a cancellation has stopped has not done its work, whatever the function has returned.
+    const isStopped =
+      this.#state.cancellation === 'requested' &&
+      !('error' in end || 'next' in end) &&
+      left.some(({ call }) => call.type === 'step')
+    if (isStopped) this.#state.cancellation = 'thrown'
     finish(
       changes,
-      end,
+      isStopped ? cancelledOutcome(changes) : end,
       open.map(({ entry }) => entry),
     )
     return undefined

@@ -36,10 +36,7 @@ export interface ScheduleState {
 }
 
 export const SCHEDULE_ID = 'actorlog.schedule'
-/**
- * Releases without schedules take the entity for a run. They would delete an empty one, with its queue and its timer,
- * but they hold one of a later version, and so leave its messages to the next owner.
- */
+/** A message for a run with that id is held by this version. It would delete an empty state, with the timer. */
 export const SCHEDULE_STATE: Partial<RunState> = { status: 'waiting', version: 2 ** 31 }
 const OVERLAPS = ['skip', 'queue', 'cancel', 'allow']
 const KEYS = ['cron', 'interval', 'timeZone', 'skipMissed', 'overlap', 'input']

@@ -1,7 +1,7 @@
 // A signal is handled, still stored, or reported, however a race is written. Without a cluster.
 import t from 'tap'
 import type { WorkflowContext } from '../context.ts'
-import { type Run, storedRun } from '../fixtures/stored-run.ts'
+import { storedRun } from '../fixtures/stored-run.ts'
 import { unwrap } from '../store/records.ts'
 import { describeRun } from '../tools/descriptions.ts'
 
@@ -43,6 +43,15 @@ t.test('races of calls lose no signal', async (t) => {
     all: (run) => Promise.race(both(run).map((it) => Promise.all([it]).then(String))),
     ownWinner: (run) =>
       Promise.race([(async () => await run.receive('add'))(), run.receive('checkout')]),
+    assigning: async (run) => {
+      let got: unknown
+      await Promise.race(both(run).map((it) => it.then((value) => (got = value))))
+      return got
+    },
+    wrapped: (run) => Promise.race(both(run).map(async (it) => await it)),
+    wrappedTwice: (run) =>
+      Promise.race(both(run).map(async (it) => await (async () => await it.then(String))())),
+    catching: (run) => Promise.race(both(run).map(async (it) => await it.catch(String))),
     returned: (run) =>
       Promise.race([run.receive('add'), Promise.all([]).then(() => run.receive('checkout'))]),
   }
@@ -55,19 +64,13 @@ t.test('races of calls lose no signal', async (t) => {
   t.equal(Promise.race, race, 'the combinators are put back')
 })
 
-t.test('a signal that a function of your own takes after it has lost is reported', async (t) => {
-  const names = ['add', 'checkout']
-  const wrapped: Race = (run) => Promise.race(names.map(async (it) => await run.receive(it)))
+t.test('a signal that the loser of a race by hand takes is reported', async (t) => {
   const byHand: Race = (run) =>
-    new Promise((resolve) => names.map((it) => run.receive(it).then(resolve)))
-  for (const [way, level] of [
-    [wrapped, 'lostSignal'],
-    [byHand, 'event'],
-  ] as const) {
-    const { state, mistakes } = await cartWith(way, true)
-    t.match(mistakes, [{ level, text: /'checkout' (is|may be) lost.*this\.receive\(\[names\]/ }])
+    new Promise((resolve) => ['add', 'checkout'].map((it) => run.receive(it).then(resolve)))
+  for (const isKept of [true, false]) {
+    const { state, mistakes } = await cartWith(byHand, isKept)
+    t.match(mistakes, [{ level: 'event', text: /'checkout' may be lost.*receive\(\[names\]/ }])
     t.equal(state.warnings?.length, 1)
-    t.equal((await cartWith(way, false)).state.warnings?.length, 1, 'after replays too')
   }
 })
 
@@ -198,47 +201,6 @@ t.test('the waits for a call go on in the same order as for a native promise', a
   t.same((await run.signal('go')).result, { value: native })
 })
 
-t.test('a then that only sets a variable runs after its receive has lost', async (t) => {
-  for (const isKept of [true, false]) {
-    const run = storedRun(
-      async function () {
-        const got: { a?: unknown; b?: unknown; c?: unknown } = {}
-        const stops = [
-          this.receive('a').then(() => {
-            got.a = true
-          }),
-          this.receive('b').then((value) => (got.b = value)),
-          this.receive('c')
-            .then(String)
-            .then((value) => {
-              if (value !== '') got.c = value
-            }),
-        ]
-        await Promise.race([...stops, this.step('prepare', () => {})])
-        await this.receive('end')
-        return got
-      },
-      { isKept },
-    )
-    await run.start()
-    await run.finish(4)
-    for (const name of ['a', 'b', 'c']) await run.signal(name, name)
-    const { result } = await run.signal('end')
-    t.same([result, run.mistakes], [{ value: { a: true, b: 'b', c: 'c' } }, []])
-  }
-})
-
-t.test('a loop that may overlook such a variable is reported', async (t) => {
-  const { mistakes } = await cartWith(async (run) => {
-    let got: unknown
-    await Promise.race(['add', 'checkout'].map((it) => run.receive(it).then(() => (got = it))))
-    return got
-  }, true)
-  t.match(mistakes, [
-    { text: /'checkout' may be lost: it has only set a variable.*return a value/ },
-  ])
-})
-
 t.test("a handler's queue that continueAsNew leaves behind is reported", async (t) => {
   type Way = (run: WorkflowContext, queue: unknown[]) => Promise<unknown>
   const step = (run: WorkflowContext) => run.step('work', () => {})
@@ -332,21 +294,6 @@ t.test('the status names a signal while only a lost callback has asked for it', 
   t.match(warnings(), [/'quit' waits.*this\.on\('quit'/])
   await run.send('due', 3)
   t.same(warnings(), [])
-})
-
-t.test('the exception is deprecated only where a receive goes on by it', async (t) => {
-  for (const isLost of [true, false]) {
-    const body: Run = async function () {
-      let got: unknown
-      const stop = this.receive('stop').then((value) => (got = value))
-      await Promise.race([stop, this.receive('other')])
-      return [await this.receive('end'), got]
-    }
-    const run = storedRun(body, { isKept: true })
-    await run.start()
-    await run.signal(isLost ? 'other' : 'stop')
-    t.equal(run.usesException(), isLost)
-  }
 })
 
 t.test('a signal that is deleted with its run is named', async (t) => {

@@ -20,7 +20,7 @@ import type {
 } from '../context.ts'
 import type { WorkflowSettings } from '../settings.ts'
 import { PROGRESS_BYTES_MAX } from '../store/limits.ts'
-import type { Draws, Entry, Outcome } from '../store/records.ts'
+import type { Draws, Entry, Outcome, RunState } from '../store/records.ts'
 
 /** A step's function, with its options. */
 export interface StepWork {
@@ -62,8 +62,10 @@ export type Call = Work & {
   count: number
   /** It has lost a race, and nothing else waits for it. */
   hasLost: boolean
-  /** It has a `then` with a callback. Known once it has lost. */
+  /** It has a `then` with a callback, or an async function awaits it. Known once it has lost. */
   hasCallback?: boolean
+  /** The `losses` of the function's races that cannot concern it, since its branch has begun after them. */
+  readonly losses: number
   /** The function's outcomes and draws when it made the call. */
   readonly after: number
   readonly drawn: Draws | undefined
@@ -76,6 +78,7 @@ export interface Origin {
   readonly version: number
   readonly startedAt: number
   readonly input: Outcome
+  readonly rules?: RunState['rules']
 }
 
 /** Where the calls go. */
@@ -111,6 +114,11 @@ export function describeCall({ type, name, count }: CallName): string {
 export function keyOf(token: string, use: CallName | string): string {
   const text = `${token}\0${typeof use === 'string' ? use : useOf(use)}`
   return createHash('sha256').update(text).digest('hex').slice(0, KEY_LENGTH)
+}
+
+/** A number from 0 to below 1, as `Math.random` gives it. */
+export function fractionOf(key: string): number {
+  return Number.parseInt(key.slice(0, 13), 16) / 2 ** 52
 }
 
 function useOf(call: CallName): string {
@@ -187,7 +195,7 @@ export function contextOf(
         "A workflow is replayed, so it uses a service only in a step: this.step('pay', ({ service }) => service(Bank).charge()).",
       )
     },
-    random: () => Number.parseInt(draw('random').slice(0, 13), 16) / 2 ** 52,
+    random: () => fractionOf(draw('random')),
     uuid: () => draw('uuid').replace(/(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-8$4-'),
     step: (name: string, work: StepWork['work'], options: WorkflowStepOptions = {}) => {
       if (typeof work !== 'function')

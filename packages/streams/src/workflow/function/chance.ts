@@ -1,6 +1,8 @@
-// Lets a replay see, and change, what a workflow's function reads of the clocks and of `Math.random`.
+// Lets a replay change what a function reads that differs each time: the monotonic clocks, and in a run without `rules`
+// also `Date` and `Math.random`.
+import { read } from './globals.ts'
 import { overriding } from './overrides.ts'
-import { type ChanceSource, currentRaces } from './waits.ts'
+import type { ChanceSource } from './waits.ts'
 
 /** 37 days and 13.3 hours, so that the day, the hour and the minute all differ. */
 const SHIFT_MS = 3_244_687_000
@@ -17,43 +19,19 @@ export const DISTORTIONS: readonly Distortion[] = [
   ['clock', later],
   ['random', () => 0],
   ['random', () => 1 - Number.EPSILON],
-]
-
-/** Those for the monotonic clocks. They excuse a value, but fail no test, as tests of earlier releases have passed. */
-export const UPTIME_DISTORTIONS: readonly Distortion[] = [
   ['uptime', earlier],
   ['uptime', later],
 ]
 
-/** Lets the reads be seen, until its result is called. */
-export const watchChance: () => () => void = overriding([
-  [Math, 'random', (random: () => number) => () => read('random', random())],
+/** Lets the reads of the monotonic clocks be changed, until its result is called. */
+export const watchUptime: () => () => void = overriding([
   [
     Object.getPrototypeOf(performance),
     'now',
     (now: () => number) =>
       function (this: unknown) {
-        return read('uptime', now.call(this))
+        return read('uptime', () => now.call(this))
       },
   ],
-  [process, 'uptime', (uptime: () => number) => () => read('uptime', uptime())],
-  [
-    globalThis,
-    'Date',
-    (real: DateConstructor) => {
-      const now = (): number => read('clock', real.now())
-      return new Proxy(real, {
-        get: (_, key) => (key === 'now' ? now : Reflect.get(real, key)),
-        construct: (_, args, target) =>
-          Reflect.construct(real, args.length > 0 ? args : [now()], target),
-      })
-    },
-  ],
+  [process, 'uptime', (uptime: () => number) => () => read('uptime', uptime)],
 ])
-
-function read(source: ChanceSource, real: number): number {
-  const races = currentRaces.getStore()
-  if (races === undefined) return real
-  races.hasReadChance = true
-  return races.distort?.(source, real) ?? real
-}

@@ -12,11 +12,22 @@ import {
   callId,
   contextOf,
   copyOf,
+  fractionOf,
+  keyOf,
   type Origin,
   usesVariables,
 } from './calls.ts'
+import { replaceDateAndRandom, replaceRandomUuid } from './globals.ts'
 import { type Mistake, Unread } from './unread.ts'
-import { CallPromise, currentRaces, observe, Races, waitsOf, watchCombinators } from './waits.ts'
+import {
+  CallPromise,
+  currentRaces,
+  observe,
+  Races,
+  type ReplayedGlobals,
+  waitsOf,
+  watchCombinators,
+} from './waits.ts'
 
 /** How the function has ended: with a value, an error, or the input of its next call. */
 export type End = Outcome | { readonly next: Outcome }
@@ -107,6 +118,14 @@ export class Execution implements CallTaker {
   readonly #unread = new Unread(this.races)
   /** The sends since the last report or `takeSends`. */
   readonly #sends: Call[] = []
+  /** Those of `markLost`. */
+  readonly #marked: Call[] = []
+  /** Undefined in a run without `rules`. */
+  #globals: ReplayedGlobals | undefined
+  /** The calls of `Math.random` since the last outcome. */
+  #randoms = 0
+  /** The `losses` of the call that has got the last outcome, if a loser may have made that. */
+  #branchLosses: number | undefined
   #changed: Call[] = []
   #answers: [Entry, Outcome][] = []
   #reportedProgress: Outcome | undefined
@@ -136,6 +155,14 @@ export class Execution implements CallTaker {
       else this.#stray('has ended')
     }
     this.#now = origin.startedAt
+    replaceRandomUuid()
+    if (origin.rules !== undefined)
+      this.#globals = {
+        clock: () => this.readNow(),
+        // Anew after each outcome, and not compared: a logger that draws more or less often moves no later number.
+        random: () => fractionOf(keyOf(origin.token, `math ${this.#position} ${++this.#randoms}`)),
+        uuid: context.uuid,
+      }
     return this.#advance(() => run().then(ended, (error: unknown) => ended(thrownOutcome(error))))
   }
 
@@ -162,6 +189,8 @@ export class Execution implements CallTaker {
     if (first?.type === 'condition' && 'value' in outcome) this.#met = first
     this.#now = Math.max(this.#now, at)
     this.#position = entry.end?.position ?? 0
+    this.#randoms = 0
+    this.#branchLosses = first && first.losses < this.races.losses ? first.losses : undefined
     this.races.settled.length = 0
     this.observer?.resuming(calls)
     await this.#advance(() => {
@@ -171,6 +200,27 @@ export class Execution implements CallTaker {
     const hasActed = [this.calls.size, this.progress, this.end].some((it, at) => it !== before[at])
     if (first && promise) this.#unread.delivered(entry, first, outcome, waitsOf(promise), hasActed)
     this.#unread.advanced()
+  }
+
+  /** Whether an async function that has lost a race may be all that waits for the call. */
+  mayHaveLost(call: Call): boolean {
+    const [promise] = this.#promises.get(call) ?? []
+    return call.losses < this.races.losses && promise !== undefined && waitsOf(promise).total === 1
+  }
+
+  /** Only such a function waits for the call. That holds until the next outcome, which may lead to another wait. */
+  markLost(call: Call): void {
+    this.#marked.push(call)
+    this.#changed.push(Object.assign(call, { hasLost: true, hasCallback: true }))
+  }
+
+  /** For a trial: gives an error to the calls, and returns the calls that the function makes on that. */
+  async reject(calls: readonly Call[], error: Outcome): Promise<Call[]> {
+    this.calls.clear()
+    await this.#advance(() => {
+      for (const call of calls) this.#settle(call, error)
+    })
+    return [...this.calls.values()]
   }
 
   takeSends(): Call[] {
@@ -218,7 +268,7 @@ export class Execution implements CallTaker {
     const report: Report = {
       calls: [...this.calls.values()],
       changed: this.#changed,
-      met: this.#metCondition(),
+      met: this.#conditions.size === 0 ? undefined : this.#testConditions(),
       answers: this.#answers,
       mistakes: this.#unread.take(this.end !== undefined),
       progress: this.progress === this.#reportedProgress ? undefined : this.progress,
@@ -254,6 +304,7 @@ export class Execution implements CallTaker {
       name,
       count,
       hasLost: false,
+      losses: this.#branchLosses ?? this.races.losses,
       after: this.#position,
       drawn: this.drawn,
     }
@@ -330,9 +381,12 @@ export class Execution implements CallTaker {
   }
 
   async #advance(resume: () => unknown): Promise<void> {
-    const restore = watchCombinators()
+    const restores = [watchCombinators(), replaceDateAndRandom()]
     const hadEnded = this.end !== undefined
+    for (const call of this.#marked.splice(0))
+      this.#changed.push(Object.assign(call, { hasLost: false }))
     this.#phase = 'advancing'
+    this.races.replayed = this.#globals
     currentRaces.run(this.races, resume)
     await afterMicrotasks()
     const [running] =
@@ -344,7 +398,8 @@ export class Execution implements CallTaker {
       await afterMicrotasks()
     }
     this.#phase = 'suspended'
-    restore()
+    this.races.replayed = undefined
+    for (const restore of restores) restore()
     for (const mistake of this.observer?.suspended() ?? []) this.#unread.add(mistake)
     if (running === undefined) return
     const text = `The function has ended while its handler '${running.name}' was running, so its result or next input lacks what that handler does afterwards. First await this.condition('idle', () => this.runningHandlers === 0).`
@@ -381,6 +436,16 @@ export class Execution implements CallTaker {
     if (!this.#isAdvancing) return this.#stray(`has ended the handler '${entry.name}'`)
     this.#runningHandlers.delete(entry)
     this.#answers.push([entry, answer])
+  }
+
+  /** The tests get the function's time. They get real chance, since a replay skips them. */
+  #testConditions(): [Call, Outcome] | undefined {
+    const restore = replaceDateAndRandom()
+    this.races.replayed = this.#globals && { clock: () => this.readNow() }
+    const met = currentRaces.run(this.races, () => this.#metCondition())
+    this.races.replayed = undefined
+    restore()
+    return met
   }
 
   #metCondition(): [Call, Outcome] | undefined {

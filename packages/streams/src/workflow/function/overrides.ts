@@ -12,15 +12,18 @@ export type Override = readonly [
 export function overriding(overrides: readonly Override[]): () => () => void {
   let users = 0
   let originals: unknown[] = []
+  let replacements: unknown[] = []
   const restore = (): void => {
     if (--users > 0) return
-    for (const [at, [owner, key]] of overrides.entries()) Reflect.set(owner, key, originals[at])
+    // A test may have put its own fake there meanwhile.
+    for (const [at, [owner, key]] of overrides.entries())
+      if (Reflect.get(owner, key) === replacements[at]) Reflect.set(owner, key, originals[at])
   }
   return () => {
     if (users++ > 0) return restore
     originals = overrides.map(([owner, key]) => Reflect.get(owner, key))
-    for (const [at, [owner, key, replace]] of overrides.entries())
-      Reflect.set(owner, key, replace(originals[at]))
+    replacements = overrides.map(([, , replace], at) => replace(originals[at]))
+    for (const [at, [owner, key]] of overrides.entries()) Reflect.set(owner, key, replacements[at])
     return restore
   }
 }

@@ -74,10 +74,7 @@ export class Unread {
     }
     if (hasActed) return
     const loser = settled.find((it) => it.wasLoser)
-    if (loser?.receive !== undefined) {
-      const text = `The signal '${name}' may be lost: it has only set a variable, in the then of a receive that had lost a race. Let that callback return a value, so that it waits with its receive, or use this.on().`
-      this.#signals.set(name, { text, level: 'event', isCleared: () => false })
-    } else if (loser !== undefined) {
+    if (loser !== undefined) {
       const text = `The signal '${name}' is lost: it was taken inside an async function that had already lost a race. ${ADVICE}`
       this.#signals.set(name, this.#suspect({ text, level: 'lostSignal' }, loser))
     } else if (isPassed && settled.length === 0) {

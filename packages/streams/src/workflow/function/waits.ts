@@ -3,7 +3,6 @@
 // The promises of its calls settle in the same order as native ones, and report each `await` and `then`. While the
 // function runs, `Promise.race` and its three siblings report their arguments, and wait for them until they settle.
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { applyException } from './deprecated-then.ts'
 import { overriding } from './overrides.ts'
 
 type Callback<Value, Result> = ((value: Value) => Result | PromiseLike<Result>) | null | undefined
@@ -11,24 +10,29 @@ type Combinator = (this: unknown, inputs: Iterable<unknown>) => Promise<unknown>
 
 /** What the combinators of one function have seen. */
 export class Races {
-  /** Promises of the user's own async functions that have lost, and still run. What they wait for is not known. */
+  /** Promises of the user's own async functions that have lost, and still run. `replay/losers.ts` finds their calls. */
   readonly losers: Set<Waits> = new Set()
+  /** How often one has become a loser. */
+  losses = 0
   /** The arguments that have lost before they had settled, since this list was emptied. */
   readonly overtaken: Waits[] = []
   /** The promises that have settled since the last outcome. */
   readonly settled: Waits[] = []
   /** The results of combinators that were rejected. */
   readonly rejected: [Waits, error: unknown][] = []
-  /** Whether the function has read a clock or `Math.random`. Only `watchChance` sets it. */
+  /** While the function runs: what it gets in place of the real time and chance. */
+  replayed: ReplayedGlobals | undefined
+  /** Whether the function has read a real clock, or the real `Math.random`. */
   hasReadChance = false
-  /** Set by `deprecated-then.ts`. */
-  usesException = false
-  /** In a test's own replay: the value that the function gets in place of the real one. */
+  /** In a trial: the value that the function gets in place of the real one. */
   distort: ((source: ChanceSource, real: number) => number) | undefined
 }
 
 /** What differs between replays. 'uptime' stands for the monotonic clocks. */
 export type ChanceSource = 'clock' | 'uptime' | 'random'
+
+/** The values that are the same in each replay. */
+export type ReplayedGlobals = Partial<Record<ChanceSource, () => number>> & { uuid?: () => string }
 
 /** Those of the function whose code is running. */
 export const currentRaces: AsyncLocalStorage<Races> = new AsyncLocalStorage()
@@ -158,10 +162,7 @@ export class CallPromise extends Promise<unknown> {
     waitsOf(this).isCaught ||= its.isPassive
     its.waitFor(waitsOf(this))
     its.receive = waitsOf(this).receive
-    if (its.receive !== undefined && !its.isPassive) {
-      its.receive.hasCallback = true
-      applyException(onValue, waitsOf(this), its, currentRaces.getStore())
-    }
+    if (its.receive !== undefined && !its.isPassive) its.receive.hasCallback = true
     return Object.setPrototypeOf(derived, CallPromise.prototype)
   }
 
@@ -223,6 +224,7 @@ function watched(input: Promise<unknown>, races: Races): Waits {
     if (its.isSettled || !its.hasLost) return void races.losers.delete(its)
     if (!isOwn) return void races.overtaken.push(its)
     races.losers.add(its)
+    races.losses++
     // So that a later `await` is seen.
     Object.setPrototypeOf(input, CallPromise.prototype)
   }

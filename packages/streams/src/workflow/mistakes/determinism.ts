@@ -1,16 +1,10 @@
-// For `withSystem`: finds a function that a replay would lead elsewhere. One that has read the clock or `Math.random`
-// is replayed with other values, and must make the same calls. One whose step has changed a variable is replayed, and
-// must have the same value in it.
+// For `withSystem`: finds a step that sets a variable of the function. The function is replayed, and must have the same
+// value in it.
 import { ActorError } from '@actorlog/runtime/actors'
 import type { Changes } from '../decisions/changes.ts'
-import { DISTORTIONS } from '../function/chance.ts'
-import type { Races } from '../function/waits.ts'
-import { type LiveRun, replay, replayCalls, storedRunOf } from '../replay/replay.ts'
+import { type LiveRun, replayCalls, storedRunOf } from '../replay/replay.ts'
 import type { WorkflowSettings } from '../settings.ts'
 import { variablesOf } from './step-variables.ts'
-
-/** Later values are real, or a loop that draws until it gets a certain one would never end. */
-const DISTORTED_MAX = 100
 
 /** By the function of a step: the variables that have changed during its attempts. */
 const changed = new WeakMap<object, string[]>()
@@ -27,15 +21,11 @@ export function watchVariables(work: object): () => void {
   }
 }
 
-/** While `watchChance` holds, and before the function's new calls are taken. Returns the error for the test. */
-export async function checkDeterminism(
+/** Before the function's new calls are taken. Returns the error for the test. */
+export async function checkVariables(
   changes: Changes,
   live: LiveRun,
 ): Promise<ActorError | undefined> {
-  return (await checkChance(changes, live)) ?? (await checkVariables(changes, live))
-}
-
-async function checkVariables(changes: Changes, live: LiveRun): Promise<ActorError | undefined> {
   const { settings } = changes.run
   const call = live.execution.delivered
   if (call?.type !== 'step' || !changed.get(call.work)?.length) return undefined
@@ -65,30 +55,4 @@ async function checkVariables(changes: Changes, live: LiveRun): Promise<ActorErr
   if (lost === undefined) return undefined
   const text = `The step '${call.name}' of ${changes.label} changes the variable '${lost}'. A replay after a crash or a wait skips the step, and so loses that. Return the value from the step, and set the variable outside it.`
   return new ActorError('ACTOR_NOT_DETERMINISTIC', text)
-}
-
-async function checkChance(
-  changes: Changes,
-  { execution }: LiveRun,
-): Promise<ActorError | undefined> {
-  if (!execution.races.hasReadChance) return undefined
-  // The way may turn on a value long after it was read, but a replay for each outcome of a long run would take
-  // too long.
-  const { outcomes } = changes.run.state
-  if (outcomes > DISTORTED_MAX && outcomes % DISTORTED_MAX > 0 && !execution.end) return undefined
-  const wayOf = ({ calls, end }: LiveRun['execution']): string =>
-    `${[...calls.keys()]} ${end && ['error', 'next'].map((key) => key in end)}`
-  const way = wayOf(execution)
-  for (const [source, distorted] of DISTORTIONS) {
-    let reads = 0
-    const distort: Races['distort'] = (its, real) =>
-      its === source && reads < DISTORTED_MAX ? distorted(real, reads++) : real
-    const other = await replay(changes.run.settings, storedRunOf(changes), { distort })
-    const missing = other.differences.find(({ kind }) => kind === 'call')
-    if (missing === undefined && wayOf(other.execution) === way) continue
-    const cause = new Error(`${missing?.cause ?? 'The replay has made other calls'}.`)
-    const text = `The way of ${changes.label} depends on Date.now(), new Date() or Math.random(), so a replay after a crash can take another one. Use this.now and this.random(), or read the value in a step.`
-    return new ActorError('ACTOR_NOT_DETERMINISTIC', text, { cause })
-  }
-  return undefined
 }

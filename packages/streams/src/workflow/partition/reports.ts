@@ -2,23 +2,13 @@
 import { ActorError, unpackThrown } from '@actorlog/runtime/actors'
 import { isKilledByTest, warn } from '../../cluster/thread-client.ts'
 import type { ExtensionHost } from '../../entity/handler/extension.ts'
-import { DEPRECATION } from '../function/deprecated-then.ts'
-import type { WorkflowSettings } from '../settings.ts'
 import type { Turn } from './turn.ts'
-
-/** The workflows that this thread has given the deprecation warning for. */
-const deprecated = new WeakSet<WorkflowSettings>()
 
 /** `isAwaited`: a caller waits for the run's result, so `AwaitedFailures` has its failure. */
 export function reportTurn(host: ExtensionHost, turn: Turn, isAwaited: boolean): void {
   const { task, kind } = host
   const { mistakes, unreceived, result, label, run } = turn.changes
-  const { id, state, settings } = run
-  if (turn.usesException && !deprecated.has(settings)) {
-    deprecated.add(settings)
-    const options = { type: 'DeprecationWarning', code: 'ACTORLOG_RECEIVE_THEN' }
-    process.emitWarning(`${label}: ${DEPRECATION}`, options)
-  }
+  const { id, state } = run
   const failure = state.status === 'failed' && result && 'error' in result ? result : undefined
   if (mistakes.length === 0 && unreceived === undefined && failure === undefined) return
   const emit = (type: 'workflowFailed' | 'workflowWarning', error: Error): void =>

@@ -22,6 +22,7 @@ import { recordPartOf, textIn } from '../../state/byte-strings.ts'
 import { decodeValue, encodeValue } from '../../state/values.ts'
 import { Changes, CONTINUATION, EXPIRY, type RunInput } from '../decisions/changes.ts'
 import { answerParent } from '../decisions/children.ts'
+import { hasWaitingRun } from '../decisions/lifecycle.ts'
 import {
   SCHEDULE_ID,
   SCHEDULE_STATE,
@@ -29,9 +30,8 @@ import {
   scheduledRunEnded,
   tick,
 } from '../decisions/schedule.ts'
-import { watchChance } from '../function/chance.ts'
 import { afterMicrotasks, CONTINUED } from '../function/execution.ts'
-import { checkDeterminism } from '../mistakes/determinism.ts'
+import { checkVariables } from '../mistakes/determinism.ts'
 import { LateVariables } from '../mistakes/late-variables.ts'
 import { findingOf, type Probed, unfit } from '../replay/findings.ts'
 import { checkReplayable, type LiveRun } from '../replay/replay.ts'
@@ -43,7 +43,6 @@ import {
   CONFIRMATION,
   newRunState,
   type Outcome,
-  type Parent,
   type Request,
   type ResultAnswer,
   RUNNABLE,
@@ -120,9 +119,10 @@ export class Runs implements Extension {
 
   deleted(id: string): void {
     const { task } = this.#host
-    const changes = new Changes(this.#inputOf(id, newRunState(), undefined))
+    const state = stateIn(task.store.get(stateKey(id))?.value)
+    const changes = new Changes(this.#inputOf(id, state, undefined))
     const { keys } = changes
-    const parents = parentsIn(task.store.get(stateKey(id))?.value)
+    const { parents } = state
     const asks = changes.keysOf(keys.requests).flatMap((key) => changes.read<Request>(key).replies)
     const replies = [...asks, ...this.#waitersOf(keys).map(({ reply }) => reply)]
     if (parents.length + replies.length > 0) {
@@ -135,6 +135,8 @@ export class Runs implements Extension {
       const told = { target, envelope: encodeValue({ message, args }), trace: undefined }
       task.send(...inboxRecordOf(told, parents[at]?.partition ?? 0))
     }
+    for (const { name, serial } of hasWaitingRun(changes) ? state.signals : [])
+      this.#host.deliver(id, 'signal', [name, changes.read(keys.signal(serial))])
     for (const key of [...changes.keysOf(keys.prefix), keys.runnable]) task.store.delete(key)
     this.#kept.take(id)
     this.#acceptances.take(id)
@@ -265,14 +267,7 @@ export class Runs implements Extension {
       this.#acceptances.take(id),
     )
     const refusal = call.isRefused ? fatalError() : undefined
-    const restore = isKilledByTest(task.thread) ? watchChance() : undefined
-    const test: TestChecks | undefined = restore && {
-      newObserver: () => new LateVariables(),
-      advanced: async (changes, live) => {
-        const error = await checkDeterminism(changes, live)
-        if (error !== undefined) reportMistake(this.#host, id, error)
-      },
-    }
+    const test = isKilledByTest(task.thread) ? this.#testChecksOf(id) : undefined
     const strays: string[] = []
     this.#strays.set(id, strays)
     const origin = { name: this.#host.kind.name, id, handler: message.type, input: '' }
@@ -289,7 +284,6 @@ export class Runs implements Extension {
       if (turn.hasFailure) await sleep(task.client.doors, 0)
     } finally {
       this.#strays.delete(id)
-      restore?.()
     }
     const { changes } = turn
     for (const text of strays) if (!state.warnings?.includes(text)) changes.warn(text)
@@ -298,6 +292,16 @@ export class Runs implements Extension {
     if (changes.isDeleted || isEmpty) call.delete()
     this.#perform(call, turn, kept)
     return changes.hasStarted
+  }
+
+  #testChecksOf(id: string): TestChecks {
+    return {
+      newObserver: () => new LateVariables(),
+      advanced: async (changes, live) => {
+        const error = await checkVariables(changes, live)
+        if (error !== undefined) reportMistake(this.#host, id, error)
+      },
+    }
   }
 
   /** A promise of the function's own has been rejected, and nothing waits for it. Each replay does that again. */
@@ -460,11 +464,11 @@ function fatalError(): ActorError {
   return new ActorError('ACTOR_FAILED', text)
 }
 
-function parentsIn(state = '{}'): readonly Parent[] {
+function stateIn(stored = '{}'): RunState {
   try {
-    return decodeValue<Partial<RunState>>(state).parents ?? []
+    return { ...newRunState(), ...decodeValue<Partial<RunState>>(stored) }
   } catch {
     // A state that cannot be read must still be deleted.
-    return []
+    return newRunState()
   }
 }

@@ -4,6 +4,7 @@ import { RunMachine } from '../decisions/run-machine.ts'
 import type { Observer } from '../function/execution.ts'
 import { checkDroppedSignals, checkLateEvents } from '../mistakes/dropped-signals.ts'
 import { load } from '../replay/fitting.ts'
+import { markLosers, unawaitedSteps } from '../replay/losers.ts'
 import { checkReplayable, type LiveRun } from '../replay/replay.ts'
 import type { RunMessage } from '../store/kind.ts'
 
@@ -14,8 +15,6 @@ export interface Turn {
   readonly live: LiveRun | undefined
   /** The function has got an error from one of its calls. */
   readonly hasFailure?: boolean
-  /** It relies on `deprecated-then.ts`. */
-  readonly usesException?: boolean
 }
 
 /** What `withSystem` adds to a turn. */
@@ -49,8 +48,11 @@ export async function takeTurn(
     hasFailure ||= need !== 'load' && 'error' in need.outcome
     checkReplayable(live)
     if (test !== undefined) await test.advanced(changes, live)
-    if (execution.end !== undefined) await checkDroppedSignals(changes, execution)
-    checkLateEvents(changes, execution)
+    if (execution.races.losers.size > 0) await markLosers(changes, live)
+    if (execution.end !== undefined && unawaitedSteps(live).length === 0) {
+      await checkDroppedSignals(changes, execution)
+      checkLateEvents(changes, execution)
+    }
     const report = execution.report()
     need = machine.decide(
       need === 'load'
@@ -58,6 +60,5 @@ export async function takeTurn(
         : { type: 'advanced', report },
     )
   }
-  const { usesException } = execution.races
-  return { changes, live: changes.isFunctionOver ? undefined : live, hasFailure, usesException }
+  return { changes, live: changes.isFunctionOver ? undefined : live, hasFailure }
 }

@@ -167,11 +167,12 @@ t.test('an added wait holds the run, unless it has lost or joins the present wai
   t.match(await (await released('loop', remind, loop)).hold(), held, 'a loop of receives')
 })
 
-t.test('an added child holds the run, though it depends on the clock', async (t) => {
+t.test('an added child holds a run of 0.9.0, though it depends on the clock', async (t) => {
   const launch = Date.now() - 1000
   const run = await released('signal', (run, id) => {
     if (Date.now() >= launch) void run.child('pack', other, 1, { id })
   })
+  delete run.state.rules
   t.match(await run.hold(), { message: /adds the child 'pack'/ })
 })
 
@@ -257,13 +258,14 @@ t.test('unchanged code is not held for the sends that a full journal has refused
   t.match(await run.signal('end'), { tells: [], result: { value: 'rejected' } })
 })
 
-t.test('unchanged code whose send depends on the clock warns, and sends nothing', async (t) => {
+t.test('a run of 0.9.0 whose send depends on the clock warns, and sends nothing', async (t) => {
   let due = Number.POSITIVE_INFINITY
   const run = storedRun(async function () {
     this.on('renew', () => void (Date.now() >= due && start(this, 'late')))
     await this.receive('end')
   })
   await run.start()
+  delete run.state.rules
   await run.signal('renew')
   due = Date.now()
   t.same(targets(await run.signal('wake')), [])
@@ -285,6 +287,7 @@ t.test('nor is it held if its send depends on the weekday', async (t) => {
     })
     run.advance(then)
     await run.start()
+    delete run.state.rules
     await run.signal('renew')
     isReplay = true
     t.same(targets(await run.signal('wake')), [])

@@ -5,9 +5,18 @@ import { summaryOf } from '../../messages/outcomes.ts'
 import { canonicalHash } from '../../state/fingerprint.ts'
 import { isPlainObject } from '../../state/storable.ts'
 import { decodeValue } from '../../state/values.ts'
-import { type Call, callId, type Origin, targetOf } from '../function/calls.ts'
+import { type Call, callId, type Origin, signalsOf, targetOf } from '../function/calls.ts'
 import type { Execution } from '../function/execution.ts'
-import type { Digest, Draws, Entry, Handled, Outcome, ValueTexts } from '../store/records.ts'
+import type {
+  Digest,
+  Draws,
+  Entry,
+  Handled,
+  Outcome,
+  RunState,
+  ValueTexts,
+} from '../store/records.ts'
+import type { OpenEntries } from './open-entries.ts'
 import { type Change, changeOf, changesOf, detailOf, NO_VALUE, patternOf } from './value-changes.ts'
 import {
   bothValues,
@@ -34,6 +43,7 @@ export interface Difference {
     | 'pastSend'
     | 'pastCall'
     | 'unclearSend'
+    | 'lostReceive'
     | 'end'
   readonly entry: Entry | undefined
   /** The field of a value, the method of a draw, or the name and the place of calls in the past. */
@@ -201,7 +211,8 @@ export function compareDraws(
     const [before, count] = [stored === 0 ? 0 : stored[method], now?.[method] ?? 0]
     if (before === count) return []
     const cause = `This code calls this.${method}() ${count > before ? 'more' : 'less'} often, which changes values that the run has drawn`
-    const detail = `${count} calls in place of ${before}${entry ? ` before ${nameOf(entry)}` : ''}`
+    const also = method === 'uuid' ? ', with those of randomUUID()' : ''
+    const detail = `${count} calls in place of ${before}${entry ? ` before ${nameOf(entry)}` : ''}${also}`
     return [{ kind: 'draws', entry, field: method, found: `${method} ${count}`, cause, detail }]
   })
 }
@@ -229,6 +240,23 @@ export function compareAddedCalls(
     return [
       { kind: 'addedCall', entry, cause, detail: 'if the run goes on, it makes the last one' },
     ]
+  })
+}
+
+/**
+ * For a run without `rules`. Up to 0.9.0, a receive went on after a lost race if its `then` assigned to a variable. The
+ * stored state then lists it among what the run waits for. If another receive waits too, that one
+ * gets the signal anyway.
+ */
+export function compareLostReceives(state: RunState, open: OpenEntries): Difference[] {
+  const isListedOnly = (signal: string): boolean =>
+    !open.isReceiving(signal) &&
+    state.open.some(({ type, name }) => type === 'receive' && name === signal)
+  return [...open.all.values()].flatMap(({ entry, call }): Difference[] => {
+    if (!call.hasLost || !call.hasCallback || !signalsOf(call).some(isListedOnly)) return []
+    const cause = `The run waits for the then() of ${nameOf(entry)}, which has lost a race and so would never run`
+    const detail = 'pass the receive itself to the race, and call its then() beside that'
+    return [{ kind: 'lostReceive', entry, cause, detail }]
   })
 }
 

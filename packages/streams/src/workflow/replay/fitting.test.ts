@@ -50,6 +50,11 @@ const coded = (code: string) => refusing(() => Object.assign(new Error('no'), { 
 const asked = async (run: StoredRun) => {
   for (const value of [50, 2]) await run.send('request', 'add', { value }, null)
 }
+/** As a run of 0.9.0, whose function has the real time and chance. */
+const askedEarlier = async (run: StoredRun) => {
+  delete run.state.rules
+  await asked(run)
+}
 const signalled = async (run: StoredRun) => void (await run.signal('add', 50))
 const steps =
   (...names: string[]): Code =>
@@ -161,7 +166,7 @@ t.test('edits that change nothing which has left the run hold nothing', async (t
     t.equal(await (await released(before, after, prepare)).hold(), undefined, name)
 })
 
-t.test('a value that differs in each replay gives a warning, as programs rely on it', async (t) => {
+t.test('in a run of 0.9.0, a value that differs in each replay gives a warning', async (t) => {
   for (const value of [
     () => Date.now(),
     () => new Date(),
@@ -169,7 +174,7 @@ t.test('a value that differs in each replay gives a warning, as programs rely on
     () => crypto.randomUUID(),
   ]) {
     const code: Code = (run) => run.on('add', () => ({ at: value() }))
-    const run = await released(code, code, asked)
+    const run = await released(code, code, askedEarlier)
     // The clock may not have moved yet.
     for (const since = Date.now(); Date.now() === since; );
     t.equal(await run.hold(), undefined)
@@ -189,7 +194,7 @@ t.test(
     for (const answer of Array.from({ length: 10 }, () => answers).flat()) {
       isOver = false
       const code: Code = (run) => run.on('add', answer)
-      const run = await released(code, code, asked)
+      const run = await released(code, code, askedEarlier)
       isOver = true
       t.equal(await run.hold(), undefined)
     }
@@ -242,7 +247,7 @@ t.test('a time in one field hides no other difference', async (t) => {
     (it: number): Code =>
     (run) =>
       run.on('add', () => ({ total: it, at: Date.now() }))
-  const run = await released(total(52), total(0), asked)
+  const run = await released(total(52), total(0), askedEarlier)
   t.match((await run.hold())?.message, /the field 'total': 0 in place of 52/)
 })
 

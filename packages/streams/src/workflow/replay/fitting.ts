@@ -5,18 +5,14 @@ import { hashOf } from '../../state/byte-strings.ts'
 import type { Changes } from '../decisions/changes.ts'
 import { abandon } from '../decisions/lifecycle.ts'
 import { handlerAbandoned, isUnanswered } from '../decisions/signals.ts'
-import {
-  DISTORTIONS,
-  type Distortion,
-  UPTIME_DISTORTIONS,
-  watchChance,
-} from '../function/chance.ts'
+import { DISTORTIONS, type Distortion, watchUptime } from '../function/chance.ts'
 import type { Observer } from '../function/execution.ts'
 import type { Draws, Entry, RunState } from '../store/records.ts'
 import { acceptedAhead, differenceIdOf, removeOwnKeys } from './acceptance.ts'
 import type { Past } from './added-calls.ts'
 import {
   compareAddedCalls,
+  compareLostReceives,
   type Difference,
   isOfValue,
   type Likeness,
@@ -67,6 +63,7 @@ export async function fit(changes: Changes, failedAt?: number, observer?: Observ
   const differences = all.filter((it) => !excused.has(it))
   const added = [...(past.likeness === 'number' ? skipped : []), ...execution.calls.values()]
   differences.push(...compareAddedCalls(added, entries, isRetried, all))
+  if (state.rules === undefined) differences.push(...compareLostReceives(state, replayed.open))
   if (state.endedAfter !== undefined && end === undefined) {
     const cause = 'The function has ended, but this code goes on'
     differences.push({ kind: 'end', entry: undefined, cause })
@@ -248,8 +245,8 @@ function accept(changes: Changes, difference: Difference): void {
 }
 
 /**
- * A value that is made of the clock or of chance differs in each replay, also with unchanged code. Released programs
- * send such values, so they get a warning. Replays with other times and numbers tell them from what code has changed.
+ * A value that is made of a real clock or of real chance differs in each replay, also with unchanged code. Stored runs
+ * have sent such values, so they get a warning. Replays with other times and numbers tell them from changed code.
  */
 async function ofChance(
   changes: Changes,
@@ -262,12 +259,12 @@ async function ofChance(
   // The clock as it was, for a send that depends on the weekday or the like.
   const times = values.flatMap(({ at }) => at ?? []).slice(0, FORMER_TIMES_MAX)
   const former = times.map((at): Distortion => ['clock', () => at])
-  for (const [source, distorted] of [...DISTORTIONS, ...UPTIME_DISTORTIONS, ...former]) {
+  for (const [source, distorted] of [...DISTORTIONS, ...former]) {
     if (varying.size === values.length) break
     let reads = 0
     const distort = (its: string, real: number): number =>
       its === source && reads < DISTORTED_MAX ? distorted(real, reads++) : real
-    const restore = watchChance()
+    const restore = watchUptime()
     const again = await replay(changes.run.settings, storedRunOf(changes), {
       distort,
       past,
@@ -298,7 +295,7 @@ function misfitError(differences: readonly Difference[], isAcceptable: boolean):
     isAcceptable && "If that is harmless, 'actorlog workflow accept' lets the run go on.",
     differences.every(isOfValue)
       ? 'If the code has not changed, the value comes from a variable that a step sets, or from the module or the process, such as process.pid: let a step return it.'
-      : 'If the code has not changed, its way depends on something that is not stored, such as Date.now(): use this.now, or a step.',
+      : 'If the code has not changed, its way depends on something that is not stored, such as process.env: let a step return it.',
   ]
   const error = invalid(sentences.filter(Boolean).join(' '))
   return first?.error === undefined ? error : Object.assign(error, { cause: first.error })

@@ -27,6 +27,8 @@ import { encodeValue } from '../../state/values.ts'
 
 /** A release holds the runs that are stored in a later format than its own. */
 export const FORMAT_VERSION = 1
+/** See `rules` of `RunState`. */
+export const RULES = 2
 export const RUNNABLE = 'r:'
 export const LATER_KEYS = 'a:'
 
@@ -70,7 +72,7 @@ export interface Parent extends RunAddress {
   readonly isStarter?: boolean
 }
 
-/** How often the function has called `this.random()` and `this.uuid()`. */
+/** How often the function has called `this.random()`, and `this.uuid()` or `randomUUID()`. */
 export interface Draws {
   readonly random: number
   readonly uuid: number
@@ -210,6 +212,11 @@ export interface RunState {
   token: string
   /** The user's `version` at its start. */
   version: number
+  /**
+   * The function has its own `Date`, `Math.random` and `randomUUID`, and the receive of a lost async function waits.
+   * Absent if 0.9.0 or an earlier release has begun the journal, which would then be read in another way.
+   */
+  rules?: typeof RULES | undefined
   startedAt: number | null
   endedAt: number | null
   error: string | null
@@ -247,6 +254,8 @@ export interface RunState {
    * of a new series, or they would repeat earlier values.
    */
   redrawn?: { readonly token: string; readonly after: readonly number[] }
+  /** Of a failed run: what `awaitsRetry` has found. */
+  awaitsRetry?: boolean
   /** The serial of the signal that has started the run, with `startOn`. */
   startedBy?: number
   progress?: unknown

@@ -2,6 +2,7 @@
 import { codeOf, unpackThrown } from '@actorlog/runtime/actors'
 import type { Hold } from '../../entity/store/records.ts'
 import { summaryOf } from '../../messages/outcomes.ts'
+import { waitingSignalText } from '../decisions/failed-runs.ts'
 import type { Entry, RunState, WorkflowAttemptError, WorkflowStepType } from '../store/records.ts'
 
 /**
@@ -109,17 +110,20 @@ export function describeRun(
     stepCount: state.entries,
     waitingFor: state.open,
     progress: state.progress,
-    warnings: [...(state.warnings ?? []), ...leftSignalWarnings(state)],
+    warnings: [...(state.warnings ?? []), ...leftSignalWarnings(workflow, id, state)],
     signals: state.signals.map(({ name, at }) => ({ name, at })),
   }
 }
 
 /** They last for as long as the signal waits, since the function may yet ask for it again. */
-function leftSignalWarnings({ signals, endedAt }: RunState): string[] {
+function leftSignalWarnings(workflow: string, id: string, state: RunState): string[] {
+  const { signals, endedAt, status, awaitsRetry } = state
+  if (status === 'failed' && awaitsRetry && signals[0] !== undefined)
+    return [waitingSignalText(workflow, id, signals[0].name)]
   const names = new Set(signals.flatMap(({ name, isLeft }) => (isLeft && !endedAt ? name : [])))
   return [...names].map(
     (name) =>
-      `The signal '${name}' waits: its receive has lost a race, so the callback of that receive does not run. To act on the signal whenever it comes, use this.on('${name}', …).`,
+      `The signal '${name}' waits: its receive has lost a race, so the code behind that receive does not run. To act on the signal whenever it comes, use this.on('${name}', …).`,
   )
 }
 

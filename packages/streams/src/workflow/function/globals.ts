@@ -1,0 +1,57 @@
+// Gives a workflow's function its own `Date`, `Math.random` and `randomUUID`. Only the asynchronous context tells the
+// function from other code, which gets the real values.
+import crypto from 'node:crypto'
+import nodeModule from 'node:module'
+import { PROCESS_DATE } from '@actorlog/node-ports'
+import { overriding } from './overrides.ts'
+import { type ChanceSource, currentRaces } from './waits.ts'
+
+/** By the `Date` that each stands for, as a test may have its own. */
+const dates = new WeakMap<DateConstructor, DateConstructor>()
+let hasReplacedUuid = false
+
+/** Until its result is called. So code outside workflows pays nothing, and finds the globals as it has left them. */
+export const replaceDateAndRandom: () => () => void = overriding([
+  [Math, 'random', (random: () => number) => () => read('random', random)],
+  [globalThis, 'Date', dateFor],
+  // For code that tests `value.constructor === Date`.
+  [Date.prototype, 'constructor', dateFor],
+])
+
+/** For good, since a named import follows only `syncBuiltinESMExports`, which is slow. */
+export function replaceRandomUuid(): void {
+  if (hasReplacedUuid) return
+  hasReplacedUuid = true
+  for (const owner of [crypto, crypto.webcrypto]) {
+    const real = owner.randomUUID
+    const randomUUID = (...args: unknown[]): string =>
+      currentRaces.getStore()?.replayed?.uuid?.() ?? Reflect.apply(real, owner, args)
+    Reflect.set(owner, 'randomUUID', randomUUID)
+  }
+  // Not every runtime has it.
+  nodeModule.syncBuiltinESMExports?.()
+}
+
+/** The value that the running code gets. */
+export function read(source: ChanceSource, real: () => number): number {
+  const races = currentRaces.getStore()
+  if (races === undefined) return real()
+  const replayed = races.replayed?.[source]
+  if (replayed !== undefined) return replayed()
+  races.hasReadChance = true
+  return races.distort?.(source, real()) ?? real()
+}
+
+function dateFor(real: DateConstructor): DateConstructor {
+  const known = dates.get(real)
+  if (known !== undefined) return known
+  const now = (): number => read('clock', () => real.now())
+  const date = new Proxy(real, {
+    get: (_, key) => (key === 'now' ? now : key === PROCESS_DATE ? real : Reflect.get(real, key)),
+    apply: () => new real(now()).toString(),
+    construct: (_, args, target) =>
+      Reflect.construct(real, args.length > 0 ? args : [now()], target),
+  })
+  dates.set(real, date).set(date, date)
+  return date
+}
