@@ -159,3 +159,24 @@ for (const hasUnmatched of [true, false])
       })
     },
   )
+
+t.test('a record that is late for one partner still joins the others', (t) => {
+  warningsOf(t)
+  const paid = processor('counter', {
+    input: [Views, Others],
+    timestamp,
+    window: { within: '1m' },
+    join({ key, value }, payment) {
+      this.send(Results, { key, value: `${value} is paid at ${payment.value}` })
+    },
+    unmatched({ key, value }) {
+      this.send(Results, { key, value: `${value} is unpaid` })
+    },
+  })
+  return runSystemTest({ ...options, run: [paid] }, async (test) => {
+    await send(test, [0, 100])
+    await send(test, [50], Others)
+    t.same(await valuesOf(test, Results), ['0 is unpaid', '100 is paid at 50'])
+    t.same(await valuesOf(test, DeadLetters), [50])
+  })
+})

@@ -33,7 +33,9 @@ export function callInNewContext(
 }
 
 /**
- * The async id of the latest `callInNewContext`. It is the trigger id of each callback that the handler itself has set.
+ * The async id of the latest `callInNewContext`. It is the trigger id of the timers and requests that the handler
+ * itself has made, but not of those that follow from them, as in a stream. Following those would slow down every
+ * promise.
  */
 export function asyncIdOfLatestCall(): number {
   return latestCallId

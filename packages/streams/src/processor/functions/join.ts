@@ -3,7 +3,7 @@
 // The records of one key and time share a slot, or several if they are many. Its window is that time alone while a
 // partner can come in order. Then `unmatched` is called, and the window is extended by `within`: so a record that is
 // not late finds all its partners. A record whose partner has gone to `unmatched` is late, or that partner would have
-// two results.
+// two results. It still joins its other partners.
 
 import { type FetchedRecord, textDecoderOf } from '@actorlog/client'
 import { isThenable } from '@actorlog/runtime/actors'
@@ -48,18 +48,38 @@ export function joinRecord(
   windowing: SessionWindowing,
 ): unknown {
   const { step, record, time } = handled
-  const { key, raw, skippedPairs } = step
+  const { key, raw, closedUpTo } = step
+  const { unmatched } = keyed.settings.steps
+  // Records without a key have nothing in common.
+  if (key === null) return unmatched?.call(context, record)
+  const partners = partnersOf(keyed.state, { key, time, topic: raw.topic }, windowing)
+  const isMissed = (partner: Partner): boolean =>
+    !partner.entry.isMatched && limitOf(windowing, windowOf(partner)) <= closedUpTo
+  const join = (open: readonly Partner[]): unknown =>
+    joinWith(keyed, context, handled, windowing, key, open)
+  if (unmatched === undefined || !partners.some(isMissed)) return join(partners)
+  const late = keyed.late(context, handled, partners.filter(isMissed).map(windowOf))
+  const open = partners.filter((partner) => !isMissed(partner))
+  return open.length === 0 ? late : context.next(late, () => join(open))
+}
+
+function windowOf({ time }: Partner): TimeWindow {
+  return { start: time, end: time }
+}
+
+function joinWith(
+  keyed: KeyedSteps,
+  context: StepContext,
+  { step, record, time }: Handled,
+  windowing: SessionWindowing,
+  key: string,
+  partners: readonly Partner[],
+): unknown {
+  const { raw, skippedPairs } = step
   const { state, settings } = keyed
   const { steps, inputs } = settings
-  // Records without a key have nothing in common.
-  if (key === null) return steps.unmatched?.call(context, record)
   const marksPartners = steps.unmatched !== undefined
-  const partners = partnersOf(state, { key, time, topic: raw.topic }, windowing)
   const unmarked = marksPartners ? partners.filter(({ entry }) => !entry.isMatched) : NO_PARTNERS
-  for (const { time: start } of unmarked) {
-    const window = { start, end: start }
-    if (limitOf(windowing, window) <= step.closedUpTo) return keyed.late(context, handled, [window])
-  }
   for (const { slot, kept, entry } of unmarked) {
     entry.isMatched = true
     state.put(slot, kept)
