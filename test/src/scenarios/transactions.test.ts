@@ -168,7 +168,8 @@ async function checkTransactions(t: Test, client: Connected): Promise<void> {
     await t.rejects(admin.abortTransaction({ ...at, startOffset: 5n }), {
       code: 'INVALID_ARGUMENT',
     })
-    await admin.abortTransaction({ ...at, startOffset: 0n })
+    await t.rejects(admin.abortTransaction({ ...at, startOffset: 0n }), /does not hang/)
+    await admin.abortTransaction({ ...at, startOffset: 0n }, { force: true })
     t.equal((await admin.describeProducers([at]))[0]?.transactionStartOffset, undefined)
     await admin.abortTransaction(name)
     await t.rejects(tx.commit(), { code: 'PRODUCER_FENCED' })

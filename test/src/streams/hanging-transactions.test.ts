@@ -12,7 +12,7 @@ const KIND = 'entity.account'
 const INBOX = `${KIND}.inbox`
 const CHANGELOG = `${KIND}.changelog`
 const OFFSETS = '__consumer_offsets'
-const [PRODUCE, END_TXN, WRITE_MARKERS, DESCRIBE_PRODUCERS] = [0, 26, 27, 61]
+const [PRODUCE, FETCH, END_TXN, WRITE_MARKERS, DESCRIBE_PRODUCERS] = [0, 1, 26, 27, 61]
 
 const AUTHORIZER = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
@@ -223,23 +223,27 @@ for (const [topics, mayAlter] of [[INBOX, 'ledger'], [CHANGELOG], ALL].flatMap((
     },
   )
 
-t.test('after a lost connection, no abort ends a commit that hangs', async (t) => {
-  const { run, pass, cluster, owner, process, skip, ledger } = await stage(t)
-  const { ref, network } = await owner()
-  skip(['ledger'])
-  await run(ref('a').ask.pay())
-  await pass(200)
-  await run(cluster.kill(1))
-  await run(cluster.restart(1))
-  cutAtCommit(network, 'before')
-  await run(ref('a').tell.pay())
-  await pass(3000)
-  t.ok(network.isCut)
-  const next = await process()
-  t.match(await run(next.ref('a').ask.read()), { paid: 2 })
-  await pass(1000)
-  t.strictSame(await ledger(), ['1', '2'])
-})
+for (const mayAlter of [true, false])
+  t.test(
+    `after a lost connection, no abort ends a commit that hangs${mayAlter ? '' : ', without Alter'}`,
+    async (t) => {
+      const { run, pass, cluster, owner, process, skip, ledger } = await stage(t, { mayAlter })
+      const { ref, network } = await owner()
+      skip(['ledger'])
+      await run(ref('a').ask.pay())
+      await pass(200)
+      await run(cluster.kill(1))
+      await run(cluster.restart(1))
+      cutAtCommit(network, 'before')
+      await run(ref('a').tell.pay())
+      await pass(mayAlter ? 3000 : 20_000)
+      t.ok(network.isCut)
+      const next = await process()
+      t.match(await run(next.ref('a').ask.read()), { paid: 2 })
+      await pass(1000)
+      t.strictSame(await ledger(), ['1', '2'])
+    },
+  )
 
 t.test('an abort at the timeout is finished by the next owner', async (t) => {
   const { run, pass, owner, process, skip, skipped, reports } = await stage(t)
@@ -386,4 +390,156 @@ t.test('without a skip, commits ask for no producers and write no markers', asyn
     [PRODUCE, WRITE_MARKERS, DESCRIBE_PRODUCERS].map((key) => keys.has(key)),
     [true, false, false],
   )
+})
+
+t.test('without Alter, no abort of the next owner ends a commit that hangs', async (t) => {
+  const { run, pass, owner, process, skip, ledger } = await stage(t, { mayAlter: false })
+  const { ref, network } = await owner()
+  cutAtCommit(network, 'after')
+  skip(['ledger'], true, () => network.isCut)
+  await run(ref('a').tell.pay())
+  await pass(1000)
+  const second = await process()
+  await run(second.ref('a').tell.pay())
+  second.network.cutsAfter = (request) => keyOf(request) === PRODUCE && request.includes('ledger')
+  await pass(20_000)
+  t.ok(second.network.isCut)
+  const third = await process()
+  t.match(await run(third.ref('a').ask.read()), { paid: 2 })
+  await pass(15_000)
+  t.strictSame(await ledger(), ['1', '2'])
+})
+
+const WITH_ACLS = { properties: AUTHORIZER }
+const NO_READ = {
+  principal: 'User:*',
+  resourceType: 'topic',
+  resourceName: 'ledger',
+  operation: 'write',
+} as const
+const ON_ID = {
+  principal: 'User:*',
+  resourceType: 'transactional-id',
+  resourceName: 'import',
+} as const
+const NO_DESCRIBE = [
+  { ...ON_ID, operation: 'write' },
+  { ...ON_ID, operation: 'describe', permission: 'deny' },
+] as const
+const [INVALID_REQUEST, UNSUPPORTED_VERSION, TOPIC_REFUSED, CLUSTER_REFUSED] = [42, 35, 29, 31]
+
+/** Replaces an error code for partition 0 in the answers to DescribeProducers and WriteTxnMarkers. */
+function replaceCode(network: Network, topic: string, from: number, to: number) {
+  const answer = Buffer.concat([Buffer.from(topic), Buffer.of(2, 0, 0, 0, 0, 0, from)])
+  network.rewrites = (received) => {
+    const at = received.indexOf(answer)
+    if (at >= 0) received[at + answer.length - 1] = to
+  }
+}
+
+/** A live transaction in the ledger, whose id no client may describe from now on. */
+async function hiddenTransaction({ run, client }: Awaited<ReturnType<typeof stage>>) {
+  const producer = client.producer({ transactionalId: 'import', transactionTimeout: '10m' })
+  const transaction = await run(producer.transaction())
+  await run(transaction.send('ledger', { value: 'x' }))
+  await run(client.admin.createAcls(NO_DESCRIBE))
+  return transaction
+}
+
+t.test('a transaction that may be live is reported so, and ended only by force', async (t) => {
+  const staged = await stage(t, WITH_ACLS)
+  const { run, pass, client, open, reports } = staged
+  await hiddenTransaction(staged)
+  const consumer = client.consumer({
+    topics: 'ledger',
+    from: 'earliest',
+    isolation: 'read_committed',
+  })
+  const first = consumer[Symbol.asyncIterator]().next()
+  await pass(55_000)
+  t.match(reports, [
+    { message: /may be live, if this client lacks Describe .*actorlog txn commit/ },
+  ])
+  const place = { topic: 'ledger', partition: 0, startOffset: 0n }
+  await t.rejects(run(client.admin.commitTransaction(place)), /may be live/)
+  await t.rejects(run(client.admin.abortTransaction(place)), /may be live/)
+  t.strictSame(await open('ledger'), [0n])
+  await run(client.admin.commitTransaction(place, { force: true }))
+  t.equal(`${(await run(first)).value?.value}`, 'x')
+})
+
+t.test('an output without Read leaves the inbox guarded', async (t) => {
+  const { run, pass, client, owner, process, skip, skipped } = await stage(t, WITH_ACLS)
+  await run(client.admin.createAcls([NO_READ, { ...NO_READ, operation: 'describe-configs' }]))
+  const { ref, network } = await owner()
+  cutAtCommit(network, 'before')
+  skip([INBOX], false)
+  await run(ref('a').tell.pay())
+  const next = await process()
+  await pass(25_000)
+  t.strictSame(skipped, [INBOX])
+  t.match(await run(next.ref('b').ask.read()), { credits: 1 })
+})
+
+t.test(
+  'a foreign transaction that goes on writing costs one search of the changelog',
+  async (t) => {
+    const staged = await stage(t, WITH_ACLS)
+    const { run, pass, owner } = staged
+    const { ref, network } = await owner()
+    const transaction = await hiddenTransaction(staged)
+    let searches = 0
+    network.drops = (request) => {
+      if (keyOf(request) === FETCH && request.includes(CHANGELOG)) searches++
+      return false
+    }
+    await run(ref('a').ask.pay())
+    for (let count = 0; count < 6; count++) {
+      await run(transaction.send('ledger', { value: 'x' }))
+      await pass(5000)
+    }
+    t.equal(searches, 1)
+  },
+)
+
+t.test('a search of the changelog that never ends does not hold back the report', async (t) => {
+  const staged = await stage(t, WITH_ACLS)
+  const { run, pass, owner, reports } = staged
+  const { ref, network } = await owner()
+  await hiddenTransaction(staged)
+  await run(ref('a').ask.pay())
+  // NOT_LEADER_OR_FOLLOWER, for ListOffsets too.
+  replaceCode(network, CHANGELOG, 0, 6)
+  await pass(60_000)
+  t.match(reports, [{ topic: 'ledger', offset: 0n }])
+})
+
+for (const [name, code] of Object.entries({ INVALID_REQUEST, UNSUPPORTED_VERSION }))
+  t.test(`${name} for DescribeProducers stops no owner, and a wait is reported`, async (t) => {
+    const { run, pass, client, owner, process, skip, reports } = await stage(t, WITH_ACLS)
+    await run(client.admin.createAcls([NO_READ, { ...NO_READ, operation: 'describe-configs' }]))
+    await run((await owner()).actors.close())
+    const { ref, network } = await process()
+    replaceCode(network, 'ledger', TOPIC_REFUSED, code)
+    skip(['ledger'])
+    t.equal(await run(ref('a').ask.pay()), 1)
+    await pass(60_000)
+    t.match(reports, [{ topic: 'ledger', offset: 0n, message: containing(name) }])
+  })
+
+t.test('a marker that is refused for another reason is not blamed on Alter', async (t) => {
+  const { run, pass, process, skip, reports } = await stage(t, { mayAlter: false })
+  const first = await process({ runs: false })
+  await run((await run(first.actors.spawn(tally, 'b'))).ask.add())
+  const ref = await run(first.actors.spawn(tally, 'a'))
+  await pass(100)
+  skip(['tallies'])
+  await run(ref.ask.add())
+  const { actors, network } = await process({ runs: false })
+  replaceCode(network, 'tallies', CLUSTER_REFUSED, INVALID_REQUEST)
+  const spawned = actors.spawn(tally, 'b')
+  await pass(20_000)
+  t.match(reports, [{ outcome: 'commit', message: /marker with INVALID_REQUEST$/ }])
+  await run(ref.ask.add())
+  await run(spawned)
 })

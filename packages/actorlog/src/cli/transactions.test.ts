@@ -58,6 +58,9 @@ t.test('txn lists, describes and aborts', async (t) => {
   t.equal((await run('txn', 'abort', '-t', 'open', '-p', '0', '--start-offset', '1')).code, 2)
   const alive = await run('txn', 'commit', '-t', 'open', '-p', '0', '--start-offset', '0')
   t.match(alive, { code: 2, stderr: /does not hang: its coordinator will end it/ })
+  const place = ['-t', 'open', '-p', '0', '--start-offset', '0']
+  t.match(await run('txn', 'abort', ...place), { code: 2, stderr: /does not hang/ })
+  t.match(await run('txn', 'abort', ...place, '--force'), { code: 0, stdout: /aborted the/ })
   t.equal((await run('txn', 'commit', '-t', 'open')).code, 2)
   t.match((await run('txn', 'abort', 'stuck')).stdout, /its producer is fenced/)
   t.equal(await read('open', '--read-committed'), 'behind,')

@@ -47,7 +47,10 @@ export async function hangingTransactions(
   return suspects.filter((it) => still.some((each) => isSameTransaction(each, it)))
 }
 
-/** Throws if the transaction that starts at this offset is one that its coordinator will end. */
+/**
+ * Throws unless its coordinator shows that it will not end the transaction that starts at this offset. No age shows
+ * that: the time of a last write is the timestamp of a record, which its producer chooses.
+ */
 export async function expectHanging(
   calls: Calls,
   { topic, partition, startOffset }: TopicPartition & { readonly startOffset: bigint },
@@ -55,7 +58,14 @@ export async function expectHanging(
   const place = { topic, partition }
   const startsThere = (it: OpenTransaction): boolean =>
     it.transactionStartOffset === BigInt(startOffset)
-  if ((await hangingTransactions(calls, place)).some(startsThere)) return
+  const hanging = (await hangingTransactions(calls, place)).find(startsThere)
+  if (hanging?.coordinated !== undefined) return
+  if (hanging !== undefined) {
+    const message = `${topic}-${partition}: the transaction at offset ${startOffset} may be live, as no coordinator names producer ${hanging.producerId} to this client`
+    const hint =
+      'use a principal with Describe on all transactional ids. If it is refused too, the id has expired: add --force, or { force: true }'
+    throw new ActorlogError('INVALID_ARGUMENT', message, { ...place, hint })
+  }
   const isOpen = (await openTransactions(calls, [place])).some(startsThere)
   const why = isOpen
     ? `the transaction at offset ${startOffset} does not hang: its coordinator will end it`

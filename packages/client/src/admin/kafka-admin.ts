@@ -406,22 +406,23 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
 
   async abortTransaction(
     transaction: string | (TopicPartition & { readonly startOffset: bigint }),
-    options: CallOptions = {},
+    options: CallOptions & { readonly force?: boolean } = {},
   ): Promise<void> {
     if (typeof transaction !== 'string')
       expectFields('abortTransaction', transaction, ['topic', 'partition', 'startOffset'])
-    const calls = this.#destructive('abortTransaction', options)
-    if (typeof transaction === 'string') await abortById(calls, transaction)
-    else await endInPartition(calls, transaction, 'abort')
+    const calls = this.#destructive('abortTransaction', options, { force: true })
+    if (typeof transaction === 'string') return await abortById(calls, transaction)
+    if (options.force !== true) await expectHanging(calls, transaction)
+    await endInPartition(calls, transaction, 'abort')
   }
 
   async commitTransaction(
     transaction: TopicPartition & { readonly startOffset: bigint },
-    options: CallOptions = {},
+    options: CallOptions & { readonly force?: boolean } = {},
   ): Promise<void> {
     expectFields('commitTransaction', transaction, ['topic', 'partition', 'startOffset'])
-    const calls = this.#destructive('commitTransaction', options)
-    await expectHanging(calls, transaction)
+    const calls = this.#destructive('commitTransaction', options, { force: true })
+    if (options.force !== true) await expectHanging(calls, transaction)
     await endInPartition(calls, transaction, 'commit')
   }
 

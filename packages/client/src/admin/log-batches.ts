@@ -1,8 +1,7 @@
 // Reads which producer has written each batch of a partition, and the markers that end transactions.
 
-import { RecordBatch, stepBatch } from '@actorlog/records'
+import { RecordBatch, readEndTransactionMarker, stepBatch } from '@actorlog/records'
 import type { TopicPartition } from '../consumer/consumer.ts'
-import { isAbortMarker } from '../consumer/fetched-chunk.ts'
 import { askLeaders } from '../wire/leader-calls.ts'
 import type { Calls } from './calls.ts'
 import { type FetchedSpan, fetchSpans } from './record-spans.ts'
@@ -17,7 +16,8 @@ export interface LogBatch {
   readonly from: number
   readonly to: number
   readonly isTransactional: boolean
-  readonly marker: MarkerType | undefined
+  /** 'emptied': compaction has kept only the header of the marker. */
+  readonly marker: MarkerType | 'emptied' | undefined
 }
 
 /** What one Fetch has returned. `end` is the offset after all its batches. */
@@ -54,7 +54,7 @@ export async function fetchBatches(
   }
 }
 
-function markerAt(bytes: Uint8Array, at: number): MarkerType | undefined {
+function markerAt(bytes: Uint8Array, at: number): LogBatch['marker'] {
   if (!RecordBatch.isControl(bytes, at)) return undefined
-  return isAbortMarker(bytes, at) ? 'abort' : 'commit'
+  return readEndTransactionMarker(bytes, at)?.type ?? 'emptied'
 }

@@ -74,7 +74,7 @@ export interface TransactionAdmin {
    * Aborts the open transaction of a transactional id, if there is one, and fences its producer.
    *
    * Given a partition and the offset at which a transaction starts, aborts it in that partition alone. That is for a
-   * transaction that no coordinator knows; any other would lose its atomicity.
+   * hanging transaction. It refuses one that may be live, which would lose its atomicity.
    */
   abortTransaction(
     transaction:
@@ -83,17 +83,23 @@ export interface TransactionAdmin {
           /** The first offset of the transaction in that partition. */
           readonly startOffset: bigint
         }),
-    options?: CallOptions,
+    options?: CallOptions & {
+      /** Ends the transaction in that partition even if it may be live. */
+      readonly force?: boolean
+    },
   ): Promise<void>
   /**
    * Commits a hanging transaction in one partition, where its coordinator has skipped the marker. Use it only for one
-   * that is known to be committed. It refuses a transaction that its coordinator will still end.
+   * that is known to be committed. It refuses a transaction that may be live.
    */
   commitTransaction(
     transaction: TopicPartition & {
       /** The first offset of the transaction in that partition. */
       readonly startOffset: bigint
     },
-    options?: CallOptions,
+    options?: CallOptions & {
+      /** Ends the transaction in that partition even if it may be live. */
+      readonly force?: boolean
+    },
   ): Promise<void>
 }

@@ -32,7 +32,7 @@ const abortMarker = 0
 const dateMsMax = 8.64e15
 
 /** Whether the control batch at `at` aborts a transaction. */
-export function isAbortMarker(bytes: Uint8Array, at: number): boolean {
+function isAbortMarker(bytes: Uint8Array, at: number): boolean {
   const marker = new RecordCursor()
   if (!marker.open(bytes, at) || !marker.next()) return false
   // int16 version, int16 type

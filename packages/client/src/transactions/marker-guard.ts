@@ -12,7 +12,7 @@ import { ActorlogError } from '../errors.ts'
 import { isRetriable } from '../retry.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { CommitWatch, type WatchedCommits } from './commit-watch.ts'
-import { type Evidence, MarkerRepair } from './marker-repair.ts'
+import { type Evidence, MarkerRepair, type OwedMarker } from './marker-repair.ts'
 import type { TransactionSession } from './session.ts'
 import { addFinisher } from './stable-offset-watch.ts'
 
@@ -50,8 +50,6 @@ export class MarkerGuard {
   #current = new Set<Written>()
   readonly #toCheck: Written[] = []
   #checkMs = checkMs.first
-  /** To be settled between two transactions. */
-  readonly #owed = new Map<string, TopicPartition>()
   #watch: CommitWatch | undefined
   readonly #closed = new AbortController()
   readonly #removeFinisher: () => void
@@ -71,14 +69,14 @@ export class MarkerGuard {
       const result = await this.#repair.finish(calls, hanging)
       if (result !== 'between-transactions') return result
       const { topic, partition } = hanging
-      this.#owed.set(placeOf(hanging), { topic, partition })
+      this.#evidence.owed.set(placeOf(hanging), { topic, partition })
       producer.prepare()
       return 'finished'
     })
   }
 
   get owesMarkers(): boolean {
-    return this.#owed.size > 0
+    return this.#evidence.owed.size > 0
   }
 
   /** Before the markers of a take-over, which would commit whatever the last owner has left open there. */
@@ -87,16 +85,14 @@ export class MarkerGuard {
     const { predecessor } = this.#session
     if (predecessor) this.#evidence.predecessor = predecessor
     if (predecessor !== false)
-      await this.#repair
-        .settleAll(this.#calls(deadline.remainingMs), places)
-        .catch(unlessUnanswerable)
+      await this.#repair.settleAll(this.#calls(deadline.remainingMs), places)
     for (const [at, place] of places.entries()) this.#writtenOf(place).cleanAt = cleanAt[at]
   }
 
   /** The producer must have taken a new epoch since `owesMarkers` became true. */
   async betweenTransactions(deadline: Deadline): Promise<void> {
-    const places = [...this.#owed.values()]
-    this.#owed.clear()
+    const places = [...this.#evidence.owed.values()]
+    this.#evidence.owed.clear()
     await this.#repair.settleAll(this.#calls(deadline.remainingMs), places)
   }
 
@@ -145,11 +141,9 @@ export class MarkerGuard {
     const transaction = this.#current
     try {
       const calls = this.#calls(this.#checkMs)
-      const owed = (await this.#repair.settle(calls, places).catch(unlessUnanswerable)) ?? []
-      // The open transaction is about to commit, and its marker then also ends the committed records.
-      const aborted = owed.filter(({ outcome }) => outcome === 'abort')
-      if (aborted.length > 0) {
-        if (transaction === this.#current) await this.#abortWith(aborted, calls.deadline)
+      const owed = await this.#repair.settle(calls, places)
+      if (!this.#mayLeaveToCommit(owed)) {
+        if (transaction === this.#current) await this.#abortFor(owed, calls.deadline)
         return
       }
       for (const [at, place] of places.entries()) place.cleanAt = cleanAt[at]
@@ -165,10 +159,22 @@ export class MarkerGuard {
     }
   }
 
-  /** The abort of the open transaction also ends the aborted records, if it includes their partitions. */
-  async #abortWith(places: readonly TopicPartition[], deadline: Deadline): Promise<void> {
-    await this.#session.addPartitions(places, deadline)
-    const message = `the transaction is aborted, to end an aborted one that hangs in ${places.map(placeOf).join(', ')}`
+  /** Whether the marker of the open transaction is the best one for these records, although it may yet be an abort. */
+  #mayLeaveToCommit(owed: readonly OwedMarker[]): boolean {
+    if (owed.some(({ outcome }) => outcome === 'abort')) return false
+    // An abort erases the coordinator's proof, and only a changelog with KIP-890 has another.
+    if (this.#evidence.changelog === undefined || !this.#session.hasEpochPerTransaction) return true
+    // An abort would reach a partition that the transaction includes already.
+    return owed.length === 0 || owed.some((it) => this.#current.has(this.#writtenOf(it)))
+  }
+
+  /** The abort of the open transaction also ends the aborted records. Committed ones are settled before the next. */
+  async #abortFor(owed: readonly OwedMarker[], deadline: Deadline): Promise<void> {
+    for (const { outcome, ...place } of owed) {
+      if (outcome === 'commit') this.#evidence.owed.set(placeOf(place), place)
+      else await this.#session.addPartitions([place], deadline)
+    }
+    const message = `the transaction is aborted, to end an earlier one that hangs in ${owed.map(placeOf).join(', ')}`
     throw new ActorlogError('TRANSACTION_ABORTED', message, { outcome: 'aborted' })
   }
 
@@ -192,13 +198,6 @@ export class MarkerGuard {
   }
 }
 
-/** Without the right to read a topic, or before Kafka 2.8, a client cannot see its producers. Its readers report. */
-function unlessUnanswerable(error: unknown): undefined {
-  const code = error instanceof ActorlogError ? error.code : undefined
-  if (code === 'TOPIC_AUTHORIZATION_FAILED' || code === 'UNSUPPORTED_VERSION') return undefined
-  throw error
-}
-
 /** Not kept without a changelog, as there can be any number of such ids. */
 function evidenceOf(
   cluster: Cluster,
@@ -206,7 +205,7 @@ function evidenceOf(
   changelog: Evidence['changelog'],
 ): Evidence {
   const byId = evidenceById.get(cluster) ?? new Map<string, Evidence>()
-  const evidence = byId.get(transactionalId) ?? { commits: new Map(), changelog }
+  const evidence = byId.get(transactionalId) ?? { commits: new Map(), owed: new Map(), changelog }
   if (changelog !== undefined) evidenceById.set(cluster, byId.set(transactionalId, evidence))
   return evidence
 }

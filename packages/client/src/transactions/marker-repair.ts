@@ -16,8 +16,10 @@ import { describeTransaction, writeMarker } from '../admin/transaction-calls.ts'
 import { placeOf } from '../consumer/assigned.ts'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { ActorlogError } from '../errors.ts'
+import { groupBy } from '../group-by.ts'
 import type { ProducerIdentity } from '../producer/outgoing-batch.ts'
 import { backoffMs } from '../retry.ts'
+import { isRefusedForGood } from '../wire/refused.ts'
 import { reportHanging } from './hanging-reports.ts'
 import { type CoordinatorState, outcomeAtCoordinator, outcomeInLog } from './outcome-proofs.ts'
 import type { TransactionSession } from './session.ts'
@@ -25,6 +27,7 @@ import type { Finisher } from './stable-offset-watch.ts'
 
 /** An open transaction is reported when it has been found so often, which takes about a second. */
 const looksBeforeReport = 8
+const foreignIdsMax = 1024
 
 /** What proves outcomes, beside the coordinator. */
 export interface Evidence {
@@ -34,6 +37,8 @@ export interface Evidence {
   predecessor?: CoordinatorState
   /** A partition that each commit writes to, and no other transactional id. */
   readonly changelog: TopicPartition | undefined
+  /** The partitions to be settled between two transactions, by `placeOf`. */
+  readonly owed: Map<string, TopicPartition>
 }
 
 /** A transaction with a proven outcome, whose marker only the coordinator may write for this client. */
@@ -45,8 +50,8 @@ export interface OwedMarker extends TopicPartition {
 export class MarkerRepair {
   readonly #session: TransactionSession
   readonly #evidence: Evidence
-  /** The last transaction of another producer id that the changelog says nothing of. */
-  #foreign: OpenTransaction | undefined
+  /** The other producer ids for which the changelog was searched in vain. */
+  readonly #foreign = new Set<bigint>()
 
   constructor(session: TransactionSession, evidence: Evidence) {
     this.#session = session
@@ -60,19 +65,19 @@ export class MarkerRepair {
   async settle(calls: Calls, places: readonly TopicPartition[]): Promise<OwedMarker[]> {
     const { transactionalId } = this.#session
     for (let looks = 1; ; looks++) {
-      const open = (await openTransactions(calls, places)).filter((it) => this.#isEarlier(it))
+      const open = (await visibleTransactions(calls, places)).filter((it) => this.#isEarlier(it))
       if (open.length === 0) return []
-      const { state } = await describeTransaction(calls, transactionalId)
+      const described = await describeTransaction(calls, transactionalId).catch(unlessRefused)
       const owed: OwedMarker[] = []
       let finished = 0
       // Otherwise the coordinator is still writing markers.
-      for (const each of state.startsWith('Prepare') ? [] : open) {
+      for (const each of described?.state.startsWith('Prepare') ? [] : open) {
         const { topic, partition, producerId, transactionStartOffset: offset } = each
         const outcome = await this.#outcomeOf(calls, each)
         if (outcome === undefined) {
           const report = { topic, partition, offset, producerId, transactionalId }
           if (looks >= looksBeforeReport) reportHanging(calls.cluster, report)
-        } else if (await tryMarker(calls, each, outcome)) finished++
+        } else if ((await tryMarker(calls, each, outcome)) === undefined) finished++
         else owed.push({ topic, partition, outcome })
       }
       if (finished + owed.length === open.length) return owed
@@ -108,8 +113,9 @@ export class MarkerRepair {
       ? this.#outcomeOf(calls, hanging)
       : this.#outcomeOfOther(calls, hanging))
     if (outcome === undefined) return undefined
-    if (await tryMarker(calls, hanging, outcome)) return 'finished'
-    return isOwn ? 'between-transactions' : { outcome, missingRight: 'Alter on the cluster' }
+    const refusedWith = await tryMarker(calls, hanging, outcome)
+    if (refusedWith === undefined) return 'finished'
+    return isOwn ? 'between-transactions' : { outcome, refusedWith }
   }
 
   #isEarlier({ producerId, producerEpoch }: OpenTransaction): boolean {
@@ -130,9 +136,10 @@ export class MarkerRepair {
     const { coordinated } = hanging
     const { transactionalId, hasEpochPerTransaction } = this.#session
     if (coordinated === undefined) {
-      if (this.#foreign && isSameTransaction(this.#foreign, hanging)) return undefined
+      if (this.#foreign.has(hanging.producerId)) return undefined
       const outcome = await this.#outcomeOf(calls, hanging)
-      if (outcome === undefined) this.#foreign = hanging
+      if (this.#foreign.size >= foreignIdsMax) this.#foreign.clear()
+      if (outcome === undefined) this.#foreign.add(hanging.producerId)
       return outcome
     }
     // Of any other program it is unknown which protocol it uses, and so what its epochs mean.
@@ -171,6 +178,26 @@ export class MarkerRepair {
   }
 }
 
+/**
+ * A topic is left out if the cluster refuses to name its producers: without Read on it, before Kafka 2.8, or behind a
+ * proxy. `StableOffsetWatch` reports a wait there.
+ */
+async function visibleTransactions(
+  calls: Calls,
+  places: readonly TopicPartition[],
+): Promise<OpenTransaction[]> {
+  const open = await openTransactions(calls, places).catch(unlessRefused)
+  if (open !== undefined) return open
+  const byTopic = [...groupBy(places, (it) => it.topic).values()]
+  if (byTopic.length === 1) return []
+  return (await Promise.all(byTopic.map((its) => visibleTransactions(calls, its)))).flat()
+}
+
+function unlessRefused(error: unknown): undefined {
+  if (isRefusedForGood(error)) return undefined
+  throw error
+}
+
 function identityOf({ producerId, producerEpoch }: OpenTransaction): ProducerIdentity {
   return { producerId: Number(producerId), producerEpoch }
 }
@@ -189,22 +216,22 @@ async function firstBatchOf(
   }
 }
 
-/** False if the cluster takes no marker from this client. */
+/** Resolves with the error's code if the cluster takes no marker from this client. */
 async function tryMarker(
   calls: Calls,
   open: OpenTransaction,
   outcome: MarkerType,
-): Promise<boolean> {
+): Promise<string | undefined> {
   try {
     await writeMarker(calls, open, outcome)
-    return true
+    return undefined
   } catch (error) {
     if (!(error instanceof ActorlogError) || error.retriable) throw error
     // The partition has had a later write or marker of the producer.
     if (['INVALID_PRODUCER_EPOCH', 'TRANSACTION_COORDINATOR_FENCED'].includes(error.code)) {
       const still = await openTransactions(calls, [open])
-      if (!still.some((it) => isSameTransaction(it, open))) return true
+      if (!still.some((it) => isSameTransaction(it, open))) return undefined
     }
-    return false
+    return error.code
   }
 }

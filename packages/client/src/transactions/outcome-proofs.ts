@@ -45,22 +45,31 @@ export function outcomeInBatches(
   { producerId, producerEpoch }: ProducerIdentity,
   batches: readonly LogBatch[],
 ): MarkerType | undefined {
+  const isItsRecords = (it: LogBatch): boolean =>
+    it.producerId === producerId &&
+    it.producerEpoch === producerEpoch &&
+    it.isTransactional &&
+    it.marker === undefined
   let hasRecords = false
+  // Whether the log is older than the transaction, which one that was created again is not.
+  let isOlder = false
   // Whether compaction has removed nothing since a time before the transaction.
   let isWhole = true
   let nextOffset = 0
-  for (const batch of batches) {
+  for (const [at, batch] of batches.entries()) {
     isWhole &&= batch.from === nextOffset
     nextOffset = batch.to
     const { marker } = batch
     if (batch.producerId !== producerId) continue
+    isOlder ||= batch.producerEpoch <= producerEpoch
     if (batch.producerEpoch < producerEpoch) isWhole = true
-    else if (marker === undefined)
-      hasRecords ||= batch.isTransactional && batch.producerEpoch === producerEpoch
-    // The producer's next marker has decided those records, whichever transaction it was written for.
-    else if (hasRecords) return marker
-    else if (batch.producerEpoch === producerEpoch) continue
-    else if (isWhole) return 'abort'
+    else if (marker === undefined) hasRecords ||= isItsRecords(batch)
+    else if (!hasRecords && batch.producerEpoch === producerEpoch) continue
+    else if (marker === 'emptied') return undefined
+    // The producer's next marker has decided those records, whichever transaction it was written for. More records
+    // of the epoch are from before KIP-890, when transactions shared one.
+    else if (hasRecords) return batches.slice(at).some(isItsRecords) ? undefined : marker
+    else if (isOlder && isWhole) return 'abort'
     else
       return batch.producerEpoch === producerEpoch + 1 && marker === 'commit' ? marker : undefined
   }

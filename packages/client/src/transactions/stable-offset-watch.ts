@@ -6,6 +6,7 @@ import { type HangingTransaction, hangingTransactions } from '../admin/hanging-t
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { ActorlogError } from '../errors.ts'
 import type { Cluster } from '../wire/cluster.ts'
+import { isRefusedForGood } from '../wire/refused.ts'
 import { type HangingReport, reportHanging } from './hanging-reports.ts'
 
 /** The first look follows so long after an offset has stopped. The pauses then double, up to a limit. */
@@ -21,7 +22,7 @@ const reportDoubtAfterMs = 40_000
 export type Finisher = (
   calls: Calls,
   hanging: HangingTransaction,
-) => Promise<'finished' | Pick<HangingReport, 'outcome' | 'missingRight'> | undefined>
+) => Promise<'finished' | Pick<HangingReport, 'outcome' | 'refusedWith'> | undefined>
 
 interface Held {
   readonly offset: number
@@ -84,26 +85,36 @@ export class StableOffsetWatch {
     const cluster = this.#cluster
     const { topic, partition } = place
     const calls = new Calls(cluster, { timeout: callMs, signal: this.#closed.signal })
-    const nextAt = held.since + heldMs + Math.min(heldMs, pauseMsMax)
+    const nextMs = heldMs + Math.min(heldMs, pauseMsMax)
+    // No pause puts off the first report.
+    const nextAt =
+      held.since + (heldMs < reportDoubtAfterMs ? Math.min(nextMs, reportDoubtAfterMs) : nextMs)
     try {
       for (const hanging of await hangingTransactions(calls, { topic, partition }))
-        await settle(calls, hanging, heldMs)
+        await settle(calls, hanging, heldMs, this.#closed.signal)
     } catch (error) {
       // The cluster is in trouble, which its other users report. The next look is not put off.
       if (!(error instanceof ActorlogError) || error.retriable) return
-      if (error.code === 'TOPIC_AUTHORIZATION_FAILED' && heldMs >= reportDoubtAfterMs) {
+      if (isRefusedForGood(error) && heldMs >= reportDoubtAfterMs) {
         const offset = BigInt(held.offset)
-        reportHanging(cluster, { topic, partition, offset, missingRight: 'Read on the topic' })
+        reportHanging(cluster, { topic, partition, offset, refusedWith: error.code })
       }
     }
     held.lookAt = nextAt
   }
 }
 
-async function settle(calls: Calls, hanging: HangingTransaction, heldMs: number): Promise<void> {
+async function settle(
+  calls: Calls,
+  hanging: HangingTransaction,
+  heldMs: number,
+  closed: AbortSignal,
+): Promise<void> {
   let known: Awaited<ReturnType<Finisher>>
   for (const finish of finishers.get(calls.cluster) ?? []) {
-    const found = await finish(calls, hanging)
+    // One that fails has no proof for now, and is asked again at the next look.
+    const found = await finish(calls, hanging).catch(() => undefined)
+    closed.throwIfAborted()
     if (found === 'finished') return
     known ??= found
   }

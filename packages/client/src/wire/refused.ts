@@ -36,6 +36,12 @@ export function isTransient(error: ActorlogError): boolean {
   return error.retriable || error.code === 'UNKNOWN_SERVER_ERROR'
 }
 
+/** Whether the cluster has refused a request for good, or does not offer it. */
+export function isRefusedForGood(error: unknown): error is ActorlogError {
+  if (!(error instanceof ActorlogError) || error.retriable) return false
+  return error.errno !== undefined || error.code === 'UNSUPPORTED_VERSION'
+}
+
 function subject(asked: Asked): string {
   if (asked.group !== undefined) return `group ${asked.group}`
   if (asked.topic === undefined) return ''

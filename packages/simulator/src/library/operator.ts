@@ -60,8 +60,9 @@ export class Operator {
       // The first marker with a later epoch than the records is theirs.
       const marker =
         open && markersOf(report, this.#skipped).find((it) => it.producerEpoch > open.producerEpoch)
-      if (marker?.committed === true) await admin.commitTransaction(transaction)
-      else if (marker !== undefined) await admin.abortTransaction(transaction)
+      // The skipped marker shows that it has ended, also where its transactional id has expired.
+      if (marker?.committed === true) await admin.commitTransaction(transaction, { force: true })
+      else if (marker !== undefined) await admin.abortTransaction(transaction, { force: true })
     } catch (error) {
       // It is tried again, until the transaction is no longer open.
       if (error instanceof ActorlogError) return

@@ -32,6 +32,7 @@ interface PlaceOptions {
   readonly topic?: string
   readonly partition?: string
   readonly startOffset?: string
+  readonly force?: boolean
 }
 
 export function txnCommand(io: Io): Command {
@@ -54,10 +55,12 @@ export function txnCommand(io: Io): Command {
     .option('-t, --topic <topic>', 'instead of an id: a transaction that hangs in one partition')
     .option('-p, --partition <partition>', 'with --topic')
     .option('--start-offset <offset>', 'with --topic: the first offset of the transaction')
+    .option('--force', 'with --topic: even if the transaction may be live')
     .action((id: string | undefined, own: PlaceOptions, its: Command) => {
       const globals = globalsOf(its.optsWithGlobals())
       if (id === undefined) return endInPartition(io, globals, own, 'abort')
-      if ((own.topic ?? own.partition ?? own.startOffset) !== undefined) throw abortUsage()
+      if ((own.topic ?? own.partition ?? own.startOffset ?? own.force) !== undefined)
+        throw abortUsage()
       return withClient(io, globals, ({ admin }) => abortById(io, globals, admin, id))
     })
   const committing = withGlobals(
@@ -66,6 +69,7 @@ export function txnCommand(io: Io): Command {
     .option('-t, --topic <topic>', 'the topic in which it hangs')
     .option('-p, --partition <partition>', 'the partition in which it hangs')
     .option('--start-offset <offset>', 'the first offset of the transaction')
+    .option('--force', 'even if the transaction may be live')
     .action((own: PlaceOptions, its: Command) =>
       endInPartition(io, globalsOf(its.optsWithGlobals()), own, 'commit'),
     )
@@ -146,7 +150,7 @@ async function endInPartition(
     throw verb === 'abort' ? abortUsage() : commitUsage()
   const at = { topic, partition, startOffset: BigInt(start) }
   await withClient(io, globals, ({ admin }) =>
-    admin[`${verb}Transaction`](at, { timeout: globals.timeoutMs }),
+    admin[`${verb}Transaction`](at, { timeout: globals.timeoutMs, force: own.force === true }),
   )
   tell(
     io,
