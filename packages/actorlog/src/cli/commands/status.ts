@@ -14,7 +14,7 @@ import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'
 import { type Io, type Styles, stylesFor } from '../io.ts'
 import { type FoundLife, notRunning, stateText } from '../life/find-life.ts'
-import { otherVersionError } from '../life/other-version.ts'
+import { isOfOtherVersion, otherVersionError } from '../life/other-version.ts'
 import { filesNotes, lifeFields, lifeNotes } from '../life/status-notes.ts'
 import { table } from '../output/table.ts'
 import { warnLoudly } from '../output/warning.ts'
@@ -29,7 +29,8 @@ export function statusCommand(io: Io, exit: (code: number) => void): Command {
       if (options['all'] === true) return await showAll(io, globals)
       const { found: file, life } = await findControl(io, globals)
       if (file === undefined) throw notRunning(io.env, life)
-      if (life !== undefined && life.claim === undefined) throw otherVersionError(life)
+      if (life !== undefined && life.claim === undefined && isOfOtherVersion(life))
+        throw otherVersionError(life)
       const status = await askStatus(file, globals.timeoutMs, io.interrupted).catch((error) => {
         throw life === undefined ? error : explained(error, life)
       })

@@ -15,6 +15,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { isProcessAlive, markProcess } from '@actorlog/node-ports'
 import t, { containing, type Test } from 'tap'
+import { version } from '../../version.ts'
 import { CommandHome, WITH_SIGNALS } from '../testing/command-line.ts'
 import { OwnClaim } from './claim.ts'
 
@@ -131,6 +132,10 @@ t.test('a cluster of a version without claims is named, with the way to stop it'
   for (const word of ['status', 'stop', 'restart', 'logs'])
     t.match(await home.run(word), { code: 2, stderr }, word)
   t.ok(isProcessAlive(earlier.pid ?? 0))
+
+  // A cluster of this version is without its claim just before its end.
+  writeFileSync(join(home.folder, 'run/default.json'), JSON.stringify({ ...file, version }))
+  t.match(await home.run('stop', '--timeout', '300ms'), { stderr: /is running .*has not ended/ })
 })
 
 t.test('the cluster of exec is listed, reached and stopped by its name', async (t) => {

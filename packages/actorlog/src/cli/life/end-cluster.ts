@@ -11,8 +11,9 @@ import type { Io } from '../io.ts'
 import { failureError, uncleanShutdown } from '../start/failure.ts'
 import type { ProgressWatch } from '../start/progress.ts'
 import { type Claim, isOfOtherNamespace, readClaim, removeClaim } from './claim.ts'
-import { type FoundLife, pidsText } from './find-life.ts'
-import { otherVersionError } from './other-version.ts'
+import { type FoundLife, lifeOf, pidsText, stateText } from './find-life.ts'
+import { hasProcesses } from './life-cycle.ts'
+import { isOfOtherVersion, otherVersionError } from './other-version.ts'
 import { StopRequest, signal } from './stop-request.ts'
 
 const LOOK_MS = 20
@@ -37,10 +38,20 @@ export interface Stopping {
 /** Resolves to the pids that had to be killed. */
 export async function endCluster(life: FoundLife, stopping: Stopping): Promise<number[]> {
   const { claim, run } = life
-  if (claim === undefined) throw otherVersionError(life)
+  if (claim === undefined) return await endUnclaimed(life, stopping)
   if (run !== undefined && isOfOtherNamespace(claim))
     return await endInOtherNamespace(claim, stopping)
   return await endClaimed(claim, stopping)
+}
+
+/** A cluster of this version has no claim only just before its end, or until it has put back a deleted one. */
+async function endUnclaimed(life: FoundLife, stopping: Stopping): Promise<number[]> {
+  const { io, cutoff } = stopping
+  if (isOfOtherVersion(life)) throw otherVersionError(life)
+  if (cutoff.isReached) throw cutoff.error(`${stateText(life)}, and has not ended`)
+  await cutoff.pause(LOOK_MS)
+  const next = await lifeOf(io.env, life.name)
+  return hasProcesses(next.state) ? await endCluster(next, stopping) : []
 }
 
 async function endClaimed(first: Claim, stopping: Stopping): Promise<number[]> {

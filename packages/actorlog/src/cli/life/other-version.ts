@@ -5,6 +5,11 @@ import { CommandError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { FoundLife } from './find-life.ts'
 
+/** Whether the run file, if there is one, is from a version other than this command's. */
+export function isOfOtherVersion({ run }: FoundLife): boolean {
+  return run !== undefined && run.version !== version
+}
+
 /** Without a claim, `stop` cannot reach the cluster either. */
 export function otherVersionError({ name, claim, run, pids }: FoundLife): CommandError {
   const cure =
