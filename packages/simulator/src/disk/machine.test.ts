@@ -200,7 +200,15 @@ const kinds = faultKinds.filter(({ aims, family }) => {
   return (family === 'disk' || family === 'process') && (aims === 'disks' || aims === 'brokers')
 })
 /** These faults need more than a disk and a power switch. */
-const ELSEWHERE = ['pause', 'stutter', 'slow', 'stall-actor', 'crash-actor', 'crash-in-start']
+const ELSEWHERE = [
+  'pause',
+  'stutter',
+  'slow',
+  'stall-actor',
+  'crash-actor',
+  'crash-in-start',
+  'skipped-markers',
+]
 
 t.test('after any disk or process fault, every lost record is excused', async (t) => {
   for (const kind of kinds.filter(({ name }) => !ELSEWHERE.includes(name))) {
