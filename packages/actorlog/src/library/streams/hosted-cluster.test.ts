@@ -11,7 +11,11 @@ const cluster = await Cluster.start({
   port: 'auto',
   acl: true,
   sasl: { username: 'root', password: 'secret' },
-  config: { 'default.replication.factor': 2, 'min.insync.replicas': 1, 'auto.create.topics.enable': false },
+  config: {
+    'default.replication.factor': 2,
+    'min.insync.replicas': 1,
+    'auto.create.topics.enable': false,
+  },
 })
 const problems: unknown[] = []
 const warned = ({ message }: Error) => problems.push(message)

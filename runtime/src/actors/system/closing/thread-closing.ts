@@ -70,14 +70,12 @@ export function serveClosing(host: Host): void {
     // The actors without hooks stay only for the hooks' messages. Their background work, such as a polling loop, must
     // end before the hooks begin, or it would send to actors that have stopped.
     for (const root of host.roots) if (!hasHooks(root)) abortSignals(root)
-    return host.roots
-      .filter(hasHooks)
-      .map(({ parts: { key, address, pool } }) => ({
-        worker: endpoint.index,
-        key,
-        name: address.name,
-        pool,
-      }))
+    return host.roots.filter(hasHooks).map(({ parts: { key, address, pool } }) => ({
+      worker: endpoint.index,
+      key,
+      name: address.name,
+      pool,
+    }))
   })
   endpoint.serve('stopActors', async (_, keys?: string[]) => {
     const chosen = keys?.flatMap((key) => actors.get(key) ?? []) ?? host.roots.reverse()
