@@ -434,7 +434,7 @@ story('windows fail at the first record of an unnamed writer, and lose nothing',
   t.same(failuresOf(it, 'hourly'), [
     `The processor 'hourly' has not named the processor 'a', whose records come to 'checks'. Its windows, timers and lookups could miss such records, so it stops before the first. Write one of these in 'input':
   { topic: 'checks', filledBy: 'a' } // waits for that writer
-  { topic: 'checks', noWaitFor: 'a' } // does not wait, as for a writer that was renamed or retired, or in a circle
+  { topic: 'checks', noWaitFor: 'a' } // does not wait, as for a writer that was renamed or retired, in a circle, or whose records are forwarded
 If the topic is given as a value, keep that value as 'topic', for its codecs.`,
   ])
   t.same(seen, [0], 'the records before it are committed, and not repeated')
@@ -483,6 +483,30 @@ story('the backlog of a retired writer is not late, and nothing waits for it', a
   await it.start(hourly({ topic: Checks, noWaitFor: 'old' }))
   await it.pass(20)
   t.same([await it.results(), failuresOf(it, 'hourly'), it.warnings], [TWO_HOURS, [], []])
+})
+
+story("a forwarder that copies the headers of a writer needs 'noWaitFor'", async (t, it) => {
+  await it.start(passing('a', Orders, Checks))
+  await it.send(Orders, range(0, 120, 10))
+  await it.pass(2)
+  const copies = (await it.records(Checks)).map(({ key, value, timestamp, headers }) => ({
+    key,
+    value,
+    timestamp,
+    headers,
+  }))
+  const forwarder = it.cluster.producer()
+  await forwarder.sendAll(Further, copies.slice(0, 3))
+  const job = await it.system.run(hourly(Further))
+  await it.pass(3)
+  t.match(failuresOf(it, 'hourly'), [/\{ topic: 'further', noWaitFor: 'a' \}.* forwarded/])
+  await job.close()
+  await it.start(hourly({ topic: Further, noWaitFor: 'a' }))
+  // The writer is far ahead of its forwarder, which must close no window.
+  await it.pass(30)
+  await forwarder.sendAll(Further, copies.slice(3))
+  await it.pass(20)
+  t.same([await it.results(), it.warnings], [TWO_HOURS, []])
 })
 
 for (const stages of [1, 2])

@@ -137,6 +137,26 @@ t.test('a held entity, and one between attempts, are shown, retried and skipped'
   t.strictSame(await paid('eve'), [7n])
 })
 
+t.test('a retry or skip that no process has taken is listed as pending', async (t) => {
+  const statuses = async () =>
+    (await run('entity', 'dead-letters', 'order')).stdout.match(/retrying(, \w+ pending)?/g)
+  isDown = true
+  for (const id of ['fay', 'gus']) {
+    await system.entity(order, id).tell.payPatiently(7n)
+    await system.entity(order, id).ask.peek()
+  }
+  await system.close()
+  await run('entity', 'retry', 'order', 'fay')
+  t.same((await statuses())?.sort(), ['retrying', 'retrying, retry pending'])
+  for (const verb of ['skip', 'retry']) await run('entity', verb, 'order', 'gus')
+  t.match(await listed('order', 'gus'), [{ status: 'retrying', pending: 'skip' }])
+  isDown = false
+  system = await System.start({ workers: 0, cluster })
+  system.watch(() => {})
+  await system.run(order)
+  t.strictSame([await paid('fay'), await paid('gus'), await statuses()], [[7n], [], null])
+})
+
 t.test('dead letters in partitions that were added are found too', async (t) => {
   const topic = 'entity.order.dead-letters'
   await cluster.admin.createPartitions(topic, 3)

@@ -1,6 +1,12 @@
 // The options of a kind as its tasks use them. Pure.
 import { checkNoGenerator, invalid } from '@actorlog/runtime/actors'
-import { checkObject, type EntityRetryOptions, type Retry, retryOf } from '../handlers/retry.ts'
+import {
+  checkObject,
+  type EntityRetryOptions,
+  RETRY,
+  type Retry,
+  retryOf,
+} from '../handlers/retry.ts'
 import { RETRY_MS } from '../messages/limits.ts'
 import type { Kind } from '../messages/topics.ts'
 import type { Versioning } from '../state/versions.ts'
@@ -39,7 +45,6 @@ interface GivenHandlers {
   readonly handlers?: Readonly<Record<string, EntityHandlerOptions | undefined>>
 }
 
-export const RETRY: Retry = { attempts: 3, backoffMs: 100, isRetried: () => true }
 /** Nobody waits for a tell or a timer, so it outlasts an outage. */
 const TELL_RETRY: Retry = { ...RETRY, minMs: RETRY_MS }
 

@@ -14,7 +14,11 @@ t.test('it doubles up to 30 s, or stays as long as the first', async (t) => {
     [1, 2, 3, 10, 2000].map((it) => lengthOf(100, it)),
     [100, 200, 400, 30_000, 30_000],
   )
-  t.same([lengthOf(60_000, 5), lengthOf(0, 2000)], [60_000, 1])
+  t.same(
+    [1, 2, 3, 2000].map((it) => lengthOf(0, it)),
+    [1, 2, 4, 30_000],
+  )
+  t.equal(lengthOf(60_000, 5), 60_000)
 })
 
 t.test('it ends after its length although the clock is set back', async (t) => {

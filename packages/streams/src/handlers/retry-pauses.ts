@@ -6,10 +6,10 @@ import type { Retry } from './retry.ts'
 
 const BACKOFF_MS_MAX = 30_000
 
-/** The pause after the `attempts`-th failed attempt. */
+/** The pause after the `attempts`-th failed attempt. It begins with 1 ms at least, as 0 would never double. */
 export function pauseMsOf({ backoffMs }: Retry, attempts: number): number {
   const maxMs = Math.max(backoffMs, BACKOFF_MS_MAX)
-  return Math.max(1, exponentialBackoffMs(backoffMs, attempts - 1, maxMs))
+  return exponentialBackoffMs(Math.max(1, backoffMs), attempts - 1, maxMs)
 }
 
 /** `now` is always by the wall clock. */

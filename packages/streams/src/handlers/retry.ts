@@ -39,6 +39,9 @@ export interface Retry {
   readonly isRetried: (error: unknown) => unknown
 }
 
+/** The defaults that entities, processors and steps begin with. */
+export const RETRY: Retry = { attempts: 3, backoffMs: 100, isRetried: () => true }
+
 /** An attempt that has failed. `name`, `id` and `handler` are those of an event. */
 export interface FailedAttempt {
   readonly name: string

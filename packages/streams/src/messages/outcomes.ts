@@ -13,6 +13,7 @@ import { decodeValue, encodeValue } from '../state/values.ts'
 import { type AskLog, isAskLog } from './ask-log.ts'
 import { textWithoutCredentials, withoutCredentials } from './credentials.ts'
 import { VALUE_BYTES_MAX } from './limits.ts'
+import { asMistake, isMistake } from './mistakes.ts'
 
 const ERROR_CHARACTERS_MAX = 1000
 
@@ -25,12 +26,15 @@ export function errorOutcome(error: ActorError | RefusalError, askLog?: AskLog):
   const encoded = encodeValue({
     ...packThrown(withoutCredentials(error)),
     ...(askLog && { askLog }),
+    // A packed error keeps only its first causes, and the deadlock of a long cycle is the last.
+    ...(isMistake(error) && { isMistake: true }),
   })
   if (encoded.length <= VALUE_BYTES_MAX) return `E${encoded}`
   const short =
     error instanceof ActorError
       ? new ActorError(error.code, summaryOf(error), { outcome: 'not-written' })
       : new RefusalError(summaryOf(messageOf(error)))
+  if (isMistake(error)) asMistake(short)
   return errorOutcome(short, askLog)
 }
 
@@ -46,7 +50,9 @@ export function isFailure(outcome: string): boolean {
 /** The result, or the error. */
 export function decodeOutcome(outcome: string): unknown {
   const encoded = outcome.slice(1)
-  return isFailure(outcome) ? unpackThrown(decodeValue<Thrown>(encoded)) : decodeValue(encoded)
+  if (!isFailure(outcome)) return decodeValue(encoded)
+  const thrown = decodeValue<Thrown & { readonly isMistake?: true }>(encoded)
+  return thrown.isMistake ? asMistake(unpackThrown(thrown)) : unpackThrown(thrown)
 }
 
 /** An error as text of a limited length. */

@@ -12,7 +12,7 @@ import {
 import { partitionActor, type RunnableDefinition } from '../engine/group/partition-actor.ts'
 import type { Program } from '../engine/program/program.ts'
 import { PROGRAM_OPTIONS, programSettings } from '../engine/program/program-options.ts'
-import { retryOf } from '../handlers/retry.ts'
+import { RETRY, retryOf } from '../handlers/retry.ts'
 import { checkState } from '../state/initial-state.ts'
 import { isPlainObject } from '../state/storable.ts'
 import { versioningOf } from '../state/versions.ts'
@@ -109,7 +109,7 @@ const KEYS = [
 const INPUT_KEYS = ['topic', 'filledBy', 'noWaitFor']
 const TOPICS = ['changelog', 'repartition', 'deadLetters'] as const
 /** Nothing is skipped unless the user says so. */
-const RETRY = { attempts: Number.MAX_SAFE_INTEGER, backoffMs: 100, isRetried: () => true }
+const ENDLESS_RETRY = { ...RETRY, attempts: Number.MAX_SAFE_INTEGER }
 const TOPIC_LENGTH_MAX = 249
 const WINDOWS_PER_RECORD_MAX = 10_000
 /** As Kafka Streams' commit.interval.ms with exactly_once_v2. */
@@ -215,7 +215,7 @@ export function processor<
     takesAnyCarriedTime,
     handlers,
     expireMs: expireAfter === undefined ? undefined : wholeMs(expireAfter, 'expireAfter'),
-    retry: { ...retryOf(options.retry, RETRY), outlastsOutages: true },
+    retry: { ...retryOf(options.retry, ENDLESS_RETRY), outlastsOutages: true },
     topics: common.topics,
     isStateful: hasState || hasTimers || steps.join !== undefined,
     usesTime: (window ?? repartition) !== undefined || inputs.length + tables.length > 1,

@@ -103,7 +103,7 @@ function print(io: Io, globals: Globals, kinds: ReadonlyMap<string, EntityFailur
   const cells = rows.map((it) => [
     it.kind,
     it.id,
-    it.status,
+    'pending' in it && it.pending ? `${it.status}, ${it.pending} pending` : it.status,
     it.offset ?? '-',
     it.at === undefined ? '-' : timeText(it.at),
     it.attempts ?? '-',

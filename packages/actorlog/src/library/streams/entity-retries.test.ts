@@ -70,6 +70,15 @@ for (const retry of [undefined, { if: () => true }, { backoff: '1m' }])
     })()
   })
 
+t.test('a backoff of 0 does not repeat a tell without a pause', async (t) => {
+  const { account, service } = bank({ retry: { backoff: 0 } })
+  await withSystem({ run: [account] }, async ({ system }) => {
+    await system.entity(account, 'ada').tell.credit(5)
+    await new Promise((resolve) => setTimeout(resolve, 3000))
+    t.equal(service.calls, 12)
+  })()
+})
+
 t.test('explicit attempts hold, also for a handler that inherits them', async (t) => {
   const retry = { attempts: 4 }
   const { account, service } = bank({ retry, handlers: { credit: { retry: { backoff: '1s' } } } })
@@ -88,6 +97,48 @@ t.test("'records' waits for the dead letters of messages that follow each other"
     t.equal((await records('entity.account.dead-letters')).length, 3)
   })()
 })
+
+for (const [retry, first, minutes] of [
+  [{}, 0, 60],
+  [{}, '1s', 0],
+  [{ attempts: 3 }, 0, 0],
+] as const)
+  t.test(`'records' takes ${minutes} minutes after advance(${first})`, async (t) => {
+    const { account } = bank({ retry })
+    await withSystem({ run: [account] }, async ({ system, advance, records }) => {
+      const beganAt = Date.now()
+      await system.entity(account, 'ada').tell.credit(5)
+      await advance(first)
+      await records('entity.account.inbox')
+      t.equal(Math.floor((Date.now() - beganAt) / 60_000), minutes)
+    })()
+  })
+
+// Beyond 32, the limit on asks within asks ends the cycle. An error of 1 MB comes back without its causes.
+for (const [length, padding] of [
+  [9, 0],
+  [32, 0],
+  [40, 0],
+  [3, 1_000_000],
+] as const)
+  t.test(`a deadlock of ${length} entities has three attempts`, async (t) => {
+    const ring: EntityDefinition<{ pass(): unknown }> = entity('ring', {
+      partitions: 1,
+      on: {
+        pass(): Promise<unknown> {
+          const next = this.entity(ring, `${(Number(this.id) + 1) % length}`)
+          return next.ask.pass().catch((error) => {
+            throw Object.assign(error, { details: 'x'.repeat(padding) })
+          })
+        },
+      },
+    })
+    await withSystem({ run: [ring] }, async (test) => {
+      await test.system.entity(ring, '0').tell.pass()
+      await test.advance('20s')
+      t.match(await failuresOf(test, 'ring'), { blockedCount: 0, deadLetters: [{ attempts: 3 }] })
+    })()
+  })
 
 t.test('what no outage causes has three attempts, and a refusal one', async (t) => {
   const Json = topic('json', { key: codec.string, value: codec.json() })
@@ -202,7 +253,10 @@ for (const blocked of ['tell', 'timer', 'held'])
       // The skip lies behind several fetches.
       const bob = test.system.entity(account, 'bob')
       await Promise.all(Array.from({ length: 12 }, () => bob.tell.note('x'.repeat(500_000))))
+      const pending = async () => (await failuresOf(test)).blocked.map((it) => it.pending)
+      t.strictSame(await pending(), [undefined])
       t.equal((await settleEntityFailures(test.cluster, 'account', 'skip', {})).blocked, 1)
+      t.strictSame(await pending(), ['skip'])
       Object.assign(service, { isDown: false, calls: 0 })
       await test.restart({ run: [account] })
       t.strictSame([await ada.ask.balance(), service.calls], [0, 0])

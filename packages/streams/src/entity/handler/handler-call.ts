@@ -20,13 +20,13 @@ import {
 import { type Invocation, labelOf } from '../../messages/envelopes.ts'
 import { checkSize, EFFECT_BYTES_MAX, EFFECTS_MAX } from '../../messages/limits.ts'
 import { type Lineage, lostIn } from '../../messages/lineage.ts'
+import { asMistake } from '../../messages/mistakes.ts'
 import type { Sender, Target } from '../../messages/ref.ts'
 import { envelopeOf } from '../../messages/tells.ts'
 import { TOKEN_LENGTH } from '../../messages/workflow-tells.ts'
 import { decodeValue, encodeValue } from '../../state/values.ts'
 import type { Mail } from '../mailbox/mail.ts'
 import type { Mailbox } from '../mailbox/mailboxes.ts'
-import { unstorableError } from '../mailbox/retry-limits.ts'
 import type { Handler } from '../settings.ts'
 import type { KeyedCall } from '../store/idempotency.ts'
 import { type Firing, isRepeating, type StoredTimer } from '../store/records.ts'
@@ -187,7 +187,7 @@ export class HandlerCall implements Sender, TimerHost, Asker {
     try {
       this.#outputs.add(topic, record, undefined, this.trace, this.lineage)
     } catch (error) {
-      throw unstorableError(error)
+      throw asMistake(error)
     }
   }
 
@@ -285,7 +285,7 @@ export class HandlerCall implements Sender, TimerHost, Asker {
     this.#effectBytes += bytes
     if (this.#effects <= EFFECTS_MAX && this.#effectBytes <= EFFECT_BYTES_MAX) return
     const text = `A handler may make ${EFFECTS_MAX} messages, records and timers, with ${EFFECT_BYTES_MAX} bytes in all.`
-    throw unstorableError(new ActorError('ACTOR_OVERLOADED', text))
+    throw asMistake(new ActorError('ACTOR_OVERLOADED', text))
   }
 }
 

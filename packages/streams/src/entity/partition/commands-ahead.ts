@@ -1,15 +1,14 @@
 // A person's skips and retries, which are records of the inbox. One may lie behind a backlog, or be unread when a new
 // owner begins. So before a blocked message is attempted again, the rest of the inbox is searched for them.
-import { ActorlogError, readUpTo } from '@actorlog/client'
-import type { RawRecord } from '../../cluster/plain-bytes.ts'
+import { ActorlogError } from '@actorlog/client'
 import type { Input, Task } from '../../engine/program/program.ts'
-import { type Command, commandIn } from '../../messages/envelopes.ts'
-import { latin1, textIn } from '../../state/byte-strings.ts'
+import type { Command } from '../../messages/envelopes.ts'
+import { type FoundCommand, readCommands } from '../../messages/inbox-commands.ts'
 import type { Mailbox, Mailboxes } from '../mailbox/mailboxes.ts'
 
 /** A search that has ended. */
 interface Search {
-  readonly found: readonly (readonly [offset: bigint, id: string, command: Command])[]
+  readonly found: readonly FoundCommand[]
   /** Those that waited when it began. */
   readonly mailboxes: readonly Mailbox[]
 }
@@ -115,14 +114,13 @@ export class CommandsAhead {
     // An unclean election may have shortened the log.
     const isAhead = this.#searchedTo > input.position && this.#searchedTo <= end
     const from = isAhead ? this.#searchedTo : input.position
-    const found: [bigint, string, Command][] = []
-    const each = ({ offset, key, value }: RawRecord): void => {
-      const command = value === null ? undefined : commandIn(value)
-      if (key !== null && command !== undefined) found.push([offset, textIn(latin1(key)), command])
-    }
-    // No command is part of a transaction, so an open one need not hold up the search.
-    const options = { isolation: 'read_uncommitted', topicId: input.topic.id, signal } as const
-    await readUpTo(client, { ...place, ...options, from, end, each })
+    const found = await readCommands(client, {
+      ...place,
+      topicId: input.topic.id,
+      signal,
+      from,
+      end,
+    })
     this.#searchedTo = end
     return found
   }

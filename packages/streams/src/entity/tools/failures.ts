@@ -1,9 +1,10 @@
 // The messages of a kind that have failed, and a person's decision to retry or skip them. For tools, like `reading.ts`.
-import type { CallOptions, Client, PartialOptions } from '@actorlog/client'
+import type { CallOptions, Client, PartialOptions, TopicPartition } from '@actorlog/client'
 import type { Stored } from '../../engine/program/program.ts'
 import { readChangelog, readProgress } from '../../engine/store/read-changelog.ts'
 import { type PartitionRead, readPartitions } from '../../engine/store/read-partitions.ts'
 import { type Command, encodeCommand, invocationIn } from '../../messages/envelopes.ts'
+import { readCommands } from '../../messages/inbox-commands.ts'
 import { namesOf, partitionOf } from '../../messages/topics.ts'
 import { recordPartOf } from '../../state/byte-strings.ts'
 import { decodeValue } from '../../state/values.ts'
@@ -33,6 +34,8 @@ export interface BlockedMessage {
   /** Only if it is held: since when, and when it is given up, in ms since 1970. */
   readonly since: number | undefined
   readonly until: number | undefined
+  /** What a person has ordered for it, and no process has carried out yet. */
+  readonly pending?: Command['command'] | undefined
 }
 
 /** What has failed in a kind, and nobody has dealt with. */
@@ -57,7 +60,8 @@ export interface SettledFailures {
 }
 
 /**
- * Reads all dead letters, and the changelog's partitions that have blocked messages. `from` and `limit` cut both lists.
+ * Reads all dead letters, and the changelog's partitions that have blocked messages, with their unread inboxes. `from`
+ * and `limit` cut both lists.
  */
 export function listEntityFailures(
   client: Client,
@@ -72,7 +76,7 @@ export function listEntityFailures(
   return withinLimits(client, options, async (signal) => {
     const access = { client, kind, signal, partitions: await partitionCount(client, kind) }
     const lookUp = lookUpOptions(options, signal)
-    const blocked = await blockedMessages(access, id, lookUp)
+    const blocked = await blockedMessages(access, id, { lookUp, withPending: true })
     const { items, total } = (await canReadDeadLetters(access, lookUp))
       ? await openDeadLetters(access, { id }, { from, limit })
       : { items: [], total: 0 }
@@ -121,9 +125,9 @@ export function settleEntityFailures(
 async function blockedMessages(
   { client, kind, partitions, signal }: KindAccess,
   id: string | undefined,
-  lookUp: PartialOptions = {},
+  { lookUp = {}, withPending = false }: { lookUp?: PartialOptions; withPending?: boolean } = {},
 ): Promise<BlockedMessage[]> {
-  const topic = namesOf(kind).changelog
+  const { changelog: topic, inbox } = namesOf(kind)
   const readBlocked = async (read: PartitionRead): Promise<BlockedMessage[]> => {
     const place = { topic, partition: read.partition }
     const progress = await readProgress(client, place, read.signal)
@@ -137,13 +141,35 @@ async function blockedMessages(
       else if (blocked.id === (id ?? blocked.id)) found.set(key, blocked)
     }
     await readChangelog(client, place, 0n, each, read.signal)
-    return [...found.values()]
+    const blocked = [...found.values()]
+    if (!withPending || blocked.length === 0) return blocked
+    const unread = { topic: inbox, partition: read.partition, from: BigInt(progress?.offset ?? 0) }
+    const pending = await pendingCommands(client, unread, { signal, ...lookUp })
+    return blocked.map((it) => ({
+      ...it,
+      pending: it.pending ?? pending.get(`${it.sequence} ${it.id}`),
+    }))
   }
   const wanted = id === undefined ? partitions : [partitionOf(id, partitions)]
   const available = await availablePartitions(client, [topic], wanted, lookUp)
   const lists: BlockedMessage[][] = []
   for await (const list of readPartitions(available, signal, readBlocked)) lists.push(list)
   return lists.flat()
+}
+
+/** By `<sequence> <id>`. No retry takes a skip back. */
+async function pendingCommands(
+  client: Client,
+  { from, ...place }: TopicPartition & { readonly from: bigint },
+  lookUp: PartialOptions,
+): Promise<Map<string, Command['command']>> {
+  const pending = new Map<string, Command['command']>()
+  const [last] = await client.admin.listOffsets([place], 'latest', lookUp)
+  if (last?.offset === undefined) return pending
+  const range = { ...place, from, end: last.offset, signal: lookUp.signal }
+  for (const [, id, { command, sequence }] of await readCommands(client, range))
+    if (pending.get(`${sequence} ${id}`) !== 'skip') pending.set(`${sequence} ${id}`, command)
+  return pending
 }
 
 function blockedIn(key: string, value: string): BlockedMessage | undefined {
@@ -164,5 +190,6 @@ function blockedIn(key: string, value: string): BlockedMessage | undefined {
     attempts: parked.attempts,
     since: undefined,
     until: undefined,
+    pending: parked.isSkipped ? 'skip' : undefined,
   }
 }

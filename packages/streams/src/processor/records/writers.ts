@@ -18,7 +18,8 @@ export interface Writer {
 
 const NO_WRITERS: TopicWriters = { names: [], entities: [], noWaitFor: [] }
 const WAITS = 'waits for that writer'
-const DOES_NOT_WAIT = 'does not wait, as for a writer that was renamed or retired, or in a circle'
+const DOES_NOT_WAIT =
+  'does not wait, as for a writer that was renamed or retired, in a circle, or whose records are forwarded'
 
 /** A processor cannot wait for itself, so it need not name itself. */
 export function isNamed(
