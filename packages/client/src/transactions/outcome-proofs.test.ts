@@ -4,7 +4,10 @@ import { outcomeAtCoordinator, outcomeInBatches } from './outcome-proofs.ts'
 
 const TRANSACTION = { producerId: 7, producerEpoch: 5 }
 
-/** A word is a batch with its epoch: `t` in a transaction, `a` outside one, `C` and `A` markers. `E` is an emptied marker, `-` is compacted. */
+/**
+ * A word is a batch with its epoch: `t` in a transaction, `a` outside one, `C` and `A` markers. `E` is an emptied
+ * marker, and `-` is compacted.
+ */
 function proved(log: string) {
   const batches = log.split(' ').flatMap((word, from) => {
     const marker = ({ C: 'commit', A: 'abort', E: 'emptied' } as const)[word.charAt(0)]
