@@ -16,7 +16,7 @@ export interface ClientOptions extends CallOptions {
   readonly doors?: Partial<ClientDoors>
   /** The timeout of a single request. Default 30 s. */
   readonly requestTimeout?: Duration
-  /** Encrypts all connections; `true` trusts the authorities that Node trusts. */
+  /** Encrypts all connections; `true` trusts the authorities that Node trusts. An address with `SSL://` implies it. */
   readonly tls?: boolean | TlsOptions
   /** Authenticates all connections, and again before their sessions end. */
   readonly sasl?: SaslOptions

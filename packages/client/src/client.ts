@@ -31,7 +31,7 @@ import type { ShareConsumer, ShareConsumerOptions } from './share/share-consumer
 import type { SpanClient } from './telemetry/operation.ts'
 import type { AnyTopic, KeyOf, ValueOf } from './topic.ts'
 import { TransactionalProducer } from './transactions/transactional-producer.ts'
-import { warnOfUnknownOptions } from './unknown-options.ts'
+import { refuseUnknownOptions } from './unknown-options.ts'
 import { Cluster } from './wire/cluster.ts'
 import type { FetchLimits } from './wire/fetch-window.ts'
 import { wireMs } from './wire-number.ts'
@@ -81,10 +81,10 @@ export class Client implements AsyncDisposable {
    * ```
    */
   static async connect(bootstrap: Bootstrap, options: ClientOptions = {}): Promise<Client> {
-    warnOfUnknownOptions('connect', options, clientOptionNames)
+    refuseUnknownOptions('connect', options, clientOptionNames)
     const connectMs = Math.max(defaultConnectTimeoutMs, durationMs(options.requestTimeout ?? 0))
     const cluster = new Cluster(addressesOf(bootstrap), {
-      doors: { ...nodeDoors(), ...options.doors, ...tlsSockets(options) },
+      doors: { ...nodeDoors(), ...options.doors, ...tlsSockets(bootstrap, options) },
       sasl: options.sasl ? checkedSasl(options.sasl) : undefined,
       onEvent: options.onEvent,
       onRequest: options.onRequest,
@@ -189,7 +189,7 @@ export class Client implements AsyncDisposable {
    * CLOSED; by default each record keeps its full `deliveryTimeout`.
    */
   async close(options: Pick<CallOptions, 'timeout'> = {}): Promise<void> {
-    warnOfUnknownOptions('close', options, { timeout: true })
+    refuseUnknownOptions('close', options, { timeout: true })
     const { timeout } = options
     const timeoutMs = timeout === undefined ? undefined : durationMs(timeout)
     this.#closing ??= this.#close(timeoutMs)
@@ -242,13 +242,23 @@ export class Client implements AsyncDisposable {
   }
 }
 
-function tlsSockets({ tls, doors }: ClientOptions): Partial<Pick<ClientDoors, 'sockets'>> {
+/** As `SSL://`, `SASL_SSL://` and `kafka+ssl://`. */
+const TLS_SCHEME = /(?:^|[,\s_+.-])(?:ssl|tls):\/\//i
+
+function tlsSockets(
+  bootstrap: Bootstrap,
+  { tls: given, doors }: ClientOptions,
+): Partial<Pick<ClientDoors, 'sockets'>> {
+  const isInAddress = [bootstrap].flat().some((it) => typeof it === 'string' && TLS_SCHEME.test(it))
+  if (isInAddress && given === false)
+    throw new ActorlogError('INVALID_ARGUMENT', 'the address asks for TLS, but tls is false')
+  const tls = given || isInAddress
   if (!tls) return {}
   if (doors?.sockets !== undefined) {
     throw new ActorlogError('INVALID_ARGUMENT', 'tls needs TCP, not sockets of another kind')
   }
   const options = tls === true ? {} : tls
-  warnOfUnknownOptions('tls', options, tlsOptionNames)
+  refuseUnknownOptions('tls', options, tlsOptionNames)
   try {
     return { sockets: tlsClientSockets(options) }
   } catch (cause) {
@@ -279,7 +289,7 @@ function parsed(text: string): Address[] {
     .map((each) => each.trim())
     .filter((each) => each !== '')
     .map((each) => {
-      // A scheme, as in a broker's `listeners`, is ignored as Kafka's clients ignore it.
+      // A scheme, as in a broker's `listeners`, decides only on TLS.
       const match = /^(?:[\w.%+-]+:\/\/)?(?:\[([^\]]+)\]|([^:/]+))(?::(\d{1,5}))?$/.exec(each)
       const port = Number(match?.[3] ?? defaultPort)
       const host = match?.[1] ?? match?.[2]

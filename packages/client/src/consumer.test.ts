@@ -173,7 +173,7 @@ t.test('read_committed skips aborted transactions and stops at unstable records'
   transactional(2, 'open', 2)
   log.aborted = [{ producerId: 2, firstOffset: 1 }]
   log.lastStableOffset = 7
-  const all = client.consumer({ topics: 'orders', from: 'earliest' })
+  const all = client.consumer({ topics: 'orders', from: 'earliest', isolation: 'read_uncommitted' })
   t.same(
     (await until(take(all, 5))).map((record) => textOf(record.value)),
     ['kept', 'aborted', 'plain', 'kept too', 'open'],

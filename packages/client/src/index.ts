@@ -34,7 +34,7 @@ export type {
   TopicListing,
   TopicRecordCount,
 } from './admin/admin.ts'
-export { expectGiven, refuseUnknownOptions } from './admin/arguments.ts'
+export { expectGiven } from './admin/arguments.ts'
 export { userDataOf } from './admin/group-descriptions.ts'
 export type {
   Acl,
@@ -166,4 +166,4 @@ export {
   sendWritten,
   watchCommits,
 } from './transactions/transactional-producer.ts'
-export { callOptionNames, type OptionNames, warnOfUnknownOptions } from './unknown-options.ts'
+export { callOptionNames, type OptionNames, refuseUnknownOptions } from './unknown-options.ts'

@@ -2,7 +2,7 @@
 // it; `send` and `consumer` infer their types from it.
 
 import { type Codec, codec } from './codec.ts'
-import { type OptionNames, warnOfUnknownOptions } from './unknown-options.ts'
+import { type OptionNames, refuseUnknownOptions } from './unknown-options.ts'
 
 /** A topic and the types of its records: `K` and `V` are sent, `KO` and `VO` are received. */
 export interface Topic<K, V, KO = K, VO = V, Name extends string = string> {
@@ -79,7 +79,7 @@ export function topic<K, KO, V, VO, Name extends string = string>(
     readonly config?: Readonly<Record<string, string | number | boolean>>
   },
 ): Topic<K, V, KO, VO, Name> {
-  warnOfUnknownOptions('topic', shape, topicFieldNames)
+  refuseUnknownOptions('topic', shape, topicFieldNames)
   // In plain JavaScript a codec may be missing: that part is then raw, as in a topic that is named by a string.
   const key = shape?.key?.forTopic?.(name, 'key')
   const value = shape?.value?.forTopic?.(name, 'value')

@@ -1,8 +1,8 @@
-// Warns of options that nothing reads. Plain JavaScript has no compiler to catch `{ broker: 3 }`, and refusing it would
-// break programs that pass more than is needed.
+// Refuses options that nothing reads. Plain JavaScript has no compiler to catch `{ ssl: true }` or `{ groupId }`.
 
 import { closestName } from '@actorlog/config/did-you-mean'
 import type { CallOptions } from './duration.ts'
+import { ActorlogError } from './errors.ts'
 
 /** Every name of an options type, so that the compiler keeps the list complete. */
 export type OptionNames<T> = Readonly<Record<keyof T, true>>
@@ -17,6 +17,7 @@ const foreignNames: ReadonlyMap<string, string> = new Map([
   ['batchsize', 'batchBytes'],
   ['configentries', 'config'],
   ['datadir', 'dir'],
+  ['durable', 'storage'],
   ['enableautocommit', 'commit'],
   ['enableidempotence', 'idempotent'],
   ['frombeginning', 'from'],
@@ -29,12 +30,8 @@ const foreignNames: ReadonlyMap<string, string> = new Map([
   ['ssl', 'tls'],
 ])
 
-/** Each warning is given once; after this many different ones, no more. */
-const warningsMax = 1000
-const given = new Set<string>()
-
-/** Emits an ActorlogWarning for each name in `options` that is not in `known`. `call` names the function. */
-export function warnOfUnknownOptions(
+/** Throws INVALID_ARGUMENT if `options` has a value under a name that is not in `known`. `call` names the function. */
+export function refuseUnknownOptions(
   call: string,
   options: unknown,
   known: Readonly<Record<string, true>>,
@@ -42,16 +39,34 @@ export function warnOfUnknownOptions(
   if (options === undefined || options === null) return
   if (typeof options !== 'object' || Array.isArray(options)) {
     const kind = Array.isArray(options) ? 'an array' : `a ${typeof options}`
-    warnOnce(`${call}: the options are ignored: expected an object, received ${kind}`)
-    return
+    const message = `${call}: the options must be an object, not ${kind}`
+    throw new ActorlogError('INVALID_ARGUMENT', message, { outcome: 'not-written' })
   }
-  for (const [name, value] of Object.entries(options)) {
-    if (Object.hasOwn(known, name) || value === undefined) continue
-    const names = Object.keys(known)
-    const meant = meantName(name, names)
-    const help = meant === undefined ? `known: ${names.join(', ')}` : `did you mean '${meant}'?`
-    warnOnce(`${call}: unknown option ${JSON.stringify(name.slice(0, 100))} is ignored; ${help}`)
-  }
+  const name = unknownName(options, known)
+  if (name !== undefined) throw unknownNameError(`${call}: unknown option`, name, known)
+}
+
+/** The first name in `given` that has a value and is not in `known`. */
+export function unknownName(
+  given: object,
+  known: Readonly<Record<string, true>>,
+): string | undefined {
+  return Object.entries(given).find(
+    ([name, value]) => value !== undefined && !Object.hasOwn(known, name),
+  )?.[0]
+}
+
+/** The message has the name that was meant, since a log often shows no hint. */
+export function unknownNameError(
+  what: string,
+  name: string,
+  known: Readonly<Record<string, true>>,
+): ActorlogError {
+  const names = Object.keys(known)
+  const meant = meantName(name, names)
+  const hint = meant === undefined ? `known: ${names.join(', ')}` : `did you mean '${meant}'?`
+  const message = `${what} ${JSON.stringify(name.slice(0, 100))}; ${hint}`
+  return new ActorlogError('INVALID_ARGUMENT', message, { hint, outcome: 'not-written' })
 }
 
 /** The one of `names` that `name` probably stands for: another client's word, a typing error, or with a suffix. */
@@ -65,10 +80,4 @@ export function meantName(name: string, names: readonly string[]): string | unde
     .filter((each) => plain.startsWith(each))
     .sort((a, b) => b.length - a.length)[0]
   return byLowerCase.get(closestName(plain, lowerCase) ?? longestPrefix ?? '')
-}
-
-function warnOnce(message: string): void {
-  if (given.has(message) || given.size >= warningsMax) return
-  given.add(message)
-  process.emitWarning(message, { type: 'ActorlogWarning', code: 'ACTORLOG_UNKNOWN_OPTION' })
 }

@@ -195,6 +195,7 @@ async function dataOf({ admin, client }) {
   const out = []
   if (start < end) {
     for await (const { key, value, headers, offset } of client.consumer({
+      isolation: 'read_uncommitted',
       topics: 'out',
       from: 'earliest',
       maxWait: 10,
@@ -384,9 +385,9 @@ const WITHOUT_LEADER = {
 
 /** A topic, the form of Records, and the number of records that we have counted for it. */
 const READS = [
-  ['payments', { From: 'Oldest' }, 10],
-  ['payments', { Transactions: 'Only committed' }, 2],
-  ['payments', { 'Any text': 'ABORT' }, 4],
+  ['payments', { From: 'Oldest', Transactions: 'Mark aborted' }, 10],
+  ['payments', { From: 'Oldest' }, 2],
+  ['payments', { 'Any text': 'ABORT', Transactions: 'Mark aborted' }, 4],
   ['prices', { From: 'Oldest' }, 3],
   ['prices', { From: 'Offset', Offset: '1' }, 2],
   ['orders', { Partition: '1' }, 80],

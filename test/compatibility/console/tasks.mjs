@@ -187,10 +187,10 @@ await check('aborted and open transactions are marked, or left out', async () =>
         marks,
       ),
     )
-  await search('paid', { From: 'Oldest', Transactions: 'Only committed' })
+  await search('paid', { From: 'Oldest' })
   await expectColumn(4, ['kept'])
   await see('A transaction is open in paid-0')
-  await search('paid', { From: 'Oldest' })
+  await search('paid', { From: 'Oldest', Transactions: 'Mark aborted' })
   await expectMarks(['', 'aborted', 'open', 'aborted', ''])
   await pending.abort()
   await expectMarks(['', 'aborted', 'aborted', 'aborted', ''])

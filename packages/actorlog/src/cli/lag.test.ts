@@ -50,11 +50,11 @@ t.test('markers and aborted records are no lag, and an open transaction is', asy
   t.match(await admin.describeGroups(['tx-5'], { lag: 'offsets' }), [{ lag: 42n }])
   t.equal(await tail('tx', 2, '--read-committed'), 'c d ')
   t.equal(await tail('tx', 9, '--read-committed'), 'a b c d ')
-  t.equal(await tail('tx', 2), 'no no ')
+  t.equal(await tail('tx', 2, '--isolation-level', 'read_uncommitted'), 'no no ')
   await cluster.until.lag('tx-5')
   t.equal((await run('wait', 'lag', 'tx-5')).code, 0)
   t.match((await run('group', 'describe', 'tx-3')).stdout, / lag 1\n/)
-  t.match((await run('bench', 'consume', 'tx', '--json')).json(), [{ records: 44 }])
+  t.match((await run('bench', 'consume', 'tx', '--json')).json(), [{ records: 4 }])
   const metrics = await (await get('/metrics')).text()
   t.match(
     metrics,

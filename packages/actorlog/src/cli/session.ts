@@ -122,7 +122,13 @@ interface SessionOptions {
 export async function withClient<T>(
   io: Io,
   globals: Globals,
-  use: (client: Client, cutoff: Cutoff, run: RunFile | undefined, connect: Connect) => Promise<T>,
+  use: (
+    client: Client,
+    cutoff: Cutoff,
+    run: RunFile | undefined,
+    connect: Connect,
+    settings: ClientSettings,
+  ) => Promise<T>,
   { guessMs = GUESS_MS, connectMs = CONNECT_MS, endsItself = false }: SessionOptions = {},
 ): Promise<T> {
   const { Client, ActorlogError } = await import('@actorlog/client')
@@ -162,16 +168,22 @@ export async function withClient<T>(
     })
     const outages = outageSearch(cutoff, (timeout) => outagesText(client.admin, timeout))
     try {
-      const result = await use(client, cutoff, settings.run, async (own) => {
-        const other = await Client.connect(bootstrap ?? standardAddress, {
-          isTraced: false,
-          onRequest,
-          ...own,
-          ...settings.client,
-        })
-        applyProperties(other, settings)
-        return other
-      })
+      const result = await use(
+        client,
+        cutoff,
+        settings.run,
+        async (own) => {
+          const other = await Client.connect(bootstrap ?? standardAddress, {
+            isTraced: false,
+            onRequest,
+            ...own,
+            ...settings.client,
+          })
+          applyProperties(other, settings)
+          return other
+        },
+        settings,
+      )
       if (isAbandoned && endsItself) {
         warner(io, globals)('no response to the last requests: offsets may not have been committed')
       }

@@ -35,7 +35,8 @@ t.test('produce commits all of its input, or none', async (t) => {
   // Waits for the markers of the last transaction.
   t.equal((await produce()).code, 0)
   t.equal(await read('whole', '--read-committed'), 'a,b,')
-  t.equal(await read('whole'), 'a,b,c,')
+  t.equal(await read('whole'), 'a,b,')
+  t.equal(await read('whole', '--isolation-level', 'read_uncommitted'), 'a,b,c,')
   t.equal((await run('produce', 'whole', '--transactional-id', 'x', '--acks', '1')).code, 2)
   t.equal((await run('produce', 'whole', '--transaction-timeout', '1s')).code, 2)
 })
@@ -45,7 +46,8 @@ t.test('txn lists, describes and aborts', async (t) => {
   const tx = await cluster.producer({ transactionalId: 'stuck' }).transaction()
   await tx.send('open', { value: 'never' })
   await cluster.producer().send('open', { value: 'behind' })
-  t.equal(await read('open', '--read-committed'), '')
+  t.equal(await read('open'), '')
+  t.equal(await read('open', '-X', 'isolation.level=read_uncommitted'), 'never,behind,')
   t.match(
     (await run('txn', 'list', '--state', 'Ongoing')).stdout,
     /^TRANSACTIONAL-ID.*\nstuck +Ongoing.*\n$/,

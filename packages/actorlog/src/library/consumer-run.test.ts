@@ -268,3 +268,21 @@ t.test('waiting for a group that has not begun times out, and says why', async (
   await consumer.close()
   await running
 })
+
+t.test('a consumer gets no aborted record, unless it asks for them', async (t) => {
+  await using cluster = await Cluster.start()
+  await cluster.admin.createTopics({ name: 'payments', partitions: 1 })
+  const producer = cluster.producer({ transactionalId: 'billing' })
+  const declined = await producer.transaction()
+  await declined.send('payments', { value: 'aborted' })
+  await declined.abort()
+  await producer.transaction((tx) => tx.send('payments', { value: 'committed' }))
+  const first = async (options: object): Promise<unknown> => {
+    const consumer = cluster.consumer({ topics: 'payments', from: 'earliest', ...options })
+    for await (const { value } of consumer) return `${value}`
+    return undefined
+  }
+  t.equal(await first({}), 'committed')
+  t.equal(await first({ group: 'mailer' }), 'committed')
+  t.equal(await first({ isolation: 'read_uncommitted' }), 'aborted')
+})

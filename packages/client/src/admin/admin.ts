@@ -433,7 +433,7 @@ export interface ApiVersionRange {
 /**
  * Administers topics, groups and the cluster. Shares the client's connections, so there is nothing to close. Calls
  * fail with an ActorlogError whose `code` is Kafka's error name; in a call for several items, one failure does not
- * undo the others. Calls that delete, move or overwrite reject an unknown option with INVALID_ARGUMENT.
+ * undo the others. Every call rejects an unknown option with INVALID_ARGUMENT.
  */
 export interface Admin extends SecurityAdmin, TransactionAdmin {
   /**

@@ -1,10 +1,9 @@
-// Checks the arguments of calls. An unknown field gets a warning, unless the call deletes, moves or overwrites. There
-// it may be the caller's limit (`offset`, `dryRun`), and ignoring it would destroy more than was meant.
+// Checks the arguments of admin calls.
 
 import { inspect } from 'node:util'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { ActorlogError } from '../errors.ts'
-import { meantName } from '../unknown-options.ts'
+import { unknownName, unknownNameError } from '../unknown-options.ts'
 import type {
   ConfigChange,
   ConfigResource,
@@ -15,11 +14,9 @@ import type {
 
 type Names = Readonly<Record<string, true>>
 
-/** Throws INVALID_ARGUMENT if `options` has a name that is not in `known`. `call` names the function. */
-export function refuseUnknownOptions(call: string, options: unknown, known: Names): void {
+/** Null, or a `validateOnly` such as 'yes', must not pass for the wish to change something. */
+export function expectChangeOptions(call: string, options: unknown): void {
   if (!isObject(options)) throw invalid(`${call}: the options must be an object`, options)
-  const name = unknownName(options, known)
-  if (name !== undefined) throw unknown(`${call}: unknown option`, name, known)
   if ('validateOnly' in options && typeof (options.validateOnly ?? false) !== 'boolean')
     throw invalid(`${call}: validateOnly must be true or false`, options.validateOnly)
 }
@@ -125,7 +122,7 @@ export function expectChanges(resource: ConfigResource, changes: readonly Config
     const lacksValue = operation !== 'delete' && value === undefined
     const name = unknownName(change, known)
     if (name !== undefined && (change.operation === undefined || lacksValue))
-      throw unknown('alterConfigs: a change has the unknown field', name, known)
+      throw unknownNameError('alterConfigs: a change has the unknown field', name, known)
     if (lacksValue) throw invalid(`alterConfigs: ${change.name} needs a value`, value)
   }
 }
@@ -140,20 +137,6 @@ export function expectAclFilter(filter: unknown): void {
 /** The error of an argument that was `given` instead of what `expected` says. */
 export function invalid(expected: string, given: unknown): ActorlogError {
   return new ActorlogError('INVALID_ARGUMENT', `${expected}; received ${shown(given)}`)
-}
-
-function unknown(what: string, name: string, known: Names): ActorlogError {
-  const names = Object.keys(known)
-  const meant = meantName(name, names)
-  return new ActorlogError('INVALID_ARGUMENT', `${what} ${shown(name)}; nothing was changed`, {
-    hint: meant === undefined ? `known: ${names.join(', ')}` : `did you mean '${meant}'?`,
-  })
-}
-
-function unknownName(given: object, known: Names): string | undefined {
-  return Object.entries(given).find(
-    ([name, value]) => value !== undefined && !Object.hasOwn(known, name),
-  )?.[0]
 }
 
 function isObject(value: unknown): value is object {

@@ -8,14 +8,14 @@ import type { CallOptions } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
 import { groupBy } from '../group-by.ts'
 import { backoffMs, isRetriable, retrying } from '../retry.ts'
-import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
+import { callOptionNames, refuseUnknownOptions } from '../unknown-options.ts'
 import type { BrokerLink } from '../wire/broker-link.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import type { RequestFor } from '../wire/connection.ts'
 import { Coordinators, movesCoordinator } from '../wire/coordinators.ts'
 import { expectNone, refused } from '../wire/refused.ts'
 import type { PartialOptions } from './admin.ts'
-import { refuseUnknownOptions } from './arguments.ts'
+import { expectChangeOptions } from './arguments.ts'
 
 const defaultTimeoutMs = 30_000
 /** Brokers learn of a new topic one after another. */
@@ -38,17 +38,18 @@ export function callsFor(
   options: CallOptions,
   ownNames: Readonly<Record<string, true>> = {},
 ): Calls {
-  warnOfUnknownOptions('admin', options, { ...callOptionNames, ...ownNames })
+  refuseUnknownOptions('admin', options, { ...callOptionNames, ...ownNames })
   return new Calls(cluster, options)
 }
 
-/** Begins the call `name`, which deletes, moves or overwrites, and so refuses options that it does not know. */
+/** Begins the call `name`, which deletes, moves or overwrites. */
 export function destructiveCalls(
   name: string,
   cluster: Cluster,
   options: CallOptions,
   ownNames: Readonly<Record<string, true>> = {},
 ): Calls {
+  expectChangeOptions(name, options)
   refuseUnknownOptions(name, options, { ...callOptionNames, ...ownNames })
   return new Calls(cluster, options)
 }

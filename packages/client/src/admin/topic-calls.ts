@@ -9,7 +9,7 @@ import { createPartitionsApi } from '@actorlog/protocol/client/37-create-partiti
 import { placeOf } from '../consumer/assigned.ts'
 import { ActorlogError } from '../errors.ts'
 import { type AnyTopic, topicFieldNames } from '../topic.ts'
-import { warnOfUnknownOptions } from '../unknown-options.ts'
+import { refuseUnknownOptions } from '../unknown-options.ts'
 import { nameLengthMax } from '../wire/cluster.ts'
 import { expectNone, refused } from '../wire/refused.ts'
 import type {
@@ -120,7 +120,7 @@ function expectNewTopic(topic: AnyTopic | NewTopic): void {
       hint: "pass { name: 'orders', partitions: 6 }, or a list of such objects",
     })
   }
-  warnOfUnknownOptions('createTopics', topic, { ...topicFieldNames, assignment: true })
+  refuseUnknownOptions('createTopics', topic, { ...topicFieldNames, assignment: true })
 }
 
 function creatable(topic: AnyTopic | NewTopic) {

@@ -113,8 +113,8 @@ export interface ConsumerOptions<T extends AnyTopic | string | RegExp = AnyTopic
   /** The interval between background commits. Default 5 s. */
   readonly commitInterval?: Duration
   /**
-   * With 'read_committed', transactional records are delivered only once committed (KIP-98). Default
-   * 'read_uncommitted'.
+   * With 'read_committed', the default, transactional records are delivered only once committed (KIP-98).
+   * 'read_uncommitted' also delivers those of open and aborted transactions.
    */
   readonly isolation?: 'read_committed' | 'read_uncommitted'
   /**

@@ -9,7 +9,7 @@ import { onAbort } from '../on-abort.ts'
 import { withOutcome } from '../outcome.ts'
 import { addGaugeSource } from '../telemetry/telemetry.ts'
 import { batchStart, recordStart, TracedLoop } from '../telemetry/traced-loop.ts'
-import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
+import { callOptionNames, refuseUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { latestTimestamp, leaderOffsets } from '../wire/leader-offsets.ts'
 import { Assigned } from './assigned.ts'
@@ -230,7 +230,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   }
 
   async commit(options: CallOptions = {}): Promise<void> {
-    warnOfUnknownOptions('commit', options, callOptionNames)
+    refuseUnknownOptions('commit', options, callOptionNames)
     try {
       // `onRevoked` may still commit while the consumer is closing.
       this.#check(this.#isClosed)
@@ -287,16 +287,16 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
     return position === undefined ? undefined : BigInt(position)
   }
 
-  reach(
+  async reach(
     positions: readonly PartitionPosition[] | 'latest',
     options: CallOptions = {},
   ): Promise<PartitionPosition[]> {
-    warnOfUnknownOptions('reach', options, callOptionNames)
-    return this.#waits.reach(positions, options)
+    refuseUnknownOptions('reach', options, callOptionNames)
+    return await this.#waits.reach(positions, options)
   }
 
   async lag(options: CallOptions = {}): Promise<bigint> {
-    warnOfUnknownOptions('lag', options, callOptionNames)
+    refuseUnknownOptions('lag', options, callOptionNames)
     this.#check()
     const deadline = new Deadline(this.#cluster.doors, options, '30s')
     const flows = this.#assigned.flows.filter((flow) => flow.position !== undefined)

@@ -3,7 +3,7 @@
 import { type Duration, durationMs } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
 import type { AnyTopic } from '../topic.ts'
-import { type OptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
+import { type OptionNames, refuseUnknownOptions } from '../unknown-options.ts'
 import type { ConsumedRecord } from './consumer.ts'
 
 /** What a handler gets beside its record. */
@@ -66,7 +66,7 @@ export function runSettingsOf(handler: unknown, options: RunOptions): RunSetting
   if (typeof handler !== 'function') {
     throw invalid('the handler must be a function', 'call run(async (record) => { … }, options)')
   }
-  warnOfUnknownOptions('run', options, optionNames)
+  refuseUnknownOptions('run', options, optionNames)
   const { concurrency = 1, orderBy = 'partition', retry = { attempts: 1 } } = options
   if (!Number.isInteger(concurrency) || concurrency < 1 || concurrency > concurrencyMax) {
     throw invalid(`concurrency must be an integer from 1 to ${concurrencyMax}, not ${concurrency}`)
@@ -78,7 +78,7 @@ export function runSettingsOf(handler: unknown, options: RunOptions): RunSetting
   if (!(attempts >= 1 && (Number.isInteger(attempts) || attempts === Number.POSITIVE_INFINITY))) {
     throw invalid('retry.attempts must be an integer from 1 on', 'pass retry: { attempts: 5 }')
   }
-  warnOfUnknownOptions('run: retry', retry, retryNames)
+  refuseUnknownOptions('run: retry', retry, retryNames)
   return { concurrency, orderBy, attempts, backoffMs: durationMs(retry.backoff ?? 100) }
 }
 

@@ -3,7 +3,7 @@
 import { isRegExp } from 'node:util/types'
 import { durationMs } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
-import { type OptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
+import { type OptionNames, refuseUnknownOptions } from '../unknown-options.ts'
 import { wireBytes, wireMs } from '../wire-number.ts'
 import type { AnyConsumerOptions, StartOffset } from './consumer.ts'
 import type { FetchOptions } from './fetch-exchange.ts'
@@ -68,7 +68,7 @@ export interface Settings {
 
 /** Validates the options and fills in the defaults. */
 export function settingsOf(options: AnyConsumerOptions): Settings {
-  warnOfUnknownOptions('consumer', options, optionNames)
+  refuseUnknownOptions('consumer', options, optionNames)
   if (typeof options !== 'object' || options === null) {
     throw invalid('a consumer needs options', "pass { topics: 'orders' }")
   }
@@ -130,7 +130,7 @@ function filled(options: AnyConsumerOptions, from: Reset | number): Settings {
         'partitionBytes',
         options.partitionBytes ?? defaults.partitionBytes,
       ),
-      isolation: options.isolation ?? 'read_uncommitted',
+      isolation: options.isolation ?? 'read_committed',
     },
     prefetchBytes: options.prefetchBytes ?? defaults.prefetchBytes,
     commitsItself: options.group !== undefined && options.commit !== 'manual',

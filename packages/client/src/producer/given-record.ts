@@ -5,7 +5,7 @@ import type { HeaderPart } from '@actorlog/records'
 import { ActorlogError, detailOf } from '../errors.ts'
 import type { HeadersInput } from '../record-headers.ts'
 import type { AnyTopic } from '../topic.ts'
-import { meantName, warnOfUnknownOptions } from '../unknown-options.ts'
+import { meantName, unknownNameError } from '../unknown-options.ts'
 
 export const NO_HEADERS: readonly HeaderPart[] = []
 
@@ -79,7 +79,8 @@ export function expectRecord(given: unknown): asserts given is object {
   for (const name in given) {
     if (name === 'value' || name === 'key' || Object.hasOwn(fieldNames, name)) continue
     if (!hasValue) throw withoutValue(name)
-    if (!consumedNames.has(name)) warnOfUnknownOptions('a record', { [name]: true }, fieldNames)
+    if (!consumedNames.has(name) && Reflect.get(given, name) !== undefined)
+      throw unknownNameError('a record: unknown option', name, fieldNames)
   }
 }
 

@@ -10,7 +10,7 @@ import { withOutcome } from '../outcome.ts'
 import type { OperationStart } from '../telemetry/operation.ts'
 import type { TraceHeaders } from '../telemetry/trace-headers.ts'
 import type { AnyTopic } from '../topic.ts'
-import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
+import { callOptionNames, refuseUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import type { TopicView } from '../wire/cluster-view.ts'
 import { wireBytes } from '../wire-number.ts'
@@ -90,7 +90,7 @@ export class KafkaProducer implements Producer {
     closed: () => void,
     transactional?: TransactionalWrites,
   ) {
-    warnOfUnknownOptions('producer', options, producerOptionNames)
+    refuseUnknownOptions('producer', options, producerOptionNames)
     const senderOptions = senderOptionsOf(options)
     this.#ended = closed
     this.#transactional = transactional
@@ -124,14 +124,13 @@ export class KafkaProducer implements Producer {
     record: AnyRecord,
     options?: CallOptions,
   ): Promise<RecordMetadata> {
-    warnOfUnknownOptions('send', options, callOptionNames)
     const operation = this.#cluster.telemetry?.begin({
       ...sendStart(topic),
       key: record?.key,
       isTombstone: record?.value === null,
     })
     const sent =
-      options?.signal === undefined && options?.timeout === undefined
+      options === undefined
         ? this.#send(topic, record, operation?.trace)
         : this.#sendWithin(options, topic, record, operation?.trace)
     return operation?.until(sent, (metadata) => metadata) ?? sent
@@ -143,7 +142,14 @@ export class KafkaProducer implements Producer {
     record: AnyRecord,
     trace?: TraceHeaders,
   ): Promise<RecordMetadata> {
-    return this.#within(options, () => this.#send(topic, record, trace))
+    return this.#withOptions('send', options, () => this.#send(topic, record, trace))
+  }
+
+  /** Without a limit in `options`, the records keep their whole delivery timeout. */
+  async #withOptions<T>(call: string, options: CallOptions, begin: () => Promise<T>): Promise<T> {
+    refuseUnknownOptions(call, options, callOptionNames)
+    const isLimited = options?.signal !== undefined || options?.timeout !== undefined
+    return await (isLimited ? this.#within(options, begin) : begin())
   }
 
   #send(
@@ -175,14 +181,13 @@ export class KafkaProducer implements Producer {
     records: readonly AnyRecord[],
     options?: CallOptions,
   ): Promise<BatchMetadata> {
-    warnOfUnknownOptions('sendBatch', options, callOptionNames)
     const count = Array.isArray(records) ? records.length : 0
     const operation = this.#cluster.telemetry?.begin({ ...sendStart(topic), count })
     const trace = operation?.trace
     const sent =
-      options?.signal === undefined && options?.timeout === undefined
+      options === undefined
         ? this.#sendBatch(topic, records, trace)
-        : this.#within(options, () => this.#sendBatch(topic, records, trace))
+        : this.#withOptions('sendBatch', options, () => this.#sendBatch(topic, records, trace))
     return operation?.until(sent) ?? sent
   }
 
@@ -275,7 +280,7 @@ export class KafkaProducer implements Producer {
     options: CallOptions = {},
     checkOpen?: () => void,
   ): Promise<{ count: number; last: RecordMetadata | undefined }> {
-    warnOfUnknownOptions('sendAll', options, callOptionNames)
+    refuseUnknownOptions('sendAll', options, callOptionNames)
     const tally = new Tally()
     const operation = this.#cluster.telemetry?.begin(sendStart(topic))
     try {
@@ -337,7 +342,7 @@ export class KafkaProducer implements Producer {
   }
 
   async flush(options: CallOptions = {}): Promise<void> {
-    warnOfUnknownOptions('flush', options, callOptionNames)
+    refuseUnknownOptions('flush', options, callOptionNames)
     this.#check()
     await this.#within(options, () => this.#flush())
   }

@@ -1,7 +1,7 @@
 // How a client proves who it is.
 
 import { invalidArgument } from '../errors.ts'
-import { warnOfUnknownOptions } from '../unknown-options.ts'
+import { refuseUnknownOptions } from '../unknown-options.ts'
 
 /** The mechanisms whose credentials a cluster stores. */
 export type ScramMechanism = 'SCRAM-SHA-256' | 'SCRAM-SHA-512'
@@ -45,12 +45,12 @@ export function checkedSasl(given: SaslOptions): SaslOptions {
     throw invalidArgument(`${what} is not supported; use one of ${mechanisms.join(', ')}`)
   }
   if (mechanism === 'OAUTHBEARER') {
-    warnOfUnknownOptions('sasl', given, { mechanism: true, token: true, extensions: true })
+    refuseUnknownOptions('sasl', given, { mechanism: true, token: true, extensions: true })
     if ('token' in given && given.token) return { ...given, mechanism }
     throw invalidArgument('OAUTHBEARER needs a token, or a function that returns one')
   }
   const names = { mechanism: true, username: true, password: true, tokenAuth: true } as const
-  warnOfUnknownOptions('sasl', given, names)
+  refuseUnknownOptions('sasl', given, names)
   const isText = (value: unknown): boolean => typeof value === 'string' && value !== ''
   if ('username' in given && isText(given.username) && isText(given.password)) {
     return { ...given, mechanism }

@@ -10,7 +10,7 @@ import { onAbort } from '../on-abort.ts'
 import { withOutcome } from '../outcome.ts'
 import { batchStart, recordStart, TracedLoop } from '../telemetry/traced-loop.ts'
 import { type AnyTopic, rawTopic } from '../topic.ts'
-import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
+import { callOptionNames, refuseUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { refused } from '../wire/refused.ts'
 import { wireMs } from '../wire-number.ts'
@@ -153,7 +153,7 @@ export class KafkaShareConsumer implements ShareConsumer<unknown, unknown> {
   }
 
   async renew(record: AnyAcquired, options: CallOptions = {}): Promise<void> {
-    warnOfUnknownOptions('shareConsumer.renew', options, callOptionNames)
+    refuseUnknownOptions('shareConsumer.renew', options, callOptionNames)
     const lock = this.#lockOf(record)
     const lost = this.#lossOf(lock)
     if (lost !== undefined) throw lost
@@ -166,7 +166,7 @@ export class KafkaShareConsumer implements ShareConsumer<unknown, unknown> {
   }
 
   async commit(options: CallOptions = {}): Promise<void> {
-    warnOfUnknownOptions('shareConsumer.commit', options, callOptionNames)
+    refuseUnknownOptions('shareConsumer.commit', options, callOptionNames)
     this.#checkOpen()
     const deadline = new Deadline(this.#cluster.doors, options, '30s')
     await deadline
@@ -426,7 +426,7 @@ export class KafkaShareConsumer implements ShareConsumer<unknown, unknown> {
 }
 
 function checkOptions(options: ShareConsumerOptions): void {
-  warnOfUnknownOptions('shareConsumer', options, shareConsumerOptionNames)
+  refuseUnknownOptions('shareConsumer', options, shareConsumerOptionNames)
   // In plain JavaScript no type check catches these.
   if (typeof options?.group !== 'string' || options.group.trim() === '')
     throw invalid('a share consumer needs a group')

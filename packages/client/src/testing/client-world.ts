@@ -20,9 +20,9 @@ export interface ClientWorld {
 /** Creates a world with a connected client. */
 export async function clientWorld(
   brokers = 1,
-  options: ClientOptions & { readonly seed?: number } = {},
+  { seed = 1, ...options }: ClientOptions & { readonly seed?: number } = {},
 ): Promise<ClientWorld> {
-  const world = new VirtualWorld(options.seed ?? 1)
+  const world = new VirtualWorld(seed)
   const cluster = new MemoryCluster(world, brokers)
   const connecting = Client.connect(cluster.bootstrap, { doors: world.doors, ...options })
   const client = await world.until(connecting)

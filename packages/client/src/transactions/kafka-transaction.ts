@@ -17,7 +17,7 @@ import type { KafkaProducer } from '../producer/kafka-producer.ts'
 import type { BatchMetadata, ProducerRecord, RecordMetadata } from '../producer/producer.ts'
 import type { RecordWriter } from '../producer/record-writer.ts'
 import type { AnyTopic } from '../topic.ts'
-import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
+import { callOptionNames, refuseUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { offsetsOf } from './given-offsets.ts'
 import type { MarkerGuard } from './marker-guard.ts'
@@ -345,7 +345,7 @@ export class KafkaTransaction implements Transaction {
   }
 
   #deadline(options: CallOptions): Deadline {
-    warnOfUnknownOptions('transaction', options, callOptionNames)
+    refuseUnknownOptions('transaction', options, callOptionNames)
     return new Deadline(this.#cluster.doors, options, coordinatorTimeoutMs)
   }
 

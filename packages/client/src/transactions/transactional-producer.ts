@@ -9,7 +9,7 @@ import { withOutcome } from '../outcome.ts'
 import { KafkaProducer } from '../producer/kafka-producer.ts'
 import type { Producer, ProducerOptions, RecordMetadata } from '../producer/producer.ts'
 import type { RecordWriter } from '../producer/record-writer.ts'
-import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
+import { callOptionNames, refuseUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { wireMs } from '../wire-number.ts'
 import type { WatchedCommits } from './commit-watch.ts'
@@ -91,7 +91,7 @@ export class TransactionalProducer implements Producer {
   }
 
   async initTransactions(options: CallOptions = {}): Promise<void> {
-    warnOfUnknownOptions('initTransactions', options, callOptionNames)
+    refuseUnknownOptions('initTransactions', options, callOptionNames)
     await this.#initialize(new Deadline(this.#cluster.doors, options, coordinatorTimeoutMs))
   }
 
@@ -111,7 +111,7 @@ export class TransactionalProducer implements Producer {
   }
 
   async #begin(options: CallOptions): Promise<KafkaTransaction> {
-    warnOfUnknownOptions('transaction', options, callOptionNames)
+    refuseUnknownOptions('transaction', options, callOptionNames)
     this.#check()
     if (this.#isBeginning || this.#current?.isOpen === true) {
       throw new ActorlogError('INVALID_ARGUMENT', 'the producer already has an open transaction', {

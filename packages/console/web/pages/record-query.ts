@@ -5,7 +5,7 @@ import { addressed } from '../address.ts'
 
 export const TAIL_MAX = 100
 export const STARTS = ['Newest', 'Oldest', 'Offset', 'Time']
-export const TRANSACTIONS = ['Mark aborted', 'Only committed']
+export const TRANSACTIONS = ['Only committed', 'Mark aborted']
 export const FORMATS = ['stored', 'int32', 'int64', 'float32', 'float64', 'uuid']
 
 const BLANK = {
@@ -14,7 +14,7 @@ const BLANK = {
   offset: '0',
   time: '',
   until: '',
-  transactions: 'Mark aborted',
+  transactions: 'Only committed',
   text: '',
   key: '',
   value: '',
@@ -110,7 +110,7 @@ export function queryOf(form: Form): { body: object; flags: string[]; isSearch: 
       ...(since === undefined ? [] : ['--filter-since', since]),
       ...(partition === '' ? [] : ['-p', partition]),
       ...filters.flatMap(([name, word]) => [`--filter-${name}`, word]),
-      readCommitted ? '--read-committed' : '--mark-transactions',
+      ...(readCommitted ? [] : ['--mark-transactions']),
       ...(isSearch ? ['-e'] : []),
     ],
   }

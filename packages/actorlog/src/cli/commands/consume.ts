@@ -129,26 +129,36 @@ export function consumeCommand(io: Io): Command {
     .addOption(
       new Option(
         '--mark-transactions',
-        'add the field "transaction" to records of aborted and open transactions',
+        'also print records of aborted and open transactions, with the field "transaction"',
       ).conflicts(['format', 'envelope', 'share']),
     )
-    .option('--read-committed', 'omit records of open and aborted transactions')
+    .option('--read-committed', 'the default: omit records of open and aborted transactions')
     .addOption(
-      new Option('--isolation-level <level>', "Kafka's spelling of --read-committed").choices([
-        'read_committed',
-        'read_uncommitted',
-      ]),
+      new Option('--isolation-level <level>', 'read_uncommitted also prints those records').choices(
+        ['read_committed', 'read_uncommitted'],
+      ),
     )
   return withProtoFlags(made, 'decode values as plain Protobuf, by this .proto file').action(
     async (named: string[], options: Options) => {
       const job = jobFor(io, named, options)
-      const read = async (client: Client, cutoff: Cutoff): Promise<void> => {
+      const read = async (
+        client: Client,
+        cutoff: Cutoff,
+        isolation = job.isolation,
+      ): Promise<void> => {
         const topics = options.regex ? await topicsMatching(client, job.topics) : job.topics
         await job.selector.open(cutoff.signal)
-        await consume(io, client, { ...job, topics }, cutoff).finally(() => job.selector.report())
+        await consume(io, client, { ...job, topics, isolation }, cutoff).finally(() =>
+          job.selector.report(),
+        )
         job.selector.expectDecoded()
       }
-      await withClient(io, job.globals, read, { endsItself: true })
+      await withClient(
+        io,
+        job.globals,
+        (client, cutoff, _run, _connect, { consumer }) => read(client, cutoff, consumer.isolation),
+        { endsItself: true },
+      )
     },
   )
 }
@@ -217,7 +227,8 @@ function jobFor(io: Io, named: readonly string[], options: Options): Job {
     selector,
     isolation: options.readCommitted
       ? 'read_committed'
-      : (options.isolationLevel ?? 'read_uncommitted'),
+      : (options.isolationLevel ??
+        (options.markTransactions ? 'read_uncommitted' : 'read_committed')),
     marksTransactions: options.markTransactions === true,
     globals,
     print: printer(globals, options),

@@ -155,7 +155,9 @@ async function read(
       await cutoff.pause(TOPIC_POLL_MS)
     }
     if (stop.signal.aborted) return
-    await using consumer = client.consumer({ ...options, signal: stop.signal })
+    // This is Kafka's default. The property `isolation.level` replaces it.
+    const isolation = 'read_uncommitted'
+    await using consumer = client.consumer({ ...options, isolation, signal: stop.signal })
     for await (const record of consumer) {
       // This record is not printed, but asking for it has marked the previous one as done.
       if (printed.count === limit) break

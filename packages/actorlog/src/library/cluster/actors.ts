@@ -10,7 +10,7 @@ import type {
   ActorTraceOptions,
   ClusterActors,
 } from '@actorlog/broker'
-import { ActorlogError, type Duration, durationMs, warnOfUnknownOptions } from '@actorlog/client'
+import { ActorlogError, type Duration, durationMs, refuseUnknownOptions } from '@actorlog/client'
 import { rethrowForLibrary } from './operation-errors.ts'
 
 /** A stalled actor. `heal` ends the stall early; so does leaving an `await using` block. */
@@ -33,7 +33,7 @@ export class Actors {
   /** The supervision trees, and the threads. A broker that is down or paused is listed without actors. */
   async list(options: ActorListOptions | string = {}): Promise<ActorListing> {
     const given = typeof options === 'string' ? { pattern: options } : options
-    warnOfUnknownOptions('actors.list', given, { pattern: true, broker: true, limit: true })
+    refuseUnknownOptions('actors.list', given, { pattern: true, broker: true, limit: true })
     return await this.#actors.list(given).catch(rethrowForLibrary)
   }
 
@@ -64,7 +64,7 @@ export class Actors {
 
   /** The messages of the selected actors from `ready` on, summarized like states. */
   trace(pattern: string, options: ActorTraceOptions = {}): ActorTrace {
-    warnOfUnknownOptions('actors.trace', options, { types: true, limit: true, signal: true })
+    refuseUnknownOptions('actors.trace', options, { types: true, limit: true, signal: true })
     const trace = this.#actors.trace(pattern, options)
     const ready = trace.ready.catch(rethrowForLibrary)
     // Awaiting it is optional: the loop throws the same error.

@@ -9,7 +9,6 @@ import {
   type OptionNames,
   onAbort,
   refuseUnknownOptions,
-  warnOfUnknownOptions,
 } from '@actorlog/client'
 import { startTimer } from '@actorlog/node-ports'
 import type { BrokerChange, BrokerProgress } from './broker-changes.ts'
@@ -48,8 +47,7 @@ export async function runBrokerChange<Result>(
   options: AddOptions,
   run: (change: BrokerChange) => Promise<Result>,
 ): Promise<Result> {
-  if (name === 'addBroker') warnOfUnknownOptions(name, options, addNames)
-  else refuseUnknownOptions(name, options, drainNames)
+  refuseUnknownOptions(name, options, name === 'addBroker' ? addNames : drainNames)
   const { throttle, timeout, onProgress = () => {} } = options
   if (throttle !== undefined && !(Number.isSafeInteger(throttle) && throttle > 0))
     throw new ActorlogError(

@@ -8,7 +8,7 @@ import {
   ActorlogError,
   type ClientOptions,
   type OptionNames,
-  warnOfUnknownOptions,
+  refuseUnknownOptions,
 } from '@actorlog/client'
 import {
   brokerKeysOf,
@@ -40,7 +40,7 @@ export interface ClusterOptions {
   readonly brokers?: number
   /** 'durable' keeps the data on disk, under `name` or in `dir`, and reuses what is there. Default 'memory'. */
   readonly storage?: 'memory' | 'durable'
-  /** The name of the data folder, like `--name` on the command line. */
+  /** The name of the data folder, like `--name` on the command line. It needs `storage: 'durable'`. */
   readonly name?: string
   /** The path of the data folder. */
   readonly dir?: string
@@ -123,7 +123,7 @@ const defaults: Readonly<Record<string, string>> = {
 
 /** The options in the form that the broker package expects. */
 export function brokerOptions(options: ClusterOptions): ThreadsOptions {
-  warnOfUnknownOptions('Cluster.start', options, optionNames)
+  refuseUnknownOptions('Cluster.start', options, optionNames)
   const brokers = options.brokers ?? 1
   if (!Number.isInteger(brokers) || brokers < 1 || brokers > brokersMax) {
     throw invalid(`brokers must be an integer from 1 to ${brokersMax}, not ${brokers}`)
@@ -189,8 +189,9 @@ function portAt(port: ClusterOptions['port'], at: number, brokers: number): numb
 
 function folderOf({ storage = 'memory', name, dir }: ClusterOptions): string | undefined {
   if (storage === 'memory') {
-    if (dir === undefined) return undefined
-    throw invalid("dir cannot be combined with storage 'memory'", "storage: 'durable'")
+    if (dir === undefined && name === undefined) return undefined
+    const option = dir === undefined ? 'name' : 'dir'
+    throw invalid(`${option} cannot be combined with storage 'memory'`, "storage: 'durable'")
   }
   if (dir !== undefined) return resolve(dir)
   if (name !== undefined) return dataFolder(env, checkedName(name))

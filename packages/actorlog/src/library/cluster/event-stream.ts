@@ -2,7 +2,7 @@
 // falls behind, so a slow loop never holds up the cluster.
 
 import type { ToldEvent } from '@actorlog/broker'
-import { onAbort, warnOfUnknownOptions } from '@actorlog/client'
+import { onAbort, refuseUnknownOptions } from '@actorlog/client'
 
 /** An event of interest to people: `text` is one line, `detail` has the same content as fields. */
 export interface ClusterEvent {
@@ -39,7 +39,7 @@ export class EventStreams {
 
   /** Events from now on, until the signal aborts, the loop ends or the cluster closes. */
   open(options: EventOptions): AsyncIterableIterator<ClusterEvent> {
-    warnOfUnknownOptions('events', options, { types: true, signal: true })
+    refuseUnknownOptions('events', options, { types: true, signal: true })
     const stream = new EventStream(options, () => this.#streams.delete(stream))
     if (this.#isClosed || options.signal?.aborted === true) stream.end()
     else this.#streams.add(stream)

@@ -10,7 +10,7 @@ import {
   durationMs,
   expectGiven,
   onAbort,
-  warnOfUnknownOptions,
+  refuseUnknownOptions,
 } from '@actorlog/client'
 import { findGroup, groupLag } from '../groups/lag.ts'
 import { plural } from '../text/plural.ts'
@@ -170,7 +170,7 @@ export class AdminUntil implements Until {
     options: CallOptions,
     look: (call: CallOptions) => Promise<T | undefined>,
   ): Promise<T> {
-    warnOfUnknownOptions('until', options, callOptionNames)
+    refuseUnknownOptions('until', options, callOptionNames)
     const { signal } = options
     const timeoutMs = durationMs(options.timeout ?? defaultTimeoutMs)
     const overAt = performance.now() + timeoutMs

@@ -1,13 +1,10 @@
-// Arguments as users of other clients, and of plain JavaScript, write them: refused or warned of, never misread.
+// Arguments as users of other clients, and of plain JavaScript, write them: refused, never misread.
 
 import t from 'tap'
 import { Cluster, codec, topic } from '../../index.ts'
 
 // biome-ignore lint/suspicious/noExplicitAny: these calls are wrong on purpose.
 const untyped = (value: unknown): any => value
-
-const warnings: string[] = []
-process.emitWarning = untyped((message: string) => void warnings.push(message))
 
 t.test('what is no record is refused, and nothing is stored', async (t) => {
   await using cluster = await Cluster.start()
@@ -35,23 +32,59 @@ t.test('what is no record is refused, and nothing is stored', async (t) => {
   t.equal((await producer.send('t', { key: 'gone' })).offset, 0n, 'a key alone is a tombstone')
 })
 
-t.test('an unknown option is named once, with the one that was meant', async (t) => {
-  warnings.length = 0
-  await using cluster = await Cluster.start(untyped({ broker: 3 }))
-  await cluster.admin.createTopics(untyped({ name: 'orders', numPartitions: 3 }))
-  await cluster.admin.listTopics(untyped({ internals: true }))
-  const producer = cluster.producer(untyped({ lingerMs: 5 }))
-  for (const value of 'ab') await producer.send('orders', untyped({ value, header: { a: 'b' } }))
-  await producer.flush(untyped({ timeoutMs: 5 }))
-  cluster.consumer(untyped({ topics: 'orders', groupId: 'g', fromBeginning: true }))
-  await cluster.until.healthy(untyped({ timout: 5 }))
-  cluster.events(untyped({ type: ['isr'] }))
-  topic('t', untyped({ key: codec.raw, value: codec.raw, replicationFactor: 3 }))
-  t.equal(warnings[0], `Cluster.start: unknown option "broker" is ignored; did you mean 'brokers'?`)
-  t.same(
-    warnings.map((message) => /did you mean '(\w+)'/.exec(message)?.[1]).join(' '),
-    'brokers partitions internal linger headers timeout group from timeout types replicas',
-  )
+t.test('an unknown option is refused, and the error names ours', async (t) => {
+  await using cluster = await Cluster.start({ port: 'auto' })
+  const { admin, bootstrapServers } = cluster
+  await admin.createTopics({ name: 'orders' })
+  const producer = cluster.producer()
+  const consumerWith = (more: object) => cluster.consumer({ topics: 'orders', ...more })
+  const wrong: [ours: string, call: () => unknown][] = [
+    ['brokers', () => Cluster.start(untyped({ broker: 3 }))],
+    ['acl', () => Cluster.start(untyped({ acls: true }))],
+    ['storage', () => Cluster.start(untyped({ durable: true }))],
+    ['tls', () => Cluster.connect(bootstrapServers, untyped({ ssl: true }))],
+    ['partitions', () => admin.createTopics(untyped({ name: 'more', numPartitions: 3 }))],
+    ['internal', () => admin.listTopics(untyped({ internals: true }))],
+    ['linger', () => cluster.producer(untyped({ lingerMs: 5 }))],
+    ['headers', () => producer.send('orders', untyped({ value: 'a', header: { a: 'b' } }))],
+    ['timeout', () => producer.flush(untyped({ timeoutMs: 5 }))],
+    ['group', () => consumerWith({ groupId: 'g' })],
+    ['from', () => consumerWith({ fromBeginning: true })],
+    ['isolation', () => consumerWith({ isolationLevel: 1 })],
+    ['deadLetter', () => consumerWith({}).run(() => {}, untyped({ deadLetterTopic: 'd' }))],
+    ['timeout', () => cluster.until.healthy(untyped({ timout: 5 }))],
+    ['types', () => cluster.events(untyped({ type: ['isr'] }))],
+    ['replicas', () => topic('t', untyped({ value: codec.raw, replicationFactor: 3 }))],
+  ]
+  for (const [ours, call] of wrong) {
+    const message = new RegExp(`unknown option .*; did you mean '${ours}'`)
+    await t.rejects(async () => call(), { code: 'INVALID_ARGUMENT', message })
+  }
+  const notWritten = { code: 'INVALID_ARGUMENT', outcome: 'not-written' }
+  const options = untyped({ acks: 0 })
+  await t.rejects(producer.send('orders', { value: 'a' }, options), notWritten)
+  await t.rejects(producer.sendBatch('orders', [{ value: 'a' }], options), notWritten)
+  await t.rejects(producer.sendAll('orders', [{ value: 'a' }], options), notWritten)
+  const unset = untyped({ value: 'a', other: undefined })
+  t.equal((await producer.send('orders', unset, untyped({ acks: undefined }))).offset, 0n)
+})
+
+t.test('a name without durable storage is refused', async (t) => {
+  await t.rejects(Cluster.start({ name: 'shop' }), {
+    code: 'INVALID_ARGUMENT',
+    hint: "pass storage: 'durable'",
+  })
+})
+
+t.test('an address whose scheme names TLS is never reached in clear text', async (t) => {
+  await using secure = await Cluster.start({ tls: true })
+  for (const scheme of ['SSL', 'sasl_ssl', 'kafka+ssl', 'tls']) {
+    const address = `${scheme}://${secure.bootstrapServers}`
+    // Only a TLS handshake can find out that the authority is unknown.
+    await t.rejects(Cluster.connect(address), { code: 'TLS_FAILED' })
+    await t.rejects(Cluster.connect(address, { tls: false }), { code: 'INVALID_ARGUMENT' })
+    await (await Cluster.connect(address, { tls: { ca: untyped(secure.ca) } })).close()
+  }
 })
 
 t.test('a word or a single name is not taken for something else', async (t) => {

@@ -64,6 +64,8 @@ export async function firstRecord(
     topics: topic,
     partitions: [partition],
     from: offset === 0n ? 'earliest' : offset,
+    // The caller has named an offset, whatever has become of its transaction.
+    isolation: 'read_uncommitted',
     maxWait: 50,
     partitionBytes: 65_536,
     signal: stop.signal,

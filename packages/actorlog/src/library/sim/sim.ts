@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import type { Plan } from '@actorlog/chaos/plan'
 import { compileScenario } from '@actorlog/chaos/scenario'
-import { type Duration, durationMs, type OptionNames, warnOfUnknownOptions } from '@actorlog/client'
+import { type Duration, durationMs, type OptionNames, refuseUnknownOptions } from '@actorlog/client'
 import { simCatalogue } from '@actorlog/simulator/library'
 import { isRepeatable } from './checking-pool.ts'
 import { failedSeeds } from './failed-seeds.ts'
@@ -112,7 +112,7 @@ const FOLDER = join('.actorlog', 'sim')
  * ```
  */
 export async function sim(subject: Subject, options: SimOptions = {}): Promise<SimOutcome> {
-  warnOfUnknownOptions('sim', options, optionNames)
+  refuseUnknownOptions('sim', options, optionNames)
   const { goesOn = false, folder = FOLDER, shrinkFor, ...rest } = options
   const isOnce =
     !('swarm' in subject) && !isRepeatable(compileScenario(subject, { catalogue: simCatalogue }))

@@ -7,7 +7,7 @@ import {
   ScenarioError,
   type ScenarioWorkload,
 } from '@actorlog/chaos/scenario'
-import { type Duration, durationMs, type OptionNames, warnOfUnknownOptions } from '@actorlog/client'
+import { type Duration, durationMs, type OptionNames, refuseUnknownOptions } from '@actorlog/client'
 import { drawSearchPlan, simCatalogue } from '@actorlog/simulator/library'
 import type { DrawOptions } from '@actorlog/simulator/swarm'
 import { chosenKafkaVersion, chosenTiming } from '../cluster/choices.ts'
@@ -43,7 +43,7 @@ const swarmNames: OptionNames<Swarm['swarm']> = {
 
 /** Creates a swarm, with limits on what it may contain: `swarm({ faults: ['kill', 'network'] })`. */
 export function swarm(of: Swarm['swarm'] = {}): Swarm {
-  warnOfUnknownOptions('swarm', of, swarmNames)
+  refuseUnknownOptions('swarm', of, swarmNames)
   chosenTiming([['timing', of.timing]], (message) => new ScenarioError('', message))
   const version = chosenKafkaVersion(
     [['kafkaVersion', of.kafkaVersion]],

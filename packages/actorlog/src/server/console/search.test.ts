@@ -68,10 +68,12 @@ t.test('each record has the mark of its transaction, however they interleave', a
     await eventually(async () => (await stillOpen()).length <= open.size)
     const marksOf = (records: unknown[]) =>
       records.map((it) => (it as { transaction?: string }).transaction)
-    t.strictSame(marksOf((await search({ topic })).records), marks)
+    const all = { topic, readCommitted: false }
+    t.strictSame(marksOf((await search(all)).records), marks)
+    t.notOk(marksOf((await search({ topic })).records).some(Boolean), 'committed by default')
     t.strictSame(marksOf((await consume(topic, '--json', '--mark-transactions')).json()), marks)
     for (const [key, mark] of marks.entries())
-      t.strictSame(marksOf((await search({ topic, filter: { filterKey: `${key}` } })).records), [
+      t.strictSame(marksOf((await search({ ...all, filter: { filterKey: `${key}` } })).records), [
         mark,
       ])
     await Promise.all([...open.values()].map((it) => it.transaction.abort()))

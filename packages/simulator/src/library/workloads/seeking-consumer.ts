@@ -101,7 +101,11 @@ class Seeker {
     this.#process = process
     this.#shared = shared
     this.#random = stage.random(`seeker/${process.id}`)
-    this.#consumer = client.consumer({ topics: topic, from: 'earliest' })
+    this.#consumer = client.consumer({
+      topics: topic,
+      from: 'earliest',
+      isolation: 'read_uncommitted',
+    })
     for (let partition = 0; partition < SESSION_PARTITIONS; partition++) this.#sought(partition, 0)
     process.onEvent((event) => {
       if (event.type !== 'offsetReset') return

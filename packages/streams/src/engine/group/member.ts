@@ -212,6 +212,7 @@ export class Member implements RunningProcessor {
       topics: division.topic,
       assignors: ['cooperative-sticky'],
       commit: 'manual',
+      isolation: 'read_uncommitted',
       userData: this.#program.memberData,
       // Reading them would wait for the open transaction of a dead owner, which only its successor's start aborts.
       groupOffsets: 'ignore',

@@ -58,7 +58,7 @@ const reading = {
   topicId,
   partition: v.optional(int32),
   from: v.union([v.picklist(['newest', 'oldest']), position]),
-  readCommitted: v.optional(v.boolean()),
+  readCommitted: v.optional(v.boolean(), true),
   ...decoding,
   cursor: offsets,
   filter: v.optional(
