@@ -127,7 +127,7 @@ export interface WorkflowContext<
   readonly stepCount: number
   /** Like `Math.random()` in the function, but with a sequence that no logger draws from, and that a replay checks. */
   random(): number
-  /** The same as `crypto.randomUUID()` in the function. Each replay gets the same values. */
+  /** Like `randomUUID()` in the function, but with a sequence that no logger draws from, and that a replay checks. */
   uuid(): string
   /** Calls `work` until it succeeds or has no attempts left, and stores its result or its last error. */
   step<Result>(

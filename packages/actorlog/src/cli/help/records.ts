@@ -225,7 +225,7 @@ export const workflowsHelp: HelpSection = {
     'workflow retry': {
       examples: ['actorlog workflow retry order o-17'],
       notes: [
-        'A held run is replayed, and a step that waits for its next attempt is attempted now. A failed run is replayed, and the steps that have failed since its last call get their attempts again.',
+        'A held run is replayed, and a step that waits for its next attempt is attempted now. A failed run is replayed, and the steps that have failed it get their attempts again, also in its children.',
         `${OF_DECISION} has nothing to retry.`,
       ],
     },

@@ -149,7 +149,7 @@ t.test('a step that fails in forEach is in the status', async (t) => {
     const test = withSystem({ run: [flow], crashBetweenSteps }, async ({ system, advance }) => {
       await system.workflow(flow, 'a').start(3_600_000)
       await advance('2h')
-      t.match(await system.workflow(flow, 'a').status(), { status: 'completed', warnings: [text] })
+      t.match(await system.workflow(flow, 'a').status(), { status: 'failed', warnings: [text] })
     })
     t.match(await warningsOf(test), [text])
   }

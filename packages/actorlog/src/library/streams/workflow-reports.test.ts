@@ -134,6 +134,82 @@ t.test(
   },
 )
 
+t.test(
+  "a parent that has failed in its child's step stays, and its retry reaches the child",
+  async (t) => {
+    const mailed: string[] = []
+    let isDown = true
+    const mail = workflow('mail', {
+      partitions: 1,
+      async run(text: string) {
+        if (text === 'buggy 1') throw new Error('a bug')
+        await this.step('mail', () =>
+          isDown ? Promise.reject(new Error('down')) : mailed.push(text),
+        )
+      },
+    })
+    const digest = workflow('digest', {
+      partitions: 1,
+      startOn: ['event'],
+      async run() {
+        const text = `${this.id} ${await this.receive('event')}`
+        await this.child('mail', mail, text, { id: text })
+      },
+    })
+    await withSystem({ run: [digest, mail] }, async ({ system, cluster, advance, restart }) => {
+      const ids = ['parent', 'child first', 'child deleted']
+      for (const event of [1, 2]) {
+        for (const id of [...ids, 'buggy']) await system.workflow(digest, id).signal('event', event)
+        await advance('1m')
+        isDown = false
+      }
+      await restart({ downFor: '30d' })
+      await advance('1m')
+      t.same(mailed.splice(0), ['buggy 2'])
+      await retryWorkflowRun(cluster, 'mail', 'child first 1')
+      await deleteEntity(cluster, 'workflow.mail', 'child deleted 1')
+      for (const id of ids) {
+        await advance('1m')
+        await retryWorkflowRun(cluster, 'digest', id)
+      }
+      await advance('1m')
+      t.same(mailed, ['child first 1', 'parent 1', 'parent 2', 'child first 2', 'child deleted 2'])
+    })()
+  },
+)
+
+t.test('the signals of a deleted run come before those behind the deletion', async (t) => {
+  const mailed: unknown[] = []
+  const digestOf = (step: string) =>
+    workflow('digest', {
+      partitions: 1,
+      startOn: ['event'],
+      async run() {
+        const event = await this.receive('event')
+        await this.step(step, () => (event === 1 ? assert.fail('down') : mailed.push(event)))
+      },
+    })
+  const [digest, renamed] = [digestOf('mail'), digestOf('send')]
+  await withSystem({ run: [digest] }, async ({ system, cluster, advance, restart }) => {
+    const signal = async (...events: number[]) => {
+      for (const event of events) await system.workflow(digest, 'a').signal('event', event)
+    }
+    await signal(1, 2, 3)
+    await advance('1m')
+    // The retry is held, so the messages behind it queue up.
+    await restart({ run: [renamed] })
+    await retryWorkflowRun(cluster, 'digest', 'a')
+    await signal(4, 5)
+    await advance('1m')
+    await restart({ run: [] })
+    await deleteEntity(cluster, 'workflow.digest', 'a')
+    await signal(6, 7)
+    await restart({ run: [renamed] })
+    await advance('1m')
+    t.same(mailed, [2, 3, 4, 5, 6, 7])
+  })()
+})
+
 t.test('with startOn, an event that a handler takes too late is reported', async (t) => {
   const digest = workflow('digest', {
     partitions: 1,

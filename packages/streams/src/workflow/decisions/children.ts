@@ -6,6 +6,7 @@ import { recordOf, sentValueOf } from '../replay/differences.ts'
 import { PARENTS_MAX } from '../store/limits.ts'
 import { type Entry, type Outcome, type Parent, thrownOutcome } from '../store/records.ts'
 import type { Changes } from './changes.ts'
+import { awaitsRetry } from './failed-runs.ts'
 
 /** Starts a child, or makes a send. */
 export function callRun(
@@ -39,11 +40,15 @@ export function cancelChild(changes: Changes, entry: Entry): void {
   changes.save(Object.assign(entry, { cancellation: 'sent' }))
 }
 
-export function addParent(changes: Changes, parent: Parent): void {
-  const { parents, endedAt, status } = changes.run.state
+/** The parent takes back the child's error, so the child is retried too. */
+export function retryChild(changes: Changes, entry: Entry): void {
+  if (entry.child !== undefined) changes.tell(entry.child, 'retry', [asParent(changes, entry)])
+}
+
+export function addParent(changes: Changes, parent: Parent, isStarter: boolean): void {
+  const { parents, endedAt } = changes.run.state
   if (endedAt !== null) return answerParent(changes, parent, changes.read(changes.keys.result))
-  if (parents.length < PARENTS_MAX)
-    return void parents.push({ ...parent, isStarter: status === 'notStarted' })
+  if (parents.length < PARENTS_MAX) return void parents.push({ ...parent, isStarter })
   const text = `${changes.label} is the child of ${PARENTS_MAX} runs already.`
   answerParent(changes, parent, thrownOutcome(new ActorError('ACTOR_OVERLOADED', text)))
 }
@@ -61,7 +66,8 @@ export function mayCancel(changes: Changes, parent: Parent): boolean {
 }
 
 export function answerParent(changes: Changes, parent: Parent, result: Outcome): void {
-  changes.tell(parent, 'childEnded', [parent.token, parent.number, result])
+  const outcome: Outcome = awaitsRetry(changes) ? { ...result, awaitsRetry: true } : result
+  changes.tell(parent, 'childEnded', [parent.token, parent.number, outcome])
 }
 
 export function cancelledOutcome({ label }: Changes): Outcome {

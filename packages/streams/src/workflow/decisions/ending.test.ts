@@ -78,7 +78,7 @@ t.test('what is not awaited is reported, and the loser of a race is not', async 
     if (at === 3) await run.signal('go')
     await run.finish(at === 3 ? 2 : 1, at === 1 || at === 2 ? thrownOutcome(new Error('down')) : {})
     await run.signal('go')
-    t.equal(run.state.status, 'completed')
+    t.equal(run.state.status, at === 1 || at === 2 ? 'failed' : 'completed')
     t.match(run.mistakes, text ? [{ text }] : [])
     t.equal(run.state.warnings?.length, text && 1)
   }

@@ -26,12 +26,17 @@ async function failedDigest(keepMs?: number) {
 t.test('the default keep deletes only a run that has come to an answer', async (t) => {
   const wrapped = (cause: unknown) => Promise.reject(new TypeError('no mail', { cause }))
   const refused = () => Promise.reject(new RefusalError('no such user'))
+  const reworded = (error: unknown) =>
+    Promise.reject(Object.assign(Object(error), { message: 'no mail' }))
   const cases = [
     ['passed on', down, (error: unknown) => Promise.reject(error), false],
     ['wrapped', down, wrapped, false],
     ['refused by the step', thrownOutcome(new RefusalError('no funds')), wrapped, true],
     ['refused by the function', down, refused, true],
     ['its own error', {}, wrapped, true],
+    ['its own error after a catch', down, () => Promise.reject(new Error('a bug')), true],
+    ['among several', down, (error: unknown) => Promise.any([Promise.reject(error)]), false],
+    ['reworded', down, reworded, false],
     ['completed', down, nothing, true],
   ] as const
   for (const [name, outcome, onEnd, isDeleted] of cases) {
@@ -92,4 +97,18 @@ t.test('a retry takes back all errors since the last call', async (t) => {
   await run.send('retry')
   await run.finish(2, { value: 'b' })
   t.same((await run.finish(1, { value: 'a' })).result, { value: ['a', 'b', 'c'] })
+})
+
+t.test('an error of its own after a loser has failed leaves startOn free', async (t) => {
+  const body: Run = async function () {
+    await this.receive('event')
+    await Promise.race([this.step('slow', nothing), this.receive('limit')])
+    await this.receive('end')
+    throw new Error('a bug')
+  }
+  const run = storedRun(body, { startOn: ['event'] })
+  for (const name of ['event', 'limit']) await run.signal(name)
+  await run.finish(2, down)
+  for (const name of ['end', 'event']) await run.signal(name)
+  t.equal(run.state.status, 'running')
 })

@@ -1,19 +1,34 @@
 // Tells the failed runs whose work is not done, as after an outage, from those that have come to an answer. Pure.
-import { codeOf, isRefusal, unpackThrown } from '@actorlog/runtime/actors'
+import { codeOf, isRefusal, messageOf, unpackThrown } from '@actorlog/runtime/actors'
 import type { Entry, Outcome } from '../store/records.ts'
 import type { Changes } from './changes.ts'
 
 /**
- * Whether the run has failed, and one of its steps has too. The function may have wrapped that step's error, so only a
- * refusal by either counts as an answer. Neither the default `keep` nor a signal deletes such a run.
+ * Whether the run has failed with the error of a step that has given up, its own or a child's. The function may have
+ * wrapped that error. Neither the default `keep` nor a signal deletes such a run.
  */
 export function awaitsRetry(changes: Changes): boolean {
   const { state } = changes.run
   if (state.status !== 'failed') return false
-  state.awaitsRetry ??=
-    !isRefusal(Object(errorOf(changes.read(changes.keys.result))).cause) &&
-    changes.readEntries().some(hasGivenUp)
+  if (state.awaitsRetry !== undefined) return state.awaitsRetry
+  const causes = causesOf(errorOf(changes.read(changes.keys.result)))
+  state.awaitsRetry = changes
+    .readEntries()
+    .filter(hasGivenUp)
+    .map(({ end }) => errorOf(end?.outcome))
+    .some((error) => causes.some((cause) => isCopy(cause, error)))
   return state.awaitsRetry
+}
+
+/** The errors, with their causes and the members of each `AggregateError`. A refusal ends the search. */
+export function causesOf(...errors: unknown[]): unknown[] {
+  const all = new Set(errors)
+  for (const error of all) {
+    const { cause, errors: members = error } = isRefusal(error) ? {} : Object(error)
+    if (cause !== undefined) all.add(cause)
+    if (Array.isArray(members)) for (const member of members) all.add(member)
+  }
+  return [...all]
 }
 
 /** For an event, and for the run's status. */
@@ -21,12 +36,22 @@ export function waitingSignalText(workflow: string, id: string, signal: string):
   return `The signal '${signal}' waits, since the run has failed in a step. Go on with 'actorlog workflow retry ${workflow} ${id}', or give the run up with 'actorlog entity delete workflow.${workflow} ${id}'.`
 }
 
-function hasGivenUp({ type, end }: Entry): boolean {
-  if (type !== 'step' || end === undefined || !('error' in end.outcome)) return false
+/** Whether the entry has ended with an error that a retry may mend. */
+export function hasGivenUp({ type, end }: Entry): boolean {
+  if (end === undefined || !('error' in end.outcome)) return false
+  if (type !== 'step') return end.outcome.awaitsRetry === true
   const error = errorOf(end.outcome)
   return !isRefusal(error) && codeOf(error) !== 'ACTOR_CANCELLED'
 }
 
-function errorOf(outcome: Outcome): unknown {
+/** Stored errors have no identity. The stack stays if the function rewrites the message. */
+function isCopy(one: unknown, other: unknown): boolean {
+  const { stack } = Object(one)
+  return (
+    messageOf(one) === messageOf(other) || (stack !== undefined && stack === Object(other).stack)
+  )
+}
+
+function errorOf(outcome: Outcome = {}): unknown {
   return 'error' in outcome ? unpackThrown(outcome.error) : undefined
 }

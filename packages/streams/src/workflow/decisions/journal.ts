@@ -8,6 +8,7 @@ import type { Delivery } from '../function/execution.ts'
 import { ENTRIES_MAX, JOURNAL_BYTES_MAX, LIMITS, RESERVE } from '../store/limits.ts'
 import { type Entry, type Outcome, type RunState, thrownOutcome } from '../store/records.ts'
 import type { Changes } from './changes.ts'
+import { hasGivenUp } from './failed-runs.ts'
 
 /** A full journal still takes such results: one for each entry fits its reserve. */
 const SMALL_RESULT_BYTES = 100
@@ -87,17 +88,24 @@ export function fullError({ label }: Changes, effect = ''): ActorError {
   return new ActorError('ACTOR_OVERLOADED', `The journal of ${label} is full${effect}. ${LIMITS}`)
 }
 
-/** Takes back the errors of steps that the function has got since its last call. It has not acted on them. */
+/**
+ * Takes back the errors of steps and children on which the function has not acted: those since its last call, and those
+ * that nothing has handled.
+ */
 export function reopenFailedSteps(changes: Changes): void {
   const { state } = changes.run
   const { outcomes } = state
   const entries = changes.readEntries()
   const lastCall = entries.reduce((last, { after }) => Math.max(last, after), 0)
-  for (const { end, ...entry } of entries) {
-    if (entry.type !== 'step' || entry.isRefused || end === undefined) continue
-    if (end.position <= lastCall || !('error' in end.outcome)) continue
+  const actedOn = new Set(entries.flatMap(({ type, after }) => (type === 'handler' ? [] : after)))
+  for (const stored of entries) {
+    const { end, isUnhandled, ...entry } = stored
+    if (entry.isRefused || end === undefined || !('error' in end.outcome)) continue
+    if (entry.type !== 'step' && !hasGivenUp(stored)) continue
+    if (isUnhandled ? actedOn.has(end.position) : end.position <= lastCall) continue
     changes.save({ ...entry, attemptsBefore: entry.attempts ?? 0 })
-    if (end.position === outcomes) state.outcomes--
+    // The end of a handler may be stored with that position, so no other outcome gets it.
+    if (end.position === outcomes && !isUnhandled) state.outcomes--
   }
 }
 

@@ -6,7 +6,7 @@
 //                          └───────────────retry───────────────┘ (only failed)
 //
 // With `startOn`, a signal also leads from `notStarted` and from each end to a new run, unless the run `awaitsRetry`.
-import { ActorError, codeOf, messageOf, unpackThrown } from '@actorlog/runtime/actors'
+import { ActorError, codeOf, invalid, messageOf, unpackThrown } from '@actorlog/runtime/actors'
 import { summaryOf } from '../../messages/outcomes.ts'
 import { keyOf } from '../function/calls.ts'
 import type { End } from '../function/execution.ts'
@@ -15,6 +15,7 @@ import {
   type BufferedSignal,
   type Entry,
   type Outcome,
+  type Parent,
   RULES,
   type RunState,
   thrownOutcome,
@@ -37,6 +38,7 @@ const ADVICE = "To have such a signal start the next run, name it in the option 
 /** Stores what the message brings. Returns whether the function has to learn of it. */
 export function accept(changes: Changes, message: RunMessage): boolean {
   const { state, settings, now } = changes.run
+  if (state.status === 'notStarted') startByLeftSignals(changes)
   switch (message.type) {
     case 'start': {
       const [token, input, parent] = message.args
@@ -44,7 +46,7 @@ export function accept(changes: Changes, message: RunMessage): boolean {
         throw new TypeError(
           `${changes.label} is a run of a workflow: start it with workflow(…).start().`,
         )
-      if (parent !== null) addParent(changes, parent)
+      if (parent !== null) addParent(changes, parent, state.status === 'notStarted')
       if (state.status !== 'notStarted') return false
       Object.assign(state, { status: 'running', token, version: settings.version, startedAt: now })
       state.rules = RULES
@@ -83,7 +85,7 @@ export function accept(changes: Changes, message: RunMessage): boolean {
       break
     }
     case 'retry':
-      if (state.status === 'failed') reopen(changes)
+      retry(changes, message.args[0])
       break
     case 'expire':
       return !isActive(state) && expire(changes)
@@ -123,6 +125,7 @@ export function finish(changes: Changes, end: End, open: Iterable<Entry>): void 
   for (const entry of open) abandon(changes, entry)
   changes.isFunctionOver = true
   state.open = []
+  delete state.isFinishing
   if ('next' in end) return continueAsNew(changes, end.next)
   let result = end
   state.status = 'completed'
@@ -138,9 +141,9 @@ export function finish(changes: Changes, end: End, open: Iterable<Entry>): void 
   if (state.status !== 'failed') delete state.endedAfter
   changes.write(changes.keys.result, result)
   changes.result = result
-  for (const parent of state.parents.splice(0)) answerParent(changes, parent, result)
   state.endedAt = now
   delete state.awaitsRetry
+  for (const parent of state.parents.splice(0)) answerParent(changes, parent, result)
   refuseRequests(changes)
   expireLater(changes)
   const [first] = state.signals
@@ -166,6 +169,15 @@ function hasNextRun(changes: Changes): boolean {
   const { signals, startedBy } = changes.run.state
   const next = signals.find((it) => startsRun(changes, it))
   return next !== undefined && next.serial !== startedBy
+}
+
+/** Before any other message, so that the signals of a deleted run keep their order. */
+function startByLeftSignals(changes: Changes): void {
+  const signals = changes.read<BufferedSignal[] | undefined>(changes.keys.leftSignals)
+  if (signals === undefined) return
+  changes.writes.set(changes.keys.leftSignals, null)
+  Object.assign(changes.run.state, { signals, serial: signals.at(-1)?.serial })
+  startBySignal(changes)
 }
 
 /** The new run takes the place of one that has ended, and keeps its signals. */
@@ -208,6 +220,16 @@ function beginAgain(changes: Changes, input: Outcome): void {
   state.rules = RULES
   if (state.cancellation === 'thrown') state.cancellation = 'none'
   delete state.endedAfter
+}
+
+function retry(changes: Changes, parent: Parent | undefined): void {
+  const { status } = changes.run.state
+  if (status === 'failed') reopen(changes)
+  if (parent === undefined) return
+  if (status !== 'notStarted') return addParent(changes, parent, status === 'failed')
+  // To start it again would repeat its finished steps.
+  const deleted = invalid(`${changes.label} has been deleted, so it cannot be retried.`)
+  answerParent(changes, parent, thrownOutcome(deleted))
 }
 
 function reopen(changes: Changes): void {

@@ -15,7 +15,7 @@ import { OpenEntries, type OpenEntry } from '../replay/open-entries.ts'
 import type { EndedAttempt, RunMessage } from '../store/kind.ts'
 import { type Entry, type Outcome, type RunState, thrownOutcome } from '../store/records.ts'
 import { Changes, type RunInput } from './changes.ts'
-import { callRun, cancelChild, cancelledOutcome } from './children.ts'
+import { callRun, cancelChild, cancelledOutcome, retryChild } from './children.ts'
 import { addEntries, endEntry, fullError, isReserveUsed } from './journal.ts'
 import { abandon, accept, finish, startsRun } from './lifecycle.ts'
 import {
@@ -194,6 +194,8 @@ export class RunMachine {
     if (entry.type === 'step') this.changes.setDue(entry, undefined)
     else if (!this.#hadFailed || end !== undefined) return
     else if (entry.child === undefined || !this.#goesOn(open)) this.#begin(open)
+    else if (entry.type === 'child' && entry.cancellation === undefined)
+      retryChild(this.changes, entry)
     else {
       // To start it again could repeat its finished steps.
       const text = `When ${this.changes.label} failed, it gave up ${describeCall(entry)}, which a retry cannot bring back. Start a new id instead.`
@@ -254,7 +256,8 @@ export class RunMachine {
     if ('error' in end) return false
     const all = [...calls, ...[...this.#open.active].map(({ call }) => call)]
     const has = (type: Call['type']): boolean => all.some((it) => it.type === type && !it.hasLost)
-    if (this.#phase === 'working' && has('step')) return true
+    // A step may lie behind a send.
+    if (this.#phase === 'working' && (has('step') || has('send'))) return true
     return (
       runningHandlers.size > 0 && (met !== undefined || has('step') || has('child') || has('send'))
     )
@@ -267,7 +270,7 @@ export class RunMachine {
       if (!this.#goesOn(open)) abandon(this.changes, open.entry)
   }
 
-  #finish(end: End, { runningHandlers, hasLosers }: Report): undefined {
+  #finish(end: End, { runningHandlers, hasLosers, unhandled = [] }: Report): undefined {
     const { changes } = this
     const open = [...this.#open.all.values()]
     const { endedAfter = 0 } = this.#state
@@ -298,20 +301,23 @@ export class RunMachine {
       !('error' in end || 'next' in end) &&
       left.some(({ call }) => call.type === 'step')
     if (isStopped) this.#state.cancellation = 'thrown'
+    for (const entry of unhandled) changes.amend(entry, { isUnhandled: true })
     finish(
       changes,
-      isStopped ? cancelledOutcome(changes) : end,
+      isStopped ? cancelledOutcome(changes) : (unhandled[0]?.end?.outcome ?? end),
       open.map(({ entry }) => entry),
     )
     return undefined
   }
 
   /** Nothing more is at hand. Sets what the status shows, and which steps are to be attempted. */
-  #rest({ handlers, hasReadNow }: Report): undefined {
+  #rest({ handlers, hasReadNow, end }: Report): undefined {
     const { changes } = this
     const state = this.#state
     const isEnding = this.#phase === 'ending'
     state.status = this.#open.steps.size > 0 ? 'running' : 'waiting'
+    if (end === undefined) delete state.isFinishing
+    else state.isFinishing = true
     state.open = []
     for (const open of isEnding ? this.#open.steps : this.#open.active) {
       if (state.open.length >= OPEN_SHOWN) break

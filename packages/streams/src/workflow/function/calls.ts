@@ -121,6 +121,11 @@ export function fractionOf(key: string): number {
   return Number.parseInt(key.slice(0, 13), 16) / 2 ** 52
 }
 
+/** A UUID of version 4. */
+export function uuidOf(key: string): string {
+  return key.replace(/(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-8$4-')
+}
+
 function useOf(call: CallName): string {
   return call.repeats === undefined ? callId(call) : `${callId(call)}\0${call.repeats}`
 }
@@ -196,7 +201,7 @@ export function contextOf(
       )
     },
     random: () => fractionOf(draw('random')),
-    uuid: () => draw('uuid').replace(/(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-8$4-'),
+    uuid: () => uuidOf(draw('uuid')),
     step: (name: string, work: StepWork['work'], options: WorkflowStepOptions = {}) => {
       if (typeof work !== 'function')
         throw invalid("step() takes a name and a function: this.step('pay', () => pay()).")

@@ -16,6 +16,7 @@ import {
   keyOf,
   type Origin,
   usesVariables,
+  uuidOf,
 } from './calls.ts'
 import { replaceDateAndRandom, replaceRandomUuid } from './globals.ts'
 import { type Mistake, Unread } from './unread.ts'
@@ -25,6 +26,7 @@ import {
   observe,
   Races,
   type ReplayedGlobals,
+  Waits,
   waitsOf,
   watchCombinators,
 } from './waits.ts'
@@ -59,6 +61,8 @@ export interface Report {
   readonly hasLosers: boolean
   readonly hasReadNow: boolean
   readonly drawn: Draws | undefined
+  /** Once only the run's end is left: the failed steps whose errors nothing has handled. */
+  unhandled?: readonly Entry[]
 }
 
 /** For a test: sees the function's calls and outcomes. */
@@ -91,6 +95,8 @@ export class Execution implements CallTaker {
   readonly calls: Map<string, Call> = new Map()
   readonly handlers: Map<string, { handle(value: unknown): unknown; count: number }> = new Map()
   readonly races: Races = new Races()
+  /** With the errors that the function has got from them. */
+  readonly failedSteps: Map<Entry, unknown> = new Map()
   end: End | undefined
   /** Its calls so far, and those of its handlers. */
   stepCount = 0
@@ -122,8 +128,8 @@ export class Execution implements CallTaker {
   readonly #marked: Call[] = []
   /** Undefined in a run without `rules`. */
   #globals: ReplayedGlobals | undefined
-  /** The calls of `Math.random` since the last outcome. */
-  #randoms = 0
+  /** The calls of `Math.random` and `randomUUID` since the last outcome. */
+  #globalDraws = { math: 0, crypto: 0 }
   /** The `losses` of the call that has got the last outcome, if a loser may have made that. */
   #branchLosses: number | undefined
   #changed: Call[] = []
@@ -155,13 +161,14 @@ export class Execution implements CallTaker {
       else this.#stray('has ended')
     }
     this.#now = origin.startedAt
-    replaceRandomUuid()
+    // Anew after each outcome, and not compared: a logger that draws more or less often moves no later value.
+    const draw = (use: 'math' | 'crypto'): string =>
+      keyOf(origin.token, `${use} ${this.#position} ${++this.#globalDraws[use]}`)
     if (origin.rules !== undefined)
       this.#globals = {
         clock: () => this.readNow(),
-        // Anew after each outcome, and not compared: a logger that draws more or less often moves no later number.
-        random: () => fractionOf(keyOf(origin.token, `math ${this.#position} ${++this.#randoms}`)),
-        uuid: context.uuid,
+        random: () => fractionOf(draw('math')),
+        uuid: () => uuidOf(draw('crypto')),
       }
     return this.#advance(() => run().then(ended, (error: unknown) => ended(thrownOutcome(error))))
   }
@@ -189,13 +196,18 @@ export class Execution implements CallTaker {
     if (first?.type === 'condition' && 'value' in outcome) this.#met = first
     this.#now = Math.max(this.#now, at)
     this.#position = entry.end?.position ?? 0
-    this.#randoms = 0
+    this.#globalDraws = { math: 0, crypto: 0 }
     this.#branchLosses = first && first.losses < this.races.losses ? first.losses : undefined
     this.races.settled.length = 0
     this.observer?.resuming(calls)
     await this.#advance(() => {
       if (first === undefined) void this.#handle(entry, outcome)
       for (const call of calls) this.#settle(call, outcome)
+      if (promise === undefined || entry.type !== 'step' || !('error' in outcome)) return
+      void observe(promise, undefined, (error) => {
+        this.failedSteps.set(entry, error)
+        this.races.errors.set(waitsOf(promise), error)
+      })
     })
     const hasActed = [this.calls.size, this.progress, this.end].some((it, at) => it !== before[at])
     if (first && promise) this.#unread.delivered(entry, first, outcome, waitsOf(promise), hasActed)
@@ -381,6 +393,7 @@ export class Execution implements CallTaker {
   }
 
   async #advance(resume: () => unknown): Promise<void> {
+    replaceRandomUuid()
     const restores = [watchCombinators(), replaceDateAndRandom()]
     const hadEnded = this.end !== undefined
     for (const call of this.#marked.splice(0))
@@ -432,6 +445,7 @@ export class Execution implements CallTaker {
       answer = isAsk ? copyOf(storedValue(value, `The answer to '${entry.name}'`)) : {}
     } catch (error) {
       answer = thrownOutcome(error)
+      if (entry.request === undefined) this.races.errors.set(new Waits(), error)
     }
     if (!this.#isAdvancing) return this.#stray(`has ended the handler '${entry.name}'`)
     this.#runningHandlers.delete(entry)

@@ -1,5 +1,6 @@
 // `Date`, `Math.random` and `randomUUID` in a workflow's function. Without a cluster.
 import nodeCrypto, { randomUUID } from 'node:crypto'
+import { inspect } from 'node:util'
 import { nodeClock } from '@actorlog/node-ports'
 import { inEmptyContext } from '@actorlog/runtime/actors'
 import t from 'tap'
@@ -7,6 +8,7 @@ import { storedRun } from '../fixtures/stored-run.ts'
 import { unwrap } from '../store/records.ts'
 
 const began = Date.now()
+const nativeUuid = nodeCrypto.randomUUID
 const uuids = (): string[] => [crypto.randomUUID(), nodeCrypto.randomUUID(), randomUUID()]
 const all = (): unknown[] => [Date.now(), new Date(), Date(), Math.random(), ...uuids()]
 
@@ -34,10 +36,13 @@ t.test('each replay has the same values, after awaits and in handlers too', asyn
 })
 
 t.test('the values of stored runs never change', async (t) => {
-  const run = storedRun(() => [Math.random(), randomUUID()])
+  const run = storedRun(function () {
+    return [Math.random(), this.uuid(), randomUUID()]
+  })
   t.strictSame(unwrap((await run.start()).result ?? {}), [
     0.05727956840350923,
     '91fd621c-501a-455a-8c93-db70c01533ea',
+    'b56b63fa-ab0a-47a0-85d9-ba4e9de4a58d',
   ])
 })
 
@@ -56,15 +61,45 @@ t.test('a logger that draws moves no UUID, and no number after the next outcome'
   t.same([seen.size, run.state.status, run.mistakes], [1, 'completed', []])
 })
 
-t.test('code that would give a run other UUIDs holds it', async (t) => {
-  let isEdited = false
-  const run = storedRun(function () {
-    if (isEdited) randomUUID()
-    return this.step('pay', String.bind(undefined, randomUUID()))
+t.test("a logger's randomUUID moves no id of this.uuid(), and holds no run", async (t) => {
+  let logs = 0
+  const seen = new Set<string>()
+  const run = storedRun(async function () {
+    for (let left = logs++; left > 0; left--) randomUUID()
+    const id = this.uuid()
+    await this.receive('first')
+    seen.add(`${id} ${randomUUID()}`)
+    await this.receive('last')
   })
   await run.start()
-  isEdited = true
-  await t.rejects(run.finish(1), /2 calls in place of 1.*randomUUID/)
+  for (const name of ['first', 'other', 'last']) await run.signal(name)
+  t.same([seen.size, run.state.status, run.mistakes], [1, 'completed', []])
+})
+
+t.test('randomUUID repeats after a test has restored its mock', async (t) => {
+  Reflect.set(nodeCrypto, 'randomUUID', nativeUuid)
+  const [one, other] = [1, 2].map(() => storedRun(() => nodeCrypto.randomUUID()))
+  t.same((await one?.start())?.result, (await other?.start())?.result)
+})
+
+t.test('code that runs beside a function, and a run of 0.9.0, have the real Date', async (t) => {
+  const RealDate = Date
+  const isReal = (): boolean => Date === RealDate && new Date().constructor === RealDate
+  const seen: unknown[] = []
+  const run = storedRun(async function () {
+    await inEmptyContext(async () => seen.push(isReal(), inspect(new Date(0))))
+    seen.push(isReal(), inspect(new Date(0)))
+    await this.receive('go')
+  })
+  await run.start()
+  delete run.state.rules
+  await run.signal('go')
+  t.strictSame(
+    seen,
+    [true, false, true, true].flatMap((it) => [it, '1970-01-01T00:00:00.000Z']),
+  )
+  t.equal(Object.getOwnPropertyDescriptor(globalThis, 'Date')?.value, RealDate)
+  t.notOk(inspect.custom in Date.prototype)
 })
 
 t.test('another start, and a run that continues, have other values', async (t) => {

@@ -2,34 +2,38 @@
 // function from other code, which gets the real values.
 import crypto from 'node:crypto'
 import nodeModule from 'node:module'
+import { inspect } from 'node:util'
 import { PROCESS_DATE } from '@actorlog/node-ports'
 import { overriding } from './overrides.ts'
 import { type ChanceSource, currentRaces } from './waits.ts'
 
 /** By the `Date` that each stands for, as a test may have its own. */
 const dates = new WeakMap<DateConstructor, DateConstructor>()
-let hasReplacedUuid = false
+const uuidWrappers = new WeakSet<object>()
 
 /** Until its result is called. So code outside workflows pays nothing, and finds the globals as it has left them. */
 export const replaceDateAndRandom: () => () => void = overriding([
   [Math, 'random', (random: () => number) => () => read('random', random)],
-  [globalThis, 'Date', dateFor],
+  [globalThis, 'Date', dateFor, hasOwnClock],
   // For code that tests `value.constructor === Date`.
-  [Date.prototype, 'constructor', dateFor],
+  [Date.prototype, 'constructor', dateFor, hasOwnClock],
+  // Node takes a date whose `constructor` is an accessor for an `Object`.
+  [Date.prototype, inspect.custom, (own?: unknown) => own ?? showDate, () => true],
 ])
 
-/** For good, since a named import follows only `syncBuiltinESMExports`, which is slow. */
+/** For good, since a named import follows only `syncBuiltinESMExports`, which is slow. A test's mocks may undo it. */
 export function replaceRandomUuid(): void {
-  if (hasReplacedUuid) return
-  hasReplacedUuid = true
   for (const owner of [crypto, crypto.webcrypto]) {
-    const real = owner.randomUUID
-    const randomUUID = (...args: unknown[]): string =>
-      currentRaces.getStore()?.replayed?.uuid?.() ?? Reflect.apply(real, owner, args)
-    Reflect.set(owner, 'randomUUID', randomUUID)
+    if (uuidWrappers.has(owner.randomUUID)) continue
+    // A proxy, so that a mock keeps its members.
+    const wrapper = new Proxy(owner.randomUUID, {
+      apply: (real, _, args) =>
+        currentRaces.getStore()?.replayed?.uuid?.() ?? Reflect.apply(real, owner, args),
+    })
+    uuidWrappers.add(wrapper)
+    // Not every runtime has that function.
+    if (Reflect.set(owner, 'randomUUID', wrapper)) nodeModule.syncBuiltinESMExports?.()
   }
-  // Not every runtime has it.
-  nodeModule.syncBuiltinESMExports?.()
 }
 
 /** The value that the running code gets. */
@@ -40,6 +44,15 @@ export function read(source: ChanceSource, real: () => number): number {
   if (replayed !== undefined) return replayed()
   races.hasReadChance = true
   return races.distort?.(source, real()) ?? real()
+}
+
+function hasOwnClock(): boolean {
+  const races = currentRaces.getStore()
+  return races?.replayed !== undefined || races?.distort !== undefined
+}
+
+function showDate(this: Date): string {
+  return this.toJSON() ?? 'Invalid Date'
 }
 
 function dateFor(real: DateConstructor): DateConstructor {

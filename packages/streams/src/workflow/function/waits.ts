@@ -20,6 +20,10 @@ export class Races {
   readonly settled: Waits[] = []
   /** The results of combinators that were rejected. */
   readonly rejected: [Waits, error: unknown][] = []
+  /** The errors of those, of steps, and of the handlers of signals. Node announces none of them as unhandled. */
+  readonly errors: Map<Waits, unknown> = new Map()
+  /** The calls of `Promise.race` and `Promise.any`. */
+  count = 0
   /** While the function runs: what it gets in place of the real time and chance. */
   replayed: ReplayedGlobals | undefined
   /** Whether the function has read a real clock, or the real `Math.random`. */
@@ -190,6 +194,7 @@ function reporting(combine: Combinator): Combinator {
     const races = currentRaces.getStore()
     if (races === undefined || this !== Promise || Object(given)[Symbol.iterator] === undefined)
       return combine.call(this, given)
+    if (combine.name === 'race' || combine.name === 'any') races.count++
     const inputs = [...given]
     const sources = inputs.flatMap((it) => (it instanceof Promise ? watched(it, races) : []))
     const result = as('uncounted', () => combine.call(Promise, inputs))
@@ -198,6 +203,7 @@ function reporting(combine: Combinator): Combinator {
     const rejected = (error: unknown): void => {
       own.stopWaiting()
       races.rejected.push([own, error])
+      races.errors.set(own, error)
     }
     void observe(result, () => own.stopWaiting(), rejected)
     return Object.setPrototypeOf(result, CallPromise.prototype)

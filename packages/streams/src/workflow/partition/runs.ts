@@ -135,9 +135,16 @@ export class Runs implements Extension {
       const told = { target, envelope: encodeValue({ message, args }), trace: undefined }
       task.send(...inboxRecordOf(told, parents[at]?.partition ?? 0))
     }
-    for (const { name, serial } of hasWaitingRun(changes) ? state.signals : [])
-      this.#host.deliver(id, 'signal', [name, changes.read(keys.signal(serial))])
-    for (const key of [...changes.keysOf(keys.prefix), keys.runnable]) task.store.delete(key)
+    const left = hasWaitingRun(changes)
+      ? state.signals
+      : (changes.read<RunState['signals'] | undefined>(keys.leftSignals) ?? [])
+    const kept = new Set(left.map(({ serial }) => keys.signal(serial)))
+    for (const key of [...changes.keysOf(keys.prefix), keys.runnable])
+      if (!kept.has(key)) task.store.delete(key)
+    if (left.length > 0) {
+      task.store.put(keys.leftSignals, { value: encodeValue(left) })
+      this.#host.deliver(id, 'resume', [])
+    }
     this.#kept.take(id)
     this.#acceptances.take(id)
     this.#steps.abort(id, () => this.#abortError(id, 'was deleted'))
@@ -272,16 +279,17 @@ export class Runs implements Extension {
     this.#strays.set(id, strays)
     const origin = { name: this.#host.kind.name, id, handler: message.type, input: '' }
     const report = (event: ActorEvent): void => this.#strayError(id, event)
+    const pause = (): Promise<void> => sleep(task.client.doors, 0)
     let turn: Turn
     try {
-      const take = (): Promise<Turn> => takeTurn(input, message, kept, refusal, test)
+      const take = (): Promise<Turn> => takeTurn(input, message, kept, pause, refusal, test)
       turn = await (traceHandler(
         { report, table: task.thread.table },
         origin,
         take,
       ) as Promise<Turn>)
       // Node announces a rejection that nothing handles only afterwards, and its warning belongs in this commit.
-      if (turn.hasFailure) await sleep(task.client.doors, 0)
+      if (turn.hasFailure) await pause()
     } finally {
       this.#strays.delete(id)
     }

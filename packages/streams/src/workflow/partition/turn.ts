@@ -4,8 +4,9 @@ import { RunMachine } from '../decisions/run-machine.ts'
 import type { Observer } from '../function/execution.ts'
 import { checkDroppedSignals, checkLateEvents } from '../mistakes/dropped-signals.ts'
 import { load } from '../replay/fitting.ts'
-import { markLosers, unawaitedSteps } from '../replay/losers.ts'
+import { markLosers, unawaitedWork } from '../replay/losers.ts'
 import { checkReplayable, type LiveRun } from '../replay/replay.ts'
+import { unhandledSteps } from '../replay/unhandled-steps.ts'
 import type { RunMessage } from '../store/kind.ts'
 
 /** What a message has come to. */
@@ -23,11 +24,15 @@ export interface TestChecks {
   advanced(changes: Changes, live: LiveRun): Promise<void>
 }
 
-/** `kept` is the run's function if that is in memory. With a `refusal` it is not run, and the run fails. */
+/**
+ * `kept` is the run's function if that is in memory. `pause` waits for the event loop. With a `refusal` the function is
+ * not run, and the run fails.
+ */
 export async function takeTurn(
   run: RunInput,
   message: RunMessage,
   kept: LiveRun | undefined,
+  pause: () => Promise<void>,
   refusal?: unknown,
   test?: TestChecks,
 ): Promise<Turn> {
@@ -49,11 +54,14 @@ export async function takeTurn(
     checkReplayable(live)
     if (test !== undefined) await test.advanced(changes, live)
     if (execution.races.losers.size > 0) await markLosers(changes, live)
-    if (execution.end !== undefined && unawaitedSteps(live).length === 0) {
+    const { end } = execution
+    const isOver = end !== undefined && unawaitedWork(live).length === 0
+    if (isOver) {
       await checkDroppedSignals(changes, execution)
       checkLateEvents(changes, execution)
     }
     const report = execution.report()
+    if (isOver && !('error' in end)) report.unhandled = await unhandledSteps(changes, live, pause)
     need = machine.decide(
       need === 'load'
         ? { type: 'loaded', open, report, isReplayed: kept === undefined }

@@ -211,8 +211,7 @@ export function compareDraws(
     const [before, count] = [stored === 0 ? 0 : stored[method], now?.[method] ?? 0]
     if (before === count) return []
     const cause = `This code calls this.${method}() ${count > before ? 'more' : 'less'} often, which changes values that the run has drawn`
-    const also = method === 'uuid' ? ', with those of randomUUID()' : ''
-    const detail = `${count} calls in place of ${before}${entry ? ` before ${nameOf(entry)}` : ''}${also}`
+    const detail = `${count} calls in place of ${before}${entry ? ` before ${nameOf(entry)}` : ''}`
     return [{ kind: 'draws', entry, field: method, found: `${method} ${count}`, cause, detail }]
   })
 }

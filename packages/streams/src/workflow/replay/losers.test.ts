@@ -1,8 +1,9 @@
 // Steps that nothing awaits finish, and the calls of an async function that has lost a race do not. Without a cluster.
 import t from 'tap'
 import type { WorkflowContext } from '../context.ts'
+import { workflow } from '../definition.ts'
 import { type StoredRun, storedRun } from '../fixtures/stored-run.ts'
-import { thrownOutcome } from '../store/records.ts'
+import { describeRun } from '../tools/descriptions.ts'
 
 type Way = (run: WorkflowContext) => unknown
 
@@ -187,11 +188,48 @@ t.test('a run of 0.9.0 that waits for the then of a lost receive is held', async
   t.same((await run.signal('end')).result, { value: 'now' })
 })
 
-t.test('a step that fails after the end is reported', async (t) => {
+t.test('a step behind a send that nothing awaits is run', async (t) => {
+  const other = workflow('other', { run: nothing })
   const run = storedRun(function () {
-    void this.step('mail', nothing)
+    void this.workflow(other, 'b')
+      .start()
+      .then(() => mail(this)('a'))
   })
   await run.start()
-  await run.finish(1, thrownOutcome(new Error('down')))
-  t.match(run.mistakes, [{ text: /never awaited the step 'mail', which has failed: down/ }])
+  t.same([await stepsUntilEnd(run), run.state.status], [2, 'completed'])
+})
+
+t.test('the status tells that only steps are left, also in a run of 0.9.0', async (t) => {
+  const run = storedRun(async function () {
+    await this.receive('go')
+    void this.step('mail', nothing)
+  })
+  const warnings = () => describeRun('flow', 'a', run.state, undefined).warnings
+  await run.start()
+  delete run.state.rules
+  await run.signal('go')
+  t.match(warnings(), [/function has ended.*steps/])
+  await run.finish(2)
+  t.same([run.state.status, warnings()], ['completed', []])
+})
+
+t.test('a signal that a loser leaves does not cost a replay for each step', async (t) => {
+  let calls = 0
+  const run = storedRun(
+    async function () {
+      calls++
+      const answer = (async () => await this.receive('answer'))()
+      await Promise.race([(async () => await answer)(), this.receive('limit')])
+      for (let left = 100; left > 0; left--) await this.step('work', nothing)
+      return await Promise.race([answer, this.step('slow', nothing)])
+    },
+    { isKept: true },
+  )
+  await run.start()
+  await run.signal('limit')
+  await run.signal('answer', 'yes')
+  for (let left = 99; left > 0; left--) await run.finish(run.firstStep() ?? 0)
+  t.ok(calls < 12, `${calls} calls`)
+  await run.finish(run.firstStep() ?? 0)
+  t.same([run.state.status, run.state.signals], ['completed', []])
 })

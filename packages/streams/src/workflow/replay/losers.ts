@@ -14,25 +14,49 @@ const ROUNDS_MAX = 20
 /** 'joined': a `Promise.allSettled` or `any` has got the error, and waits for further calls. */
 type Verdict = 'lost' | 'joined' | 'awaited'
 
-/** The steps that must finish before the run ends, although the function has ended. */
-export function unawaitedSteps(live: LiveRun): Call[] {
+/** What the last trial of a function has found, with its numbers of calls and of races by then. */
+const lastTrials = new WeakMap<Execution, { lost: Set<Call>; calls: number; races: number }>()
+
+/** The steps and sends that must finish before the run ends, although the function has ended. */
+export function unawaitedWork(live: LiveRun): Call[] {
   const { end } = live.execution
   if (end === undefined || 'error' in end) return []
-  return awaitedCalls(live).filter(({ type }) => type === 'step')
+  return awaitedCalls(live).filter(({ type }) => type === 'step' || type === 'send')
 }
 
 /** Marks them where that matters now: steps that would delay the run's end, and receives that would take a signal. */
 export async function markLosers(changes: Changes, live: LiveRun): Promise<void> {
   const { execution } = live
-  const calls = execution.end === undefined ? takers(changes, live) : unawaitedSteps(live)
+  const calls =
+    execution.end === undefined ? takers(changes, live) : unawaitedWork(live).filter(isStep)
   const clear = calls.findIndex((call) => !execution.mayHaveLost(call))
   const suspects = clear === -1 ? calls : calls.slice(0, clear)
   if (suspects.length === 0) return
-  const { settings, id } = changes.run
-  const origin = { name: settings.name, id, handler: 'trial', input: '' }
-  // The rejections that the trial leaves unhandled are not the run's.
-  const count = await traceHandler({ report() {} }, origin, () => countLosers(changes, suspects))
-  for (const call of suspects.slice(0, Number(count))) execution.markLost(call)
+  if (!haveStillLost(live, suspects)) {
+    const { settings, id } = changes.run
+    const origin = { name: settings.name, id, handler: 'trial', input: '' }
+    // The rejections that the trial leaves unhandled are not the run's.
+    const count = await traceHandler({ report() {} }, origin, () => countLosers(changes, suspects))
+    suspects.length = Number(count)
+    const { stepCount, races } = execution
+    lastTrials.set(execution, { lost: new Set(suspects), calls: stepCount, races: races.count })
+  }
+  for (const call of suspects) execution.markLost(call)
+}
+
+/**
+ * A trial after each step would take quadratic time. While a step runs, a receive that is awaited again only gets its
+ * signal later. That changes no result unless it is in a race, and the wait ends when the journal has doubled.
+ */
+function haveStillLost(live: LiveRun, suspects: readonly Call[]): boolean {
+  const { end, races, stepCount } = live.execution
+  const last = lastTrials.get(live.execution)
+  if (end !== undefined || last?.races !== races.count || stepCount > 2 * last.calls) return false
+  return suspects.every((it) => last.lost.has(it)) && awaitedCalls(live).some(isStep)
+}
+
+function isStep({ type }: Call): boolean {
+  return type === 'step'
 }
 
 function openCalls({ open, execution }: LiveRun): Call[] {

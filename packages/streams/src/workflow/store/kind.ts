@@ -21,7 +21,8 @@ export interface RunMessages {
   /** `key` is the caller's idempotency key. */
   request: [name: string, value: Outcome, key: string | null]
   cancel: [parent: Parent | null]
-  retry: []
+  /** `parent` is being retried, and waits for this run again. */
+  retry: [parent?: Parent]
   childEnded: [token: string, number: number, outcome: Outcome]
   /** The following come from the run's own partition. */
   attempted: [attempt: EndedAttempt]

@@ -9,6 +9,7 @@
 //   j:<id>NULk<number>      how many of that step's long attempts in a row have not ended
 //   j:<id>NULq<request>     a Request
 //   j:<id>NULs<serial>      a signal that was not received yet, as an Outcome
+//   j:<id>NULb              the BufferedSignal[] that a deleted run has left to the next one
 //   j:<id>NULr              the Outcome of the run
 //   j:<id>NULw              the callers that wait for it, as Waiter[]
 //   j:<id>NULo              the fingerprint of the differences that a person has accepted, until the next replay
@@ -32,8 +33,10 @@ export const RULES = 2
 export const RUNNABLE = 'r:'
 export const LATER_KEYS = 'a:'
 
-/** A value, or what was thrown. */
-export type Outcome = { readonly value?: unknown } | { readonly error: Thrown }
+/** A value, or what was thrown. `awaitsRetry` tells a parent that its child has failed in a step. */
+export type Outcome =
+  | { readonly value?: unknown }
+  | { readonly error: Thrown; readonly awaitsRetry?: true }
 
 /** What a journal has. A 'send' starts, signals or cancels another run, and a 'handler' is one call of `this.on`'s. */
 export type WorkflowStepType =
@@ -72,7 +75,7 @@ export interface Parent extends RunAddress {
   readonly isStarter?: boolean
 }
 
-/** How often the function has called `this.random()`, and `this.uuid()` or `randomUUID()`. */
+/** How often the function has called `this.random()` and `this.uuid()`. */
 export interface Draws {
   readonly random: number
   readonly uuid: number
@@ -158,6 +161,8 @@ export interface Entry {
   texts?: ValueTexts
   /** Of a lost receive whose timeout has passed: the serial of the last signal that came before it. */
   lastSerial?: number
+  /** Nothing has handled the step's error, which has failed the run. */
+  isUnhandled?: true
   /** The child was told to cancel, or has ended since. */
   cancellation?: 'sent' | 'done'
   /** Once it has ended. `position` counts the outcomes in the order in which the function has got them, from 1. */
@@ -240,6 +245,8 @@ export interface RunState {
   parents: Parent[]
   /** Once the function has ended: the number of outcomes that it had got by then. */
   endedAfter?: number
+  /** The function has ended, and the run still waits for steps or handlers. */
+  isFinishing?: true
   /** When the function was last begun again with a new input. */
   continuedAt?: number
   /** The answers that are kept for idempotency keys, and when the old ones were last dropped. */
@@ -308,6 +315,10 @@ export class RunKeys {
 
   get acceptedAhead(): string {
     return `${this.prefix}p`
+  }
+
+  get leftSignals(): string {
+    return `${this.prefix}b`
   }
 
   get skippedSends(): string {

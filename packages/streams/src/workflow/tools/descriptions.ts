@@ -92,6 +92,9 @@ export interface WorkflowStep {
   readonly child: { readonly workflow: string; readonly id: string } | undefined
 }
 
+const FINISHING =
+  'The function has ended, and the run waits for steps or handlers that the function has not awaited.'
+
 export function describeRun(
   workflow: string,
   id: string,
@@ -110,7 +113,11 @@ export function describeRun(
     stepCount: state.entries,
     waitingFor: state.open,
     progress: state.progress,
-    warnings: [...(state.warnings ?? []), ...leftSignalWarnings(workflow, id, state)],
+    warnings: [
+      ...(state.warnings ?? []),
+      ...leftSignalWarnings(workflow, id, state),
+      ...(state.isFinishing ? [FINISHING] : []),
+    ],
     signals: state.signals.map(({ name, at }) => ({ name, at })),
   }
 }

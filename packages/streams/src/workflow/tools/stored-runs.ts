@@ -201,7 +201,7 @@ export function cancelWorkflowRun(
 
 /**
  * Has a held run replayed now, and the steps that pause between attempts attempted now. A failed run is replayed, and
- * the steps that have failed since its last call get their attempts again. Does nothing to any other run.
+ * the steps that have failed it get their attempts again, also in its children. Does nothing to any other run.
  */
 export async function retryWorkflowRun(
   client: Client,

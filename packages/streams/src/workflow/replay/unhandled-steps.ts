@@ -1,0 +1,31 @@
+// Finds the steps whose errors nothing has handled. Only Node knows that of an async function's promise, and the live
+// function may handle a rejection after Node has announced it. So a trial replay shows which are left at the end.
+import { traceHandler } from '@actorlog/runtime/actors'
+import type { Changes } from '../decisions/changes.ts'
+import { causesOf, hasGivenUp } from '../decisions/failed-runs.ts'
+import type { Entry } from '../store/records.ts'
+import { type LiveRun, replay, storedRunOf } from './replay.ts'
+
+/** `pause` lasts until Node has announced the rejections. */
+export async function unhandledSteps(
+  changes: Changes,
+  { execution }: LiveRun,
+  pause: () => Promise<void>,
+): Promise<Entry[]> {
+  if (![...execution.failedSteps.keys()].some(hasGivenUp)) return []
+  const { settings, id } = changes.run
+  const errors: unknown[] = []
+  const origin = { name: settings.name, id, handler: 'trial', input: '' }
+  const report = (event: object): void => void errors.push(Object(event).error)
+  const trial = await (traceHandler({ report }, origin, () =>
+    replay(settings, storedRunOf(changes)),
+  ) as Promise<LiveRun>)
+  await pause()
+  const { races, failedSteps } = trial.execution
+  for (const [{ total, isCaught }, error] of races.errors)
+    if (total === 0 && !isCaught) errors.push(error)
+  const causes = new Set(causesOf(...errors))
+  return [...failedSteps].flatMap(([entry, error]) =>
+    causes.has(error) && hasGivenUp(entry) ? entry : [],
+  )
+}
