@@ -11,7 +11,7 @@ import { PROGRAM_OPTIONS, type ProgramOptions } from '../engine/program/program-
 import { defineKind, NAME, PARTITIONS } from '../entity/definition.ts'
 import { HandlerContext } from '../entity/handler/context.ts'
 import type { HandlerCall } from '../entity/handler/handler-call.ts'
-import { type EntityRetryOptions, retryOf } from '../handlers/retry.ts'
+import { type EntityRetryOptions, RETRY, retryOf } from '../handlers/retry.ts'
 import { checkName, NAME_BYTES_MAX, WAITING_MAX } from '../messages/limits.ts'
 import type { WorkflowDefinition } from '../messages/workflow-tells.ts'
 import type { WorkflowContext } from './context.ts'
@@ -19,7 +19,7 @@ import { scheduleOf, type WorkflowSchedule } from './decisions/schedule.ts'
 import { replaceRandomUuid } from './function/globals.ts'
 import { isPermanent, Runs } from './partition/runs.ts'
 import { PROBE } from './replay/findings.ts'
-import { SETTINGS, STEP_RETRY, type WorkflowSettings } from './settings.ts'
+import { SETTINGS, type WorkflowSettings } from './settings.ts'
 import { CHANGES, kindOfWorkflow, type RunMessage } from './store/kind.ts'
 import { FORMAT_VERSION, newRunState, type RunState } from './store/records.ts'
 
@@ -106,7 +106,7 @@ export function workflow(
     run,
     version,
     definedAt: Date.now(),
-    retry: retryOf(retry, STEP_RETRY),
+    retry: retryOf(retry, RETRY),
     stepTimeoutMs: millisOf(stepTimeout, 'stepTimeout'),
     keepMs: keep === undefined || keep === Number.POSITIVE_INFINITY ? keep : millisOf(keep, 'keep'),
     concurrency,

@@ -21,9 +21,6 @@ export interface WorkflowSettings {
   readonly schedule?: Schedule | undefined
 }
 
-/** A step gives up soon, unlike an entity's tell, since its function waits for the error. */
-export const STEP_RETRY: Retry = { attempts: 3, backoffMs: 100, isRetried: () => true }
-
 /**
  * The key of a definition's settings. The command line and the module that it checks may each have a copy of this
  * file.
