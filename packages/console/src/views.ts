@@ -107,7 +107,7 @@ export interface ProtoChoice {
   readonly value?: ProtoMessage | undefined
 }
 
-/** A new key or value. JSON is encoded by the subject, or without one by the `.proto` files of the request. */
+/** A new key or value. JSON is encoded by the subject, by the schema that it keeps, or else by the request's `.proto` files. */
 export type PartEdit =
   | { readonly text: string }
   | { readonly base64: string }
@@ -115,8 +115,31 @@ export type PartEdit =
       readonly json: string
       readonly subject?: string | undefined
       readonly message?: string | undefined
+      readonly keepsSchema?: boolean | undefined
     }
   | null
+
+/** A record to write. A key or value that is left out stays as the original has it. */
+export interface RecordWrite {
+  readonly original?:
+    | (Pick<RecordView, 'topic' | 'topicId' | 'partition'> & { readonly offset: string })
+    | undefined
+  readonly topic: string
+  readonly partition?: number | undefined
+  readonly key?: PartEdit | undefined
+  readonly value?: PartEdit | undefined
+  /** They replace those of the same names. */
+  readonly headers: readonly (readonly [string, string])[]
+  readonly removedHeaders?: readonly string[] | undefined
+  readonly proto?: ProtoChoice | undefined
+}
+
+/** The subjects of a topic's keys and values, and others with its name. Without a registry it is empty. */
+export interface TopicSubjects {
+  readonly key?: string | undefined
+  readonly value?: string | undefined
+  readonly suggestions?: readonly string[]
+}
 
 /** One partition; it has no offsets while its leader does not respond. */
 export interface PartitionView {

@@ -2,6 +2,7 @@
 
 import type { Bytes } from '@actorlog/console'
 import { linesWithEscapes, withEscapes } from '../src/escapes.ts'
+import { exactBytes } from '../src/exact-bytes.ts'
 
 const BYTES_PER_LINE = 16
 
@@ -12,13 +13,6 @@ export function bytesText(bytes: Bytes, view: string, max: number, isWide: boole
   if (view === 'Hex' || typeof bytes !== 'string') return hexText(bytes, max, isWide)
   const text = bytes.length > max ? `${bytes.slice(0, max)}…` : bytes
   return isWide ? linesWithEscapes(text) : withEscapes(text)
-}
-
-/** The bytes themselves. */
-export function exactBytes(bytes: NonNullable<Bytes>): Uint8Array<ArrayBuffer> {
-  return typeof bytes === 'string'
-    ? new TextEncoder().encode(bytes)
-    : Uint8Array.from(atob(bytes.base64), (char) => char.charCodeAt(0))
 }
 
 function hexText(bytes: NonNullable<Bytes>, max: number, isWide: boolean): string {

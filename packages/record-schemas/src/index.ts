@@ -31,7 +31,9 @@ export {
   decodeFramed,
   decodeFramedJson,
   encodeFramed,
+  framedText,
   schemaIdOf,
+  withOtherValue,
 } from './values/framed.ts'
 export { parseJsonValue } from './values/json-value.ts'
 export { type PlainProtobuf, plainProtobuf } from './values/protobuf-messages.ts'

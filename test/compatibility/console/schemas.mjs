@@ -49,7 +49,7 @@ try {
   await page.getByRole('button', { expanded: false }).click()
   await page.getByRole('button', { name: 'Send again' }).click()
   await page.getByLabel('Value as JSON').fill('{"total":5,"note":"again"}')
-  await page.getByText('--schema bills-value').waitFor()
+  await page.getByText('--keep-schema value').waitFor()
   await page.getByRole('button', { name: 'Send', exact: true }).click()
   await page.getByRole('cell', { name: '{"total":5,"note":"again"}' }).waitFor()
   console.log('ok a framed record is edited as JSON, and sent again')

@@ -176,6 +176,16 @@ t.test('a pattern deletes whole names, after showing them', async (t) => {
   t.same(await names(), ['latest-a'])
 })
 
+t.test('a pattern deletes _schemas only if it names it', async (t) => {
+  for (const name of ['_schemas', 'old_schemas']) await create(name)
+  t.match(await run('topic', 'delete', '-r', '.*_schemas', '-y'), {
+    code: 0,
+    stdout: /^TOPIC +STATUS\nold_schemas +OK\n$/,
+    stderr: /_schemas stays/,
+  })
+  t.match(await run('topic', 'delete', '-r', 'x|_schemas', '-y'), { stdout: /\n_schemas +OK/ })
+})
+
 t.test('a record is sent again exactly, or with edits', async (t) => {
   await Promise.all([create('sent', 3), create('copies')])
   const [key, value] = [{ base64: '/wA=' }, { base64: 'gA0KAP8=' }]
@@ -211,6 +221,9 @@ t.test('a record is sent again exactly, or with edits', async (t) => {
   t.match(await run('produce', '--resend', 'sent:3:0'), { code: 9, stderr: /no such partition/ })
   t.match(await run('produce', ...again, '--remove-header', 'c'), { code: 2 })
   t.match(await run('produce', '--resend', 'sent:2'), { code: 2 })
+  t.match(await run('produce', ...again, '--keep-schema', 'both'), { stderr: /key or value/ })
+  t.match(await run('produce', 'sent', '--keep-schema', 'key'), { stderr: /needs --resend/ })
+  t.match(await produce('{"partition":1}', ...again, '--ndjson'), { code: 2, stderr: /has only/ })
   await produce('late\n', 'copies', '-p', '0', '-H', 'dead-letter.reason:late')
   const late = ['--resend', 'copies:0:2', '--remove-header', 'dead-letter.reason']
   t.match(await run('produce', 'sent', ...late), { code: 2, stderr: /was late in a processor/ })

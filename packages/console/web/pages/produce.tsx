@@ -1,109 +1,225 @@
-// The dialog that produces one record.
+// The dialog that writes one record: a new one, or one that is sent again. `decideWrite` says what it writes.
 
-import type { Page } from '@actorlog/console'
+import type { Offset, RecordView, TopicSubjects } from '@actorlog/console'
 import type { VNode } from 'preact'
-import { useState } from 'preact/hooks'
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
+import type { ProduceCommand } from '../../src/produce-command.ts'
+import {
+  type Decision,
+  decideWrite,
+  editorOf,
+  type Part,
+  type RecordDraft,
+} from '../../src/record-draft.ts'
+import { earlierPartition, originOf } from '../../src/record-origin.ts'
 import { ActionDialog } from '../actions.tsx'
-import { request, withQuery } from '../api.ts'
+import { ApiError, apiErrorOf, request, withQuery } from '../api.ts'
 import { useCommand } from '../cluster.ts'
-import { expectHeaders, pairsOf, shellWord } from '../format.ts'
-import { Check, Field, useFields } from '../parts.tsx'
+import { count, expectHeaders, link, pairsOf, shellWord } from '../format.ts'
+import { Check, Field, Loaded, useFields } from '../parts.tsx'
 import { useLoaded } from '../polling.ts'
+import { PartEditor } from './part-editor.tsx'
+import { storedProto } from './protobuf.tsx'
 
-export function Produce({
-  topic,
-  onClose,
-  onSent,
-}: {
-  topic: string
+const HEADERS_MAX = 100
+const PARTS = ['key', 'value'] as const
+
+/** Where a record has been written. */
+export interface Sent {
+  readonly topic: string
+  readonly partition: number
+  readonly offset: Offset
+}
+
+interface Props {
+  /** The topic of a new record, or the record to send again. */
+  from: string | RecordView
+  /** What a request needs to decode records as the page does. */
+  decoding: { readonly keyFormat?: string; readonly valueFormat?: string }
+  topics: readonly string[]
+  onSent: (sent: Sent) => void
   onClose: () => void
-  onSent: () => void
-}): VNode {
-  const [form, field] = useFields({ key: '', value: '', headers: '', partition: '' })
-  const [isTombstone, setTombstone] = useState(false)
-  const search = `${topic}-`
-  const subjects = useLoaded<Page<string> | undefined>(
-    search,
-    // Without a registry that answers, there are no subjects to offer.
-    () =>
-      request<Page<string>>('GET', withQuery('/v1/console/subjects', { search })).catch(
-        () => undefined,
-      ),
+}
+
+export function Produce({ from, decoding, topics, onSent, onClose }: Props): VNode {
+  const row = typeof from === 'string' ? undefined : from
+  const whole = useLoaded<RecordView | undefined>(
+    'once',
+    async (loaded) => loaded ?? (row && (await wholeRecord(row, decoding))),
     Infinity,
-  ).data?.items
-  const [typed, setTyped] = useState<{ key?: string; value?: string }>({})
-  const subjectOf = (part: 'key' | 'value'): string | undefined =>
-    (typed[part] ?? subjects?.find((it) => it === search + part)) || undefined
-  const [keySubject, valueSubject] = [subjectOf('key'), subjectOf('value')]
-  const headers = pairsOf(form.headers)
-  const record = {
-    key: form.key || null,
-    value: isTombstone ? null : form.value,
-    partition: form.partition ? Number(form.partition) : undefined,
+  )
+  const original = whole.data
+  const [form, field] = useFields({
+    topic: typeof from === 'string' ? from : (originOf(from)?.topic ?? from.topic),
+    partition: '',
+    headers: '',
+  })
+  const [texts, setTexts] = useState<RecordDraft['texts']>({})
+  const [subjects, setSubjects] = useState<RecordDraft['subjects']>({})
+  const [isTombstone, setTombstone] = useState(row?.value === null)
+  const [removedHeaders, setRemoved] = useState<readonly string[]>([])
+  const [skipsRegistry, setSkipsRegistry] = useState(false)
+  // Send waits for the lookup that is under way: the browser would hold back a second one until that has ended.
+  const pending = useMemo<{ lookup?: Promise<TopicSubjects> }>(() => ({}), [form.topic])
+  const lookUp = (): Promise<TopicSubjects> => {
+    const path = withQuery('/v1/console/topic-subjects', { topic: form.topic })
+    pending.lookup ??= request<TopicSubjects>('GET', path).finally(() => {
+      pending.lookup = undefined
+    })
+    return pending.lookup
   }
-  const line = valueSubject ? record.value?.replace(/\s*[\r\n]\s*/g, ' ') : record.value
-  // -H ends a name at its first colon.
-  const isOneLine = /^[^\r\n]+$/.test(line ?? '') && !headers.some(([name]) => name.includes(':'))
-  const input = isOneLine
-    ? (line ?? '')
-    : JSON.stringify({
-        key: record.key,
-        value: record.value,
-        headers: headers.length === 0 ? undefined : headers.map(([key, value]) => ({ key, value })),
-      })
-  const flags = [
-    ...(isOneLine ? (form.key ? ['-k', form.key] : []) : ['--ndjson']),
-    ...(keySubject ? ['--key-schema', keySubject] : []),
-    ...(valueSubject ? ['--schema', valueSubject] : []),
-    ...(form.partition ? ['-p', form.partition] : []),
-    ...(isOneLine ? headers : []).flatMap((pair) => ['-H', pair.join(':')]),
-  ]
-  const command = `printf '%s\\n' ${shellWord(input)} | ${useCommand()('produce', [topic], flags)}`
+  const registry = useLoaded<TopicSubjects>(form.topic, lookUp, Infinity)
+  const protoTopic = row?.topic ?? form.topic
+  const draft: RecordDraft = {
+    ...{ original, texts, subjects, isTombstone, removedHeaders },
+    topic: form.topic,
+    partition: form.partition ? Number(form.partition) : undefined,
+    headers: pairsOf(form.headers),
+    formats: { key: decoding.keyFormat, value: decoding.valueFormat },
+    proto: useMemo(() => storedProto(protoTopic), [protoTopic]),
+    topicSubjects: (!skipsRegistry && registry.data) || {},
+  }
+  const decision = decideWrite(draft)
+  const write = 'write' in decision ? decision.write : undefined
+  // New text may be JSON that a subject of the topic has to encode.
+  const waitsForRegistry =
+    registry.data === undefined &&
+    !skipsRegistry &&
+    PARTS.some((part) => {
+      const isNew = (original?.[part] ?? null) === null && subjects[part] === undefined
+      return isNew && write?.[part] && editorOf(draft, part).form === 'text'
+    })
   const run = async (): Promise<void> => {
     expectHeaders(form.headers)
-    await request('POST', '/v1/console/records', {
-      topic,
-      ...record,
-      headers,
-      keySubject,
-      valueSubject,
-    })
-    onSent()
+    const final = waitsForRegistry
+      ? decideWrite({ ...draft, topicSubjects: await lookUp().catch(unknownSchemas) })
+      : decision
+    if ('problem' in final) throw new ApiError(400, final.problem)
+    onSent(await request('POST', `/v1/console/records${row ? '/resend' : ''}`, final.write))
   }
-  return (
-    <ActionDialog
-      title="Produce a record"
-      label="Send"
-      onClose={onClose}
-      command={command}
-      run={run}
-    >
+  const commandOf = useCommand()
+  const command = (): string | VNode => {
+    if (row && !original) return <span />
+    if (waitsForRegistry)
+      return (
+        <p class="muted">The command waits for the schema registry. {registry.error?.message}</p>
+      )
+    if ('problem' in decision) return <p class="muted">{decision.problem}</p>
+    if (!decision.command) return <p class="muted">No single command writes this record.</p>
+    return pipeOf(decision.command) + commandOf('produce', [form.topic], decision.command.flags)
+  }
+  const editor = (part: Part): VNode => (
+    <PartEditor
+      part={part}
+      draft={draft}
+      suggestions={registry.data?.suggestions}
+      onText={(text) => setTexts((old) => ({ ...old, [part]: text }))}
+      onSubject={(subject) => setSubjects((old) => ({ ...old, [part]: subject }))}
+    />
+  )
+  const kept = original && write?.key === undefined && earlierPartition(original, form.topic)
+  const names = [...new Set(original?.headers.map((it) => it.key))].slice(0, HEADERS_MAX)
+  const fields = (): VNode => (
+    <>
       <div class="row">
-        <Field label="Key" placeholder="none" {...field('key')} />
-        <Field label="Partition" kind="number" placeholder="by key" {...field('partition')} />
+        <Field label="To topic" required suggestions={topics} {...field('topic')} />
+        <Field
+          label="Partition"
+          kind="number"
+          placeholder={typeof kept === 'number' ? String(kept) : 'by key'}
+          {...field('partition')}
+        />
       </div>
-      {subjects && (
-        <div class="row">
-          {(['key', 'value'] as const).map((part) => (
-            <Field
-              key={part}
-              label={`Subject of the ${part}`}
-              placeholder="none"
-              suggestions={subjects}
-              value={subjectOf(part) ?? ''}
-              onValue={(it) => setTyped({ ...typed, [part]: it })}
-            />
-          ))}
-        </div>
-      )}
-      {!isTombstone && <Field label="Value" kind="lines" {...field('value')} />}
+      {editor('key')}
+      {!isTombstone && editor('value')}
       <Check label="Tombstone (null value)" value={isTombstone} onValue={setTombstone} />
+      {names.map((name) => (
+        <Check
+          key={name}
+          label={`Keep the header ${name}`}
+          value={!removedHeaders.includes(name)}
+          onValue={(keeps) =>
+            setRemoved(
+              keeps ? removedHeaders.filter((it) => it !== name) : [...removedHeaders, name],
+            )
+          }
+        />
+      ))}
       <Field
-        label="Headers, one per line"
+        label={`Headers${row ? ' to add or replace' : ''}, one per line`}
         kind="lines"
         placeholder="name=value"
         {...field('headers')}
       />
+      {(skipsRegistry || (waitsForRegistry && registry.error)) && (
+        <Check label="Send without a schema" value={skipsRegistry} onValue={setSkipsRegistry} />
+      )}
+      {row && <Changes decision={decision} />}
+    </>
+  )
+  return (
+    <ActionDialog
+      title={row ? 'Send this record again' : 'Produce a record'}
+      label="Send"
+      isDisabled={row && !original}
+      onClose={onClose}
+      command={command()}
+      run={run}
+    >
+      {row ? <Loaded of={whole}>{fields}</Loaded> : fields()}
     </ActionDialog>
   )
+}
+
+export function SentNotice({ topic, partition, offset }: Sent): VNode {
+  const notice = useRef<HTMLParagraphElement>(null)
+  // The record that was sent again may be far down the page.
+  useEffect(() => void notice.current?.scrollIntoView({ block: 'center' }), [])
+  return (
+    <p ref={notice} class="notice info" role="status">
+      Sent to <bdi>{topic}</bdi>:{' '}
+      <a href={`${link('records', topic)}?record=${partition}:${offset}`}>
+        partition {partition}, offset {count(offset)}
+      </a>
+      .
+    </p>
+  )
+}
+
+function Changes({ decision }: { decision: Decision }): VNode | null {
+  if ('problem' in decision) return null
+  const { key, value, headers, removedHeaders = [] } = decision.write
+  const edited = [
+    key !== undefined && 'key',
+    value !== undefined && 'value',
+    headers.length + removedHeaders.length > 0 && 'headers',
+  ].filter(Boolean)
+  return (
+    <p class="muted">
+      {edited.length === 0
+        ? 'The key, the value and the headers keep their exact bytes.'
+        : `Edited: ${edited.join(', ')}. The rest keeps its exact bytes.`}{' '}
+      The timestamp is new.
+    </p>
+  )
+}
+
+/** A row has only the start of a long decoded part. */
+function wholeRecord(row: RecordView, decoding: object): Promise<RecordView> {
+  const { topic, topicId, partition } = row
+  const body = { topic, topicId, partition, offset: String(row.offset), ...decoding }
+  return request('POST', '/v1/console/records/get', body)
+}
+
+function unknownSchemas(cause: unknown): never {
+  const { status, message, hint } = apiErrorOf(cause)
+  throw new ApiError(
+    status,
+    `Nothing was sent, as the topic's schemas are unknown: ${message}`,
+    hint,
+  )
+}
+
+function pipeOf({ input, isLine }: ProduceCommand): string {
+  return input === undefined ? '' : `printf ${isLine ? "'%s\\n'" : '%s'} ${shellWord(input)} | `
 }

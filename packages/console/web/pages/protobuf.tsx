@@ -3,6 +3,7 @@
 import type { ProtoChoice, ProtoFile, ProtoMessage } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
+import { protoFlags } from '../../src/produce-command.ts'
 import { ActionDialog } from '../actions.tsx'
 import { ApiError, request } from '../api.ts'
 import { useCommand } from '../cluster.ts'
@@ -14,18 +15,6 @@ const NONE = 'not Protobuf'
 export function storedProto(topic: string): ProtoChoice | undefined {
   const text = localStorage.getItem(`proto ${topic}`)
   return text === null ? undefined : JSON.parse(text)
-}
-
-/** The same choice for `consume` and `produce`. */
-export function protoFlags(proto: ProtoChoice | undefined): string[] {
-  const { key, value } = proto ?? {}
-  const file = (value ?? key)?.file
-  if (file === undefined) return []
-  return [
-    ...['--proto', file],
-    ...(value ? ['--proto-message', value.message] : []),
-    ...(key ? ['--proto-key-message', key.message] : []),
-  ]
 }
 
 export function ChooseProto(props: {

@@ -3,6 +3,7 @@
 import type { RecordPage, RecordView } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useEffect, useMemo, useState } from 'preact/hooks'
+import { protoFlags } from '../../src/produce-command.ts'
 import { Opener } from '../actions.tsx'
 import { addressed, setAddress, useAddressed } from '../address.ts'
 import { request } from '../api.ts'
@@ -10,8 +11,8 @@ import { useCommand } from '../cluster.ts'
 import { count, download, link, plural, time } from '../format.ts'
 import { Card, Check, Command, Empty, Field, Heading, Loaded, useFields } from '../parts.tsx'
 import { useLoaded, usePolled } from '../polling.ts'
-import { Produce } from './produce.tsx'
-import { ChooseProto, protoFlags, storedProto } from './protobuf.tsx'
+import { Produce, type Sent, SentNotice } from './produce.tsx'
+import { ChooseProto, storedProto } from './protobuf.tsx'
 import { olderThan, type TopicState, useTopicState, withAdded } from './record-pages.ts'
 import {
   addressedForm,
@@ -25,7 +26,6 @@ import {
 } from './record-query.ts'
 import { SearchStatus, useSearch } from './record-search.tsx'
 import { RecordDetail, RecordTable, type Showing, useCurrentStates } from './record-table.tsx'
-import { Resend } from './resend.tsx'
 
 const NO_MATCH = {
   searching: 'No match yet',
@@ -81,6 +81,7 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
   const [keysAs, setKeysAs] = useAddressed('keys', FORMATS)
   const [valuesAs, setValuesAs] = useAddressed('values', FORMATS)
   const [resent, setResent] = useState<RecordView>()
+  const [sent, setSent] = useState<Sent>()
   const [attempt, setAttempt] = useState(0)
   const proto = useMemo(() => storedProto(applied.topic), [applied.topic, attempt])
   const [keyFormat, valueFormat] = [keysAs, valuesAs].map((it) =>
@@ -137,6 +138,7 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
   }
   const restart = (): void => {
     setLinked(undefined)
+    setSent(undefined)
     setAttempt((it) => it + 1)
     turnTo([])
   }
@@ -179,23 +181,28 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
         )
         .join(''),
     )
+  const typedTopic = form.topic || applied.topic
+  const produce = (from: string | RecordView, onClose: () => void): VNode => (
+    <Produce
+      from={from}
+      decoding={decoding}
+      topics={names}
+      onSent={(it) => {
+        setSent(it)
+        if (it.topic === applied.topic) showNewest()
+      }}
+      onClose={onClose}
+    />
+  )
   return (
     <>
-      {resent && (
-        <Resend
-          record={resent}
-          proto={proto}
-          topics={names}
-          onSent={showNewest}
-          onClose={() => setResent(undefined)}
-        />
-      )}
+      {resent && produce(resent, () => setResent(undefined))}
       <Heading title="Records">
         <Opener
           label="Protobuf"
           dialog={(close) => (
             <ChooseProto
-              topic={applied.topic}
+              topic={typedTopic}
               onClose={close}
               onChosen={() => {
                 setAttempt(attempt + 1)
@@ -207,12 +214,9 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
         <button type="button" disabled={!page?.records.length} onClick={save}>
           Export
         </button>
-        <Opener
-          label="Produce"
-          class="primary"
-          dialog={(close) => <Produce topic={applied.topic} onClose={close} onSent={showNewest} />}
-        />
+        <Opener label="Produce" class="primary" dialog={(close) => produce(typedTopic, close)} />
       </Heading>
+      {sent && <SentNotice key={JSON.stringify(sent)} {...sent} />}
       <Card>
         <form class="action" onSubmit={submit}>
           <div class="row wrap">

@@ -2,6 +2,7 @@
 
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
+import { topicsToDelete } from '../../src/topic-pattern.ts'
 import { ActionDialog } from '../actions.tsx'
 import { ApiError, apiErrorOf, request, withQuery } from '../api.ts'
 import { requestChange } from '../change-warnings.tsx'
@@ -57,7 +58,7 @@ export function EmptyTopic({ topic, onClose }: DialogProps): VNode {
 export function DeleteMatching({ onClose }: { onClose: () => void }): VNode {
   const [pattern, setPattern] = useState('')
   const all = usePolled<string[]>('/v1/console/topic-names', Infinity)
-  const { names, problem } = matching(all.data ?? [], pattern)
+  const { names, note, problem } = matching(all.data ?? [], pattern)
   const run = async (): Promise<void> => {
     if (names.length === 0) throw new ApiError(400, 'No topic matches, so nothing was deleted.')
     for (const [done, topic] of names.entries()) {
@@ -103,14 +104,17 @@ export function DeleteMatching({ onClose }: { onClose: () => void }): VNode {
           )
         }
       </Loaded>
+      {note && <p class="muted">{note}</p>}
     </ActionDialog>
   )
 }
 
-function matching(all: readonly string[], pattern: string): { names: string[]; problem?: string } {
+function matching(
+  all: readonly string[],
+  pattern: string,
+): { names: string[]; note?: string; problem?: string } {
   try {
-    const whole = new RegExp(`^(?:${new RegExp(pattern).source})$`)
-    return { names: all.filter((name) => whole.test(name)) }
+    return topicsToDelete(all, [pattern])
   } catch (error) {
     return { names: [], problem: error instanceof Error ? error.message : String(error) }
   }

@@ -64,8 +64,7 @@ export function decodeFramed(
 
 /** JSON needs no schema to be read. */
 export function decodeFramedJson(bytes: Uint8Array, form: ValueForm): DecodedValue {
-  const wire = payloadOf(bytes, new Walk())
-  const text = wire.text(wire.left)
+  const text = framedText(bytes)
   let isInexact = false
   const value = parseJsonValue(text, (digits) => {
     isInexact = true
@@ -104,6 +103,27 @@ export function encodeFramed(
     out.bytes(wire.slice(wire.zigzag()))
   } else writeAvro(schema.type, value, out, walk)
   return out.written
+}
+
+/** Other JSON behind the same prefix, which names the schema and the message. JSON Schema stores the text as it is. */
+export function withOtherValue(schema: ParsedSchema, bytes: Uint8Array, json: string): Buffer {
+  const value = parseJsonValue(json)
+  const walk = new Walk()
+  const wire = payloadOf(bytes, walk)
+  if (schema.schemaType === 'PROTOBUF') {
+    const out = new WireWriter()
+    writeMessage(messageAt(schema, wire, walk).type, value, out, walk)
+    return Buffer.concat([bytes.subarray(0, wire.at), out.written])
+  }
+  const checked = encodeFramed(schema, 0, value).subarray(HEADER_BYTES)
+  const payload = schema.schemaType === 'JSON' ? Buffer.from(json) : checked
+  return Buffer.concat([bytes.subarray(0, HEADER_BYTES), payload])
+}
+
+/** The text of a value of JSON Schema, with its space and escapes. */
+export function framedText(bytes: Uint8Array): string {
+  const wire = payloadOf(bytes, new Walk())
+  return wire.text(wire.left)
 }
 
 function payloadOf(bytes: Uint8Array, walk: Walk): WireReader {

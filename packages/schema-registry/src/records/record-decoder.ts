@@ -6,6 +6,7 @@ import {
   decodeFramed,
   decodeFramedJson,
   type Frame,
+  framedText,
   frameOf,
   InvalidValueError,
   type PlainProtobuf,
@@ -29,7 +30,7 @@ export type DecodedParts = { readonly [Name in Part]?: Decoded | undefined }
 /** The messages of the keys and values that are Protobuf without a frame. */
 export type PlainParts = { readonly [Name in Part]?: PlainProtobuf | undefined }
 
-type Content = { readonly [Name in Part]: Uint8Array | null } & {
+export type Content = { readonly [Name in Part]: Uint8Array | null } & {
   readonly topic?: string
   readonly headers?: AnyHeaders
 }
@@ -40,6 +41,8 @@ interface DecoderOptions {
   readonly plain?: PlainParts | undefined
   /** They read a part instead of any schema: a large number can look framed. */
   readonly readers?: { readonly [Name in Part]?: ((bytes: Uint8Array) => Decoded) | undefined }
+  /** Gives a value of JSON Schema its stored text as `exactText`. */
+  readonly keepsJsonText?: boolean | undefined
   readonly timeoutMs: number
   readonly signal?: AbortSignal
   /** Makes a failure of the registry the error of that record and of later ones. Left out: it is thrown. */
@@ -118,6 +121,8 @@ export class RecordDecoder {
     try {
       const schema = this.#cache?.get(id, subject)
       isKnown = schema !== undefined
+      if (schema?.schemaType === 'JSON' && this.#options.keepsJsonText)
+        return { id, ...decodeFramedJson(bytes, 'json'), exactText: framedText(bytes) }
       if (schema !== undefined) return { id, ...decodeFramed(schema, bytes, 'json') }
       // A short value of Avro can look like a number or a string of JSON.
       const json = decodeFramedJson(bytes, 'json')
@@ -146,10 +151,10 @@ export function namesSchema(record: Content): boolean {
 }
 
 /** A header comes before a prefix, as for Confluent's deserializers. Too many values begin with a one to try those. */
-function frameIn(
+export function frameIn(
   record: Content,
   part: Part,
-  bytes = record[part],
+  bytes: Uint8Array | null = record[part],
 ): Frame | 'malformed' | undefined {
   if (bytes === null) return undefined
   const header = record.headers && lastHeader(record.headers, SCHEMA_ID_HEADERS[part])

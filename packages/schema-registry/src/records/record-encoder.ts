@@ -6,9 +6,11 @@ import {
   InvalidValueError,
   type PlainProtobuf,
   parseJsonValue,
+  type SchemaId,
+  withOtherValue,
 } from '@actorlog/record-schemas'
-import type { RegisteredSchema } from '../client/index.ts'
-import type { Part } from './record-decoder.ts'
+import type { RegisteredSchema, SchemaCache } from '../client/index.ts'
+import { type Content, frameIn, type Part } from './record-decoder.ts'
 
 /** Its methods throw INVALID_RECORD, which names the field. */
 export class RecordEncoder {
@@ -37,34 +39,63 @@ export class RecordEncoder {
 
   encode(value: unknown, message?: string): Uint8Array {
     const { schema, id } = this.registered
-    return this.#refusing(() =>
+    return refusing(this.#part, id, () =>
       encodeFramed(schema, id, value, this.#message ?? message, this.#warn),
     )
   }
 
-  /** A key that does not fit as JSON is taken as a string, so that it needs no quotes. */
   encodeText(text: string): Uint8Array {
-    try {
-      return this.encode(this.#refusing(() => parseJsonValue(text)))
-    } catch (error) {
-      if (this.#part === 'value') throw error
-      try {
-        return this.encode(text)
-      } catch {
-        throw error
-      }
-    }
+    return orAsString(this.#part, text, (json) =>
+      this.encode(refusing(this.#part, this.registered.id, () => parseJsonValue(json))),
+    )
   }
+}
 
-  #refusing<T>(work: () => T): T {
+/** A key that does not fit as JSON is taken as a string, so that it needs no quotes. */
+function orAsString(part: Part, text: string, encode: (json: string) => Uint8Array): Uint8Array {
+  try {
+    return encode(text)
+  } catch (error) {
+    if (part === 'value') throw error
     try {
-      return work()
-    } catch (cause) {
-      if (!(cause instanceof InvalidValueError)) throw cause
-      const text = `the ${this.#part} does not fit schema ${this.registered.id}: ${cause.message}`
-      throw new ActorlogError('INVALID_RECORD', text, { cause })
+      return encode(JSON.stringify(text))
+    } catch {
+      throw error
     }
   }
+}
+
+function refusing<T>(part: Part, id: SchemaId, work: () => T): T {
+  try {
+    return work()
+  } catch (cause) {
+    if (!(cause instanceof InvalidValueError)) throw cause
+    const text = `the ${part} does not fit schema ${id}: ${cause.message}`
+    throw new ActorlogError('INVALID_RECORD', text, { cause })
+  }
+}
+
+/** Encodes the text of JSON. */
+export type JsonEncoder = Pick<RecordEncoder, 'encodeText'>
+
+/** Encodes by the schema that a record's part has now. The same prefix, or the same header, goes on naming it. */
+export async function ownEncoder(
+  record: Content,
+  part: Part,
+  schemas: SchemaCache,
+): Promise<JsonEncoder> {
+  const frame = frameIn(record, part)
+  if (frame === undefined || frame === 'malformed')
+    throw new ActorlogError('INVALID_RECORD', `the record's ${part} names no schema to keep`)
+  const { id, bytes } = frame
+  const subject = record.topic && `${record.topic}-${part}`
+  await schemas.load(id, subject)
+  const inHeader = bytes.length - (record[part]?.length ?? 0)
+  const encode = (json: string): Uint8Array =>
+    refusing(part, id, () => withOtherValue(schemas.get(id, subject), bytes, json)).subarray(
+      inHeader,
+    )
+  return { encodeText: (text) => orAsString(part, text, encode) }
 }
 
 /** Encodes a key or a value that is given as JSON. */

@@ -3,6 +3,7 @@
 import { createReadStream } from 'node:fs'
 import type { Readable } from 'node:stream'
 import type { Client, ProducerOptions, RecordMetadata } from '@actorlog/client'
+import { PARTS, type Part } from '@actorlog/schema-registry/record-decoder'
 import {
   type Encoders,
   plainEncoder,
@@ -10,7 +11,7 @@ import {
 } from '@actorlog/schema-registry/record-encoder'
 import type { Command } from 'commander'
 import { unreadable } from '../../library/input/text-file.ts'
-import { editedRecord, type RecordPlace, recordAt } from '../../library/records/resend.ts'
+import { type RecordPlace, recordAt } from '../../library/records/resend.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
@@ -28,6 +29,7 @@ import { warner } from '../output/warning.ts'
 import { compressionOf } from '../records/compression-word.ts'
 import { inputLayout, type LayoutFlags } from '../records/input-layout.ts'
 import { type InputOptions, type InputRecord, inputRecords } from '../records/input-records.ts'
+import { type Encoding, type ResendFlags, resentRecord } from '../records/resent-record.ts'
 import { type AddressedRecord, type Sending, sendRecords } from '../records/send-records.ts'
 import { sendTransaction } from '../records/send-transaction.ts'
 import { expectRegistry } from '../schemas/find-registry.ts'
@@ -40,6 +42,7 @@ type Options = LayoutFlags &
     readonly whole?: true
     readonly resend?: string
     readonly removeHeader: readonly string[]
+    readonly keepSchema: readonly string[]
     readonly topic?: string
     readonly key?: string
     readonly header: readonly string[]
@@ -88,6 +91,12 @@ export function produceCommand(io: Io): Command {
       repeated,
       [],
     )
+    .option(
+      '--keep-schema <part>',
+      "with --resend: the new key or value is JSON for the record's own schema (repeatable)",
+      repeated,
+      [],
+    )
     .option('-n, --num <count>', 'maximum number of records')
     .option('-c, --count <count>', 'same as --num')
     .option('--transactional-id <id>', 'send all records in one transaction, committed at the end')
@@ -112,9 +121,9 @@ export function produceCommand(io: Io): Command {
       io,
       globals,
       async (client, cutoff) => {
-        const encoders =
-          plain ??
-          (await encodersOf(io, globals, options, cutoff.signal).catch((error: unknown) => {
+        const encoding =
+          (plain && { encoders: plain }) ??
+          (await encodingOf(io, globals, options, cutoff.signal).catch((error: unknown) => {
             throw cutoff.isReached
               ? cutoff.error('the schema was not looked up yet, nothing was sent')
               : error
@@ -125,13 +134,14 @@ export function produceCommand(io: Io): Command {
           deliveryTimeout: globals.timeoutMs,
           ...transactional,
         })
-        const encoding = encoders ? withEncoders(job, encoders) : job
-        const given = sendingOf(io, globals, encoding)
         const call = { signal: cutoff.signal, timeout: globals.timeoutMs }
+        const { original } = job
+        const isEncoded = encoding !== undefined && original === undefined
+        const given = sendingOf(io, globals, isEncoded ? withEncoders(job, encoding.encoders) : job)
         const sending =
-          job.original === undefined
+          original === undefined
             ? given
-            : { ...given, records: resent(client, job.original, encoding, given.records, call) }
+            : { ...given, records: resent(client, original, job, encoding, given.records, call) }
         if (transactional === undefined) await sendRecords(producer, sending, cutoff)
         else await sendTransaction(producer, sending, cutoff, globals.timeoutMs)
       },
@@ -141,21 +151,16 @@ export function produceCommand(io: Io): Command {
 }
 
 /** What to send where, validated before connecting. */
-interface Job {
+interface Job extends ResendFlags {
   readonly topic: string | undefined
   readonly limit: number
   /** -1: by key, whatever the input says. */
   readonly partition: number | undefined
-  readonly key: Uint8Array | undefined
-  readonly headers: readonly (readonly [string, Uint8Array])[]
   readonly file: string | undefined
   /** Undefined: no input; the value is null, or that of `original`. */
   readonly input: InputOptions | undefined
   /** The record to send again. */
   readonly original: RecordPlace | undefined
-  readonly removedHeaders: readonly string[]
-  readonly isTombstone: boolean
-  readonly encoders?: Encoders
 }
 
 function jobFor(argument: string | undefined, options: Options, warn: Warn, warnAlways: Warn): Job {
@@ -165,7 +170,8 @@ function jobFor(argument: string | undefined, options: Options, warn: Warn, warn
   if (options.whole && (options.format ?? options.delimiter) !== undefined)
     throw usageError('--whole cannot be combined with -D or -f')
   const topic = argument ?? options.topic ?? original?.topic
-  const isNdjson = options.ndjson === true
+  const hasChanges = options.ndjson === true && original !== undefined
+  const isNdjson = options.ndjson === true && !hasChanges
   if (topic === undefined && !isNdjson) throw usageError('produce needs a topic')
   if (topic !== (options.topic ?? topic)) throw usageError('produce takes one topic')
   if (options.tombstone && (key ?? original) === undefined)
@@ -175,7 +181,7 @@ function jobFor(argument: string | undefined, options: Options, warn: Warn, warn
     (options.schemaVersion ?? options.schemaMessage) !== undefined
   )
     throw usageError('--schema-version and --schema-message need --schema SUBJECT')
-  if (options.schemaRegistry !== undefined && (options.schema ?? options.keySchema) === undefined)
+  if (options.schemaRegistry !== undefined && !usesRegistry(options))
     throw usageError('--schema-registry needs --schema SUBJECT or --key-schema SUBJECT')
   const layout = inputLayout(options)
   if (isNdjson && (options.format ?? options.delimiter ?? options.keySeparator) !== undefined) {
@@ -204,11 +210,28 @@ function jobFor(argument: string | undefined, options: Options, warn: Warn, warn
     key: key === undefined ? undefined : Buffer.from(key),
     headers: options.header.map(headerOf),
     file: file === '-' ? undefined : file,
-    input: options.tombstone || (original !== undefined && file === undefined) ? undefined : input,
+    input:
+      hasChanges || !(options.tombstone || (original && file === undefined)) ? input : undefined,
     original,
     removedHeaders: options.removeHeader,
     isTombstone: options.tombstone === true,
+    hasChanges,
+    keptSchemas: options.keepSchema.map((word) => keptPart(word, options)),
   }
+}
+
+function keptPart(word: string, options: Options): Part {
+  const part = PARTS.find((it) => it === word)
+  if (part === undefined) throw usageError(`--keep-schema must be key or value, not '${word}'`)
+  if (options.resend === undefined)
+    throw usageError('--keep-schema needs --resend TOPIC:PARTITION:OFFSET')
+  if ((part === 'key' ? options.keySchema : options.schema) !== undefined)
+    throw usageError(`choose either --keep-schema ${part} or a subject for the ${part}`)
+  return part
+}
+
+function usesRegistry({ schema, keySchema, keepSchema }: Options): boolean {
+  return (schema ?? keySchema ?? keepSchema[0]) !== undefined
 }
 
 function originalOf(options: Options): RecordPlace | undefined {
@@ -222,9 +245,12 @@ function originalOf(options: Options): RecordPlace | undefined {
     throw usageError(
       `--resend must be TOPIC:PARTITION:OFFSET, such as orders:0:47, not '${resend}'`,
     )
-  if ((options.ndjson ?? options.format ?? options.delimiter ?? options.keySeparator) !== undefined)
-    throw usageError('--resend cannot be combined with --ndjson, -f, -D or -K')
-  if (options.file === undefined && (options.whole ?? options.schema) !== undefined)
+  if ((options.format ?? options.delimiter ?? options.keySeparator) !== undefined)
+    throw usageError('--resend cannot be combined with -f, -D or -K')
+  if (
+    (options.file ?? options.ndjson) === undefined &&
+    (options.whole ?? options.schema) !== undefined
+  )
     throw usageError('--resend takes a new value from --file PATH, or from stdin with --file -')
   return { topic, partition: Number(partition), offset: BigInt(offset) }
 }
@@ -234,27 +260,25 @@ async function* resent(
   client: Client,
   place: RecordPlace,
   job: Job,
+  encoding: Encoding | undefined,
   groups: Sending['records'],
   call: { readonly signal: AbortSignal; readonly timeout: number },
 ): Sending['records'] {
-  const { key, partition, removedHeaders, encoders } = job
   const original = await recordAt(client, place, call)
-  const absent = removedHeaders.find((name) => original.headers.getAll(name).length === 0)
-  if (absent !== undefined) throw usageError(`the record has no header '${absent}' to remove`)
   for await (const records of groups)
-    for (const { topic, line, headers, ...given } of records) {
-      const value = job.input !== undefined || job.isTombstone ? given.value : undefined
-      const encoded = {
-        key: Boolean(key && encoders?.key),
-        value: Boolean(value && encoders?.value),
-      }
-      const edits = { topic, partition, key, value, headers, removedHeaders, encoded }
-      yield [{ topic, line, ...editedRecord(original, edits) }]
-    }
+    for (const { topic, value } of records)
+      yield [
+        await resentRecord(
+          original,
+          { topic, input: job.input && value },
+          job,
+          encoding ?? { encoders: {} },
+        ),
+      ]
 }
 
 function plainEncodersOf(options: Options, warn: Warn): Encoders | undefined {
-  if (options.proto !== undefined && (options.schema ?? options.keySchema) !== undefined)
+  if (options.proto !== undefined && usesRegistry(options))
     throw usageError('choose either --proto or a schema of the registry')
   const plain = plainPartsOf(options, warn)
   return (
@@ -265,14 +289,14 @@ function plainEncodersOf(options: Options, warn: Warn): Encoders | undefined {
   )
 }
 
-async function encodersOf(
+async function encodingOf(
   io: Io,
   globals: Globals,
   options: Options,
   signal: AbortSignal,
-): Promise<Encoders | undefined> {
+): Promise<Encoding | undefined> {
   const { schema, keySchema, schemaMessage } = options
-  if ((schema ?? keySchema) === undefined) return undefined
+  if (!usesRegistry(options)) return undefined
   const version =
     options.schemaVersion === 'latest'
       ? undefined
@@ -281,7 +305,7 @@ async function encodersOf(
   const connection = await expectRegistry(io, globals, options.schemaRegistry)
   const cache = new SchemaCache(connection, { timeoutMs: globals.timeoutMs, signal })
   const warn = warner(io, globals)
-  return {
+  const encoders = {
     key:
       keySchema === undefined
         ? undefined
@@ -291,12 +315,12 @@ async function encodersOf(
         ? undefined
         : new RecordEncoder(await cache.version(schema, version), 'value', schemaMessage, warn),
   }
+  return { encoders, schemas: cache }
 }
 
 function withEncoders({ key, input, ...job }: Job, encoders: Encoders): Job {
   return {
     ...job,
-    encoders,
     key: key && (encoders.key?.encodeText(Buffer.from(key).toString()) ?? key),
     input: input && { ...input, encoders },
   }

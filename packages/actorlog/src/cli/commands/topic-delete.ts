@@ -1,9 +1,11 @@
 // `actorlog topic delete`: deletes topics by their names, or by patterns after showing what they match.
 
 import { ActorlogError, type Admin } from '@actorlog/client'
+import { topicsToDelete, wholeName } from '@actorlog/console/topic-pattern'
 import type { Command } from 'commander'
 import { plural } from '../../library/text/plural.ts'
 import { explained } from '../../library/topics/deletions.ts'
+import type { Warn } from '../../library/warn.ts'
 import { CommandError, usageError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
@@ -11,6 +13,7 @@ import type { Io } from '../io.ts'
 import { confirmed } from '../output/confirmed.ts'
 import { eachOf } from '../output/outcomes.ts'
 import { table } from '../output/table.ts'
+import { warner } from '../output/warning.ts'
 import { withClient } from '../session.ts'
 
 export function topicDeleteCommand(io: Io, exit: (code: number) => void): Command {
@@ -24,11 +27,14 @@ export function topicDeleteCommand(io: Io, exit: (code: number) => void): Comman
       const globals = globalsOf(options)
       const call = { timeout: globals.timeoutMs }
       const [isSure, isDry] = [options['yes'] === true, options['dryRun'] === true]
-      const patterns = options['regex'] === true ? words.map(wholeName) : undefined
+      const patterns = options['regex'] === true ? words.map(checkedPattern) : undefined
       const what = `delete ${words.join(', ')} and all records`
       if (patterns === undefined && !(await confirmed(io, isSure || isDry, what))) return
       await withClient(io, globals, async ({ admin }) => {
-        const names = patterns === undefined ? words : await matching(admin, words, patterns, call)
+        const names =
+          patterns === undefined
+            ? words
+            : await matching(admin, patterns, call, warner(io, globals))
         if (patterns !== undefined && !isSure && !isDry) {
           if (!globals.json)
             io.stderr.write(
@@ -63,11 +69,10 @@ function withDeletionHint(error: unknown, topic: string): unknown {
   return explained(error, error.message, hint)
 }
 
-/** A match within a name would let `test` delete `latest-prices`. */
-function wholeName(pattern: string): RegExp {
+function checkedPattern(pattern: string): string {
   try {
-    // Compiled alone first, so that `a)|(b` cannot undo the anchors.
-    return new RegExp(`^(?:${new RegExp(pattern).source})$`)
+    wholeName(pattern)
+    return pattern
   } catch (error) {
     throw usageError(error instanceof Error ? error.message : String(error))
   }
@@ -77,11 +82,12 @@ function wholeName(pattern: string): RegExp {
 async function matching(
   admin: Admin,
   words: readonly string[],
-  patterns: readonly RegExp[],
   call: { readonly timeout: number },
+  warn: Warn,
 ): Promise<string[]> {
   const all = (await admin.listTopics(call)).map(({ name }) => name)
-  const found = all.filter((name) => patterns.some((pattern) => pattern.test(name)))
+  const { names: found, note } = topicsToDelete(all, words)
+  if (note !== undefined) warn(note)
   if (found.length > 0) return found
   const glob = words.find((word) => /(?<![.\])])\*$/.test(word))
   throw new CommandError(`no topic's whole name matches ${words.join(' or ')}`, {

@@ -16,7 +16,7 @@ export const recordsHelp: HelpSection = {
       notes: [
         "By default each line is one value; `\\n`, `\\r\\n` and `\\r` end a line. With `-K`, blank lines are skipped, and any other line without the separator is an error. `-D '\\n'` keeps carriage returns and byte order marks. Delimiters and formats know the escapes `\\n \\r \\t \\0 \\\\ \\xNN`.",
         'With `--ndjson`, a line has `value` (or kcat\'s `payload`), and may have `key`, `headers`, `timestamp` (or `ts`), `partition` and `topic`. A key or value is a string, `null` or `{"base64":"…"}`. A timestamp is milliseconds since 1970, or an ISO time with its zone. One of ten digits is read as seconds, unless the line has an `offset`, as those of `consume` do. An object may also be indented, from a line `{` to a line `}`. A line with a key, no value and no unknown field is a tombstone. The topic of the command overrides that of a line, and `-p -1` ignores the partitions of the lines. To send JSON documents as values, leave `--ndjson` out.',
-        '`--resend` copies the key, value and headers byte for byte, and gives the record a new timestamp. The record stays in its partition, unless it gets another topic, another key or `-p`. The dead letter of a record that was late in a processor is refused.',
+        '`--resend` copies the key, value and headers byte for byte, and gives the record a new timestamp. The record stays in its partition, unless it gets another topic, another key or `-p`. A dead letter that goes back to its topic returns to the partition that its headers name. The dead letter of a record that was late in a processor is refused.',
         'The command prints the partition and offset of each record. At the first bad line or refused record it stops reading, and says how many records were written. Records that were already on their way may follow a refused one.',
       ],
     },
@@ -108,7 +108,9 @@ export const topicsHelp: HelpSection = {
         'actorlog topic delete orders -y',
         "actorlog topic delete -r 'test-.*'  # lists the topics that match, then asks",
       ],
-      notes: ["A pattern never matches Kafka's internal topics."],
+      notes: [
+        "A pattern never matches Kafka's internal topics. It deletes the registry's `_schemas` only if it names that topic, as `'test-.*|_schemas'` does.",
+      ],
     },
     'group list': {
       examples: [

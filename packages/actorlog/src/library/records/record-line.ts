@@ -163,6 +163,21 @@ export function parseRecordLine(
   return atLine(number, () => recordOf(exact, { encoding: 'utf8', fault, warn, encoders }))
 }
 
+/** The input of `--resend --ndjson`. A key or value that it leaves out is undefined. */
+export function parseRecordChanges(
+  line: string,
+): Pick<RecordToSend, 'headers'> & { readonly [Name in Part]?: Uint8Array | null | undefined } {
+  const parsing: Parsing = { encoding: 'utf8', fault: faultAt(1), warn: undefined }
+  const { key, value, headers, ...others } = parsedObject(line, parsing.fault)
+  if (Object.keys(others).length > 0)
+    throw parsing.fault('with --resend, a line has only "key", "value" and "headers"')
+  return {
+    key: key === undefined ? undefined : bytesOf(key, 'key', parsing),
+    value: value === undefined ? undefined : bytesOf(value, 'value', parsing),
+    headers: parsedHeaders(headers, parsing),
+  }
+}
+
 /** Names the line of a value that does not fit its schema. */
 export function atLine<T>(number: number, encode: () => T): T {
   try {

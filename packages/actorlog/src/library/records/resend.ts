@@ -1,8 +1,10 @@
 // Reads one record and makes a new one of it. What is not edited keeps its exact bytes.
 
 import { ActorlogError, batchesUpTo, type Client, onAbort } from '@actorlog/client'
+import { earlierPartition } from '@actorlog/console/record-origin'
 import { PARTS, type Part, SCHEMA_ID_HEADERS } from '@actorlog/schema-registry/record-decoder'
 import { partitionName } from '../partitions/partition-name.ts'
+import { toJson } from './bytes-text.ts'
 import type { RawConsumedRecord, RecordToSend } from './record-line.ts'
 
 /** Where a record is. */
@@ -22,8 +24,8 @@ export interface RecordEdits {
   /** They replace those of the same names. */
   readonly headers: RecordToSend['headers']
   readonly removedHeaders: readonly string[]
-  /** The parts that were encoded anew by a schema. */
-  readonly encoded: { readonly [Name in Part]: boolean }
+  /** The parts that were encoded by another schema than their own. */
+  readonly hasOtherSchema: { readonly [Name in Part]: boolean }
 }
 
 /** RECORD_NOT_FOUND says why the offset has no record. */
@@ -82,30 +84,41 @@ export async function firstRecord(
 
 /** It has no timestamp: with the old one, retention might delete it at once. Throws for a late record. */
 export function editedRecord(
-  original: RawConsumedRecord,
+  original: RawConsumedRecord | undefined,
   edits: RecordEdits,
 ): Pick<RecordToSend, 'key' | 'value' | 'headers' | 'partition'> {
-  if (original.headers.get('dead-letter.reason') === 'late')
+  if (original?.headers.get('dead-letter.reason') === 'late')
     throw new ActorlogError(
       'INVALID_ARGUMENT',
       'this dead letter was late in a processor, and is not sent again: an overlapping window may have counted it, and a new timestamp would put it into a wrong window',
       { hint: "to count such records, give the processor more 'grace' and a new name" },
     )
-  const { key = original.key, value = original.value } = edits
+  const { key = original?.key ?? null, value = original?.value ?? null } = edits
   const outdated = new Set([
     ...edits.removedHeaders,
     ...edits.headers.map(([name]) => name),
     // Readers would prefer such a header to the schema that the new bytes name.
-    ...PARTS.filter((part) => edits.encoded[part]).map((part) => SCHEMA_ID_HEADERS[part]),
+    ...PARTS.filter((part) => edits.hasOtherSchema[part]).map((part) => SCHEMA_ID_HEADERS[part]),
   ])
-  const kept = [...original.headers].filter(([name]) => !outdated.has(name))
-  // The original's producer may have had another partitioner, and a key's records belong together.
-  const stays = edits.topic === original.topic && edits.key === undefined
-  const partition = edits.partition ?? (stays ? original.partition : -1)
+  const kept = [...(original?.headers ?? [])].filter(([name]) => !outdated.has(name))
+  const partition = edits.partition ?? (original && keptPartition(original, edits.topic, key)) ?? -1
   return {
     key,
     value,
     headers: [...kept, ...edits.headers],
     ...(partition < 0 ? {} : { partition }),
   }
+}
+
+/** Undefined: by key. */
+function keptPartition(
+  original: RawConsumedRecord,
+  topic: string,
+  key: Uint8Array | null,
+): number | undefined {
+  const isSameKey =
+    key && original.key ? Buffer.compare(key, original.key) === 0 : key === original.key
+  if (!isSameKey) return undefined
+  const headers = [...original.headers].map(([key, value]) => ({ key, value: toJson(value) }))
+  return earlierPartition({ topic: original.topic, partition: original.partition, headers }, topic)
 }

@@ -106,7 +106,7 @@ export async function readOne(
   const { topicId } = await findTopic(client.admin, { ...query, partition: undefined }, call)
   const read = new TopicRead(
     client,
-    { ...query, topicId, from: query, filter: {} },
+    { ...query, topicId, from: query, filter: {}, keepsJsonText: true },
     [],
     call.signal,
   )

@@ -1,7 +1,7 @@
 // The console's use of a schema registry: the cluster's own, or else that of SCHEMA_REGISTRY_URL.
 
 import { ActorlogError } from '@actorlog/client'
-import type { Page, SubjectView } from '@actorlog/console'
+import type { Page, SubjectView, TopicSubjects } from '@actorlog/console'
 import { pageOf } from '@actorlog/console/paging'
 import { registryOf } from '@actorlog/live-chaos/live/registry-of'
 import { readableSchema } from '@actorlog/record-schemas'
@@ -10,8 +10,7 @@ import {
   SchemaCache,
   SchemaRegistryClient,
 } from '@actorlog/schema-registry/client'
-import type { Part } from '@actorlog/schema-registry/record-decoder'
-import { RecordEncoder } from '@actorlog/schema-registry/record-encoder'
+import { PARTS } from '@actorlog/schema-registry/record-decoder'
 import type { ConsoleContext } from './context.ts'
 import { isExternal } from './external-cluster.ts'
 
@@ -56,15 +55,19 @@ export async function describeSubject(
   return { ...shown, schema: readableSchema(shown), versions, compatibility }
 }
 
-/** Without a subject, the text stays as it is. */
-export async function encodeText(
+/** Rejects while the registry does not answer, since the topic may then have subjects. */
+export async function subjectsOfTopic(
   context: ConsoleContext,
-  part: Part,
-  subject: string | undefined,
-  text: string | null,
-  message?: string,
-): Promise<Uint8Array | string | null> {
-  if (subject === undefined || text === null) return text
-  const cache = new SchemaCache(expectRegistry(context), { timeoutMs: CALL.timeout })
-  return new RecordEncoder(await cache.version(subject), part, message).encodeText(text)
+  topic: string,
+): Promise<TopicSubjects> {
+  const registry = registryFor(context)
+  if (registry === undefined) return {}
+  const all = await new SchemaRegistryClient(registry).subjects(CALL)
+  const [key, value] = PARTS.map((part) => all.find((it) => it === `${topic}-${part}`))
+  const similar = all.filter((it) => it.includes(`${topic}-`)).sort()
+  return { key, value, suggestions: pageOf(similar, 0).items }
+}
+
+export function schemasOf(context: ConsoleContext): SchemaCache {
+  return new SchemaCache(expectRegistry(context), { timeoutMs: CALL.timeout })
 }

@@ -47,6 +47,7 @@ const DECODED_CHARACTERS_MAX = 64_000
 export interface RecordQuery extends Formats, NamedTopic {
   readonly registry?: RegistryConnection | undefined
   readonly plain?: PlainParts
+  readonly keepsJsonText?: boolean
   readonly partition?: number | undefined
   readonly from: 'newest' | 'oldest' | { offset: bigint } | { timestamp: number }
   readonly readCommitted?: boolean | undefined
@@ -98,6 +99,7 @@ export class TopicRead {
     this.#decoder = new RecordDecoder({
       registry: async () => query.registry,
       plain: query.plain,
+      keepsJsonText: query.keepsJsonText,
       readers: readersOf(query),
       timeoutMs: STEP_MS,
       signal,

@@ -1,9 +1,10 @@
 // The console's routes for records.
 
-import type { CallOptions, Client, RecordMetadata } from '@actorlog/client'
+import type { RecordMetadata } from '@actorlog/client'
 import type { ProtoChoice } from '@actorlog/console'
 import * as v from 'valibot'
 import { FORMATS } from '../../../library/records/deserializers.ts'
+import type { WriteRequest } from '../../console/record-to-write.ts'
 import { HttpError } from '../http-error.ts'
 import { jsonLinesFrom, jsonLinesType } from '../json-lines.ts'
 import { type ClientContext, type Route, route } from '../route.ts'
@@ -33,20 +34,24 @@ const proto = v.optional(
     value: v.optional(protoMessage),
   }),
 )
-/** A new key or value. */
-const edit = v.optional(
-  v.nullable(
-    v.union([
-      v.strictObject({ text: v.string() }),
-      v.strictObject({ base64: v.string() }),
-      v.strictObject({
-        json: v.string(),
-        subject: v.optional(v.string()),
-        message: v.optional(v.string()),
-      }),
-    ]),
-  ),
+/** A new key or value; a string is its text. */
+const edit = v.nullable(
+  v.union([
+    v.pipe(
+      v.string(),
+      v.transform((text) => ({ text })),
+    ),
+    v.strictObject({ text: v.string() }),
+    v.strictObject({ base64: v.string() }),
+    v.strictObject({
+      json: v.string(),
+      subject: v.optional(v.string()),
+      message: v.optional(v.string()),
+      keepsSchema: v.optional(v.boolean()),
+    }),
+  ]),
 )
+const writing = { topic, partition: v.optional(int32), headers, proto }
 
 const format = v.optional(v.picklist(FORMATS))
 const decoding = { proto, keyFormat: format, valueFormat: format }
@@ -171,26 +176,8 @@ export const consoleRecordRoutes: readonly Route<ClientContext>[] = [
     path: '/v1/console/records',
     summary: 'Console: produce one record',
     bodyBytesMax: BODY_BYTES_MAX,
-    body: v.strictObject({
-      topic,
-      partition: v.exactOptional(int32),
-      key: v.nullable(v.string()),
-      value: v.nullable(v.string()),
-      keySubject: v.optional(v.string()),
-      valueSubject: v.optional(v.string()),
-      headers,
-    }),
-    handle: (request) =>
-      withConsoleClient(request, async (client, call) => {
-        const { topic, keySubject, valueSubject, ...given } = request.body
-        const { encodeText } = await import('../../console/schemas.ts')
-        const record = {
-          ...given,
-          key: await encodeText(consoleOf(request), 'key', keySubject, given.key),
-          value: await encodeText(consoleOf(request), 'value', valueSubject, given.value),
-        }
-        return await send(request, client, call, topic, record)
-      }),
+    body: v.strictObject({ ...writing, key: edit, value: edit }),
+    handle: (request) => write(request, request.body),
   }),
   route({
     method: 'POST',
@@ -199,25 +186,12 @@ export const consoleRecordRoutes: readonly Route<ClientContext>[] = [
     bodyBytesMax: BODY_BYTES_MAX,
     body: v.strictObject({
       original: v.strictObject({ topic, topicId, partition: int32, offset: offsetText }),
-      topic,
-      partition: v.optional(int32),
-      key: edit,
-      value: edit,
-      headers,
-      removedHeaders: v.optional(v.array(v.string()), []),
-      proto,
+      ...writing,
+      key: v.optional(edit),
+      value: v.optional(edit),
+      removedHeaders: v.optional(v.array(v.string())),
     }),
-    handle: (request) =>
-      withConsoleClient(request, async (client, call) => {
-        const { recordToResend } = await import('../../console/resend.ts')
-        const record = await recordToResend(
-          consoleOf(request),
-          client,
-          request.body,
-          request.signal,
-        )
-        return await send(request, client, call, request.body.topic, record)
-      }),
+    handle: (request) => write(request, request.body),
   }),
   route({
     method: 'POST',
@@ -241,24 +215,20 @@ async function withSchemas<Body extends { readonly proto?: ProtoChoice | undefin
   return { ...body, plain: plainPartsOf(body.proto), registry: registryFor(consoleOf(request)) }
 }
 
-async function send(
-  request: ClientContext,
-  { admin }: Client,
-  call: CallOptions,
-  topic: string,
-  record: {
-    readonly key: Uint8Array | string | null
-    readonly value: Uint8Array | string | null
-    readonly headers: readonly (readonly [string, Uint8Array | string | null])[]
-    readonly partition?: number
-  },
+function write(
+  request: ClientContext & { readonly signal: AbortSignal },
+  body: WriteRequest,
 ): Promise<RecordMetadata> {
-  // A producer creates the topics that it misses: a mistyped one now, and a deleted one as long as it lives.
-  await admin.describeTopics([topic], { ...call, offsets: false })
-  const client = await (await consoleOf(request).session()).connect()
-  try {
-    return await client.producer({ deliveryTimeout: 10_000 }).send(topic, record)
-  } finally {
-    await client.close()
-  }
+  return withConsoleClient(request, async (shared, call) => {
+    const { recordToWrite } = await import('../../console/record-to-write.ts')
+    const record = await recordToWrite(consoleOf(request), shared, body, request.signal)
+    // A producer creates the topics that it misses: a mistyped one now, and a deleted one as long as it lives.
+    await shared.admin.describeTopics([body.topic], { ...call, offsets: false })
+    const client = await (await consoleOf(request).session()).connect()
+    try {
+      return await client.producer({ deliveryTimeout: 10_000 }).send(body.topic, record)
+    } finally {
+      await client.close()
+    }
+  })
 }

@@ -2,7 +2,7 @@
 
 import * as v from 'valibot'
 import { type ClientContext, type Route, route } from '../route.ts'
-import { consoleOf, pageNumber, withConsoleClient } from './console-route.ts'
+import { consoleOf, pageNumber, topicName, withConsoleClient } from './console-route.ts'
 
 export const consoleSchemaRoutes: readonly Route<ClientContext>[] = [
   route({
@@ -14,6 +14,17 @@ export const consoleSchemaRoutes: readonly Route<ClientContext>[] = [
       withConsoleClient(request, async () => {
         const { listSubjects } = await import('../../console/schemas.ts')
         return await listSubjects(consoleOf(request), request.query.search, request.query.page)
+      }),
+  }),
+  route({
+    method: 'GET',
+    path: '/v1/console/topic-subjects',
+    summary: "Console: the subjects of a topic's keys and values",
+    query: v.object({ topic: topicName }),
+    handle: (request) =>
+      withConsoleClient(request, async () => {
+        const { subjectsOfTopic } = await import('../../console/schemas.ts')
+        return await subjectsOfTopic(consoleOf(request), request.query.topic)
       }),
   }),
   route({
