@@ -107,7 +107,7 @@ export interface ProtoChoice {
   readonly value?: ProtoMessage | undefined
 }
 
-/** A new key or value. JSON is encoded by the subject, by the schema that it keeps, or else by the request's `.proto` files. */
+/** A new key or value. JSON is encoded by the subject, by the schema that it keeps, or else by `.proto` files. */
 export type PartEdit =
   | { readonly text: string }
   | { readonly base64: string }
