@@ -1,21 +1,49 @@
-// Warns of what Apache Kafka left in a data directory to protect it, where this cluster does not enforce it.
+// The protection that a data directory asks for, and that which a cluster enforces.
 import { ADMIN_LISTENER } from '@actorlog/access'
+import type { ClusterOptions } from './cluster-options.ts'
 import type { ListenerAddresses } from './listeners.ts'
+
+/** What keeps a client from the data. */
+export type Protection = 'authentication' | 'acls'
+
+type Listener = Pick<ListenerAddresses, 'name' | 'protocol'> & {
+  readonly requiresCertificate?: boolean
+}
+
+interface Status {
+  readonly keptRecords: Readonly<Record<string, number>>
+  readonly hasAuthorizer?: boolean
+}
+
+/** What a cluster with these options enforces. */
+export function protectionOf({
+  properties,
+  listeners = [],
+}: Pick<ClusterOptions, 'properties' | 'listeners'>): Protection[] {
+  const described = listeners.map((it) => ({
+    ...it,
+    requiresCertificate: it.tls?.clientAuth === 'required',
+  }))
+  const found: Protection[] = authenticates(described) ? ['authentication'] : []
+  return properties['authorizer.class.name']?.trim() ? [...found, 'acls'] : found
+}
+
+/** What the users, tokens and ACLs in the brokers' metadata ask for. */
+export function storedProtection(statuses: readonly Status[]): Protection[] {
+  const has = (type: string): boolean => countOf(statuses, type) > 0
+  const hasUsers = has('userScramCredential') || has('delegationToken')
+  const found: Protection[] = hasUsers ? ['authentication'] : []
+  return has('accessControlEntry') ? [...found, 'acls'] : found
+}
 
 /** The warnings for the statuses of a cluster's brokers. */
 export function unenforcedWarnings(
-  statuses: readonly {
-    readonly keptRecords: Readonly<Record<string, number>>
-    readonly hasAuthorizer?: boolean
-  }[],
-  listeners: readonly Pick<ListenerAddresses, 'name' | 'protocol' | 'requiresCertificate'>[] = [],
+  statuses: readonly Status[],
+  listeners: readonly Listener[] = [],
 ): string[] {
-  const ofClients = listeners.filter(({ name }) => name !== ADMIN_LISTENER)
-  const authenticates =
-    ofClients.some((it) => it.protocol.startsWith('SASL')) ||
-    (ofClients.length > 0 && ofClients.every((it) => it.requiresCertificate))
+  const isAuthenticated = authenticates(listeners)
   const warning = (type: string, what: string, text: (found: string) => string): string[] => {
-    const count = Math.max(0, ...statuses.map(({ keptRecords }) => keptRecords[type] ?? 0))
+    const count = countOf(statuses, type)
     if (count === 0) return []
     return [text(`the data directory holds ${count} ${what}${count === 1 ? '' : 's'}`)]
   }
@@ -27,7 +55,19 @@ export function unenforcedWarnings(
       : warning('accessControlEntry', 'ACL', (found) => {
           return `ACCESS IS NOT CONTROLLED: ${found}, but every client may read, write and delete everything; add --acl`
         })),
-    ...(authenticates ? [] : warning('userScramCredential', 'SCRAM credential', unauthenticated)),
-    ...(authenticates ? [] : warning('delegationToken', 'delegation token', unauthenticated)),
+    ...(isAuthenticated ? [] : warning('userScramCredential', 'SCRAM credential', unauthenticated)),
+    ...(isAuthenticated ? [] : warning('delegationToken', 'delegation token', unauthenticated)),
   ]
+}
+
+function authenticates(listeners: readonly Listener[]): boolean {
+  const ofClients = listeners.filter(({ name }) => name !== ADMIN_LISTENER)
+  return (
+    ofClients.some((it) => it.protocol.startsWith('SASL')) ||
+    (ofClients.length > 0 && ofClients.every((it) => it.requiresCertificate))
+  )
+}
+
+function countOf(statuses: readonly Status[], type: string): number {
+  return Math.max(0, ...statuses.map(({ keptRecords }) => keptRecords[type] ?? 0))
 }

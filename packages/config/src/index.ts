@@ -30,7 +30,13 @@ export {
   kafkaVersionProperties,
 } from './kafka-version.ts'
 export type { ConfigKey, ConfigType, ConfigValue, UpdateMode } from './key.ts'
-export { type BrokerLayers, ConfigSource, type ConfigTexts, NO_LAYERS } from './layers.ts'
+export {
+  type BrokerLayers,
+  brokerValue,
+  ConfigSource,
+  type ConfigTexts,
+  NO_LAYERS,
+} from './layers.ts'
 export { formatValue, type Parsed, parseValue } from './parse.ts'
 export {
   isListenerSetting,

@@ -76,7 +76,7 @@ const SYSTEM_FOLDERS: ReadonlySet<string> = new Set([
 /** The Files door to this machine's disk. */
 export const nodeFiles: Files = {
   open(path: string, mode: OpenMode): File {
-    const descriptor = guard('open', path, () => fs.openSync(path, FLAGS[mode], 0o644))
+    const descriptor = guard('open', path, () => fs.openSync(path, FLAGS[mode]))
     // Windows opens folders for writing too.
     const mayBeFolder = mode === 'read' || isWindows()
     if (mayBeFolder && guard('open', path, () => fs.fstatSync(descriptor)).isDirectory()) {

@@ -54,7 +54,7 @@ export function lockFolder(folder: string, tryLock: TryLock = systemLock): Folde
   }
   const path = `${folder}/.lock`
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-    const descriptor = fs.openSync(path, fs.constants.O_RDWR | fs.constants.O_CREAT, 0o644)
+    const descriptor = fs.openSync(path, fs.constants.O_RDWR | fs.constants.O_CREAT)
     let lock: FolderLock | undefined
     try {
       lock = acquire(folder, path, descriptor, tryLock)

@@ -1,7 +1,7 @@
 // Folders for secrets, such as the token of a cluster or the key of the local authority.
 
 import { spawnSync } from 'node:child_process'
-import { chmodSync, existsSync } from 'node:fs'
+import { chmodSync, existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import process from 'node:process'
 import { nodeFiles } from './files.ts'
@@ -9,13 +9,19 @@ import { nodeFiles } from './files.ts'
 /** The system, the administrators, and the owner of each file. */
 const ADMITTED = ['S-1-5-18', 'S-1-5-32-544', 'S-1-3-4']
 
-/** Creates a folder that only its owner can read; one that exists is left as it is. */
+/** Creates a folder that only its owner can read, or makes it so. */
 export function makePrivateFolder(folder: string): void {
-  if (existsSync(folder)) return
+  const isNew = !existsSync(folder)
   // Node's own recursive `mkdir` never returns for a path below `/proc`.
-  nodeFiles.makeFolder(folder)
-  if (process.platform === 'win32') restrictAccess(folder)
-  else chmodSync(folder, 0o700)
+  if (isNew) nodeFiles.makeFolder(folder)
+  if (process.platform !== 'win32') restrictMode(folder)
+  else if (isNew) restrictAccess(folder)
+}
+
+/** A folder of another user, such as a container's volume, has the mode that its owner has chosen. */
+function restrictMode(folder: string): void {
+  const { mode, uid } = statSync(folder)
+  if ((mode & 0o077) !== 0 && uid === process.getuid?.()) chmodSync(folder, mode & 0o700)
 }
 
 /** Windows ignores modes: a file inherits its folder's access list. */

@@ -1,5 +1,5 @@
 # The data directory of the secured Apache Kafka under actorlog: what Kafka's own tools stored stays in force, or the
-# start says that it does not.
+# start is refused.
 
 jvm=(java -Xmx256M -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$jars")
 kafka_tool() { "${jvm[@]}" "$@" --bootstrap-server "localhost:$plain_port"; }
@@ -40,7 +40,8 @@ directory_under_actorlog() {
   checks_of timeout 120 "${jvm[@]}" "$here/Telemetry.java" "localhost:$plain_port" \
     "$(sed -n 's/.*"url":"\([^"]*\)".*/\1/p' "$folder/cluster.out" | head -n 1)/metrics"
   check 'SIGTERM ends the cluster with status 0' stopped_by_term
-  start_cluster --brokers 1 --dir "$folder/kafka" --quiet
+  check 'a plain start is refused' fails_with 'is protected by' actorlog start --port auto --dir "$folder/kafka"
+  start_cluster --brokers 1 --dir "$folder/kafka" --quiet --unprotected
   check 'without an authorizer, the start warns' warns_of 'ACCESS IS NOT CONTROLLED'
   check 'without SASL, the start warns' warns_of 'CLIENTS ARE NOT AUTHENTICATED'
 }

@@ -87,6 +87,10 @@ export const CLUSTER_ERRORS: Explanations = {
     'A simulation broke a guarantee.',
     'Read the finding, and run its replay command.',
   ],
+  UNPROTECTED_DATA: [
+    'The data has had authentication or ACLs, and this start lacks them.',
+    'Start with `--sasl` and `--acl` as before. To open the data to every client, add `--unprotected`.',
+  ],
   UNKNOWN_RELEASE: [
     'The data directory has feature levels of a Kafka release that this actorlog does not know.',
     'Upgrade actorlog. The directory is unchanged.',

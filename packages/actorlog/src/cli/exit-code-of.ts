@@ -19,6 +19,7 @@ const notFound = new Set([
   'UNKNOWN_ENTITY',
   'UNKNOWN_ENTITY_KIND',
 ])
+const usage = new Set(['INVALID_ARGUMENT', 'USAGE', 'UNPROTECTED_DATA'])
 const unreachable = new Set([
   'BROKER_UNREACHABLE',
   'NETWORK_EXCEPTION',
@@ -35,7 +36,7 @@ export function exitCodeOf(error: unknown): number {
     return exitCodes.clusterError
   if (notFound.has(error.code)) return exitCodes.notFound
   if (unreachable.has(error.code)) return exitCodes.unreachable
-  if (error.code === 'INVALID_ARGUMENT' || error.code === 'USAGE') return exitCodes.usage
+  if (usage.has(error.code)) return exitCodes.usage
   if (error.code === 'PORT_TAKEN' || error.code === 'CANNOT_LISTEN') return exitCodes.taken
   if (/AUTHORIZATION_FAILED$|SASL_|^TLS_|_UNAUTHORIZED$|_FORBIDDEN$/.test(error.code))
     return exitCodes.accessDenied

@@ -63,7 +63,7 @@ t.test('commands print the settings that they have changed', async (t) => {
     'config set -g billing consumer.session.timeout.ms=50000': / 50000 +GROUP/,
   })) {
     const { result } = await whileBehind('DescribeConfigs', () => run(...words.split(' ')))
-    t.match(await result, { code: 0, stdout, stderr: '' }, words)
+    t.match(await result, { code: 0, stdout, stderr: /^on the cluster at \S+\n$/ }, words)
   }
 })
 

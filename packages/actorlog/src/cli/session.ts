@@ -12,10 +12,12 @@ import type { RunFile } from './control/run-file.ts'
 import { type Cutoff, withCutoff } from './cutoff.ts'
 import { exitCodes } from './exit-codes.ts'
 import type { Globals } from './globals.ts'
+import { harmOf } from './harm.ts'
 import type { Io } from './io.ts'
 import { claimsOfOtherProjects, type FoundLife, notRunning, stateText } from './life/find-life.ts'
+import { confirmed } from './output/confirmed.ts'
 import { warner } from './output/warning.ts'
-import { expectOwnInVariables } from './project/inherited-variables.ts'
+import { expectOwnInVariables, variableOf } from './project/inherited-variables.ts'
 import { namingFile } from './project/project-name.ts'
 
 const standardAddress = 'localhost:9092'
@@ -27,17 +29,27 @@ const FINISH_MS = 3_000
 const OUTAGES_MS = 1_000
 /** The environment variables that other tools use for the same purpose. */
 const variables = ['KAFKA_BOOTSTRAP_SERVERS', 'KAFKA_BROKERS', 'RPK_BROKERS', 'ACTORLOG_BROKERS']
+const BOOTSTRAP_PROPERTY = /^(bootstrap|metadata\.broker)/
 
 interface Target extends ClientSettings {
   /** Set if the command talks to a local cluster with that cluster's own credentials. */
   readonly run?: RunFile
   /** The local cluster that is meant, if it does not serve at the moment. */
   readonly awaited?: FoundLife | undefined
+  /** The variable that gave the addresses. */
+  readonly variable?: string | undefined
+  /** That of the local cluster that was chosen. */
+  readonly name?: string
 }
 
 /** Whether the client's properties may name brokers other than those of the running cluster. */
 export function mayNameOtherBrokers({ client: { file, properties } }: Globals): boolean {
-  return file !== undefined || properties.some((it) => /^(bootstrap|metadata\.broker)/.test(it))
+  return file !== undefined || properties.some((it) => BOOTSTRAP_PROPERTY.test(it))
+}
+
+/** The strongest variable that names brokers. */
+export function brokersVariable(env: Io['env']): string | undefined {
+  return variables.find((name) => env[name])
 }
 
 /** The addresses that the environment names, as it does under `exec`. */
@@ -61,25 +73,29 @@ async function settingsFor(io: Io, globals: Globals): Promise<Target> {
     file !== undefined || tls || properties.some((it) => /^(sasl|ssl|security)\./.test(it))
   // A cluster's own credentials go only to the addresses in its run file.
   const of = async (run: RunFile): Promise<Target> => {
-    const { clientProperties, clientServers, bootstrapServers } = run
+    const { name, clientProperties, clientServers, bootstrapServers } = run
     // Somebody who brings credentials means the listener for clients, not the one for our commands.
     if (clientServers !== undefined && hasOwn)
-      return { ...(await read(undefined)), bootstrap: bootstrapServers }
-    return { ...(await read(clientProperties)), bootstrap: clientServers ?? bootstrapServers, run }
+      return { ...(await read(undefined)), bootstrap: bootstrapServers, name }
+    const bootstrap = clientServers ?? bootstrapServers
+    return { ...(await read(clientProperties)), bootstrap, name, run }
   }
   if (globals.brokers !== undefined)
     return { ...(await read(undefined)), bootstrap: globals.brokers }
   // An explicitly named cluster takes precedence over the environment.
   if (globals.name !== undefined) return await of(await expectRunning(io, globals.name))
   const own = mayNameOtherBrokers(globals) ? await read(undefined) : undefined
-  if (own?.bootstrap !== undefined) return own
-  const variable = variables.find((name) => io.env[name])
+  if (own?.bootstrap !== undefined) {
+    const isTyped = properties.some((it) => BOOTSTRAP_PROPERTY.test(it))
+    return { ...own, variable: isTyped ? undefined : variableOf(io, 'commandConfig') }
+  }
+  const variable = brokersVariable(io.env)
   if (variable !== undefined) {
     await expectOwnInVariables(io, variable)
     // Credentials in the environment go only to the addresses in it.
     const beside = propertiesInVariables(io.env)
     const settings = beside === undefined && own !== undefined ? own : await read(beside)
-    return { ...settings, bootstrap: io.env[variable] }
+    return { ...settings, bootstrap: io.env[variable], variable }
   }
   const naming = await namingFile(io)
   const life = await findProjectLife(io, naming)
@@ -88,6 +104,31 @@ async function settingsFor(io: Io, globals: Globals): Promise<Target> {
   if (naming !== undefined || claimsOfOtherProjects(io.env).length > 0)
     throw notRunning(io.env, life)
   return { ...(own ?? (await read(undefined))), bootstrap: undefined, awaited: life }
+}
+
+/** Like `settingsFor`; a command that deletes names its cluster, or is refused. */
+async function targetFor(io: Io, globals: Globals): Promise<Target> {
+  const target = await settingsFor(io, globals)
+  if (harmOf(io.command?.()) !== 'deletes') return target
+  const { announceDeletion } = await import('./project/deletion-target.ts')
+  const { name, bootstrap, variable } = target
+  await announceDeletion(io, { name, address: bootstrap ?? standardAddress, variable })
+  return target
+}
+
+/** The answer to a question holds for the cluster that was named before it, whatever starts or stops meanwhile. */
+const confirmedTargets = new WeakMap<Globals, Target>()
+
+/** `confirmed`, for a command that has not connected yet. */
+export async function confirmedOnCluster(
+  io: Io,
+  globals: Globals,
+  isSure: boolean,
+  what: string,
+): Promise<boolean> {
+  if (!isSure && io.stdin.isTTY === true)
+    confirmedTargets.set(globals, await targetFor(io, globals))
+  return await confirmed(io, isSure, what)
 }
 
 /** Makes the properties for producers and consumers count, over the defaults of the command's own flags. */
@@ -132,7 +173,7 @@ export async function withClient<T>(
   { guessMs = GUESS_MS, connectMs = CONNECT_MS, endsItself = false }: SessionOptions = {},
 ): Promise<T> {
   const { Client, ActorlogError } = await import('@actorlog/client')
-  const settings = await settingsFor(io, globals)
+  const settings = confirmedTargets.get(globals) ?? (await targetFor(io, globals))
   const { bootstrap } = settings
   const timeout = Math.min(globals.timeoutMs, bootstrap === undefined ? guessMs : connectMs)
   return await withCutoff(io, globals.limitMs, async (cutoff) => {

@@ -132,7 +132,7 @@ t.test('the library, admin calls and commands', async (t) => {
     ),
     {
       code: 0,
-      stderr: /^warning: unknown setting 'retention.m'; did you mean retention.ms\?\n$/,
+      stderr: /^warning: unknown setting 'retention.m'; did you mean retention.ms\?\n/,
     },
   )
   t.match(await run('config', 'get', '-q'), {

@@ -144,7 +144,7 @@ t.test('a pattern deletes whole names, after showing them', async (t) => {
     (await admin.listTopics()).map(({ name }) => name).filter((it) => it.includes('test-'))
   t.match(await run('topic', 'delete', '-r', 'test-.*'), {
     code: 2,
-    stderr: /^TOPIC\ntest-a\ntest-b\n.*--yes/s,
+    stderr: /^on the cluster .*\nTOPIC\ntest-a\ntest-b\n.*--yes/s,
   })
   t.match(await run('topic', 'delete', '-r', 'test-.*', '-d', '-y'), {
     code: 0,

@@ -3,7 +3,7 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { join, sep } from 'node:path'
+import { basename, dirname, join, resolve, sep } from 'node:path'
 import { makePrivateFolder } from '@actorlog/node-ports'
 import { isDeviceName } from '@actorlog/ports'
 import { usageError } from './explained-error.ts'
@@ -54,6 +54,20 @@ export function dataFolder(env: Readonly<NodeJS.ProcessEnv>, name: string): stri
 export function snapshotFolder(env: Readonly<NodeJS.ProcessEnv>): string {
   const home = homeFolder(env)
   return home ? join(home, 'snapshots') : dataFolder(env, '.snapshots')
+}
+
+/** Creates that folder, for its owner only; returns its path. */
+export function makeSnapshotFolder(env: Readonly<NodeJS.ProcessEnv>): string {
+  const folder = snapshotFolder(env)
+  makePrivateFolder(folder)
+  return folder
+}
+
+/** If `folder` is that of a name, hides it from other users, with all other data and snapshots. Any other follows the umask. */
+export function makeDataPrivate(env: Readonly<NodeJS.ProcessEnv>, folder: string): void {
+  if (resolve(folder) !== resolve(dataFolder(env, basename(folder)))) return
+  for (const each of [dirname(folder), folder]) makePrivateFolder(each)
+  if (existsSync(snapshotFolder(env))) makeSnapshotFolder(env)
 }
 
 /** The number of nodes in a data folder: brokers, and dedicated controllers. */

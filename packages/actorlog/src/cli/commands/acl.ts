@@ -9,10 +9,9 @@ import { usageError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, repeated, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
-import { confirmed } from '../output/confirmed.ts'
 import { table } from '../output/table.ts'
 import { warner } from '../output/warning.ts'
-import { withClient } from '../session.ts'
+import { confirmedOnCluster, withClient } from '../session.ts'
 import { type AccessQuestion, answerText, checkAccess } from './acl-check.ts'
 import { storedAclWarnings } from './acl-warnings.ts'
 
@@ -80,7 +79,8 @@ export function aclCommand(io: Io, exit: (code: number) => void): Command {
       if (filters.some((filter) => !filter.principal && !filter.resourceType)) {
         throw usageError('acl delete needs a principal or a resource', 'actorlog acl delete --help')
       }
-      if (!(await confirmed(io, own.yes === true, 'delete the matching ACLs'))) return
+      if (!(await confirmedOnCluster(io, globals, own.yes === true, 'delete the matching ACLs')))
+        return
       await withClient(io, globals, async ({ admin }) => {
         const deleted: Required<Acl>[][] = []
         for (const it of filters)

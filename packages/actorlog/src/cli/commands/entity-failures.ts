@@ -18,11 +18,10 @@ import { CommandError, usageError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
-import { confirmed } from '../output/confirmed.ts'
 import { table } from '../output/table.ts'
 import { warner } from '../output/warning.ts'
 import { withPartialAnswer } from '../partial-answer.ts'
-import { withClient } from '../session.ts'
+import { confirmedOnCluster, withClient } from '../session.ts'
 
 type Verb = 'retry' | 'skip'
 
@@ -70,7 +69,8 @@ export function settleCommand(io: Io, verb: Verb): Command {
       const globals = globalsOf(its.optsWithGlobals())
       const choice = choiceOf(verb, kind, id, own)
       const isSure = verb === 'retry' || own.all !== true || own.yes === true
-      if (!(await confirmed(io, isSure, `skip all failed messages of ${kind}`))) return
+      if (!(await confirmedOnCluster(io, globals, isSure, `skip all failed messages of ${kind}`)))
+        return
       const settled = await withClient(io, globals, (client) =>
         ofKnownKind(client, kind, settleEntityFailures(client, kind, verb, choice)),
       )

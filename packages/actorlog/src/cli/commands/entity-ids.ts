@@ -7,10 +7,9 @@ import { jsonLine } from '../../library/text/json.ts'
 import { printable } from '../../library/text/printable.ts'
 import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
-import { confirmed } from '../output/confirmed.ts'
 import { warner } from '../output/warning.ts'
 import { withPartialAnswer } from '../partial-answer.ts'
-import { withClient } from '../session.ts'
+import { confirmedOnCluster, withClient } from '../session.ts'
 
 interface IdOptions {
   readonly after?: string
@@ -48,7 +47,15 @@ export function deleteCommand(io: Io): Command {
     .option('-y, --yes', 'skip the confirmation')
     .action(async (kind: string, id: string, own: { readonly yes?: boolean }, its: Command) => {
       const globals = globalsOf(its.optsWithGlobals())
-      if (!(await confirmed(io, own.yes === true, `delete the entity ${kind}/${id}`))) return
+      if (
+        !(await confirmedOnCluster(
+          io,
+          globals,
+          own.yes === true,
+          `delete the entity ${kind}/${id}`,
+        ))
+      )
+        return
       const call = { timeout: globals.timeoutMs }
       const { isAnswered } = await withClient(io, globals, async (client) => {
         await knownEntity(client, kind, id, call)

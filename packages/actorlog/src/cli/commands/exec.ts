@@ -243,6 +243,7 @@ async function warnOfData(
   } catch (error) {
     warn(`the project of the data directory was not recorded: ${error}`)
   }
+  for (const note of cluster.dataNotes) warn(note)
   const { topicDifferences } = await import('../start/topic-differences.ts')
   for (const message of await topicDifferences(cluster.admin, options.askedTopics)) warn(message)
   const { brokers, disabledFeatures } = await cluster.summary()

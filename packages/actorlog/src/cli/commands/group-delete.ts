@@ -9,10 +9,9 @@ import { deleteGroup } from '../../library/topics/deletions.ts'
 import { usageError } from '../command-error.ts'
 import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
-import { confirmed } from '../output/confirmed.ts'
 import { allOf, eachOf } from '../output/outcomes.ts'
 import { warner } from '../output/warning.ts'
-import { withClient } from '../session.ts'
+import { confirmedOnCluster, withClient } from '../session.ts'
 
 type Exit = (code: number) => void
 
@@ -32,7 +31,7 @@ export function groupDeleteCommand(io: Io, exit: Exit): Command {
       const options = its.optsWithGlobals()
       const globals = globalsOf(options)
       const what = `delete ${names.join(', ')} and all committed offsets`
-      if (!(await confirmed(io, options['yes'] === true, what))) return
+      if (!(await confirmedOnCluster(io, globals, options['yes'] === true, what))) return
       await withClient(io, globals, (client) =>
         allOf(io, exit, globals, { head: 'group', names: [...new Set(names)] }, async (name) => {
           const call = { timeout: globals.timeoutMs }
@@ -60,7 +59,7 @@ export function offsetDeleteCommand(io: Io, exit: Exit): Command {
       const timeout = globals.timeoutMs
       const chosen = words.map(chosenOf)
       const what = `delete the offsets of ${group} for ${words.join(' ')}`
-      if (!(await confirmed(io, options['yes'] === true, what))) return
+      if (!(await confirmedOnCluster(io, globals, options['yes'] === true, what))) return
       await withClient(io, globals, async (client) => {
         const { admin } = client
         const [described] = await admin.describeGroups([group], {

@@ -25,6 +25,7 @@ import { answer } from '../life/life-cycle.ts'
 import { confirmed } from '../output/confirmed.ts'
 import { releasePorts } from '../project/checkout-ports.ts'
 import { originOfData, ownerOfData } from '../project/data-owner.ts'
+import { announceDeletion } from '../project/deletion-target.ts'
 import { warnOfInheritedName } from '../project/inherited-variables.ts'
 import { expectDataOfPackage } from '../project/ownership.ts'
 import { isOtherProject } from '../project/project-folder.ts'
@@ -51,6 +52,7 @@ export function purgeCommand(io: Io): Command {
         )
       if (file !== undefined && existsSync(folder))
         expectDataOfPackage(io, originOfData(folder), file)
+      if (existsSync(folder)) await announceDeletion(io, { name, address: shortPath(folder) })
       await expectStopped(io, name)
       const isPurged = existsSync(folder)
       const whose = owner === undefined ? '' : `, of the project ${printable(shortPath(owner))}`

@@ -5,14 +5,15 @@ import { shortPath } from '../../library/state-folder.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import { printable } from '../../library/text/printable.ts'
 import { usageError } from '../command-error.ts'
-import { askRoute, type ControlTarget } from '../control/control-client.ts'
-import { controlInVariables, isNamedBy } from '../control/find-control.ts'
+import { askRoute } from '../control/control-client.ts'
+import { controlInVariables, type FoundCluster, isNamedBy } from '../control/find-control.ts'
 import { expectRunning } from '../control/find-running.ts'
 import { runningClusters } from '../control/run-file.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { readClaim } from '../life/claim.ts'
 import { confirmed } from '../output/confirmed.ts'
+import { announceDeletion } from '../project/deletion-target.ts'
 import { expectOwnInVariables } from '../project/inherited-variables.ts'
 import { isOtherProject } from '../project/project-folder.ts'
 
@@ -30,9 +31,15 @@ export function resetCommand(io: Io): Command {
     .action(async (options: Record<string, unknown>, self: Command) => {
       const globals = globalsOf(options)
       const isNamed = self.getOptionValueSource('name') === 'cli'
-      const target =
-        (isNamed ? undefined : await targetIn(io)) ?? (await expectRunning(io, globals.name))
-      const { name } = target
+      const inVariables = isNamed ? undefined : await targetIn(io)
+      const target = inVariables ?? (await expectRunning(io, globals.name))
+      const { name, bootstrapServers } = target
+      await announceDeletion(
+        io,
+        inVariables === undefined
+          ? { name, address: bootstrapServers ?? name }
+          : { address: io.env['ACTORLOG_URL'] ?? name, variable: 'ACTORLOG_URL' },
+      )
       const project = readClaim(io.env, name)?.project
       const whose =
         project !== undefined && isOtherProject(project)
@@ -55,7 +62,7 @@ export function resetCommand(io: Io): Command {
 }
 
 /** A command under `exec` means the cluster around it, never another one that runs on this machine. */
-async function targetIn(io: Io): Promise<ControlTarget | undefined> {
+async function targetIn(io: Io): Promise<FoundCluster | undefined> {
   const { env } = io
   const target = controlInVariables(env)
   if (target !== undefined) {

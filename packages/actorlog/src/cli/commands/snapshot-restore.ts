@@ -5,9 +5,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Client } from '@actorlog/client'
-import { nodeFiles } from '@actorlog/node-ports'
 import { customAlphabet } from 'nanoid'
-import { snapshotFolder } from '../../library/state-folder.ts'
+import { makeSnapshotFolder } from '../../library/state-folder.ts'
 import { plural, someOf } from '../../library/text/plural.ts'
 import { shellWord } from '../../library/text/printable.ts'
 import type { Cutoff } from '../cutoff.ts'
@@ -113,8 +112,7 @@ export async function restore(
 function backupName(io: Io, id: string): string {
   const name = `before-restore-${id}`
   try {
-    nodeFiles.makeFolder(snapshotFolder(io.env))
-    accessSync(snapshotFolder(io.env), constants.W_OK)
+    accessSync(makeSnapshotFolder(io.env), constants.W_OK)
     return name
   } catch {
     return join(tmpdir(), `actorlog-${name}.gz`)

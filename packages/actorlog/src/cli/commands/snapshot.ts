@@ -4,7 +4,7 @@ import { existsSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { nodeFiles } from '@actorlog/node-ports'
 import type { Command } from 'commander'
-import { checkedName, shortPath } from '../../library/state-folder.ts'
+import { checkedName, makeSnapshotFolder, shortPath } from '../../library/state-folder.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import { plural } from '../../library/text/plural.ts'
 import { printable } from '../../library/text/printable.ts'
@@ -34,6 +34,7 @@ export function snapshotCommand(io: Io): Command {
       const globals = globalsOf(options)
       const [own] = await snapshotFolders(io.env, globals.name)
       const path = pathOf(own, name)
+      if (path !== name) makeSnapshotFolder(io.env)
       const counts = await withClient(io, globals, (client, cutoff) =>
         saveSnapshot(client, path, cutoff).catch((error: unknown) => {
           throw cutoff.isReached ? cutoff.error('no snapshot was saved') : error

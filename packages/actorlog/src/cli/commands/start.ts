@@ -98,9 +98,10 @@ export async function claimAndStart(
   const options = await prepared(io, globals, own, async () => {
     const options = await optionsOf()
     await expectFreePorts(options, 'start', io.env)
-    if (file === undefined || isNamed || name === 'default') return options
-    await warnOfSharedCluster(io, { path: file, name })
-    return keepingBorrowedData(io, { path: file, name }, options)
+    if (isNamed) return options
+    if (file !== undefined && name !== 'default')
+      await warnOfSharedCluster(io, { path: file, name })
+    return flags['dir'] === undefined ? keepingBorrowedData(io, file, options) : options
   })
   try {
     recordStart(io, own.claim, flags, options)

@@ -14,7 +14,7 @@ import { confirmed } from '../output/confirmed.ts'
 import { eachOf } from '../output/outcomes.ts'
 import { table } from '../output/table.ts'
 import { warner } from '../output/warning.ts'
-import { withClient } from '../session.ts'
+import { confirmedOnCluster, withClient } from '../session.ts'
 
 export function topicDeleteCommand(io: Io, exit: (code: number) => void): Command {
   return withGlobals(command('delete', 'delete topics and all their records', 'deletes'))
@@ -29,7 +29,8 @@ export function topicDeleteCommand(io: Io, exit: (code: number) => void): Comman
       const [isSure, isDry] = [options['yes'] === true, options['dryRun'] === true]
       const patterns = options['regex'] === true ? words.map(checkedPattern) : undefined
       const what = `delete ${words.join(', ')} and all records`
-      if (patterns === undefined && !(await confirmed(io, isSure || isDry, what))) return
+      if (patterns === undefined && !(await confirmedOnCluster(io, globals, isSure || isDry, what)))
+        return
       await withClient(io, globals, async ({ admin }) => {
         const names =
           patterns === undefined

@@ -8,12 +8,11 @@ import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
 import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
-import { confirmed } from '../output/confirmed.ts'
 import { sameCommand } from '../output/suggestion.ts'
 import { table } from '../output/table.ts'
 import { warner } from '../output/warning.ts'
 import { readPartitionFile } from '../partitions/partition-file.ts'
-import { withClient } from '../session.ts'
+import { confirmedOnCluster, withClient } from '../session.ts'
 
 export function trimCommand(io: Io): Command {
   return withGlobals(command('trim', 'empty a topic, or delete its oldest records', 'deletes'))
@@ -35,7 +34,7 @@ export function trimCommand(io: Io): Command {
       }
       const { trims, what } =
         typeof file === 'string' ? listedIn(file, warner(io, globals)) : named(io, topic, options)
-      if (!(await confirmed(io, options['yes'] === true, what))) return
+      if (!(await confirmedOnCluster(io, globals, options['yes'] === true, what))) return
       await withClient(io, globals, async ({ admin }) => {
         const starts = await trimTopics(admin, trims, { timeout: globals.timeoutMs })
         if (globals.json) {

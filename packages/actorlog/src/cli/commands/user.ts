@@ -10,11 +10,10 @@ import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import { readPasswordFile } from '../input/password-file.ts'
 import type { Io } from '../io.ts'
-import { confirmed } from '../output/confirmed.ts'
 import { sameCommand } from '../output/suggestion.ts'
 import { table } from '../output/table.ts'
 import { warner } from '../output/warning.ts'
-import { withClient } from '../session.ts'
+import { confirmedOnCluster, withClient } from '../session.ts'
 
 const mechanisms: readonly ScramMechanism[] = ['SCRAM-SHA-256', 'SCRAM-SHA-512']
 
@@ -108,7 +107,7 @@ function passwordCommand(io: Io, verb: 'create' | 'update', summary: string): Co
 
 async function deleteUser(io: Io, globals: Globals, user: string, options: Options): Promise<void> {
   const timeout = globals.timeoutMs
-  if (!(await confirmed(io, options.yes === true, 'delete the user'))) return
+  if (!(await confirmedOnCluster(io, globals, options.yes === true, 'delete the user'))) return
   await withClient(io, globals, async ({ admin }) => {
     const had = await mechanismsOf(admin, user, timeout)
     if (had.length === 0) throw noSuchUser(user)

@@ -37,7 +37,7 @@ const clusterGroups: OptionGroups = {
   ],
   Storage: ['--memory', '--dir', '--use-log-dirs', '--fsync'],
   Network: ['--port', '--host', '--advertise'],
-  Security: ['--tls', '--sasl', '--sasl-password-file', '--acl'],
+  Security: ['--tls', '--sasl', '--sasl-password-file', '--acl', '--unprotected'],
   'Console and schema registry': [
     '--console-port',
     '--console-host',

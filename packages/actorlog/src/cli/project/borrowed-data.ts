@@ -1,4 +1,4 @@
-// A start without `--name` where checkouts share the data of a named cluster, or have shared it.
+// A start without `--name` where projects share the data of a cluster, or have shared it.
 
 import { existsSync } from 'node:fs'
 import { dataFolder } from '../../library/state-folder.ts'
@@ -6,29 +6,23 @@ import type { Io } from '../io.ts'
 import { readClaim } from '../life/claim.ts'
 import { warnAlways } from '../output/warning.ts'
 import type { StartOptions } from '../start/start-options.ts'
-import { isWithin, originOfData } from './data-owner.ts'
+import { isWithin, originOfData, ownerOfData } from './data-owner.ts'
 import { checkoutSuffix } from './name-in-file.ts'
-import { belongsText, otherCheckout } from './ownership.ts'
-import { projectFolder } from './project-folder.ts'
+import { isOtherProject, projectFolder } from './project-folder.ts'
 import type { NamingFile } from './project-name.ts'
 
-const KEEP_ALL = { 'log.retention.ms': '-1', 'log.retention.bytes': '-1' }
-
-/** One checkout's retention, even that by default, must not delete the records of another. */
-export function keepingBorrowedData(io: Io, file: NamingFile, options: StartOptions): StartOptions {
-  const { name, folder, properties } = options
-  if (folder === undefined || isWithin(io.env, folder, projectFolder(file.path))) return options
-  const origin = originOfData(folder)
-  const owner = origin && otherCheckout(origin, file)
-  if (owner === undefined) return options
-  const effect = properties['log.cleanup.policy']?.includes('compact')
-    ? 'is not applied, but its compaction is'
-    : 'is not applied'
-  warnAlways(
-    io,
-    `the data of ${belongsText(name, owner)}, so the retention of this start ${effect}. To apply all, add --name ${name}`,
-  )
-  return { ...options, properties: { ...properties, ...KEEP_ALL } }
+/** One project's retention must not delete the records of another. `file` is that of this start. */
+export function keepingBorrowedData(
+  io: Io,
+  file: string | undefined,
+  options: StartOptions,
+): StartOptions {
+  const { folder } = options
+  if (folder === undefined || isWithin(io.env, folder, projectFolder(file))) return options
+  const owner = ownerOfData(folder)
+  return owner !== undefined && isOtherProject(owner, file)
+    ? { ...options, isBorrowed: true }
+    : options
 }
 
 /** The first start with `perCheckout` gets an empty cluster, and the shared cluster keeps its data and its ports. */

@@ -53,13 +53,6 @@ export function isStartedHere(origin: Origin | undefined): boolean {
   return startedIn !== undefined && projectOf(startedIn) === projectFolder(undefined)
 }
 
-/** A project that has moved cannot be told from another project. */
-export function mayBeMadeBy(folder: string, project: string): boolean {
-  const origin = originOfData(folder)
-  if (origin === undefined) return false
-  return origin.project === project || origin.isTakenOver || !existsSync(origin.project)
-}
-
 /** Gives the directory to `project`, unless it has an owner that still exists. */
 export function rememberProject(
   env: Io['env'],

@@ -3,21 +3,18 @@
 import { harmOf } from '../harm.ts'
 import type { Io } from '../io.ts'
 import { warnAlways } from '../output/warning.ts'
-import { startedClustersAt } from '../start/port-owner.ts'
+import { clustersAt } from '../start/port-owner.ts'
 import type { Origin } from './data-owner.ts'
 import { belongsText, expectOwn, otherCheckout } from './ownership.ts'
 import { nearestFile } from './project-file.ts'
 import { namingFile } from './project-name.ts'
 
-/**
- * For a command that takes its addresses from `variable`. The variables of `actorlog env` do not lift the guard of
- * another checkout's cluster. A token shows that they are those variables, and not a KAFKA_BROKERS of the user's own.
- * It does not show the cluster, because each start has a new token.
- */
+/** For a command that takes its addresses from `variable`, which does not lift the guard of another checkout's cluster. */
 export async function expectOwnInVariables(io: Io, variable: string): Promise<void> {
-  for (const life of await startedClustersAt(io.env, io.env[variable]?.split(',') ?? [])) {
-    if (io.env['ACTORLOG_TOKEN'] && harmOf(io.command?.()) !== undefined) {
-      const advice = "The variables of 'actorlog env' in this shell name that cluster"
+  for (const life of await clustersAt(io.env, io.env[variable]?.split(',') ?? [])) {
+    if (life.claim?.command === 'exec') continue
+    if (harmOf(io.command?.()) !== undefined) {
+      const advice = `The variables of this shell name that cluster, in ${variable}`
       expectOwn(io, life, await namingFile(io), advice)
     }
     warnOfVariable(io, variable, life.name, life.claim)
@@ -26,10 +23,17 @@ export async function expectOwnInVariables(io: Io, variable: string): Promise<vo
 
 /** For a command that was given `name`. `origin` is that of the cluster, or of its data. */
 export function warnOfInheritedName(io: Io, name: string, origin: Origin | undefined): void {
-  if (io.env['ACTORLOG_NAME'] !== name) return
+  const variable = variableOf(io, 'name')
+  if (variable !== undefined && io.env[variable] === name)
+    warnOfVariable(io, variable, name, origin)
+}
+
+/** The variable that has given an option of the running command; undefined if a flag has, or nothing. */
+export function variableOf(io: Io, option: 'name' | 'commandConfig'): string | undefined {
   for (let it = io.command?.() ?? null; it !== null; it = it.parent)
-    if (it.getOptionValueSource('name') === 'cli') return
-  warnOfVariable(io, 'ACTORLOG_NAME', name, origin)
+    if (it.getOptionValueSource(option) === 'cli') return undefined
+  const variable = option === 'name' ? 'ACTORLOG_NAME' : 'ACTORLOG_COMMAND_CONFIG'
+  return io.env[variable] ? variable : undefined
 }
 
 function warnOfVariable(io: Io, variable: string, name: string, origin: Origin | undefined): void {

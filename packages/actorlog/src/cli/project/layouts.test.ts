@@ -288,7 +288,7 @@ t.test("the variables of env do not open another checkout's cluster", async (t) 
   await mark()
   Object.assign(variables, { ACTORLOG_URL: '', ACTORLOG_TOKEN: '' })
   await run('b', 'topic delete mark -y')
-  t.equal(await state(), 'emptied', "a KAFKA_BROKERS of the user's own")
+  t.equal(await state(), 'whole', "a KAFKA_BROKERS of the user's own")
 })
 
 t.test("a worktree that has started on another's data may stop, but not delete", async (t) => {
@@ -425,7 +425,7 @@ t.test("the root's file reaches no data in a package that was made without it", 
   for (const turn of ['the first time', 'again'])
     t.equal(await retention('a/api', '--dir', 'other', '--name', 'x'), 7_000_000, turn)
   writeFileSync(join(root, 'a', FILE), text.replace('shop', 'default'))
-  t.equal(await retention('a/api'), -1, "the package's data, under the file's name")
+  t.equal(await retention('a/api'), WEEK, "the package's data, under the file's name")
 })
 
 t.test("another checkout's cluster `default` is guarded as a named one is", async (t) => {
@@ -474,9 +474,9 @@ t.test(
     const { root, run } = await started(t, WORKTREES)
     await run('a', 'stop')
     const { stderr } = await run('b', [...START, '--set', 'log.retention.ms=1'])
-    t.match(stderr, /retention of this start is not applied.*--name shop/)
+    t.match(stderr, /another project, so it keeps log.retention.ms=604800000.*--name/)
     for (const line of ['stop', 'restart']) await run('b', line)
-    t.match((await run('b', 'topic config mark retention.ms')).stdout, /retention\.ms +-1 /)
+    t.match((await run('b', 'topic config mark retention.ms')).stdout, /retention\.ms +604800000 /)
     await run('b', 'stop')
     writeFileSync(join(root, 'a', FILE), `${NAMED}\nperCheckout: true`)
     t.match(await run('a', START), { code: 0, stderr: /earlier cluster, add --name shop/ })

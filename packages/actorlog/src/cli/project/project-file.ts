@@ -34,11 +34,9 @@ export function nearestFile(): NearestFile | undefined {
   return undefined
 }
 
-/** The file of a start. At most one of the fields is set. */
+/** The file of a start, if it has one. */
 export interface FileOfStart {
   readonly used?: string | undefined
-  /** A file above the package, which is for another cluster or other data. */
-  readonly ofOtherCluster?: string
 }
 
 /** The file that `start` and `exec` read, given their flags. The name of `exec` chooses no data, and is left out. */
@@ -57,7 +55,7 @@ export async function fileOfStart(
   if (why === undefined) return { used: path }
   const shown = relative('.', path)
   warn(`${shown} is not used, because ${why}: give --config ${shown}, or --no-config`)
-  return unusable === undefined ? { ofOtherCluster: path } : {}
+  return {}
 }
 
 /** The root's settings, such as its retention, must not reach data that was made without them. */

@@ -9,8 +9,9 @@ import { type RunFile, runningClusters } from '../control/run-file.ts'
 import type { Globals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { warner } from '../output/warning.ts'
+import { announceDeletion } from '../project/deletion-target.ts'
 import { expectOwnInVariables } from '../project/inherited-variables.ts'
-import { brokersInVariables, mayNameOtherBrokers } from '../session.ts'
+import { brokersInVariables, brokersVariable, mayNameOtherBrokers } from '../session.ts'
 
 /**
  * The registry at `url`; or else that of the cluster that `--name` names, of SCHEMA_REGISTRY_URL, or of the running
@@ -30,11 +31,15 @@ export async function findRegistry(
     const ca = caFile === undefined ? undefined : readTextFile(caFile, warner(io, globals))
     return { url, ca, username: properties['sasl.username'], password: properties['sasl.password'] }
   }
-  if (url !== undefined) return at(url, typed)
+  if (url !== undefined) {
+    await announceDeletion(io, { address: url })
+    return at(url, typed)
+  }
   const variable = io.env['SCHEMA_REGISTRY_URL']
   // Credentials in the environment go only to the address in it.
   if (variable && globals.name === undefined) {
     await expectOwnInVariables(io, 'SCHEMA_REGISTRY_URL')
+    await announceDeletion(io, { address: variable, variable: 'SCHEMA_REGISTRY_URL' })
     return at(variable, { ...propertiesInVariables(io.env), ...typed })
   }
   if (globals.brokers !== undefined) return undefined
@@ -42,7 +47,15 @@ export async function findRegistry(
   if (globals.name === undefined && mayNameOtherBrokers(globals)) return undefined
   const run = await (globals.name === undefined ? findUnnamed(io) : expectRunning(io, globals.name))
   const own = run?.schemaRegistry
-  if (own === undefined || !globals.client.sasl) return own
+  if (run === undefined || own === undefined) return undefined
+  const brokers = globals.name === undefined ? brokersVariable(io.env) : undefined
+  await announceDeletion(
+    io,
+    brokers === undefined
+      ? { name: run.name, address: own.url }
+      : { address: run.bootstrapServers, variable: brokers },
+  )
+  if (!globals.client.sasl) return own
   return { ...own, ...at(own.url, typed), token: undefined }
 }
 

@@ -13,6 +13,8 @@ import type { SnapshotRecord } from './snapshot-line.ts'
 export interface MeasuredTopic extends SnapshotTopic {
   /** By partition; without those that are empty. */
   readonly counts: Map<number, number>
+  /** By partition: an upper bound on the size of its records. */
+  readonly bytes: Map<number, number>
   /** An upper bound on the size of its largest record. */
   recordBytesMax: number
   oldestTimestamp: number
@@ -40,7 +42,9 @@ export async function readContents(path: string, signal?: AbortSignal): Promise<
       const topic = topics.get(name)
       if (topic === undefined) continue
       topic.counts.set(partition, (topic.counts.get(partition) ?? 0) + 1)
-      topic.recordBytesMax = Math.max(topic.recordBytesMax, sizeBound(record))
+      const bytes = sizeBound(record)
+      topic.bytes.set(partition, (topic.bytes.get(partition) ?? 0) + bytes)
+      topic.recordBytesMax = Math.max(topic.recordBytesMax, bytes)
       topic.oldestTimestamp = Math.min(topic.oldestTimestamp, timestamp)
     }
   }
@@ -63,7 +67,13 @@ export async function readContents(path: string, signal?: AbortSignal): Promise<
 }
 
 export function withoutRecords(topic: SnapshotTopic): MeasuredTopic {
-  return { ...topic, counts: new Map(), recordBytesMax: 0, oldestTimestamp: Infinity }
+  return {
+    ...topic,
+    counts: new Map(),
+    bytes: new Map(),
+    recordBytesMax: 0,
+    oldestTimestamp: Infinity,
+  }
 }
 
 /** At least the bytes of the record in a batch: base64 is longer than what it encodes. */

@@ -16,6 +16,7 @@ import { readBack } from '../../library/operations/read-back.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import { unlessDeleted } from '../../library/partitions/throttling.ts'
 import { type MeasuredTopic, type SnapshotContents, sizeBound } from './contents.ts'
+import { keepingSettings } from './kept-records.ts'
 import { readRecords } from './snapshot-file.ts'
 import type { SnapshotRecord } from './snapshot-line.ts'
 
@@ -49,12 +50,14 @@ export async function loadTopics(
   targets: readonly LoadTarget[],
   signal: AbortSignal,
 ): Promise<string[]> {
-  if (targets.length === 0) return []
+  const [first] = targets
+  if (first === undefined) return []
   const { admin } = client
   const brokers = (await runningBrokers(admin, {})).filter((it) => it.isCordoned !== true).length
   const changes: string[] = []
   const borrowedNames = new Map<string, readonly string[]>()
   const replicasOf = ({ replicas }: MeasuredTopic): number => Math.min(replicas, brokers)
+  const defaults = await topicDefaults(admin, first.name, replicasOf(first.topic))
   let newest: MetadataChange | undefined
   for (const target of targets) {
     signal.throwIfAborted()
@@ -79,7 +82,10 @@ export async function loadTopics(
   for (const { topic, name } of targets) {
     signal.throwIfAborted()
     changes.push(...(await expectRecords(admin, topic, name)))
-    const config = { ...topic.config }
+    const keeping = keepingSettings(topic, defaults, Date.now())
+    const kept = Object.entries(keeping).map((pair) => pair.join('='))
+    if (kept.length > 0) changes.push(`${topic.name}: set ${kept.join(', ')} to keep its records`)
+    const config = { ...topic.config, ...keeping }
     // A snapshot of three brokers is also of use on one.
     const replicas = replicasOf(topic)
     if (replicas < topic.replicas) {
@@ -141,6 +147,23 @@ export async function eachConcurrently<Item>(
 
 export function hasCode(error: unknown, code: string): boolean {
   return error instanceof ActorlogError && error.code === code
+}
+
+/** The settings of a new topic; none if the brokers do not tell. A topic's own settings would hide them. */
+async function topicDefaults(
+  admin: Admin,
+  like: string,
+  replicas: number,
+): Promise<Readonly<Record<string, string | null>>> {
+  // An ACL for a prefix allows this name too.
+  const probe = { name: `${like.slice(0, 200)}-actorlog-probe`, partitions: 1, replicas }
+  try {
+    const [found] = await admin.createTopics(probe, { validateOnly: true, withConfig: true })
+    return found?.config ?? {}
+  } catch (error) {
+    if (error instanceof ActorlogError && !error.retriable) return {}
+    throw error
+  }
 }
 
 /** They also override the defaults of the brokers. */

@@ -183,7 +183,7 @@ export async function restoreSnapshot(
   if (lookalikes.length > 0) await admin.deleteTopics(lookalikes).catch(unlessDeleted)
   changes.push(...(await loadTopics(client, contents, replacements, signal)))
   await loadOffsets(admin, contents, new Set(namesOf(targets)), signal)
-  changes.push(...(await expiring(admin, contents)), ...inconsistency(contents.tail.running))
+  changes.push(...inconsistency(contents.tail.running))
   signal.throwIfAborted()
 
   await run.record({
@@ -223,22 +223,6 @@ async function abortTransactions(
       `aborted the open transaction of ${transactionalId}, which wrote to a topic that is replaced`,
     )
   }
-}
-
-async function expiring(admin: Admin, { topics }: SnapshotContents): Promise<string[]> {
-  const found: string[] = []
-  for (const { name, oldestTimestamp, config } of topics) {
-    if (oldestTimestamp === Infinity) continue
-    const settings = await admin.describeConfigs({ type: 'topic', name })
-    const setting = (key: string) =>
-      config[key] ?? settings.find((it) => it.name === key)?.value ?? ''
-    const retentionMs = Number(setting('retention.ms'))
-    const isDeleted = setting('cleanup.policy').includes('delete') && retentionMs >= 0
-    if (isDeleted && oldestTimestamp < Date.now() - retentionMs) found.push(name)
-  }
-  return found.length === 0
-    ? []
-    : [`records are older than retention.ms, and may soon be deleted: ${someOf(found)}`]
 }
 
 function refusal(code: string, why: string): CommandError {

@@ -20,6 +20,7 @@ import type { RawConsumedRecord } from '../../library/records/record-line.ts'
 import { plural, someOf } from '../../library/text/plural.ts'
 import type { Cutoff } from '../cutoff.ts'
 import { refuse } from '../partial-answer.ts'
+import { inheritedRetention } from './kept-records.ts'
 import { watchPrograms } from './running-programs.ts'
 import { SavedOffsets } from './saved-offsets.ts'
 import {
@@ -147,7 +148,8 @@ export async function shapesOf(
     const config = Object.fromEntries(own.map((it) => [it.name, it.value ?? '']))
     // A partition that is moving has more.
     const replicas = partitions.reduce((least, it) => Math.min(least, it.replicas.length), Infinity)
-    shapes.push({ name, partitions: partitions.length, replicas, config })
+    const retention = inheritedRetention(settings)
+    shapes.push({ name, partitions: partitions.length, replicas, config, retention })
   }
   return shapes
 }

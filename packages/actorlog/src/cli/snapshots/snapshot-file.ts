@@ -32,6 +32,7 @@ const headSchema = v.object({
       partitions: positive,
       replicas: positive,
       config: v.record(v.string(), v.string()),
+      retention: v.exactOptional(v.record(v.string(), v.string())),
     }),
   ),
 })
@@ -62,6 +63,8 @@ export interface SnapshotTopic {
   readonly partitions: number
   readonly replicas: number
   readonly config: Readonly<Record<string, string>>
+  /** The settings of retention that it had from its brokers. Releases up to 0.9.0 did not save them. */
+  readonly retention?: Readonly<Record<string, string>>
 }
 
 /** The first line. */
@@ -114,7 +117,11 @@ export async function writeSnapshot(
   const draft = `${path}.${process.pid}.tmp`
   mkdirSync(dirname(path), { recursive: true })
   try {
-    await pipeline(text, createGzip({ level: 1 }), createWriteStream(draft, { flush: true }))
+    await pipeline(
+      text,
+      createGzip({ level: 1 }),
+      createWriteStream(draft, { flush: true, mode: 0o600 }),
+    )
     renameSync(draft, path)
     nodeFiles.syncFolder(dirname(path))
   } finally {

@@ -42,6 +42,12 @@ export function withClusterFlags(to: Command, { port, registryPort }: FlagDefaul
     .option('--advertise <host[:port]>', 'the address that clients are told to connect to')
   return withSecurityFlags(to)
     .option('--acl', 'allow clients only what ACLs allow')
+    .addOption(
+      new Option(
+        '--unprotected',
+        'start without the authentication or the ACLs that the data has had',
+      ).env('ACTORLOG_UNPROTECTED'),
+    )
     .option('--dir <folder>', 'data directory, or a comma-separated list with one for each disk')
     .option('--use-log-dirs', 'keep the data where KAFKA_LOG_DIRS or log.dirs says')
     .option('--memory', 'keep data in memory only')

@@ -8,6 +8,7 @@ import { notesOf } from '../../library/facts/cluster-notes.ts'
 import { OWN_HISTORY, RUN_HISTORY } from '../../library/facts/own-clients.ts'
 import { ownConnection } from '../../library/listeners/own-client.ts'
 import type { OwnRegistry } from '../../library/schemas/own-registry.ts'
+import type { OpenData } from '../../library/stored-data/open-data.ts'
 import { shutdownFailuresText } from '../../library/text/shutdown-failures.ts'
 import { performVerb } from '../../server/control/verbs.ts'
 import type { ClusterStatus } from '../control/cluster-status.ts'
@@ -101,16 +102,22 @@ class ClusterProcess {
 
   async #start(options: StartOptions): Promise<void> {
     try {
+      const data = await openDataOf(options)
+      const properties = data?.properties ?? options.properties
       const opening = openRegistry(options)
       const { reportFolder } = options
       const history = reportFolder === undefined ? OWN_HISTORY : RUN_HISTORY
       // The cluster's threads load their modules while this thread loads those that only it needs.
       const [cluster, { announce }] = await Promise.all([
-        startCluster({ ...options, progress: this.#progress, history }),
+        startCluster({ ...options, properties, progress: this.#progress, history }),
         import('./announcement.ts'),
       ])
       this.#cluster = cluster
       this.#folder = options.folder
+      await data?.started(cluster).catch(async (error: unknown) => {
+        await cluster.close()
+        throw error
+      })
       if (reportFolder !== undefined) {
         const { serveNotes } = await import('../image/run-notes.ts')
         this.#writeLastNotes = await serveNotes(cluster, reportFolder, options)
@@ -151,6 +158,7 @@ class ClusterProcess {
         (now) => void this.stop(now, 'command'),
         this.#registry,
       )
+      topicWarnings = [...(data?.notes ?? []), ...topicWarnings]
       tell({ type: 'ready', ready: { ...this.#announcement.ready, topicWarnings } })
     } catch (error) {
       tell({ type: 'failed', failure: failureOf(error, options.folder) })
@@ -171,6 +179,13 @@ class ClusterProcess {
       },
     )
   }
+}
+
+/** A cluster in memory loads none of that code. */
+async function openDataOf(options: StartOptions): Promise<OpenData | undefined> {
+  if (options.folder === undefined) return undefined
+  const { openData } = await import('../../library/stored-data/open-data.ts')
+  return openData(options, options, (option) => `--${option}`)
 }
 
 async function logChanges({ name }: StartOptions, cluster: Cluster): Promise<void> {

@@ -27,7 +27,7 @@ export function failureOf(error: unknown, folder: string | undefined): Failure {
   return {
     what: refusal ?? (error instanceof Error ? error.message : String(error)),
     code: typeof code === 'string' ? code : 'START_FAILED',
-    exitCode: exitCodes.clusterError,
+    exitCode: code === 'UNPROTECTED_DATA' ? exitCodes.usage : exitCodes.clusterError,
     why: typeof hint === 'string' ? [hint] : [],
     tries: [],
   }

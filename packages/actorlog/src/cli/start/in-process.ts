@@ -34,6 +34,7 @@ export function startInProcess(
     {
       client: { clientId: EXEC_CLIENT_ID },
       secure: (plain) => asForStart({ ...plain, history: RUN_HISTORY }, options),
+      data: options,
       schemas: options.provision?.schemas,
       httpHost: http.host,
       name: claimedName,

@@ -17,12 +17,12 @@ export async function clusterAt(env: Io['env'], port: number): Promise<FoundLife
   )
 }
 
-/** The clusters of `start` that the addresses lead to. Each is a URL or a `host:port`. */
-export async function startedClustersAt(
+/** The clusters of `start` and `exec` that the addresses lead to. Each is a URL or a `host:port`. */
+export async function clustersAt(
   env: Io['env'],
   addresses: readonly string[],
 ): Promise<FoundLife[]> {
-  const { startedLives } = await import('../life/find-life.ts')
+  const { allLives } = await import('../life/find-life.ts')
   const { isLoopback } = await import('../../library/listeners/addresses.ts')
   const leadsTo = (address: string, run: RunFile): boolean => {
     const [, host = '', port] = /^(?:\w+:\/\/)?\[?(.*?)\]?:(\d+)\/?$/.exec(address) ?? []
@@ -35,7 +35,7 @@ export async function startedClustersAt(
     ]
     return isLoopback(host) || told.join(',').split(',').includes(address)
   }
-  return (await startedLives(env, 'quick')).filter(
+  return (await allLives(env, 'quick')).filter(
     ({ run }) => run !== undefined && addresses.some((it) => leadsTo(it.trim(), run)),
   )
 }

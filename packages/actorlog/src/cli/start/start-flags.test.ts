@@ -70,23 +70,9 @@ t.test('settings that do not go together', async (t) => {
   await start('log.retention.hours=0', 'log.retention.ms=1000')
 })
 
-t.test("Kafka's folder without Kafka's settings: nothing is deleted for its age", async (t) => {
-  const meta = '#\n#Mon Nov 23 22:38:26 UTC 2026\nnode.id=1\nversion=1\n'
-  const dir = t.testdir({
-    kafkas: { 'meta.properties': meta },
-    ours: { 'meta.properties': 'node.id=1\n' },
-  })
+t.test('a setting of --set that has no effect is named', async (t) => {
   const said: string[] = []
   const listening = { ...io, stderr: { write: (text: string) => said.push(text) } } as unknown as Io
-  const retention = async (flags: Readonly<Record<string, unknown>>) => {
-    const { properties } = await startOptions(listening, flags)
-    return properties['log.retention.ms'] ?? properties['log.retention.hours']
-  }
-  t.equal(await retention({ dir: `${dir}/ours` }), undefined)
-  t.equal(await retention({ dir: `${dir}/kafkas`, set: ['log.retention.hours=1'] }), '1')
-  t.equal(said.length, 0)
-  t.equal(await retention({ dir: `${dir}/kafkas` }), '-1')
-  t.match(said.join(''), /--properties server.properties/)
   await startOptions(listening, { memory: true, set: ['quota.window.num=5', 'num.partitions=2'] })
   t.equal(
     said.at(-1),

@@ -5,17 +5,15 @@ import { chosenKafkaVersion, chosenTiming, variableSource } from '../../library/
 import { limitWarnings } from '../../library/cluster/limit-warnings.ts'
 import { areRacks, RACKS_FORM } from '../../library/cluster/racks.ts'
 import { lengthFault, TOPIC_LENGTH_MAX } from '../../library/input/length.ts'
-import { checkedName, dataFolder, homesIn, isMadeByKafka } from '../../library/state-folder.ts'
+import { checkedName, dataFolder, homesIn } from '../../library/state-folder.ts'
 import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
 import { wholeNumber } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { warnAlways } from '../output/warning.ts'
 import { checkoutOfFile } from '../project/checkout.ts'
-import { mayBeMadeBy } from '../project/data-owner.ts'
-import { knownName } from '../project/name-in-file.ts'
 import { type FileOfStart, fileOfStart } from '../project/project-file.ts'
-import { isInPackage, projectFolder } from '../project/project-folder.ts'
+import { isInPackage } from '../project/project-folder.ts'
 import { schemaRegistryPorts } from '../schemas/registry-flags.ts'
 import type { ConfigFile } from './config-file.ts'
 import { warnOfMisspelledFile } from './config-file-path.ts'
@@ -37,12 +35,6 @@ const host = 'localhost'
 const STORAGE_FLAGS = { memory: '--memory', dir: '--dir', useLogDirs: '--use-log-dirs' }
 const fsyncModes = ['os', 'group', 'always'] as const
 
-/** The default of 7 days could delete data, as the folder does not contain the settings of its former broker. */
-const KEEPS_ALL = `Apache Kafka created this data directory, which does not contain its retention settings: no record expires.
-  --properties server.properties   uses Kafka's settings
-  --set log.retention.hours=168    deletes records after 7 days
-`
-
 type Flags = Readonly<Record<string, unknown>>
 
 /**
@@ -56,7 +48,7 @@ export async function startOptions(
   warn: Warn = () => {},
   { isExec = false, file }: { readonly isExec?: boolean; readonly file?: FileOfStart } = {},
 ): Promise<StartOptions> {
-  const { used: configFile, ofOtherCluster } =
+  const { used: configFile } =
     file ?? (await fileOfStart({ ...typedFlags, name: undefined }, io.env, warn))
   if (configFile === undefined && typedFlags['config'] !== false) warnOfMisspelledFile(warn)
   const config =
@@ -120,19 +112,6 @@ export async function startOptions(
     min: 0,
     max: controllersMax,
   }) as number
-  const hasSettings = text('properties') !== undefined || isRetentionSet(properties)
-  if (isKept && !hasSettings && isMadeByKafka(folder)) {
-    properties['log.retention.ms'] = '-1'
-    io.stderr.write(KEEPS_ALL)
-  }
-  const mayNeedFile =
-    ofOtherCluster !== undefined &&
-    (mayBeMadeBy(folder, projectFolder(ofOtherCluster)) ||
-      (await knownName(ofOtherCluster, io.env)).name === name)
-  if (isKept && !hasSettings && mayNeedFile) {
-    properties['log.retention.ms'] = '-1'
-    warn('this data may have been made with the retention of that file, so no record expires')
-  }
   if (config?.isPerCheckout && !isExec && !hasListeners && typedFlags['port'] === undefined)
     flags = await withCheckoutPorts(io, flags, { name, file: config.path, brokers: count })
   const consolePort = text('consolePort')
@@ -159,6 +138,8 @@ export async function startOptions(
     ...(kafkaVersion && { kafkaVersion }),
     properties,
     ...(flags['racks'] === undefined ? {} : { racks: racksFor(String(flags['racks'])) }),
+    ...(text('properties') !== undefined && { hasServerProperties: true }),
+    ...(flags['unprotected'] === true && { isUnprotected: true }),
     warnings: settings.warnings,
     topics: topicWords.map((word) => topicFor(word, count, properties)),
     ...(found === 0 ? {} : { askedTopics: askedTopics(topicWords, config, settings) }),
@@ -368,10 +349,6 @@ function storageFlagsIn(flags: Flags): string[] {
   return Object.entries(STORAGE_FLAGS).flatMap(([key, flag]) =>
     flags[key] === undefined ? [] : flag,
   )
-}
-
-function isRetentionSet(properties: Readonly<Record<string, string>>): boolean {
-  return Object.keys(properties).some((name) => /^log\.retention\.(ms|minutes|hours)$/.test(name))
 }
 
 function threadsFor(

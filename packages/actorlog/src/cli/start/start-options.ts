@@ -3,11 +3,12 @@
 import type { ListenerOptions } from '@actorlog/access'
 import type { KafkaVersion, Timing } from '@actorlog/config'
 import type { OwnClient } from '../../library/listeners/own-client.ts'
+import type { DataRequest } from '../../library/stored-data/open-data.ts'
 import type { Unapplied } from './image/block.ts'
 import type { Provision } from './provision.ts'
 
 /** The options of a cluster, already validated. */
-export interface StartOptions {
+export interface StartOptions extends DataRequest {
   readonly name: string
   readonly brokers: number
   /** The number of dedicated controller nodes; 0: every broker is also a controller. */

@@ -76,6 +76,8 @@ export interface ClusterOptions {
   }
   /** Allows clients only what ACLs allow. The cluster's own clients are super users. */
   readonly acl?: boolean
+  /** Starts on durable data without the authentication or the ACLs that it has had. Otherwise that is refused. */
+  readonly unprotected?: boolean
   /** Serves the HTTP API on loopback: on a free port, or on this one. The brokers then listen on ports too. */
   readonly http?: boolean | number
   /** Serves the web console, at `cluster.consoleUrl`. Implies `http`. */
@@ -107,6 +109,7 @@ const optionNames: OptionNames<ClusterOptions> = {
   tls: true,
   sasl: true,
   acl: true,
+  unprotected: true,
   http: true,
   console: true,
   schemaRegistry: true,

@@ -28,6 +28,7 @@ import { ownConnection } from '../listeners/own-client.ts'
 import type { OwnRegistry } from '../schemas/own-registry.ts'
 import type { ProvidedSchema } from '../schemas/provide.ts'
 import { forgetContent } from '../schemas/registry-content.ts'
+import { type DataRequest, type OpenData, openData } from '../stored-data/open-data.ts'
 import { shutdownFailuresText } from '../text/shutdown-failures.ts'
 import { Actors } from './actors.ts'
 import { AuthorityFile } from './authority-file.ts'
@@ -62,6 +63,8 @@ interface CommandOptions extends Pick<LocalClusterOptions, 'wrapSockets'> {
   readonly secure?: (plain: BrokerOptions) => SecuredOptions
   /** The names of further listeners like the first. */
   readonly listenerCopies?: readonly string[]
+  /** What the flags say of a data directory. */
+  readonly data?: DataRequest
   /** An address on which HTTP is served besides loopback. */
   readonly httpHost?: string | undefined
   /** The name by which commands reach the cluster. */
@@ -84,6 +87,7 @@ interface Started extends Omit<SecuredOptions, 'brokerOptions'> {
   /** The listener of `bootstrapServers`, if any is configured. */
   readonly firstListener: ListenerOptions | undefined
   readonly startOptions: BrokerOptions
+  readonly data: OpenData
 }
 
 /** Brokers in this process. Leaving an `await using` block stops them and leaves nothing open. */
@@ -131,8 +135,9 @@ export class Cluster extends ConnectedCluster {
     options.signal?.throwIfAborted()
     const started = await startBrokers(options, command)
     try {
-      options.signal?.throwIfAborted()
       const { brokers } = started
+      await started.data.started(brokers)
+      options.signal?.throwIfAborted()
       if (command?.onLog !== undefined) brokers.onLog(command.onLog)
       if (options.storage === 'durable') {
         warnOfSettings(unenforcedWarnings(await brokers.statuses(), brokers.listeners))
@@ -245,6 +250,11 @@ export class Cluster extends ConnectedCluster {
   /** @internal */
   get ownBrokers(): Brokers {
     return this.#started.brokers
+  }
+
+  /** @internal */
+  get dataNotes(): readonly string[] {
+    return this.#started.data.notes
   }
 
   /** @internal */
@@ -424,8 +434,12 @@ async function startBrokers(options: ClusterOptions, command?: CommandOptions): 
   const plain = brokerOptions(options)
   const { brokerOptions: resolved, ...secured } =
     command?.secure?.(plain) ?? (await withListeners(plain, options))
-  const startOptions = withListenerCopies(resolved, command?.listenerCopies)
-  const security = { ...secured, startOptions, firstListener: resolved.listeners?.[0] }
+  const request = command?.data ?? { isUnprotected: options.unprotected === true }
+  const spell = (option: string): string => (command ? `--${option}` : `the option ${option}`)
+  const data = openData(resolved, request, spell)
+  const kept = { ...resolved, properties: data.properties }
+  const startOptions = withListenerCopies(kept, command?.listenerCopies)
+  const security = { ...secured, startOptions, data, firstListener: resolved.listeners?.[0] }
   const isReachable =
     startOptions.listeners !== undefined ||
     options.port !== undefined ||

@@ -1,0 +1,85 @@
+// What every start on a folder does around its brokers, so that the data keeps its retention and its protection.
+
+import type { ClusterOptions as BrokerOptions, Cluster as Brokers } from '@actorlog/broker'
+import { type Protection, protectionOf, storedProtection } from '@actorlog/broker/unenforced'
+import { ActorlogError } from '@actorlog/client'
+import { homesIn, isMadeByKafka, makeDataPrivate, shortPath } from '../state-folder.ts'
+import { readDataFile, writeDataFile } from './data-file.ts'
+import { type AskedRetention, type KeptSetting, keptRetention } from './kept-retention.ts'
+
+const PROTECTIONS: readonly { name: Protection; what: string; flag: string }[] = [
+  { name: 'authentication', what: 'authentication', flag: 'sasl' },
+  { name: 'acls', what: 'ACLs', flag: 'acl' },
+]
+
+/** What a start says of its data, besides the brokers' options. */
+export interface DataRequest extends Omit<AskedRetention, 'properties'> {
+  /** The settings include the `server.properties` of the Kafka that has made the data. */
+  readonly hasServerProperties?: boolean | undefined
+  /** Start although the data has had a protection that this start lacks. */
+  readonly isUnprotected?: boolean | undefined
+}
+
+/** A folder whose brokers may start. */
+export interface OpenData {
+  /** Those of the options, with the retention that the data keeps. */
+  readonly properties: BrokerOptions['properties']
+  /** Says which settings keep their earlier values, in the words of the command line. */
+  readonly notes: readonly string[]
+  /** Call it once the brokers have locked the folder, and close them if it rejects. */
+  started(brokers: Brokers): Promise<void>
+}
+
+/** Throws UNPROTECTED_DATA. `spell` words an option as the caller's user writes it. */
+export function openData(
+  options: Pick<BrokerOptions, 'folder' | 'properties' | 'listeners'>,
+  request: DataRequest,
+  spell: (option: string) => string,
+): OpenData {
+  const { folder, properties } = options
+  if (folder === undefined) return { properties, notes: [], started: async () => {} }
+  makeDataPrivate(process.env, folder)
+  const isNew = homesIn(folder).brokers === 0
+  const file = isNew ? undefined : readDataFile(folder)
+  // Apache Kafka may have run on its own directory since the file was written.
+  const isUnknown = isMadeByKafka(folder) ? !request.hasServerProperties : file === undefined
+  const earlier = isNew ? undefined : { stored: file?.retention ?? {}, isUnknown }
+  const { kept, stored } = keptRetention({ ...request, properties }, earlier)
+
+  const given = protectionOf(options)
+  const expectProtection = (needed: readonly string[]): void => {
+    const lacking = PROTECTIONS.filter(({ name }) => needed.includes(name) && !given.includes(name))
+    if (lacking.length === 0 || request.isUnprotected) return
+    const what = lacking.map((it) => it.what).join(' and ')
+    const flags = lacking.map(({ flag }) => spell(flag)).join(' and ')
+    throw new ActorlogError(
+      'UNPROTECTED_DATA',
+      `the data in ${shortPath(folder)} is protected by ${what}, which this start lacks`,
+      { hint: `add ${flags}; to open the data to every client, add ${spell('unprotected')}` },
+    )
+  }
+  expectProtection(file?.protection ?? [])
+
+  return {
+    properties: { ...properties, ...Object.fromEntries(kept.map((it) => [it.name, it.value])) },
+    notes: kept.length === 0 ? [] : [keptText(kept, isUnknown, request)],
+    async started(brokers) {
+      // Without the file, only the users and ACLs in the metadata tell that the data was protected.
+      const held = isNew ? [] : storedProtection(await brokers.statuses({ withoutReplicas: true }))
+      const needed = held.filter((name) => file?.protection.includes(name) ?? true)
+      expectProtection(needed)
+      writeDataFile(folder, { retention: stored, protection: [...new Set([...given, ...needed])] })
+    },
+  }
+}
+
+function keptText(kept: readonly KeptSetting[], isUnknown: boolean, request: DataRequest): string {
+  const values = kept.map(({ name, value }) => `${name}=${value}`).join(', ')
+  const flags = kept.map(({ name, asked }) => `--set ${name}=${asked}`).join(' ')
+  if (request.isBorrowed)
+    return `the data belongs to another project, so it keeps ${values}. To shorten that, add --name`
+  const why = isUnknown
+    ? 'the data does not tell its earlier retention, so nothing expires'
+    : 'the data keeps the retention of an earlier start'
+  return `${why}: ${values}. To shorten it, start with ${flags}`
+}
