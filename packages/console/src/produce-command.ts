@@ -120,8 +120,9 @@ function textOf(edit: PartEdit | undefined): string | undefined {
   return 'text' in edit ? edit.text : edit.json
 }
 
+/** The command refuses U+FFFD, which Node also makes of bytes that are not UTF-8. */
 function isArgument(text: string): boolean {
-  return text.length <= ARGUMENT_CHARACTERS_MAX && !text.includes('\0')
+  return text.length <= ARGUMENT_CHARACTERS_MAX && !/[\0\ufffd]/.test(text)
 }
 
 /** Valid JSON has line ends only between its tokens. */

@@ -50,6 +50,57 @@ t.test('lines end as in the console producer; a delimiter keeps exact bytes', as
   })
 })
 
+t.test('input without a byte order mark is stored as it is', async (t) => {
+  const wide = Buffer.from('ABCD', 'utf16le')
+  t.strictSame(await pairs(wide), [[null, 'A\0B\0C\0D\0']])
+  t.strictSame(await pairs(Buffer.from(wide).swap16(), '-K', 'B'), [['\0A\0', '\0C\0D']])
+  t.strictSame(await pairs(Buffer.from('\ufeffgröße\r\n', 'utf16le')), [[null, 'größe']])
+})
+
+t.test('a key, value or header that is JSON is stored with its own digits and order', async (t) => {
+  const topic = await newTopic()
+  const input = [
+    '{"key": 7, "value": {"b": 1.0, "2": [12345678901234567890, "a, \\u0026 }"], "b": null}}',
+    '{"value":false,"headers":{"z":"web","1":2.50,"z":null,"__proto__":{"base64":"/w=="}}}',
+    '{"value":{"base64":"x","n":1},"headers":[{"key":"a","value":[1]}]}',
+    '{\n  "payload": [\n    {}\n  ],\n  "headers": ["a", true]\n}',
+  ]
+  t.match(await produce(topic, input.join('\n'), '--ndjson'), { code: 0, stderr: /^$/ })
+  const header = (key: string, value: unknown) => ({ key, value })
+  t.strictSame(
+    (await stored(topic)).map(({ key, value, headers }) => [key, value, headers]),
+    [
+      ['7', '{"b":1.0,"2":[12345678901234567890,"a, \\u0026 }"],"b":null}', undefined],
+      [
+        null,
+        'false',
+        [
+          header('z', 'web'),
+          header('1', '2.50'),
+          header('z', null),
+          header('__proto__', { base64: '/w==' }),
+        ],
+      ],
+      [null, '{"base64":"x","n":1}', [header('a', '[1]')]],
+      [null, '[{}]', [header('a', 'true')]],
+    ],
+  )
+})
+
+t.test('flags that would drop or change a part of the input are refused', async (t) => {
+  const topic = await newTopic()
+  for (const [input, words, stderr] of [
+    ['{"value":"v"}', ['--ndjson', '-K', ':'], /--ndjson cannot be combined with -f, -D or -K/],
+    ['a:b\n', ['-f', '%v\\n', '-K', ':'], /-f cannot be combined with -D or -K/],
+    ['a:b\n', ['-k', 'c', '-K', ':'], /-k would replace the keys/],
+    ['a\n', ['-k', '\ufffd'], /-k and -H take UTF-8/],
+    ['a\n', ['-H', 'h=\ufffd'], /-k and -H take UTF-8/],
+    ['', ['--whole'], /the input is empty/],
+  ] as const)
+    t.match(await produce(topic, input, ...words), { code: 2, stderr }, words.join(' '))
+  t.same(await stored(topic), [])
+})
+
 t.test('records survive all JSON forms unchanged', async (t) => {
   const from = await newTopic({ 'message.timestamp.after.max.ms': '9223372036854775807' })
   await using producer = cluster.producer()
@@ -111,8 +162,10 @@ t.test('a line that is no record is refused, and never becomes a tombstone', asy
     ['{"id":1,"total":9.5}', /no "value", but "id", "total"/],
     ['{"key":"k","Value":"v"}', /no "value", but "Value"/],
     ['{"topic":"t","timestamp":1,"partition":0,"offset":7}', /no "value"/],
-    ['{"value":{"id":1}}', /value must be a string/],
-    ['{"value":{"base64":"not base64!"}}', /value must be a string/],
+    ['{"key":"k"}', /no "value".*"value":null/s],
+    ['{"value":"v","Key":"k"}', /a record has no field "Key"/],
+    ['{"value":{"base64":"not base64!"}}', /value has a "base64" that is not Base64/],
+    ['{"key":42,"value":"v","offset":0}', /key is a number.*without --key-format/s],
     ['{"value":"\\ud800"}', /half a surrogate pair/],
     ['{"value":"\xe9"}', /line 1 is not UTF-8/],
     ['{"value":"v","headers":[null]}', /a header must be/],
@@ -129,10 +182,6 @@ t.test('a line that is no record is refused, and never becomes a tombstone', asy
     )
   }
   t.same(await stored(topic), [])
-  t.match(await produce(topic, '{"value":"v","id":1}\n{"key":"k"}', '--ndjson'), {
-    code: 0,
-    stderr: /^warning: fields other than .*\nwarning: .* tombstone\n$/,
-  })
 })
 
 t.test('a refused record is reported with its line, and with what was written', async (t) => {

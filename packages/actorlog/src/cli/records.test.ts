@@ -116,7 +116,9 @@ t.test('a timestamp of a line is read in the unit that was meant, or refused', (
   t.match(read('"ts":"1795212345.678"'), /^1795212345678 .*read as seconds/)
   t.match(read('"timestamp":1795212345,"offset":0'), /^1795212345 .*retention may delete/)
   for (const given of ['20260131', '20260131093000'])
-    t.match(read(`"timestamp":${given}`), /looks like a date/)
+    t.throws(() => read(`"timestamp":${given}`), /looks like a date/)
+  t.throws(() => read('"timestamp":999999999'), /looks like seconds/)
+  t.equal(read('"timestamp":"1970-01-01T05:37:40.131Z"'), '20260131')
   for (const given of ['1795212345678000', '1795212345678000001'])
     t.throws(() => read(`"timestamp":${given}`), /microseconds or nanoseconds.*14 digits/)
   for (const given of ['"2026-01-31T09:30:00"', '"2026-02-30"', '-2', '1.5', 'true'])
@@ -171,6 +173,16 @@ t.test('--where tells a 64-bit id from its neighbours', (t) => {
   t.end()
 })
 
+t.test('--where refuses a comparison of times that holds for no record', (t) => {
+  for (const [where, expected] of [
+    ['timestamp > "2026-12-28T00:00Z"', /is a Date.*write timestamp > new Date\(/],
+    ["key && ('2026-12-28' <= timestamp)", /is a Date/],
+    ['timestamp === 1798600000000', /write timestamp.getTime\(\)/],
+  ] as const)
+    t.throws(() => recordFilter({ where }, () => {}), expected, where)
+  t.end()
+})
+
 t.test('--where and -o warn of a time that they do not read as it was meant', (t) => {
   const warnings = (work: (warn: (message: string) => void) => unknown) => {
     const said: string[] = []
@@ -178,11 +190,8 @@ t.test('--where and -o warn of a time that they do not read as it was meant', (t
     return said.join('\n')
   }
   for (const [where, expected] of [
-    ['timestamp > "2026-12-28T00:00Z"', /is a Date.*write timestamp > new Date\(/],
-    ["key && ('2026-12-28' <= timestamp)", /is a Date/],
     ['timestamp > 1798600000', /1798600000 looks like seconds/],
     ['timestamp.getTime() < 1_798_600_000_000_000', /microseconds/],
-    ['timestamp === 1798600000000', /write timestamp.getTime\(\)/],
     ['timestamp > 1798600000000 && +timestamp !== 1798600000001', /^$/],
     ['timestamp > 1798600000 * 1000 || Date.now() - timestamp < 2592000000', /^$/],
     ['value.timestamp > "2026-12-28" || timestamp > new Date("2026-12-28")', /^$/],
@@ -213,8 +222,7 @@ t.test('lines that are no record say why', (t) => {
     t.throws(() => parseRecordLine(line, 3), { code: 'USAGE', message })
   refused('x', /line 3: not a JSON object/)
   refused('[]', /not a JSON object/)
-  refused('{"value":7}', /line 3: value must be a string, null or/)
-  refused('{"headers":{}}', /headers must be a list/)
+  refused('{"headers":"a=b"}', /headers must be an object, or a list/)
   refused('{"headers":[{"key":1}]}', /a header must be/)
   refused('{"partition":1.5}', /partition must be an integer/)
   refused('{"topic":1}', /topic must be a string/)

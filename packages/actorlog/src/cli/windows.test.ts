@@ -55,5 +55,5 @@ t.test("what cmd.exe's echo has written is sent with a warning", async (t) => {
 
 t.test('- is read from the stream, in any encoding of a file', async (t) => {
   const stdin = Readable.from([Buffer.from('\ufeff"string"\r\n', 'utf16le')])
-  t.equal(await readTextOrStdin('-', stdin, t.fail), '"string"\n')
+  t.equal(await readTextOrStdin('-', stdin), '"string"\n')
 })

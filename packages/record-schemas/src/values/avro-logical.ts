@@ -96,7 +96,7 @@ function warnOfOtherUnit(type: AvroType, time: TimeType, value: unknown, walk: W
   if (unit === undefined || digits === time.digits) return
   const when = digits < time.digits ? 'in 1970' : 'thousands of years ahead'
   walk.warn(
-    `the ${name} looks like ${unit}, and is stored as a time ${when}; give ${UNITS.get(time.digits)}, or the time in ISO 8601`,
+    `the ${name} looks like ${unit}, but would be a time ${when}; give ${UNITS.get(time.digits)}, or the time in ISO 8601`,
   )
 }
 

@@ -130,7 +130,7 @@ export function saveRun(path: string, run: SavedRun, env: Io['env'], warn: Warn)
 
 function contentOf(path: string): Scenario {
   try {
-    return readScenario(withoutJsonComments(readText(path, () => {})))
+    return readScenario(withoutJsonComments(readText(path)))
   } catch (error) {
     // The reader of ordinary scenarios takes more forms, and reports the mistakes.
     if (error instanceof ScenarioError) return {}

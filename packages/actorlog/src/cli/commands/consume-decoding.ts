@@ -70,7 +70,7 @@ export class RecordSelector {
     const { schemaRegistry: url, decode = false } = flags
     this.#flags = flags
     this.#warn = warner(io, globals)
-    this.#plain = plainPartsOf(flags, this.#warn)
+    this.#plain = plainPartsOf(flags)
     const formatted = PARTS.filter((part) => flags[`${part}Format`] !== undefined)
     if (flags.raw && formatted.length > 0)
       throw usageError(`choose either --raw or --${formatted[0]}-format`)

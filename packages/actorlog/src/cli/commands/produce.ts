@@ -2,7 +2,12 @@
 
 import { createReadStream } from 'node:fs'
 import type { Readable } from 'node:stream'
-import type { Client, ProducerOptions, RecordMetadata } from '@actorlog/client'
+import {
+  ActorlogError,
+  type Client,
+  type ProducerOptions,
+  type RecordMetadata,
+} from '@actorlog/client'
 import { PARTS, type Part } from '@actorlog/schema-registry/record-decoder'
 import {
   type Encoders,
@@ -115,7 +120,7 @@ export function produceCommand(io: Io): Command {
     const compression = compressionOf(options.compression)
     const warn = warner(io, globals)
     const job = jobFor(topic, options, warn, warner(io, { ...globals, quiet: false }))
-    const plain = plainEncodersOf(options, warn)
+    const plain = plainEncodersOf(options)
     const transactional = transactionalOf(options)
     await withClient(
       io,
@@ -184,17 +189,17 @@ function jobFor(argument: string | undefined, options: Options, warn: Warn, warn
   if (options.schemaRegistry !== undefined && !usesRegistry(options))
     throw usageError('--schema-registry needs --schema SUBJECT or --key-schema SUBJECT')
   const layout = inputLayout(options)
-  if (isNdjson && (options.format ?? options.delimiter ?? options.keySeparator) !== undefined) {
-    warn('-f, -D and -K have no effect with --ndjson')
-  } else if (options.format !== undefined && (options.delimiter ?? options.keySeparator)) {
-    warn('-D and -K have no effect with -f')
-  } else if (key !== undefined && layout.keySeparator !== undefined) {
-    warn('-k replaces the keys of the input')
-  }
+  if (isNdjson && (options.format ?? options.delimiter ?? options.keySeparator) !== undefined)
+    throw usageError('--ndjson cannot be combined with -f, -D or -K')
+  if (options.format !== undefined && (options.delimiter ?? options.keySeparator) !== undefined)
+    throw usageError('-f cannot be combined with -D or -K')
+  if (key !== undefined && layout.keySeparator !== undefined)
+    throw usageError('-k would replace the keys of the input: leave it out, or read no keys')
   // Node has replaced the bytes before the program starts.
-  if ([key ?? '', ...options.header].some((word) => word.includes('\ufffd'))) {
-    warn('-k and -H take UTF-8, and other bytes have become U+FFFD; --ndjson takes any bytes')
-  }
+  if ([key ?? '', ...options.header].some((word) => word.includes('\ufffd')))
+    throw usageError(
+      '-k and -H take UTF-8, and other bytes arrive as U+FFFD; --ndjson takes any bytes',
+    )
   const input = {
     ...layout,
     isNdjson,
@@ -277,10 +282,10 @@ async function* resent(
       ]
 }
 
-function plainEncodersOf(options: Options, warn: Warn): Encoders | undefined {
+function plainEncodersOf(options: Options): Encoders | undefined {
   if (options.proto !== undefined && usesRegistry(options))
     throw usageError('choose either --proto or a schema of the registry')
-  const plain = plainPartsOf(options, warn)
+  const plain = plainPartsOf(options)
   return (
     plain && {
       key: plain.key && plainEncoder(plain.key, 'key'),
@@ -304,16 +309,18 @@ async function encodingOf(
   const { SchemaCache } = await import('@actorlog/schema-registry/client')
   const connection = await expectRegistry(io, globals, options.schemaRegistry)
   const cache = new SchemaCache(connection, { timeoutMs: globals.timeoutMs, signal })
-  const warn = warner(io, globals)
+  const refuse = (doubt: string): never => {
+    throw new ActorlogError('INVALID_RECORD', doubt)
+  }
   const encoders = {
     key:
       keySchema === undefined
         ? undefined
-        : new RecordEncoder(await cache.version(keySchema), 'key', undefined, warn),
+        : new RecordEncoder(await cache.version(keySchema), 'key', undefined, refuse),
     value:
       schema === undefined
         ? undefined
-        : new RecordEncoder(await cache.version(schema, version), 'value', schemaMessage, warn),
+        : new RecordEncoder(await cache.version(schema, version), 'value', schemaMessage, refuse),
   }
   return { encoders, schemas: cache }
 }

@@ -266,18 +266,10 @@ async function remove(
   else if (!globals.quiet) io.stderr.write(`deleted ${printable(what)}\n`)
 }
 
-async function schemaOf(
-  { io, globals, flags, registry, call }: Session,
-  file: string,
-): Promise<NewSchema> {
-  const warn = warner(io, globals)
-  const text = await readTextOrStdin(file, io.stdin, warn)
+async function schemaOf({ io, flags, registry, call }: Session, file: string): Promise<NewSchema> {
+  const text = await readTextOrStdin(file, io.stdin)
   const references = [flags['reference']].flat().map(String).map(referenceOf)
-  return await withVersions(
-    registry,
-    schemaIn(file, text, textOf(flags['type']), references, warn),
-    call,
-  )
+  return await withVersions(registry, schemaIn(file, text, textOf(flags['type']), references), call)
 }
 
 function referenceOf(word: string): GivenSchema['references'][number] {

@@ -23,7 +23,7 @@ export function endpointToken(url: string, client: OAuthClient): () => string | 
   if (!/^(https?|file):/.test(url) || !URL.canParse(url)) {
     throw usageError('sasl.oauthbearer.token.endpoint.url must be an http, https or file URL')
   }
-  if (url.startsWith('file:')) return () => readTextFile(fileURLToPath(url), () => {}).trim()
+  if (url.startsWith('file:')) return () => readTextFile(fileURLToPath(url)).trim()
   let cached: { readonly token: string; readonly until: number } | undefined
   return async () => {
     if (cached !== undefined && Date.now() < cached.until) return cached.token

@@ -29,7 +29,7 @@ export function readClientProperties(
   warn: Warn,
   { env, hostPath }: Surroundings = OWN,
 ): [string, string][] {
-  const lines = readTextFile(hostPath(path), warn).split('\n')
+  const lines = readTextFile(hostPath(path)).split('\n')
   const has = (names: RegExp): boolean => lines.some((line) => names.test(line))
   const isOfLibrdkafka = has(OF_LIBRDKAFKA) && !has(OF_JAVA)
   const isLiteral = (line: string): boolean =>
@@ -43,7 +43,7 @@ export function readClientProperties(
   if (given.length === 0) warn(`${path}: it contains no settings`)
   for (const [name, value] of given) warnOfLiteral(path, name, value, warn)
   const own = withVariables(given, path, warn, env)
-  const filled = new ConfigProviders(own, env, warn, hostPath).resolveAll(own, path)
+  const filled = new ConfigProviders(own, env, hostPath).resolveAll(own, path)
   return [...filled].filter(([name]) => name !== 'config.providers' && !isProviderParameter(name))
 }
 
@@ -53,7 +53,7 @@ export function readJavaProperties(
   warn: Warn,
   { env, hostPath }: Surroundings = OWN,
 ): [string, string][] {
-  return withVariables([...parseProperties(readTextFile(hostPath(path), warn))], path, warn, env)
+  return withVariables([...parseProperties(readTextFile(hostPath(path)))], path, warn, env)
 }
 
 function withVariables(

@@ -11,9 +11,8 @@ export interface KafkaVolume {
   readonly hasData: boolean
 }
 
-/** Without warnings, since the start reads the file too. */
 export function settingsIn(file: string | undefined): ReadonlyMap<string, string> {
-  return parseProperties(file === undefined ? '' : readTextFile(file, () => {}))
+  return parseProperties(file === undefined ? '' : readTextFile(file))
 }
 
 export function kafkaVolumes(

@@ -3,6 +3,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
 import fc from 'fast-check'
 import t from 'tap'
 import { asUtf8 } from '../../library/input/encoding.ts'
@@ -18,8 +19,6 @@ const forms = {
   CR: Buffer.from(text.replaceAll('\n', '\r')),
   'UTF-16LE': wide(`\ufeff${text.replaceAll('\n', '\r\n')}`),
   'UTF-16BE': wide(`\ufeff${text}`).swap16(),
-  'UTF-16LE without a mark': wide(text),
-  'UTF-16BE without a mark': wide(text).swap16(),
 }
 
 function chunked(bytes: Buffer, size: number): AsyncIterable<Buffer> {
@@ -39,7 +38,7 @@ t.test('every form of a text is the same text, in a file and in a stream', async
   const path = join(t.testdir(), 'file')
   for (const [name, bytes] of Object.entries(forms)) {
     writeFileSync(path, bytes)
-    t.equal(readTextFile(path, t.fail), text, name)
+    t.equal(readTextFile(path), text, name)
     for (const size of [1, 3, 100]) {
       const lines = splitLines(asUtf8(chunked(bytes, size), 'input'))
       t.same(await all(lines), ['name=größe ✓', 'b=2'], `${name}, by ${size}`)
@@ -47,21 +46,32 @@ t.test('every form of a text is the same text, in a file and in a stream', async
   }
 })
 
-t.test('bytes are never replaced in silence', async (t) => {
+t.test('a file that is no such text is refused, and the error says why', async (t) => {
   const path = join(t.testdir(), 'file')
-  const warnings: string[] = []
-  const read = (bytes: Buffer) => {
+  for (const [bytes, message] of [
+    [Buffer.from('a=1\r\n# für\n', 'latin1'), /line 2 is not UTF-8/],
+    [wide('\ufeffa\ud800b'), /not valid UTF-16/],
+    [wide(text), /zero byte.*UTF-16 without a byte order mark/],
+    [Buffer.from('\xff\xfe\0\0a\0\0\0', 'latin1'), /UTF-32/],
+    [Buffer.from('PK\x03\x04\0\0'), /not a text file/],
+    [Buffer.alloc(17 * 2 ** 20, 'a'), /larger than 16 MiB/],
+  ] as const) {
     writeFileSync(path, bytes)
-    return readTextFile(path, (message) => warnings.push(message))
+    t.throws(() => readTextFile(path), { code: 'USAGE', message })
   }
-  t.equal(read(Buffer.from('a=1\n# für\n', 'latin1')), 'a=1\n# für\n')
-  t.same(warnings, [`${path}: line 2 is not UTF-8; the file is read as ISO 8859-1`])
-  t.throws(() => read(wide('\ufeffa\ud800b')), { code: 'USAGE', message: /not valid UTF-16/ })
-  t.throws(() => read(Buffer.from('\xff\xfe\0\0a\0\0\0', 'latin1')), { message: /UTF-32/ })
-  t.throws(() => read(Buffer.from('PK\x03\x04\0\0')), { message: /not a text file/ })
-  t.throws(() => read(Buffer.alloc(17 * 2 ** 20, 'a')), { message: /larger than 16 MiB/ })
-  const binary = chunked(Buffer.from('\xff\xfe\x01\n\xe9\n', 'latin1'), 100)
-  t.same(await all(splitLines(asUtf8(binary, 'input')), 'latin1'), ['\xff\xfe\x01', '\xe9'])
+})
+
+t.test('a stream without a byte order mark keeps its bytes', async (t) => {
+  const byte = fc.constantFrom(0, 0x0a, 0x41, 0xbb, 0xbf, 0xef, 0xfe, 0xff)
+  const unmarked = fc
+    .array(byte, { maxLength: 12 })
+    .map((it) => Buffer.from(it))
+    .filter((it) => !/^(efbbbf|fffe|feff|0000feff)/.test(it.toString('hex')))
+  const property = fc.asyncProperty(unmarked, fc.integer({ min: 1, max: 5 }), async (bytes, size) =>
+    bytes.equals(await buffer(asUtf8(chunked(bytes, size), 'input'))),
+  )
+  const examples: [Buffer<ArrayBuffer>, number][] = [[Buffer.from('A\0B\0C\0D\0'), 5]]
+  await t.resolves(fc.assert(property, { numRuns: 500, examples }))
 })
 
 t.test('pieces do not depend on how the input is cut into chunks', async (t) => {

@@ -7,7 +7,7 @@ import { usageError } from '../command-error.ts'
 
 /** The first line that is not blank, without its line end. No message quotes it. */
 export function readPasswordFile(path: string, warn: Warn): string {
-  const [password, ...others] = readTextFile(path, warn)
+  const [password, ...others] = readTextFile(path)
     .split('\n')
     .filter((line) => line.trim() !== '')
   if (password === undefined) throw usageError(`${path} is empty: it must contain a password`)

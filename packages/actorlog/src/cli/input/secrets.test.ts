@@ -34,7 +34,7 @@ function written(text: string, name = 'written') {
 
 t.test('a placeholder is filled in or refused, and never becomes a password', async (t) => {
   const env = { APP_PW: '$&', OTHER: 'x' }
-  const providers = new ConfigProviders(Object.entries(declared), env, t.fail)
+  const providers = new ConfigProviders(Object.entries(declared), env)
   const fill = (...parts: string[]) => providers.resolve('ssl.key.password', placeholder(...parts))
   t.equal(fill('env', 'APP_PW'), '$&')
   t.equal(fill('file', join(folder, 'a.properties'), 'pw'), 'from file')

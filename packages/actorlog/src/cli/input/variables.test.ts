@@ -104,8 +104,10 @@ dir: #{NO}/data`),
     await t.rejects(config('users: [{ name: a, password: !env PW }]'), {
       message: /a tag is unknown/,
     })
-    await config(text`export default { users: [{ name: 'a', password: '#{PW}' }] }`, 'file.mjs')
-    t.same(warnings, ['users.0.password is taken as text; in a module, use process.env'])
+    await t.rejects(
+      config(text`export default { users: [{ name: 'a', password: '#{PW}' }] }`, 'file.mjs'),
+      { message: /users.0.password looks like a variable.*process.env/ },
+    )
   },
 )
 
@@ -206,7 +208,9 @@ expect: [{ command: [sh, -c, "test #{NO:-1}"], reset: "rm #{NO}" }]`),
 })
 
 t.test('what comes with pasted text is named', async (t) => {
-  await t.rejects(config('```yaml\nbrokers: 1\n```'))
-  await t.rejects(readSubject(written('name: a\ntime:\u00a05s\nseed: 1'), warn))
-  t.match(warnings, [/^line 1 has the ``` of a Markdown block/, /^line 2 has a no-break space/])
+  await t.rejects(config('```yaml\nbrokers: 1\n```'), /line 1 has the ``` of a Markdown block/)
+  await t.rejects(
+    readSubject(written('name: a\ntime:\u00a05s\nseed: 1'), warn),
+    /line 2 has a no-break space/,
+  )
 })

@@ -25,7 +25,7 @@ export function readOffsetsFile(
 ): PartitionOffset[] {
   const offsets = new Map<string, PartitionOffset>()
   let hasGroups: boolean | undefined
-  for (const [at, written] of readTextFile(path, warn).split('\n').entries()) {
+  for (const [at, written] of readTextFile(path).split('\n').entries()) {
     const line = written.trim()
     const isShort = line.length <= LINE_CHARACTERS_MAX
     if (/^[,;\t]*$/.test(line) || (isShort && HEADING.test(line))) continue

@@ -26,7 +26,7 @@ export function readPartitionFile(
   more: readonly string[],
   warn: Warn,
 ): PartitionEntry[] {
-  const document = parsedJson(readTextFile(path, warn), path)
+  const document = parsedJson(readTextFile(path), path)
   return partitionEntries(listIn(document, 'partitions', path), { path, more, warn })
 }
 

@@ -34,7 +34,7 @@ export interface Plan {
 
 /** Reads a plan in any of the forms. */
 export function readPlan(path: string, warn: Warn): Plan {
-  const values = valuesIn(readTextFile(path, warn), path)
+  const values = valuesIn(readTextFile(path), path)
   const [first] = values
   if (values.length === 0) warn(`${path} is empty`)
   const isDocument = values.length === 1 && isFields(first) && !('topic' in first)

@@ -3,7 +3,7 @@
 
 import { isUtf8 } from 'node:buffer'
 import type { Encoder, Encoders } from '@actorlog/schema-registry/record-encoder'
-import { asUtf8 } from '../../library/input/encoding.ts'
+import { asUtf8, markedEncoding } from '../../library/input/encoding.ts'
 import { atLine, type LineRecord, parseRecordBytes } from '../../library/records/record-line.ts'
 import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
@@ -108,12 +108,12 @@ async function* whole(
   warn: Warn | undefined,
 ): AsyncGenerator<Buffer[]> {
   const bytes = await unsplit(chunks)
-  if (/^(\xef\xbb\xbf|\xff\xfe|\xfe\xff)/.test(bytes.toString('latin1', 0, 3)))
+  if (bytes.length === 0) throw usageError('the input is empty, so there is no record to send')
+  if (markedEncoding(bytes) !== undefined)
     warn?.(
       'the input begins with a byte order mark, and is sent with it; save text as UTF-8 without one',
     )
-  if (bytes.length > 0) yield [bytes]
-  else warn?.('the input is empty, so nothing is sent')
+  yield [bytes]
 }
 
 /** The end of the piece if there is no key. */

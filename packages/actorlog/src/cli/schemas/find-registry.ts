@@ -8,7 +8,6 @@ import { expectRunning, findRunning } from '../control/find-running.ts'
 import { type RunFile, runningClusters } from '../control/run-file.ts'
 import type { Globals } from '../globals.ts'
 import type { Io } from '../io.ts'
-import { warner } from '../output/warning.ts'
 import { announceDeletion } from '../project/deletion-target.ts'
 import { expectOwnInVariables } from '../project/inherited-variables.ts'
 import { brokersInVariables, brokersVariable, mayNameOtherBrokers } from '../session.ts'
@@ -28,7 +27,7 @@ export async function findRegistry(
     properties: Readonly<Record<string, string | undefined>>,
   ): RegistryConnection => {
     const caFile = properties['ssl.ca.location']
-    const ca = caFile === undefined ? undefined : readTextFile(caFile, warner(io, globals))
+    const ca = caFile === undefined ? undefined : readTextFile(caFile)
     return { url, ca, username: properties['sasl.username'], password: properties['sasl.password'] }
   }
   if (url !== undefined) {

@@ -11,7 +11,6 @@ import {
 import type { PlainParts } from '@actorlog/schema-registry/record-decoder'
 import type { Command } from 'commander'
 import { readTextFile } from '../../library/input/text-file.ts'
-import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
 import { repeated } from '../globals.ts'
 
@@ -36,7 +35,7 @@ export function withProtoFlags(to: Command, summary: string): Command {
 }
 
 /** Undefined without `--proto`. */
-export function plainPartsOf(flags: ProtoFlags, warn: Warn): PlainParts | undefined {
+export function plainPartsOf(flags: ProtoFlags): PlainParts | undefined {
   const { proto, protoMessage, protoKeyMessage, protoPath = [] } = flags
   if (proto === undefined) {
     if ((protoMessage ?? protoKeyMessage ?? protoPath[0]) === undefined) return undefined
@@ -45,10 +44,10 @@ export function plainPartsOf(flags: ProtoFlags, warn: Warn): PlainParts | undefi
   const folders = [...protoPath, ...foldersAround(resolve(proto))]
   const read = (name: string): string | undefined => {
     const path = folders.map((folder) => join(folder, name)).find((it) => existsSync(it))
-    return path && readTextFile(path, warn)
+    return path && readTextFile(path)
   }
   try {
-    const schema = parseProtobufFile(readTextFile(proto, warn), read)
+    const schema = parseProtobufFile(readTextFile(proto), read)
     return {
       key: protoKeyMessage === undefined ? undefined : plainProtobuf(schema, protoKeyMessage),
       value: plainProtobuf(schema, protoMessage),

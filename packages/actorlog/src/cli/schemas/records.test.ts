@@ -250,3 +250,14 @@ t.test('a Protobuf Value refuses a bigint that its double would change', async (
   t.throws(() => struct.encode({ v: [2n ** 60n + 1n] }), /would lose digits/)
   t.same(struct.encode({ v: 2n ** 60n }), struct.encode({ v: 2 ** 60 }))
 })
+
+t.test('produce refuses a time in another unit than that of its field', async (t) => {
+  const schema = JSON.stringify({ type: 'long', logicalType: 'timestamp-millis' })
+  await client.register('times-value', { schemaType: 'AVRO', schema })
+  await cluster.admin.createTopics({ name: 'times', partitions: 1 })
+  const input = '1767225600000\n1767225600\n'
+  t.match(await run(input, 'produce', 'times', ...at, '--schema', 'times-value'), {
+    code: 2,
+    stderr: /line 2: .*looks like seconds/,
+  })
+})

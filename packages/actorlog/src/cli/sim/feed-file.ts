@@ -1,10 +1,8 @@
 // The values in the file of a feed: one on each line, or JSON that is spread over lines.
 
+import { jsonItems, jsonValues } from '../../library/input/json-parts.ts'
 import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
-
-/** A string, a bracket or comma, or the text of a number or word. */
-const JSON_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{},]|[^\s[\]{},"]+|"/g
 
 /** `text` has `\n` as its line end; `path` is for messages. */
 export function feedValues(text: string, path: string, warn: Warn): readonly string[] {
@@ -28,22 +26,9 @@ export function feedValues(text: string, path: string, warn: Warn): readonly str
 /** The objects of a formatted file, or the items of its one list. They are cut from the text, to keep their digits. */
 function spreadValues(text: string): readonly string[] | undefined {
   if (!/^\s*[[{]/.test(text)) return undefined
-  const tokens = [...(text.match(JSON_TOKEN) ?? [])]
-  const isList = tokens[0] === '[' && tokens.at(-1) === ']'
-  const values: string[] = []
-  let [value, depth] = ['', 0]
-  for (const token of isList ? tokens.slice(1, -1) : tokens) {
-    if (depth === 0 && token === ',') continue
-    value += token
-    depth += Number(token === '{' || token === '[') - Number(token === '}' || token === ']')
-    if (depth > 0) continue
-    values.push(value)
-    value = ''
-  }
+  const values = /^\[.*\]$/s.test(text.trim()) ? jsonItems(text) : jsonValues(text)
   const isWhole =
-    value === '' &&
-    values.length > 0 &&
-    values.every((each) => /^(\[|\{\s*")/.test(each) && isJson(each))
+    values.length > 0 && values.every((each) => /^(\[|\{\s*")/.test(each) && isJson(each))
   return isWhole ? values : undefined
 }
 

@@ -26,7 +26,7 @@ export function feedsOfOption(
     if (topics.has(topic))
       throw usageError(`--feed names ${topic} twice; put its values into one file`)
     topics.add(topic)
-    const values = feedValues(readText(path, warn), path, warn)
+    const values = feedValues(readText(path), path, warn)
     const hasOwnIds = values.some((value) => /\{\{\s*(n|key|uuid)\s*\}\}/.test(value))
     const unique = hasOwnIds ? undefined : idField(topic, values)
     return {

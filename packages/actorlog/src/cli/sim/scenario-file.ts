@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url'
 import { readScenario, type Scenario, type ScenarioWorkload } from '@actorlog/chaos/scenario'
 import { withoutJsonComments } from '../../library/input/json-comments.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
-import { warnOfPasted, withMaskedPlaceholders } from '../../library/input/yaml-as-meant.ts'
+import { refusePasted, withMaskedPlaceholders } from '../../library/input/yaml-as-meant.ts'
 import type { Subject } from '../../library/sim/subject.ts'
 import type { Warn } from '../../library/warn.ts'
 import { CommandError } from '../command-error.ts'
@@ -17,8 +17,8 @@ import { scenarioFiller } from './scenario-variables.ts'
 /** The subject defined in a file. */
 export async function readSubject(path: string, warn: Warn): Promise<Subject> {
   if (!/\.[cm]?[jt]s$/.test(path)) {
-    const text = withMaskedPlaceholders(withoutJsonComments(readText(path, warn)))
-    warnOfPasted(path, text, warn)
+    const text = withMaskedPlaceholders(withoutJsonComments(readText(path)))
+    refusePasted(path, text)
     const fill = scenarioFiller(path, process.env, warn)
     const scenario = readScenario(text, (message) => warn(`${path}: ${message}`), fill)
     return withFeedValues(withModules(scenario, path), path, warn)
@@ -56,16 +56,16 @@ function withFeedValues(scenario: Scenario, path: string, warn: Warn): Scenario 
     const own = resolve(dirname(path), file)
     return {
       ...workload,
-      params: { ...params, values: feedValues(readText(own, warn), own, warn) },
+      params: { ...params, values: feedValues(readText(own), own, warn) },
     }
   })
   return { ...scenario, workloads }
 }
 
 /** The text of a scenario or a repro file. */
-export function readText(path: string, warn: Warn): string {
+export function readText(path: string): string {
   expectFile(path)
-  return readTextFile(path, warn)
+  return readTextFile(path)
 }
 
 function expectFile(path: string): void {

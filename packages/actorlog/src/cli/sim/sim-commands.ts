@@ -56,7 +56,7 @@ export async function simulate(io: Io, flags: SimFlags): Promise<number> {
 
 /** Runs the plan of a repro again, unchanged. */
 export async function replay(io: Io, flags: SimFlags, path: string): Promise<number> {
-  const repro = understood(path, () => parseRepro(readText(path, warner(io, flags))))
+  const repro = understood(path, () => parseRepro(readText(path)))
   const found = await told(io, { ...flags, shrinks: false }, 1, [repro.plan], {
     repro,
     name: repro.plan.name,

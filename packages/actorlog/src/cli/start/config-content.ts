@@ -27,7 +27,7 @@ export async function contentOf(
   warn: Warn,
   onlyKey?: string,
 ): Promise<unknown> {
-  const source = pipedTexts.get(path) ?? readTextFile(path, warn)
+  const source = pipedTexts.get(path) ?? readTextFile(path)
   if (!statSync(path).isFile()) pipedTexts.set(path, source)
   if (isModule(path)) {
     const module = await import(pathToFileURL(path).href).catch((error: unknown) => {
@@ -41,15 +41,17 @@ export async function contentOf(
       )
     for (const [at, user] of [module.default?.users].flat().entries())
       if (namesVariable(String(user?.password)))
-        warn(`${path}: users.${at}.password is taken as text; in a module, use process.env`)
+        throw usageError(
+          `${path}: users.${at}.password looks like a variable, but a module has none; use process.env`,
+        )
     return module.default
   }
   // JSON is YAML too, and this parser tells the line without quoting it.
   const { LineCounter, parseDocument, visit } = await import('yaml')
-  const { fillValues, joinLists, warnOfPasted, withMaskedPlaceholders } = await import(
+  const { fillValues, joinLists, refusePasted, withMaskedPlaceholders } = await import(
     '../../library/input/yaml-as-meant.ts'
   )
-  warnOfPasted(path, source, warn)
+  refusePasted(path, source)
   const lineCounter = new LineCounter()
   const lineAt = (offset: number): string => `line ${lineCounter.linePos(offset).line}`
   const document = parseDocument(withMaskedPlaceholders(withoutJsonComments(source)), {

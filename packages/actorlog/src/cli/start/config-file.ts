@@ -237,7 +237,7 @@ export async function readConfigFile(
   const provided =
     schemas.length === 0
       ? undefined
-      : (await import('../../library/schemas/provide.ts')).readProvidedSchemas(path, schemas, warn)
+      : (await import('../../library/schemas/provide.ts')).readProvidedSchemas(path, schemas)
   const texts = Object.entries({
     brokers,
     controllers,

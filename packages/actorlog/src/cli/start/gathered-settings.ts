@@ -102,7 +102,7 @@ export function gatherSettings(
     ...named.map(({ name, value }) => [name, value] as const),
     ...set,
   ])
-  const providers = new ConfigProviders(given, io.env, warn, flags.container?.hostPath)
+  const providers = new ConfigProviders(given, io.env, flags.container?.hostPath)
   const block = new Block(
     new Map([...(file?.variables ?? []), ...env]),
     providers,

@@ -48,7 +48,7 @@ export function readServerProperties(
   const settings = new Map<string, string>()
   const variables = new Map<string, string>()
   // As lines of a shell script, or of a Compose file's list.
-  const lines = readTextFile(path, warn).replace(/^[ \t]*(?:export|-)[ \t]+(?=KAFKA_)/gm, '')
+  const lines = readTextFile(path).replace(/^[ \t]*(?:export|-)[ \t]+(?=KAFKA_)/gm, '')
   for (const [written, writtenValue] of propertyEntries(lines)) {
     // Also removes a no-break space, and the byte order mark of an appended file.
     const trimmed = written.trim()

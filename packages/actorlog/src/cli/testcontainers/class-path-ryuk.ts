@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseProperties } from '@actorlog/config'
-import { readTextFile } from '../../library/input/text-file.ts'
+import { readBounded } from '../../library/input/text-file.ts'
 import type { Warn } from '../../library/warn.ts'
 
 const BUILD_FILES = [
@@ -25,8 +25,8 @@ export async function ryukImagesOfProject(folder: string, warn: Warn): Promise<s
   const paths = globSync(PATTERNS, { cwd: folder, absolute: true, ignore: ['**/node_modules/**'] })
   return paths.sort().flatMap((path) => {
     try {
-      // Java reads the file as Latin-1, so a comment in that encoding is no reason for a warning.
-      return parseProperties(readTextFile(path, () => {})).get('ryuk.container.image') ?? []
+      // Java reads the file as Latin-1.
+      return parseProperties(readBounded(path).toString('latin1')).get('ryuk.container.image') ?? []
     } catch (error) {
       warn(`${path} was not searched for an image of Ryuk: ${error}`)
       return []

@@ -87,7 +87,7 @@ export function checkedImages(words: readonly string[]): ReturnType<typeof decla
 
 function libraryProperties(warn: Warn): ReadonlyMap<string, string> {
   const file = join(homedir(), '.testcontainers.properties')
-  const properties = parseProperties(existsSync(file) ? readTextFile(file, warn) : '')
+  const properties = parseProperties(existsSync(file) ? readTextFile(file) : '')
   // Testcontainers Desktop writes `tc.host`, which no variable overrides.
   if (properties.get('tc.host'))
     warn(

@@ -246,7 +246,7 @@ export function withProviders<T>(
     ([name, it]) => [name, settingText(name, it)] as const,
   )
   try {
-    return use(new ConfigProviders(texts, env, (it) => warnOfSettings([it])), texts)
+    return use(new ConfigProviders(texts, env), texts)
   } catch (cause) {
     if (!(cause instanceof ExplainedError)) throw cause
     throw new ActorlogError('INVALID_CONFIG', cause.message, { errno: invalidConfig, cause })

@@ -4,7 +4,6 @@
 import { isAbsolute, relative } from 'node:path'
 import { parseProperties } from '@actorlog/config'
 import { ExplainedError, usageError } from '../explained-error.ts'
-import type { Warn } from '../warn.ts'
 import type { HostPath } from './host-path.ts'
 import { readTextFile } from './text-file.ts'
 
@@ -32,19 +31,16 @@ export function hasPlaceholder(text: string): boolean {
 export class ConfigProviders {
   readonly #settings: ReadonlyMap<string, string>
   readonly #env: Readonly<NodeJS.ProcessEnv>
-  readonly #warn: Warn
   readonly #hostPath: HostPath
 
   constructor(
     settings: Iterable<readonly [string, string]>,
     env: Readonly<NodeJS.ProcessEnv>,
-    warn: Warn,
     hostPath: HostPath = (path) => path,
   ) {
     this.#hostPath = hostPath
     this.#settings = new Map(settings)
     this.#env = env
-    this.#warn = warn
   }
 
   /** The value of a setting with its placeholders filled in. An error begins with `where`. */
@@ -119,14 +115,14 @@ export class ConfigProviders {
   }
 
   #property(path: string, key: string): string {
-    const value = parseProperties(readTextFile(this.#hostPath(path), this.#warn)).get(key)
+    const value = parseProperties(readTextFile(this.#hostPath(path))).get(key)
     if (value === undefined) throw usageError(`${path} has no ${key}`)
     return value
   }
 
   #content(folder: string, name: string): string {
     if (/[\\/]/.test(name)) throw usageError(`${name} is not the name of a file in ${folder}`)
-    return readTextFile(this.#hostPath(`${folder}/${name}`), this.#warn).replace(/\n+$/, '')
+    return readTextFile(this.#hostPath(`${folder}/${name}`)).replace(/\n+$/, '')
   }
 }
 

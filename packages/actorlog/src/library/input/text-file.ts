@@ -4,28 +4,23 @@ import { isUtf8 } from 'node:buffer'
 import { closeSync, openSync, readSync } from 'node:fs'
 import { ExplainedError, usageError } from '../explained-error.ts'
 import { systemReason } from '../text/system-error.ts'
-import type { Warn } from '../warn.ts'
 import { wholeAsUtf8 } from './encoding.ts'
 
 /** Enough for a plan that moves 100,000 partitions. */
 const FILE_MIB_MAX = 16
 const CHUNK_BYTES = 64 * 1024
 
-/**
- * The text of a file, with `\n` as its only line end. What is neither UTF-8 nor UTF-16 is read as ISO 8859-1, as Java
- * reads properties, with a warning.
- */
-export function readTextFile(path: string, warn: Warn): string {
-  return textOf(readBounded(path), path, warn)
+/** The text of a file, with `\n` as its only line end. */
+export function readTextFile(path: string): string {
+  return textOf(readBounded(path), path)
 }
 
 /** The same, where `-` stands for `stdin`. Windows has no `/dev/stdin`, and Linux cannot open it if it is a socket. */
 export async function readTextOrStdin(
   path: string,
   stdin: AsyncIterable<Uint8Array | string>,
-  warn: Warn,
 ): Promise<string> {
-  if (path !== '-') return readTextFile(path, warn)
+  if (path !== '-') return readTextFile(path)
   const chunks: Buffer[] = []
   let total = 0
   for await (const chunk of stdin) {
@@ -33,23 +28,23 @@ export async function readTextOrStdin(
     total += chunk.length
     if (total > FILE_MIB_MAX * 1024 * 1024) throw tooLarge('the input')
   }
-  return textOf(Buffer.concat(chunks), 'the input', warn)
+  return textOf(Buffer.concat(chunks), 'the input')
 }
 
-function textOf(content: Buffer, path: string, warn: Warn): string {
+function textOf(content: Buffer, path: string): string {
   const bytes = wholeAsUtf8(content, path)
-  if (bytes.includes(0)) throw usageError(`${path} is not a text file: it contains a zero byte`)
-  const isValid = isUtf8(bytes)
-  const text = bytes.toString(isValid ? 'utf8' : 'latin1').replace(/\r\n?/g, '\n')
-  if (!isValid) {
-    const line = text.split('\n').findIndex((each) => !isUtf8(Buffer.from(each, 'latin1'))) + 1
-    warn(`${path}: line ${line} is not UTF-8; the file is read as ISO 8859-1`)
-  }
-  return text
+  if (bytes.includes(0))
+    throw usageError(
+      `${path} is not a text file: it contains a zero byte; if it is UTF-16 without a byte order mark, save it as UTF-8`,
+    )
+  if (isUtf8(bytes)) return bytes.toString().replace(/\r\n?/g, '\n')
+  const lines = bytes.toString('latin1').split(/\r\n?|\n/)
+  const number = lines.findIndex((line) => !isUtf8(Buffer.from(line, 'latin1'))) + 1
+  throw usageError(`${path}: line ${number} is not UTF-8; save the file as UTF-8`)
 }
 
 /** Reads in chunks, since a pipe or a device has no size to check beforehand. */
-function readBounded(path: string): Buffer {
+export function readBounded(path: string): Buffer {
   let descriptor: number | undefined
   try {
     descriptor = openSync(path, 'r')

@@ -3,7 +3,7 @@
 
 import { NEWEST_BROKER_KEYS, NEWEST_TOPIC_KEYS } from '@actorlog/config'
 import { type Document, isPair, isScalar, type Pair, type Scalar, visit } from 'yaml'
-import type { Warn } from '../warn.ts'
+import { usageError } from '../explained-error.ts'
 
 const PLACEHOLDER = /\$\{\w+(?:[:?+-](?:[^{}\n"']|\{[^{}\n"']{0,200}\}){0,1000})?\}/g
 const PASTED = [
@@ -19,11 +19,12 @@ export function withMaskedPlaceholders(text: string): string {
   return text.replace(PLACEHOLDER, (it) => translated(it, SIGNS, MASKS))
 }
 
-/** Names what comes with text from a web page or a chat. The parser's own error would not. */
-export function warnOfPasted(path: string, text: string, warn: Warn): void {
+/** Refuses what comes with text from a web page or a chat. The parser's own error would not name it. */
+export function refusePasted(path: string, text: string): void {
   for (const [pattern, what] of PASTED) {
     const at = text.search(pattern)
-    if (at >= 0) warn(`${path}: line ${text.slice(0, at).split('\n').length} has ${what}`)
+    if (at >= 0)
+      throw usageError(`${path}: line ${text.slice(0, at).split('\n').length} has ${what}`)
   }
 }
 

@@ -81,8 +81,7 @@ function keysUrlOf(written: string, error: Failure): string {
   if (/^https?:/i.test(written) && URL.canParse(written)) return written
   try {
     const path = /^file:/i.test(written) ? fileURLToPath(written) : resolve(written)
-    if (Array.isArray(JSON.parse(readTextFile(path, () => {})).keys))
-      return pathToFileURL(path).href
+    if (Array.isArray(JSON.parse(readTextFile(path)).keys)) return pathToFileURL(path).href
   } catch {
     // Reported below, without the parser's quotation of the file.
   }

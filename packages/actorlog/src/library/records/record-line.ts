@@ -13,6 +13,7 @@ import {
 import type { Encoders } from '@actorlog/schema-registry/record-encoder'
 import { nanoid } from 'nanoid'
 import { usageError } from '../explained-error.ts'
+import { jsonItems, jsonMember } from '../input/json-parts.ts'
 import { jsonLine } from '../text/json.ts'
 import { printableJson } from '../text/printable.ts'
 import type { Warn } from '../warn.ts'
@@ -126,7 +127,6 @@ const KNOWN_FIELDS = new Set([
   ...['keySchema', 'valueSchema', 'keyError', 'valueError'],
 ])
 const FIELDS_SHOWN_MAX = 5
-const BYTES_FORMS = 'a string, null or {"base64":"…"}'
 
 /** Parses the bytes of one line; undefined if it is blank. */
 export function parseRecordBytes(
@@ -147,7 +147,7 @@ export function parseRecordBytes(
   const fields = parsedObject(line, fault)
   const hasWideEscape = /\\u(?!00[0-7])/.test(line.replaceAll('\\\\', ''))
   if (!('payload' in fields && 'tstype' in fields) || hasWideEscape || encoders) throw fault()
-  return recordOf(fields, { encoding: 'latin1', fault: faultAt(number), warn })
+  return recordOf(fields, { line, encoding: 'latin1', fault: faultAt(number), warn })
 }
 
 /** Parses one line. */
@@ -160,20 +160,22 @@ export function parseRecordLine(
   const fault = faultAt(number)
   const fields = parsedObject(line, fault)
   const exact = encoders ? atLine(number, () => Object(parseJsonValue(line))) : fields
-  return atLine(number, () => recordOf(exact, { encoding: 'utf8', fault, warn, encoders }))
+  return atLine(number, () => recordOf(exact, { line, encoding: 'utf8', fault, warn, encoders }))
 }
 
 /** The input of `--resend --ndjson`. A key or value that it leaves out is undefined. */
 export function parseRecordChanges(
   line: string,
 ): Pick<RecordToSend, 'headers'> & { readonly [Name in Part]?: Uint8Array | null | undefined } {
-  const parsing: Parsing = { encoding: 'utf8', fault: faultAt(1), warn: undefined }
+  const parsing: Parsing = { line, encoding: 'utf8', fault: faultAt(1), warn: undefined }
   const { key, value, headers, ...others } = parsedObject(line, parsing.fault)
   if (Object.keys(others).length > 0)
     throw parsing.fault('with --resend, a line has only "key", "value" and "headers"')
+  const bytes = (part: Part, given: unknown): Uint8Array | null | undefined =>
+    given === undefined ? undefined : bytesOf(given, () => jsonMember(line, part), part, parsing)
   return {
-    key: key === undefined ? undefined : bytesOf(key, 'key', parsing),
-    value: value === undefined ? undefined : bytesOf(value, 'value', parsing),
+    key: bytes('key', key),
+    value: bytes('value', value),
     headers: parsedHeaders(headers, parsing),
   }
 }
@@ -189,6 +191,7 @@ export function atLine<T>(number: number, encode: () => T): T {
 }
 
 interface Parsing {
+  readonly line: string
   readonly encoding: 'utf8' | 'latin1'
   readonly fault: Fault
   readonly warn: Warn | undefined
@@ -208,7 +211,12 @@ function recordOf(fields: Record<string, unknown>, parsing: Parsing): LineRecord
       )
     // What could not be decoded has its bytes, and a null without a schema is no value.
     const isBytes = `${part}Error` in fields || (given === null && schema === undefined)
-    if (encoder === undefined || isBytes) return bytesOf(given, name, parsing)
+    if (encoder === undefined && typeof given === 'number' && 'offset' in fields)
+      throw fault(
+        `the ${part} is a number, which does not tell the bytes that were read: consume without --${part}-format, or write a string`,
+      )
+    if (encoder === undefined || isBytes)
+      return bytesOf(given, () => jsonMember(parsing.line, name), name, parsing)
     outdated.add(SCHEMA_ID_HEADERS[part])
     return encoder.encode(given, textIn(Object(schema), 'message', fault))
   }
@@ -222,33 +230,43 @@ function recordOf(fields: Record<string, unknown>, parsing: Parsing): LineRecord
     partition,
     topic: textIn(fields, 'topic', fault),
   }
-  checkFields(fields, parsing)
+  checkFields(fields, fault)
   return record
 }
 
-/** A null value deletes its key from a compacted topic, so it must not come from a misunderstanding. */
-function checkFields(fields: Record<string, unknown>, { fault, warn }: Parsing): void {
-  const foreign = Object.keys(fields).filter((name) => !KNOWN_FIELDS.has(name))
-  const shown = foreign.slice(0, FIELDS_SHOWN_MAX).map((name) => JSON.stringify(name.slice(0, 40)))
+/** Nothing of a line is dropped, and only an explicit null deletes a key from a compacted topic. */
+function checkFields(fields: Record<string, unknown>, fault: Fault): void {
+  const foreign = Object.keys(fields)
+    .filter((name) => !KNOWN_FIELDS.has(name))
+    .slice(0, FIELDS_SHOWN_MAX)
+    .map((name) => JSON.stringify(name.slice(0, 40)))
+    .join(', ')
+  const asValues = 'actorlog produce TOPIC    without --ndjson, each line is a value'
   if ('value' in fields && 'payload' in fields) throw fault('both "value" and "payload" are given')
-  if ('value' in fields || 'payload' in fields) {
-    if (foreign.length > 0)
-      warn?.('fields other than those of a record are not stored: see consume --json')
-  } else if (foreign.length === 0 && 'key' in fields) {
-    warn?.('a line with a key and no "value" is sent as a tombstone')
-  } else {
-    throw fault(
-      `no "value"${foreign.length === 0 ? '' : `, but ${shown.join(', ')}`}`,
-      'actorlog produce TOPIC    without --ndjson, each line is a value',
-    )
+  if (!('value' in fields || 'payload' in fields)) {
+    const cause = foreign === '' ? '; for a tombstone, write "value":null' : `, but ${foreign}`
+    throw fault(`no "value"${cause}`, asValues)
   }
+  if (foreign !== '')
+    throw fault(
+      `a record has no field ${foreign}; it has key, value, headers, timestamp, partition and topic`,
+      asValues,
+    )
 }
 
-function bytesOf(given: unknown, name: string, { encoding, fault }: Parsing): Uint8Array | null {
+/** A string, null and `{"base64":"…"}` stand for bytes. Other JSON is stored as its text, which `written` gives. */
+function bytesOf(
+  given: unknown,
+  written: () => string,
+  name: string,
+  { encoding, fault }: Parsing,
+): Uint8Array | null {
   const bytes = fromJson(given ?? null, encoding)
   if (bytes !== undefined) return bytes
   if (typeof given === 'string') throw fault(`${name} contains half a surrogate pair`)
-  throw fault(`${name} must be ${BYTES_FORMS}`)
+  if (Object.keys(Object(given)).join() === 'base64')
+    throw fault(`${name} has a "base64" that is not Base64`)
+  return Buffer.from(written(), encoding)
 }
 
 function faultAt(number: number): Fault {
@@ -273,29 +291,40 @@ function parsedObject(line: string, fault: Fault): Record<string, unknown> {
   )
 }
 
-/** Ours are `[{"key":…,"value":…}]`, kcat's are `[name, value, name, value]`. */
+/** Ours are `[{"key":…,"value":…}]`, kcat's are `[name, value, name, value]`, and kafkactl's are `{name: value}`. */
 function parsedHeaders(given: unknown, parsing: Parsing): RecordToSend['headers'] {
   const { fault, encoding } = parsing
   if (given === undefined || given === null) return []
-  if (!Array.isArray(given)) throw fault('headers must be a list of {"key":…,"value":…}')
+  let items: string[] | undefined
+  const written = (): string[] => (items ??= jsonItems(jsonMember(parsing.line, 'headers')))
   const malformed = (): Error =>
     fault('a header must be {"key":…,"value":…}, or a name and a value')
-  const header = (name: unknown, value: unknown): readonly [string, Uint8Array | null] => {
+  const header = (name: unknown, value: unknown, text: () => string): Header => {
     if (typeof name !== 'string') throw malformed()
     const nameBytes = fromJson(name, encoding)
     if (!nameBytes || !isUtf8(nameBytes)) throw fault('the name of a header is not UTF-8')
-    return [Buffer.from(nameBytes).toString(), bytesOf(value, `header ${name}`, parsing)]
+    return [Buffer.from(nameBytes).toString(), bytesOf(value, text, `header ${name}`, parsing)]
   }
-  if (typeof given[0] === 'string') {
-    if (given.length % 2 === 1) throw malformed()
-    return given.flatMap((name, at) => (at % 2 === 0 ? [header(name, given[at + 1])] : []))
+  const pairs = (list: readonly unknown[]): Header[] => {
+    if (list.length % 2 === 1) throw malformed()
+    return list.flatMap((name, at) =>
+      at % 2 === 0 ? [header(name, list[at + 1], () => written()[at + 1] ?? '')] : [],
+    )
   }
-  return given.map((each: { key?: unknown; value?: unknown } | null) => {
+  // The parsed object has lost the order of numeric names, and names that are given twice.
+  if (Object.getPrototypeOf(given) === Object.prototype)
+    return pairs(written().map((it) => JSON.parse(it)))
+  if (!Array.isArray(given))
+    throw fault('headers must be an object, or a list of {"key":…,"value":…}')
+  if (typeof given[0] === 'string') return pairs(given)
+  return given.map((each: { key?: unknown; value?: unknown } | null, at) => {
     const { key, value, ...foreign } = each ?? {}
     if (value === undefined && Object.keys(foreign).length > 0) throw malformed()
-    return header(key, value)
+    return header(key, value, () => jsonMember(written()[at] ?? '', 'value'))
   })
 }
+
+type Header = RecordToSend['headers'][number]
 
 /** Null and -1 mean none, as in Kafka. Digits in a string count, since that is how JSON carries large numbers. */
 function wholeIn(fields: Record<string, unknown>, name: string, fault: Fault): number | undefined {

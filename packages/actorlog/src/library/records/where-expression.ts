@@ -48,7 +48,7 @@ export function compileWhere(typed: string, warn: Warn): Evaluate {
   const asWritten = compiled(expression)
   if (asWritten instanceof Error)
     throw usageError(`--where is not a JavaScript expression: ${asWritten}`, WHERE_EXAMPLE)
-  warnOfTimes(expression, warn)
+  checkTimes(expression, warn)
   const literals = new Set<string>()
   const quoted = new Set<string>()
   const source = expression.replace(LONG_LITERAL, (whole, digits: string, at: number) => {
@@ -87,19 +87,24 @@ export function compileWhere(typed: string, warn: Warn): Evaluate {
 }
 
 /** JavaScript compares a Date with a text, or with a number in another unit, without an error. */
-function warnOfTimes(expression: string, warn: Warn): void {
+function checkTimes(expression: string, warn: Warn): void {
   for (const { 1: left = '', 2: operator = '', 3: right = '', index } of expression.matchAll(
     COMPARISON,
   )) {
     const [time, literal] = /^\+?t/.test(left) ? [left, right] : [right, left]
     if (!/^\+?t/.test(time) || /^\+?t/.test(literal) || !isCodeAt(expression, index)) continue
     const number = Number(literal.replace(/["'_]/g, ''))
-    const fault = Number.isNaN(number)
-      ? `timestamp is a Date, which cannot be compared with the text ${literal}`
-      : wrongTimeUnit(`${Math.trunc(number)}`)
+    if (Number.isNaN(number))
+      throw usageError(
+        `--where: timestamp is a Date, which cannot be compared with the text ${literal}; write ${TIME_EXAMPLE}`,
+      )
+    if (time === 'timestamp' && /^[=!]/.test(operator))
+      throw usageError(
+        '--where: timestamp is a Date, which equals no number; write timestamp.getTime()',
+      )
+    // Not refused, because stored records can have such timestamps.
+    const fault = wrongTimeUnit(`${Math.trunc(number)}`)
     if (fault !== undefined) warn(`--where: ${fault}; write ${TIME_EXAMPLE}`)
-    else if (time === 'timestamp' && /^[=!]/.test(operator))
-      warn('--where: timestamp is a Date, which equals no number; write timestamp.getTime()')
   }
 }
 

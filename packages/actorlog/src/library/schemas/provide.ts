@@ -6,7 +6,6 @@ import type { CompatibilityLevel } from '@actorlog/record-schemas'
 import { type RegistryConnection, SchemaRegistryClient } from '@actorlog/schema-registry/client'
 import { ExplainedError, usageError } from '../explained-error.ts'
 import { readTextFile } from '../input/text-file.ts'
-import type { Warn } from '../warn.ts'
 import { compatibilityOf, type GivenSchema, schemaIn, withVersions } from './schema-file.ts'
 
 /** A schema that a subject must have. */
@@ -24,7 +23,6 @@ interface Entry extends Pick<ProvidedSchema, 'subject' | 'file' | 'references'> 
 export function readProvidedSchemas(
   configFile: string,
   entries: readonly Entry[],
-  warn: Warn,
 ): ProvidedSchema[] {
   return entries.map(({ subject, references, ...entry }, at) => {
     const file = resolve(dirname(configFile), entry.file)
@@ -32,7 +30,7 @@ export function readProvidedSchemas(
       return {
         subject,
         file,
-        ...schemaIn(file, readTextFile(file, warn), entry.type, references, warn),
+        ...schemaIn(file, readTextFile(file), entry.type, references),
         compatibility: compatibilityOf(entry.compatibility),
       }
     } catch (error) {

@@ -5,7 +5,7 @@ import { schemaIn } from './schema-file.ts'
 
 const AVRO = '{"type":"record","name":"Order","fields":[]}'
 const read = (document: object, type?: string) =>
-  schemaIn('saved.json', JSON.stringify(document), type, [], t.fail)
+  schemaIn('saved.json', JSON.stringify(document), type, [])
 
 t.test('what a registry or `schema get --json` has printed gives the schema inside', async (t) => {
   const references = [{ name: 'a.proto', subject: 'a', version: 2 }]
@@ -23,4 +23,11 @@ t.test('other JSON is refused, unless its type is named', async (t) => {
   t.equal(read({ id: 7 }, 'json').schemaType, 'JSON')
   for (const schema of [{}, { title: 'Any' }, { type: 'object', schema: 'own', 'x-own': 1 }])
     t.match(read(schema), { schemaType: 'JSON', schema: JSON.stringify(schema) })
+})
+
+t.test('the rules of a saved schema are not dropped', async (t) => {
+  const ruleSet = { domainRules: [{ name: 'encrypt' }] }
+  const text = (more: object) => JSON.stringify({ schema: '"int"', ...more })
+  t.throws(() => schemaIn('saved.json', text({ ruleSet }), undefined, []), /has "ruleSet"/)
+  t.equal(schemaIn('saved.json', text({ metadata: {} }), undefined, []).schema, '"int"')
 })

@@ -14,7 +14,6 @@ import type { NewSchema, SchemaRegistryClient } from '@actorlog/schema-registry/
 import * as v from 'valibot'
 import { usageError } from '../explained-error.ts'
 import { withoutJsonComments } from '../input/json-comments.ts'
-import type { Warn } from '../warn.ts'
 
 const BY_EXTENSION: Partial<Record<string, SchemaType>> = { '.avsc': 'AVRO', '.proto': 'PROTOBUF' }
 
@@ -46,7 +45,6 @@ export function schemaIn(
   text: string,
   named: string | undefined,
   references: GivenSchema['references'],
-  warn: Warn,
 ): GivenSchema {
   const fields = jsonFields(text)
   const isEnvelope = 'schema' in fields && !Object.keys(fields).some((it) => KEYWORD.test(it))
@@ -62,7 +60,10 @@ export function schemaIn(
   if (named !== undefined && type !== oneOf(SCHEMA_TYPES, named, 'the type'))
     throw usageError(`${path} holds a schema of the type ${type}, not ${named}`)
   for (const name of ['metadata', 'ruleSet'])
-    if (Reflect.get(fields, name)) warn(`${path}: its "${name}" is left out`)
+    if (Object.keys(Reflect.get(fields, name) ?? {}).length > 0)
+      throw usageError(
+        `${path} has "${name}", which would be left out: remove it, or send the document to the registry's REST API`,
+      )
   const kept = saved.filter(({ name }) => !references.some((it) => it.name === name))
   return { schemaType: type, schema, references: [...kept, ...references] }
 }

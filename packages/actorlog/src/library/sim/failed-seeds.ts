@@ -14,7 +14,7 @@ export function failedSeeds(folder: string, subject: Subject): readonly string[]
     'swarm' in subject ? name.startsWith('seed ') : name === (subject.name ?? 'scenario')
   return namesIn(folder).flatMap((name) => {
     try {
-      const { plan } = parseRepro(readTextFile(join(folder, name), () => {}))
+      const { plan } = parseRepro(readTextFile(join(folder, name)))
       return isOurs(plan.name) ? [plan.seed] : []
     } catch {
       return [] // From another version, or not a repro file.

@@ -49,7 +49,7 @@ export function applyBitnamiTls(block: Block): void {
   }
   const isOwn = keyStore !== undefined && !block.hasListenerSetting(/^ssl\.keystore\.(loc|key)/)
   if (isOwn && isPem) {
-    const read = (path: string): string => readTextFile(block.hostPath(path), block.warn)
+    const read = (path: string): string => readTextFile(block.hostPath(path))
     derive('ssl.keystore.certificate.chain', undefined, read(keyStore))
     derive('ssl.keystore.key', undefined, read(keyStore.replace(/pem$/, 'key')))
   } else if (isOwn) derive('ssl.keystore.location', undefined, keyStore)
@@ -158,7 +158,7 @@ function given(block: Block, name: string): Given | undefined {
   const file = block.variable(`${name}_FILE`)
   if (file === undefined) return block.variable(name)
   block.skip(name, 'the content of a file counts instead')
-  const content = block.read(file.name, () => readTextFile(block.hostPath(file.value), block.warn))
+  const content = block.read(file.name, () => readTextFile(block.hostPath(file.value)))
   return { name: file.name, value: content.trim() }
 }
 

@@ -69,7 +69,7 @@ export function plainJaas(users: readonly Pick<StaticUser, 'name' | 'password'>[
 }
 
 function sectionsIn(path: string, block: Block): Map<string, JaasEntry[]> {
-  const sections = parseJaasFile(readTextFile(block.hostPath(path), block.warn))
+  const sections = parseJaasFile(readTextFile(block.hostPath(path)))
   if ('fault' in sections) throw usageError(`${path}: ${sections.fault}`)
   return sections
 }
