@@ -187,7 +187,7 @@ t.test('a pattern deletes _schemas only if it names it', async (t) => {
 })
 
 t.test('a record is sent again exactly, or with edits', async (t) => {
-  await Promise.all([create('sent', 3), create('copies')])
+  await Promise.all([create('sent', 3, { 'retention.ms': '-1' }), create('copies')])
   const [key, value] = [{ base64: '/wA=' }, { base64: 'gA0KAP8=' }]
   const headers = [
     { key: 'a', value: null },
