@@ -1,4 +1,5 @@
 // Describes cluster events to people: one line each, with the structured detail kept separate.
+import { plural } from '@actorlog/ports/wording'
 import type { ClusterEvent } from './cluster.ts'
 
 /** An event as it is printed. */
@@ -78,8 +79,7 @@ function adviceOn(reason: string): string | undefined {
 function recoveredText(event: ClusterEvent): string {
   const logs = event['recovered'] as readonly { report: { bytesCut: number } }[]
   const bytes = logs.reduce((sum, { report }) => sum + report.bytesCut, 0)
-  const some = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`
-  return `broker ${event['broker']} recovered ${some(logs.length, 'log')}, ${some(bytes, 'torn byte')} truncated`
+  return `broker ${event['broker']} recovered ${plural(logs.length, 'log')}, ${plural(bytes, 'torn byte')} truncated`
 }
 
 function faultText(event: ClusterEvent): string {

@@ -1,5 +1,7 @@
 // The protection that a data directory asks for, and that which a cluster enforces.
+
 import { ADMIN_LISTENER } from '@actorlog/access'
+import { plural } from '@actorlog/ports/wording'
 import type { ClusterOptions } from './cluster-options.ts'
 import type { ListenerAddresses } from './listeners.ts'
 
@@ -45,7 +47,7 @@ export function unenforcedWarnings(
   const warning = (type: string, what: string, text: (found: string) => string): string[] => {
     const count = countOf(statuses, type)
     if (count === 0) return []
-    return [text(`the data directory holds ${count} ${what}${count === 1 ? '' : 's'}`)]
+    return [text(`the data directory holds ${plural(count, what)}`)]
   }
   const unauthenticated = (found: string): string =>
     `CLIENTS ARE NOT AUTHENTICATED: ${found}, but no client is asked for a password`

@@ -40,8 +40,8 @@ async function stage(t: Test, definition: ProcessorDefinition = totals) {
   await run(client.admin.createTopics(['sales', 'prices'].map((name) => ({ name, partitions: 1 }))))
   const counts: number[] = []
   const warn = (message: string) => {
-    const [, count] = /(\d+) (?:more )?(?:late record|lookup)/.exec(message) ?? []
-    if (count !== undefined) counts.push(Number(count))
+    const [, count] = /([\d,]+) (?:more )?(?:late record|lookup)/.exec(message) ?? []
+    if (count !== undefined) counts.push(Number(count.replaceAll(',', '')))
   }
   const start = async () => {
     const network = new Network({ ...doors, warn })

@@ -7,9 +7,9 @@ import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import { gunzipSync, gzipSync } from 'node:zlib'
+import { matchesGlob } from '@actorlog/ports/glob'
 import t from 'tap'
 import { Cluster } from '../index.ts'
-import { matchesGlob } from '../library/records/record-filter.ts'
 import { runAttended } from './testing/command-in-process.ts'
 
 const home = t.testdir()

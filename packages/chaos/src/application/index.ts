@@ -71,7 +71,7 @@ export {
 export { FILE_STEP, policyOf, type RunStep } from './facts/policy.ts'
 export { whyKilledAtEnd } from './facts/progress.ts'
 export type { FoundStores, RunPlan, TrialProgress } from './facts/run-plan.ts'
-export { eventText, seconds } from './facts/story.ts'
+export { eventText } from './facts/story.ts'
 export type { TableReview, TablesLook } from './facts/tables.ts'
 export { idField } from './facts/unique-field.ts'
 export { type Judgement, judge } from './report/judge.ts'

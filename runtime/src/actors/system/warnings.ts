@@ -1,5 +1,6 @@
 // The process warnings that stand in for a listener of the system's events. Dropped tells and lost states may come by
 // the thousand, so those of one kind share a warning with their count.
+import { plural } from '@actorlog/ports/wording'
 import { describeError } from '../../errors.ts'
 import { labelOf } from '../api/address.ts'
 import type { ActorEvent } from '../api/events.ts'
@@ -39,19 +40,19 @@ export class Warnings {
     if (event.type === 'deadLetter' && event.reason === 'refused') {
       const first = `The first was '${event.message}': ${messageOf(event.error)}`
       this.#count('refused', event, 1, (count, actors) => {
-        return `${actors} refused ${counted(count, 'message')} that no asker waits for. ${first}`
+        return `${actors} refused ${plural(count, 'message')} that no asker waits for. ${first}`
       })
     } else if (event.type === 'deadLetter') {
       const { message, reason, outcome } = event
       const fate = outcome === 'unknown' ? 'may not have been handled' : 'dropped'
       this.#count(`${reason} ${outcome}`, event, 1, (count, actors) => {
         const verb = outcome === 'unknown' ? '' : count === 1 ? 'was ' : 'were '
-        return `${counted(count, 'tell')} to ${actors} ${verb}${fate}: ${WHY_DROPPED[reason]}. The first was '${message}'.`
+        return `${plural(count, 'tell')} to ${actors} ${verb}${fate}: ${WHY_DROPPED[reason]}. The first was '${message}'.`
       })
     } else if (event.type === 'actorFailed' && event.lostStates !== undefined) {
       this.#count('state', event, event.lostStates, (count, actors) => {
         const cause = `a handler threw, first '${event.handler}'`
-        return `${actors} lost ${counted(count, 'state')}: ${cause}. To refuse a message and keep the state, throw a RefusalError.`
+        return `${actors} lost ${plural(count, 'state')}: ${cause}. To refuse a message and keep the state, throw a RefusalError.`
       })
     }
   }
@@ -90,7 +91,7 @@ export class Warnings {
 function warningOf(event: ActorEvent): string | undefined {
   if (event.type === 'actorFailed' && !event.isAsk) {
     const { handler, error, lostStates } = event
-    const lost = lostStates === undefined ? '' : `\nThat has cost ${counted(lostStates, 'state')}.`
+    const lost = lostStates === undefined ? '' : `\nThat has cost ${plural(lostStates, 'state')}.`
     return `${labelOf(event)} failed in '${handler}': ${describeError(error)}${lost}`
   }
   if (event.type === 'deadLetter' && event.reason === 'commit-unknown')
@@ -107,24 +108,20 @@ function warningOf(event: ActorEvent): string | undefined {
   if (event.type === 'workerDied') {
     const { worker, reason, actors, unfinished } = event
     const lines = [`Worker ${worker} died and restarts: ${reason}`]
-    if (actors > 0) lines.push(`It had ${counted(actors, 'actor')}, whose state in memory is lost.`)
+    if (actors > 0) lines.push(`It had ${plural(actors, 'actor')}, whose state in memory is lost.`)
     if (unfinished > 0)
-      lines.push(`It had sent ${counted(unfinished, 'unfinished message')}, which may be lost.`)
+      lines.push(`It had sent ${plural(unfinished, 'unfinished message')}, which may be lost.`)
     return lines.join('\n')
   }
   if (event.type !== 'closeTimedOut') return undefined
   const names = listed('Cut short', event.actors) + listed('Services not closed', event.services)
   if (event.dropped === 0)
     return `Actors had not stopped at the timeout of close(), ${event.timeoutMs} ms. No message was dropped.${names}`
-  return `Actors were still busy at the timeout of close(), ${event.timeoutMs} ms. That has dropped ${counted(event.dropped, 'unfinished message')}. close({ timeout: Infinity }) waits for all messages.${names}`
+  return `Actors were still busy at the timeout of close(), ${event.timeoutMs} ms. That has dropped ${plural(event.dropped, 'unfinished message')}. close({ timeout: Infinity }) waits for all messages.${names}`
 }
 
 function listed(title: string, names: readonly string[] | undefined): string {
   if (names === undefined) return ''
   const more = names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : ''
   return `\n${title}: ${names.slice(0, NAMES_MAX).join(', ')}${more}.`
-}
-
-function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`
 }

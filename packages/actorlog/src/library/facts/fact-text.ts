@@ -1,4 +1,5 @@
 // One fact as a sentence.
+import { seconds } from '@actorlog/ports/wording'
 import { REFETCH_CAUSES, rangeText, removalText } from '../history/event-text.ts'
 import { count, plural, someOf } from '../text/plural.ts'
 import type { Fact, UnreadCause } from './fact.ts'
@@ -150,7 +151,7 @@ function schemaRefusalText(fact: Fact & { readonly kind: 'refused-schema-request
 }
 
 function joinText(fact: Fact & { readonly kind: 'unfinished-join' }, client: string): string {
-  const waited = `${client} was still waiting to join ${named('group', fact.group)} after ${(fact.waitedMs / 1000).toFixed(1)} s`
+  const waited = `${client} was still waiting to join ${named('group', fact.group)} after ${seconds(fact.waitedMs)}`
   if (fact.otherClient === undefined) return waited
   const state = fact.isOtherDisconnected
     ? 'had disconnected without leaving'

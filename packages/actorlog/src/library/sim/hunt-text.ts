@@ -1,6 +1,7 @@
 // Describes simulations in words: what was run, what held, what broke, and why.
 
 import { faultKind } from '@actorlog/chaos'
+import { seconds } from '@actorlog/ports/wording'
 import type { TimelineEntry } from '@actorlog/simulator'
 import { storyOf } from '@actorlog/simulator/search'
 import { count, plural } from '../text/plural.ts'
@@ -98,5 +99,5 @@ export function clock(atUs: number): string {
 function lasting(ms: number): string {
   if (ms >= MS_PER_HOUR) return `${(ms / MS_PER_HOUR).toFixed(1)} h`
   if (ms >= 10 * MS_PER_MINUTE) return `${(ms / MS_PER_MINUTE).toFixed(0)} min`
-  return `${(ms / 1000).toFixed(ms < 10_000 ? 1 : 0)} s`
+  return seconds(ms, ms < 10_000 ? 1 : 0)
 }

@@ -1,5 +1,6 @@
 // A column, such as a status, that breaks under faults the rule which the run without faults has shown.
 
+import { plural } from '@actorlog/ports/wording'
 import { differsByDuplicates } from '../facts/duplicate-events.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import {
@@ -9,7 +10,7 @@ import {
   interrupts,
   whyUnheld,
 } from '../facts/row-exposure.ts'
-import { commitStep, counted, firstOf, ITEMS_MAX, storyOf } from '../facts/story.ts'
+import { commitStep, firstOf, ITEMS_MAX, storyOf } from '../facts/story.ts'
 import { type CheckedColumn, oddText, type TableResults } from '../facts/tables.ts'
 import type { Addend } from '../facts/totals.ts'
 import { separating, whereText } from '../facts/where.ts'
@@ -35,7 +36,7 @@ export const columnDiffers: Check = {
       const why = whyUnsure(evidence, each, tables)
       if (why === undefined) return []
       const odd = each.rows.filter((it) => it.odd)
-      const reason = `${each.column} is ${oddText(odd)} for ${counted(odd.length, 'input')}, and ${each.expected} without faults; ${why}`
+      const reason = `${each.column} is ${oddText(odd)} for ${plural(odd.length, 'input')}, and ${each.expected} without faults; ${why}`
       return [
         { reason, ...(!tables?.isOverdue && { needs: 'time' as const }) },
         { reason: `  if it may differ, add: ${tables?.optionFor([each.column])}` },

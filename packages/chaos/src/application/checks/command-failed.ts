@@ -1,10 +1,11 @@
 // The findings of an `expect` command that fails. For the ids that it prints, they tell what happened to the records.
 
+import { plural } from '@actorlog/ports/wording'
 import type { SentRecord } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { endAfter, withHolds, within } from '../facts/exposure.ts'
 import { extrasOf, feedsOf } from '../facts/feed.ts'
-import { commitStep, counted, eventText, firstOf, storyOf } from '../facts/story.ts'
+import { commitStep, eventText, firstOf, storyOf } from '../facts/story.ts'
 import type { DroppedRecord } from '../tap/application-history.ts'
 import type { Step } from '../tap/events.ts'
 import { fieldOf } from '../tap/record-fields.ts'
@@ -178,7 +179,7 @@ export function explainCommand(
     return [
       {
         ...common,
-        summary: `${summary}, and ${kind === 'missing' ? 'misses' : 'has twice'} ${counted(own.size, 'record')} (${firstOf([...own])})`,
+        summary: `${summary}, and ${kind === 'missing' ? 'misses' : 'has twice'} ${plural(own.size, 'record')} (${firstOf([...own])})`,
         count: own.size,
         ...(first && { record: first.record }),
         story: first ? storyOf(first.steps, ending) : [],

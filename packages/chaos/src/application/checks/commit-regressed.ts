@@ -1,7 +1,8 @@
 // A commit that takes a group's offset back, although its consumer has not gone back.
 
+import { plural } from '@actorlog/ports/wording'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { commitStep, counted, storyOf } from '../facts/story.ts'
+import { commitStep, storyOf } from '../facts/story.ts'
 import { partitionName } from '../tap/events.ts'
 import { type Commit, isStored, type PartitionReads } from '../tap/reads.ts'
 import { type Check, earliestOfEach, type Found } from './finding.ts'
@@ -69,11 +70,11 @@ function explain(
   count: number,
   isHarmful: boolean,
 ): Found {
-  const repeated = counted(before.offset - commit.offset, 'record')
+  const repeated = plural(before.offset - commit.offset, 'record')
   return {
     severity: isHarmful ? 'violation' : 'note',
     blame: 'application',
-    summary: `${counted(count, 'commit')} of group ${commit.group} went back, first from offset ${before.offset} of ${partitionName(reads)} to ${commit.offset}`,
+    summary: `${plural(count, 'commit')} of group ${commit.group} went back, first from offset ${before.offset} of ${partitionName(reads)} to ${commit.offset}`,
     count: 0,
     story: storyOf(
       [commitStep(reads, before), commitStep(reads, commit)],

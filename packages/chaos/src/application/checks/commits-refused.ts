@@ -1,9 +1,10 @@
 // A consumer none of whose commits succeeds. Its output is complete, and each restart repeats all of it.
 
+import { plural } from '@actorlog/ports/wording'
 import { errorCodes, errorOf } from '@actorlog/protocol'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, within } from '../facts/exposure.ts'
-import { counted, firstOf, storyOf } from '../facts/story.ts'
+import { firstOf, storyOf } from '../facts/story.ts'
 import { type Check, type Doubt, earliestOfEach, type Found } from './finding.ts'
 import { commitRemedy } from './remedies.ts'
 import { refusalText, versionRemedy } from './version-refused.ts'
@@ -45,7 +46,7 @@ export function refusedForVersion({ history: { protocol } }: ApplicationEvidence
     {
       severity: 'violation',
       blame: 'application',
-      summary: `no commit succeeded: ${refused.api} v${refused.version} was refused ${counted(refused.count, 'time')}`,
+      summary: `no commit succeeded: ${refused.api} v${refused.version} was refused ${plural(refused.count, 'time')}`,
       count: 0,
       story: storyOf([{ atMs: refused.atMs, text: refusalText(refused) }], ENDING),
       remedy: versionRemedy(refused),
@@ -72,7 +73,7 @@ function refusedWithError({ history }: ApplicationEvidence): Found[] {
       return {
         severity: isLasting ? 'violation' : 'note',
         blame: 'application',
-        summary: `no commit of group ${group} succeeded: ${counted(count, 'commit')} refused with ${name}`,
+        summary: `no commit of group ${group} succeeded: ${plural(count, 'commit')} refused with ${name}`,
         count: 0,
         story: storyOf([{ atMs, text: `a commit was refused with ${name}` }], ENDING),
         remedy: commitRemedy(

@@ -1,11 +1,12 @@
 // A consumer that fetches the same records again and again.
 
+import { plural } from '@actorlog/ports/wording'
 import { errorOf } from '@actorlog/protocol'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, failsCalls } from '../facts/exposure.ts'
 import { extrasOf } from '../facts/feed.ts'
 import { healedMs } from '../facts/progress.ts'
-import { counted, eventSteps, fetchStep, storyOf } from '../facts/story.ts'
+import { eventSteps, fetchStep, storyOf } from '../facts/story.ts'
 import type { Step } from '../tap/events.ts'
 import { type Check, earliestOfEach, type Found } from './finding.ts'
 import { stuckWork } from './ledger/stuck.ts'
@@ -60,13 +61,13 @@ function explainLoop(evidence: ApplicationEvidence, work: OpenWork): Found[] {
     disturbancesOf(history).some((it) => failsCalls(it) && it.fromMs <= (fetches[1]?.atMs ?? 0))
   const cure = isAfterFailedCall ? RECONNECT : SET_ASIDE
   const fields = stuckFields(evidence, work, record)
-  const ending = `it was fetched ${counted(fetches.length, 'time')}, and never committed`
+  const ending = `it was fetched ${plural(fetches.length, 'time')}, and never committed`
   return [
     {
       ...fields,
       summary: (some) =>
         isProcessed
-          ? `the consumer of ${log.topic} repeats the same ${counted(fields.count, 'record')}, and never commits them`
+          ? `the consumer of ${log.topic} repeats the same ${plural(fields.count, 'record')}, and never commits them`
           : `the consumer of ${log.topic} never gets past one record, with ${some('record')} ${waitingText(evidence, work)}`,
       story: storyOf(
         steps,

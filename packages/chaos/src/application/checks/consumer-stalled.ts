@@ -1,10 +1,11 @@
 // A consumer that never resumes.
 
+import { plural, seconds } from '@actorlog/ports/wording'
 import { errorOf } from '@actorlog/protocol'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, within } from '../facts/exposure.ts'
 import { healedMs } from '../facts/progress.ts'
-import { counted, eventSteps, eventText, fetchStep, seconds, storyOf } from '../facts/story.ts'
+import { eventSteps, eventText, fetchStep, storyOf } from '../facts/story.ts'
 import { partitionName, type Step } from '../tap/events.ts'
 import { type Check, earliestOfEach, type Found } from './finding.ts'
 import { KNOWN_BUGS } from './known-bugs.ts'
@@ -36,7 +37,7 @@ function acceptedStalls({ history }: ApplicationEvidence): Found[] {
     return {
       ...{ severity: 'note', isAccepted: true, blame: bug ? 'library' : 'application', count: 0 },
       ...(bug && { knownBug: bug.name, remedy: bug.remedy }),
-      summary: `the consumer stopped working, and was restarted ${counted(count, 'time')}`,
+      summary: `the consumer stopped working, and was restarted ${plural(count, 'time')}`,
       story: [{ atMs: first.atMs, text: eventText(first) }],
     }
   })

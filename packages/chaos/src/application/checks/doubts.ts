@@ -1,5 +1,6 @@
 // Why a run without violations is no pass: delivery was not checked, the faults met no traffic, or input is left.
 
+import { plural } from '@actorlog/ports/wording'
 import { EXTRA_KINDS, isStore } from '../../plan/application.ts'
 import { httpWorkloadsOf, servesOnly } from '../facts/accepted.ts'
 import { backlogs, inputTopics, lacksTopic, outputTopics, unusedTopics } from '../facts/backlog.ts'
@@ -12,7 +13,7 @@ import { finalTopics, withInferredExpectations } from '../facts/infer.ts'
 import { seeOutput, unlessGiven } from '../facts/policy.ts'
 import { finalExit, healedMs } from '../facts/progress.ts'
 import { samplesOf } from '../facts/samples.ts'
-import { counted, eventText, firstOf } from '../facts/story.ts'
+import { eventText, firstOf } from '../facts/story.ts'
 import { uncheckedLines } from '../facts/tables.ts'
 import { openReasons } from '../facts/trials.ts'
 import { unmetFaults } from '../facts/unmet-faults.ts'
@@ -124,8 +125,8 @@ function inputsByPlace(
       const { length } = places.filter((each) => each === place)
       const what =
         'expectation' in comparison
-          ? `${counted(length, isStore(comparison.expectation.from) ? 'row' : 'record')} of ${comparison.expectation.from}`
-          : counted(length, 'accepted request')
+          ? `${plural(length, isStore(comparison.expectation.from) ? 'row' : 'record')} of ${comparison.expectation.from}`
+          : plural(length, 'accepted request')
       return { what, place, to: comparison.targets.join(' or ') }
     })
   })
@@ -266,7 +267,7 @@ function unread(evidence: ApplicationEvidence): Doubt[] {
     .filter((log) => log.records.length > 0 && (history.readsOf(log)?.position ?? -1) < 0)
   if (ignored.length > 0)
     return [{ reason: `the application never fetched from ${firstOf(ignored.map(partitionName))}` }]
-  const waiting = counted(backlogs(evidence).flatMap(({ records }) => records).length, 'record')
+  const waiting = plural(backlogs(evidence).flatMap(({ records }) => records).length, 'record')
   const isBehind = backlogs(evidence).length > 0
   if (exit?.isFailure) return exit.atMs < firstFaultMs(history) ? [] : [{ reason: eventText(exit) }]
   if (exit)
@@ -279,7 +280,7 @@ function unread(evidence: ApplicationEvidence): Doubt[] {
   const open = openWork(evidence).filter(
     (each) => inputs.has(each.log.topic) && each.missing.length === 0 && each.isBehind,
   )
-  const count = counted(open.flatMap((each) => each.waiting).length, 'record')
+  const count = plural(open.flatMap((each) => each.waiting).length, 'record')
   return open.length === 0
     ? []
     : [{ reason: `the application did not finish: ${count} uncommitted`, needs: 'time' }]
@@ -314,7 +315,7 @@ function weaknesses({ plan, logs }: ApplicationEvidence, comparison: Pairing): D
   const reasons = [
     delivery === 'at-least-once' &&
       inputs > 2 * matches.length &&
-      `the ${counted(inputs, 'record')} of ${from} have only ${matches.length} different ids at ${by}, so a lost one would not show; put {{n}} there, or take another by`,
+      `the ${plural(inputs, 'record')} of ${from} have only ${matches.length} different ids at ${by}, so a lost one would not show; put {{n}} there, or take another by`,
     !hasOwnIds &&
       abortedRecords(plan, from, steps).length > 0 &&
       `the aborted records of ${from} cannot be told from the others by ${by}; take another by`,
@@ -454,7 +455,7 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
   ]
   const comparisons = ledgerOf(evidence).records.map(({ comparison }) => comparison)
   const skipped = comparisons.flatMap(({ unnamed, expectation: { from, by } }) =>
-    unnamed === 0 ? [] : `${counted(unnamed, 'record')} of ${from} without ${by}`,
+    unnamed === 0 ? [] : `${plural(unnamed, 'record')} of ${from} without ${by}`,
   )
   if (!isInferred) {
     const hasCommand = (plan.expect ?? []).some((each) => 'command' in each)

@@ -1,6 +1,7 @@
 // Finds in the history why a record has no row or several, and why a row has no record. No request shows the write
 // itself, so a cause is named only where the fetches, the commits and the faults leave no other.
 
+import { plural } from '@actorlog/ports/wording'
 import { errorOf } from '@actorlog/protocol'
 import { isReceiver } from '../../plan/application.ts'
 import { attemptedTest, type Match, outputAttempts, type Pairing } from '../facts/compare.ts'
@@ -14,7 +15,7 @@ import {
   withHolds,
   within,
 } from '../facts/exposure.ts'
-import { commitStep, counted, lastFault, mayFailSend, storyOf } from '../facts/story.ts'
+import { commitStep, lastFault, mayFailSend, storyOf } from '../facts/story.ts'
 import { tableOf } from '../facts/tables.ts'
 import { finderOf } from '../roles/traffic.ts'
 import type { Step } from '../tap/events.ts'
@@ -255,7 +256,7 @@ export function explainRows(
       : remediesOf(store)['delivered-again']
   const story = storyOf(
     [...steps, ...held([cause])],
-    `${store} has it ${counted(outputs.length, 'time')}`,
+    `${store} has it ${plural(outputs.length, 'time')}`,
     untilMs,
   )
   if (isFedTwice) return explanation(input, 'fed-twice', story)
@@ -291,7 +292,7 @@ export function explainNoRecord(
       ...lastFault(history, first?.atMs ?? 0),
       ...unstoredSteps(attempts.slice(0, 2), [], undefined),
     ]
-    const remedy = `its record was sent ${counted(attempts.length, 'time')}, and refused with ${errorOf(failed.errorCode).name}, which no retry cures; at such an error, create a new producer or exit`
+    const remedy = `its record was sent ${plural(attempts.length, 'time')}, and refused with ${errorOf(failed.errorCode).name}, which no retry cures; at such an error, create a new producer or exit`
     return explanation(row, 'refused', storyOf(steps, ending, endMs), remedy)
   }
   const end = endAfter(evidence, (dropped[0] ?? last)?.instance, absentMs)

@@ -1,10 +1,10 @@
 // What a check is, and what it finds.
 
+import { plural } from '@actorlog/ports/wording'
 import type { Scenario } from '../../scenario/scenario.ts'
 import type { CoverageCell } from '../facts/coverage.ts'
 import type { ApplicationEvidence, Located } from '../facts/evidence.ts'
 import type { RunPlan, Unfollowed } from '../facts/run-plan.ts'
-import { counted } from '../facts/story.ts'
 import type { TableResults } from '../facts/tables.ts'
 import type { Trial } from '../facts/trials.ts'
 import type { Step } from '../tap/events.ts'
@@ -39,7 +39,7 @@ export type Found = Omit<ApplicationFinding, 'check' | 'summary'> & {
 
 /** The sentence of a finding. With `isLowerBound`, more records may have been on their way to the same fate. */
 export function worded({ summary, count }: Found, isLowerBound = false): string {
-  const some = (noun: string): string => `${isLowerBound ? 'at least ' : ''}${counted(count, noun)}`
+  const some = (noun: string): string => `${isLowerBound ? 'at least ' : ''}${plural(count, noun)}`
   return typeof summary === 'string' ? summary : summary(some)
 }
 

@@ -1,8 +1,10 @@
 // Dead letters are allowed while a fault lasts. Once it has healed, new inputs must reach their usual output again.
+
+import { seconds } from '@actorlog/ports/wording'
 import { isStore } from '../../plan/application.ts'
 import type { ApplicationEvidence, Located } from '../facts/evidence.ts'
 import { type Disturbance, disturbancesOf } from '../facts/exposure.ts'
-import { eventText, labelsOf, seconds, storyOf } from '../facts/story.ts'
+import { eventText, labelsOf, storyOf } from '../facts/story.ts'
 import { rolesOf } from '../roles/roles.ts'
 import { originFinder } from '../roles/row-origins.ts'
 import { type Check, type Found, named } from './finding.ts'

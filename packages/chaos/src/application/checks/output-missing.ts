@@ -1,5 +1,6 @@
 // The inputs that the ledger has as lost, and why those that it has as pending or undecided leave a run open.
 
+import { plural, seconds } from '@actorlog/ports/wording'
 import { type DeliveryExpectation, isStore } from '../../plan/application.ts'
 import { deliveriesOf, type Match, type Pairing } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
@@ -7,7 +8,7 @@ import { isMadeUp } from '../facts/feed.ts'
 import { inferFrom } from '../facts/infer.ts'
 import { seeOutput } from '../facts/policy.ts'
 import { whyKilledAtEnd } from '../facts/progress.ts'
-import { counted, labelsOf, namesOf, seconds } from '../facts/story.ts'
+import { labelsOf, namesOf } from '../facts/story.ts'
 import { byCause } from './explain-output.ts'
 import {
   type ApplicationFinding,
@@ -118,7 +119,7 @@ function doubtsOf(evidence: ApplicationEvidence, hop: RecordHop): Doubt[] {
       ? []
       : [
           {
-            reason: text(`${counted(inputs.length, 'record')} of ${from}`, inputNames(inputs)),
+            reason: text(`${plural(inputs.length, 'record')} of ${from}`, inputNames(inputs)),
             ...(needs && { needs }),
           },
         ]

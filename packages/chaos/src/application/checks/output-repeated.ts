@@ -1,8 +1,8 @@
 // Far more repeats than crashes and retries call for. At-least-once allows them, so this is only a remark.
 
+import { plural } from '@actorlog/ports/wording'
 import { type Match, outputAttempts, type Pairing } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { counted } from '../facts/story.ts'
 import { isAcknowledged } from '../tap/sends.ts'
 import { type Check, type Found, named } from './finding.ts'
 import { ledgerOf } from './ledger/ledger.ts'
@@ -46,7 +46,7 @@ function rereading({ history: { counts, groups, reads } }: ApplicationEvidence):
   const count = counts.fetched - records
   if (counts.commits > 0 || groups.size === 0 || count < Math.max(REPEATS_MIN, 2 * records))
     return []
-  const summary = `${counted(records, 'record')} were fetched ${counted(counts.fetched, 'time')} in all, and no offset was committed`
+  const summary = `${plural(records, 'record')} were fetched ${plural(counts.fetched, 'time')} in all, and no offset was committed`
   return [{ severity: 'note', blame: 'application', summary, count, story: [], remedy: NO_COMMITS }]
 }
 
@@ -68,7 +68,7 @@ function remark(evidence: ApplicationEvidence, comparison: Pairing): Found[] {
     {
       severity: 'note',
       blame: 'application',
-      summary: `${targets.join(' or ')} got ${counted(outputs, 'output')} for ${counted(matches.length, 'record')} of ${expectation.from}${isMost ? `, ${cause === 'uncommitted' ? why.uncommitted : why.other}` : ''}`,
+      summary: `${targets.join(' or ')} got ${plural(outputs, 'output')} for ${plural(matches.length, 'record')} of ${expectation.from}${isMost ? `, ${cause === 'uncommitted' ? why.uncommitted : why.other}` : ''}`,
       count: repeats.length,
       record: named(input),
       story: [],

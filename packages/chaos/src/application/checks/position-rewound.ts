@@ -1,6 +1,7 @@
 // A consumer that goes back behind the committed offset of its group.
 
-import { counted, storyOf } from '../facts/story.ts'
+import { plural } from '@actorlog/ports/wording'
+import { storyOf } from '../facts/story.ts'
 import { partitionName } from '../tap/events.ts'
 import type { Jump, PartitionReads } from '../tap/reads.ts'
 import { type Check, earliestOfEach } from './finding.ts'
@@ -39,7 +40,7 @@ export const positionRewound: Check = {
             ? 'violation'
             : 'note',
         blame: 'application',
-        summary: `the consumer of ${reads.topic} went back behind its committed offset ${counted(count, 'time')}`,
+        summary: `the consumer of ${reads.topic} went back behind its committed offset ${plural(count, 'time')}`,
         count: jump.from - jump.offset,
         story: storyOf(
           steps,

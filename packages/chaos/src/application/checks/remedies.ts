@@ -1,10 +1,10 @@
 // The remedies that depend on what the requests show: they name that, and advise nothing that is done already.
 
+import { plural } from '@actorlog/ports/wording'
 import { errorCodes, errorOf } from '@actorlog/protocol'
 import type { SentRecord } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { retriedRecords } from '../facts/retries.ts'
-import { counted } from '../facts/story.ts'
 import type { Answer, Step, Timed } from '../tap/events.ts'
 import { type Commit, isStored, type Jump, type PartitionReads } from '../tap/reads.ts'
 import type { Overlap } from './ledger/order.ts'
@@ -58,7 +58,7 @@ export function sendRemedy(
   if (!retriable)
     return `${start}; ${name} is not retriable, so ${isOwed ? 'stop before the commit, or ' : ''}send the record to a dead-letter topic`
   if (attempts.length > 1)
-    return `${start}; ${name} is retriable, but the producer gave up after ${counted(attempts.length, 'attempt')}; raise retries or delivery.timeout.ms, or ${advice}`
+    return `${start}; ${name} is retriable, but the producer gave up after ${plural(attempts.length, 'attempt')}; raise retries or delivery.timeout.ms, or ${advice}`
   const other = retriedRecords(evidence).find(({ first: { send }, attempts }) => {
     const code = send.result?.errorCode ?? result.errorCode
     return (

@@ -1,5 +1,6 @@
 // A request of an `http` workload that got a 2xx response, and whose id is in no record.
 
+import { plural } from '@actorlog/ports/wording'
 import { isStore } from '../../plan/application.ts'
 import { servesOnly } from '../facts/accepted.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
@@ -7,7 +8,7 @@ import { endAfter } from '../facts/exposure.ts'
 import { ownTopics } from '../facts/infer.ts'
 import { seeOutput } from '../facts/policy.ts'
 import { finalExit, healedMs, whyKilledAtEnd } from '../facts/progress.ts'
-import { counted, firstOf, ITEMS_MAX, storyOf } from '../facts/story.ts'
+import { firstOf, ITEMS_MAX, storyOf } from '../facts/story.ts'
 import { idFinder } from '../tap/record-fields.ts'
 import { isAcknowledged } from '../tap/sends.ts'
 import { stepsOf, REMEDIES as TOPIC_REMEDIES } from './explain-output.ts'
@@ -98,7 +99,7 @@ function doubts(evidence: ApplicationEvidence): Doubt[] {
     const missing = inputsWith(hop, 'pending')
     if (missing.length > 0) {
       const killed = whyKilledAtEnd(history)
-      const reason = `the application did not finish: ${counted(missing.length, 'accepted request')} may yet reach ${to}`
+      const reason = `the application did not finish: ${plural(missing.length, 'accepted request')} may yet reach ${to}`
       return [killed ? { reason: `${reason}, and ${killed}` } : { reason, needs: 'time' }]
     }
     const isServing = accepted.some(({ request }) => request.endMs >= healedMs(evidence))

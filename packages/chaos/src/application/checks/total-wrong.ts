@@ -1,10 +1,11 @@
 // A total that does not fit its inputs.
 
+import { plural } from '@actorlog/ports/wording'
 import { inputTopics } from '../facts/backlog.ts'
 import { deliveriesOf } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, failsCalls } from '../facts/exposure.ts'
-import { commitStep, counted, storyOf } from '../facts/story.ts'
+import { commitStep, storyOf } from '../facts/story.ts'
 import type { TotalHop, TotalRow, Unread } from '../facts/totals.ts'
 import { isConstant, measureText, numberText } from '../facts/totals.ts'
 import { askForRole } from '../roles/declared.ts'
@@ -62,7 +63,7 @@ export function unreadText(total: string, unread: Unread): string {
 function undecidedText(total: string, row: TotalRow & { readonly fate: 'undecided' }): string {
   const after = row.step ? ` after the step ${row.step}` : ''
   if (row.cause === 'ambiguous')
-    return `${total} could not be checked${after}: it has some of ${counted(row.unknown, 'input')} that failed or went to a dead-letter topic, and those may hide a lost or doubled input; check a table with the id of each input instead, with --stored or --database`
+    return `${total} could not be checked${after}: it has some of ${plural(row.unknown, 'input')} that failed or went to a dead-letter topic, and those may hide a lost or doubled input; check a table with the id of each input instead, with --stored or --database`
   if (row.cause === 'role') return `inputs that ${total} lacks ${askForRole(row.place)}`
   if (row.cause === 'position')
     return `${total} grew by more than the count of the inputs; if it is a relay's position in ${row.column}, which may have gaps, add --ignore-table ${row.excuse}; if it is a count, an input was added twice, which --total shows`
@@ -77,7 +78,7 @@ function undecidedText(total: string, row: TotalRow & { readonly fate: 'undecide
 export function uncheckedByTotals(evidence: ApplicationEvidence): string[] {
   const { totals } = ledgerOf(evidence)
   const unknownInputs = Math.max(0, ...totals.map(({ unknown }) => unknown.size))
-  const unknown = `whether a total has ${counted(unknownInputs, 'input')} that failed or went to a dead-letter topic; each may hide a lost or doubled input of the same amount`
+  const unknown = `whether a total has ${plural(unknownInputs, 'input')} that failed or went to a dead-letter topic; each may hide a lost or doubled input of the same amount`
   return [
     ...uncounted(evidence).map((it) => `what becomes of ${it}, which changes no total`),
     ...(unknownInputs > 0 ? [unknown] : []),

@@ -1,5 +1,6 @@
 // What the run without faults shows to be in the way of any verdict, each with the line that removes it.
 
+import { plural } from '@actorlog/ports/wording'
 import { isReceiver, isStore } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
 import { databaseAddress } from '../../scenario/address.ts'
@@ -12,7 +13,7 @@ import { finalTopics, withInferredExpectations } from '../facts/infer.ts'
 import { slowWriterHint } from '../facts/job-interval.ts'
 import { type Policy, seeOutput, unlessGiven } from '../facts/policy.ts'
 import { hasCommands } from '../facts/stages.ts'
-import { counted, namesOf } from '../facts/story.ts'
+import { namesOf } from '../facts/story.ts'
 import { sumOf } from '../facts/subset-sums.ts'
 import type { Addend } from '../facts/totals.ts'
 import { amountOf, fieldsOf, numberText } from '../facts/totals.ts'
@@ -260,7 +261,7 @@ function unusedStore(evidence: ApplicationEvidence, store: string): readonly str
       ]
     )
   return [
-    `${store} has got ${counted(rows.length, noun)}, such as ${JSON.stringify(rows[0]?.text?.key)}, and none has the id of ${what}`,
+    `${store} has got ${plural(rows.length, noun)}, such as ${JSON.stringify(rows[0]?.text?.key)}, and none has the id of ${what}`,
     isReceiver(store)
       ? '  the id must be in the URL or the body of the call'
       : '  make the command print the column to which the application copies the id',
@@ -280,7 +281,7 @@ function unfitStore(hop: RecordHop, { plan, policy }: ApplicationEvidence): stri
   const duplicated = inputsWith(hop, 'doubled')
   if (!isToStore(expectation) && !isStore(expectation.from)) return []
   const start = (count: number): string =>
-    `without any fault, ${count} of ${counted(matches.length, 'id')} of ${expectation.from}`
+    `without any fault, ${count} of ${plural(matches.length, 'id')} of ${expectation.from}`
   if (2 * duplicated.length > matches.length)
     return [
       `${start(duplicated.length)} are in ${targets[0]} more than once`,

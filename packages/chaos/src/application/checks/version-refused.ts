@@ -1,5 +1,5 @@
 // Requests in a version that the brokers do not serve. An old client may only be probing, so it is a note.
-import { counted } from '../facts/story.ts'
+import { plural } from '@actorlog/ports/wording'
 import type { RefusedVersion } from '../tap/events.ts'
 import type { Check } from './finding.ts'
 
@@ -13,7 +13,7 @@ export const versionRefused: Check = {
     [...history.protocol.refusedVersions.values()].map((refused) => ({
       severity: 'note',
       blame: 'application',
-      summary: `${refused.api} v${refused.version} was refused ${counted(refused.count, 'time')}`,
+      summary: `${refused.api} v${refused.version} was refused ${plural(refused.count, 'time')}`,
       count: 0,
       story: [{ atMs: refused.atMs, text: refusalText(refused) }],
       remedy: versionRemedy(refused),

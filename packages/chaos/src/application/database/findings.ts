@@ -1,8 +1,8 @@
 // Decides what is checked in a database: which tables, columns, counts and sums; and what the user must excuse.
 
+import { plural } from '@actorlog/ports/wording'
 import { slowWriterHint } from '../facts/job-interval.ts'
 import type { UncheckedTable } from '../facts/run-plan.ts'
-import { counted } from '../facts/story.ts'
 import type { Addend } from '../facts/totals.ts'
 import { fieldOf } from '../tap/record-fields.ts'
 import { ANY_COUNT, unchecked } from './excuses.ts'
@@ -80,7 +80,7 @@ export function findingsIn({ tables }: Pick<Survey, 'tables'>, given: Given): Da
       const doubled = own ? doubledCount(own) : 0
       const reason =
         doubled > 0
-          ? `it has the same row more than once for ${counted(doubled, 'input')} without any fault (apart from keys and times), so the application may do its work twice`
+          ? `it has the same row more than once for ${plural(doubled, 'input')} without any fault (apart from keys and times), so the application may do its work twice`
           : 'the number of rows for each input varies, and no field of the inputs tells it'
       return [unchecked(table, reason, ANY_COUNT)]
     }

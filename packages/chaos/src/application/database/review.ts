@@ -1,11 +1,11 @@
 // Compares the tables after the faults with what the run without faults has shown of them.
 
+import { plural } from '@actorlog/ports/wording'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, isEnd } from '../facts/exposure.ts'
 import { jobAdvice } from '../facts/job-interval.ts'
 import { haveMetCrashes, whyUnheld } from '../facts/row-exposure.ts'
 import type { UncheckedTable, Unfollowed } from '../facts/run-plan.ts'
-import { counted } from '../facts/story.ts'
 import { type CheckedColumn, type ColumnRow, oddText, type TableReview } from '../facts/tables.ts'
 import { type Addend, addendsOf } from '../facts/totals.ts'
 import { type DecidedOutput, rolesOf } from '../roles/roles.ts'
@@ -66,7 +66,7 @@ export function reviewOf(
     const count = Math.max(0, ...traces.map((it) => it.count))
     if (queues.has(table) || (count > 0 && traces.some((it) => it.hasLostIds))) {
       waiting += count
-      const reason = `it is emptied without faults, and has kept the rows of ${counted(count, 'input')}`
+      const reason = `it is emptied without faults, and has kept the rows of ${plural(count, 'input')}`
       return count === 0 ? [] : [unchecked(table, reason)]
     }
     const reason =
@@ -219,7 +219,7 @@ function whyBroken({ rule, rows }: EndValues, { changed }: TableSurvey): string 
   const odd = rows.filter((it) => it.odd)
   return (
     odd[0] &&
-    `it is ${oddText(odd)} in ${counted(odd.length, 'row')}, and ${expectedText(rule)} without faults; no test id ties those rows to a fault`
+    `it is ${oddText(odd)} in ${plural(odd.length, 'row')}, and ${expectedText(rule)} without faults; no test id ties those rows to a fault`
   )
 }
 

@@ -1,7 +1,9 @@
 // The table of steps and paths, which decides whether a run without violations is a pass.
+
+import { plural } from '@actorlog/ports/wording'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { Disturbance } from './exposure.ts'
-import { counted, firstOf } from './story.ts'
+import { firstOf } from './story.ts'
 
 /** From an input of one application to an output that it was seen to reach. */
 export interface Path {
@@ -47,7 +49,7 @@ export interface CoverageCell extends Path {
 /** Why a cell is not met, if it is for a backlog; otherwise empty. */
 export function backlogText({ backlog }: CoverageCell): string {
   if (backlog === undefined) return ''
-  return `, since the application had not caught up with ${counted(backlog, 'input')}`
+  return `, since the application had not caught up with ${plural(backlog, 'input')}`
 }
 
 /** `orders to invoices`. */

@@ -1,5 +1,6 @@
 // Follows the id of a record from one application to the next, wherever each of them puts it.
 
+import { plural } from '@actorlog/ports/wording'
 import { ANYWHERE, type DeliveryExpectation } from '../../plan/application.ts'
 import type { StoredRecord } from '../tap/final-logs.ts'
 import { fieldOf } from '../tap/record-fields.ts'
@@ -9,7 +10,6 @@ import type { ApplicationEvidence } from './evidence.ts'
 import { exposureOf } from './exposure.ts'
 import { feedsOf } from './feed.ts'
 import { inferFrom, inferToOwnTopics, oneOrAll } from './infer.ts'
-import { counted } from './story.ts'
 
 /** One application, as its requests show it. */
 export interface Stage {
@@ -117,7 +117,7 @@ export function statedHops(
     }
   })
   const doubled = stated.delivery === 'at-least-once' ? 0 : countOnSeveralWays(hops, targets)
-  const doubt = `${counted(doubled, 'record')} of ${stated.from} reached ${targets.join(' or ')} through more than one application, though it expects ${stated.delivery}; write an entry of expect for each way`
+  const doubt = `${plural(doubled, 'record')} of ${stated.from} reached ${targets.join(' or ')} through more than one application, though it expects ${stated.delivery}; write an entry of expect for each way`
   return { hops: owed, doubts: doubled === 0 ? [] : [doubt] }
 }
 

@@ -13,11 +13,6 @@ export const ITEMS_MAX = 4
 /** Of missing records; two lines of a terminal. */
 const NAMES_MAX = 10
 
-/** `1 record`, `1,200 records`. */
-export function counted(count: number, noun: string): string {
-  return `${String(count).replace(/\B(?=(\d{3})+$)/g, ',')} ${noun}${count === 1 ? '' : 's'}`
-}
-
 /** The first few items of a list. */
 export function firstOf(items: readonly string[]): string {
   return [...items.slice(0, ITEMS_MAX), ...(items.length > ITEMS_MAX ? ['…'] : [])].join(', ')
@@ -35,11 +30,6 @@ export function namesOf(
 /** The labels that `namesOf` shows. */
 export function labelsOf(records: Parameters<typeof namesOf>[0]): string[] {
   return records.slice(0, NAMES_MAX).map(({ record, label }) => label ?? record.label)
-}
-
-/** `12.3 s`. */
-export function seconds(ms: number): string {
-  return `${(ms / 1000).toFixed(1)} s`
 }
 
 /** The request and the response for the record at `index` of a batch. */

@@ -1,6 +1,7 @@
 // What a run owes before it may pass. The list follows from the run without faults, or from the faults of a file.
 
-import { counted, firstOf, seconds } from './story.ts'
+import { plural, seconds } from '@actorlog/ports/wording'
+import { firstOf } from './story.ts'
 
 /** One fault at one moment, or one error of one request. */
 export type Trial = {
@@ -35,7 +36,7 @@ export function openReasons(trials: readonly Trial[]): string[] {
   const open = trials.filter((each) => each.state === 'open')
   return [...new Set(open.map(({ reason }) => reason))].map((reason) => {
     const names = [...new Set(open.flatMap((each) => (each.reason === reason ? each.name : [])))]
-    const subject = names[1] ? `${counted(names.length, 'trial')} (${firstOf(names)})` : names[0]
+    const subject = names[1] ? `${plural(names.length, 'trial')} (${firstOf(names)})` : names[0]
     return `${subject} ${reason}`
   })
 }

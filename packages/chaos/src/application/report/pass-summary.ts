@@ -1,7 +1,7 @@
 // What a terminal shows of a run that has passed: the roles, what was tried, the notes and the gaps.
 
+import { plural } from '@actorlog/ports/wording'
 import { FILE_STEP } from '../facts/policy.ts'
-import { counted } from '../facts/story.ts'
 import type { ApplicationReport } from './report.ts'
 import { firedText, headlineOf, roleText, subjectRows, summaryOf } from './report-text.ts'
 
@@ -50,7 +50,5 @@ function triedItems({ trials, faults }: ApplicationReport): string[] {
   const steps = [...new Set(done.map(({ step }) => step))]
   if (steps.every((step) => step === FILE_STEP))
     return faults.map((each) => `${each.name}, ${firedText(each)}`)
-  return [
-    `${counted(done.length, 'trial')} in ${counted(steps.length, 'step')}: ${steps.join(', ')}`,
-  ]
+  return [`${plural(done.length, 'trial')} in ${plural(steps.length, 'step')}: ${steps.join(', ')}`]
 }

@@ -1,7 +1,7 @@
 // The plan of a run, and its progress, as text. Users' text is not escaped here.
 
+import { plural } from '@actorlog/ports/wording'
 import type { PlanEdge, PlanNode, RunPlan, TrialProgress, Unfollowed } from '../facts/run-plan.ts'
-import { counted } from '../facts/story.ts'
 
 const ARROW = ' ──> '
 /** Up to here, a time is given in seconds. */
@@ -18,7 +18,7 @@ export function planLines(plan: RunPlan): string[] {
       ({ application, count }) =>
         `calls for one input${application ? ` of ${application}` : ''}: ${count}`,
     ),
-    ...(trials > 0 ? [`${counted(trials, 'trial')}, ${roughly(estimatedMs)}`] : []),
+    ...(trials > 0 ? [`${plural(trials, 'trial')}, ${roughly(estimatedMs)}`] : []),
   ]
   return [
     ...pathLines(plan),
@@ -39,12 +39,12 @@ function unfollowedLine({ output, reason }: Unfollowed): string {
 
 /** `12 of 62 trials done, about 2 minutes left`. */
 export function progressText({ done, trials, leftMs }: TrialProgress): string {
-  return `${done} of ${counted(trials, 'trial')} done, ${roughly(leftMs)} left`
+  return `${done} of ${plural(trials, 'trial')} done, ${roughly(leftMs)} left`
 }
 
 function roughly(ms: number): string {
   const seconds = Math.max(5, 5 * Math.round(ms / 5_000))
-  return `about ${seconds < SECONDS_MAX ? `${seconds} seconds` : counted(Math.round(seconds / 60), 'minute')}`
+  return `about ${seconds < SECONDS_MAX ? `${seconds} seconds` : plural(Math.round(seconds / 60), 'minute')}`
 }
 
 function nodeText({ kind, name, columns }: PlanNode): string {

@@ -1,7 +1,7 @@
 // The faults, findings, lag and throughput of a run over one axis of time, as SVG.
 
+import { seconds } from '@actorlog/ports/wording'
 import type { Sample } from '../facts/samples.ts'
-import { seconds } from '../facts/story.ts'
 import { escaped } from './junit.ts'
 import type { ApplicationReport } from './report.ts'
 import { summaryOf } from './report-text.ts'

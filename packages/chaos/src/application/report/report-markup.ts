@@ -1,8 +1,8 @@
 // A report as JUnit XML, and as an HTML page without scripts or external files.
 
+import { seconds } from '@actorlog/ports/wording'
 import { nameWithPart } from '../facts/battery-part.ts'
 import { type CoverageCell, pathText } from '../facts/coverage.ts'
-import { seconds } from '../facts/story.ts'
 import { type FindingGroup, groupedByCause } from './finding-groups.ts'
 import { conclusiveCase, escaped, type JunitCase, junitXml } from './junit.ts'
 import type { ApplicationReport } from './report.ts'

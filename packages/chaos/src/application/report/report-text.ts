@@ -1,12 +1,13 @@
 // A report as lines of text. Users' text is not escaped here: each output does that in its own way.
 
+import { plural, seconds } from '@actorlog/ports/wording'
 import { type Expectation, isStore } from '../../plan/application.ts'
 import { CHECKS } from '../checks/all.ts'
 import type { ApplicationFinding, ErrorsMet, FaultOutcome } from '../checks/finding.ts'
 import { nameWithPart } from '../facts/battery-part.ts'
 import { backlogText, pathText } from '../facts/coverage.ts'
 import { FILE_STEP } from '../facts/policy.ts'
-import { counted, firstOf, seconds } from '../facts/story.ts'
+import { firstOf } from '../facts/story.ts'
 import { outageText, type Trial } from '../facts/trials.ts'
 import { whereText } from '../facts/where.ts'
 import type { OutputRole } from '../roles/roles.ts'
@@ -108,16 +109,16 @@ export function findingLines(finding: ApplicationFinding): string[] {
 /** `fired 3 times`. */
 export function firedText({ fired, missed = 0, error, ineffective }: FaultOutcome): string {
   if (fired > 0 && ineffective !== undefined)
-    return `fired ${counted(fired, 'time')}, but ${ineffective}`
+    return `fired ${plural(fired, 'time')}, but ${ineffective}`
   if (fired > 0 && missed > 0)
     return `fired only ${fired} of ${fired + missed} times: its moment did not come again`
-  if (fired > 0) return `fired ${counted(fired, 'time')}`
+  if (fired > 0) return `fired ${plural(fired, 'time')}`
   return error === undefined ? 'never fired' : `never fired: ${error}`
 }
 
 /** `tried 3 times`. */
 export function triedText(tried: number): string {
-  return tried === 0 ? 'never tried' : `tried ${counted(tried, 'time')}`
+  return tried === 0 ? 'never tried' : `tried ${plural(tried, 'time')}`
 }
 
 /** `Produce`, or `billing: Produce`. */
@@ -150,7 +151,7 @@ export function trafficLine({ traffic }: Pick<ApplicationReport, 'traffic'>): st
   const { sent, acknowledged, fetched, commits, forgotten } = traffic
   const limit =
     forgotten > 0 ? `; ${forgotten} sent records were beyond the limit, and not checked` : ''
-  return `sent ${sent}, acknowledged ${acknowledged}, fetched ${fetched}, ${counted(commits, 'commit')}${limit}`
+  return `sent ${sent}, acknowledged ${acknowledged}, fetched ${fetched}, ${plural(commits, 'commit')}${limit}`
 }
 
 /** `topic invoices: result, since it is declared`. */
@@ -232,7 +233,7 @@ export function finalPlanLines(
 /** The last line. */
 export function verdictLine(report: ApplicationReport): string {
   const violations = groupedByCause(report).filter(([{ severity }]) => severity === 'violation')
-  const count = violations.length > 0 ? `, ${counted(violations.length, 'violation')}` : ''
+  const count = violations.length > 0 ? `, ${plural(violations.length, 'violation')}` : ''
   const { verdict, untried, unfollowed } = report
   const gaps = [
     ...(unfollowed[0]
@@ -333,7 +334,7 @@ export function reportLines(
     ...report.checks.map(({ status, title }) => `${status.padEnd(8)}  ${title}`),
   ]
   const done = report.trials.filter(({ state }) => state === 'done').length
-  const passed = `no violation was found${done > 0 ? ` in ${counted(done, 'trial')}` : ''}`
+  const passed = `no violation was found${done > 0 ? ` in ${plural(done, 'trial')}` : ''}`
   const parts = [
     report.verdict === 'passed' ? [passed] : report.inconclusive,
     ...findings,

@@ -1,9 +1,9 @@
 // The verdict of a run: one pure function of the ledger, the trials, the table of dangers, and the findings.
 
+import { plural } from '@actorlog/ports/wording'
 import type { ApplicationFinding } from '../checks/finding.ts'
 import type { Ledger } from '../checks/ledger/ledger.ts'
 import { backlogText, type CoverageCell, inputTopicsOf, pathText } from '../facts/coverage.ts'
-import { counted } from '../facts/story.ts'
 import type { Trial } from '../facts/trials.ts'
 import { openReasons } from '../facts/trials.ts'
 /** `planned`: the user has asked only for the plan, and a pass is possible. */
@@ -48,7 +48,7 @@ export function verdictOf({ ledger, trials, coverage, findings, doubts, isPlanOn
   const reasons = [
     ...[...new Set(fates)].map(
       (fate) =>
-        `the ledger has ${counted(fates.filter((it) => it === fate).length, 'row')} as ${fate}, and no check has explained why`,
+        `the ledger has ${plural(fates.filter((it) => it === fate).length, 'row')} as ${fate}, and no check has explained why`,
     ),
     ...openReasons(trials),
     ...(coverage ? [...whyUntested(coverage, trials), ...onlyDeadLetters(coverage)] : []),

@@ -1,13 +1,13 @@
 // Gives each topic, table and collection that an application writes its role. A declaration wins. Otherwise the content
 // decides: a dead letter holds enough of its input to process it again, and an id alone is a notice.
 
+import { plural } from '@actorlog/ports/wording'
 import { type DeclaredRole, isStore } from '../../plan/application.ts'
 import { inputTopics, outputTopics } from '../facts/backlog.ts'
 import { deliveriesOf, outputAttempts } from '../facts/compare.ts'
 import { type ApplicationEvidence, onceForEach } from '../facts/evidence.ts'
 import { disturbancesOf, exposureOf, failsCalls, firstFaultMs, within } from '../facts/exposure.ts'
 import { isInternalTopic } from '../facts/internal-topics.ts'
-import { counted } from '../facts/story.ts'
 import {
   declaredRole,
   needsNoFeed,
@@ -243,7 +243,7 @@ function decision(evidence: ApplicationEvidence, use: Use): Decision {
   const { output, entries, named } = use
   const expected = asExpected(evidence, use)
   if (expected) return expected
-  const some = counted(Math.min(named.size, entries.length), 'input')
+  const some = plural(Math.min(named.size, entries.length), 'input')
   const isRead =
     output.kind === 'topic' && evidence.history.reads.some((it) => it.topic === output.name)
   const retry = isRead ? asRetry(evidence, use) : undefined

@@ -20,12 +20,12 @@ t.test('a backlog that waits for slow commits for 30 s is reported with its caus
   t.same(reports(3000, 10, { ...NEAR, latencyMs: 2400 }), [
     {
       cause: 'latency',
-      text: 'has had a backlog for 30 s, as it waits for the brokers: a commit takes 3 s for 64 KiB. Even a small one takes 2.4 s, so the brokers are far away or slow. Run it nearer to them, or spread the records over more partitions.',
+      text: 'has had a backlog for 30.0 s, as it waits for the brokers: a commit takes 3.0 s for 64 KiB. Even a small one takes 2.4 s, so the brokers are far away or slow. Run it nearer to them, or spread the records over more partitions.',
     },
   ])
   t.match(reports(2000, 15), [{ cause: 'bandwidth', text: /Look for a quota/ }])
   t.match(reports(15_000, 2, { ...NEAR, latencyMs: 14_000, isCramped: true }), [
-    { cause: 'timeout', text: /'transactionTimeout' \(10 s\)\. Raise that/ },
+    { cause: 'timeout', text: /'transactionTimeout' \(10\.0 s\)\. Raise that/ },
   ])
 })
 

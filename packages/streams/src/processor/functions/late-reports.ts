@@ -1,6 +1,8 @@
 // Counts a transaction's late records, and its late or incomplete lookups, and reports each kind when it is committed.
 // Not before, since the records are handled again if the commit fails.
+
 import type { ClientEvent, FetchedRecord } from '@actorlog/client'
+import { plural } from '@actorlog/ports/wording'
 import { messageOf } from '@actorlog/runtime/actors'
 import { warn } from '../../cluster/thread-client.ts'
 import type { Task } from '../../engine/program/program.ts'
@@ -28,7 +30,7 @@ export class LateReports {
   countRecord({ topic, partition, offset }: FetchedRecord, writer: string | undefined): void {
     const { name: processor, owner } = this.#settings
     this.#count(sourceName(topic, partition), (count) => {
-      const message = `${owner} got ${count} late record${count === 1 ? '' : 's'} of ${topic}-${partition}, from offset ${offset} on, and keeps such records in '${deadLettersOf(this.#settings)}'; ${this.#cureFor(topic, writer)}`
+      const message = `${owner} got ${plural(count, 'late record')} of ${topic}-${partition}, from offset ${offset} on, and keeps such records in '${deadLettersOf(this.#settings)}'; ${this.#cureFor(topic, writer)}`
       return { type: 'recordsLate', message, processor, topic, partition, offset, count }
     })
   }
@@ -39,7 +41,7 @@ export class LateReports {
     const topic = table.topic.name
     const first = raw === undefined ? 'a window that closed' : placeOfRecord(raw)
     this.#count(table, (count) => {
-      const message = `${owner} made ${count} lookup${count === 1 ? '' : 's'} further back than the history of the table '${topic}', the first for ${first}; such a lookup finds nothing if its key has changed since, so raise 'history'`
+      const message = `${owner} made ${plural(count, 'lookup')} further back than the history of the table '${topic}', the first for ${first}; such a lookup finds nothing if its key has changed since, so raise 'history'`
       return { type: 'lookupsLate', message, processor, topic, count }
     })
   }

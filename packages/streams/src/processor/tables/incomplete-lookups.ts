@@ -1,5 +1,7 @@
 // Describes the lookups that may have missed a value, for the event `lookupsIncomplete`. `LateReports` counts them.
+
 import type { ClientEvent } from '@actorlog/client'
+import { plural } from '@actorlog/ports/wording'
 import { shownBytes } from '../keys/key-conflicts.ts'
 import type { ProcessorSettings } from '../settings.ts'
 
@@ -67,7 +69,7 @@ export class IncompleteLookups {
   ): IncompleteEvent {
     const { name: processor, owner } = this.#settings
     const topic = this.#topic
-    const message = `${owner} made ${count} lookup${count === 1 ? '' : 's'} in the table '${topic}' ${text}`
+    const message = `${owner} made ${plural(count, 'lookup')} in the table '${topic}' ${text}`
     return { type: 'lookupsIncomplete', message, processor, topic, reason, filler, count }
   }
 }

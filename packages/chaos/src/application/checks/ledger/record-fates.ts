@@ -1,5 +1,6 @@
 // The fate of each record, or stored row, at one hop: which are lost, and which only do not fit the expectation.
 
+import { plural } from '@actorlog/ports/wording'
 import { isStore } from '../../../plan/application.ts'
 import type { Pairing } from '../../facts/compare.ts'
 import {
@@ -22,7 +23,6 @@ import { feedsOf } from '../../facts/feed.ts'
 import { lostRecords } from '../../facts/lost.ts'
 import { healedMs, isGivenUp, whyKilledAtEnd } from '../../facts/progress.ts'
 import { reusedSequences } from '../../facts/sequences.ts'
-import { counted } from '../../facts/story.ts'
 import { separating, whereText } from '../../facts/where.ts'
 import { originFinder } from '../../roles/row-origins.ts'
 import { divertedTo, EXPLAINED_MAX, type Explanation, explainMissing } from '../explain-output.ts'
@@ -362,7 +362,7 @@ function unfitness(
   { calm, calmDropped, routeOf }: Control,
 ): RecordHop['unfit'] {
   const { expectation, targets } = comparison
-  const start = `without any fault, ${calmDropped.length} of ${counted(calm.length, 'record')} of ${expectation.from} did not reach ${targets.join(' or ')}`
+  const start = `without any fault, ${calmDropped.length} of ${plural(calm.length, 'record')} of ${expectation.from} did not reach ${targets.join(' or ')}`
   const routes = [...new Set(calmDropped.flatMap((match) => routeOf(match) ?? []))]
   const rest = new Set(calmDropped.filter((match) => routeOf(match) === undefined))
   const routed = routes.length === 0 ? expectation : { ...expectation, to: [...targets, ...routes] }

@@ -1,9 +1,9 @@
 // A worker that has stopped for good: its inbox goes on getting the inputs, and its own table gets none of them.
 
+import { seconds } from '@actorlog/ports/wording'
 import { followedTest } from '../../facts/compare.ts'
 import { type ApplicationEvidence, type Located, onceForEach } from '../../facts/evidence.ts'
 import { disturbancesOf } from '../../facts/exposure.ts'
-import { seconds } from '../../facts/story.ts'
 import { tableOf } from '../../facts/tables.ts'
 import type { StoredRecord } from '../../tap/final-logs.ts'
 import { traceOf } from '../explain-output.ts'

@@ -1,10 +1,10 @@
 // The time of faults for an application of unknown speed: it is stretched until every fault has had its effect.
 
+import { seconds } from '@actorlog/ports/wording'
 import type { Plan, PlannedFault } from '../../../plan/plan.ts'
 import { servesOnly } from '../../facts/accepted.ts'
 import { strandsSends, whyMissed } from '../../facts/fault-purpose.ts'
 import { longestWithinMs } from '../../facts/progress.ts'
-import { seconds } from '../../facts/story.ts'
 import type { Origin } from '../../tap/events.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
 import { TRIES } from './aim.ts'

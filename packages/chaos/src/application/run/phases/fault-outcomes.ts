@@ -1,12 +1,12 @@
 // What became of the faults of a run, under the names that its report gives them, and of its trials.
 
+import { seconds } from '@actorlog/ports/wording'
 import type { Plan } from '../../../plan/plan.ts'
 import type { ScenarioFault } from '../../../scenario/scenario.ts'
 import type { FaultOutcome } from '../../checks/finding.ts'
 import type { Policy } from '../../facts/policy.ts'
 import { FILE_STEP, seeOutput } from '../../facts/policy.ts'
 import { longerWithin } from '../../facts/progress.ts'
-import { seconds } from '../../facts/story.ts'
 import type { Trial, TrialState } from '../../facts/trials.ts'
 import type { FaultSchedule } from '../faults/fault-schedule.ts'
 import { isOfService } from '../runner/applications.ts'

@@ -1,9 +1,9 @@
 // What a run has seen when it is interrupted. Its logs can no longer be read, so only what was certain by then counts.
 
+import { plural } from '@actorlog/ports/wording'
 import { CHECKS, findingsOf } from '../../checks/all.ts'
 import { applicationFailed } from '../../checks/application-failed.ts'
 import { totalWrong } from '../../checks/total-wrong.ts'
-import { counted } from '../../facts/story.ts'
 import type { Judged } from '../../report/system-report.ts'
 import { FinalLogs } from '../../tap/final-logs.ts'
 import { progressOf } from './forecast.ts'
@@ -39,5 +39,5 @@ function whenText(run: Run): string {
   if (run.faultsMs === 0) return 'before its first fault'
   if (run.machine.phase.name === 'heal') return 'after its faults, while the application caught up'
   const { done, trials } = progressOf(run)
-  return `after ${done} of ${counted(trials, 'trial')}`
+  return `after ${done} of ${plural(trials, 'trial')}`
 }

@@ -1,5 +1,6 @@
 // Tells the user of inputs that seem lost, while the run waits for their time to pass.
 
+import { plural, seconds } from '@actorlog/ports/wording'
 import { findingsOf } from '../../checks/all.ts'
 import { committedUnhandled } from '../../checks/committed-unhandled.ts'
 import type { Pending } from '../../checks/ledger/fate.ts'
@@ -10,7 +11,7 @@ import { requestLost } from '../../checks/request-lost.ts'
 import { sendAbandoned } from '../../checks/send-abandoned.ts'
 import type { ApplicationEvidence } from '../../facts/evidence.ts'
 import { withInferredExpectations } from '../../facts/infer.ts'
-import { counted, firstOf, seconds } from '../../facts/story.ts'
+import { firstOf } from '../../facts/story.ts'
 import { storyLines } from '../../report/report-text.ts'
 
 /** An output that is merely on its way, or in a store that is read late, has come by then. */
@@ -75,7 +76,7 @@ export class Suspicions {
 
 function suspicionText({ to, names, leftMs, setting }: Suspicion): string {
   const [seem, are] = names[1] ? ['seem', 'they are'] : ['seems', 'it is']
-  return `${counted(names.length, 'input')} ${seem} lost on the way to ${to} (${firstOf(names)}); ${are} lost after ${seconds(leftMs)} more without any output (${setting})`
+  return `${plural(names.length, 'input')} ${seem} lost on the way to ${to} (${firstOf(names)}); ${are} lost after ${seconds(leftMs)} more without any output (${setting})`
 }
 
 /** Each hop with the names of its inputs. */

@@ -1,9 +1,9 @@
 // The phases with faults: the moments of the battery, and the faults of a file or a simulation.
 
+import { seconds } from '@actorlog/ports/wording'
 import type { PlannedFault } from '../../../plan/plan.ts'
 import { disturbancesOf } from '../../facts/exposure.ts'
 import { FILE_STEP } from '../../facts/policy.ts'
-import { seconds } from '../../facts/story.ts'
 import { sumOf } from '../../facts/subset-sums.ts'
 import { openReasons } from '../../facts/trials.ts'
 import { nameOf } from '../faults/application-faults.ts'

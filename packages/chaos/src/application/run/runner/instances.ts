@@ -1,9 +1,9 @@
 // The processes of the application: starts, kills, pauses and restarts them, and records each of those. A slot is the
 // place of one process; each start in it is a new instance.
 import type { Peer } from '@actorlog/ports'
+import { seconds } from '@actorlog/ports/wording'
 import type { Aim } from '../../../plan/application.ts'
 import type { Removal } from '../../../world/hook.ts'
-import { seconds } from '../../facts/story.ts'
 import type { Origin, RunEvent } from '../../tap/events.ts'
 import { aimClause } from '../faults/aim.ts'
 import type { ApplicationProcess, ProcessEvents, ProcessExit } from './application-world.ts'

@@ -1,8 +1,8 @@
 // The faults of services: when each begins, and how long it lasts.
 
+import { seconds } from '@actorlog/ports/wording'
 import type { PlannedFault } from '../../../../plan/plan.ts'
 import type { Removal } from '../../../../world/hook.ts'
-import { seconds } from '../../../facts/story.ts'
 import { type Outage, outageText } from '../../../facts/trials.ts'
 import { isWork } from '../../inputs/polls.ts'
 import { atNextInput } from '../../inputs/single-inputs.ts'
