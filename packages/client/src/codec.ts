@@ -1,6 +1,7 @@
 // Converts values to bytes and back. A codec is two functions and a name. Input and output types may differ, as with
 // schemas that transform; the bytes on the wire always encode the input value.
 
+/// <reference lib="es2024.string" />
 import { Buffer } from 'node:buffer'
 import {
   isRoundedInteger,
@@ -12,7 +13,7 @@ import {
 import type { RecordPart } from '@actorlog/records'
 import { ActorlogError } from './errors.ts'
 import { pathOf, withExpectedNumbers } from './expected-numbers.ts'
-import { JsonLosses } from './json-losses.ts'
+import { jsonLossIn } from './json-losses.ts'
 import {
   bigintIfRounded,
   conversionOf,
@@ -61,7 +62,7 @@ interface Codecs {
   /**
    * JSON, validated in both directions if a Standard Schema is given. A bigint is written with all its digits, and an
    * integer whose digits a number would change is read as a bigint, unless the schema or the option says otherwise.
-   * Null is written as the text `null`, which is no tombstone. To delete keys, use `codec.nullable(codec.json())`.
+   * Null is written as a tombstone, and a tombstone is read as null. What JSON would lose, such as a Map, is refused.
    */
   json<S extends StandardSchemaV1>(
     schema: S,
@@ -72,6 +73,7 @@ interface Codecs {
   nullable<In, Out>(inner: Codec<In, Out>): Codec<In | null, Out | null>
 }
 
+const NULL_FOUND = 'expected bytes, found null: wrap the codec in codec.nullable'
 const toText = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 const toBytes = new TextEncoder()
 
@@ -84,8 +86,10 @@ type Decode<Out> = ((bytes: Uint8Array | null) => Out) & {
   readonly [textual]?: ((text: string) => Out) | undefined
 }
 
-function decoding<Out>(read: (text: string) => Out): Decode<Out> {
-  return Object.assign((bytes: Uint8Array | null) => read(text(bytes)), { [textual]: read })
+function decoding<Out>(read: (text: string) => Out, readNull?: () => Out): Decode<Out> {
+  const decode = (bytes: Uint8Array | null): Out =>
+    bytes === null && readNull !== undefined ? readNull() : read(text(bytes))
+  return Object.assign(decode, { [textual]: read })
 }
 
 function encoding<In>(written: (value: In) => RecordPart): Encode<In> {
@@ -162,11 +166,15 @@ export const codec: Codecs = {
     name: 'string',
     encode: encoding((value) => {
       if (typeof value !== 'string') throw refused(`expected a string, received ${kind(value)}`)
-      return value
+      return wellFormed(value)
     }),
     decode: decoding((text) => text),
   },
-  raw: { name: 'raw', encode: encoding((value) => value), decode: withText },
+  raw: {
+    name: 'raw',
+    encode: encoding((value) => (typeof value === 'string' ? wellFormed(value) : value)),
+    decode: withText,
+  },
   json: (
     first?: StandardSchemaV1 | JsonCodecOptions,
     options?: JsonCodecOptions,
@@ -202,7 +210,6 @@ function jsonCodec(
   options: JsonCodecOptions | undefined,
 ): Codec<never, never> {
   const convert = conversionOf(options ?? {})
-  const losses = new JsonLosses()
   const decoded = (written: string): unknown => {
     if (convert === undefined)
       return schema ? asExpected(schema, written) : parsed(written, bigintIfRounded)
@@ -213,13 +220,25 @@ function jsonCodec(
     name: schema === undefined ? 'json' : `json (${schema['~standard'].vendor})`,
     encode: encoding((value) => {
       if (schema !== undefined) checked(schema, value)
+      if (value === null) return null
       const written = encodedJson(value, schema && decoded)
       if (written === undefined) throw refused(`cannot encode ${kind(value)} as JSON`)
-      const promise = losses.check(value, written)
-      if (promise !== undefined) throw refused(`cannot encode ${promise}: await it`)
+      const loss = jsonLossIn(value)
+      if (loss !== undefined) throw refused(loss)
       return written
     }),
-    decode: decoding((written) => decoded(written) as never),
+    decode: decoding(
+      (written) => decoded(written) as never,
+      () => (schema ? tombstoneBy(schema) : null) as never,
+    ),
+  }
+}
+
+function tombstoneBy(schema: StandardSchemaV1): unknown {
+  try {
+    return checked(schema, null)
+  } catch (cause) {
+    throw refused(NULL_FOUND, cause)
   }
 }
 
@@ -295,7 +314,7 @@ function told(issue: SchemaIssue): string {
 }
 
 function text(bytes: Uint8Array | null): string {
-  if (bytes === null) throw refused('expected bytes, found null: wrap the codec in codec.nullable')
+  if (bytes === null) throw refused(NULL_FOUND)
   return textAt(bytes, 0, bytes.length)
 }
 
@@ -308,6 +327,14 @@ export function textAt(bytes: Uint8Array, start: number, end: number): string {
   } catch (cause) {
     throw refused('the bytes are not UTF-8', cause)
   }
+}
+
+/** UTF-8 would have U+FFFD in the place of half a surrogate pair. */
+function wellFormed(text: string): string {
+  if (text.isWellFormed()) return text
+  throw refused(
+    'the text has half a surrogate pair, as after slice() within an emoji: call toWellFormed()',
+  )
 }
 
 function kind(value: unknown): string {

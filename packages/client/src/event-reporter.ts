@@ -1,6 +1,7 @@
 // Passes events to the application's hook. Without one they become warnings, few enough for a log.
 // What is left out is summed up in one more warning, after a minute or when the client closes.
 
+import { textWithoutCredentials } from '@actorlog/node-ports/credentials'
 import type { Millis } from '@actorlog/ports'
 import type { ClientDoors } from './doors.ts'
 import { invalidArgument } from './errors.ts'
@@ -61,7 +62,7 @@ export class EventReporter {
       if (deservesWarning(event)) this.#warn(codeOf(event), event.message, event)
       return
     }
-    Promise.resolve(event)
+    Promise.resolve({ ...event, message: textWithoutCredentials(event.message) })
       .then(hook)
       .catch((error: unknown) => {
         const why = error instanceof Error ? error.message : typeof error

@@ -2,6 +2,8 @@
 // whether it takes a value, and its issues do not always name the field: that of a union names the union.
 
 import { isRoundedInteger } from '@actorlog/bytes'
+import { errorCodes } from '@actorlog/protocol'
+import { ActorlogError } from './errors.ts'
 import { type BigintPlace, bigintsIn } from './large-integers.ts'
 import type { SchemaIssue, SchemaResult, StandardSchemaV1 } from './standard-schema.ts'
 
@@ -14,11 +16,9 @@ const FIELDS_MAX = 256
 /** Integers that get the same type. */
 type Field = readonly BigintPlace[]
 
-const warnedOf = new WeakSet<StandardSchemaV1>()
-
 /**
  * The schema's output, after the bigints that it refuses have become numbers; undefined if that does not help. Those
- * that it accepts keep their digits. `value` is changed.
+ * that it accepts keep their digits. `value` is changed. Throws if a number would have other digits.
  */
 export function withExpectedNumbers(
   schema: StandardSchemaV1,
@@ -51,7 +51,7 @@ export function withExpectedNumbers(
   }
   if (outcome.issues !== undefined) return undefined
   const rounded = numbers.find((it) => isRoundedInteger(`${it.value}`))
-  if (rounded !== undefined) warnOfRounding(schema, rounded.path)
+  if (rounded !== undefined) throw roundingError(rounded.path)
   return outcome
 }
 
@@ -102,11 +102,10 @@ function validated(schema: StandardSchemaV1, value: unknown): SchemaResult<unkno
   }
 }
 
-function warnOfRounding(schema: StandardSchemaV1, field: string): void {
-  if (warnedOf.has(schema)) return
-  warnedOf.add(schema)
-  process.emitWarning(
-    `codec.json() has rounded an integer beyond 2^53${field && ` in '${field.slice(0, 100)}'`}, because the schema expects a number. To keep its digits, accept a bigint there. If rounding does no harm, write codec.json(schema, { largeIntegers: 'number' }).`,
-    { type: 'ActorlogWarning', code: 'ACTORLOG_ROUNDED_INTEGER' },
+function roundingError(field: string): ActorlogError {
+  return new ActorlogError(
+    'INVALID_RECORD',
+    `an integer beyond 2^53${field && ` in '${field.slice(0, 100)}'`} would be rounded, because the schema expects a number. To keep its digits, accept a bigint there. If rounding does no harm, write codec.json(schema, { largeIntegers: 'number' }).`,
+    { errno: errorCodes.INVALID_RECORD },
   )
 }

@@ -108,7 +108,6 @@ export {
 export { nodeDoors } from './node-doors.ts'
 export { onAbort } from './on-abort.ts'
 export { NO_HEADERS } from './producer/given-record.ts'
-export { nullValueWarning } from './producer/null-values.ts'
 export type {
   BatchMetadata,
   Compression,

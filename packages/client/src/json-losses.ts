@@ -1,48 +1,79 @@
-// Finds the values that JSON writes as {} or null without an error.
+// Finds the part of a value that JSON writes without its data, and without an error. It runs for each value, so plain
+// data costs one pass without allocations, and the path is put together only on the way back from a loss.
 import { types } from 'node:util'
+import { hidesData, isPlainPrototype } from '@actorlog/node-ports/hidden-data'
 
-/** Many right values have a null, and a search costs more than their encoding. So only a sample is searched for NaN. */
-const NULL_SAMPLE = { first: 1000, interval: 61 }
-
-const CURES = {
-  'a Map': 'as {}. Write Object.fromEntries(map) in its place',
-  'a Set': 'as {}. Write [...set] in its place',
-  'NaN or Infinity': 'as null. Check the numbers that it was computed from',
+interface Loss {
+  readonly what: string
+  readonly cure: string
+  /** From the outside in. */
+  readonly path: (string | number)[]
 }
 
-const warned = new Set<keyof typeof CURES>()
+/** What would be lost, where, and what to do. `JSON.stringify` must have taken the value, so that it has no cycle. */
+export function jsonLossIn(value: unknown): string | undefined {
+  const loss = lossIn(value, '')
+  if (loss === undefined) return undefined
+  const place = loss.path.length === 0 ? '' : ` in '${loss.path.join('.').slice(0, 200)}'`
+  return `cannot encode ${loss.what}${place}: ${loss.cure}`
+}
 
-/** One for each codec. */
-export class JsonLosses {
-  #count = 0
+function lossIn(given: unknown, key: string | number): Loss | undefined {
+  if (typeof given !== 'object' || given === null) return lossOfPrimitive(given)
+  if (!('toJSON' in given) || typeof given.toJSON !== 'function') return lossOfObject(given)
+  if (types.isDate(given))
+    return Number.isNaN(given.getTime()) ? lost('an invalid Date', 'check its source') : undefined
+  if (ArrayBuffer.isView(given)) return undefined
+  const value: unknown = given.toJSON(String(key))
+  return typeof value === 'object' && value !== null ? lossOfObject(value) : lossOfPrimitive(value)
+}
 
-  /** Warns of what `written` lacks of the value. Returns the place of a promise, which is never meant. */
-  check(value: unknown, written: string): string | undefined {
-    if (written.includes('{}')) return search(value)
-    if (!written.includes('null')) return undefined
-    const isSampled = ++this.#count <= NULL_SAMPLE.first || this.#count % NULL_SAMPLE.interval === 0
-    return isSampled ? search(value) : undefined
+/** JSON leaves out a method and an undefined field on purpose. */
+function lossOfPrimitive(value: unknown): Loss | undefined {
+  if (typeof value === 'number' && !Number.isFinite(value))
+    return lost(String(value), 'JSON would have null; check the numbers that it was computed from')
+  return typeof value === 'symbol' ? lost('a symbol', 'write a string in its place') : undefined
+}
+
+function lossOfObject(object: object): Loss | undefined {
+  if (Array.isArray(object)) {
+    for (let at = 0; at < object.length; at++) {
+      const loss = lossIn(object[at], at)
+      if (loss !== undefined) return within(at, loss)
+    }
+    return undefined
   }
+  const isPlain = isPlainPrototype(Object.getPrototypeOf(object))
+  const ofClass = isPlain ? undefined : lossOfInstance(object)
+  if (ofClass !== undefined) return ofClass
+  for (const key in object) {
+    const field: unknown = (object as Record<string, unknown>)[key]
+    if (typeof field === 'string') continue
+    const loss = lossIn(field, key)
+    if (loss !== undefined && Object.hasOwn(object, key)) return within(key, loss)
+  }
+  return undefined
 }
 
-function search(value: unknown): string | undefined {
-  let promise: string | undefined
-  JSON.stringify(value, (key, part: unknown) => {
-    if (part instanceof Promise) promise ??= key === '' ? 'a promise' : `the promise in '${key}'`
-    else if (types.isMap(part) && part.size > 0) warnOf('a Map', key)
-    else if (types.isSet(part) && part.size > 0) warnOf('a Set', key)
-    else if (typeof part === 'number' && !Number.isFinite(part)) warnOf('NaN or Infinity', key)
-    return typeof part === 'bigint' ? null : part
-  })
-  return promise
+function lossOfInstance(object: object): Loss | undefined {
+  if (types.isMap(object))
+    return object.size > 0 ? lost('a Map', 'write Object.fromEntries(map) in its place') : undefined
+  if (types.isSet(object))
+    return object.size > 0 ? lost('a Set', 'write [...set] in its place') : undefined
+  if (types.isPromise(object)) return lost('a promise', 'await it')
+  if (object instanceof Error || types.isNativeError(object))
+    return lost('an error', 'JSON would lack its message; write error.message in its place')
+  if (types.isBoxedPrimitive(object)) return lossOfPrimitive(object.valueOf())
+  if (types.isTypedArray(object) || !hidesData(object)) return undefined
+  const cure = 'JSON would lack its data; give it a method toJSON, or write plain data'
+  return lost(`an instance of ${object.constructor?.name || 'a class'}`, cure)
 }
 
-function warnOf(what: keyof typeof CURES, key: string): void {
-  if (warned.has(what)) return
-  warned.add(what)
-  const place = key === '' ? '' : ` in ${JSON.stringify(key)}`
-  process.emitWarning(`codec.json() has written ${what}${place} ${CURES[what]}.`, {
-    type: 'ActorlogWarning',
-    code: 'ACTORLOG_LOST_IN_JSON',
-  })
+function lost(what: string, cure: string): Loss {
+  return { what, cure, path: [] }
+}
+
+function within(key: string | number, loss: Loss): Loss {
+  loss.path.unshift(key)
+  return loss
 }

@@ -1,6 +1,7 @@
 // The client's doors in Node: TCP, and Node's clock and timers.
 
 import { NodeRandom, NodeSockets, nodeClock, startTimer } from '@actorlog/node-ports'
+import { emitRedactedWarning } from '@actorlog/node-ports/credentials'
 import type { ClientDoors } from './doors.ts'
 
 /** The default doors of a client. */
@@ -10,7 +11,7 @@ export function nodeDoors(): ClientDoors {
     random: new NodeRandom(),
     sockets: new NodeSockets(),
     warn: (message, code = 'ACTORLOG_SETTING_WITHOUT_EFFECT') => {
-      process.emitWarning(message, { type: 'ActorlogWarning', code })
+      emitRedactedWarning(message, 'ActorlogWarning', code)
     },
     timer: (afterMs, due) => {
       if (afterMs <= 0) {

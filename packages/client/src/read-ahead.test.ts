@@ -66,7 +66,10 @@ t.test('records and positions are those of batches, also around gaps', async (t)
   t.strictSame(offsetsOf(records), [...range(0, 102), 103, 104, 171, 301])
   for (const expected of records) {
     const record = await next()
-    deepStrictEqual([record, [...record.headers]], [expected, [...expected.headers]])
+    deepStrictEqual(
+      { ...record, headers: [...record.headers] },
+      { ...expected, headers: [...expected.headers] },
+    )
     deepStrictEqual(consumer.position(place), expected.offset + 1n)
   }
   await end()

@@ -1,5 +1,8 @@
 // The headers of a consumed record: names may repeat, order is kept, values are bytes or null.
 
+import { Buffer, isUtf8 } from 'node:buffer'
+import { invalidArgument } from './errors.ts'
+
 const toText = new TextDecoder('utf-8', { ignoreBOM: true })
 const noPairs: Pairs = []
 
@@ -16,6 +19,20 @@ export interface UnreadHeaders {
   read(): Pairs
 }
 
+/**
+ * A spread and `Object.assign` read each own enumerable property, and would otherwise copy nothing. Under a symbol, it
+ * does not disturb `structuredClone` or a message to an actor.
+ */
+const NO_SPREAD = Symbol('no spread')
+const refusingSpread: PropertyDescriptor = {
+  enumerable: true,
+  get() {
+    throw invalidArgument(
+      "record.headers is no plain object: write [...record.headers, ['name', 'value']], or Object.fromEntries(record.headers)",
+    )
+  },
+}
+
 /** Not a parameter of the constructor, which is public. */
 let setUnread: (headers: RecordHeaders, unread: UnreadHeaders) => void
 
@@ -25,6 +42,7 @@ export class RecordHeaders {
 
   constructor(pairs: readonly (readonly [string, Uint8Array | null])[]) {
     this.#headers = pairs
+    Object.defineProperty(this, NO_SPREAD, refusingSpread)
   }
 
   static {
@@ -58,6 +76,19 @@ export class RecordHeaders {
   /** Returns all values with that name, as bytes. */
   getAll(name: string): (Uint8Array | null)[] {
     return this.#pairs.filter((pair) => pair[0] === name).map((pair) => pair[1])
+  }
+
+  /** For `JSON.stringify`: each name with its text, or with a list if it repeats. Other bytes than UTF-8 are a Buffer. */
+  toJSON(): Record<string, unknown> {
+    const byName = new Map<string, unknown[]>()
+    for (const [name, value] of this.#pairs) {
+      const values = byName.get(name) ?? []
+      values.push(value && (isUtf8(value) ? toText.decode(value) : Buffer.from(value)))
+      byName.set(name, values)
+    }
+    return Object.fromEntries(
+      [...byName].map(([name, all]) => [name, all.length > 1 ? all : all[0]]),
+    )
   }
 
   /** Iterates over the names and values of all headers. */

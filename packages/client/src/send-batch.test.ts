@@ -158,10 +158,10 @@ t.test('text is encoded as its codec does; sendAll awaits promises in an array',
   const shouting = { ...codec.string, encode: (it: string) => codec.string.encode(`${it}!`) }
   const custom = topic('orders', { key: codec.bytes, value: codec.nullable(shouting) })
   await until(producer.sendBatch(custom, [{ value: 'a' }]))
-  await until(producer.sendAll('orders', [Promise.resolve({ value: 'é\ud800' }) as never]))
+  await until(producer.sendAll('orders', [Promise.resolve({ value: 'é🙂' }) as never]))
   const [first, second] = cluster.log('orders').records()
   t.equal(textOf(first?.value ?? null), 'a!')
-  t.same([...(second?.value ?? [])], [...(codec.string.encode('é\ud800') ?? [])])
+  t.same([...(second?.value ?? [])], [...(codec.string.encode('é🙂') ?? [])])
   t.equal(codec.string.encode('abc')?.buffer.byteLength, 3, 'callers get memory of their own')
   await end()
 })

@@ -55,7 +55,7 @@ export const topicFieldNames: OptionNames<AnyTopic> = {
 }
 
 /**
- * Describes a topic; creates nothing on the cluster.
+ * Describes a topic; creates nothing on the cluster. A call that creates the topic later gives it these settings.
  *
  * @example
  * ```ts

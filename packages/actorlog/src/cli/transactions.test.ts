@@ -69,3 +69,15 @@ t.test('txn lists, describes and aborts', async (t) => {
   await t.rejects(tx.commit(), { code: 'PRODUCER_FENCED' })
   t.match((await run('txn', 'abort', 'stuck')).stdout, containing('no open transaction (Empty)'))
 })
+
+t.test('-b with SSL:// does not connect in clear text', async (t) => {
+  await using secure = await Cluster.start({ tls: true })
+  const listed = await runCommand(
+    'topic',
+    'list',
+    '--json',
+    '-b',
+    `SSL://${secure.bootstrapServers}`,
+  )
+  t.match(listed.stderr, /TLS_FAILED/)
+})

@@ -48,28 +48,23 @@ t.test('without an option, a number that is not exact gets one warning', async (
   t.same(warningsFor("{ largeIntegers: 'number' }", id), [0, 0])
 })
 
-t.test('a schema gets a number where it expects one, with one warning', async (t) => {
-  const warnings = t.capture(process, 'emitWarning')
+t.test('a schema gets a number where it expects one, unless that changes the digits', async (t) => {
   const schema = v.object({
     id: v.bigint(),
     at: v.array(v.object({ ns: v.number() })),
     round: v.number(),
     n: v.number(),
   })
-  codec.json(v.object({ round: v.number() })).decode(bytes)
-  codec.json(v.object({ id: v.number() }), { largeIntegers: 'number' }).decode(bytes)
-  t.same(warnings(), [], 'no digits are lost, or the program has asked for it')
-  for (const _ of [1, 2])
-    t.strictSame(codec.json(schema).decode(bytes), shaped(exact, rounded, 1.7e18))
-  t.match(
-    warnings().map(({ args }) => args[0]),
-    [/rounded an integer beyond 2\^53 in 'at.0.ns'/],
+  t.strictSame(codec.json(v.object({ round: v.number() })).decode(bytes), { round: 1.7e18 })
+  t.throws(
+    () => codec.json(schema).decode(bytes),
+    /integer beyond 2\^53 in 'at.0.ns' would be rounded/,
   )
   const computing = v.pipe(
     v.any(),
     v.transform((it) => it.id / 1e6),
   )
-  t.equal(codec.json(computing).decode(bytes), rounded / 1e6)
+  t.equal(codec.json(computing, { largeIntegers: 'number' }).decode(bytes), rounded / 1e6)
   t.throws(() => codec.json(v.object({ id: v.number(), n: v.string() })).decode(bytes), {
     code: 'INVALID_RECORD',
     message: /n: Invalid type/,
@@ -79,7 +74,6 @@ t.test('a schema gets a number where it expects one, with one warning', async (t
 t.test(
   'in a union too, an integer that the schema takes as a bigint keeps its digits',
   async (t) => {
-    t.capture(process, 'emitWarning')
     const coerced = v.pipe(
       v.any(),
       v.transform((it) => BigInt(it)),
@@ -88,9 +82,9 @@ t.test(
       for (const length of [1, 100]) {
         const list = v.array(v.object({ id, ns: v.number() }))
         const schema = v.union([v.object({ list }), v.object({ other: v.string() })])
-        const items = Array(length).fill(`{"id":${DIGITS},"ns":${DIGITS}}`)
+        const items = Array(length).fill(`{"id":${DIGITS},"ns":1700000000000000000}`)
         t.strictSame(codec.json(schema).decode(Buffer.from(`{"list":[${items}]}`)), {
-          list: Array(length).fill({ id: exact, ns: rounded }),
+          list: Array(length).fill({ id: exact, ns: 1.7e18 }),
         })
       }
   },

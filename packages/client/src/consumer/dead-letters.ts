@@ -1,22 +1,26 @@
 // The dead-letter topic of a run: records that could not be handled are copied there, with their origin and the error.
 
 import { inspect } from 'node:util'
+import { textWithoutCredentials, withoutCredentials } from '@actorlog/node-ports/credentials'
 import { KafkaAdmin } from '../admin/kafka-admin.ts'
 import { ActorlogError } from '../errors.ts'
 import { KafkaProducer } from '../producer/kafka-producer.ts'
 import { traceIn } from '../telemetry/trace-headers.ts'
-import type { AnyTopic } from '../topic.ts'
+import { type AnyTopic, rawTopic } from '../topic.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { type StoredRecord, storedHeaders } from './delivery.ts'
 import type { Subscription } from './subscription.ts'
 
 const prefix = 'dead-letter.'
 const errorCharactersMax = 1000
+/** A dead letter is the only trace of its record's failure, so the brokers' defaults must not remove it. */
+const keepsRecords = { 'cleanup.policy': 'delete', 'retention.ms': -1, 'retention.bytes': -1 }
 
 /** Writes to one dead-letter topic. */
 export class DeadLetters {
   readonly #cluster: Cluster
-  readonly #topic: AnyTopic | { readonly name: string }
+  /** As it was declared, but without its codecs: a dead letter has the bytes of its record. */
+  readonly #topic: AnyTopic
   readonly #group: string | undefined
   readonly #producer: KafkaProducer
 
@@ -26,12 +30,14 @@ export class DeadLetters {
     topic: AnyTopic | string,
     consumer: { readonly read: Subscription; readonly group: string | undefined },
   ) {
-    this.#topic = typeof topic === 'string' ? { name: topic } : topic
-    const name = this.#topic?.name
+    const declared = typeof topic === 'string' ? rawTopic(topic) : topic
+    const name = declared?.name
     if (typeof name !== 'string' || consumer.read.includes(name)) {
       const message = 'run: deadLetter must name a topic that this consumer does not read'
       throw new ActorlogError('INVALID_ARGUMENT', message)
     }
+    const config = { ...keepsRecords, ...declared.config }
+    this.#topic = { ...declared, ...rawTopic(name), config }
     this.#cluster = cluster
     this.#group = consumer.group
     this.#producer = new KafkaProducer(cluster, {}, () => {})
@@ -57,7 +63,7 @@ export class DeadLetters {
       timestamp,
       ...(this.#group === undefined ? {} : { group: this.#group }),
       attempts,
-      error: text.slice(0, errorCharactersMax),
+      error: textWithoutCredentials(text, errorCharactersMax),
     }
     const headers = [
       ...record.headers
@@ -65,8 +71,7 @@ export class DeadLetters {
         .map((header) => [header.key, header.value] as const),
       ...Object.entries(origin).map(([name, each]) => [prefix + name, String(each)] as const),
     ]
-    const send = (): Promise<unknown> =>
-      this.#producer.send(this.#topic.name, { key, value, headers })
+    const send = (): Promise<unknown> => this.#producer.send(this.#topic, { key, value, headers })
     const { telemetry } = this.#cluster
     const trace = telemetry && traceIn(storedHeaders(record))
     await (telemetry?.within(trace, send) ?? send())
@@ -85,5 +90,5 @@ export class DeadLetters {
 
 function errorText(error: unknown): string {
   const isError = typeof error === 'object' && error !== null && 'stack' in error
-  return isError ? String(error) : inspect(error)
+  return isError ? String(error) : inspect(withoutCredentials(error))
 }

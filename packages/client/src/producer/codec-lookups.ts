@@ -80,7 +80,6 @@ export function deferredOf(
     const [key = null, value = null] = (['key', 'value'] as const).map((part) =>
       copies.has(part) ? encodePart(topic, part, copies.get(part)) : record[part],
     )
-    if (copies.get('value') === null && value !== null) call.nullValues?.note(topic)
     const [keySize, valueSize] = [sizeOfPart(key), sizeOfPart(value)]
     const sizeBytes = sizeBound(keySize, valueSize, record.headers)
     return { ...record, key, keySize, value, valueSize, sizeBytes }

@@ -15,9 +15,9 @@ import type { Cluster } from '../wire/cluster.ts'
 import type { TopicView } from '../wire/cluster-view.ts'
 import { wireBytes } from '../wire-number.ts'
 import { CodecLookups, type DeferredRecord, deferredOf, encodeAfter } from './codec-lookups.ts'
+import { createIfMissing, isDeclared } from './declared-topics.ts'
 import { BatchDelivery, SendDelivery, Tally } from './deliveries.ts'
 import { expectArray, expectRecords, expectTopic, invalidAt } from './given-record.ts'
-import { NullValues } from './null-values.ts'
 import type { Delivery, OutgoingRecord } from './outgoing-batch.ts'
 import type {
   BatchMetadata,
@@ -68,7 +68,6 @@ export class KafkaProducer implements Producer {
   readonly #deliveryTimeoutMs: number
   readonly #createsTopics: boolean
   readonly #lookups: CodecLookups
-  readonly #nullValues: NullValues
   readonly #lanes = new Map<string, TopicLane>()
   /** The lane of the previous call, which is usually that of the next. */
   #lastLane: TopicLane | undefined
@@ -107,11 +106,10 @@ export class KafkaProducer implements Producer {
     this.#stickyBytes = senderOptions.batchBytes
     this.#deliveryTimeoutMs = senderOptions.deliveryTimeoutMs
     this.#lookups = new CodecLookups(cluster, this.#deliveryTimeoutMs)
-    this.#nullValues = NullValues.of(cluster)
     this.#sender = new Sender(cluster, {
       ...senderOptions,
       transactional,
-      createsTopics: this.#createsTopics,
+      createsTopic: (topic) => this.#brokerCreates(this.#lanes.get(topic)),
       released: (bytes) => this.#released(bytes),
       broken: (error) => this.abandon(error),
       left: (topic, partition) => this.#lanes.get(topic)?.partitioner.batchLeft(partition),
@@ -240,8 +238,7 @@ export class KafkaProducer implements Producer {
 
   #callOf(delivery: Delivery, trace: TraceHeaders | undefined): SendCall {
     const { clock } = this.#cluster.doors
-    const nullValues = this.#nullValues
-    return { delivery, sentAt: clock.now(), timestamp: clock.timestamp(), trace, nullValues }
+    return { delivery, sentAt: clock.now(), timestamp: clock.timestamp(), trace }
   }
 
   /** For records that a later call of `sendWritten` sends. */
@@ -385,9 +382,6 @@ export class KafkaProducer implements Producer {
     if (this.#closed !== undefined) return
     this.#closed = new ActorlogError('CLOSED', 'the producer is closed')
     await this.#flush()
-    // A short program would end before its warning.
-    const { pending } = this.#nullValues
-    if (pending !== undefined) await pending
     this.abandon(this.#closed)
   }
 
@@ -419,6 +413,7 @@ export class KafkaProducer implements Producer {
     const name = typeof topic === 'string' ? topic : topic.name
     if (this.#lastLane === undefined || this.#lastLane.name !== name)
       this.#lastLane = this.#lane(name)
+    if (typeof topic !== 'string' && isDeclared(topic)) this.#lastLane.declared = topic
     return this.#lastLane
   }
 
@@ -499,9 +494,7 @@ export class KafkaProducer implements Producer {
   #find(lane: TopicLane, since: Millis = this.#cluster.doors.clock.now()): void {
     if (lane.isLookingUp) return
     lane.isLookingUp = true
-    const withinMs = Math.min(findTopicMs, this.#deliveryTimeoutMs)
-    const deadline = new Deadline(this.#cluster.doors, {}, withinMs)
-    this.#cluster.findTopic(lane.name, deadline, { create: this.#createsTopics }).then(
+    this.#findOrCreate(lane).then(
       () => {
         lane.isLookingUp = false
         this.#queue(lane)
@@ -518,6 +511,19 @@ export class KafkaProducer implements Producer {
         this.#failWaiting(lane, error)
       },
     )
+  }
+
+  async #findOrCreate(lane: TopicLane): Promise<void> {
+    const withinMs = Math.min(findTopicMs, this.#deliveryTimeoutMs)
+    if (this.#createsTopics && lane.declared !== undefined)
+      await createIfMissing(this.#cluster, lane.declared, withinMs)
+    const deadline = new Deadline(this.#cluster.doors, {}, withinMs)
+    await this.#cluster.findTopic(lane.name, deadline, { create: this.#brokerCreates(lane) })
+  }
+
+  /** Whether a broker may create the topic with its defaults. */
+  #brokerCreates(lane: TopicLane | undefined): boolean {
+    return this.#createsTopics && lane?.declared === undefined
   }
 
   /**
@@ -614,9 +620,11 @@ export class KafkaProducer implements Producer {
       const lane = this.#lanes.get(name)
       if (lane === undefined) continue
       const isUsed = lane.view !== undefined || lane.hasWaiting || lane.isLookingUp
-      if (isUsed || !this.#sender.forget(name)) continue
-      this.#lanes.delete(name)
-      this.#lastLane = undefined
+      if (isUsed) continue
+      if (this.#sender.forget(name)) {
+        this.#lanes.delete(name)
+        this.#lastLane = undefined
+      } else if (lane.declared !== undefined && this.#sender.hasRecordsFor(name)) this.#find(lane)
     }
   }
 }
@@ -635,7 +643,7 @@ function isThenable(given: unknown): given is PromiseLike<AnyRecord> {
 
 function senderOptionsOf(
   options: ProducerOptions,
-): Omit<SenderOptions, 'createsTopics' | 'released' | 'broken' | 'left' | 'transactional'> {
+): Omit<SenderOptions, 'createsTopic' | 'released' | 'broken' | 'left' | 'transactional'> {
   const acks = options.acks ?? 'all'
   const idempotent = options.idempotent ?? acks === 'all'
   const inFlight = options.inFlight ?? defaults.inFlight

@@ -32,8 +32,6 @@ export interface SendCall {
   /** Of the records that have none of their own. */
   readonly timestamp: number
   readonly trace: TraceHeaders | undefined
-  /** Is told of each null that a codec writes as a value, and not as a tombstone. */
-  readonly nullValues: { note(topic: AnyTopic): void } | undefined
 }
 
 /** For records whose outcome is reported elsewhere. Those without a timestamp get -1. */
@@ -42,7 +40,6 @@ export const NO_CALL: SendCall = {
   sentAt: 0,
   timestamp: -1,
   trace: undefined,
-  nullValues: undefined,
 }
 
 /** If a record has the same text headers as the one before, their encoded bytes are used again. */
@@ -97,9 +94,7 @@ export class RecordEncoder implements OutgoingRecord {
     const topic = this.#topic
     const { trace, timestamp } = this.#call
     this.key = encodePart(topic, 'key', given.key)
-    const value = given.value ?? null
-    this.value = encodePart(topic, 'value', value)
-    if (value === null && this.value !== null) this.#call.nullValues?.note(topic)
+    this.value = encodePart(topic, 'value', given.value)
     const own = given.headers && withoutPrefixHeaders(topic, given.headers)
     const headers = headersOf(topic, trace === undefined ? own : withTrace(own, trace))
     this.headers = headers.length === 0 ? NO_HEADERS : this.#repeated.of(headers)

@@ -70,7 +70,7 @@ export interface SenderOptions {
   readonly deliveryTimeoutMs: number
   readonly inFlight: number
   /** Whether a broker may create a topic that is missing. */
-  readonly createsTopics: boolean
+  readonly createsTopic: (topic: string) => boolean
   /** Called when a batch is settled and its memory free. */
   readonly released: (bufferedBytes: number) => void
   /** Called when sending has failed permanently. */
@@ -207,10 +207,14 @@ export class Sender {
     }
   }
 
+  hasRecordsFor(topic: string): boolean {
+    return [...(this.#queues.get(topic)?.values() ?? [])].some((queue) => !queue.isEmpty)
+  }
+
   /** Drops the queues of a topic, unless they are still needed; returns whether none is left. */
   forget(topic: string): boolean {
     const queues = [...(this.#queues.get(topic)?.values() ?? [])]
-    if (!queues.every((queue) => queue.isEmpty)) return false
+    if (this.hasRecordsFor(topic)) return false
     // New queues count from 0. If the topic is not really gone, in the same epoch those batches pass for duplicates.
     const { transactional } = this.#options
     const identity = transactional?.identity() ?? this.#identity.current
@@ -327,7 +331,7 @@ export class Sender {
   }
 
   #take(queue: PartitionQueue, now: number, requests: Map<number, OpenRequest>): void {
-    this.#cluster.use(queue.topic, { create: this.#options.createsTopics })
+    this.#cluster.use(queue.topic, { create: this.#options.createsTopic(queue.topic) })
     const leader = this.#cluster.view.leader(queue.topic, queue.partition)
     if (leader < 0) {
       this.#cluster.seekLeaders()

@@ -17,6 +17,8 @@ export class TopicLane {
   readonly repeatedHeaders: RepeatedHeaders = new RepeatedHeaders()
   /** A larger record would exceed `requestBytes`. */
   readonly recordBytesMax: number
+  /** What a send has said of the topic's partitions and settings. */
+  declared: AnyTopic | undefined
   /** Whether a lookup of the topic is in flight. */
   isLookingUp = false
   /** Partitions with a lookup in flight. */

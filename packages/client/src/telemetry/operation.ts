@@ -1,6 +1,7 @@
 // One send, call or handled record: its span and its metrics, by OpenTelemetry's conventions for messaging.
 
 import { nodeClock } from '@actorlog/node-ports'
+import { textWithoutCredentials, withoutCredentials } from '@actorlog/node-ports/credentials'
 import type { Address } from '@actorlog/ports'
 import { SendBatchError } from '../producer/send-batch-error.ts'
 import type { Api, Attributes, Context, Span, Tracer } from './api.ts'
@@ -149,10 +150,11 @@ export class Operation {
   fail(error: unknown, end: OperationEnd = {}): void {
     if (this.#isEnded) return
     const { code, name, message } = Object(error)
-    if (error instanceof Error) this.#span?.recordException(error)
+    const shown = this.#span && error instanceof Error && withoutCredentials(error)
+    if (shown instanceof Error) this.#span?.recordException(shown)
     const type = [code, name].find((it) => typeof it === 'string' && ERROR_TYPE.test(it))
     const text = [message, error].find((it) => typeof it === 'string')
-    this.#span?.setStatus({ code: STATUS_ERROR, message: text ?? '' })
+    this.#span?.setStatus({ code: STATUS_ERROR, message: textWithoutCredentials(text ?? '') })
     const results = error instanceof SendBatchError ? error.results : []
     const written = results.filter((it) => !(it instanceof Error)).length
     this.#end({ written, ...end }, type ?? '_OTHER')

@@ -82,6 +82,8 @@ export function isFields(value: unknown): value is Fields {
 export function entriesOf(value: unknown): (readonly [string, unknown])[] | undefined {
   const all =
     value instanceof Map ? [...value] : isFields(value) ? Object.entries(value) : undefined
+  // Such keys would all become '[object Object]'.
+  if (value instanceof Map && all?.some(([key]) => typeof key === 'object')) return undefined
   return all?.filter(([, it]) => it !== undefined).map(([key, it]) => [String(key), it])
 }
 

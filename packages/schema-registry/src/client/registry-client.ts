@@ -44,6 +44,22 @@ const subjectVersion = v.object({
   id: v.number(),
   ...definitionEntries,
 })
+const rules = v.nullish(
+  v.array(
+    v.object({
+      name: v.nullish(v.string(), ''),
+      type: v.nullish(v.string(), ''),
+      mode: v.nullish(v.string(), 'WRITEREAD'),
+      disabled: v.nullish(v.boolean(), false),
+    }),
+  ),
+  [],
+)
+const withRules = v.object({
+  ruleSet: v.nullish(
+    v.object({ domainRules: rules, encodingRules: rules, enableAt: v.nullish(v.string()) }),
+  ),
+})
 const numbers = v.array(v.number())
 
 /**
@@ -87,6 +103,20 @@ export class SchemaRegistryClient {
   ): Promise<SubjectVersion> {
     const path = `${pathOf(subject)}/versions/${version}${flag('deleted', options.deleted)}`
     return this.#call(subjectVersion, 'GET', path, options)
+  }
+
+  /** The rules of a version that a serializer must run on each value that it writes. */
+  async writeRules(
+    subject: string,
+    version: Version,
+    options: CallOptions = {},
+  ): Promise<{ readonly name: string; readonly type: string }[]> {
+    const path = `${pathOf(subject)}/versions/${version}`
+    const { ruleSet } = await this.#call(withRules, 'GET', path, options)
+    if (!ruleSet || !['ALL', 'CLIENT'].includes(ruleSet.enableAt ?? 'ALL')) return []
+    return [...ruleSet.domainRules, ...ruleSet.encodingRules].filter(
+      ({ mode, disabled }) => !disabled && mode.startsWith('WRITE'),
+    )
   }
 
   /** Each context has ids of its own. With `subject`, the registry looks in the one where that subject has the id. */

@@ -74,9 +74,12 @@ export class SchemaCache {
     throw new InvalidValueError(entry?.problem ?? `schema ${id} has not been looked up`)
   }
 
+  /** To write with. Rejects if the subject has a rule for writing. */
   version(subject: string, version: number | 'latest' = 'latest'): Promise<RegisteredSchema> {
     return this.#retried(async (call) => {
       const found = await this.#client.version(subject, version, call)
+      for (const each of new Set([version, 'latest'] as const))
+        await this.#refuseWriteRules(subject, each, call)
       return {
         id: found.id,
         schema: (await this.#parse(inContext(found, found.subject), call)).schema,
@@ -89,13 +92,29 @@ export class SchemaCache {
     return (await this.#retried((call) => this.#parse(inContext(schema, subject), call))).schema
   }
 
-  /** Registers the schema under the subject, or only looks it up there. */
+  /** Registers the schema under the subject, or only looks it up there. Rejects if the subject has a rule for writing. */
   idOf(subject: string, schema: NewSchema, registers: boolean): Promise<number> {
-    return this.#retried(async (call) =>
-      registers
+    return this.#retried(async (call) => {
+      const id = registers
         ? await this.#client.register(subject, schema, call)
-        : (await this.#client.lookUp(subject, schema, call)).id,
-    )
+        : (await this.#client.lookUp(subject, schema, call)).id
+      // Only now, as a first version gets the default rules of the registry's config.
+      await this.#refuseWriteRules(subject, 'latest', call)
+      return id
+    })
+  }
+
+  /** We run no rule, so a field that is to be encrypted would be written in clear text. */
+  async #refuseWriteRules(
+    subject: string,
+    version: number | 'latest',
+    call: CallOptions,
+  ): Promise<void> {
+    const [rule] = await this.#client.writeRules(subject, version, call)
+    if (rule === undefined) return
+    const text = `the subject '${subject}' has the rule '${rule.name}' of the type ${rule.type}, which actorlog cannot run`
+    const hint = "write with one of Confluent's serializers, or disable the rule"
+    throw new ActorlogError('INVALID_SCHEMA', text, { hint, outcome: 'not-written' })
   }
 
   async #parse(

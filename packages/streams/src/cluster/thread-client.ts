@@ -16,6 +16,7 @@ import {
   type SpanClient,
   type Telemetry,
 } from '@actorlog/client'
+import { emitRedactedWarning } from '@actorlog/node-ports/credentials'
 import {
   ActorError,
   breakpointAllowanceMs,
@@ -183,7 +184,7 @@ export function sleep(doors: Pick<ClientDoors, 'timer'>, ms: number): Promise<vo
 
 /** Tells the user of something that stops nothing. */
 export function warn(message: string): void {
-  process.emitWarning(message, 'ActorWarning')
+  emitRedactedWarning(message, 'ActorWarning')
 }
 
 /** As `warn`, but once for each cause in the whole system, whichever of its threads finds that cause. */

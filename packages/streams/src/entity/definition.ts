@@ -1,7 +1,6 @@
 // `entity()`: a kind of entity as a definition. It is the definition of the actor that runs one of its partitions.
 import type { Duration } from '@actorlog/client'
 import {
-  aritiesOf,
   checkInteger,
   checkKeys,
   type Handlers,
@@ -137,8 +136,7 @@ export function defineKind<State extends object, On extends Handlers<never>>(
   const program = programSettings(options, owner, TOPICS)
   const messages = [...handlers.keys()]
   const reads = messages.filter((message) => handlers.get(message)?.isReadOnly)
-  const arities = aritiesOf([...handlers].map(([message, { handle }]) => [message, handle]))
-  const kind = { name, partitions, messages, arities, reads, untraced, topics: program.topics }
+  const kind = { name, partitions, messages, reads, untraced, topics: program.topics }
   const settings: EntitySettings = {
     kind,
     handlers,

@@ -4,12 +4,11 @@ import {
   ActorlogError,
   type AnyTopic,
   type Client,
-  nullValueWarning,
   type RawRecord as RawOutput,
 } from '@actorlog/client'
 import { codeOf, invalid } from '@actorlog/runtime/actors'
 import { describeSettings } from '../cluster/own-topics.ts'
-import { sleep, warnOnce } from '../cluster/thread-client.ts'
+import { sleep } from '../cluster/thread-client.ts'
 import { ensureTopic } from '../cluster/topics.ts'
 import { checkNotRefused } from '../engine/commit/refusals.ts'
 import { type Kind, namesOf, partitionOf, prepareKind } from '../messages/topics.ts'
@@ -49,8 +48,6 @@ export class Destinations {
   readonly #kinds = new Map<string, number>()
   readonly #topics = new Map<string, TopicRules>()
   readonly #lookups = new Map<string, Promise<void>>()
-  /** The topics that were sent null as a value before they were prepared. */
-  readonly #nullValued = new Map<string, AnyTopic>()
 
   /** A kind of entity names itself, with the partitions that it uses. */
   constructor(client: Client, signal: AbortSignal, kind?: string, partitions = 1) {
@@ -110,22 +107,9 @@ export class Destinations {
     throw invalid(`The topic '${topic}' would refuse the record: ${flaw}.`)
   }
 
-  /** The topic's codec has written null as a value. Warns if the topic is compacted, where a tombstone was meant. */
-  noteNullValue(topic: AnyTopic): void {
-    const rules = this.#topics.get(topic.name)
-    if (rules === undefined) return void this.#nullValued.set(topic.name, topic)
-    const isCompacted = rules.isDescribed
-      ? rules.needsKey
-      : String(topic.config?.['cleanup.policy']).includes('compact')
-    if (isCompacted) warnOnce(this.#client, `null value ${topic.name}`, nullValueWarning(topic))
-  }
-
   #lookUpTopic(name: string, topic: AnyTopic | string): Promise<void> {
     return this.#lookUp(`topic ${name}`, async () => {
       this.#topics.set(name, await rulesOf(this.#client, topic))
-      const nullValued = this.#nullValued.get(name)
-      this.#nullValued.delete(name)
-      if (nullValued !== undefined) this.noteNullValue(nullValued)
     })
   }
 

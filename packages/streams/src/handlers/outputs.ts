@@ -120,8 +120,6 @@ export class Outputs {
     if (codec?.prepareEncode?.(this.#task.signal) !== undefined)
       return this.#defer(output, topic, part, copyForEncoding(value))
     const bytes = typeof topic === 'string' ? value : encodeToText(topic[part], value)
-    if (part === 'value' && value === null && bytes !== null && typeof topic !== 'string')
-      this.#destinations.noteNullValue(topic)
     if (bytes === null || typeof bytes === 'string') output[part] = bytes
     else if (ArrayBuffer.isView(bytes))
       output[part] = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength).slice()

@@ -1,5 +1,7 @@
 // The records of a kind's replies. The key is the call's `reply`, and the value an outcome: 'R' and a result, or 'E'
 // and an error. Pure.
+
+import { textWithoutCredentials, withoutCredentials } from '@actorlog/node-ports/credentials'
 import {
   ActorError,
   codeOf,
@@ -11,7 +13,6 @@ import {
 } from '@actorlog/runtime/actors'
 import { decodeValue, encodeValue } from '../state/values.ts'
 import { type AskLog, isAskLog } from './ask-log.ts'
-import { textWithoutCredentials, withoutCredentials } from './credentials.ts'
 import { VALUE_BYTES_MAX } from './limits.ts'
 import { asMistake, isMistake } from './mistakes.ts'
 
@@ -59,7 +60,5 @@ export function decodeOutcome(outcome: string): unknown {
 export function summaryOf(error: unknown): string {
   const code = codeOf(error)
   const text = `${code === undefined ? '' : `${code}: `}${messageOf(error)}`
-  // With room, as a credential that is cut in half would not be recognized.
-  const hidden = textWithoutCredentials(text.slice(0, 2 * ERROR_CHARACTERS_MAX))
-  return hidden.slice(0, ERROR_CHARACTERS_MAX)
+  return textWithoutCredentials(text, ERROR_CHARACTERS_MAX)
 }

@@ -9,7 +9,7 @@ import type { Invocation } from './envelopes.ts'
 import { checkSize } from './limits.ts'
 import type { Lineage } from './lineage.ts'
 import type { Target } from './ref.ts'
-import { type Kind, namesOf } from './topics.ts'
+import { namesOf } from './topics.ts'
 
 /** A tell that is encoded, so that its arguments can no longer change. */
 export interface Told {
@@ -24,15 +24,14 @@ export function envelopeOf(target: Target, invocation: Invocation, lineage?: Lin
   if (target.idempotencyKey !== undefined) invocation.idempotencyKey = target.idempotencyKey
   const envelope = encodeMessage(invocation)
   // Only plain data is written as JSON.
-  if (envelope.charCodeAt(0) === HEADER)
-    checkArguments(target.kind, invocation.message, invocation.args)
+  if (envelope.charCodeAt(0) === HEADER) checkArguments(invocation.message, invocation.args)
   checkSize(envelope.length, `The message '${invocation.message}'`)
   return envelope
 }
 
-/** Throws for an argument that the handler declares, and that would be stored without its data. */
-export function checkArguments({ arities }: Kind, message: string, args: readonly unknown[]): void {
-  checkNoHiddenData(args, `The message '${message}'`, undefined, arities?.[message])
+/** Throws for an argument that would be stored without its data. */
+export function checkArguments(message: string, args: readonly unknown[]): void {
+  checkNoHiddenData(args, `The message '${message}'`)
 }
 
 function encodeMessage(invocation: Invocation): string {

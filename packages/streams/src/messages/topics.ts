@@ -12,8 +12,6 @@ export interface Kind {
   /** For topics that do not exist yet. */
   readonly partitions: number
   readonly messages: readonly string[]
-  /** How many arguments each handler declares. Further arguments may lose their hidden data. */
-  readonly arities?: Readonly<Record<string, number>>
   /** Those whose handlers are read-only. */
   readonly reads: readonly string[]
   /** Those that no code of the user's sends or handles one by one. They make no span. */

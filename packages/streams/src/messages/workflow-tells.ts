@@ -1,8 +1,6 @@
 // Starts, signals and cancellations of a workflow's run, as anything that can tell an entity sends them. Pure.
 import { ActorError, invalid } from '@actorlog/runtime/actors'
 import type { RunnableDefinition } from '../engine/group/partition-actor.ts'
-import { checkNotEmptied } from '../state/hidden-data.ts'
-import { HEADER } from '../state/value-format.ts'
 import { encodeValue } from '../state/values.ts'
 import { checkName, ID_BYTES_MAX, NAME_BYTES_MAX } from './limits.ts'
 import type { Kind } from './topics.ts'
@@ -76,7 +74,6 @@ export function storedValue(
   let encoded: string
   try {
     encoded = encodeValue(value)
-    if (encoded.charCodeAt(0) === HEADER) checkNotEmptied(value)
   } catch (error) {
     if (!(error instanceof ActorError)) throw error
     const why = error.message.replace(/^A value cannot be stored: /, '')

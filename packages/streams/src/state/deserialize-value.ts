@@ -49,6 +49,7 @@ class Reader {
   }
 
   value(): unknown {
+    const isPadded = this.#bytes[this.#at] === TAG.PADDING
     const tag = this.#tag()
     switch (tag) {
       case TAG.LATIN1:
@@ -77,7 +78,7 @@ class Reader {
       case TAG.REFERENCE:
         return this.#objects[this.#varint()] ?? fail('it refers to no object')
       case TAG.OBJECT:
-        return this.#fields(this.#numbered({}), TAG.OBJECT_END)
+        return this.#fields(this.#numbered(isPadded ? Object.create(null) : {}), TAG.OBJECT_END)
       case TAG.DENSE_ARRAY:
       case TAG.SPARSE_ARRAY:
         return this.#array(tag === TAG.DENSE_ARRAY)
@@ -248,8 +249,9 @@ class Reader {
 
   /** Skips the next tag if it is this one. */
   #takes(tag: number): boolean {
+    const start = this.#at
     if (this.#tag() === tag) return true
-    this.#at--
+    this.#at = start
     return false
   }
 

@@ -1,6 +1,8 @@
 // Writes a value in the format of `value-format.ts`. The bytes depend on the value alone.
+
 import { types } from 'node:util'
-import { ActorError, isHandle, messageOf, serialize, warnIfEmptied } from '@actorlog/runtime/actors'
+import { hidesData } from '@actorlog/node-ports/hidden-data'
+import { ActorError, isHandle, messageOf, serialize } from '@actorlog/runtime/actors'
 import { isPlainObject, placeOf } from './storable.ts'
 import {
   ERROR_CLASSES,
@@ -18,7 +20,7 @@ const FIRST_BYTES = 256
 /** Any reader's stack has room for this depth. */
 const SAFE_DEPTH = 500
 
-/** Throws ACTOR_NOT_ENCODABLE for what `structuredClone` refuses, and for a ref, shared memory or a handle. */
+/** Throws ACTOR_NOT_ENCODABLE for what `structuredClone` refuses, and for a ref, shared memory, a handle or hidden data. */
 export function serializeValue(value: unknown): Buffer {
   try {
     return new Writer(value).write()
@@ -82,10 +84,16 @@ class Writer {
         throw new TypeError(`${place} is an instance of ${value.constructor?.name}${cure}`)
       }
       this.#checkCloneable()
-      warnIfEmptied(value)
-    }
+      if (hidesData(value)) throw new TypeError(this.#lossOf(value))
+    } else if (Object.getPrototypeOf(value) === null) this.#byte(TAG.PADDING)
     this.#byte(TAG.OBJECT)
     this.#fields(value, Object.keys(value), TAG.OBJECT_END, depth + 1)
+  }
+
+  #lossOf(object: object): string {
+    const name: string = object.constructor?.name || 'a class'
+    const how = Object.keys(object).length === 0 ? 'as {}' : 'without its private data'
+    return `${placeOf(object, this.#root)} is an instance of ${name}, which would come back ${how}. Pass on plain data instead, such as response.json() or url.href.`
   }
 
   #fields(object: object, keys: readonly string[], end: number, depth: number): void {

@@ -41,8 +41,9 @@ function unusual(): unknown[] {
 
 function agrees(value: unknown): boolean {
   const expected = deserialize(serialize(value))
+  // V8 gives each object a prototype, which our reader does not.
   return [
-    deserializeValue(serializeValue(value)),
+    deserialize(serialize(deserializeValue(serializeValue(value)))),
     deserialize(serializeValue(value)),
     deserializeValue(serialize(value)),
   ].every((copy) => isDeepStrictEqual(copy, expected))
@@ -60,6 +61,18 @@ function thrownBy(bytes: Uint8Array): unknown {
 t.test('V8 reads what we write, and we read what V8 writes', async (t) => {
   for (const [at, value] of unusual().entries()) t.ok(agrees(value), `value ${at}`)
   fc.assert(fc.property(anything, agrees), { numRuns: 300 })
+})
+
+t.test('only an object without a prototype comes back without one', async (t) => {
+  // The last byte of 0 and of '' is that of the padding.
+  const value = [
+    0,
+    {},
+    '',
+    {},
+    Object.assign(Object.create(null), { a: {}, b: Object.create(null) }),
+  ]
+  t.ok(isDeepStrictEqual(deserializeValue(serializeValue(value)), value))
 })
 
 t.test('the bytes are fixed', async (t) => {

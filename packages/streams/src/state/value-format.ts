@@ -5,6 +5,7 @@
 //   0xff  15  value  0          value: a tag, and what the tag takes. Lengths are varints.
 //
 // Objects are numbered in the order in which they begin; REFERENCE repeats one by its number.
+// PADDING before OBJECT marks an object without a prototype. V8 skips it, and itself pads only before UTF16.
 
 export const HEADER = 0xff
 export const VERSION = 15

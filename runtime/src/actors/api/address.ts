@@ -19,8 +19,6 @@ export interface Address {
   readonly overflow: 'block' | 'reject'
   readonly isPool: boolean
   readonly isDurable?: boolean
-  /** Of a durable actor: how many arguments each handler declares. */
-  readonly arities?: Readonly<Record<string, number>>
   /** The `jobTimeout` of a pool and of its members. */
   readonly jobTimeoutMs?: Millis
   /** One actor, or the members of a pool. */

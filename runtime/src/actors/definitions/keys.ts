@@ -1,7 +1,7 @@
 // The key of an actor on its thread, and its address.
 import type { Address, Target } from '../api/address.ts'
 import type { Settings } from '../api/options.ts'
-import { aritiesOf, checkNoHiddenData } from '../inference/index.ts'
+import { checkNoHiddenData } from '../inference/index.ts'
 import { isRef } from '../values/thread-ref.ts'
 import { type AnyDefinition, streamsOf } from './definition.ts'
 
@@ -16,7 +16,7 @@ export function serialOf(key: string): number {
 }
 
 /** What the addresses of one definition have in common. */
-export type Outline = Pick<Address, 'name' | 'messages' | 'streams' | 'isDurable' | 'arities'>
+export type Outline = Pick<Address, 'name' | 'messages' | 'streams' | 'isDurable'>
 
 const outlines = new WeakMap<AnyDefinition, Outline>()
 
@@ -34,7 +34,7 @@ export function outlineOf(definition: AnyDefinition): Outline {
     name,
     messages,
     streams: streamsOf(behavior.on),
-    ...(openJournal && { isDurable: true, arities: aritiesOf(Object.entries(behavior.on)) }),
+    ...(openJournal && { isDurable: true }),
   }
   outlines.set(definition, outline)
   return outline
@@ -42,13 +42,13 @@ export function outlineOf(definition: AnyDefinition): Outline {
 
 /** The address of an actor. */
 export function addressOf(
-  { name, messages, streams, isDurable, arities = {} }: Outline,
+  { name, messages, streams, isDurable }: Outline,
   id: string,
   { capacity, overflow }: Settings,
   targets: readonly Target[],
 ): Address {
   const address = { name, id, messages, capacity, overflow, isPool: false, targets }
-  if (isDurable) return { ...address, isDurable, arities }
+  if (isDurable) return { ...address, isDurable }
   return streams?.[0] === undefined ? address : { ...address, streams }
 }
 

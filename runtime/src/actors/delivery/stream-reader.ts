@@ -1,4 +1,5 @@
 // The caller's side of an `async *` handler: an ask whose items arrive before its answer.
+import { emitRedactedWarning } from '@actorlog/node-ports/credentials'
 import type { Clock, Millis } from '@actorlog/ports'
 import { Fifo } from '../../core/fifo.ts'
 import { DEMAND, STREAM_WINDOW } from '../transport/frames.ts'
@@ -107,7 +108,7 @@ export class StreamReader implements AsyncIterableIterator<unknown> {
   }
 
   #warn(text: string): void {
-    process.emitWarning(`${this.#label} ${text}`, 'ActorWarning')
+    emitRedactedWarning(`${this.#label} ${text}`, 'ActorWarning')
   }
 
   #end(ending: () => Promise<Result>): void {

@@ -2,6 +2,7 @@
 
 import nodeModule from 'node:module'
 import workerThreads from 'node:worker_threads'
+import { emitRedactedWarning } from '@actorlog/node-ports/credentials'
 import { markActorThread } from '../api/actor-thread.ts'
 import { ThreadServices } from '../services/thread-services.ts'
 import { messageOf, packThrown, type Thrown } from '../values/thrown.ts'
@@ -21,7 +22,7 @@ markActorThread()
 port.on('message', () => {})
 
 const services = new ThreadServices(serviceSettings, (name, error, handler) =>
-  process.emitWarning(
+  emitRedactedWarning(
     `The service '${name}' failed in '${handler}': ${messageOf(error)}`,
     'ActorWarning',
   ),

@@ -1,5 +1,6 @@
 // The process warnings that stand in for a listener of the system's events. Dropped tells and lost states may come by
 // the thousand, so those of one kind share a warning with their count.
+import { emitRedactedWarning } from '@actorlog/node-ports/credentials'
 import { plural } from '@actorlog/ports/wording'
 import { describeError } from '../../errors.ts'
 import { labelOf } from '../api/address.ts'
@@ -36,7 +37,7 @@ export class Warnings {
 
   add(event: ActorEvent): void {
     const single = warningOf(event)
-    if (single !== undefined) return process.emitWarning(single, 'ActorWarning')
+    if (single !== undefined) return emitRedactedWarning(single, 'ActorWarning')
     if (event.type === 'deadLetter' && event.reason === 'refused') {
       const first = `The first was '${event.message}': ${messageOf(event.error)}`
       this.#count('refused', event, 1, (count, actors) => {
@@ -62,7 +63,7 @@ export class Warnings {
     this.#cancel?.()
     this.#cancel = undefined
     for (const { text, label, hasOthers, count } of this.#tallies.values())
-      process.emitWarning(text(count, hasOthers ? `${label} and others` : label), 'ActorWarning')
+      emitRedactedWarning(text(count, hasOthers ? `${label} and others` : label), 'ActorWarning')
     this.#tallies.clear()
   }
 

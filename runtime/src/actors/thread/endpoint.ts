@@ -94,7 +94,7 @@ export class Endpoint implements Thread, ChannelOwner {
   readonly refs: RefTable = new RefTable(
     (address) =>
       new (address.isPool ? onDemand.PoolChannel : onDemand.MailboxChannel)(address, this.channels),
-    (send, { arities }) => checkedSend(send, isRef, arities),
+    (send) => checkedSend(send, isRef),
   )
   readonly userServices: ThreadServices
   receiver: Receiver | undefined

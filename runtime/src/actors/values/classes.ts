@@ -1,6 +1,8 @@
 // Tells an instance of a user's class, whose fields are copied, from an object that only the platform can clone, such
 // as a Blob or a key. Nothing but `structuredClone` knows which is which, so it is asked once for each class.
+
 import { types } from 'node:util'
+import { isPlainPrototype } from '@actorlog/node-ports/hidden-data'
 import { classNameOf, Refusal } from './refusal.ts'
 
 /**
@@ -57,17 +59,6 @@ export function warnOfEmpty(object: object): void {
       ? `An instance of ${classNameOf(object)} in a message arrives without its ${lost}, as with structuredClone. Send its data instead, in a plain object.`
       : `An instance of ${classNameOf(object)} in a message arrives as {}, as with structuredClone. Send its data instead, such as url.href.`
   process.emitWarning(text, 'ActorWarning')
-}
-
-/** For an instance that is no handle. */
-export function warnIfEmptied(object: object): void {
-  if (cloneKindOf(object) === 'empty') warnOfEmpty(object)
-}
-
-/** Whether it is the prototype of an object literal, in this realm or in that of a test runner. */
-export function isPlainPrototype(prototype: object | null): boolean {
-  if (prototype === Object.prototype || prototype === null) return true
-  return Object.getPrototypeOf(prototype) === null && Object.hasOwn(prototype, 'isPrototypeOf')
 }
 
 /** A user's class may have the name of one of Node's, but is not registered with its workers. */

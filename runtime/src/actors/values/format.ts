@@ -49,6 +49,8 @@ export const TEXT_BLOCK = 22
 export const BYTES_BLOCK = 23
 /** An index of the parcel's `handles`. */
 export const HANDLE = 24
+/** An object without a prototype: fields. */
+export const DICTIONARY = 25
 
 /** From this size, a string or a buffer is a block, and the bytes of a value no longer cross the rings. */
 export const LARGE_BYTES: number = 16 * 1024

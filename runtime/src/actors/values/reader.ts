@@ -83,6 +83,8 @@ class Reader {
       }
       case format.SEEN:
         return this.#objects[this.#count()]
+      case format.DICTIONARY:
+        return this.#fields(this.#add(Object.create(null)))
       case format.SPARSE_ARRAY:
         return this.#fields(this.#add(new Array(this.#count())))
       case format.DATE:

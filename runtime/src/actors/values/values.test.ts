@@ -84,7 +84,8 @@ function describe(value: unknown, seen = new Map<object, number>()): unknown {
   if (seen.has(value)) return { same: seen.get(value) }
   seen.set(value, seen.size)
   const inner = (each: unknown) => describe(each, seen)
-  const kind = Object.getPrototypeOf(value)?.constructor?.name
+  // `structuredClone` gives each object a prototype.
+  const kind = Object.getPrototypeOf(value)?.constructor?.name ?? 'Object'
   if (value instanceof ArrayBuffer) return [kind, Buffer.from(value).toString('latin1')]
   if (ArrayBuffer.isView(value))
     return [kind, value.byteOffset, value.byteLength, inner(value.buffer)]
@@ -122,6 +123,11 @@ for (const workers of [2, 0]) {
       const numRuns = searchSize(60, 3000)
       await fc.assert(property, { numRuns, endOnFailure: true })
       t.equal(compared, numRuns)
+    })
+
+    await t.test('an object without a prototype stays one', async (t) => {
+      const echoed = await echoes(Object.create(null))
+      t.strictSame(echoed.map(Object.getPrototypeOf), [null, null, null, null])
     })
 
     await t.test('messages of all sizes keep their order, and are copied when sent', async (t) => {

@@ -3,8 +3,10 @@
 //
 // Unlike structured clone, a message may read a getter twice, and a field that a getter deletes arrives as undefined. A
 // Proxy of a plain object or an array is read through its traps. An `arguments` object arrives as a plain object.
+
 import { types } from 'node:util'
-import { cloneKindOf, instanceName, isPlainPrototype, warnOfEmpty } from './classes.ts'
+import { isPlainPrototype } from '@actorlog/node-ports/hidden-data'
+import { cloneKindOf, instanceName, warnOfEmpty } from './classes.ts'
 import * as format from './format.ts'
 import { Refusal } from './refusal.ts'
 import { type RefTable, ThreadRef } from './thread-ref.ts'
@@ -149,7 +151,7 @@ class Writer {
     if (ArrayBuffer.isView(object)) return this.#view(object)
     const prototype: object | null = Object.getPrototypeOf(object)
     if (prototype !== Object.prototype && this.#instance(object, prototype)) return
-    this.#tag(format.OBJECT)
+    this.#tag(prototype === null ? format.DICTIONARY : format.OBJECT)
     this.#fields(object, Object.keys(object))
   }
 

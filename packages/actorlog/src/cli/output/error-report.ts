@@ -2,6 +2,7 @@
 
 import { ActorlogError } from '@actorlog/client'
 import { NotStartedError } from '@actorlog/live-chaos/chaos-run/not-started-error'
+import { textWithoutCredentials } from '@actorlog/node-ports/credentials'
 import { ExplainedError } from '../../library/explained-error.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import { isPowerShell, printable, printableLines } from '../../library/text/printable.ts'
@@ -57,12 +58,12 @@ export function errorText(
   const unavailable = error instanceof Error ? unavailableAt.get(error) : undefined
   const causes = unavailable === undefined ? [] : [`unavailable: ${unavailable}`]
   const reasons = [...why, ...addedTo(error), ...causes].map((line) => `  ${printable(line)}`)
-  const lines = [`${styles.red('error:')} ${printable(what)}`, ...reasons]
+  const lines = [`${styles.red('error:')} ${printable(textWithoutCredentials(what))}`, ...reasons]
   for (const [at, command] of tries.map(printable).flatMap(withRemarkBelow).entries()) {
     lines.push(at === 0 ? `  ${styles.dim('try:')}  ${command}` : `        ${command}`)
   }
   if (isVerbose && error instanceof Error && error.stack !== undefined)
-    lines.push(printableLines(error.stack))
+    lines.push(printableLines(textWithoutCredentials(error.stack)))
   return `${lines.join('\n')}\n`
 }
 
@@ -78,7 +79,15 @@ export function errorJson(error: unknown, typed: Typed = {}): string {
   const unavailable = error instanceof Error ? unavailableAt.get(error) : undefined
   if (error instanceof ActorlogError) {
     const hint = error.hint === undefined ? undefined : hintOf(error.hint, typed)
-    return jsonLine({ error: { ...error.toJSON(), hint, done, unavailable } })
+    return jsonLine({
+      error: {
+        ...error.toJSON(),
+        message: textWithoutCredentials(error.message),
+        hint,
+        done,
+        unavailable,
+      },
+    })
   }
   const { what, why, tries } = partsOf(error, typed)
   const code = error instanceof ExplainedError ? error.code : 'INTERNAL'
@@ -86,7 +95,7 @@ export function errorJson(error: unknown, typed: Typed = {}): string {
   return jsonLine({
     error: {
       code,
-      message: what,
+      message: textWithoutCredentials(what),
       ...(hint === '' ? {} : { hint }),
       retriable: false,
       done,

@@ -226,6 +226,8 @@ t.test('a lookup ends when the last client that waits for it has closed', async 
 
   const [[, shared], leaves, stays] = await Promise.all([once(silent, 'request'), send(), send()])
   await Promise.allSettled([leaves.client.close({ timeout: 0 })])
+  // The next request asks for the subject's rules.
+  silent.once('request', (_, rules) => rules.end('{}'))
   shared.end('{"id":1}')
   t.same([await leaves.outcome, await stays.outcome], ['CLOSED', 'sent'])
   await stays.client.close()

@@ -3,6 +3,7 @@
 import type { ClusterOptions as BrokerOptions, Cluster as Brokers } from '@actorlog/broker'
 import { ActorlogError } from '@actorlog/client'
 import { registryOf } from '@actorlog/live-chaos/live/registry-of'
+import { emitRedactedWarning } from '@actorlog/node-ports/credentials'
 import { notesOf } from '../facts/cluster-notes.ts'
 import type { OwnClient } from '../listeners/own-client.ts'
 import type { OwnRegistry } from '../schemas/own-registry.ts'
@@ -36,7 +37,7 @@ export async function serveSchemaRegistry(
     )
   const { OwnRegistry } = await import('../schemas/own-registry.ts')
   const { host, listeners, properties } = startOptions
-  const warn = (text: string): void => process.emitWarning(text, { type: 'ActorlogWarning' })
+  const warn = (text: string): void => emitRedactedWarning(text, 'ActorlogWarning')
   const registry = await OwnRegistry.open({ host, listeners, ports: [port] }, warn).catch(
     (cause: Error) => {
       const hint = port === 0 ? {} : { hint: 'schemaRegistry: true picks a free port' }

@@ -12,6 +12,7 @@ import {
   noteBigintGiven,
   type StandardSchemaV1,
 } from '@actorlog/client'
+import { hidesData, isPlainPrototype } from '@actorlog/node-ports/hidden-data'
 import type { ParsedSchema, SchemaId, SchemaType } from '@actorlog/record-schemas'
 import type {
   NewSchema,
@@ -181,8 +182,10 @@ function registryCodec<T>(
   const decode = (bytes: Uint8Array | null, subject?: string): T => {
     const { formats, cache, own } = loaded.now()
     const frame = formats.frameOf(bytes)
-    if (bytes === null)
+    if (bytes === null) {
+      if (own === undefined || takesNull(formats, own)) return null as T
       throw new Error('expected bytes, found null: wrap the codec in codec.nullable')
+    }
     if (frame === undefined) throw new Error("the bytes do not begin with a schema's id")
     const writer = expectFormat(frame.id, cache.get(frame.id, subject))
     const { value } = formats.decodeFramed(writer, frame.bytes, 'native', own)
@@ -212,7 +215,10 @@ function registryCodec<T>(
       prepareEncode: (signal) => waiters.add(signal, () => writer.begin()),
       encode: (value) => {
         const { id, schema } = writer.now()
-        return loaded.now().formats.encodeFramed(schema, id, value, message, warn)
+        const bytes = loaded.now().formats.encodeFramed(schema, id, value, message, warn)
+        // Avro reads the fields of a record by their names, and so also through getters.
+        if (schemaType !== 'AVRO') refuseHiddenData(value, schemaType === 'JSON')
+        return value === null ? null : bytes
       },
       prepareDecode: (bytes, signal) => waiters.add(signal, () => prepareDecode(bytes, subject)),
       decode: (bytes) => decode(bytes, subject),
@@ -223,6 +229,29 @@ function registryCodec<T>(
     }
   }
   return forSubject(options.subject)
+}
+
+function takesNull(formats: Loaded['formats'], schema: ParsedSchema): boolean {
+  try {
+    formats.encodeFramed(schema, 0, null)
+    return true
+  } catch (error) {
+    if (error instanceof formats.InvalidValueError) return false
+    throw error
+  }
+}
+
+/** For a value that has been encoded, and so has no cycle. Only the own fields of an instance were written. */
+function refuseHiddenData(given: unknown, usesToJson: boolean): void {
+  if (typeof given !== 'object' || given === null) return
+  if (given instanceof Date || ArrayBuffer.isView(given)) return
+  const converts = usesToJson && 'toJSON' in given && typeof given.toJSON === 'function'
+  const value: object = converts ? Object(Object(given).toJSON()) : given
+  const isList = Array.isArray(value) || value instanceof Map
+  if (!converts && !isList && !isPlainPrototype(Object.getPrototypeOf(value)) && hidesData(value))
+    throw new Error(`an instance of ${value.constructor?.name} would be written without its data`)
+  for (const part of isList ? value.values() : Object.values(value))
+    refuseHiddenData(part, usesToJson)
 }
 
 function invalid(message: string): ActorlogError {

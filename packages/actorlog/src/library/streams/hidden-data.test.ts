@@ -1,6 +1,5 @@
-// No durable kind stores an argument without any of its data.
+// No durable kind stores an argument without some of its data, or gives a dictionary a prototype.
 // biome-ignore-all lint/suspicious/noExplicitAny: one loop calls every kind.
-import { EventEmitter } from 'node:events'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
 import { actor, entity, System, workflow } from '../actors/index.ts'
@@ -23,9 +22,6 @@ class Deposit {
 class Computed {
   cents = 5
   get euros() {
-    return this.#inEuros()
-  }
-  #inEuros() {
     return this.cents / 100
   }
 }
@@ -42,12 +38,14 @@ const on = {
   later(this: any) {
     this.after('1h', 'credit', [new Money()])
   },
+  quote: () => new Deposit(),
+  optional: (_: unknown, price: unknown = null) => price,
   persist(this: any) {
     this.persist([new Money()])
   },
 }
 
-t.test('an argument without any data is refused, and lost parts get a warning', async (t) => {
+t.test('an argument that would lose data is refused', async (t) => {
   await using cluster = await Cluster.start({ brokers: 1 })
   await using system = await System.start({ workers: 0, cluster })
   system.watch(() => {})
@@ -57,9 +55,10 @@ t.test('an argument without any data is refused, and lost parts get a warning', 
   const durable: any = actor('durable', { journal: 'j', state, on })
   const refs: any[] = [system.entity(account, 'a'), await system.spawn(durable, 'a')]
   const refused = { code: 'ACTOR_NOT_ENCODABLE', outcome: 'not-written' }
-  const warnings: string[] = []
-  t.capture(process, 'emitWarning', (text: unknown) => void warnings.push(String(text)))
-  for (const money of [new Money(), { price: new Money() }, new Set([new Money()])]) {
+  t.capture(process, 'emitWarning')
+  const query = new URLSearchParams('a=1')
+  const partly = [new Deposit(), { cents: 5, query }]
+  for (const money of [new Money(), { price: new Money() }, new Set([new Money()]), ...partly]) {
     for (const ref of refs) await t.rejects(async () => ref.ask.credit([money]), refused)
     for (const ref of refs) await t.rejects(async () => ref.tell.credit([money]), refused)
     await t.rejects(async () => system.workflow(credit, 'a').start(money), refused)
@@ -71,28 +70,28 @@ t.test('an argument without any data is refused, and lost parts get a warning', 
     await t.rejects(ref.ask.later(), /The timer 'credit' holds an instance of Money/)
     t.equal(await ref.ask.credit([new Computed()]), 105)
     t.equal(await ref.ask.credit([Object.freeze(new (class extends Computed {})())]), 110)
-    t.equal(await ref.ask.credit([new Deposit()]), 115)
-    t.equal(await ref.ask.credit([{ cents: 5, query: new URLSearchParams('a=1') }]), 120)
+    await t.rejects(async () => ref.ask.optional(new Deposit()), refused)
   }
-  t.match(warnings.join(), /Deposit .* without its private fields.*URLSearchParams .* as \{\}/)
+  await t.rejects(refs[0].ask.quote(), /Deposit, which would come back without its private data/)
 })
 
-t.test('a tell or an ask serves as a callback whose arguments the handler ignores', async (t) => {
+t.test('a dictionary without a prototype stays one', async (t) => {
   await using cluster = await Cluster.start({ brokers: 1 })
-  await using system = await System.start({ workers: 0, cluster })
-  t.capture(process, 'emitWarning')
+  const state = () => ({ counts: Object.create(null), given: null })
   const on = {
-    tip: (it: any) => ++it.cents,
-    add: (it: any, n: number) => apply(it, [{ cents: n }]),
+    add: ({ counts }: any, word: string) => (counts[word] = (counts[word] ?? 0) + 1),
+    keep: (it: any, given: unknown) => void Object.assign(it, { given }),
+    prototypes: (it: any) => [it.counts, it.given].map(Object.getPrototypeOf),
   }
-  const account = entity('account', { partitions: 1, state, on })
-  await system.run(account)
-  const durable = await system.spawn(actor('durable', { journal: 'j', state, on }), 'a')
-  for (const { tell, ask } of [durable, system.entity(account, 'a')]) {
-    const request = new AbortController()
-    request.signal.addEventListener('abort', tell.tip)
-    request.abort()
-    new EventEmitter().on('paid', tell.add).emit('paid', 10, new Money())
-    t.equal(await Promise.resolve(new Money()).then(ask.tip), 112)
+  const words = entity('words', { partitions: 1, state, on })
+  const durable: any = actor('durable', { journal: 'j', state, on })
+  for (const round of [1, 2]) {
+    await using system = await System.start({ workers: 0, cluster })
+    await system.run(words)
+    for (const { ask } of [system.entity(words, 'a'), await system.spawn(durable, 'a')] as any[]) {
+      if (round === 1) await ask.keep(Object.create(null))
+      for (const word of ['constructor', '__proto__']) t.equal(await ask.add(word), round)
+      t.strictSame(await ask.prototypes(), [null, null])
+    }
   }
 })

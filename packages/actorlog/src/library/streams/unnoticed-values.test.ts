@@ -1,4 +1,4 @@
-// Values that a codec or a processor takes without an error, although they cannot be meant.
+// Values that a processor takes without an error, although they cannot be meant.
 
 import t from 'tap'
 import { codec, topic } from '../../index.ts'
@@ -7,15 +7,6 @@ import { withSystem } from '../test/with-system.ts'
 import { warningsOf } from './fixtures/workflows.ts'
 
 const input = topic('times', { key: codec.string, value: codec.json<number>(), partitions: 1 })
-
-t.test('what JSON loses is named once', async (t) => {
-  const { encode } = codec.json()
-  const value = { tags: new Set([1]), stock: new Map([[1, 2]]), total: Number.NaN }
-  t.same(await warningsOf(() => encode({ none: null, empty: new Set() })), [])
-  const warnings = await warningsOf(() => [encode(value), encode(value)])
-  t.match(warnings, [/a Set in "tags" as \{\}/, /a Map in "stock"/, /NaN .* in "total" as null/])
-  t.equal(warnings.length, 3)
-})
 
 t.test('an event time in seconds is named', async (t) => {
   const counted = (value: number) => {

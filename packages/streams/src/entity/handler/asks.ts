@@ -108,7 +108,7 @@ export class HandlerAsks {
       const name = askName(label, target.idempotencyKey, message, fingerprint.canonical)
       return this.#ask(target, { message, args, chain }, name)
     }
-    checkArguments(target.kind, message, args)
+    checkArguments(message, args)
     const numbers = this.#numbers
     const to = hashOf(utf8Of(`${label} ${message}`))
     const keyOf = (number: number): string =>

@@ -3,6 +3,7 @@
 import {
   type AnyTopic,
   checkedRecord,
+  codec,
   encodeHeaders,
   encodeToText,
   type FetchedRecord,
@@ -141,11 +142,9 @@ export class StepEffects {
     const name = isNamed ? topic : topic?.name
     const limits = this.destinations.limitsOf(name)
     if (limits === undefined || !(isNamed || isReady(topic, this.#task.signal))) return false
-    const key = isNamed ? (record.key ?? null) : encodeToText(topic.key, record.key ?? null)
-    const value = isNamed ? record.value : encodeToText(topic.value, record.value ?? null)
+    const key = encodeToText(isNamed ? codec.raw : topic.key, record.key ?? null)
+    const value = encodeToText(isNamed ? codec.raw : topic.value, record.value ?? null)
     if (!isPart(key) || !isPart(value)) return false
-    if (!isNamed && value !== null && (record.value ?? null) === null)
-      this.destinations.noteNullValue(topic)
     const keySize = sizeOfPart(key)
     const valueSize = sizeOfPart(value)
     const { encoded } = this.#originOf(cause, cause.time, timestamp, limits.hasAppendTime, false)

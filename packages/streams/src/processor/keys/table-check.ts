@@ -46,7 +46,7 @@ export class TableCheck {
     if (attempt(() => this.#topic.value.decode(value)) !== null) return
     this.#warn(
       'null',
-      `has the JSON text null as the value of the key ${shownBytes(latin1(key))}. That is no tombstone, so a lookup gives null and not undefined. To delete keys, write the topic with codec.nullable(codec.json()).`,
+      `has the JSON text null as the value of the key ${shownBytes(latin1(key))}. That is no tombstone, so a lookup gives null and not undefined. To delete the key, send a tombstone, as codec.json() does for null.`,
     )
   }
 

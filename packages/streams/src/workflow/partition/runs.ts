@@ -1,4 +1,6 @@
 // The runs of one partition. For each message it has a turn taken, and performs its changes with the handler's commit.
+
+import { withoutCredentials } from '@actorlog/node-ports/credentials'
 import {
   ActorError,
   type ActorEvent,
@@ -13,7 +15,6 @@ import type { HandlerCall } from '../../entity/handler/handler-call.ts'
 import { stateKey } from '../../entity/store/records.ts'
 import { firstDelayMs } from '../../entity/store/ticks.ts'
 import { holdError, holdReasonOf } from '../../handlers/holds.ts'
-import { withoutCredentials } from '../../messages/credentials.ts'
 import { type Acceptance, labelOf } from '../../messages/envelopes.ts'
 import { resultOutcome, summaryOf } from '../../messages/outcomes.ts'
 import { inboxRecordOf } from '../../messages/tells.ts'

@@ -18,9 +18,10 @@
 //   j:<id>NULt              the ScheduleState, under the id of the schedule
 //   r:<id>                  the run has a step to attempt, so a new owner must replay it
 //   a:                      the LaterKeys of the partition
+
+import { withoutCredentials } from '@actorlog/node-ports/credentials'
 import { messageOf, packThrown, type Thrown, unpackThrown } from '@actorlog/runtime/actors'
 import { numberedKey } from '../../entity/store/records.ts'
-import { withoutCredentials } from '../../messages/credentials.ts'
 import { summaryOf } from '../../messages/outcomes.ts'
 import { RESULT_BYTES_MAX } from '../../messages/workflow-tells.ts'
 import { utf8Of } from '../../state/byte-strings.ts'

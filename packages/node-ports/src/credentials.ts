@@ -1,6 +1,6 @@
-// Errors are stored in topics and shown by tools, and those of HTTP clients carry their whole request. Pure.
+// Redacts the errors that we store or print. A database names its URL in them, and an HTTP client its whole request.
 import { types } from 'node:util'
-import { isPlainObject } from '../state/storable.ts'
+import { isPlainPrototype } from './hidden-data.ts'
 
 const HIDDEN = '[redacted]'
 const DEPTH_MAX = 8
@@ -26,8 +26,20 @@ const IN_TEXT: readonly RegExp[] = [
   new RegExp(`((?:${NAME}|"token)": ?")[^"]+`, 'gi'),
 ]
 
-export function textWithoutCredentials(text: string): string {
-  return IN_TEXT.reduce((left, pattern) => left.replace(pattern, `$1${HIDDEN}`), text)
+/** The text of an error, cut to `charactersMax`. */
+export function textWithoutCredentials(
+  text: string,
+  charactersMax: number = Number.POSITIVE_INFINITY,
+): string {
+  // With room, as a credential that is cut in half would not be recognized.
+  const start = text.slice(0, 2 * charactersMax)
+  const redacted = IN_TEXT.reduce((left, pattern) => left.replace(pattern, `$1${HIDDEN}`), start)
+  return redacted.slice(0, charactersMax)
+}
+
+/** As `process.emitWarning`, for a text that may quote an error. */
+export function emitRedactedWarning(text: string, type: string, code?: string): void {
+  process.emitWarning(textWithoutCredentials(text), { type, ...(code !== undefined && { code }) })
 }
 
 /** A copy of what was thrown. Of a request it has only the method and the address. */
@@ -109,4 +121,10 @@ function addressOf(request: unknown): unknown {
   if (!('headers' in request || 'getHeaders' in request)) return request
   const { method, url, path } = Object(request)
   return { method, url: `${url ?? path ?? ''}`.replace(/\?.*/s, '') }
+}
+
+function isPlainObject(value: unknown): value is Record<string, unknown> {
+  return (
+    typeof value === 'object' && value !== null && isPlainPrototype(Object.getPrototypeOf(value))
+  )
 }

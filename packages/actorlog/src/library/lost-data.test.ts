@@ -1,0 +1,131 @@
+// A codec writes a value with all its data, or refuses it.
+// biome-ignore-all lint/suspicious/noExplicitAny: the values are wrong on purpose.
+import t from 'tap'
+import { Cluster, type Codec, codec, topic } from '../index.ts'
+
+class Money {
+  readonly currency = 'EUR'
+  readonly #cents = 5
+  get cents() {
+    return this.#cents
+  }
+}
+
+class Opaque {
+  readonly #cents = 5
+  times(count: number) {
+    return count * this.#cents
+  }
+}
+
+const textOf = (value: unknown) => Buffer.from(codec.json().encode(value) ?? []).toString()
+
+t.test('codec.json() refuses what JSON would lose, and names its place', async (t) => {
+  const lost = [
+    ...[new Map([[1, 2]]), new Set([1]), new WeakMap(), Promise.resolve(), Symbol('a')],
+    ...[Number.NaN, Number.NEGATIVE_INFINITY, new Float64Array([Number.NaN]), new Date('never')],
+    ...[new Error('a'), /a/, new ArrayBuffer(1), new URLSearchParams('a=1'), [1].values()],
+    ...[new Money(), new Opaque(), { toJSON: () => new Set([1]) }],
+  ]
+  for (const part of lost) {
+    const message = /^cannot encode .* in 'lines\.1\.price/
+    t.throws(() => textOf({ lines: [null, { price: part }] }), { code: 'INVALID_RECORD', message })
+  }
+  const { encode } = codec.json()
+  for (let count = 0; count < 2000; count++) encode({ total: null })
+  t.throws(() => encode({ total: Number.NaN }), /NaN in 'total'/, 'also after many values')
+})
+
+t.test('what JSON converts on purpose is written', async (t) => {
+  class Price {
+    readonly cents = 5
+    get euros() {
+      return this.cents / 100
+    }
+  }
+  const shown = Object.assign(new Money(), { toJSON: () => 5 })
+  const value = [new Date(0), { a: undefined }, new URL('file:///'), new Price(), shown, 1n]
+  t.equal(textOf(value), '["1970-01-01T00:00:00.000Z",{},"file:///",{"cents":5},5,1]')
+  t.equal(textOf(Object.assign(Object.create(null), { a: 1 })), '{"a":1}')
+})
+
+t.test('a text with half a surrogate pair is refused', async (t) => {
+  for (const { encode } of [codec.string, codec.raw]) {
+    t.throws(() => encode('🙂'.slice(0, 1)), /half a surrogate pair/)
+    t.equal(encode('🙂')?.length, 4)
+  }
+})
+
+t.test('the codecs of a registry lose no data, and write null as a tombstone', async (t) => {
+  await using cluster = await Cluster.start({ schemaRegistry: true })
+  const registry = cluster.schemaRegistryUrl
+  const send = (name: string, value: Codec<any>, given: unknown) =>
+    cluster.producer().send(topic(name, { key: codec.raw, value }), { value: given })
+  const schema = 'syntax = "proto3"; message Money { string currency = 1; int32 cents = 2; }'
+  const json = codec.json({ registry, schema: {} })
+  await t.rejects(send('proto', codec.protobuf({ registry, schema }), new Money()), /of Money/)
+  await t.rejects(send('json', json, { price: [new Money()] }), /of Money/)
+  await t.rejects(send('json', json, new Map([[{}, 1]])), { code: 'INVALID_RECORD' })
+  const avro = codec.avro({ registry, schema: ['null', 'int'] })
+  for (const [name, value] of Object.entries({ json, avro })) {
+    await send(name, value, null)
+    for (const topics of [name, topic(name, { key: codec.raw, value })])
+      for await (const record of cluster.consumer({ topics, from: 'earliest' })) {
+        t.equal(record.value, null)
+        break
+      }
+  }
+})
+
+t.test('a rule that we cannot run refuses the write', async (t) => {
+  await using cluster = await Cluster.start({ schemaRegistry: true })
+  const registry = cluster.schemaRegistryUrl
+  const rule = { name: 'pii', kind: 'TRANSFORM', type: 'ENCRYPT', mode: 'WRITEREAD', tags: ['PII'] }
+  const sendWith = async (name: string, rules: object[], make: (options: object) => Codec<any>) => {
+    const [schemaType, schema] = make === codec.avro ? ['AVRO', '"string"'] : ['JSON', '{}']
+    await fetch(`${registry}/subjects/${name}-value/versions`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ schemaType, schema, ruleSet: { domainRules: rules } }),
+    })
+    const sends = [{}, { schema }, { schema, register: false }].map((options) => {
+      const to = topic(name, { key: codec.raw, value: make({ registry, ...options }) })
+      return cluster.producer().send(to, { value: 'card' })
+    })
+    return (await Promise.allSettled(sends)).map((it) =>
+      'reason' in it ? it.reason.message : 'sent',
+    )
+  }
+  const refused = Array(3).fill(/the rule 'pii' of the type ENCRYPT/)
+  t.match(await sendWith('avro', [rule], codec.avro), refused)
+  t.match(await sendWith('json', [rule], codec.json), refused)
+  const idle = [
+    { ...rule, disabled: true },
+    { ...rule, name: 'reading', mode: 'READ' },
+  ]
+  t.same(await sendWith('idle', idle, codec.avro), ['sent', 'sent', 'sent'])
+})
+
+t.test('the headers of a record are kept in JSON, and a spread throws', async (t) => {
+  await using cluster = await Cluster.start()
+  const headers = [
+    ['trace', 'abc'],
+    ['via', 'a'],
+    ['via', 'b'],
+    ['raw', Uint8Array.of(255)],
+    ['none', null],
+  ] as const
+  await cluster.producer().send('orders', { value: 'book', headers })
+  for await (const record of cluster.consumer({ topics: 'orders', from: 'earliest' })) {
+    const raw = { type: 'Buffer', data: [255] }
+    t.strictSame(JSON.parse(JSON.stringify(record.headers)), {
+      trace: 'abc',
+      via: ['a', 'b'],
+      raw,
+      none: null,
+    })
+    t.throws(() => ({ ...record.headers, extra: '1' }), /write \[\.\.\.record.headers/)
+    t.equal(structuredClone({ ...record }).topic, 'orders')
+    break
+  }
+})
