@@ -52,7 +52,8 @@ for (const [signal, number] of [
 // No top-level `await`, as the bundle is CommonJS. A command that never settles has not succeeded.
 process.exitCode = 1
 void loadMain(commandWord).then(async ({ main }) => {
-  process.exitCode = await main(words, io)
+  const code = await main(words, io)
+  process.exitCode = code === 0 && hasLostOutput ? 1 : code
   if (exitsWhenDone) process.stdout.write('', () => process.stderr.write('', () => process.exit()))
 })
 

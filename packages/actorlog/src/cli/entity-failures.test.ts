@@ -195,12 +195,12 @@ t.test('a snapshot of entities that commit says that it is not consistent', asyn
   })()
   const [text, json] = [
     await run('snapshot', 'save', file, '-q'),
-    await run('snapshot', 'save', file, '--json'),
+    await run('snapshot', 'save', file, '--force', '--json'),
   ]
   isLoaded = false
   await load
   await system.close()
-  t.match(text.stderr, /not consistent: entity\.order committed/)
+  t.match(text, { code: 1, stderr: /not consistent: entity\.order committed/ })
   t.match(json.json(), [{ consistent: false, running: ['entity.order'] }])
   t.match((await run('snapshot', 'restore', file, '--yes')).stderr, /not consistent/)
 })

@@ -99,7 +99,7 @@ t.test('a restore commits its offsets when every coordinator knows the topic', a
 t.test('a broker that stays behind is named, and its old value is not printed', async (t) => {
   await using _held = await holdBack(3)
   const warning = 'the change was made, but broker 3 does not show it yet'
-  const stderr = `warning: ${warning}\n`
+  const stderr = new RegExp(`^on the cluster at \\S+\nwarning: ${warning}\n$`)
   const results = await Promise.all([
     run('config', 'set', '-t', 'orders', 'retention.ms=1000003'),
     run('config', 'set', '--broker', '3', 'log.retention.bytes=7000000'),

@@ -131,8 +131,8 @@ t.test('the library, admin calls and commands', async (t) => {
       'retention.m',
     ),
     {
-      code: 0,
-      stderr: /^warning: unknown setting 'retention.m'; did you mean retention.ms\?\n/,
+      code: 2,
+      stderr: /^error: unknown setting 'retention.m'; did you mean retention.ms\?\n/,
     },
   )
   t.match(await run('config', 'get', '-q'), {

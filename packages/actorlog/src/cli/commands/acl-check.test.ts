@@ -60,7 +60,11 @@ t.test('the answer names the rule that decides', async (t) => {
     acl('create --deny-principal user:ann --operation read --topic a'),
   ])
   t.match([checked.code, JSON.parse(checked.stdout)], [4, { allowed: false, reason: 'no-match' }])
-  t.match(created, { code: 0, stderr: /warning: 'user:ann' never matches/ })
+  t.match(created, { code: 2, stderr: /no ACL was created.*'user:ann' never matches/ })
+  t.match(await acl('create --allow-principal user:ann --operation read --topic a'), {
+    code: 0,
+    stderr: /warning: 'user:ann' never matches/,
+  })
 })
 
 t.test('without an authorizer everything is allowed', async (t) => {

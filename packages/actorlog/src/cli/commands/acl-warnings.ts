@@ -4,8 +4,21 @@ import { isIP } from 'node:net'
 import { OPERATIONS_OF, Operation, ResourceType } from '@actorlog/access'
 import { ipRangeBits } from '@actorlog/bytes'
 import type { Acl, Admin, CallOptions } from '@actorlog/client'
+import { usageError } from '../command-error.ts'
 import { codeOf } from './acl-check.ts'
 import { supportsKafka44 } from './supports-kafka-4.4.ts'
+
+/** Throws for a denial that would let in the client that it means. */
+export async function expectEffectiveDenials(
+  admin: Admin,
+  acls: readonly Required<Acl>[],
+  options: CallOptions,
+): Promise<void> {
+  const denials = acls.filter(({ permission }) => permission === 'deny')
+  const [fault] = await storedAclWarnings(admin, denials, options)
+  if (fault !== undefined)
+    throw usageError(`no ACL was created, as a denial would protect nothing: ${fault}`)
+}
 
 /** The warnings of ACLs that this cluster has stored. */
 export async function storedAclWarnings(

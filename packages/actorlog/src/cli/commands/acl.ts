@@ -13,7 +13,7 @@ import { table } from '../output/table.ts'
 import { warner } from '../output/warning.ts'
 import { confirmedOnCluster, withClient } from '../session.ts'
 import { type AccessQuestion, answerText, checkAccess } from './acl-check.ts'
-import { storedAclWarnings } from './acl-warnings.ts'
+import { expectEffectiveDenials, storedAclWarnings } from './acl-warnings.ts'
 
 type Options = {
   readonly allowPrincipal?: readonly string[]
@@ -61,6 +61,7 @@ export function aclCommand(io: Io, exit: (code: number) => void): Command {
       const acls = filtersOf(own).map((filter) => aclOf(filter))
       const options = { timeout: globals.timeoutMs }
       const warnings = await withClient(io, globals, async ({ admin }) => {
+        await expectEffectiveDenials(admin, acls, options)
         await admin.createAcls(acls, options)
         return await storedAclWarnings(admin, acls, options)
       })

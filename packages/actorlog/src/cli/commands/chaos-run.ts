@@ -310,10 +310,9 @@ function wordsAfterDashes(self: Command): number | undefined {
 async function expectStep(
   scenario: Scenario,
   { step: names = [], quick }: Flags,
-  warn: Warn,
 ): Promise<RunStep | undefined> {
   const step = names.at(-1)
-  if (new Set(names).size > 1) warn(`a run takes one --step, so only the last is tried: ${step}`)
+  if (new Set(names).size > 1) throw usageError('a run takes one --step: start one run for each')
   if (step === undefined) return undefined
   const { BATTERY_STEPS, FILE_STEP, hasBattery } = await import('@actorlog/chaos/application')
   const steps: RunStep[] = [
@@ -371,7 +370,7 @@ async function run(
     const cluster = version === '4.4' && { cluster: { ...written.cluster, kafkaVersion: version } }
     const scenario = withServiceFlags(withFeeds({ ...written, ...cluster }, feeds), flags)
     expectCommands(file, scenario, words, flags)
-    const step = await expectStep(scenario, flags, warn)
+    const step = await expectStep(scenario, flags)
     const part = (await import('./chaos-part.ts')).partOf(scenario, flags)
     const schemas = await schemasOf(io, flags, warn)
     return await runApplication({

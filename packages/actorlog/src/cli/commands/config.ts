@@ -77,7 +77,7 @@ function setCommand(io: Io): Command {
       const globals = globalsOf(options)
       const timeout = globals.timeoutMs
       const resource = ownerOf(options)
-      const changes = await changesOf(resource.type, words, options['delete'], warner(io, globals))
+      const changes = await changesOf(resource.type, words, options['delete'])
       if (changes.length === 0) throw usageError('nothing to set: use key=value or --delete KEY')
       const validateOnly = options['dryRun'] === true
       await withClient(io, globals, async ({ admin }, cutoff) => {

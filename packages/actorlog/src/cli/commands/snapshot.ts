@@ -12,6 +12,7 @@ import { CommandError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
+import { sameCommand } from '../output/suggestion.ts'
 import { table } from '../output/table.ts'
 import { warner, warnLoudly } from '../output/warning.ts'
 import { withClient } from '../session.ts'
@@ -30,13 +31,17 @@ const NAME_HELP = "a name, or a file's path such as ./seed.gz"
 export function snapshotCommand(io: Io): Command {
   const save = withGlobals(command('save', 'save topics, committed records and group offsets'))
     .argument('<snapshot>', NAME_HELP)
+    .option('--force', 'save even if an open transaction hides records, or a program commits')
     .action(async (name: string, options: Record<string, unknown>) => {
       const globals = globalsOf(options)
       const [own] = await snapshotFolders(io.env, globals.name)
       const path = pathOf(own, name)
       if (path !== name) makeSnapshotFolder(io.env)
+      const check = (gaps: readonly string[]): void => {
+        if (options['force'] !== true) expectWhole(io, gaps)
+      }
       const counts = await withClient(io, globals, (client, cutoff) =>
-        saveSnapshot(client, path, cutoff).catch((error: unknown) => {
+        saveSnapshot(client, path, cutoff, { check }).catch((error: unknown) => {
           throw cutoff.isReached ? cutoff.error('no snapshot was saved') : error
         }),
       )
@@ -78,6 +83,16 @@ export function snapshotCommand(io: Io): Command {
       command(GUARD_VERB, 'end a restore that was killed').action(() => runGuard(io)),
       { hidden: true },
     )
+}
+
+function expectWhole(io: Io, gaps: readonly string[]): void {
+  if (gaps.length === 0) return
+  throw new CommandError('no snapshot was saved, because it would be incomplete', {
+    code: 'CONCURRENT_TRANSACTIONS',
+    exitCode: exitCodes.clusterError,
+    why: gaps,
+    tries: [sameCommand(io, { add: ['--force'] })],
+  })
 }
 
 function pathOf(folder: string, name: string): string {

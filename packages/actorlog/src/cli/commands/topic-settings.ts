@@ -37,7 +37,7 @@ export function topicAlterCommand(io: Io, exit: (code: number) => void): Command
       const timeout = globals.timeoutMs
       const partitions = wholeNumber(options['partitions'], '-p', { min: 1 })
       const words = [...options['topicConfig'], ...options['config']]
-      const changes = await changesOf('topic', words, options['deleteConfig'], warner(io, globals))
+      const changes = await changesOf('topic', words, options['deleteConfig'])
       if (partitions === undefined && changes.length === 0) {
         throw usageError('nothing to alter: use -p, -c or --delete-config')
       }
@@ -65,7 +65,7 @@ export function topicConfigCommand(io: Io): Command {
       const globals = globalsOf(options)
       const timeout = globals.timeoutMs
       const sets = words.filter((word) => word.includes('='))
-      const changes = await changesOf('topic', sets, options['delete'], warner(io, globals))
+      const changes = await changesOf('topic', sets, options['delete'])
       await withClient(io, globals, async ({ admin }, cutoff) => {
         const resource = { type: 'topic', name } as const
         await alterTopic(admin, name, { changes }, { timeout })

@@ -164,7 +164,8 @@ export async function restoreSnapshot(
       warn('restoring without a trial: topics named actorlog-restore-… are not allowed')
     }
     await abortTransactions(admin, new Set(oldNames), warn)
-    const [omission] = (await saveSnapshot(client, backupPath, run.cutoff, oldNames)).omissions
+    const [omission] = (await saveSnapshot(client, backupPath, run.cutoff, { only: oldNames }))
+      .omissions
     if (omission !== undefined)
       throw refusal('CONCURRENT_TRANSACTIONS', `the old data has no full backup: ${omission}`)
   }

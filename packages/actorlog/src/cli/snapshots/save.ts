@@ -21,7 +21,7 @@ import { plural, someOf } from '../../library/text/plural.ts'
 import type { Cutoff } from '../cutoff.ts'
 import { refuse } from '../partial-answer.ts'
 import { inheritedRetention } from './kept-records.ts'
-import { watchPrograms } from './running-programs.ts'
+import { inconsistency, watchPrograms } from './running-programs.ts'
 import { SavedOffsets } from './saved-offsets.ts'
 import {
   type SnapshotGroup,
@@ -59,12 +59,19 @@ export interface SavedSnapshot extends SnapshotCounts {
   readonly running: readonly string[]
 }
 
-/** Saves all topics, or `only` these. */
+/** What to save. */
+interface SaveOptions {
+  /** Left out: all topics. */
+  readonly only?: readonly string[]
+  /** Hears what the file would lack, before it replaces an earlier one. It may throw. */
+  readonly check?: ((gaps: readonly string[]) => void) | undefined
+}
+
 export async function saveSnapshot(
   client: Client,
   path: string,
   cutoff: Cutoff,
-  only?: readonly string[],
+  { only, check }: SaveOptions = {},
 ): Promise<SavedSnapshot> {
   const { admin } = client
   const names = only ?? (await admin.listTopics()).map(({ name }) => name)
@@ -98,6 +105,7 @@ export async function saveSnapshot(
   }
   let kept: SnapshotGroup[] = []
   const tail = (): SnapshotTail => {
+    check?.([...omissions, ...inconsistency(running)])
     kept = groups.map((group) => savedGroup(group, saved)).filter((it) => it.offsets.length > 0)
     const shared = new Set(groups.filter(({ type }) => type === 'share').map((it) => it.group))
     return {

@@ -123,7 +123,9 @@ t.test('save says what an open transaction hides, and that offsets will change',
   const transaction = await cluster.producer({ transactionalId: 'crashed' }).transaction()
   await transaction.send('t', { value: 'never committed' })
   await send('t', 'b', 'c')
-  t.match((await run('snapshot', 'save', 'seed', '--json')).json(), [
+  t.match(await run('snapshot', 'save', 'partial'), { code: 1, stderr: /is open at.*--force/s })
+  t.notMatch((await run('snapshot', 'restore', 'partial', '--yes')).stderr, /restored/)
+  t.match((await run('snapshot', 'save', 'seed', '--force', '--json')).json(), [
     {
       records: 1,
       omissions: [/^t-0: a transaction is open at offset 2; up to 3 records/],

@@ -163,16 +163,15 @@ export class ClusterChaos implements Chaos {
   }
 }
 
-/** These methods once had no such argument, so a program may pass anything there. */
+/** A limit that is ignored would leave the fault on for good. */
 function knownLimits(method: string, given: FaultLimits | undefined): FaultLimits {
   // `ids.map(kill)` passes an index.
   if (given === undefined || given === null || (typeof given === 'number' && given < INDEX_MAX))
     return {}
   const { for: duration, ...others } = typeof given === 'object' ? given : { for: undefined, given }
   if (Object.keys(others).length > 0)
-    process.emitWarning(
-      `chaos.${method}() ignores ${inspect(duration === undefined ? given : others, { depth: 0 })}. To limit the fault, pass an object such as { for: '5s' }.`,
-      { type: 'ActorlogWarning' },
+    throw invalid(
+      `chaos.${method}() does not take ${inspect(duration === undefined ? given : others, { depth: 0 })}. To limit the fault, pass an object such as { for: '5s' }.`,
     )
   return duration === undefined ? {} : { for: duration }
 }

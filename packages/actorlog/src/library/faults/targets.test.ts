@@ -3,7 +3,6 @@
 import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
-import { warningsOf } from '../streams/fixtures/warnings.ts'
 
 const cluster = await Cluster.start({ brokers: 3 })
 const { chaos } = cluster
@@ -25,12 +24,11 @@ t.test('a fault with `for` heals by itself', async (t) => {
   await t.rejects(chaos.kill(2, { for: 'soon' as never }), { code: 'INVALID_ARGUMENT' })
 })
 
-t.test('any other last argument is ignored, with a warning', async (t) => {
+t.test('any other last argument is refused', async (t) => {
   for (const extra of ['5s', 5000, { duration: '5s' }, { times: 1 }] as never[])
     for (const begin of [() => chaos.pause(2, extra), () => chaos.partition([1], [2, 3], extra)]) {
-      t.equal((await warningsOf(/ignores .*\{ for: '5s' \}/, begin)).length, 1)
-      t.equal(chaos.list().length, 1)
-      await chaos.healAll()
+      await t.rejects(async () => await begin(), { message: /does not take .*\{ for: '5s' \}/ })
+      t.same(chaos.list(), [])
     }
 })
 

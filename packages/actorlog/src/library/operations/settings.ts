@@ -4,7 +4,6 @@ import type { ConfigChange } from '@actorlog/client'
 import type { Catalogue } from '@actorlog/config'
 import type { SettingOwner } from '@actorlog/config/setting-warnings'
 import { usageError } from '../explained-error.ts'
-import type { Warn } from '../warn.ts'
 
 /** Parses `key=value` words. */
 export async function settingsOf(
@@ -42,14 +41,13 @@ export async function changesOf(
   owner: SettingOwner,
   words: readonly string[],
   deleted: readonly string[],
-  warn: Warn,
 ): Promise<ConfigChange[]> {
   const settings = Object.entries(await settingsOf(owner, words))
   // Kafka accepts the deletion of any name, so a misspelled one would leave the setting in force.
   const known = deleted.length === 0 ? undefined : await catalogueOf(owner)
   const misspelled = deleted.find((name) => known?.get(name) === undefined && known?.closest(name))
   if (misspelled !== undefined)
-    warn(`unknown setting '${misspelled}'; did you mean ${known?.closest(misspelled)}?`)
+    throw usageError(`unknown setting '${misspelled}'; did you mean ${known?.closest(misspelled)}?`)
   return [
     ...settings.map(([name, value]) => ({ name, value, operation: 'set' as const })),
     ...deleted.map((name) => ({ name, operation: 'delete' as const })),

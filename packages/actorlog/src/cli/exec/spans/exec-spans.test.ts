@@ -70,16 +70,31 @@ t.test("--go-json passes stdout on unchanged, and the variable is this exec's", 
 t.test('a stdout that cannot be written gives a warning, and keeps the exit code', async (t) => {
   const readOnly = openSync(file, 'r')
   t.teardown(() => closeSync(readOnly))
-  const script = "console.log('x'.repeat(300_000)); process.exitCode = 3"
-  const words = ['exec', '-n', '1', '--no-trace', '--go-json', '--', process.execPath, '-e', script]
-  const { status, stderr } = spawnSync(
-    process.execPath,
-    [fileURLToPath(urlOf('../cli.js')), ...words],
-    {
-      env: { ...process.env, ACTORLOG_HOME: home.folder },
-      stdio: ['ignore', readOnly, 'pipe'],
-      encoding: 'utf8',
-    },
-  )
-  t.same([status, stderr.match(/^warning: stdout is incomplete/gm)?.length], [3, 1])
+  for (const [own, expected] of [
+    [3, 3],
+    [0, 1],
+  ]) {
+    const script = `console.log('x'.repeat(300_000)); process.exitCode = ${own}`
+    const words = [
+      'exec',
+      '-n',
+      '1',
+      '--no-trace',
+      '--go-json',
+      '--',
+      process.execPath,
+      '-e',
+      script,
+    ]
+    const { status, stderr } = spawnSync(
+      process.execPath,
+      [fileURLToPath(urlOf('../cli.js')), ...words],
+      {
+        env: { ...process.env, ACTORLOG_HOME: home.folder },
+        stdio: ['ignore', readOnly, 'pipe'],
+        encoding: 'utf8',
+      },
+    )
+    t.same([status, stderr.match(/^warning: stdout is incomplete/gm)?.length], [expected, 1])
+  }
 })

@@ -135,10 +135,7 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
       withOwnClient(request, async ({ admin }, call) => {
         const { topic: name, partitions, config } = request.body
         const deleted = Object.keys(config).filter((it) => config[it] === null)
-        const warnings: string[] = []
-        const changes = await changesOf('topic', wordsOf(config), deleted, (it) =>
-          warnings.push(it),
-        ).catch(invalidConfig)
+        const changes = await changesOf('topic', wordsOf(config), deleted).catch(invalidConfig)
         await alterTopic(admin, name, { changes, partitions }, call)
         // A broker that shows the later change has the earlier change too.
         const last: MetadataChange =
@@ -146,7 +143,7 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
             ? { type: 'settings', resource: { type: 'topic', name }, changes }
             : { type: 'partitions', topic: name, count: partitions }
         if (partitions === undefined && changes.length === 0) return { done: true }
-        return { done: true, ...(await warningsAfter(admin, last, request.signal, warnings)) }
+        return { done: true, ...(await warningsAfter(admin, last, request.signal)) }
       }),
   }),
   route({
@@ -233,9 +230,8 @@ async function warningsAfter(
   admin: Admin,
   change: MetadataChange,
   signal: AbortSignal,
-  earlier: readonly string[] = [],
 ): Promise<{ readonly warnings?: readonly string[] }> {
-  const warnings = [...earlier]
+  const warnings: string[] = []
   await readBack(admin, change, { signal, warn: (text) => warnings.push(text) })
   return warnings.length > 0 ? { warnings } : {}
 }
