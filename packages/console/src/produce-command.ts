@@ -84,7 +84,8 @@ function plainInput({ original, key, value, headers }: RecordWrite): ProduceComm
   if (original && !value) return { flags: value === null ? [...flags, '--tombstone'] : flags }
   const text = textOf(value)
   // The command sends no empty input, and converts one that begins with a byte order mark.
-  if (!text || /^\ufeff|\0/.test(text)) return undefined
+  const isEmpty = text === '' && value && 'text' in value
+  if (text === undefined || isEmpty || /^\ufeff|\0/.test(text)) return undefined
   if (original) return { flags: [...flags, '--file', '-'], input: text }
   const line = value && 'json' in value ? oneLine(text) : text
   return /[\r\n]/.test(line) ? undefined : { flags, input: line, isLine: true }
@@ -97,7 +98,8 @@ function ndjsonInput({ original, key, value, headers }: RecordWrite): ProduceCom
     // With --resend, the line has the texts that -k and --file would take.
     if (original || !edit || !('json' in edit))
       return [`"${name}":${JSON.stringify(textOf(edit) ?? edit)}`]
-    const json = isJson(edit.json, Infinity) ? oneLine(edit.json) : JSON.stringify(edit.json)
+    const isKeyText = name === 'key' && !isJson(edit.json, Infinity)
+    const json = isKeyText ? JSON.stringify(edit.json) : oneLine(edit.json)
     // Without a schema, the JSON null would be a tombstone.
     return [`"${name}":${json}`, ...(json === 'null' ? [`"${name}Schema":{}`] : [])]
   }

@@ -114,7 +114,10 @@ function editOf(draft: RecordDraft, part: Part): PartEdit | { problem: string } 
     default: {
       // A key of a schema needs no quotes.
       const isKeyText = part === 'key' && editor.form !== 'proto'
-      if (!isKeyText && !isJson(text, Infinity)) return { problem: `The ${part} is not JSON.` }
+      // An empty dialog shows its command too. Neither that nor the request writes anything.
+      const isBlank = text === '' && draft.original === undefined
+      if (!isKeyText && !isBlank && !isJson(text, Infinity))
+        return { problem: `The ${part} is not JSON.` }
       if (editor.form === 'own schema') return { json: text, keepsSchema: true }
       if (editor.form !== 'subject') return { json: text }
       return { json: text, subject: editor.subject, message: editor.message }

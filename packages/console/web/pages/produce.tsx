@@ -43,12 +43,16 @@ interface Props {
 
 export function Produce({ from, decoding, topics, onSent, onClose }: Props): VNode {
   const row = typeof from === 'string' ? undefined : from
+  // A row has only the start of long JSON.
+  const mayBeCut = [row?.decodedKey, row?.decodedValue].some(
+    (it) => it && 'json' in it && it.format === undefined,
+  )
   const whole = useLoaded<RecordView | undefined>(
     'once',
-    async (loaded) => loaded ?? (row && (await wholeRecord(row, decoding))),
+    async (loaded) => loaded ?? (row && mayBeCut ? await wholeRecord(row, decoding) : undefined),
     Infinity,
   )
-  const original = whole.data
+  const original = mayBeCut ? whole.data : row
   const [form, field] = useFields({
     topic: typeof from === 'string' ? from : (originOf(from)?.topic ?? from.topic),
     partition: '',
@@ -166,7 +170,7 @@ export function Produce({ from, decoding, topics, onSent, onClose }: Props): VNo
       command={command()}
       run={run}
     >
-      {row ? <Loaded of={whole}>{fields}</Loaded> : fields()}
+      {mayBeCut ? <Loaded of={whole}>{fields}</Loaded> : fields()}
     </ActionDialog>
   )
 }
@@ -204,7 +208,6 @@ function Changes({ decision }: { decision: Decision }): VNode | null {
   )
 }
 
-/** A row has only the start of a long decoded part. */
 function wholeRecord(row: RecordView, decoding: object): Promise<RecordView> {
   const { topic, topicId, partition } = row
   const body = { topic, topicId, partition, offset: String(row.offset), ...decoding }
