@@ -39,7 +39,7 @@ export async function recordToWrite(
     { keepsSchema, subject, message }: Extract<PartEdit, { json: string }>,
   ): Promise<JsonEncoder> => {
     if (subject !== undefined)
-      return new RecordEncoder(await schemasOf(context).version(subject), part, message)
+      return new RecordEncoder(await schemasOf(context).version(subject), part, message, refuse)
     if (keepsSchema && original) return await ownEncoder(original, part, schemasOf(context))
     const plain = plainPartsOf(request.proto)[part]
     if (plain !== undefined) return plainEncoder(plain, part)
@@ -63,6 +63,11 @@ export async function recordToWrite(
     removedHeaders: request.removedHeaders ?? [],
     hasOtherSchema: { key: hasOtherSchema(request.key), value: hasOtherSchema(request.value) },
   })
+}
+
+/** As `produce` does with a value that is hardly meant, such as a time in another unit. */
+function refuse(doubt: string): never {
+  throw invalid(doubt)
 }
 
 function invalid(message: string): Error {
