@@ -344,3 +344,18 @@ t.test('a bootstrap address may have a scheme', async (t) => {
   await t.rejects(connect('PLAINTEXT://'), { code: 'INVALID_ARGUMENT' })
   await end()
 })
+
+t.test('by default, a consumer without a group skips no record that is still there', async (t) => {
+  const made = await eventWorld(2)
+  const { world, client, until, end, of } = made
+  const consumer = client.consumer({ topics: 'orders' })
+  const { values, ended } = reading(consumer)
+  await world.pass(4000)
+  const to = losses['out-of-range'](made)
+  await world.pass(4000)
+  await until(consumer.close())
+  await ended
+  t.match(of('offsetReset'), [{ from: 10n, to }])
+  t.equal(values.length, 2)
+  await end()
+})

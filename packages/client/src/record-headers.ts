@@ -78,7 +78,7 @@ export class RecordHeaders {
     return this.#pairs.filter((pair) => pair[0] === name).map((pair) => pair[1])
   }
 
-  /** For `JSON.stringify`: each name with its text, or with a list if it repeats. Other bytes than UTF-8 are a Buffer. */
+  /** For `JSON.stringify`: each name with its text, or with a list if it repeats. Binary data is a Buffer. */
   toJSON(): Record<string, unknown> {
     const byName = new Map<string, unknown[]>()
     for (const [name, value] of this.#pairs) {

@@ -142,7 +142,8 @@ function filled(options: AnyConsumerOptions, from: Reset | number): Settings {
     heartbeatIntervalMs: durationMs(options.heartbeatInterval ?? defaults.heartbeatIntervalMs),
     maxPollIntervalMs: wireMs(options.maxPollInterval ?? defaults.maxPollIntervalMs),
     from,
-    outOfRange: typeof from === 'number' ? 'earliest' : from,
+    // The default 'latest' is only where to begin: it would skip the records that are still there.
+    outOfRange: typeof from === 'number' || options.from === undefined ? 'earliest' : from,
   }
 }
 

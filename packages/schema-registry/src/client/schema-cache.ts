@@ -92,7 +92,7 @@ export class SchemaCache {
     return (await this.#retried((call) => this.#parse(inContext(schema, subject), call))).schema
   }
 
-  /** Registers the schema under the subject, or only looks it up there. Rejects if the subject has a rule for writing. */
+  /** Registers the schema under the subject, or only looks it up there. Rejects for a rule, as `version` does. */
   idOf(subject: string, schema: NewSchema, registers: boolean): Promise<number> {
     return this.#retried(async (call) => {
       const id = registers

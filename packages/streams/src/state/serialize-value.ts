@@ -20,7 +20,7 @@ const FIRST_BYTES = 256
 /** Any reader's stack has room for this depth. */
 const SAFE_DEPTH = 500
 
-/** Throws ACTOR_NOT_ENCODABLE for what `structuredClone` refuses, and for a ref, shared memory, a handle or hidden data. */
+/** Throws ACTOR_NOT_ENCODABLE for what `structuredClone` refuses, a ref, shared memory, a handle or hidden data. */
 export function serializeValue(value: unknown): Buffer {
   try {
     return new Writer(value).write()

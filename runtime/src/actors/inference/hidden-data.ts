@@ -1,4 +1,4 @@
-// Refuses a value that a durable kind would store without some of its data, as a URL or an instance with private fields.
+// Refuses a value that a durable kind would store without some of its data, such as a URL or private fields.
 import { types } from 'node:util'
 import { hidesData, isPlainPrototype } from '@actorlog/node-ports/hidden-data'
 import { ActorError } from '../../errors.ts'
