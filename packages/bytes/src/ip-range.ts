@@ -1,4 +1,5 @@
 // IP addresses and CIDR ranges as strings of bits, so that a range contains the addresses that begin with it.
+// ipaddr.js would not do for ACLs: it reads `010.0.0.0/8` as octal where Kafka reads decimal, and it takes `10/8`.
 
 const IPV4 = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})$/
 const IPV6_GROUP = /^[0-9a-f]{1,4}$/i

@@ -380,6 +380,13 @@ t.test('properties files are parsed as in Java', async (t) => {
   })
 })
 
+t.test('a malformed \\u is refused as in Java, and the error shows no value', async (t) => {
+  t.throws(() => parseProperties('password=a\\ubcd!'), {
+    name: 'SyntaxError',
+    message: /^(?!.*bcd)/,
+  })
+})
+
 t.test('properties survive a round trip', async () => {
   const name = fc.string({ unit: 'binary', minLength: 1, maxLength: 10 })
   fc.assert(

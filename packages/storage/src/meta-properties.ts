@@ -22,7 +22,7 @@ export interface MetaProperties {
 export function readMetaProperties(files: Files, dataFolder: string): MetaProperties | undefined {
   const text = readText(files, `${dataFolder}/${FILE_NAME}`)
   if (text === undefined) return undefined
-  const properties = parseProperties(text)
+  const properties = parseProperties(text, () => new StorageError('CORRUPT', dataFolder))
   const clusterId = properties.get('cluster.id') ?? ''
   const nodeId = properties.get('node.id') ?? ''
   const directoryId = properties.get('directory.id')

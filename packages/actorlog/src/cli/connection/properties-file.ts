@@ -5,7 +5,7 @@ import { parseProperties } from '@actorlog/config'
 import { ConfigProviders, isProviderParameter } from '../../library/input/config-providers.ts'
 import type { HostPath } from '../../library/input/host-path.ts'
 import { warnOfLiteral } from '../../library/input/literal-value.ts'
-import { readTextFile } from '../../library/input/text-file.ts'
+import { faultIn, readTextFile } from '../../library/input/text-file.ts'
 import { Environment } from '../../library/input/variables.ts'
 import type { Warn } from '../../library/warn.ts'
 
@@ -37,7 +37,7 @@ export function readClientProperties(
     (isOfLibrdkafka && /^\s*[a-z][\w.]*\.\w+\s*=/.test(line) && !PEM.test(line))
   const escaped = lines.map((line) => (isLiteral(line) ? line.replaceAll('\\', '\\\\') : line))
   const given = Array.from(
-    parseProperties(escaped.join('\n')),
+    parseProperties(escaped.join('\n'), faultIn(path)),
     ([name, value]) => [name.trim(), value.trim()] as const,
   )
   if (given.length === 0) warn(`${path}: it contains no settings`)
@@ -53,7 +53,8 @@ export function readJavaProperties(
   warn: Warn,
   { env, hostPath }: Surroundings = OWN,
 ): [string, string][] {
-  return withVariables([...parseProperties(readTextFile(hostPath(path)))], path, warn, env)
+  const given = parseProperties(readTextFile(hostPath(path)), faultIn(path))
+  return withVariables([...given], path, warn, env)
 }
 
 function withVariables(

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseProperties } from '@actorlog/config'
 import { kafkaDataFolders } from '@actorlog/testcontainers/image'
-import { readTextFile } from '../../library/input/text-file.ts'
+import { faultIn, readTextFile } from '../../library/input/text-file.ts'
 
 /** A folder in which Kafka would keep its data. */
 export interface KafkaVolume {
@@ -12,7 +12,7 @@ export interface KafkaVolume {
 }
 
 export function settingsIn(file: string | undefined): ReadonlyMap<string, string> {
-  return parseProperties(file === undefined ? '' : readTextFile(file))
+  return file === undefined ? new Map() : parseProperties(readTextFile(file), faultIn(file))
 }
 
 export function kafkaVolumes(

@@ -214,3 +214,10 @@ t.test('what comes with pasted text is named', async (t) => {
     /line 2 has a no-break space/,
   )
 })
+
+t.test("a Windows path that Java refuses is refused, with the file's name", async (t) => {
+  const path = written('ssl.truststore.location=C:\\users\\ca.jks', 'a.properties')
+  const error = { code: 'USAGE', message: /a\.properties: .*write a backslash twice/ }
+  t.throws(() => readClientProperties(path, warn), error)
+  t.throws(() => readServerProperties(path, warn), error)
+})

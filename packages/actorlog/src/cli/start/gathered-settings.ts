@@ -17,6 +17,7 @@ import {
 } from '@actorlog/config'
 import { ConfigProviders, isProviderParameter } from '../../library/input/config-providers.ts'
 import type { HostPath } from '../../library/input/host-path.ts'
+import { faultIn } from '../../library/input/text-file.ts'
 import { isLoopback } from '../../library/listeners/addresses.ts'
 import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
@@ -197,7 +198,9 @@ function settingVariables(env: Variables, keys: Catalogue): SettingVariable[] {
     const text = env.get(variable) ?? ''
     if (name === undefined || text.trim() === '') return []
     // The images write it into a properties file. A path is spared that, for Windows.
-    const value = /\.(location|dirs?|paths)$/.test(name) ? text : unescapeValue(text)
+    const value = /\.(location|dirs?|paths)$/.test(name)
+      ? text
+      : unescapeValue(text, faultIn(variable))
     return { variable, name, value }
   })
 }

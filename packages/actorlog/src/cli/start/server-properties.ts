@@ -13,7 +13,7 @@ import {
 } from '@actorlog/config'
 import { isProviderParameter } from '../../library/input/config-providers.ts'
 import { warnOfLiteral } from '../../library/input/literal-value.ts'
-import { readTextFile } from '../../library/input/text-file.ts'
+import { faultIn, readTextFile } from '../../library/input/text-file.ts'
 import { Environment } from '../../library/input/variables.ts'
 import { plural } from '../../library/text/plural.ts'
 import type { Warn } from '../../library/warn.ts'
@@ -49,7 +49,7 @@ export function readServerProperties(
   const variables = new Map<string, string>()
   // As lines of a shell script, or of a Compose file's list.
   const lines = readTextFile(path).replace(/^[ \t]*(?:export|-)[ \t]+(?=KAFKA_)/gm, '')
-  for (const [written, writtenValue] of propertyEntries(lines)) {
+  for (const [written, writtenValue] of propertyEntries(lines, faultIn(path))) {
     // Also removes a no-break space, and the byte order mark of an appended file.
     const trimmed = written.trim()
     if (trimmed === '' && writtenValue.trim() === '') continue

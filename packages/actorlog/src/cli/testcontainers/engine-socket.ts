@@ -18,7 +18,7 @@ import { parseProperties } from '@actorlog/config'
 import { isProcessAlive, makePrivateFolder } from '@actorlog/node-ports'
 import { declaredImages, EngineError, OTHER_ENGINE_VARIABLES } from '@actorlog/testcontainers'
 import type { FactsSource } from '../../library/facts/facts-source.ts'
-import { readTextFile } from '../../library/input/text-file.ts'
+import { faultIn, readTextFile } from '../../library/input/text-file.ts'
 import { makeRunFolder } from '../../library/state-folder.ts'
 import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
@@ -87,7 +87,7 @@ export function checkedImages(words: readonly string[]): ReturnType<typeof decla
 
 function libraryProperties(warn: Warn): ReadonlyMap<string, string> {
   const file = join(homedir(), '.testcontainers.properties')
-  const properties = parseProperties(existsSync(file) ? readTextFile(file) : '')
+  const properties = parseProperties(existsSync(file) ? readTextFile(file) : '', faultIn(file))
   // Testcontainers Desktop writes `tc.host`, which no variable overrides.
   if (properties.get('tc.host'))
     warn(

@@ -5,7 +5,7 @@ import { isAbsolute, relative } from 'node:path'
 import { parseProperties } from '@actorlog/config'
 import { ExplainedError, usageError } from '../explained-error.ts'
 import type { HostPath } from './host-path.ts'
-import { readTextFile } from './text-file.ts'
+import { faultIn, readTextFile } from './text-file.ts'
 
 const PACKAGE = 'org.apache.kafka.common.config.provider'
 /** By the names that they usually get. */
@@ -115,7 +115,7 @@ export class ConfigProviders {
   }
 
   #property(path: string, key: string): string {
-    const value = parseProperties(readTextFile(this.#hostPath(path))).get(key)
+    const value = parseProperties(readTextFile(this.#hostPath(path)), faultIn(path)).get(key)
     if (value === undefined) throw usageError(`${path} has no ${key}`)
     return value
   }

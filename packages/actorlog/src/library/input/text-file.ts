@@ -68,6 +68,11 @@ function tooLarge(path: string): ExplainedError {
   return usageError(`${path} is larger than ${FILE_MIB_MAX} MiB`)
 }
 
+/** Makes the errors about the content of a file or a variable. */
+export function faultIn(source: string): (what: string) => ExplainedError {
+  return (what) => usageError(`${source}: ${what}`)
+}
+
 /** The error for a file that the system refuses to read. */
 export function unreadable(path: string, cause: unknown): ExplainedError {
   const { code = String(cause) } = cause as NodeJS.ErrnoException
