@@ -1,48 +1,38 @@
 // A log-linear histogram: each power of two is divided into 8 equal buckets. This covers 0 to 2^32 - 1 with a relative
 // error of at most 1/8, in 240 buckets.
-//
-//   slots: count, sum, bucket 0 … bucket 239
 import { assert } from '@actorlog/assert'
 
 const SUB_BITS = 3
 const SUB_BUCKETS = 1 << SUB_BITS
 /** Buckets of every histogram. */
 export const BUCKETS: number = (32 - SUB_BITS) * SUB_BUCKETS + SUB_BUCKETS
-/** Number of 8-byte slots of a histogram. */
-export const HISTOGRAM_SLOTS: number = 2 + BUCKETS
 /** Larger values count as this one. */
 export const VALUE_MAX = 0xffff_ffff
 
-/** Observes non-negative integers in any unit; one thread writes, all may read. */
+/** Observes non-negative integers in any unit. */
 export class Histogram {
-  readonly #page: Float64Array
-  readonly #slot: number
-
-  constructor(page: Float64Array, slot: number) {
-    this.#page = page
-    this.#slot = slot
-  }
+  readonly #buckets = new Float64Array(BUCKETS)
+  #count = 0
+  #sum = 0
 
   /** Counts one value; fractions are truncated, values outside the range are clamped. */
   observe(value: number): void {
-    const page = this.#page
-    const slot = this.#slot
     const whole = value > 0 ? Math.min(Math.floor(value), VALUE_MAX) : 0
-    const bucket = slot + 2 + bucketOf(whole)
-    page[bucket] = (page[bucket] as number) + 1
-    page[slot + 1] = (page[slot + 1] as number) + whole
-    page[slot] = (page[slot] as number) + 1
+    const bucket = bucketOf(whole)
+    this.#buckets[bucket] = (this.#buckets[bucket] ?? 0) + 1
+    this.#sum += whole
+    this.#count += 1
   }
 
   /** Reads the current numbers. */
   read(): HistogramSnapshot {
-    return readHistogram(this.#page, this.#slot)
+    return { count: this.#count, sum: this.#sum, buckets: this.#buckets.slice() }
   }
 }
 
-/** A histogram outside any registry, for its own thread only. */
+/** A histogram for its own thread only. */
 export function localHistogram(): Histogram {
-  return new Histogram(new Float64Array(HISTOGRAM_SLOTS), 0)
+  return new Histogram()
 }
 
 /** A snapshot of a histogram. */
@@ -50,13 +40,6 @@ export interface HistogramSnapshot {
   readonly count: number
   readonly sum: number
   readonly buckets: Float64Array
-}
-
-/** Reads a histogram's slots. The writer may be active, so the count is derived from the buckets to match them. */
-export function readHistogram(page: Float64Array, slot: number): HistogramSnapshot {
-  const buckets = page.slice(slot + 2, slot + 2 + BUCKETS)
-  const count = buckets.reduce((sum, bucket) => sum + bucket, 0)
-  return { count, sum: page[slot + 1] as number, buckets }
 }
 
 /** Merges snapshots, of several threads or several labels. */

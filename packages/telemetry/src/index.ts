@@ -1,7 +1,4 @@
-// Counters, gauges and histograms in shared memory, with one writer each; the formatting of log lines; the last
-// messages of a thread.
-export type { Counter } from './counter.ts'
-export type { Gauge } from './gauge.ts'
+// Histograms, and the formatting of log lines.
 export {
   countBelow,
   type Histogram,
@@ -14,24 +11,10 @@ export {
   unpack,
 } from './histogram.ts'
 export { LineLimit } from './line-limit.ts'
-export { Log, LogLevels, type LogSink } from './log.ts'
 export {
   formatLogLine,
   isEnabled,
   type LogFields,
-  type LogForm,
-  type LogLevel,
   type LogLine,
   logLineOf,
 } from './log-line.ts'
-export { MessageTrace, type TracedMessage } from './message-trace.ts'
-export type {
-  HistogramFamily,
-  Labels,
-  MetricDefinition,
-  MetricFamily,
-  SharedMetrics,
-} from './metric.ts'
-export { PROMETHEUS_CONTENT_TYPE, prometheusText } from './prometheus.ts'
-export { type MetricReading, readMetrics } from './read-metrics.ts'
-export { Registry } from './registry.ts'
