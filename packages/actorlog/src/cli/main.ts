@@ -13,7 +13,7 @@ export async function main(words: readonly string[], given: Io): Promise<number>
   // What follows `--` may be another program's command line.
   const own = words.includes('--') ? words.slice(0, words.indexOf('--')) : words
   const env = own.includes('--no-color') ? { ...given.env, FORCE_COLOR: '0' } : given.env
-  const io = { ...given, env, words }
+  const io: Io = { ...given, env, words }
   try {
     return await run(words, io)
   } catch (error) {
@@ -45,8 +45,10 @@ async function run(words: readonly string[], io: Io): Promise<number> {
   const [make, { completeHelp }] = await Promise.all([load(), import('./help/command-help.ts')])
   let code: number = exitCodes.done
   let running: Command | undefined
+  // The report of an error reads the options too.
+  io.command = () => running ?? command
   const command: Command = make(
-    { ...io, command: () => running ?? command },
+    io,
     (given) => {
       code = given
     },
@@ -55,6 +57,9 @@ async function run(words: readonly string[], io: Io): Promise<number> {
   command.configureOutput({ writeOut: (text) => void io.stdout.write(text) })
   for (const each of command.commands) each.copyInheritedSettings(command)
   completeHelp(command)
+  command.hook('preSubcommand', (_, verb) => {
+    running = verb
+  })
   command.hook('preAction', (_, action) => {
     running = action
   })

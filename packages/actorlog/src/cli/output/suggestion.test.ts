@@ -1,17 +1,33 @@
 // Suggested commands keep the flags of the typed one, and print no secret.
 
+import { ok } from 'node:assert'
 import type { Command } from 'commander'
 import t from 'tap'
 import { commandTable } from '../command-table.ts'
 import type { Io } from '../io.ts'
 import { runCommand } from '../testing/command-in-process.ts'
-import { onSameCluster, sameCommand } from './suggestion.ts'
+import { onSameCluster, sameCommand, type Typed } from './suggestion.ts'
 
 // The quotes below are those of sh; shell-word.test.ts has those of PowerShell.
 t.beforeEach((t) => void t.intercept(process, 'platform', { value: 'linux' }))
 
 const suggested = async (line: string) =>
   /try: {2}actorlog (.*)/.exec((await runCommand(...line.split(' '))).stderr)?.[1]
+
+const commands = new Map<string, () => Command>()
+for (const [name, load] of Object.entries(commandTable)) {
+  const make = await load()
+  commands.set(name, () => make({ env: {} } as Io, () => {}, commandTable))
+}
+
+/** The words, and commander's result for them. */
+function parsed(line: string): Typed {
+  const [name = '', ...rest] = line.split(' ')
+  const command = commands.get(name)?.()
+  ok(command)
+  command.parseOptions(rest)
+  return { words: [name, ...rest], command: () => command }
+}
 
 t.test('a refusal repeats the whole command', async (t) => {
   for (const line of [
@@ -34,6 +50,13 @@ t.test('a refusal repeats the whole command', async (t) => {
   )
 })
 
+t.test('a value that looks like a flag names no cluster', async (t) => {
+  t.equal(
+    await suggested('produce a -k -bob -f %x -b host:1'),
+    "produce orders -f '%k %v\\n' -b host:1",
+  )
+})
+
 t.test('secrets are replaced', async (t) => {
   const typed =
     '--password=a --new-password a -X sasl.password=a -Xsasl.jaas.config=a --command-property=ssl.keystore.key=a --sasl u:a -X acks=1'
@@ -49,7 +72,7 @@ t.test('secrets are replaced', async (t) => {
 
 t.test('another command gets the flags of the cluster', async (t) => {
   const on = (typed: string, suggestion: string) =>
-    onSameCluster({ words: typed.split(' ') }, `actorlog ${suggestion}`).slice(9)
+    onSameCluster(parsed(typed), `actorlog ${suggestion}`).slice(9)
   t.equal(on('consume a -qbhost:1 -n 5 --user=me', 'topic list'), 'topic list -b host:1 --user me')
   t.equal(
     on('produce a --name n', 'produce TOPIC    a remark'),
@@ -65,10 +88,11 @@ t.test('another command gets the flags of the cluster', async (t) => {
 })
 
 t.test('no command is given a flag that it does not take', async (t) => {
+  const typed = parsed('consume -b host:1 --name n')
   const check = (command: Command, path: string): void => {
     for (const each of command.commands) check(each, `${path} ${each.name()}`)
     if (command.commands.length > 0 || path.includes('__')) return
-    const given = onSameCluster({ words: ['topic', '-b', 'host:1', '--name', 'n'] }, path)
+    const given = onSameCluster(typed, path)
     const takes = (flags: string) => command.options.some((option) => option.flags.includes(flags))
     // The --name of exec names a new cluster, so it must not be that of the running one.
     const selectsByName = takes('--name ') && path !== 'actorlog exec'
@@ -78,9 +102,5 @@ t.test('no command is given a flag that it does not take', async (t) => {
       path,
     )
   }
-  for (const [name, load] of Object.entries(commandTable))
-    check(
-      (await load())({ env: {} } as Io, () => {}, commandTable),
-      `actorlog ${name}`,
-    )
+  for (const [name, make] of commands) check(make(), `actorlog ${name}`)
 })

@@ -2,21 +2,22 @@
 // named, so suggestions are made from the typed words. Secrets are replaced by a placeholder.
 
 import { isSecretProperty } from '@actorlog/chaos/secret-names'
+import type { Option } from 'commander'
 import { shellWord } from '../../library/text/printable.ts'
 import type { Io } from '../io.ts'
 import { commandFirst } from '../words.ts'
 
 /** The command that was run. */
-export type Typed = Pick<Io, 'words'>
+export type Typed = Pick<Io, 'words' | 'command'>
 
 const PLACEHOLDER = 'SECRET'
 const SECRET_FLAG = /^--(password|new-password)$/
 /** Also within a word: `-Xsasl.password=…`, `--set=ssl.keystore.key=…`. */
 const PROPERTY = /^(?:--[\w-]+=)?([\w.-]+)=/
 const URL_PASSWORD = /(?<=:\/\/[^/:]*:)[^/]*(?=@)/
-/** The flags that choose a cluster and connect to it, and their short forms, which may follow others: `-qb HOST`. */
-const CONNECTION_FLAG =
-  /^(?:(--(?:brokers|bootstrap-server|command-config|command-property|user|password|sasl-mechanism|tls-ca|name))(?:=(.*))?|-[qvy]*([bFX])(.+)?)$/s
+/** The options that choose a cluster and connect to it. */
+const CONNECTION_OPTION =
+  /^--(brokers|bootstrap-server|command-config|command-property|user|password|sasl-mechanism|tls|tls-ca|name)$/
 /** These commands open no Kafka connection; some use the same flags for other things. */
 const WITHOUT_CONNECTION =
   /^(start|demo|exec|stop|restart|logs|env|status|reset|purge|generate|completion|chaos|sim|dump-log|actor|wait ready|schema (list|get|create|check|delete)|snapshot (list|delete))( |$)/
@@ -47,14 +48,12 @@ export function hasSecrets({ words = [] }: Typed): boolean {
 }
 
 /** Another command, with the typed flags that choose the cluster, as far as it takes them. Other text is kept. */
-export function onSameCluster({ words = [] }: Typed, suggestion: string): string {
+export function onSameCluster(run: Typed, suggestion: string): string {
   // A remark may follow the command after several spaces.
   const [, program, command, rest] =
     /^((?:npx )?actorlog )((?:'[^']*'|[^'])*?)((?: {4}| -- | '--' ).*)?$/s.exec(suggestion) ?? []
   if (command === undefined || /(^| )--help$/.test(command)) return suggestion
-  const has = connectionFlags(command.split(' ')).map(([flag]) => flag)
-  const hasAddress = has.some((flag) => /^(-b|--brokers|--bootstrap-server)$/.test(flag))
-  const typed = withoutSecrets(commandFirst(words))
+  const typed = withoutSecrets(commandFirst(run.words ?? []))
   const path = SERVER.exec(command)?.[0]
   if (path !== undefined && `${typed.join(' ')} `.startsWith(path)) {
     const changed = command.slice(path.length)
@@ -62,16 +61,29 @@ export function onSameCluster({ words = [] }: Typed, suggestion: string): string
     return `${program}${[...kept, changed].join(' ')}${rest ?? ''}`
   }
   const connects = ![command, typed.join(' ')].some((it) => WITHOUT_CONNECTION.test(it))
-  const flags = connectionFlags(typed).filter(([flag]) => {
-    if (has.includes(flag)) return false
-    return flag === '--name' ? !WITHOUT_NAME.test(command) && !hasAddress : connects
+  // A suggestion may repeat the typed words, in which a short flag can follow others: `-qb HOST`.
+  const has = (flag: string): boolean =>
+    new RegExp(flag.length === 2 ? ` -[qvy]*${flag[1]}` : ` ${flag}(?![\\w-])`).test(command)
+  const hasAddress = ['-b', '--brokers', '--bootstrap-server'].some(has)
+  const flags = connectionWords(run, ({ short, long = '' }) => {
+    if (has(long) || has(short ?? long)) return false
+    return long === '--name' ? !WITHOUT_NAME.test(command) && !hasAddress : connects
   })
-  return `${program}${[command, ...flags.flat().map(shellWord)].join(' ')}${rest ?? ''}`
+  return `${program}${[command, ...flags.map(shellWord)].join(' ')}${rest ?? ''}`
 }
 
 /** The typed flags that choose the cluster and connect to it. */
-export function connectionWords({ words = [] }: Typed): string[] {
-  return connectionFlags(withoutSecrets(commandFirst(words))).flat()
+export function connectionWords(run: Typed, isWanted = (_: Option): boolean => true): string[] {
+  const words: string[] = []
+  for (let command = run.command?.() ?? null; command !== null; command = command.parent)
+    for (const option of command.options) {
+      const [name, flag] = [option.attributeName(), option.short ?? option.long ?? '']
+      const isTyped = command.getOptionValueSource(name) === 'cli'
+      if (!isTyped || !CONNECTION_OPTION.test(option.long ?? '') || !isWanted(option)) continue
+      for (const value of [command.getOptionValue(name)].flat())
+        words.push(...(value === true ? [flag] : [flag, String(value)]))
+    }
+  return withoutSecrets(words)
 }
 
 /** Without the flags, and their values, that `changed` gives anew. Another cluster also needs another directory. */
@@ -83,17 +95,6 @@ function withoutFlags(typed: readonly string[], changed: readonly string[]): str
     const isValue = !word.startsWith('-') && dropped.includes(typed[at - 1] ?? '')
     return !isValue && !dropped.includes(word.split('=')[0] ?? '')
   })
-}
-
-function connectionFlags(words: readonly string[]): [flag: string, ...value: string[]][] {
-  const flags: [string, ...string[]][] = []
-  for (let at = 0; at < words.length && words[at] !== '--'; at++) {
-    const [, long, longValue, short, shortValue] = CONNECTION_FLAG.exec(words[at] ?? '') ?? []
-    const flag = short === undefined ? long : `-${short}`
-    if (words[at] === '--tls') flags.push(['--tls'])
-    else if (flag !== undefined) flags.push([flag, longValue ?? shortValue ?? words[++at] ?? ''])
-  }
-  return flags
 }
 
 function withoutSecrets(words: readonly string[]): string[] {
