@@ -1,14 +1,14 @@
 // What every dead letter has, of an entity or of a processor: its headers, and the event that follows its commit.
 import { isRefusal } from '@actorlog/runtime/actors'
 import type { Task } from '../engine/program/program.ts'
-import { summaryOf } from '../messages/outcomes.ts'
+import { summaryWithCauses } from '../messages/outcomes.ts'
 import type { FailedAttempt } from './retry.ts'
 
 export function deadLetterHeaders({ handler, attempts, error }: FailedAttempt): [string, string][] {
   return [
     ['dead-letter.message', handler],
     ['dead-letter.attempts', `${attempts}`],
-    ['dead-letter.error', summaryOf(error)],
+    ['dead-letter.error', summaryWithCauses(error)],
   ]
 }
 

@@ -17,6 +17,7 @@ import { VALUE_BYTES_MAX } from './limits.ts'
 import { asMistake, isMistake } from './mistakes.ts'
 
 const ERROR_CHARACTERS_MAX = 1000
+const CAUSES_MAX = 4
 
 export function resultOutcome(result: unknown): string {
   return `R${encodeValue(result)}`
@@ -61,4 +62,18 @@ export function summaryOf(error: unknown): string {
   const code = codeOf(error)
   const text = `${code === undefined ? '' : `${code}: `}${messageOf(error)}`
   return textWithoutCredentials(text, ERROR_CHARACTERS_MAX)
+}
+
+/** As `summaryOf`, with the causes that say more, since a message such as "fetch failed" does not say why. */
+export function summaryWithCauses(error: unknown): string {
+  let text = summaryOf(error)
+  let link = error
+  for (let depth = 0; depth < CAUSES_MAX && link instanceof Error; depth++) {
+    link = link.cause
+    // Any other value may be a whole request or response.
+    if (!(link instanceof Error) && typeof link !== 'string') break
+    const isNew = !text.includes(summaryOf(messageOf(link) || link))
+    if (isNew) text += `, caused by: ${summaryOf(link)}`
+  }
+  return text.slice(0, ERROR_CHARACTERS_MAX)
 }

@@ -7,7 +7,7 @@
 //
 // With `startOn`, a signal also leads from `notStarted` and from each end to a new run, unless the run `awaitsRetry`.
 import { ActorError, codeOf, invalid, messageOf, unpackThrown } from '@actorlog/runtime/actors'
-import { summaryOf } from '../../messages/outcomes.ts'
+import { summaryOf, summaryWithCauses } from '../../messages/outcomes.ts'
 import { keyOf } from '../function/calls.ts'
 import type { End } from '../function/execution.ts'
 import type { RunMessage } from '../store/kind.ts'
@@ -134,7 +134,7 @@ export function finish(changes: Changes, end: End, open: Iterable<Entry>): void 
     const isCancelled = state.cancellation === 'thrown' && codeOf(cause) === 'ACTOR_CANCELLED'
     const text = `${changes.label} has failed: ${summaryOf(messageOf(cause))}`
     state.status = isCancelled ? 'cancelled' : 'failed'
-    state.error = isCancelled ? null : summaryOf(cause)
+    state.error = isCancelled ? null : summaryWithCauses(cause)
     result = isCancelled ? end : thrownOutcome(new ActorError('ACTOR_FAILED', text, { cause }))
   }
   // Only a retry needs it.

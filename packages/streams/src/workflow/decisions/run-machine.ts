@@ -8,7 +8,7 @@
 //   working ──cancel──▶ cancelling ──nothing runs: the error is thrown──▶ working
 //      └──the function ends, and nothing goes on beside it──▶ ending ──no uncancellable step is left──▶ over
 import { ActorError, unpackThrown } from '@actorlog/runtime/actors'
-import { summaryOf } from '../../messages/outcomes.ts'
+import { summaryWithCauses } from '../../messages/outcomes.ts'
 import { type Call, callId, describeCall, type StepWork, signalsOf } from '../function/calls.ts'
 import type { Delivery, End, Report } from '../function/execution.ts'
 import { OpenEntries, type OpenEntry } from '../replay/open-entries.ts'
@@ -178,7 +178,7 @@ export class RunMachine {
     const { entry } = open
     entry.attempts = (entry.attempts ?? 0) + 1
     if ('error' in outcome) {
-      const error = summaryOf(unpackThrown(outcome.error))
+      const error = summaryWithCauses(unpackThrown(outcome.error))
       const failed = { attempt: entry.attempts, startedAt, endedAt: run.now, error }
       entry.errors = [...(entry.errors ?? []), failed].slice(-ERRORS_KEPT)
       if (pauseMs === null && this.#phase === 'ending')

@@ -1,7 +1,7 @@
 // Runs and their steps as callers and tools see them. Pure.
 import { codeOf, unpackThrown } from '@actorlog/runtime/actors'
 import type { Hold } from '../../entity/store/records.ts'
-import { summaryOf } from '../../messages/outcomes.ts'
+import { summaryWithCauses } from '../../messages/outcomes.ts'
 import { waitingSignalText } from '../decisions/failed-runs.ts'
 import type { Entry, RunState, WorkflowAttemptError, WorkflowStepType } from '../store/records.ts'
 
@@ -148,7 +148,7 @@ export function describeStep(entry: Entry, run: RunState, checkpoint: unknown): 
     attempts,
     errors,
     result: 'error' in outcome ? undefined : outcome.value,
-    error: 'error' in outcome ? summaryOf(unpackThrown(outcome.error)) : undefined,
+    error: 'error' in outcome ? summaryWithCauses(unpackThrown(outcome.error)) : undefined,
     checkpoint,
     child: child && { workflow: child.workflow, id: child.id },
   }
