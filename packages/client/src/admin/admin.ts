@@ -491,6 +491,12 @@ export interface Admin extends SecurityAdmin, TransactionAdmin {
   awaitChange(change: MetadataChange, options?: CallOptions): Promise<ChangeVisibility>
   /** As `countRecords`, for at most one range of each partition. @internal */
   countRanges(ranges: readonly RecordRange[], options?: CallOptions): Promise<RecordTotal[]>
+  /** As `countRanges`, for the records that a share group has finished; unknown if its state cannot be read. @internal */
+  countFinished(
+    group: string,
+    ranges: readonly RecordRange[],
+    options?: CallOptions,
+  ): Promise<RecordTotal[]>
   /** For the record at a position, and some after it. @internal */
   transactionStates(position: PartitionPosition, options?: CallOptions): Promise<TransactionStates>
   /** Returns the id of the cluster, its brokers and its controller. */

@@ -80,7 +80,7 @@ import {
   describeTopics,
   listTopics,
 } from './topic-calls.ts'
-import { countRanges, countTopics } from './topic-counts.ts'
+import { countFinished, countRanges, countTopics } from './topic-counts.ts'
 import type {
   ProducerDescription,
   TransactionDescription,
@@ -162,6 +162,16 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
   ): Promise<RecordTotal[]> {
     expectEntries('countRanges', ranges, ['topic', 'partition', 'from', 'to'])
     return await countRanges(this.#calls(options), ranges)
+  }
+
+  async countFinished(
+    group: string,
+    ranges: readonly RecordRange[],
+    options: CallOptions = {},
+  ): Promise<RecordTotal[]> {
+    expectNames('countFinished', [group])
+    expectEntries('countFinished', ranges, ['topic', 'partition', 'from', 'to'])
+    return await countFinished(this.#calls(options), group, ranges)
   }
 
   async transactionStates(

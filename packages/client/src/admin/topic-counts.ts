@@ -5,6 +5,7 @@ import type { RecordRange, RecordTotal, TopicRecordCount } from './admin.ts'
 import type { Calls } from './calls.ts'
 import { logsOf } from './group-lag.ts'
 import { countRecords, RecordCount } from './record-counts.ts'
+import { finishedRuns } from './share-state.ts'
 import { describeTopics } from './topic-calls.ts'
 
 /** The topics in the order given. */
@@ -43,6 +44,28 @@ export async function countRanges(
   return counts.map((log) => {
     const { count, isExact } = log.from(0)
     return totalOf(BigInt(count), count > 0 && (!isExact || log.hasOpenTransaction))
+  })
+}
+
+/** The records in each range that the share group has accepted or given up, in the order given. */
+export async function countFinished(
+  calls: Calls,
+  group: string,
+  ranges: readonly RecordRange[],
+): Promise<RecordTotal[]> {
+  await calls.find(ranges)
+  const counts = ranges.map((it) => new RecordCount(it, Number(it.from), Number(it.to)))
+  const deadline = calls.half()
+  const runs = await Promise.all(
+    ranges.map((it) => finishedRuns(calls.cluster, group, it, deadline)),
+  )
+  for (const count of counts) count.want(0)
+  await countRecords(calls.cluster, counts, calls.half())
+  return counts.map((log, at) => {
+    const inRuns = runs[at]?.map(({ from, to }) => log.from(from).count - log.from(to).count)
+    if (inRuns === undefined) return { records: undefined }
+    const count = inRuns.reduce((sum, it) => sum + it, 0)
+    return totalOf(BigInt(count), count > 0 && !log.from(0).isExact)
   })
 }
 

@@ -17,6 +17,7 @@ const ARGUMENTS: Record<string, unknown[]> = {
   describeTopics: [['t']],
   countRecords: [['t']],
   countRanges: [[{ ...place, from: 0n, to: 1n }]],
+  countFinished: ['s', [{ ...place, from: 0n, to: 1n }]],
   transactionStates: [position],
   describeConfigs: [resource],
   alterConfigs: [resource, [{ name: 'retention.ms', operation: 'set', value: '9999999' }]],

@@ -76,10 +76,11 @@ export async function seekGroup(
   const places = await placesOf(admin, known, request, timeout)
   const preview = places.every((it) => stays(it, goal)) ? partial?.values : partial?.items
   // A group that is moved in only some partitions would be in a state that nobody has chosen.
-  const seeks = await seeksOf(admin, places, goal, {
+  let seeks = await seeksOf(admin, places, goal, {
     warn,
     call: (!executes && preview) || (() => ({ timeout })),
   })
+  if (known?.type === 'share') seeks = await withFinished(admin, known, seeks, timeout)
   if (!executes) return seeks
   const offsets = seeks.map(({ topic, partition, to }) => ({ topic, partition, offset: to }))
   if (known?.type === 'share') await admin.alterShareGroupOffsets(group, offsets, { timeout })
@@ -116,7 +117,10 @@ async function placesOf(
   })
   const found = places.filter(({ from }) => names !== undefined || from !== undefined)
   if (found.length > 0) return found
-  throw usageError(`group ${group} has no committed offsets there: choose topics with --topics`)
+  throw usageError(
+    `group ${group} has no committed offsets there: name a topic`,
+    `actorlog group seek ${shellWord(group)} --topics TOPIC --to start`,
+  )
 }
 
 /** Clamps each target to the start and end of its log. */
@@ -174,6 +178,57 @@ async function seeksOf(
     }),
   )
   return seeks.map((seek) => counted.get(seek) ?? seek)
+}
+
+/**
+ * A share group may have finished records beyond its start offset, and a move forgets which. So those before the new
+ * offset are not skipped, and the others are read again.
+ */
+async function withFinished(
+  admin: Admin,
+  { group, offsets }: GroupDescription,
+  seeks: readonly Seek[],
+  timeout: number,
+): Promise<Seek[]> {
+  const described = new Map(offsets.map((it) => [partitionName(it), it]))
+  const ahead = seeks.flatMap((seek) => {
+    const { logEndOffset: end, lag } = described.get(partitionName(seek)) ?? {}
+    const { topic, partition, from, to, skipped } = seek
+    if (from === undefined || end === undefined || lag === undefined || skipped === undefined)
+      return []
+    const middle = larger(from, smaller(to, end))
+    const before = { topic, partition, from, to: middle }
+    const behind = { topic, partition, from: middle, to: end }
+    const finishedMax = end - from - lag
+    return finishedMax > 0n ? { seek, before, behind, finishedMax } : []
+  })
+  if (ahead.length === 0) return [...seeks]
+  const call = { timeout: Math.min(COUNTING_MS, timeout) }
+  const [befores, behinds] = await Promise.all([
+    admin.countFinished(
+      group,
+      ahead.map((it) => it.before),
+      call,
+    ),
+    admin.countFinished(
+      group,
+      ahead.map((it) => it.behind),
+      call,
+    ),
+  ])
+  const corrected = new Map(
+    ahead.map(({ seek, finishedMax }, at): [Seek, Seek] => {
+      const [before, behind] = [befores[at], behinds[at]]
+      const isExact = [before, behind].every(
+        (it) => it?.records !== undefined && !it.isRecordsUpperBound,
+      )
+      const notSkipped = before?.isRecordsUpperBound ? 0n : (before?.records ?? 0n)
+      const skipped = larger(0n, (seek.skipped ?? 0n) - notSkipped)
+      const readAgain = (seek.readAgain ?? 0n) + (behind?.records ?? finishedMax)
+      return [seek, { ...seek, skipped, readAgain, ...(!isExact && { isUpperBound: true }) }]
+    }),
+  )
+  return seeks.map((seek) => corrected.get(seek) ?? seek)
 }
 
 /** Whether the new offset is the committed one, which is known without the partition's leader. */
