@@ -214,23 +214,28 @@ function matcherOf(glob: string): (text: string) => boolean {
   return after ? (text) => text.startsWith(literal) : (text) => text === literal
 }
 
+/** A name may have `:` or `=` itself, as in `ce:type=x`, so each of them may be the one that ends the name. */
 function headerFilter(word: string): RecordFilter {
-  const at = word.search(/[=:]/)
-  if (at < 0)
-    return ({ headers }) =>
-      headers.size > 0 && [...headers].some(([name]) => matchesGlob(word, name))
-  const [names, values] = [word.slice(0, at), word.slice(at + 1)]
-  // A header is often written `name: value`.
-  const matchers = [...new Set([values, values.trimStart()])].map(partMatcherOf)
-  const matchesHex = hexMatcherOf(values.trimStart())
+  const readings = [...word.matchAll(/[=:]/g)].map(({ index }) => ({
+    names: word.slice(0, index),
+    matchesValue: headerValueMatcherOf(word.slice(index + 1)),
+  }))
   return ({ headers }) =>
     headers.size > 0 &&
     [...headers].some(
       ([name, value]) =>
-        value !== null &&
-        matchesGlob(names, name) &&
-        (matchers.some((matches) => matches(textOf(value) ?? '')) || matchesHex?.(value)),
+        matchesGlob(word, name) ||
+        (value !== null &&
+          readings.some((it) => matchesGlob(it.names, name) && it.matchesValue(value))),
     )
+}
+
+function headerValueMatcherOf(glob: string): (value: Uint8Array) => boolean {
+  // A header is often written `name: value`.
+  const matchers = [...new Set([glob, glob.trimStart()])].map(partMatcherOf)
+  const matchesHex = hexMatcherOf(glob.trimStart())
+  return (value) =>
+    matchers.some((matches) => matches(textOf(value) ?? '')) || matchesHex?.(value) === true
 }
 
 function expressionFilter(expression: string, warn: Warn, unparsed: Unparsed): RecordFilter {
