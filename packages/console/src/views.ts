@@ -227,7 +227,7 @@ export interface RecordPage {
 export interface SearchUpdate extends Omit<RecordPage, 'hasMore' | 'hasOlder' | 'before'> {
   /** `full`: a page of matches was found. `stopped`: no records came. `partial`: a partition has no leader. */
   readonly state: 'searching' | 'full' | 'stopped' | 'partial' | 'complete'
-  /** `records` has those since the last line, at most the newest 100. */
+  /** `records` has those since the last line, at most the newest 100 unless the request has `all`. */
   readonly matched: number
   /** Records whose key or value the filter could not decode, or not read as JSON. */
   readonly unparsed: number
@@ -375,6 +375,7 @@ export interface EntityFiguresView {
   readonly waiting: Known
   readonly timers: Known
   readonly nextTimerAt: Known | undefined
+  /** Those that nobody has retried or skipped. */
   readonly deadLetters: Known
 }
 
@@ -408,6 +409,8 @@ export interface EntityFailureView {
   readonly attempts: number | undefined
   /** The message with its arguments, cut off if they are long. */
   readonly call: string
+  /** What was ordered for it, and no process has carried out yet. */
+  readonly pending?: 'retry' | 'skip' | undefined
   readonly error: string
 }
 
@@ -415,12 +418,14 @@ export interface EntityFailureView {
 export interface EntityFailuresView {
   readonly deadLetters: Known
   readonly blocked: Known
-  /** Each page has its share of both, so `total` is the larger of the two numbers. */
+  /** The blocked messages come first. */
   readonly failures: Page<EntityFailureView>
 }
 
 /** One entity; its state and its timers' arguments are text, and long ones are cut off. */
 export interface EntityView {
+  /** By the server's clock. */
+  readonly readAt: number
   readonly partition: number
   readonly version: number | undefined
   readonly waiting: number
@@ -509,6 +514,10 @@ export interface WorkflowRunView extends WorkflowRunSummary {
   readonly input: string
   readonly result: string | undefined
   readonly progress: string | undefined
+  /** The step to look at, on whichever page it is. `number` counts from 1. */
+  readonly failedStep:
+    | { readonly number: number; readonly name: string; readonly error: string }
+    | undefined
   readonly warnings: readonly string[]
   /** The names of those that it has not received, and of those that it waits for. */
   readonly signals: readonly string[]
@@ -541,6 +550,8 @@ interface HistoryRecords {
 /** The page History. */
 export interface HistoryView extends Page<HistoryRow> {
   readonly dropped: number
+  /** By the server's clock. */
+  readonly now: number
   /** The latest names, as suggestions for the filters. */
   readonly names: Readonly<Record<'topic' | 'group' | 'client', readonly string[]>>
 }

@@ -11,6 +11,7 @@ export type { EntityContext } from './entity/handler/context.ts'
 export type { EntityFigures } from './entity/store/records.ts'
 export { deleteEntity } from './entity/tools/asking.ts'
 export {
+  countDeadLetters,
   type EntityFailures,
   type FailureChoice,
   listEntityFailures,

@@ -1,6 +1,7 @@
 // The commands of `actorlog chaos` for the catalogue of faults: `faults`, `inject`, `list`, and the short forms.
 
 import { setTimeout } from 'node:timers/promises'
+import { paramsText } from '@actorlog/console/faults'
 import type { FaultInfo, FaultLimits, FaultSpec } from '@actorlog/live-chaos/live/fault'
 import {
   clockFaults,
@@ -78,7 +79,7 @@ export async function inject(io: Io, spec: FaultSpec, options: Options): Promise
     limits.for === undefined
       ? onSameCluster(io, `actorlog chaos heal ${fault.id}`)
       : `after ${limits.for} ms`
-  const words = [fault.target, paramsText(fault)].filter((part) => part !== '').join(', ')
+  const words = [fault.target, paramsText(fault.params)].filter((part) => part !== '').join(', ')
   io.stdout.write(json ? jsonLine(fault) : `${fault.id}\n`)
   if (!json && !quiet) io.stderr.write(`${printable(`${fault.kind} at ${words}; ends: ${end}`)}\n`)
   return fault
@@ -210,7 +211,7 @@ function listCommand(io: Io): Command {
   const made = command('list', 'show the active faults, and how often each has fired')
   return withGlobals(made, { talks: false }).action(async (options: Options) => {
     const { faults } = await callFaults<{ faults: FaultInfo[] }>(io, options, 'GET', '')
-    const rows = faults.map((it) => [it.id, it.target, it.fired, paramsText(it)])
+    const rows = faults.map((it) => [it.id, it.target, it.fired, paramsText(it.params)])
     const { json, quiet } = globalsOf(options)
     if (json) io.stdout.write(jsonLine(faults))
     else if (rows.length > 0) io.stdout.write(table(['ID', 'TARGET', 'FIRED', 'PARAMETERS'], rows))
@@ -265,12 +266,6 @@ function envCommand(io: Io): Command {
     const lines = Object.entries(env).map(([key, value]) => `${shellExport(key, value)}\n`)
     io.stdout.write(globals.json ? jsonLine(env) : lines.join(''))
   })
-}
-
-function paramsText({ params }: FaultInfo): string {
-  return Object.entries(params)
-    .map(([name, value]) => `${name}=${value}`)
-    .join(' ')
 }
 
 function text(value: unknown): string | undefined {

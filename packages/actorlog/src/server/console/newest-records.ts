@@ -8,6 +8,7 @@ import { count } from '../../library/text/plural.ts'
 import {
   KEPT_BYTES_MAX,
   mergedByTime,
+  oldestTimeOnPage,
   PARTITION_BYTES,
   RECORDS_MAX,
   SCANNED_MAX,
@@ -52,7 +53,11 @@ export async function newestRecords(
   const scannedMax = read.hasFilter ? Math.ceil(SCANNED_MAX / Math.max(1, filled)) : Infinity
   let isInTime = true
   for (let step = FIRST_STEP; isInTime; step *= STEP_GROWTH) {
-    const short = tooShort(tails).filter((it) => !it.isCut && it.scanned < scannedMax)
+    const canGrow = (it: Tail): boolean =>
+      !it.isCut && it.from > it.start && it.scanned < scannedMax
+    let short = tooShort(tails).filter(canGrow)
+    if (short.length === 0)
+      short = await withNewerBefore(read, tails, tails.filter(canGrow), signal)
     if (short.length === 0) break
     const stepOf = ({ scanned }: Tail): bigint =>
       read.hasFilter ? smaller(step, BigInt(scannedMax - scanned)) : step
@@ -92,6 +97,19 @@ function tooShort(tails: readonly Tail[]): Tail[] {
   const left = tails.map((it) => [...it.records])
   mergedByTime(left, true)
   return tails.filter((it, at) => it.from > it.start && left[at]?.length === 0)
+}
+
+/** Those of `some` whose unread records have a time that belongs on the page, as when their last records have an earlier one. */
+async function withNewerBefore(
+  read: TopicRead,
+  all: readonly Tail[],
+  some: readonly Tail[],
+  signal: AbortSignal,
+): Promise<Tail[]> {
+  const oldest = oldestTimeOnPage(all.map((it) => it.records))
+  if (oldest === undefined || some.length === 0) return []
+  const firsts = await read.firstOffsetsAfter(oldest, some, signal)
+  return some.filter(({ partition, from }) => (firsts.get(partition) ?? from) < from)
 }
 
 /** Reads the offsets before each of the `short` tails; resolves to whether there was time for all. */

@@ -1,5 +1,6 @@
 // Turns the events of a cluster into a scenario file that repeats its faults.
 
+import { someOf } from '../../library/text/plural.ts'
 import { printable } from '../../library/text/printable.ts'
 import type { ConsoleEvent } from './event-history.ts'
 
@@ -17,6 +18,8 @@ export interface ScenarioCluster {
     readonly replicas: number
     readonly config?: Readonly<Record<string, string>>
   }[]
+  /** Those that the scenario has no room for. */
+  readonly omittedTopics?: readonly string[]
   /** These get the generated records; if there are none, all topics do. */
   readonly consumedTopics: readonly string[]
   /** The kinds of actors that a scenario can crash. */
@@ -41,6 +44,7 @@ export function scenarioText(
   now: number,
 ): string {
   const { steps, omitted } = stepsOf(events, cluster.actorKinds)
+  if (cluster.omittedTopics?.length) omitted.push(`the topics ${someOf(cluster.omittedTopics)}`)
   // A scenario numbers its brokers from 1, while a cluster that lost some has gaps.
   const nameOf = (id: number): string => `broker-${cluster.brokers.indexOf(id) + 1}`
   const kept = steps.filter(({ kind, brokers }) => {

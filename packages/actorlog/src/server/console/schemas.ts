@@ -2,6 +2,7 @@
 
 import { ActorlogError } from '@actorlog/client'
 import type { Page, SubjectView, TopicSubjects } from '@actorlog/console'
+import { isFound } from '@actorlog/console/name-search'
 import { pageOf } from '@actorlog/console/paging'
 import { registryOf } from '@actorlog/live-chaos/live/registry-of'
 import { readableSchema } from '@actorlog/record-schemas'
@@ -38,7 +39,7 @@ export async function listSubjects(
   page: number,
 ): Promise<Page<string>> {
   const all = await new SchemaRegistryClient(expectRegistry(context)).subjects(CALL)
-  return pageOf(all.filter((it) => it.includes(search)).sort(), page)
+  return pageOf(all.filter((it) => isFound(it, search)).sort(), page)
 }
 
 export async function describeSubject(

@@ -10,6 +10,7 @@ import { findTopic } from './topic-id.ts'
 import { type RecordQuery, sizeOf, TopicRead } from './topic-read.ts'
 
 const MATCHES_MAX = 100
+const PENDING_MAX = 4 * MATCHES_MAX
 const PENDING_BYTES_MAX = 4 * 1024 * 1024
 const PARTITION_BYTES = 1024 * 1024
 const UPDATE_MS = 200
@@ -25,8 +26,12 @@ interface Rank {
   readonly offset: bigint
 }
 
-/** With `olderThan`, only records before that one match. */
-type SearchQuery = RecordQuery & { readonly olderThan?: Rank | undefined }
+interface SearchQuery extends RecordQuery {
+  /** Only records before that one match. */
+  readonly olderThan?: Rank | undefined
+  /** For an export: every match is sent, in the order of reading. */
+  readonly all?: boolean | undefined
+}
 
 type Send = (update: SearchUpdate) => Promise<void>
 
@@ -47,11 +52,11 @@ export async function prepareSearch(
 
 async function search(
   read: TopicRead,
-  { from, olderThan, topicId }: SearchQuery,
+  { from, olderThan, topicId, all }: SearchQuery,
   signal: AbortSignal,
   send: Send,
 ): Promise<void> {
-  const keepsNewest = from === 'newest'
+  const hasPages = from !== 'newest' && !all
   const offsetsLeft = (): number =>
     read.left.reduce((sum, { start, end }) => sum + Number(end - start), 0)
   const offsets = offsetsLeft()
@@ -61,7 +66,7 @@ async function search(
   let activeAt = performance.now()
   let sending: Promise<void> | undefined
   const update = async (state: SearchUpdate['state']): Promise<void> => {
-    const records = newestOf(pending).map(whole)
+    const records = (all ? pending : newestOf(pending)).map(whole)
     pending = []
     pendingBytes = 0
     const figures = {
@@ -87,8 +92,9 @@ async function search(
     })
     return sending
   }
+  const isDue = (): boolean => pendingBytes > PENDING_BYTES_MAX || pending.length >= PENDING_MAX
   const pause = async (): Promise<'more'> => {
-    while (pendingBytes > PENDING_BYTES_MAX) await flush()
+    while (isDue()) await flush()
     await setImmediate()
     activeAt = performance.now()
     return 'more'
@@ -103,18 +109,16 @@ async function search(
     if (isMatch && (olderThan === undefined || byRank(rankOf(record), olderThan) < 0)) {
       matched += 1
       pendingBytes += size
-      if (pending.push(record) >= 4 * MATCHES_MAX) {
+      if (pending.push(record) >= PENDING_MAX && !all) {
         pending = newestOf(pending)
         pendingBytes = pending.reduce((sum, it) => sum + sizeOf(it), 0)
       }
-      if (matched === MATCHES_MAX && !keepsNewest) return 'enough'
+      if (matched === MATCHES_MAX && hasPages) return 'enough'
     }
     uncheckedBytes += size + 100
     if (uncheckedBytes < CHECKED_BYTES) return 'more'
     uncheckedBytes = 0
-    return performance.now() - activeAt > TURN_MS || pendingBytes > PENDING_BYTES_MAX
-      ? pause()
-      : 'more'
+    return performance.now() - activeAt > TURN_MS || isDue() ? pause() : 'more'
   }
   let last = { progress: 0n, at: activeAt }
   const timer = setInterval(() => {
@@ -139,7 +143,7 @@ async function search(
     await sending
   }
   const unread = read.left.filter(({ start, end }) => start < end).map(({ name }) => name)
-  const isFull = matched === MATCHES_MAX && !keepsNewest
+  const isFull = matched === MATCHES_MAX && hasPages
   if (unread.length > 0 && !isFull)
     read.note(
       `The rest of ${someOf(unread)} was not searched: no record has come for ${STALL_MS / 1000} s.`,

@@ -4,9 +4,13 @@
 const INTERNAL =
   /^_|^entity\..+\.(inbox|changelog|replies|dead-letters(-done)?)$|-(changelog|repartition)$/
 
+export function looksInternal(topic: string): boolean {
+  return INTERNAL.test(topic)
+}
+
 /** Keeps the order within each of the two parts. */
 export function internalLast<Topic extends { readonly name: string }>(
   topics: readonly Topic[],
 ): Topic[] {
-  return topics.toSorted((a, b) => Number(INTERNAL.test(a.name)) - Number(INTERNAL.test(b.name)))
+  return topics.toSorted((a, b) => Number(looksInternal(a.name)) - Number(looksInternal(b.name)))
 }

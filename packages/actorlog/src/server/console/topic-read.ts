@@ -171,6 +171,24 @@ export class TopicRead {
       )
   }
 
+  /** By partition, the first offset with a later timestamp. A partition whose leader does not tell is left out. */
+  async firstOffsetsAfter(
+    timestamp: number,
+    partitions: readonly { readonly partition: number }[],
+    signal: AbortSignal,
+  ): Promise<Map<number, bigint | undefined>> {
+    const places = partitions.map(({ partition }) => ({ topic: this.#query.topic, partition }))
+    const unknown = (): [] => {
+      this.note('Records whose timestamps are out of order may be on an older page.')
+      return []
+    }
+    const call = { signal, timeout: STEP_MS, onUnavailable: unknown }
+    const found = await this.#client.admin
+      .listOffsets(places, new Date(timestamp + 1), call)
+      .catch(unknown)
+    return new Map(found.map(({ partition, offset }) => [partition, offset]))
+  }
+
   /** Reads what is left; resolves to whether all of that was read. */
   async run(signal: AbortSignal, partitionBytes: number, take: Take): Promise<boolean> {
     const isComplete = await this.runSpans(this.left, signal, partitionBytes, take)

@@ -96,6 +96,16 @@ export async function openDeadLetters(
   return { total, items }
 }
 
+/** How many are left in each of the partitions that the ids are spread over. */
+export async function openCounts(access: KindAccess): Promise<number[]> {
+  const counts = Array.from({ length: access.partitions }, () => 0)
+  await eachOpen(access, {}, (record) => {
+    const partition = partitionOf(idIn(record), access.partitions)
+    counts[partition] = (counts[partition] ?? 0) + 1
+  })
+  return counts
+}
+
 /** Resolves with their number. After a failure, a further call deals with just the rest. */
 export async function settleDeadLetters(
   access: KindAccess,

@@ -15,6 +15,7 @@ import {
   type DeadLetter,
   type DeadLetterChoice,
   type KindAccess,
+  openCounts,
   openDeadLetters,
   settleDeadLetters,
 } from './dead-letters.ts'
@@ -60,8 +61,8 @@ export interface SettledFailures {
 }
 
 /**
- * Reads all dead letters, and the changelog's partitions that have blocked messages, with their unread inboxes. `from`
- * and `limit` cut both lists.
+ * Reads all dead letters, and the changelog's partitions that have blocked messages, with their unread inboxes. `limit`
+ * cuts each list. `from` counts through the blocked messages, and on through the dead letters.
  */
 export function listEntityFailures(
   client: Client,
@@ -78,7 +79,7 @@ export function listEntityFailures(
     const lookUp = lookUpOptions(options, signal)
     const blocked = await blockedMessages(access, id, { lookUp, withPending: true })
     const { items, total } = (await canReadDeadLetters(access, lookUp))
-      ? await openDeadLetters(access, { id }, { from, limit })
+      ? await openDeadLetters(access, { id }, { from: Math.max(0, from - blocked.length), limit })
       : { items: [], total: 0 }
     return {
       blocked: blocked.slice(from, from + limit),
@@ -86,6 +87,19 @@ export function listEntityFailures(
       blockedCount: blocked.length,
       deadLetterCount: total,
     }
+  })
+}
+
+/** For each of the kind's partitions, the dead letters that nobody has dealt with. Null if they cannot be read. */
+export function countDeadLetters(
+  client: Client,
+  kind: string,
+  options: PartialOptions = {},
+): Promise<number[] | null> {
+  return withinLimits(client, options, async (signal) => {
+    const access = { client, kind, signal, partitions: await partitionCount(client, kind) }
+    const canRead = await canReadDeadLetters(access, lookUpOptions(options, signal))
+    return canRead ? await openCounts(access) : null
   })
 }
 

@@ -2,6 +2,7 @@
 
 import type { Admin, CallOptions } from '@actorlog/client'
 import type { BrokerSettingView, Page, SizesView } from '@actorlog/console'
+import { isFound } from '@actorlog/console/name-search'
 import { pageOf } from '@actorlog/console/paging'
 import * as v from 'valibot'
 import { sizesOf } from '../../../library/operations/sizes.ts'
@@ -70,7 +71,7 @@ function listRoute(
       withConsoleClient(request, async ({ admin }, call): Promise<Page<object>> => {
         const { search, page } = request.query
         const rows = (await list(admin, call)).map((item) => ({ item, text: textOf(item) }))
-        const found = rows.filter(({ text }) => text.includes(search.toLowerCase()))
+        const found = rows.filter(({ text }) => isFound(text, search))
         return pageOf(
           found.sort((a, b) => (a.text < b.text ? -1 : 1)).map(({ item }) => item),
           page,

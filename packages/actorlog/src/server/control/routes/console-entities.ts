@@ -1,5 +1,6 @@
 // The console's routes for entities. They load their package at the first request, so that a cluster starts without it.
 
+import type { Client } from '@actorlog/client'
 import type {
   EntityFailuresView,
   EntityKindSummary,
@@ -17,6 +18,7 @@ import {
   scheduleText,
   valueText,
 } from '../../../library/operations/entity-values.ts'
+import type { PartialAnswer } from '../../../library/operations/unavailable.ts'
 import { HttpError } from '../http-error.ts'
 import { type ClientContext, type Route, route } from '../route.ts'
 import { offsetText, pageNumber, withConsoleClient } from './console-route.ts'
@@ -38,15 +40,13 @@ export const consoleEntityRoutes: readonly Route<ClientContext>[] = [
       withConsoleClient(
         request,
         async (client, call, partial): Promise<Page<EntityKindSummary>> => {
-          const { describeEntityKind, listEntityKinds } = await import('@actorlog/streams')
+          const { listEntityKinds } = await import('@actorlog/streams')
           const shown = pageOf(
             await listEntityKinds(client, call),
             request.query.page,
             KINDS_PER_PAGE,
           )
-          const kinds = shown.items.map((name) =>
-            describeEntityKind(client, name, partial.values()),
-          )
+          const kinds = shown.items.map((name) => describeKind(client, name, partial))
           return { ...shown, items: (await Promise.all(kinds)).map(summaryOf) }
         },
       ),
@@ -58,8 +58,7 @@ export const consoleEntityRoutes: readonly Route<ClientContext>[] = [
     query: v.object({ kind: v.string(), page: pageNumber }),
     handle: (request) =>
       withConsoleClient(request, async (client, _call, partial): Promise<EntityKindView> => {
-        const { describeEntityKind } = await import('@actorlog/streams')
-        const kind = await describeEntityKind(client, request.query.kind, partial.values())
+        const kind = await describeKind(client, request.query.kind, partial)
         return { summary: summaryOf(kind), partitions: pageOf(kind.partitions, request.query.page) }
       }),
   }),
@@ -72,10 +71,12 @@ export const consoleEntityRoutes: readonly Route<ClientContext>[] = [
       withConsoleClient(request, async (client, call): Promise<EntityView> => {
         const { readEntity } = await import('@actorlog/streams')
         const { kind, id } = request.query
+        const readAt = client.doors.clock.timestamp()
         const { state, timers, ...entity } = await readEntity(client, kind, id, call)
         return {
           ...entity,
           state: state === undefined ? undefined : cutOff(valueText(state), STATE_LENGTH_MAX),
+          readAt,
           timerCount: timers.length,
           timers: timers.slice(0, TIMERS_MAX).map(({ args, ...timer }) => {
             const texts = args.map((it) => valueText(it, { isOneLine: true }))
@@ -139,7 +140,7 @@ export const consoleEntityRoutes: readonly Route<ClientContext>[] = [
         const read = (at: number) =>
           listEntityFailures(client, kind, { ...call, onUnavailable, from: at * limit, limit })
         let found = await read(page)
-        const total = Math.max(found.blockedCount, found.deadLetterCount)
+        const total = found.blockedCount + found.deadLetterCount
         // The last page may have been dealt with.
         if (total > 0 && total <= page * limit) found = await read(Math.ceil(total / limit) - 1)
         const items = [
@@ -155,7 +156,7 @@ export const consoleEntityRoutes: readonly Route<ClientContext>[] = [
         return {
           deadLetters: isKnown ? found.deadLetterCount : null,
           blocked: isKnown ? found.blockedCount : null,
-          failures: { items, total, pageSize: limit },
+          failures: { items: items.slice(0, limit), total, pageSize: limit },
         }
       }),
   }),
@@ -190,6 +191,24 @@ function settleRoute(verb: 'retry' | 'skip'): Route<ClientContext> {
         throw new HttpError(404, 'NO_SUCH_DEAD_LETTER', why)
       }),
   })
+}
+
+/** Its dead letters are those that are left, not all that there have been. */
+async function describeKind(
+  client: Client,
+  name: string,
+  partial: PartialAnswer,
+): Promise<EntityKindDescription> {
+  const { countDeadLetters, describeEntityKind } = await import('@actorlog/streams')
+  const [kind, left] = await Promise.all([
+    describeEntityKind(client, name, partial.values()),
+    countDeadLetters(client, name, partial.values()),
+  ])
+  return {
+    ...kind,
+    deadLetters: left?.reduce((sum, it) => sum + it, 0) ?? null,
+    partitions: kind.partitions.map((it) => ({ ...it, deadLetters: left?.[it.partition] ?? null })),
+  }
 }
 
 function summaryOf(kind: EntityKindDescription): EntityKindSummary {

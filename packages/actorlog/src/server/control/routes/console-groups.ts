@@ -9,6 +9,7 @@ import type {
   TopicGroupsView,
   TransactionView,
 } from '@actorlog/console'
+import { isFound } from '@actorlog/console/name-search'
 import { pageOf } from '@actorlog/console/paging'
 import * as v from 'valibot'
 import { groupLagFields, WHOLE_LAG } from '../../../library/groups/lag.ts'
@@ -47,7 +48,7 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
       withConsoleClient(request, async ({ admin }, _call, partial): Promise<Page<GroupSummary>> => {
         const { search, page } = request.query
         const all = (await admin.listGroups(partial.items())).filter(({ group }) =>
-          group.includes(search),
+          isFound(group, search),
         )
         const shown = pageOf(all, page, GROUPS_PER_PAGE)
         const names = shown.items.map(({ group }) => group)

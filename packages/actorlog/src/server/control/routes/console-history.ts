@@ -21,19 +21,23 @@ export const consoleHistoryRoutes: readonly Route[] = [
       topic: v.optional(v.string()),
       group: v.optional(v.string()),
       client: v.optional(v.string()),
+      /** The `now` of an earlier response: later events are left out. */
+      until: v.optional(v.pipe(v.string(), v.regex(/^\d{1,15}$/), v.transform(Number))),
     }),
     async handle(request): Promise<HistoryView> {
       consoleOf(request)
-      const { cluster, query } = request
+      const { cluster } = request
+      const { until = Infinity, ...query } = request.query
+      const now = Date.now()
       const { events, dropped } = await cluster.history.events('run')
       const newest = events.toReversed()
       const page = pageOf(
-        newest.filter((it) => matches(it, query)),
+        newest.filter((it) => it.timestamp <= until && matches(it, query)),
         query.page,
         PAGE_SIZE,
       )
       const items = page.items.map(historyRows(events))
-      return { ...page, items, dropped, names: suggestedNames(newest.map(namesOf)) }
+      return { ...page, items, dropped, now, names: suggestedNames(newest.map(namesOf)) }
     },
   }),
 ]

@@ -113,7 +113,7 @@ export const consoleRecordRoutes: readonly Route<ClientContext>[] = [
     summary:
       'Console: search a topic; lines with its progress and matches, until the request is closed',
     bodyBytesMax: BODY_BYTES_MAX,
-    body: v.strictObject({ ...reading, olderThan }),
+    body: v.strictObject({ ...reading, olderThan, all: v.optional(v.boolean()) }),
     mediaType: jsonLinesType,
     handle: (request) =>
       withConsoleClient(request, async (client, call) => {

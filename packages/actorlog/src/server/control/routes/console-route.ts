@@ -2,6 +2,7 @@
 
 import { ActorlogError, type CallOptions, type Client } from '@actorlog/client'
 import * as v from 'valibot'
+import { ExplainedError } from '../../../library/explained-error.ts'
 import {
   mayBeOutage,
   outagesText,
@@ -111,6 +112,9 @@ export function refusalOf(error: unknown): unknown {
   // What the tools of entities and workflows say to an id or a value that is not valid.
   if (error instanceof Error && 'code' in error && error.code === 'ACTOR_INVALID_ARGUMENT')
     return new HttpError(400, error.code, error.message)
+  // What was typed into a page is corrected there, so the examples of commands are left out.
+  if (error instanceof ExplainedError && error.code === 'USAGE')
+    return new HttpError(400, 'INVALID_ARGUMENT', error.message, error.why.join(' ') || undefined)
   if (!(error instanceof ActorlogError)) return error
   const { code, message, hint, retriable } = error
   if (code.startsWith('UNKNOWN_') || code.endsWith('_NOT_FOUND'))

@@ -8,6 +8,7 @@ import type {
   TopicCountView,
   TopicSummary,
 } from '@actorlog/console'
+import { isFound } from '@actorlog/console/name-search'
 import { pageOf } from '@actorlog/console/paging'
 import * as v from 'valibot'
 import { ExplainedError } from '../../../library/explained-error.ts'
@@ -17,6 +18,7 @@ import { withoutUnfenced } from '../../../library/operations/stale-metadata.ts'
 import { unlessDeleted } from '../../../library/partitions/throttling.ts'
 import { alterTopic } from '../../../library/topics/alter-topic.ts'
 import { trimTopics } from '../../../library/topics/deletions.ts'
+import { findTopic } from '../../console/topic-id.ts'
 import { internalLast } from '../../console/topic-order.ts'
 import { HttpError } from '../http-error.ts'
 import { type ClientContext, type Route, route } from '../route.ts'
@@ -50,7 +52,7 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
         const session = await consoleOf(request).session()
         const liveness = await session.liveness()
         const all = await admin.listTopics({ ...call, internal: internal === 'true' })
-        const shown = pageOf(internalLast(all.filter(({ name }) => name.includes(search))), page)
+        const shown = pageOf(internalLast(all.filter(({ name }) => isFound(name, search))), page)
         const names = shown.items.map(({ name }) => name)
         const described = await admin.describeTopics(names, { ...call, offsets: false })
         const items = described.map(({ name, internal, partitions: listed }) => {
@@ -176,15 +178,18 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
   route({
     method: 'GET',
     path: '/v1/console/topic-id',
-    summary: "Console: a topic's id, which is new when the topic is created again",
+    summary:
+      "Console: a topic's id, which is new when the topic is created again, and where its logs start",
     query: v.object({ topic }),
     handle: (request) =>
       withConsoleClient(request, async ({ admin }, call) => {
-        const [found] = await admin.describeTopics([request.query.topic], {
-          ...call,
-          offsets: false,
-        })
-        return { topicId: found?.id }
+        const { topicId, places } = await findTopic(admin, request.query, call)
+        const partial = { ...call, timeout: OFFSETS_MS, onUnavailable: () => {} }
+        const starts = await admin.listOffsets(places, 'earliest', partial)
+        return {
+          topicId,
+          starts: Object.fromEntries(starts.map((it) => [it.partition, it.offset])),
+        }
       }),
   }),
   route({

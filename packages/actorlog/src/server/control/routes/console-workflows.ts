@@ -101,6 +101,7 @@ export const consoleWorkflowRoutes: readonly Route<ClientContext>[] = [
             run.progress === undefined
               ? undefined
               : cutOff(valueText(run.progress), VALUE_LENGTH_MAX),
+          failedStep: failedStepOf(run),
           warnings: run.warnings,
           signals: run.signals.map(({ name }) => name),
           awaitedSignals: run.waitingFor.flatMap(({ type, name }) =>
@@ -183,6 +184,24 @@ function summaryOf(run: WorkflowRun): WorkflowRunSummary {
     error,
     waitingFor: waitingText(run),
   }
+}
+
+/** Of a failed run, the step with its error, or else the last that has failed. Of an open run, the last that is retried. */
+function failedStepOf({
+  status,
+  error,
+  steps,
+}: WorkflowRunDescription): WorkflowRunView['failedStep'] {
+  const wanted = status === 'failed' ? 'failed' : 'retrying'
+  const failed = steps.filter((it) => it.status === wanted)
+  const step = failed.findLast((it) => error !== undefined && it.error === error) ?? failed.at(-1)
+  return (
+    step && {
+      number: steps.indexOf(step) + 1,
+      name: stepName(step),
+      error: step.error ?? step.errors.at(-1)?.error ?? '',
+    }
+  )
 }
 
 function stepOf(step: WorkflowStep): WorkflowStepView {

@@ -1,9 +1,13 @@
 // The routes of the console as a whole: its files, the overview, the timeline and its export.
 
+import type { Admin, CallOptions } from '@actorlog/client'
 import type { TimelineView } from '@actorlog/console'
+import { paramsText } from '@actorlog/console/faults'
 import { scenarioText } from '../../console/scenario.ts'
+import { looksInternal } from '../../console/topic-order.ts'
 import { HttpError } from '../http-error.ts'
 import { type ClientContext, type Route, route } from '../route.ts'
+import { consoleActorRoutes } from './console-actors.ts'
 import { consoleBrokerRoutes } from './console-brokers.ts'
 import { consoleEntityRoutes } from './console-entities.ts'
 import { consoleGroupRoutes } from './console-groups.ts'
@@ -74,6 +78,7 @@ export const consoleRoutes: readonly Route[] = [
   ...consoleClientRoutes,
   ...consoleSignInRoutes,
   ...consoleHistoryRoutes,
+  ...consoleActorRoutes,
   route({
     method: 'GET',
     path: '/v1/console/timeline',
@@ -83,9 +88,10 @@ export const consoleRoutes: readonly Route[] = [
       const { produceP99, produceMedian } = (await context.session()).traffic
       const events = context.history
         .list()
-        .map(({ id, type, timestamp, text, note, detail: { state } }) => {
+        .map(({ id, type, timestamp, text, note, detail: { state, params } }) => {
           const isFault = state === 'killed' || state === 'failed'
-          return { id, type: isFault ? 'fault' : type, timestamp, text, note }
+          const given = state === 'injected' && params ? paramsText(params) : undefined
+          return { id, type: isFault ? 'fault' : type, timestamp, text, note: note ?? given }
         })
       return { events, latency: produceP99.list(), medianLatency: produceMedian.list() }
     },
@@ -99,14 +105,20 @@ export const consoleRoutes: readonly Route[] = [
       const { faultKind } = await import('@actorlog/chaos/faults')
       const actor = faultKind('crash-actor')?.params['actor']
       const session = await context.session()
-      const known = session.topics
       // The export matters most when the cluster is broken, so it settles for what was last seen.
       const ask = { timeout: 2_000 }
-      const listed = await withConsoleClient(request, ({ admin }) => admin.listTopics(ask)).catch(
-        () => known,
-      )
+      const [listed, read] = await Promise.all([
+        withConsoleClient(request, ({ admin }) => admin.listTopics(ask)).catch(
+          () => session.topics,
+        ),
+        withConsoleClient(request, ({ admin }) => topicsOfGroups(admin, ask)).catch(() => []),
+      ])
+      const consumed = new Set([...read, ...session.groups.topics])
+      const own = listed
+        .filter(({ name }) => !looksInternal(name))
+        .sort((a, b) => Number(consumed.has(b.name)) - Number(consumed.has(a.name)))
       const topics = await Promise.all(
-        listed.slice(0, SCENARIO.topicsMax).map(async ({ name, partitions, replicas }) => {
+        own.slice(0, SCENARIO.topicsMax).map(async ({ name, partitions, replicas }) => {
           const settings = await withConsoleClient(request, ({ admin }) =>
             admin.describeConfigs({ type: 'topic', name }, ask),
           ).catch(() => [])
@@ -121,13 +133,26 @@ export const consoleRoutes: readonly Route[] = [
       const cluster = {
         brokers,
         topics,
-        consumedTopics: session.groups.topics,
+        omittedTopics: own.slice(SCENARIO.topicsMax).map(({ name }) => name),
+        consumedTopics: [...consumed],
         actorKinds: actor?.type === 'choice' ? actor.of : [],
       }
       return { text: scenarioText(context.history.list(), cluster, Date.now()) }
     },
   }),
 ]
+
+/** The topics that the groups with a coordinator have offsets in, or are assigned. */
+async function topicsOfGroups(admin: Admin, call: CallOptions): Promise<string[]> {
+  const partial = { ...call, onUnavailable: () => {} }
+  const names = (await admin.listGroups(partial)).map(({ group }) => group)
+  const groups = await admin.describeGroups(names, {
+    ...partial,
+    lag: 'offsets',
+    onError: () => {},
+  })
+  return groups.flatMap(({ offsets }) => offsets.map(({ topic }) => topic))
+}
 
 async function fileOf(request: ClientContext, name: string): Promise<Response> {
   consoleOf(request)
