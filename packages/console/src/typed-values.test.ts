@@ -9,6 +9,7 @@ import {
   typedInteger,
   typedSetting,
   typedTime,
+  unitProblem,
 } from './typed-values.ts'
 
 const options = { numRuns: 100 }
@@ -78,4 +79,14 @@ t.test('a printed size is typed back, and any other setting stays as it is', asy
     ['min.cleanable.dirty.ratio', '0.5'],
   ] as const)
     t.equal(typedSetting(setting, text), text)
+})
+
+t.test('a duration or size that is not understood is refused with the units', async (t) => {
+  const problemOf = (setting: string, text: string) =>
+    unitProblem(setting, typedSetting(setting, text))
+  t.match(problemOf('retention.ms', '1 week'), /hours and days/)
+  t.match(problemOf('segment.bytes', '1 GB'), /GiB/)
+  t.equal(problemOf('retention.ms', '-1'), undefined)
+  t.equal(problemOf('segment.bytes', '1 GiB'), undefined)
+  t.equal(problemOf('cleanup.policy', 'compact'), undefined)
 })

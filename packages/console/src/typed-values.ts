@@ -105,6 +105,17 @@ export function typedSetting(setting: string, text: string): string {
   return size ?? typedInteger(text) ?? text
 }
 
+export const DURATION_ADVICE =
+  'Enter milliseconds, or use the units ms, seconds, minutes, hours and days.'
+const SIZE_ADVICE = 'Enter bytes, or use the units KiB, MiB, GiB and TiB.'
+
+/** Why a result of `typedSetting` is no duration or size, if its setting takes one. */
+export function unitProblem(setting: string, value: string): string | undefined {
+  const isDuration = timeUnitOf(setting) === 1
+  if (/^-?\d+$/.test(value) || !(isDuration || setting.endsWith('.bytes'))) return undefined
+  return `'${value}' is no value of ${setting}. ${isDuration ? DURATION_ADVICE : SIZE_ADVICE}`
+}
+
 /** A line of the JSON view loses its indentation, which the record need not have. Other text keeps its spaces. */
 export function typedFilter(text: string): string {
   return /^\s{2,}(?:["{}[\]]|(?:-?\d[\d.eE+-]*|true|false|null),?\s*$)/.test(text)

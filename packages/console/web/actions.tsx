@@ -1,45 +1,54 @@
-// Buttons and dialogs that change the cluster. Each shows the command that does the same.
+// Buttons and dialogs that change the cluster. Each shows the command that does the same, and ends in a visible result.
 
-import type { ComponentChildren, VNode } from 'preact'
-import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { type ComponentChildren, createContext, type VNode } from 'preact'
+import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { type ApiError, apiErrorOf } from './api.ts'
-import { Command, Problem } from './parts.tsx'
+import { Command, Problem, problemText } from './parts.tsx'
 import { refreshAll } from './polling.ts'
+import { clearResults, showResult } from './results.tsx'
+
+/** Resolves with what it has done, or what that waits for. */
+type Run = () => Promise<string | VNode>
 
 interface ActionProps {
   label: string
   /** Or a sentence, where no command does the same. */
   command: string | VNode
-  run: () => Promise<unknown>
+  run: Run
   isDangerous?: boolean
   children?: ComponentChildren
 }
 
-function useAction(run: () => Promise<unknown>, onDone?: () => void) {
+/** `error` is for the form to show. Without a form, or once that has gone, the error is among the results. */
+function useAction(name: string, run: Run, onDone?: () => void) {
   const [state, setState] = useState<{ isBusy?: boolean; error?: ApiError }>({})
+  const form = useRef<HTMLFormElement>(null)
   const submit = async (event: Event): Promise<void> => {
     event.preventDefault()
     if (state.isBusy) return
     setState({ isBusy: true })
+    clearResults()
     try {
-      await run()
+      showResult('info', await run())
       setState({})
       onDone?.()
-    } catch (error) {
-      setState({ error: apiErrorOf(error) })
+    } catch (cause) {
+      const error = apiErrorOf(cause)
+      setState(form.current ? { error } : {})
+      if (!form.current) showResult('bad', `${name} has failed: ${problemText(error)}`)
     }
     refreshAll()
   }
-  return { ...state, submit }
+  return { ...state, form, submit }
 }
 
 function shown(command: string | VNode): VNode {
   return typeof command === 'string' ? <Command text={command} /> : command
 }
 
-/** Acts on one click. */
+/** Acts on one click. Its row may go at any time, so its error is among the results. */
 export function Action({ label, command, run, isDangerous, children }: ActionProps): VNode {
-  const { isBusy, error, submit } = useAction(run)
+  const { isBusy, submit } = useAction(label, run)
   return (
     <form class="action" onSubmit={submit}>
       <div class="row">
@@ -49,8 +58,17 @@ export function Action({ label, command, run, isDangerous, children }: ActionPro
         </button>
       </div>
       {shown(command)}
-      {error && <Problem error={error} />}
     </form>
+  )
+}
+
+/** As `Action`, where the page shows the command already. */
+export function ActionButton(props: { label: string; run: Run; isDisabled?: boolean }): VNode {
+  const { isBusy, submit } = useAction(props.label, props.run)
+  return (
+    <button type="button" disabled={props.isDisabled} aria-busy={isBusy} onClick={submit}>
+      {props.label}
+    </button>
   )
 }
 
@@ -60,18 +78,25 @@ export function ActionDialog(
 ): VNode {
   const dialog = useRef<HTMLDialogElement>(null)
   const close = (): void => dialog.current?.close()
-  const { isBusy, error, submit } = useAction(props.run, close)
+  const { isBusy, error, form, submit } = useAction(
+    props.title.replace(/\?$/, ''),
+    props.run,
+    close,
+  )
   useLayoutEffect(() => dialog.current?.showModal(), [])
   return (
     <dialog ref={dialog} onClose={props.onClose} aria-label={props.title}>
-      <form onSubmit={submit}>
+      <form ref={form} onSubmit={submit}>
         <h2>{props.title}</h2>
         {props.children}
         {shown(props.command)}
         {error && <Problem error={error} />}
         <div class="tools">
+          {isBusy && (
+            <span class="muted grow">Waiting for the cluster. Closing does not take it back.</span>
+          )}
           <button type="button" onClick={close}>
-            Cancel
+            {isBusy ? 'Close' : 'Cancel'}
           </button>
           <button
             type="submit"
@@ -87,19 +112,42 @@ export function ActionDialog(
   )
 }
 
+const ShowDialog = createContext<(dialog: VNode | undefined) => void>(() => {})
+
+/** Holds the dialog of an `Opener` among its children, so that the dialog stays when a poll removes the opener's row. */
+export function Dialogs({ children }: { children: ComponentChildren }): VNode {
+  const [dialog, showDialog] = useState<VNode>()
+  return (
+    <ShowDialog.Provider value={showDialog}>
+      {children}
+      {dialog}
+    </ShowDialog.Provider>
+  )
+}
+
 /** A button that opens a dialog. */
 export function Opener(props: {
   label: string
   class?: string
   dialog: (onClose: () => void) => VNode
 }): VNode {
-  const [isOpen, setOpen] = useState(false)
+  const showDialog = useContext(ShowDialog)
+  const isOpen = useRef(false)
+  const close = (): void => {
+    isOpen.current = false
+    showDialog(undefined)
+  }
+  const open = (): void => {
+    isOpen.current = true
+    showDialog(props.dialog(close))
+  }
+  // The dialog follows the page's data for as long as its opener exists.
+  useLayoutEffect(() => {
+    if (isOpen.current) open()
+  })
   return (
-    <>
-      <button type="button" class={props.class} onClick={() => setOpen(true)}>
-        {props.label}
-      </button>
-      {isOpen && props.dialog(() => setOpen(false))}
-    </>
+    <button type="button" class={props.class} onClick={open}>
+      {props.label}
+    </button>
   )
 }

@@ -3,8 +3,8 @@
 import type { Overview } from '@actorlog/console'
 import { render, type VNode } from 'preact'
 import { useEffect, useErrorBoundary, useState } from 'preact/hooks'
+import { Dialogs } from './actions.tsx'
 import { rememberBrowser, takeToken } from './api.ts'
-import { ChangeWarnings } from './change-warnings.tsx'
 import { ClusterContext } from './cluster.ts'
 import { link } from './format.ts'
 import icon from './icon.svg'
@@ -22,6 +22,7 @@ import { TopicsPage } from './pages/topics.tsx'
 import { WorkflowsPage } from './pages/workflows.tsx'
 import { Badge, Empty, Loaded } from './parts.tsx'
 import { refreshAll, usePolled } from './polling.ts'
+import { Results } from './results.tsx'
 import './style.css'
 
 const pages: readonly (readonly [string, (props: { name?: string }) => VNode])[] = [
@@ -85,10 +86,9 @@ function App(): VNode {
     return (
       <Loaded of={overview}>
         {() => (
-          <Page
-            key={`${visit} ${data?.name}`}
-            name={name === undefined ? undefined : decoded(name)}
-          />
+          <Dialogs key={`${visit} ${data?.name}`}>
+            <Page name={name === undefined ? undefined : decoded(name)} />
+          </Dialogs>
         )}
       </Loaded>
     )
@@ -137,8 +137,8 @@ function App(): VNode {
           The cluster does not respond. This is its last known state; the console keeps trying.
         </p>
       )}
-      <ChangeWarnings />
       <main class={isLost && data ? 'stale' : undefined}>{content()}</main>
+      <Results />
     </ClusterContext.Provider>
   )
 }

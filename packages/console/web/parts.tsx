@@ -74,11 +74,14 @@ export function Empty({ title, children }: { title: string } & Children): VNode 
   )
 }
 
+export function problemText({ message, hint }: ApiError): string {
+  return hint ? `${message} (${hint})` : message
+}
+
 export function Problem({ error, isStale }: { error: ApiError; isStale?: boolean }): VNode {
   return (
     <p class="notice bad" role="alert">
-      {error.message}
-      {error.hint && ` (${error.hint})`}
+      {problemText(error)}
       {isStale && ' · Showing the last known state.'}
     </p>
   )
@@ -275,7 +278,16 @@ export function useFields<Name extends string>(
 
 export function Command({ text }: { text: string }): VNode {
   const [copied, setCopied] = useState<string>()
-  const copy = (): Promise<void> => navigator.clipboard.writeText(text).then(() => setCopied(text))
+  const [uncopied, setUncopied] = useState<string>()
+  const copy = async (): Promise<void> => {
+    try {
+      await navigator.clipboard.writeText(text)
+      setCopied(text)
+    } catch {
+      // A page that comes from another machine without TLS has no clipboard.
+      setUncopied(text)
+    }
+  }
   return (
     <div class="command">
       <code>
@@ -284,7 +296,7 @@ export function Command({ text }: { text: string }): VNode {
           .map((part, at) => (at % 2 === 0 ? part : <span key={at}>{part}</span>))}
       </code>
       <button type="button" class="quiet" onClick={copy}>
-        {copied === text ? 'Copied' : 'Copy'}
+        {copied === text ? 'Copied' : uncopied === text ? 'Copy it by hand' : 'Copy'}
       </button>
     </div>
   )

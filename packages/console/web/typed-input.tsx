@@ -2,13 +2,19 @@
 
 import type { VNode } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { typedCount, typedDuration, typedInteger, typedTime } from '../src/typed-values.ts'
+import {
+  DURATION_ADVICE,
+  typedCount,
+  typedDuration,
+  typedInteger,
+  typedTime,
+} from '../src/typed-values.ts'
 import { time } from './format.ts'
 
 const KINDS = {
   number: [typedCount, 'Enter a whole number, such as 9641 or 9,641.'],
   signed: [typedInteger, 'Enter a whole number, such as 9,641 or -3.'],
-  duration: [typedDuration, 'Enter milliseconds, or a duration such as 2 seconds.'],
+  duration: [typedDuration, DURATION_ADVICE],
   time: [typedTime, 'Enter a time, such as 14:05, 14:05:09.250 or 2026-12-24 14:05.'],
 } as const
 

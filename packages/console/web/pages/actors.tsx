@@ -3,13 +3,12 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { Action } from '../actions.tsx'
+import { useAddressed } from '../address.ts'
 import { request, withQuery } from '../api.ts'
 import { useCluster, useCommand } from '../cluster.ts'
 import { count, plural } from '../format.ts'
 import { Badge, Card, Empty, Heading, Loaded, Search, Table } from '../parts.tsx'
 import { usePolled } from '../polling.ts'
-
-const ACTORS_MAX = 300
 
 interface Actor {
   readonly path: string
@@ -37,14 +36,13 @@ interface Listing {
 export function ActorsPage(): VNode {
   const { brokers } = useCluster()
   const [chosen, choose] = useState<number>()
-  const [search, setSearch] = useState('')
+  const [search, setSearch] = useAddressed('search')
   const [path, setPath] = useState<string>()
   const broker =
     chosen ?? brokers.find(({ state }) => state === 'running')?.id ?? brokers[0]?.id ?? 1
   const threads = usePolled<Listing>('/v1/actors?limit=0', 2000)
-  const pattern = `*${search}*`
-  const listing = usePolled<Listing>(
-    withQuery('/v1/actors', { broker, limit: ACTORS_MAX, ...(search ? { pattern } : {}) }),
+  const listing = usePolled<Omit<Listing, 'threads'>>(
+    withQuery('/v1/console/actors', { broker, search }),
     2000,
   )
   return (
@@ -139,20 +137,14 @@ function Detail({ path }: { path: string }): VNode {
     withQuery('/v1/actors/inspect', { pattern: path }),
     2000,
   )
-  const [outcome, setOutcome] = useState<string>()
-  const crash = async (): Promise<void> =>
-    setOutcome(
-      (await request<{ outcome: string }>('POST', '/v1/actors/crash', { pattern: path })).outcome,
-    )
+  const crash = async (): Promise<string> => {
+    const body = { pattern: path }
+    const { outcome } = await request<{ outcome: string }>('POST', '/v1/actors/crash', body)
+    return `Crashed ${path}. Outcome: ${outcome}.`
+  }
   return (
     <Card title={<bdi>{path}</bdi>}>
-      <Action label="Crash" isDangerous command={useCommand()('actor crash', [path])} run={crash}>
-        {outcome && (
-          <span class="grow" role="status">
-            Outcome: {outcome}
-          </span>
-        )}
-      </Action>
+      <Action label="Crash" isDangerous command={useCommand()('actor crash', [path])} run={crash} />
       <Loaded of={actor}>
         {(it) => (
           <>

@@ -3,6 +3,7 @@
 import type { BrokerSettingView, SizesView } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
+import { isFound } from '../../src/name-search.ts'
 import { useAddressed } from '../address.ts'
 import { withQuery } from '../api.ts'
 import { useCluster, useCommand } from '../cluster.ts'
@@ -153,7 +154,7 @@ function Broker({ id }: { id: string }): VNode {
           {(all) => (
             <Table columns={['Name', 'Value', 'Source']}>
               {all
-                .filter(({ name }) => name.includes(search))
+                .filter(({ name }) => isFound(name, search))
                 .sort(
                   (a, b) =>
                     Number(isDefault(a)) - Number(isDefault(b)) || (a.name < b.name ? -1 : 1),

@@ -9,6 +9,7 @@ import { Badge, Card, Empty, Heading, Loaded, Pager, Stats, Table } from '../par
 import { usePolled } from '../polling.ts'
 import { Failures } from './entity-failures.tsx'
 import { Lookup } from './entity-lookup.tsx'
+import { UnownedNotice } from './unowned-notice.tsx'
 
 const FIGURES = ['#Entities', '#Backlog', '#Waiting', '#Timers', 'Next timer', '#Dead letters']
 
@@ -93,9 +94,10 @@ function Kind({ kind }: { kind: string }): VNode {
                 ['Owners', count(summary.owners), summary.unowned === 0 ? undefined : 'warn'],
                 ['Backlog', count(summary.backlog)],
                 ['Timers', count(summary.timers)],
-                ['Dead letters so far', count(summary.deadLetters)],
+                ['Dead letters', count(summary.deadLetters)],
               ]}
             />
+            <UnownedNotice name={kind} of={summary} />
             <Failures kind={kind} />
             <Lookup kind={kind} />
             <Card title="Partitions">

@@ -64,12 +64,13 @@ export function Failures({ kind }: { kind: string }): VNode {
 }
 
 function Row({ kind, failure }: { kind: string; failure: EntityFailureView }): VNode {
-  const { id, status, since, attempts, call, error } = failure
+  const { id, status, since, attempts, call, error, pending } = failure
   return (
     <tr>
       <td class="text">{id}</td>
       <td>
-        <Badge tone={status === 'dead' ? 'bad' : 'warn'}>{STATUSES[status]}</Badge>
+        <Badge tone={status === 'dead' ? 'bad' : 'warn'}>{STATUSES[status]}</Badge>{' '}
+        {pending && <Badge tone="info">{LABELS[pending]} pending</Badge>}
       </td>
       <td>{since === undefined ? '–' : time(since)}</td>
       <td class="number">{count(attempts)}</td>
@@ -107,12 +108,11 @@ function Decision(props: { kind: string; verb: Verb; failure?: EntityFailureView
               ? command(`entity ${verb}`, [kind], ['--all'])
               : command(`entity ${verb}`, [kind, id], flags)
           }
-          run={() =>
-            request('POST', `/v1/console/entity-failures/${verb}`, {
-              kind,
-              ...(failure === undefined ? { all: true } : { id, offset, sequence }),
-            })
-          }
+          run={async () => {
+            const choice = failure === undefined ? { all: true } : { id, offset, sequence }
+            const path = `/v1/console/entity-failures/${verb}`
+            return settledText(verb, await request('POST', path, { kind, ...choice }))
+          }}
           onClose={onClose}
         >
           {sequence === undefined && <p>{OF_DEAD_LETTER[verb]}</p>}
@@ -121,4 +121,17 @@ function Decision(props: { kind: string; verb: Verb; failure?: EntityFailureView
       )}
     />
   )
+}
+
+function settledText(verb: Verb, settled: { deadLetters: number; blocked: number }): string {
+  const letters = plural(settled.deadLetters, 'dead letter')
+  const parts = [
+    settled.deadLetters > 0 &&
+      (verb === 'retry' ? `Sent ${letters} again.` : `Skipped ${letters}.`),
+    settled.blocked > 0 &&
+      `Sent the order to ${verb} ${plural(settled.blocked, 'blocked message')}.`,
+    (verb === 'retry' || settled.blocked > 0) &&
+      'It takes effect once a process that runs the entity has taken it.',
+  ]
+  return parts.filter(Boolean).join(' ')
 }

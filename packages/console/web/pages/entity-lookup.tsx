@@ -1,36 +1,32 @@
-// The ids of a kind, and one entity to read or delete. Both are read only on request, since that scans the changelog.
+// The ids of a kind, and one entity to read or delete. Neither is read unasked, since that scans the changelog.
 
 import type { EntityView } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { exactDuration } from '../../src/printed-values.ts'
 import { ActionDialog, Opener } from '../actions.tsx'
+import { useAddressed } from '../address.ts'
 import { request, withQuery } from '../api.ts'
 import { useCommand } from '../cluster.ts'
 import { plural, time } from '../format.ts'
 import { Card, Command, Empty, Field, Loaded, Table } from '../parts.tsx'
 import { usePolled } from '../polling.ts'
 
+const POLL_MS = 3000
+
 export function Lookup({ kind }: { kind: string }): VNode {
-  const [typed, setTyped] = useState('')
-  const [asked, setAsked] = useState<{ id: string; nth: number }>()
+  const [shownId, setShownId] = useAddressed('id')
+  const [typed, setTyped] = useState(shownId)
+  const [reads, setReads] = useState(0)
   const [listed, setListed] = useState<{ prefix: string; nth: number }>()
-  const [waitingId, setWaitingId] = useState<string>()
   const command = useCommand()
   const read = (id: string): void => {
-    setAsked({ id, nth: (asked?.nth ?? 0) + 1 })
-    setWaitingId(undefined)
+    setShownId(id)
+    setReads(reads + 1)
   }
   const submit = (event: Event): void => {
     event.preventDefault()
     read(typed)
-  }
-  const remove = async (id: string): Promise<void> => {
-    const { done } = await request<{ done: boolean }>('POST', '/v1/console/entity/delete', {
-      kind,
-      id,
-    })
-    setWaitingId(done ? undefined : id)
   }
   const list = (): void => setListed({ prefix: typed, nth: (listed?.nth ?? 0) + 1 })
   return (
@@ -53,17 +49,14 @@ export function Lookup({ kind }: { kind: string }): VNode {
       {listed && (
         <Ids key={`ids ${listed.nth}`} kind={kind} prefix={listed.prefix} onChoose={read} />
       )}
-      {asked && (
-        <div class="action">
-          <Command text={command('entity get', [kind, asked.id])} />
-        </div>
+      {shownId !== '' && (
+        <>
+          <div class="action">
+            <Command text={command('entity get', [kind, shownId])} />
+          </div>
+          <Entity key={reads} kind={kind} id={shownId} />
+        </>
       )}
-      {waitingId !== undefined && (
-        <p class="notice" role="status">
-          <bdi>{waitingId}</bdi> will be deleted once a process has handled its earlier messages.
-        </p>
-      )}
-      {asked && <Entity key={asked.nth} kind={kind} id={asked.id} onDelete={remove} />}
     </Card>
   )
 }
@@ -111,17 +104,19 @@ function Ids(props: { kind: string; prefix: string; onChoose: (id: string) => vo
   )
 }
 
-function Entity(props: {
-  kind: string
-  id: string
-  onDelete: (id: string) => Promise<void>
-}): VNode {
-  const { kind, id } = props
+function Entity({ kind, id }: { kind: string; id: string }): VNode {
   const command = useCommand()
-  const entity = usePolled<EntityView>(withQuery('/v1/console/entity', { kind, id }), Infinity)
+  const entity = usePolled<EntityView>(withQuery('/v1/console/entity', { kind, id }), POLL_MS)
+  const remove = async (): Promise<string> => {
+    const body = { kind, id }
+    const { done } = await request<{ done: boolean }>('POST', '/v1/console/entity/delete', body)
+    return done
+      ? `Deleted ${kind}/${id}.`
+      : `${kind}/${id} will be deleted once a process has handled its earlier messages.`
+  }
   return (
     <Loaded of={entity}>
-      {({ state, timers, timerCount, partition, waiting }) => (
+      {({ state, timers, timerCount, partition, waiting, readAt }) => (
         <>
           {state === undefined ? (
             <Empty title="No state">No message has changed it yet, or it was deleted.</Empty>
@@ -143,7 +138,7 @@ function Entity(props: {
           <div class="footer">
             <span>
               Partition {partition} · {plural(timerCount, 'timer')} ·{' '}
-              {plural(waiting, 'waiting message')}
+              {plural(waiting, 'waiting message')} · Read at {time(readAt)}
             </span>
             {(state !== undefined || timerCount + waiting > 0) && (
               <Opener
@@ -155,7 +150,7 @@ function Entity(props: {
                     label="Delete"
                     isDangerous
                     command={command('entity delete', [kind, id])}
-                    run={() => props.onDelete(id)}
+                    run={remove}
                     onClose={onClose}
                   >
                     <p>

@@ -84,7 +84,10 @@ export function Reset(props: {
       }
       onClose={props.onClose}
       command={command}
-      run={() => request('POST', PATH, { group, to: { offsets } })}
+      run={async () => {
+        const { partitions } = await request<SeekView>('POST', PATH, { group, to: { offsets } })
+        return `Moved the group ${group} in ${plural(partitions, 'partition')}.`
+      }}
     >
       <div class="row">
         <Field

@@ -250,7 +250,9 @@ function Group({ group }: { group: string }): VNode {
                       <a href={link('topics', offset.topic)}>{offset.topic}</a>
                     </td>
                     <td class="number">{offset.partition}</td>
-                    <td class="number">{count(offset.committed)}</td>
+                    <td class="number">
+                      <Committed of={offset} />
+                    </td>
                     <td class="number">{count(offset.logEndOffset)}</td>
                     <td class="number">{atMost(offset.lag, offset.isLagUpperBound)}</td>
                     <td class="number">
@@ -271,6 +273,22 @@ function Group({ group }: { group: string }): VNode {
         )}
       </Loaded>
     </>
+  )
+}
+
+/** Links to the records from there on, as the offset itself may be that of a transaction's marker. */
+function Committed({ of }: { of: GroupView['offsets']['items'][number] }): VNode {
+  const { topic, partition, committed, logEndOffset = 0 } = of
+  if (committed === undefined || BigInt(committed) >= BigInt(logEndOffset))
+    return <>{count(committed)}</>
+  const query = { partition, from: 'Offset', offset: String(committed) }
+  return (
+    <a
+      href={withQuery(link('records', topic), query)}
+      title="The records that the group reads next"
+    >
+      {count(committed)}
+    </a>
   )
 }
 
@@ -299,9 +317,10 @@ function lagInTime({ lag, lagSeconds }: GroupView): string {
 }
 
 function Delete({ group, onClose }: { group: string; onClose: () => void }): VNode {
-  const run = async (): Promise<void> => {
+  const run = async (): Promise<string> => {
     await request('DELETE', withQuery('/v1/console/group', { group }))
     location.hash = link('groups')
+    return `Deleted the group ${group}.`
   }
   return (
     <ActionDialog

@@ -2,20 +2,35 @@
 
 import type { HistoryRow, HistoryView } from '@actorlog/console'
 import { Fragment, type VNode } from 'preact'
-import { useState } from 'preact/hooks'
-import { withQuery } from '../api.ts'
+import { useRef, useState } from 'preact/hooks'
+import { request, withQuery } from '../api.ts'
 import { useCommand } from '../cluster.ts'
 import { count, link, plural, time } from '../format.ts'
 import { EventRow, useHistoryFilters } from '../history-parts.tsx'
-import { Card, Command, Empty, Heading, Loaded, Pager, Table } from '../parts.tsx'
-import { usePolled } from '../polling.ts'
+import { Card, Check, Command, Empty, Heading, Loaded, Pager, Table } from '../parts.tsx'
+import { useLoaded } from '../polling.ts'
 
 export function HistoryPage(): VNode {
   const [page, setPage] = useState(0)
   const filters = useHistoryFilters(() => setPage(0))
   const given = Object.entries(filters.given)
-  const polled = usePolled<HistoryView>(
-    withQuery('/v1/console/history', { ...filters.given, page }),
+  const [pausedAt, setPausedAt] = useState<number>()
+  const path = withQuery('/v1/console/history', { ...filters.given, page })
+  const until = useRef(pausedAt)
+  until.current = pausedAt
+  const load = async (shown: HistoryView | undefined): Promise<HistoryView> => {
+    if (until.current !== undefined)
+      return shown ?? (await request('GET', `${path}&until=${until.current}`))
+    const view = await request<HistoryView>('GET', path)
+    return until.current === undefined ? view : (shown ?? view)
+  }
+  const polled = useLoaded(path, load, 1000)
+  const live = (
+    <Check
+      label="Live"
+      value={pausedAt === undefined}
+      onValue={(on) => setPausedAt(on ? undefined : (polled.data?.now ?? Date.now()))}
+    />
   )
   const flags = ['--history', ...given.flatMap(([name, value]) => [`--${name}`, value])]
   return (
@@ -27,7 +42,7 @@ export function HistoryPage(): VNode {
           <Command text={useCommand()('logs', [], flags)} />
         </form>
       </Card>
-      <Card title="Events, newest first">
+      <Card title="Events, newest first" tools={live}>
         <Loaded of={polled}>
           {(view) => (
             <>

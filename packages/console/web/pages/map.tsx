@@ -3,6 +3,7 @@
 import type { BrokerView } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
+import { type Fault, faultsOnLink, isCut, paramsText } from '../../src/faults.ts'
 import { Action } from '../actions.tsx'
 import { request } from '../api.ts'
 import { Chart } from '../chart.tsx'
@@ -14,12 +15,13 @@ import { usePolled } from '../polling.ts'
 const WIDTH = 540
 const HEIGHT = 390
 const DOTS_MAX = 36
-
-interface Fault {
-  readonly id: string
-  readonly kind: string
-  readonly target: string
-  readonly params: Readonly<Record<string, unknown>>
+const FAULTS_MAX = 20
+const DONE: Readonly<Record<string, string>> = {
+  Kill: 'Killed broker',
+  Pause: 'Paused broker',
+  Resume: 'Resumed broker',
+  Restart: 'Restarted broker',
+  Cut: 'Cut the link',
 }
 
 export function MapPage(): VNode {
@@ -110,27 +112,28 @@ function Diagram(props: {
       {nodes.flatMap((a, index) =>
         nodes.slice(index + 1).map((b) => {
           const ids = [a.broker.id, b.broker.id]
-          const fault = props.faults.find(({ target }) => isOnLink(target, ids))
-          const isCut = fault?.kind === 'cut' || fault?.kind === 'partition'
+          const [fault, ...others] = faultsOnLink(props.faults, ids)
           const isDown = a.broker.state !== 'running' || b.broker.state !== 'running'
           const ends = { x1: a.x, y1: a.y, x2: b.x, y2: b.y }
+          const width = others.length > 0 ? 140 : 88
           const [x, y] = [(a.x + b.x) / 2, (a.y + b.y) / 2]
           return (
             <g
               key={ids.join()}
-              class={`link ${fault ? (isCut ? 'cut' : 'slow') : isDown ? 'down' : ''}`}
+              class={`link ${fault ? (isCut(fault) ? 'cut' : 'slow') : isDown ? 'down' : ''}`}
               {...control(ids, `Link ${ids.join(' to ')}`)}
             >
               <line {...ends} class="target" />
               <line {...ends} />
               {fault ? (
-                <rect x={x - 44} y={y - 11} width={88} height={22} rx={11} />
+                <rect x={x - width / 2} y={y - 11} width={width} height={22} rx={11} />
               ) : (
                 <circle cx={x} cy={y} r={5 * scale} />
               )}
               {fault && (
                 <text x={x} y={y + 4}>
                   {fault.kind === 'delay' ? `+${count(Number(fault.params.ms))} ms` : fault.kind}
+                  {others.length > 0 && `, ${others.length} more`}
                 </text>
               )}
             </g>
@@ -174,12 +177,6 @@ function Diagram(props: {
   )
 }
 
-function isOnLink(target: string, ids: readonly number[]): boolean {
-  return [...target.matchAll(/broker-(\d+) <?> broker-(\d+)/g)].some(
-    ([, a, b]) => ids.includes(Number(a)) && ids.includes(Number(b)),
-  )
-}
-
 function Verb({ label, brokers }: { label: string; brokers: readonly number[] }): VNode {
   const verb = label.toLowerCase()
   return (
@@ -187,7 +184,10 @@ function Verb({ label, brokers }: { label: string; brokers: readonly number[] })
       label={label}
       isDangerous={verb === 'kill' || verb === 'cut'}
       command={useCommand()(`chaos ${verb}`, brokers.map(String))}
-      run={() => request('POST', '/v1/chaos', { verb, brokers })}
+      run={async () => {
+        await request('POST', '/v1/chaos', { verb, brokers })
+        return `${DONE[label]} ${brokers.join(' ↔ ')}.`
+      }}
     />
   )
 }
@@ -227,9 +227,10 @@ function LinkActions({ a, b }: { a: number; b: number }): VNode {
       <Action
         label="Delay"
         command={useCommand()('chaos inject', ['delay', `${a}:${b}`], ['-p', `ms=${ms}`])}
-        run={() =>
-          request('POST', '/v1/faults', { kind: 'delay', target, params: { ms: Number(ms) } })
-        }
+        run={async () => {
+          await request('POST', '/v1/faults', { kind: 'delay', target, params: { ms: Number(ms) } })
+          return `Delayed the link ${a} ↔ ${b} by ${count(ms)} ms.`
+        }}
       >
         <Field label="Milliseconds" kind="duration" required value={ms} onValue={setMs} />
       </Action>
@@ -242,23 +243,30 @@ function ActiveFaults({ faults }: { faults: readonly Fault[] }): VNode {
   return (
     <Card title="Active faults">
       {faults.length === 0 && <p>None.</p>}
-      {faults.slice(0, 20).map(({ id, kind, target }) => (
+      {faults.slice(0, FAULTS_MAX).map(({ id, kind, target, params }) => (
         <Action
           key={id}
           label="Heal"
           command={command('chaos heal', [id])}
-          run={() => request('DELETE', `/v1/faults/${id}`)}
+          run={async () => {
+            await request('DELETE', `/v1/faults/${id}`)
+            return `Healed the ${kind} of ${target}.`
+          }}
         >
           <span class="grow">
-            <Badge tone="bad">{kind}</Badge> {target}
+            <Badge tone="bad">{kind}</Badge> {target} <span class="mono">{paramsText(params)}</span>
           </span>
         </Action>
       ))}
+      {faults.length > FAULTS_MAX && <p>And {count(faults.length - FAULTS_MAX)} more.</p>}
       {faults.length > 1 && (
         <Action
           label="Heal all"
           command={command('chaos heal', [])}
-          run={() => request('DELETE', '/v1/faults')}
+          run={async () => {
+            await request('DELETE', '/v1/faults')
+            return 'Healed all faults.'
+          }}
         />
       )}
     </Card>

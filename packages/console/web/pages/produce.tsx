@@ -2,7 +2,7 @@
 
 import type { Offset, RecordView, TopicSubjects } from '@actorlog/console'
 import type { VNode } from 'preact'
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
+import { useMemo, useState } from 'preact/hooks'
 import type { ProduceCommand } from '../../src/produce-command.ts'
 import {
   type Decision,
@@ -25,7 +25,7 @@ const HEADERS_MAX = 100
 const PARTS = ['key', 'value'] as const
 
 /** Where a record has been written. */
-export interface Sent {
+interface Sent {
   readonly topic: string
   readonly partition: number
   readonly offset: Offset
@@ -93,13 +93,16 @@ export function Produce({ from, decoding, topics, onSent, onClose }: Props): VNo
       const isNew = (original?.[part] ?? null) === null && subjects[part] === undefined
       return isNew && write?.[part] && editorOf(draft, part).form === 'text'
     })
-  const run = async (): Promise<void> => {
+  const run = async (): Promise<VNode> => {
     expectHeaders(form.headers)
     const final = waitsForRegistry
       ? decideWrite({ ...draft, topicSubjects: await lookUp().catch(unknownSchemas) })
       : decision
     if ('problem' in final) throw new ApiError(400, final.problem)
-    onSent(await request('POST', `/v1/console/records${row ? '/resend' : ''}`, final.write))
+    const path = `/v1/console/records${row ? '/resend' : ''}`
+    const sent = await request<Sent>('POST', path, final.write)
+    onSent(sent)
+    return <SentResult {...sent} />
   }
   const commandOf = useCommand()
   const command = (): string | VNode => {
@@ -175,18 +178,15 @@ export function Produce({ from, decoding, topics, onSent, onClose }: Props): VNo
   )
 }
 
-export function SentNotice({ topic, partition, offset }: Sent): VNode {
-  const notice = useRef<HTMLParagraphElement>(null)
-  // The record that was sent again may be far down the page.
-  useEffect(() => void notice.current?.scrollIntoView({ block: 'center' }), [])
+function SentResult({ topic, partition, offset }: Sent): VNode {
   return (
-    <p ref={notice} class="notice info" role="status">
+    <>
       Sent to <bdi>{topic}</bdi>:{' '}
       <a href={`${link('records', topic)}?record=${partition}:${offset}`}>
         partition {partition}, offset {count(offset)}
       </a>
       .
-    </p>
+    </>
   )
 }
 

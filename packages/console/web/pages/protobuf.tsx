@@ -50,12 +50,13 @@ export function ChooseProto(props: {
       ...added,
     ])
   }
-  const run = async (): Promise<void> => {
+  const run = async (): Promise<string> => {
     if (messages.data === undefined)
       throw new ApiError(400, 'The files have not been read, so nothing was changed.')
     if (chosen.key ?? chosen.value) localStorage.setItem(`proto ${topic}`, JSON.stringify(chosen))
     else localStorage.removeItem(`proto ${topic}`)
     props.onChosen()
+    return `This browser now reads ${topic} ${(chosen.key ?? chosen.value) ? 'with these' : 'without'} .proto files.`
   }
   return (
     <ActionDialog

@@ -1,27 +1,36 @@
-// The pages of a topic's records: adds new records to the newest page, and tells whether the topic still exists.
+// The pages of a topic's records: adds new records to the newest page, and tells whether the topic and the records still exist.
 
-import type { RecordPage, RecordView } from '@actorlog/console'
+import type { Offset, RecordPage, RecordView } from '@actorlog/console'
 import { apiErrorOf, request, withQuery } from '../api.ts'
 import { useLoaded } from '../polling.ts'
 import { TAIL_MAX } from './record-query.ts'
 
-/** What has become of the topic whose records a page shows. */
-export type TopicState = 'present' | 'deleted' | 'replaced'
+/** What has become of the topic whose records a page shows. `trimmed`: some of those records were deleted. */
+export type TopicState = 'present' | 'trimmed' | 'deleted' | 'replaced'
 
-/** Asks anew for each `topicId`, so an answer is never older than the records that it is compared with. */
-export function useTopicState(topic: string, topicId: string | undefined): TopicState {
-  const ask = async (): Promise<TopicState> => {
-    if (topicId === undefined) return 'present'
+interface TopicNow {
+  readonly topicId: string
+  readonly starts: Readonly<Record<string, Offset | undefined>>
+}
+
+/** Asks anew for each `topicId`, so an answer is never of an earlier topic than the records that it is compared with. */
+export function useTopicState(topic: string, page: RecordPage | undefined): TopicState {
+  const topicId = page?.topicId
+  const ask = async (): Promise<TopicNow | 'deleted' | undefined> => {
+    if (topicId === undefined) return undefined
     try {
-      const path = withQuery('/v1/console/topic-id', { topic })
-      const now = await request<{ topicId: string }>('GET', path)
-      return now.topicId === topicId ? 'present' : 'replaced'
+      return await request<TopicNow>('GET', withQuery('/v1/console/topic-id', { topic }))
     } catch (error) {
       if (apiErrorOf(error).status === 404) return 'deleted'
       throw error
     }
   }
-  return useLoaded(`${topic} ${topicId}`, ask, 1000).data ?? 'present'
+  const now = useLoaded(`${topic} ${topicId}`, ask, 1000).data
+  if (now === undefined || now === 'deleted') return now ?? 'present'
+  if (now.topicId !== topicId) return 'replaced'
+  const isGone = (it: RecordView): boolean =>
+    BigInt(it.offset) < BigInt(now.starts[it.partition] ?? 0)
+  return page?.records.some(isGone) ? 'trimmed' : 'present'
 }
 
 /** The newest records, after those of `added` have arrived. */

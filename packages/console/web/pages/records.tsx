@@ -4,15 +4,16 @@ import type { RecordPage, RecordView } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { protoFlags } from '../../src/produce-command.ts'
-import { Opener } from '../actions.tsx'
+import { ActionButton, Opener } from '../actions.tsx'
 import { addressed, setAddress, useAddressed } from '../address.ts'
 import { request } from '../api.ts'
 import { useCommand } from '../cluster.ts'
-import { count, download, link, plural, time } from '../format.ts'
+import { count, link, plural, time } from '../format.ts'
 import { Card, Check, Command, Empty, Field, Heading, Loaded, useFields } from '../parts.tsx'
 import { useLoaded, usePolled } from '../polling.ts'
-import { Produce, type Sent, SentNotice } from './produce.tsx'
+import { Produce } from './produce.tsx'
 import { ChooseProto, storedProto } from './protobuf.tsx'
+import { exportMatches, exportPage } from './record-export.ts'
 import { olderThan, type TopicState, useTopicState, withAdded } from './record-pages.ts'
 import {
   addressedForm,
@@ -74,14 +75,13 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
   const [linked, setLinked] = useState(addressed('record'))
   // For each page after the first, what its request adds to that of the first.
   const [turns, setTurns] = useState<readonly object[]>([])
-  const [replacedAt, setReplacedAt] = useState<number>()
+  const [reread, setReread] = useState<Reread>()
   const [isLive, setLive] = useState(true)
   const [frozen, setFrozen] = useState<RecordPage>()
   const [view, setView] = useAddressed('view', VIEWS)
   const [keysAs, setKeysAs] = useAddressed('keys', FORMATS)
   const [valuesAs, setValuesAs] = useAddressed('values', FORMATS)
   const [resent, setResent] = useState<RecordView>()
-  const [sent, setSent] = useState<Sent>()
   const [attempt, setAttempt] = useState(0)
   const proto = useMemo(() => storedProto(applied.topic), [applied.topic, attempt])
   const [keyFormat, valueFormat] = [keysAs, valuesAs].map((it) =>
@@ -121,9 +121,10 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
       }
     : (frozen ?? browsed.data)
   const { error } = isSearch ? search : browsed
-  const polledState = useTopicState(applied.topic, page?.topicId)
+  const polledState = useTopicState(applied.topic, page)
   const topicState =
-    polledState === 'present' && error?.code === 'INCONSISTENT_TOPIC_ID' ? 'replaced' : polledState
+    polledState !== 'deleted' && error?.code === 'INCONSISTENT_TOPIC_ID' ? 'replaced' : polledState
+  const exists = topicState === 'present' || topicState === 'trimmed'
   const follow = (on: boolean): void => {
     setLive(on)
     setFrozen(on ? undefined : page)
@@ -138,17 +139,16 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
   }
   const restart = (): void => {
     setLinked(undefined)
-    setSent(undefined)
     setAttempt((it) => it + 1)
     turnTo([])
   }
-  const readNewTopic = (): void => {
+  const readAgain = (): void => {
     setAddress({ record: '' })
-    setReplacedAt(Date.now())
+    setReread({ after: topicState, at: Date.now() })
     restart()
   }
   useEffect(() => {
-    if (topicState === 'replaced' && isFollowing) readNewTopic()
+    if ((topicState === 'replaced' || topicState === 'trimmed') && isFollowing) readAgain()
   }, [topicState, isFollowing])
   const path = link('records', applied.topic)
   /** A choice that takes effect at once. */
@@ -166,21 +166,16 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
       { path: link('records', form.topic), isNewEntry: true },
     )
     apply(form)
-    setReplacedAt(undefined)
+    setReread(undefined)
     restart()
   }
   // Until a search has read everything, newer matches may still push others off its page.
   const isSearching = search.data?.state === 'searching' || search.data?.state === 'stopped'
   const showing: Showing = { view, decoding, onResend: setResent }
-  const save = (): void =>
-    download(
-      `${applied.topic}.ndjson`,
-      (page?.records ?? [])
-        .map(
-          ({ decodedKey: _, decodedValue: __, topicId: ___, ...it }) => `${JSON.stringify(it)}\n`,
-        )
-        .join(''),
-    )
+  const save = async (): Promise<string> =>
+    isSearch && exists
+      ? await exportMatches(applied.topic, { ...body, ...decoding, topicId: page?.topicId })
+      : exportPage(applied.topic, page?.records ?? [])
   const typedTopic = form.topic || applied.topic
   const produce = (from: string | RecordView, onClose: () => void): VNode => (
     <Produce
@@ -188,7 +183,6 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
       decoding={decoding}
       topics={names}
       onSent={(it) => {
-        setSent(it)
         if (it.topic === applied.topic) showNewest()
       }}
       onClose={onClose}
@@ -211,12 +205,9 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
             />
           )}
         />
-        <button type="button" disabled={!page?.records.length} onClick={save}>
-          Export
-        </button>
+        <ActionButton label="Export" isDisabled={!page?.records.length} run={save} />
         <Opener label="Produce" class="primary" dialog={(close) => produce(typedTopic, close)} />
       </Heading>
-      {sent && <SentNotice key={JSON.stringify(sent)} {...sent} />}
       <Card>
         <form class="action" onSubmit={submit}>
           <div class="row wrap">
@@ -294,11 +285,11 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
           </>
         }
       >
-        <TopicNotice state={topicState} replacedAt={replacedAt} onRead={readNewTopic} />
+        <TopicNotice state={topicState} reread={reread} onRead={readAgain} />
         {isSearch && (
           <SearchStatus search={search} form={applied} isLaterPage={turn !== undefined} />
         )}
-        <Loaded of={topicState === 'present' ? { error, data: page } : { data: page ?? NO_PAGE }}>
+        <Loaded of={exists ? { error, data: page } : { data: page ?? NO_PAGE }}>
           {({ records, notes, scanned, hasMore, hasOlder, cursor, before, topicId }) => (
             <>
               {notes.map((note) => (
@@ -327,16 +318,14 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
                 </span>
                 <button
                   type="button"
-                  disabled={turn === undefined || topicState !== 'present'}
+                  disabled={turn === undefined || !exists}
                   onClick={() => turnTo(turns.slice(0, -1))}
                 >
                   {isNewest ? 'Newer' : 'Previous'}
                 </button>
                 <button
                   type="button"
-                  disabled={
-                    !(isNewest ? hasOlder && !isSearching : hasMore) || topicState !== 'present'
-                  }
+                  disabled={!(isNewest ? hasOlder && !isSearching : hasMore) || !exists}
                   onClick={() => {
                     const older = isSearch && records[0] ? olderThan(records[0]) : { before }
                     turnTo([...turns, { ...(isNewest ? older : { cursor }), topicId }])
@@ -353,10 +342,16 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
   )
 }
 
-/** Says which topic of this name the records are from, once there has been more than one. */
+/** Why and when the page has begun to read anew. */
+interface Reread {
+  readonly after: TopicState
+  readonly at: number
+}
+
+/** Says that the records are gone, and which topic of this name they are from, once there has been more than one. */
 function TopicNotice(props: {
   state: TopicState
-  replacedAt: number | undefined
+  reread: Reread | undefined
   onRead: () => void
 }): VNode | null {
   if (props.state === 'deleted')
@@ -374,10 +369,22 @@ function TopicNotice(props: {
         </button>
       </p>
     )
-  return props.replacedAt === undefined ? null : (
+  if (props.state === 'trimmed')
+    return (
+      <p class="notice warn" role="status">
+        Records were deleted from this topic. Those below were read before that.{' '}
+        <button type="button" class="plain" onClick={props.onRead}>
+          Show what is left
+        </button>
+      </p>
+    )
+  if (props.reread === undefined) return null
+  const since = `Since ${time(props.reread.at)}, the page shows`
+  return (
     <p class="notice info" role="status">
-      This topic was deleted and created again. Since {time(props.replacedAt)}, the page shows the
-      new topic.
+      {props.reread.after === 'trimmed'
+        ? `Records were deleted from this topic. ${since} what is left.`
+        : `This topic was deleted and created again. ${since} the new topic.`}
     </p>
   )
 }

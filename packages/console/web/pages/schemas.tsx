@@ -3,6 +3,7 @@
 import type { Page, SubjectView } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
+import { useAddressed } from '../address.ts'
 import { withQuery } from '../api.ts'
 import { link } from '../format.ts'
 import { lineDifferences } from '../line-differences.ts'
@@ -16,7 +17,7 @@ export function SchemasPage({ name }: { name?: string }): VNode {
 }
 
 function SubjectList(): VNode {
-  const [search, setSearch] = useState('')
+  const [search, setSearch] = useAddressed('search')
   const [page, setPage] = useState(0)
   const subjects = usePolled<Page<string>>(
     withQuery('/v1/console/subjects', { search, page }),
@@ -60,31 +61,39 @@ function SubjectList(): VNode {
   )
 }
 
-function useVersion(subject: string, version: number): Polled<SubjectView> {
+function useVersion(subject: string, version: string): Polled<SubjectView> {
   return usePolled(withQuery('/v1/console/subject', { subject, version }), 5000)
 }
 
 function Subject({ subject }: { subject: string }): VNode {
-  const [version, setVersion] = useState(0)
+  const [version, setVersion] = useAddressed('version')
+  const [compared, setCompared] = useAddressed('compared')
+  const choose = (nextVersion: string, nextCompared: string): void => {
+    setVersion(nextVersion)
+    setCompared(nextCompared)
+  }
   return (
     <>
       <Heading title={<bdi>{subject}</bdi>} />
-      <Loaded of={useVersion(subject, version)}>
-        {(shown) => <Version key={shown.version} shown={shown} onVersion={setVersion} />}
+      <Loaded of={useVersion(subject, version || '0')}>
+        {(shown) => <Version shown={shown} compared={compared} onChoose={choose} />}
       </Loaded>
     </>
   )
 }
 
+/** Without `compared`, it is compared with the version before it. */
 function Version({
   shown,
-  onVersion,
+  compared,
+  onChoose,
 }: {
   shown: SubjectView
-  onVersion: (version: number) => void
+  compared: string
+  onChoose: (version: string, compared: string) => void
 }): VNode {
   const { subject, version, versions } = shown
-  const [base, setBase] = useState(versions.findLast((it) => it < version) ?? version)
+  const base = compared || String(versions.findLast((it) => it < version) ?? version)
   const choices = versions.map(String)
   return (
     <>
@@ -103,13 +112,13 @@ function Version({
               label="Version"
               choices={choices}
               value={String(version)}
-              onValue={(it) => onVersion(Number(it))}
+              onValue={(it) => onChoose(it, '')}
             />
             <Field
               label="Compared with"
               choices={choices}
-              value={String(base)}
-              onValue={(it) => setBase(Number(it))}
+              value={base}
+              onValue={(it) => onChoose(String(version), it)}
             />
           </div>
         </form>

@@ -143,8 +143,10 @@ function folded(events: readonly EventView[]): (EventView & { others: string[] }
 function Export({ onClose }: { onClose: () => void }): VNode {
   const path = '/v1/console/scenario'
   const scenario = usePolled<{ text: string }>(path, Infinity)
-  const save = async (): Promise<void> =>
+  const save = async (): Promise<string> => {
     download(FILE, (scenario.data ?? (await request<{ text: string }>('GET', path))).text)
+    return `Exported ${FILE}.`
+  }
   return (
     <ActionDialog
       title="Export as scenario"

@@ -16,9 +16,10 @@ const PATH = '/v1/console/topics'
 type DialogProps = { topic: string; onClose: () => void }
 
 export function DeleteTopic({ topic, onClose }: DialogProps): VNode {
-  const run = async (): Promise<void> => {
+  const run = async (): Promise<string> => {
     await requestChange('DELETE', withQuery(PATH, { topic }))
     location.hash = link('topics')
+    return `Deleted the topic ${topic}.`
   }
   return (
     <ActionDialog
@@ -44,7 +45,10 @@ export function EmptyTopic({ topic, onClose }: DialogProps): VNode {
       isDangerous
       onClose={onClose}
       command={useCommand()('topic trim', [topic])}
-      run={() => request('POST', `${PATH}/empty`, { topic })}
+      run={async () => {
+        await request('POST', `${PATH}/empty`, { topic })
+        return `Emptied the topic ${topic}.`
+      }}
     >
       <p>
         All records of <bdi>{topic}</bdi> are deleted for good. The topic and its settings stay, and
@@ -59,7 +63,7 @@ export function DeleteMatching({ onClose }: { onClose: () => void }): VNode {
   const [pattern, setPattern] = useState('')
   const all = usePolled<string[]>('/v1/console/topic-names', Infinity)
   const { names, note, problem } = matching(all.data ?? [], pattern)
-  const run = async (): Promise<void> => {
+  const run = async (): Promise<string> => {
     if (names.length === 0) throw new ApiError(400, 'No topic matches, so nothing was deleted.')
     for (const [done, topic] of names.entries()) {
       await requestChange('DELETE', withQuery(PATH, { topic })).catch((cause: unknown) => {
@@ -71,6 +75,7 @@ export function DeleteMatching({ onClose }: { onClose: () => void }): VNode {
         )
       })
     }
+    return `Deleted ${plural(names.length, 'topic')}.`
   }
   return (
     <ActionDialog

@@ -12,10 +12,10 @@ import type {
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { settingDuration } from '../../src/printed-values.ts'
-import { typedSetting } from '../../src/typed-values.ts'
+import { typedSetting, unitProblem } from '../../src/typed-values.ts'
 import { ActionDialog, Opener } from '../actions.tsx'
 import { useAddressed } from '../address.ts'
-import { request, withQuery } from '../api.ts'
+import { ApiError, request, withQuery } from '../api.ts'
 import { requestChange } from '../change-warnings.tsx'
 import { useCluster, useCommand } from '../cluster.ts'
 import { atMost, count, link, pairsOf, size } from '../format.ts'
@@ -72,7 +72,7 @@ function Records({ of }: { of: CountView | undefined }): VNode {
 
 function TopicList(): VNode {
   const [search, setSearch] = useAddressed('search')
-  const [internal, setInternal] = useState(false)
+  const [internal, setInternal] = useAddressed('internal', ['false', 'true'])
   const [page, setPage] = useState(0)
   const topics = usePolled<Page<TopicSummary>>(withQuery(PATH, { search, internal, page }), 2000)
   const counts = useCounts(topics.data?.items.map(({ name }) => name) ?? [])
@@ -83,7 +83,11 @@ function TopicList(): VNode {
     <>
       <Heading title="Topics">
         <Search label="Search topics" value={search} onValue={setSearch} />
-        <Check label="Internal" value={internal} onValue={setInternal} />
+        <Check
+          label="Internal"
+          value={internal === 'true'}
+          onValue={(on) => setInternal(String(on))}
+        />
         <Opener
           label="Delete by pattern"
           class="danger"
@@ -299,7 +303,7 @@ function Create({ onClose }: { onClose: () => void }): VNode {
     replicas: usual,
     config: '',
   })
-  const pairs = pairsOf(config).map(([name, text]) => [name, typedSetting(name, text)])
+  const pairs = pairsOf(config).map(([name, text]) => [name, typedSetting(name, text)] as const)
   const flags = [
     '-p',
     partitions,
@@ -319,7 +323,11 @@ function Create({ onClose }: { onClose: () => void }): VNode {
       label="Create"
       onClose={onClose}
       command={useCommand()('topic create', [name || 'NAME'], flags)}
-      run={() => requestChange('POST', PATH, body)}
+      run={async () => {
+        for (const [setting, value] of pairs) expectUnits(setting, value)
+        await requestChange('POST', PATH, body)
+        return `Created the topic ${name}.`
+      }}
     >
       <Field label="Name" required {...field('name')} />
       <div class="row">
@@ -344,7 +352,10 @@ function Grow({ topic, total, onClose }: DialogProps & { total: number }): VNode
       label="Add"
       onClose={onClose}
       command={useCommand()('topic alter', [topic], ['-p', value])}
-      run={() => requestChange('PUT', PATH, { topic, partitions: Number(value) })}
+      run={async () => {
+        await requestChange('PUT', PATH, { topic, partitions: Number(value) })
+        return `Added partitions to ${topic}, which now has ${count(value)}.`
+      }}
     >
       <Field
         label="New number of partitions"
@@ -371,11 +382,20 @@ function Change({ topic, setting, onClose }: DialogProps & { setting: SettingVie
       label="Save"
       onClose={onClose}
       command={useCommand()('topic alter', [topic], flags)}
-      run={() => requestChange('PUT', PATH, { topic, config })}
+      run={async () => {
+        if (!resets) expectUnits(setting.name, value)
+        await requestChange('PUT', PATH, { topic, config })
+        return `Set ${setting.name} of ${topic} to ${resets ? 'its default' : value}.`
+      }}
     >
       {!resets && <Field label={setting.name} value={text} onValue={onValue} />}
       {!resets && words && <p>That is {words}.</p>}
       {setting.isOwn && <Check label="Use the default" value={resets} onValue={setResets} />}
     </ActionDialog>
   )
+}
+
+function expectUnits(setting: string, value: string): void {
+  const problem = unitProblem(setting, value)
+  if (problem !== undefined) throw new ApiError(400, problem)
 }

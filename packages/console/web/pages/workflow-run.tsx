@@ -1,6 +1,6 @@
 // One run of a workflow: its steps on a time line, its values, and what a person can do to it.
 
-import type { WorkflowRunView, WorkflowStepView } from '@actorlog/console'
+import type { EntityKindView, WorkflowRunView, WorkflowStepView } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { ActionDialog, Opener } from '../actions.tsx'
@@ -20,6 +20,7 @@ import {
   useFields,
 } from '../parts.tsx'
 import { usePolled } from '../polling.ts'
+import { UnownedNotice } from './unowned-notice.tsx'
 import { STATUSES, StatusBadge } from './workflow-status.tsx'
 
 interface RunName {
@@ -29,6 +30,8 @@ interface RunName {
 
 /** The times at the two ends of the time line. */
 type Span = readonly [from: number, to: number]
+
+const WHEN_TAKEN = 'It takes effect once a process that runs the workflow has taken it.'
 
 const DECISIONS = {
   cancel: [
@@ -46,6 +49,10 @@ export function Run({ workflow, id }: RunName): VNode {
   const view = usePolled<WorkflowRunView>(
     withQuery('/v1/console/workflow-run', { workflow, id, page }),
     2000,
+  )
+  const kind = usePolled<EntityKindView>(
+    withQuery('/v1/console/entity-kind', { kind: `workflow.${workflow}` }),
+    3000,
   )
   const command = useCommand()
   const { actions = [], awaitedSignals = [] } = view.data ?? {}
@@ -66,10 +73,12 @@ export function Run({ workflow, id }: RunName): VNode {
         {actions.includes('retry') && <Decision workflow={workflow} id={id} action="retry" />}
         {actions.includes('cancel') && <Decision workflow={workflow} id={id} action="cancel" />}
       </Heading>
+      <UnownedNotice name={workflow} of={kind.data?.summary} />
       <Loaded of={view}>
         {(run) => (
           <>
             <Summary run={run} />
+            <FailedStep run={run} page={page} onPage={setPage} />
             {run.progress !== undefined && (
               <Card title="Progress">
                 <pre class="state">{run.progress}</pre>
@@ -124,6 +133,28 @@ function Summary({ run }: { run: WorkflowRunView }): VNode {
         </p>
       ))}
     </>
+  )
+}
+
+/** The step may be on another page, or far down on this one. */
+function FailedStep(props: {
+  run: WorkflowRunView
+  page: number
+  onPage: (page: number) => void
+}): VNode | null {
+  const { failedStep, steps, error } = props.run
+  if (failedStep === undefined) return null
+  const page = Math.floor((failedStep.number - 1) / steps.pageSize)
+  return (
+    <p class="notice bad">
+      Step {count(failedStep.number)}, <bdi>{failedStep.name}</bdi>, has failed
+      {failedStep.error === error ? ' with this error.' : `: ${failedStep.error}`}{' '}
+      {page !== props.page && (
+        <button type="button" class="plain" onClick={() => props.onPage(page)}>
+          Show its page of steps
+        </button>
+      )}
+    </p>
   )
 }
 
@@ -217,7 +248,10 @@ function Decision({ workflow, id, action }: RunName & { action: 'cancel' | 'retr
           label={label}
           isDangerous={action === 'cancel'}
           command={command(`workflow ${action}`, [workflow, id])}
-          run={() => request('POST', `/v1/console/workflow-run/${action}`, { workflow, id })}
+          run={async () => {
+            await request('POST', `/v1/console/workflow-run/${action}`, { workflow, id })
+            return `Sent the order to ${action} ${workflow}/${id}. ${WHEN_TAKEN}`
+          }}
           onClose={onClose}
         >
           <p>{effect}</p>
@@ -238,13 +272,14 @@ function SignalDialog(
       title={`Send a signal to ${workflow}/${id}`}
       label="Send signal"
       command={command('workflow signal', [workflow, id, name, ...(json === '' ? [] : [json])])}
-      run={async () =>
+      run={async () => {
         await request(
           'POST',
           '/v1/console/workflow-run/signal',
           withValue({ workflow, id, name }, json),
         )
-      }
+        return `Sent the signal ${name} to ${workflow}/${id}. ${WHEN_TAKEN}`
+      }}
       onClose={props.onClose}
     >
       <Field label="Name" {...field('name')} suggestions={awaitedSignals} required />

@@ -1,8 +1,9 @@
 // Workflows, and their runs by status.
 
-import type { Page, WorkflowRunStatus, WorkflowRunsView, WorkflowSummary } from '@actorlog/console'
+import type { Page, WorkflowRunsView, WorkflowSummary } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
+import { useAddressed } from '../address.ts'
 import { withQuery } from '../api.ts'
 import { count, link, time } from '../format.ts'
 import { Card, Empty, Field, Heading, Loaded, Pager, Table } from '../parts.tsx'
@@ -68,10 +69,8 @@ function WorkflowList(): VNode {
 }
 
 function Runs({ workflow }: { workflow: string }): VNode {
-  const [{ status, page }, setChoice] = useState<{
-    status?: WorkflowRunStatus | undefined
-    page: number
-  }>({ page: 0 })
+  const [status, setStatus] = useAddressed('status', ['', ...SHOWN])
+  const [page, setPage] = useState(0)
   const path = withQuery('/v1/console/workflow-runs', { workflow, page, ...(status && { status }) })
   const view = usePolled<WorkflowRunsView>(path, POLL_MS)
   const counts = view.data?.counts
@@ -81,8 +80,11 @@ function Runs({ workflow }: { workflow: string }): VNode {
         <button
           key={it ?? 'all'}
           type="button"
-          aria-pressed={it === status}
-          onClick={() => setChoice({ status: it, page: 0 })}
+          aria-pressed={(it ?? '') === status}
+          onClick={() => {
+            setStatus(it ?? '')
+            setPage(0)
+          }}
         >
           {it === undefined
             ? 'All'
@@ -121,7 +123,7 @@ function Runs({ workflow }: { workflow: string }): VNode {
                     </tr>
                   ))}
                 </Table>
-                <Pager of={runs} page={page} onPage={(to) => setChoice({ status, page: to })} />
+                <Pager of={runs} page={page} onPage={setPage} />
               </>
             )
           }

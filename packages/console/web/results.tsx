@@ -1,0 +1,46 @@
+// What the last action has done, or what it waits for. It stands apart from the pages, as an action may end after its
+// button, its dialog or its page has gone.
+
+import type { ComponentChildren, VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { time } from './format.ts'
+
+interface Result {
+  readonly tone: 'info' | 'warn' | 'bad'
+  readonly content: ComponentChildren
+  readonly at: number
+}
+
+const RESULTS_MAX = 5
+
+let update: ((change: (results: readonly Result[]) => readonly Result[]) => void) | undefined
+
+export function showResult(tone: Result['tone'], content: ComponentChildren): void {
+  update?.((results) => [...results, { tone, content, at: Date.now() }].slice(-RESULTS_MAX))
+}
+
+export function clearResults(): void {
+  update?.(() => [])
+}
+
+export function Results(): VNode {
+  const [results, setResults] = useState<readonly Result[]>([])
+  update = setResults
+  return (
+    <section class="results" aria-label="Results">
+      {results.map((it, at) => (
+        <div key={at} class={`notice ${it.tone}`} role={it.tone === 'bad' ? 'alert' : 'status'}>
+          <span class="muted">{time(it.at)}</span>
+          <span class="grow">{it.content}</span>
+          <button
+            type="button"
+            class="quiet"
+            onClick={() => setResults(results.filter((other) => other !== it))}
+          >
+            Dismiss
+          </button>
+        </div>
+      ))}
+    </section>
+  )
+}
