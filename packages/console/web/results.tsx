@@ -30,8 +30,9 @@ export function Results(): VNode {
     <section class="results" aria-label="Results">
       {results.map((it, at) => (
         <div key={at} class={`notice ${it.tone}`} role={it.tone === 'bad' ? 'alert' : 'status'}>
-          <span class="muted">{time(it.at)}</span>
-          <span class="grow">{it.content}</span>
+          <span class="grow">
+            <span class="muted">{time(it.at)}</span> <span>{it.content}</span>
+          </span>
           <button
             type="button"
             class="quiet"

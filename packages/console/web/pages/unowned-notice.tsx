@@ -12,8 +12,8 @@ export function UnownedNotice(props: {
   if (!unowned) return null
   return (
     <p class="notice warn" role="status">
-      No process runs {owners !== 0 && `${plural(unowned, 'partition')} of `}
-      <bdi>{props.name}</bdi> now. What you send takes effect when one does.
+      No process runs {owners !== 0 && `${plural(unowned, 'partition')} of `}'
+      <bdi>{props.name}</bdi>' now. What you send takes effect when one does.
       {backlog ? ` Not taken yet: ${plural(backlog, 'message')}.` : ''}
     </p>
   )

@@ -1,5 +1,6 @@
 // The route of the console's page Actors.
 
+import { matchesGlob } from '@actorlog/ports/glob'
 import * as v from 'valibot'
 import { type Route, route } from '../route.ts'
 import { consoleOf, pageNumber as wholeNumber } from './console-route.ts'
@@ -18,7 +19,6 @@ export const consoleActorRoutes: readonly Route[] = [
     }),
     async handle(request) {
       consoleOf(request)
-      const { matchesGlob } = await import('../../../library/records/record-filter.ts')
       const { broker, search } = request.query
       const limit = search === '' ? SHOWN_MAX : SEARCHED_MAX
       const { actors, omitted } = await request.cluster.actors.list({ broker, limit })

@@ -90,8 +90,9 @@ export const consoleRoutes: readonly Route[] = [
         .list()
         .map(({ id, type, timestamp, text, note, detail: { state, params } }) => {
           const isFault = state === 'killed' || state === 'failed'
-          const given = state === 'injected' && params ? paramsText(params) : undefined
-          return { id, type: isFault ? 'fault' : type, timestamp, text, note: note ?? given }
+          const given = state === 'injected' && params ? paramsText(params) : ''
+          const whole = given === '' ? text : `${text}, ${given}`
+          return { id, type: isFault ? 'fault' : type, timestamp, text: whole, note }
         })
       return { events, latency: produceP99.list(), medianLatency: produceMedian.list() }
     },
