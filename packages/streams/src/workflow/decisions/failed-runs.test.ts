@@ -37,6 +37,7 @@ t.test('the default keep deletes only a run that has come to an answer', async (
     ['its own error after a catch', down, () => Promise.reject(new Error('a bug')), true],
     ['among several', down, (error: unknown) => Promise.any([Promise.reject(error)]), false],
     ['reworded', down, reworded, false],
+    ['quoted', down, (error: unknown) => Promise.reject(new Error(`no mail: ${error}`)), false],
     ['completed', down, nothing, true],
   ] as const
   for (const [name, outcome, onEnd, isDeleted] of cases) {

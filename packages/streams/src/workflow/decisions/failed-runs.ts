@@ -44,12 +44,12 @@ export function hasGivenUp({ type, end }: Entry): boolean {
   return !isRefusal(error) && codeOf(error) !== 'ACTOR_CANCELLED'
 }
 
-/** Stored errors have no identity. The stack stays if the function rewrites the message. */
+/** Stored errors have no identity. The function may quote the message, and the stack stays if it rewrites that. */
 function isCopy(one: unknown, other: unknown): boolean {
   const { stack } = Object(one)
-  return (
-    messageOf(one) === messageOf(other) || (stack !== undefined && stack === Object(other).stack)
-  )
+  const [text, original] = [messageOf(one), messageOf(other)]
+  const hasMessage = original === '' ? text === '' : text.includes(original)
+  return hasMessage || (stack !== undefined && stack === Object(other).stack)
 }
 
 function errorOf(outcome: Outcome = {}): unknown {

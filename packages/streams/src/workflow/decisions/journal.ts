@@ -98,8 +98,15 @@ export function reopenFailedSteps(changes: Changes): void {
   const entries = changes.readEntries()
   const lastCall = entries.reduce((last, { after }) => Math.max(last, after), 0)
   const actedOn = new Set(entries.flatMap(({ type, after }) => (type === 'handler' ? [] : after)))
+  const firstUnhandled = entries.reduce(
+    (first, { isUnhandled, end }) => (isUnhandled && end ? Math.min(first, end.position) : first),
+    Number.POSITIVE_INFINITY,
+  )
   for (const stored of entries) {
     const { end, isUnhandled, ...entry } = stored
+    // An unhandled error may have met that condition, as by ending a handler, whose work the result would then lack.
+    const isMet = entry.type === 'condition' && end !== undefined && 'value' in end.outcome
+    if (isMet && end.position > Math.max(firstUnhandled, lastCall)) changes.save(entry)
     if (entry.isRefused || end === undefined || !('error' in end.outcome)) continue
     if (entry.type !== 'step' && !hasGivenUp(stored)) continue
     if (isUnhandled ? actedOn.has(end.position) : end.position <= lastCall) continue

@@ -128,8 +128,8 @@ export class Execution implements CallTaker {
   readonly #marked: Call[] = []
   /** Undefined in a run without `rules`. */
   #globals: ReplayedGlobals | undefined
-  /** The calls of `Math.random` and `randomUUID` since the last outcome. */
-  #globalDraws = { math: 0, crypto: 0 }
+  /** The calls of `Math.random` since the last outcome. */
+  #randoms = 0
   /** The `losses` of the call that has got the last outcome, if a loser may have made that. */
   #branchLosses: number | undefined
   #changed: Call[] = []
@@ -161,14 +161,12 @@ export class Execution implements CallTaker {
       else this.#stray('has ended')
     }
     this.#now = origin.startedAt
-    // Anew after each outcome, and not compared: a logger that draws more or less often moves no later value.
-    const draw = (use: 'math' | 'crypto'): string =>
-      keyOf(origin.token, `${use} ${this.#position} ${++this.#globalDraws[use]}`)
     if (origin.rules !== undefined)
       this.#globals = {
         clock: () => this.readNow(),
-        random: () => fractionOf(draw('math')),
-        uuid: () => uuidOf(draw('crypto')),
+        // Anew after each outcome, and not compared: a logger that draws more or less often moves no later number.
+        random: () => fractionOf(keyOf(origin.token, `math ${this.#position} ${++this.#randoms}`)),
+        uuid: () => uuidOf(keyOf(origin.token, `randomUUID ${this.draw('randomUUID')}`)),
       }
     return this.#advance(() => run().then(ended, (error: unknown) => ended(thrownOutcome(error))))
   }
@@ -196,7 +194,7 @@ export class Execution implements CallTaker {
     if (first?.type === 'condition' && 'value' in outcome) this.#met = first
     this.#now = Math.max(this.#now, at)
     this.#position = entry.end?.position ?? 0
-    this.#globalDraws = { math: 0, crypto: 0 }
+    this.#randoms = 0
     this.#branchLosses = first && first.losses < this.races.losses ? first.losses : undefined
     this.races.settled.length = 0
     this.observer?.resuming(calls)

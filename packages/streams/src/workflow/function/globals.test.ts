@@ -4,6 +4,7 @@ import { inspect } from 'node:util'
 import { nodeClock } from '@actorlog/node-ports'
 import { inEmptyContext } from '@actorlog/runtime/actors'
 import t from 'tap'
+import { holdFingerprintOf } from '../../handlers/holds.ts'
 import { storedRun } from '../fixtures/stored-run.ts'
 import { unwrap } from '../store/records.ts'
 
@@ -42,7 +43,7 @@ t.test('the values of stored runs never change', async (t) => {
   t.strictSame(unwrap((await run.start()).result ?? {}), [
     0.05727956840350923,
     '91fd621c-501a-455a-8c93-db70c01533ea',
-    'b56b63fa-ab0a-47a0-85d9-ba4e9de4a58d',
+    '47d722bc-f847-45ee-8934-39bacc4acb08',
   ])
 })
 
@@ -61,19 +62,63 @@ t.test('a logger that draws moves no UUID, and no number after the next outcome'
   t.same([seen.size, run.state.status, run.mistakes], [1, 'completed', []])
 })
 
-t.test("a logger's randomUUID moves no id of this.uuid(), and holds no run", async (t) => {
-  let logs = 0
+for (const counts of [
+  [0, 1],
+  [1, 0],
+])
+  t.test(`a logger with ${counts} UUIDs holds a run whose own UUID it would move`, async (t) => {
+    const logs = [...counts]
+    const run = storedRun(async function () {
+      if (logs.shift()) randomUUID()
+      const id = randomUUID()
+      await this.step('reserve', () => id)
+      return id
+    })
+    await run.start()
+    await t.rejects(run.finish(1), /This code calls randomUUID\(\) (more|less) often/)
+  })
+
+t.test("a logger's UUID in one replay moves no this.uuid(), and holds no run", async (t) => {
+  for (const logsIn of [0, 1]) {
+    let replays = 0
+    const seen = new Set<string>()
+    const run = storedRun(async function () {
+      if (replays++ === logsIn) randomUUID()
+      seen.add(this.uuid())
+      for (const name of ['a', 'b', 'c', 'd']) await this.receive(name)
+    })
+    await run.start()
+    for (const name of ['a', 'b', 'c', 'd']) await run.signal(name)
+    t.same([seen.size, run.state.status, run.mistakes], [1, 'completed', []])
+  }
+})
+
+t.test('a UUID stays when a person accepts that the step before it is removed', async (t) => {
+  let isRemoved = false
   const seen = new Set<string>()
   const run = storedRun(async function () {
-    for (let left = logs++; left > 0; left--) randomUUID()
-    const id = this.uuid()
-    await this.receive('first')
-    seen.add(`${id} ${randomUUID()}`)
-    await this.receive('last')
+    if (!isRemoved) await this.step('check', () => {})
+    seen.add(randomUUID())
+    await this.step('pay', () => {})
   })
   await run.start()
-  for (const name of ['first', 'other', 'last']) await run.signal(name)
-  t.same([seen.size, run.state.status, run.mistakes], [1, 'completed', []])
+  await run.finish(1)
+  isRemoved = true
+  run.accept(holdFingerprintOf(await run.finish(2).catch((error) => error)))
+  await run.finish(2)
+  t.same([seen.size, run.state.status], [1, 'completed'])
+})
+
+t.test('a UUID that a replay no longer draws is not given again', async (t) => {
+  const seen: string[] = []
+  const run = storedRun(async function () {
+    if (seen.length === 0) seen.push(randomUUID())
+    await this.receive('go')
+    seen.push(randomUUID())
+  })
+  await run.start()
+  await run.signal('go')
+  t.equal(new Set(seen).size, 2)
 })
 
 t.test('randomUUID repeats after a test has restored its mock', async (t) => {

@@ -16,6 +16,7 @@ import type {
   RunState,
   ValueTexts,
 } from '../store/records.ts'
+import { DRAW_METHODS } from '../store/records.ts'
 import type { OpenEntries } from './open-entries.ts'
 import { type Change, changeOf, changesOf, detailOf, NO_VALUE, patternOf } from './value-changes.ts'
 import {
@@ -207,10 +208,11 @@ export function compareDraws(
   now: Draws | undefined,
 ): Difference[] {
   if (stored === undefined) return []
-  return (['uuid', 'random'] as const).flatMap((method): Difference[] => {
-    const [before, count] = [stored === 0 ? 0 : stored[method], now?.[method] ?? 0]
+  return DRAW_METHODS.flatMap((method): Difference[] => {
+    const [before, count] = [stored === 0 ? 0 : (stored[method] ?? 0), now?.[method] ?? 0]
     if (before === count) return []
-    const cause = `This code calls this.${method}() ${count > before ? 'more' : 'less'} often, which changes values that the run has drawn`
+    const name = method === 'randomUUID' ? method : `this.${method}`
+    const cause = `This code calls ${name}() ${count > before ? 'more' : 'less'} often, which changes values that the run has drawn`
     const detail = `${count} calls in place of ${before}${entry ? ` before ${nameOf(entry)}` : ''}`
     return [{ kind: 'draws', entry, field: method, found: `${method} ${count}`, cause, detail }]
   })

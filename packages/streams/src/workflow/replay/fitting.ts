@@ -7,7 +7,7 @@ import { abandon } from '../decisions/lifecycle.ts'
 import { handlerAbandoned, isUnanswered } from '../decisions/signals.ts'
 import { DISTORTIONS, type Distortion, watchUptime } from '../function/chance.ts'
 import type { Observer } from '../function/execution.ts'
-import type { Draws, Entry, RunState } from '../store/records.ts'
+import { DRAW_METHODS, type Draws, type Entry, type RunState } from '../store/records.ts'
 import { acceptedAhead, differenceIdOf, removeOwnKeys } from './acceptance.ts'
 import type { Past } from './added-calls.ts'
 import {
@@ -33,7 +33,7 @@ export interface Fit extends Replayed {
   readonly isAcceptable: boolean
   /** Values and added calls that differ in each replay. */
   readonly unchecked: readonly Difference[]
-  /** Draws that are added to a run which has made none, so that no value has changed. */
+  /** Draws that change no value: the run has made none, or this replay has no `randomUUID()`, as after a logger's. */
   readonly harmless: readonly Difference[]
 }
 
@@ -54,10 +54,9 @@ export async function fit(changes: Changes, failedAt?: number, observer?: Observ
   const drawn = new Set<unknown>(
     all.length === 0
       ? []
-      : ['uuid', 'random'].filter((it) =>
-          recordedDraws(state, entries).some((its) => Object(its)[it] > 0),
-        ),
+      : DRAW_METHODS.filter((it) => recordedDraws(state, entries).some((its) => its[it])),
   )
+  if (execution.drawn?.randomUUID === undefined) drawn.delete('randomUUID')
   const harmless = all.filter(({ kind, field }) => kind === 'draws' && !drawn.has(field))
   const excused = new Set([...unchecked, ...harmless])
   const differences = all.filter((it) => !excused.has(it))
@@ -178,10 +177,8 @@ export async function load(
   for (const difference of replayed.harmless) accept(changes, difference)
   for (const text of new Set(replayed.unchecked.map(chanceWarningOf)))
     if (!changes.run.state.warnings?.includes(text)) changes.warn(text, 'warning')
-  if (differences.length > 0) {
-    checkAccepted(changes, replayed, accepted)
-    keepDrawsNew(changes, replayed)
-  }
+  if (differences.length > 0) checkAccepted(changes, replayed, accepted)
+  if (differences.length + replayed.harmless.length > 0) keepDrawsNew(changes, replayed)
   if (skipped.length > 0) changes.write(changes.keys.skippedSends, replayed.skippedSends)
   for (const difference of differences) accept(changes, difference)
   for (const entry of uncalled) {
@@ -216,8 +213,8 @@ function checkAccepted(changes: Changes, replayed: Fit, accepted: number | undef
 
 /** Code that has made fewer draws than the run would come to their numbers again. */
 function keepDrawsNew({ run: { state } }: Changes, { execution, entries }: Replayed): void {
-  const { random = 0, uuid = 0 } = execution.drawn ?? {}
-  const hasMore = (it: Draws): boolean => it.random > random || it.uuid > uuid
+  const hasMore = (it: Draws): boolean =>
+    DRAW_METHODS.some((method) => (it[method] ?? 0) > (execution.drawn?.[method] ?? 0))
   if (!recordedDraws(state, entries).some(hasMore)) return
   execution.redrawnAfter = [...new Set([...execution.redrawnAfter, state.outcomes])]
   state.redrawn = { token: state.token, after: execution.redrawnAfter }

@@ -107,3 +107,24 @@ t.test('a retried handler goes on to its next steps', async (t) => {
     t.equal(run.state.status, 'completed')
   }
 })
+
+t.test('a function that has waited for its handlers waits again after a retry', async (t) => {
+  for (const isEarly of [true, false]) {
+    const run = storedRun(async function () {
+      const prices: unknown[] = []
+      this.on('add', async () => void prices.push(await this.step('price', nothing)))
+      await this.receive('close')
+      await this.condition('idle', () => this.runningHandlers === 0)
+      return prices
+    })
+    await run.start()
+    await run.signal('add')
+    if (!isEarly) await run.signal('close')
+    await run.finish(run.firstStep() ?? 0, down)
+    if (isEarly) await run.signal('close')
+    await run.send('retry')
+    await run.finish(run.firstStep() ?? 0, down)
+    await run.send('retry')
+    t.same((await run.finish(run.firstStep() ?? 0, { value: 5 })).result, { value: [5] })
+  }
+})

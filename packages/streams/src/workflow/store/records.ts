@@ -75,11 +75,14 @@ export interface Parent extends RunAddress {
   readonly isStarter?: boolean
 }
 
-/** How often the function has called `this.random()` and `this.uuid()`. */
+/** How often the function has called `this.random()`, `this.uuid()` and the global `randomUUID()`. */
 export interface Draws {
   readonly random: number
   readonly uuid: number
+  readonly randomUUID?: number
 }
+
+export const DRAW_METHODS: readonly (keyof Draws)[] = ['uuid', 'random', 'randomUUID']
 
 /**
  * Stands for a value that has left the run: its hash, or its text if it is a number, a boolean or the like. A small
