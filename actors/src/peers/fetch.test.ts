@@ -572,8 +572,10 @@ function throttledView(rate: number): BrokerView {
 function throttledRoom(rate: number) {
   const all = room(throttledView(rate))
   const who = { replicaState: OUT_OF_SYNC, maxWaitMs: 60_000 }
-  const wants = [0, 1].map((index) => [index, 0] as const)
-  const fetchBoth = (session: readonly [number, number]) => all.fetch(request(session, wants, who))
+  const fetchBoth = (session: readonly [number, number], offset = 0) => {
+    const wants = [0, 1].map((index) => [index, offset] as const)
+    return all.fetch(request(session, wants, who))
+  }
   return { ...all, fetchBoth }
 }
 
@@ -582,7 +584,7 @@ t.test('a throttled replica is checked every second, despite other changes', asy
   for (const index of [0, 1]) state.set(index, read(1, new Uint8Array(900)))
   const [first] = fetchBoth([0, 0])
   for (const index of [0, 1]) state.set(index, read(1))
-  fetchBoth([first?.response.sessionId ?? 0, 1])
+  fetchBoth([first?.response.sessionId ?? 0, 1], 1)
   const looks = readsOf(() => {
     for (let n = 0; n < 4; n++) {
       kit.advance(500)

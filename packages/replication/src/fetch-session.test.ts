@@ -294,3 +294,26 @@ t.test('a delayed fetch is released by a change or by its deadline', async (t) =
   t.equal(delayed.count, 0)
   t.equal(delayed.firstDeadline, Number.POSITIVE_INFINITY)
 })
+
+t.test(
+  'a follower that asks for the same offset again is told the high watermark again',
+  async (t) => {
+    for (const [replicaId, isTold] of [
+      [2, true],
+      [CONSUMER_ID, false],
+    ] as const) {
+      const sessions = new FetchSessions(10)
+      const found = { ...NOTHING, highWatermark: 5 }
+      const ask = (session: [number, number], offset: number) => {
+        const it = opened(
+          sessions.open(request(session, [want(0, offset)]), context({ replicaId })),
+        )
+        const told = it.targets.map((target) => it.session.told(target, found))
+        return { id: sessions.close(it.session), told }
+      }
+      const { id } = ask([0, 0], 5)
+      t.same(ask([id, 1], 5).told, [isTold])
+      t.same(ask([id, 2], 6).told, [false], 'a reader that moves on has taken the last response')
+    }
+  },
+)

@@ -142,7 +142,12 @@ export class FetchSession {
         leaderEpoch: -1,
       }
       this.#entries.set(target.key, entry)
-    } else entry.target = target
+    } else {
+      // A follower that does not move on has paused the partition, and may have dropped a response meanwhile.
+      if (this.isPrivileged && target.want.fetchOffset <= entry.target.want.fetchOffset)
+        entry.cachedHighWatermark = NOTHING_CACHED
+      entry.target = target
+    }
     const isDue = !this.#hasCaughtUp(entry)
     entry.caughtUpOffset = -1
     if (isDue) this.#due.set(target.key, entry)

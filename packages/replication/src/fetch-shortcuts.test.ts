@@ -37,7 +37,7 @@ t.test('a client that has caught up in the same leader epoch needs no read', asy
 t.test('a high watermark is postponed only if it is the only news', async (t) => {
   const isPostponed = (found: Partial<FetchFinding>, before: Partial<FetchFinding> = {}) => {
     const { session, wants } = told(before)
-    wants({})
+    wants({ fetchOffset: 3 })
     const [target] = session.due()
     return session.postponeFound(
       target as FetchTarget,
