@@ -491,7 +491,7 @@ export interface Admin extends SecurityAdmin, TransactionAdmin {
   awaitChange(change: MetadataChange, options?: CallOptions): Promise<ChangeVisibility>
   /** As `countRecords`, for at most one range of each partition. @internal */
   countRanges(ranges: readonly RecordRange[], options?: CallOptions): Promise<RecordTotal[]>
-  /** As `countRanges`, for the records that a share group has finished; unknown if its state cannot be read. @internal */
+  /** As `countRanges`, for the records that a share group has finished, if its state can be read. @internal */
   countFinished(
     group: string,
     ranges: readonly RecordRange[],

@@ -99,7 +99,7 @@ function tooShort(tails: readonly Tail[]): Tail[] {
   return tails.filter((it, at) => it.from > it.start && left[at]?.length === 0)
 }
 
-/** Those of `some` whose unread records have a time that belongs on the page, as when their last records have an earlier one. */
+/** Those of `some` with an unread record whose time belongs on the page, behind which earlier times follow. */
 async function withNewerBefore(
   read: TopicRead,
   all: readonly Tail[],

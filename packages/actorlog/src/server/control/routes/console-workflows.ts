@@ -186,7 +186,7 @@ function summaryOf(run: WorkflowRun): WorkflowRunSummary {
   }
 }
 
-/** Of a failed run, the step with its error, or else the last that has failed. Of an open run, the last that is retried. */
+/** Of a failed run, the step with its error, or else the last failed step. Of an open run, the last retried step. */
 function failedStepOf({
   status,
   error,
