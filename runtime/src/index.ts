@@ -39,6 +39,7 @@ export {
 } from './kinds.ts'
 export { LocalSystem } from './local-system.ts'
 export { KeyedRandom, RandomKey } from './random/keyed-random.ts'
+export { Arrivals, OrderedRoute } from './simulated/arrivals.ts'
 export type { NodePace } from './simulated/node-pace.ts'
 export type { Delivery, SimulatedSystemOptions } from './simulated/options.ts'
 export type { Passage, PassageFate } from './simulated/passage.ts'

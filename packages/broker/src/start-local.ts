@@ -61,7 +61,8 @@ function diskOf(
 /** Blocking the shared thread would stop all brokers, so a slow disk pauses only its own. */
 function localHooks(hooks: ClusterHooks, node: string): NodeHooks {
   const ask: Ask = (name, input) => hooks.answer(brokerOf(node), name, input)
-  const own = new NodeHooks(node, { flags: hooks.flags, ask, block: (ms) => ask('occupy', ms) })
+  const block = (ms: number, fault?: number): void => ask('occupy', { ms, fault })
+  const own = new NodeHooks(node, { flags: hooks.flags, ask, block }, hooks.unhealed)
   hooks.attach(node, (command) => own.perform(command))
   return own
 }

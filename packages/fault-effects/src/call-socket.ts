@@ -3,7 +3,7 @@
 import { int32At } from '@actorlog/bytes'
 import type { Address, Receiver, Socket, SocketEvents } from '@actorlog/ports'
 import { altered, refusalOf } from './answers.ts'
-import type { CallFate } from './fates.ts'
+import type { CallFate, Healable } from './fates.ts'
 import { AnswerFrames, FRAME_HEAD, joined, RequestFrames } from './frames.ts'
 import { PartQueue } from './part-queue.ts'
 import { type Asked, askedIn } from './request.ts'
@@ -23,8 +23,8 @@ export interface CallSocketParts {
   repeated?(asked: Asked): void
   /** The broker has answered a request; a fate may still change or drop the answer. Not called for a copy. */
   answered?(asked: Asked, frame: readonly Uint8Array[]): void
-  /** Runs `event` after `ms`, but only while the broker is alive and running. */
-  later(ms: number, event: () => void): void
+  /** Runs `event` after `ms`, or once `fault` is healed, but only while the broker is alive and running. */
+  later(ms: number, event: () => void, fault?: number): void
 }
 
 /** One request, from its arrival until its answer has been sent. */
@@ -196,14 +196,14 @@ export class CallSocket implements Socket, Receiver, SocketEvents {
       case 'delay':
         if (fate.requestMs <= 0) return this.#execute(exchange)
         this.#isDelayed = true
-        return this.#after(fate.requestMs, () => {
+        return this.#after(fate.requestMs, fate, () => {
           this.#isDelayed = false
           this.#execute(exchange)
           this.#admit()
         })
       case 'twice':
         this.#execute(exchange)
-        return this.#after(fate.gapMs, () => {
+        return this.#after(fate.gapMs, fate, () => {
           this.#own.repeated?.(exchange.asked)
           this.#execute({ ...exchange, isCopy: true, answer: undefined })
           this.#deliver()
@@ -276,7 +276,7 @@ export class CallSocket implements Socket, Receiver, SocketEvents {
       }
       const { fate } = exchange
       if (fate?.type === 'delay' && fate.responseMs > 0 && !exchange.isDue) {
-        this.#after(fate.responseMs, () => {
+        this.#after(fate.responseMs, fate, () => {
           exchange.isDue = true
           this.#flush()
         })
@@ -315,12 +315,13 @@ export class CallSocket implements Socket, Receiver, SocketEvents {
     this.#own.socket.destroy()
   }
 
-  #after(ms: number, run: () => void): void {
+  #after(ms: number, { fault }: Healable, run: () => void): void {
     this.#timers++
-    this.#own.later(ms, () => {
+    const due = (): void => {
       this.#timers--
       if (!this.#isClosed) run()
-    })
+    }
+    this.#own.later(ms, due, fault)
   }
 }
 

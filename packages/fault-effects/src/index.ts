@@ -5,10 +5,12 @@ export type {
   AttemptFate,
   CallFate,
   DiskFate,
+  Healable,
   MessageFate,
   PowerLoss,
   SegmentFate,
 } from './fates.ts'
+export { FaultTimers } from './fault-timers.ts'
 export { joined, RequestFrames } from './frames.ts'
 export { PartQueue } from './part-queue.ts'
 export { type Asked, askedIn } from './request.ts'

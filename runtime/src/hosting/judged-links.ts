@@ -9,8 +9,9 @@ export interface LinkJudge {
   /** Read for every message; while it is false, `fateOf` is not called. */
   readonly isArmed: boolean
   fateOf(to: string, body: object, isReply: boolean): PassageFate | undefined
-  /** Runs `work` after `delayMs`, unless the node has ended. */
-  later(delayMs: Millis, work: () => void): void
+  /** Runs `work` after `delayMs`, or once `fault` is healed, unless the node has ended. */
+  later(delayMs: Millis, work: () => void, fault?: number): void
+  isHealed(fault: number | undefined): boolean
 }
 
 /** A message that is about to leave. */
@@ -25,6 +26,7 @@ export interface Departure {
 
 interface Delayed {
   readonly dueAt: Millis
+  readonly fault: number | undefined
   readonly send: () => void
 }
 
@@ -56,14 +58,14 @@ export class JudgedLinks {
     const { to, body, isReply } = departure
     const fate = this.#judge.isArmed ? this.#judge.fateOf(to, body, isReply) : undefined
     if (fate === undefined && !this.#queues.has(to)) return false
-    const { copies = 1, delayMs = 0, mayOvertake = false, againAfterMs = 0 } = fate ?? {}
-    if (copies >= 1) this.#delay(departure, delayMs, mayOvertake)
+    const { copies = 1, delayMs = 0, mayOvertake = false, againAfterMs = 0, fault } = fate ?? {}
+    if (copies >= 1) this.#delay(departure, delayMs, mayOvertake, fault)
     if (copies === 2)
-      this.#delay(departure, delayMs + againAfterMs, mayOvertake || againAfterMs > 0)
+      this.#delay(departure, delayMs + againAfterMs, mayOvertake || againAfterMs > 0, fault)
     return true
   }
 
-  #delay(departure: Departure, delayMs: Millis, mayOvertake: boolean): void {
+  #delay(departure: Departure, delayMs: Millis, mayOvertake: boolean, fault?: number): void {
     if (this.#delayed >= DELAYED_MAX) return
     this.#delayed++
     const release = departure.retain?.()
@@ -73,25 +75,30 @@ export class JudgedLinks {
       release?.()
     }
     if (mayOvertake) {
-      this.#judge.later(delayMs, () => {
+      const overtake = (): void => {
         send()
         this.#sent()
-      })
+      }
+      this.#judge.later(delayMs, overtake, fault)
       return
     }
     const { to } = departure
     const queue = this.#queues.get(to) ?? new Fifo<Delayed>()
-    queue.push({ dueAt: this.#clock.now() + delayMs, send })
+    queue.push({ dueAt: this.#clock.now() + delayMs, fault, send })
     if (this.#queues.has(to)) return
     this.#queues.set(to, queue)
-    this.#judge.later(delayMs, () => this.#drain(to, queue, queue.shift()))
+    this.#judge.later(delayMs, () => this.#drain(to, queue, queue.shift()), fault)
   }
 
   #drain(to: string, queue: Fifo<Delayed>, first: Delayed | undefined): void {
     let next = first
-    for (; next !== undefined && next.dueAt <= this.#clock.now(); next = queue.shift()) next.send()
+    for (; next !== undefined && this.#leftMs(next) <= 0; next = queue.shift()) next.send()
     if (next === undefined) this.#queues.delete(to)
-    else this.#judge.later(next.dueAt - this.#clock.now(), () => this.#drain(to, queue, next))
+    else this.#judge.later(this.#leftMs(next), () => this.#drain(to, queue, next), next.fault)
     this.#sent()
+  }
+
+  #leftMs({ dueAt, fault }: Delayed): Millis {
+    return this.#judge.isHealed(fault) ? 0 : dueAt - this.#clock.now()
   }
 }

@@ -2,11 +2,12 @@
 // deliveries.
 import type { Random } from '@actorlog/ports'
 import type { RandomKey } from '../random/keyed-random.ts'
+import { OrderedRoute } from './arrivals.ts'
 
 /** One directed link; both lanes preserve their order. */
 interface Link {
   readonly random: Random
-  readonly lastAt: { data: number; control: number }
+  lanes: Readonly<Record<'data' | 'control', OrderedRoute>>
 }
 
 /** All links, created on first use. Their random streams survive restarts, their order does not. */
@@ -21,8 +22,7 @@ export class NodeLinks {
   /** A node starts: messages sent from now on need not wait for those of its previous incarnation. */
   begin(node: string): void {
     for (const [from, links] of this.#links)
-      for (const [to, { lastAt }] of links)
-        if (from === node || to === node) Object.assign(lastAt, { data: 0, control: 0 })
+      for (const [to, link] of links) if (from === node || to === node) link.lanes = newLanes()
   }
 
   between(from: string, to: string): Link {
@@ -34,8 +34,12 @@ export class NodeLinks {
     const known = links.get(to)
     if (known !== undefined) return known
     const random = this.#randomKey.child(`${from} ${to}`).stream()
-    const link = { random, lastAt: { data: 0, control: 0 } }
+    const link = { random, lanes: newLanes() }
     links.set(to, link)
     return link
   }
+}
+
+function newLanes(): Link['lanes'] {
+  return { data: new OrderedRoute(), control: new OrderedRoute() }
 }

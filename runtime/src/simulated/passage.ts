@@ -20,4 +20,6 @@ export interface PassageFate {
   readonly mayOvertake?: boolean
   /** The extra delay of the second copy, regardless of other messages. Default 0. */
   readonly againAfterMs?: number
+  /** The number of the fault whose healing ends the delay. */
+  readonly fault?: number
 }

@@ -5,11 +5,13 @@ import type { ThreadCoreOptions } from '../core/options.ts'
 import { type Crossing, type HostedNode, HostedSystem } from '../hosting/hosted-system.ts'
 import type { GivenDoors } from '../hosting/node-doors.ts'
 import { kindOf } from '../refs.ts'
+import { Arrivals } from './arrivals.ts'
 import { EventBudget } from './event-budget.ts'
 import { EventHash } from './event-hash.ts'
 import { NodeLinks } from './node-links.ts'
 import { NodePace } from './node-pace.ts'
 import type { SimulatedSystemOptions } from './options.ts'
+import type { PassageFate } from './passage.ts'
 import { withoutRealWorld } from './real-world-guard.ts'
 
 const US_PER_MS = 1000
@@ -39,6 +41,11 @@ export class SimulatedSystem extends HostedSystem {
     now: () => this.#us / US_PER_MS,
     timestamp: () => START_TIMESTAMP + Math.floor(this.#us / US_PER_MS),
   }
+  /** Plans what travels, also outside the system, and knows which faults have been healed. */
+  readonly arrivals: Arrivals = new Arrivals({
+    nowUs: () => this.#us,
+    plan: (afterUs, run) => this.plan(afterUs, run),
+  })
   readonly #options: SimulatedSystemOptions
   readonly #events = new TimerHeap<() => void>()
   readonly #plans = new Map<HostedNode, Plans>()
@@ -218,7 +225,7 @@ export class SimulatedSystem extends HostedSystem {
   protected cross({ from, to, lane, message, ask, arrive }: Crossing): void {
     const link = this.#links.between(from.name, to.name)
     const passage = { from: from.name, to: to.name, lane, message, ask }
-    const fate = this.#options.judge?.(passage) ?? {
+    const fate: PassageFate = this.#options.judge?.(passage) ?? {
       copies: 1,
       delayMs: this.#latencyMs(link.random),
     }
@@ -226,18 +233,18 @@ export class SimulatedSystem extends HostedSystem {
     // Messages of a busy node leave when its busy period ends.
     const saidAt = this.#us
     const leavesAt = Math.max(saidAt, this.pace(from.name).busyUntilUs)
-    let at = leavesAt + Math.ceil(fate.delayMs * US_PER_MS)
-    if (fate.mayOvertake !== true) {
-      at = Math.max(link.lastAt[lane], at)
-      link.lastAt[lane] = at
-    }
     const arrived = (): void => {
       // Messages to a node that has died are lost, and so are those that a dead node had not sent yet.
       const isSaid = leavesAt <= saidAt || this.nodeOf(from.thread) === from
       if (isSaid && this.nodeOf(to.thread) === to) this.#arrive(to, arrive)
     }
-    if (fate.copies > 0) this.#plan(at, arrived)
-    if (fate.copies > 1) this.#plan(at + Math.ceil((fate.againAfterMs ?? 0) * US_PER_MS), arrived)
+    const route = fate.mayOvertake === true ? undefined : link.lanes[lane]
+    // A message that others overtake holds nothing up, and finds bugs by coming late, so healing leaves it alone.
+    const fault = route === undefined ? undefined : fate.fault
+    const atUs = leavesAt + Math.ceil(fate.delayMs * US_PER_MS)
+    const firstUs = this.arrivals.plan({ route, usualUs: leavesAt, atUs, fault }, arrived)
+    if (fate.copies > 1)
+      this.#plan(firstUs + Math.ceil((fate.againAfterMs ?? 0) * US_PER_MS), arrived)
   }
 
   /** A node that it wakes gets its turn immediately, without a separate event. */

@@ -13,6 +13,7 @@ import {
   type ToOwner,
   type ToThread,
 } from './protocol.ts'
+import { UnhealedFaults, unhealedSlots } from './unhealed-faults.ts'
 
 /** A thread that is busy or blocked gets this long to carry out a command. */
 const COMMAND_MS_MAX = 2_000
@@ -27,13 +28,15 @@ interface Endpoint {
 /** The hooks of one cluster. */
 export class ClusterHooks {
   readonly flags: Int32Array = new Int32Array(new SharedArrayBuffer(4 * (LAST_CONNECTION + 1)))
+  readonly unhealed: UnhealedFaults = new UnhealedFaults(unhealedSlots())
   readonly #endpoints = new Map<string, Endpoint>()
   #answers: Answers | undefined
 
   /** Makes the channel of a worker thread; it serves all lives of that thread. */
   channelFor(thread: string): HookChannel {
     const answered = new Int32Array(new SharedArrayBuffer(4))
-    const channel = { name: `actorlog-${nanoid()}`, flags: this.flags, answered }
+    const unhealed = this.unhealed.slots
+    const channel = { name: `actorlog-${nanoid()}`, flags: this.flags, unhealed, answered }
     this.#add(thread, new ThreadEndpoint(this, brokerOf(thread), channel))
     return channel
   }
@@ -70,6 +73,7 @@ export class ClusterHooks {
 
   close(): void {
     this.flags.fill(0, 0, LAST_CONNECTION)
+    this.unhealed.healAll()
     this.#answers = undefined
     for (const endpoint of this.#endpoints.values()) endpoint.close?.()
     this.#endpoints.clear()

@@ -9,12 +9,15 @@ export interface StreamParts {
   /** The number of waiting bytes may have changed. */
   moved(): void
   reset(): void
-  later(ms: number, work: () => void): void
+  later(ms: number, work: () => void, fault?: number): void
+  isHealed(fault: number | undefined): boolean
 }
 
 interface Due {
   bytes: Uint8Array
   dueAt: number
+  /** The fault that delays or slices it. */
+  readonly fault?: number | undefined
   readonly slices?: { readonly sizeBytes: number; readonly gapMs: number }
   readonly isLast?: true
 }
@@ -82,7 +85,8 @@ export class FaultedStream {
 
   #schedule(bytes: Uint8Array, fate: SegmentFate | undefined): void {
     const dueAt = performance.now() + (fate?.type === 'delay' ? fate.ms : 0)
-    if (fate?.type === 'slice') this.#due.push({ bytes, dueAt, slices: fate })
+    if (fate?.type === 'slice') this.#due.push({ bytes, dueAt, slices: fate, fault: fate.fault })
+    else if (fate?.type === 'delay') this.#due.push({ bytes, dueAt, fault: fate.fault })
     else if (fate?.type === 'replace') this.#due.push({ bytes: fate.bytes, dueAt })
     else if (fate?.type !== 'reset' && fate?.type !== 'vanish') this.#due.push({ bytes, dueAt })
     else {
@@ -99,27 +103,29 @@ export class FaultedStream {
 
   #deliver(): void {
     for (let next = this.#due[0]; next !== undefined && !this.#isWaiting; next = this.#due[0]) {
-      const leftMs = next.dueAt - performance.now()
+      const isHealed = this.#parts.isHealed(next.fault)
+      const leftMs = isHealed ? 0 : next.dueAt - performance.now()
       if (leftMs > 0) {
-        this.#wait(leftMs)
+        this.#wait(leftMs, next.fault)
         break
       }
-      const part = next.bytes.subarray(0, next.slices?.sizeBytes)
+      const part = isHealed ? next.bytes : next.bytes.subarray(0, next.slices?.sizeBytes)
       next.bytes = next.bytes.subarray(part.length)
       this.#bytes -= part.length
       if (next.bytes.length === 0) this.#due.shift()
-      else this.#wait(next.slices?.gapMs ?? 0)
+      else this.#wait(next.slices?.gapMs ?? 0, next.fault)
       if (part.length > 0 || !next.isLast) this.#parts.deliver(part)
       if (next.isLast) this.#parts.reset()
     }
     this.#parts.moved()
   }
 
-  #wait(ms: number): void {
+  #wait(ms: number, fault: number | undefined): void {
     this.#isWaiting = true
-    this.#parts.later(ms, () => {
+    const due = (): void => {
       this.#isWaiting = false
       this.#deliver()
-    })
+    }
+    this.#parts.later(ms, due, fault)
   }
 }

@@ -38,7 +38,7 @@ export class HookedFiles implements Files {
   /** Blocks if the call is slow, and throws if it fails; a failing write is left to the caller, as part of it lands. */
   pass(operation: FileOperation, path: string, sizeBytes = 0): DiskFate | undefined {
     const fate = this.#fateOf(operation, path, sizeBytes)
-    if (fate?.type === 'slow') this.#context.block(fate.ms)
+    if (fate?.type === 'slow') this.#context.block(fate.ms, fate.fault)
     if (fate?.type === 'fail' && operation !== 'write')
       throw new FileError(fate.code, operation, path)
     return fate
@@ -125,18 +125,22 @@ export class HookedFiles implements Files {
     begin: (passed: readonly string[]) => void,
   ): void {
     const passed: string[] = []
-    let ms = 0
+    const waits: Extract<DiskFate, { type: 'slow' }>[] = []
     for (const path of paths) {
       const fate = this.#fateOf(operation, path, 0)
       if (fate?.type === 'fail') {
         done(new FileError(fate.code, operation, path))
         return
       }
-      if (fate?.type === 'slow') ms += fate.ms
+      if (fate?.type === 'slow') waits.push(fate)
       if (fate?.type !== 'lie') passed.push(path)
     }
-    if (ms === 0) begin(passed)
-    else this.#context.later(ms, () => begin(passed))
+    const next = (): void => {
+      const wait = waits.pop()
+      if (wait === undefined) begin(passed)
+      else this.#context.later(wait.ms, next, wait.fault)
+    }
+    next()
   }
 }
 

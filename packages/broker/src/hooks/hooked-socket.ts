@@ -266,7 +266,7 @@ export class HookedSocket implements Socket, Receiver {
     moved: () => void,
     deliver: (bytes: Uint8Array) => void,
   ): FaultedStream {
-    const { ask, later } = this.#context
+    const { ask, later, isHealed } = this.#context
     const connection = this.#connection
     return new FaultedStream({
       fateOf: (bytes, position) => {
@@ -279,6 +279,7 @@ export class HookedSocket implements Socket, Receiver {
       moved,
       reset: () => this.destroy(),
       later,
+      isHealed,
     })
   }
 

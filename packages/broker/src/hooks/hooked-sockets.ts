@@ -60,7 +60,7 @@ export class HookedSockets implements Sockets {
     const { flags, ask, later } = this.#context
     const fate = flags[FLAGS.attempts] === 0 ? undefined : ask('attempt', undefined)
     if (fate === undefined) this.#accept(socket, events)
-    else if (fate.type === 'delay') later(fate.ms, () => this.#accept(socket, events))
+    else if (fate.type === 'delay') later(fate.ms, () => this.#accept(socket, events), fate.fault)
     else if (fate.type === 'refuse' || this.#stalled.size >= STALLED_MAX) socket.destroy()
     else {
       this.#stalled.set(socket, events)

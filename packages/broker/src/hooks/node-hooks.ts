@@ -1,11 +1,13 @@
 // The fault hooks of one life of a node: wrappers around its files, sockets and clock, and a judge of its messages.
 // While no fault is armed, each costs the reading of a flag.
+import { FaultTimers } from '@actorlog/fault-effects'
 import type { Clock, Files, Sockets } from '@actorlog/ports'
 import { type Doors, type LinkJudge, type PassageFate, RandomKey } from '@actorlog/runtime'
 import { brokerOf } from './cluster-hooks.ts'
 import { HookedFiles } from './hooked-files.ts'
 import { HookedSockets } from './hooked-sockets.ts'
 import { FLAGS, type HookCommand, type HookContext } from './protocol.ts'
+import type { UnhealedFaults } from './unhealed-faults.ts'
 
 const TIMER_MS_MAX = 2 ** 31 - 1
 const NUMBER_BYTES = 4
@@ -16,14 +18,28 @@ export class NodeHooks implements LinkJudge {
   readonly #context: HookContext
   readonly #flags: Int32Array
   readonly #timers = new Set<NodeJS.Timeout>()
+  readonly #unhealed: UnhealedFaults
+  readonly #faultTimers = new FaultTimers({
+    later: (ms, work) => this.#startTimer(ms, work),
+    isHealed: (fault) => this.isHealed(fault),
+  })
   #files: HookedFiles | undefined
   #sockets: HookedSockets | undefined
   #isClosed = false
 
-  constructor(node: string, context: Omit<HookContext, 'later'>) {
+  constructor(
+    node: string,
+    context: Omit<HookContext, 'later' | 'isHealed'>,
+    unhealed: UnhealedFaults,
+  ) {
     this.#broker = brokerOf(node)
     this.#flags = context.flags
-    this.#context = { ...context, later: (ms, work) => this.later(ms, work) }
+    this.#unhealed = unhealed
+    this.#context = {
+      ...context,
+      later: (ms, work, fault) => this.later(ms, work, fault),
+      isHealed: (fault) => this.isHealed(fault),
+    }
   }
 
   /** The node's doors with hooks; called once. */
@@ -40,7 +56,7 @@ export class NodeHooks implements LinkJudge {
 
   perform(command: HookCommand): void {
     if (this.#isClosed) return
-    if (command.type === 'release') this.#sockets?.release()
+    if (command.type === 'release') this.#release()
     else if (command.type === 'report') this.#sockets?.report()
     else if (command.type === 'reset') this.#sockets?.reset(command.connection)
     else this.#files?.losePower(command.keeps, RandomKey.ofSeed(command.seed).stream())
@@ -58,11 +74,29 @@ export class NodeHooks implements LinkJudge {
     return this.#context.ask('message', { to: `broker-${peer}`, apiKey, isReply, sizeBytes })
   }
 
-  later(ms: number, work: () => void): void {
-    if (this.#isClosed) return
+  later(ms: number, work: () => void, fault?: number): void {
+    if (!this.#isClosed) this.#faultTimers.later(ms, work, fault)
+  }
+
+  isHealed(fault: number | undefined): boolean {
+    return fault !== undefined && this.#unhealed.isHealed(fault)
+  }
+
+  /** The node has ended, though its thread has not. */
+  close(): void {
+    this.#isClosed = true
+    for (const timer of this.#timers) clearTimeout(timer)
+  }
+
+  #release(): void {
+    this.#faultTimers.release()
+    this.#sockets?.release()
+  }
+
+  #startTimer(ms: number, work: () => void): () => void {
     if (ms <= 0) {
-      setImmediate(() => this.#isClosed || work())
-      return
+      const immediate = setImmediate(() => this.#isClosed || work())
+      return () => clearImmediate(immediate)
     }
     const run = (): void => {
       this.#timers.delete(timer)
@@ -70,12 +104,10 @@ export class NodeHooks implements LinkJudge {
     }
     const timer = setTimeout(run, Math.min(Math.ceil(ms), TIMER_MS_MAX))
     this.#timers.add(timer)
-  }
-
-  /** The node has ended, though its thread has not. */
-  close(): void {
-    this.#isClosed = true
-    for (const timer of this.#timers) clearTimeout(timer)
+    return () => {
+      this.#timers.delete(timer)
+      clearTimeout(timer)
+    }
   }
 }
 

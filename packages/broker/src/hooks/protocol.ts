@@ -56,7 +56,7 @@ export interface Questions {
   /** The wall clock: what it is, and what the broker shall see. */
   readonly clock: Question<number, number>
   /** For a broker that cannot block its thread: keeps it from running for so many ms. */
-  readonly occupy: Question<number>
+  readonly occupy: Question<{ ms: number; fault: number | undefined }>
   readonly opened: Question<readonly number[]>
   readonly closed: Question<number>
 }
@@ -77,7 +77,7 @@ export type Answers = {
 
 /** What the owner tells a broker's hooks. */
 export type HookCommand =
-  /** A rule was removed: ask again about what is being held. */
+  /** A rule was removed, or a fault healed: ask again about what is being held. */
   | { readonly type: 'release' }
   /** Ask `opened` with all connections. */
   | { readonly type: 'report' }
@@ -89,6 +89,8 @@ export interface HookChannel {
   /** Of a BroadcastChannel, which, unlike a port, a restarted thread can open again. */
   readonly name: string
   readonly flags: Int32Array
+  /** The memory of `UnhealedFaults`. */
+  readonly unhealed: Int32Array
   /** Counts the owner's answers, so that the thread can wait for the next. */
   readonly answered: Int32Array
 }
@@ -111,8 +113,9 @@ export type ToThread =
 export interface HookContext {
   readonly flags: Int32Array
   readonly ask: Ask
-  /** Runs `work` after `ms`, unless the broker has ended. */
-  later(ms: number, work: () => void): void
-  /** Keeps the broker from running for this time. */
-  block(ms: number): void
+  /** Runs `work` after `ms`, or once `fault` is healed, unless the broker has ended. */
+  later(ms: number, work: () => void, fault?: number): void
+  isHealed(fault: number | undefined): boolean
+  /** Keeps the broker from running for this time, or until `fault` is healed. */
+  block(ms: number, fault?: number): void
 }

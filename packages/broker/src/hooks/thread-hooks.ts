@@ -3,6 +3,7 @@ import { BroadcastChannel, receiveMessageOnPort, threadId } from 'node:worker_th
 import type { GivenDoors } from '@actorlog/runtime'
 import { NodeHooks } from './node-hooks.ts'
 import type { Ask, HookChannel, Questions, ToOwner, ToThread } from './protocol.ts'
+import { UnhealedFaults } from './unhealed-faults.ts'
 
 /** An owner whose thread is blocked for longer is not waited for: events pass unchanged until it answers again. */
 const ANSWER_MS_MAX = 2_000
@@ -14,7 +15,11 @@ export function openThreadHooks(node: string, shared: HookChannel, given: GivenD
   const channel = new BroadcastChannel(shared.name)
   const { flags, answered } = shared
   const never = new Int32Array(new SharedArrayBuffer(4))
-  const block = (ms: number): void => void given.block(() => Atomics.wait(never, 0, 0, ms))
+  const unhealed = new UnhealedFaults(shared.unhealed)
+  const block = (ms: number, fault?: number): void =>
+    void given.block(() =>
+      fault === undefined ? Atomics.wait(never, 0, 0, ms) : unhealed.block(fault, ms),
+    )
   let asked = 0
   /** The count of answers when the owner last failed to give one. */
   let silentAt: number | undefined
@@ -47,7 +52,7 @@ export function openThreadHooks(node: string, shared: HookChannel, given: GivenD
     return given.block(() => answerTo(id)) as Questions[typeof name]['output']
   }
 
-  const hooks = new NodeHooks(node, { flags, ask, block })
+  const hooks = new NodeHooks(node, { flags, ask, block }, unhealed)
   channel.onmessage = (event) => perform((event as { data: ToThread }).data)
   channel.unref()
   return hooks

@@ -12,6 +12,7 @@ export {
 } from './disks.ts'
 export { type FilePlace, filePlace, isOfQuorum } from './file-place.ts'
 export { type Hook, type Removal, type Rule, Rules } from './hook.ts'
+export { markedWorld } from './marked-world.ts'
 export type {
   Attempt,
   AttemptFate,

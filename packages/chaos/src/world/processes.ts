@@ -23,8 +23,8 @@ export interface Processes {
   resume(broker: number): boolean
   /** Makes everything take `factor` times as long. */
   slow(broker: number, factor: number): Removal
-  /** Blocks it for this time: a garbage collection, a blocked event loop, a slow disk call. */
-  occupy(broker: number, ms: number): void
+  /** Blocks it for this time: a garbage collection, a blocked event loop, a slow disk call. The world adds `fault`. */
+  occupy(broker: number, ms: number, fault?: number): void
   /** Throws in an actor of this kind at its next message, unless removed before; undefined when the broker is down. */
   crashActor(broker: number, kind: string): Removal | undefined
   /** Makes the next starts of this broker fail, or abort at the n-th disk call. */

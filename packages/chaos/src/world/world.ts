@@ -1,5 +1,6 @@
 // Everything that a fault can control. The simulator is one world, a cluster on threads another: faults, workloads and
 // targets depend on neither.
+import type { Healable } from '@actorlog/fault-effects'
 import type { Random } from '@actorlog/ports'
 import type { Calls } from './calls.ts'
 import type { Clocks } from './clocks.ts'
@@ -27,7 +28,7 @@ export interface Clients {
 
 /** What becomes of a request to the schema registry. */
 export type RegistryFate =
-  | { readonly type: 'delay'; readonly ms: number }
+  | ({ readonly type: 'delay'; readonly ms: number } & Healable)
   | { readonly type: 'refuse' }
 
 /** A transaction marker that a coordinator is about to send. */

@@ -13,7 +13,8 @@ name. \`actorlog chaos faults\` prints the same list. A fault works on a running
 entry says otherwise.
 
 A fault lasts until it is healed. Healing starts the brokers that it took down, and restarts those that met a disk
-error. The [target](scenario.md#targets) says what the fault acts on.
+error. It also [releases what the fault still holds back](live-faults.md#healing).
+The [target](scenario.md#targets) says what the fault acts on.
 
 A parameter that you leave out is drawn at random from the range shown. A name with \`Ms\` takes a duration, such as
 \`500ms\`, and \`ms\` is a number of milliseconds. Rates and shares go from 0 to 1.

@@ -9,6 +9,8 @@ import type { Injector } from './injector.ts'
 const ACTIVE_MAX = 1000
 /** Healed faults that can still be asked how often they fired. */
 const HEALED_MAX = 100
+/** Faults that have used up their `times`, and may still hold something back. Beyond it, the oldest is healed. */
+const SPENT_MAX = 1000
 const PLACES_MAX = 20
 
 /** What faults need besides the brokers. */
@@ -23,6 +25,8 @@ export interface FaultRecord extends Fault {
   target: string
   /** Counts one more action. */
   acted(place: string): void
+  /** Ends a fault that has used up its `times`. What it holds back stays so for its time, or until it is healed. */
+  retire(): Promise<void>
 }
 
 /** What a short form adds to its fault. */
@@ -46,6 +50,7 @@ export class Faults {
   readonly #options: FaultOptions
   readonly #active = new Set<FaultRecord>()
   readonly #healing = new Set<Promise<void>>()
+  readonly #spent = new Set<Fault>()
   #healed: readonly Fault[] = []
   #injector: Promise<Injector> | undefined
   #made = 0
@@ -79,13 +84,18 @@ export class Faults {
 
   /** Heals all at once, since one broker may need another in order to start; also waits for those already healing. */
   async healAll(): Promise<void> {
-    const meant = this.list().reverse()
+    const meant = [...this.list().reverse(), ...this.#spent]
     const outcomes = await Promise.allSettled([...this.#healing, ...meant.map((it) => it.heal())])
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
   }
 
   /** Lists a fault until `end` has succeeded; if that fails, it may be tried again. */
-  add(kind: string, params: Fault['params'], end: () => Promise<void>): FaultRecord {
+  add(
+    kind: string,
+    params: Fault['params'],
+    end: () => Promise<void>,
+    release: () => void,
+  ): FaultRecord {
     let healing: Promise<void> | undefined
     const failed = (error: unknown): never => {
       healing = undefined
@@ -93,7 +103,7 @@ export class Faults {
       this.#active.add(fault)
       throw error
     }
-    const heal = (): Promise<void> => {
+    const finish = (): Promise<void> => {
       if (!fault.isActive) return healing ?? Promise.resolve()
       this.#active.delete(fault)
       fault.isActive = false
@@ -105,6 +115,19 @@ export class Faults {
       healing = own
       return own
     }
+    const heal = (): Promise<void> => {
+      const finished = finish()
+      this.#spent.delete(fault)
+      release()
+      return finished
+    }
+    const retire = (): Promise<void> => {
+      if (fault.isActive) this.#spent.add(fault)
+      const [oldest] = this.#spent
+      // Whoever has retired it has been told of a failure.
+      if (this.#spent.size > SPENT_MAX) oldest?.heal().catch(() => {})
+      return finish()
+    }
     const places: string[] = []
     const fault = {
       ...{ id: `${kind}-${++this.#made}`, kind, target: '', params, fired: 0, places },
@@ -114,6 +137,7 @@ export class Faults {
         if (places.length < PLACES_MAX && !places.includes(place)) places.push(place)
       },
       heal,
+      retire,
       [Symbol.asyncDispose]: heal,
     }
     this.#active.add(fault)

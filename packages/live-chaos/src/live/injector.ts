@@ -92,8 +92,7 @@ export class Injector {
     const report = (state: string, words: string): void => {
       if (form === undefined) this.#report(fault, state, words)
     }
-    const fault = this.#faults.add(form?.name ?? kind.name, params, async () => {
-      expiry?.()
+    const end = async (): Promise<void> => {
       const work = world.capture(() => {
         for (const undo of undos) undo()
       })
@@ -106,19 +105,22 @@ export class Injector {
       undos.clear()
       for (const remove of holds) remove()
       report('healed', `healed; fired: ${fault.fired}`)
+    }
+    const fault = this.#faults.add(form?.name ?? kind.name, params, end, () => {
+      expiry?.()
+      scope.release()
     })
     fault.target = aim.words
     const holds: Removal[] = []
-    const heal = (): void => {
-      fault.heal().catch((error: unknown) => this.#report(fault, 'failed', String(error)))
-    }
+    const failed = (error: unknown): void => this.#report(fault, 'failed', String(error))
+    const heal = (): void => void fault.heal().catch(failed)
     const fired = (where: string): void => {
       fault.acted(placeWords(where))
       if (fault.fired === 1) report('fired', `fired at ${placeWords(where)}`)
       if (fault.fired !== times) return
       scope.removeRules()
       // Healing a disk restarts its broker, which is for the caller to time.
-      if (kind.aims !== 'disks') world.later(0, heal)
+      if (kind.aims !== 'disks') world.later(0, () => fault.retire().catch(failed))
     }
     report('injected', `injected at ${aim.words}`)
     const { brokers, links } = aim

@@ -33,7 +33,7 @@ export interface ProcessParts {
   readonly cluster: Cluster
   readonly hooks: ClusterHooks
   readonly disk: Hook<DiskCall, DiskFate>
-  later(ms: number, due: () => void): Removal
+  later(ms: number, due: () => void, fault?: number): Removal
   track(work: Work): void
 }
 
@@ -53,7 +53,8 @@ export class LiveProcesses implements Processes {
   readonly #starts = new Map<number, Start>()
   /** Brokers that are losing power, until they have been killed. */
   readonly #failing = new Map<number, Promise<void>>()
-  readonly #occupied = new Map<number, { readonly until: number; readonly cancel: Removal }>()
+  /** For each broker that is kept from running, what ends each of the reasons. */
+  readonly #occupied = new Map<number, Set<Removal>>()
 
   constructor(parts: ProcessParts) {
     this.#parts = parts
@@ -139,23 +140,32 @@ export class LiveProcesses implements Processes {
   /** Gives the broker only this share of the time, in short slices. */
   slow(broker: number, factor: number): Removal {
     let cancel: Removal = () => {}
+    let endPause: Removal = () => {}
     const slice = (): void => {
-      this.occupy(broker, SLICE_MS * (factor - 1))
+      endPause = this.occupy(broker, SLICE_MS * (factor - 1))
       cancel = this.#parts.later(SLICE_MS * factor, slice)
     }
     slice()
-    return () => cancel()
+    return () => {
+      cancel()
+      endPause()
+    }
   }
 
-  occupy(broker: number, ms: number): void {
-    const before = this.#occupied.get(broker)
-    const until = performance.now() + ms
-    if (this.state(broker) !== 'running' || (before?.until ?? 0) >= until) return
-    before?.cancel()
-    this.#occupied.set(broker, { until, cancel: this.#parts.later(ms, () => this.#free(broker)) })
-    if (before !== undefined) return
+  occupy(broker: number, ms: number, fault?: number): Removal {
+    if (this.state(broker) !== 'running') return () => {}
+    const reasons = this.#occupied.get(broker) ?? new Set()
+    const end = (): void => {
+      cancel()
+      if (!reasons.delete(end) || reasons.size > 0) return
+      this.#occupied.delete(broker)
+      if (this.#stateOf(broker) !== 'paused') this.#cluster.host.resume?.(`broker-${broker}`)
+    }
+    const cancel = this.#parts.later(ms, end, fault)
+    this.#occupied.set(broker, reasons.add(end))
     // It may die before it is paused.
-    this.#cluster.host.pause?.(`broker-${broker}`, () => {}).catch(() => {})
+    if (reasons.size === 1) this.#cluster.host.pause?.(`broker-${broker}`, () => {}).catch(() => {})
+    return end
   }
 
   /** Crashes the actor of this kind that has had the most messages. */
@@ -225,9 +235,7 @@ export class LiveProcesses implements Processes {
   }
 
   #free(broker: number): void {
-    this.#occupied.get(broker)?.cancel()
-    if (this.#occupied.delete(broker) && this.#stateOf(broker) !== 'paused')
-      this.#cluster.host.resume?.(`broker-${broker}`)
+    for (const end of this.#occupied.get(broker) ?? []) end()
   }
 
   async #actors(

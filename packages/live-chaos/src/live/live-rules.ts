@@ -39,7 +39,7 @@ export interface RuleParts {
   nowMs(): number
   /** A rule that may have held something back is gone. */
   released(): void
-  occupy(broker: number, ms: number): void
+  occupy(broker: number, ms: number, fault: number | undefined): void
 }
 
 class ArmingRules<Case, Fate> extends Rules<Case, Fate> {
@@ -110,7 +110,7 @@ export class LiveRules {
         const own = [...this.#bends].filter(({ party }) => party === `broker-${broker}`)
         return Math.round(own.reduce((bent, { shift }) => shift(bent, nowMs()), timestamp))
       },
-      occupy: (ms, broker) => void occupy(broker, ms),
+      occupy: ({ ms, fault }, broker) => void occupy(broker, ms, fault),
       opened: (connections, broker) => {
         for (const connection of connections) this.connections.set(connection, broker)
       },

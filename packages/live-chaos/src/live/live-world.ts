@@ -5,12 +5,14 @@ import { brokerOf, type Cluster, ClusterHooks } from '@actorlog/broker'
 import type { AnyFaultKind } from '@actorlog/chaos/faults'
 import {
   type Hook,
+  markedWorld,
   type RegistryFate,
   type Removal,
   Rules,
   type World,
 } from '@actorlog/chaos/world'
 import { ActorlogError } from '@actorlog/client'
+import { FaultTimers } from '@actorlog/fault-effects'
 import type { RandomKey } from '@actorlog/runtime'
 import { registryOf } from '../live/registry-of.ts'
 import type { Aim } from './aim.ts'
@@ -29,6 +31,8 @@ export interface Scope {
   removeRules(): void
   /** What a fault has planned for "at once" takes real time here, and must not happen after its healing. */
   cancelTimers(): void
+  /** Lets go of all that the fault still holds back, and of the brokers that it blocks. */
+  release(): void
 }
 
 /** One cluster. */
@@ -43,6 +47,10 @@ export class LiveWorld {
   readonly #admin: LiveAdmin
   readonly #registryRequests = new Rules<string, RegistryFate>()
   readonly #timers = new Set<() => void>()
+  readonly #faultTimers = new FaultTimers({
+    later: (ms, due) => this.later(ms, due),
+    isHealed: (fault) => this.#hooks.unhealed.isHealed(fault),
+  })
   readonly #began = performance.now()
   #captured: Work[] | undefined
   #entered = 0
@@ -61,13 +69,13 @@ export class LiveWorld {
       hooks,
       nowMs: () => this.#nowMs,
       released: () => void this.#tellAll('release'),
-      occupy: (broker, ms) => this.#processes.occupy(broker, ms),
+      occupy: (broker, ms, fault) => this.#processes.occupy(broker, ms, fault),
     })
     this.#processes = new LiveProcesses({
       cluster: brokers,
       hooks,
       disk: this.#rules.disk,
-      later: (ms, due) => this.later(ms, due),
+      later: (ms, due, fault) => this.#faultTimers.later(ms, due, fault),
       track: (work) => this.track(work),
     })
     this.keptDown = this.#processes.keptDown
@@ -159,10 +167,12 @@ export class LiveWorld {
   scope(): Scope {
     const removals = new Set<Removal>()
     let isOver = false
+    let hasHadRules = false
     const own = <Case, Fate>(hook: Hook<Case, Fate>): Hook<Case, Fate> => ({
       add: (rule) => {
         const remove = isOver ? () => {} : hook.add(rule)
         removals.add(remove)
+        hasHadRules = true
         return () => removals.delete(remove) && remove()
       },
     })
@@ -182,7 +192,16 @@ export class LiveWorld {
     const cancelTimers = (): void => {
       for (const cancel of timers) cancel()
     }
-    return { world: this.#world(own, later), removeRules, cancelTimers }
+    const { unhealed } = this.#hooks
+    const fault = unhealed.add()
+    const release = (): void => {
+      if (unhealed.isHealed(fault)) return
+      unhealed.heal(fault)
+      this.#faultTimers.release()
+      if (hasHadRules) void this.#tellAll('release')
+    }
+    const world = markedWorld(this.#world(own, later), fault)
+    return { world, removeRules, cancelTimers, release }
   }
 
   #world(
@@ -240,7 +259,8 @@ export class LiveWorld {
     }
     registry.setGate(async ({ line }) => {
       const fate = this.#registryRequests.fateOf(line)
-      if (fate?.type === 'delay') await new Promise<void>((resolve) => this.later(fate.ms, resolve))
+      if (fate?.type === 'delay')
+        await new Promise<void>((resolve) => this.#faultTimers.later(fate.ms, resolve, fate.fault))
       return fate?.type !== 'refuse'
     })
   }

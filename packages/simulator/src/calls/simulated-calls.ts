@@ -59,8 +59,11 @@ class SimulatedCalls implements CallPart {
             answered: (asked, frame) => this.#ofMembers.answered(asked, frame),
             repeated: ({ apiKey }) =>
               this.repeated.push({ from: socket.remote.host, apiKey, atUs: this.#kernel.nowUs }),
-            later: (ms, event) =>
-              this.#kernel.plan(Math.round(ms * 1000), () => sockets.now(event)),
+            later: (ms, event, fault) => {
+              const { nowUs, arrivals } = this.#kernel
+              const trip = { usualUs: nowUs, atUs: nowUs + Math.round(ms * 1000), fault }
+              arrivals.plan(trip, () => sockets.now(event))
+            },
           }),
         )
       },
@@ -76,7 +79,8 @@ class SimulatedCalls implements CallPart {
     if (this.#rules.isEmpty) return undefined
     const fate = this.#rules.fateOf(callOf(asked, { broker, from, ordinal }))
     if (fate !== undefined) this.#kernel.note(NOTE_FATE, asked.apiKey * 65_536 + ordinal)
-    return fate
+    // A second copy holds nothing up, and finds bugs by coming late, so healing leaves it alone.
+    return fate?.type === 'twice' ? { type: 'twice', gapMs: fate.gapMs } : fate
   }
 
   #next(apiKey: number): number {

@@ -2,6 +2,7 @@
 // travels; whatever they decide, no segment overtakes another and none is missing in between: a loss is a stall or a
 // reset.
 import type { Rules, Segment, SegmentFate } from '@actorlog/chaos/world'
+import { OrderedRoute } from '@actorlog/runtime'
 import type { Kernel } from '../world/kernel.ts'
 import { PIECES_MAX, SEND_TIMEOUT_US, WINDOW_BYTES } from './network-limits.ts'
 import type { Way } from './travel-time.ts'
@@ -55,7 +56,7 @@ export class Stream {
   #source: StreamSource | undefined
   #position = 0
   #inFlightBytes = 0
-  #lastArrivalUs = 0
+  readonly #route = new OrderedRoute()
   #held: Parcel[] = []
   #hasVanished = false
   #isOver = false
@@ -138,7 +139,7 @@ export class Stream {
     this.#world.disturbs(this.#connection)
     switch (fate.type) {
       case 'delay':
-        return this.#travel(parcel, fate.ms)
+        return this.#travel(parcel, fate.ms, fate.fault)
       case 'hold':
         this.#held.push(parcel)
         this.#world.held.add(this)
@@ -157,8 +158,8 @@ export class Stream {
     }
   }
 
-  #travel(parcel: Parcel, extraMs: number): void {
-    this.#arriveAfter(this.way.travelUs() + Math.round(extraMs * 1000), () => this.#arrive(parcel))
+  #travel(parcel: Parcel, extraMs: number, fault?: number): void {
+    this.#arriveAfter(extraMs, fault, () => this.#arrive(parcel))
   }
 
   #slice(parcel: Parcel, sizeBytes: number, gapMs: number): void {
@@ -184,16 +185,17 @@ export class Stream {
   #breakOff(parcel: Parcel, afterBytes: number): void {
     const bytes = parcel.bytes.subarray(0, afterBytes)
     this.#hasVanished = true
-    this.#arriveAfter(this.way.travelUs(), () => {
+    this.#arriveAfter(0, undefined, () => {
       if (bytes.length > 0) this.#arrive({ ...parcel, bytes, ending: undefined })
       this.#world.resets(this.#connection)
     })
   }
 
-  #arriveAfter(us: number, arrive: () => void): void {
+  #arriveAfter(extraMs: number, fault: number | undefined, arrive: () => void): void {
     const { kernel } = this.#world
-    this.#lastArrivalUs = Math.max(this.#lastArrivalUs, kernel.nowUs + us)
-    kernel.plan(this.#lastArrivalUs - kernel.nowUs, arrive)
+    const usualUs = kernel.nowUs + this.way.travelUs()
+    const atUs = usualUs + Math.round(extraMs * 1000)
+    kernel.arrivals.plan({ route: this.#route, usualUs, atUs, fault }, arrive)
   }
 
   #arrive({ bytes, ending }: Parcel): void {

@@ -4,13 +4,16 @@ import { assert } from '@actorlog/assert'
 import { type BegunFault, brokersOf, faultKind, linksOf } from '@actorlog/chaos/faults'
 import type { PlannedFault } from '@actorlog/chaos/plan'
 import { FaultTriggers, type Occurrence } from '@actorlog/chaos/runner'
-import type { Removal, World } from '@actorlog/chaos/world'
+import { markedWorld, type Removal, type World } from '@actorlog/chaos/world'
 import type { FaultSpan } from '../checkers/index.ts'
 import type { Operation } from '../history/index.ts'
+import type { Kernel } from '../world/kernel.ts'
 import type { Fired, TimelineEntry } from './verdict.ts'
 
 const PLACES_MAX = 20
 const US_PER_MS = 1000
+
+type FaultWorld = World & { readonly kernel: Kernel }
 
 interface Scheduled {
   readonly fault: PlannedFault
@@ -24,7 +27,7 @@ interface Scheduled {
 
 /** The faults of one run. */
 export class FaultInjector {
-  readonly #world: World
+  readonly #world: FaultWorld
   readonly #told: (entry: TimelineEntry) => void
   readonly #all: readonly Scheduled[]
   readonly #triggers: FaultTriggers
@@ -41,7 +44,11 @@ export class FaultInjector {
   #isTrouble = false
   #isOver = false
 
-  constructor(world: World, faults: readonly PlannedFault[], told: (entry: TimelineEntry) => void) {
+  constructor(
+    world: FaultWorld,
+    faults: readonly PlannedFault[],
+    told: (entry: TimelineEntry) => void,
+  ) {
     this.#world = world
     this.#told = told
     this.#all = faults.map((fault) => ({
@@ -119,7 +126,9 @@ export class FaultInjector {
     each.hasBegun = true
     const random = this.#world.random(`fault/${fault.id}`)
     if (this.intercept(fault, { random, fired: (where) => this.#acted(each, where) })) return
-    each.heal = kind.begin(this.#world, {
+    const { arrivals } = this.#world.kernel
+    const number = arrivals.addFault()
+    const undo = kind.begin(markedWorld(this.#world, number), {
       id: fault.id,
       params: fault.params,
       target: fault.target,
@@ -128,6 +137,11 @@ export class FaultInjector {
       brokers: () => brokersOf(this.#world, fault.target, random, there),
       links: () => linksOf(this.#world, fault.target, random),
     })
+    if (undo !== undefined)
+      each.heal = () => {
+        undo()
+        arrivals.heal(number)
+      }
     const { forMs } = fault
     if (forMs !== undefined) this.#world.later(forMs, () => this.#heal(each))
   }

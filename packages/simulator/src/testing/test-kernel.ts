@@ -1,7 +1,7 @@
 // A kernel of a few lines, for the tests of parts: planned work in order of time, chance by key.
 import type { Removal } from '@actorlog/chaos/world'
 import type { Random } from '@actorlog/ports'
-import { RandomKey } from '@actorlog/runtime'
+import { Arrivals, RandomKey } from '@actorlog/runtime'
 import type { Kernel } from '../world/kernel.ts'
 
 interface Planned {
@@ -13,6 +13,10 @@ interface Planned {
 export class TestKernel implements Kernel {
   nowUs = 0
   readonly notes: (readonly [what: number, value: number])[] = []
+  readonly arrivals: Arrivals = new Arrivals({
+    nowUs: () => this.nowUs,
+    plan: (afterUs, run) => this.plan(afterUs, run),
+  })
   readonly #key: RandomKey
   readonly #streams = new Map<string, Random>()
   #planned: Planned[] = []

@@ -1,7 +1,7 @@
 // A kernel on top of a simulated system: its time, events, randomness and hash.
 import type { Removal } from '@actorlog/chaos/world'
 import type { Random } from '@actorlog/ports'
-import type { SimulatedSystem } from '@actorlog/runtime'
+import type { Arrivals, SimulatedSystem } from '@actorlog/runtime'
 import type { Kernel } from './kernel.ts'
 
 const US_PER_MS = 1000
@@ -19,6 +19,10 @@ export class SystemKernel implements Kernel {
   get system(): SimulatedSystem {
     if (this.#system === undefined) throw new Error('the system is not there yet')
     return this.#system
+  }
+
+  get arrivals(): Arrivals {
+    return this.system.arrivals
   }
 
   get nowUs(): number {

@@ -5,7 +5,7 @@ import type { Origin } from '../../tap/events.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
 import { SKIPPED } from './protocols/protocol.ts'
 import { Statements } from './protocols/statements.ts'
-import { RoundTrips } from './services.ts'
+import { RoundTrips, type ServiceFate } from './services.ts'
 
 /** What a proxy can do with the bytes that it has read. */
 export interface Carrier {
@@ -37,6 +37,8 @@ export function serviceConnection(
     const failing = type === 'call' ? statements.call(bytes) : undefined
     const usual = type === 'call' ? bytes : statements.response(bytes)
     const pass = (): void => passOn(usual)
+    const delay = ({ ms, later }: Extract<ServiceFate, { type: 'delay' }>): void =>
+      void (later === undefined ? context.world.later(ms, pass) : later(ms, pass))
     if (statements.isOpaque) services.opaque.add(service)
     for (const where of statements.skipped)
       services.skippedStatements.add(`${SKIPPED[where]} ${service}`)
@@ -52,7 +54,7 @@ export function serviceConnection(
     if (statements.isHousekeeping) {
       // A heartbeat meets an outage too, but is no call for an input.
       const fate = services.rules.fateOf(event)
-      if (fate?.type === 'delay') return void context.world.later(fate.ms, pass)
+      if (fate?.type === 'delay') return delay(fate)
       return fate?.type === 'reset' ? cut() : pass()
     }
     services.saw(event)
@@ -62,7 +64,7 @@ export function serviceConnection(
     const fate = services.rules.fateOf(event)
     if (fate === undefined && type === 'response') services.respondedMs = context.world.nowMs
     if (fate === undefined) pass()
-    else if (fate.type === 'delay') context.world.later(fate.ms, pass)
+    else if (fate.type === 'delay') delay(fate)
     else if (fate.type === 'reset') cut()
     else if (fate.type === 'fail-statement') passOn(failing)
     else answer(fate.status)

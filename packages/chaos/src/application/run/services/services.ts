@@ -2,6 +2,7 @@
 
 import type { PlannedFault } from '../../../plan/plan.ts'
 import { type Rule, Rules } from '../../../world/hook.ts'
+import type { World } from '../../../world/world.ts'
 import type { Origin } from '../../tap/events.ts'
 import { Gate } from '../../tap/gate.ts'
 import { postgres } from './protocols/postgres.ts'
@@ -31,7 +32,8 @@ export type ServiceFate =
   | { readonly type: 'reset' }
   | { readonly type: 'fail-statement' }
   | { readonly type: 'answer'; readonly status: number }
-  | { readonly type: 'delay'; readonly ms: number }
+  /** `later` is a timer that ends early when its fault is healed. */
+  | { readonly type: 'delay'; readonly ms: number; readonly later?: World['later'] }
 
 /** Where faults and proxies meet. */
 export class Services {

@@ -7,6 +7,7 @@ import { type Outage, outageText } from '../../../facts/trials.ts'
 import { isWork } from '../../inputs/polls.ts'
 import { atNextInput } from '../../inputs/single-inputs.ts'
 import type { ApplicationRunner } from '../../runner/runner.ts'
+import { ServiceDelays } from '../../services/service-delays.ts'
 import { serviceRule } from '../../services/services.ts'
 import { DOWN_MS } from '../../steps/moments.ts'
 import { AIM_WAIT_MS, TRIES } from '../aim.ts'
@@ -56,17 +57,20 @@ async function disturbService(
   let acted: { readonly firstMs: number; lastMs: number } | undefined
   let hasExited = false
   let held: HeldSend | undefined
+  const delays = new ServiceDelays(world)
   const ruleOf = (): ReturnType<typeof serviceRule> =>
-    serviceRule(
-      kind,
-      fault,
-      (where) => {
-        if (isAimed && acted === undefined) note()
-        if (input?.heldTopic !== undefined) held ??= crashAtSend(runner, fault)
-        acted = { firstMs: acted?.firstMs ?? world.nowMs, lastMs: world.nowMs }
-        fired(where)
-      },
-      (event) => isWork(services.poll, event),
+    delays.of(
+      serviceRule(
+        kind,
+        fault,
+        (where) => {
+          if (isAimed && acted === undefined) note()
+          if (input?.heldTopic !== undefined) held ??= crashAtSend(runner, fault)
+          acted = { firstMs: acted?.firstMs ?? world.nowMs, lastMs: world.nowMs }
+          fired(where)
+        },
+        (event) => isWork(services.poll, event),
+      ),
     )
   const hasActed = (): boolean => acted !== undefined
   const atOnce = (): Removal => {
@@ -102,6 +106,7 @@ async function disturbService(
     input?.isLasting === true && (hasExited || held?.hasCome() === true || hasGivenUp())
   const isCutShort = await waits.until(isOver, leftMs, faults.closed)
   for (const end of [remove, unlisten]) end()
+  delays.release()
   const endMs = world.nowMs
   if (held) await held.finish()
   resume?.()
