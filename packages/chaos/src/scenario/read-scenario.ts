@@ -16,23 +16,16 @@ const NESTING_MAX = 64
 /** Changes the parsed document before it becomes data. */
 type Fill = (document: Document, lineAt: (offset: number) => string) => void
 
-/**
- * Reads a scenario from a file's text; its contents are validated when it is compiled. `warn` hears what YAML ignores,
- * such as an unknown tag.
- */
-export function readScenario(
-  text: string,
-  warn?: (message: string) => void,
-  fill?: Fill,
-): Scenario {
+/** Reads a scenario from a file's text; its contents are validated when it is compiled. */
+export function readScenario(text: string, fill?: Fill): Scenario {
   if (text.length > SCENARIO_CHARACTERS_MAX)
     throw new ScenarioError('', `a scenario has at most ${SCENARIO_CHARACTERS_MAX} characters`)
-  const field = new Field(parsed(text, warn, fill))
+  const field = new Field(parsed(text, fill))
   if (!field.isFields) throw field.wrong('a scenario: name, topics, workloads, faults')
   return field.value as Scenario
 }
 
-function parsed(text: string, warn: ((message: string) => void) | undefined, fill?: Fill): unknown {
+function parsed(text: string, fill?: Fill): unknown {
   const lineCounter = new LineCounter()
   const lineAt = (offset = 0): string => `line ${lineCounter.linePos(offset).line}`
   // The library compares every key with every other, and quotes the source for each error: both take quadratic time.
@@ -43,13 +36,12 @@ function parsed(text: string, warn: ((message: string) => void) | undefined, fil
     logLevel: 'error',
   } as const
   const document = parseDocument(text, options)
-  const [error] = document.errors
+  // YAML only warns of an unknown tag, and would read `!env TOPIC` as the text TOPIC.
+  const error = document.errors[0] ?? document.warnings[0]
   if (error !== undefined) {
     const reason = OWN_WORDS[error.code] ?? error.message
     throw new ScenarioError(lineAt(error.pos[0]), reason)
   }
-  for (const { pos, message } of document.warnings.slice(0, 10))
-    warn?.(`${lineAt(pos[0])}: ${message}`)
   check(document, (node, reason) => {
     return new ScenarioError(lineAt(isNode(node) ? node.range?.[0] : 0), reason)
   })

@@ -65,6 +65,7 @@ t.test('mistakes in the YAML itself are told with their line, and its size is bo
   const cases: [string, RegExp][] = [
     ['seed: 1\nname: *day', /^line 2: \*day refers to no anchor &day; .* '\*day'/],
     ['faults: &all [*all]', /^line 1: \*all contains itself/],
+    ['seed: 1\nname: !env NAME', /^line 2: Unresolved tag: !env/],
     ['name: a\nname: b', /^line 2: name is given twice/],
     ['name: a\n---\nname: b', /^line 2: a second document/],
     [`name: ${'['.repeat(100)}${']'.repeat(100)}`, /nested more than 64 levels/],

@@ -20,7 +20,7 @@ export async function readSubject(path: string, warn: Warn): Promise<Subject> {
     const text = withMaskedPlaceholders(withoutJsonComments(readText(path)))
     refusePasted(path, text)
     const fill = scenarioFiller(path, process.env, warn)
-    const scenario = readScenario(text, (message) => warn(`${path}: ${message}`), fill)
+    const scenario = readScenario(text, fill)
     return withFeedValues(withModules(scenario, path), path, warn)
   }
   expectFile(path)
