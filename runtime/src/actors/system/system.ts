@@ -27,8 +27,8 @@ import {
   type ActorDefinition,
   type AnyDefinition,
   checkIdentity,
+  checkNoAddedParts,
   type SpawnArguments,
-  warnOfIgnoredParts,
 } from '../definitions/definition.ts'
 import type { Thread } from '../definitions/extension.ts'
 import {
@@ -549,7 +549,7 @@ export class System implements AsyncDisposable {
 
   #blueprintOf(definition: AnyDefinition, hosts = this.#hostsOf(definition)): Blueprint {
     this.checkOpen()
-    warnOfIgnoredParts(definition)
+    checkNoAddedParts(definition)
     return { outline: outlineOf(definition), module: hosts.moduleOf(definition), definition }
   }
 

@@ -210,7 +210,7 @@ t.test('mistakes with services are named', async (t) => {
   ] as const)
     await t.rejects(system.spawn(actor('user', { services: [used], on: {} }), 'a'), error)
   const stub = { ...child, on: {} }
-  t.equal((await warningsOf(/'on' was added/, () => system.spawn(stub, 'stub'))).length, 1)
+  await t.rejects(system.spawn(stub, 'stub'), /'on' was added to the finished definition/)
   t.throws(() => system.watch(undefined as never), /takes a function/)
   await system.close()
   t.same(failures, ['bank Error: stuck'])
