@@ -1,6 +1,6 @@
 // Creates the topics that entities, processors and journals keep for themselves, and checks them at each take-over.
 import type { Client, ConfigDescription } from '@actorlog/client'
-import { codeOf, invalid } from '@actorlog/runtime/actors'
+import { codeOf, invalid, messageOf } from '@actorlog/runtime/actors'
 import { isFirst, warn } from './thread-client.ts'
 import {
   BATCH_BYTES,
@@ -8,6 +8,7 @@ import {
   type OwnTopic,
   type TopicNeeds,
   type TopicSettings,
+  unchosenLimits,
   wantedBatchBytes,
   wantedSettings,
 } from './topic-needs.ts'
@@ -58,10 +59,33 @@ export async function checkOwnTopic(client: Client, topic: OwnTopic): Promise<Ch
       () => {},
     )
   }
+  const inherited = described.filter(({ source }) => source !== 'DYNAMIC_TOPIC_CONFIG')
+  const limits = unchosenLimits(topic, settings, new Set(inherited.map(({ name }) => name)))
+  if (limits.length > 0) await liftLimits(client, topic, limits)
+  for (const name of limits) settings.set(name, '-1')
   const { error, warnings } = flawsOf(topic, settings, found.replicas)
   if (error !== undefined) throw invalid(error)
   for (const warning of warnings) warnOnce(warning)
   return { ...found, settings }
+}
+
+/** A topic that another client has created gets the brokers' retention, which would delete what it holds. */
+async function liftLimits(
+  client: Client,
+  { name: topic, needs }: OwnTopic,
+  limits: readonly string[],
+): Promise<void> {
+  const changes = limits.map((name) => ({ name, operation: 'set', value: '-1' }) as const)
+  try {
+    await onceKnown(client, () =>
+      client.admin.alterConfigs({ type: 'topic', name: topic }, changes),
+    )
+  } catch (error) {
+    if (!/AUTHORIZATION|POLICY|INVALID_CONFIG/.test(codeOf(error) ?? '')) throw error
+    throw invalid(
+      `The topic '${topic}' has the brokers' ${limits.join(' and ')}, so it would delete ${needs.holds}. Set that to -1 on the topic. To accept the loss, give the limit in the option 'topics'. ${messageOf(error)}`,
+    )
+  }
 }
 
 /** What a topic needs to take any record of these, as far as we may read their settings. */

@@ -76,6 +76,19 @@ export function retentionLimits(settings: TopicSettings): string[] {
   return limited.map((name) => `${name}=${settings.get(name)}`)
 }
 
+/** The limits on retention that would delete what the topic holds, and that nobody has chosen for it. */
+export function unchosenLimits(
+  { needs, config = {} }: OwnTopic,
+  settings: TopicSettings,
+  inherited: ReadonlySet<string>,
+): string[] {
+  // A compacted topic is refused as it is.
+  if (needs.keeps !== 'all' || settings.get('cleanup.policy') !== 'delete') return []
+  return RETENTION.filter(
+    (name) => inherited.has(name) && !(name in config) && Number(settings.get(name) ?? -1) >= 0,
+  )
+}
+
 /** A limit that the user has given is no flaw. */
 export function flawsOf(topic: OwnTopic, settings: TopicSettings, replicas: number): Flaws {
   const { name, config = {}, needs } = topic

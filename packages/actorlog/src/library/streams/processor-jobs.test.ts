@@ -432,6 +432,11 @@ t.test('a change that would give wrong results is refused', async (t) => {
   await count(summing('wiped', 'changed'), 1)
   await cluster.admin.deleteTopics(['wiped-changelog'])
   t.match(await failureOf(summing('wiped', 'changed')), /would count .* twice/)
+  await count(summing('forgotten', 'changed', plain), 1)
+  await cluster.admin.deleteTopics(['forgotten-changelog'])
+  t.match(await failureOf(summing('forgotten', 'changed', plain)), /would lack its states/)
+  await cluster.admin.deleteGroups(['forgotten'])
+  await count(summing('forgotten', 'changed', plain), 1)
 })
 
 t.test(

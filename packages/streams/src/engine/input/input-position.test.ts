@@ -22,14 +22,16 @@ t.test('stale metadata does not reset a position a second time', async (t) => {
   t.throws(() => inputPosition({ ...facts, stored: recreated.stored }), /still describes/)
 })
 
-t.test('copies of both topics, and a lost changelog, give a warning', async (t) => {
+t.test('copies of both topics give a warning, and a lost changelog is refused', async (t) => {
   const copies = { input: { ...input, id: 'i2' }, changelog: { ...facts.changelog, id: 'c2' } }
   t.match(inputPosition({ ...facts, ...copies }), { from: 7n, warning: /copies/ })
   const groupOffsets = new Map([['in', 4n]])
   t.match(inputPosition({ ...facts, ...copies, groupOffsets }), { from: 4n, warning: /its group/ })
   t.equal(inputPosition({ ...facts, groupOffsets }).from, 7n, 'otherwise the changelog counts')
   const lost = { offset: undefined, stored: undefined, groupOffsets }
-  t.match(inputPosition({ ...facts, ...lost }), { from: 'earliest', warning: /from its start/ })
+  t.throws(() => inputPosition({ ...facts, ...lost }), /would lack its states/)
+  const unread = { ...lost, groupOffsets: new Map([['in', 0n]]) }
+  t.equal(inputPosition({ ...facts, ...unread }).from, 'earliest')
 })
 
 t.test('records of a later leader at old offsets are new', async (t) => {

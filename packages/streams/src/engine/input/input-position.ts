@@ -31,15 +31,16 @@ export interface InputPosition {
   readonly warning?: string
 }
 
-/** Throws if the processor cannot continue without skipping records or splitting a key's state. */
+/** Throws if the processor cannot continue without skipping records, or losing or splitting a key's state. */
 export function inputPosition(facts: InputFacts): InputPosition {
   const { group, owner, hasState, input, changelog, offset, stored, groupOffsets } = facts
   const groupTopics = [...groupOffsets.keys()]
   const now = { ...input, changelogId: changelog.id }
   if (offset === undefined) {
-    if (!groupTopics.includes(input.name)) return { from: 'earliest', stored: now }
-    const warning = `The group '${group}' has offsets, but '${changelog.name}' has none, so '${input.name}' is read from its start, without any earlier state.`
-    return { from: 'earliest', stored: now, warning }
+    if ((groupOffsets.get(input.name) ?? 0n) === 0n) return { from: 'earliest', stored: now }
+    throw invalid(
+      `The group '${group}' has read '${input.name}', but '${changelog.name}' has no record of that: it was deleted, or the group is a consumer's. So ${owner} would lack its states, and repeat its work. Restore the changelog. To start over, use a new name, or run 'actorlog group delete ${group}'.`,
+    )
   }
   const name = stored?.name ?? (groupTopics.includes(input.name) ? input.name : groupTopics[0])
   if (name !== undefined && name !== input.name) {
