@@ -190,7 +190,8 @@ t.test('events that were deleted are missed', async (t) => {
 })
 
 t.test('retention may delete the events before a snapshot, but not those after it', async (t) => {
-  await cluster.admin.createTopics({ name: 'expiring', partitions: 1 })
+  const config = { 'retention.ms': 604_800_000 }
+  await cluster.admin.createTopics({ name: 'expiring', partitions: 1, config })
   const expire = () => cluster.admin.deleteRecords([{ topic: 'expiring', partition: 0 }])
   await run(counter('expiring', 2), 2)
   await expire()
