@@ -63,7 +63,7 @@ export function makeSnapshotFolder(env: Readonly<NodeJS.ProcessEnv>): string {
   return folder
 }
 
-/** If `folder` is that of a name, hides it from other users, with all other data and snapshots. Any other follows the umask. */
+/** Hides a named cluster's folder from other users, with all data and snapshots. Other folders follow the umask. */
 export function makeDataPrivate(env: Readonly<NodeJS.ProcessEnv>, folder: string): void {
   if (resolve(folder) !== resolve(dataFolder(env, basename(folder)))) return
   for (const each of [dirname(folder), folder]) makePrivateFolder(each)

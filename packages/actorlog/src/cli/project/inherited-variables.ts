@@ -9,7 +9,7 @@ import { belongsText, expectOwn, otherCheckout } from './ownership.ts'
 import { nearestFile } from './project-file.ts'
 import { namingFile } from './project-name.ts'
 
-/** For a command that takes its addresses from `variable`, which does not lift the guard of another checkout's cluster. */
+/** For a command that takes its addresses from `variable`, which lifts no guard of another checkout's cluster. */
 export async function expectOwnInVariables(io: Io, variable: string): Promise<void> {
   for (const life of await clustersAt(io.env, io.env[variable]?.split(',') ?? [])) {
     if (life.claim?.command === 'exec') continue
