@@ -18,8 +18,8 @@ export function markedEncoding(head: Buffer): string | undefined {
 }
 
 /**
- * Text with a byte order mark becomes UTF-8 without one. Other bytes pass unchanged. `source` names the input in errors,
- * and `tries` are suggestions for them.
+ * Text with a byte order mark becomes UTF-8 without one. Other bytes pass unchanged. `source` names the input in
+ * errors, and `tries` are suggestions for them.
  */
 export async function* asUtf8(
   chunks: AsyncIterable<Buffer>,
