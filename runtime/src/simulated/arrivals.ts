@@ -1,5 +1,5 @@
-// When things arrive in virtual time. What a fault delays arrives as soon as that fault is healed, in the order in which
-// it was sent, and so does whatever has waited behind it.
+// When things arrive in virtual time. What a fault delays arrives as soon as that fault is healed, in the order in
+// which it was sent, and so does whatever has waited behind it.
 
 /** Virtual time, in whole µs. */
 export interface ArrivalTime {

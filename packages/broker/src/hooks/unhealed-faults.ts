@@ -1,5 +1,5 @@
-// Which faults have not been healed, in shared memory, so that even a thread that a slow disk blocks learns of a healing.
-// A fault's number stays in the slot `number % SLOTS` until the fault is healed.
+// Which faults have not been healed, in shared memory, so that even a thread that a slow disk blocks learns of a
+// healing. A fault's number stays in the slot `number % SLOTS` until the fault is healed.
 
 /** More than the faults that may be unhealed at a time. */
 const SLOTS = 4096
