@@ -2,7 +2,7 @@
 
 import { types } from 'node:util'
 import { hidesData } from '@actorlog/node-ports/hidden-data'
-import { ActorError, isHandle, messageOf, serialize } from '@actorlog/runtime/actors'
+import { ActorError, isHandle, messageOf, serialize, warnIfEmptied } from '@actorlog/runtime/actors'
 import { isPlainObject, placeOf } from './storable.ts'
 import {
   ERROR_CLASSES,
@@ -85,6 +85,8 @@ class Writer {
       }
       this.#checkCloneable()
       if (hidesData(value)) throw new TypeError(this.#lossOf(value))
+      // A getter that computes from the fields loses no data, but its reader will miss it.
+      warnIfEmptied(value)
     } else if (Object.getPrototypeOf(value) === null) this.#byte(TAG.PADDING)
     this.#byte(TAG.OBJECT)
     this.#fields(value, Object.keys(value), TAG.OBJECT_END, depth + 1)

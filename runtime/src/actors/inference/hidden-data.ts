@@ -22,7 +22,8 @@ export function checkNoHiddenData(
       !(isPlain || isCollection || object instanceof Error || isHandle(object)) &&
       hidesData(object)
     ) {
-      const text = `${what} holds an instance of ${classNameOf(object)}, which would be stored without its data. Pass on plain data instead, such as url.href.`
+      const how = Object.keys(object).length === 0 ? 'as {}' : 'without its private data'
+      const text = `${what} holds an instance of ${classNameOf(object)}, which would be stored ${how}. Pass on plain data instead, such as url.href.`
       throw new ActorError('ACTOR_NOT_ENCODABLE', text, { outcome: 'not-written' })
     }
     for (const value of isCollection ? object : Object.values(object))

@@ -61,6 +61,11 @@ export function warnOfEmpty(object: object): void {
   process.emitWarning(text, 'ActorWarning')
 }
 
+/** For an instance that is no handle. */
+export function warnIfEmptied(object: object): void {
+  if (cloneKindOf(object) === 'empty') warnOfEmpty(object)
+}
+
 /** A user's class may have the name of one of Node's, but is not registered with its workers. */
 function platformNameOf(object: object): string {
   const name = classNameOf(object)
