@@ -891,6 +891,11 @@ export function limitSections(): Section[] {
           '**Older** has the others',
         ],
         [
+          'An export of a search',
+          size('packages/console/web/pages/record-export.ts', 'BYTES_MAX'),
+          'Nothing is saved; `consume` has no limit',
+        ],
+        [
           'Searches at once',
           count('packages/actorlog/src/server/control/routes/console-records.ts', 'SEARCHES_MAX'),
           'Status 429',
@@ -922,7 +927,7 @@ export function limitSections(): Section[] {
         ],
         [
           'Listed actors of a broker',
-          count('packages/console/web/pages/actors.tsx', 'ACTORS_MAX'),
+          count('packages/actorlog/src/server/control/routes/console-actors.ts', 'SHOWN_MAX'),
           'A search finds the others',
         ],
         [
