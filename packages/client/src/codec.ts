@@ -330,11 +330,12 @@ export function textAt(bytes: Uint8Array, start: number, end: number): string {
 }
 
 /** UTF-8 would have U+FFFD in the place of half a surrogate pair. */
+export const HALF_A_PAIR =
+  'the text has half a surrogate pair, as after slice() within an emoji: call toWellFormed()'
+
 function wellFormed(text: string): string {
   if (text.isWellFormed()) return text
-  throw refused(
-    'the text has half a surrogate pair, as after slice() within an emoji: call toWellFormed()',
-  )
+  throw refused(HALF_A_PAIR)
 }
 
 function kind(value: unknown): string {

@@ -1,4 +1,5 @@
 // Redacts the errors that we store or print. A database names its URL in them, and an HTTP client its whole request.
+/// <reference lib="es2024.string" />
 import { types } from 'node:util'
 import { isPlainPrototype } from './hidden-data.ts'
 
@@ -7,7 +8,7 @@ const DEPTH_MAX = 8
 /** An error may lead to all the objects of a client library, by many ways. */
 const OBJECTS_MAX = 20_000
 const NAME =
-  '(?:authorization|cookie|passw(?:or)?d|passphrase|secret|credentials?|(?:api|access|private|secret|subscription)[-_]?key|(?:access|refresh|auth|api|session|security|bearer|private|csrf|id)[-_]?token)'
+  '(?:authorization|cookie|passw(?:or)?d|passphrase|secret|credentials?|(?:api|access|account|private|secret|subscription)[-_]?key|(?:access|refresh|auth|api|session|security|bearer|private|csrf|id)[-_]?token)'
 const SECRET_KEY = new RegExp(`${NAME}$|^(?:auth|pass|jwt)$`, 'i')
 /** These are secret only if they are long: a token may also be a currency, or the place of a page. */
 const LONG_SECRET_KEY = /^(?!.*(?:page|next|continuation)).*(?:token|signature)$/i
@@ -15,18 +16,18 @@ const LONG = 12
 /** Where clients keep what they have sent. Any header or parameter in it may be a key. */
 const REQUEST_KEY = /^_?(?:config|options|req|request|requestOptions)$/
 const IN_TEXT: readonly RegExp[] = [
-  /(:\/\/[^\s/:@]{0,200}:)[^\s/@]{1,500}(?=@)/g,
+  /(:\/\/[^\s/:@]{0,200}:)[^\s/]{1,500}(?=@)/g,
   /((?:authorization|cookie|api-key)["']?: ?["']?)(?=[^\r\n"']{0,99}(?:[\d=]|\w{12}|Basic|Bearer))[^\r\n"']+/gi,
   /(:\/\/)[\w.~%-]{12,500}(?=@)/g,
   /( (?:-u|--user) [^\s:]{1,200}:)\S+/g,
   new RegExp(`(${NAME}: ?')[^']+`, 'gi'),
   new RegExp(`(${NAME}: ?)(?=\\S{0,99}\\d)[^\\s'",]+`, 'gi'),
   /(\bBearer )[\w.~+/=-]{12,}/g,
-  new RegExp(`((?:${NAME}|[?&](?:token|key|sig|signature))=)[^\\s&"';]+`, 'gi'),
+  new RegExp(`((?:${NAME}|[?&](?:token|key|sig|signature)|; ?pwd)=)[^\\s&"';]+`, 'gi'),
   new RegExp(`((?:${NAME}|"token)": ?")[^"]+`, 'gi'),
 ]
 
-/** The text of an error, cut to `charactersMax`. */
+/** The text of an error, cut to `charactersMax`. It has no half surrogate pair, which a header would refuse. */
 export function textWithoutCredentials(
   text: string,
   charactersMax: number = Number.POSITIVE_INFINITY,
@@ -34,7 +35,7 @@ export function textWithoutCredentials(
   // With room, as a credential that is cut in half would not be recognized.
   const start = text.slice(0, 2 * charactersMax)
   const redacted = IN_TEXT.reduce((left, pattern) => left.replace(pattern, `$1${HIDDEN}`), start)
-  return redacted.slice(0, charactersMax)
+  return redacted.slice(0, charactersMax).toWellFormed()
 }
 
 /** As `process.emitWarning`, for a text that may quote an error. */

@@ -56,6 +56,14 @@ t.test('a text with half a surrogate pair is refused', async (t) => {
   }
 })
 
+t.test('a header with half a surrogate pair is refused', async (t) => {
+  await using cluster = await Cluster.start()
+  const half = '🙂'.slice(0, 1)
+  const refusal = { code: 'INVALID_RECORD', message: /half a surrogate pair/ }
+  for (const headers of [{ mood: half }, { [half]: 'a' }])
+    await t.rejects(cluster.producer().send('orders', { value: 'book', headers }), refusal)
+})
+
 t.test('the codecs of a registry lose no data, and write null as a tombstone', async (t) => {
   await using cluster = await Cluster.start({ schemaRegistry: true })
   const registry = cluster.schemaRegistryUrl

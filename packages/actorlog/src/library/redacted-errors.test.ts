@@ -1,5 +1,6 @@
 // No error is stored or printed with its credentials.
 import { eventually } from '@actorlog/assert/eventually'
+import { textWithoutCredentials } from '@actorlog/node-ports/credentials'
 import t from 'tap'
 import { Cluster, codec, topic } from '../index.ts'
 import { actor, entity, processor, RefusalError, System } from './actors/index.ts'
@@ -30,6 +31,34 @@ t.test("a consumer's dead letter has no password, whatever was thrown", async (t
     t.match(text, /postgres:\/\/app:\[reda/)
     t.notMatch(text, /hunter/)
   }
+})
+
+t.test('no part of the password in a connection string is left', async (t) => {
+  for (const [given, wanted] of [
+    ['postgres://app:p@ss@db/shop?by=a@b', 'postgres://app:[redacted]@db/shop?by=a@b'],
+    ['Server=db;Uid=app;Pwd=hunter2;', 'Server=db;Uid=app;Pwd=[redacted];'],
+    ['AccountName=app;AccountKey=aGk=;', 'AccountName=app;AccountKey=[redacted];'],
+  ] as const)
+    t.equal(textWithoutCredentials(given), wanted)
+})
+
+t.test('an error that is cut within an emoji still gets its dead letter', async (t) => {
+  await using cluster = await Cluster.start()
+  await using system = await System.start({ workers: 0, cluster })
+  system.watch(() => {})
+  const emojis = '🙂'.repeat(600)
+  const input = topic('views', { key: codec.string, value: codec.json(), partitions: 1 })
+  await cluster.producer().send(input, { key: 'a', value: 1 })
+  const consumer = cluster.consumer({ topics: input, from: 'earliest' })
+  const running = consumer.run(() => Promise.reject(new Error(emojis)), { deadLetter: 'dead' })
+  await consumer.reach('latest')
+  await Promise.all([consumer.close(), running])
+  t.match(await firstError(cluster, 'dead'), /🙂\ufffd$/)
+  const process = (): never => {
+    throw new Error('ab', { cause: emojis })
+  }
+  await system.run(processor('count', { input, retry: { attempts: 1 }, process }))
+  t.match(await firstError(cluster, 'count-dead-letters'), /🙂\ufffd$/)
 })
 
 t.test('the warnings of actors, entities and processors have no password', async (t) => {

@@ -2,6 +2,7 @@
 
 import { errorCodes } from '@actorlog/protocol'
 import type { HeaderPart } from '@actorlog/records'
+import { HALF_A_PAIR } from '../codec.ts'
 import { ActorlogError, detailOf } from '../errors.ts'
 import type { HeadersInput } from '../record-headers.ts'
 import type { AnyTopic } from '../topic.ts'
@@ -133,6 +134,8 @@ export function headersOf(
 function headerOf(topic: AnyTopic, key: unknown, value: unknown): HeaderPart {
   if (typeof key !== 'string')
     throw refused(topic, 'headers', `a name must be a string, not ${kind(key)}`)
+  if (!key.isWellFormed() || (typeof value === 'string' && !value.isWellFormed()))
+    throw refused(topic, `header ${key}`, HALF_A_PAIR)
   if (typeof value === 'string' || value === null) return { key, value }
   if (!Array.isArray(value)) return { key, value: expectBytes(topic, `header ${key}`, value) }
   const received = 'a list; to repeat a name, pass [name, value] pairs'

@@ -1,6 +1,7 @@
 // The records of a kind's replies. The key is the call's `reply`, and the value an outcome: 'R' and a result, or 'E'
 // and an error. Pure.
 
+/// <reference lib="es2024.string" />
 import { textWithoutCredentials, withoutCredentials } from '@actorlog/node-ports/credentials'
 import {
   ActorError,
@@ -75,5 +76,5 @@ export function summaryWithCauses(error: unknown): string {
     const isNew = !text.includes(summaryOf(messageOf(link) || link))
     if (isNew) text += `, caused by: ${summaryOf(link)}`
   }
-  return text.slice(0, ERROR_CHARACTERS_MAX)
+  return text.slice(0, ERROR_CHARACTERS_MAX).toWellFormed()
 }
