@@ -123,7 +123,6 @@ function textOf(edit: PartEdit | undefined): string | undefined {
 }
 
 /** The command refuses U+FFFD, which Node also makes of bytes that are not UTF-8. */
-/** The command refuses U+FFFD, which is also what other bytes of an argument arrive as. */
 function isArgument(text: string): boolean {
   return text.length <= ARGUMENT_CHARACTERS_MAX && !/[\0\ufffd]/.test(text)
 }

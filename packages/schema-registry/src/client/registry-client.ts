@@ -25,6 +25,13 @@ export interface NewSchema extends Omit<SchemaDefinition, 'references'> {
   readonly references?: readonly SchemaReference[]
 }
 
+/** A rule that a serializer must run. */
+export interface WriteRule {
+  readonly name: string
+  readonly type: string
+}
+
+type InSubject = CallOptions & { readonly subject?: string | undefined }
 type Version = number | 'latest'
 type WithDeleted = CallOptions & { readonly deleted?: boolean }
 type Normalizing = CallOptions & { readonly normalize?: boolean }
@@ -106,12 +113,16 @@ export class SchemaRegistryClient {
   }
 
   /** The rules of a version that a serializer must run on each value that it writes. */
-  async writeRules(
-    subject: string,
-    version: Version,
-    options: CallOptions = {},
-  ): Promise<{ readonly name: string; readonly type: string }[]> {
-    const path = `${pathOf(subject)}/versions/${version}`
+  writeRules(subject: string, version: Version, options: CallOptions = {}): Promise<WriteRule[]> {
+    return this.#writeRulesAt(`${pathOf(subject)}/versions/${version}`, options)
+  }
+
+  /** The same rules, of the schema that `schemaById` finds. */
+  writeRulesById(id: SchemaId, { subject, ...options }: InSubject = {}): Promise<WriteRule[]> {
+    return this.#writeRulesAt(pathOfId(id, subject), options)
+  }
+
+  async #writeRulesAt(path: string, options: CallOptions): Promise<WriteRule[]> {
     const { ruleSet } = await this.#call(withRules, 'GET', path, options)
     if (!ruleSet || !['ALL', 'CLIENT'].includes(ruleSet.enableAt ?? 'ALL')) return []
     return [...ruleSet.domainRules, ...ruleSet.encodingRules].filter(
@@ -122,13 +133,9 @@ export class SchemaRegistryClient {
   /** Each context has ids of its own. With `subject`, the registry looks in the one where that subject has the id. */
   async schemaById(
     id: SchemaId,
-    { subject, ...options }: CallOptions & { readonly subject?: string | undefined } = {},
+    { subject, ...options }: InSubject = {},
   ): Promise<SchemaDefinition & Pick<SubjectVersion, 'guid'>> {
-    const within = subject === undefined ? '' : `?subject=${encodeURIComponent(subject)}`
-    const path =
-      typeof id === 'string'
-        ? `/schemas/guids/${encodeURIComponent(id)}`
-        : `/schemas/ids/${id}${within}`
+    const path = pathOfId(id, subject)
     const answer = v.object({ ...definitionEntries, subject: v.nullish(v.string()) })
     const { subject: holder, ...found } = await this.#call(answer, 'GET', path, options)
     return inContext(found, holder ?? subject)
@@ -258,4 +265,10 @@ function pathOf(subject: string, under = 'subjects'): string {
 
 function flag(name: string, isSet: boolean | undefined): string {
   return isSet === true ? `?${name}=true` : ''
+}
+
+function pathOfId(id: SchemaId, subject: string | undefined): string {
+  if (typeof id === 'string') return `/schemas/guids/${encodeURIComponent(id)}`
+  const within = subject === undefined ? '' : `?subject=${encodeURIComponent(subject)}`
+  return `/schemas/ids/${id}${within}`
 }

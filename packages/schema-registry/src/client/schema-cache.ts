@@ -10,7 +10,12 @@ import {
   parseSchema,
   type SchemaId,
 } from '@actorlog/record-schemas'
-import { inContext, type NewSchema, SchemaRegistryClient } from './registry-client.ts'
+import {
+  inContext,
+  type NewSchema,
+  SchemaRegistryClient,
+  type WriteRule,
+} from './registry-client.ts'
 import type { RegistryConnection } from './transport.ts'
 
 const SCHEMAS_MAX = 10_000
@@ -104,17 +109,25 @@ export class SchemaCache {
     })
   }
 
-  /** We run no rule, so a field that is to be encrypted would be written in clear text. */
+  /** Rejects if the schema, as `load` finds it, or the subject `target` has a rule for writing. */
+  expectWritable(id: SchemaId, subject: string | undefined, target: string): Promise<void> {
+    return this.#retried(async (call) => {
+      const rules = await inAnySubject(id, subject, (within) =>
+        this.#client.writeRulesById(id, { ...call, subject: within }),
+      )
+      refuseRules(`schema ${id}`, rules)
+      await this.#refuseWriteRules(target, 'latest', call).catch((error: unknown) => {
+        if (!(error instanceof ActorlogError && error.code === 'SUBJECT_NOT_FOUND')) throw error
+      })
+    })
+  }
+
   async #refuseWriteRules(
     subject: string,
     version: number | 'latest',
     call: CallOptions,
   ): Promise<void> {
-    const [rule] = await this.#client.writeRules(subject, version, call)
-    if (rule === undefined) return
-    const text = `the subject '${subject}' has the rule '${rule.name}' of the type ${rule.type}, which actorlog cannot run`
-    const hint = "write with one of Confluent's serializers, or disable the rule"
-    throw new ActorlogError('INVALID_SCHEMA', text, { hint, outcome: 'not-written' })
+    refuseRules(`the subject '${subject}'`, await this.#client.writeRules(subject, version, call))
   }
 
   async #parse(
@@ -156,19 +169,10 @@ export class SchemaCache {
     this.#entries.set(key, entry)
   }
 
-  async #definition(
-    id: SchemaId,
-    subject: string | undefined,
-    call: CallOptions,
-  ): Promise<NewSchema> {
-    try {
-      return await this.#client.schemaById(id, { ...call, subject })
-    } catch (error) {
-      // A record's schema may be under any subject, and not every registry then goes on to look there.
-      const isRefused = error instanceof ActorlogError && /NOT_FOUND|FORBIDDEN/.test(error.code)
-      if (!isRefused || subject === undefined || typeof id === 'string') throw error
-      return await this.#client.schemaById(id, call)
-    }
+  #definition(id: SchemaId, subject: string | undefined, call: CallOptions): Promise<NewSchema> {
+    return inAnySubject(id, subject, (within) =>
+      this.#client.schemaById(id, { ...call, subject: within }),
+    )
   }
 
   async #retried<T>(attempt: (call: CallOptions) => Promise<T>): Promise<T> {
@@ -189,6 +193,29 @@ export class SchemaCache {
       this.#patience.signal?.throwIfAborted()
     }
   }
+}
+
+/** A record's schema may be under any subject, and not every registry then goes on to look there. */
+async function inAnySubject<T>(
+  id: SchemaId,
+  subject: string | undefined,
+  ask: (subject: string | undefined) => Promise<T>,
+): Promise<T> {
+  try {
+    return await ask(subject)
+  } catch (error) {
+    const isRefused = error instanceof ActorlogError && /NOT_FOUND|FORBIDDEN/.test(error.code)
+    if (!isRefused || subject === undefined || typeof id === 'string') throw error
+    return await ask(undefined)
+  }
+}
+
+/** We run no rule, so a field that is to be encrypted would be written in clear text. */
+function refuseRules(owner: string, [rule]: readonly WriteRule[]): void {
+  if (rule === undefined) return
+  const text = `${owner} has the rule '${rule.name}' of the type ${rule.type}, which actorlog cannot run`
+  const hint = "write with one of Confluent's serializers, or disable the rule"
+  throw new ActorlogError('INVALID_SCHEMA', text, { hint, outcome: 'not-written' })
 }
 
 function keyOf(id: SchemaId, subject = ''): string {

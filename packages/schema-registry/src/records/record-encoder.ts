@@ -78,11 +78,15 @@ function refusing<T>(part: Part, id: SchemaId, work: () => T): T {
 /** Encodes the text of JSON. */
 export type JsonEncoder = Pick<RecordEncoder, 'encodeText'>
 
-/** Encodes by the schema that a record's part has now. The same prefix, or the same header, goes on naming it. */
+/**
+ * Encodes for `toTopic` by the schema that a record's part has now. The same prefix, or the same header, goes on naming
+ * it. Rejects if a rule would have to run.
+ */
 export async function ownEncoder(
   record: Content,
   part: Part,
   schemas: SchemaCache,
+  toTopic: string,
 ): Promise<JsonEncoder> {
   const frame = frameIn(record, part)
   if (frame === undefined || frame === 'malformed')
@@ -90,11 +94,11 @@ export async function ownEncoder(
   const { id, bytes } = frame
   const subject = record.topic && `${record.topic}-${part}`
   await schemas.load(id, subject)
+  const schema = refusing(part, id, () => schemas.get(id, subject))
+  await schemas.expectWritable(id, subject, `${toTopic}-${part}`)
   const inHeader = bytes.length - (record[part]?.length ?? 0)
   const encode = (json: string): Uint8Array =>
-    refusing(part, id, () => withOtherValue(schemas.get(id, subject), bytes, json)).subarray(
-      inHeader,
-    )
+    refusing(part, id, () => withOtherValue(schema, bytes, json)).subarray(inHeader)
   return { encodeText: (text) => orAsString(part, text, encode) }
 }
 

@@ -53,7 +53,7 @@ export async function resentRecord(
     if (bytes === null || bytes === undefined) return bytes
     const encoder =
       schemas && keptSchemas.includes(part)
-        ? await ownEncoder(original, part, schemas)
+        ? await ownEncoder(original, part, schemas, topic)
         : encoders[part]
     if (encoder === undefined) return bytes
     const text = await textOf(bytes)

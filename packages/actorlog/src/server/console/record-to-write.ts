@@ -40,7 +40,8 @@ export async function recordToWrite(
   ): Promise<JsonEncoder> => {
     if (subject !== undefined)
       return new RecordEncoder(await schemasOf(context).version(subject), part, message, refuse)
-    if (keepsSchema && original) return await ownEncoder(original, part, schemasOf(context))
+    if (keepsSchema && original)
+      return await ownEncoder(original, part, schemasOf(context), request.topic)
     const plain = plainPartsOf(request.proto)[part]
     if (plain !== undefined) return plainEncoder(plain, part)
     throw invalid(`the ${part} needs a subject or a .proto file to be encoded by`)
