@@ -7,6 +7,7 @@ import { findLife } from '../control/find-running.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { hasProcesses } from '../life/life-cycle.ts'
+import { expectMeantToEnd } from '../project/deletion-target.ts'
 import { type RestartFlags, restartRunning } from '../restart/restart-running.ts'
 import { startAgain } from '../restart/start-again.ts'
 
@@ -21,7 +22,9 @@ export function restartCommand(io: Io): Command {
     .option('-y, --yes', 'do not ask before a cluster in memory loses its data')
     .action(async (flags: RestartFlags & Record<string, unknown>) => {
       const globals = globalsOf(flags)
-      const life = await findLife(io, await startedName(io, globals, 'restart'))
+      const given = await startedName(io, globals, 'restart')
+      const life = await findLife(io, given)
+      if (given !== undefined && life !== undefined) await expectMeantToEnd(io, life)
       if (life !== undefined && hasProcesses(life.state))
         await restartRunning(io, globals, life, flags)
       else await startAgain(io, globals, checkedName(life?.name ?? 'default'))

@@ -19,6 +19,7 @@ import {
 } from '../life/find-life.ts'
 import { answer, hasProcesses } from '../life/life-cycle.ts'
 import { warner } from '../output/warning.ts'
+import { expectMeantToEnd } from '../project/deletion-target.ts'
 import { belongsText, expectOwn, otherCheckout } from '../project/ownership.ts'
 import { projectFolder } from '../project/project-folder.ts'
 import { namingFile } from '../project/project-name.ts'
@@ -56,6 +57,7 @@ export function stopCommand(io: Io): Command {
         else if (life.claim !== undefined) forget(io.env, life.claim)
         return say(`cluster "${name}" is not running`, false, 0, [])
       }
+      if (given !== undefined) await expectMeantToEnd(io, life)
       const begun = performance.now()
       const killed = await withCutoff(io, globals.timeoutMs, (cutoff) => {
         const progress = new ProgressWatch(io, globals, cutoff)

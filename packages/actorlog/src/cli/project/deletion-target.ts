@@ -8,7 +8,7 @@ import { CommandError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { harmOf } from '../harm.ts'
 import type { Io } from '../io.ts'
-import { startedLives } from '../life/find-life.ts'
+import { type FoundLife, folderOfLife, startedLives } from '../life/find-life.ts'
 import { sameCommand } from '../output/suggestion.ts'
 import { clustersAt } from '../start/port-owner.ts'
 import { variableOf } from './inherited-variables.ts'
@@ -53,6 +53,22 @@ export async function announceDeletion(io: Io, target: DeletionTarget): Promise<
       ? jsonLine({ cluster: { name, address: withoutCredentials(address), variable } })
       : `on ${printable(cluster)}${variable === undefined ? '' : `, from ${variable}`}\n`,
   )
+}
+
+/**
+ * For `stop` and `restart`, after a flag or a variable has named `life`. A cluster in memory loses its data, so a
+ * variable may end only one that this project has started, or that is the project's own.
+ */
+export async function expectMeantToEnd(io: Io, life: FoundLife): Promise<void> {
+  const { name, run, claim } = life
+  const isByName = io.command?.()?.optsWithGlobals()['name'] !== undefined
+  const variable = isByName ? variableOf(io, 'name') : 'ACTORLOG_URL'
+  if (variable === undefined || run === undefined || folderOfLife(life) !== undefined) return
+  if (claim?.project === projectFolder(nearestFile()?.path)) return
+  const own = await clustersOfProject(io)
+  if (own[0] === undefined || own.includes(name)) return
+  const target = { name, address: run.bootstrapServers }
+  throw ambiguous(io, variable, `cluster "${name}" in memory`, own[0], target)
 }
 
 /** The local clusters in a list of addresses; undefined stands for any other. */

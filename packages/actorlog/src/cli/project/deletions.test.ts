@@ -96,6 +96,15 @@ t.test('each variable is refused', async (t) => {
   }
 })
 
+t.test("a variable ends no other project's cluster in memory", async (t) => {
+  const lines = ['stop', 'stop --if-running', 'restart -y']
+  await run('plain', 'start -d -n 1 -p auto --memory --name scratch')
+  t.teardown(async () => void (await run('plain', 'stop --now --if-running --name scratch')))
+  variables['ACTORLOG_NAME'] = 'scratch'
+  for (const line of lines) t.match(await run('shop', line), refusal('ACTORLOG_NAME'), line)
+  t.match(await run('plain', 'stop'), { code: 0 }, 'the project that has started it')
+})
+
 t.test('a flag chooses, and the command names its cluster', async (t) => {
   const address = shared.bootstrapServers
   const ofShared = { code: 0, stderr: `on the cluster at ${address}\n` }
