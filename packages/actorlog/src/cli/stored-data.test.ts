@@ -1,6 +1,8 @@
 // A start or a restore keeps the retention and the protection that data had, and only its owner can read that data.
 
+import { once } from 'node:events'
 import { chmodSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import t, { containing, type Test } from 'tap'
@@ -90,6 +92,15 @@ t.test('nothing expires in data that does not tell its retention', async (t) => 
   const meta = join(dir, 'broker-1', 'meta.properties')
   writeFileSync(meta, `#\n#Mon Nov 23 22:38:26 UTC 2026\n${readFileSync(meta, 'utf8')}`)
   t.equal(await underStart(dir, {}, 'retention.ms'), '-1', 'a directory of Apache Kafka')
+})
+
+t.test('a start of the library says which retention the data keeps', async (t) => {
+  const dir = t.testdir()
+  await underStart(dir, {}, 'retention.ms')
+  rmSync(join(dir, RECORD))
+  const warned = t.capture(process, 'emitWarning')
+  await underStart(dir, {}, 'retention.ms')
+  t.match(warned.args()[0]?.[0], /nothing expires.*config: \{ 'log.retention.ms': '604800000', /)
 })
 
 t.test("a flag or a variable that is gone does not give way to the file's value", async (t) => {
@@ -202,6 +213,12 @@ t.test('data with users and ACLs starts unprotected only on request', async (t) 
   await t.rejects(Cluster.start(options), { code: 'UNPROTECTED_DATA' })
   rmSync(join(options.dir, RECORD), { force: true })
   t.match(await start(), refused(/--unprotected/), 'data of an earlier release')
+  const taken = createServer().listen(0, '127.0.0.1')
+  t.teardown(() => void taken.close())
+  await once(taken, 'listening')
+  const { port } = taken.address() as AddressInfo
+  await t.rejects(Cluster.start({ ...options, port }), { code: 'UNPROTECTED_DATA' }, 'no listener')
+  rmSync(join(options.dir, RECORD), { force: true })
   await t.rejects(Cluster.start(options), { code: 'UNPROTECTED_DATA' })
   t.match(await start(...sasl, '--acl'), { code: 0 })
 })

@@ -185,7 +185,7 @@ class ClusterProcess {
 async function openDataOf(options: StartOptions): Promise<OpenData | undefined> {
   if (options.folder === undefined) return undefined
   const { openData } = await import('../../library/stored-data/open-data.ts')
-  return openData(options, options, (option) => `--${option}`)
+  return openData(options, options, 'command')
 }
 
 async function logChanges({ name }: StartOptions, cluster: Cluster): Promise<void> {

@@ -138,6 +138,7 @@ export class Cluster extends ConnectedCluster {
       const { brokers } = started
       await started.data.started(brokers)
       options.signal?.throwIfAborted()
+      if (command === undefined) warnOfSettings(started.data.notes)
       if (command?.onLog !== undefined) brokers.onLog(command.onLog)
       if (options.storage === 'durable') {
         warnOfSettings(unenforcedWarnings(await brokers.statuses(), brokers.listeners))
@@ -435,8 +436,7 @@ async function startBrokers(options: ClusterOptions, command?: CommandOptions): 
   const { brokerOptions: resolved, ...secured } =
     command?.secure?.(plain) ?? (await withListeners(plain, options))
   const request = command?.data ?? { isUnprotected: options.unprotected === true }
-  const spell = (option: string): string => (command ? `--${option}` : `the option ${option}`)
-  const data = openData(resolved, request, spell)
+  const data = openData(resolved, request, command ? 'command' : 'library')
   const kept = { ...resolved, properties: data.properties }
   const startOptions = withListenerCopies(kept, command?.listenerCopies)
   const security = { ...secured, startOptions, data, firstListener: resolved.listeners?.[0] }

@@ -12,6 +12,8 @@ const PROTECTIONS: readonly { name: Protection; what: string; flag: string }[] =
   { name: 'acls', what: 'ACLs', flag: 'acl' },
 ]
 
+type Caller = 'command' | 'library'
+
 /** What a start says of its data, besides the brokers' options. */
 export interface DataRequest extends Omit<AskedRetention, 'properties'> {
   /** The settings include the `server.properties` of the Kafka that has made the data. */
@@ -24,17 +26,17 @@ export interface DataRequest extends Omit<AskedRetention, 'properties'> {
 export interface OpenData {
   /** Those of the options, with the retention that the data keeps. */
   readonly properties: BrokerOptions['properties']
-  /** Says which settings keep their earlier values, in the words of the command line. */
+  /** Says which settings keep their earlier values. */
   readonly notes: readonly string[]
   /** Call it once the brokers have locked the folder, and close them if it rejects. */
   started(brokers: Brokers): Promise<void>
 }
 
-/** Throws UNPROTECTED_DATA. `spell` words an option as the caller's user writes it. */
+/** Throws UNPROTECTED_DATA. `caller` decides how errors and notes spell an option. */
 export function openData(
   options: Pick<BrokerOptions, 'folder' | 'properties' | 'listeners'>,
   request: DataRequest,
-  spell: (option: string) => string,
+  caller: Caller,
 ): OpenData {
   const { folder, properties } = options
   if (folder === undefined) return { properties, notes: [], started: async () => {} }
@@ -47,6 +49,8 @@ export function openData(
   const { kept, stored } = keptRetention({ ...request, properties }, earlier)
 
   const given = protectionOf(options)
+  const spell = (option: string): string =>
+    caller === 'command' ? `--${option}` : `the option ${option}`
   const expectProtection = (needed: readonly string[]): void => {
     const lacking = PROTECTIONS.filter(({ name }) => needed.includes(name) && !given.includes(name))
     if (lacking.length === 0 || request.isUnprotected) return
@@ -62,20 +66,29 @@ export function openData(
 
   return {
     properties: { ...properties, ...Object.fromEntries(kept.map((it) => [it.name, it.value])) },
-    notes: kept.length === 0 ? [] : [keptText(kept, isUnknown, request)],
+    notes: kept.length === 0 ? [] : [keptText(kept, isUnknown, request, caller)],
     async started(brokers) {
       // Without the file, only the users and ACLs in the metadata tell that the data was protected.
       const held = isNew ? [] : storedProtection(await brokers.statuses({ withoutReplicas: true }))
       const needed = held.filter((name) => file?.protection.includes(name) ?? true)
-      expectProtection(needed)
+      // The file comes first, so that a repeated start is refused before it listens.
       writeDataFile(folder, { retention: stored, protection: [...new Set([...given, ...needed])] })
+      expectProtection(needed)
     },
   }
 }
 
-function keptText(kept: readonly KeptSetting[], isUnknown: boolean, request: DataRequest): string {
+function keptText(
+  kept: readonly KeptSetting[],
+  isUnknown: boolean,
+  request: DataRequest,
+  caller: Caller,
+): string {
   const values = kept.map(({ name, value }) => `${name}=${value}`).join(', ')
-  const flags = kept.map(({ name, asked }) => `--set ${name}=${asked}`).join(' ')
+  const flags =
+    caller === 'command'
+      ? kept.map(({ name, asked }) => `--set ${name}=${asked}`).join(' ')
+      : `config: { ${kept.map(({ name, asked }) => `'${name}': '${asked}'`).join(', ')} }`
   if (request.isBorrowed)
     return `the data belongs to another project, so it keeps ${values}. To shorten that, add --name`
   const why = isUnknown
