@@ -90,6 +90,11 @@ async function unknownCommand(
     ])
   const hint = composeHints.get(`${before}${word}`)
   if (hint !== undefined) {
+    // No command has read `--name`, which the suggestions must keep.
+    const { command } = await import('./globals.ts')
+    const typed = command(word, hint.why).option('--name [name]')
+    typed.parseOptions([...(io.words ?? [])])
+    io.command = () => typed
     const detail = { code: 'USAGE', exitCode: exitCodes.usage, why: [hint.why], tries: hint.tries }
     const error = new CommandError(`unknown command '${word}'`, detail)
     // The -v of `down -v` asks for no stack trace.
