@@ -359,3 +359,20 @@ t.test('by default, a consumer without a group skips no record that is still the
   t.equal(values.length, 2)
   await end()
 })
+
+t.test(
+  'by default, a consumer without a group that is beyond the end goes on at the end',
+  async (t) => {
+    const { world, client, until, end, of } = await eventWorld(2)
+    const consumer = client.consumer({ topics: 'orders' })
+    const { values, ended } = reading(consumer)
+    await world.pass(4000)
+    consumer.seek({ topic: 'orders', partition: 0 }, 50n)
+    await world.pass(4000)
+    await until(consumer.close())
+    await ended
+    t.match(of('offsetReset'), [{ from: 50n, to: 10n }])
+    t.same(values, [])
+    await end()
+  },
+)

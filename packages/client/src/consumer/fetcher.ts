@@ -78,6 +78,7 @@ export interface FetcherOptions {
   readonly prefetchBytes: number
   /** Where to restart when an offset is out of range. */
   readonly outOfRange: Reset
+  readonly beyondEnd: Reset
   /** A flow is about to continue at `to`; returns the error if it must not. */
   readonly lost: (flow: PartitionFlow, lost: LostPosition, to: number) => ActorlogError | undefined
   /** A chunk is ready for the loop. */
@@ -699,6 +700,8 @@ export class Fetcher {
       this.#partitionFailed(flow, { ...answer, currentLeader: nobody })
     // Every record is older than the requested time.
     else if (answer.offset < 0) flow.restart('latest', flow.lost)
+    else if (this.#options.beyondEnd === 'latest' && isBeyondEnd(flow, answer.offset))
+      flow.restart('latest', lost)
     else if (this.#mayContinue(flow, flow.lost, answer.offset))
       flow.begin(answer.offset, -1, topicId)
   }
@@ -741,6 +744,11 @@ export class Fetcher {
       for (const flow of flows) failed(flow, error)
     })
   }
+}
+
+/** A position that is out of range, and not before the log's start, is beyond its end. */
+function isBeyondEnd({ lost, reset }: PartitionFlow, found: number): boolean {
+  return lost?.reason === 'out-of-range' && reset === 'earliest' && found <= lost.offset
 }
 
 function flowsAskedIn(session: FetchSession): PartitionFlow[] {

@@ -117,6 +117,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
       sharedFetches: (name) => sharedFetchesOf(cluster, subscription.typed(name)),
       prefetchBytes: this.#settings.prefetchBytes,
       outOfRange: this.#settings.outOfRange,
+      beyondEnd: this.#settings.beyondEnd,
       lost: ({ topic, partition }, lost, to) =>
         reportLostPosition(cluster.events, options, { topic, partition, ...lost }, to),
       arrived: (flow, chunk) => this.#arrived(flow, chunk),

@@ -64,6 +64,8 @@ export interface Settings {
   /** Where to start when nothing is committed. */
   readonly from: Reset | number
   readonly outOfRange: Reset
+  /** Takes the place of `outOfRange` for a position beyond the end of the log. */
+  readonly beyondEnd: Reset
 }
 
 /** Validates the options and fills in the defaults. */
@@ -144,6 +146,7 @@ function filled(options: AnyConsumerOptions, from: Reset | number): Settings {
     from,
     // The default 'latest' is only where to begin: it would skip the records that are still there.
     outOfRange: typeof from === 'number' || options.from === undefined ? 'earliest' : from,
+    beyondEnd: typeof from === 'number' ? 'earliest' : from,
   }
 }
 
