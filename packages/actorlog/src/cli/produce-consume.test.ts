@@ -169,6 +169,10 @@ t.test('a line that is no record is refused, and never becomes a tombstone', asy
     ['{"value":"\\ud800"}', /half a surrogate pair/],
     ['{"value":"\xe9"}', /line 1 is not UTF-8/],
     ['{"value":"v","headers":[null]}', /a header must be/],
+    ['{"value":"v","headers":[{"key":"h","value":"1","type":"int"}]}', /a header must be/],
+    ['{"value":"v","timestamp":5,"ts":6}', /both "timestamp" and "ts"/],
+    ['{"payload":{"a":1},"value_schema_id":1}', /value was decoded: pass --schema/],
+    ['{"payload":null,"payload_error":"x"}', /no field "payload_error"/],
     [
       '{"value":"v","timestamp":1798223043699000000}',
       /timestamp looks like microseconds or nanoseconds/,

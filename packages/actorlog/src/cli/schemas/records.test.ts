@@ -31,7 +31,7 @@ const client = new SchemaRegistryClient({ url: registry })
 await client.register('orders-value', { schemaType: 'AVRO', schema: JSON.stringify(order()) })
 await client.register('orders-key', { schemaType: 'AVRO', schema: '"string"' })
 await client.register('plain', { schemaType: 'JSON', schema: '{}' })
-for (const name of ['orders', 'copy', 'json', 'typed'])
+for (const name of ['orders', 'copy', 'of-kcat', 'json', 'typed'])
   await cluster.admin.createTopics({ name, partitions: 1 })
 
 t.test('produce reads back what consume prints', async (t) => {
@@ -61,6 +61,12 @@ t.test('produce reads back what consume prints', async (t) => {
   t.match(await run(stdout, 'produce', 'copy', '--ndjson', ...schemas), { code: 0 })
   const hex = async (name: string) => (await consume(name, '-f', '%k{hex} %v{hex}\\n')).stdout
   t.equal(await hex('copy'), await hex('orders'))
+  const ofKcat = stdout
+    .replace(/"(key|value)Schema":\{"id":(\d+)\}/g, '"$1_schema_id":$2')
+    .replaceAll('"value":', '"payload":')
+  t.match(ofKcat, /key_schema_id.*value_schema_id/)
+  t.match(await run(ofKcat, 'produce', 'of-kcat', '--ndjson', ...schemas), { code: 0 })
+  t.equal(await hex('of-kcat'), await hex('orders'))
 })
 
 t.test('what cannot be decoded is counted', async (t) => {

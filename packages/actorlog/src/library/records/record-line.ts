@@ -125,6 +125,7 @@ const KNOWN_FIELDS = new Set([
   ...['topic', 'partition', 'key', 'value', 'headers', 'timestamp', 'offset'],
   ...['payload', 'ts', 'tstype', 'broker', 'deliveryCount', 'transaction'],
   ...['keySchema', 'valueSchema', 'keyError', 'valueError'],
+  ...['key_schema_id', 'value_schema_id'],
 ])
 const FIELDS_SHOWN_MAX = 5
 
@@ -203,7 +204,8 @@ function recordOf(fields: Record<string, unknown>, parsing: Parsing): LineRecord
   // What is encoded anew names its schema in its prefix, and readers would prefer such a header to that.
   const outdated = new Set<string>()
   const bytes = (part: Part, name: string = part): Uint8Array | null => {
-    const [given = null, schema] = [fields[name], fields[`${part}Schema`]]
+    const given = fields[name] ?? null
+    const schema = fields[`${part}Schema`] ?? fields[`${part}_schema_id`]
     const encoder = parsing.encoders?.[part]
     if (schema !== undefined && encoder === undefined)
       throw fault(
@@ -243,6 +245,7 @@ function checkFields(fields: Record<string, unknown>, fault: Fault): void {
     .join(', ')
   const asValues = 'actorlog produce TOPIC    without --ndjson, each line is a value'
   if ('value' in fields && 'payload' in fields) throw fault('both "value" and "payload" are given')
+  if ('timestamp' in fields && 'ts' in fields) throw fault('both "timestamp" and "ts" are given')
   if (!('value' in fields || 'payload' in fields)) {
     const cause = foreign === '' ? '; for a tombstone, write "value":null' : `, but ${foreign}`
     throw fault(`no "value"${cause}`, asValues)
@@ -319,7 +322,7 @@ function parsedHeaders(given: unknown, parsing: Parsing): RecordToSend['headers'
   if (typeof given[0] === 'string') return pairs(given)
   return given.map((each: { key?: unknown; value?: unknown } | null, at) => {
     const { key, value, ...foreign } = each ?? {}
-    if (value === undefined && Object.keys(foreign).length > 0) throw malformed()
+    if (Object.keys(foreign).length > 0) throw malformed()
     return header(key, value, () => jsonMember(written()[at] ?? '', 'value'))
   })
 }
