@@ -26,6 +26,8 @@ export interface ClientFlags {
   /** Whether a flag asks for it, whatever `security.protocol` says. */
   readonly tls: boolean
   readonly sasl: boolean
+  /** Kafka's scripts go on with a property that no client has. */
+  readonly allowsUnknown?: boolean
 }
 
 /** The values of the shared options. */
@@ -135,6 +137,7 @@ export function globalsOf(options: Readonly<Record<string, unknown>>): Globals {
       properties,
       tls: options['tls'] === true || Boolean(text('tlsCa')),
       sasl: Boolean(text('user')),
+      allowsUnknown: options['allowsUnknown'] === true,
     },
     brokers: text('brokers') ?? text('bootstrapServer'),
     name: text('name'),

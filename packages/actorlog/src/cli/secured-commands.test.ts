@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { clientSettings } from './connection/client-settings.ts'
 import { CommandHome } from './testing/command-line.ts'
 
@@ -54,4 +55,24 @@ t.test("a user in JAAS replaces the cluster's own", async (t) => {
   const flags = { file: undefined, properties, tls: false, sasl: false }
   const { client } = await clientSettings(flags, own, t.fail)
   t.match(client.sasl, { mechanism: 'SCRAM-SHA-256', username: 'ann', password: 'hers' })
+})
+
+t.test('an unknown client property is refused, and a known one may have no effect', async (t) => {
+  const file = join(home.folder, 'client.properties')
+  const topics = (...words: string[]) => home.run('topic', '-b', cluster.bootstrapServers, ...words)
+  const withFile = (text: string) => {
+    writeFileSync(file, text)
+    return topics('-F', file)
+  }
+  await using cluster = await Cluster.start({ port: 'auto' })
+  const misspelled = { code: 2, stderr: /securty.protocol.*did you mean security.protocol\?/ }
+  t.match(await topics('-X', 'securty.protocol=ssl'), misspelled)
+  t.match(await topics('-X', 'colour=red'), { code: 2, stderr: /unknown client property colour/ })
+  t.match(await withFile('securty.protocol=ssl'), misspelled)
+  const idle = { code: 0, stderr: /has no effect/ }
+  t.match(await topics('-X', 'client.dns.lookup=x', '-X', 'topic.partitioner=random'), idle)
+  t.match(await withFile('schema.registry.url=x'), idle, "a file may be an application's too")
+  writeFileSync(file, 'securty.protocol=ssl')
+  const script = ['--bootstrap-server', cluster.bootstrapServers, '--command-config', file]
+  t.match(await home.run('kafka-topics', '--list', ...script), idle, 'as in Kafka')
 })

@@ -6,6 +6,7 @@ import { closestName } from '@actorlog/config'
 import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
 import type { ClientFlags } from '../globals.ts'
+import { KNOWN_PROPERTIES } from './known-properties.ts'
 import { defined, Properties } from './properties.ts'
 import { readClientProperties } from './properties-file.ts'
 import { saslOf } from './sasl-properties.ts'
@@ -40,7 +41,8 @@ export async function clientSettings(
   warn: Warn,
 ): Promise<ClientSettings> {
   const file = flags.file === undefined ? [] : readClientProperties(flags.file, warn)
-  const given = [...file, ...flags.properties.map(pairOf)]
+  const typed = flags.properties.map(pairOf)
+  const given = [...file, ...typed]
   // Credentials have several spellings, so the default user could otherwise win over the one that is given.
   const hasUser = given.some(([name]) => /^sasl\.(username|jaas\.config|oauthbearer\.)/.test(name))
   const kept = Object.entries(defaults).filter(([name]) => !(hasUser && name.startsWith('sasl.')))
@@ -65,11 +67,23 @@ export async function clientSettings(
     consumer: consumerOf(properties),
   }
   for (const name of properties.unread) {
-    const meant = closestName(name, properties.known)
-    const help = flagsFor.get(name) ?? (meant === undefined ? undefined : `did you mean ${meant}?`)
-    warn(`the client property ${name} has no effect${help === undefined ? '' : `; ${help}`}`)
+    const meant = isKnown(name, properties) ? undefined : closestName(name, properties.known)
+    const help = flagsFor.get(name) ?? (meant && `did you mean ${meant}?`)
+    const hint = help === undefined ? '' : `; ${help}`
+    // A file may also have the settings of an application or a serializer, under any names.
+    const isMistake = meant !== undefined || typed.some(([each]) => each === name)
+    if (isMistake && !isKnown(name, properties) && !flags.allowsUnknown)
+      throw usageError(`unknown client property ${name}${hint}`)
+    warn(`the client property ${name} has no effect${hint}`)
   }
   return settings
+}
+
+/** librdkafka also takes the properties of topics with the prefix `topic.`. */
+function isKnown(name: string, { known }: Properties): boolean {
+  return [name, name.replace(/^topic\./, '')].some(
+    (it) => KNOWN_PROPERTIES.has(it) || known.has(it),
+  )
 }
 
 function pairOf(word: string): [string, string] {

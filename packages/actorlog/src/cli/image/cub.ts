@@ -24,7 +24,11 @@ export async function runCub([action, ...args]: readonly string[], io: Io): Prom
   const isKnown = action === 'kafka-ready' && Object.keys(others).length === 0
   if (!isKnown || typeof list !== 'string' || config === true || !(wanted > 0 && seconds > 0))
     throw usageError("of cub, actorlog's image has only kafka-ready -b ADDRESS BROKERS SECONDS")
-  const globals = globalsOf({ brokers: list.replace(/[\w.-]+:\/\//g, ''), commandConfig: config })
+  const globals = globalsOf({
+    brokers: list.replace(/[\w.-]+:\/\//g, ''),
+    commandConfig: config,
+    allowsUnknown: true,
+  })
   const endMs = Date.now() + seconds * 1000
   let seen: number | string = 0
   while (Date.now() < endMs && !io.interrupted.aborted) {

@@ -67,7 +67,8 @@ export async function connected<T>(
   const commandConfig = properties === undefined ? (file ?? flags.one('command-config')) : undefined
   const given = { brokers, commandConfig, pairs: [...(properties ?? [])] }
   const { pairs, ...target } = container ? await fromContainer(container, given, warn) : given
-  const globals = globalsOf({ ...target, commandProperty: pairs.map((pair) => pair.join('=')) })
+  const commandProperty = pairs.map((pair) => pair.join('='))
+  const globals = globalsOf({ ...target, commandProperty, allowsUnknown: true })
   return await withClient(io, { ...globals, timeoutMs: connectMs }, use, { connectMs, endsItself })
 }
 
