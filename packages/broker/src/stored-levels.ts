@@ -1,15 +1,10 @@
 // Reads the feature levels of a data directory without opening its metadata log, which would write to it.
 import { MalformedError, Reader } from '@actorlog/bytes'
-import { type File, FileError, type Files } from '@actorlog/ports'
+import { FileError, type Files } from '@actorlog/ports'
 import { featureLevelRecord } from '@actorlog/protocol/metadata/12-feature-level'
-import { compareSnapshots, parseSnapshotFileName, snapshotFileName } from '@actorlog/raft'
 import { RecordBatch, readRecords } from '@actorlog/records'
+import { metadataFiles, wholeBatches } from './stored-metadata.ts'
 
-const METADATA_LOG = '__cluster_metadata-0'
-const SEGMENT = /^\d{20}\.log$/
-const READ_BYTES = 1024 * 1024
-/** Kafka's limit for a batch of the metadata log. */
-const BATCH_BYTES_MAX = 8 * 1024 * 1024
 /** Every feature's name ends with this text, so batches without it need not be decoded. */
 const FEATURE_SUFFIX = Buffer.from('.version')
 
@@ -18,7 +13,7 @@ type Level = readonly [name: string, level: number]
 /** The last level of each feature in one node's directory, committed or not. Empty if it has no metadata. */
 export function storedLevels(files: Files, dataFolder: string): ReadonlyMap<string, number> {
   try {
-    const levels = levelsInLog(files, `${dataFolder}/${METADATA_LOG}`)
+    const levels = levelsInLog(files, dataFolder)
     const bootstrap = `${dataFolder}/bootstrap.checkpoint`
     return new Map(levels.length > 0 ? levels : levelsInSnapshot(files, bootstrap))
   } catch (error) {
@@ -28,21 +23,11 @@ export function storedLevels(files: Files, dataFolder: string): ReadonlyMap<stri
   }
 }
 
-function levelsInLog(files: Files, folder: string): Level[] {
-  const names = files.exists(folder) ? files.list(folder).files : []
-  const snapshots = names
-    .flatMap((name) => parseSnapshotFileName(name) ?? [])
-    .filter((it) => it.isWhole)
-  const newest = snapshots
-    .map(({ id }) => id)
-    .sort(compareSnapshots)
-    .at(-1)
-  const from = newest?.endOffset ?? 0
-  const levels = newest ? levelsInSnapshot(files, `${folder}/${snapshotFileName(newest)}`) : []
-  const segments = names.filter((name) => SEGMENT.test(name)).sort()
-  const first = segments.findLastIndex((name) => Number.parseInt(name, 10) <= from)
-  for (const name of segments.slice(Math.max(first, 0))) {
-    for (const ofBatch of levelsByBatch(files, `${folder}/${name}`, from)) levels.push(...ofBatch)
+function levelsInLog(files: Files, dataFolder: string): Level[] {
+  const { snapshot, from, segments } = metadataFiles(files, dataFolder)
+  const levels = snapshot === undefined ? [] : levelsInSnapshot(files, snapshot)
+  for (const path of segments) {
+    for (const ofBatch of levelsByBatch(files, path, from)) levels.push(...ofBatch)
   }
   return levels
 }
@@ -70,23 +55,6 @@ function* levelsByBatch(files: Files, path: string, from: number): Generator<Lev
     }
   } finally {
     file.close()
-  }
-}
-
-/** The file in pieces that consist of whole batches. */
-function* wholeBatches(file: File): Generator<Buffer> {
-  const sizeBytes = file.size()
-  for (let position = 0, readBytes = READ_BYTES; position < sizeBytes; ) {
-    const bytes = Buffer.allocUnsafe(Math.min(readBytes, sizeBytes - position))
-    const length = file.read(bytes, position)
-    let end = 0
-    while (RecordBatch.wholeSizeBytes(bytes, end, length) >= RecordBatch.HEADER_BYTES) {
-      end += RecordBatch.sizeBytes(bytes, end)
-    }
-    if (end > 0) yield bytes.subarray(0, end)
-    else if (readBytes > BATCH_BYTES_MAX) return
-    readBytes = end > 0 ? READ_BYTES : BATCH_BYTES_MAX + READ_BYTES
-    position += end
   }
 }
 

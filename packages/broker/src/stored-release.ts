@@ -18,14 +18,17 @@ export interface StoredRelease {
  * is the directory of one node, or contains those of all nodes.
  */
 export function storedKafkaVersion(folder: string): KafkaVersion | undefined {
+  return releaseOfNodes(nodeFiles, nodeFolders(folder)).kafkaVersion
+}
+
+/** The folders that may be directories of nodes: `folder` itself, or those in it. */
+export function nodeFolders(folder: string): string[] {
   try {
-    const folders = nodeFiles.exists(`${folder}/meta.properties`)
-      ? [folder]
-      : nodeFiles.list(folder).folders.map((name) => `${folder}/${name}`)
-    return releaseOfNodes(nodeFiles, folders).kafkaVersion
+    if (nodeFiles.exists(`${folder}/meta.properties`)) return [folder]
+    return nodeFiles.list(folder).folders.map((name) => `${folder}/${name}`)
   } catch (error) {
     // The start creates a folder that is missing, and reports one that cannot be read.
-    if (error instanceof FileError) return undefined
+    if (error instanceof FileError) return []
     throw error
   }
 }

@@ -30,14 +30,6 @@ export function protectionOf({
   return properties['authorizer.class.name']?.trim() ? [...found, 'acls'] : found
 }
 
-/** What the users, tokens and ACLs in the brokers' metadata ask for. */
-export function storedProtection(statuses: readonly Status[]): Protection[] {
-  const has = (type: string): boolean => countOf(statuses, type) > 0
-  const hasUsers = has('userScramCredential') || has('delegationToken')
-  const found: Protection[] = hasUsers ? ['authentication'] : []
-  return has('accessControlEntry') ? [...found, 'acls'] : found
-}
-
 /** The warnings for the statuses of a cluster's brokers. */
 export function unenforcedWarnings(
   statuses: readonly Status[],

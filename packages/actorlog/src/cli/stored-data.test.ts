@@ -217,10 +217,37 @@ t.test('data with users and ACLs starts unprotected only on request', async (t) 
   t.teardown(() => void taken.close())
   await once(taken, 'listening')
   const { port } = taken.address() as AddressInfo
-  await t.rejects(Cluster.start({ ...options, port }), { code: 'UNPROTECTED_DATA' }, 'no listener')
   rmSync(join(options.dir, RECORD), { force: true })
-  await t.rejects(Cluster.start(options), { code: 'UNPROTECTED_DATA' })
+  await t.rejects(Cluster.start({ ...options, port }), { code: 'UNPROTECTED_DATA' }, 'no listener')
   t.match(await start(...sasl, '--acl'), { code: 0 })
+})
+
+t.test("Kafka's server.properties decides on the protection of Kafka's directory", async (t) => {
+  const { folder, run, start } = project(t)
+  const dir = join(folder, 'kafka')
+  await using first = await Cluster.start({ storage: 'durable', dir })
+  await first.admin.setUserPassword({ user: 'ann', password: 'secret', mechanism: 'SCRAM-SHA-256' })
+  await first.close()
+  rmSync(join(dir, RECORD))
+  const meta = join(dir, 'broker-1', 'meta.properties')
+  writeFileSync(meta, `#\n${readFileSync(meta, 'utf8')}`)
+  const properties = join(folder, 'server.properties')
+  writeFileSync(properties, 'num.partitions=1')
+  const refused = { code: 2, stderr: /--unprotected/ }
+  t.match(await start('--dir', dir), refused)
+  t.match(await start('--dir', dir, '--properties', properties), { code: 0 })
+  await run('stop')
+  t.match(await start('--dir', dir), refused)
+})
+
+t.test('users that were deleted do not protect data of an earlier release', async (t) => {
+  const options = { storage: 'durable', dir: t.testdir() } as const
+  await using first = await Cluster.start(options)
+  await first.admin.setUserPassword({ user: 'ann', password: 'secret', mechanism: 'SCRAM-SHA-256' })
+  await first.admin.deleteUserPassword('ann', 'SCRAM-SHA-256')
+  await first.close()
+  rmSync(join(options.dir, RECORD))
+  await t.resolves(Cluster.start(options).then((it) => it.close()))
 })
 
 t.test('a user who was created on an open cluster does not keep it from starting', async (t) => {

@@ -114,10 +114,12 @@ class ClusterProcess {
       ])
       this.#cluster = cluster
       this.#folder = options.folder
-      await data?.started(cluster).catch(async (error: unknown) => {
+      try {
+        data?.started()
+      } catch (error) {
         await cluster.close()
         throw error
-      })
+      }
       if (reportFolder !== undefined) {
         const { serveNotes } = await import('../image/run-notes.ts')
         this.#writeLastNotes = await serveNotes(cluster, reportFolder, options)
@@ -185,7 +187,7 @@ class ClusterProcess {
 async function openDataOf(options: StartOptions): Promise<OpenData | undefined> {
   if (options.folder === undefined) return undefined
   const { openData } = await import('../../library/stored-data/open-data.ts')
-  return openData(options, options, 'command')
+  return await openData(options, options, 'command')
 }
 
 async function logChanges({ name }: StartOptions, cluster: Cluster): Promise<void> {

@@ -136,7 +136,7 @@ export class Cluster extends ConnectedCluster {
     const started = await startBrokers(options, command)
     try {
       const { brokers } = started
-      await started.data.started(brokers)
+      started.data.started()
       options.signal?.throwIfAborted()
       if (command === undefined) warnOfSettings(started.data.notes)
       if (command?.onLog !== undefined) brokers.onLog(command.onLog)
@@ -436,7 +436,7 @@ async function startBrokers(options: ClusterOptions, command?: CommandOptions): 
   const { brokerOptions: resolved, ...secured } =
     command?.secure?.(plain) ?? (await withListeners(plain, options))
   const request = command?.data ?? { isUnprotected: options.unprotected === true }
-  const data = openData(resolved, request, command ? 'command' : 'library')
+  const data = await openData(resolved, request, command ? 'command' : 'library')
   const kept = { ...resolved, properties: data.properties }
   const startOptions = withListenerCopies(kept, command?.listenerCopies)
   const security = { ...secured, startOptions, data, firstListener: resolved.listeners?.[0] }

@@ -1,7 +1,7 @@
 // What every start on a folder does around its brokers, so that the data keeps its retention and its protection.
 
-import type { ClusterOptions as BrokerOptions, Cluster as Brokers } from '@actorlog/broker'
-import { type Protection, protectionOf, storedProtection } from '@actorlog/broker/unenforced'
+import type { ClusterOptions as BrokerOptions } from '@actorlog/broker'
+import { type Protection, protectionOf } from '@actorlog/broker/unenforced'
 import { ActorlogError } from '@actorlog/client'
 import { homesIn, isMadeByKafka, makeDataPrivate, shortPath } from '../state-folder.ts'
 import { readDataFile, writeDataFile } from './data-file.ts'
@@ -28,54 +28,67 @@ export interface OpenData {
   readonly properties: BrokerOptions['properties']
   /** Says which settings keep their earlier values. */
   readonly notes: readonly string[]
-  /** Call it once the brokers have locked the folder, and close them if it rejects. */
-  started(brokers: Brokers): Promise<void>
+  /** Call it once the brokers have locked the folder, and close them if it throws. */
+  started(): void
 }
 
 /** Throws UNPROTECTED_DATA. `caller` decides how errors and notes spell an option. */
-export function openData(
-  options: Pick<BrokerOptions, 'folder' | 'properties' | 'listeners'>,
+export async function openData(
+  options: Pick<BrokerOptions, 'folder' | 'moreFolders' | 'properties' | 'listeners'>,
   request: DataRequest,
   caller: Caller,
-): OpenData {
-  const { folder, properties } = options
-  if (folder === undefined) return { properties, notes: [], started: async () => {} }
+): Promise<OpenData> {
+  const { folder, moreFolders = [], properties } = options
+  if (folder === undefined) return { properties, notes: [], started: () => {} }
   makeDataPrivate(process.env, folder)
   const isNew = homesIn(folder).brokers === 0
   const file = isNew ? undefined : readDataFile(folder)
+  const isOfKafka = isMadeByKafka(folder)
   // Apache Kafka may have run on its own directory since the file was written.
-  const isUnknown = isMadeByKafka(folder) ? !request.hasServerProperties : file === undefined
+  const isUnknown = isOfKafka ? !request.hasServerProperties : file === undefined
   const earlier = isNew ? undefined : { stored: file?.retention ?? {}, isUnknown }
   const { kept, stored } = keptRetention({ ...request, properties }, earlier)
 
   const given = protectionOf(options)
-  const spell = (option: string): string =>
-    caller === 'command' ? `--${option}` : `the option ${option}`
-  const expectProtection = (needed: readonly string[]): void => {
-    const lacking = PROTECTIONS.filter(({ name }) => needed.includes(name) && !given.includes(name))
-    if (lacking.length === 0 || request.isUnprotected) return
-    const what = lacking.map((it) => it.what).join(' and ')
-    const flags = lacking.map(({ flag }) => spell(flag)).join(' and ')
-    throw new ActorlogError(
-      'UNPROTECTED_DATA',
-      `the data in ${shortPath(folder)} is protected by ${what}, which this start lacks`,
-      { hint: `add ${flags}; to open the data to every client, add ${spell('unprotected')}` },
-    )
-  }
-  expectProtection(file?.protection ?? [])
+  // Without the file, only the users and ACLs in the metadata tell that the data was protected.
+  const lacking = PROTECTIONS.filter(
+    ({ name }) => !isNew && !given.includes(name) && (file?.protection.includes(name) ?? true),
+  )
+  const held = lacking.length === 0 ? [] : await protectionIn([folder, ...moreFolders])
+  const stillHeld = lacking.filter(({ name }) => held.includes(name))
+  const needed = file === undefined ? stillHeld : lacking
+  // Kafka starts its own directory with the protection of its server.properties, whatever the data has had.
+  const mayOpen = request.isUnprotected || (isOfKafka && request.hasServerProperties)
+  if (needed.length > 0 && !mayOpen) throw unprotectedError(folder, needed, caller)
+  const protection = [...given, ...stillHeld.map(({ name }) => name)]
 
   return {
     properties: { ...properties, ...Object.fromEntries(kept.map((it) => [it.name, it.value])) },
     notes: kept.length === 0 ? [] : [keptText(kept, isUnknown, request, caller)],
-    async started(brokers) {
-      // Without the file, only the users and ACLs in the metadata tell that the data was protected.
-      const held = isNew ? [] : storedProtection(await brokers.statuses({ withoutReplicas: true }))
-      const needed = held.filter((name) => file?.protection.includes(name) ?? true)
-      // The file comes first, so that a repeated start is refused before it listens.
-      writeDataFile(folder, { retention: stored, protection: [...new Set([...given, ...needed])] })
-      expectProtection(needed)
-    },
+    started: () => writeDataFile(folder, { retention: stored, protection }),
   }
+}
+
+/** Most starts do not load the code that reads the metadata. */
+async function protectionIn(folders: readonly string[]): Promise<Protection[]> {
+  const { storedProtection } = await import('@actorlog/broker/stored-protection')
+  return storedProtection(folders)
+}
+
+function unprotectedError(
+  folder: string,
+  lacking: typeof PROTECTIONS,
+  caller: Caller,
+): ActorlogError {
+  const spell = (option: string): string =>
+    caller === 'command' ? `--${option}` : `the option ${option}`
+  const what = lacking.map((it) => it.what).join(' and ')
+  const flags = lacking.map(({ flag }) => spell(flag)).join(' and ')
+  return new ActorlogError(
+    'UNPROTECTED_DATA',
+    `the data in ${shortPath(folder)} is protected by ${what}, which this start lacks`,
+    { hint: `add ${flags}; to open the data to every client, add ${spell('unprotected')}` },
+  )
 }
 
 function keptText(
