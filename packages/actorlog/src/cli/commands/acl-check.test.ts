@@ -65,6 +65,15 @@ t.test('the answer names the rule that decides', async (t) => {
     code: 0,
     stderr: /warning: 'user:ann' never matches/,
   })
+  const denials: [string, number][] = [
+    ['ann --operation read,write --topic a --group g', 0],
+    ['ann --operation delete --cluster', 0],
+    ['ann --operation read --group g*', 0],
+    ['ann --operation write --group g', 2],
+    ['ann --operation read --topic a --topic b*', 2],
+  ]
+  for (const [words, code] of denials)
+    t.match(await acl(`create --deny-principal ${words}`), { code }, words)
 })
 
 t.test('without an authorizer everything is allowed', async (t) => {

@@ -6,7 +6,7 @@ import t from 'tap'
 import { ExplainedError } from '../../library/explained-error.ts'
 import { readClientProperties } from '../connection/properties-file.ts'
 import type { Io } from '../io.ts'
-import { readConfigFile } from './config-file.ts'
+import { expectDefaultKafkaVersion, readConfigFile } from './config-file.ts'
 import { readServerProperties } from './server-properties.ts'
 import { startOptions } from './start-flags.ts'
 
@@ -191,4 +191,21 @@ t.test('quotes and a comment in the value of a property are kept, with a warning
       'a.commented includes the # and what follows; a comment needs its own line',
     ])
   }
+})
+
+t.test('a denial without effect is refused, as by acl create', async (t) => {
+  const path = join(folder, 'denials.yaml')
+  const read = async (fields: string): Promise<void> => {
+    writeFileSync(path, `acls: [{ permission: deny, ${fields} }]`)
+    expectDefaultKafkaVersion(await readConfigFile(path, {}, () => {}))
+  }
+  const ann = 'principal: "User:ann", operation'
+  await t.resolves(read(`${ann}: [read, write], topic: "a*", group: g`))
+  const idle = [
+    'principal: "user:ann", operation: read, topic: a',
+    `${ann}: write, group: g`,
+    `${ann}: read, topic: a, host: localhost`,
+    `${ann}: read, topic: a, host: 10.0.0.0/8`,
+  ]
+  for (const fields of idle) await t.rejects(read(fields), /acls.*protects nothing/, fields)
 })

@@ -7,6 +7,7 @@ import { closestName, NEWEST_TOPIC_KEYS, settingText, TOPIC_KEYS } from '@actorl
 import * as v from 'valibot'
 import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
+import { denialFault } from '../commands/acl-warnings.ts'
 import { readPasswordFile } from '../input/password-file.ts'
 import type { Io } from '../io.ts'
 import { clusterName } from '../project/name-in-file.ts'
@@ -291,7 +292,7 @@ function keyWithFixedPort({ advertise, schemaRegistry, properties }: Parsed): st
   return Object.entries(addresses).find(([, it = '']) => /[^:]:[1-9]\d* *(,|$)/.test(it))?.[0]
 }
 
-function aclsOf(entry: Parsed['acls'][number], fail: (why: string) => never): Acl[] {
+function aclsOf(entry: Parsed['acls'][number], fail: (why: string) => never): Required<Acl>[] {
   const { principal, permission, host } = entry
   const keys = ['topic', 'group', 'transactionalId', 'delegationToken', 'user'] as const
   const resources: [Acl['resourceType'], string][] = keys.flatMap((key) => {
@@ -300,7 +301,7 @@ function aclsOf(entry: Parsed['acls'][number], fail: (why: string) => never): Ac
   })
   if (entry.cluster) resources.push(['cluster', 'kafka-cluster'])
   if (resources.length === 0) fail(`needs one of ${keys.join(', ')}, cluster`)
-  return resources.flatMap(([resourceType, name]) => {
+  const acls = resources.flatMap(([resourceType, name]): Required<Acl>[] => {
     // Kafka would take the star of `orders*` as a letter, and match nothing.
     const hasStar = name.length > 1 && name.endsWith('*') && entry.pattern !== 'literal'
     const isLiteral = name === '*' || resourceType === 'cluster'
@@ -316,10 +317,14 @@ function aclsOf(entry: Parsed['acls'][number], fail: (why: string) => never): Ac
       host,
     }))
   })
+  const fault = denialFault(acls, true)
+  return fault === undefined ? acls : fail(`is refused, as ${fault}`)
 }
 
-/** Refuses the topic settings that only Kafka 4.4 has. A file is read before the cluster's version is known. */
-export function expectDefaultTopicSettings({ path, provision }: ConfigFile): void {
+/** Refuses what only Kafka 4.4 has. A file is read before the cluster's version is known. */
+export function expectDefaultKafkaVersion({ path, provision }: ConfigFile): void {
+  const fault = denialFault(provision.acls, false)
+  if (fault !== undefined) throw usageError(`${path}: acls is refused, as ${fault}`)
   for (const [at, { config }] of provision.topics.entries()) {
     const name = Object.keys(config).find((each) => TOPIC_KEYS.needsKafka44(each))
     if (name !== undefined)

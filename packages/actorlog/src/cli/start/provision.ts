@@ -17,7 +17,7 @@ export interface Provision {
     readonly config: Readonly<Record<string, string>>
   }[]
   readonly users: readonly StaticUser[]
-  readonly acls: readonly Acl[]
+  readonly acls: readonly Required<Acl>[]
   /** The schema registry takes these. */
   readonly schemas?: readonly ProvidedSchema[]
 }

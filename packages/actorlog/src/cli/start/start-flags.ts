@@ -105,7 +105,7 @@ export async function startOptions(
   const kafkaVersion =
     earlyVersion ?? (settings.logDirs ? await versionOfFolders(folders ?? []) : undefined)
   if (config !== undefined && kafkaVersion !== '4.4')
-    (await import('./config-file.ts')).expectDefaultTopicSettings(config)
+    (await import('./config-file.ts')).expectDefaultKafkaVersion(config)
   const typed = text('brokers') ?? String(found || (image.brokers ?? brokersByDefault))
   const count = wholeNumber(typed, '--brokers', { min: 1, max: brokersMax }) as number
   const controllers = wholeNumber(text('controllers') ?? String(apart), '--controllers', {
