@@ -42,7 +42,7 @@ export async function announceDeletion(io: Io, target: DeletionTarget): Promise<
   if (variable !== undefined && !(await isEnclosing(io, target))) {
     const own = await clustersOfProject(io)
     const isOwn = names.every((it) => it !== undefined && own.includes(it))
-    if (own[0] !== undefined && !isOwn) throw ambiguous(io, variable, cluster, own[0], target)
+    if (own[0] !== undefined && !isOwn) throw ambiguous(io, variable, cluster, own[0], target, name)
   }
   named.add(command)
   const { json, quiet, yes } = command.optsWithGlobals()
@@ -108,10 +108,12 @@ function ambiguous(
   cluster: string,
   own: string,
   { name, address }: DeletionTarget,
+  localName: string | undefined = name,
 ): CommandError {
   const byAddress = variable === 'SCHEMA_REGISTRY_URL' ? '--schema-registry' : '-b'
-  const isByName = name !== undefined || variable === 'ACTORLOG_URL'
-  const other = isByName ? ['--name', name ?? 'NAME'] : [byAddress, address]
+  const hasFlag = io.command?.()?.options.some((it) => [it.short, it.long].includes(byAddress))
+  const isByName = name !== undefined || variable === 'ACTORLOG_URL' || !hasFlag
+  const other = isByName ? ['--name', localName ?? 'NAME'] : [byAddress, address]
   const what = `${variable} points to ${cluster}, and this project to cluster "${own}"`
   return new CommandError(`${what}; nothing was changed`, {
     code: 'USAGE',
