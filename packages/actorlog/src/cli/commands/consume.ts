@@ -1,6 +1,6 @@
 // `actorlog consume`: prints a topic's records, for people or for programs.
 
-import type { Client } from '@actorlog/client'
+import type { CallOptions, Client } from '@actorlog/client'
 import {
   type DecodedParts,
   decodedJson,
@@ -11,6 +11,7 @@ import { type Command, Option } from 'commander'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import { FORMATS } from '../../library/records/deserializers.ts'
 import { type OffsetRange, offsetRanges } from '../../library/records/offset-range.ts'
+import { heldText, openTransactionsText } from '../../library/records/open-transactions.ts'
 import { PartitionBounds } from '../../library/records/partition-bounds.ts'
 import { placesOf, readRecords, whole } from '../../library/records/read-records.ts'
 import {
@@ -60,6 +61,11 @@ type Options = DecodingFlags &
 
 /** How long a command with an end waits for a missing leader. By then the controller has fenced a silent broker. */
 const LEADER_WAIT_MS = 10_000
+/** A transaction that is open at the start gets this long to end. A live processor commits far sooner. */
+const TRANSACTION_WAIT_MS = 5_000
+/** The time to look for an open transaction after the timeout. */
+const EXPLAIN_MS = 1_000
+const UNCOMMITTED_ADVICE = 'to read uncommitted records too, add --isolation-level read_uncommitted'
 
 export function consumeCommand(io: Io): Command {
   const made = withGlobals(command('consume', 'read records from topics'), { isEndless: true })
@@ -245,11 +251,26 @@ async function consume(io: Io, client: Client, job: Job, cutoff: Cutoff): Promis
     return report(io, job, { ...read, hasEnd: job.exits }, cutoff)
   }
   const giveUpAt = performance.now() + LEADER_WAIT_MS
-  const bounds = new PartitionBounds(places, job)
-  await bounds.lookUp(client.admin, cutoff.remainingMs, warn)
+  const bounds = new PartitionBounds(places, { ...job, transactionWaitMs: TRANSACTION_WAIT_MS })
+  await bounds
+    .lookUp(client.admin, cutoff.remainingMs, warn, cutoff.signal)
+    .catch((error: unknown) => {
+      throw cutoff.isReached ? cutoff.error('no record was read') : error
+    })
   if (bounds.missing !== undefined) warn(`not read until a leader responds: ${bounds.missing}`)
   const stop = new AbortController()
   cutoff.onReached(() => stop.abort())
+  const findOpen = async (waitMs: number, call: CallOptions): Promise<string | undefined> => {
+    if (job.isolation !== 'read_committed') return undefined
+    const available = places.filter((place) => !bounds.isMissing(partitionName(place)))
+    return await openTransactionsText(client.admin, available, waitMs, call)
+  }
+  // A read without an end waits for an open transaction, and says so.
+  const telling = bounds.hasEnd
+    ? undefined
+    : findOpen(Math.min(TRANSACTION_WAIT_MS, cutoff.remainingMs / 2), { signal: stop.signal }).then(
+        (open) => open && warn(`${open}; ${UNCOMMITTED_ADVICE}`),
+      )
   const leaders = new Map(places.map((place) => [partitionName(place), place.leader]))
   const markOf = job.marksTransactions && transactionMarks(client.admin, { signal: cutoff.signal })
   let count = 0
@@ -280,10 +301,16 @@ async function consume(io: Io, client: Client, job: Job, cutoff: Cutoff): Promis
     if (count === limit) return 'enough'
     const selected = job.selector.select(record)
     return selected === undefined ? 'more' : print(whole(record), selected)
+  }).finally(() => {
+    stop.abort()
+    return telling
   })
   if (group !== undefined && !isAssigned && cutoff.isTimedOut)
     warn(`group ${group} has assigned no partition: it is rebalancing, or has no coordinator`)
-  report(io, job, { count, isComplete, hasEnd: bounds.hasEnd, missing: bounds.missing }, cutoff)
+  const { hasEnd, missing } = bounds
+  const lacksRecords = !hasEnd && cutoff.isTimedOut && limit !== undefined && count < limit
+  const held = lacksRecords ? await findOpen(0, { timeout: EXPLAIN_MS }) : heldText(bounds.held)
+  report(io, job, { count, isComplete, hasEnd, missing, held }, cutoff)
 }
 
 interface Progress {
@@ -292,19 +319,24 @@ interface Progress {
   readonly hasEnd: boolean
   /** The partitions that could not be read, and why. */
   readonly missing: string | undefined
+  /** The open transactions that have kept records back. */
+  readonly held?: string | undefined
 }
 
 /** Fails if partitions were not read, or the cutoff came before the limit or the end. */
 function report(
   io: Io,
   { limit, globals }: Job,
-  { count, isComplete, hasEnd, missing }: Progress,
+  { count, isComplete, hasEnd, missing, held }: Progress,
   cutoff: Cutoff,
 ): void {
   if (count === limit) return
-  if (isComplete && missing !== undefined) throw incomplete(missing)
+  const unread = [missing ?? [], held === undefined ? [] : [held, UNCOMMITTED_ADVICE]]
+    .flat()
+    .join('; ')
+  if (isComplete && unread !== '') throw incomplete(unread)
   if (isComplete) return
-  const why = missing === undefined ? '' : `; not read: ${missing}`
+  const why = unread === '' ? '' : `; not read: ${unread}`
   if (limit !== undefined)
     throw cutoff.error(`${counted(count)} of ${plural(limit, 'record')}${why}`)
   if (hasEnd) throw cutoff.error(`${plural(count, 'record')} read, but not all${why}`)

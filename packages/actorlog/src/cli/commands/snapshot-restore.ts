@@ -31,6 +31,8 @@ export interface RestoreJob {
   readonly path: string
   readonly keepsOthers: boolean
   readonly isSure: boolean
+  /** Throws if the snapshot is not for the cluster at these addresses. */
+  readonly check: (bootstrap: string | undefined) => Promise<void>
   /** The file of a snapshot. */
   readonly pathOf: (name: string) => string
 }
@@ -86,10 +88,11 @@ export async function restore(
     const counts = await withClient(
       io,
       given,
-      (client, cutoff, run) => {
+      async (client, cutoff, run, _connect, { bootstrap }) => {
+        await job.check(bootstrap)
         // Another cluster may be started meanwhile.
         if (run !== undefined) globals = { ...given, name: run.name }
-        return attempt(client, cutoff).catch((error: unknown) => {
+        return await attempt(client, cutoff).catch((error: unknown) => {
           throw cutoff.isReached ? cutoff.error('nothing was restored') : error
         })
       },

@@ -1,7 +1,7 @@
 // `actorlog snapshot`: saves a running cluster's topics, records and group offsets under a name, and puts them back.
 
 import { existsSync, rmSync, statSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { nodeFiles } from '@actorlog/node-ports'
 import type { Command } from 'commander'
 import { checkedName, makeSnapshotFolder, shortPath } from '../../library/state-folder.ts'
@@ -21,6 +21,7 @@ import { inconsistency } from '../snapshots/running-programs.ts'
 import { type SnapshotCounts, saveSnapshot } from '../snapshots/save.ts'
 import { readHead } from '../snapshots/snapshot-file.ts'
 import { type SnapshotFolders, snapshotFolders } from '../snapshots/snapshot-folders.ts'
+import { expectSameProject, projectAt } from '../snapshots/snapshot-project.ts'
 import { restore } from './snapshot-restore.ts'
 
 const ENDING = '.snapshot.gz'
@@ -40,10 +41,20 @@ export function snapshotCommand(io: Io): Command {
       const check = (gaps: readonly string[]): void => {
         if (options['force'] !== true) expectWhole(io, gaps)
       }
-      const counts = await withClient(io, globals, (client, cutoff) =>
-        saveSnapshot(client, path, cutoff, { check }).catch((error: unknown) => {
-          throw cutoff.isReached ? cutoff.error('no snapshot was saved') : error
-        }),
+      const counts = await withClient(
+        io,
+        globals,
+        async (client, cutoff, _run, _connect, { bootstrap }) => {
+          // A file for a repository names no folder of this machine.
+          const isNamed = resolve(dirname(path)) === resolve(own)
+          const project = isNamed ? await projectAt(io, bootstrap) : undefined
+          if (project !== undefined) await expectSameProject(io, 'replace', { name, path }, project)
+          return await saveSnapshot(client, path, cutoff, { project, check }).catch(
+            (error: unknown) => {
+              throw cutoff.isReached ? cutoff.error('no snapshot was saved') : error
+            },
+          )
+        },
       )
       warnLoudly(io, globals, [...counts.omissions, ...inconsistency(counts.running)])
       for (const change of counts.changes) warner(io, globals)(change)
@@ -64,6 +75,8 @@ export function snapshotCommand(io: Io): Command {
         path,
         keepsOthers: options['keepOthers'] === true,
         isSure: options['yes'] === true,
+        check: async (bootstrap) =>
+          expectSameProject(io, 'restore', { name, path }, await projectAt(io, bootstrap)),
         pathOf: (backup) => pathOf(folders[0], backup),
       })
       if (counts !== undefined) report(io, globals, 'restored', { name, path, ...counts })
@@ -102,6 +115,7 @@ function pathOf(folder: string, name: string): string {
 async function deleteNamed(io: Io, name: string): Promise<void> {
   const folders = await snapshotFolders(io.env)
   const path = existingPath(folders, name)
+  await expectSameProject(io, 'delete', { name, path }, await projectAt(io, undefined))
   if (path === pathOf(folders[0], name)) return rmSync(path)
   throw new CommandError(`snapshot ${name} is shared by all checkouts; nothing was deleted`, {
     code: 'USAGE',

@@ -4,6 +4,7 @@ import type { Client, PartialOptions, TopicDescription } from '@actorlog/client'
 import { type Command, Option } from 'commander'
 import { findGroup, groupLag } from '../../library/groups/lag.ts'
 import { livenessOf, withoutUnfenced } from '../../library/operations/stale-metadata.ts'
+import { openTransactionsText } from '../../library/records/open-transactions.ts'
 import { plural } from '../../library/text/plural.ts'
 import { CommandError, usageError } from '../command-error.ts'
 import { askStatus } from '../control/control-client.ts'
@@ -111,7 +112,16 @@ function lagCommand(io: Io): Command {
         await untilCluster(io, globalsOf(options), async ({ admin }, call) => {
           const lag = await groupLag(admin, group, call)
           if (typeof lag === 'string') return `group ${group} ${lag}`
-          return lag <= wanted ? undefined : `group ${group} has a lag of ${lag}`
+          if (lag <= wanted) return undefined
+          const text = `group ${group} has a lag of ${lag}`
+          const checked = async (): Promise<string> => {
+            const brief = { ...call, timeout: checkMs }
+            // The timeout is the error to report, even if no broker can be asked.
+            const found = await findGroup(admin, group, brief).catch(() => undefined)
+            const open = await openTransactionsText(admin, found?.offsets ?? [], 0, brief)
+            return open === undefined ? text : `${text}; ${open}`
+          }
+          return { text, checked }
         })
       },
     )

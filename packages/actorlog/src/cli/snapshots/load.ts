@@ -15,6 +15,7 @@ import { runningBrokers } from '../../library/cluster/cordon.ts'
 import { readBack } from '../../library/operations/read-back.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import { unlessDeleted } from '../../library/partitions/throttling.ts'
+import { topicDefaults } from '../records/topic-defaults.ts'
 import { type MeasuredTopic, type SnapshotContents, sizeBound } from './contents.ts'
 import { keepingSettings } from './kept-records.ts'
 import { readRecords } from './snapshot-file.ts'
@@ -147,23 +148,6 @@ export async function eachConcurrently<Item>(
 
 export function hasCode(error: unknown, code: string): boolean {
   return error instanceof ActorlogError && error.code === code
-}
-
-/** The settings of a new topic; none if the brokers do not tell. A topic's own settings would hide them. */
-async function topicDefaults(
-  admin: Admin,
-  like: string,
-  replicas: number,
-): Promise<Readonly<Record<string, string | null>>> {
-  // An ACL for a prefix allows this name too.
-  const probe = { name: `${like.slice(0, 200)}-actorlog-probe`, partitions: 1, replicas }
-  try {
-    const [found] = await admin.createTopics(probe, { validateOnly: true, withConfig: true })
-    return found?.config ?? {}
-  } catch (error) {
-    if (error instanceof ActorlogError && !error.retriable) return {}
-    throw error
-  }
 }
 
 /** They also override the defaults of the brokers. */

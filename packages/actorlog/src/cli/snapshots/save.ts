@@ -15,9 +15,10 @@ import {
 } from '@actorlog/client'
 import { expectStartOffsets } from '../../library/groups/seek.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
-import type { Offsets } from '../../library/records/read-bounds.ts'
+import { heldLine, heldPartitions, stableEnds } from '../../library/records/open-transactions.ts'
+import { endsOf, type Offsets } from '../../library/records/read-bounds.ts'
 import type { RawConsumedRecord } from '../../library/records/record-line.ts'
-import { plural, someOf } from '../../library/text/plural.ts'
+import { someOf } from '../../library/text/plural.ts'
 import type { Cutoff } from '../cutoff.ts'
 import { refuse } from '../partial-answer.ts'
 import { inheritedRetention } from './kept-records.ts'
@@ -33,7 +34,6 @@ import type { SnapshotRecord } from './snapshot-line.ts'
 
 /** A transaction's markers follow its commit within moments; this long they are waited for. */
 const MARKERS_MS = 2_000
-const LOOK_MS = 50
 /** `codec.bytes` gives each array a `toString`, which takes longer than saving it. */
 const bareBytes: Codec<Uint8Array | null> = {
   name: 'bytes',
@@ -63,6 +63,7 @@ export interface SavedSnapshot extends SnapshotCounts {
 interface SaveOptions {
   /** Left out: all topics. */
   readonly only?: readonly string[]
+  readonly project?: string | undefined
   /** Hears what the file would lack, before it replaces an earlier one. It may throw. */
   readonly check?: ((gaps: readonly string[]) => void) | undefined
 }
@@ -71,12 +72,12 @@ export async function saveSnapshot(
   client: Client,
   path: string,
   cutoff: Cutoff,
-  { only, check }: SaveOptions = {},
+  { only, project, check }: SaveOptions = {},
 ): Promise<SavedSnapshot> {
   const { admin } = client
   const names = only ?? (await admin.listTopics()).map(({ name }) => name)
   const topics = await admin.describeTopics(names, { offsets: false })
-  const head = { savedAt: new Date().toISOString(), topics: await shapesOf(admin, topics) }
+  const head = { savedAt: new Date().toISOString(), project, topics: await shapesOf(admin, topics) }
   const places = topics.flatMap(({ name, partitions }) =>
     partitions.map(({ partition }) => ({ topic: name, partition })),
   )
@@ -84,7 +85,7 @@ export async function saveSnapshot(
   // Before the ends are looked up, so that no offset is beyond the saved records.
   const groups = await groupsOf(admin)
   for (const group of groups) expectStartOffsets(group, names)
-  const { ends, omissions } = await stableEnds(admin, places, cutoff)
+  const { ends, omissions } = await committedEnds(admin, places, cutoff)
 
   const saved = new Map(places.map((place) => [partitionName(place), new SavedOffsets()]))
   const [untimed, appendTimed] = [new Set<string>(), new Set<string>()]
@@ -188,26 +189,16 @@ async function groupsOf(admin: Admin): Promise<GroupDescription[]> {
 }
 
 /** The ends of what is committed, and the partitions in which an open transaction hides more. */
-async function stableEnds(
+async function committedEnds(
   admin: Admin,
   places: readonly TopicPartition[],
   cutoff: Cutoff,
 ): Promise<{ readonly ends: Offsets; readonly omissions: string[] }> {
-  const endsFor = async (isolation: 'read_committed' | 'read_uncommitted'): Promise<Offsets> => {
-    const found = await admin.listOffsets(places, 'latest', { isolation })
-    return new Map(found.map((each) => [partitionName(each), each.offset ?? 0n]))
-  }
-  const written = await endsFor('read_uncommitted')
-  for (const overAt = performance.now() + MARKERS_MS; ; await cutoff.pause(LOOK_MS)) {
-    const ends = await endsFor('read_committed')
-    const omissions = [...ends].flatMap(([name, end]) => {
-      const hidden = Number((written.get(name) ?? 0n) - end)
-      if (hidden <= 0) return []
-      return `${name}: a transaction is open at offset ${end}; up to ${plural(hidden, 'record')} from there on, also of other producers, could not be saved`
-    })
-    if (omissions.length === 0 || cutoff.isReached || performance.now() > overAt)
-      return { ends, omissions }
-  }
+  const call = () => ({ signal: cutoff.signal })
+  const written = await endsOf(admin, places, undefined, 'read_uncommitted', call)
+  const ends = await stableEnds(admin, places, written, MARKERS_MS, call)
+  const omissions = heldPartitions(ends, written).map((it) => heldLine(it, 'could not be saved'))
+  return { ends, omissions }
 }
 
 function savedGroup(

@@ -26,6 +26,7 @@ const isBase64 = (text: string): boolean =>
 const bytes = v.nullable(v.pipe(v.string(), v.check(isBase64)))
 const headSchema = v.object({
   savedAt: v.string(),
+  project: v.optional(v.string()),
   topics: v.array(
     v.object({
       name: v.string(),
@@ -70,6 +71,8 @@ export interface SnapshotTopic {
 /** The first line. */
 export interface SnapshotHead {
   readonly savedAt: string
+  /** The owner of a named snapshot. Releases up to 0.9.0 did not save it. */
+  readonly project?: string | undefined
   readonly topics: readonly SnapshotTopic[]
 }
 

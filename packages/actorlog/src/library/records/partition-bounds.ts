@@ -6,7 +6,8 @@ import { Unavailable } from '../operations/unavailable.ts'
 import { partitionName } from '../partitions/partition-name.ts'
 import type { Warn } from '../warn.ts'
 import type { OffsetRange } from './offset-range.ts'
-import { endsOf, hasEnd, startsOf } from './read-bounds.ts'
+import { type HeldPartition, heldPartitions, stableEnds } from './open-transactions.ts'
+import { endsOf, hasEnd, type Offsets, startsOf } from './read-bounds.ts'
 
 const LOOK_UP_MS = 30_000
 
@@ -16,6 +17,8 @@ export interface Wanted {
   readonly range: OffsetRange | undefined
   readonly exits: boolean
   readonly isolation: 'read_committed' | 'read_uncommitted'
+  /** How long a read waits for transactions that are open before its end. Left out: it ends at them. */
+  readonly transactionWaitMs?: number
 }
 
 /** The bounds that are known so far. */
@@ -23,6 +26,8 @@ export class PartitionBounds {
   readonly starts: Map<string, bigint> = new Map()
   readonly ends: Map<string, bigint> = new Map()
   readonly hasEnd: boolean
+  /** Where the read ends early, at a transaction that was still open after `transactionWaitMs`. */
+  readonly held: HeldPartition[] = []
   readonly #wanted: Wanted
   readonly #open: Map<string, TopicPartition>
   #unavailable = new Unavailable()
@@ -45,7 +50,7 @@ export class PartitionBounds {
 
   /** Looks up the bounds that are missing. */
   async lookUp(admin: Admin, remainingMs: number, warn: Warn, signal?: AbortSignal): Promise<void> {
-    const { range, isolation } = this.#wanted
+    const { range, isolation, transactionWaitMs } = this.#wanted
     const endsAt = performance.now() + remainingMs
     const unavailable = new Unavailable()
     const call = () => ({
@@ -55,10 +60,26 @@ export class PartitionBounds {
       ...(signal && { signal }),
     })
     let places = [...this.#open.values()]
-    const starts = range && (await startsOf(admin, places, range, isolation, warn, call))
-    places = places.filter((place) => starts?.has(partitionName(place)) ?? true)
-    const needsEnds = this.hasEnd || starts === undefined
-    const ends = needsEnds ? await endsOf(admin, places, range, isolation, call) : undefined
+    const find = async (): Promise<{ starts: Offsets | undefined; ends: Offsets | undefined }> => {
+      const starts = range && (await startsOf(admin, places, range, isolation, warn, call))
+      places = places.filter((place) => starts?.has(partitionName(place)) ?? true)
+      const needsEnds = this.hasEnd || starts === undefined
+      const ends = needsEnds ? await endsOf(admin, places, range, isolation, call) : undefined
+      places = places.filter((place) => ends?.has(partitionName(place)) ?? true)
+      return { starts, ends }
+    }
+    let { starts, ends } = await find()
+    if (this.hasEnd && isolation === 'read_committed' && transactionWaitMs !== undefined) {
+      const written = await endsOf(admin, places, range, 'read_uncommitted', call)
+      if (heldPartitions(ends ?? written, written).length > 0) {
+        const waitMs = Math.min(transactionWaitMs, call().timeout)
+        await stableEnds(admin, places, written, waitMs, call)
+        // The start of the last records moves with the end.
+        ;({ starts, ends } = await find())
+        const held = heldPartitions(ends ?? written, written)
+        this.held.push(...held.filter(({ name, end }) => (starts?.get(name) ?? 0n) < end))
+      }
+    }
     for (const name of (ends ?? starts)?.keys() ?? []) {
       const [start, end] = [starts?.get(name), ends?.get(name)]
       this.#open.delete(name)

@@ -1,0 +1,59 @@
+// All projects share the folder of named snapshots. So a named snapshot records its project, and its name works only
+// there. A path works everywhere.
+
+import { shortPath } from '../../library/state-folder.ts'
+import { CommandError } from '../command-error.ts'
+import { exitCodes } from '../exit-codes.ts'
+import type { Io } from '../io.ts'
+import { sameCommand } from '../output/suggestion.ts'
+import { checkoutSuffix, knownName } from '../project/name-in-file.ts'
+import { nearestFile } from '../project/project-file.ts'
+import { projectFolder } from '../project/project-folder.ts'
+import { clustersAt } from '../start/port-owner.ts'
+import { readHead } from './snapshot-file.ts'
+
+/**
+ * The name in a project's configuration file, or else the project's folder. A cluster of `start` has the project that
+ * started it. Any other cluster has that of the current directory.
+ */
+export async function projectAt(io: Io, bootstrap: string | undefined): Promise<string> {
+  const [life] = await clustersAt(io.env, bootstrap?.split(',') ?? [])
+  if (life?.claim?.command === 'start')
+    return (await sharedName(io, life.claim.config?.path)) ?? life.claim.project
+  const file = nearestFile()
+  const name = file?.isUntrusted ? undefined : await sharedName(io, file?.path)
+  return name ?? projectFolder(file?.path)
+}
+
+/** The name in a configuration file, as all checkouts of the project have it. */
+async function sharedName({ env }: Io, path: string | undefined): Promise<string | undefined> {
+  if (path === undefined) return undefined
+  const { name } = await knownName(path, env)
+  const suffix = await checkoutSuffix(path)
+  return name?.endsWith(suffix) ? name.slice(0, -suffix.length) : name
+}
+
+/** Throws if the user has given a name, and the snapshot of that name is from another project than `here`. */
+export async function expectSameProject(
+  io: Io,
+  verb: 'replace' | 'restore' | 'delete',
+  { name, path }: { readonly name: string; readonly path: string },
+  here: string,
+): Promise<void> {
+  if (name === path) return
+  // A damaged file may be replaced or deleted, and a restore reports the damage itself.
+  const saved = (await readHead(path).catch(() => undefined))?.project
+  if (saved === undefined || saved === here) return
+  const what = `snapshot ${name} belongs to the project ${shortPath(saved)}, not to ${shortPath(here)}`
+  const advice = {
+    replace: 'Choose another name. To replace that snapshot, give its path',
+    restore: 'To restore that snapshot here, give its path',
+    delete: `If that project does not need it, delete the file ${shortPath(path)}`,
+  }
+  throw new CommandError(`${what}; nothing was changed`, {
+    code: 'USAGE',
+    exitCode: exitCodes.usage,
+    why: [advice[verb]],
+    tries: verb === 'delete' ? [] : [sameCommand(io, { replace: { from: name, to: path } })],
+  })
+}
