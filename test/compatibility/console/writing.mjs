@@ -34,7 +34,8 @@ const hex = (text) => Buffer.from(text.replaceAll(' ', ''), 'hex')
 const joined = (...parts) => Buffer.concat(parts.map((it) => Buffer.from(it)))
 const prefix = (id) => Buffer.of(0, 0, 0, 0, id)
 const editor = (part) => dialog.getByLabel(new RegExp(`^${part}`))
-const create = (name, partitions = 1) => kafka.admin.createTopics({ name, partitions })
+const create = (name, partitions = 1, config = {}) =>
+  kafka.admin.createTopics({ name, partitions, config })
 
 async function run(line) {
   const { code, stderr } = await shell(`cd '${folder}'; ${line}`, env)
@@ -263,7 +264,7 @@ await check('a dead letter returns to the partition that its header names', asyn
 
 await check("Spring Kafka's dead letters return to their topics and partitions", async () => {
   for (const topic of ['paid', 'shipped'])
-    await Promise.all([create(topic, 3), create(`${topic}-dlt`)])
+    await Promise.all([create(topic, 3), create(`${topic}-dlt`, 1, { 'retention.ms': '-1' })])
   const letters = fileURLToPath(new URL('spring-letters.ndjson', import.meta.url))
   await run(`actorlog produce --ndjson --file '${letters}'`)
   for (const line of readFileSync(letters, 'utf8').trim().split('\n')) {

@@ -102,7 +102,8 @@ t.test('flags that would drop or change a part of the input are refused', async 
 })
 
 t.test('records survive all JSON forms unchanged', async (t) => {
-  const from = await newTopic({ 'message.timestamp.after.max.ms': '9223372036854775807' })
+  const anyTime = { 'message.timestamp.after.max.ms': '9223372036854775807', 'retention.ms': '-1' }
+  const from = await newTopic(anyTime)
   await using producer = cluster.producer()
   const binary = new Uint8Array([0xff, 0, 0x0d])
   const headers = [
@@ -116,7 +117,7 @@ t.test('records survive all JSON forms unchanged', async (t) => {
     { key: null, value: '\ufeff\u009b\r\n' },
   ])
   for (const form of [['-J'], ['--json'], []]) {
-    const to = await newTopic({ 'message.timestamp.after.max.ms': '9223372036854775807' })
+    const to = await newTopic(anyTime)
     const { stdout } = await run('consume', from, '-e', ...form)
     t.notMatch(stdout, '\u009b')
     t.match(await produce(to, stdout, '--ndjson'), { code: 0, stderr: /^$/ })

@@ -8,7 +8,7 @@ import type { RunFile } from '../control/run-file.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { connectionWords, sameCommand } from '../output/suggestion.ts'
-import { findRegistry } from '../schemas/find-registry.ts'
+import { expectRegistryOfBrokers, findRegistry } from '../schemas/find-registry.ts'
 import { registryUrlOption } from '../schemas/registry-flags.ts'
 import { withClient } from '../session.ts'
 import { consolePortOption, httpOptions } from '../start/console-flags.ts'
@@ -39,7 +39,7 @@ export function consoleCommand(io: Io): Command {
         if (flags.open && hasKeys(io) && !globals.json) openInBrowser(consoleUrl)
       }
       const isUsual = (flags.consolePort ?? flags.consoleHost ?? flags.schemaRegistry) === undefined
-      await withClient(io, globals, async (client, cutoff, run, connect) => {
+      await withClient(io, globals, async (client, cutoff, run, connect, { bootstrap }) => {
         const own =
           run && isUsual && !globals.client.sasl
             ? await ownConsoleOf(run, cutoff.signal)
@@ -47,6 +47,7 @@ export function consoleCommand(io: Io): Command {
         if (own !== undefined) return announce(own)
         // It has shown that the addresses and the credentials are right.
         await client.close()
+        await expectRegistryOfBrokers(io, globals, flags.schemaRegistry, bootstrap)
         const registry = await findRegistry(io, globals, flags.schemaRegistry)
         const context = new ConsoleContext({ connect, registry, flags: connectionWords(io) })
         const server = await serveOnFirstFree(

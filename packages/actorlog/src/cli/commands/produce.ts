@@ -35,9 +35,10 @@ import { compressionOf } from '../records/compression-word.ts'
 import { inputLayout, type LayoutFlags } from '../records/input-layout.ts'
 import { type InputOptions, type InputRecord, inputRecords } from '../records/input-records.ts'
 import { type Encoding, type ResendFlags, resentRecord } from '../records/resent-record.ts'
+import { retentionCheck } from '../records/retention-check.ts'
 import { type AddressedRecord, type Sending, sendRecords } from '../records/send-records.ts'
 import { sendTransaction } from '../records/send-transaction.ts'
-import { expectRegistry } from '../schemas/find-registry.ts'
+import { expectRegistry, expectRegistryOfBrokers } from '../schemas/find-registry.ts'
 import { type ProtoFlags, plainPartsOf, withProtoFlags } from '../schemas/proto-flags.ts'
 import { registryUrlOption } from '../schemas/registry-flags.ts'
 import { withClient } from '../session.ts'
@@ -125,7 +126,9 @@ export function produceCommand(io: Io): Command {
     await withClient(
       io,
       globals,
-      async (client, cutoff) => {
+      async (client, cutoff, _run, _connect, { bootstrap }) => {
+        if (usesRegistry(options))
+          await expectRegistryOfBrokers(io, globals, options.schemaRegistry, bootstrap)
         const encoding =
           (plain && { encoders: plain }) ??
           (await encodingOf(io, globals, options, cutoff.signal).catch((error: unknown) => {
@@ -145,7 +148,7 @@ export function produceCommand(io: Io): Command {
         const given = sendingOf(io, globals, isEncoded ? withEncoders(job, encoding.encoders) : job)
         const sending =
           original === undefined
-            ? given
+            ? { ...given, check: retentionCheck(client.admin, call) }
             : { ...given, records: resent(client, original, job, encoding, given.records, call) }
         if (transactional === undefined) await sendRecords(producer, sending, cutoff)
         else await sendTransaction(producer, sending, cutoff, globals.timeoutMs)

@@ -20,6 +20,8 @@ export interface AddressedRecord extends InputRecord {
 export interface Sending {
   /** In groups, each of which is at hand without waiting. */
   readonly records: AsyncIterable<Iterable<AddressedRecord>>
+  /** Throws or rejects for a record that must not be sent. Most records need no promise. */
+  readonly check?: (record: AddressedRecord) => Promise<void> | undefined
   /** Ends a pending read, which would notice neither a failure nor the cutoff. */
   readonly closeInput: () => void
   /** Whether Ctrl-C is an ordinary end just now: the input is a terminal or a pipe with nothing to read. */
@@ -98,6 +100,8 @@ export async function sendRecords(
     reading: for await (const records of sending.records) {
       isReading = false
       for (const record of records) {
+        const checking = sending.check?.(record)
+        if (checking !== undefined) await checking
         if (cutoff.isReached || failure !== undefined) break reading
         send(record)
         while (pending.length >= UNACKNOWLEDGED_MAX || pendingBytes > UNACKNOWLEDGED_BYTES_MAX)

@@ -8,9 +8,11 @@ import { expectRunning, findRunning } from '../control/find-running.ts'
 import { type RunFile, runningClusters } from '../control/run-file.ts'
 import type { Globals } from '../globals.ts'
 import type { Io } from '../io.ts'
+import { sameCommand } from '../output/suggestion.ts'
 import { announceDeletion } from '../project/deletion-target.ts'
 import { expectOwnInVariables } from '../project/inherited-variables.ts'
 import { brokersInVariables, brokersVariable, mayNameOtherBrokers } from '../session.ts'
+import { clustersAt } from '../start/port-owner.ts'
 
 /**
  * The registry at `url`; or else that of the cluster that `--name` names, of SCHEMA_REGISTRY_URL, or of the running
@@ -63,6 +65,31 @@ async function findUnnamed(io: Io): Promise<RunFile | undefined> {
   const brokers = brokersInVariables(io.env)
   if (brokers === undefined) return await findRunning(io, undefined)
   return (await runningClusters(io.env)).find((run) => run.bootstrapServers === brokers)
+}
+
+/**
+ * For a command that writes schema ids to the brokers at `bootstrap`. Throws if those have their own registry, and
+ * SCHEMA_REGISTRY_URL would lead `findRegistry` to another one, where an id means another schema.
+ */
+export async function expectRegistryOfBrokers(
+  io: Io,
+  globals: Globals,
+  url: string | undefined,
+  bootstrap: string | undefined,
+): Promise<void> {
+  const variable = io.env['SCHEMA_REGISTRY_URL']
+  if (!variable || url !== undefined || globals.name !== undefined) return
+  const [written] = await clustersAt(io.env, bootstrap?.split(',') ?? [])
+  const own = written?.run?.schemaRegistry
+  if (written === undefined || own === undefined || !URL.canParse(variable)) return
+  const { origin } = new URL(variable)
+  const [owner] = await clustersAt(io.env, [origin])
+  if (owner?.name === written.name) return
+  const other = owner === undefined ? `at ${origin}` : `of cluster "${owner.name}"`
+  throw usageError(
+    `SCHEMA_REGISTRY_URL points to the registry ${other}, but the records go to cluster "${written.name}", which has its own; unset the variable, or choose with --schema-registry`,
+    sameCommand(io, { add: ['--schema-registry', own.url] }),
+  )
 }
 
 /** As `findRegistry`, for a command that needs one. */
