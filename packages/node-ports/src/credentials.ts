@@ -15,16 +15,36 @@ const LONG_SECRET_KEY = /^(?!.*(?:page|next|continuation)).*(?:token|signature)$
 const LONG = 12
 /** Where clients keep what they have sent. Any header or parameter in it may be a key. */
 const REQUEST_KEY = /^_?(?:config|options|req|request|requestOptions)$/
+/** JSON within JSON has backslashes before its quotes. */
+const QUOTE = String.raw`\\{0,7}["']`
+const PARAMETER = '(?<![a-z]|(?:page|next|continuation)[-_])(?:token|pwd)'
+const FLAG = String.raw`--(?:[\w-]{0,50}${NAME}|token) `
+/** A word that no sentence has: it mixes letters and digits, assigns a value, or is very long. */
+const KEY_WORD = String.raw`[^\s"']{0,99}(?:[a-z_]\d|\d[a-z]|=|\w{16})`
+/** The first group of each stays. A repetition that can fail has a bound, so that the time is linear. */
 const IN_TEXT: readonly RegExp[] = [
-  /(:\/\/[^\s/:@]{0,200}:)[^\s/]{1,500}(?=@)/g,
-  /((?:authorization|cookie|api-key)["']?: ?["']?)(?=[^\r\n"']{0,99}(?:[\d=]|\w{12}|Basic|Bearer))[^\r\n"']+/gi,
+  // The password of a URL. Digits before a path are a port.
+  /(:\/\/[^\s/:[]{0,200}:)(?!\d{1,5}[/?"])[^\s@]{0,500}(?:@[^\s?"']{0,500})?(?=@)/g,
   /(:\/\/)[\w.~%-]{12,500}(?=@)/g,
+  // A header has a scheme, or a key in its first two words. Otherwise it is a sentence.
+  new RegExp(
+    `((?:authorization|cookie|api-key)["']?: ?)(?=(?:Basic|Bearer) |(?:[a-z]{1,20} )?${KEY_WORD})[^\\s"'][^\\r\\n"']*`,
+    'gi',
+  ),
   /( (?:-u|--user) [^\s:]{1,200}:)\S+/g,
-  new RegExp(`(${NAME}: ?')[^']+`, 'gi'),
-  new RegExp(`(${NAME}: ?)(?=\\S{0,99}\\d)[^\\s'",]+`, 'gi'),
   /(\bBearer )[\w.~+/=-]{12,}/g,
-  new RegExp(`((?:${NAME}|[?&](?:token|key|sig|signature)|; ?pwd)=)[^\\s&"';]+`, 'gi'),
-  new RegExp(`((?:${NAME}|"token)": ?")[^"]+`, 'gi'),
+  // A value in quotes ends at the same quote, with as many backslashes.
+  new RegExp(
+    String.raw`((?:(?:${NAME}|["']token)(?:${QUOTE})? ?[:=] ?(?:\[ ?)?|${PARAMETER} ?= ?|${FLAG})(${QUOTE}))(?:(?!\2)\\*[^]){1,100000}`,
+    'gi',
+  ),
+  new RegExp(String.raw`(${NAME}: ?)(?!${QUOTE})(?=\S{0,99}\d)[^\s'",]+`, 'gi'),
+  new RegExp(
+    String.raw`((?:${NAME}|${PARAMETER}|[?&](?:key|sig|signature))=)(?!${QUOTE})(?:\{[^}]{1,500}\}|[^\s&"';]+)`,
+    'gi',
+  ),
+  // A usage message also names the flag.
+  new RegExp(`(${FLAG})(?![-<]|${QUOTE}|(?:or|and|is|needs) )[^\\s"']+`, 'gi'),
 ]
 
 /** The text of an error, cut to `charactersMax`. It has no half surrogate pair, which a header would refuse. */
@@ -65,9 +85,7 @@ function copyOf(value: unknown, outer: readonly unknown[], left: { objects: numb
     return copyOf(REQUEST_KEY.test(String(key)) ? addressOf(item) : item, path, left)
   }
   try {
-    // Headers also come as pairs, and as a flat list of names and values.
-    if (Array.isArray(value))
-      return value.map((it, at) => field(at % 2 ? headerIn(value[at - 1]) : '', it))
+    if (Array.isArray(value)) return value.map((it, at) => field(nameBefore(value, at), it))
     if (types.isSet(value)) return new Set([...value].map((item) => copyOf(item, path, left)))
     if (types.isMap(value)) return new Map([...value].map(([key, it]) => [key, field(key, it)]))
     if (value instanceof Error || types.isNativeError(value)) return errorCopy(value, field)
@@ -86,10 +104,12 @@ function copyOf(value: unknown, outer: readonly unknown[], left: { objects: numb
   }
 }
 
-function headerIn(item: unknown): string {
-  return typeof item === 'string' && /^(?:authorization|cookie|\w+-[\w-]{1,60})$/i.test(item)
-    ? item
-    : ''
+/** Headers also come as pairs, and as a flat list of names and values. The arguments of a command have flags. */
+function nameBefore(list: readonly unknown[], at: number): string {
+  const item = list[at - 1]
+  if (typeof item !== 'string') return ''
+  const isHeader = at % 2 === 1 && /^(?:authorization|cookie|\w+-[\w-]{1,60})$/i.test(item)
+  return isHeader || /^--[\w-]{1,60}$/.test(item) ? item : ''
 }
 
 /** A copy keeps its shape, and loses its texts and bytes. */
