@@ -1,7 +1,7 @@
 // Finds the part of a value that JSON writes without its data, and without an error. It runs for each value, so plain
 // data costs one pass without allocations, and the path is put together only on the way back from a loss.
 import { types } from 'node:util'
-import { hidesData, isPlainPrototype } from '@actorlog/node-ports/hidden-data'
+import { hiddenDataOf, isPlainPrototype } from '@actorlog/node-ports/hidden-data'
 
 interface Loss {
   readonly what: string
@@ -64,8 +64,9 @@ function lossOfInstance(object: object): Loss | undefined {
   if (object instanceof Error || types.isNativeError(object))
     return lost('an error', 'JSON would lack its message; write error.message in its place')
   if (types.isBoxedPrimitive(object)) return lossOfPrimitive(object.valueOf())
-  if (types.isTypedArray(object) || !hidesData(object)) return undefined
-  const cure = 'JSON would lack its data; give it a method toJSON, or write plain data'
+  const reason = types.isTypedArray(object) ? undefined : hiddenDataOf(object)
+  if (reason === undefined) return undefined
+  const cure = `${reason}, so JSON would lack data; give it a method toJSON, or write plain data`
   return lost(`an instance of ${object.constructor?.name || 'a class'}`, cure)
 }
 

@@ -5,8 +5,19 @@ import { types } from 'node:util'
 /** The methods by which any object may show its data. */
 const CONVERSIONS: readonly PropertyKey[] = ['toJSON', 'toString', 'valueOf']
 
-/** By prototype, whether a member shows data that a copy lacks. */
-const hidingClasses = new WeakMap<object, boolean>()
+/** How V8's error begins for a private method. It has another text for a private field. */
+const NO_PRIVATE_METHOD = 'Receiver must be an instance of class'
+
+/** The names that a stored error gets back from its class. */
+const KEPT_NAME = /^(?:Eval|Range|Reference|Syntax|Type|URI)?Error$/
+
+interface Member {
+  readonly name: string
+  readonly read: unknown
+}
+
+/** By prototype, the member that shows data which a copy lacks, if there is one. */
+const hidingClasses = new WeakMap<object, string | undefined>()
 
 /** Whether it is the prototype of an object literal, in this realm or in that of a test runner. */
 export function isPlainPrototype(prototype: object | null): boolean {
@@ -14,18 +25,32 @@ export function isPlainPrototype(prototype: object | null): boolean {
   return Object.getPrototypeOf(prototype) === null && Object.hasOwn(prototype, 'isPrototypeOf')
 }
 
-/** For an object that is not plain. The caller deals with the built-in classes that its format knows. */
-export function hidesData(object: object): boolean {
+/**
+ * For an object that is not plain: why a copy of its fields lacks data, as a clause. The caller deals with the built-in
+ * classes that its format knows.
+ */
+export function hiddenDataOf(object: object): string | undefined {
   // No other method can be called to find out, and nothing at all would be stored.
-  if (Object.keys(object).length === 0) return hasMembers(object)
+  if (Object.keys(object).length === 0)
+    return hasMembers(object) ? 'it has no public field' : undefined
   const prototype: object = Object.getPrototypeOf(object)
-  const known = hidingClasses.get(prototype)
-  if (known !== undefined) return known
+  if (hidingClasses.has(prototype)) return hidingClasses.get(prototype)
   const suspects = failingMembersOf(object, prototype)
-  const hides = suspects.some((read) => givesValue(read, object))
+  const member = suspects.find(({ read }) => outcomeOf(read, object) === 'value')
+  const reason = member && `its ${member.name} uses a private field`
   // Another instance may have a value where this one has none.
-  if (hides || suspects.length === 0) hidingClasses.set(prototype, hides)
-  return hides
+  if (reason !== undefined || suspects.length === 0) hidingClasses.set(prototype, reason)
+  return reason
+}
+
+/** The name of a field that a stored error, Map or Set would lack, as it keeps only what its built-in class has. */
+export function droppedFieldOf(object: object): string | undefined {
+  if (types.isMap(object) || types.isSet(object)) return Object.keys(object)[0]
+  if (!types.isNativeError(object)) return undefined
+  const kept = ['message', 'stack', 'cause', ...(KEPT_NAME.test(object.name) ? ['name'] : [])]
+  return Object.getOwnPropertyNames(object).find(
+    (name) => !kept.includes(name) && Reflect.get(object, name) !== undefined,
+  )
 }
 
 function hasMembers(object: object): boolean {
@@ -35,23 +60,27 @@ function hasMembers(object: object): boolean {
 }
 
 /** The getters and conversions that give no value for a copy of the object's fields. */
-function failingMembersOf(object: object, prototype: object): unknown[] {
+function failingMembersOf(object: object, prototype: object): Member[] {
   const copy: object = Object.setPrototypeOf(Object.fromEntries(Object.entries(object)), prototype)
-  const failing: unknown[] = []
+  const failing: Member[] = []
   for (let each = prototype; !isPlainPrototype(each); each = Object.getPrototypeOf(each))
     for (const [name, { get, value }] of Object.entries(Object.getOwnPropertyDescriptors(each))) {
       const read: unknown = get ?? (CONVERSIONS.includes(name) ? value : undefined)
-      if (read !== undefined && !givesValue(read, copy)) failing.push(read)
+      if (read !== undefined && outcomeOf(read, copy) === 'none')
+        failing.push({ name: `${get ? 'getter' : 'method'} '${name}'`, read })
     }
   return failing
 }
 
-function givesValue(read: unknown, object: object): boolean {
+/** A copy cannot call a private method, which says nothing about its data. */
+function outcomeOf(read: unknown, object: object): 'value' | 'none' | 'unknown' {
   try {
     const value: unknown = typeof read === 'function' ? read.call(object) : undefined
     if (types.isPromise(value)) value.catch(() => {})
-    return value !== undefined
-  } catch {
-    return false
+    return value === undefined ? 'none' : 'value'
+  } catch (error) {
+    return types.isNativeError(error) && error.message.startsWith(NO_PRIVATE_METHOD)
+      ? 'unknown'
+      : 'none'
   }
 }

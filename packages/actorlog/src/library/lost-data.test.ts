@@ -2,6 +2,7 @@
 // biome-ignore-all lint/suspicious/noExplicitAny: the values are wrong on purpose.
 import t from 'tap'
 import { Cluster, type Codec, codec, topic } from '../index.ts'
+import { processor, System } from './actors/index.ts'
 
 class Money {
   readonly currency = 'EUR'
@@ -49,6 +50,49 @@ t.test('what JSON converts on purpose is written', async (t) => {
   t.equal(textOf(Object.assign(Object.create(null), { a: 1 })), '{"a":1}')
 })
 
+t.test('a private method alone loses nothing, and a refusal names the getter', async (t) => {
+  class Line {
+    readonly count = 2
+    #format() {
+      return `${this.count}x`
+    }
+    toString() {
+      return this.#format()
+    }
+  }
+  class Order {
+    readonly items = [2, 3]
+    #total: number | undefined
+    get total() {
+      this.#total ??= this.items.length
+      return this.#total
+    }
+  }
+  t.equal(textOf(new Line()), '{"count":2}')
+  t.throws(() => textOf(new Order()), /Order: its getter 'total' uses a private .*toJSON.*plain/)
+})
+
+t.test('an undefined value is refused, and one that is left out is a tombstone', async (t) => {
+  await using cluster = await Cluster.start({ brokers: 1 })
+  await using system = await System.start({ workers: 0, cluster })
+  system.watch(() => {})
+  const users = topic('users', { key: codec.string, value: codec.json(), partitions: 1 })
+  const mistyped: any = { key: 'ann', value: undefined }
+  const refusal = /value is undefined.*value: null/
+  for (const to of [users, 'users'] as any[])
+    await t.rejects(cluster.producer().send(to, mistyped), refusal)
+  await cluster.producer().send(users, { key: 'bob' })
+  const process = function (this: any) {
+    this.send('copies', mistyped)
+  }
+  await system.run(processor('copy', { input: users, retry: { attempts: 1 }, process }))
+  for await (const record of cluster.consumer({ topics: 'copy-dead-letters', from: 'earliest' })) {
+    t.strictSame([String(record.key), record.value], ['bob', null])
+    t.match(record.headers.get('dead-letter.error'), refusal)
+    break
+  }
+})
+
 t.test('a text with half a surrogate pair is refused', async (t) => {
   for (const { encode } of [codec.string, codec.raw]) {
     t.throws(() => encode('🙂'.slice(0, 1)), /half a surrogate pair/)
@@ -74,6 +118,14 @@ t.test('the codecs of a registry lose no data, and write null as a tombstone', a
   await t.rejects(send('proto', codec.protobuf({ registry, schema }), new Money()), /of Money/)
   await t.rejects(send('json', json, { price: [new Money()] }), /of Money/)
   await t.rejects(send('json', json, new Map([[{}, 1]])), { code: 'INVALID_RECORD' })
+  const proto = codec.protobuf({ registry, schema })
+  await t.rejects(send('proto', proto, new Money()), /its getter 'cents' uses a private .*plain/)
+  await t.rejects(send('proto', proto, new (class extends Opaque {})()), /an instance of a class /)
+  const map = codec.avro({ registry, schema: { type: 'map', values: 'string' } })
+  await t.rejects(send('map', map, new Set(['a'])), /expected an object, not a Set/)
+  await t.rejects(send('map', map, new Map([[{}, 'a']])), /not a Map with an object as a key/)
+  for (const [name, value] of Object.entries({ proto, map }))
+    await t.rejects(send(name, value, null), /wrap the codec in codec\.nullable/)
   const avro = codec.avro({ registry, schema: ['null', 'int'] })
   for (const [name, value] of Object.entries({ json, avro })) {
     await send(name, value, null)

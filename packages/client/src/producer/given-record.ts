@@ -72,6 +72,8 @@ export function expectRecord(given: unknown): asserts given is object {
     throw invalid(`a record must be an object, not ${kind(given)}`, oneRecord)
   }
   const hasValue = 'value' in given
+  if (hasValue && given.value === undefined)
+    throw invalid("a record's value is undefined; a tombstone has value: null")
   const tag = hasValue ? 'Object' : tagOf(given)
   if (tag !== 'Object') {
     const hint = tag === 'Array' || tag === 'Set' ? manyRecords : oneRecord

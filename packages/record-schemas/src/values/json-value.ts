@@ -83,8 +83,12 @@ export function entriesOf(value: unknown): (readonly [string, unknown])[] | unde
   const all =
     value instanceof Map ? [...value] : isFields(value) ? Object.entries(value) : undefined
   // Such keys would all become '[object Object]'.
-  if (value instanceof Map && all?.some(([key]) => typeof key === 'object')) return undefined
+  if (hasObjectKey(value)) return undefined
   return all?.filter(([, it]) => it !== undefined).map(([key, it]) => [String(key), it])
+}
+
+function hasObjectKey(value: unknown): boolean {
+  return value instanceof Map && [...value.keys()].some((key) => typeof key === 'object')
 }
 
 /** A field may have the name of one of Object's methods. */
@@ -112,5 +116,8 @@ function described(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value.slice(0, 50))
   if (typeof value === 'function') return 'a function'
   if (typeof value !== 'object' || value === null) return String(value)
-  return Array.isArray(value) ? 'a list' : 'an object'
+  if (Array.isArray(value)) return 'a list'
+  if (hasObjectKey(value)) return 'a Map with an object as a key'
+  const tag = Object.prototype.toString.call(value).slice(8, -1)
+  return tag === 'Object' ? 'an object' : `${/^[AEIO]/.test(tag) ? 'an' : 'a'} ${tag}`
 }

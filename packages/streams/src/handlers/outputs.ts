@@ -65,6 +65,10 @@ export class Outputs {
       throw invalid('send() takes a topic and a record: this.send(topic, { key, value }).')
     if (record instanceof Promise || record.headers instanceof Promise)
       throw invalid('send() was given a promise as its record or headers. Await it first.')
+    if (record.value === undefined && 'value' in record)
+      throw invalid(
+        'send() was given a record whose value is undefined. A tombstone has value: null.',
+      )
     const timestamp = record.timestamp ?? defaultTimestamp
     // Field by field, since a copy with further fields is several times slower.
     const output: Output = { key: null, value: null }

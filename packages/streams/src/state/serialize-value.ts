@@ -1,7 +1,7 @@
 // Writes a value in the format of `value-format.ts`. The bytes depend on the value alone.
 
 import { types } from 'node:util'
-import { hidesData } from '@actorlog/node-ports/hidden-data'
+import { droppedFieldOf, hiddenDataOf } from '@actorlog/node-ports/hidden-data'
 import { ActorError, isHandle, messageOf, serialize, warnIfEmptied } from '@actorlog/runtime/actors'
 import { isPlainObject, placeOf } from './storable.ts'
 import {
@@ -77,6 +77,8 @@ class Writer {
     if (depth === SAFE_DEPTH || types.isProxy(value)) this.#checkCloneable()
     if (Array.isArray(value)) return this.#array(value, depth + 1)
     if (!isPlainObject(value)) {
+      const field = droppedFieldOf(value)
+      if (field !== undefined) throw new TypeError(this.#fieldLossOf(value, field))
       if (this.#builtIn(value, depth + 1)) return
       if (isHandle(value)) {
         const place = placeOf(value, this.#root)
@@ -84,7 +86,7 @@ class Writer {
         throw new TypeError(`${place} is an instance of ${value.constructor?.name}${cure}`)
       }
       this.#checkCloneable()
-      if (hidesData(value)) throw new TypeError(this.#lossOf(value))
+      if (hiddenDataOf(value) !== undefined) throw new TypeError(this.#lossOf(value))
       // A getter that computes from the fields loses no data, but its reader will miss it.
       warnIfEmptied(value)
     } else if (Object.getPrototypeOf(value) === null) this.#byte(TAG.PADDING)
@@ -96,6 +98,11 @@ class Writer {
     const name: string = object.constructor?.name || 'a class'
     const how = Object.keys(object).length === 0 ? 'as {}' : 'without its private data'
     return `${placeOf(object, this.#root)} is an instance of ${name}, which would come back ${how}. Pass on plain data instead, such as response.json() or url.href.`
+  }
+
+  #fieldLossOf(object: object, field: string): string {
+    const name: string = object.constructor?.name || 'a class'
+    return `${placeOf(object, this.#root)} is an instance of ${name}, which would come back without its field '${field}'. Pass on plain data instead.`
   }
 
   #fields(object: object, keys: readonly string[], end: number, depth: number): void {

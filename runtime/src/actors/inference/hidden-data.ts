@@ -1,6 +1,6 @@
 // Refuses a value that a durable kind would store without some of its data, such as a URL or private fields.
 import { types } from 'node:util'
-import { hidesData, isPlainPrototype } from '@actorlog/node-ports/hidden-data'
+import { droppedFieldOf, hiddenDataOf, isPlainPrototype } from '@actorlog/node-ports/hidden-data'
 import { ActorError } from '../../errors.ts'
 import { isHandle } from '../values/classes.ts'
 import { classNameOf } from '../values/refusal.ts'
@@ -17,18 +17,27 @@ export function checkNoHiddenData(
     if (ArrayBuffer.isView(object) || isKept(object)) continue
     const isPlain = Array.isArray(object) || isPlainPrototype(Object.getPrototypeOf(object))
     const isCollection = !isPlain && (types.isMap(object) || types.isSet(object))
-    // `structuredClone` knows the contents of a handle, a Date or an error.
-    if (
-      !(isPlain || isCollection || object instanceof Error || isHandle(object)) &&
-      hidesData(object)
-    ) {
-      const how = Object.keys(object).length === 0 ? 'as {}' : 'without its private data'
-      const text = `${what} holds an instance of ${classNameOf(object)}, which would be stored ${how}. Pass on plain data instead, such as url.href.`
+    const loss = isPlain ? undefined : lossOf(object, isCollection)
+    if (loss !== undefined) {
+      const text = `${what} holds an instance of ${classNameOf(object)}, which would be stored ${loss}.`
       throw new ActorError('ACTOR_NOT_ENCODABLE', text, { outcome: 'not-written' })
     }
+    if (object instanceof Error && isObject(object.cause)) objects.add(object.cause)
     for (const value of isCollection ? object : Object.values(object))
       if (isObject(value)) objects.add(value)
   }
+}
+
+/** How an instance would be stored, and what to do. */
+function lossOf(object: object, isCollection: boolean): string | undefined {
+  const field = droppedFieldOf(object)
+  if (field !== undefined) return `without its field '${field}'. Pass on plain data instead`
+  // `structuredClone` knows the contents of a handle, a Date or an error.
+  if (isCollection || object instanceof Error || isHandle(object)) return undefined
+  const reason = hiddenDataOf(object)
+  if (reason === undefined) return undefined
+  const how = Object.keys(object).length === 0 ? 'as {}' : `without its private data, as ${reason}`
+  return `${how}. Pass on plain data instead, such as url.href`
 }
 
 type Send = (message: string, args: unknown[]) => Promise<unknown>

@@ -12,7 +12,7 @@ import {
   noteBigintGiven,
   type StandardSchemaV1,
 } from '@actorlog/client'
-import { hidesData, isPlainPrototype } from '@actorlog/node-ports/hidden-data'
+import { hiddenDataOf, isPlainPrototype } from '@actorlog/node-ports/hidden-data'
 import type { ParsedSchema, SchemaId, SchemaType } from '@actorlog/record-schemas'
 import type {
   NewSchema,
@@ -215,7 +215,10 @@ function registryCodec<T>(
       prepareEncode: (signal) => waiters.add(signal, () => writer.begin()),
       encode: (value) => {
         const { id, schema } = writer.now()
-        const bytes = loaded.now().formats.encodeFramed(schema, id, value, message, warn)
+        const { formats } = loaded.now()
+        if (value === null && !takesNull(formats, schema))
+          throw new Error('the schema has no place for null: wrap the codec in codec.nullable')
+        const bytes = formats.encodeFramed(schema, id, value, message, warn)
         // Avro reads the fields of a record by their names, and so also through getters.
         if (schemaType !== 'AVRO') refuseHiddenData(value, schemaType === 'JSON')
         return value === null ? null : bytes
@@ -248,8 +251,12 @@ function refuseHiddenData(given: unknown, usesToJson: boolean): void {
   const converts = usesToJson && 'toJSON' in given && typeof given.toJSON === 'function'
   const value: object = converts ? Object(Object(given).toJSON()) : given
   const isList = Array.isArray(value) || value instanceof Map
-  if (!converts && !isList && !isPlainPrototype(Object.getPrototypeOf(value)) && hidesData(value))
-    throw new Error(`an instance of ${value.constructor?.name} would be written without its data`)
+  const isInstance = !converts && !isList && !isPlainPrototype(Object.getPrototypeOf(value))
+  const reason = isInstance ? hiddenDataOf(value) : undefined
+  if (reason !== undefined) {
+    const name: string = value.constructor?.name || 'a class'
+    throw new Error(`an instance of ${name} would lose data, as ${reason}; write plain data`)
+  }
   for (const part of isList ? value.values() : Object.values(value))
     refuseHiddenData(part, usesToJson)
 }

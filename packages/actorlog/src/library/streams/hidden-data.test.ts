@@ -26,6 +26,18 @@ class Computed {
   }
 }
 
+class Cache extends Map {
+  limit = 5
+}
+
+const coded = () => Object.assign(new Error('refused'), { code: 7 })
+const withFields = (): [value: object, field: string][] => [
+  [coded(), 'code'],
+  [new Error('outer', { cause: coded() }), 'code'],
+  [new AggregateError([new Error('a')]), 'errors'],
+  [new Cache(), 'limit'],
+]
+
 const state = () => ({ cents: 100 })
 const apply = (it: any, [money]: any) => {
   it.cents += money.cents
@@ -38,6 +50,7 @@ const on = {
   later(this: any) {
     this.after('1h', 'credit', [new Money()])
   },
+  withField: (_: unknown, at: number) => withFields()[at],
   quote: () => new Deposit(),
   optional: (_: unknown, price: unknown = null) => price,
   persist(this: any) {
@@ -57,7 +70,7 @@ t.test('an argument that would lose data is refused', async (t) => {
   const refused = { code: 'ACTOR_NOT_ENCODABLE', outcome: 'not-written' }
   t.capture(process, 'emitWarning')
   const query = new URLSearchParams('a=1')
-  const partly = [new Deposit(), { cents: 5, query }]
+  const partly = [new Deposit(), { cents: 5, query }, ...withFields().map(([value]) => value)]
   for (const money of [new Money(), { price: new Money() }, new Set([new Money()]), ...partly]) {
     for (const ref of refs) await t.rejects(async () => ref.ask.credit([money]), refused)
     for (const ref of refs) await t.rejects(async () => ref.tell.credit([money]), refused)
@@ -71,7 +84,10 @@ t.test('an argument that would lose data is refused', async (t) => {
     t.equal(await ref.ask.credit([new Computed()]), 105)
     t.equal(await ref.ask.credit([Object.freeze(new (class extends Computed {})())]), 110)
     await t.rejects(async () => ref.ask.optional(new Deposit()), refused)
+    t.match(await ref.ask.optional(new RangeError('late')), { message: 'late' })
   }
+  for (const [at, [, field]] of withFields().entries())
+    await t.rejects(refs[0].ask.withField(at), new RegExp(`without its field '${field}'`))
   await t.rejects(refs[0].ask.quote(), /Deposit, which would come back without its private data/)
 })
 
