@@ -113,9 +113,7 @@ export class ReplicaFetchPlan<Partition extends FollowedPartition = FollowedPart
     this.#underWay++
     const sessionEpoch = this.#sessionEpoch
     const number = this.#requestCount++
-    if (sessionEpoch !== INITIAL_EPOCH) {
-      this.#sessionEpoch = sessionEpoch === EPOCH_MAX ? 1 : sessionEpoch + 1
-    }
+    if (sessionEpoch !== INITIAL_EPOCH) this.#sessionEpoch = epochAfter(sessionEpoch)
     const topics: Listed<FetchWant>[] = []
     const named: Partition[] = []
     for (const followed of this.#moved) {
@@ -162,6 +160,9 @@ export class ReplicaFetchPlan<Partition extends FollowedPartition = FollowedPart
     } else if (sessionEpoch === INITIAL_EPOCH) {
       this.#sessionId = sessionId
       this.#sessionEpoch = 1
+    } else if (this.#underWay > 0 && epochAfter(sessionEpoch) === this.#sessionEpoch) {
+      // The response before this one may be lost, with high watermarks that a session sends only once.
+      this.restart(sessionId)
     }
     return true
   }
@@ -223,6 +224,10 @@ export class ReplicaFetchPlan<Partition extends FollowedPartition = FollowedPart
   #hasMore(): boolean {
     return this.#underWay === 1 && this.#sessionEpoch !== INITIAL_EPOCH && this.#moved.size > 0
   }
+}
+
+function epochAfter(sessionEpoch: number): number {
+  return sessionEpoch === EPOCH_MAX ? 1 : sessionEpoch + 1
 }
 
 function listed<T>(lists: Listed<T>[], topicId: Uuid): T[] {

@@ -187,6 +187,19 @@ t.test('a broker that registers again repeats every partition it fetches', async
   t.match(plan.next(), { sessionId: 7, sessionEpoch: 0, topics: [{ partitions: [want(0)] }] })
 })
 
+t.test('a response that overtakes an earlier one ends the session', async (t) => {
+  const plan = new ReplicaFetchPlan()
+  const head = { errorCode: 0, sessionId: 7 }
+  plan.want('t-0', { topicId: TOPIC, index: 0 }, want(0))
+  plan.answered(plan.next() as PlannedFetch, head)
+  const lost = plan.next() as PlannedFetch
+  plan.want('t-1', { topicId: TOPIC, index: 1 }, want(1))
+  t.ok(plan.answered(plan.next() as PlannedFetch, head), 'its own news count')
+  const topics = [{ partitions: [want(0), want(1)] }]
+  t.match(plan.next(), { sessionId: 7, sessionEpoch: 0, topics }, 'all partitions are read again')
+  t.notOk(plan.lost(lost), 'its timeout no longer matters')
+})
+
 t.test('a fetch plan opens, continues and replaces the session with its leader', async (t) => {
   const plan = new ReplicaFetchPlan()
   const first = { generation: 0, sessionEpoch: 0 }
