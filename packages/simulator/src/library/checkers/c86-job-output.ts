@@ -7,6 +7,7 @@ import {
   isVisible,
   type Located,
   placeText,
+  type StoredRecord,
 } from '../logs/committed-log.ts'
 import { eventTimeOf, isOwed, processorOutput, WINDOW_MS } from './c86-processor-output.ts'
 
@@ -51,6 +52,8 @@ export interface JobEvidence {
   readonly notices: readonly Notice[]
   /** A partition is not waited for before it is known. */
   readonly addsPartitions: boolean
+  /** The processor has no function `timestamp`, so a fault that sets `LogAppendTime` changes its event times. */
+  readonly usesStoredTimes?: boolean
 }
 
 interface Open {
@@ -158,7 +161,7 @@ class JobModel {
   #count({ key, span, count }: JobOutput, located: Located): string | undefined {
     const { state, keyBy } = this.#evidence.shape
     const { record } = located
-    const time = eventTimeOf(record.value)
+    const time = this.#timeOf(record)
     if (key !== (keyBy === 'none' ? record.key : newKeyOf(record.value)))
       return `has the key ${key}`
     const open = this.#open.get(key) ?? []
@@ -212,8 +215,12 @@ class JobModel {
       .filter(({ partition }) => partition === log.partition)
       .flatMap(({ records }) => records.filter(({ offset }) => offset < record.offset))
     return Math.max(
-      ...earlier.filter(isVisible).map(({ value }) => eventTimeOf(value)),
+      ...earlier.filter(isVisible).map((each) => this.#timeOf(each)),
       ...failed.map(({ timestamp = 0 }) => timestamp),
     )
+  }
+
+  #timeOf({ value, timestamp }: StoredRecord): number {
+    return (this.#evidence.usesStoredTimes ? timestamp : undefined) ?? eventTimeOf(value)
   }
 }

@@ -58,7 +58,8 @@ export function unfinished(evidence: ChainEvidence): string[] {
 
 function jobOf({ inputs, failing = [], outputs }: ChainEvidence): JobEvidence {
   const shape = { state: 'windows', keyBy: 'patient', table: false }
-  return { shape, inputs, failing, outputs, table: [], notices: [], addsPartitions: false }
+  const usual = { table: [], notices: [], addsPartitions: false, usesStoredTimes: true }
+  return { shape, inputs, failing, outputs, ...usual }
 }
 
 /** The first processor's state has come through every migration. */

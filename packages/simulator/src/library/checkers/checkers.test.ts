@@ -356,6 +356,10 @@ t.test('C95: a chain of processors', async (t) => {
     }))
   t.same(checkers({ ...chain(output(0, 'late')), failing: failingAt(-1) }), [])
   t.same(checkers({ ...chain(output(0, 'late')), failing: failingAt(1) }), ['C95'])
+  const stamped = failingAt(0)
+  t.same(checkers({ ...chain(output(0, 1)), inputs: stamped }), ['C86'], 'a broker has set 20')
+  const inStampedWindow = { ...output(0, 1), span: [20, 30] as const }
+  t.same(checkers({ ...chain(inStampedWindow), inputs: stamped }), [])
   t.same(checkers(chain(output(0, 2))), ['C86'])
   t.same(checkers(chain(output(0, 1, -1))), ['C86'], 'a state that was not migrated')
   t.same(unfinished(chain(output(0, 1))), ['in-1 offset 0 has not passed the chain'])
