@@ -8,11 +8,15 @@ const EDITS_MAX = 5
 const COMPARED_LENGTH_MAX = 100
 
 /** The nearest of `names`, or undefined when none is near. */
-export function closestName(name: string, names: Iterable<string>): string | undefined {
+export function closestName(
+  name: string,
+  names: Iterable<string>,
+  editsMax: number = EDITS_MAX,
+): string | undefined {
   const known = [...names]
   const wanted = name.toLowerCase().slice(0, COMPARED_LENGTH_MAX)
   let best: string | undefined
-  let bestEdits = Math.min(EDITS_MAX, Math.ceil(wanted.length / 3)) + 1
+  let bestEdits = Math.min(editsMax, Math.ceil(wanted.length / 3)) + 1
   for (const candidate of known) {
     const edits = leven(wanted, candidate, { maxDistance: bestEdits })
     if (edits < bestEdits) [best, bestEdits] = [candidate, edits]

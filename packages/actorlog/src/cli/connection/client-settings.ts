@@ -19,6 +19,9 @@ const protocols = {
   sasl_ssl: { tls: true, sasl: true },
 }
 
+/** A name that is further from ours may be right, as `commit.interval.ms` is in Kafka Streams. */
+const MISSPELLING_EDITS_MAX = 2
+
 /** Properties that change what a command does, and so are its flags. */
 const flagsFor: ReadonlyMap<string, string> = new Map([
   ['group.id', 'use -g'],
@@ -71,7 +74,9 @@ export async function clientSettings(
     const help = flagsFor.get(name) ?? (meant && `did you mean ${meant}?`)
     const hint = help === undefined ? '' : `; ${help}`
     // A file may also have the settings of an application or a serializer, under any names.
-    const isMistake = meant !== undefined || typed.some(([each]) => each === name)
+    const isMistake =
+      typed.some(([each]) => each === name) ||
+      closestName(name, properties.known, MISSPELLING_EDITS_MAX) !== undefined
     if (isMistake && !isKnown(name, properties) && !flags.allowsUnknown)
       throw usageError(`unknown client property ${name}${hint}`)
     warn(`the client property ${name} has no effect${hint}`)

@@ -4,22 +4,22 @@ const NAMES = `
   allow.auto.create.topics api.version.fallback.ms api.version.request api.version.request.timeout.ms auto.commit.enable
   auto.include.jmx.reporter auto.offset.reset batch.num.messages bootstrap.controllers broker.address.family
   broker.address.ttl broker.version.fallback builtin.features check.crcs client.dns.lookup client.rack
-  compression.gzip.level compression.level compression.lz4.level compression.zstd.level connections.max.idle.ms
-  consume.callback.max.messages coordinator.query.interval.ms debug default.api.timeout.ms delivery.report.only.error
-  enable.auto.commit enable.auto.offset.store enable.gapless.guarantee enable.metrics.push enable.partition.eof
-  enable.random.seed exclude.internal.topics fetch.error.backoff.ms fetch.max.bytes fetch.queue.backoff.ms group.id
-  group.protocol group.protocol.type group.remote.assignor https.ca.location https.ca.pem interceptor.classes
-  internal.leave.group.on.close internal.termination.signal internal.throw.on.fetch.stable.offset.unsupported
-  key.deserializer key.serializer log.connection.close log.queue log.thread.name max.block.ms max.poll.records
-  message.copy.max.bytes message.send.max.retries metadata.max.age.ms metadata.max.idle.ms
-  metadata.recovery.rebootstrap.trigger.ms metadata.recovery.strategy metric.reporters metrics.num.samples
-  metrics.recording.level metrics.sample.window.ms offset.store.method offset.store.path offset.store.sync.interval.ms
-  partition.assignment.strategy partitioner partitioner.adaptive.partitioning.enable partitioner.availability.timeout.ms
-  partitioner.class partitioner.ignore.keys plugin.library.paths produce.offset.report
-  queue.buffering.backpressure.threshold queue.buffering.max.kbytes queue.buffering.max.messages
-  queued.max.messages.kbytes queued.min.messages queuing.strategy receive.buffer.bytes receive.message.max.bytes
-  reconnect.backoff.jitter.ms reconnect.backoff.max.ms reconnect.backoff.ms retries retry.backoff.max.ms
-  retry.backoff.ms sasl.client.callback.handler.class sasl.kerberos.keytab sasl.kerberos.kinit.cmd
+  compression.gzip.level compression.level compression.lz4.level compression.zstd.level config.providers
+  connections.max.idle.ms consume.callback.max.messages coordinator.query.interval.ms debug default.api.timeout.ms
+  delivery.report.only.error enable.auto.commit enable.auto.offset.store enable.gapless.guarantee enable.metrics.push
+  enable.partition.eof enable.random.seed enabled_events exclude.internal.topics fetch.error.backoff.ms fetch.max.bytes
+  fetch.queue.backoff.ms group.id group.protocol group.protocol.type group.remote.assignor https.ca.location
+  https.ca.pem interceptor.classes internal.leave.group.on.close internal.termination.signal
+  internal.throw.on.fetch.stable.offset.unsupported key.deserializer key.serializer log.connection.close log.queue
+  log.thread.name log_level max.block.ms max.poll.records message.copy.max.bytes message.send.max.retries
+  metadata.max.age.ms metadata.max.idle.ms metadata.recovery.rebootstrap.trigger.ms metadata.recovery.strategy
+  metric.reporters metrics.num.samples metrics.recording.level metrics.sample.window.ms offset.store.method
+  offset.store.path offset.store.sync.interval.ms partition.assignment.strategy partitioner
+  partitioner.adaptive.partitioning.enable partitioner.availability.timeout.ms partitioner.class partitioner.ignore.keys
+  plugin.library.paths produce.offset.report queue.buffering.backpressure.threshold queue.buffering.max.kbytes
+  queue.buffering.max.messages queued.max.messages.kbytes queued.min.messages queuing.strategy receive.buffer.bytes
+  receive.message.max.bytes reconnect.backoff.jitter.ms reconnect.backoff.max.ms reconnect.backoff.ms retries
+  retry.backoff.max.ms retry.backoff.ms sasl.client.callback.handler.class sasl.kerberos.keytab sasl.kerberos.kinit.cmd
   sasl.kerberos.min.time.before.relogin sasl.kerberos.principal sasl.kerberos.service.name
   sasl.kerberos.ticket.renew.jitter sasl.kerberos.ticket.renew.window.factor sasl.login.class
   sasl.login.connect.timeout.ms sasl.login.read.timeout.ms sasl.login.refresh.buffer.seconds
