@@ -17,8 +17,12 @@ export interface MetadataFiles {
   readonly segments: readonly string[]
 }
 
-/** The newest snapshot in a node's directory, and the segments after it. */
-export function metadataFiles(files: Files, dataFolder: string): MetadataFiles {
+/** The newest usable snapshot in a node's directory, and the segments after it. */
+export function metadataFiles(
+  files: Files,
+  dataFolder: string,
+  isUsable: (snapshotPath: string) => boolean = () => true,
+): MetadataFiles {
   const folder = `${dataFolder}/${METADATA_LOG}`
   const names = files.exists(folder) ? files.list(folder).files : []
   const snapshots = names
@@ -27,7 +31,7 @@ export function metadataFiles(files: Files, dataFolder: string): MetadataFiles {
   const newest = snapshots
     .map(({ id }) => id)
     .sort(compareSnapshots)
-    .at(-1)
+    .findLast((id) => isUsable(`${folder}/${snapshotFileName(id)}`))
   const from = newest?.endOffset ?? 0
   const segments = names.filter((name) => SEGMENT.test(name)).sort()
   const first = segments.findLastIndex((name) => Number.parseInt(name, 10) <= from)

@@ -11,7 +11,8 @@ import {
   scramCredentialsOf,
 } from '@actorlog/metadata'
 import { nodeFiles } from '@actorlog/node-ports'
-import { FileError } from '@actorlog/ports'
+import { FileError, readWhole } from '@actorlog/ports'
+import { readSnapshot } from '@actorlog/raft'
 import { RecordBatch } from '@actorlog/records'
 import { metadataFiles, wholeBatches } from './stored-metadata.ts'
 import { nodeFolders } from './stored-release.ts'
@@ -45,11 +46,22 @@ function protectionImage(dataFolder: string): MetadataImage {
 }
 
 function* storedBatches(dataFolder: string): Generator<MetadataBatch> {
-  const { snapshot, from, segments } = metadataFiles(nodeFiles, dataFolder)
+  const { snapshot, from, segments } = metadataFiles(nodeFiles, dataFolder, isIntact)
   // A directory that Kafka has only formatted has its users here, until they are the first records of the log.
   const first = snapshot ?? `${dataFolder}/bootstrap.checkpoint`
   if (nodeFiles.exists(first)) yield* batchesIn(first, 0)
   for (const path of segments) yield* batchesIn(path, from)
+}
+
+/** A node passes over a damaged snapshot, and gets its users from an earlier one and the log. */
+function isIntact(snapshotPath: string): boolean {
+  try {
+    readSnapshot(readWhole(nodeFiles, snapshotPath) ?? new Uint8Array())
+    return true
+  } catch (error) {
+    if (error instanceof MalformedError) return false
+    throw error
+  }
 }
 
 /** From the offset `from` up to the first batch that is torn. */

@@ -1,10 +1,20 @@
 // A start or a restore keeps the retention and the protection that data had, and only its owner can read that data.
 
 import { once } from 'node:events'
-import { chmodSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
+import { eventually } from '@actorlog/assert/eventually'
 import t, { containing, type Test } from 'tap'
 import { Cluster, type ClusterOptions } from '../index.ts'
 import { runCommand } from './testing/command-in-process.ts'
@@ -238,6 +248,28 @@ t.test("Kafka's server.properties decides on the protection of Kafka's directory
   t.match(await start('--dir', dir, '--properties', properties), { code: 0 })
   await run('stop')
   t.match(await start('--dir', dir), refused)
+})
+
+t.test('a damaged snapshot of the metadata hides no user', async (t) => {
+  const config = { 'metadata.log.max.record.bytes.between.snapshots': 1 }
+  const options = { storage: 'durable', dir: t.testdir(), brokers: 1, config } as const
+  const log = join(options.dir, 'broker-1', '__cluster_metadata-0')
+  const snapshots = (): string[] =>
+    readdirSync(log)
+      .filter((name) => name.endsWith('.checkpoint'))
+      .map((name) => join(log, name))
+      .sort()
+  await using first = await Cluster.start(options)
+  await first.admin.setUserPassword({ user: 'ann', password: 'secret', mechanism: 'SCRAM-SHA-256' })
+  await first.admin.createTopics({ name: 'later' })
+  await eventually(() => snapshots().some((path) => readFileSync(path).includes('later')))
+  await first.close()
+  rmSync(join(options.dir, RECORD))
+  truncateSync(snapshots().at(-1) as string, 100)
+  await t.rejects(
+    Cluster.start(options).then((it) => it.close()),
+    { code: 'UNPROTECTED_DATA' },
+  )
 })
 
 t.test('users that were deleted do not protect data of an earlier release', async (t) => {
