@@ -49,7 +49,7 @@ export function snapshotCommand(io: Io): Command {
           const isNamed = resolve(dirname(path)) === resolve(own)
           const project = isNamed ? await projectAt(io, bootstrap) : undefined
           if (project !== undefined) await expectSameProject(io, 'replace', { name, path }, project)
-          return await saveSnapshot(client, path, cutoff, { project, check }).catch(
+          return await saveSnapshot(client, path, cutoff, { project: project?.id, check }).catch(
             (error: unknown) => {
               throw cutoff.isReached ? cutoff.error('no snapshot was saved') : error
             },

@@ -1,7 +1,7 @@
 // Two projects on one machine use neither each other's snapshots nor each other's schema ids.
 
 import { once } from 'node:events'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
@@ -53,6 +53,20 @@ t.test('a named snapshot serves the project that it was saved from', async (t) =
   t.match(await run('shop', 'snapshot delete seeded'), { code: 0 })
 })
 
+t.test('a project keeps its snapshots when it is moved, or gets a name', async (t) => {
+  const [before, after] = [join(home.folder, 'before'), join(home.folder, 'after')]
+  const snapshot = (project: string, ...words: string[]) =>
+    run(project, 'exec -q -n 1 -p auto --', process.execPath, CLI, 'snapshot', ...words)
+  mkdirSync(before)
+  writeFileSync(join(before, 'package.json'), '{}')
+  t.match(await snapshot('before', 'save', 'moved'), { code: 0 })
+  t.match(await run('blog', 'snapshot delete moved'), { code: 2 })
+  renameSync(before, after)
+  t.match(await snapshot('after', 'save', 'moved'), { code: 0 }, 'moved')
+  writeFileSync(join(after, 'actorlog.config.yaml'), 'name: after')
+  t.match(await run('after', 'snapshot delete moved'), { code: 0 }, 'named')
+})
+
 t.test("produce writes no schema id of another cluster's registry", async (t) => {
   writeFileSync(join(home.folder, 'shop', 'text.avsc'), '"string"')
   writeFileSync(join(home.folder, 'shop', 'input'), '"r-1"\n')
@@ -62,6 +76,10 @@ t.test("produce writes no schema id of another cluster's registry", async (t) =>
   t.match(await run('shop', produce), {
     code: 2,
     stderr: /SCHEMA_REGISTRY_URL points to the registry of cluster "blog".*cluster "shop"/,
+  })
+  t.match(await run('shop', 'console --console-host 127.0.0.1'), {
+    code: 2,
+    stderr: /SCHEMA_REGISTRY_URL points to the registry of cluster "blog"/,
   })
   t.match(await run('shop', produce, '--schema-registry', ofBlog.SCHEMA_REGISTRY_URL), {
     code: 0,
