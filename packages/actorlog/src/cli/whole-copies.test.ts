@@ -35,6 +35,8 @@ t.test('a transaction that stays open is named', async (t) => {
     'consume held -f %v, -e': { code: 6, stdout: /^before,$/, stderr },
     'consume held -f %v, -e --timeout 4s': { code: 6, stdout: /^before,$/, stderr },
     'consume held -f %v, -e --tail 1': { code: 6, stderr },
+    'consume held -f %v, -e --tail 1 -n 1': { code: 6, stderr },
+    'consume held -f %v, --tail 1 -n 1': { code: 6, stderr },
     'consume held -f %v, -e -g others': { code: 6, stderr },
     'consume held -f %v, -n 3 --timeout 5s -q': { code: 3, stderr },
     'consume held -f %v, --tail 1 --timeout 6s': { code: 0, stderr },

@@ -13,6 +13,7 @@ import { FORMATS } from '../../library/records/deserializers.ts'
 import { type OffsetRange, offsetRanges } from '../../library/records/offset-range.ts'
 import { heldText, openTransactionsText } from '../../library/records/open-transactions.ts'
 import { PartitionBounds } from '../../library/records/partition-bounds.ts'
+import { hasEnd } from '../../library/records/read-bounds.ts'
 import { placesOf, readRecords, whole } from '../../library/records/read-records.ts'
 import {
   kcatLine,
@@ -251,7 +252,10 @@ async function consume(io: Io, client: Client, job: Job, cutoff: Cutoff): Promis
     return report(io, job, { ...read, hasEnd: job.exits }, cutoff)
   }
   const giveUpAt = performance.now() + LEADER_WAIT_MS
-  const bounds = new PartitionBounds(places, { ...job, transactionWaitMs: TRANSACTION_WAIT_MS })
+  const wantsLast = asksForLast(job, places.length)
+  const transactionWaitMs =
+    wantsLast || hasEnd(job.range, job.exits) ? TRANSACTION_WAIT_MS : undefined
+  const bounds = new PartitionBounds(places, { ...job, transactionWaitMs })
   await bounds
     .lookUp(client.admin, cutoff.remainingMs, warn, cutoff.signal)
     .catch((error: unknown) => {
@@ -274,6 +278,7 @@ async function consume(io: Io, client: Client, job: Job, cutoff: Cutoff): Promis
   const leaders = new Map(places.map((place) => [partitionName(place), place.leader]))
   const markOf = job.marksTransactions && transactionMarks(client.admin, { signal: cutoff.signal })
   let count = 0
+  let isOutdated = false
   const print = async (
     record: RawConsumedRecord,
     selected: ReturnType<RecordSelector['select']>,
@@ -290,6 +295,9 @@ async function consume(io: Io, client: Client, job: Job, cutoff: Cutoff): Promis
     }
     await written(io.stdout, line)
     count += 1
+    isOutdated ||=
+      wantsLast &&
+      bounds.held.some((it) => it.name === partitionName(record) && record.offset < it.offset)
     // Ends the consumer even if no further record arrives.
     if (count === limit) setImmediate(() => stop.abort())
     return 'more'
@@ -307,10 +315,19 @@ async function consume(io: Io, client: Client, job: Job, cutoff: Cutoff): Promis
   })
   if (group !== undefined && !isAssigned && cutoff.isTimedOut)
     warn(`group ${group} has assigned no partition: it is rebalancing, or has no coordinator`)
-  const { hasEnd, missing } = bounds
-  const lacksRecords = !hasEnd && cutoff.isTimedOut && limit !== undefined && count < limit
+  const lacksRecords = !bounds.hasEnd && cutoff.isTimedOut && limit !== undefined && count < limit
   const held = lacksRecords ? await findOpen(0, { timeout: EXPLAIN_MS }) : heldText(bounds.held)
-  report(io, job, { count, isComplete, hasEnd, missing, held }, cutoff)
+  report(
+    io,
+    job,
+    { count, isComplete, isOutdated, hasEnd: bounds.hasEnd, missing: bounds.missing, held },
+    cutoff,
+  )
+}
+
+/** Whether `-n` ends the read within the records of `--tail`, so that it will not go on to newer ones. */
+function asksForLast({ range, limit = Infinity }: Job, partitions: number): boolean {
+  return range?.from.kind === 'end' && limit <= range.from.minus * partitions
 }
 
 interface Progress {
@@ -321,20 +338,22 @@ interface Progress {
   readonly missing: string | undefined
   /** The open transactions that have kept records back. */
   readonly held?: string | undefined
+  /** A record was printed as one of the last, although an open transaction hides later ones. */
+  readonly isOutdated?: boolean
 }
 
 /** Fails if partitions were not read, or the cutoff came before the limit or the end. */
 function report(
   io: Io,
   { limit, globals }: Job,
-  { count, isComplete, hasEnd, missing, held }: Progress,
+  { count, isComplete, isOutdated, hasEnd, missing, held }: Progress,
   cutoff: Cutoff,
 ): void {
-  if (count === limit) return
+  if (count === limit && !isOutdated) return
   const unread = [missing ?? [], held === undefined ? [] : [held, UNCOMMITTED_ADVICE]]
     .flat()
     .join('; ')
-  if (isComplete && unread !== '') throw incomplete(unread)
+  if ((isComplete || count === limit) && unread !== '') throw incomplete(unread)
   if (isComplete) return
   const why = unread === '' ? '' : `; not read: ${unread}`
   if (limit !== undefined)

@@ -17,8 +17,8 @@ export interface Wanted {
   readonly range: OffsetRange | undefined
   readonly exits: boolean
   readonly isolation: 'read_committed' | 'read_uncommitted'
-  /** How long a read waits for transactions that are open before its end. Left out: it ends at them. */
-  readonly transactionWaitMs?: number
+  /** How long a read waits for transactions that are open at its start. Left out: it does not look for them. */
+  readonly transactionWaitMs?: number | undefined
 }
 
 /** The bounds that are known so far. */
@@ -26,7 +26,7 @@ export class PartitionBounds {
   readonly starts: Map<string, bigint> = new Map()
   readonly ends: Map<string, bigint> = new Map()
   readonly hasEnd: boolean
-  /** Where the read ends early, at a transaction that was still open after `transactionWaitMs`. */
+  /** The partitions with a transaction that was still open after `transactionWaitMs`. */
   readonly held: HeldPartition[] = []
   readonly #wanted: Wanted
   readonly #open: Map<string, TopicPartition>
@@ -69,14 +69,16 @@ export class PartitionBounds {
       return { starts, ends }
     }
     let { starts, ends } = await find()
-    if (this.hasEnd && isolation === 'read_committed' && transactionWaitMs !== undefined) {
+    if (isolation === 'read_committed' && transactionWaitMs !== undefined) {
       const written = await endsOf(admin, places, range, 'read_uncommitted', call)
-      if (heldPartitions(ends ?? written, written).length > 0) {
+      const findHeld = async (): Promise<HeldPartition[]> =>
+        heldPartitions(ends ?? (await endsOf(admin, places, range, isolation, call)), written)
+      if ((await findHeld()).length > 0) {
         const waitMs = Math.min(transactionWaitMs, call().timeout)
         await stableEnds(admin, places, written, waitMs, call)
         // The start of the last records moves with the end.
         ;({ starts, ends } = await find())
-        const held = heldPartitions(ends ?? written, written)
+        const held = await findHeld()
         this.held.push(...held.filter(({ name, end }) => (starts?.get(name) ?? 0n) < end))
       }
     }
