@@ -14,6 +14,7 @@ import { projectFolder } from '../project/project-folder.ts'
 import { clustersAt } from '../start/port-owner.ts'
 import { readHead } from './snapshot-file.ts'
 
+/** The project that saves or uses a named snapshot. */
 export interface Project {
   /** What a snapshot records: the name in the configuration file, or else the folder. */
   readonly id: string
