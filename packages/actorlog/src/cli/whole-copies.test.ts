@@ -16,11 +16,11 @@ const run = (line: string, input = '', on: Cluster = cluster): Promise<Said> =>
     on.bootstrapServers,
   ])
 
-async function withOpenTransaction(topic: string) {
+async function withOpenTransaction(topic: string, transactionTimeout = 600_000) {
   await cluster.admin.createTopics({ name: topic, partitions: 1 })
   const producer = cluster.producer()
   await producer.send(topic, { value: 'before' })
-  const transactional = cluster.producer({ transactionalId: topic, transactionTimeout: '10m' })
+  const transactional = cluster.producer({ transactionalId: topic, transactionTimeout })
   const transaction = await transactional.transaction()
   await transaction.send(topic, { value: 'open' })
   await producer.send(topic, { value: 'after' })
@@ -48,6 +48,12 @@ t.test('a transaction that stays open is named', async (t) => {
   await Promise.all(
     Object.entries(rows).map(async ([line, wanted]) => t.match(await run(line), wanted, line)),
   )
+})
+
+t.test('with --timeout, consume -e waits for a long transaction', async (t) => {
+  await withOpenTransaction('long', 7_000)
+  const said = await run('consume long -f %v, -e --timeout 100s')
+  t.match(said, { code: 0, stdout: /^before,after,$/ }, 'the broker has aborted it')
 })
 
 t.test('consume -e succeeds beside a writer that always has a transaction open', async (t) => {

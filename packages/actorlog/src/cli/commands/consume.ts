@@ -62,7 +62,7 @@ type Options = DecodingFlags &
 
 /** How long a command with an end waits for a missing leader. By then the controller has fenced a silent broker. */
 const LEADER_WAIT_MS = 10_000
-/** A transaction that is open at the start gets this long to end. A live processor commits far sooner. */
+/** Without `--timeout`, a transaction that is open at the start gets this long. A processor commits far sooner. */
 const TRANSACTION_WAIT_MS = 5_000
 /** The time to look for an open transaction after the timeout. */
 const EXPLAIN_MS = 1_000
@@ -253,8 +253,8 @@ async function consume(io: Io, client: Client, job: Job, cutoff: Cutoff): Promis
   }
   const giveUpAt = performance.now() + LEADER_WAIT_MS
   const wantsLast = asksForLast(job, places.length)
-  const transactionWaitMs =
-    wantsLast || hasEnd(job.range, job.exits) ? TRANSACTION_WAIT_MS : undefined
+  const waitMs = cutoff.remainingMs === Infinity ? TRANSACTION_WAIT_MS : cutoff.remainingMs / 2
+  const transactionWaitMs = wantsLast || hasEnd(job.range, job.exits) ? waitMs : undefined
   const bounds = new PartitionBounds(places, { ...job, transactionWaitMs })
   await bounds
     .lookUp(client.admin, cutoff.remainingMs, warn, cutoff.signal)

@@ -74,8 +74,7 @@ export class PartitionBounds {
       const findHeld = async (): Promise<HeldPartition[]> =>
         heldPartitions(ends ?? (await endsOf(admin, places, range, isolation, call)), written)
       if ((await findHeld()).length > 0) {
-        const waitMs = Math.min(transactionWaitMs, call().timeout)
-        await stableEnds(admin, places, written, waitMs, call)
+        await stableEnds(admin, places, written, transactionWaitMs, call)
         // The start of the last records moves with the end.
         ;({ starts, ends } = await find())
         const held = await findHeld()
