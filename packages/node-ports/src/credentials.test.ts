@@ -24,7 +24,9 @@ t.test('a credential is redacted, and the text around it stays', async (t) => {
     ['{"authorization":"%","id":7}', 'Bearer abc', 'hunter'],
     ['{\\"authorization\\":\\"%\\"}', 'Bearer abc'],
     ["{ 'set-cookie': [ '%' ] }", 'sid=abc; Path=/'],
-    ['Cookie: %', 'theme=dark; sid=abc'],
+    ['Cookie: %', 'theme=dark; sid=abc', 'theme="dark"; sid=abc'],
+    ['Authorization: %\nHost: shop', 'OAuth oauth_nonce="a", oauth_signature="b"'],
+    ['{"sent":"Authorization: %","id":"7"}', 'Basic YTpiYw=='],
     ['x-api-key: %', 'S3CRET', 'abcdefghijklmnop'],
   ]
   for (const [form, ...secrets] of forms)
@@ -52,6 +54,8 @@ t.test('a text without a credential stays as it is', async (t) => {
     "option '--password <password>' argument missing",
     'GET http://shop:8080/users/ann@example.com failed',
     'http://shop:8080?mail=ann@example.com',
+    '{"url":"https://shop.example","mail":"ann@example.com"}',
+    '{"url":"https://ann@shop.example","port":80,"mail":"ann@example.com"}',
     'http://[::1]:8080/users/ann@example.com',
   ])
     t.equal(textWithoutCredentials(text), text)
@@ -59,9 +63,13 @@ t.test('a text without a credential stays as it is', async (t) => {
 
 t.test('a long text that repeats the beginning of a credential takes little time', async (t) => {
   const parts = ['://a:', '://a:@', 'password="', 'pwd={', 'cookie: a', 'cookie:', '--a', '\\']
-  parts.push('password=\\', '--password ', 'token=', '-')
+  parts.push('password=\\', '--password ', 'token=', '-', 'cookie: a="')
   const before = process.cpuUsage()
   for (const part of parts) textWithoutCredentials(part.repeat(100_000))
   // Quadratic time would be minutes.
   t.ok(process.cpuUsage(before).user < 10_000_000)
+})
+
+t.test('a very long word overflows no stack', async (t) => {
+  t.equal(textWithoutCredentials(`Bearer ${'a'.repeat(20_000_000)}`), 'Bearer [redacted]')
 })

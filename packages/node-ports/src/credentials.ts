@@ -21,18 +21,21 @@ const PARAMETER = '(?<![a-z]|(?:page|next|continuation)[-_])(?:token|pwd)'
 const FLAG = String.raw`--(?:[\w-]{0,50}${NAME}|token) `
 /** A word that no sentence has: it mixes letters and digits, assigns a value, or is very long. */
 const KEY_WORD = String.raw`[^\s"']{0,99}(?:[a-z_]\d|\d[a-z]|=|\w{16})`
+/** A quote ends a header, unless it begins the value of a parameter, as in a cookie or in OAuth. */
+const HEADER_VALUE = String.raw`[^\s"'][^\r\n"']*(?:(?<==)"(?![,}\]])[^\r\n"]{0,2000}"[^\r\n"']*){0,100}`
 /** The first group of each stays. A repetition that can fail has a bound, so that the time is linear. */
 const IN_TEXT: readonly RegExp[] = [
   // The password of a URL. Digits before a path are a port.
-  /(:\/\/[^\s/:[]{0,200}:)(?!\d{1,5}[/?"])[^\s@]{0,500}(?:@[^\s?"']{0,500})?(?=@)/g,
+  /(:\/\/[^\s/:["]{0,200}:)(?!\d{1,5}[/?"])[^\s@]{0,500}(?:@[^\s?"']{0,500})?(?=@)/g,
   /(:\/\/)[\w.~%-]{12,500}(?=@)/g,
   // A header has a scheme, or a key in its first two words. Otherwise it is a sentence.
   new RegExp(
-    `((?:authorization|cookie|api-key)["']?: ?)(?=(?:Basic|Bearer) |(?:[a-z]{1,20} )?${KEY_WORD})[^\\s"'][^\\r\\n"']*`,
+    `((?:authorization|cookie|api-key)["']?: ?)(?=(?:Basic|Bearer) |(?:[a-z]{1,20} )?${KEY_WORD})${HEADER_VALUE}`,
     'gi',
   ),
   /( (?:-u|--user) [^\s:]{1,200}:)\S+/g,
-  /(\bBearer )[\w.~+/=-]{12,}/g,
+  // `{12,}` would overflow V8's stack in a very long word.
+  /(\bBearer )[\w.~+/=-]{12}[\w.~+/=-]*/g,
   // A value in quotes ends at the same quote, with as many backslashes.
   new RegExp(
     String.raw`((?:(?:${NAME}|["']token)(?:${QUOTE})? ?[:=] ?(?:\[ ?)?|${PARAMETER} ?= ?|${FLAG})(${QUOTE}))(?:(?!\2)\\*[^]){1,100000}`,
