@@ -25,7 +25,9 @@ async function failedDigest(keepMs?: number) {
 
 t.test('the default keep deletes only a run that has come to an answer', async (t) => {
   const wrapped = (cause: unknown) => Promise.reject(new TypeError('no mail', { cause }))
-  const refused = () => Promise.reject(new RefusalError('no such user'))
+  const refusing = (message: string) => Promise.reject(new RefusalError(message))
+  const refused = () => refusing('no such user')
+  const bug = () => Promise.reject(new Error('a bug'))
   const reworded = (error: unknown) =>
     Promise.reject(Object.assign(Object(error), { message: 'no mail' }))
   const cases = [
@@ -33,8 +35,10 @@ t.test('the default keep deletes only a run that has come to an answer', async (
     ['wrapped', down, wrapped, false],
     ['refused by the step', thrownOutcome(new RefusalError('no funds')), wrapped, true],
     ['refused by the function', down, refused, true],
+    ['quoted by a refusal', down, (error: unknown) => refusing(`no mail: ${error}`), true],
     ['its own error', {}, wrapped, true],
-    ['its own error after a catch', down, () => Promise.reject(new Error('a bug')), true],
+    ['its own error after a catch', down, bug, true],
+    ['its own error after a short one', thrownOutcome(new Error('failed')), bug, true],
     ['among several', down, (error: unknown) => Promise.any([Promise.reject(error)]), false],
     ['reworded', down, reworded, false],
     ['quoted', down, (error: unknown) => Promise.reject(new Error(`no mail: ${error}`)), false],

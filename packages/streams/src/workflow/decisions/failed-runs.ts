@@ -11,7 +11,9 @@ export function awaitsRetry(changes: Changes): boolean {
   const { state } = changes.run
   if (state.status !== 'failed') return false
   if (state.awaitsRetry !== undefined) return state.awaitsRetry
-  const causes = causesOf(errorOf(changes.read(changes.keys.result)))
+  const failure = errorOf(changes.read(changes.keys.result))
+  // The result wraps the function's error, and quotes it even if it is a refusal.
+  const causes = causesOf(Object(failure).cause ?? failure).filter((it) => !isRefusal(it))
   state.awaitsRetry = changes
     .readEntries()
     .filter(hasGivenUp)
