@@ -11,6 +11,8 @@ const NO_PRIVATE_METHOD = 'Receiver must be an instance of class'
 /** The names that a stored error gets back from its class. */
 const KEPT_NAME = /^(?:Eval|Range|Reference|Syntax|Type|URI)?Error$/
 
+const ERROR_FIELDS: readonly string[] = ['name', 'message', 'stack', 'cause']
+
 interface Member {
   readonly name: string
   readonly read: unknown
@@ -47,10 +49,13 @@ export function hiddenDataOf(object: object): string | undefined {
 export function droppedFieldOf(object: object): string | undefined {
   if (types.isMap(object) || types.isSet(object)) return Object.keys(object)[0]
   if (!types.isNativeError(object)) return undefined
-  const kept = ['message', 'stack', 'cause', ...(KEPT_NAME.test(object.name) ? ['name'] : [])]
-  return Object.getOwnPropertyNames(object).find(
-    (name) => !kept.includes(name) && Reflect.get(object, name) !== undefined,
+  const field = Object.getOwnPropertyNames(object).find(
+    (name) => !ERROR_FIELDS.includes(name) && Reflect.get(object, name) !== undefined,
   )
+  if (field !== undefined) return field
+  // A `DOMException` has both in its prototype.
+  if (!KEPT_NAME.test(object.name)) return 'name'
+  return object.message && !Object.hasOwn(object, 'message') ? 'message' : undefined
 }
 
 function hasMembers(object: object): boolean {

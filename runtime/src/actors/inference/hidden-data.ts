@@ -33,7 +33,7 @@ function lossOf(object: object, isCollection: boolean): string | undefined {
   const field = droppedFieldOf(object)
   if (field !== undefined) return `without its field '${field}'. Pass on plain data instead`
   // `structuredClone` knows the contents of a handle, a Date or an error.
-  if (isCollection || object instanceof Error || isHandle(object)) return undefined
+  if (isCollection || types.isNativeError(object) || isHandle(object)) return undefined
   const reason = hiddenDataOf(object)
   if (reason === undefined) return undefined
   const how = Object.keys(object).length === 0 ? 'as {}' : `without its private data, as ${reason}`

@@ -30,11 +30,26 @@ class Cache extends Map {
   limit = 5
 }
 
+class Missing extends Error {
+  override get name() {
+    return 'Missing'
+  }
+}
+
+/** As a `DOMException`, which is a native error since Node 22. */
+class Late extends Error {
+  override get message() {
+    return 'too late'
+  }
+}
+
 const coded = () => Object.assign(new Error('refused'), { code: 7 })
 const withFields = (): [value: object, field: string][] => [
   [coded(), 'code'],
   [new Error('outer', { cause: coded() }), 'code'],
   [new AggregateError([new Error('a')]), 'errors'],
+  [new Missing('no such order'), 'name'],
+  [new Late(), 'message'],
   [new Cache(), 'limit'],
 ]
 
@@ -71,6 +86,7 @@ t.test('an argument that would lose data is refused', async (t) => {
   t.capture(process, 'emitWarning')
   const query = new URLSearchParams('a=1')
   const partly = [new Deposit(), { cents: 5, query }, ...withFields().map(([value]) => value)]
+  partly.push(new DOMException('too late'), new DOMException('', 'TimeoutError'))
   for (const money of [new Money(), { price: new Money() }, new Set([new Money()]), ...partly]) {
     for (const ref of refs) await t.rejects(async () => ref.ask.credit([money]), refused)
     for (const ref of refs) await t.rejects(async () => ref.tell.credit([money]), refused)
