@@ -84,8 +84,11 @@ t.test('an argument that would lose data is refused', async (t) => {
   const refs: any[] = [system.entity(account, 'a'), await system.spawn(durable, 'a')]
   const refused = { code: 'ACTOR_NOT_ENCODABLE', outcome: 'not-written' }
   t.capture(process, 'emitWarning')
-  const query = new URLSearchParams('a=1')
-  const partly = [new Deposit(), { cents: 5, query }, ...withFields().map(([value]) => value)]
+  // Since Node 22 no actor can be sent this, and that refusal has no outcome.
+  const search = { cents: 5, query: new URLSearchParams('a=1') }
+  for (const ref of refs)
+    await t.rejects(async () => ref.ask.credit([search]), { code: refused.code })
+  const partly = [new Deposit(), ...withFields().map(([value]) => value)]
   partly.push(new DOMException('too late'), new DOMException('', 'TimeoutError'))
   for (const money of [new Money(), { price: new Money() }, new Set([new Money()]), ...partly]) {
     for (const ref of refs) await t.rejects(async () => ref.ask.credit([money]), refused)
