@@ -42,6 +42,14 @@ function useAction(name: string, run: Run, onDone?: () => void) {
   return { ...state, form, submit }
 }
 
+/**
+ * The answer to a double click's first click may come before the second. That click would then act again, or on a button
+ * that has taken the place of the first.
+ */
+function ignoreSecondClick(event: MouseEvent): void {
+  if (event.detail > 1) event.preventDefault()
+}
+
 function shown(command: string | VNode): VNode {
   return typeof command === 'string' ? <Command text={command} /> : command
 }
@@ -53,7 +61,12 @@ export function Action({ label, command, run, isDangerous, children }: ActionPro
     <form class="action" onSubmit={submit}>
       <div class="row">
         {children}
-        <button type="submit" class={isDangerous ? 'danger' : undefined} aria-busy={isBusy}>
+        <button
+          type="submit"
+          class={isDangerous ? 'danger' : undefined}
+          aria-busy={isBusy}
+          onClick={ignoreSecondClick}
+        >
           {label}
         </button>
       </div>
@@ -66,9 +79,16 @@ export function Action({ label, command, run, isDangerous, children }: ActionPro
 export function ActionButton(props: { label: string; run: Run; isDisabled?: boolean }): VNode {
   const { isBusy, submit } = useAction(props.label, props.run)
   return (
-    <button type="button" disabled={props.isDisabled} aria-busy={isBusy} onClick={submit}>
-      {props.label}
-    </button>
+    <form onSubmit={submit}>
+      <button
+        type="submit"
+        disabled={props.isDisabled}
+        aria-busy={isBusy}
+        onClick={ignoreSecondClick}
+      >
+        {props.label}
+      </button>
+    </form>
   )
 }
 
@@ -84,6 +104,10 @@ export function ActionDialog(
     close,
   )
   useLayoutEffect(() => dialog.current?.showModal(), [])
+  // Enter sends the form from any field, and the error stands at the end of a dialog that may scroll.
+  useLayoutEffect(() => {
+    if (error) dialog.current?.scrollTo({ top: dialog.current.scrollHeight })
+  }, [error])
   return (
     <dialog ref={dialog} onClose={props.onClose} aria-label={props.title}>
       <form ref={form} onSubmit={submit}>
@@ -103,6 +127,7 @@ export function ActionDialog(
             class={props.isDangerous ? 'danger' : 'primary'}
             aria-busy={isBusy}
             disabled={props.isDisabled}
+            onClick={ignoreSecondClick}
           >
             {props.label}
           </button>

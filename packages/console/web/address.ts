@@ -22,6 +22,13 @@ export function setAddress(
   else history.replaceState(null, '', hash)
 }
 
+/** Goes to `hash` once the page's subject is deleted, unless the user has gone elsewhere by then. */
+export async function leaveAfter(deletion: Promise<unknown>, hash: string): Promise<void> {
+  const from = location.hash
+  await deletion
+  if (location.hash === from) location.hash = hash
+}
+
 /** As `useState`, for a text that the address holds. Of `choices`, the first is the default. */
 export function useAddressed(
   name: string,

@@ -19,8 +19,9 @@ export function showResult(tone: Result['tone'], content: ComponentChildren): vo
   update?.((results) => [...results, { tone, content, at: Date.now() }].slice(-RESULTS_MAX))
 }
 
+/** An error stays until it is dismissed, as it may have come while a dialog covered it. */
 export function clearResults(): void {
-  update?.(() => [])
+  update?.((results) => results.filter(({ tone }) => tone === 'bad'))
 }
 
 export function Results(): VNode {

@@ -231,6 +231,62 @@ await check('an error is shown after its dialog and its page have gone', async (
   await seeResult('Empty this topic has failed: the partition has no leader')
 })
 
+await check('an error that came behind another dialog stays until it is dismissed', async () => {
+  await open('#/topics/sales')
+  await click('Dismiss', results)
+  const fail = await holdBack('/topics/empty')
+  await click('Empty topic')
+  await click('Empty', dialog)
+  await click('Close', dialog)
+  await click('Change', row('retention.ms'))
+  fail()
+  await seeResult('Empty this topic has failed')
+  await click('Save', dialog)
+  await seeResult('Set retention.ms of sales')
+  assert.equal(await results.getByRole('alert').count(), 1)
+  await click('Dismiss', results.getByRole('alert'))
+})
+
+await check('an error is in sight, also in a dialog that is taller than the window', async () => {
+  await admin.createTopics({ name: 'tall', partitions: 1 })
+  await producer.send('tall', { value: 'v', headers: numbers(20).map((n) => [`h${n}`, 'x']) })
+  await open('#/records/tall?record=0:0')
+  await click('Send again')
+  await fill({ Partition: '7' }, dialog)
+  await page.keyboard.press('Enter')
+  const { y, height } = await dialog.getByRole('alert').boundingBox()
+  assert.ok(y + height <= 800, `the error ends at ${y + height}`)
+  await click('Cancel', dialog)
+})
+
+await check('a deletion that ends late leaves the user on their next page', async () => {
+  await admin.alterGroupOffsets('late', [{ topic: 'tall', partition: 0, offset: 0n }])
+  for (const [noun, name] of [
+    ['group', 'late'],
+    ['topic', 'tall'],
+  ]) {
+    await open(`#/${noun}s/${name}`)
+    const released = deferred()
+    const isDeletion = (route) => route.request().method() === 'DELETE'
+    await page.route('**/v1/console/*', async (route) => {
+      if (isDeletion(route)) await released.promise
+      await route.continue()
+    })
+    await click(`Delete ${noun}`)
+    await dialog.getByRole('button', { name: /^Delete/ }).click()
+    await click('Close', dialog)
+    await open('#/records/sales')
+    await click('Produce')
+    await fill({ Value: 'half typed' }, dialog)
+    released.resolve()
+    await seeResult(`Deleted the ${noun} ${name}.`)
+    await page.unrouteAll({ behavior: 'wait' })
+    assert.match(page.url(), /#\/records\/sales$/)
+    assert.equal(await dialog.getByLabel('Value', { exact: true }).inputValue(), 'half typed')
+    await click('Cancel', dialog)
+  }
+})
+
 await check('an entity that is shown follows a retry, and is in the address', async () => {
   await system.entity(till, 'ada').ask.pay(1)
   await system.entity(till, 'ada').tell.pay(5)
@@ -319,6 +375,36 @@ await check("the map shows a link's worst fault, and the lists show parameters",
   await seeResult('Healed all faults.')
   await open('#/timeline')
   await page.getByRole('cell', { name: 'ms=200' }).waitFor()
+})
+
+await check('the second click of a double click does nothing, also after the answer', async () => {
+  await open('#/map')
+  await page.getByRole('button', { name: 'Link 1 to 2' }).press('Enter')
+  await click('Delay')
+  await seeResult('Delayed the link')
+  await page.mouse.down({ clickCount: 2 })
+  await page.mouse.up({ clickCount: 2 })
+  await click('Cut')
+  await seeResult('Cut the link')
+  await see('cut, ')
+  assert.equal(await page.getByRole('button', { name: 'Heal', exact: true }).count(), 2)
+  await click('Heal all')
+  await seeResult('Healed all faults.')
+})
+
+await check('a double click that opens a dialog does not confirm it', async () => {
+  await open('#/topics/sales')
+  await click('Empty topic')
+  const confirm = dialog.getByRole('button', { name: 'Empty', exact: true })
+  const fail = await holdBack('/topics/empty')
+  await confirm.hover()
+  await page.mouse.down({ clickCount: 2 })
+  await page.mouse.up({ clickCount: 2 })
+  assert.notEqual(await confirm.getAttribute('aria-busy'), 'true')
+  await confirm.press('Enter')
+  fail()
+  await dialog.getByRole('alert').waitFor()
+  await click('Cancel', dialog)
 })
 
 await check('no script failed', () => assert.deepEqual(problems, []))

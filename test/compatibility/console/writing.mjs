@@ -298,6 +298,18 @@ await check('Produce encodes by a chosen .proto file', async () => {
   await expectSent('shown', { value: hex('08 07') })
 })
 
+await check('Send again encodes by the .proto file that has decoded the record', async () => {
+  await visit('shown?record=0:2')
+  await page.locator('.linked').waitFor()
+  // Another tab chooses another file.
+  await page.evaluate(() =>
+    localStorage.setItem('proto shown', localStorage.getItem('proto shown').replace('= 1', '= 2')),
+  )
+  await click('Send again')
+  await typeOver(editor('Value'), '7', '8')
+  await expectSent('shown', { value: hex('08 08') })
+})
+
 await check('the command of Produce encodes JSON, also beside a colon in a header', async () => {
   const id = await register('events-value', 'AVRO', avro('Event', 'name'))
   await create('events')

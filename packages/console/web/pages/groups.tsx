@@ -10,7 +10,7 @@ import type {
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { ActionDialog, Opener } from '../actions.tsx'
-import { useAddressed } from '../address.ts'
+import { leaveAfter, useAddressed } from '../address.ts'
 import { request, withQuery } from '../api.ts'
 import { Chart } from '../chart.tsx'
 import { useCommand } from '../cluster.ts'
@@ -318,8 +318,7 @@ function lagInTime({ lag, lagSeconds }: GroupView): string {
 
 function Delete({ group, onClose }: { group: string; onClose: () => void }): VNode {
   const run = async (): Promise<string> => {
-    await request('DELETE', withQuery('/v1/console/group', { group }))
-    location.hash = link('groups')
+    await leaveAfter(request('DELETE', withQuery('/v1/console/group', { group })), link('groups'))
     return `Deleted the group ${group}.`
   }
   return (

@@ -1,6 +1,6 @@
 // The dialog that writes one record: a new one, or one that is sent again. `decideWrite` says what it writes.
 
-import type { Offset, RecordView, TopicSubjects } from '@actorlog/console'
+import type { Offset, ProtoChoice, RecordView, TopicSubjects } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
 import type { ProduceCommand } from '../../src/produce-command.ts'
@@ -35,7 +35,11 @@ interface Props {
   /** The topic of a new record, or the record to send again. */
   from: string | RecordView
   /** What a request needs to decode records as the page does. */
-  decoding: { readonly keyFormat?: string; readonly valueFormat?: string }
+  decoding: {
+    readonly keyFormat?: string
+    readonly valueFormat?: string
+    readonly proto?: ProtoChoice
+  }
   topics: readonly string[]
   onSent: (sent: Sent) => void
   onClose: () => void
@@ -73,14 +77,15 @@ export function Produce({ from, decoding, topics, onSent, onClose }: Props): VNo
     return pending.lookup
   }
   const registry = useLoaded<TopicSubjects>(form.topic, lookUp, Infinity)
-  const protoTopic = row?.topic ?? form.topic
+  const topicProto = useMemo(() => storedProto(form.topic), [form.topic])
   const draft: RecordDraft = {
     ...{ original, texts, subjects, isTombstone, removedHeaders },
     topic: form.topic,
     partition: form.partition ? Number(form.partition) : undefined,
     headers: pairsOf(form.headers),
     formats: { key: decoding.keyFormat, value: decoding.valueFormat },
-    proto: useMemo(() => storedProto(protoTopic), [protoTopic]),
+    // Another tab may have stored other files since the page has decoded the record.
+    proto: row ? decoding.proto : topicProto,
     topicSubjects: (!skipsRegistry && registry.data) || {},
   }
   const decision = decideWrite(draft)

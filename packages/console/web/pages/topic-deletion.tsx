@@ -4,6 +4,7 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { topicsToDelete } from '../../src/topic-pattern.ts'
 import { ActionDialog } from '../actions.tsx'
+import { leaveAfter } from '../address.ts'
 import { ApiError, apiErrorOf, request, withQuery } from '../api.ts'
 import { requestChange } from '../change-warnings.tsx'
 import { useCommand } from '../cluster.ts'
@@ -17,8 +18,7 @@ type DialogProps = { topic: string; onClose: () => void }
 
 export function DeleteTopic({ topic, onClose }: DialogProps): VNode {
   const run = async (): Promise<string> => {
-    await requestChange('DELETE', withQuery(PATH, { topic }))
-    location.hash = link('topics')
+    await leaveAfter(requestChange('DELETE', withQuery(PATH, { topic })), link('topics'))
     return `Deleted the topic ${topic}.`
   }
   return (
