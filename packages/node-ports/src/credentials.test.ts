@@ -19,6 +19,8 @@ t.test('a credential is redacted, and the text around it stays', async (t) => {
     ["tool --client-secret '%' shop", 'a b'],
     ["{'password': '%', 'id': 7}", 'hunter'],
     ['{"token":"%"}', 'hunter'],
+    ['{"password":%,"id":7}', '123456'],
+    ['password = % in app.ini', 'hunter2'],
     ['Authorization: %\r\nHost: shop', 'Basic YTpi', 'bearer abc', 'Token abc123def456', 'S3CRET'],
     ['Authorization: %', 'AWS4-HMAC-SHA256 Credential=a, Signature=b', 'sk_live_012 was refused'],
     ['{"authorization":"%","id":7}', 'Bearer abc', 'hunter'],

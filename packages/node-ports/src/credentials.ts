@@ -41,7 +41,10 @@ const IN_TEXT: readonly RegExp[] = [
     String.raw`((?:(?:${NAME}|["']token)(?:${QUOTE})? ?[:=] ?(?:\[ ?)?|${PARAMETER} ?= ?|${FLAG})(${QUOTE}))(?:(?!\2)\\*[^]){1,100000}`,
     'gi',
   ),
-  new RegExp(String.raw`(${NAME}: ?)(?!${QUOTE})(?=\S{0,99}\d)[^\s'",]+`, 'gi'),
+  new RegExp(
+    String.raw`(${NAME}(?:(?:${QUOTE})?:| =) ?)(?!${QUOTE})(?=[^\s'",]{0,99}\d)[^\s'",]+`,
+    'gi',
+  ),
   new RegExp(
     String.raw`((?:${NAME}|${PARAMETER}|[?&](?:key|sig|signature))=)(?!${QUOTE})(?:\{[^}]{1,500}\}|[^\s&"';]+)`,
     'gi',
