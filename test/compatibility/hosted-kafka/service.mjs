@@ -88,7 +88,7 @@ export const clean = processor('clean', {
 export const count = processor('count', {
   ...common,
   ...counting,
-  input: Clean,
+  input: { topic: Clean, filledBy: clean },
   window: { size: WINDOW_MS, grace: 0 },
   async process(s, { value }) {
     s[field]++
