@@ -34,7 +34,7 @@ const THREAD_CHUNKS = Object.entries({
   basics: [
     'assert/dist/(assert|sometimes)',
     'ports/dist/(abort-outcome|backoff|duration|timer-heap)',
-    'node-ports/dist/(clock|hidden-data|random)',
+    'node-ports/dist/(clock|plain-prototype|random)',
     'runtime/dist/(codec/codec|core/fifo|errors|hosting/node-doors|kinds|random/keyed-random|refs|threads/end-thread)',
   ],
   rings: [

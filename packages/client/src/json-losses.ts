@@ -1,7 +1,8 @@
 // Finds the part of a value that JSON writes without its data, and without an error. It runs for each value, so plain
 // data costs one pass without allocations, and the path is put together only on the way back from a loss.
 import { types } from 'node:util'
-import { hiddenDataOf, isPlainPrototype } from '@actorlog/node-ports/hidden-data'
+import { hiddenDataOf } from '@actorlog/node-ports/hidden-data'
+import { isPlainPrototype } from '@actorlog/node-ports/plain-prototype'
 
 interface Loss {
   readonly what: string

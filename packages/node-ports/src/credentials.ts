@@ -1,7 +1,7 @@
 // Redacts the errors that we store or print. A database names its URL in them, and an HTTP client its whole request.
 /// <reference lib="es2024.string" />
 import { types } from 'node:util'
-import { isPlainPrototype } from './hidden-data.ts'
+import { isPlainPrototype } from './plain-prototype.ts'
 
 const HIDDEN = '[redacted]'
 const DEPTH_MAX = 8

@@ -1,6 +1,7 @@
 // Tells whether a copy of an instance's fields lacks some of its data, as that of a URL or of an instance with private
 // fields does. Beside other fields, a private one that no getter or conversion shows cannot be found.
 import { types } from 'node:util'
+import { isPlainPrototype } from './plain-prototype.ts'
 
 /** The methods by which any object may show its data. */
 const CONVERSIONS: readonly PropertyKey[] = ['toJSON', 'toString', 'valueOf']
@@ -20,12 +21,6 @@ interface Member {
 
 /** By prototype, the member that shows data which a copy lacks, if there is one. */
 const hidingClasses = new WeakMap<object, string | undefined>()
-
-/** Whether it is the prototype of an object literal, in this realm or in that of a test runner. */
-export function isPlainPrototype(prototype: object | null): boolean {
-  if (prototype === Object.prototype || prototype === null) return true
-  return Object.getPrototypeOf(prototype) === null && Object.hasOwn(prototype, 'isPrototypeOf')
-}
 
 /**
  * For an object that is not plain: why a copy of its fields lacks data, as a clause. The caller deals with the built-in

@@ -12,7 +12,8 @@ import {
   noteBigintGiven,
   type StandardSchemaV1,
 } from '@actorlog/client'
-import { hiddenDataOf, isPlainPrototype } from '@actorlog/node-ports/hidden-data'
+import { hiddenDataOf } from '@actorlog/node-ports/hidden-data'
+import { isPlainPrototype } from '@actorlog/node-ports/plain-prototype'
 import type { ParsedSchema, SchemaId, SchemaType } from '@actorlog/record-schemas'
 import type {
   NewSchema,
