@@ -173,7 +173,7 @@ await check('a unit that is refused names those that are accepted', async () => 
 
 await check('History stands still while Live is off', async () => {
   await open('#/history')
-  await see('sales')
+  await page.getByRole('cell', { name: /sales/ }).first().waitFor()
   await fill({ Live: false })
   const before = await cellsOf(page)
   await fillTopic('latecomer', 1)

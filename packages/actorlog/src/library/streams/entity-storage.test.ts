@@ -101,6 +101,8 @@ t.test(
     const one = await readEntity(client, 'account', 'ada')
     t.match(one, { state: { balance: 2 }, version: 1, timers: [{ message: 'credit', args: [5] }] })
     const figures = { entities: 1, timers: 1, handled: 3, backlog: 0, waiting: 0 }
+    // An ask that was sent again after a kill may still be in the inbox.
+    await eventually(async () => (await describeEntityKind(client, 'account')).backlog === 0)
     const kind = await describeEntityKind(client, 'account')
     t.match(kind, { ...figures, nextTimerAt: one.timers[0]?.dueAt })
     t.match(kind.partitions[one.partition], { ...figures, owner: { clientId: String } })

@@ -22,7 +22,7 @@ t.test("an async 'timestamp' is refused where time counts", async (t) => {
 t.test('a promise is not written as an empty object', async (t) => {
   const { encode } = codec.json()
   t.throws(() => encode(Promise.resolve(1)), /a promise: await it/)
-  t.throws(() => encode({ total: [{ price: Promise.resolve(1) }] }), /the promise in 'price'/)
+  t.throws(() => encode({ total: [{ price: Promise.resolve(1) }] }), /promise in 'total.0.price'/)
   t.equal(Buffer.from(encode({ a: {} }) ?? []).toString(), '{"a":{}}')
 })
 
