@@ -143,6 +143,8 @@ await check(
             const values = await column(4)
             assert.equal(values.length, Math.min(100, all.length - shown.length))
             assert.ok(!shown.includes(values[0]) && !(await page.getByRole('progressbar').count()))
+            // The search may have ended since the values were read.
+            assert.deepEqual(await column(4), values)
             return values
           })),
         )
