@@ -550,7 +550,7 @@ export function limitSections(): Section[] {
         [
           'Former values that a table keeps for blocked keys',
           size('packages/streams/src/processor/tables/table-reader.ts', 'BLOCKED_HISTORY_BYTES'),
-          'A warning, and the lookups of those keys may find later values',
+          'A warning. The lookup of a dropped value throws, so its key stays blocked until `retry: { attempts }` makes the record a dead letter',
         ],
         [
           'Missed intervals that `every` makes up for',

@@ -81,6 +81,32 @@ t.test('a table keeps the value that a blocked order needs, while other keys go 
   )
 })
 
+t.test('a blocked order gets no later price, though the table has dropped its own', (t) => {
+  const warnings = warningsOf(t)
+  let isDown = true
+  return runSystemTest(
+    { ...options, run: [billing({}, { throws: () => isDown })] },
+    async (test) => {
+      const producer = test.cluster.producer()
+      const bulk = '0'.repeat(1_000_000)
+      for (const value of [2, 3, 4, 5]) {
+        await producer.send(Prices, { key: 'tea', value, timestamp: timeOf(value) })
+        for (let at = 0; value > 2 && at < 50; at++)
+          await producer.send('prices', { key: 'bulk', value: bulk, timestamp: timeOf(value) + at })
+        await producer.send(Orders, { key: `o-${value}`, value })
+        await test.advance('20s')
+      }
+      await producer.send(Orders, { key: 'o-6', value: 6 })
+      await test.advance('20s')
+      isDown = false
+      await test.advance('1m')
+      const bills = (await test.records(Bills)).map(({ value }) => value)
+      t.same(bills, ['3 at 3', '4 at 4', '5 at 5', '6 at 5'])
+      t.match(warnings.join(), /their lookups of dropped values fail/)
+    },
+  )
+})
+
 t.test('an input, a table and a send take a bigint as their time', (t) => {
   const timestamp = ({ value }: { value: number }) => BigInt(timeOf(value))
   const bills = processor('bills', {

@@ -101,6 +101,8 @@ export class TableReader {
   #lookedUp = NEVER
   /** Only blocked keys need an earlier time. */
   #floor = NEVER
+  /** The values before this time were dropped, although blocked keys needed them. */
+  #droppedBefore = NEVER
 
   /** Call `prune` before the first read. */
   constructor(settings: TableSettings, host: TableHost) {
@@ -154,6 +156,8 @@ export class TableReader {
       throw invalid('get() was given a promise as its key. Await it first.')
     const encoded = key === null || key === undefined ? null : encodeToText(topic.key, key)
     const stored = typeof encoded === 'string' ? utf8Of(encoded) : encoded && latin1(encoded)
+    if (stored !== null && streamTime < this.#droppedBefore)
+      this.#expectKept(stored, historyMs === undefined ? streamTime : time)
     if (this.missedFiller !== undefined)
       step.lookedUpIncomplete(this.#incomplete.unawaited(this.missedFiller))
     else if (this.openWindows.size > 0)
@@ -203,8 +207,18 @@ export class TableReader {
     if (this.#versions.historyBytes <= BLOCKED_HISTORY_BYTES || this.#versions.floor >= floor)
       return
     this.#versions.prune(floor)
+    this.#droppedBefore = this.#floor
+    // Only the first failure of a blocked key is reported.
     this.#warn(
-      `keeps no more than ${BLOCKED_HISTORY_BYTES / MIB} MiB of former values for keys that are blocked, so their lookups may find later values. Mend the cause, or give the processor 'retry: { attempts }'.`,
+      `keeps no more than ${BLOCKED_HISTORY_BYTES / MIB} MiB of former values for keys that are blocked, so their lookups of dropped values fail. Give the processor 'retry: { attempts }', so that such records become dead letters.`,
+    )
+  }
+
+  /** A key that has not changed since `time` still has the right value. */
+  #expectKept(key: string, time: number): void {
+    if (this.#versions.around(key, time).before !== undefined) return
+    throw new Error(
+      `The table '${this.settings.topic.name}' has dropped the value of that time, while the record was blocked.`,
     )
   }
 
