@@ -112,7 +112,7 @@ export class FetchSession {
 
   /** The epoch that the next request must carry. */
   get nextEpoch(): number {
-    return this.#epoch === EPOCH_MAX ? 1 : this.#epoch + 1
+    return epochAfter(this.#epoch)
   }
 
   /** When the oldest postponed high watermark moved; Infinity without any. */
@@ -282,6 +282,11 @@ export class FetchSession {
       currentLeaderEpoch === leaderEpoch || (currentLeaderEpoch < 0 && !this.isPrivileged)
     return isSameEpoch && (lastFetchedEpoch === leaderEpoch || lastFetchedEpoch < 0)
   }
+}
+
+/** The epoch of a session's next request. It wraps to 1, as 0 would ask for a new session. */
+export function epochAfter(sessionEpoch: number): number {
+  return sessionEpoch === EPOCH_MAX ? 1 : sessionEpoch + 1
 }
 
 /** A spread would give the copy another shape, and V8 would compile all that reads targets again. */

@@ -9,9 +9,7 @@
 import { assert } from '@actorlog/assert'
 import type { Uuid } from '@actorlog/bytes'
 import { errorCodes } from '@actorlog/protocol'
-import { type FetchWant, FINAL_EPOCH, INITIAL_EPOCH } from './fetch-session.ts'
-
-const EPOCH_MAX = 2 ** 31 - 1
+import { epochAfter, type FetchWant, FINAL_EPOCH, INITIAL_EPOCH } from './fetch-session.ts'
 
 /** A partition that follows a leader on the other broker. */
 export interface FollowedPartition {
@@ -224,10 +222,6 @@ export class ReplicaFetchPlan<Partition extends FollowedPartition = FollowedPart
   #hasMore(): boolean {
     return this.#underWay === 1 && this.#sessionEpoch !== INITIAL_EPOCH && this.#moved.size > 0
   }
-}
-
-function epochAfter(sessionEpoch: number): number {
-  return sessionEpoch === EPOCH_MAX ? 1 : sessionEpoch + 1
 }
 
 function listed<T>(lists: Listed<T>[], topicId: Uuid): T[] {
