@@ -64,6 +64,8 @@ export interface WorkerSeed {
   readonly port: MessagePort
   /** The NODE_OPTIONS for the thread's child processes. At its own start, Node would run their preloads. */
   readonly nodeOptions: string | undefined
+  /** How many bytes of the worker's output the main thread has not printed yet. */
+  readonly unprinted: Int32Array
 }
 
 /** Turns a worker into the thread of a node. */

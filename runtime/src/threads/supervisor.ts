@@ -46,6 +46,7 @@ export interface SupervisorOptions {
   ) => Omit<WorkerInit, 'port' | 'guard'>
   readonly heartbeatTimeoutMs: number
   readonly reasonToEnd: (thread: string, silence: Silence) => string | undefined
+  readonly beforeEnd: ((thread: string) => Promise<void>) | undefined
   readonly mayBlock: ((thread: string) => boolean) | undefined
   readonly spareDelayMs: number
   readonly spareFrom: 'start' | 'first-restart'
@@ -60,6 +61,8 @@ interface Life {
   readonly watch: Watch
   readonly thread: number
   isReady: boolean
+  /** It was found stuck. */
+  isEnding?: boolean
 }
 
 interface Child {
@@ -291,8 +294,15 @@ export class Supervisor {
       if (life?.isReady !== true || this.#options.mayBlock?.(options.name) === true) continue
       if (!life.watch.isStuck(now)) continue
       const reason = this.#options.reasonToEnd(options.name, life.watch.silence)
-      if (reason !== undefined) void this.kill(options.name, reason)
+      if (reason !== undefined) void this.#endStuck(options.name, life, reason)
     }
+  }
+
+  async #endStuck(name: string, life: Life, reason: string): Promise<void> {
+    if (life.isEnding) return
+    life.isEnding = true
+    if (this.#options.beforeEnd !== undefined) await this.#options.beforeEnd(name)
+    await life.worker.terminate(reason)
   }
 
   #addChild(options: ThreadOptions): Child {

@@ -58,6 +58,8 @@ export interface ThreadSystemOptions extends TopologyOptions, OutboxOptions {
   readonly heartbeatTimeoutMs?: number
   /** Asked again and again while such a thread is silent. It is terminated only once a reason is returned. */
   readonly reasonToEnd?: (thread: string, silence: Silence) => string | undefined
+  /** Awaited before such a thread is terminated. It must not reject. */
+  readonly beforeEnd?: (thread: string) => Promise<void>
   /** While it is true of a thread, that thread may go without a heartbeat. */
   readonly mayBlock?: (thread: string) => boolean
   /** How long after a start the spare worker for the next restart is begun. Default 0. */
@@ -144,6 +146,7 @@ export class ThreadSystem implements ActorSystem {
       spares: options.spares ?? [],
       heartbeatTimeoutMs,
       reasonToEnd: options.reasonToEnd ?? (() => `no sign of life for ${heartbeatTimeoutMs} ms`),
+      beforeEnd: options.beforeEnd,
       mayBlock: options.mayBlock,
       spareDelayMs: options.spareDelayMs ?? 0,
       spareFrom: options.spareFrom ?? 'start',

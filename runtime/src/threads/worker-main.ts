@@ -6,6 +6,7 @@ import { assert } from '@actorlog/assert'
 import { expose } from 'comlink'
 import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs'
 import type { WorkerControl, WorkerInit, WorkerSeed } from './control-plane.ts'
+import { sendOutput } from './output.ts'
 import { adoptGuard } from './termination-guard.ts'
 import { importThreadModule } from './thread-module.ts'
 import { WorkerHost } from './worker-host.ts'
@@ -17,6 +18,7 @@ const supervisor = seed.port
 Reflect.set(workerThreads, 'workerData', undefined)
 nodeModule.syncBuiltinESMExports?.()
 if (seed.nodeOptions !== undefined) process.env['NODE_OPTIONS'] = seed.nodeOptions
+sendOutput(seed.unprinted, (output) => supervisor.postMessage(output))
 
 // No top-level `await`: this file also runs as a script. A module that fails to load ends the thread.
 void importThreadModule(seed.module).then((module) => {

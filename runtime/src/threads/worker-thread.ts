@@ -20,6 +20,7 @@ import type {
   WorkerSeed,
 } from './control-plane.ts'
 import { inheritingOptions } from './inheriting-options.ts'
+import { type Output, printOutput } from './output.ts'
 import { ownFile } from './own-files.ts'
 import { TerminationGuard } from './termination-guard.ts'
 
@@ -66,14 +67,17 @@ export class WorkerThread {
     const { port1: reports, port2: port } = new MessageChannel()
     this.#reports = reports
     const nodeOptions = execArgv && process.env['NODE_OPTIONS']
+    const unprinted = new Int32Array(new SharedArrayBuffer(4))
     this.#worker = new Worker(program, {
-      workerData: { module, port, nodeOptions } satisfies WorkerSeed,
+      workerData: { module, port, nodeOptions, unprinted } satisfies WorkerSeed,
       transferList: [port],
       ...(execArgv === undefined ? threadOptions() : inheritingOptions(execArgv)),
       ...(resourceLimits === undefined ? {} : { resourceLimits: threadLimits(resourceLimits) }),
     })
     this.control = wrap<WorkerControl>(nodeEndpoint(port1))
-    reports.on('message', (report: WorkerReport) => this.#events?.report(report))
+    const received = (report: WorkerReport | Output): void =>
+      report.type === 'output' ? printOutput(unprinted, report) : this.#events?.report(report)
+    reports.on('message', received)
     this.#worker.on('error', (error: unknown) => {
       this.#error = describeError(error)
     })
@@ -81,7 +85,7 @@ export class WorkerThread {
       this.#worker.on('exit', (code) => {
         // Node orders the exit only after the messages of `parentPort`.
         for (let left = receiveMessageOnPort(reports); left; left = receiveMessageOnPort(reports))
-          this.#events?.report(left.message)
+          received(left.message)
         reports.close()
         this.#isGone = true
         this.#guard?.close()

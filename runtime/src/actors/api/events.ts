@@ -1,4 +1,5 @@
 // What a system reports to its listeners.
+import type { Blocker, SlowHandler } from './view.ts'
 
 /** Something that went wrong, or was repaired. `name` and `id` are those of the actor. */
 export type ActorEvent =
@@ -62,8 +63,32 @@ export type ActorEvent =
       /** What `result()` rejects with, or the warning. */
       readonly error: unknown
     }
-  /** The event loop of a worker thread has not turned for 10 s, so all actors of that thread wait. */
+  /**
+   * The calls of one handler that took over 100 ms have added up to a second. Each thread reports a handler at most
+   * once a minute. The jobs of pools do not count.
+   */
+  | (SlowHandler & {
+      /** What happened. */
+      readonly type: 'handlerSlow'
+    })
+  /**
+   * For a second, 1,000 messages have waited at a sender for room in a mailbox. The event comes again each time that
+   * their number has doubled.
+   */
   | {
+      /** What happened. */
+      readonly type: 'mailboxGrowing'
+      /** The name of the receiver's definition. */
+      readonly name: string
+      /** The id of the receiver. */
+      readonly id: string
+      /** The name of the first message that waits at the sender. */
+      readonly message: string
+      /** How many messages of the sender's thread the actor has not finished. */
+      readonly waiting: number
+    }
+  /** The event loop of a worker thread has not turned for 10 s, so all actors of that thread wait. */
+  | (Blocker & {
       /** What happened. */
       readonly type: 'workerBlocked'
       /** The number of the worker thread. */
@@ -72,8 +97,8 @@ export type ActorEvent =
       readonly blockedMs: number
       /** After how many milliseconds in all the thread is ended. It may be `Infinity`. */
       readonly limitMs: number
-    }
-  | {
+    })
+  | (Blocker & {
       /** What happened. */
       readonly type: 'workerDied'
       /** The number of the worker thread. */
@@ -84,7 +109,7 @@ export type ActorEvent =
       readonly actors: number
       /** How many messages that its actors had sent were unfinished. They may be lost. */
       readonly unfinished: number
-    }
+    })
   /** A worker thread that had died is running again, and its actors are starting. */
   | {
       /** What happened. */

@@ -7,6 +7,7 @@ import { askUnlessAwaited, type SelfAsker } from '../inference/index.ts'
 import { ABORT, type Loss, STOP } from '../transport/frames.ts'
 import { discard, isParcel, type Packed, packArguments, sizeOf } from '../values/packed.ts'
 import { AsideWindow } from './aside-window.ts'
+import { BacklogWatch } from './backlog-watch.ts'
 import { ACCEPTED, type AskSettings, Channel } from './channel.ts'
 import type { Channels, Window } from './channels.ts'
 import { CLOSED } from './dropped-messages.ts'
@@ -35,6 +36,7 @@ export class MailboxChannel extends Channel implements AskRoute, Window {
   #afterCredits: Fifo<{ readonly number: number; readonly accept: () => void }> | undefined
   #window = 0
   #waiting: Fifo<Outgoing> | undefined
+  #backlogWatch: BacklogWatch | undefined
   #sent = 0
   #credited = 0
   #skipped = 0
@@ -83,6 +85,11 @@ export class MailboxChannel extends Channel implements AskRoute, Window {
   get counts(): { readonly unfinished: number; readonly ended: number } {
     const unfinished = this.#sent - this.#credited + (this.#waiting?.count ?? 0)
     return { unfinished, ended: this.#credited + this.#skipped }
+  }
+
+  /** How many messages wait on this thread. */
+  get backlog(): number {
+    return this.#waiting?.count ?? 0
   }
 
   get isBusy(): boolean {
@@ -205,6 +212,7 @@ export class MailboxChannel extends Channel implements AskRoute, Window {
     }
     for (const { accept } of this.#afterCredits ?? []) accept()
     this.pace?.close()
+    this.#backlogWatch?.close()
   }
 
   #credit(count: number): void {
@@ -242,7 +250,8 @@ export class MailboxChannel extends Channel implements AskRoute, Window {
   }
 
   #endBacklog(): void {
-    this.#waiting = undefined
+    this.#backlogWatch?.close()
+    this.#waiting = this.#backlogWatch = undefined
     this.all.backlogs.delete(this.target.key)
   }
 
@@ -288,5 +297,18 @@ export class MailboxChannel extends Channel implements AskRoute, Window {
     }
     this.#waiting.push(outgoing)
     this.all.waiting++
+    if (!BacklogWatch.isNeededAt(this.#waiting.count)) return
+    this.#backlogWatch ??= new BacklogWatch(
+      () => this.backlog,
+      () => this.#reportBacklog(),
+    )
+    this.#backlogWatch.grew()
+  }
+
+  #reportBacklog(): void {
+    const { name, id } = this.address
+    const message = this.#waiting?.first?.message ?? ''
+    const waiting = this.counts.unfinished
+    this.all.owner.report({ type: 'mailboxGrowing', name, id, message, waiting })
   }
 }

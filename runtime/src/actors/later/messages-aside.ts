@@ -248,7 +248,7 @@ export class MessagesAside implements OpenCalls {
     const isSurplus =
       !this.owner.hasMissedTimer &&
       from !== undefined &&
-      this.#count > this.owner.parts.settings.stashCapacity
+      this.count > this.owner.parts.settings.stashCapacity
     if (isSurplus) this.#slowed.add(from)
     from?.send([ASIDE, envelope.window, ask, window, isSurplus])
     envelope.window = window
@@ -282,7 +282,7 @@ export class MessagesAside implements OpenCalls {
 
   #removed({ from, ask }: Envelope): void {
     this.#asks.get(from)?.delete(ask)
-    if (this.#slowed.size > 0 && this.#count < this.owner.parts.settings.stashCapacity)
+    if (this.#slowed.size > 0 && this.count < this.owner.parts.settings.stashCapacity)
       this.#releaseSenders()
   }
 
@@ -308,20 +308,20 @@ export class MessagesAside implements OpenCalls {
       )
   }
 
-  get #count(): number {
+  get count(): number {
     return this.#stash.count + this.#open.size
   }
 
   /** A message that comes from the stash has had its place. */
   #hasRoomFor({ envelope }: HandlerCall): boolean {
-    return envelope.isAside || this.#count < this.owner.parts.settings.stashCapacity
+    return envelope.isAside || this.count < this.owner.parts.settings.stashCapacity
   }
 
   /** The promise of a tell has resolved before its turn, so the tell is kept, and its sender is slowed down. */
   #keepsSurplus({ envelope: { from, ask } }: HandlerCall): boolean {
     const { stashCapacity, capacity, overflow } = this.owner.parts.settings
     const countMax = stashCapacity + STASH_SURPLUS_MAX + capacity * this.#slowed.size
-    return from !== undefined && ask === 0 && overflow === 'block' && this.#count < countMax
+    return from !== undefined && ask === 0 && overflow === 'block' && this.count < countMax
   }
 
   /**

@@ -119,6 +119,11 @@ export class Host implements Receiver {
   remove(actor: Cell, reason: StopReason): void {
     const { key, pool = '' } = actor.parts
     this.actors.delete(key)
+    const totals = this.endpoint.counters.totalsOf(actor.parts.address.name)
+    totals.handled += actor.handled
+    totals.handlerMs += actor.handlerMs
+    totals.failures += actor.failureCount
+    totals.restarts += actor.restartCount
     actor.intake?.remove(actor)
     if (actor.intake?.members.size === 0) this.#pools.delete(pool)
     actor.leaveParent()

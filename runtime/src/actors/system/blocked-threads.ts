@@ -6,6 +6,7 @@
 import type { Millis } from '@actorlog/ports'
 import type { Silence } from '../../threads/vitals.ts'
 import { type Address, keyOf } from '../api/address.ts'
+import type { ActorEvent } from '../api/events.ts'
 import { GRACE_MS } from '../delivery/pools/job-timeout.ts'
 import type { Endpoint } from '../thread/endpoint.ts'
 import type { Directory } from './directory.ts'
@@ -13,7 +14,12 @@ import type { Directory } from './directory.ts'
 /** After this time without a turn of its event loop, a thread counts as blocked. */
 export const BLOCKED_MS = 10_000
 
-type MainThread = Pick<Endpoint, 'table' | 'clock' | 'handlerTimeoutMs' | 'report'>
+/** The event `workerBlocked`. */
+export type BlockedEvent = Extract<ActorEvent, { type: 'workerBlocked' }>
+
+interface MainThread extends Pick<Endpoint, 'table' | 'clock' | 'handlerTimeoutMs'> {
+  report(event: BlockedEvent): void
+}
 
 interface ForcedStop {
   readonly address: Address

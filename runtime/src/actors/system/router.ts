@@ -16,6 +16,7 @@ import { reportUntracedErrors } from '../thread/stray-errors.ts'
 import type { Route } from '../transport/frame-link.ts'
 import { PollLoop } from '../transport/poll-loop.ts'
 import type { Packed } from '../values/packed.ts'
+import { serveReadings } from '../view/thread-reader.ts'
 import { serveClosing } from './closing/thread-closing.ts'
 
 const IDLE_POLL_MS = 2
@@ -59,6 +60,7 @@ class Router implements Actor<object> {
     process.on('exit', () => peers.flush())
     const host = new Host(endpoint, context.random)
     serveClosing(host)
+    serveReadings(host)
     reportUntracedErrors(endpoint, host)
     const importer = new Importer(host, new DefinitionLoader(tsx, endpoint.userServices))
     serveSpawns(host, importer)

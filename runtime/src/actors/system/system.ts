@@ -2,6 +2,7 @@
 
 import { availableParallelism } from 'node:os'
 import type { ResourceLimits } from 'node:worker_threads'
+import { assert } from '@actorlog/assert'
 import { breakpointAllowanceMs } from '@actorlog/node-ports/thread-options'
 import type { Duration, Millis } from '@actorlog/ports'
 import { ActorError } from '../../errors.ts'
@@ -23,6 +24,7 @@ import {
 } from '../api/options.ts'
 import type { PoolRef } from '../api/pool-ref.ts'
 import type { AnyMessages, Ref } from '../api/ref.ts'
+import type { ActorDetails, InspectOptions, SystemView } from '../api/view.ts'
 import {
   type ActorDefinition,
   type AnyDefinition,
@@ -55,6 +57,8 @@ import * as channels from '../thread/on-demand.ts'
 import { ThreadTable } from '../transport/thread-table.ts'
 import { packReusable, unpack } from '../values/packed.ts'
 import { type Thrown, unpackThrown } from '../values/thrown.ts'
+import * as view from '../view/on-demand.ts'
+import type { SystemReader } from '../view/system-reader.ts'
 import type { CallerThreadRules } from './caller-thread.ts'
 import type { Closing } from './closing/closing.ts'
 import type { ClosingParts } from './closing/closing-threads.ts'
@@ -157,6 +161,7 @@ const hosting: typeof onDemand = isActorThread()
       CallerThreadRules: onDemand.CallerThreadRules,
       Closing: onDemand.Closing,
       Directory: onDemand.Directory,
+      RecentFailures: onDemand.RecentFailures,
       Warnings: onDemand.Warnings,
       WorkerThreads: onDemand.WorkerThreads,
       startInline: onDemand.startInline,
@@ -184,6 +189,8 @@ export class System implements AsyncDisposable {
   protected readonly breakpointMs: Millis
   readonly #listeners = new Set<(event: ActorEvent) => void>()
   readonly #warnings = new hosting.Warnings()
+  readonly #failures = new hosting.RecentFailures()
+  #reader: SystemReader | undefined
   readonly #stopOrder: SystemParts['stopOrder']
   #serial = 0
   #hasSpawnedInline = false
@@ -471,6 +478,44 @@ export class System implements AsyncDisposable {
     return () => void this.#listeners.delete(listener)
   }
 
+  /**
+   * A view of the threads, definitions, pools and top actors. It answers while a worker thread is blocked.
+   *
+   * @example
+   * ```ts
+   * await using system = await System.start()
+   * const { actors } = await system.inspect({ by: 'waiting', top: 5 })
+   * ```
+   */
+  async inspect(options: InspectOptions = {}): Promise<SystemView> {
+    const seen = await this.#openReader().view(options)
+    if (this.#closing === undefined) return seen
+    const reason = `The system is ${this.#endpoint.isClosed ? 'closed' : 'closing'}.`
+    return { ...seen, isReady: false, reason }
+  }
+
+  /** One actor of a view, by its `key`. Undefined if it has stopped, or if its thread cannot be read. */
+  async inspectActor(
+    key: string,
+    options: {
+      /** Adds its state, as text. */
+      readonly state?: boolean
+    } = {},
+  ): Promise<ActorDetails | undefined> {
+    if (typeof key !== 'string')
+      throw invalid("inspectActor() takes the 'key' of an actor in a view.")
+    checkKeys(options, ['state'], 'inspectActor()')
+    return await this.#openReader().actor(key, options.state === true)
+  }
+
+  #openReader(): SystemReader {
+    const { host } = this.#inline
+    assert(host !== undefined, "the caller's thread has a host")
+    const parts = { workers: this.#workers, directory: this.#directory, failures: this.#failures }
+    this.#reader ??= new view.SystemReader({ host, ...parts })
+    return this.#reader
+  }
+
   /** Ends a worker thread as a crash would, to test what survives. It restarts, and so do its actors. */
   async killWorker(worker: number): Promise<void> {
     this.checkOpen()
@@ -654,6 +699,10 @@ export class System implements AsyncDisposable {
 
   /** Tells the listeners. */
   protected emit(event: ActorEvent): void {
+    if (event.type === 'actorFailed') {
+      const { name, id, handler: message, error } = event
+      this.#failures.add({ name, id, message, error, at: this.#endpoint.clock.timestamp() })
+    }
     if (this.#listeners.size === 0) this.#warnings.add(event)
     for (const listener of [...this.#listeners]) {
       try {

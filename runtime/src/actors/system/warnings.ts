@@ -5,6 +5,7 @@ import { plural } from '@actorlog/ports/wording'
 import { describeError } from '../../errors.ts'
 import { labelOf } from '../api/address.ts'
 import type { ActorEvent } from '../api/events.ts'
+import type { Blocker } from '../api/view.ts'
 import { messageOf } from '../values/thrown.ts'
 
 /** Events of one kind, of the actors of one definition. */
@@ -104,7 +105,8 @@ function warningOf(event: ActorEvent): string | undefined {
   if (event.type === 'workerBlocked') {
     const { worker, blockedMs, limitMs } = event
     const end = Number.isFinite(limitMs) ? ` It is ended after ${limitMs} ms in all.` : ''
-    return `Worker ${worker} has been blocked for ${blockedMs} ms, and all its actors wait.${end} If that is meant, give the pool a 'jobTimeout', or the system a 'blockedTimeout'.`
+    const text = `Worker ${worker} has been blocked for ${blockedMs} ms, and all its actors wait.${end} If that is meant, give the pool a 'jobTimeout', or the system a 'blockedTimeout'.`
+    return [text, ...blockerLines(event)].join('\n')
   }
   if (event.type === 'workerDied') {
     const { worker, reason, actors, unfinished } = event
@@ -112,13 +114,21 @@ function warningOf(event: ActorEvent): string | undefined {
     if (actors > 0) lines.push(`It had ${plural(actors, 'actor')}, whose state in memory is lost.`)
     if (unfinished > 0)
       lines.push(`It had sent ${plural(unfinished, 'unfinished message')}, which may be lost.`)
-    return lines.join('\n')
+    return [...lines, ...blockerLines(event)].join('\n')
   }
   if (event.type !== 'closeTimedOut') return undefined
   const names = listed('Cut short', event.actors) + listed('Services not closed', event.services)
   if (event.dropped === 0)
     return `Actors had not stopped at the timeout of close(), ${event.timeoutMs} ms. No message was dropped.${names}`
   return `Actors were still busy at the timeout of close(), ${event.timeoutMs} ms. That has dropped ${plural(event.dropped, 'unfinished message')}. close({ timeout: Infinity }) waits for all messages.${names}`
+}
+
+function blockerLines({ running, candidates = [], stack }: Blocker): string[] {
+  const calls = (running === undefined ? candidates : [running])
+    .map((call) => `'${call.message}' of ${labelOf(call)}`)
+    .join(', ')
+  const named = `${running === undefined ? 'Unfinished' : 'Running'}: ${calls}.`
+  return [...(calls === '' ? [] : [named]), ...(stack === undefined ? [] : [stack])]
 }
 
 function listed(title: string, names: readonly string[] | undefined): string {

@@ -7,6 +7,7 @@ import { RandomKey } from '../../random/keyed-random.ts'
 import type { SystemEvent } from '../../system.ts'
 import { ownFile } from '../../threads/own-files.ts'
 import { ThreadSystem } from '../../threads/thread-system.ts'
+import type { Blocker } from '../api/view.ts'
 import type { AnyDefinition } from '../definitions/definition.ts'
 import { DeathRecord } from '../definitions/fatal-calls.ts'
 import { contentsOf, type ModuleContents } from '../definitions/plain-module.ts'
@@ -31,7 +32,9 @@ import { WATCH } from '../transport/frames.ts'
 import { PollLoop } from '../transport/poll-loop.ts'
 import { packThrown, unpackThrown } from '../values/thrown.ts'
 import { transfer } from '../values/transfer.ts'
-import { BLOCKED_MS, BlockedThreads } from './blocked-threads.ts'
+import * as view from '../view/on-demand.ts'
+import { runningOn } from '../view/thread-reader.ts'
+import { BLOCKED_MS, type BlockedEvent, BlockedThreads } from './blocked-threads.ts'
 import { serveClosing } from './closing/thread-closing.ts'
 import type { Directory } from './directory.ts'
 import { JobWatchdog } from './job-watchdog.ts'
@@ -62,6 +65,7 @@ export interface Workers {
   /** `definition` is undefined for a plain module. */
   spawn(worker: number, order: SpawnOrder, definition: AnyDefinition | undefined): Promise<void>
   kill(worker: number): Promise<void>
+  isUp(worker: number): boolean
   /** Undefined without worker threads. */
   readonly blocked?: BlockedThreads
   /** Once `cutOff` has resolved, no thread is waited for, as it may not answer. */
@@ -92,6 +96,7 @@ export function startInline(endpoint: Endpoint, seed: string | undefined): Worke
       )
     },
     kill: async () => {},
+    isUp: () => true,
     close: async () => inEmptyContext(() => host.killAll()),
   }
 }
@@ -121,6 +126,8 @@ export class WorkerThreads implements Workers {
   readonly #orders: SpawnOrders
   readonly #watchdog: JobWatchdog
   readonly blocked: BlockedThreads
+  /** What was read of each blocked thread just before its end. */
+  readonly #blockers: Map<number, Blocker>
   readonly imports: ImportRecovery
   readonly #tsx: string | undefined
   /** The threads that were told to end, until they have. */
@@ -155,7 +162,14 @@ export class WorkerThreads implements Workers {
   ): Promise<WorkerThreads> {
     const { resourceLimits } = options
     const execArgv = [...flags, ...preloads]
-    const blocked = new BlockedThreads(endpoint, options.directory, options.blockedTimeoutMs)
+    const blockers = new Map<number, Blocker>()
+    const { table, clock, handlerTimeoutMs } = endpoint
+    const report = (event: BlockedEvent): void =>
+      void view
+        .readBlocked(endpoint, event.worker)
+        .then(({ blocker }) => endpoint.report({ ...event, ...blocker }))
+    const main = { table, clock, handlerTimeoutMs, report }
+    const blocked = new BlockedThreads(main, options.directory, options.blockedTimeoutMs)
     const system = await ThreadSystem.start({
       kinds: ownFile(() => new URL('./actors-thread.js', import.meta.url)),
       outlines: kinds,
@@ -171,10 +185,13 @@ export class WorkerThreads implements Workers {
       mayBlock: (thread) => blocked.mayBlock(Number(thread)),
       heartbeatTimeoutMs: options.blockedTimeoutMs ?? BLOCKED_MS,
       reasonToEnd: (thread, silence) => blocked.reasonToEnd(Number(thread), silence),
+      beforeEnd: async (thread) => {
+        blockers.set(Number(thread), (await view.readBlocked(endpoint, Number(thread))).blocker)
+      },
       spareDelayMs: SPARE_DELAY_MS,
       spareFrom: 'first-restart',
     })
-    const workers = new WorkerThreads(endpoint, system, blocked, options, {
+    const workers = new WorkerThreads(endpoint, system, { blocked, blockers }, options, {
       execArgv,
       resourceLimits,
       tsx,
@@ -192,7 +209,7 @@ export class WorkerThreads implements Workers {
   private constructor(
     endpoint: Endpoint,
     system: ThreadSystem,
-    blocked: BlockedThreads,
+    { blocked, blockers }: { blocked: BlockedThreads; blockers: Map<number, Blocker> },
     options: WorkerThreadsOptions,
     trials: TrialOptions,
   ) {
@@ -218,6 +235,7 @@ export class WorkerThreads implements Workers {
       kill: (worker, reason) => void this.kill(worker, reason),
     })
     this.blocked = blocked
+    this.#blockers = blockers
     this.imports = this.#recoverImports(trials)
     this.#unwatch = system.watch((event) => this.#changed(event))
   }
@@ -250,6 +268,10 @@ export class WorkerThreads implements Workers {
   async kill(worker: number, reason?: string): Promise<void> {
     // A thread that is down already needs no kill.
     if (this.#system.nodes.includes(`${worker}`)) await this.#system.killNode(`${worker}`, reason)
+  }
+
+  isUp(worker: number): boolean {
+    return this.#starts.has(worker)
   }
 
   async close(cutOff?: Promise<void>): Promise<void> {
@@ -339,6 +361,7 @@ export class WorkerThreads implements Workers {
     const endpoint = this.#endpoint
     const generation = (this.#generations.get(index) ?? 0) + 1
     this.#generations.set(index, generation)
+    this.#blockers.delete(index)
     const start: ThreadStart = { index, generation, word: createStateWord() }
     const [toWorker, toMain] = routesBetween(start, this.#main)
     const props = {
@@ -385,8 +408,10 @@ export class WorkerThreads implements Workers {
     for (const other of this.#starts.keys())
       endpoint.notify(other, 'down', worker, generation, reason)
     const unfinished = endpoint.table.lostOf(worker)
+    const running = runningOn(endpoint, worker)
+    const blocker = this.#blockers.get(worker) ?? (running && { running })
     endpoint.table.clear(worker)
     const actors = this.#options.directory.countOn(worker)
-    endpoint.report({ type: 'workerDied', worker, reason, actors, unfinished })
+    endpoint.report({ type: 'workerDied', worker, reason, actors, unfinished, ...blocker })
   }
 }

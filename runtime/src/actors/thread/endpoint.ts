@@ -40,6 +40,7 @@ import { ThreadTable } from '../transport/thread-table.ts'
 import { discard, type Packed, pack, unpack } from '../values/packed.ts'
 import { isRef, RefTable } from '../values/thread-ref.ts'
 import { isError, packThrown, type Thrown, unpackThrown } from '../values/thrown.ts'
+import { Counters } from '../view/counters.ts'
 import { withDeadline } from './handler-deadline.ts'
 import { LocalPeer } from './local-peer.ts'
 import * as onDemand from './on-demand.ts'
@@ -97,6 +98,7 @@ export class Endpoint implements Thread, ChannelOwner {
     (send) => checkedSend(send, isRef),
   )
   readonly userServices: ThreadServices
+  readonly counters: Counters = new Counters((event) => this.report(event))
   receiver: Receiver | undefined
   fatalCalls: FatalCalls | undefined
   readonly #services = new Map<string, Service>()

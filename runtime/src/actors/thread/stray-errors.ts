@@ -3,22 +3,44 @@
 // so the handlers of plain actors are not traced.
 import { AsyncLocalStorage, triggerAsyncId } from 'node:async_hooks'
 import { AssertionError } from '@actorlog/assert'
+import type { Millis } from '@actorlog/ports'
 import { endThread } from '../../threads/end-thread.ts'
+import { isRefusal } from '../api/refusal-error.ts'
+import type { HandlerName } from '../api/view.ts'
 import type { Thread } from '../definitions/extension.ts'
 import type { HandlerOrigin } from '../definitions/fatal-calls.ts'
 import { inEmptyContext } from '../scheduling/async-context.ts'
+import { SLOW_MS } from '../view/counters.ts'
 import { isThenable } from './handler-deadline.ts'
+
+type TracingThread = Pick<Thread, 'report' | 'fatalCalls' | 'table' | 'counters' | 'clock'>
 
 /** A class, since V8 would pretenure a literal: see "Object literals on a record's path" in the architecture. */
 class TracedCall {
-  readonly thread: Pick<Thread, 'report'>
+  readonly thread: TracingThread
   readonly origin: HandlerOrigin
+  readonly beganAt: Millis
   /** Set while the promise of the handler is pending. */
   reject: ((error: unknown) => void) | undefined = undefined
 
-  constructor(thread: Pick<Thread, 'report'>, origin: HandlerOrigin) {
+  constructor(thread: TracingThread, origin: HandlerOrigin) {
     this.thread = thread
     this.origin = origin
+    this.beganAt = thread.clock?.now() ?? 0
+  }
+
+  /** The handler has returned, thrown or settled. */
+  count(hasFailed: boolean): void {
+    const { counters, clock } = this.thread
+    if (counters === undefined || clock === undefined) return
+    const { origin } = this
+    const now = clock.now()
+    const tookMs = now - this.beganAt
+    const totals = counters.totalsOf(origin.name)
+    totals.handled++
+    totals.handlerMs += tookMs
+    if (hasFailed) totals.failures++
+    if (tookMs > SLOW_MS) counters.countSlow(origin.name, origin.id, origin.handler, tookMs, now)
   }
 }
 
@@ -35,7 +57,7 @@ let announced: TracedCall | undefined
  * Throws without calling it if the call keeps ending the thread (`fatal-calls.ts`).
  */
 export function traceHandler(
-  thread: Pick<Thread, 'report' | 'fatalCalls' | 'table'>,
+  thread: TracingThread,
   origin: HandlerOrigin,
   work: () => unknown,
 ): unknown {
@@ -46,20 +68,35 @@ export function traceHandler(
   table?.countRunningPartitionCalls(1)
   try {
     result = current.run(call, fatalCalls ? () => fatalCalls.run(origin, work) : work)
+  } catch (error) {
+    call.count(!isRefusal(error))
+    throw error
   } finally {
     table?.countRunningPartitionCalls(-1)
   }
-  if (!isThenable(result)) return result
+  if (!isThenable(result)) {
+    call.count(false)
+    return result
+  }
   table?.countPendingPartitionCalls(1)
   return new Promise((resolve, reject) => {
     call.reject = reject
     const settle = (how: (value: unknown) => void) => (value: unknown) => {
       table?.countPendingPartitionCalls(-1)
       call.reject = undefined
+      call.count(how === reject && !isRefusal(value))
       how(value)
     }
     Promise.resolve(result).then(settle(resolve), settle(reject))
   })
+}
+
+/** The traced call that the running code belongs to. */
+export function runningTracedCall(): (HandlerName & { readonly beganAt: Millis }) | undefined {
+  const call = current.getStore()
+  if (call === undefined) return undefined
+  const { name, id, handler: message } = call.origin
+  return { name, id, message, beganAt: call.beganAt }
 }
 
 /** What the actors of a thread know of an error that is not traced. */

@@ -2,6 +2,7 @@
 // after it has died. A living thread is the only writer of its row.
 import type { Millis } from '@actorlog/ports'
 import { THREADS_MAX } from '../../threads/topology.ts'
+import { RUNNING_CALLS_BYTES, RunningCalls } from './running-calls.ts'
 
 /** Each row has cache lines of its own. */
 const ROW = 16
@@ -25,11 +26,15 @@ const HOOKS = 8
 const RUNNING_HOOKS = 9
 /** When a message that `close` waits for has last finished, or 0. */
 const PROGRESS_AT = 10
+/** Node's number of the thread. */
+const THREAD_ID = 11
 /** The running hooks and the pending deferred promises of plain actors. */
 const PLAIN_WORK = 13
 /** The calls of entities, processors and workflows: those that have not returned, and those that have not settled. */
 const RUNNING_PARTITION_CALLS = 14
 const PENDING_PARTITION_CALLS = 15
+
+const ROWS_BYTES = THREADS_MAX * ROW * Float64Array.BYTES_PER_ELEMENT
 
 const NO_LIMIT = -1
 
@@ -45,18 +50,20 @@ export interface OpenCode {
 
 /** One thread's view of the table. */
 export class ThreadTable {
+  readonly calls: RunningCalls
   readonly #cells: Float64Array
   readonly #row: number
   /** The running jobs that have a time limit, by that limit. */
   readonly #limited = new Map<Millis, { count: number; dueAt: Millis }>()
 
   static allocate(): SharedArrayBuffer {
-    return new SharedArrayBuffer(THREADS_MAX * ROW * Float64Array.BYTES_PER_ELEMENT)
+    return new SharedArrayBuffer(ROWS_BYTES + RUNNING_CALLS_BYTES)
   }
 
   constructor(memory: SharedArrayBuffer, thread: number) {
     this.#cells = new Float64Array(memory)
     this.#row = thread * ROW
+    this.calls = new RunningCalls(memory, ROWS_BYTES, thread)
   }
 
   // ---- its own row ----
@@ -83,6 +90,10 @@ export class ThreadTable {
 
   noteProgress(now: Millis): void {
     this.#cells[this.#row + PROGRESS_AT] = now
+  }
+
+  noteThreadId(threadId: number): void {
+    this.#cells[this.#row + THREAD_ID] = threadId
   }
 
   countJobs(by: number): void {
@@ -155,6 +166,10 @@ export class ThreadTable {
     return this.#at(thread * ROW + HOOKS) > 0
   }
 
+  threadIdOf(thread: number): number {
+    return this.#at(thread * ROW + THREAD_ID)
+  }
+
   jobsOf(thread: number): number {
     return this.#at(thread * ROW + JOBS)
   }
@@ -194,6 +209,7 @@ export class ThreadTable {
   /** Empties the row of a dead thread. */
   clear(thread: number): void {
     this.#cells.fill(0, thread * ROW, (thread + 1) * ROW)
+    this.calls.clear(thread)
   }
 
   #at(index: number): number {

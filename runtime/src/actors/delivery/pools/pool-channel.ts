@@ -71,7 +71,7 @@ class Job implements AskRoute {
 
 /** The messages of one thread to one pool. */
 export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
-  readonly #key: string
+  readonly key: string
   readonly #number: number
   readonly #threads: ReadonlySet<number>
   /** 'stopping': the members are stopped once they have taken the jobs so far. */
@@ -99,7 +99,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
   constructor(address: Address, all: Channels) {
     super(address, all)
     this.#number = ++all.lastQueue
-    this.#key = keyOf(address)
+    this.key = keyOf(address)
     this.#threads = new Set(address.targets.map(({ worker }) => worker))
     all.pools.set(this.#number, this)
     all.owner.watches.add(address, () => this.#stopped())
@@ -112,9 +112,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
 
   stats(): PoolStats {
     this.takeAnswers()
-    let taken = this.#slots.filter(
-      (job) => job !== undefined && this.#queue.takerOf(job.slot) !== undefined,
-    ).length
+    let taken = this.#taken
     let unfinished = this.#sent - this.#ended
     let completed = this.#ended
     for (const { counts } of this.#members?.channels ?? []) {
@@ -125,6 +123,17 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
     }
     const running = Math.min(taken, this.address.targets.length)
     return { queued: unfinished - running, running, completed }
+  }
+
+  /** How many jobs no member has taken. */
+  get backlog(): number {
+    return this.#sent - this.#ended - this.#taken
+  }
+
+  get #taken(): number {
+    return this.#slots.filter(
+      (job) => job !== undefined && this.#queue.takerOf(job.slot) !== undefined,
+    ).length
   }
 
   get isBusy(): boolean {
@@ -231,7 +240,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
     }
     if (job.args !== undefined) return true
     const thread = this.#queue.takerOf(job.slot) as number
-    this.all.owner.peers.at(thread).sendNow([ABORT, this.#key, job.ask?.number ?? 0])
+    this.all.owner.peers.at(thread).sendNow([ABORT, this.key, job.ask?.number ?? 0])
     return false
   }
 
@@ -314,7 +323,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
     const { all } = this
     const queue = this.#queue.memory
     const offer: QueueOffer = { number: this.#number, queue, values: all.jobValues.memory }
-    all.owner.notify(thread, 'jobs', this.#key, offer)
+    all.owner.notify(thread, 'jobs', this.key, offer)
   }
 
   #jobsOf(thread: number): Job[] {
@@ -365,7 +374,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
     if (idleThreads === 0) return
     const { peers } = this.all.owner
     for (const thread of this.#threads)
-      if (idleThreads & (1 << thread)) peers.at(thread).send([WAKE, this.#key])
+      if (idleThreads & (1 << thread)) peers.at(thread).send([WAKE, this.key])
     // The sender may go on for long without leaving its turn.
     peers.flush()
   }

@@ -1,0 +1,75 @@
+// The name of the handler that each thread has called last, in shared memory. The main thread reads it while that
+// thread is blocked, also in native code, and after it has died.
+import type { Millis } from '@actorlog/ports'
+import { THREADS_MAX } from '../../threads/topology.ts'
+import type { HandlerName } from '../api/view.ts'
+
+/** A longer text is cut. */
+const CHARS_MAX = 251
+/** In words of 16 bits: the time of the call, and then three texts, each behind its length. */
+const [NAME, ID, MESSAGE] = [4, 260, 516]
+const ROW = 768
+
+/** The size of the memory of all threads. */
+export const RUNNING_CALLS_BYTES: number = THREADS_MAX * ROW * Uint16Array.BYTES_PER_ELEMENT
+
+/** One thread's view of that memory. */
+export class RunningCalls {
+  readonly #words: Uint16Array
+  readonly #times: Float64Array
+  readonly #row: number
+  /** What its row holds. Most calls repeat the definition and the message, and then copy only the id. */
+  #name: string | undefined
+  #id: string | undefined
+  #message: string | undefined
+
+  constructor(memory: SharedArrayBuffer, offset: number, thread: number) {
+    this.#words = new Uint16Array(memory, offset)
+    this.#times = new Float64Array(memory, offset)
+    this.#row = thread * ROW
+  }
+
+  enter(name: string, id: string, message: string, now: Millis): void {
+    if (name !== this.#name) this.#name = this.#write(NAME, name)
+    if (id !== this.#id) this.#id = this.#write(ID, id)
+    if (message !== this.#message) this.#message = this.#write(MESSAGE, message)
+    this.#times[this.#row / 4] = now
+  }
+
+  leave(): void {
+    this.#times[this.#row / 4] = 0
+  }
+
+  /** Undefined if the thread is in no call, or has gone on to another one during the reading. */
+  of(thread: number): (HandlerName & { readonly beganAt: Millis }) | undefined {
+    const row = thread * ROW
+    const beganAt = this.#times[row / 4] ?? 0
+    const [name, id, message] = [
+      this.#read(row + NAME),
+      this.#read(row + ID),
+      this.#read(row + MESSAGE),
+    ]
+    return beganAt !== 0 && beganAt === this.#times[row / 4]
+      ? { name, id, message, beganAt }
+      : undefined
+  }
+
+  /** For a dead thread. */
+  clear(thread: number): void {
+    this.#times[(thread * ROW) / 4] = 0
+  }
+
+  #write(field: number, text: string): string {
+    const words = this.#words
+    const start = this.#row + field + 1
+    const length = Math.min(text.length, CHARS_MAX)
+    words[start - 1] = length
+    for (let at = 0; at < length; at++) words[start + at] = text.charCodeAt(at)
+    return text
+  }
+
+  #read(field: number): string {
+    const length = this.#words[field] ?? 0
+    return String.fromCharCode(...this.#words.subarray(field + 1, field + 1 + length))
+  }
+}

@@ -1,0 +1,234 @@
+// Makes the view of a system from two rounds of questions to its threads. The first finds the blocked threads, and the
+// messages that wait at senders. The second needs those messages to choose the top actors.
+import type { Millis } from '@actorlog/ports'
+import { keyOf, labelOf } from '../api/address.ts'
+import { checkInteger, checkKeys, invalid } from '../api/options.ts'
+import type {
+  ActorColumn,
+  ActorDetails,
+  InspectOptions,
+  SlowHandler,
+  SystemView,
+  ThreadView,
+} from '../api/view.ts'
+import type { Host } from '../life/host.ts'
+import { settlesWithin } from '../scheduling/time-limit.ts'
+import { BLOCKED_MS } from '../system/blocked-threads.ts'
+import type { Directory } from '../system/directory.ts'
+import type { Workers } from '../system/workers.ts'
+import { MAIN } from '../thread/endpoint.ts'
+import { readBlocked } from './blocker.ts'
+import { joinSlow } from './counters.ts'
+import { interrupt } from './interrupt.ts'
+import type { RecentFailures } from './recent-failures.ts'
+import { type Sum, sumAt, topOf } from './sums.ts'
+import {
+  type Answers,
+  type Backlogs,
+  type Query,
+  READ,
+  type Reading,
+  runningOn,
+  ThreadReader,
+} from './thread-reader.ts'
+
+/** A thread that has not answered by then counts as blocked. */
+const ANSWER_MS = 250
+/** In the second round a thread may have millions of actors to read. It gets this long, and then the inspector does. */
+const ACTORS_MS = 2000
+const TOP_MAX = 1000
+const COLUMNS: readonly ActorColumn[] = [
+  'waiting',
+  'waitingAtSenders',
+  'stashed',
+  'handled',
+  'handlerMs',
+  'failures',
+  'restarts',
+  'children',
+  'runningMs',
+]
+
+/** What a reader uses of its system. */
+export interface ReadSystem {
+  /** That of the main thread. */
+  readonly host: Host
+  readonly workers: Workers
+  readonly directory: Directory
+  readonly failures: RecentFailures
+}
+
+interface ThreadState {
+  readonly view: ThreadView
+  /** Undefined if the thread cannot be read. */
+  readonly backlogs: Backlogs | undefined
+}
+
+/** One for each system that has been inspected. */
+export class SystemReader {
+  readonly #system: ReadSystem
+  readonly #own: ThreadReader
+  /** By worker. A blocked thread gets no further question, since it would answer them all when it goes on. */
+  readonly #unanswered = new Map<number, { at: Millis; answer: Promise<Answers['vitals']> }>()
+
+  constructor(system: ReadSystem) {
+    this.#system = system
+    this.#own = new ThreadReader(system.host)
+  }
+
+  async view(options: InspectOptions): Promise<SystemView> {
+    const query = queryOf(options)
+    const { host, directory, failures } = this.#system
+    const states = await this.#threads()
+    const backlogs = joinBacklogs(states)
+    const reading = { part: 'actors', query, backlogs: [...backlogs] } as const
+    const answers = await Promise.all(states.map((state) => this.#read(state, reading)))
+    const known = answers.filter((answer) => answer !== undefined)
+    const definitions = new Map<string, Sum>()
+    const members = new Map<string, Sum>()
+    const slow = new Map<string, SlowHandler>()
+    for (const answer of known) {
+      for (const [name, sum] of answer.definitions) sumAt(definitions, name).add(sum)
+      for (const [key, sum] of answer.pools) sumAt(members, key).add(sum)
+      for (const calls of answer.slowHandlers) {
+        const key = JSON.stringify([calls.name, calls.message])
+        slow.set(key, joinSlow(slow.get(key), calls))
+      }
+    }
+    const pools = [...directory.pools.keys()].map((address) => {
+      const waiting = backlogs.get(keyOf(address)) ?? 0
+      const queued = { waiting, waitingAtSenders: waiting }
+      sumAt(definitions, address.name).add(queued)
+      return { name: address.name, id: address.id, ...sumAt(members, keyOf(address)).add(queued) }
+    })
+    const threads = states.map(({ view }, at) => {
+      const actors = answers[at]?.count
+      return actors === undefined ? view : { ...view, actors }
+    })
+    const reason = threads.map((thread) => this.#whyUnready(thread)).find(Boolean)
+    return {
+      at: host.endpoint.clock.timestamp(),
+      isReady: reason === undefined,
+      ...(reason !== undefined && { reason }),
+      threads,
+      definitions: [...definitions]
+        .map(([name, sum]) => ({ name, ...sum }))
+        .sort((a, b) => a.name.localeCompare(b.name)),
+      pools: pools.sort((a, b) => labelOf(a).localeCompare(labelOf(b))),
+      actors: topOf(
+        known.flatMap(({ top }) => top),
+        query.by,
+        query.top,
+      ),
+      slowHandlers: [...slow.values()].sort((a, b) => b.longestMs - a.longestMs),
+      failures: failures.all,
+    }
+  }
+
+  /** Undefined if no thread that can be read has the actor. */
+  async actor(key: string, withState: boolean): Promise<ActorDetails | undefined> {
+    const states = await this.#threads()
+    const backlogs = [[key, joinBacklogs(states).get(key) ?? 0]] as const
+    const reading = { part: 'actor', key, withState, backlogs } as const
+    const answers = await Promise.all(states.map((state) => this.#read(state, reading)))
+    const { actor, ...state } = answers.find((answer) => answer?.actor !== undefined) ?? {}
+    return actor && { ...actor, recentFailures: this.#system.failures.of(actor), ...state }
+  }
+
+  #threads(): Promise<ThreadState[]> {
+    const workers = new Set([MAIN, ...this.#system.workers.indexes])
+    return Promise.all([...workers].map((worker) => this.#thread(worker)))
+  }
+
+  async #thread(worker: number): Promise<ThreadState> {
+    const running = ({ thread, backlogs }: Answers['vitals']): ThreadState => ({
+      view: { worker, status: 'running', ...thread },
+      backlogs,
+    })
+    if (worker === MAIN) return running(this.#own.read({ part: 'vitals' }))
+    const down: ThreadState = { view: { worker, status: 'down' }, backlogs: undefined }
+    if (!this.#system.workers.isUp(worker)) return down
+    const { at, answer } = this.#ask(worker)
+    const answered = answer.then(running, () => down)
+    const leftMs = at + ANSWER_MS - this.#system.host.endpoint.clock.now()
+    if (await this.#arrives(answered, leftMs)) return await answered
+    // On a busy machine, a thread may be late without being blocked.
+    return await Promise.race([answered, this.#blocked(worker, at)])
+  }
+
+  async #blocked(worker: number, askedAt: Millis): Promise<ThreadState> {
+    const { endpoint } = this.#system.host
+    const { blocker, vitals } = await readBlocked(endpoint, worker)
+    // An async handler of an entity may have waited for most of its time, so only a plain call counts.
+    const callMs = runningOn(endpoint, worker)?.runningMs ?? 0
+    const blockedMs = Math.max(Math.round(endpoint.clock.now() - askedAt), callMs)
+    return {
+      view: { worker, status: 'blocked', blockedMs, ...vitals?.thread, load: 1, ...blocker },
+      backlogs: vitals?.backlogs,
+    }
+  }
+
+  #ask(worker: number): { at: Millis; answer: Promise<Answers['vitals']> } {
+    const { endpoint } = this.#system.host
+    const earlier = this.#unanswered.get(worker)
+    if (earlier !== undefined) return earlier
+    const asked = { at: endpoint.clock.now(), answer: this.#call(worker, { part: 'vitals' }) }
+    const forget = (): void => void this.#unanswered.delete(worker)
+    this.#unanswered.set(worker, asked)
+    asked.answer.then(forget, forget)
+    return asked
+  }
+
+  /** It may be this thread that was blocked, so that its timer is due before it has read the answer. */
+  async #arrives(answer: Promise<unknown>, timeoutMs: Millis): Promise<boolean> {
+    if (await settlesWithin(timeoutMs, answer)) return true
+    this.#system.host.endpoint.receiveAll()
+    return await settlesWithin(0, answer)
+  }
+
+  async #read<Given extends Reading>(
+    { view, backlogs }: ThreadState,
+    reading: Given,
+  ): Promise<Answers[Given['part']] | undefined> {
+    if (view.worker === MAIN) return this.#own.read(reading)
+    if (backlogs === undefined) return undefined
+    if (view.status === 'running') {
+      // A thread that dies meanwhile is one that cannot be read.
+      const answer = this.#call(view.worker, reading).catch(() => undefined)
+      if (await this.#arrives(answer, ACTORS_MS)) return await answer
+    }
+    return await interrupt(
+      this.#system.host.endpoint.table.threadIdOf(view.worker),
+      reading,
+      ACTORS_MS,
+    )
+  }
+
+  #call<Given extends Reading>(worker: number, reading: Given): Promise<Answers[Given['part']]> {
+    return this.#system.host.endpoint.call(worker, 'the system', READ, reading)
+  }
+
+  #whyUnready({ worker, status, blockedMs = 0 }: ThreadView): string | undefined {
+    if (status === 'down') return `Worker ${worker} is down.`
+    if (blockedMs < BLOCKED_MS || this.#system.workers.blocked?.mayBlock(worker)) return undefined
+    return `Worker ${worker} has been blocked for ${blockedMs} ms.`
+  }
+}
+
+function queryOf(options: InspectOptions): Query {
+  checkKeys(options, ['top', 'by', 'name', 'id', 'worker', 'parent'], 'inspect()')
+  const { top = 20, by = 'waiting', name = '', id = '', worker = 0, parent } = options
+  checkInteger(top, 'top', 0, TOP_MAX)
+  checkInteger(worker, 'worker', 0)
+  if (!COLUMNS.includes(by)) throw invalid(`'by' takes one of ${COLUMNS.join(', ')}, not '${by}'.`)
+  for (const [option, value] of Object.entries({ name, id, parent: parent ?? '' }))
+    if (typeof value !== 'string') throw invalid(`'${option}' takes a string.`)
+  return { ...options, top, by }
+}
+
+function joinBacklogs(states: readonly ThreadState[]): Map<string, number> {
+  const all = new Map<string, number>()
+  for (const [key, waiting] of states.flatMap(({ backlogs }) => backlogs ?? []))
+    all.set(key, (all.get(key) ?? 0) + waiting)
+  return all
+}

@@ -1,0 +1,46 @@
+// Brings what a worker prints to the main thread at once. Node's own way sends one write, and keeps the next ones until
+// the worker's event loop has turned. So a thread that blocks, and is then ended, would lose its last lines.
+
+/** While the main thread has this much left to print, a worker's streams keep further writes. */
+const UNPRINTED_BYTES_MAX = 1024 * 1024
+/** Stands for the cost of a message, so that short writes are bounded too. */
+const WRITE_BYTES = 64
+
+/** One write of a worker. */
+export interface Output {
+  readonly type: 'output'
+  readonly stream: 'stdout' | 'stderr'
+  readonly bytes: Uint8Array
+}
+
+/** For a worker. `unprinted` is shared with the main thread. */
+export function sendOutput(unprinted: Int32Array, send: (output: Output) => void): void {
+  const whenPrinted = (done: () => void): void => {
+    const left = Atomics.load(unprinted, 0)
+    if (left <= UNPRINTED_BYTES_MAX) return done()
+    void Promise.resolve(Atomics.waitAsync(unprinted, 0, left).value).then(() => whenPrinted(done))
+  }
+  for (const stream of ['stdout', 'stderr'] as const) {
+    process[stream]._writev = (chunks, done) => {
+      const parts = chunks.map(({ chunk, encoding }) => Buffer.from(chunk, encoding))
+      // A copy, since a short `Buffer` would bring its whole pool along.
+      const bytes = new Uint8Array(Buffer.concat(parts))
+      Atomics.add(unprinted, 0, bytes.length + WRITE_BYTES)
+      send({ type: 'output', stream, bytes })
+      whenPrinted(done)
+    }
+  }
+}
+
+/** For the main thread. */
+export function printOutput(unprinted: Int32Array, { stream, bytes }: Output): void {
+  const target = process[stream]
+  const printed = (): void => {
+    Atomics.sub(unprinted, 0, bytes.length + WRITE_BYTES)
+    Atomics.notify(unprinted, 0)
+  }
+  // Not the callback of `write`, which a test's replacement of it would never call.
+  target.write(Buffer.from(bytes.buffer))
+  if (target.writableNeedDrain) target.write('', printed)
+  else printed()
+}

@@ -1,0 +1,36 @@
+// What a handler prints on a worker thread.
+import { execFile } from 'node:child_process'
+import { promisify } from 'node:util'
+import t from 'tap'
+
+t.setTimeout(120_000)
+
+function run(body: string) {
+  const program = `
+    import { System } from '${import.meta.resolve('actorlog/actors')}'
+    import { car } from '${new URL('./observed.js', import.meta.url)}'
+    const system = await System.start({ workers: 1, blockedTimeout: '3s' })
+    system.watch(() => {})
+    const ref = await system.spawn(car, 'a')
+    ${body}
+    await system.close()`
+  const options = { maxBuffer: 100e6 }
+  return promisify(execFile)(process.execPath, ['--input-type=module', '-e', program], options)
+}
+
+t.test('is printed although the handler then blocks its thread', async (t) => {
+  const { stdout, stderr } = await run('await ref.ask.printThenSpin(5000).catch(() => {})')
+  t.equal(stdout, Array.from({ length: 5000 }, (_, at) => `line ${at + 1}\n`).join(''))
+  t.equal(stderr, 'last\n')
+})
+
+t.test('slows down a writer that heeds `drain`, while the main thread is behind', async (t) => {
+  const { stdout, stderr } = await run(`
+    process.stdout.cork()
+    const flooded = ref.ask.flood(20_000)
+    while ((await system.inspect()).actors[0].status !== 'running');
+    console.error(process.stdout.writableLength < 2e6)
+    process.stdout.uncork()
+    console.error((await flooded) > 0)`)
+  t.same([stdout.length, stderr], [20e6, 'true\ntrue\n'])
+})
