@@ -379,13 +379,20 @@ export interface EntityFiguresView {
   readonly deadLetters: Known
 }
 
-/** One line of the list of kinds. */
-export interface EntityKindSummary extends EntityFiguresView {
-  readonly name: string
+/** Who runs a kind of entity or a processor. */
+export interface OwnershipView {
   readonly partitions: number
   readonly owners: Known
   /** The partitions that no process runs. */
   readonly unowned: Known
+}
+
+/** The process that runs a partition; null if that is unknown. */
+export type OwnerView = { readonly memberId: string; readonly host: string } | undefined | null
+
+/** One line of the list of kinds. */
+export interface EntityKindSummary extends EntityFiguresView, OwnershipView {
+  readonly name: string
 }
 
 /** A kind of entity with its partitions. */
@@ -394,13 +401,13 @@ export interface EntityKindView {
   readonly partitions: Page<
     EntityFiguresView & {
       readonly partition: number
-      readonly owner: { readonly memberId: string; readonly host: string } | undefined | null
+      readonly owner: OwnerView
     }
   >
 }
 
-/** A dead letter, which has an `offset`, or the message that holds up an entity, which has a `sequence`. */
-export interface EntityFailureView {
+/** A dead letter, which has an `offset`, or the message that holds up an entity or a key, which has a `sequence`. */
+export interface FailureView {
   readonly id: string
   readonly status: 'dead' | 'held' | 'retrying'
   readonly offset?: string
@@ -414,21 +421,59 @@ export interface EntityFailureView {
   readonly error: string
 }
 
-/** What has failed in a kind, and nobody has dealt with. */
-export interface EntityFailuresView {
+/** What has failed in a kind or a processor, and nobody has dealt with. */
+export interface FailuresView {
   readonly deadLetters: Known
   readonly blocked: Known
   /** The blocked messages come first. */
-  readonly failures: Page<EntityFailureView>
+  readonly failures: Page<FailureView>
 }
 
-/** One entity; its state and its timers' arguments are text, and long ones are cut off. */
-export interface EntityView {
+/** One entity. */
+export interface EntityView extends StoredView {
   /** By the server's clock. */
   readonly readAt: number
   readonly partition: number
   readonly version: number | undefined
   readonly waiting: number
+}
+
+/** The figures of a processor, or of one of its partitions. */
+export interface ProcessorFiguresView {
+  readonly lag: Known
+  readonly blockedKeys: Known
+  /** The records behind blocked keys. */
+  readonly waiting: Known
+  readonly nextTimerAt: Known | undefined
+}
+
+/** One line of the list of processors. */
+export interface ProcessorSummary extends ProcessorFiguresView, OwnershipView {
+  readonly name: string
+  /** Those that nobody has retried or skipped. */
+  readonly deadLetters: Known
+}
+
+/** A processor with its partitions. */
+export interface ProcessorView {
+  readonly summary: ProcessorSummary
+  readonly partitions: Page<
+    ProcessorFiguresView & { readonly partition: number; readonly owner: OwnerView }
+  >
+}
+
+/** One key of a processor. */
+export interface ProcessorKeyView extends StoredView {
+  /** By the server's clock. */
+  readonly readAt: number
+  /** Undefined if nothing is stored for it. */
+  readonly partition: number | undefined
+  /** The last error, if it is blocked. */
+  readonly blocked: string | undefined
+}
+
+/** A state and its timers. The state and the timers' arguments are text, and long ones are cut off. */
+export interface StoredView {
   readonly state: string | undefined
   readonly timerCount: number
   /** The first of them. */

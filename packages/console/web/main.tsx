@@ -15,6 +15,7 @@ import { EntitiesPage } from './pages/entities.tsx'
 import { GroupsPage } from './pages/groups.tsx'
 import { HistoryPage } from './pages/history.tsx'
 import { MapPage } from './pages/map.tsx'
+import { ProcessorsPage } from './pages/processors.tsx'
 import { RecordsPage } from './pages/records.tsx'
 import { SchemasPage } from './pages/schemas.tsx'
 import { TimelinePage } from './pages/timeline.tsx'
@@ -35,6 +36,7 @@ const pages: readonly (readonly [string, (props: { name?: string }) => VNode])[]
   ['Schemas', SchemasPage],
   ['Entities', EntitiesPage],
   ['Workflows', WorkflowsPage],
+  ['Processors', ProcessorsPage],
   ['Brokers', BrokersPage],
   ['Access', AccessPage],
   ['History', HistoryPage],

@@ -5,26 +5,20 @@ export type { TopicOptions } from './cluster/topic-options.ts'
 export { entity, processor, workflow } from './definitions.ts'
 export { actor, type DurableOptions } from './durable/durable-actor.ts'
 export type { RunningProcessor } from './engine/group/member.ts'
+export type { ProgramPartitionView, ProgramView } from './engine/group/program-view.ts'
+export type { BlockedKey } from './engine/program/program.ts'
 export { PROGRESS } from './engine/store/read-changelog.ts'
 export type { EntityOptions } from './entity/definition.ts'
 export type { EntityContext } from './entity/handler/context.ts'
 export type { EntityFigures } from './entity/store/records.ts'
 export { deleteEntity } from './entity/tools/asking.ts'
-export {
-  countDeadLetters,
-  type EntityFailures,
-  type FailureChoice,
-  listEntityFailures,
-  type SettledFailures,
-  settleEntityFailures,
-} from './entity/tools/failures.ts'
+export { entityFailures } from './entity/tools/failures.ts'
 export { type EntityIdOptions, type EntityIdPage, listEntityIds } from './entity/tools/ids.ts'
 export {
   describeEntityKind,
   type EntityDescription,
   type EntityKindDescription,
   type EntityPartitionDescription,
-  type EntityTimerDescription,
   type EntityTotals,
   listEntityKinds,
   readEntity,
@@ -49,8 +43,25 @@ export type {
 } from './processor/reading/state-reader.ts'
 export type { TimeWindow } from './processor/records/windows.ts'
 export type { Table } from './processor/tables/table-reader.ts'
-export { type GroupProgram, programOfGroup } from './program-groups.ts'
-export { System, type SystemOptions } from './system.ts'
+export { processorFailures } from './processor/tools/failures.ts'
+export { type ProcessorKeyDescription, readProcessorKey } from './processor/tools/keys.ts'
+export {
+  describeProcessor,
+  listProcessors,
+  type ProcessorDescription,
+  type ProcessorFigures,
+} from './processor/tools/reading.ts'
+export {
+  type BlockedWork,
+  blockedWorkOf,
+  type GroupProgram,
+  possibleProgramGroups,
+  programOfGroup,
+} from './program-groups.ts'
+export { System, type SystemOptions, type SystemView } from './system.ts'
+export type { FailureChoice, Failures, FailureTools, SettledFailures } from './tools/failures.ts'
+export type { PartitionOwner } from './tools/owners.ts'
+export type { TimerDescription } from './tools/timers.ts'
 export type {
   WorkflowContext,
   WorkflowStepContext,

@@ -1,11 +1,18 @@
 // Finds out, for tools, whether a consumer group is that of a processor, a kind of entity or a workflow. Such a program
 // goes by the position in its changelog. The offsets of its group only show how far it is.
-import type { CallOptions, Client } from '@actorlog/client'
-import { codeOf } from '@actorlog/runtime/actors'
-import { findTopic, partitionsOf, type TopicIdentity } from './cluster/topics.ts'
-import { type Progress, readProgress } from './engine/store/read-changelog.ts'
-import { withinLimits } from './entity/tools/reading.ts'
+import type { Client, PartialOptions } from '@actorlog/client'
+import { findTopic, type TopicIdentity } from './cluster/topics.ts'
+import type { Progress } from './engine/store/read-changelog.ts'
 import { kindOfInbox, namesOf } from './messages/topics.ts'
+import { lookUpOptions } from './tools/availability.ts'
+import { withinLimits } from './tools/limits.ts'
+import {
+  firstProgress,
+  type LookUp,
+  readProgresses,
+  sumOf,
+  unlessForeign,
+} from './tools/stored-progress.ts'
 import { workflowOfKind } from './workflow/store/kind.ts'
 
 /** The program that a group belongs to. */
@@ -17,60 +24,75 @@ export interface GroupProgram {
   readonly inputs: readonly string[] | undefined
 }
 
-/** Each commit ends with its progress, so a topic without one among so many last records is somebody else's. */
-const TAIL_OFFSETS_MAX = 4096n
+/** The work of a program that its group's lag leaves out. A figure that is null is unknown. */
+export interface BlockedWork {
+  readonly program: GroupProgram
+  readonly blockedKeys: number | null
+  /** The records that a processor has taken, and that wait for their key. */
+  readonly waitingRecords: number | null
+}
 
 /**
  * The name of the group only says where to look: the progress that the program has stored decides. Undefined also for
  * copies of a program's topics, with which it does go on at the offsets of its group.
  */
-export function programOfGroup(
+export async function programOfGroup(
   client: Client,
   group: string,
-  options: CallOptions = {},
+  options: PartialOptions = {},
 ): Promise<GroupProgram | undefined> {
-  const kind = kindOfInbox(`${group}.inbox`)
-  const changelogs = [
-    ...(kind === undefined ? [] : [namesOf(kind).changelog]),
-    `${group}-changelog`,
-  ]
+  const found = await withinLimits(client, options, (signal) =>
+    findProgram(client, group, lookUpOptions(options, signal)),
+  )
+  return found?.program
+}
+
+/** Undefined for the group of anything else. With `awaitsOpen`, it includes each commit that the group shows. */
+export function blockedWorkOf(
+  client: Client,
+  group: string,
+  { awaitsOpen = false, ...options }: LookUp = {},
+): Promise<BlockedWork | undefined> {
   return withinLimits(client, options, async (signal) => {
-    for (const changelog of changelogs) {
-      const progress = await progressIn(client, changelog, signal).catch(unlessForeign)
-      if (progress === undefined) continue
-      const { input, others = {} } = progress
-      const found = { changelog, inputs: input && [input.name, ...Object.keys(others)] }
-      if (kind === undefined || changelog !== namesOf(kind).changelog)
-        return { type: 'processor', name: group, ...found }
-      const workflow = workflowOfKind(kind)
-      return { type: workflow ? 'workflow' : 'entity', name: workflow ?? kind, ...found }
-    }
-    return undefined
+    const lookUp = { ...lookUpOptions(options, signal), awaitsOpen }
+    const found = await findProgram(client, group, lookUp)
+    if (found === undefined) return undefined
+    const progresses = await readProgresses(client, found.changelog, lookUp)
+    const sum = (figure: string): number | null =>
+      sumOf(progresses.map((it) => (it === null ? null : Number(it?.[figure] ?? 0))))
+    const { program } = found
+    return { program, blockedKeys: sum('blockedKeys'), waitingRecords: sum('waitingRecords') }
   })
 }
 
-async function progressIn(
+/** The names that the groups of programs would have, by the topics that exist. */
+export function possibleProgramGroups(topics: readonly string[]): string[] {
+  return topics.flatMap((topic) => /^(.+)[-.]changelog$/.exec(topic)?.[1] ?? [])
+}
+
+async function findProgram(
   client: Client,
-  name: string,
-  signal: AbortSignal,
-): Promise<Progress | undefined> {
-  const topic = await findTopic(client, name)
-  if (topic === undefined) return undefined
-  // A partition that has had no record may have none.
-  for (const place of partitionsOf(topic)) {
-    const progress = await readProgress(client, place, signal, TAIL_OFFSETS_MAX)
-    if (progress !== undefined) return isStoredIn(topic, progress) ? progress : undefined
+  group: string,
+  lookUp: LookUp,
+): Promise<{ program: GroupProgram; changelog: TopicIdentity } | undefined> {
+  const kind = kindOfInbox(`${group}.inbox`)
+  const names = [...(kind === undefined ? [] : [namesOf(kind).changelog]), `${group}-changelog`]
+  for (const name of names) {
+    const changelog = await findTopic(client, name).catch(unlessForeign)
+    if (changelog === undefined) continue
+    const progress = await firstProgress(client, changelog, lookUp).catch(unlessForeign)
+    if (!progress || !isStoredIn(changelog, progress)) continue
+    const { input, others = {} } = progress
+    const found = { changelog: name, inputs: input && [input.name, ...Object.keys(others)] }
+    if (kind === undefined || name !== namesOf(kind).changelog)
+      return { program: { type: 'processor', name: group, ...found }, changelog }
+    const workflow = workflowOfKind(kind)
+    const type = workflow ? 'workflow' : 'entity'
+    return { program: { type, name: workflow ?? kind, ...found }, changelog }
   }
   return undefined
 }
 
 function isStoredIn(changelog: TopicIdentity, { input, offset }: Progress): boolean {
   return input === undefined ? typeof offset === 'string' : input.changelogId === changelog.id
-}
-
-/** A group's name need not make the name of a topic, or of one that its user may read, or of one with our JSON. */
-function unlessForeign(error: unknown): undefined {
-  const isForeign = /^(TOPIC_AUTHORIZATION_FAILED|INVALID_(TOPIC_EXCEPTION|ARGUMENT))$/
-  if (error instanceof SyntaxError || isForeign.test(codeOf(error) ?? '')) return undefined
-  throw error
 }

@@ -6,8 +6,10 @@ import type { CallOptions, Duration } from '@actorlog/client'
 import {
   System as ActorSystem,
   type SystemOptions as ActorSystemOptions,
+  type SystemView as ActorSystemView,
   checkInteger,
   checkKeys,
+  type InspectOptions,
   invalid,
   messageOf,
   SYSTEM_OPTIONS,
@@ -16,6 +18,7 @@ import {
 import type { ClusterConnection } from './cluster/thread-client.ts'
 import type { Member, RunningProcessor } from './engine/group/member.ts'
 import type { RunnableDefinition } from './engine/group/partition-actor.ts'
+import type { ProgramView } from './engine/group/program-view.ts'
 import type { Caller } from './entity/calls/caller.ts'
 import type { EntityIdOptions, EntityIdPage } from './entity/tools/ids.ts'
 import type { EntityDefinition, EntityRef } from './messages/ref.ts'
@@ -48,6 +51,12 @@ export interface SystemOptions extends ActorSystemOptions {
   }
   /** A directory for the state of entities and processors, which then need not fit in memory. Created if missing. */
   readonly stateDir?: string | URL | undefined
+}
+
+/** What `system.inspect()` resolves to. */
+export interface SystemView extends ActorSystemView {
+  /** The kinds of entities, the processors and the workflows that the system runs, in the order of `run`. */
+  readonly programs: readonly ProgramView[]
 }
 
 /** Actors and the threads they run on. Leaving an `await using` block closes it. */
@@ -121,6 +130,27 @@ export class System extends ActorSystem {
     this.#members.set(name, member)
     await member.start()
     return 'processor' in definition ? Object.assign(member, this.processor(definition)) : member
+  }
+
+  /**
+   * A view of the threads, definitions, pools, top actors and programs. It answers while a worker thread is blocked or
+   * the brokers are down. The system is ready only if each of its programs is.
+   *
+   * @example
+   * ```ts
+   * await using system = await System.start()
+   * const { isReady, actors } = await system.inspect({ by: 'waiting', top: 5 })
+   * ```
+   */
+  override async inspect(options: InspectOptions = {}): Promise<SystemView> {
+    const [view, programs] = await Promise.all([
+      super.inspect(options),
+      Promise.all([...this.#members.values()].map((member) => member.inspect())),
+    ])
+    const unready = programs.find(({ isReady }) => !isReady)
+    if (!view.isReady || unready === undefined) return { ...view, programs }
+    const reason = `The ${unready.kind} '${unready.name}' is not ready. ${unready.reason}`
+    return { ...view, programs, isReady: false, reason }
   }
 
   #checkOpenFiles(name: string, partitions: number): void {

@@ -103,6 +103,7 @@ await check('a client shows its pages only, and counts records without markers',
     'Schemas',
     'Entities',
     'Workflows',
+    'Processors',
     'Brokers',
     'Access',
   ])

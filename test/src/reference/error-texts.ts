@@ -150,9 +150,16 @@ export const COMMAND_ERRORS: Explanations = {
   NO_SCENARIO: ['The module exports no scenario.', 'Make the scenario its default export.'],
   OFFSETS_NOT_USED: [
     'The group is that of a processor, an entity or a workflow, which keeps its position in its changelog.',
-    'Give a processor a new name to start again. Use `entity skip` or `workflow cancel` to get past a failure.',
+    'Give a processor a new name to start again. Use `processor skip`, `entity skip` or `workflow cancel` to get past a failure.',
   ],
-  NO_SUCH_DEAD_LETTER: ['There is no such failed message.', 'See `actorlog entity dead-letters`.'],
+  DEAD_LETTER_NOT_RETRIED: [
+    "Sending a processor's dead letter to its input again would give a wrong result.",
+    'Take it off the list with `processor skip`. To send it all the same, use `produce --resend`.',
+  ],
+  NO_SUCH_DEAD_LETTER: [
+    'There is no such failed message.',
+    'See `dead-letters` of `actorlog entity` or `actorlog processor`.',
+  ],
   NO_SUCH_FILE: ['A file or directory does not exist.', 'Check the path.'],
   NO_SUCH_SNAPSHOT: ['There is no snapshot of this name.', 'See `actorlog snapshot list`.'],
   NOT_DECODED: [
@@ -178,6 +185,8 @@ export const COMMAND_ERRORS: Explanations = {
   ],
   TIMEOUT: ['`chaos run` reached its `--timeout` before a verdict.', 'Raise `--timeout`.'],
   UNKNOWN_ENTITY: ['The entity has no state and no timer.', 'Check its id.'],
+  UNKNOWN_PROCESSOR: ['The cluster has no such processor.', 'See `actorlog processor list`.'],
+  UNKNOWN_PROCESSOR_KEY: ['The key has no state and no timer.', 'Check the key.'],
   UNKNOWN_ENTITY_KIND: ['The cluster has no such kind of entity.', 'See `actorlog entity list`.'],
   UNKNOWN_WORKFLOW: ['The cluster has no such workflow.', 'See `actorlog workflow list`.'],
   UNKNOWN_WORKFLOW_RUN: [

@@ -916,9 +916,9 @@ export function limitSections(): Section[] {
           '`workflow get --json` prints all',
         ],
         [
-          'An entity',
-          `${count('packages/actorlog/src/server/control/routes/console-entities.ts', 'STATE_LENGTH_MAX')} characters of its state, and ${count('packages/actorlog/src/server/control/routes/console-entities.ts', 'TIMERS_MAX')} timers`,
-          '`entity get` prints all',
+          "An entity, or a processor's key",
+          `${count('packages/actorlog/src/server/control/routes/console-programs.ts', 'STATE_LENGTH_MAX')} characters of its state, and ${count('packages/actorlog/src/server/control/routes/console-programs.ts', 'TIMERS_MAX')} timers`,
+          '`entity get` and `processor get` print all',
         ],
         [
           'Groups with a history of their lag',

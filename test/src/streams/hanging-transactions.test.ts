@@ -543,3 +543,20 @@ t.test('a marker that is refused for another reason is not blamed on Alter', asy
   await run(ref.ask.add())
   await run(spawned)
 })
+
+t.test('a program that waits for a hanging transaction is not ready', async (t) => {
+  const { run, pass, client, owner, skip, open } = await stage(t)
+  const { actors } = await owner()
+  t.match(await run(actors.inspect()), { isReady: true, programs: [{ lag: 0 }] })
+  skip([INBOX], false)
+  const producer = client.producer({ transactionalId: 'other' })
+  const transaction = await run(producer.transaction())
+  await run(transaction.send(INBOX, { key: 'a', value: '{}' }))
+  await run(transaction.abort())
+  await pass(60_000)
+  const [offset = -1n] = await open(INBOX)
+  const reason = `Partition 0 waits for a hanging transaction at offset ${offset} of '${INBOX}'.`
+  t.match(await run(actors.inspect()), { isReady: false, programs: [{ lag: undefined, reason }] })
+  await run(client.admin.abortTransaction({ topic: INBOX, partition: 0, startOffset: offset }))
+  t.match(await run(actors.inspect()), { isReady: true })
+})

@@ -4,7 +4,7 @@ import type { Socket } from '@actorlog/ports'
 import { runSystemTest } from '@actorlog/simulator/system-test'
 import {
   entity,
-  listEntityFailures,
+  entityFailures,
   listEntityIds,
   listWorkflowRuns,
   processor,
@@ -342,7 +342,7 @@ t.test('states, ids and runs are listed in a few round trips, whatever their par
         },
         ids: async () => t.same((await listEntityIds(client, 'counter')).ids, keys.toSorted()),
         failures: async () =>
-          t.same((await listEntityFailures(client, 'counter', { limit: 9 })).blocked, []),
+          t.same((await entityFailures.list(client, 'counter', { limit: 9 })).blocked, []),
         runs: async () => t.equal((await listWorkflowRuns(client, 'one', { limit: 9 })).total, 48),
       }
       for (const [name, list] of Object.entries(lists)) {

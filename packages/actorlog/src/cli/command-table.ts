@@ -37,6 +37,7 @@ export const commandTable: CommandTable = {
   txn: async () => (await import('./commands/txn.ts')).txnCommand,
   entity: async () => (await import('./commands/entity.ts')).entityCommand,
   workflow: async () => (await import('./commands/workflow.ts')).workflowCommand,
+  processor: async () => (await import('./commands/processor.ts')).processorCommand,
   partition: async () => (await import('./commands/partition.ts')).partitionCommand,
   broker: async () => (await import('./commands/broker.ts')).brokerCommand,
   actor: async () => (await import('./commands/actor.ts')).actorCommand,

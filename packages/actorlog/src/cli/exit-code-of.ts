@@ -18,6 +18,8 @@ const notFound = new Set([
   'RECORD_NOT_FOUND',
   'UNKNOWN_ENTITY',
   'UNKNOWN_ENTITY_KIND',
+  'UNKNOWN_PROCESSOR',
+  'UNKNOWN_PROCESSOR_KEY',
 ])
 const usage = new Set(['INVALID_ARGUMENT', 'USAGE', 'UNPROTECTED_DATA'])
 const unreachable = new Set([

@@ -16,7 +16,7 @@ export const helpScreen: string = `
   console    open the web console
 
   run        restart  env  wait  reset  purge  demo  completion
-  data       snapshot  schema  txn  entity  workflow
+  data       snapshot  schema  txn  entity  workflow  processor
   cluster    broker  partition  quorum  config  feature  acl  user  quota
   test       chaos  sim  bench
   inspect    doctor  actor  dump-log  api-versions  generate

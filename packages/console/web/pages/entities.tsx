@@ -4,11 +4,12 @@ import type { EntityFiguresView, EntityKindSummary, EntityKindView, Page } from 
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { withQuery } from '../api.ts'
-import { count, link, plural, time } from '../format.ts'
-import { Badge, Card, Empty, Heading, Loaded, Pager, Stats, Table } from '../parts.tsx'
+import { count, link, time } from '../format.ts'
+import { Card, Empty, Heading, Loaded, Pager, Stats, Table } from '../parts.tsx'
 import { usePolled } from '../polling.ts'
-import { Failures } from './entity-failures.tsx'
 import { Lookup } from './entity-lookup.tsx'
+import { Failures } from './program-failures.tsx'
+import { OwnerCells, Owners } from './program-parts.tsx'
 import { UnownedNotice } from './unowned-notice.tsx'
 
 const FIGURES = ['#Entities', '#Backlog', '#Waiting', '#Timers', 'Next timer', '#Dead letters']
@@ -42,7 +43,7 @@ function KindList(): VNode {
                         <a href={link('entities', it.name)}>{it.name}</a>
                       </td>
                       <td>
-                        <Badge tone={it.unowned === 0 ? 'good' : 'warn'}>{ownersText(it)}</Badge>
+                        <Owners of={it} />
                       </td>
                       <td class="number">{count(it.partitions)}</td>
                       <Figures of={it} />
@@ -57,13 +58,6 @@ function KindList(): VNode {
       </Card>
     </>
   )
-}
-
-function ownersText({ owners, unowned }: EntityKindSummary): string {
-  if (owners === null) return 'Unknown'
-  if (owners === 0) return 'Not running'
-  const running = plural(owners, 'owner')
-  return unowned === 0 ? running : `${running}, ${plural(unowned, 'partition')} without`
 }
 
 function Figures({ of }: { of: EntityFiguresView }): VNode {
@@ -98,7 +92,7 @@ function Kind({ kind }: { kind: string }): VNode {
               ]}
             />
             <UnownedNotice name={kind} of={summary} />
-            <Failures kind={kind} />
+            <Failures type="entity" kind={kind} />
             <Lookup kind={kind} />
             <Card title="Partitions">
               <Table columns={['#Partition', ...FIGURES, 'Host', 'Owner']}>
@@ -106,12 +100,7 @@ function Kind({ kind }: { kind: string }): VNode {
                   <tr key={it.partition}>
                     <td class="number">{it.partition}</td>
                     <Figures of={it} />
-                    <td>{it.owner?.host ?? '–'}</td>
-                    <td class="text">
-                      {it.owner?.memberId ?? (
-                        <Badge tone="warn">{it.owner === null ? 'Unknown' : 'None'}</Badge>
-                      )}
-                    </td>
+                    <OwnerCells owner={it.owner} />
                   </tr>
                 ))}
               </Table>

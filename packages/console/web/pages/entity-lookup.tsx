@@ -3,14 +3,14 @@
 import type { EntityView } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { exactDuration } from '../../src/printed-values.ts'
 import { ActionDialog, Opener } from '../actions.tsx'
 import { useAddressed } from '../address.ts'
 import { request, withQuery } from '../api.ts'
 import { useCommand } from '../cluster.ts'
 import { plural, time } from '../format.ts'
-import { Card, Command, Empty, Field, Loaded, Table } from '../parts.tsx'
+import { Card, Command, Empty, Field, Loaded } from '../parts.tsx'
 import { usePolled } from '../polling.ts'
+import { Stored } from './program-parts.tsx'
 
 const POLL_MS = 3000
 
@@ -118,23 +118,9 @@ function Entity({ kind, id }: { kind: string; id: string }): VNode {
     <Loaded of={entity}>
       {({ state, timers, timerCount, partition, waiting, readAt }) => (
         <>
-          {state === undefined ? (
-            <Empty title="No state">No message has changed it yet, or it was deleted.</Empty>
-          ) : (
-            <pre class="state">{state}</pre>
-          )}
-          {timerCount > 0 && (
-            <Table columns={['Timer', 'Due', 'Every', 'Message']}>
-              {timers.map((it) => (
-                <tr key={it.name}>
-                  <td class="text">{it.name}</td>
-                  <td>{time(it.dueAt)}</td>
-                  <td class="text">{scheduleOf(it)}</td>
-                  <td class="text">{`${it.message}(${it.args})`}</td>
-                </tr>
-              ))}
-            </Table>
-          )}
+          <Stored of={{ state, timers, timerCount }}>
+            No message has changed it yet, or it was deleted.
+          </Stored>
           <div class="footer">
             <span>
               Partition {partition} · {plural(timerCount, 'timer')} ·{' '}
@@ -166,9 +152,4 @@ function Entity({ kind, id }: { kind: string; id: string }): VNode {
       )}
     </Loaded>
   )
-}
-
-function scheduleOf({ schedule, intervalMs, skipMissed }: EntityView['timers'][number]): string {
-  if (intervalMs === undefined) return schedule ?? '–'
-  return `${exactDuration(intervalMs)}${skipMissed ? ', skips missed' : ''}`
 }

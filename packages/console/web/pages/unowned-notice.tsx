@@ -1,12 +1,12 @@
-// Says that no process takes the messages of a kind of entity or of a workflow, so that an action on it has to wait.
+// Says that no process takes the messages of an entity, a workflow or a processor, so that an action on it has to wait.
 
-import type { EntityKindSummary } from '@actorlog/console'
+import type { OwnershipView } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { plural } from '../format.ts'
 
 export function UnownedNotice(props: {
   name: string
-  of: EntityKindSummary | undefined
+  of: (OwnershipView & { readonly backlog?: number | null }) | undefined
 }): VNode | null {
   const { owners, unowned, backlog } = props.of ?? {}
   if (!unowned) return null

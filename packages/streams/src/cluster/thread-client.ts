@@ -15,6 +15,7 @@ import {
   openTelemetry,
   type SpanClient,
   type Telemetry,
+  type TopicPartition,
 } from '@actorlog/client'
 import { emitRedactedWarning } from '@actorlog/node-ports/credentials'
 import {
@@ -174,6 +175,11 @@ export function doorsOfThread(thread: Thread): ClientDoors {
   return threadClientOf(thread).doors
 }
 
+/** The first offset of the last hanging transaction that the thread's client has met in a partition. */
+export function hangingOffsetOf(thread: Thread, place: TopicPartition): bigint | undefined {
+  return threadClientOf(thread).hanging.get(`${place.topic}-${place.partition}`)
+}
+
 export function randomId(random: ClientDoors['random'], length: number): string {
   return customRandom(urlAlphabet, length, (size) => random.bytes(size))()
 }
@@ -238,6 +244,8 @@ function workerClient(thread: Thread): ThreadClient {
 class ThreadClient {
   readonly doors: ClientDoors
   spanClient: SpanClient
+  /** For `hangingOffsetOf`. */
+  readonly hanging = new Map<string, bigint>()
   readonly #connect: () => Promise<Client>
   readonly #warner: Warner
   readonly #closed = new AbortController()
@@ -249,8 +257,14 @@ class ThreadClient {
     const { signal } = this.#closed
     this.doors = doorsOf(own)
     this.spanClient = Client.spanClientOf({ bootstrap, options })
+    const onEvent = (event: ClientEvent): void => {
+      if (event.type === 'transactionHanging')
+        this.hanging.set(`${event.topic}-${event.partition}`, event.offset)
+      own.onEvent?.(event)
+    }
     // Its records are the engine's own. Calls and handlers make their spans themselves.
-    this.#connect = () => Client.connect(bootstrap, { ...options, ...own, signal, isTraced: false })
+    this.#connect = () =>
+      Client.connect(bootstrap, { ...options, ...own, onEvent, signal, isTraced: false })
     thread.onClose(async () => {
       this.#closed.abort()
       await (await this.#client)?.close({ timeout: CLOSE_TIMEOUT })

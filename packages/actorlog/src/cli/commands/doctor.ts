@@ -17,6 +17,7 @@ import {
   checkPorts,
   checkSendfile,
 } from '../doctor/machine-checks.ts'
+import { checkPrograms } from '../doctor/program-checks.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import { type Io, stylesFor } from '../io.ts'
@@ -61,8 +62,8 @@ export function doctorCommand(io: Io, exit: (code: number) => void): Command {
       for (const text of running?.warnings ?? [])
         findings.push(warning('settings', text, 'actorlog config get'))
       if (hasCluster) {
-        const found = await withClient(io, globals, ({ admin }, _cutoff, run) =>
-          checkCluster(admin, run),
+        const found = await withClient(io, globals, async (client, _cutoff, run) =>
+          (await Promise.all([checkCluster(client.admin, run), checkPrograms(client)])).flat(),
         ).catch((error: unknown) => {
           if (io.interrupted.aborted) throw error
           const hint = error instanceof Error && 'hint' in error ? error.hint : undefined

@@ -2,7 +2,8 @@
 
 import { deleteEntity, listEntityIds } from '@actorlog/streams'
 import type { Command } from 'commander'
-import { knownEntity, ofKnownKind } from '../../library/operations/known-entity.ts'
+import { knownEntity } from '../../library/operations/known-entity.ts'
+import { ENTITIES, ofKnown } from '../../library/operations/program-types.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import { printable } from '../../library/text/printable.ts'
 import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
@@ -28,7 +29,7 @@ export function idsCommand(io: Io): Command {
       const limit = wholeNumber(own.limit, '--limit', { min: 1, max: 1_000_000 })
       await withPartialAnswer(io, globals, async (client, partial) => {
         const read = listEntityIds(client, kind, { after, prefix, limit, ...partial.items() })
-        const { ids, next } = await ofKnownKind(client, kind, read)
+        const { ids, next } = await ofKnown(ENTITIES, client, kind, read)
         io.stdout.write(
           ids.map((id) => (globals.json ? jsonLine({ kind, id }) : `${printable(id)}\n`)).join(''),
         )

@@ -7,24 +7,18 @@ import {
   listEntityKinds,
 } from '@actorlog/streams'
 import type { Command } from 'commander'
-import {
-  callText,
-  ownersOf,
-  plainOf,
-  scheduleText,
-  timeText,
-  valueText,
-} from '../../library/operations/entity-values.ts'
-import { knownEntity, ofKnownKind } from '../../library/operations/known-entity.ts'
+import { ownersOf, plainOf, timeText } from '../../library/operations/entity-values.ts'
+import { knownEntity } from '../../library/operations/known-entity.ts'
+import { ENTITIES, ofKnown } from '../../library/operations/program-types.ts'
 import { jsonLine } from '../../library/text/json.ts'
-import { printable, printableLines } from '../../library/text/printable.ts'
 import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
+import { storedText } from '../output/stored-state.ts'
 import { table } from '../output/table.ts'
 import { withPartialAnswer } from '../partial-answer.ts'
 import { withClient } from '../session.ts'
-import { deadLettersCommand, settleCommand } from './entity-failures.ts'
 import { deleteCommand, idsCommand } from './entity-ids.ts'
+import { deadLettersCommand, settleCommand } from './program-failures.ts'
 
 type Options = Record<string, unknown>
 type Figures = Omit<EntityKindDescription, 'name' | 'partitions'>
@@ -55,9 +49,9 @@ export function entityCommand(io: Io): Command {
     .addCommand(idsCommand(io))
     .addCommand(getting)
     .addCommand(deleteCommand(io))
-    .addCommand(deadLettersCommand(io))
-    .addCommand(settleCommand(io, 'retry'))
-    .addCommand(settleCommand(io, 'skip'))
+    .addCommand(deadLettersCommand(io, ENTITIES))
+    .addCommand(settleCommand(io, ENTITIES, 'retry'))
+    .addCommand(settleCommand(io, ENTITIES, 'skip'))
 }
 
 async function list(io: Io, globals: Globals, kind: string | undefined): Promise<void> {
@@ -66,7 +60,7 @@ async function list(io: Io, globals: Globals, kind: string | undefined): Promise
       kind === undefined ? await listEntityKinds(client, { timeout: globals.timeoutMs }) : [kind]
     const kinds = await Promise.all(
       names.map((name) =>
-        ofKnownKind(client, name, describeEntityKind(client, name, partial.values())),
+        ofKnown(ENTITIES, client, name, describeEntityKind(client, name, partial.values())),
       ),
     )
     if (globals.json) io.stdout.write(kinds.map(jsonLine).join(''))
@@ -114,18 +108,7 @@ async function get(io: Io, globals: Globals, kind: string, id: string): Promise<
 }
 
 function entityText(entity: EntityDescription, columns: number | undefined): string {
-  const { name, id, partition, version, waiting, held, state, timers } = entity
+  const { name, id, partition, version, waiting, held } = entity
   const head = `${name}/${id}  partition ${partition}  version ${version ?? '-'}  waiting ${waiting}`
-  const rows = timers.map((timer) => [
-    timer.name,
-    timeText(timer.dueAt),
-    scheduleText(timer) ?? '-',
-    callText(timer),
-  ])
-  return [
-    `${printable(head)}\n`,
-    ...(held === undefined ? [] : [`held: ${printable(held)}\n`]),
-    `${state === undefined ? 'no state' : printableLines(valueText(state))}\n`,
-    ...(rows.length === 0 ? [] : [table(['TIMER', 'DUE', 'EVERY', 'MESSAGE'], rows, columns)]),
-  ].join('\n')
+  return storedText([head, held && `held: ${held}`], entity, columns)
 }

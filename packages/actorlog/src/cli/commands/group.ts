@@ -1,7 +1,9 @@
 // `actorlog group`: the groups of a cluster, their members, and their lag.
 
 import type { ActorlogError, GroupDescription, MemberDescription } from '@actorlog/client'
+import type { BlockedWork } from '@actorlog/streams'
 import type { Command } from 'commander'
+import { blockedText, blockedWork, listingCommand } from '../../library/groups/blocked-work.ts'
 import { groupLagFields, lagOf, WHOLE_LAG } from '../../library/groups/lag.ts'
 import { readersOf } from '../../library/groups/topic-readers.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
@@ -32,17 +34,21 @@ export function groupCommand(io: Io, exit: (code: number) => void): Command {
     .argument('<group...>')
     .action(async (groups: string[], _own: Options, its: Command) => {
       const globals = globalsOf(its.optsWithGlobals())
-      await withPartialAnswer(io, globals, async ({ admin }, partial) => {
+      await withPartialAnswer(io, globals, async (client, partial) => {
         const [values, items] = [partial.values(), partial.items()]
         const onUnavailable = (error: ActorlogError): void =>
           (error.group === undefined ? values : items).onUnavailable(error)
-        for (const described of await admin.describeGroups(groups, {
+        for (const described of await client.admin.describeGroups(groups, {
           ...values,
           ...WHOLE_LAG,
           onUnavailable,
         })) {
-          if (globals.json) io.stdout.write(jsonLine(withNulls(described)))
-          else io.stdout.write(text(described, stylesFor(io.stdout, io.env), io.stdout.columns))
+          const blocked = await blockedWork(client, described.group, partial.values())
+          if (globals.json) io.stdout.write(jsonLine(withNulls(described, blocked)))
+          else
+            io.stdout.write(
+              text(described, blocked, stylesFor(io.stdout, io.env), io.stdout.columns),
+            )
         }
       })
     })
@@ -86,14 +92,22 @@ async function listReaders(io: Io, globals: Globals, topic: string): Promise<voi
   })
 }
 
-function withNulls({ isLagPartial, ...group }: GroupDescription): unknown {
+function withNulls(
+  { isLagPartial, ...group }: GroupDescription,
+  blocked: BlockedWork | undefined,
+): unknown {
   const offsets = group.offsets.map((it) =>
     isLagPartial && it.logEndOffset === undefined ? { ...it, logEndOffset: null, lag: null } : it,
   )
-  return { ...group, offsets, ...groupLagFields(group) }
+  return { ...group, offsets, ...groupLagFields(group), blockedKeys: blocked?.blockedKeys }
 }
 
-function text(group: GroupDescription, styles: Styles, columns: number | undefined): string {
+function text(
+  group: GroupDescription,
+  blocked: BlockedWork | undefined,
+  styles: Styles,
+  columns: number | undefined,
+): string {
   // In a share group, a partition may have several members.
   const owners = new Map<string, MemberDescription[]>()
   for (const member of group.members) {
@@ -133,5 +147,8 @@ function text(group: GroupDescription, styles: Styles, columns: number | undefin
     `${styles.bold(printable(group.group))}  ${group.state}  ${type}${printable(group.protocol || 'no protocol')}`,
     `coordinator ${group.coordinator}  ${plural(group.members.length, 'member')}  lag ${lag === null ? 'unknown' : countCell(lag, isLagUpperBound)}`,
   ].join('  ')
-  return `${head}\n\n${table(heads, rows, columns)}`
+  const problem = blocked && blockedText(blocked)
+  const warning =
+    problem && `  ${styles.red(problem)}\nto list them: ${printable(listingCommand(blocked))}`
+  return `${head}${warning ?? ''}\n\n${table(heads, rows, columns)}`
 }

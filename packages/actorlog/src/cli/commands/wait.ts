@@ -2,6 +2,7 @@
 
 import type { Client, PartialOptions, TopicDescription } from '@actorlog/client'
 import { type Command, Option } from 'commander'
+import { blockedText, blockedWork, listingCommand } from '../../library/groups/blocked-work.ts'
 import { findGroup, groupLag } from '../../library/groups/lag.ts'
 import { livenessOf, withoutUnfenced } from '../../library/operations/stale-metadata.ts'
 import { openTransactionsText } from '../../library/records/open-transactions.ts'
@@ -109,10 +110,11 @@ function lagCommand(io: Io): Command {
     .action(
       async (group: string, records: string | undefined, options: Record<string, unknown>) => {
         const wanted = wholeNumber(records, 'records', { min: 0 }) ?? 0
-        await untilCluster(io, globalsOf(options), async ({ admin }, call) => {
+        await untilCluster(io, globalsOf(options), async (client, call) => {
+          const { admin } = client
           const lag = await groupLag(admin, group, call)
           if (typeof lag === 'string') return `group ${group} ${lag}`
-          if (lag <= wanted) return undefined
+          if (lag <= wanted) return await lookBlocked(client, group, wanted - Number(lag), call)
           const text = `group ${group} has a lag of ${lag}`
           const checked = async (): Promise<string> => {
             const brief = { ...call, timeout: checkMs }
@@ -125,6 +127,23 @@ function lagCommand(io: Io): Command {
         })
       },
     )
+}
+
+/** `room` is how many more records may be left. */
+async function lookBlocked(
+  client: Client,
+  group: string,
+  room: number,
+  call: PartialOptions,
+): Promise<string | undefined> {
+  const work = await blockedWork(client, group, { ...call, awaitsOpen: true })
+  if (work === undefined) return undefined
+  const blocked = blockedText(work)
+  if (blocked !== undefined) return `group ${group} has ${blocked}; see ${listingCommand(work)}`
+  const waiting = work.waitingRecords ?? 0
+  return waiting > room
+    ? `group ${group} is catching up on ${plural(waiting, 'record')}`
+    : undefined
 }
 
 function groupCommand(io: Io): Command {

@@ -67,7 +67,8 @@ async function namesOf(
   kind: string,
   given: Readonly<Record<string, string>>,
 ): Promise<string[]> {
-  if (!['topic', 'group', 'broker', 'entity-kind', 'workflow'].includes(kind)) return []
+  if (!['topic', 'group', 'broker', 'entity-kind', 'workflow', 'processor'].includes(kind))
+    return []
   const globals = globalsOf({
     name: io.env['ACTORLOG_NAME'],
     ...given,
@@ -83,6 +84,8 @@ async function namesOf(
         return await (await import('@actorlog/streams')).listEntityKinds(client)
       if (kind === 'workflow')
         return await (await import('@actorlog/streams')).listWorkflows(client)
+      if (kind === 'processor')
+        return await (await import('@actorlog/streams')).listProcessors(client)
       if (kind === 'topic') return (await admin.listTopics()).map(({ name }) => name)
       if (kind === 'group') return (await admin.listGroups()).map(({ group }) => group)
       return (await admin.describeCluster()).brokers.map(({ id }) => String(id))

@@ -7,7 +7,14 @@ import { chaosHelp } from './chaos.ts'
 import { clusterHelp } from './cluster.ts'
 import type { HelpSection, HelpText } from './help-text.ts'
 import { groupOptions, optionGroups } from './option-groups.ts'
-import { entitiesHelp, recordsHelp, schemasHelp, topicsHelp, workflowsHelp } from './records.ts'
+import {
+  entitiesHelp,
+  processorsHelp,
+  recordsHelp,
+  schemasHelp,
+  topicsHelp,
+  workflowsHelp,
+} from './records.ts'
 
 const COLUMNS = 80
 /** The help of a command with subcommands shows an example of this many of them. */
@@ -21,6 +28,7 @@ export const helpSections: readonly HelpSection[] = [
   schemasHelp,
   entitiesHelp,
   workflowsHelp,
+  processorsHelp,
   chaosHelp,
   brokersHelp,
   securityHelp,

@@ -251,3 +251,41 @@ export const workflowsHelp: HelpSection = {
     },
   },
 }
+
+const unblocking = (verb: string, note: string): HelpText => ({
+  examples: [
+    `actorlog processor ${verb} revenue north  # all that has failed for one key`,
+    `actorlog processor ${verb} revenue --offset 4  # one dead letter`,
+    `actorlog processor ${verb} revenue north --blocked  # only what holds the key up`,
+    `actorlog processor ${verb} revenue --all`,
+  ],
+  notes: [`${note} The exit code is 9 if nothing has failed for the key or at the offset.`],
+})
+
+export const processorsHelp: HelpSection = {
+  title: 'Processors',
+  commands: {
+    'processor list': {
+      examples: ['actorlog processor list'],
+      notes: ['WAITING counts the records behind blocked keys, which are no part of the lag.'],
+    },
+    'processor describe': { examples: ['actorlog processor describe revenue'] },
+    'processor get': {
+      examples: ['actorlog processor get revenue north', 'actorlog processor get sums 0x0000002a'],
+      notes: [
+        'Give a key that is no text as `0x` and its bytes in hex. The command reads the whole changelog topic, so no process needs to run the processor. The exit code is 9 if nothing is stored for the key.',
+      ],
+    },
+    'processor dead-letters': {
+      examples: [
+        'actorlog processor dead-letters',
+        'actorlog processor dead-letters revenue north',
+      ],
+    },
+    'processor retry': unblocking(
+      'retry',
+      'The record of a dead letter is sent to the input again, unless that would give a wrong result.',
+    ),
+    'processor skip': unblocking('skip', 'What blocks a key becomes a dead letter.'),
+  },
+}

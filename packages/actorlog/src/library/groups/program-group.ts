@@ -43,8 +43,9 @@ function adviceFor({ type, name }: GroupProgram): { why: string[]; tries?: strin
     return {
       why: [
         'to process its input again from the start, give the processor a new name;',
-        "to get past a record that fails, throw a RefusalError for it, or set 'retry'",
+        "use 'processor skip' to get past a record that fails; to list those:",
       ],
+      tries: [`actorlog processor dead-letters ${word}`],
     }
   if (type === 'workflow')
     return {

@@ -1,11 +1,7 @@
-// Entities as the command line and the console show them. A state may hold what JSON has no form for.
+// Entities and processors as the command line and the console show them. A state may hold what JSON has no form for.
 
 import { inspect } from 'node:util'
-import type {
-  EntityDescription,
-  EntityKindDescription,
-  EntityTimerDescription,
-} from '@actorlog/streams'
+import type { EntityDescription, PartitionOwner, TimerDescription } from '@actorlog/streams'
 
 /** Whether anything is stored for it. */
 export function isKnown({ state, timers, waiting }: EntityDescription): boolean {
@@ -13,7 +9,11 @@ export function isKnown({ state, timers, waiting }: EntityDescription): boolean 
 }
 
 /** The number of systems that run its partitions. */
-export function ownersOf({ partitions }: EntityKindDescription): number | null {
+export function ownersOf({
+  partitions,
+}: {
+  readonly partitions: readonly { readonly owner: PartitionOwner }[]
+}): number | null {
   if (partitions.some(({ owner }) => owner === null)) return null
   return new Set(partitions.flatMap(({ owner }) => owner?.memberId ?? [])).size
 }
@@ -44,18 +44,27 @@ export function plainOf(value: unknown, parents: readonly object[] = []): unknow
   return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, plainOf(each, path)]))
 }
 
-/** A message with its arguments, cut off after `lengthMax` characters; only its name if they are not known. */
+/** A message with its arguments, cut off after `lengthMax` characters. Without them, its name and its `place`. */
 export function callText(
-  { message, args }: { readonly message: string; readonly args?: readonly unknown[] | undefined },
+  {
+    message,
+    args,
+    place,
+  }: {
+    readonly message: string
+    readonly args?: readonly unknown[] | undefined
+    readonly place?: string | undefined
+  },
   lengthMax: number = Number.POSITIVE_INFINITY,
 ): string {
+  if (place !== undefined) return `${message} for ${place}`
   if (args === undefined) return message || '-'
   const text = `${message}(${args.map((it) => valueText(it, { isOneLine: true })).join(', ')})`
   return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text
 }
 
 /** How a timer repeats; undefined if it does not. */
-export function scheduleText(timer: Omit<EntityTimerDescription, 'args'>): string | undefined {
+export function scheduleText(timer: Omit<TimerDescription, 'args'>): string | undefined {
   const { intervalMs, cron, timeZone, skipMissed } = timer
   if (intervalMs === undefined && cron === undefined) return undefined
   const ticks = cron === undefined ? `${intervalMs} ms` : `${cron} (${timeZone})`

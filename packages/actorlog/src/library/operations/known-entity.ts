@@ -1,9 +1,15 @@
-// The errors for a kind or an entity that does not exist.
+// The errors for an entity, or a key of a processor, for which nothing is stored.
 
 import type { CallOptions, Client } from '@actorlog/client'
-import { type EntityDescription, listEntityKinds, readEntity } from '@actorlog/streams'
+import {
+  type EntityDescription,
+  type ProcessorKeyDescription,
+  readEntity,
+  readProcessorKey,
+} from '@actorlog/streams'
 import { ExplainedError } from '../explained-error.ts'
 import { isKnown } from './entity-values.ts'
+import { ENTITIES, ofKnown, PROCESSORS } from './program-types.ts'
 
 /** Throws if nothing is stored for it. */
 export async function knownEntity(
@@ -12,7 +18,7 @@ export async function knownEntity(
   id: string,
   call: CallOptions,
 ): Promise<EntityDescription> {
-  const entity = await ofKnownKind(client, kind, readEntity(client, kind, id, call))
+  const entity = await ofKnown(ENTITIES, client, kind, readEntity(client, kind, id, call))
   if (isKnown(entity)) return entity
   throw new ExplainedError(`the entity ${kind}/${id} has no state and no timer`, {
     code: 'UNKNOWN_ENTITY',
@@ -20,22 +26,17 @@ export async function knownEntity(
   })
 }
 
-/** Names the kind, and not one of its topics, if that does not exist. */
-export async function ofKnownKind<Result>(
+/** Throws if nothing is stored for it. */
+export async function knownKey(
   client: Client,
-  kind: string,
-  read: Promise<Result>,
-): Promise<Result> {
-  try {
-    return await read
-  } catch (cause) {
-    // If the cluster cannot list the kinds either, the first error says why.
-    const kinds = await listEntityKinds(client).catch(() => [kind])
-    if (kinds.includes(kind)) throw cause
-    throw new ExplainedError(`there is no kind of entity '${kind}'`, {
-      code: 'UNKNOWN_ENTITY_KIND',
-      tries: ['actorlog entity list'],
-      cause,
-    })
-  }
+  name: string,
+  key: string,
+  call: Parameters<typeof readProcessorKey>[3],
+): Promise<ProcessorKeyDescription> {
+  const found = await ofKnown(PROCESSORS, client, name, readProcessorKey(client, name, key, call))
+  if (found !== undefined) return found
+  throw new ExplainedError(`the key ${key} of ${name} has no state and no timer`, {
+    code: 'UNKNOWN_PROCESSOR_KEY',
+    why: ['no record has changed it yet, or its state was deleted, or its windows have closed'],
+  })
 }

@@ -4,7 +4,7 @@ import { throws } from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import { eventually } from '@actorlog/assert/eventually'
-import { describeEntityKind, settleEntityFailures } from '@actorlog/streams'
+import { describeEntityKind, entityFailures } from '@actorlog/streams'
 import t from 'tap'
 import { codec, topic } from '../../index.ts'
 import { type ActorEvent, type EntityDefinition, entity } from '../actors/index.ts'
@@ -332,7 +332,7 @@ t.test('a skip that comes during an attempt makes that attempt the last', async 
     const one = system.entity(slow, 'a').with({ timeout: '5m' })
     await one.tell.bonus()
     await sleep(15_000)
-    seen.push(await settleEntityFailures(cluster, 'account', 'skip', { id: 'a' }))
+    seen.push(await entityFailures.settle(cluster, 'account', 'skip', { id: 'a' }))
     await one.ask.log()
     seen.push(attempts, (await describeEntityKind(cluster, 'account')).deadLetters)
   })()

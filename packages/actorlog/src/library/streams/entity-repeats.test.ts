@@ -1,5 +1,5 @@
 // A handler's ask is applied once, however late the handler runs again. In virtual time.
-import { listEntityFailures, settleEntityFailures } from '@actorlog/streams'
+import { entityFailures } from '@actorlog/streams'
 import t from 'tap'
 import { entity } from '../actors/index.ts'
 import { withSystem } from '../test/index.ts'
@@ -54,7 +54,7 @@ t.test('a dead letter that is sent again, at once and after its keys have expire
   await withSystem({ run: [wallet, payment, order] }, async ({ system, cluster, advance }) => {
     const balances = () => Promise.all(ids.map((id) => system.entity(wallet, id).ask.balance()))
     const retry = async () => {
-      t.equal((await settleEntityFailures(cluster, 'order', 'retry', {})).deadLetters, 5)
+      t.equal((await entityFailures.settle(cluster, 'order', 'retry', {})).deadLetters, 5)
       await advance('1m')
       t.strictSame(await balances(), [70, 70, 70, 70, 70])
     }
@@ -69,7 +69,7 @@ t.test('a dead letter that is sent again, at once and after its keys have expire
     isDown = false
     await retry()
     for (const id of ids) t.strictSame(answers[id], Array(id === 'large' ? 6 : 7).fill('70'), id)
-    const { deadLetters } = await listEntityFailures(cluster, 'order', { limit: 9 })
+    const { deadLetters } = await entityFailures.list(cluster, 'order', { limit: 9 })
     t.match(deadLetters, [{ id: 'large', error: /may have been applied/, args: [200_000] }])
     t.equal(deadLetters.length, 1, 'only an answer that was too large to keep is unknown')
   })()
@@ -145,7 +145,7 @@ t.test(
       t.strictSame(await balances(), [70, 70, 100])
       await advance('3d')
       isDown = false
-      await settleEntityFailures(cluster, 'order', 'retry', {})
+      await entityFailures.settle(cluster, 'order', 'retry', {})
       await advance('1m')
       t.strictSame(await balances(), [70, 70, 70])
     })()

@@ -1,7 +1,7 @@
 // What becomes of a tell or timer that fails: for how long it is tried again, who learns of it, and how it is skipped.
 // In virtual time.
 import { codec, topic } from '@actorlog/client'
-import { listEntityFailures, settleEntityFailures } from '@actorlog/streams'
+import { entityFailures } from '@actorlog/streams'
 import t from 'tap'
 import { type EntityDefinition, entity, RefusalError } from '../actors/index.ts'
 import { type TestSystem, withSystem } from '../test/index.ts'
@@ -32,7 +32,7 @@ function bank(options: object = {}) {
 }
 
 const failuresOf = ({ cluster }: TestSystem, kind = 'account') =>
-  listEntityFailures(cluster, kind, { limit: 99 })
+  entityFailures.list(cluster, kind, { limit: 99 })
 const reportsOf = ({ events }: TestSystem): string[] =>
   events.flatMap((it) => (it.type === 'actorFailed' ? (it.error as Error).message : []))
 const timeoutOf = (ask: Promise<unknown>): Promise<string> =>
@@ -223,7 +223,7 @@ t.test('an ask that times out names the message that blocks its entity', async (
     t.match(before, named)
     t.notMatch(before, /secret/)
     t.match(await timeoutOf(ada.ask.balance()), named)
-    await settleEntityFailures(cluster, 'account', 'skip', { id: 'ada é' })
+    await entityFailures.settle(cluster, 'account', 'skip', { id: 'ada é' })
     await advance('1s')
     await restart({ run: [] })
     t.match(await timeoutOf(ada.ask.balance()), /Does a process run/, 'until it is done')
@@ -255,7 +255,7 @@ for (const blocked of ['tell', 'timer', 'held'])
       await Promise.all(Array.from({ length: 12 }, () => bob.tell.note('x'.repeat(500_000))))
       const pending = async () => (await failuresOf(test)).blocked.map((it) => it.pending)
       t.strictSame(await pending(), [undefined])
-      t.equal((await settleEntityFailures(test.cluster, 'account', 'skip', {})).blocked, 1)
+      t.equal((await entityFailures.settle(test.cluster, 'account', 'skip', {})).blocked, 1)
       t.strictSame(await pending(), ['skip'])
       Object.assign(service, { isDown: false, calls: 0 })
       await test.restart({ run: [account] })
@@ -285,10 +285,10 @@ t.test('a skip and a retry pass a backlog that the partition has no room for', a
     await advance('1s')
     for (let left = 75; left > 0; left--)
       await system.entity(job, 'slow').tell.wait('x'.repeat(990_000))
-    await settleEntityFailures(cluster, 'job', 'skip', { id: 'skipped' })
-    await settleEntityFailures(cluster, 'job', 'retry', { id: 'retried' })
+    await entityFailures.settle(cluster, 'job', 'skip', { id: 'skipped' })
+    await entityFailures.settle(cluster, 'job', 'retry', { id: 'retried' })
     await new Promise((resolve) => setTimeout(resolve, 5000))
-    const { deadLetters } = await listEntityFailures(cluster, 'job', { limit: 9 })
+    const { deadLetters } = await entityFailures.list(cluster, 'job', { limit: 9 })
     t.match(deadLetters, [{ id: 'skipped' }])
     release()
     await advance('10s')

@@ -1,7 +1,7 @@
 // A failure or a wait stays with its entity or key, keeps its cause, and takes no share of `concurrency`.
 // In virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { listEntityFailures, settleEntityFailures } from '@actorlog/streams'
+import { entityFailures } from '@actorlog/streams'
 import t, { containing } from 'tap'
 import { type EntityContext, type EntityDefinition, entity, processor } from '../actors/index.ts'
 import { withSystem } from '../test/index.ts'
@@ -32,15 +32,15 @@ t.test('entities between attempts leave their shares to others, and wait for one
     await advance('90m')
     await restart()
     await advance('1m')
-    const { blocked } = await listEntityFailures(cluster, 'order', { limit: 99 })
+    const { blocked } = await entityFailures.list(cluster, 'order', { limit: 99 })
     t.strictSame(
       blocked.map(({ attempts }) => attempts),
       Array(10).fill(3),
     )
     t.equal(running.most, 2)
-    await settleEntityFailures(cluster, 'order', 'skip', { id: 'bad-0' })
+    await entityFailures.settle(cluster, 'order', 'skip', { id: 'bad-0' })
     await advance('1s')
-    const { deadLetters } = await listEntityFailures(cluster, 'order', { limit: 99 })
+    const { deadLetters } = await entityFailures.list(cluster, 'order', { limit: 99 })
     t.match(deadLetters, [{ error: /skipped. unknown card/ }])
   })()
 })

@@ -2,7 +2,7 @@
 
 /** The topics of Kafka, of the schema registry, of other tools, and of entities, workflows and processors. */
 const INTERNAL =
-  /^_|^entity\..+\.(inbox|changelog|replies|dead-letters(-done)?)$|-(changelog|repartition)$/
+  /^_|^entity\..+\.(inbox|changelog|replies|dead-letters(-done)?)$|-(changelog|repartition|unblock|dead-letters-done)$/
 
 export function looksInternal(topic: string): boolean {
   return INTERNAL.test(topic)

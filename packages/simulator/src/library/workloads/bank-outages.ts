@@ -2,7 +2,7 @@
 // Each has an entity of its own, so that the accounts go on.
 import { sometimes } from '@actorlog/assert'
 import { pick } from '@actorlog/chaos/plan'
-import { type EntityDefinition, settleEntityFailures } from '@actorlog/streams'
+import { type EntityDefinition, entityFailures } from '@actorlog/streams'
 import type { FailingTell } from '../checkers/c100-failing-tells.ts'
 import type { LibraryStage } from '../library-workload.ts'
 import type { Service } from '../process/service.ts'
@@ -92,7 +92,7 @@ export class BankOutages {
         try {
           const [kind, choice] = [this.#stage.id, { id: tell.id, blocked: true } as const]
           const call = { timeout: CALL_MS }
-          const { blocked } = await settleEntityFailures(parts.client, kind, 'skip', choice, call)
+          const { blocked } = await entityFailures.settle(parts.client, kind, 'skip', choice, call)
           tell.skip = blocked > 0 ? 'done' : undefined
           if (blocked > 0) sometimes('entity.skippedWhileStopped')
           process.tell(`skips ${blocked} messages of ${tell.id}`)

@@ -24,6 +24,9 @@ import type { Program } from '../program/program.ts'
 import { HEARTBEAT_MS_MAX } from '../program/program-options.ts'
 import type { RunnableDefinition } from './partition-actor.ts'
 import { PartitionActors } from './partition-actors.ts'
+import { identityOf, type ProgramView, programViewOf } from './program-view.ts'
+import { TaskInquiry } from './task-inquiry.ts'
+import { errorText } from './thread-tasks.ts'
 
 /** A processor, or a kind of entity, that runs in a system. Leaving an `await using` block closes it. */
 export interface RunningProcessor extends AsyncDisposable {
@@ -50,6 +53,7 @@ export interface MemberHost {
   closed(): void
 }
 
+const UNASSIGNED = 'It has no assignment from its group yet.'
 const HANDOVER_MS = 3000
 const REJOIN_MS = 1000
 // A member reads no records, so nothing else would show it an added partition for five minutes.
@@ -66,6 +70,11 @@ export class Member implements RunningProcessor {
   readonly #program: Program
   readonly #host: MemberHost
   readonly #actors: PartitionActors
+  readonly #inquiry: TaskInquiry
+  /** Why it has no assignment. Undefined while it has one, even an empty one. */
+  #unassigned: string | undefined = UNASSIGNED
+  /** Set while no worker thread can import the program. */
+  #lacksModule = false
   readonly #closed = new AbortController()
   #running: Promise<void> | undefined
   #closing: Promise<void> | undefined
@@ -82,11 +91,30 @@ export class Member implements RunningProcessor {
     this.#definition = definition
     this.#host = host
     this.#actors = new PartitionActors(definition, host)
+    this.#inquiry = new TaskInquiry(host.thread, definition.program)
     this.stopTimeoutMs = definition.program.stopTimeoutMs
   }
 
   get partitions(): readonly number[] {
     return this.#actors.partitions
+  }
+
+  /** Never rejects. */
+  async inspect(): Promise<ProgramView> {
+    const reason = this.#whyUnready()
+    return programViewOf(
+      identityOf(this.#definition),
+      reason,
+      await this.#inquiry.ask(this.partitions),
+    )
+  }
+
+  #whyUnready(): string | undefined {
+    if (this.#closing !== undefined) return 'It is closing.'
+    if (this.#lacksModule) return 'No worker thread can import its module.'
+    if (this.#actors.isSpawning)
+      return 'Its partitions are starting: a worker thread is busy, or is importing its module.'
+    return this.#unassigned
   }
 
   /** Resolves after the first assignment. A failure before it rejects; after it, the member rejoins. */
@@ -137,6 +165,7 @@ export class Member implements RunningProcessor {
         this.#host.divided(division.partitions)
         const rejoins = await this.#join(client, division, () => {
           this.#imports ??= this.#host.watchImport((ids) => this.#cannotLoad(ids))
+          this.#unassigned = undefined
           hasStarted = true
           started()
         })
@@ -149,6 +178,7 @@ export class Member implements RunningProcessor {
       }
       await this.#pause(client)
       if (this.#imports !== undefined) await this.#imports.loadable()
+      this.#lacksModule = false
     }
   }
 
@@ -156,7 +186,8 @@ export class Member implements RunningProcessor {
     const partitions = this.#actors.abandon(ids.map(Number))
     const membership = this.#membership
     if (membership === undefined) return
-    if (!this.#imports?.isLoaded()) membership.rejoin()
+    this.#lacksModule = !this.#imports?.isLoaded()
+    if (this.#lacksModule) membership.rejoin()
     else if (partitions.length > 0) {
       const move = this.#actors
         .replace(partitions, membership.left)
@@ -181,6 +212,7 @@ export class Member implements RunningProcessor {
 
   #reportFailure(error: unknown): void {
     const { name } = this.#definition
+    this.#unassigned = `It cannot join its group: ${errorText(error)}`
     this.#host.report({
       type: 'actorFailed',
       name,
@@ -201,6 +233,7 @@ export class Member implements RunningProcessor {
     let cancel: (() => void) | undefined
     let fresh: Division | undefined = division
     let isStarting = false
+    let hasWaited = false
     const left = new AbortController()
     const rebalanceMs = Math.max(
       REBALANCE_MS_MIN,
@@ -230,10 +263,17 @@ export class Member implements RunningProcessor {
         })
         if (left.signal.aborted) return
         // Partitions that others have to give up come with the next generation, which a spare member never sees.
-        if (partitions.length > 0) assigned()
-        else cancel ??= client.doors.timer(HANDOVER_MS, assigned)
+        if (partitions.length > 0 || hasWaited) assigned()
+        else
+          cancel ??= client.doors.timer(HANDOVER_MS, () => {
+            hasWaited = true
+            assigned()
+          })
       },
-      onRevoked: (partitions) => this.#stopActors(() => partitions.map((it) => it.partition)),
+      onRevoked: (partitions) => {
+        if (partitions.length >= this.partitions.length) this.#unassigned = UNASSIGNED
+        return this.#stopActors(() => partitions.map((it) => it.partition))
+      },
     })
     consumer.pause()
     let rejoins = false
@@ -251,6 +291,7 @@ export class Member implements RunningProcessor {
       throw isStarting && codeOf(error) === 'TIMED_OUT' ? this.#lateStart(rebalanceMs) : error
     } finally {
       this.#membership = undefined
+      this.#unassigned ??= UNASSIGNED
       left.abort()
       cancel?.()
       stopWatching()

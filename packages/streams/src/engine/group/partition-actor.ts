@@ -5,6 +5,7 @@ import { isExpiredId } from '../../cluster/recovery.ts'
 import { MAIN } from '../../cluster/socket-relay.ts'
 import type { Program } from '../program/program.ts'
 import { RunningTask } from '../task/running-task.ts'
+import { SETTLED_MS, ThreadTasks } from './thread-tasks.ts'
 
 /** What `system.run` takes. Worker threads find it among the exports of its module, as they find any actor. */
 export interface RunnableDefinition extends ActorDefinition<unknown, number> {
@@ -41,18 +42,22 @@ export function partitionActor(
   const definition = actor(name, {
     ...(module === undefined ? {} : { module }),
     services: program.services ?? [],
-    supervise: { backoff: '50ms', maxBackoff: '5s', resetAfter: '5s' },
+    supervise: { backoff: '50ms', maxBackoff: '5s', resetAfter: SETTLED_MS },
     state(partition: number, context): Running {
       const thread = threadOf(context)
       const renewsId = expired.delete(context.id)
       const task = new RunningTask({ thread, program, partition, renewsId, killed: context.signal })
+      const tasks = ThreadTasks.of(thread, program)
+      tasks.started(partition, task)
       const ended = task.ended.catch((error: unknown) => {
         // The next owner continues from what is committed.
         if (task.isStopping || context.signal.aborted) return
         if (isExpiredId(error)) expired.add(context.id)
         running.failure = { error }
+        tasks.failed(partition, task, error)
         context.after(0, 'process')
       })
+      void ended.then(() => tasks.ended(partition, task))
       const running: Running = { task, partition, ended }
       return running
     },

@@ -4,7 +4,6 @@ import {
   ActorlogError,
   type Consumer,
   type FetchedRecord,
-  GAUGE_TIMEOUT_MS,
   type ProducerBatch,
   producerBatchesOf,
   type RecordReader,
@@ -188,16 +187,18 @@ export class TaskInput implements Input {
     return { ...PLACE_TEMPLATE, fetch, offset: fetch.offset }
   }
 
-  /** The offsets that are not taken yet. Undefined if the position or the end is unknown. */
-  async lag(): Promise<number | undefined> {
+  /** The offsets that are not taken yet, up to the committed `end`. Undefined if that or the position is unknown. */
+  async lag(
+    timeoutMs: number,
+  ): Promise<{ readonly lag: number; readonly end: bigint } | undefined> {
     const { client, partition } = this.#host
     if (partition >= this.topic.partitions) return undefined
     const place = { topic: this.topic.name, partition }
-    const options = { isolation: 'read_committed', timeout: GAUGE_TIMEOUT_MS } as const
+    const options = { isolation: 'read_committed', timeout: timeoutMs } as const
     const [end] = await client.admin.listOffsets([place], 'latest', options).catch(() => [])
     const position = this.peek()?.offset ?? this.#consumer.position(place)
     if (end?.offset === undefined || position === undefined) return undefined
-    return Math.max(0, Number(end.offset - position))
+    return { lag: Math.max(0, Number(end.offset - position)), end: end.offset }
   }
 
   peek(): FetchedRecord | undefined {

@@ -59,8 +59,12 @@ export interface Logic {
   flush(): object
   /** Whether work is under way outside the steps, which the task's successor would have to begin again. */
   readonly isWaiting?: boolean
-  /** For metrics: the keys that wait for other code, and those that wait for another attempt. */
+  /** For metrics and views: the keys that wait for other code, and those that wait for another attempt. */
   readonly blockedKeys?: { readonly held: number; readonly retrying: number }
+  /** Up to `limit` of those keys. */
+  listBlocked?(limit: number): BlockedKey[]
+  /** Set while so much is blocked that it takes no further record. */
+  readonly isFull?: boolean
   /** Read after `flush`, and committed with each offset of the group. */
   readonly offsetMetadata?: string | undefined
   /**
@@ -75,6 +79,20 @@ export interface Logic {
   readonly isDrained: boolean
   /** Called once, when all partitions of the stop have drained: nobody waits for new work any more. */
   end?(): void
+}
+
+/** An entity, a run of a workflow or a key of a processor whose later work waits behind a failure. */
+export interface BlockedKey {
+  /** The id of the entity or run, or the processor's key as text. */
+  readonly key: string
+  /** It waits for other code, or for its next attempt. */
+  readonly status: 'held' | 'retrying'
+  /** The name of the handler or function that has failed. */
+  readonly handler: string
+  /** The text of the last error. */
+  readonly error: string
+  /** When it first failed, in ms since 1970. */
+  readonly since: number
 }
 
 /** One owner's time with a partition. */

@@ -41,6 +41,8 @@ export interface Progress extends InputProgress, Readonly<Record<string, unknown
   /** The number of the store's entries, and their checksum. */
   readonly slots?: number
   readonly checksum?: number
+  /** The number of keys or entities that are held or retried, if there are any. */
+  readonly blockedKeys?: number | undefined
   /** The number of partitions in use, if the program has fixed it. */
   readonly partitions?: number | undefined
   /** The topics that the partition has last sent to. Its next owner looks for skipped markers there. */
@@ -78,19 +80,25 @@ export async function readChangelog(
   return end > from ? end : from
 }
 
-/** The last progress before any open transaction; undefined without one, or one within about `spanMax` offsets. */
+/**
+ * The last progress before any open transaction; undefined without one, or one within about `spanMax` offsets. With
+ * `awaitsOpen`, it waits for such a transaction, and so sees every commit that has been acknowledged.
+ */
 export async function readProgress(
   client: Client,
   place: TopicPartition,
   signal?: AbortSignal,
-  spanMax?: bigint,
+  {
+    spanMax,
+    awaitsOpen = false,
+  }: { readonly spanMax?: bigint; readonly awaitsOpen?: boolean } = {},
 ): Promise<Progress | undefined> {
   let progress: Progress | undefined
   const each = ({ key, value }: RawRecord): void => {
     if (key !== null && value !== null && latin1(key) === PROGRESS)
       progress = progressIn(latin1(value))
   }
-  let end = await endOf(client, place, { isolation: 'read_committed' })
+  let end = await endOf(client, place, awaitsOpen ? {} : { isolation: 'read_committed' })
   for (let span = TAIL_OFFSETS; progress === undefined && end > 0n; span *= 8n) {
     if (spanMax !== undefined && span > spanMax) break
     const from = end > span ? end - span : 0n

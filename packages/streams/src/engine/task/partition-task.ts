@@ -4,6 +4,7 @@
 import {
   addGaugeSource,
   type Client,
+  GAUGE_TIMEOUT_MS,
   type PartitionGauges,
   type Producer,
   type RawRecord as RawOutput,
@@ -13,11 +14,18 @@ import {
   watchCommits,
 } from '@actorlog/client'
 import { codeOf, messageOf, type Thread } from '@actorlog/runtime/actors'
-import { isFirst, isThreadTraced, sleep, telemetryOf, warn } from '../../cluster/thread-client.ts'
+import {
+  hangingOffsetOf,
+  isFirst,
+  isThreadTraced,
+  sleep,
+  telemetryOf,
+  warn,
+} from '../../cluster/thread-client.ts'
 import type { TopicIdentity } from '../../cluster/topics.ts'
 import { reportMissingSdk } from '../../cluster/tracing.ts'
 import { RECORD_OVERHEAD_BYTES, TransactionSize } from '../../cluster/transaction-size.ts'
-import type { Transacted } from '../../cluster/transactions.ts'
+import { TRANSACTION_TIMEOUT_MS, type Transacted } from '../../cluster/transactions.ts'
 import type {
   CommitEffect,
   CommitEvent,
@@ -37,6 +45,7 @@ import type { Logic, Program, Reply, Task } from '../program/program.ts'
 import type { Disk, PartitionStore } from '../store/partition-store.ts'
 import { type Progress, progressByInput } from '../store/read-changelog.ts'
 import type { Restored } from '../store/restore.ts'
+import { LISTED_KEYS_MAX, type TaskLag, type TaskStatus } from './task-status.ts'
 
 /** A partition that has been taken over. */
 export interface OpenedPartition extends Restored {
@@ -96,6 +105,8 @@ export class PartitionTask implements Task, Work {
   #sentTo: Progress['sentTo']
   /** For the commit that is under way. */
   #waiting: NextCommit['waiting'] = []
+  /** When that commit began, by the monotonic clock. */
+  #writeBeganAt: number | undefined
   /** The steps that are running: how many are done, and when their time is up. */
   readonly #slice = { steps: 0, endsAt: 0 }
   #alarm: { readonly at: number; readonly cancel: () => void } | undefined
@@ -155,12 +166,46 @@ export class PartitionTask implements Task, Work {
     const lags = this.inputs.map(async (input) => ({
       ...place,
       topic: input.topic.name,
-      values: { lag: await input.lag() },
+      values: { lag: (await input.lag(GAUGE_TIMEOUT_MS))?.lag },
     }))
     return [
       ...(await Promise.all(lags)),
       { ...place, topic: undefined, values: this.#logic.blockedKeys ?? {} },
     ]
+  }
+
+  get status(): TaskStatus {
+    const { held = 0, retrying = 0 } = this.#logic.blockedKeys ?? {}
+    const count = held + retrying
+    const keys = (count > 0 && this.#logic.listBlocked?.(LISTED_KEYS_MAX)) || []
+    return { blockedKeys: { count, keys }, reason: this.#whyStalled() }
+  }
+
+  #whyStalled(): string | undefined {
+    const now = this.client.doors.clock.now()
+    const writingMs = now - (this.#writeBeganAt ?? now)
+    if (writingMs > (this.program.transactionTimeoutMs ?? TRANSACTION_TIMEOUT_MS))
+      return `has waited for its commit for ${Math.round(writingMs / 1000)} s`
+    return this.#logic.isFull === true ? 'reads no more, as too much is blocked' : undefined
+  }
+
+  /** The sum of its inputs. Never rejects. */
+  async lag(timeoutMs: number): Promise<TaskLag> {
+    const { thread, partition } = this
+    const inputs = this.inputs.filter(({ topic }) => partition < topic.partitions)
+    const lags = await Promise.all(inputs.map((input) => input.lag(timeoutMs)))
+    let lag = 0
+    for (const [at, { topic }] of inputs.entries()) {
+      const found = lags[at]
+      if (found === undefined)
+        return { lag: undefined, reason: `has no answer from the leader of '${topic.name}'` }
+      if (found.end === hangingOffsetOf(thread, { topic: topic.name, partition })) {
+        const reason = `waits for a hanging transaction at offset ${found.end} of '${topic.name}'`
+        return { lag: undefined, reason }
+      }
+      lag += found.lag
+    }
+    return { lag, reason: undefined }
   }
 
   /** Resolves when it was stopped. */
@@ -374,6 +419,7 @@ export class PartitionTask implements Task, Work {
       partition: this.partition,
     })
     let written: Transacted<bigint>
+    this.#writeBeganAt = beganAt
     try {
       // Not if the handlers are what the records wait for.
       const leftBacklog = this.hasBacklog ? this.isFull : this.isBehind
@@ -390,6 +436,7 @@ export class PartitionTask implements Task, Work {
     } catch (error) {
       written = { outcome: 'not-written', error }
     }
+    this.#writeBeganAt = undefined
     if (written.outcome === 'committed') operation?.end()
     else operation?.fail(written.error)
     if (written.outcome === 'committed')

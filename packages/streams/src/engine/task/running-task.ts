@@ -37,6 +37,7 @@ export class RunningTask {
   #stopsAt: number | undefined
   /** Undefined during the take-over. */
   #task: PartitionTask | undefined
+  #ranAt: number | undefined
 
   constructor(options: TaskOptions) {
     let onDrained = (): void => {}
@@ -47,6 +48,16 @@ export class RunningTask {
     this.#clock = doorsOfThread(options.thread).clock
     options.killed.addEventListener('abort', () => this.#aborter.abort())
     this.ended = this.#run(options).finally(onDrained)
+  }
+
+  /** Undefined during the take-over. */
+  get task(): Pick<PartitionTask, 'status' | 'lag'> | undefined {
+    return this.#task
+  }
+
+  /** The time since the end of the take-over. */
+  get runningMs(): number {
+    return this.#ranAt === undefined ? 0 : this.#clock.now() - this.#ranAt
   }
 
   get isStopping(): boolean {
@@ -105,6 +116,7 @@ export class RunningTask {
       signal.throwIfAborted()
       taken.recovered()
       this.#task = task
+      this.#ranAt = this.#clock.now()
       if (this.#stopsAt !== undefined) this.stop(this.#stopsAt - this.#clock.now())
       await task.run()
     } finally {

@@ -35,6 +35,10 @@ export class Holds {
     return this.count === 0 ? undefined : this.#get(holdKey(id))
   }
 
+  list(limit: number): Hold[] {
+    return this.#store.range(HELD, limit).map(([, { value }]) => decodeValue<Hold>(value))
+  }
+
   add(mailbox: Mailbox, hold: Hold): void {
     const key = holdKey(hold.id)
     this.#mailboxes.close(mailbox)

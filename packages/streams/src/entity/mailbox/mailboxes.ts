@@ -119,10 +119,11 @@ export class Mailboxes {
     return this.#byName.size - this.#inactive.count < this.#concurrency
   }
 
-  /** Whether the first message of any has failed before. */
-  get isRetrying(): boolean {
-    for (const { first } of this.#byName.values()) if (first.attempts > 0) return true
-    return false
+  /** The first messages that have failed before, also those whose next attempt is running. */
+  get retrying(): Mail[] {
+    const failed: Mail[] = []
+    for (const { first } of this.#byName.values()) if (first.attempts > 0) failed.push(first)
+    return failed
   }
 
   get hasReady(): boolean {

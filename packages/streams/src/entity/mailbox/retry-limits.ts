@@ -21,9 +21,10 @@ export function failingAfter(mail: Mail, retry: Retry, failure: Failure): Failin
   const { message, error, tookMs, now } = failure
   const { failing: before, attempts } = mail
   const mistakes = (before?.mistakes ?? 0) + Number(isMistake(error))
-  if (before === undefined) return { message, at: now, forMs: 0, mistakes }
+  if (before === undefined) return { message, at: now, since: now, forMs: 0, mistakes }
   const pausedMs = Math.min(Math.max(0, now - tookMs - before.at), pauseMsOf(retry, attempts))
-  return { message, at: now, forMs: before.forMs + pausedMs + tookMs, mistakes }
+  const { since = before.at - before.forMs } = before
+  return { message, at: now, since, forMs: before.forMs + pausedMs + tookMs, mistakes }
 }
 
 /** `retry`, without its limit on attempts while the message has time left. */

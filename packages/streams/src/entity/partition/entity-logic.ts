@@ -5,7 +5,7 @@
 //                                                 └──────── failures ◀───────┘──▶ dead letter
 
 import { randomId } from '../../cluster/thread-client.ts'
-import type { Logic, Task } from '../../engine/program/program.ts'
+import type { BlockedKey, Logic, Task } from '../../engine/program/program.ts'
 import { Destinations } from '../../handlers/destinations.ts'
 import { wakeAt } from '../../handlers/timers.ts'
 import { type Command, DELETION } from '../../messages/envelopes.ts'
@@ -141,6 +141,7 @@ function assemble(task: Task, settings: EntitySettings, extend: Extend | undefin
     lineages.flush(mailboxes, spilled, clock.timestamp())
     const outside = extension?.figures ?? NO_FIGURES
     const waiting = mailboxes.count + outside.waiting
+    const retrying = mailboxes.retrying.length
     const hasWork =
       outside.hasWork || mailboxes.size > pauses.count || (mailboxes.canBegin && spilled.hasQueued)
     return {
@@ -153,7 +154,8 @@ function assemble(task: Task, settings: EntitySettings, extend: Extend | undefin
       deadLetters: outcomes.deadLetters,
       nextTimerAt: finiteOrNull(Math.min(timers.nextAt, outside.nextAt)),
       nextRetryAt: finiteOrNull(Math.min(pauses.nextAt, holds.nextAt)),
-      isRetrying: mailboxes.isRetrying || undefined,
+      isRetrying: retrying > 0 || undefined,
+      blockedKeys: holds.count + retrying || undefined,
       isPaused: waiting > 0 && !hasWork,
       spilled: spilled.count,
       spilledBytes: spilled.bytes,
@@ -209,8 +211,20 @@ export class EntityLogic implements Logic {
   }
 
   get blockedKeys(): { readonly held: number; readonly retrying: number } {
-    const { holds, failures } = this.#parts.waits
-    return { held: holds.count, retrying: failures.pauses.count }
+    const { mailboxes, waits } = this.#parts
+    return { held: waits.holds.count, retrying: mailboxes.retrying.length }
+  }
+
+  listBlocked(limit: number): BlockedKey[] {
+    const { mailboxes, waits } = this.#parts
+    const held = waits.holds.list(limit).map(({ id, message, error, since }): BlockedKey => {
+      return { key: id, status: 'held', handler: message, error, since }
+    })
+    const retrying = mailboxes.retrying.map(({ id, failing, error = '', time = 0 }): BlockedKey => {
+      const since = failing?.since ?? failing?.at ?? time
+      return { key: id, status: 'retrying', handler: failing?.message ?? '', error, since }
+    })
+    return [...held, ...retrying].sort((a, b) => a.since - b.since).slice(0, limit)
   }
 
   drain(): void {

@@ -51,6 +51,8 @@ export interface Failing {
   readonly message: string
   /** When the last one has failed, in ms since 1970. */
   readonly at: number
+  /** When the first one has failed. Releases up to 0.9.0 do not store it. */
+  readonly since?: number | undefined
   /** For how long the message has been tried again. */
   readonly forMs: number
   /** Those whose error no outage causes. */
@@ -128,6 +130,8 @@ export interface EntityProgress extends EntityFigures {
   readonly nextTimerAt: number | null
   /** The entities that wait for other code. */
   readonly held?: number
+  /** As in the engine's progress. */
+  readonly blockedKeys?: number | undefined
   /** When the first pause between attempts ends, or the first hold. */
   readonly nextRetryAt: number | null
   /** Set if a message that has failed waits for its next attempt, or is in it. */

@@ -8,7 +8,8 @@ import { decodeOutcome, isFailure } from '../../messages/outcomes.ts'
 import { namesOf, partitionOf } from '../../messages/topics.ts'
 import { latin1, recordPartOf } from '../../state/byte-strings.ts'
 import { encodeValue } from '../../state/values.ts'
-import { partitionCount, withinLimits } from './reading.ts'
+import { withinLimits } from '../../tools/limits.ts'
+import { partitionCount } from './reading.ts'
 
 /** Without an answer, the message is stored, and is handled once a process gets to it. */
 export type ToolAnswer =

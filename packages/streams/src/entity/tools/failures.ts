@@ -1,145 +1,65 @@
-// The messages of a kind that have failed, and a person's decision to retry or skip them. For tools, like `reading.ts`.
-import type { CallOptions, Client, PartialOptions, TopicPartition } from '@actorlog/client'
+// Where tools find the messages of a kind that have failed, and how they tell its entities to retry or skip them.
+
+import type { Client, PartialOptions, TopicPartition } from '@actorlog/client'
+import type { RawRecord } from '../../cluster/plain-bytes.ts'
+import { traceIn } from '../../cluster/tracing.ts'
 import type { Stored } from '../../engine/program/program.ts'
 import { readChangelog, readProgress } from '../../engine/store/read-changelog.ts'
 import { type PartitionRead, readPartitions } from '../../engine/store/read-partitions.ts'
 import { type Command, encodeCommand, invocationIn } from '../../messages/envelopes.ts'
 import { readCommands } from '../../messages/inbox-commands.ts'
 import { namesOf, partitionOf } from '../../messages/topics.ts'
-import { recordPartOf } from '../../state/byte-strings.ts'
+import { latin1, recordPartOf, textIn } from '../../state/byte-strings.ts'
 import { decodeValue } from '../../state/values.ts'
+import { availablePartitions } from '../../tools/availability.ts'
+import { type BlockedMessage, type FailureSource, FailureTools } from '../../tools/failures.ts'
 import { decodeParked, HELD, type Hold, numberIn, PARKED } from '../store/records.ts'
-import { availablePartitions, lookUpOptions } from './availability.ts'
-import {
-  canReadDeadLetters,
-  type DeadLetter,
-  type DeadLetterChoice,
-  type KindAccess,
-  openCounts,
-  openDeadLetters,
-  settleDeadLetters,
-} from './dead-letters.ts'
-import { partitionCount, withinLimits } from './reading.ts'
+import { partitionCount } from './reading.ts'
 
-/** The first message of an entity, which holds up its others. */
-export interface BlockedMessage {
-  /** It waits for other code, or for its next attempt. */
-  readonly status: 'held' | 'retrying'
-  readonly id: string
-  /** Tells it from the entity's other messages. */
-  readonly sequence: number
-  readonly message: string
-  readonly error: string
-  /** Only if it is retrying. */
-  readonly attempts: number | undefined
-  /** Only if it is held: since when, and when it is given up, in ms since 1970. */
-  readonly since: number | undefined
-  readonly until: number | undefined
-  /** What a person has ordered for it, and no process has carried out yet. */
-  readonly pending?: Command['command'] | undefined
+/** One kind on a cluster, for the time of a call. */
+interface KindAccess extends Pick<FailureSource, 'client' | 'partitions' | 'signal'> {
+  readonly kind: string
 }
 
-/** What has failed in a kind, and nobody has dealt with. */
-export interface EntityFailures {
-  readonly blocked: readonly BlockedMessage[]
-  readonly deadLetters: readonly DeadLetter[]
-  /** Also those beyond the `limit`. */
-  readonly blockedCount: number
-  readonly deadLetterCount: number
-}
-
-/** Without any field, everything of the kind. `offsets` chooses only dead letters. */
-export interface FailureChoice extends DeadLetterChoice {
-  /** Only blocked messages; a number means the one with this sequence. */
-  readonly blocked?: true | number | undefined
-}
-
-/** The numbers of dead letters that were dealt with, and of blocked messages whose entities were told. */
-export interface SettledFailures {
-  readonly deadLetters: number
-  readonly blocked: number
-}
-
-/**
- * Reads all dead letters, and the changelog's partitions that have blocked messages, with their unread inboxes. `limit`
- * cuts each list. `from` counts through the blocked messages, and on through the dead letters.
- */
-export function listEntityFailures(
-  client: Client,
-  kind: string,
-  options: PartialOptions & {
-    readonly id?: string | undefined
-    readonly from?: number
-    readonly limit: number
-  },
-): Promise<EntityFailures> {
-  const { id, from = 0, limit } = options
-  return withinLimits(client, options, async (signal) => {
-    const access = { client, kind, signal, partitions: await partitionCount(client, kind) }
-    const lookUp = lookUpOptions(options, signal)
-    const blocked = await blockedMessages(access, id, { lookUp, withPending: true })
-    const { items, total } = (await canReadDeadLetters(access, lookUp))
-      ? await openDeadLetters(access, { id }, { from: Math.max(0, from - blocked.length), limit })
-      : { items: [], total: 0 }
-    return {
-      blocked: blocked.slice(from, from + limit),
-      deadLetters: items,
-      blockedCount: blocked.length,
-      deadLetterCount: total,
-    }
-  })
-}
-
-/** For each of the kind's partitions, the dead letters that nobody has dealt with. Null if they cannot be read. */
-export function countDeadLetters(
-  client: Client,
-  kind: string,
-  options: PartialOptions = {},
-): Promise<number[] | null> {
-  return withinLimits(client, options, async (signal) => {
-    const access = { client, kind, signal, partitions: await partitionCount(client, kind) }
-    const canRead = await canReadDeadLetters(access, lookUpOptions(options, signal))
-    return canRead ? await openCounts(access) : null
-  })
-}
-
-/**
- * 'retry' sends each dead letter to its entity again, once, and has a blocked message attempted now. 'skip' takes a
- * dead letter off the list, and makes a blocked message one. The latter happens when a process runs the entity.
- */
-export function settleEntityFailures(
-  client: Client,
-  kind: string,
-  command: Command['command'],
-  choice: FailureChoice,
-  options: CallOptions = {},
-): Promise<SettledFailures> {
-  return withinLimits(client, options, async (signal) => {
-    const access = { client, kind, signal, partitions: await partitionCount(client, kind) }
-    // Looked up first, and told last: neither half may act on what the other has caused.
-    const found = choice.offsets === undefined ? await blockedMessages(access, choice.id) : []
-    const blocked = found.filter(
-      ({ sequence }) => typeof choice.blocked !== 'number' || sequence === choice.blocked,
-    )
-    const deadLetters =
-      choice.blocked === undefined ? await settleDeadLetters(access, command, choice) : 0
-    if (blocked.length > 0) {
+/** They take the name of a kind. */
+export const entityFailures: FailureTools = new FailureTools(async (client, kind, signal) => {
+  const { group, inbox, deadLetters } = namesOf(kind)
+  const partitions = await partitionCount(client, kind)
+  return {
+    client,
+    signal,
+    group,
+    topic: deadLetters,
+    partitions,
+    idOf,
+    partitionOf: (letter) => partitionOf(idOf(letter), partitions),
+    detailsOf: ({ value }) => ({ args: invocationIn(value === null ? '' : latin1(value))?.args }),
+    retryOf(letter) {
+      const { key, value, headers } = letter
+      const partition = partitionOf(idOf(letter), partitions)
+      return { topic: inbox, record: { partition, key, value, headers: { ...traceIn(headers) } } }
+    },
+    blocked: (id, lookUp) => blockedMessages({ client, kind, partitions, signal }, id, lookUp),
+    async order(command, blocked) {
       await using producer = client.producer()
       const commands = blocked.map(({ id, sequence }) => ({
-        partition: partitionOf(id, access.partitions),
+        partition: partitionOf(id, partitions),
         key: id,
         value: recordPartOf(encodeCommand({ command, sequence })),
       }))
-      await producer.sendAll(namesOf(kind).inbox, commands, { signal })
-    }
-    return { deadLetters, blocked: blocked.length }
-  })
+      await producer.sendAll(inbox, commands, { signal })
+    },
+  }
+})
+
+function idOf({ key }: RawRecord): string {
+  return key === null ? '' : textIn(latin1(key))
 }
 
 async function blockedMessages(
   { client, kind, partitions, signal }: KindAccess,
   id: string | undefined,
-  { lookUp = {}, withPending = false }: { lookUp?: PartialOptions; withPending?: boolean } = {},
+  lookUp: PartialOptions | undefined,
 ): Promise<BlockedMessage[]> {
   const { changelog: topic, inbox } = namesOf(kind)
   const readBlocked = async (read: PartitionRead): Promise<BlockedMessage[]> => {
@@ -156,7 +76,7 @@ async function blockedMessages(
     }
     await readChangelog(client, place, 0n, each, read.signal)
     const blocked = [...found.values()]
-    if (!withPending || blocked.length === 0) return blocked
+    if (lookUp === undefined || blocked.length === 0) return blocked
     const unread = { topic: inbox, partition: read.partition, from: BigInt(progress?.offset ?? 0) }
     const pending = await pendingCommands(client, unread, { signal, ...lookUp })
     return blocked.map((it) => ({
@@ -165,7 +85,7 @@ async function blockedMessages(
     }))
   }
   const wanted = id === undefined ? partitions : [partitionOf(id, partitions)]
-  const available = await availablePartitions(client, [topic], wanted, lookUp)
+  const available = await availablePartitions(client, [topic], wanted, lookUp ?? {})
   const lists: BlockedMessage[][] = []
   for await (const list of readPartitions(available, signal, readBlocked)) lists.push(list)
   return lists.flat()
@@ -202,7 +122,7 @@ function blockedIn(key: string, value: string): BlockedMessage | undefined {
     message: parked.failing?.message ?? invocationIn(envelope)?.message ?? '',
     error: parked.error ?? '',
     attempts: parked.attempts,
-    since: undefined,
+    since: parked.failing?.since,
     until: undefined,
     pending: parked.isSkipped ? 'skip' : undefined,
   }

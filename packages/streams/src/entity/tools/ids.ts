@@ -9,9 +9,10 @@ import {
   readPartitions,
 } from '../../engine/store/read-partitions.ts'
 import { namesOf } from '../../messages/topics.ts'
+import { availablePartitions, lookUpOptions } from '../../tools/availability.ts'
+import { withinLimits } from '../../tools/limits.ts'
 import { entityIn } from '../store/records.ts'
-import { availablePartitions, lookUpOptions } from './availability.ts'
-import { partitionCount, withinLimits } from './reading.ts'
+import { partitionCount } from './reading.ts'
 
 /** Which ids of a kind are listed. */
 export interface EntityIdOptions extends CallOptions {

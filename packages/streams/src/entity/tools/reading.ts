@@ -1,19 +1,18 @@
 // What is committed of entities, for tools. It needs neither their code nor a process that runs them.
-import type { PartialOptions } from '@actorlog/client'
-import { type CallOptions, type Client, Deadline, type GroupDescription } from '@actorlog/client'
-import { codeOf } from '@actorlog/runtime/actors'
+import type { CallOptions, Client, PartialOptions } from '@actorlog/client'
 import { describeGivenTopic } from '../../cluster/topics.ts'
 import type { Stored } from '../../engine/program/program.ts'
-import {
-  type InputProgress,
-  readChangelog,
-  readProgress,
-} from '../../engine/store/read-changelog.ts'
+import { type InputProgress, readChangelog } from '../../engine/store/read-changelog.ts'
 import { checkName, ID_BYTES_MAX } from '../../messages/limits.ts'
 import { kindOfInbox, namesOf, partitionOf } from '../../messages/topics.ts'
 import { textIn } from '../../state/byte-strings.ts'
 import { decodeValue } from '../../state/values.ts'
 import { storedShape } from '../../state/versions.ts'
+import { lookUpOptions } from '../../tools/availability.ts'
+import { withinLimits } from '../../tools/limits.ts'
+import { describeGroup, ownerOf, type PartitionOwner } from '../../tools/owners.ts'
+import { readProgresses } from '../../tools/stored-progress.ts'
+import type { TimerDescription } from '../../tools/timers.ts'
 import {
   decodeParked,
   decodeTimer,
@@ -26,7 +25,6 @@ import {
   stateKey,
   timerKey,
 } from '../store/records.ts'
-import { availablePartitions, lookUpOptions } from './availability.ts'
 
 /** The figures of a partition, or of a kind. */
 export interface EntityTotals extends EntityFigures {
@@ -44,29 +42,13 @@ type KnownTotals = { readonly [Name in keyof EntityTotals]: EntityTotals[Name] |
 /** A partition, and the member of the group that has it. */
 export interface EntityPartitionDescription extends KnownTotals {
   readonly partition: number
-  /** Null if the group's coordinator is unavailable. */
-  readonly owner:
-    | null
-    | { readonly memberId: string; readonly clientId: string; readonly host: string }
-    | undefined
+  readonly owner: PartitionOwner
 }
 
 /** A kind, with the sums of its partitions. */
 export interface EntityKindDescription extends KnownTotals {
   readonly name: string
   readonly partitions: readonly EntityPartitionDescription[]
-}
-
-/** A timer; one that repeats has an interval, or a cron expression with a time zone. */
-export interface EntityTimerDescription {
-  readonly name: string
-  readonly message: string
-  readonly args: readonly unknown[]
-  readonly dueAt: number
-  readonly intervalMs: number | undefined
-  readonly cron: string | undefined
-  readonly timeZone: string | undefined
-  readonly skipMissed: boolean
 }
 
 /** What is stored of one entity. */
@@ -78,7 +60,7 @@ export interface EntityDescription {
   readonly state: unknown
   readonly version: number | undefined
   /** The earliest first. */
-  readonly timers: readonly EntityTimerDescription[]
+  readonly timers: readonly TimerDescription[]
   readonly waiting: number
   /** Why its messages wait for other code, if they do. */
   readonly held: string | undefined
@@ -104,12 +86,7 @@ export function describeEntityKind(
     const length = await partitionCount(client, name)
     const numbers = Array.from({ length }, (_, partition) => partition)
     const lookUp = lookUpOptions(options, signal)
-    const readable = await availablePartitions(client, [topic], length, lookUp)
-    const progresses = await Promise.all(
-      numbers.map((partition) =>
-        readable.includes(partition) ? readProgress(client, { topic, partition }, signal) : null,
-      ),
-    )
+    const progresses = await readProgresses(client, { name: topic, partitions: length }, lookUp)
     const described = await describeGroup(client, group, lookUp)
     const ends = await client.admin.listOffsets(
       numbers.map((partition) => ({ topic: inbox, partition })),
@@ -120,7 +97,6 @@ export function describeEntityKind(
       const isHere = (place: { topic: string; partition: number }): boolean =>
         place.topic === inbox && place.partition === partition
       const figures: Partial<EntityProgress> & InputProgress = progresses[partition] ?? {}
-      const member = described?.members.find(({ assignment }) => assignment.some(isHere))
       const { committed, lag } = described?.offsets.find(isHere) ?? {}
       const taken = BigInt(figures.offset ?? 0)
       const end = ends.find(isHere)?.offset ?? taken
@@ -130,11 +106,6 @@ export function describeEntityKind(
       // A transaction can end in the changelog before it does in the group, whose lag is then too large.
       const most = Number(end - taken)
       const backlog = lag === undefined ? most : Math.min(most, Number(lag + correction))
-      const owner = member && {
-        memberId: member.memberId,
-        clientId: member.clientId,
-        host: member.clientHost,
-      }
       const totals = totalsOf([
         progresses[partition] === null
           ? null
@@ -144,7 +115,7 @@ export function describeEntityKind(
               nextTimerAt: figures.nextTimerAt ?? undefined,
             },
       ])
-      return { partition, owner: described === null ? null : owner, ...totals }
+      return { partition, owner: ownerOf(described, isHere), ...totals }
     })
     return { name, ...totalsOf(partitions), partitions }
   })
@@ -179,7 +150,7 @@ export function readEntity(
     await readChangelog(client, { topic: namesOf(name).changelog, partition }, 0n, each, signal)
     const timers = [...own]
       .filter(([key]) => key.startsWith(ofTimers))
-      .flatMap(([key, { value }]): EntityTimerDescription | [] => {
+      .flatMap(([key, { value }]): TimerDescription | [] => {
         const timer = decodeTimer(value)
         if (timer === undefined) return []
         const { message, args, dueAt, intervalMs, cron, skipMissed = false } = timer
@@ -236,38 +207,4 @@ export async function partitionCount(client: Client, kind: string): Promise<numb
     [inbox, changelog, replies].map((name) => describeGivenTopic(client, name)),
   )
   return Math.min(...topics.map(({ partitions }) => partitions))
-}
-
-/** Undefined if no process has run the kind yet; null if its coordinator is unavailable. */
-export async function describeGroup(
-  client: Client,
-  group: string,
-  options: PartialOptions,
-): Promise<GroupDescription | undefined | null> {
-  const rethrow = (_group: string, error: Error): void => {
-    throw error
-  }
-  const partly = options.onUnavailable && { onError: rethrow }
-  try {
-    const all = { ...options, ...partly, allPartitions: true }
-    return (await client.admin.describeGroups([group], all))[0] ?? null
-  } catch (error) {
-    if (codeOf(error) === 'GROUP_ID_NOT_FOUND') return undefined
-    throw error
-  }
-}
-
-/** Without a `timeout` there is none, as a changelog may be long. */
-export async function withinLimits<Result>(
-  { doors }: Client,
-  options: CallOptions,
-  work: (signal: AbortSignal) => Promise<Result>,
-): Promise<Result> {
-  const ended = new AbortController()
-  const deadline = new Deadline(doors, options, Number.MAX_SAFE_INTEGER)
-  try {
-    return await deadline.race(() => work(ended.signal))
-  } finally {
-    ended.abort()
-  }
 }

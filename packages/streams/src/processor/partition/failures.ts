@@ -3,16 +3,20 @@ import { ActorlogError, checkedRecord, type RawRecord as RawOutput } from '@acto
 import { ActorError, codeOf, isRefusal, messageOf } from '@actorlog/runtime/actors'
 import type { Stored } from '../../engine/program/program.ts'
 import { deadLetterHeaders, reportDeadLetter } from '../../handlers/dead-letters.ts'
+import { holdReasonOf } from '../../handlers/holds.ts'
 import type { FailedAttempt } from '../../handlers/retry.ts'
+import { summaryWithCauses } from '../../messages/outcomes.ts'
 import { bytesOf } from '../../state/byte-strings.ts'
 import { deserializeValue } from '../../state/deserialize-value.ts'
 import { encodeValue } from '../../state/values.ts'
 import { letterOf, prepareForDeadLetter } from '../functions/dead-letters.ts'
 import { extendFirst } from '../functions/join.ts'
 import type { KeyedSteps } from '../functions/keyed-steps.ts'
+import { keyLabel } from '../records/key-labels.ts'
 import { keyIn } from '../records/repartition-record.ts'
 import { handlerOf, keyShown, placeOf, type Step } from '../records/steps.ts'
 import type { ProcessorSettings } from '../settings.ts'
+import type { FailingStep, FailingSteps } from '../store/failing-steps.ts'
 import { deadLettersOf } from '../store/internal-topics.ts'
 
 /** The attempts at a step that have failed. */
@@ -37,6 +41,30 @@ export function failedAttemptOf(
 ): FailedAttempt {
   const [id, handler] = [keyOf(settings, step), handlerOf(step, settings.steps)]
   return { name: settings.name, id, handler, attempts, error }
+}
+
+/** As it is stored for tools. */
+export function failingStepOf(
+  { settings, host }: KeyedSteps,
+  step: Step,
+  { place, pair, error }: Failure,
+): Parameters<FailingSteps['note']>[0] {
+  return {
+    queue: step.queue,
+    key: keyLabel(step.key, settings.repartition !== undefined && step.kind !== 'keyBy'),
+    status: holdReasonOf(error) === undefined ? 'retrying' : 'held',
+    handler: handlerOf(step, settings.steps),
+    place,
+    pair,
+    error: summaryWithCauses(error),
+    since: host.task.client.doors.clock.timestamp(),
+  }
+}
+
+/** For a step that a person has skipped. */
+export function skippedFailure({ place, pair, attempts, error }: FailingStep): Failure {
+  const skipped = new ActorError('ACTOR_FAILED', `It was skipped. ${error}`)
+  return { place, pair, attempts, error: skipped, byPair: new Map(), isFinal: true }
 }
 
 /** Tells the system's listeners that a key waits. */

@@ -132,7 +132,10 @@ async function run(window: object, inputs: Input[], { seed = 0, faults = 0 } = {
     const host = { task, tables: [], eventTimes, effects, timers: undefined }
     const keyed = new KeyedSteps(settings, state, host)
     const attempts = new Attempts(keyed, { partitions: 1, streamTime: () => 0 })
-    return new KeyQueues({ keyed, attempts, clock: undefined, coversTime: () => true }, closedUpTo)
+    return new KeyQueues(
+      { keyed, attempts, clock: undefined, coversTime: () => true, watchOrders() {} },
+      closedUpTo,
+    )
   }
   let queues = start(Number.NEGATIVE_INFINITY)
   let watermark = 0

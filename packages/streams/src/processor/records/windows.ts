@@ -43,6 +43,7 @@ export interface Slot {
 /** Begins the ids of entries that are no state. To earlier releases they are windows that never close. */
 export const OWN = 'Infinity~Infinity:\0'
 export const BLOCKED: string = `${OWN}h`
+export const FAILING: string = `${OWN}f`
 export const TIMERS: string = `${OWN}t`
 
 const NO_WINDOW = 'all'

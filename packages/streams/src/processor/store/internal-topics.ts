@@ -34,7 +34,7 @@ const NEEDS: Readonly<Record<Role, TopicNeeds>> = {
   },
 }
 
-export function deadLettersOf({ name }: ProcessorSettings): string {
+export function deadLettersOf({ name }: Pick<ProcessorSettings, 'name'>): string {
   return `${name}-dead-letters`
 }
 

@@ -19,7 +19,8 @@ interface KeyTimer {
   readonly dueAt: number
 }
 
-interface Stored {
+/** The entry of one key. */
+export interface StoredTimers {
   /** The time of the key's last record; undefined without a state that expires. */
   usedAt: number | undefined
   /** The earliest first. */
@@ -169,7 +170,7 @@ export class KeyTimers {
     })
   }
 
-  #change(key: string | null, change: (stored: Stored) => void): void {
+  #change(key: string | null, change: (stored: StoredTimers) => void): void {
     const stored = this.#find(key) ?? { usedAt: undefined, timers: [], serial: 0 }
     change(stored)
     if (stored.usedAt === undefined && stored.timers.length === 0) this.#state.delete(slotOf(key))
@@ -177,8 +178,8 @@ export class KeyTimers {
     this.schedule(key)
   }
 
-  #find(key: string | null): Stored | undefined {
-    return this.#state.find<Stored>(slotOf(key))
+  #find(key: string | null): StoredTimers | undefined {
+    return this.#state.find<StoredTimers>(slotOf(key))
   }
 }
 

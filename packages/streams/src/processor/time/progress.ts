@@ -68,6 +68,9 @@ export interface Progress extends Layout {
   readonly isExpiring?: boolean | undefined
   /** Once it has had timers. */
   readonly clock?: StoredClock | undefined
+  /** For tools, if there are any: the keys that fail, and the records that wait in the changelog. */
+  readonly blockedKeys?: number | undefined
+  readonly waitingRecords?: number | undefined
   /** The first timer or expiry, and the next attempt of a blocked key, by the wall clock. The test kit reads them. */
   readonly nextTimerAt?: number | null
   readonly nextRetryAt?: number | null
@@ -86,6 +89,13 @@ export function layoutOf(
     advanceMs: advanceMs === sizeMs ? undefined : advanceMs,
     keyPartitions,
   }
+}
+
+/** The windows of a layout, which does not have their grace. */
+export function windowingIn({ windowMs, advanceMs, gapMs }: Layout): Windowing | undefined {
+  if (gapMs !== undefined) return { gapMs, graceMs: 0 }
+  if (typeof windowMs !== 'number') return undefined
+  return { sizeMs: windowMs, advanceMs: advanceMs ?? windowMs, graceMs: 0 }
 }
 
 /** Throws unless today's definition and topics fit what was stored. */

@@ -10,9 +10,8 @@ import {
   readPartitions,
 } from '../../engine/store/read-partitions.ts'
 import { HELD, type Hold, holdKey, stateKey } from '../../entity/store/records.ts'
-import { availablePartitions, lookUpOptions } from '../../entity/tools/availability.ts'
-import { settleEntityFailures } from '../../entity/tools/failures.ts'
-import { listEntityKinds, partitionCount, withinLimits } from '../../entity/tools/reading.ts'
+import { entityFailures } from '../../entity/tools/failures.ts'
+import { listEntityKinds, partitionCount } from '../../entity/tools/reading.ts'
 import { encodeCommand } from '../../messages/envelopes.ts'
 import { checkName, ID_BYTES_MAX } from '../../messages/limits.ts'
 import { namesOf, partitionOf } from '../../messages/topics.ts'
@@ -20,6 +19,8 @@ import { signalMessage } from '../../messages/workflow-tells.ts'
 import { recordPartOf, textIn } from '../../state/byte-strings.ts'
 import { decodeValue, encodeValue } from '../../state/values.ts'
 import { storedShape } from '../../state/versions.ts'
+import { availablePartitions, lookUpOptions } from '../../tools/availability.ts'
+import { withinLimits } from '../../tools/limits.ts'
 import { SCHEDULE_ID } from '../decisions/schedule.ts'
 import { kindOfWorkflow, type RunMessages, workflowOfKind } from '../store/kind.ts'
 import {
@@ -212,7 +213,7 @@ export async function retryWorkflowRun(
   checkName(id, 'The id of a run', ID_BYTES_MAX)
   const kind = kindOfWorkflow(workflow)
   const choice = { id, blocked: true } as const
-  const { blocked } = await settleEntityFailures(client, kind, 'retry', choice, options)
+  const { blocked } = await entityFailures.settle(client, kind, 'retry', choice, options)
   if (blocked === 0) await tell(client, workflow, id, 'retry', [], options)
 }
 

@@ -12,6 +12,7 @@ import { consoleBrokerRoutes } from './console-brokers.ts'
 import { consoleEntityRoutes } from './console-entities.ts'
 import { consoleGroupRoutes } from './console-groups.ts'
 import { consoleHistoryRoutes } from './console-history.ts'
+import { consoleProcessorRoutes } from './console-processors.ts'
 import { consoleRecordRoutes } from './console-records.ts'
 import { consoleOf, refusalOf, withConsoleClient } from './console-route.ts'
 import { consoleSchemaRoutes } from './console-schemas.ts'
@@ -71,6 +72,7 @@ export const consoleClientRoutes: readonly Route<ClientContext>[] = [
   ...consoleSchemaRoutes,
   ...consoleGroupRoutes,
   ...consoleEntityRoutes,
+  ...consoleProcessorRoutes,
   ...consoleWorkflowRoutes,
 ]
 

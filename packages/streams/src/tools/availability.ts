@@ -1,4 +1,4 @@
-// Finds out which partitions a tool can read now, so that one without a leader hides only its own entities.
+// Finds out which partitions a tool can read now, so that one without a leader hides only its own keys.
 import type { Client, PartialOptions, TopicPartition } from '@actorlog/client'
 import { durationMs } from '@actorlog/client/duration'
 

@@ -1,17 +1,10 @@
-// `actorlog entity dead-letters`, `retry` and `skip`: the messages that have failed, and what a person decides for
-// them.
+// `dead-letters`, `retry` and `skip` of `actorlog entity` and `actorlog processor`: what has failed, and what a person
+// decides for it.
 
-import {
-  type EntityFailures,
-  type FailureChoice,
-  listEntityFailures,
-  listEntityKinds,
-  type SettledFailures,
-  settleEntityFailures,
-} from '@actorlog/streams'
+import type { FailureChoice, Failures, SettledFailures } from '@actorlog/streams'
 import type { Command } from 'commander'
 import { callText, plainOf, timeText } from '../../library/operations/entity-values.ts'
-import { ofKnownKind } from '../../library/operations/known-entity.ts'
+import { ofKnown, type ProgramType } from '../../library/operations/program-types.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import { plural } from '../../library/text/plural.ts'
 import { CommandError, usageError } from '../command-error.ts'
@@ -35,46 +28,58 @@ interface ChoiceOptions {
 const LIMIT = 1000
 const CALL_LENGTH_MAX = 48
 
-const SUMMARIES = {
-  retry: 'send dead letters again, each once, and attempt blocked messages now',
-  skip: 'take dead letters off the list, and give up blocked messages',
+const WORDS = {
+  entity: {
+    argument: 'entity-kind',
+    list: 'list dead letters, and messages that block an entity',
+    all: 'for all entities of the kind',
+  },
+  processor: {
+    argument: 'processor',
+    list: 'list dead letters, and blocked keys',
+    all: 'for all keys of the processor',
+  },
 }
 
-export function deadLettersCommand(io: Io): Command {
-  return withGlobals(
-    command('dead-letters', 'list dead letters, and messages that block an entity'),
-  )
-    .argument('[entity-kind]')
-    .argument('[id]')
-    .option('--limit <count>', `the most of each that are shown for a kind; default: ${LIMIT}`)
+export function deadLettersCommand(io: Io, type: ProgramType): Command {
+  const { argument, list: summary } = WORDS[type.command]
+  const { name, id } = type.fields
+  return withGlobals(command('dead-letters', summary))
+    .argument(`[${argument}]`)
+    .argument(`[${id}]`)
+    .option('--limit <count>', `the most of each that are shown for a ${name}; default: ${LIMIT}`)
     .action((kind: string | undefined, id: string | undefined, _own: object, its: Command) => {
       const options = its.optsWithGlobals()
       const limit = wholeNumber(options['limit'], '--limit', { min: 1 }) ?? LIMIT
-      return list(io, globalsOf(options), kind, { id, limit })
+      return list(io, globalsOf(options), type, kind, { id, limit })
     })
 }
 
-export function settleCommand(io: Io, verb: Verb): Command {
-  const settling = withGlobals(
-    command(verb, SUMMARIES[verb], verb === 'skip' ? 'deletes' : undefined),
-  )
-    .argument('<entity-kind>')
-    .argument('[id]')
+export function settleCommand(io: Io, type: ProgramType, verb: Verb): Command {
+  const { argument, all } = WORDS[type.command]
+  const { fields, work, failures } = type
+  const summary =
+    verb === 'retry'
+      ? `send dead letters again, each once, and attempt blocked ${work}s now`
+      : `take dead letters off the list, and give up blocked ${work}s`
+  const settling = withGlobals(command(verb, summary, verb === 'skip' ? 'deletes' : undefined))
+    .argument(`<${argument}>`)
+    .argument(`[${fields.id}]`)
     .option('--offset <offset>', 'only the dead letter at this offset (repeatable)', repeated, [])
-    .option('--blocked', 'only messages that are held, or wait for their next attempt')
-    .option('--all', 'for all entities of the kind')
+    .option('--blocked', `only ${work}s that are held, or wait for their next attempt`)
+    .option('--all', all)
   if (verb === 'skip') settling.option('-y, --yes', 'with --all: skip the confirmation')
   return settling.action(
     async (kind: string, id: string | undefined, own: ChoiceOptions, its: Command) => {
       const globals = globalsOf(its.optsWithGlobals())
-      const choice = choiceOf(verb, kind, id, own)
+      const choice = choiceOf(type, verb, kind, id, own)
       const isSure = verb === 'retry' || own.all !== true || own.yes === true
-      if (!(await confirmedOnCluster(io, globals, isSure, `skip all failed messages of ${kind}`)))
+      if (!(await confirmedOnCluster(io, globals, isSure, `skip all failed ${work}s of ${kind}`)))
         return
       const settled = await withClient(io, globals, (client) =>
-        ofKnownKind(client, kind, settleEntityFailures(client, kind, verb, choice)),
+        ofKnown(type, client, kind, failures.settle(client, kind, verb, choice)),
       )
-      report(io, globals, { kind, verb, choice }, settled)
+      report(io, globals, { type, kind, verb, choice }, settled)
     },
   )
 }
@@ -82,20 +87,26 @@ export function settleCommand(io: Io, verb: Verb): Command {
 async function list(
   io: Io,
   globals: Globals,
+  type: ProgramType,
   only: string | undefined,
   options: { readonly id: string | undefined; readonly limit: number },
 ): Promise<void> {
   await withPartialAnswer(io, globals, async (client, partial) => {
-    const kinds = new Map<string, EntityFailures>()
-    for (const kind of only === undefined ? await listEntityKinds(client) : [only]) {
-      const read = listEntityFailures(client, kind, { ...options, ...partial.items() })
-      kinds.set(kind, await ofKnownKind(client, kind, read))
+    const kinds = new Map<string, Failures>()
+    for (const kind of only === undefined ? await type.names(client, partial.items()) : [only]) {
+      const read = type.failures.list(client, kind, { ...options, ...partial.items() })
+      kinds.set(kind, await ofKnown(type, client, kind, read))
     }
-    print(io, globals, kinds)
+    print(io, globals, type, kinds)
   })
 }
 
-function print(io: Io, globals: Globals, kinds: ReadonlyMap<string, EntityFailures>): void {
+function print(
+  io: Io,
+  globals: Globals,
+  { fields }: ProgramType,
+  kinds: ReadonlyMap<string, Failures>,
+): void {
   const rows = [...kinds].flatMap(([kind, { blocked, deadLetters }]) => [
     ...blocked.map((it) => ({ kind, ...it, at: it.since, offset: undefined, args: undefined })),
     ...deadLetters.map((it) => ({ kind, status: 'dead', ...it })),
@@ -110,17 +121,19 @@ function print(io: Io, globals: Globals, kinds: ReadonlyMap<string, EntityFailur
     callText(it, CALL_LENGTH_MAX),
     it.error,
   ])
-  const heads = ['KIND', 'ID', 'STATUS', 'OFFSET', 'SINCE', 'ATTEMPTS', 'MESSAGE', 'CAUSE']
+  const names = [fields.name.toUpperCase(), fields.id.toUpperCase()]
+  const heads = [...names, 'STATUS', 'OFFSET', 'SINCE', 'ATTEMPTS', 'MESSAGE', 'CAUSE']
+  const lineOf = ({ kind, id, ...rest }: (typeof rows)[number]): string =>
+    jsonLine(plainOf({ [fields.name]: kind, [fields.id]: id, ...rest }))
   // Not cut to the terminal's width, as the cause comes last.
-  io.stdout.write(
-    globals.json ? rows.map((it) => jsonLine(plainOf(it))).join('') : table(heads, cells),
-  )
+  io.stdout.write(globals.json ? rows.map(lineOf).join('') : table(heads, cells))
   const all = [...kinds.values()].reduce((sum, it) => sum + it.blockedCount + it.deadLetterCount, 0)
   if (all > rows.length)
     warner(io, globals)(`${all - rows.length} more are not shown: raise --limit`)
 }
 
 function choiceOf(
+  type: ProgramType,
   verb: Verb,
   kind: string,
   id: string | undefined,
@@ -129,8 +142,8 @@ function choiceOf(
   const offsets = offset.map((it) => BigInt(wholeNumber(it, '--offset', { min: 0 }) ?? 0))
   if (all === (id !== undefined || offsets.length > 0))
     throw usageError(
-      `entity ${verb} takes an id, --offset, or else --all`,
-      `actorlog entity dead-letters ${kind}`,
+      `${type.command} ${verb} takes ${type.command === 'entity' ? 'an id' : 'a key'}, --offset, or else --all`,
+      `actorlog ${type.command} dead-letters ${kind}`,
     )
   if (blocked && offsets.length > 0)
     throw usageError('--offset chooses a dead letter, so it cannot go with --blocked')
@@ -144,13 +157,20 @@ function choiceOf(
 function report(
   io: Io,
   globals: Globals,
-  { kind, verb, choice }: { kind: string; verb: Verb; choice: FailureChoice },
-  { deadLetters, blocked }: SettledFailures,
+  {
+    type,
+    kind,
+    verb,
+    choice,
+  }: { type: ProgramType; kind: string; verb: Verb; choice: FailureChoice },
+  { deadLetters, blocked, kept }: SettledFailures,
 ): void {
   const wanted = choice.offsets?.length ?? Number(choice.id !== undefined)
-  const tries = [`actorlog entity dead-letters ${kind}`]
-  const subject = wanted > 0 ? 'it' : 'each message'
+  const tries = [`actorlog ${type.command} dead-letters ${kind}`]
+  const subject = wanted > 0 ? 'it' : `each ${type.work}`
   const why = [`${subject} was retried or skipped already, or has never failed`]
+  if (deadLetters + blocked === 0 && kept !== undefined)
+    throw keptError(kept, exitCodes.foundWanting)
   if (deadLetters + blocked === 0) {
     const detail = { code: 'NO_SUCH_DEAD_LETTER', exitCode: exitCodes.notFound, why, tries }
     throw new CommandError(`there is nothing to ${verb}`, detail)
@@ -159,13 +179,25 @@ function report(
   if (verb === 'retry') lines[0] += ' again'
   if (blocked > 0) {
     const what = verb === 'retry' ? 'attempted' : 'given up'
-    lines.push(`${plural(blocked, 'blocked message')} will be ${what} once a process runs ${kind}`)
+    lines.push(
+      `${plural(blocked, `blocked ${type.work}`)} will be ${what} once a process runs ${kind}`,
+    )
   }
-  if (globals.json) io.stdout.write(jsonLine({ kind, action: verb, deadLetters, blocked }))
+  if (globals.json)
+    io.stdout.write(jsonLine({ [type.fields.name]: kind, action: verb, deadLetters, blocked }))
   else if (!globals.quiet)
     io.stdout.write(`${lines.slice(Number(deadLetters === 0 && blocked > 0)).join('\n')}\n`)
+  if (kept !== undefined) throw keptError(kept, exitCodes.partly)
   if (deadLetters + blocked < wanted) {
     const detail = { code: 'NO_SUCH_DEAD_LETTER', exitCode: exitCodes.partly, why, tries }
     throw new CommandError(`no dead letter at ${wanted - deadLetters} of the offsets`, detail)
   }
+}
+
+function keptError(kept: NonNullable<SettledFailures['kept']>, exitCode: number): CommandError {
+  return new CommandError(`${plural(kept.count, 'dead letter')} cannot be retried`, {
+    code: 'DEAD_LETTER_NOT_RETRIED',
+    exitCode,
+    why: [kept.reason],
+  })
 }

@@ -1,6 +1,6 @@
-// The dead letters of a kind that nobody has dealt with, and dealing with each once.
+// The dead letters of a kind of entity or of a processor that nobody has dealt with, and dealing with each once.
 //
-//   entity.<kind>.dead-letters-done    key: <hash>/<n>    value: 'retry' or 'skip'
+//   <topic of the dead letters>-done    key: <hash>/<n>    value: 'retry' or 'skip'
 //
 // The key names the n-th dead letter with this time and content, as a copy of the topics has other offsets. It is
 // written in one transaction with the message that is sent again.
@@ -11,23 +11,22 @@ import {
   type Client,
   type PartialOptions,
   type Producer,
+  type RawRecord as RawOutput,
   readUpTo,
   type Transaction,
 } from '@actorlog/client'
 import { exponentialBackoffMs } from '@actorlog/ports'
 import { codeOf, invalid, messageOf } from '@actorlog/runtime/actors'
-import { checkOwnTopic } from '../../cluster/own-topics.ts'
-import type { RawRecord } from '../../cluster/plain-bytes.ts'
-import { sleep } from '../../cluster/thread-client.ts'
-import { SMALL_COMPACTED_SEGMENTS } from '../../cluster/topic-needs.ts'
-import { findTopic, onceKnown, partitionsOf, type TopicIdentity } from '../../cluster/topics.ts'
-import { traceIn } from '../../cluster/tracing.ts'
-import { discard, transact } from '../../cluster/transactions.ts'
-import { type Command, invocationIn } from '../../messages/envelopes.ts'
-import { namesOf, partitionOf } from '../../messages/topics.ts'
-import { latin1, textIn } from '../../state/byte-strings.ts'
+import { checkOwnTopic } from '../cluster/own-topics.ts'
+import type { RawRecord } from '../cluster/plain-bytes.ts'
+import { sleep } from '../cluster/thread-client.ts'
+import { SMALL_COMPACTED_SEGMENTS } from '../cluster/topic-needs.ts'
+import { findTopic, onceKnown, partitionsOf, type TopicIdentity } from '../cluster/topics.ts'
+import { discard, transact } from '../cluster/transactions.ts'
+import type { Command } from '../messages/envelopes.ts'
+import { latin1 } from '../state/byte-strings.ts'
 
-/** A message that an entity has given up. */
+/** A message that an entity has given up, or a step that a processor has. */
 export interface DeadLetter {
   /** In the topic of dead letters, which has one partition unless somebody else has created it. */
   readonly partition: number
@@ -38,6 +37,8 @@ export interface DeadLetter {
   /** Empty, and `args` undefined, if the record was no message. */
   readonly message: string
   readonly args: readonly unknown[] | undefined
+  /** For a processor: the record, window or timer that it is for. */
+  readonly place?: string | undefined
   readonly attempts: number
   readonly error: string
 }
@@ -48,13 +49,29 @@ export interface DeadLetterChoice {
   readonly offsets?: readonly bigint[] | undefined
 }
 
-/** One kind on a cluster, for the time of a call. */
-export interface KindAccess {
+/** The dead letters of one program on a cluster, for the time of a call. */
+export interface DeadLetterSource {
   readonly client: Client
-  readonly kind: string
-  /** The number that its ids are spread over. */
-  readonly partitions: number
   readonly signal: AbortSignal
+  /** The name of the program's group, which begins its transactional ids. */
+  readonly group: string
+  readonly topic: string
+  /** The number of partitions that `partitionOf` spreads the letters over. */
+  readonly partitions: number
+  idOf(letter: RawRecord): string
+  partitionOf(letter: RawRecord): number
+  detailsOf(letter: RawRecord): Pick<DeadLetter, 'args' | 'place'>
+  /** The record that has the letter handled again. */
+  retryOf(letter: RawRecord): { readonly topic: string; readonly record: RawOutput }
+  /** Resolves with a function that says why a letter must not be retried. Without it, all can be. */
+  findObstacles?(): Promise<(letter: RawRecord) => string | undefined>
+}
+
+/** What has become of the dead letters that were chosen. */
+export interface SettledDeadLetters {
+  readonly deadLetters: number
+  /** Set if some stay on the list since they must not be retried. `reason` is that of the first. */
+  readonly kept?: { readonly count: number; readonly reason: string }
 }
 
 interface Chosen {
@@ -72,11 +89,11 @@ const FENCED_PAUSE_MS = 200
 
 /** Whether the leaders of the dead letters and of their marks respond. Without `onUnavailable` that is assumed. */
 export async function canReadDeadLetters(
-  { client, kind }: KindAccess,
+  { client, topic }: DeadLetterSource,
   lookUp: PartialOptions,
 ): Promise<boolean> {
   if (lookUp.onUnavailable === undefined) return true
-  const names = [namesOf(kind).deadLetters, doneTopicOf(kind)]
+  const names = [topic, doneTopicOf(topic)]
   const topics = await Promise.all(names.map((name) => findTopic(client, name)))
   const places = topics.flatMap((topic) => (topic === undefined ? [] : partitionsOf(topic)))
   return (await client.admin.listOffsets(places, 'latest', lookUp)).length === places.length
@@ -84,39 +101,41 @@ export async function canReadDeadLetters(
 
 /** The oldest first, from the `from`-th on; `total` counts all. */
 export async function openDeadLetters(
-  access: KindAccess,
+  source: DeadLetterSource,
   choice: DeadLetterChoice,
   { from, limit }: { readonly from: number; readonly limit: number },
 ): Promise<{ readonly total: number; readonly items: DeadLetter[] }> {
   const items: DeadLetter[] = []
   let total = 0
-  await eachOpen(access, choice, (record) => {
-    if (total++ >= from && items.length < limit) items.push(deadLetterIn(record))
+  await eachOpen(source, choice, (record) => {
+    if (total++ >= from && items.length < limit) items.push(deadLetterIn(source, record))
   })
   return { total, items }
 }
 
 /** How many are left in each of the partitions that the ids are spread over. */
-export async function openCounts(access: KindAccess): Promise<number[]> {
-  const counts = Array.from({ length: access.partitions }, () => 0)
-  await eachOpen(access, {}, (record) => {
-    const partition = partitionOf(idIn(record), access.partitions)
+export async function openCounts(source: DeadLetterSource): Promise<number[]> {
+  const counts = Array.from({ length: source.partitions }, () => 0)
+  await eachOpen(source, {}, (record) => {
+    const partition = source.partitionOf(record)
     counts[partition] = (counts[partition] ?? 0) + 1
   })
   return counts
 }
 
-/** Resolves with their number. After a failure, a further call deals with just the rest. */
+/** After a failure, a further call deals with just the rest. */
 export async function settleDeadLetters(
-  access: KindAccess,
+  source: DeadLetterSource,
   command: Command['command'],
   choice: DeadLetterChoice,
-): Promise<number> {
-  const { client, kind } = access
+): Promise<SettledDeadLetters> {
+  const { client, group, topic } = source
   // Without work there is no need for a topic, or to fence anybody.
-  if ((await openDeadLetters(access, choice, { from: 0, limit: 0 })).total === 0) return 0
+  const { total } = await openDeadLetters(source, choice, { from: 0, limit: 0 })
+  if (total === 0) return { deadLetters: 0 }
+  const obstacleOf = command === 'retry' ? await source.findObstacles?.() : undefined
   const doneTopic = await checkOwnTopic(client, {
-    name: doneTopicOf(kind),
+    name: doneTopicOf(topic),
     partitions: 1,
     needs: {
       keeps: 'latest',
@@ -125,25 +144,30 @@ export async function settleDeadLetters(
     },
   })
   // A message that fails again meanwhile is a new dead letter, which this call must leave alone.
-  const ends = await endsOf(client, namesOf(kind).deadLetters)
+  const ends = await endsOf(client, topic)
   let count = 0
   for (let fencings = 0; ; fencings++) {
-    const producer = client.producer({ transactionalId: `${namesOf(kind).group}/dead-letters` })
+    const producer = client.producer({ transactionalId: `${group}/dead-letters` })
     try {
       // Before reading: what another call has begun is then committed or aborted, and it can begin no more.
-      await producer.initTransactions({ signal: access.signal })
+      await producer.initTransactions({ signal: source.signal })
       const chosen: Chosen[] = []
-      await eachOpen({ ...access, doneTopic }, choice, ({ partition, offset, value }, doneKey) => {
-        if (offset < (ends.get(partition) ?? 0n))
+      let kept: SettledDeadLetters['kept']
+      await eachOpen({ ...source, doneTopic }, choice, (letter, doneKey) => {
+        const { partition, offset, value } = letter
+        if (offset >= (ends.get(partition) ?? 0n)) return
+        const reason = obstacleOf?.(letter)
+        if (reason === undefined)
           chosen.push({ partition, offset, doneKey, bytes: value?.length ?? 0 })
+        else kept = { count: (kept?.count ?? 0) + 1, reason: kept?.reason ?? reason }
       })
       if (choice.offsets && new Set(chosen.map((it) => it.offset)).size < chosen.length)
         throw invalid('Several partitions have a dead letter at that offset. Name its id too.')
       for (const batch of batchesOf(chosen)) {
-        await settle(access, producer, command, batch)
+        await settle(source, producer, command, batch)
         count += batch.length
       }
-      return count
+      return kept === undefined ? { deadLetters: count } : { deadLetters: count, kept }
     } catch (cause) {
       if (!isFenced(cause) || fencings === FENCINGS_MAX) throw stoppedError(cause, count)
     } finally {
@@ -155,12 +179,12 @@ export async function settleDeadLetters(
 }
 
 async function settle(
-  { client, kind, partitions, signal }: KindAccess,
+  source: DeadLetterSource,
   producer: Producer,
   command: Command['command'],
   batch: readonly Chosen[],
 ): Promise<void> {
-  const { inbox, deadLetters: topic } = namesOf(kind)
+  const { client, topic, signal } = source
   const offsets = new Set(batch.map(({ offset }) => offset))
   const letters: RawRecord[] = []
   if (command === 'retry') {
@@ -171,28 +195,27 @@ async function settle(
     if (letters.length < batch.length)
       throw new ActorlogError('OFFSET_OUT_OF_RANGE', `records of ${topic} were deleted meanwhile`)
   }
-  const messages = letters.map((record) => ({
-    partition: partitionOf(idIn(record), partitions),
-    key: record.key,
-    value: record.value,
-    headers: { ...traceIn(record.headers) },
-  }))
+  const retries = letters.map((letter) => source.retryOf(letter))
+  const recordsFor = (name: string): RawOutput[] =>
+    retries.filter((it) => it.topic === name).map(({ record }) => record)
+  const targets = [...new Set(retries.map((it) => it.topic))]
   const marks = batch.map(({ doneKey }) => ({ partition: 0, key: doneKey, value: command }))
   signal.throwIfAborted()
   const written = await transact(producer, (transaction: Transaction) =>
     Promise.all([
-      transaction.sendAll(inbox, messages),
-      transaction.sendAll(doneTopicOf(kind), marks),
+      ...targets.map((name) => transaction.sendAll(name, recordsFor(name))),
+      transaction.sendAll(doneTopicOf(topic), marks),
     ]),
   )
   if (written.outcome !== 'committed') throw written.error
 }
 
 async function eachOpen(
-  { client, kind, signal, doneTopic }: KindAccess & { readonly doneTopic?: TopicIdentity },
+  source: DeadLetterSource & { readonly doneTopic?: TopicIdentity },
   { id, offsets }: DeadLetterChoice,
   each: (record: RawRecord, doneKey: string) => void,
 ): Promise<void> {
+  const { client, signal, doneTopic } = source
   const readAll = async (topic: string, take: (record: RawRecord) => void): Promise<void> => {
     // Once it is known to exist, a broker that has not learnt of it must not make its marks look absent.
     const known = topic === doneTopic?.name ? doneTopic : undefined
@@ -200,13 +223,13 @@ async function eachOpen(
       await readUpTo(client, { topic, partition, from: 0n, end, signal, each: take })
   }
   const done = new Set<string>()
-  await readAll(doneTopicOf(kind), ({ key }) => void (key && done.add(latin1(key))))
+  await readAll(doneTopicOf(source.topic), ({ key }) => void (key && done.add(latin1(key))))
   const wanted = offsets && new Set(offsets)
   const counts = new Map<string, number>()
-  await readAll(namesOf(kind).deadLetters, (record) => {
-    if (id !== undefined && idIn(record) !== id) return
+  await readAll(source.topic, (record) => {
+    if (id !== undefined && source.idOf(record) !== id) return
     const hash = createHash('sha256')
-      .update(JSON.stringify([record.timestamp.getTime(), idIn(record)]))
+      .update(JSON.stringify([record.timestamp.getTime(), source.idOf(record)]))
       .update(record.value ?? '')
       .digest()
       .toString('base64url', 0, 15)
@@ -230,26 +253,22 @@ function* batchesOf(chosen: readonly Chosen[]): Generator<Chosen[]> {
   }
 }
 
-function deadLetterIn(record: RawRecord): DeadLetter {
-  const { partition, offset, timestamp, value, headers } = record
+function deadLetterIn(source: DeadLetterSource, record: RawRecord): DeadLetter {
+  const { partition, offset, timestamp, headers } = record
   return {
     partition,
     offset,
-    id: idIn(record),
+    id: source.idOf(record),
     at: timestamp.getTime(),
     message: headers.get('dead-letter.message') ?? '',
-    args: invocationIn(value === null ? '' : latin1(value))?.args,
+    ...source.detailsOf(record),
     attempts: Number(headers.get('dead-letter.attempts')) || 0,
     error: headers.get('dead-letter.error') ?? '',
   }
 }
 
-function idIn({ key }: RawRecord): string {
-  return key === null ? '' : textIn(latin1(key))
-}
-
-function doneTopicOf(kind: string): string {
-  return `${namesOf(kind).deadLetters}-done`
+function doneTopicOf(deadLetters: string): string {
+  return `${deadLetters}-done`
 }
 
 /** By partition; none without the topic. Not the last stable offsets: a commit is acknowledged before its markers. */

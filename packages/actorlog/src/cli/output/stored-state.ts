@@ -1,0 +1,30 @@
+// The state and the timers of an entity, or of a processor's key, as text.
+
+import type { TimerDescription } from '@actorlog/streams'
+import {
+  callText,
+  scheduleText,
+  timeText,
+  valueText,
+} from '../../library/operations/entity-values.ts'
+import { printable, printableLines } from '../../library/text/printable.ts'
+import { table } from './table.ts'
+
+/** Of `heads`, those that are undefined are left out. */
+export function storedText(
+  heads: readonly (string | undefined)[],
+  { state, timers }: { readonly state: unknown; readonly timers: readonly TimerDescription[] },
+  columns: number | undefined,
+): string {
+  const rows = timers.map((timer) => [
+    timer.name,
+    timeText(timer.dueAt),
+    scheduleText(timer) ?? '-',
+    callText(timer),
+  ])
+  return [
+    ...heads.flatMap((head) => (head === undefined ? [] : `${printable(head)}\n`)),
+    `${state === undefined ? 'no state' : printableLines(valueText(state))}\n`,
+    ...(rows.length === 0 ? [] : [table(['TIMER', 'DUE', 'EVERY', 'MESSAGE'], rows, columns)]),
+  ].join('\n')
+}

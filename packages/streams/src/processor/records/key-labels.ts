@@ -1,0 +1,17 @@
+// The keys of a processor as tools show and take them. Tools have no codecs, and two keys must not look alike. Pure.
+import { isUtf8 } from 'node:buffer'
+import { bytesOf, hashOf, textIn } from '../../state/byte-strings.ts'
+import { keyIn } from './repartition-record.ts'
+
+const LENGTH_MAX = 1000
+const CONTROL = /\p{Cc}/u
+
+/** `key` has a character per byte. `isNew`: it comes from `keyBy`. Bytes that are no text are `0x` and hex digits. */
+export function keyLabel(key: string | null, isNew: boolean): string {
+  if (key === null) return 'null'
+  const text = isNew ? `${keyIn(key)}` : textIn(key)
+  const isText = isNew || (isUtf8(bytesOf(key)) && !CONTROL.test(text))
+  const label = isText ? text : `0x${bytesOf(key).toString('hex')}`
+  if (label.length <= LENGTH_MAX) return label
+  return `${label.slice(0, LENGTH_MAX).toWellFormed()}…${(hashOf(key) >>> 0).toString(16)}`
+}
