@@ -9,8 +9,10 @@ export type Directive = 'restart' | 'resume' | 'stop' | 'escalate'
 
 /** Restarts with a back-off that doubles from `backoff` up to `maxBackoff`. */
 export interface RestartOptions {
-  /** One failure more escalates; an instance that lives for `resetAfter` resets the count. Default: no limit. */
+  /** One failure more ends the restarts; an instance that lives for `resetAfter` resets the count. Default: no limit. */
   readonly maxRestarts?: number
+  /** What follows that failure: the parent fails too ('escalate', the default), or only this actor ends ('stop'). */
+  readonly afterMaxRestarts?: 'escalate' | 'stop'
   /** The pause before the first restart. The default is 10 ms. */
   readonly backoff?: Duration
   /** The longest pause before a restart. The default is 1 s. */
@@ -80,6 +82,7 @@ const DEFAULT_SETTINGS: Settings = {
 const DIRECTIVES: readonly unknown[] = ['restart', 'resume', 'stop', 'escalate']
 const RESTART_KEYS: readonly string[] = [
   'maxRestarts',
+  'afterMaxRestarts',
   'backoff',
   'maxBackoff',
   'resetAfter',
@@ -135,6 +138,7 @@ export function checkSpawnSettings({ supervise = 'restart', mailbox = {} }: Spaw
   if (typeof supervise === 'object' && supervise !== null) {
     checkKeys(supervise, RESTART_KEYS, "'supervise'")
     checkInteger(supervise.maxRestarts ?? 0, 'maxRestarts', 0)
+    checkAfterMaxRestarts(supervise)
     supervisionOf(supervise)
     if (supervise.decide !== undefined && typeof supervise.decide !== 'function')
       throw invalid("'decide' takes a function, which gets the error.")
@@ -151,6 +155,13 @@ export function checkSpawnSettings({ supervise = 'restart', mailbox = {} }: Spaw
   const { overflow = 'block' } = mailbox
   if (overflow !== 'block' && overflow !== 'reject')
     throw invalid(`'overflow' takes block or reject, not '${overflow}'.`)
+}
+
+function checkAfterMaxRestarts({ maxRestarts, afterMaxRestarts }: RestartOptions): void {
+  if (afterMaxRestarts === undefined) return
+  if (afterMaxRestarts !== 'escalate' && afterMaxRestarts !== 'stop')
+    throw invalid(`'afterMaxRestarts' takes escalate or stop, not '${afterMaxRestarts}'.`)
+  if (maxRestarts === undefined) throw invalid("'afterMaxRestarts' needs 'maxRestarts'.")
 }
 
 /** The options of `spawn` over those of the definition, over the defaults. */

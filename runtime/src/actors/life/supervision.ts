@@ -46,6 +46,7 @@ export function fail(
   if (cell.isStopRequested || directive === 'stop') return finish(cell)
   if (directive === 'escalate') return escalate(cell, error)
   const backoffMs = countFailure(instance)
+  if (backoffMs === undefined && stopsAlone(cell)) return finish(cell)
   const siblings = endSiblings(cell, error)
   if (backoffMs === undefined) escalate(cell, error)
   else restart(instance, backoffMs)
@@ -71,6 +72,10 @@ export function undoChanges(instance: Instance, handler: string, refusal: Error)
 function hasStateInMemory({ definition, commits, isStarted }: Cell): boolean {
   const isStored = commits !== undefined || definition?.isPartition === true
   return isStarted && definition?.behavior.state !== undefined && !isStored
+}
+
+function stopsAlone({ parts: { settings } }: Cell): boolean {
+  return typeof settings.supervise === 'object' && settings.supervise.afterMaxRestarts === 'stop'
 }
 
 /** Returns the back-off, or undefined if the actor has used up its restarts. */
