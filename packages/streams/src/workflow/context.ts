@@ -156,6 +156,10 @@ export interface WorkflowContext<
   ): void
   /** Resolves with true once `isMet` returns true. That is tested after each outcome and signal. */
   condition(name: string, isMet: () => unknown, options?: ReceiveOptions): Promise<boolean>
+  /** Calls `write`, as in `this.log(() => logger.info('paid'))`, except in a replay. It must change nothing of the run. */
+  log(write: () => unknown): void
+  /** Prints as `console.log` does, except in a replay. */
+  log(...values: unknown[]): void
   /** Stores a value that `status()`, the commands and the console show. A step may call it too. */
   setProgress(value: unknown): void
   /** Starts a run of a workflow, and resolves with its result. Without an `id`, it gets one that begins with ours. */

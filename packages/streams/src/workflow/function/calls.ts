@@ -87,6 +87,7 @@ export interface CallTaker {
   on(name: string, handler: (value: unknown) => unknown): void
   continueAsNew(input: Outcome): Promise<never>
   setProgress(progress: Outcome): void
+  log(write: () => unknown): void
   readNow(): number
   /** Returns what tells the draw from the others of its method. */
   draw(method: keyof Draws): string
@@ -235,6 +236,11 @@ export function contextOf(
       if (typeof isMet !== 'function')
         throw invalid("condition() takes a name and a function: this.condition('paid', () => …).")
       return call(name, { type: 'condition', dueAt: timeoutOf(options, 'condition'), isMet })
+    },
+    log: (...values: unknown[]) => {
+      const [write] = values
+      const isOwn = values.length === 1 && typeof write === 'function'
+      to.log(() => (isOwn ? write() : console.log(...values)))
     },
     setProgress: (value: unknown) =>
       to.setProgress(copyOf(storedValue(value, 'The progress', PROGRESS_BYTES_MAX))),

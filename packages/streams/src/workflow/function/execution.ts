@@ -113,6 +113,8 @@ export class Execution implements CallTaker {
   /** See `redrawn` of the run's state. */
   redrawnAfter: readonly number[] = []
   observer: Observer | undefined
+  /** False while it repeats what an earlier call has done, and for good in a trial. */
+  isLive = false
   /** Called when it has strayed, or a step has set the progress. */
   onChange: () => void = () => {}
   readonly #settings: WorkflowSettings
@@ -360,6 +362,11 @@ export class Execution implements CallTaker {
   setProgress(progress: Outcome): void {
     this.progress = progress
     if (!this.#isAdvancing) this.onChange()
+  }
+
+  /** A replay skips the logger, so the logger gets the real globals, and what it throws is only a stray error. */
+  log(write: () => unknown): void {
+    if (this.isLive) void currentRaces.exit(async () => write())
   }
 
   get runningHandlers(): number {

@@ -20,7 +20,7 @@ import {
   throwing,
 } from './differences.ts'
 import { unclearRemoval } from './removed-calls.ts'
-import { type LiveRun, type Replayed, replay, storedRunOf } from './replay.ts'
+import { type LiveRun, type Replayed, replay, storedRunOf, type Trial } from './replay.ts'
 
 const CAUSES_SHOWN = 3
 /** Later values are real, or a loop that draws until it gets a certain one would never end. */
@@ -37,15 +37,26 @@ export interface Fit extends Replayed {
   readonly harmless: readonly Difference[]
 }
 
-/** `failedAt`, if a failed run is retried: the number of outcomes with which its function has failed. */
-export async function fit(changes: Changes, failedAt?: number, observer?: Observer): Promise<Fit> {
+/**
+ * `failedAt`, if a failed run is retried: the number of outcomes with which its function has failed. `live` is given
+ * if the run is to go on with this call of the function.
+ */
+export async function fit(
+  changes: Changes,
+  failedAt?: number,
+  live?: Pick<Trial, 'observer'>,
+): Promise<Fit> {
   const { state } = changes.run
   const isRetried = failedAt !== undefined
   const hasWaited = !isRetried && (state.entries > 0 || state.status === 'waiting')
   // A signal may have begun a new run in place of the failed one.
   const passed = state.entries > 0 ? (failedAt ?? 0) : 0
   const outcomes = hasWaited ? Number.POSITIVE_INFINITY : passed
-  const { past, replayed } = await replayPast(changes, outcomes, isRetried, observer)
+  const isFirstCall = live !== undefined && !hasWaited && !isRetried
+  const { past, replayed } = await replayPast(changes, outcomes, isRetried, {
+    ...live,
+    isFirstCall,
+  })
   const { execution, entries, skipped, uncalled, differences: all } = replayed
   const { end } = execution
   const mayVary = (it: Difference): boolean =>
@@ -96,14 +107,14 @@ async function replayPast(
   changes: Changes,
   outcomes: number,
   isRetried: boolean,
-  observer: Observer | undefined,
+  options: Pick<Trial, 'observer' | 'isFirstCall'>,
 ): Promise<{ past: Past; replayed: Replayed }> {
   const replayWith = async (
     sends: Past['sends'],
     likeness: Likeness = 'number',
   ): Promise<{ past: Past; replayed: Replayed }> => {
     const past = { outcomes, sends, likeness }
-    const replayed = await replay(changes.run.settings, storedRunOf(changes), { observer, past })
+    const replayed = await replay(changes.run.settings, storedRunOf(changes), { ...options, past })
     return { past, replayed }
   }
   const byNumber = await replayWith('skipped')
@@ -170,7 +181,7 @@ export async function load(
   failedAt: number | undefined,
   observer?: Observer,
 ): Promise<LiveRun> {
-  const replayed = await fit(changes, failedAt, observer)
+  const replayed = await fit(changes, failedAt, { observer })
   const { differences, uncalled, skipped } = replayed
   const accepted = changes.read<number | undefined>(changes.keys.acceptance)
   if (accepted !== undefined) changes.writes.set(changes.keys.acceptance, null)
@@ -185,6 +196,7 @@ export async function load(
     if (isUnanswered(changes, entry)) handlerAbandoned(changes, entry)
     else if (entry.end === undefined) abandon(changes, entry)
   }
+  replayed.execution.isLive = true
   return replayed
 }
 

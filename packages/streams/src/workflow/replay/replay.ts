@@ -58,6 +58,8 @@ export interface Trial {
   readonly observer?: Observer | undefined
   /** Without it, no new call is a difference. */
   readonly past?: Past
+  /** It is no trial and repeats nothing, as the function has not run before. */
+  readonly isFirstCall?: boolean
 }
 
 const FOREIGN =
@@ -69,7 +71,7 @@ const NOT_CALLED = signatureOf({ kind: 'call' })
 export async function replay(
   settings: WorkflowSettings,
   stored: StoredRun,
-  { distort, testsConditions, observer, past }: Trial = {},
+  { distort, testsConditions, observer, past, isFirstCall = false }: Trial = {},
 ): Promise<Replayed> {
   if (stored.version > settings.version) {
     const text = `The run was started with version ${stored.version}, and this code has version ${settings.version}. Run the newer code.`
@@ -78,6 +80,7 @@ export async function replay(
   const entries = withoutReplaced(stored.entries)
   const execution = new Execution(settings)
   execution.races.distort = distort
+  execution.isLive = isFirstCall
   const { redrawn } = stored.state
   if (redrawn?.token === stored.token) execution.redrawnAfter = redrawn.after
   const found: Difference[] = []
