@@ -95,6 +95,7 @@ export class System extends ActorSystem {
     system.thread.onClose(async () => {
       system.#isReleased = true
     })
+    system.thread.onHandlerError = connection?.onHandlerError
     if (stateDir !== undefined) system.#partitionsOnDisk = new Map()
     if (connection !== undefined) onDemand.connectMainThread(system.thread, connection)
     return system

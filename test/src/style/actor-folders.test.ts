@@ -28,6 +28,7 @@ const LAYOUTS = {
     'delivery',
     'transport',
     'definitions',
+    'interceptors',
     'inference',
     'services',
     'guards',

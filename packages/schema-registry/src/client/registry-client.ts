@@ -18,7 +18,7 @@ import {
   type SubjectVersion,
 } from '../api.ts'
 import { qualified } from '../decisions/contexts.ts'
-import { type RegistryConnection, Transport } from './transport.ts'
+import { type Exchange, type RegistryConnection, Transport } from './transport.ts'
 
 /** A schema to register, look up or check. */
 export interface NewSchema extends Omit<SchemaDefinition, 'references'> {
@@ -76,8 +76,8 @@ const numbers = v.array(v.number())
 export class SchemaRegistryClient {
   readonly #transport: Transport
 
-  constructor(connection: RegistryConnection) {
-    this.#transport = new Transport(connection)
+  constructor(connection: RegistryConnection, exchange?: Exchange) {
+    this.#transport = new Transport(connection, exchange)
   }
 
   /** Without credentials. */

@@ -16,7 +16,7 @@ import {
   SchemaRegistryClient,
   type WriteRule,
 } from './registry-client.ts'
-import type { RegistryConnection } from './transport.ts'
+import type { Exchange, RegistryConnection } from './transport.ts'
 
 const SCHEMAS_MAX = 10_000
 const CHARACTERS_MAX = 64_000_000
@@ -52,8 +52,8 @@ export class SchemaCache {
   readonly #loading = new Map<string, Promise<void>>()
   #size = 0
 
-  constructor(connection: RegistryConnection, patience: Patience) {
-    this.#client = new SchemaRegistryClient(connection)
+  constructor(connection: RegistryConnection, patience: Patience, exchange?: Exchange) {
+    this.#client = new SchemaRegistryClient(connection, exchange)
     this.#patience = patience
   }
 

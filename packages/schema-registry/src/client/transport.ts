@@ -24,21 +24,26 @@ export interface RegistryConnection {
   readonly rejectUnauthorized?: boolean | undefined
 }
 
+/** Answers a request in place of HTTP. */
+export type Exchange = (
+  method: string,
+  path: string,
+  body: string | undefined,
+) => Promise<{ readonly status: number; readonly text: string }>
+
 /** Sends requests to one registry. Redirects are not followed, so credentials go nowhere else. */
 export class Transport {
   /** Without credentials, for messages. */
   readonly url: string
   readonly #authorization: string | undefined
+  readonly #exchange: Exchange | undefined
   readonly #tls: Pick<RegistryConnection, 'ca' | 'rejectUnauthorized'>
 
-  constructor({
-    url,
-    username,
-    password,
-    token,
-    ca,
-    rejectUnauthorized = true,
-  }: RegistryConnection) {
+  constructor(
+    { url, username, password, token, ca, rejectUnauthorized = true }: RegistryConnection,
+    exchange?: Exchange,
+  ) {
+    this.#exchange = exchange
     const parsed = URL.canParse(url) ? new URL(url) : undefined
     if (parsed === undefined || !/^https?:$/.test(parsed.protocol)) {
       throw new ActorlogError(
@@ -61,20 +66,26 @@ export class Transport {
 
   /** Resolves to the response's JSON. */
   async request(method: string, path: string, body: unknown, call: CallOptions): Promise<unknown> {
+    const sent = body === undefined ? undefined : JSON.stringify(body)
+    const { status, text } = await (this.#exchange?.(method, path, sent) ??
+      this.#overHttp(method, path, sent, call))
+    const json = jsonOf(text)
+    if (status === 200 && json !== undefined) return json
+    throw this.#refusal(status, json)
+  }
+
+  async #overHttp(
+    method: string,
+    path: string,
+    body: string | undefined,
+    call: CallOptions,
+  ): ReturnType<Exchange> {
     const timeoutMs = durationMs(call.timeout ?? DEFAULT_TIMEOUT_MS)
     const late = AbortSignal.timeout(Math.min(Math.ceil(timeoutMs), 2 ** 31 - 1))
     const signal = call.signal ? AbortSignal.any([call.signal, late]) : late
-    let status: number
-    let text: string
     try {
-      const response = await this.#send(
-        method,
-        path,
-        body === undefined ? undefined : JSON.stringify(body),
-        signal,
-      )
-      status = response.statusCode ?? 0
-      text = await textOf(response)
+      const response = await this.#send(method, path, body, signal)
+      return { status: response.statusCode ?? 0, text: await textOf(response) }
     } catch (cause) {
       call.signal?.throwIfAborted()
       const why = late.aborted ? `no answer within ${Math.round(timeoutMs)} ms` : reasonOf(cause)
@@ -88,9 +99,6 @@ export class Transport {
         },
       )
     }
-    const json = jsonOf(text)
-    if (status === 200 && json !== undefined) return json
-    throw this.#refusal(status, json)
   }
 
   #send(

@@ -6,15 +6,15 @@ import { InvalidSchemaError } from '@actorlog/record-schemas'
 import { getRequestListener, type HttpBindings } from '@hono/node-server'
 import { type Context, Hono } from 'hono'
 import { type Answer, CONTENT_TYPE, ERROR_CODES, RegistryError } from '../api.ts'
-import type { SchemaStore } from '../store/store.ts'
 import type { Access } from './access.ts'
+import type { Store } from './call.ts'
 import { contextPrefixOf } from './request.ts'
 import { routes } from './routes.ts'
 
 /** What the requests share. */
 export interface AppContext {
   /** Connects at its first call, and again after a failure. */
-  readonly store: () => Promise<SchemaStore>
+  readonly store: () => Promise<Store>
   readonly access: Access
   readonly hostNames: readonly string[]
   /** Beyond loopback, names without a dot count as ours too: containers have them, and no web site does. */
@@ -35,6 +35,11 @@ type HttpContext = Context<Env>
 const TEXT_MAX = 1_000
 
 export function requestListener(context: AppContext): RequestListener {
+  // In a library, the globals Request and Response belong to the user's program.
+  return getRequestListener(application(context).fetch, { overrideGlobalObjects: false })
+}
+
+export function application(context: AppContext): Hono<Env> {
   const { store, access, warn, onAnswer } = context
   const answered = (c: HttpContext, error?: RegistryError): void => {
     const { req } = c
@@ -88,8 +93,7 @@ export function requestListener(context: AppContext): RequestListener {
     if (!c.env.incoming.errored) warn(`a request failed: ${error.stack}`)
     return refuse(c, new RegistryError('INTERNAL', `Internal error: ${error.message}`))
   })
-  // In a library, the globals Request and Response belong to the user's program.
-  return getRequestListener(app.fetch, { overrideGlobalObjects: false })
+  return app
 }
 
 /** A page can choose a host name that resolves to us, and a browser names the page's origin. */

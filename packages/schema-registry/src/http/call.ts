@@ -10,9 +10,12 @@ import type { SchemaStore } from '../store/store.ts'
 import { type Caller, type Operation, topicsOf } from './access.ts'
 import { scopeOf } from './request.ts'
 
+/** What the routes use of a store. */
+export type Store = Pick<SchemaStore, 'read' | 'write' | 'clusterId'>
+
 /** One request. */
 export interface Call {
-  readonly store: SchemaStore
+  readonly store: Store
   readonly caller: Caller
   /** The prefix of the context that the path begins with, or empty. */
   readonly context: string

@@ -22,16 +22,21 @@ const TIMEOUTS: readonly unknown[] = ['ACTOR_ASK_DEADLINE', 'TIMED_OUT']
 const READING_MS_MAX = 10_000
 const REMEDY = 'Replace it by a fake in this test, or use useCluster() and System.start().'
 
+/** Further globals to replace. It is called for each run, and its result for each process of that run. */
+export type RunGlobals = () => () => readonly Override[]
+
 /** The turns of one run. */
 export class GuardedTurns {
   /** Node's names of what turns have started in the real world, without harm so far. */
   readonly #started = new Set<string>()
   readonly #queue: { readonly overrides: readonly Override[]; readonly work: () => void }[] = []
   readonly #restore: () => void
+  readonly #furtherOverrides: ReturnType<RunGlobals> | undefined
   /** Those of the process whose turn it is. */
   readonly #current: { timers: PromisedTimers | undefined } = { timers: undefined }
 
-  constructor() {
+  constructor(globals?: RunGlobals) {
+    this.#furtherOverrides = globals?.()
     const probe = setImmediate(() => {})
     if (
       typeof probe.hasRef !== 'function' ||
@@ -53,6 +58,7 @@ export class GuardedTurns {
       [globalThis, 'Date', virtualDate(() => Math.floor(doors.clock.timestamp()))],
       [AbortSignal, 'timeout', timeoutSignal(timers)],
       [this.#current, 'timers', promisedTimers(timers)],
+      ...(this.#furtherOverrides?.() ?? []),
     ]
     return (work) => this.#queue.push({ overrides, work })
   }

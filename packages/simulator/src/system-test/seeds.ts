@@ -11,6 +11,7 @@ import {
   storableLimit,
 } from '@actorlog/runtime/actors'
 import { drawFaults, TEST_FAULTS } from './draw-faults.ts'
+import type { RunGlobals } from './guarded-turns.ts'
 import type { SystemTest, SystemTestOptions } from './system-test.ts'
 import { type RunResult, type RunSettings, TestRun } from './test-run.ts'
 import { definitionsOf } from './test-system.ts'
@@ -18,6 +19,7 @@ import { definitionsOf } from './test-system.ts'
 const KEYS = [
   'run',
   'services',
+  'interceptors',
   'topics',
   'faults',
   'crashBetweenSteps',
@@ -40,14 +42,22 @@ const DATE_MS_MAX = 8.64e15
 let previous: Promise<unknown> = Promise.resolve()
 
 /** Rejects with the test's own error; after faults, with one that names the seed and has it as its cause. */
-export function runSystemTest(options: SystemTestOptions, body: SystemTest): Promise<void> {
-  const next = (): Promise<void> => runSeeds(options, body)
+export function runSystemTest(
+  options: SystemTestOptions,
+  body: SystemTest,
+  globals?: RunGlobals,
+): Promise<void> {
+  const next = (): Promise<void> => runSeeds(options, body, globals)
   const result = previous.then(next, next)
   previous = result
   return result
 }
 
-async function runSeeds(options: SystemTestOptions, body: SystemTest): Promise<void> {
+async function runSeeds(
+  options: SystemTestOptions,
+  body: SystemTest,
+  globals: RunGlobals | undefined,
+): Promise<void> {
   checkKeys(options, KEYS, 'withSystem()')
   if (process.versions['bun'] !== undefined)
     throw invalid(
@@ -63,6 +73,8 @@ async function runSeeds(options: SystemTestOptions, body: SystemTest): Promise<v
   const settings: RunSettings = {
     run: definitionsOf(options.run ?? []),
     services,
+    globals,
+    interceptors: options.interceptors,
     topics: [options.topics ?? []].flat(),
     processes: whole(options.processes ?? (hasFaults ? 2 : 1), "'processes'", 1, NODES_MAX),
     brokers: whole(options.brokers ?? (hasFaults ? 3 : 1), "'brokers'", 1, NODES_MAX),

@@ -8,7 +8,7 @@ import type {
   NewTopic,
   ValueOf,
 } from '@actorlog/client'
-import type { ActorEvent, ServiceProvider } from '@actorlog/runtime/actors'
+import type { ActorEvent, Interceptor, ServiceProvider } from '@actorlog/runtime/actors'
 import type {
   EntityDefinition,
   ProcessorDefinition,
@@ -37,6 +37,8 @@ export interface SystemTestOptions {
   readonly run?: readonly Runnable[]
   /** As in `System.start`. All processes and seeds share a value; each process opens a service from its settings. */
   readonly services?: readonly ServiceProvider[]
+  /** As in `System.start`. They need no `module` here. */
+  readonly interceptors?: readonly Interceptor[]
   /** They exist before anything runs. */
   readonly topics?: readonly (AnyTopic | NewTopic | string)[]
   /** Runs the test once without faults, and then for each seed with faults of all kinds, or of these. */

@@ -15,7 +15,8 @@ import { FaultInjector } from '../run/fault-injector.ts'
 import { passFor } from '../run/time.ts'
 import { SimWorld } from '../world/sim-world.ts'
 import { WRITE } from './draw-faults.ts'
-import { GuardedTurns, resumedOutside } from './guarded-turns.ts'
+import { GuardedTurns, type RunGlobals, resumedOutside } from './guarded-turns.ts'
+import { HandlerErrors } from './handler-errors.ts'
 import { CommittedOutcomes, type Logs, showsProgress } from './progress.ts'
 import { SkippingClock } from './skipping-clock.ts'
 import type { Runnable, SystemTest, SystemTestOptions } from './system-test.ts'
@@ -53,6 +54,8 @@ export interface RunSettings
   extends Required<Pick<SystemTestOptions, 'run' | 'topics' | 'processes' | 'brokers' | 'seed'>> {
   readonly faults: readonly PlannedFault[]
   readonly services?: SystemTestOptions['services']
+  readonly interceptors?: SystemTestOptions['interceptors']
+  readonly globals?: RunGlobals | undefined
   /** When the wall clocks begin, in ms since 1970. */
   readonly now?: number | undefined
   readonly crashesBetweenSteps?: boolean
@@ -88,6 +91,7 @@ export class TestRun implements RunState {
   readonly #turns: GuardedTurns
   readonly #stage: ProcessStage
   readonly #faults: string[] = []
+  readonly #handlerErrors = new HandlerErrors()
   readonly #outcomes: CommittedOutcomes | undefined
   #hosts: readonly Service<System>[] = []
   /** The client of the test's own process, which is the first. */
@@ -104,7 +108,7 @@ export class TestRun implements RunState {
     const properties = { ...PROPERTIES, ...settings.properties }
     const cluster = { brokers: settings.brokers, properties }
     const plan = compileScenario({ cluster, seed: settings.seed })
-    const turns = new GuardedTurns()
+    const turns = new GuardedTurns(settings.globals)
     let world: SimWorld | undefined
     try {
       // The brokers' invariants are not the subject here, and cost time.
@@ -194,7 +198,9 @@ export class TestRun implements RunState {
     for (const { event } of this.#settings.faults.length === 0 ? this.#stage.notices : [])
       if (['recordsLate', 'lookupsLate', 'lookupsIncomplete'].includes(event.type))
         process.emitWarning(event.message, 'ActorlogWarning')
-    return { ...this.#end, writes: this.writes, faults: this.#faults, hash: system.eventHash }
+    const { failure: plain } = this.#end
+    const failure = plain && { error: this.#handlerErrors.explained(plain.error) }
+    return { failure, writes: this.writes, faults: this.#faults, hash: system.eventHash }
   }
 
   async #test(own: SimProcess, body: SystemTest): Promise<void> {
@@ -238,15 +244,21 @@ export class TestRun implements RunState {
     const system = await System.start({
       workers: 0,
       cluster: {
-        connection: { ...cluster.connection, isKilledByTest: true },
+        connection: {
+          ...cluster.connection,
+          isKilledByTest: true,
+          onHandlerError: (origin, error) => this.#handlerErrors.add(origin, error),
+        },
       },
       stateDir,
       services: this.#settings.services ?? [],
+      interceptors: this.#settings.interceptors ?? [],
       ...(this.#settings.stopOrder && { stopOrder: this.#settings.stopOrder }),
       ...(askTimeoutMs === undefined ? {} : { askTimeout: askTimeoutMs }),
       ...(handlerTimeoutMs === undefined ? {} : { handlerTimeout: handlerTimeoutMs }),
     })
     system.watch((event) => {
+      this.#handlerErrors.addEvent(event)
       if (event.type === 'actorFailed' && MISTAKES.includes(codeOf(event.error)))
         this.#mistake ??= { error: event.error }
       if (this.events.push(event) > EVENTS_MAX) this.events.shift()
@@ -344,18 +356,6 @@ export class TestRun implements RunState {
   }
 
   #fail(error: unknown): void {
-    // No caller gets the error of a processor, so the test may have seen only that an output is missing.
-    const last = this.events.findLast((event) => event.type === 'actorFailed')
-    const reason = last && messageOf(last.error)
-    if (
-      reason &&
-      this.#end === undefined &&
-      !messageOf(this.#mistake?.error ?? error).includes(reason)
-    )
-      process.emitWarning(
-        `Before the test failed, '${last.name}' had failed: ${reason}`,
-        'ActorWarning',
-      )
     this.#end ??= { failure: this.#mistake ?? { error: this.#turns.explained(error) } }
   }
 

@@ -2,7 +2,9 @@
 import {
   ActorlogError,
   type AnyTopic,
+  bytesToDecode,
   type Client,
+  type Codec,
   type ConsumedRecord,
   codec,
   durationMs,
@@ -239,11 +241,23 @@ async function readAll(
   const raw: RawRecord[] = []
   for (const { partition, offset: end = 0n } of await client.admin.listOffsets(places, 'latest'))
     await readUpTo(client, { topic: name, partition, from: 0n, end, each: (it) => raw.push(it) })
-  return raw.map((record) => ({
-    ...record,
-    key: codecs.key.decode(record.key),
-    value: codecs.value.decode(record.value),
-  }))
+  const records = []
+  for (const record of raw) {
+    const key = await decoded(codecs.key, record.key, record)
+    records.push({ ...record, key, value: await decoded(codecs.value, record.value, record) })
+  }
+  return records
+}
+
+/** A codec with a registry must look the record's schema up first. */
+async function decoded(
+  by: Pick<Codec<never, unknown>, 'decode' | 'prepareDecode' | 'prefixHeader'>,
+  part: Uint8Array | null,
+  record: RawRecord,
+): Promise<unknown> {
+  const bytes = bytesToDecode(by, part, record)
+  await by.prepareDecode?.(bytes)
+  return by.decode(bytes)
 }
 
 /** By the client's clock, which skips leave alone. */

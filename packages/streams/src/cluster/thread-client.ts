@@ -39,6 +39,8 @@ export interface ClusterConnection {
   readonly options: ClientOptions
   /** A test kills these processes at will, so no handler is suspected of it. Workflows check more. @internal */
   readonly isKilledByTest?: boolean | undefined
+  /** See `Thread`. Only a system without worker threads calls it. @internal */
+  readonly onHandlerError?: Thread['onHandlerError']
   /** The cluster ends with this process, and keeps nothing. @internal */
   readonly isTransient?: boolean | undefined
 }

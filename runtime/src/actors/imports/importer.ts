@@ -62,6 +62,8 @@ export class Importer {
     this.#loads.set(key, loading)
     loading.then(
       (definition) => {
+        // This callback is the first, so no actor of the definition has started.
+        this.#endpoint.interceptors = this.#loader.interceptors
         this.#report(source, { state: 'loaded' })
         for (const actor of this.#waiting.get(key) ?? []) actor.start(definition)
         this.#waiting.delete(key)

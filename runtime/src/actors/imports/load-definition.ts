@@ -8,6 +8,8 @@ import { whileImporting } from '../../threads/vitals.ts'
 import { type AnyDefinition, isDefinition } from '../definitions/definition.ts'
 import { definitionOfModule } from '../definitions/plain-module.ts'
 import { forgetLoads } from '../inference/index.ts'
+import type { Interceptor } from '../interceptors/interceptor.ts'
+import { type InterceptorSource, interceptorAmong } from '../interceptors/sources.ts'
 import type { ThreadServices } from '../services/thread-services.ts'
 import { codeOf, messageOf } from '../values/thrown.ts'
 import * as onDemand from './on-demand.ts'
@@ -54,6 +56,9 @@ function labelOf(name: string): string {
 
 /** Loads the definitions of one thread. */
 export class DefinitionLoader {
+  /** Those of the system, once a definition has loaded. Undefined for none. */
+  interceptors: readonly Interceptor[] | undefined
+  readonly #interceptorSources: readonly InterceptorSource[]
   readonly #tsx: string | undefined
   readonly #services: ThreadServices
   readonly #modules = new Map<string, Promise<Exports>>()
@@ -66,7 +71,12 @@ export class DefinitionLoader {
   #fallback: Promise<Import | undefined> | undefined
 
   /** `tsx` is the URL of that tool's loader, if the main thread runs under it. */
-  constructor(tsx: string | undefined, services: ThreadServices) {
+  constructor(
+    tsx: string | undefined,
+    services: ThreadServices,
+    interceptorSources: readonly InterceptorSource[] = [],
+  ) {
+    this.#interceptorSources = interceptorSources
     this.#tsx = tsx
     this.#services = services
   }
@@ -74,15 +84,22 @@ export class DefinitionLoader {
   /** A definition has loaded when its services are open, so a failure to open recovers as a failed import does. */
   async load(source: Source): Promise<AnyDefinition> {
     const definition = await this.#find(source)
+    if (this.#interceptorSources.length > 0) this.interceptors ??= await this.#findInterceptors()
     await whileImporting(() => this.#services.open(definition.behavior))
     return definition
   }
 
+  #findInterceptors(): Promise<Interceptor[]> {
+    const found = this.#interceptorSources.map(async (source) => {
+      const subject = `the interceptor '${source.name}' from ${source.module}`
+      return interceptorAmong(valuesOf(await this.#exportsOf(source.module, subject)), source)
+    })
+    return Promise.all(found)
+  }
+
   async #find({ module, isPlainModule, name }: Source): Promise<AnyDefinition> {
     if (isPlainModule) return definitionOfModule(module, await this.#exportsOf(module, module))
-    const exports = await this.#exportsOf(module, `the ${labelOf(name)} from ${module}`)
-    // The exports of a CommonJS module are the fields of its default export.
-    const values = [...Object.values(exports), ...Object.values(exports['default'] ?? {})]
+    const values = valuesOf(await this.#exportsOf(module, `the ${labelOf(name)} from ${module}`))
     const found = new Set(values.filter(isDefinition).filter((each) => each.name === name))
     const [definition] = found
     if (definition !== undefined && found.size === 1) return definition
@@ -96,12 +113,17 @@ export class DefinitionLoader {
 
   /** Has the next `load` run the module again, if its import has failed. */
   forgetFailure(module: string): void {
-    if (this.#repeatable.delete(module)) this.#modules.delete(module)
+    for (const each of this.#neededFor(module))
+      if (this.#repeatable.delete(each)) this.#modules.delete(each)
   }
 
   /** Whether only another thread can import the module. */
   remembersFailure(module: string): boolean {
-    return this.#remembered.has(module)
+    return this.#neededFor(module).some((each) => this.#remembered.has(each))
+  }
+
+  #neededFor(module: string): string[] {
+    return [module, ...this.#interceptorSources.map((source) => source.module)]
   }
 
   /** `subject` is what an error says could not be loaded. */
@@ -148,6 +170,11 @@ export class DefinitionLoader {
     this.#fallback ??= onDemand.findLoader(url, this.#tsx)
     return this.#fallback
   }
+}
+
+/** The exports of a CommonJS module are the fields of its default export. */
+function valuesOf(exports: Exports): unknown[] {
+  return [...Object.values(exports), ...Object.values(exports['default'] ?? {})]
 }
 
 /**

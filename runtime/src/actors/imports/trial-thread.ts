@@ -12,7 +12,8 @@ import type { TrialSeed } from './trial.ts'
 
 const CLOSE_MS_MAX = 2000
 
-const { port, sources, tsx, serviceSettings, nodeOptions }: TrialSeed = workerThreads.workerData
+const { port, sources, tsx, serviceSettings, interceptorSources, nodeOptions }: TrialSeed =
+  workerThreads.workerData
 // The module is to find what it finds on a worker thread.
 Reflect.set(workerThreads, 'workerData', undefined)
 nodeModule.syncBuiltinESMExports?.()
@@ -27,7 +28,7 @@ const services = new ThreadServices(serviceSettings, (name, error, handler) =>
     'ActorWarning',
   ),
 )
-const loader = new DefinitionLoader(tsx, services)
+const loader = new DefinitionLoader(tsx, services, interceptorSources)
 Promise.all(sources.map((source) => loader.load(source))).then(
   () => setTimeout(answer, SETTLE_MS, null),
   (error: unknown) => answer(packThrown(error)),

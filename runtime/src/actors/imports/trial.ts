@@ -7,6 +7,7 @@ import type { Millis } from '@actorlog/ports'
 import { ActorError } from '../../errors.ts'
 import { inheritingOptions } from '../../threads/inheriting-options.ts'
 import { ownFile } from '../../threads/own-files.ts'
+import type { InterceptorSource } from '../interceptors/sources.ts'
 import type { ServiceSettings } from '../services/thread-services.ts'
 import { messageOf, type Thrown, unpackThrown } from '../values/thrown.ts'
 import type { Source } from './source.ts'
@@ -20,6 +21,7 @@ export interface TrialOptions {
   readonly resourceLimits: ResourceLimits | undefined
   readonly tsx: string | undefined
   readonly serviceSettings: ServiceSettings
+  readonly interceptorSources: readonly InterceptorSource[]
 }
 
 /** The `workerData` of the thread. It answers with null, or with what was thrown. */
@@ -28,6 +30,7 @@ export interface TrialSeed {
   readonly sources: readonly Source[]
   readonly tsx: string | undefined
   readonly serviceSettings: ServiceSettings
+  readonly interceptorSources: readonly InterceptorSource[]
   readonly nodeOptions: string | undefined
 }
 
@@ -38,7 +41,7 @@ export type Trial =
 
 /** The sources are of one module. The thread ends when `signal` aborts. Never rejects. */
 export async function tryImport(
-  { execArgv, resourceLimits, tsx, serviceSettings }: TrialOptions,
+  { execArgv, resourceLimits, tsx, serviceSettings, interceptorSources }: TrialOptions,
   sources: readonly Source[],
   limitMs: Millis,
   signal: AbortSignal,
@@ -70,6 +73,7 @@ export async function tryImport(
         sources,
         tsx,
         serviceSettings,
+        interceptorSources,
         nodeOptions: process.env['NODE_OPTIONS'],
       } satisfies TrialSeed,
       transferList: [port],

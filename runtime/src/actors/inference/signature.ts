@@ -6,7 +6,7 @@ import type { Origin } from './origin.ts'
 export interface Signature {
   /** The user has listed it in `sameAsExport`. */
   readonly isDeclared: boolean
-  /** Those of its handlers, services and topics. They show a module that has read other arguments on a worker. */
+  /** Of its handlers, services, topics and interceptors. They show a module that has read other arguments on a worker. */
   readonly names: string
   /** Undefined if no file has made the definition while it loaded. */
   readonly place: Place | undefined
@@ -23,7 +23,10 @@ interface Place {
 /** What a signature reads of a definition. */
 interface Signed {
   readonly origin?: Origin | undefined
-  readonly behavior: ServiceUser & { readonly on: object }
+  readonly behavior: ServiceUser & {
+    readonly on: object
+    readonly interceptors?: readonly { readonly name: string }[]
+  }
   readonly topicNames?: readonly string[]
 }
 
@@ -34,7 +37,8 @@ export function signatureOf(
 ): Signature | undefined {
   if (origin === undefined) return undefined
   const services = behavior.services?.map(({ name }) => name)
-  const names = JSON.stringify([Object.keys(behavior.on), services, topicNames])
+  const interceptors = behavior.interceptors?.map(({ name }) => name)
+  const names = JSON.stringify([Object.keys(behavior.on), services, topicNames, interceptors])
   return { isDeclared, names, place: placeOf(origin) }
 }
 

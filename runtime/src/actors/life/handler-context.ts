@@ -224,8 +224,9 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
   }
 
   #startTimer(afterMs: Millis, message: string, given: unknown[], repeats: boolean): Timer {
-    const { name, behavior } = this.#instance.definition
-    const handler = Object.hasOwn(behavior.on, message) ? behavior.on[message] : undefined
+    const { name } = this.#instance.definition
+    const { handlers } = this.#instance
+    const handler = Object.hasOwn(handlers, message) ? handlers[message] : undefined
     if (handler === undefined)
       throw invalid(`The actor '${name}' has no handler '${message}' for the timer.`)
     const { refs } = this.#instance.cell.endpoint

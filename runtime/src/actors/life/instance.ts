@@ -3,13 +3,14 @@ import type { Millis } from '@actorlog/ports'
 import { ActorError } from '../../errors.ts'
 import { labelOf } from '../api/address.ts'
 import type { StopReason } from '../api/stop-reason.ts'
-import type { AnyDefinition } from '../definitions/definition.ts'
+import type { AnyDefinition, Behavior } from '../definitions/definition.ts'
 import type { HandlerCall } from '../delivery/handler-call.ts'
 import type { StateGuard } from '../guards/state-guard.ts'
 import type { PendingTimer } from '../scheduling/timers.ts'
 import type { ActorWatches } from './actor-watches.ts'
 import type { Cell } from './cell.ts'
 import { HandlerContext } from './handler-context.ts'
+import { handlersOn } from './intercepted-handlers.ts'
 
 const TIMERS_MAX = 65_536
 
@@ -17,6 +18,8 @@ const TIMERS_MAX = 65_536
 export class Instance {
   readonly cell: Cell
   readonly definition: AnyDefinition
+  /** Those of the definition, within their interceptors. */
+  readonly handlers: Behavior['on']
   /** `this` of its handlers. */
   readonly context: HandlerContext = new HandlerContext(this)
   readonly beganAt: Millis
@@ -37,6 +40,7 @@ export class Instance {
   constructor(cell: Cell, definition: AnyDefinition) {
     this.cell = cell
     this.definition = definition
+    this.handlers = handlersOn(cell.endpoint, definition)
     this.beganAt = cell.endpoint.runQueue.now
   }
 

@@ -3,7 +3,10 @@
 import { invalid } from '../api/options.ts'
 import { type AnyDefinition, isDefinition } from '../definitions/definition.ts'
 import { type Outline, outlineOf } from '../definitions/keys.ts'
+import { importableUrlOf } from '../imports/load-definition.ts'
 import { signatureOf } from '../inference/index.ts'
+import { type Interceptor, isInterceptor } from '../interceptors/interceptor.ts'
+import { type InterceptorSource, sourceOfInterceptor } from '../interceptors/sources.ts'
 import type { AnyService, ServiceProvider } from '../services/service.ts'
 
 /** Of one system. */
@@ -15,8 +18,12 @@ export class CallerThreadRules {
   /** The origins of the definitions in `sameAsExport`. */
   readonly #declared: ReadonlySet<unknown>
 
-  constructor(providers: readonly ServiceProvider[], sameAsExport: readonly AnyDefinition[]) {
-    if (!Array.isArray(sameAsExport) || !sameAsExport.every(isDefinition))
+  constructor(
+    providers: readonly ServiceProvider[],
+    sameAsExport: readonly (AnyDefinition | Interceptor)[],
+  ) {
+    const hasOrigin = (each: unknown): boolean => isDefinition(each) || isInterceptor(each)
+    if (!Array.isArray(sameAsExport) || !sameAsExport.every(hasOrigin))
       throw invalid("'sameAsExport' takes an array of definitions, such as [hasher].")
     this.#declared = new Set(sameAsExport.map(({ origin }) => origin))
     this.#providers = new Map(providers.map((each) => [each.service.name, each]))
@@ -46,6 +53,12 @@ export class CallerThreadRules {
       this.#signatures.set(outline, JSON.stringify(signatureOf(definition, isDeclared)))
     }
     return this.#signatures.get(outline)
+  }
+
+  /** The same for an interceptor of the system. Throws if a worker could not import it. */
+  sourceOf(interceptor: Interceptor): InterceptorSource {
+    const url = importableUrlOf(interceptor.module ?? '')
+    return sourceOfInterceptor(interceptor, url, this.#declared.has(interceptor.origin))
   }
 
   /** A worker has found a definition under this name that is not known to be the same. */

@@ -62,7 +62,8 @@ class Router implements Actor<object> {
     serveClosing(host)
     serveReadings(host)
     reportUntracedErrors(endpoint, host)
-    const importer = new Importer(host, new DefinitionLoader(tsx, endpoint.userServices))
+    const loader = new DefinitionLoader(tsx, endpoint.userServices, this.#props.interceptorSources)
+    const importer = new Importer(host, loader)
     serveSpawns(host, importer)
     endpoint.serve('contents', async (_, module: string) =>
       contentsOf(await importer.loadInTime(plainSourceOf(module))),

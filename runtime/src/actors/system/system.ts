@@ -46,6 +46,11 @@ import { behindMessages } from '../delivery/watches.ts'
 import { importableUrlOf } from '../imports/load-definition.ts'
 import type { ImportListener, ImportWatch } from '../imports/recovery.ts'
 import { OTHER_DEFINITION, plainSourceOf, type Source } from '../imports/source.ts'
+import {
+  checkInterceptors,
+  type Intercepted,
+  type Interceptor,
+} from '../interceptors/interceptor.ts'
 import type { SpawnOrder } from '../life/host.ts'
 import * as attachments from '../life/on-demand.ts'
 import { inEmptyContext } from '../scheduling/async-context.ts'
@@ -67,7 +72,7 @@ import * as onDemand from './on-demand.ts'
 import type { Workers } from './workers.ts'
 
 /** Options of `System.start`. */
-export interface SystemOptions {
+export interface SystemOptions extends Intercepted {
   /** The number of worker threads; 0 runs the actors on the caller's thread. Default: one per core, at most 8. */
   readonly workers?: number
   /**
@@ -95,7 +100,7 @@ export interface SystemOptions {
    * Definitions that are the same as the export of their `module`, although other code has made them, as in another
    * bundle. Worker threads run that export in their place, so never list a definition that has a fake.
    */
-  readonly sameAsExport?: readonly AnyDefinition[]
+  readonly sameAsExport?: readonly (AnyDefinition | Interceptor)[]
   /**
    * How the hooks `stop` run at `close`. By default, definitions take turns, the latest first. With `'reverse'`, each
    * actor or pool has a turn of its own, which takes longer. With `'together'`, all share one turn, so a hook can use
@@ -725,6 +730,7 @@ export const SYSTEM_OPTIONS: readonly string[] = [
   'blockedTimeout',
   'resourceLimits',
   'services',
+  'interceptors',
   'sameAsExport',
   'stopOrder',
 ]
@@ -761,10 +767,11 @@ export async function startParts(
       : Math.min(TIMER_MS_MAX, limitOf(options.blockedTimeout, 'blockedTimeout'))
   if (blockedTimeoutMs !== undefined && blockedTimeoutMs < BLOCKED_TIMEOUT_MS_MIN)
     throw invalid(`'blockedTimeout' must be at least ${BLOCKED_TIMEOUT_MS_MIN} ms.`)
-  const { resourceLimits, services = [], stopOrder } = options
+  const { resourceLimits, services = [], interceptors = [], stopOrder } = options
   if (stopOrder !== undefined && stopOrder !== 'together' && stopOrder !== 'reverse')
     throw invalid("'stopOrder' takes 'together' or 'reverse'.")
   checkProviders(services)
+  checkInterceptors(options, 'system')
   const rules = new hosting.CallerThreadRules(services, options.sameAsExport ?? [])
   if (resourceLimits !== undefined) checkResourceLimits(resourceLimits)
   const endpoint = new Endpoint(MAIN, {
@@ -773,10 +780,12 @@ export async function startParts(
     handlerTimeoutMs,
     data,
     serviceSettings: serviceSettingsOf(services),
+    interceptorSources: count === 0 ? [] : interceptors.map((each) => rules.sourceOf(each)),
     table: ThreadTable.allocate(),
   })
   const directory = new hosting.Directory()
   endpoint.userServices.takeValues(services)
+  if (interceptors.length > 0) endpoint.interceptors = [...interceptors]
   // The threads first, so that they load their code while this thread sets itself up.
   const starting =
     count === 0

@@ -196,6 +196,7 @@ export class WorkerThreads implements Workers {
       resourceLimits,
       tsx,
       serviceSettings: endpoint.options.serviceSettings,
+      interceptorSources: endpoint.options.interceptorSources,
     })
     try {
       await Promise.all(workers.indexes.map((index) => workers.#connect(index)))

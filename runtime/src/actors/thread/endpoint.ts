@@ -10,6 +10,8 @@ import { Envelope } from '../delivery/mailbox.ts'
 import { closedError, OpenAsks } from '../delivery/open-asks.ts'
 import { Watches } from '../delivery/watches.ts'
 import { checkedSend, type SelfAsker } from '../inference/index.ts'
+import type { Interceptor } from '../interceptors/interceptor.ts'
+import type { InterceptorSource } from '../interceptors/sources.ts'
 import { RunQueue } from '../scheduling/run-queue.ts'
 import { type ServiceSettings, ThreadServices } from '../services/thread-services.ts'
 import {
@@ -61,6 +63,7 @@ export interface EndpointOptions {
   readonly handlerTimeoutMs: Millis
   readonly data: unknown
   readonly serviceSettings: ServiceSettings
+  readonly interceptorSources: readonly InterceptorSource[]
   /** The memory of the `ThreadTable`. */
   readonly table: SharedArrayBuffer
 }
@@ -99,6 +102,8 @@ export class Endpoint implements Thread, ChannelOwner {
   )
   readonly userServices: ThreadServices
   readonly counters: Counters = new Counters((event) => this.report(event))
+  /** A worker thread has them before its first definition. */
+  interceptors: readonly Interceptor[] | undefined
   receiver: Receiver | undefined
   fatalCalls: FatalCalls | undefined
   readonly #services = new Map<string, Service>()

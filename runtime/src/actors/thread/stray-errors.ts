@@ -13,7 +13,10 @@ import { inEmptyContext } from '../scheduling/async-context.ts'
 import { SLOW_MS } from '../view/counters.ts'
 import { isThenable } from './handler-deadline.ts'
 
-type TracingThread = Pick<Thread, 'report' | 'fatalCalls' | 'table' | 'counters' | 'clock'>
+type TracingThread = Pick<
+  Thread,
+  'report' | 'fatalCalls' | 'table' | 'counters' | 'clock' | 'onHandlerError'
+>
 
 /** A class, since V8 would pretenure a literal: see "Object literals on a record's path" in the architecture. */
 class TracedCall {
@@ -27,6 +30,12 @@ class TracedCall {
     this.thread = thread
     this.origin = origin
     this.beganAt = thread.clock?.now() ?? 0
+  }
+
+  threw(error: unknown): void {
+    const hasFailed = !isRefusal(error)
+    if (hasFailed) this.thread.onHandlerError?.(this.origin, error)
+    this.count(hasFailed)
   }
 
   /** The handler has returned, thrown or settled. */
@@ -69,7 +78,7 @@ export function traceHandler(
   try {
     result = current.run(call, fatalCalls ? () => fatalCalls.run(origin, work) : work)
   } catch (error) {
-    call.count(!isRefusal(error))
+    call.threw(error)
     throw error
   } finally {
     table?.countRunningPartitionCalls(-1)
@@ -84,7 +93,8 @@ export function traceHandler(
     const settle = (how: (value: unknown) => void) => (value: unknown) => {
       table?.countPendingPartitionCalls(-1)
       call.reject = undefined
-      call.count(how === reject && !isRefusal(value))
+      if (how === reject) call.threw(value)
+      else call.count(false)
       how(value)
     }
     Promise.resolve(result).then(settle(resolve), settle(reject))

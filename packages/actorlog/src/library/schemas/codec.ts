@@ -16,6 +16,7 @@ import { hiddenDataOf } from '@actorlog/node-ports/hidden-data'
 import { isPlainPrototype } from '@actorlog/node-ports/plain-prototype'
 import type { ParsedSchema, SchemaId, SchemaType } from '@actorlog/record-schemas'
 import type {
+  Exchange,
   NewSchema,
   RegisteredSchema,
   RegistryConnection,
@@ -24,10 +25,16 @@ import type {
 } from '@actorlog/schema-registry/client'
 import { LookupWaiters } from './lookup-waiters.ts'
 import { contentOf, type RegistryContent } from './registry-content.ts'
+import {
+  loadRegistryCode,
+  type RegistryCode,
+  type TestRegistry,
+  testRegistry,
+} from './test-registry.ts'
 
 /** A schema, and the registry that gives it its id. */
 export interface RegistryCodecOptions {
-  /** The URL of any registry with Confluent's API. Default: SCHEMA_REGISTRY_URL. */
+  /** The URL of any registry with Confluent's API. Default: SCHEMA_REGISTRY_URL. `withSystem` uses its own instead. */
   readonly registry?: string | RegistryConnection | undefined
   /** Its text, or its JSON. Left out: the subject's latest version writes, and each record's own schema reads. */
   readonly schema?: string | object
@@ -84,6 +91,9 @@ const OPTION_NAMES = [
   'timeout',
 ]
 
+/** It only names the registry of `withSystem` in errors. */
+const TEST_REGISTRY_URL = 'http://registry.test'
+
 interface FromRegistry {
   readonly content: RegistryContent
 }
@@ -94,11 +104,16 @@ interface Loaded extends FromRegistry {
   readonly own: ParsedSchema | undefined
 }
 
+interface LookupState<T> {
+  result?: T
+  pending?: Promise<void> | undefined
+}
+
 /** A result that is looked up once; again after a failure, or when the registry has lost its content. */
 class Lookup<T extends FromRegistry> {
-  #result: T | undefined
   readonly #work: () => Promise<T>
-  #pending: Promise<void> | undefined
+  readonly #real: LookupState<T> = {}
+  readonly #inTests = new WeakMap<TestRegistry, LookupState<T>>()
 
   constructor(work: () => Promise<T>) {
     this.#work = work
@@ -106,17 +121,18 @@ class Lookup<T extends FromRegistry> {
 
   /** Undefined once there is a result. */
   begin(): Promise<void> | undefined {
-    if (this.#result?.content.isGone === false) return undefined
-    if (this.#pending !== undefined) return this.#pending
-    this.#pending = this.#work().then((result) => {
-      this.#result = result
-      this.#pending = undefined
+    const state = this.#state
+    if (state.result?.content.isGone === false) return undefined
+    if (state.pending !== undefined) return state.pending
+    state.pending = this.#work().then((result) => {
+      state.result = result
+      state.pending = undefined
     })
     // Those who wait get the failure.
-    this.#pending.catch(() => {
-      this.#pending = undefined
+    state.pending.catch(() => {
+      state.pending = undefined
     })
-    return this.#pending
+    return state.pending
   }
 
   async get(): Promise<T> {
@@ -125,8 +141,43 @@ class Lookup<T extends FromRegistry> {
   }
 
   now(): T {
-    if (this.#result !== undefined) return this.#result
+    const { result } = this.#state
+    if (result !== undefined) return result
     throw invalid('the schema is not looked up yet: await prepareEncode() or prepareDecode(bytes)')
+  }
+
+  get #state(): LookupState<T> {
+    const { current } = testRegistry
+    if (current === undefined) return this.#real
+    const state = this.#inTests.get(current) ?? {}
+    this.#inTests.set(current, state)
+    return state
+  }
+}
+
+/** A registry, and the code to use it. */
+interface Reached extends RegistryCode, FromRegistry {
+  readonly connection: RegistryConnection
+  readonly exchange?: Exchange
+}
+
+/** `name` is that of the codec. */
+async function reach(name: string, given: RegistryCodecOptions['registry']): Promise<Reached> {
+  if (testRegistry.current !== undefined) {
+    const opened = await testRegistry.current.open()
+    return { ...opened, connection: { url: TEST_REGISTRY_URL }, content: { isGone: false } }
+  }
+  const registry = given ?? process.env['SCHEMA_REGISTRY_URL']
+  if (!registry) throw invalid(`codec.${name} needs the option registry, or SCHEMA_REGISTRY_URL`)
+  const connection = typeof registry === 'string' ? { url: registry } : registry
+  const code = await loadRegistryCode()
+  return {
+    ...code,
+    connection,
+    // The client checks the URL first, with an error that says what is wrong.
+    get content() {
+      return contentOf(connection.url)
+    },
   }
 }
 
@@ -146,6 +197,7 @@ function registryCodec<T>(
   const text = typeof schema === 'object' ? JSON.stringify(schema) : schema
   const given: NewSchema | undefined =
     text === undefined ? undefined : { schemaType, schema: text, references }
+  testRegistry.hasCodecs = true
   const waiters = new LookupWaiters()
   let hasWarned = false
   const warn = (text: string): void => {
@@ -153,20 +205,15 @@ function registryCodec<T>(
     hasWarned = true
   }
   const loaded = new Lookup(async (): Promise<Loaded> => {
-    const { registry = process.env['SCHEMA_REGISTRY_URL'] } = options
-    if (!registry) throw invalid(`codec.${name} needs the option registry, or SCHEMA_REGISTRY_URL`)
-    const [formats, { SchemaCache }] = await Promise.all([
-      import('@actorlog/record-schemas'),
-      import('@actorlog/schema-registry/client'),
-    ])
-    const connection = typeof registry === 'string' ? { url: registry } : registry
-    const cache = new SchemaCache(connection, {
+    const reached = await reach(name, options.registry)
+    const patience = {
       timeoutMs,
       get signal() {
         return waiters.signal
       },
-    })
-    const content = contentOf(connection.url)
+    }
+    const cache = new reached.client.SchemaCache(reached.connection, patience, reached.exchange)
+    const { formats, content } = reached
     return { formats, cache, content, own: given && (await cache.parse(given, options.subject)) }
   })
   const expectFormat = (id: SchemaId, schema: ParsedSchema): ParsedSchema => {

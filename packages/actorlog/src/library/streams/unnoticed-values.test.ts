@@ -37,5 +37,5 @@ t.test("a failed test shows its processor's error", async (t) => {
     await advance('1s')
     throw new Error('no output')
   })
-  t.match(await warningsOf(() => t.rejects(body(), /no output/)), [/'prices' had failed.*no price/])
+  await t.rejects(body(), /no output\n.*\n {2}prices\/.*no price/)
 })

@@ -1,6 +1,7 @@
 // A test of entities and processors in virtual time. The simulator is loaded when the test runs, so that a file which
 // only uses real clusters does not pay for it.
 import type { SystemTest, SystemTestOptions } from '@actorlog/simulator/system-test'
+import { registryGlobals } from './run-registry.ts'
 
 /**
  * Returns the body of one test that runs entities and processors in virtual time, for any test runner. With `faults`,
@@ -19,6 +20,6 @@ export function withSystem(options: SystemTestOptions, body: SystemTest): () => 
     throw new TypeError('call withSystem(options, ({ system, advance }) => { … })')
   return async () => {
     const { runSystemTest } = await import('@actorlog/simulator/system-test')
-    await runSystemTest(options, body)
+    await runSystemTest(options, body, await registryGlobals())
   }
 }

@@ -43,6 +43,7 @@ export function partitionActor(
     ...(module === undefined ? {} : { module }),
     services: program.services ?? [],
     supervise: { backoff: '50ms', maxBackoff: '5s', resetAfter: SETTLED_MS },
+    interceptors: program.interceptors ?? [],
     state(partition: number, context): Running {
       const thread = threadOf(context)
       const renewsId = expired.delete(context.id)

@@ -1,6 +1,6 @@
 // The options that entities and processors have in common.
 import type { Duration } from '@actorlog/client'
-import { millisOf, type ServiceUser } from '@actorlog/runtime/actors'
+import { type Intercepted, millisOf, type ServiceUser } from '@actorlog/runtime/actors'
 import {
   checkTopicOptions,
   type TopicOptions,
@@ -9,7 +9,9 @@ import {
 import { transactionTimeoutOf } from '../../cluster/transactions.ts'
 
 /** How a kind of entity or a processor runs on its cluster. `Role` names its own topics. */
-export interface ProgramOptions<Role extends TopicRole = TopicRole> extends ServiceUser {
+export interface ProgramOptions<Role extends TopicRole = TopicRole>
+  extends ServiceUser,
+    Intercepted {
   /** The partitions of a process that has died move to the others after this time. Default 10 s. */
   readonly sessionTimeout?: Duration
   /** The brokers abort a commit that takes longer; readers wait so long for that of a dead process. Default 10 s. */
@@ -21,7 +23,7 @@ export interface ProgramOptions<Role extends TopicRole = TopicRole> extends Serv
 }
 
 /** `ProgramOptions` as the engine uses them. */
-export interface ProgramSettings extends ServiceUser {
+export interface ProgramSettings extends ServiceUser, Intercepted {
   readonly sessionTimeoutMs: number
   readonly transactionTimeoutMs?: number
   readonly stopTimeoutMs: number
@@ -38,6 +40,7 @@ export const PROGRAM_OPTIONS: readonly string[] = [
   'stopTimeout',
   'topics',
   'services',
+  'interceptors',
 ]
 
 /** Checks the options. `roles` are the topics that `owner` has. */
@@ -54,5 +57,6 @@ export function programSettings(
     stopTimeoutMs: millisOf(stopTimeout, 'stopTimeout'),
     topics,
     services: options.services ?? [],
+    interceptors: options.interceptors ?? [],
   }
 }

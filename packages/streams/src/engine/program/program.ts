@@ -99,7 +99,7 @@ export interface BlockedKey {
 export interface Task {
   readonly client: Client
   readonly thread: Thread
-  readonly program: Pick<Program, 'name' | 'sessionTimeoutMs' | 'services'>
+  readonly program: Pick<Program, 'name' | 'sessionTimeoutMs' | 'services' | 'interceptors'>
   /** Undefined without OpenTelemetry. */
   readonly telemetry: Telemetry | undefined
   readonly partition: number

@@ -178,7 +178,7 @@ export class StepContext extends TimerContext implements Cause {
     })
   }
 
-  service(definition: ServiceDefinition): unknown {
+  service<Value, Settings>(definition: ServiceDefinition<Value, Settings>): Value {
     const { thread, program } = this.#host.task
     return thread.userServices.get(program, definition)
   }

@@ -1,6 +1,12 @@
 // One attempt at a step: the call of its function, with its key, its signal and its asks.
 import { explainBigint } from '@actorlog/client'
-import { inEmptyContext, invalid, traceHandler } from '@actorlog/runtime/actors'
+import {
+  inEmptyContext,
+  intercept,
+  interceptorsOf,
+  invalid,
+  traceHandler,
+} from '@actorlog/runtime/actors'
 import { isKilledByTest } from '../../cluster/thread-client.ts'
 import type { TraceHeaders } from '../../cluster/tracing.ts'
 import { type Asker, HandlerAsks } from '../../entity/handler/asks.ts'
@@ -15,7 +21,7 @@ import { decodeValue, encodeValue } from '../../state/values.ts'
 import type { WorkflowStepContext } from '../context.ts'
 import { copyOf, keyOf, type StepWork } from '../function/calls.ts'
 import { watchVariables } from '../mistakes/determinism.ts'
-import type { EndedAttempt } from '../store/kind.ts'
+import { type EndedAttempt, kindOfWorkflow } from '../store/kind.ts'
 import { type Checkpoint, type Entry, RunKeys, thrownOutcome } from '../store/records.ts'
 import { WATCHED_FROM, withoutExits } from './interruptions.ts'
 
@@ -135,7 +141,7 @@ export class StepAttempt implements Sender, Asker {
         task.signal.throwIfAborted()
         context.signal.throwIfAborted()
       }
-      const own = (): unknown => work.work.call(undefined, context)
+      const own = (): unknown => this.#work(context)
       const watched = (): unknown =>
         withoutExits(own, (error) => {
           this.#exit = error
@@ -186,6 +192,27 @@ export class StepAttempt implements Sender, Asker {
       this.openAsks--
       this.#onAsked()
     }
+  }
+
+  #work(context: WorkflowStepContext): unknown {
+    const { kind, task } = this.#host
+    const { id, entry, work } = this.step
+    const perform = (): unknown => work.work.call(undefined, context)
+    const interceptors = interceptorsOf(task.thread, task.program)
+    if (interceptors === undefined) return perform()
+    return intercept(
+      interceptors,
+      {
+        kind: 'workflow',
+        name: kind.name.slice(kindOfWorkflow('').length),
+        id,
+        message: entry.name,
+        args: [context],
+        state: undefined,
+        service: context.service,
+      },
+      perform,
+    )
   }
 
   #checkRunning(): void {

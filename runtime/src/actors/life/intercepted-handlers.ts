@@ -1,0 +1,50 @@
+// The handlers of an actor's definition as one thread calls them. They are wrapped once, so that a message costs
+// nothing more where there is no interceptor.
+import {
+  type ActorContext,
+  type AnyDefinition,
+  type Behavior,
+  isStream,
+} from '../definitions/definition.ts'
+import type { Thread } from '../definitions/extension.ts'
+import { intercept, interceptorsOf } from '../interceptors/intercept.ts'
+import type { InterceptedCall, Interceptor } from '../interceptors/interceptor.ts'
+
+type On = Behavior['on']
+
+const wrapped = new WeakMap<Thread, WeakMap<AnyDefinition, On>>()
+
+/** The messages of a partition are the library's own. Its task intercepts the user's handlers. */
+export function handlersOn(thread: Thread, definition: AnyDefinition): On {
+  const { name, behavior, isPartition } = definition
+  const interceptors = isPartition === true ? undefined : interceptorsOf(thread, behavior)
+  if (interceptors === undefined) return behavior.on
+  const ofThread = wrapped.get(thread) ?? new WeakMap<AnyDefinition, On>()
+  const on =
+    ofThread.get(definition) ??
+    Object.fromEntries(
+      Object.entries(behavior.on).map(([message, handler]) => [
+        message,
+        wrap(interceptors, name, message, handler),
+      ]),
+    )
+  wrapped.set(thread, ofThread.set(definition, on))
+  return on
+}
+
+function wrap(
+  interceptors: readonly Interceptor[],
+  name: string,
+  message: string,
+  handler: On[string],
+): On[string] {
+  function handle(this: ActorContext, state: unknown, ...args: unknown[]): Promise<unknown> {
+    const service: InterceptedCall['service'] = (definition) => this.service(definition)
+    const call = { kind: 'actor', name, id: this.id, message, args, state, service } as const
+    return intercept(interceptors, call, () => handler.call(this, state, ...args))
+  }
+  if (!isStream(handler)) return handle
+  return async function* (this: ActorContext, state, ...args) {
+    return yield* (await handle.call(this, state, ...args)) as AsyncGenerator
+  }
+}
