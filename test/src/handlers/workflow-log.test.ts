@@ -49,9 +49,9 @@ t.test(
       async run() {
         this.log('order', { total: 5 })
         this.log(() => {
-          throw new Error(`logger ${Math.random()} ${crypto.randomUUID()}`)
+          throw new Error(`logger ${crypto.randomUUID()}`)
         })
-        const drawn = `${Math.random()} ${crypto.randomUUID()}`
+        const drawn = crypto.randomUUID()
         return drawn === (await this.step('keep', () => drawn))
       },
     })

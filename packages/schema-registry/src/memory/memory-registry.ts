@@ -1,4 +1,4 @@
-// A registry without brokers and without a port, for tests in virtual time. It has the routes and decisions of any other.
+// A registry without brokers or a port, for tests in virtual time. It has the routes and decisions of any other.
 
 import type { IncomingMessage } from 'node:http'
 import { Readable } from 'node:stream'

@@ -1,4 +1,4 @@
 // A user's test of entities and processors, in virtual time.
-export { runSystemTest } from './seeds.ts'
 export type { RunGlobals } from './guarded-turns.ts'
+export { runSystemTest } from './seeds.ts'
 export type { SystemTest, SystemTestOptions, TestFault, TestSystem } from './system-test.ts'

@@ -156,7 +156,7 @@ export interface WorkflowContext<
   ): void
   /** Resolves with true once `isMet` returns true. That is tested after each outcome and signal. */
   condition(name: string, isMet: () => unknown, options?: ReceiveOptions): Promise<boolean>
-  /** Calls `write`, as in `this.log(() => logger.info('paid'))`, except in a replay. It must change nothing of the run. */
+  /** Calls `write`, as in `this.log(() => logger.info('paid'))`, except in a replay. It must not change the run. */
   log(write: () => unknown): void
   /** Prints as `console.log` does, except in a replay. */
   log(...values: unknown[]): void

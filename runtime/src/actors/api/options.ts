@@ -9,7 +9,7 @@ export type Directive = 'restart' | 'resume' | 'stop' | 'escalate'
 
 /** Restarts with a back-off that doubles from `backoff` up to `maxBackoff`. */
 export interface RestartOptions {
-  /** One failure more ends the restarts; an instance that lives for `resetAfter` resets the count. Default: no limit. */
+  /** See `afterMaxRestarts` for the next failure. A life of `resetAfter` resets the count. Default: no limit. */
   readonly maxRestarts?: number
   /** What follows that failure: the parent fails too ('escalate', the default), or only this actor ends ('stop'). */
   readonly afterMaxRestarts?: 'escalate' | 'stop'

@@ -6,7 +6,7 @@ import type { Origin } from './origin.ts'
 export interface Signature {
   /** The user has listed it in `sameAsExport`. */
   readonly isDeclared: boolean
-  /** Of its handlers, services, topics and interceptors. They show a module that has read other arguments on a worker. */
+  /** Of its handlers, services, topics and interceptors. They show a module that differs on a worker. */
   readonly names: string
   /** Undefined if no file has made the definition while it loaded. */
   readonly place: Place | undefined
