@@ -21,6 +21,7 @@ const ABOUT_CHANCE = [
   'packages/streams/src/workflow/function/globals.test.ts',
   'packages/streams/src/workflow/replay/fitting.test.ts',
   'runtime/src/simulated/simulated-system.test.ts',
+  'test/src/handlers/workflow-log.test.ts',
   'test/src/style/seeds.test.ts',
 ]
 
