@@ -48,9 +48,9 @@ export function sumOf(figures: readonly (number | null)[]): number | null {
   return figures.includes(null) ? null : figures.reduce((sum: number, it) => sum + (it ?? 0), 0)
 }
 
-/** A name need not be that of a topic, or of one that its user may read, or of one with our JSON. */
+/** A name need not be valid, or that of a topic or group that its user may read, or of a topic with our JSON. */
 export function unlessForeign(error: unknown): undefined {
-  const isForeign = /^(TOPIC_AUTHORIZATION_FAILED|INVALID_(TOPIC_EXCEPTION|ARGUMENT))$/
+  const isForeign = /^((TOPIC|GROUP)_AUTHORIZATION_FAILED|INVALID_(TOPIC_EXCEPTION|ARGUMENT))$/
   if (error instanceof SyntaxError || isForeign.test(codeOf(error) ?? '')) return undefined
   throw error
 }

@@ -27,6 +27,7 @@ const DELETING = [
   'partition elect orders --unclean -y',
   'entity delete cart c1 -y',
   'entity skip cart c1',
+  'processor skip sums k',
   'workflow cancel checkout r1',
   'txn abort t1',
   'acl delete --topic orders -y',

@@ -1,5 +1,5 @@
 // What is committed of processors, for tools. It needs neither their code nor a process that runs them.
-import { type Client, type PartialOptions, userDataOf } from '@actorlog/client'
+import { type ActorlogError, type Client, type PartialOptions, userDataOf } from '@actorlog/client'
 import { describeGivenTopic, findTopic, type TopicIdentity } from '../../cluster/topics.ts'
 import { lookUpOptions } from '../../tools/availability.ts'
 import { withinLimits } from '../../tools/limits.ts'
@@ -52,10 +52,17 @@ export function listProcessors(client: Client, options: PartialOptions = {}): Pr
 async function isProcessor(client: Client, name: string, lookUp: PartialOptions): Promise<boolean> {
   const changelog = await findTopic(client, name + CHANGELOG)
   if (changelog === undefined) return false
-  const progress = await firstProgress(client, changelog, lookUp).catch(unlessForeign)
+  // What is unavailable is missing from the list only if the rest does not decide.
+  const unavailable: ActorlogError[] = []
+  const onUnavailable =
+    lookUp.onUnavailable && ((error: ActorlogError) => void unavailable.push(error))
+  const quiet = { ...lookUp, onUnavailable }
+  const progress = await firstProgress(client, changelog, quiet).catch(unlessForeign)
   if (progress) return 'streamTime' in progress
-  const group = await describeGroup(client, name, lookUp)
-  return group?.members.some((it) => decodeDeclaration(userDataOf(it)) !== undefined) === true
+  const group = await describeGroup(client, name, quiet).catch(unlessForeign)
+  if (group?.members.some((it) => decodeDeclaration(userDataOf(it)) !== undefined)) return true
+  for (const error of unavailable) lookUp.onUnavailable?.(error)
+  return false
 }
 
 /** Reads the last records of each partition of the changelog. */
