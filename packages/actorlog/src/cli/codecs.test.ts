@@ -12,6 +12,10 @@ import { runAttended } from './testing/command-in-process.ts'
 
 t.setTimeout(900_000)
 
+/** A record as the console shows it. */
+type Shown = Record<'key' | 'value', string> &
+  Partial<Record<'decodedKey' | 'decodedValue', { json: string }>>
+
 const START = Date.UTC(2020, 0, 1)
 const KEY = { id: 'café', at: 1 }
 const FIRST = { id: 'first', at: START - 600_000 }
@@ -186,9 +190,9 @@ async function onCluster(t: Test, cluster: Cluster, name: string, sample: Sample
     'the commands',
   )
   const { records } = await inConsole('records/read', { topic: name, from: 'oldest', filter: {} })
-  const shown = (part: unknown) => (typeof part === 'string' ? JSON.parse(part) : part)
+  const shown = (text: string, decoded?: { json: string }) => JSON.parse(decoded?.json ?? text)
   t.strictSame(
-    records.map((it: { key: unknown; value: unknown }) => [shown(it.key), shown(it.value)]),
+    records.map((it: Shown) => [shown(it.key, it.decodedKey), shown(it.value, it.decodedValue)]),
     expected,
     'the console',
   )
