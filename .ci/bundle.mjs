@@ -51,7 +51,7 @@ const THREAD_CHUNKS = Object.entries({
     'runtime/dist/actors/(inference/(index|signature)|services/(service|thread-services))',
     'runtime/dist/actors/values/[\\w-]+',
     'runtime/dist/actors/(api/(address|options|refusal-error)|definitions/definition|thread/(handler-deadline|stray-errors))',
-    'runtime/dist/actors/scheduling/(async-context|time-limit)',
+    'runtime/dist/actors/(scheduling/(async-context|time-limit)|view/counters)',
   ],
   'actor-host': [
     'runtime/dist/actors/transport/[\\w-]+',
@@ -61,6 +61,7 @@ const THREAD_CHUNKS = Object.entries({
     'runtime/dist/actors/delivery/(channels|dropped-messages|handler-call|mailbox|open-asks|outbox|watches)',
     'runtime/dist/actors/delivery/pools/(job-timeout|pool-intake)',
     'runtime/dist/actors/(imports/(importer|load-definition|source)|thread/(endpoint|local-peer))',
+    'runtime/dist/actors/view/(sums|thread-reader)',
     'runtime/dist/actors/system/(router|closing/(activity|thread-closing))',
   ],
 }).map(([name, paths]) => {

@@ -24,7 +24,12 @@ export async function buildConsole() {
   const common = { root, configFile: false, logLevel: 'warn' }
   const { output } = await build({
     ...common,
-    build: { write: false, assetsInlineLimit: 0, modulePreload: false },
+    build: {
+      write: false,
+      assetsInlineLimit: 0,
+      modulePreload: false,
+      rolldownOptions: { input: ['index.html', 'system.html'].map((page) => join(root, page)) },
+    },
   })
   const lib = { entry: 'trace/main.tsx', formats: ['iife'], name: 'trace', fileName: 'trace' }
   const [trace] = await build({ ...common, build: { write: false, lib } })

@@ -20,6 +20,15 @@ export interface Page<Item> {
 /** A value at a time, in wall-clock milliseconds. */
 export type Sample = readonly [timestamp: number, value: number]
 
+/** The last minutes of a system of actors. */
+export interface SystemCharts {
+  /** Messages per second. */
+  readonly handled: readonly Sample[]
+  readonly waiting: readonly Sample[]
+  /** Of the busiest thread, in percent. */
+  readonly load: readonly Sample[]
+}
+
 /** One broker on the map. */
 export interface BrokerView {
   readonly id: number

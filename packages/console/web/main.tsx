@@ -24,6 +24,7 @@ import { WorkflowsPage } from './pages/workflows.tsx'
 import { Badge, Empty, Loaded } from './parts.tsx'
 import { refreshAll, usePolled } from './polling.ts'
 import { Results } from './results.tsx'
+import { followTheme, switchTheme } from './theme.ts'
 import './style.css'
 
 const pages: readonly (readonly [string, (props: { name?: string }) => VNode])[] = [
@@ -178,22 +179,6 @@ function decoded(name: string): string {
   }
 }
 
-const prefersDark = matchMedia('(prefers-color-scheme: dark)')
-
-function applyTheme(): void {
-  const theme = localStorage.getItem('theme') ?? (prefersDark.matches ? 'dark' : 'light')
-  document.documentElement.dataset.theme = theme
-}
-
-function switchTheme(): void {
-  localStorage.setItem(
-    'theme',
-    document.documentElement.dataset.theme === 'dark' ? 'light' : 'dark',
-  )
-  applyTheme()
-  refreshAll()
-}
-
 function onKey(event: KeyboardEvent): void {
   const isTyping =
     event.target instanceof Element &&
@@ -207,7 +192,6 @@ function onKey(event: KeyboardEvent): void {
 }
 
 takeToken()
-applyTheme()
-prefersDark.addEventListener('change', applyTheme)
+followTheme()
 addEventListener('keydown', onKey)
 render(<App />, document.body.appendChild(document.createElement('div')))

@@ -58,7 +58,7 @@ export {
   possibleProgramGroups,
   programOfGroup,
 } from './program-groups.ts'
-export { System, type SystemOptions, type SystemView } from './system.ts'
+export { System, type SystemOptions, type SystemPage, type SystemView } from './system.ts'
 export type { FailureChoice, Failures, FailureTools, SettledFailures } from './tools/failures.ts'
 export type { PartitionOwner } from './tools/owners.ts'
 export type { TimerDescription } from './tools/timers.ts'

@@ -1,6 +1,7 @@
 // All that a system of plain actors does not need. In the bundle, this module and its imports are loaded when one of
 // these names is first used (.ci/bundle-plugin.mjs). Import it as a namespace, and pass on only its functions.
 export { openTelemetry } from '@actorlog/client'
+export { reportSystemMetrics } from './cluster/system-metrics.ts'
 export { accessOf, clientOf, connectMainThread, doorsOfThread } from './cluster/thread-client.ts'
 export { Member } from './engine/group/member.ts'
 export { loadLmdb } from './engine/store/disk.ts'

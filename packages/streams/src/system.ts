@@ -13,6 +13,7 @@ import {
   invalid,
   messageOf,
   SYSTEM_OPTIONS,
+  type SystemParts,
   startParts,
 } from '@actorlog/runtime/actors'
 import type { ClusterConnection } from './cluster/thread-client.ts'
@@ -38,6 +39,14 @@ const DRAIN_MS = 2000
 const REPLIES_MS = 500
 /** The end of its time is kept for those, and for leaving the groups: a fifth, and at most this. */
 const LEAVE_MS_MAX = 1000
+/** Set once something is registered with OpenTelemetry. Until then, a system loads no code for metrics. */
+const OPENTELEMETRY = Symbol.for('opentelemetry.js.api.1')
+
+/** The server of a system's page. */
+export interface SystemPage {
+  readonly url: string
+  close(): Promise<void>
+}
 
 /** Options of `System.start`. */
 export interface SystemOptions extends ActorSystemOptions {
@@ -66,19 +75,21 @@ export class System extends ActorSystem {
   #partitionsOnDisk: Map<string, number> | undefined
   #caller: Caller | undefined
   #isReleased = false
+  #page: SystemPage | undefined
   readonly #readers = new WeakMap<object, StateReader>()
 
-  /**
-   * Resolves when all worker threads are running.
-   *
-   * @example
-   * ```ts
-   * // Entities, processors and durable actors need a cluster; other actors do not.
-   * await using system = await System.start({ cluster })
-   * ```
-   */
-  static override async start(options: SystemOptions = {}): Promise<System> {
-    checkKeys(options, [...SYSTEM_OPTIONS, 'cluster', 'stateDir'], 'System.start()')
+  /** Resolves when all worker threads are running. */
+  static override start(options: SystemOptions = {}): Promise<System> {
+    return System.open(options, [], (parts) => new System(parts))
+  }
+
+  /** The start of a subclass too, which takes the options `further` itself. */
+  protected static async open<Made extends System>(
+    options: SystemOptions,
+    further: readonly string[],
+    make: (parts: SystemParts) => Made,
+  ): Promise<Made> {
+    checkKeys(options, [...SYSTEM_OPTIONS, 'cluster', 'stateDir', ...further], 'System.start()')
     const connection = options.cluster?.connection
     if (options.cluster !== undefined && connection === undefined)
       throw invalid("'cluster' takes what Cluster.start() or Cluster.connect() resolves to.")
@@ -89,7 +100,7 @@ export class System extends ActorSystem {
     // Each thread needs an SDK of its own, and `node --import` is the usual way to start one.
     const inheritsPreloads = access?.isTraced === true && onDemand.openTelemetry()?.hasSdk === true
     // The id comes from the connection's random numbers, so a simulation decides the back-offs too.
-    const system = new System(
+    const system = make(
       await startParts(options, access, access?.systemId, inheritsPreloads, access?.breakpointMs),
     )
     system.thread.onClose(async () => {
@@ -98,7 +109,26 @@ export class System extends ActorSystem {
     system.thread.onHandlerError = connection?.onHandlerError
     if (stateDir !== undefined) system.#partitionsOnDisk = new Map()
     if (connection !== undefined) onDemand.connectMainThread(system.thread, connection)
+    if (OPENTELEMETRY in globalThis) {
+      const end = onDemand.reportSystemMetrics(() => system.inspectActors({ top: 0 }))
+      system.thread.onClose(async () => end())
+    }
     return system
+  }
+
+  /** With the option `console`: the address of the system's page, with its token. */
+  get consoleUrl(): string | undefined {
+    return this.#page?.url
+  }
+
+  /** The system ends that server when it closes. */
+  protected showAt(page: SystemPage): void {
+    this.#page = page
+  }
+
+  /** The view without its programs, so that no broker is asked. */
+  protected inspectActors(options: InspectOptions): Promise<ActorSystemView> {
+    return super.inspect(options)
   }
 
   /**
@@ -284,6 +314,7 @@ export class System extends ActorSystem {
     } = {},
   ): Promise<void> {
     await super.close(options)
+    await this.#page?.close()
   }
 
   protected override get defaultCloseTimeoutMs(): number {

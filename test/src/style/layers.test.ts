@@ -128,8 +128,11 @@ t.test('in actorlog, imports go from the command line to the server to the libra
         .filter((target) => placeOf(target) < placeOf(source.path))
         .map((target) => `${source.path} imports ${target}`.replaceAll(root, '')),
     )
-  // `Cluster.start({ http: true })` has no caller above the library that could pass the server in.
-  t.same(upwards, ['library/cluster/http.ts imports server/serve.ts'])
+  // `Cluster.start` and `System.start` have no caller above the library that could pass the server in.
+  t.same(upwards, [
+    'library/actors/system.ts imports server/system/serve.ts',
+    'library/cluster/http.ts imports server/serve.ts',
+  ])
 })
 
 t.test('in the checker of applications, data flows from the tap to the report', async (t) => {

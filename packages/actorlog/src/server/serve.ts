@@ -1,8 +1,9 @@
 // Serves HTTP for a cluster that a program has started from the library.
 
 import type { HttpServer } from '../library/cluster/http.ts'
-import { ConsoleContext, consoleUrlOf } from './console/context.ts'
+import { ConsoleContext } from './console/context.ts'
 import { serveControl } from './control/control-server.ts'
+import { consoleUrlOf } from './control/http-server.ts'
 import type { ControlContext } from './control/route.ts'
 
 /** Port 0 chooses a free one. */

@@ -34,8 +34,10 @@ export interface Meter {
     name: string,
     options: object,
   ): { record(value: number, attributes: Attributes): void }
+  createObservableCounter(name: string, options: object): object
   createObservableGauge(name: string, options: object): object
   addBatchObservableCallback(collect: (result: GaugeResult) => Promise<void>, of: object[]): void
+  removeBatchObservableCallback(collect: (result: GaugeResult) => Promise<void>, of: object[]): void
 }
 
 /** The exports of the package. */

@@ -2,7 +2,7 @@
 // with it. Until then `openTelemetry()` costs one lookup, and its callers allocate nothing.
 
 import { createRequire } from 'node:module'
-import type { Api, Attributes, Registered, Tracer } from './api.ts'
+import type { Api, Attributes, Meter, Registered, Tracer } from './api.ts'
 import {
   type CounterName,
   collectGauges,
@@ -73,6 +73,11 @@ export class Telemetry implements OperationHost {
 
   get tracer(): Tracer | undefined {
     return this.#sdk.tracer
+  }
+
+  /** For instruments of other packages. */
+  get meter(): Meter | undefined {
+    return this.#sdk.registered.metrics?.getMeter(SCOPE)
   }
 
   get metrics(): MetricSink | undefined {

@@ -9,6 +9,7 @@ import { useCluster, useCommand } from '../cluster.ts'
 import { count, plural } from '../format.ts'
 import { Badge, Card, Empty, Heading, Loaded, Search, Table } from '../parts.tsx'
 import { usePolled } from '../polling.ts'
+import { ThreadCard } from '../thread-card.tsx'
 
 interface Actor {
   readonly path: string
@@ -52,25 +53,16 @@ export function ActorsPage(): VNode {
       </Heading>
       <div class="threads">
         {threads.data?.threads.map((it) => (
-          <button
+          <ThreadCard
             key={it.name}
-            type="button"
-            aria-pressed={it.broker === broker}
-            onClick={() => choose(it.broker)}
+            name={it.name}
+            status={it.status}
+            share={it.ringFill}
+            isChosen={it.broker === broker}
+            onChoose={() => choose(it.broker)}
           >
-            <span class="row">
-              <strong class="grow">{it.name}</strong>
-              <Badge
-                tone={it.status === 'running' ? 'good' : it.status === 'down' ? 'bad' : 'warn'}
-              >
-                {it.status}
-              </Badge>
-            </span>
-            <span class="muted">
-              {plural(it.actors, 'actor')} · ring {count(it.ringFill * 100)}% full
-            </span>
-            <Bar share={it.ringFill} />
-          </button>
+            {plural(it.actors, 'actor')} · ring {count(it.ringFill * 100)}% full
+          </ThreadCard>
         ))}
       </div>
       <div class="split">
@@ -121,14 +113,6 @@ export function ActorsPage(): VNode {
         </div>
       </div>
     </>
-  )
-}
-
-function Bar({ share }: { share: number }): VNode {
-  return (
-    <span class="bar">
-      <span style={{ width: `${share * 100}%` }} />
-    </span>
   )
 }
 

@@ -2,8 +2,9 @@
 
 import type { Command } from 'commander'
 import { jsonLine } from '../../library/text/json.ts'
-import { ConsoleContext, consoleUrlOf } from '../../server/console/context.ts'
+import { ConsoleContext } from '../../server/console/context.ts'
 import { serveConsole } from '../../server/control/control-server.ts'
+import { consoleUrlOf } from '../../server/control/http-server.ts'
 import type { RunFile } from '../control/run-file.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'

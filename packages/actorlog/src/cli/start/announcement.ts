@@ -3,8 +3,9 @@
 
 import type { Cluster } from '@actorlog/broker'
 import type { OwnRegistry } from '../../library/schemas/own-registry.ts'
-import { ConsoleContext, consoleUrlOf } from '../../server/console/context.ts'
+import { ConsoleContext } from '../../server/console/context.ts'
 import { serveControl } from '../../server/control/control-server.ts'
+import { consoleUrlOf } from '../../server/control/http-server.ts'
 import type { ControlContext } from '../../server/control/route.ts'
 import { type RunFile, readRunFile, removeRunFile, writeRunFile } from '../control/run-file.ts'
 import { checkoutFolder } from '../project/project-folder.ts'

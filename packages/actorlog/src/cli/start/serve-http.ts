@@ -1,7 +1,7 @@
 // Opens the HTTP server of `start` or `console` on the first free one of its ports.
 
 import { ownCommand } from '../../library/own-command.ts'
-import type { ControlServer } from '../../server/control/control-server.ts'
+import type { ControlServer } from '../../server/control/http-server.ts'
 import { CommandError, usageError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { portTaken } from './failure.ts'

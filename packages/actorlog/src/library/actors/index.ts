@@ -79,8 +79,6 @@ export {
   type ProgramView,
   processor,
   type RunningProcessor,
-  System,
-  type SystemOptions,
   type SystemView,
   type Table,
   type TimerSchedule,
@@ -104,3 +102,4 @@ export {
   type WorkflowStepOptions,
   workflow,
 } from '@actorlog/streams'
+export { System, type SystemOptions } from './system.ts'

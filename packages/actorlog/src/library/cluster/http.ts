@@ -50,7 +50,6 @@ export async function serveHttp(
     throw new ActorlogError('INVALID_ARGUMENT', `http must be true or a port, not ${http}`)
   }
   await notesOf(brokers).begin()
-  // The library's only import of the server.
   const { serve } = await import('../../server/serve.ts')
   try {
     return await serve(

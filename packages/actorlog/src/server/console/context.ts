@@ -55,8 +55,3 @@ export class ConsoleContext {
     await (await this.#session)?.close()
   }
 }
-
-/** The address to open. Browsers do not send the fragment, so the token appears in no request line. */
-export function consoleUrlOf({ url, token }: { url: string; token: string }): string {
-  return `${url}/#token=${token}`
-}

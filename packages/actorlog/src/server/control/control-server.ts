@@ -1,25 +1,10 @@
-// The HTTP server of a running cluster, on loopback unless more is asked for. It listens at once, but loads the
-// framework and the routes only for the first request, so that a start does not wait for them.
+// The HTTP servers of a running cluster, of a console for any cluster, and of the facts of tests.
 
-import { once } from 'node:events'
-import { createServer, type RequestListener, type Server } from 'node:http'
-import { assert } from '@actorlog/assert'
-import { expectNoListener } from '@actorlog/node-ports/port-probe'
-import { nanoid } from 'nanoid'
 import { type FactsSource, factsOf } from '../../library/facts/facts-source.ts'
-import { isWildcard } from '../../library/listeners/addresses.ts'
-import { jsonLine } from '../../library/text/json.ts'
 import type { ConsoleContext } from '../console/context.ts'
 import { MetricsContext } from '../metrics/context.ts'
-import type { ClientContext, ControlContext, FactsContext, Route, ServerAccess } from './route.ts'
-
-const connectionsMax = 256
-const LOOPBACK = '127.0.0.1'
-
-/** An HTTP server that is listening. */
-export interface ControlServer extends ServerAccess {
-  close(): Promise<void>
-}
+import { type ControlServer, listenOn, served } from './http-server.ts'
+import type { ClientContext, ControlContext, FactsContext, Route } from './route.ts'
 
 /** Listens on a loopback port, and on the same port of `host`; 0 chooses a free one. */
 export async function serveControl(
@@ -59,78 +44,4 @@ export async function serveFacts(facts: FactsSource): Promise<ControlServer> {
   const routes = async (): Promise<readonly Route<FactsContext>[]> =>
     (await import('./routes/facts.ts')).factRoutes
   return served(await listenOn(0), { context: { facts }, routes, close: async () => {} }, undefined)
-}
-
-interface Listening {
-  readonly servers: readonly Server[]
-  readonly access: ServerAccess
-}
-
-interface Service<Context> {
-  readonly context: Context
-  readonly routes: () => Promise<readonly Route<Context>[]>
-  readonly close: () => Promise<unknown>
-}
-
-function served<Context>(
-  { servers, access }: Listening,
-  service: Service<Context>,
-  host: string | undefined,
-): ControlServer {
-  const isOpen = host !== undefined
-  let loading: Promise<RequestListener> | undefined
-  const handle: RequestListener = (request, response) => {
-    loading ??= Promise.all([import('./app.ts'), service.routes()]).then(
-      ([{ requestListener }, routes]) =>
-        requestListener(service.context, routes, { ...access, isOpen }),
-      (error: unknown) => {
-        // The files may be back for the next request, as after `npm ci`.
-        loading = undefined
-        throw error
-      },
-    )
-    loading
-      .then((listener) => listener(request, response))
-      .catch((error: unknown) => {
-        if (response.headersSent) response.destroy()
-        else response.writeHead(500).end(jsonLine({ error: String(error), code: 'INTERNAL' }))
-      })
-  }
-  for (const server of servers) server.on('request', handle)
-  return {
-    ...access,
-    async close() {
-      await Promise.all(servers.map(closed))
-      await service.close()
-    },
-  }
-}
-
-/** Commands always come to 127.0.0.1, which a wildcard includes. */
-async function listenOn(wanted: number, host = LOOPBACK): Promise<Listening> {
-  const servers: Server[] = []
-  let port = wanted
-  try {
-    for (const each of new Set(isWildcard(host) ? [host] : [host, LOOPBACK])) {
-      await expectNoListener(each, wanted)
-      const server = createServer()
-      server.maxConnections = connectionsMax
-      await once(server.listen(port, each), 'listening')
-      servers.push(server)
-      const address = server.address()
-      assert(address !== null && typeof address === 'object', 'a TCP listener has an address')
-      port = address.port
-    }
-  } catch (error) {
-    await Promise.all(servers.map(closed))
-    throw error
-  }
-  return { servers, access: { port, url: `http://127.0.0.1:${port}`, token: nanoid(43) } }
-}
-
-function closed(server: Server): Promise<unknown> {
-  return new Promise((resolve) => {
-    server.close(resolve)
-    server.closeAllConnections()
-  })
 }

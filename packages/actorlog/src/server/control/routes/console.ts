@@ -3,9 +3,9 @@
 import type { Admin, CallOptions } from '@actorlog/client'
 import type { TimelineView } from '@actorlog/console'
 import { paramsText } from '@actorlog/console/faults'
+import { consoleFile } from '../../console/files.ts'
 import { scenarioText } from '../../console/scenario.ts'
 import { looksInternal } from '../../console/topic-order.ts'
-import { HttpError } from '../http-error.ts'
 import { type ClientContext, type Route, route } from '../route.ts'
 import { consoleActorRoutes } from './console-actors.ts'
 import { consoleBrokerRoutes } from './console-brokers.ts'
@@ -22,22 +22,6 @@ import { consoleWorkflowRoutes } from './console-workflows.ts'
 
 /** A simulation of more would take minutes. */
 const SCENARIO = { topicsMax: 5, partitionsMax: 12 } as const
-
-const mediaTypes: Readonly<Record<string, string>> = {
-  html: 'text/html',
-  js: 'text/javascript',
-  css: 'text/css',
-  svg: 'image/svg+xml',
-}
-
-const fileHeaders = {
-  'content-security-policy':
-    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
-    "base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
-  'x-content-type-options': 'nosniff',
-  'referrer-policy': 'no-referrer',
-  'cache-control': 'no-cache',
-}
 
 /** The routes that work for any Kafka cluster. */
 export const consoleClientRoutes: readonly Route<ClientContext>[] = [
@@ -157,13 +141,7 @@ async function topicsOfGroups(admin: Admin, call: CallOptions): Promise<string[]
   return groups.flatMap(({ offsets }) => offsets.map(({ topic }) => topic))
 }
 
-async function fileOf(request: ClientContext, name: string): Promise<Response> {
+function fileOf(request: ClientContext, name: string): Promise<Response> {
   consoleOf(request)
-  const { files } = await import('@actorlog/console/files').catch(() => {
-    throw new HttpError(503, 'NOT_BUILT', 'the console has not been built', 'run: npm run build')
-  })
-  const text = files[name]
-  if (text === undefined) throw new HttpError(404, 'UNKNOWN_ROUTE', 'unknown file')
-  const type = `${mediaTypes[name.slice(name.lastIndexOf('.') + 1)]}; charset=utf-8`
-  return new Response(text, { headers: { ...fileHeaders, 'content-type': type } })
+  return consoleFile(name)
 }

@@ -1,0 +1,36 @@
+// The counters of a system's view, as metrics of OpenTelemetry.
+import t from 'tap'
+import { actor, System } from '../actors/index.ts'
+import { RecordingSdk } from './fixtures/recording-sdk.ts'
+
+const sdk = new RecordingSdk()
+
+async function collect() {
+  const points: Record<string, { value: number; attributes: object }> = {}
+  await sdk.collect((name, value, attributes) => {
+    points[name] = { value, attributes }
+  })
+  return points
+}
+
+t.test('a system without a cluster reports what its view has, until it closes', async (t) => {
+  const car = actor('car', { on: { drive() {}, crash: () => Promise.reject(new Error('no')) } })
+  const system = await System.start({ workers: 0 })
+  system.watch(() => {})
+  const ref = await system.spawn(car, 'a')
+  await t.rejects(ref.ask.crash())
+  await ref.ask.drive()
+  const [{ handlerMs = 0 } = {}] = (await system.inspect()).definitions
+  t.match(await collect(), {
+    'actorlog.actors': { value: 1, attributes: { 'actorlog.definition': 'car' } },
+    'actorlog.actors.waiting': { value: 0 },
+    'actorlog.actors.handled': { value: 2 },
+    'actorlog.actors.time': { value: handlerMs / 1000 },
+    'actorlog.actors.failures': { value: 1 },
+    'actorlog.actors.restarts': { value: 1 },
+    'actorlog.thread.heap': { value: Number, attributes: { 'actorlog.worker': 0 } },
+    'actorlog.thread.load': { value: Number },
+  })
+  await system.close()
+  t.same(await collect(), {})
+})

@@ -1,0 +1,89 @@
+// The routes of a system's page. They only read.
+
+import type { ActorColumn, InspectOptions, SystemView } from '@actorlog/runtime/actors'
+import type { System } from '@actorlog/streams'
+import * as v from 'valibot'
+import { consoleFile } from '../console/files.ts'
+import { HttpError } from '../control/http-error.ts'
+import { type Route, route } from '../control/route.ts'
+import type { SystemSampler } from './sampler.ts'
+
+/** What a route can reach. */
+export interface SystemContext {
+  readonly system: System
+  /** As `system.inspect()`, without the questions to the brokers. */
+  readonly inspectActors: (options: InspectOptions) => Promise<SystemView>
+  readonly sampler: SystemSampler
+}
+
+const wholeNumber = v.pipe(v.string(), v.regex(/^\d{1,9}$/), v.transform(Number))
+
+/** `inspect` checks the values. An empty `parent` chooses the actors without one. */
+const options = v.strictObject({
+  top: v.exactOptional(wholeNumber),
+  by: v.exactOptional(v.custom<ActorColumn>((it) => typeof it === 'string')),
+  name: v.exactOptional(v.string()),
+  id: v.exactOptional(v.string()),
+  worker: v.exactOptional(wholeNumber),
+  parent: v.exactOptional(
+    v.pipe(
+      v.string(),
+      v.transform((key) => key || null),
+    ),
+  ),
+})
+
+export const systemRoutes: readonly Route<SystemContext>[] = [
+  route({
+    method: 'GET',
+    path: '/',
+    summary: "The system's page",
+    isPublic: true,
+    handle: () => consoleFile('system.html'),
+  }),
+  route({
+    method: 'GET',
+    path: '/assets/:name',
+    summary: 'A script, style sheet or icon of the page',
+    isPublic: true,
+    handle: ({ params }) => consoleFile(`assets/${params['name']}`),
+  }),
+  route({
+    method: 'GET',
+    path: '/v1/system',
+    summary: 'The result of system.inspect()',
+    query: options,
+    handle: ({ system, query }) => system.inspect(query).catch(refuse),
+  }),
+  route({
+    method: 'GET',
+    path: '/v1/system/actors',
+    summary: 'Only its top actors',
+    query: options,
+    handle: ({ inspectActors, query }) =>
+      inspectActors(query).then(({ actors }) => ({ actors }), refuse),
+  }),
+  route({
+    method: 'GET',
+    path: '/v1/system/actor',
+    summary: 'The result of system.inspectActor()',
+    query: v.strictObject({ key: v.string(), state: v.optional(v.picklist(['true', 'false'])) }),
+    async handle({ system, query }) {
+      const actor = await system.inspectActor(query.key, { state: query.state === 'true' })
+      if (actor !== undefined) return actor
+      throw new HttpError(404, 'ACTOR_DEAD', 'the actor has stopped, or its thread cannot be read')
+    },
+  }),
+  route({
+    method: 'GET',
+    path: '/v1/system/charts',
+    summary: 'The samples of the last minutes',
+    handle: ({ sampler }) => sampler.charts,
+  }),
+]
+
+function refuse(error: unknown): never {
+  const isInvalid =
+    error instanceof Error && 'code' in error && error.code === 'ACTOR_INVALID_ARGUMENT'
+  throw isInvalid ? new HttpError(400, 'INVALID_ARGUMENT', error.message) : error
+}
