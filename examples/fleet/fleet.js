@@ -18,8 +18,9 @@ export const car = actor('car', {
     plan(state, km, step) {
       state.steps = stepsTo(km, step)
     },
-    /** Stands for a call to a service, which takes `ms`. */
-    upload: (_, ms) => sleep(ms),
+    // These stand for calls to two services.
+    locate: () => sleep(10),
+    upload: () => sleep(400),
   },
 })
 

@@ -24,10 +24,10 @@ const unpaid = anyOf(carsOn[0])
 
 const traffic = setInterval(() => {
   for (let count = 0; count < 20; count++) anyOf(anyOf(carsOn)).tell.drive(1)
-  for (let count = 0; count < 50; count++) flooded.tell.upload(10)
-  if (randomInt(10) === 0) slow.tell.upload(400)
+  for (let count = 0; count < 50; count++) flooded.tell.locate()
+  if (randomInt(10) === 0) slow.tell.upload()
 }, 100)
-slow.tell.upload(400)
+slow.tell.upload()
 looping.tell.plan(10, 0)
 await system.entity(bill, unpaid.id).tell.charge(9.5)
 

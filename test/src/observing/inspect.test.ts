@@ -154,6 +154,7 @@ t.test('a blocked thread is read, with its handler and its stack', async (t) => 
   const gate = newGate()
   void b.tell.spin(gate)
   await entered(gate)
+  for (let sent = 0; sent < 1500; sent++) void a.tell.drive(0)
   const { threads, actors } = await system.inspect({ by: 'runningMs' })
   t.match(threads[1], {
     status: 'blocked',
@@ -162,11 +163,15 @@ t.test('a blocked thread is read, with its handler and its stack', async (t) => 
     running: { name: 'car', id: 'b', message: 'spin' },
     stack: /^ +at spin .*observed/,
   })
-  t.match(actors[0], { id: 'b', status: 'running' })
+  t.match(actors[0], { id: 'b', status: 'running', waiting: 0 })
+  t.match(
+    actors.find(({ id }) => id === 'a'),
+    { waiting: 1500, waitingAtSenders: 476 },
+  )
   const { key } = actors.find(({ id }) => id === 'a') as ActorView
   t.equal((await system.inspectActor(key, { state: true }))?.state, '{ km: 5 }')
   open(gate)
-  await b.ask.drive(0)
+  await a.ask.drive(0)
 
   const later = newGate()
   void a.tell.spinLater(later)

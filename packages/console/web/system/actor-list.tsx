@@ -120,10 +120,10 @@ function Row({ actor, ...props }: RowsProps & { actor: ActorView }): VNode {
               aria-expanded={isOpen}
               onClick={() => setOpen(!isOpen)}
             >
-              {isOpen ? '▾' : '▸'} {count(actor.children)}{' '}
-              {actor.children === 1 ? 'child' : 'children'}
+              {count(actor.children)} {actor.children === 1 ? 'child' : 'children'}
             </button>
           )}
+          {actor.isPartition && <Badge tone="muted">partition</Badge>}
           {running && (
             <Badge tone="info">
               {running.message} for {duration(running.runningMs)}

@@ -98,6 +98,8 @@ export interface ActorView extends Counts {
   readonly worker: number
   /** Absent for an actor of the system itself. */
   readonly parent?: Pick<ActorView, 'key' | 'name' | 'id'>
+  /** Present if it runs a partition of entities, a processor or a workflow. Its id is then the partition's number. */
+  readonly isPartition?: true
   /** How many children it has. */
   readonly children: number
   /** 'restarting' is the pause after a failure. */

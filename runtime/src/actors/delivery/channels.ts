@@ -82,6 +82,11 @@ export class Channels {
     return channels.flatMap((channel) => (channel?.isBusy ? [channel.targets] : []))
   }
 
+  /** The channels to actors that have messages in flight. */
+  get busyMailboxes(): MailboxChannel[] {
+    return this.#windows.filter((channel) => channel !== undefined)
+  }
+
   /** Returns the number by which credits reach the channel, until it has no message in flight. */
   openWindow(channel: MailboxChannel): number {
     const window = this.#freeWindows.pop() ?? this.#windows.length

@@ -24,6 +24,7 @@ import type { RecentFailures } from './recent-failures.ts'
 import { type Sum, sumAt, topOf } from './sums.ts'
 import {
   type Answers,
+  type Backlog,
   type Backlogs,
   type Query,
   READ,
@@ -96,7 +97,7 @@ export class SystemReader {
       }
     }
     const pools = [...directory.pools.keys()].map((address) => {
-      const waiting = backlogs.get(keyOf(address)) ?? 0
+      const waiting = backlogs.get(keyOf(address))?.atSenders ?? 0
       const queued = { waiting, waitingAtSenders: waiting }
       sumAt(definitions, address.name).add(queued)
       return { name: address.name, id: address.id, ...sumAt(members, keyOf(address)).add(queued) }
@@ -128,7 +129,7 @@ export class SystemReader {
   /** Undefined if no thread that can be read has the actor. */
   async actor(key: string, withState: boolean): Promise<ActorDetails | undefined> {
     const states = await this.#threads()
-    const backlogs = [[key, joinBacklogs(states).get(key) ?? 0]] as const
+    const backlogs = [...joinBacklogs(states)].filter(([each]) => each === key)
     const reading = { part: 'actor', key, withState, backlogs } as const
     const answers = await Promise.all(states.map((state) => this.#read(state, reading)))
     const { actor, ...state } = answers.find((answer) => answer?.actor !== undefined) ?? {}
@@ -186,15 +187,15 @@ export class SystemReader {
     return await settlesWithin(0, answer)
   }
 
-  async #read<Given extends Reading>(
+  async #read<Given extends Reading & { readonly backlogs: Backlogs }>(
     { view, backlogs }: ThreadState,
     reading: Given,
   ): Promise<Answers[Given['part']] | undefined> {
-    if (view.worker === MAIN) return this.#own.read(reading)
+    if (view.worker === MAIN) return this.#own.read(withoutInFlight(reading))
     if (backlogs === undefined) return undefined
     if (view.status === 'running') {
       // A thread that dies meanwhile is one that cannot be read.
-      const answer = this.#call(view.worker, reading).catch(() => undefined)
+      const answer = this.#call(view.worker, withoutInFlight(reading)).catch(() => undefined)
       if (await this.#arrives(answer, ACTORS_MS)) return await answer
     }
     return await interrupt(
@@ -226,9 +227,21 @@ function queryOf(options: InspectOptions): Query {
   return { ...options, top, by }
 }
 
-function joinBacklogs(states: readonly ThreadState[]): Map<string, number> {
-  const all = new Map<string, number>()
-  for (const [key, waiting] of states.flatMap(({ backlogs }) => backlogs ?? []))
-    all.set(key, (all.get(key) ?? 0) + waiting)
+function joinBacklogs(states: readonly ThreadState[]): Map<string, Backlog> {
+  const all = new Map<string, Backlog>()
+  for (const [key, { atSenders, inFlight }] of states.flatMap(({ backlogs }) => backlogs ?? [])) {
+    const known = all.get(key) ?? { atSenders: 0, inFlight: 0 }
+    all.set(key, { atSenders: known.atSenders + atSenders, inFlight: known.inFlight + inFlight })
+  }
   return all
+}
+
+/** For a thread that reads its messages. It may have finished those in flight since their senders counted them. */
+function withoutInFlight<Given extends Reading & { readonly backlogs: Backlogs }>(
+  reading: Given,
+): Given {
+  const backlogs = reading.backlogs
+    .filter(([, { atSenders }]) => atSenders > 0)
+    .map(([key, { atSenders }]) => [key, { atSenders, inFlight: 0 }] as const)
+  return { ...reading, backlogs }
 }

@@ -15,6 +15,7 @@ import type {
   SlowHandler,
   ThreadView,
 } from '../api/view.ts'
+import type { Envelope } from '../delivery/mailbox.ts'
 import type { Cell } from '../life/cell.ts'
 import type { Host } from '../life/host.ts'
 import type { Endpoint } from '../thread/endpoint.ts'
@@ -43,8 +44,15 @@ const STATUSES: Readonly<Record<Cell['phase'], ActorView['status']>> = {
   gone: 'stopping',
 }
 
-/** How many messages wait at senders, by the key of their actor or pool. */
-export type Backlogs = readonly (readonly [key: string, waiting: number])[]
+/** The unfinished messages to one actor or pool, as their senders count them. */
+export interface Backlog {
+  readonly atSenders: number
+  /** Those that have left another thread. A blocked thread has not read them all, so its mailboxes lack some. */
+  readonly inFlight: number
+}
+
+/** By the key of the actor or pool. */
+export type Backlogs = readonly (readonly [key: string, backlog: Backlog])[]
 
 /** `InspectOptions` with their defaults. */
 export interface Query extends InspectOptions {
@@ -141,7 +149,6 @@ export class ThreadReader {
   }
 
   #vitals(): Answers['vitals'] {
-    const { channels } = this.#host.endpoint
     const now = performance.eventLoopUtilization()
     const { idle, active } = performance.eventLoopUtilization(now, this.#loadSince)
     if (this.#load === undefined || idle + active >= LOAD_MS_MIN) {
@@ -155,15 +162,12 @@ export class ThreadReader {
         heapBytes: heap.used_heap_size,
         heapLimitBytes: heap.heap_size_limit,
       },
-      backlogs: [
-        ...[...channels.backlogs].map(([key, channel]) => [key, channel.backlog] as const),
-        ...[...channels.pools.values()].map((pool) => [pool.key, pool.backlog] as const),
-      ],
+      backlogs: backlogsOf(this.#host.endpoint),
     }
   }
 
   /** An idle actor gets no object here, since a thread may have millions. */
-  #actors(query: Query, backlogs: ReadonlyMap<string, number>): Answers['actors'] {
+  #actors(query: Query, backlogs: ReadonlyMap<string, Backlog>): Answers['actors'] {
     const { actors, endpoint } = this.#host
     const definitions = new Map<string, Sum>()
     const pools = new Map<string, Sum>()
@@ -192,6 +196,17 @@ export class ThreadReader {
   }
 }
 
+function backlogsOf({ channels, index }: Endpoint): Backlogs {
+  const all: [string, Backlog][] = []
+  for (const { target, backlog, counts } of channels.busyMailboxes) {
+    const inFlight = target.worker === index ? 0 : counts.unfinished - backlog
+    if (backlog + inFlight > 0) all.push([target.key, { atSenders: backlog, inFlight }])
+  }
+  for (const { key, backlog } of channels.pools.values())
+    all.push([key, { atSenders: backlog, inFlight: 0 }])
+  return all
+}
+
 function isChosen({ parts, parent, endpoint }: Cell, query: Query): boolean {
   return (
     (query.name ?? parts.address.name) === parts.address.name &&
@@ -201,17 +216,27 @@ function isChosen({ parts, parent, endpoint }: Cell, query: Query): boolean {
   )
 }
 
-function readCounts(cell: Cell, backlogs: ReadonlyMap<string, number>, now: Millis, to: Sum): Sum {
+function readCounts(cell: Cell, backlogs: ReadonlyMap<string, Backlog>, now: Millis, to: Sum): Sum {
   to.actors = 1
-  to.waitingAtSenders = backlogs.size === 0 ? 0 : (backlogs.get(cell.parts.key) ?? 0)
+  const backlog = backlogs.size === 0 ? undefined : backlogs.get(cell.parts.key)
+  to.waitingAtSenders = backlog?.atSenders ?? 0
   to.waiting = to.waitingAtSenders
-  for (let each = cell.mailbox.first; each !== undefined; each = each.next) to.waiting++
+  let arrived = cell.currentCall !== undefined && isRemote(cell.currentCall.envelope, cell) ? 1 : 0
+  for (let each = cell.mailbox.first; each !== undefined; each = each.next) {
+    to.waiting++
+    if (isRemote(each, cell)) arrived++
+  }
+  to.waiting += Math.max(0, (backlog?.inFlight ?? 0) - arrived)
   to.stashed = cell.aside?.count ?? 0
   to.handled = cell.handled
   to.handlerMs = cell.handlerMs + runningMsOf(cell, now)
   to.failures = cell.failureCount
   to.restarts = cell.restartCount
   return to
+}
+
+function isRemote({ from }: Envelope, { endpoint }: Cell): boolean {
+  return from !== undefined && from.index !== endpoint.index
 }
 
 function runningMsOf({ currentCall, takenAt }: Cell, now: Millis): Millis {
@@ -223,14 +248,15 @@ function columnOfCell(cell: Cell, counts: Sum, by: ActorColumn, now: Millis): nu
   return by === 'runningMs' ? Math.round(runningMsOf(cell, now)) : counts[by]
 }
 
-function viewOf(cell: Cell, backlogs: ReadonlyMap<string, number>): ActorView {
+function viewOf(cell: Cell, backlogs: ReadonlyMap<string, Backlog>): ActorView {
   const { endpoint, parent } = cell
   const { actors: _, ...counts } = readCounts(cell, backlogs, endpoint.clock.now(), new Sum())
   const running = callOf(cell)
   return {
     ...identityOf(cell),
     worker: endpoint.index,
-    status: STATUSES[cell.phase],
+    status: cell.phase === 'idle' && counts.waiting > 0 ? 'running' : STATUSES[cell.phase],
+    ...(cell.definition?.isPartition === true && { isPartition: true }),
     ...counts,
     children: cell.children?.size ?? 0,
     ...(parent && { parent: identityOf(parent) }),
