@@ -22,6 +22,7 @@ const LAYOUTS = {
   'runtime/src/actors/': [
     'system',
     'imports',
+    'view',
     'life',
     'later',
     'thread',
@@ -34,6 +35,7 @@ const LAYOUTS = {
     'guards',
     'values',
     'scheduling',
+    'counters',
     'api',
   ],
 }

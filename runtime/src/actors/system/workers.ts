@@ -32,7 +32,6 @@ import { WATCH } from '../transport/frames.ts'
 import { PollLoop } from '../transport/poll-loop.ts'
 import { packThrown, unpackThrown } from '../values/thrown.ts'
 import { transfer } from '../values/transfer.ts'
-import * as view from '../view/on-demand.ts'
 import { runningOn } from '../view/thread-reader.ts'
 import { BLOCKED_MS, type BlockedEvent, BlockedThreads } from './blocked-threads.ts'
 import { serveClosing } from './closing/thread-closing.ts'
@@ -41,6 +40,7 @@ import { JobWatchdog } from './job-watchdog.ts'
 import { type InheritedOptions, inheritedOptions } from './node-options.ts'
 import { kinds, router } from './router.ts'
 import { SpawnOrders } from './spawn-orders.ts'
+import * as view from './view/on-demand.ts'
 
 /** Frames have rings of their own, so the runtime's rings and arenas stay empty. */
 const UNUSED_BYTES = 4096

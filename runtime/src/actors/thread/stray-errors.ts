@@ -7,10 +7,10 @@ import type { Millis } from '@actorlog/ports'
 import { endThread } from '../../threads/end-thread.ts'
 import { isRefusal } from '../api/refusal-error.ts'
 import type { HandlerName } from '../api/view.ts'
+import { SLOW_MS } from '../counters/counters.ts'
 import type { Thread } from '../definitions/extension.ts'
 import type { HandlerOrigin } from '../definitions/fatal-calls.ts'
 import { inEmptyContext } from '../scheduling/async-context.ts'
-import { SLOW_MS } from '../view/counters.ts'
 import { isThenable } from './handler-deadline.ts'
 
 type TracingThread = Pick<

@@ -1,7 +1,7 @@
 // The system that users get: that of `@actorlog/streams`, and the server of its page.
 
 import { checkInteger } from '@actorlog/runtime/actors'
-import { System as StreamsSystem, type SystemOptions as StreamsOptions } from '@actorlog/streams'
+import { type SystemOptions as StreamsOptions, System as StreamsSystem } from '@actorlog/streams'
 
 /** Options of `System.start`. */
 export interface SystemOptions extends StreamsOptions {

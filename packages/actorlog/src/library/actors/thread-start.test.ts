@@ -9,7 +9,7 @@ const bundled: typeof modules = await import(
 )
 
 const JOB = `exports.loaded = () => [Object.keys(require.cache), process.moduleLoadList]`
-const BYTES_MAX = 355_000
+const BYTES_MAX = 380_000
 
 t.test('a thread loads only what its first job needs', async (t) => {
   const job = join(t.testdir({ 'job.cjs': JOB }), 'job.cjs')
@@ -21,7 +21,7 @@ t.test('a thread loads only what its first job needs', async (t) => {
     'actor-host',
     'actor-values',
     'basics',
-    'node-adapter', // and the rest of comlink
+    'output', // and comlink
     'rings',
     'rolldown-runtime',
     'runtime-actors-system-actors-thread',

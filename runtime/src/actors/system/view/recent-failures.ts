@@ -1,7 +1,7 @@
 // The last failures of a system, and of each actor. The main thread keeps them, so that they outlast a dead worker.
 import { textWithoutCredentials } from '@actorlog/node-ports/credentials'
-import type { FailureView } from '../api/view.ts'
-import { isError, messageOf } from '../values/thrown.ts'
+import type { FailureView } from '../../api/view.ts'
+import { isError, messageOf } from '../../values/thrown.ts'
 
 const OF_SYSTEM = 20
 const OF_ACTOR = 5

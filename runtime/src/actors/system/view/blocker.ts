@@ -1,8 +1,8 @@
 // Finds the code that blocks a worker thread.
-import type { Blocker } from '../api/view.ts'
-import type { Endpoint } from '../thread/endpoint.ts'
+import type { Blocker } from '../../api/view.ts'
+import type { Endpoint } from '../../thread/endpoint.ts'
+import { type Answers, runningOn } from '../../view/thread-reader.ts'
 import { interrupt } from './interrupt.ts'
-import { type Answers, runningOn } from './thread-reader.ts'
 
 /** How long the inspector gets to reach the thread. */
 const INTERRUPT_MS = 2000

@@ -1,8 +1,8 @@
 // Makes the view of a system from two rounds of questions to its threads. The first finds the blocked threads, and the
 // messages that wait at senders. The second needs those messages to choose the top actors.
 import type { Millis } from '@actorlog/ports'
-import { keyOf, labelOf } from '../api/address.ts'
-import { checkInteger, checkKeys, invalid } from '../api/options.ts'
+import { keyOf, labelOf } from '../../api/address.ts'
+import { checkInteger, checkKeys, invalid } from '../../api/options.ts'
 import type {
   ActorColumn,
   ActorDetails,
@@ -10,18 +10,12 @@ import type {
   SlowHandler,
   SystemView,
   ThreadView,
-} from '../api/view.ts'
-import type { Host } from '../life/host.ts'
-import { settlesWithin } from '../scheduling/time-limit.ts'
-import { BLOCKED_MS } from '../system/blocked-threads.ts'
-import type { Directory } from '../system/directory.ts'
-import type { Workers } from '../system/workers.ts'
-import { MAIN } from '../thread/endpoint.ts'
-import { readBlocked } from './blocker.ts'
-import { joinSlow } from './counters.ts'
-import { interrupt } from './interrupt.ts'
-import type { RecentFailures } from './recent-failures.ts'
-import { type Sum, sumAt, topOf } from './sums.ts'
+} from '../../api/view.ts'
+import { joinSlow } from '../../counters/counters.ts'
+import type { Host } from '../../life/host.ts'
+import { settlesWithin } from '../../scheduling/time-limit.ts'
+import { MAIN } from '../../thread/endpoint.ts'
+import { type Sum, sumAt, topOf } from '../../view/sums.ts'
 import {
   type Answers,
   type Backlog,
@@ -31,7 +25,13 @@ import {
   type Reading,
   runningOn,
   ThreadReader,
-} from './thread-reader.ts'
+} from '../../view/thread-reader.ts'
+import { BLOCKED_MS } from '../blocked-threads.ts'
+import type { Directory } from '../directory.ts'
+import type { Workers } from '../workers.ts'
+import { readBlocked } from './blocker.ts'
+import { interrupt } from './interrupt.ts'
+import type { RecentFailures } from './recent-failures.ts'
 
 /** A thread that has not answered by then counts as blocked. */
 const ANSWER_MS = 250

@@ -1,8 +1,8 @@
 // Reads a worker thread whose event loop is blocked. Node's inspector runs an expression between two steps of any
 // JavaScript, and opens no port for that.
 import type { Session } from 'node:inspector'
-import { settlesWithin } from '../scheduling/time-limit.ts'
-import { type Answers, READ, type Reading } from './thread-reader.ts'
+import { settlesWithin } from '../../scheduling/time-limit.ts'
+import { type Answers, READ, type Reading } from '../../view/thread-reader.ts'
 
 /**
  * Undefined if the thread stays in native code for `timeoutMs`, or if there is no inspector for it: in a build without
