@@ -4,11 +4,22 @@ import {
   DEAD_LETTER_GROUP_KEYS,
   DEAD_LETTER_TOPIC_KEYS,
 } from './dead-letter-keys.ts'
-import { type ConfigKey, int, javaClass, type KeyOptions, list, long, text } from './key.ts'
+import {
+  boolean,
+  type ConfigKey,
+  int,
+  javaClass,
+  type KeyOptions,
+  list,
+  long,
+  text,
+} from './key.ts'
 import { atLeast, between } from './validity.ts'
 
 /** The longest array that a JVM can allocate, and so Kafka's way to say that there is no limit. */
 const DECOMPRESSED_BYTES_MAX = 2_147_483_639
+
+const PROTOCOLS = ['consumer', 'share', 'streams']
 
 const dynamic = { update: 'cluster-wide' } as const
 const from = (name: string): KeyOptions => ({ ...dynamic, synonyms: [name] })
@@ -19,7 +30,7 @@ export const KAFKA_4_4_TOPIC_KEYS: readonly ConfigKey[] = [
   int(
     'max.decompressed.message.bytes',
     DECOMPRESSED_BYTES_MAX,
-    'The largest record that is accepted in a compressed batch, after decompression.',
+    'The largest record that is accepted in a compressed batch, after decompression. Lookups by time and compaction fail at a larger one that is already stored.',
     { ...from('max.decompressed.message.bytes'), valid: between(1, DECOMPRESSED_BYTES_MAX) },
   ),
   long(
@@ -39,6 +50,14 @@ export const KAFKA_4_4_TOPIC_KEYS: readonly ConfigKey[] = [
 
 export const KAFKA_4_4_GROUP_KEYS: readonly ConfigKey[] = [
   ...DEAD_LETTER_GROUP_KEYS,
+  ...PROTOCOLS.map((protocol) =>
+    boolean(
+      `${protocol}.assignor.offload.enable`,
+      true,
+      `Whether a background thread computes the assignments of a ${protocol} group.`,
+      { ...from(`group.${protocol}.assignor.offload.enable`), internal: true },
+    ),
+  ),
   long(
     'streams.acceptable.recovery.lag',
     10_000,
@@ -51,6 +70,10 @@ export const KAFKA_4_4_GROUP_KEYS: readonly ConfigKey[] = [
     'The task assignor of a streams group; only sticky exists.',
     from('group.streams.assignors'),
   ),
+  int('streams.num.warmup.replicas', 2, 'How many warm-up tasks a streams group runs at a time.', {
+    ...from('group.streams.num.warmup.replicas'),
+    ...internal(0),
+  }),
   list(
     'streams.rack.aware.assignment.tags',
     [],
@@ -67,6 +90,14 @@ export const KAFKA_4_4_GROUP_KEYS: readonly ConfigKey[] = [
 
 export const KAFKA_4_4_BROKER_KEYS: readonly ConfigKey[] = [
   ...DEAD_LETTER_BROKER_KEYS,
+  ...PROTOCOLS.map((protocol) =>
+    boolean(
+      `group.${protocol}.assignor.offload.enable`,
+      true,
+      `Default of ${protocol}.assignor.offload.enable.`,
+      { ...dynamic, internal: true },
+    ),
+  ),
   long(
     'group.streams.acceptable.recovery.lag',
     10_000,
@@ -74,11 +105,18 @@ export const KAFKA_4_4_BROKER_KEYS: readonly ConfigKey[] = [
     internal(0),
   ),
   list('group.streams.assignors', ['sticky'], 'The task assignors that streams groups may use.'),
+  int('group.streams.max.warmup.replicas', 20, 'The maximum that a group can set.', internal(0)),
   int(
     'group.streams.min.task.offset.interval.ms',
     15_000,
     "The least value of a group's streams.task.offset.interval.ms.",
     internal(1),
+  ),
+  int(
+    'group.streams.num.warmup.replicas',
+    2,
+    'Default of streams.num.warmup.replicas.',
+    internal(0),
   ),
   list(
     'group.streams.rack.aware.assignment.tags',

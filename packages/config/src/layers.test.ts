@@ -229,6 +229,20 @@ t.test('group and client metrics configs show their sources', async (t) => {
   ])
 })
 
+t.test('Kafka 4.4 accepts the internal settings of warm-up tasks and assignors', async (t) => {
+  const fault = (values: Texts, broker: Texts = {}): string | undefined =>
+    faultOfGroupConfig(texts(values), { ...layers(broker), kafkaVersion: '4.4' })
+  const warmUps = 'streams.num.warmup.replicas'
+  t.equal(fault({ [warmUps]: '20' }), undefined)
+  t.equal(fault({ [warmUps]: '21' }), `${warmUps} must be less than or equal to 20`)
+  t.equal(fault({ [warmUps]: '21' }, { 'group.streams.max.warmup.replicas': '21' }), undefined)
+  t.match(fault({ [warmUps]: '-1' }), containing('at least 0'))
+  t.match(faultOfGroupConfig(texts({ [warmUps]: '5' }), NO_LAYERS), /needs --kafka-version 4\.4/)
+  for (const protocol of ['consumer', 'share', 'streams']) {
+    t.equal(fault({ [`${protocol}.assignor.offload.enable`]: 'false' }), undefined)
+  }
+})
+
 t.test('group configs must stay within the broker’s limits', async (t) => {
   const fault = (values: Texts): string | undefined => faultOfGroupConfig(texts(values), NO_LAYERS)
   t.equal(fault({ 'consumer.session.timeout.ms': '50000' }), undefined)

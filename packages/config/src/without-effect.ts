@@ -12,6 +12,8 @@ const REASONS: readonly (readonly [why: string, names: RegExp])[] = [
     /^group\.share\.(assignors|persister\.)/,
   ],
   ['streams groups always use the sticky assignor', /^group\.streams\.assignors$/],
+  ['as in Kafka 4.4, no warm-up tasks are assigned', /^group\.streams\.num\.warmup\.replicas$/],
+  ['a coordinator computes assignments on its own thread', /\.assignor\.offload\.enable$/],
   ['share groups always write their dead letters themselves', /^group\.share\.dlq\.manager\./],
   ['two-phase commit (KIP-939) is not supported', /^transaction\.two\./],
   ['the next heartbeat retries', /^group\.share\.initialize\./],
