@@ -27,7 +27,11 @@ function broker(segments: readonly number[], settings: Readonly<Record<string, s
   const files = limitOpenFiles(new MemoryFiles(), 50)
   const logs = segments.map((count, index) => logOf(files, `/data/t-${index}`, count))
   const refs: ActorRef<never>[] = []
-  const config = topicConfig(new Map([['cleanup.policy', 'compact']]), NO_LAYERS)
+  let config = topicConfig(new Map([['cleanup.policy', 'compact']]), NO_LAYERS)
+  const limitRecords = (bytes: number): void => {
+    config = { ...config, maxDecompressedMessageBytes: bytes }
+    for (const log of logs) log.config = { ...CONFIG, inflatedRecordBytesMax: bytes }
+  }
   const actor = new LogCompactorActor({
     view: {
       timing: 'default',
@@ -55,7 +59,7 @@ function broker(segments: readonly number[], settings: Readonly<Record<string, s
       kit.answer(asked, isRefused ? NOT_CLEANED : clean(order, replica, { timestamp: 1_000 }))
     }
   }
-  return { files, kit, logs, serve }
+  return { files, kit, logs, serve, limitRecords }
 }
 
 function logOf(
@@ -69,12 +73,12 @@ function logOf(
   return log
 }
 
-function appendSegment(log: Log): void {
+function appendSegment(log: Log, codec: 'none' | 'gzip' = 'none'): void {
   const builder = new BatchBuilder()
   for (let index = 0; index < 40; index++) {
     builder.append(1_000, new Uint8Array([index]), new Uint8Array(2_000))
   }
-  log.append(builder.build(), { leaderEpoch: 0, timestamp: 1_000 })
+  log.append(builder.build({ codec }), { leaderEpoch: 0, timestamp: 1_000 })
   log.roll(1_000)
 }
 
@@ -171,6 +175,30 @@ t.test('a corrupt log is not retried, and the others are compacted', async (t) =
   t.equal(kit.counted.get('compaction.uncleanable'), 1)
   kit.advance(BACKOFF)
   t.same(serve(), ['1 look'])
+})
+
+t.test('a compressed record above the limit stops compaction until that is raised', async (t) => {
+  const { kit, logs, serve, limitRecords } = broker([0])
+  const log = logs[0] as Log
+  const roundsWith = (bytes: number): number => {
+    limitRecords(bytes)
+    for (let step = 0; step < 20; step++) {
+      kit.advance(BACKOFF)
+      serve()
+    }
+    return kit.counted.get('compaction.rounds') ?? 0
+  }
+  const append = (codec: 'none' | 'gzip'): void => {
+    for (let segment = 0; segment < 3; segment++) appendSegment(log, codec)
+    log.highWatermark = log.endOffset
+  }
+  append('gzip')
+  t.equal(roundsWith(1_000), 0)
+  t.equal(kit.counted.get('compaction.uncleanable'), 1, 'it is not retried under the same limit')
+  t.equal(roundsWith(3_000), 1)
+  append('none')
+  t.equal(roundsWith(1_000), 1, 'the record may also be in the clean part')
+  t.equal(roundsWith(3_000), 2)
 })
 
 t.test('no config value can break a round', async (t) => {

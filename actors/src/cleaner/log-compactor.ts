@@ -68,8 +68,11 @@ export class LogCompactorActor implements Actor<Own> {
   #waiting: Replica[] = []
   #dirtiest: { readonly replica: Replica; readonly dirtyRatio: number } | undefined
   #round: Compaction | undefined
-  /** Their files are damaged: they are not compacted until an operator has looked into it. */
-  readonly #uncleanable = new Set<Replica>()
+  /**
+   * Replicas with a batch that cannot be read, each with its `max.decompressed.message.bytes` at that time. They are
+   * not compacted until an operator has changed that limit, or has mended their files.
+   */
+  readonly #uncleanable = new Map<Replica, number>()
 
   constructor({ view }: LogCompactorProps) {
     this.#view = view
@@ -118,11 +121,14 @@ export class LogCompactorActor implements Actor<Own> {
     if (!settings.flag('log.cleaner.enable')) return this.#rest(context)
     const isSearched = this.#searches.begin(this.#view, context.now)
     for (const { id, name, partitions } of image.topics.values()) {
-      if (!isSearched(this.#view.topicConfig(name))) continue
+      const config = this.#view.topicConfig(name)
+      if (!isSearched(config)) continue
       for (const index of partitions.keys()) {
         if (!isPlacedOn(this.#view.thread, name, index)) continue
         const replica = this.#view.partition(id, index)
-        if (replica !== undefined && !this.#uncleanable.has(replica)) this.#waiting.push(replica)
+        if (replica === undefined) continue
+        const isUncleanable = this.#uncleanable.get(replica) === config.maxDecompressedMessageBytes
+        if (!isUncleanable) this.#waiting.push(replica)
       }
     }
     this.#lookAtNext(context)
@@ -212,10 +218,10 @@ export class LogCompactorActor implements Actor<Own> {
 
   /** A log with a damaged batch is left as it is, for the operator; any other failure may be gone next time. */
   #failed(error: Error & { readonly code: string }, context: Context<Own>): void {
-    const isBroken =
-      error instanceof StorageError && error.isOfOneBatch && this.#round?.isIntact === true
+    const round = this.#round
+    const isBroken = error instanceof StorageError && error.isOfOneBatch && round?.isIntact === true
     if (isBroken && this.#dirtiest !== undefined) {
-      this.#uncleanable.add(this.#dirtiest.replica)
+      this.#uncleanable.set(this.#dirtiest.replica, round.inflatedRecordBytesMax)
       context.count('compaction.uncleanable')
       context.trace(`not compacted any more: ${error.message}`)
     }

@@ -17,5 +17,6 @@ export function logConfig(config: TopicConfig, view: BrokerView): LogConfig {
     segmentIndexBytes: config.segmentIndexBytes,
     indexIntervalBytes: config.indexIntervalBytes,
     producerIdExpirationMs: view.settings.number('producer.id.expiration.ms'),
+    inflatedRecordBytesMax: config.maxDecompressedMessageBytes,
   }
 }

@@ -1,5 +1,5 @@
 // A replica with a real log in memory, for the tests of leaders and followers.
-import { NO_LAYERS, topicConfig } from '@actorlog/config'
+import { type BrokerLayers, NO_LAYERS, topicConfig } from '@actorlog/config'
 import type { PartitionImage } from '@actorlog/metadata'
 import { type Files, faultyFiles, MemoryFiles, syncNow } from '@actorlog/ports'
 import { BatchBuilder } from '@actorlog/records'
@@ -36,7 +36,7 @@ export interface Replica {
   /** Reported first dirty offsets. */
   readonly compacted: readonly unknown[]
   append(acks: number, records?: Uint8Array): readonly AppendAnswer[]
-  configure(changed: Readonly<Record<string, string>>): void
+  configure(changed: Readonly<Record<string, string>>, layers?: BrokerLayers): void
   breakDisk(): void
   /** The replica's report for inspection. */
   report(): PartitionReport
@@ -118,8 +118,8 @@ export function replica(
   const breakDisk = (): void => {
     isBroken = true
   }
-  const configure = (changed: Readonly<Record<string, string>>): void => {
-    config = topicConfig(new Map(Object.entries({ ...overrides, ...changed })), NO_LAYERS)
+  const configure = (changed: Readonly<Record<string, string>>, layers = NO_LAYERS): void => {
+    config = topicConfig(new Map(Object.entries({ ...overrides, ...changed })), layers)
     kit.tell({ type: 'metadataChanged', partition, topicConfigChanged: true })
   }
   const said = { failed, fallen, compacted }

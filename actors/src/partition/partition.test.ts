@@ -309,6 +309,30 @@ t.test('changed topic configs apply from the next append on', async (t) => {
   t.same(kit.ask({ type: 'retain', expiresProducers: true }).replies, [{ logStartOffset: 2 }])
 })
 
+t.test('a lookup by time fails at a compressed record above the limit', async (t) => {
+  const { kit, log, configure, failed } = replica(ALONE)
+  for (const [timestamp, codec] of [
+    [10, 'none'],
+    [20, 'gzip'],
+  ] as const) {
+    const builder = new BatchBuilder()
+    builder.append(timestamp, null, new Uint8Array(10))
+    builder.append(timestamp + 1, null, new Uint8Array(1_000))
+    builder.append(timestamp + 2, null, new Uint8Array(10))
+    log.append(builder.build({ codec }), { leaderEpoch: ALONE.leaderEpoch, timestamp })
+  }
+  log.highWatermark = log.endOffset
+  const search = { apiVersion: 7, currentLeaderEpoch: -1, readCommitted: false, replicaId: -1 }
+  const find = (timestamp: number) => kit.ask({ type: 'findOffset', ...search, timestamp }).replies
+  t.match(find(22), [{ errorCode: 0, offset: 5 }])
+  configure({ 'max.decompressed.message.bytes': '100' }, { ...NO_LAYERS, kafkaVersion: '4.4' })
+  t.match(find(12), [{ errorCode: 0, offset: 2 }], 'an uncompressed record has no limit')
+  t.match(find(20), [{ errorCode: 0, offset: 3 }], 'the search ends before the large record')
+  const [isRefused, newest] = [[{ errorCode: errorCodes.INVALID_RECORD, offset: -1 }], -3]
+  for (const timestamp of [21, 22, newest]) t.match(find(timestamp), isRefused)
+  t.same(failed, [], 'its disk has not failed')
+})
+
 t.test('corrupt records fail their readers, and the replica stays online', async (t) => {
   const { kit, log, files, append, failed } = replica(ALONE)
   for (let count = 0; count < 3; count++) append(1)

@@ -486,6 +486,9 @@ export class PartitionActor implements Actor<Own> {
 
   /** Bit rot: as in Apache Kafka, only requests for the damaged records fail; all others are served as before. */
   #cannotRead(message: MessageOf<Own>, error: StorageError, context: Context<Own>): void {
+    if (error.code === 'RECORD_TOO_LARGE') {
+      return this.#refuse(message, errorCodes.INVALID_RECORD, context)
+    }
     sometimes('replica.rotten')
     context.count('log.rotten')
     context.trace(`cannot be read: ${error.message}`)

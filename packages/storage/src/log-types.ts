@@ -21,6 +21,8 @@ export interface LogConfig {
   readonly indexIntervalBytes: number
   /** `producer.id.expiration.ms`: how long an idle producer is remembered. */
   readonly producerIdExpirationMs: number
+  /** `max.decompressed.message.bytes`: searches by time and compaction fail at a larger record of a compressed batch. */
+  readonly inflatedRecordBytesMax?: number
 }
 
 /** Options of `Log.open`; offsets come from the checkpoint files of the data directory. */

@@ -3,10 +3,11 @@
 
 import { RecordBatch, RecordCursor } from '@actorlog/records'
 import type { BatchScanner } from './batch-scanner.ts'
+import type { LogPlace } from './format.ts'
 import type { LogParts } from './log-parts.ts'
 import type { TimestampedOffset } from './log-types.ts'
 import { StorageError } from './storage-error.ts'
-import { unreadable } from './unreadable.ts'
+import { nextWithin, recordBytesMax, unreadable } from './unreadable.ts'
 
 const SEARCH_BUFFER_BYTES = 64 * 1024
 
@@ -26,7 +27,7 @@ export function findFirstSince(
       if (RecordBatch.lastOffset(scanner.bytes, scanner.at) < logStartOffset) continue
       const found = findRecord(
         scanner,
-        place.folder,
+        place,
         (cursor) => cursor.timestamp >= timestamp && cursor.offset >= logStartOffset,
       )
       if (found !== undefined) return found
@@ -48,14 +49,14 @@ export function findNewest({ place, segments }: LogParts): TimestampedOffset | u
   // By timestamp, not by offset: an earlier batch whose offsets are damaged must not hide the newest one.
   while (scanner.next()) {
     if (RecordBatch.maxTimestamp(scanner.bytes, scanner.at) !== maxTimestamp) continue
-    return findRecord(scanner, place.folder, (cursor) => cursor.timestamp === maxTimestamp)
+    return findRecord(scanner, place, (cursor) => cursor.timestamp === maxTimestamp)
   }
   throw new StorageError('CORRUPT', place.folder)
 }
 
 function findRecord(
   scanner: BatchScanner,
-  folder: string,
+  place: LogPlace,
   wanted: (cursor: RecordCursor) => boolean,
 ): TimestampedOffset | undefined {
   scanner.loadWhole()
@@ -63,10 +64,11 @@ function findRecord(
   const leaderEpoch = RecordBatch.partitionLeaderEpoch(bytes, at)
   const cursor = new RecordCursor()
   cursor.open(bytes, at)
-  while (cursor.next()) {
+  const bytesMax = recordBytesMax(bytes, at, place)
+  while (nextWithin(cursor, bytesMax, place.folder)) {
     if (wanted(cursor)) return { timestamp: cursor.timestamp, offset: cursor.offset, leaderEpoch }
   }
   const isDamaged = cursor.fault !== undefined || !RecordBatch.crcMatches(bytes, at)
-  if (isDamaged) throw unreadable(cursor, folder)
+  if (isDamaged) throw unreadable(cursor, place.folder)
   return undefined
 }

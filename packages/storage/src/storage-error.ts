@@ -17,7 +17,7 @@ export class StorageError extends Error {
 
   /** Only reads of the affected bytes fail; the log stays online. */
   get isOfOneBatch(): boolean {
-    return this.code === 'CORRUPT' || this.code === 'CANNOT_DECOMPRESS'
+    return ['CORRUPT', 'CANNOT_DECOMPRESS', 'RECORD_TOO_LARGE'].includes(this.code)
   }
 }
 
@@ -27,7 +27,8 @@ export class StorageError extends Error {
  * than 2^31 offsets, as only Kafka before 2.0 wrote them (KAFKA-6264). `OLD_MESSAGE_FORMAT`: it has messages from
  * before Kafka 0.11. `NUMBER_TOO_LARGE`: a valid batch has a timestamp or an id beyond 2^53. `CANNOT_DECOMPRESS`: a
  * batch's codec does not load on this machine, or it inflates beyond the limit. `LOST_WRITE`: bytes that were readable
- * at the start have gone before they could be written again.
+ * at the start have gone before they could be written again. `RECORD_TOO_LARGE`: a compressed record exceeds
+ * `max.decompressed.message.bytes`.
  */
 export type StorageErrorCode =
   | 'CANNOT_DECOMPRESS'
@@ -38,6 +39,7 @@ export type StorageErrorCode =
   | 'NUMBER_TOO_LARGE'
   | 'OFFLINE'
   | 'OLD_MESSAGE_FORMAT'
+  | 'RECORD_TOO_LARGE'
   | 'SEGMENT_OFFSET_OVERFLOW'
 
 /** Converts a FileError into a StorageError of the log in `folder`; returns other errors unchanged. */

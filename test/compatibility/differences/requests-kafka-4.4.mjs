@@ -22,13 +22,14 @@ const expecting = (name, fieldsOf) =>
   })
 
 /** A record without key and headers has 7 bytes beside a value of this size. */
-const produce = (name, valueBytes, codec) =>
+const produce = (name, valueBytes, codec, timestamp = TIMESTAMP) =>
   step(
     'Produce',
     `under a limit for decompressed records: ${name}`,
     (told) => {
       const builder = new BatchBuilder()
-      for (const size of [80, valueBytes]) builder.append(TIMESTAMP, null, Buffer.alloc(size))
+      builder.append(timestamp, null, Buffer.alloc(80))
+      builder.append(timestamp + 1, null, Buffer.alloc(valueBytes))
       const records = builder.build(codec && { codec })
       return {
         acks: -1,
@@ -39,6 +40,19 @@ const produce = (name, valueBytes, codec) =>
     {
       until: ({ responses }) => ![3, 6, 100].includes(responses[0].partitionResponses[0].errorCode),
     },
+  )
+
+const partitionOf = ({ topics }) => topics[0].partitions[0]
+
+const find = (name, timestamp, more) =>
+  step(
+    'ListOffsets',
+    `under a lowered limit for decompressed records: ${name}`,
+    () => ({
+      replicaId: -1,
+      topics: [{ name: TOPIC, partitions: [{ partitionIndex: 0, timestamp }] }],
+    }),
+    more,
   )
 
 /** A ListGroups request that ends with so many tagged fields, each of three bytes. */
@@ -103,8 +117,16 @@ export const kafka44Steps = [
     },
   ),
   produce('uncompressed and above', 101),
-  produce('at it', 100, 'gzip'),
+  produce('at it', 100, 'gzip', TIMESTAMP + 10),
   produce('above', 101, 'gzip'),
+  step('IncrementalAlterConfigs', 'lowers the limit for decompressed records', () => {
+    const configs = [{ name: 'max.decompressed.message.bytes', configOperation: 0, value: '106' }]
+    return { resources: [{ resourceType: 2, resourceName: TOPIC, configs }], validateOnly: false }
+  }),
+  find('above', TIMESTAMP + 11, { until: (response) => partitionOf(response).errorCode !== 0 }),
+  find('the newest record', -3),
+  find('before that record in its batch', TIMESTAMP + 10),
+  find('uncompressed and above', TIMESTAMP + 1),
   tagged(10_000),
   tagged(10_001),
   step(

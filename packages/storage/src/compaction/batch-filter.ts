@@ -2,9 +2,10 @@
 // A batch that loses nothing is passed on byte for byte.
 
 import { BatchBuilder, type Codec, codecOf, RecordBatch, RecordCursor } from '@actorlog/records'
+import type { LogPlace } from '../format.ts'
 import { StorageError } from '../storage-error.ts'
 import type { AbortedEntry } from '../transaction-index.ts'
-import { unreadable } from '../unreadable.ts'
+import { nextWithin, recordBytesMax, unreadable } from '../unreadable.ts'
 import type { CleanedTransactions } from './cleaned-transactions.ts'
 import type { OffsetMap } from './offset-map.ts'
 
@@ -20,7 +21,7 @@ export interface LastRecord {
 
 /** Inputs of a round's decisions. */
 export interface FilterRules {
-  readonly folder: string
+  readonly place: LogPlace
   readonly map: OffsetMap
   readonly transactions: CleanedTransactions
   /** By producer id, as of the start of the round: a producer active since then keeps one empty batch too many. */
@@ -116,9 +117,11 @@ export class BatchFilter {
     cursor.open(bytes, at)
     if (RecordBatch.codecId(bytes, at) !== 0) this.workedBytes = cursor.bytes.length
     let lastDelta = -1
-    for (let index = 0; cursor.next(); index++) {
+    const bytesMax = recordBytesMax(bytes, at, this.#rules.place)
+    for (let index = 0; nextWithin(cursor, bytesMax, this.#rules.place.folder); index++) {
       // Earlier releases appended compressed batches without reading their records.
-      if (cursor.offsetDelta <= lastDelta) throw new StorageError('CORRUPT', this.#rules.folder)
+      if (cursor.offsetDelta <= lastDelta)
+        throw new StorageError('CORRUPT', this.#rules.place.folder)
       lastDelta = cursor.offsetDelta
       const stays = isControl || this.#stays(cursor, isDue)
       this.#keeps[index] = stays ? 1 : 0
@@ -126,7 +129,7 @@ export class BatchFilter {
       this.#kept++
       if (cursor.valueSizeBytes < 0) this.#hasTombstone = true
     }
-    if (cursor.fault !== undefined) throw unreadable(cursor, this.#rules.folder)
+    if (cursor.fault !== undefined) throw unreadable(cursor, this.#rules.place.folder)
     counts.recordsRead += count
     counts.recordsKept += this.#kept
   }

@@ -81,6 +81,11 @@ export class Compaction {
     return this.#plan.place.folder
   }
 
+  /** The log's `max.decompressed.message.bytes`. */
+  get inflatedRecordBytesMax(): number {
+    return this.#plan.place.config.inflatedRecordBytesMax ?? Number.POSITIVE_INFINITY
+  }
+
   /** Whether the log is unchanged: if it was cut, a failed read does not mean corruption. */
   get isIntact(): boolean {
     return this.#plan.isIntact()
@@ -127,7 +132,6 @@ export class Compaction {
     this.#filter = new BatchFilter({
       ...this.#plan,
       ...this.#options,
-      folder: place.folder,
       map: this.#map,
       transactions: new CleanedTransactions(aborted, startOffset),
     })

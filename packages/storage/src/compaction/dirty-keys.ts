@@ -5,6 +5,7 @@ import { RecordBatch, RecordCursor } from '@actorlog/records'
 import { type LogPlace, OFFSET_INDEX_SUFFIX, offsetFileName } from '../format.ts'
 import { OffsetIndex } from '../offset-index.ts'
 import type { AbortedEntry } from '../transaction-index.ts'
+import { nextWithin, recordBytesMax } from '../unreadable.ts'
 import { CleanedTransactions } from './cleaned-transactions.ts'
 import type { OffsetMap } from './offset-map.ts'
 import { SealedBatches } from './sealed-batches.ts'
@@ -99,7 +100,8 @@ export class DirtyKeys {
     const [cursor, map] = [this.#cursor, this.#map]
     cursor.open(bytes, at)
     if (RecordBatch.codecId(bytes, at) !== 0) this.#workedBytes = cursor.bytes.length
-    while (cursor.next()) {
+    const bytesMax = recordBytesMax(bytes, at, this.#place)
+    while (nextWithin(cursor, bytesMax, this.#place.folder)) {
       const { offset, keyStart, keySizeBytes } = cursor
       if (keySizeBytes < 0 || offset < this.#range.firstDirtyOffset) continue
       if (!map.put(cursor.bytes, keyStart, keyStart + keySizeBytes, offset)) return false
