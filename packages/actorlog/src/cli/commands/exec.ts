@@ -200,7 +200,16 @@ async function execute(
   // The name would win over the addresses, and send a `topic delete` of the command to another cluster.
   const { ACTORLOG_NAME: _, ...inherited } = io.env
   using scripts = temporaryScripts(inherited, warn)
-  const env = { ...inherited, ...scripts.env, ...cluster.env, ...engine?.env, ...addresses }
+  // Only the scripts read this variable. ACTORLOG_KAFKA_VERSION would also change the command's own clusters.
+  const release = { ACTORLOG_REPLACED_RELEASE: options.kafkaVersion ?? '' }
+  const env = {
+    ...inherited,
+    ...scripts.env,
+    ...release,
+    ...cluster.env,
+    ...engine?.env,
+    ...addresses,
+  }
   const code = await runCommand(io, words, env, lines, (pid) => claim?.commandStarted(pid))
   flush()
   await tellOutcome(code, await engine?.finish())

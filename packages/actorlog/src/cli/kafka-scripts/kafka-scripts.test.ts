@@ -85,6 +85,15 @@ t.test("exec has the scripts, behind Kafka's own, and removes them", WITH_SH, as
   t.notOk(existsSync(folder))
 })
 
+t.test("the scripts of exec have the release of the cluster's version", WITH_SH, async (t) => {
+  const home = new CommandHome()
+  t.teardown(() => home.end())
+  const script = `kafka-topics --version
+    ACTORLOG_REPLACED_RELEASE= ACTORLOG_KAFKA_VERSION=3.9 kafka-topics --version`
+  const said = await home.run('exec', '-n', '1', '--kafka-version', '4.4', '--', 'sh', '-c', script)
+  t.match(said.stdout, /^4\.4\.0 .*\n3\.9\.1 /)
+})
+
 t.test('generate keeps a script that exists', WITH_SH, async (t) => {
   const own = kafkasOwn(join(t.testdir(), 'bin'))
   const said = await runCommand('generate', 'kafka-scripts', own)

@@ -11,7 +11,7 @@ import { scriptTable } from './script-table.ts'
 
 /** The release whose tools these scripts are compared with. */
 const KAFKA_VERSION = '4.3.1'
-/** The same, for an image of Kafka 4.4. */
+/** The same, for Kafka 4.4. */
 const KAFKA_4_4_VERSION = '4.4.0'
 /** The release that stands in for the containers of all earlier releases. */
 const KAFKA_3_VERSION = '3.9.1'
@@ -88,8 +88,6 @@ function helpOf(
 }
 
 function releaseOf(call: Call): string {
-  const { container, io } = call
-  if (container?.isBeforeKafka4 ?? isBeforeRelease(call, 4, 0)) return KAFKA_3_VERSION
-  const release = container ? container.kafkaRelease : io.env['ACTORLOG_REPLACED_RELEASE']
-  return release === '4.4' ? KAFKA_4_4_VERSION : KAFKA_VERSION
+  if (call.container?.isBeforeKafka4 ?? isBeforeRelease(call, 4, 0)) return KAFKA_3_VERSION
+  return isBeforeRelease(call, 4, 4) ? KAFKA_VERSION : KAFKA_4_4_VERSION
 }

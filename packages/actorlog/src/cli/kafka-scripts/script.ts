@@ -2,7 +2,7 @@
 
 import { lookup } from 'node:dns/promises'
 import { ActorlogError, type Client } from '@actorlog/client'
-import { closestName } from '@actorlog/config'
+import { closestName, DEFAULT_KAFKA_VERSION } from '@actorlog/config'
 import { errorCodes } from '@actorlog/protocol'
 import type { ScriptCall } from '@actorlog/testcontainers'
 import { withHostPaths } from '../../library/input/host-path.ts'
@@ -123,12 +123,12 @@ export function print({ io }: Call, ...lines: readonly string[]): void {
   io.stdout.write(io.stdout.isTTY ? text.split('\t').map(printableLines).join('\t') : text)
 }
 
-/** Whether the script stands in for that of an image with an earlier release of Kafka. */
+/** Whether the script stands in for that of an earlier release of Kafka: an image's, or the chosen version's. */
 export function isBeforeRelease({ container, io }: Call, major: number, minor: number): boolean {
-  const release = container
+  const chosen = container
     ? (container.kafkaRelease ?? (container.isBeforeKafka4 ? '3.9' : undefined))
-    : io.env['ACTORLOG_REPLACED_RELEASE']
-  if (!release) return false
+    : io.env['ACTORLOG_REPLACED_RELEASE'] || io.env['ACTORLOG_KAFKA_VERSION']
+  const release = chosen || DEFAULT_KAFKA_VERSION
   const [itsMajor = 0, itsMinor = 0] = release.split('.').map(Number)
   return (itsMajor - major || itsMinor - minor) < 0
 }
