@@ -7,6 +7,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -74,12 +75,14 @@ public class Facts {
     }
   }
 
-  /** Kafka does not describe its internal settings to clients. */
+  /** Kafka accepts its internal settings, but does not describe them to clients. */
   static void printDefaults(String owner, Collection<ConfigDef.ConfigKey> keys) {
     for (ConfigDef.ConfigKey key : keys) {
-      if (key.internalConfig) continue;
       String text = key.hasDefault() ? ConfigDef.convertToString(key.defaultValue, key.type) : null;
-      print(owner + "-setting", key.name, text);
+      if (key.internalConfig) print("internal-setting", owner + " " + key.name, text);
+      else print(owner + "-setting", key.name, text);
+      String range = key.validator instanceof ConfigDef.Range ? " " + key.validator : "";
+      print("values", owner + " " + key.name, key.type.name().toLowerCase(Locale.ROOT) + range);
     }
   }
 
