@@ -21,7 +21,7 @@ export interface LogConfig {
   readonly indexIntervalBytes: number
   /** `producer.id.expiration.ms`: how long an idle producer is remembered. */
   readonly producerIdExpirationMs: number
-  /** `max.decompressed.message.bytes`: searches by time and compaction fail at a larger record of a compressed batch. */
+  /** `max.decompressed.message.bytes`: searches by time and compaction fail at a larger compressed record. */
   readonly inflatedRecordBytesMax?: number
 }
 
