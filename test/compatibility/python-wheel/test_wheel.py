@@ -109,6 +109,16 @@ def test_a_route_without_json_gives_its_text(kafka_cluster):
     assert "# TYPE " in kafka_cluster.request("GET", "/metrics")
 
 
+def test_a_folder_that_cannot_be_searched_does_not_hide_a_missing_program(kafka_cluster, tmp_path):
+    (tmp_path / "locked").mkdir(0o600)
+    (tmp_path / "notes").write_text("text")
+    env = {"PATH": f"{tmp_path / 'locked'}:{tmp_path}"}
+    with pytest.raises(FileNotFoundError):
+        kafka_cluster.run("no-such-program", env=env)
+    with pytest.raises(PermissionError):
+        kafka_cluster.run("notes", env=env)
+
+
 def test_the_topics_of_the_flags_survive_a_reset_and_the_scripts_reach_the_cluster():
     with Cluster("--brokers", "1", "--topic", "orders:2") as cluster:
         cluster.run("/bin/sh", "-c", "kafka-topics.sh --bootstrap-server $KAFKA_BROKERS --create --topic seeded")

@@ -13,7 +13,7 @@ export class NotStartedError extends Error {
   readonly why: readonly string[]
 
   /** `refusal`: why a program that exists is not run. */
-  constructor(program: string, cause: unknown, refusal: string | undefined = refusalOf(cause)) {
+  constructor(program: string, cause: unknown, refusal?: string) {
     super(`cannot run '${program}': ${refusal ?? 'not found'}`, { cause })
     this.exitCode = refusal === undefined ? NOT_FOUND : NOT_EXECUTABLE
     const hint =
@@ -22,9 +22,4 @@ export class NotStartedError extends Error {
         : "a line for a shell goes behind sh -c: -- sh -c '…'"
     this.why = refusal === undefined && program.includes(' ') ? [hint] : []
   }
-}
-
-function refusalOf(cause: unknown): string | undefined {
-  const isDenied = cause instanceof Error && 'code' in cause && cause.code === 'EACCES'
-  return isDenied ? 'not executable' : undefined
 }

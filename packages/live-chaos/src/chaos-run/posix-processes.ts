@@ -3,7 +3,13 @@
 import { spawn } from 'node:child_process'
 import { groupOf } from './connection-owner.ts'
 import { NOT_EXECUTABLE, NOT_FOUND } from './not-started-error.ts'
-import type { CommandLine, ProcessOptions, ProcessSystem, ProcessTree } from './process-system.ts'
+import type {
+  CommandEnd,
+  CommandLine,
+  ProcessOptions,
+  ProcessSystem,
+  ProcessTree,
+} from './process-system.ts'
 
 /** Waits until its stdin closes, as it does even if this process is killed, and then kills the group. */
 const WATCHDOG = 'read line; kill -s KILL -- "-$0"'
@@ -11,10 +17,14 @@ const WATCHDOG = 'read line; kill -s KILL -- "-$0"'
 export const posixProcesses: ProcessSystem = {
   missingSignals: {},
   spawn: spawnGroup,
-  whyNotRun: (_, { code, output }) =>
-    code === NOT_EXECUTABLE || code === NOT_FOUND
-      ? (output.at(-1) ?? `exited with code ${code}`)
-      : undefined,
+  whyNotRun,
+}
+
+function whyNotRun(_: CommandLine, { code, output }: CommandEnd): string | undefined {
+  if (code !== NOT_EXECUTABLE && code !== NOT_FOUND) return undefined
+  const line = output.at(-1) ?? `exited with code ${code}`
+  // If a folder of PATH cannot be searched, dash has the right exit code for a missing program, but these words.
+  return code === NOT_FOUND ? line.replace(/Permission denied$/, 'not found') : line
 }
 
 function spawnGroup(command: CommandLine, options: ProcessOptions): ProcessTree {

@@ -1,5 +1,6 @@
 // Real processes on this machine's system. The application is a child of a shell, and holds a connection to the test.
 import { once } from 'node:events'
+import { mkdirSync } from 'node:fs'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { delimiter, join } from 'node:path'
 import { text } from 'node:stream/consumers'
@@ -68,6 +69,21 @@ t.test('a pause reaches them too, and two pauses end with one resumption', async
 
 t.test('a program that is not found is an error of the start', async (t) => {
   await t.rejects(outputOf(['no-such-program', 'a']), { exitCode: 127, message: /not found/ })
+})
+
+// Root can search every folder, so only another user meets the fault. `.ci/run` takes the user `nobody`.
+t.test('a folder in PATH that cannot be searched does not change the reason', POSIX, async (t) => {
+  const folder = t.testdir({ notes: 'text' })
+  const locked = join(folder, 'locked')
+  mkdirSync(locked, { mode: 0o600 })
+  const path = `${locked}${delimiter}${folder}`
+  await t.rejects(outputOf(['no-such-program'], path), { exitCode: 127, message: /not found$/ })
+  for (const program of ['notes', join(folder, 'notes')])
+    await t.rejects(outputOf([program], path), { exitCode: 126, message: /not executable$/ })
+  const { whyNotRun } = await processSystem()
+  const output = ['sh: 1: check: Permission denied']
+  t.equal(whyNotRun('check', { code: 127, output }, env), 'sh: 1: check: not found')
+  t.equal(whyNotRun('check', { code: 126, output }, env), output[0])
 })
 
 t.test('an application behind a shell has time to stop cleanly', POSIX, async (t) => {

@@ -3,6 +3,7 @@
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { constants } from 'node:os'
+import { spawnCodeOf } from '@actorlog/node-ports'
 import { NotStartedError } from './not-started-error.ts'
 import {
   type CommandLine,
@@ -39,7 +40,9 @@ export class ProcessGroup {
       return new ProcessGroup(tree)
     } catch (cause) {
       if (cause instanceof NotStartedError) throw cause
-      throw new NotStartedError([command].flat()[0] ?? '', cause)
+      const [program = ''] = [command].flat()
+      const isDenied = spawnCodeOf(cause, program, options.env['PATH']) === 'EACCES'
+      throw new NotStartedError(program, cause, isDenied ? 'not executable' : undefined)
     }
   }
 

@@ -1,7 +1,9 @@
 """A cluster in a child process, `actorlog exec --fixture`, and the calls of its HTTP API."""
 
+import errno
 import json
 import os
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -142,7 +144,15 @@ class Cluster:
         with tempfile.TemporaryDirectory(prefix="actorlog-scripts-") as folder:
             subprocess.run(command_line("generate", "kafka-scripts", folder), check=True)
             env["PATH"] = env.get("PATH", os.defpath) + os.pathsep + folder
-            return subprocess.run(command, env=env, check=check, **options)
+            try:
+                return subprocess.run(command, env=env, check=check, **options)
+            except PermissionError as error:
+                # A folder of PATH that cannot be searched gives this error also for a missing program.
+                program = os.fspath(command[0])
+                is_searched = error.filename == command[0] and not os.path.dirname(program)
+                if is_searched and shutil.which(program, os.F_OK, env["PATH"]) is None:
+                    raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), program) from error
+                raise
 
     def request(self, method: str, path: str, body: Mapping[str, Any] | None = None) -> Any:
         """Calls a route of the HTTP API, and returns its JSON, or its text if it has no JSON."""

@@ -1,6 +1,7 @@
 // The proxies and credentials that the `docker` command would add to a build or a pull.
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
+import { spawnCodeOf } from '@actorlog/node-ports'
 import * as v from 'valibot'
 import { partsOf } from '../decisions/images.ts'
 import type { Texts } from '../decisions/requests.ts'
@@ -114,7 +115,8 @@ export class ClientConfig {
         if (!error && parsed.success) return resolve(parsed.output)
         // The protocol of these programs has this text for a registry without a login.
         if (stdout.trim() !== 'credentials not found in native keychain') {
-          const why = error ? (error.code ?? error.signal) : 'no JSON'
+          const code = spawnCodeOf(error, program, this.#env['PATH'])
+          const why = error ? (code ?? error.code ?? error.signal) : 'no JSON'
           this.#warn(`${program} ${action} failed (${why}), so the engine may lack a login`)
         }
         resolve(undefined)
