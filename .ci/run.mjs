@@ -22,6 +22,7 @@ import { say, sideBySide } from './running.mjs'
 import { AT_ONCE, readShard, shardsOf } from './shards.mjs'
 import { testFiles, testRows } from './test-files.mjs'
 import { longestFirst, storedTimes, storeTimes } from './times.mjs'
+import { dropProductVariables } from './variables.mjs'
 import { passedSuites, workOf } from './work.mjs'
 import { ROOT } from './workspaces.mjs'
 
@@ -67,6 +68,7 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => exit(130))
 mkdirSync(LOGS, { recursive: true })
 const shared = join(scratch, 'shared')
 mkdirSync(shared)
+dropProductVariables(env)
 Object.assign(env, { ACTORLOG_CI_SHARED: shared, npm_config_prefer_offline: 'true' })
 moveCertificatesToNpm()
 

@@ -15,6 +15,7 @@ import { compile, ready } from './ready.mjs'
 import { say, sideBySide } from './running.mjs'
 import { GROUPS, groupsOf, testFiles, testRows } from './test-files.mjs'
 import { storedTimes, storeTimes } from './times.mjs'
+import { dropProductVariables } from './variables.mjs'
 import { ROOT } from './workspaces.mjs'
 
 const USAGE = `
@@ -83,6 +84,7 @@ if (flags.build) exit(0)
 // No test connects to a public host, and reading extra CA certificates takes every process 50 ms.
 // With a filter of tap's, the tests that it leaves out would not be reported.
 const { NODE_EXTRA_CA_CERTS: _, TAP_GREP: __, ...testEnv } = env
+dropProductVariables(testEnv)
 testEnv.TAP_TIMEOUT = `${TIMEOUT_MS / 1000}`
 testEnv.TEST_SEED = String(seed)
 if (isFull) testEnv.FULL_TESTS = '1'
