@@ -74,6 +74,11 @@ function judgePlain(run, seen) {
     if (run.isNarrow) assert.match(test.caveat, /of its file/)
     return
   }
+  if (run.beginsWithFile) {
+    assert.match(test.caveat, /before its turn/)
+    assert.ok(run.isParallel || others.join() === 'b1', `the span has the writes of ${others}`)
+    return
+  }
   const named = (test.overlapping ?? []).map((name) => /[abc]\d/.exec(name)?.[0])
   assert.equal(test.overlappingCount, named.length)
   if (!run.isParallel) return assert.deepEqual([others, named, test.caveat], [[], [], null])
@@ -81,14 +86,14 @@ function judgePlain(run, seen) {
   assert.ok(!named.some((it) => it?.[0] !== 'a' && it?.[0] !== 'c'), `${named} did not all overlap`)
 }
 
-function judgeHard({ failed }, seen) {
+function judgeHard({ failed, beginsWithFile }, seen) {
   const names = seen.failedTests.map(({ name }) => name)
   assert.equal(names.length, failed.length, `these have failed: ${names.join(', ')}`)
   for (const [pattern, step] of failed) {
     const test = seen.failedTests.find(({ name }) => pattern.test(name))
     assert.ok(test, `${pattern} is not among ${names.join(', ')}`)
     if (step !== undefined) expectHeld(test, step, seen)
-    if (step === 'second') assert.deepEqual(writesIn(test, seen.writes), [step])
+    if (step === 'second' && !beginsWithFile) assert.deepEqual(writesIn(test, seen.writes), [step])
   }
 }
 
@@ -96,7 +101,8 @@ function judgeHard({ failed }, seen) {
 function expectRefusals(run, seen) {
   const [test] = seen.failedTests
   const faults = [{ to: seen.truth.get('b2').to - 1 }, { from: test.to }]
-  if (!run.isXml) faults.push({ from: 0 }, { overlapping: ['b1'], overlappingCount: 1 })
+  if (!run.isXml && !run.beginsWithFile)
+    faults.push({ from: 0 }, { overlapping: ['b1'], overlappingCount: 1 })
   for (const fault of faults)
     assert.throws(() => judgePlain(run, { ...seen, failedTests: [{ ...test, ...fault }] }))
 }

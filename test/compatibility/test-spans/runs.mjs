@@ -4,8 +4,9 @@ import { resolve } from 'node:path'
 const module = (path) => resolve('node_modules', path)
 const node = (major) => (major ? module(`node${major}/bin/node`) : 'node')
 const plain = (ending) => ['a', 'b', 'c'].map((name) => `js/${name}.${ending}`)
+/** vitest 5, in the folder `later`, needs Node 22. */
 const vitest = (folder = '.') =>
-  `node ${resolve(folder)}/node_modules/vitest/vitest.mjs run --root ${resolve(folder)}/js`
+  `${node(folder === 'later' ? 24 : undefined)} ${resolve(folder)}/node_modules/vitest/vitest.mjs run --root ${resolve(folder)}/js`
 const jest = (folder = '.') =>
   `node ${resolve(folder)}/node_modules/jest/bin/jest.js --no-cache --rootDir ${resolve(folder)}/js -c '{"transform":{},"testRegex":"jest.cjs$"}'`
 const nodeTest = (major) => `${node(major)} --import=actorlog/node-test --test`
@@ -38,13 +39,13 @@ const ofVitest = (title, folder) =>
     ['--no-file-parallelism', '--maxWorkers=3'],
     /1 failed \| 8 passed/,
   )
-const ofJest = (title, folder) =>
+const ofJest = (title, folder, fields) =>
   serialAndParallel(
     title,
     `${jest(folder)} '/[abc].jest' --reporters=actorlog/jest`,
     ['-i', '-w 3'],
     /FAIL.*b.jest[\s\S]*1 failed, 8 passed/,
-  )
+  ).map((run) => ({ ...run, ...fields }))
 const ofNode = (title, major) =>
   serialAndParallel(
     title,
@@ -74,6 +75,86 @@ const hardOfJest = (title, folder) =>
     [/hard.jest.cjs$/, 'hook'],
     [/broken.jest/, undefined],
   ])
+
+const NODE_MAJORS = [20, 22, 23, 24, 25, 26]
+const FAILING_FILES = ['before', 'after', 'suites', 'each', 'concurrent', 'late']
+const OF_TESTS = [
+  [/each-before > ships$/, 'each-before'],
+  [/each-after > ships$/, 'each-after'],
+  [/quick$/, 'quick'],
+]
+const OF_SUITES = [
+  [/> suite-before$/, 'suite-before'],
+  [/> suite-after$/, 'suite-after'],
+]
+
+/** Failing hooks, concurrent tests and a late error: the files of js/hooks. */
+function hooksOfNode(major) {
+  const run = (title, flags, files, failed) => ({
+    title: `node:test ${major} hooks${title}`,
+    command: `${nodeTest(major)} ${flags} ${files.map((it) => `js/hooks/${it}.node.cjs`).join(' ')}`,
+    failed,
+  })
+  const apart = run('', '', FAILING_FILES, [
+    [/never$/],
+    [/after.node.cjs$/, 'file-after'],
+    [/late.node.cjs$/, 'late'],
+    ...OF_SUITES,
+    ...OF_TESTS,
+  ])
+  if (major < 22) return [apart]
+  const flag = major === 22 ? '--experimental-test-isolation=none' : '--test-isolation=none'
+  // Here a top-level hook is a hook of all files, and Node names the file that has called it.
+  return [
+    apart,
+    run(
+      ' in one process',
+      flag,
+      ['after', 'suites', 'each', 'concurrent'],
+      [[/cases.cjs$/, 'file-after'], ...OF_SUITES, ...OF_TESTS],
+    ),
+    run(' in one process, before', flag, ['before'], [[/never$/]]),
+    run(' in one process, late', flag, ['late'], [[/^an error outside the tests$/, 'late']]),
+    run(' in one process, one test', flag, ['only'], [[/alone$/, 'alone']]),
+  ]
+}
+
+/** `flags` are those for a process for each file, and for one process. */
+function hooksOf(title, command, flags, failed) {
+  const files = FAILING_FILES.map((it) => `hooks/${it}.`).join(' ')
+  return ['', ' in one process'].map((ending, at) => ({
+    title: `${title} hooks${ending}`,
+    command: `${command} ${files} ${flags[at]}`,
+    failed,
+  }))
+}
+const hooksOfJest = (title, folder) =>
+  hooksOf(
+    title,
+    `${jest(folder)} --reporters=actorlog/jest --testTimeout=600000`,
+    ['-w 2', '-i'],
+    [
+      [/before.jest.cjs > never$/],
+      [/after.jest.cjs$/, 'file-after'],
+      [/late.jest.cjs( > next)?$/, 'late'],
+      [/suite-before > ships$/],
+      [/suites.jest.cjs$/, 'suite-after'],
+      ...OF_TESTS,
+    ],
+  )
+const hooksOfVitest = (title, folder) =>
+  hooksOf(
+    title,
+    `${vitest(folder)} --reporter=actorlog/vitest --globals --testTimeout=0 --hookTimeout=0`,
+    ['--maxWorkers=2', '--no-isolate --no-file-parallelism'],
+    [
+      [/before.test.mjs$/, 'file-before'],
+      [/after.test.mjs$/, 'file-after'],
+      [/late.test.mjs$/, 'late'],
+      ...OF_SUITES,
+      ...OF_TESTS,
+    ],
+  )
 
 /** `isNarrow`: the span must be that of the test's file. */
 const xml = (title, command, options) => ({
@@ -114,7 +195,8 @@ export const FULL_RUNS = [
     failed: [[/^B > shop\(String\)\[2\]$/, 'b2']],
   },
   ...ofVitest('vitest 3', 'earlier'),
-  ...ofJest('Jest 29', 'earlier'),
+  ...ofVitest('vitest 5', 'later'),
+  ...ofJest('Jest 29', 'earlier', { beginsWithFile: true }),
   ...[22, 24, 26].flatMap((major) => ofNode(`node:test ${major}`, major)),
   {
     title: 'node:test 26 in one process',
@@ -123,8 +205,15 @@ export const FULL_RUNS = [
   { title: 'go in a script', command: `sh -c '${GO} -json -p 1 ./a ./b ./c'`, flags: '--go-json' },
   hardOfVitest('vitest'),
   hardOfVitest('vitest 3', 'earlier'),
+  hardOfVitest('vitest 5', 'later'),
   hardOfJest('Jest'),
-  hardOfJest('Jest 29', 'earlier'),
+  { ...hardOfJest('Jest 29', 'earlier'), beginsWithFile: true },
+  ...NODE_MAJORS.flatMap(hooksOfNode),
+  ...hooksOfJest('Jest'),
+  ...hooksOfJest('Jest 29', 'earlier'),
+  ...hooksOfVitest('vitest'),
+  ...hooksOfVitest('vitest 3', 'earlier'),
+  ...hooksOfVitest('vitest 5', 'later'),
   ...[undefined, 22, 24, 26].map((major) =>
     hard(
       `node:test${major ? ` ${major}` : ''}`,

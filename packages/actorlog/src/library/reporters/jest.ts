@@ -87,7 +87,11 @@ class Hooks {
         const id = this.#writer.begin(nameOf(open, test), time, open.id)
         this.#writer.end(id, { time, result: 'skipped' })
       }
-      const own = result.testExecError ? 'failed' : 'passed'
+      // Jest 30 gives an uncaught error to the test that has caused it, even if that test was reported as passed.
+      const hasLateFailure = result.testResults.some(
+        (it) => it.status === 'failed' && !open.failed.has(nameOf(open, it)),
+      )
+      const own = result.testExecError || hasLateFailure ? 'failed' : 'passed'
       this.#writer.end(open.id, { time, result: own, suite: true })
     }
     await this.#passOn('onTestResult', file, result, all)
@@ -114,7 +118,11 @@ function endTest(writer: SpanWriter, file: OpenFile, test: CaseResult): void {
   const failed = file.failed.get(name) ?? []
   const retryOf = (test.invocations ?? 1) > 1 ? failed.shift() : undefined
   if (test.status === 'failed') file.failed.set(name, [...failed, id])
-  writer.end(id, { time, result: test.status === 'failed' ? 'failed' : 'passed', retryOf })
+  // Jest 29 starts all of `test.concurrent` with the file, but reports each as if it began at its turn. It does not say
+  // which tests those are. Its results, unlike those of Jest 30, have no start.
+  const earliest = test.startedAt === undefined ? file.time : undefined
+  const result = test.status === 'failed' ? 'failed' : 'passed'
+  writer.end(id, { time, result, retryOf, earliest })
 }
 
 /** Two projects may run the same file at once. */

@@ -1,9 +1,10 @@
 // Turns the events of node:test into lines, in the process of the tests and at the moment of each event.
+import { resolve } from 'node:path'
 import { fileName } from './file-name.ts'
-import type { TestResult } from './span-line.ts'
+import { OUTSIDE_TESTS, type TestResult } from './span-line.ts'
 import { now, type SpanWriter } from './span-writer.ts'
 
-/** The data of `test:dequeue` and `test:complete`. Older releases have no ids. */
+/** The data of `test:dequeue`, `test:complete` and `test:fail`. Older releases have no ids. */
 export interface NodeTest {
   readonly name: string
   readonly nesting: number
@@ -39,7 +40,11 @@ export class NodeTestSpans {
   /** Only in a process that the runner has started for one file. */
   readonly #file: Begun | undefined
   readonly #running = new Set<Running>()
+  readonly #startedAt = now()
+  #hasTests = false
   #hasFailure = false
+  /** The file whose top-level `after` has failed. */
+  #fileOfFailedHook: string | undefined
 
   constructor(writer: SpanWriter, folder: string, file: string | undefined) {
     this.#writer = writer
@@ -51,6 +56,7 @@ export class NodeTestSpans {
 
   began(test: NodeTest): void {
     const time = now()
+    this.#hasTests = true
     this.#running.add({ ...this.#begin(test, time), test, time })
   }
 
@@ -68,12 +74,22 @@ export class NodeTestSpans {
     this.#writer.end((begun ?? this.#begin(test, time)).id, { time, result, suite })
   }
 
-  /** A file has failed by itself if no test explains its exit code. */
+  /** A top-level `after` has no other event than this one. From Node 22 on, it does not even change the exit code. */
+  failed({ name, file, details }: NodeTest): void {
+    if (name === file && details?.error?.failureType === 'hookFailed')
+      this.#fileOfFailedHook = fileName(this.#folder, file)
+  }
+
+  /** The process has failed by itself if a top-level hook has, or if no test explains its exit code. */
   exited(code: number): void {
-    if (this.#file === undefined) return
     const isExplained = code === 0 || this.#hasFailure || this.#running.size > 0
-    const result = isExplained ? 'passed' : 'failed'
-    this.#writer.end(this.#file.id, { time: now(), result, suite: true })
+    const hasFailed = this.#fileOfFailedHook !== undefined || !isExplained
+    const end = { time: now(), result: hasFailed ? 'failed' : 'passed', suite: true } as const
+    if (this.#file !== undefined) return this.#writer.end(this.#file.id, end)
+    // A program that a test has started has no tests, and may fail on purpose.
+    const name = this.#fileOfFailedHook ?? (this.#hasTests ? OUTSIDE_TESTS : undefined)
+    if (hasFailed && name !== undefined)
+      this.#writer.end(this.#writer.begin(name, this.#startedAt), end)
   }
 
   #begin(test: NodeTest, time: number): Begun {
@@ -85,7 +101,11 @@ export class NodeTestSpans {
     // Without ids, the parent is unknown while several suites run at once.
     const parent = parents.length === 1 ? parents[0] : this.#file
     const outer = parent?.name ?? (test.file && fileName(this.#folder, test.file))
-    const name = outer ? `${outer} > ${test.name}` : test.name
+    // With one process for all files, a file that does not load is a test with its path as the name.
+    const isFile = resolve(this.#folder, test.name) === test.file
+    const name = isFile
+      ? fileName(this.#folder, test.file)
+      : [outer, test.name].filter(Boolean).join(' > ')
     return { name, id: this.#writer.begin(name, time, parent?.id) }
   }
 }

@@ -14,34 +14,48 @@ const writer = isMainThread ? SpanWriter.open() : undefined
 if (writer !== undefined) follow(writer)
 
 function follow(writer: SpanWriter): void {
-  const { env } = process
+  const { env, version } = process
+  if (version.startsWith('v21.'))
+    return writer.giveUp(`Node ${version} has no event for their ends`)
   const isFile = env['NODE_TEST_CONTEXT'] && env[IN_FILE_VARIABLE] !== env[SPANS_VARIABLE]
   if (isFile) env[IN_FILE_VARIABLE] = env[SPANS_VARIABLE]
   const spans = new NodeTestSpans(writer, process.cwd(), isFile ? process.argv[1] : undefined)
   process.on('exit', (code) => spans.exited(code))
   onEventsOfTests((events) => {
-    if (events === undefined) return writer.giveUp(`Node ${process.version} hides their events`)
+    if (events === undefined) return writer.giveUp(`Node ${version} hides their events`)
     events.on('test:dequeue', (test) => spans.began(test))
     events.on('test:complete', (test) => spans.ended(test))
+    events.on('test:fail', (test) => spans.failed(test))
   })
 }
 
 /**
- * Node has no public way to the stream of events in a file's process. But each test is an async resource, and the first
- * is the root, which has that stream. Unlike a hook of node:test, this starts no runner in a process without tests.
+ * Node has no public way to the stream of events in a file's process. But each test is an async resource that has this
+ * stream once it is constructed. Unlike a hook of node:test, this starts no runner in a process without tests.
  */
 function onEventsOfTests(onFound: (events: EventEmitter | undefined) => void): void {
-  let root: object | undefined
+  /** The root of all tests. With one process for all files, the root is older than this module, and this is a test. */
+  let first: { readonly parent?: unknown; readonly reporter?: unknown } | undefined
+  let isFound = false
+  const find = (): void => {
+    if (isFound) return
+    isFound = true
+    hook.disable()
+    onFound(first?.reporter instanceof EventEmitter ? first.reporter : undefined)
+  }
   const hook = createHook({
     init(_id, type, _trigger, resource) {
       if (type !== 'Test') return
-      root ??= resource
-      if (resource === root) return
-      hook.disable()
+      const kind = resource.constructor.name
       // This is the parent process, whose tests are files with processes of their own.
-      if (resource.constructor.name === 'FileTest') return
-      const events = 'reporter' in root ? root.reporter : undefined
-      onFound(events instanceof EventEmitter ? events : undefined)
+      if (kind === 'FileTest') hook.disable()
+      else if (first !== undefined) find()
+      // A hook has a stream of its own, which gets no events.
+      else if (kind !== 'TestHook') {
+        first = resource
+        // A test may be the only one. It begins only when all files have been loaded.
+        queueMicrotask(() => first?.parent && find())
+      }
     },
   }).enable()
 }

@@ -4,6 +4,9 @@
 /** The variable that has the absolute path of the file. */
 export const SPANS_VARIABLE = 'ACTORLOG_SPANS'
 
+/** The name of a failure that the runner has given to no test and no file. */
+export const OUTSIDE_TESTS = 'an error outside the tests'
+
 /** In the order in which tests are listed. `flaky`: an attempt has failed, and a later attempt has passed. */
 export const TEST_RESULTS = ['failed', 'flaky', 'passed', 'skipped'] as const
 
@@ -34,6 +37,8 @@ export interface EndLine {
   readonly suite?: boolean | undefined
   /** The id of the failed attempt before this attempt. */
   readonly retryOf?: string | undefined
+  /** The test may have begun as early as this, before the time of its first line. */
+  readonly earliest?: number | undefined
 }
 
 export type SpanLine = BeginLine | EndLine

@@ -1,6 +1,6 @@
 // `actorlog/vitest`. Workers send their news in batches, so the times are those that a worker has put into a result.
 import { fileName } from './file-name.ts'
-import type { TestResult } from './span-line.ts'
+import { OUTSIDE_TESTS, type TestResult } from './span-line.ts'
 import { now, SpanWriter } from './span-writer.ts'
 
 /** Where the user's own vitest has its reporters, from 4.1 and before. */
@@ -44,10 +44,26 @@ interface TestCase extends InModule {
   diagnostic(): { readonly flaky: boolean } | undefined
 }
 
+/** An exception or a rejection that no test has caught. */
+interface UnhandledError {
+  readonly VITEST_TEST_PATH?: string
+}
+
+/** When a file ran. */
+interface FileRun {
+  readonly module: TestModule
+  readonly from: number
+  /** When it ended, or else when it had been loaded. */
+  readonly to?: number
+}
+
 class Hooks {
   readonly #writer = SpanWriter.open()
   /** Our ids of what runs, by vitest's ids. */
   readonly #open = new Map<string, string>()
+  /** By vitest's ids. */
+  readonly #files = new Map<string, FileRun>()
+  readonly #startedAt = now()
   #root = ''
 
   /** A reporter on the command line replaces all others, so as the only reporter it adds vitest's default. */
@@ -73,11 +89,36 @@ class Hooks {
   }
 
   onTestModuleQueued(module: TestModule): void {
-    this.#begin(module, this.#nameOf(module), now())
+    const from = now()
+    this.#files.set(module.id, { module, from })
+    this.#begin(module, this.#nameOf(module), from)
+  }
+
+  onTestModuleCollected(module: TestModule): void {
+    this.#reached(module, now())
   }
 
   onTestModuleEnd(module: TestModule): void {
-    this.#end(module, now(), module.errors().length > 0 ? 'failed' : 'passed', true)
+    const time = now()
+    this.#reached(module, time)
+    this.#end(module, time, hasFailed(module) ? 'failed' : 'passed', true)
+  }
+
+  onTestRunEnd(_modules: unknown, errors: readonly (UnhandledError | undefined)[]): void {
+    const files = [...this.#files.values()]
+    this.#files.clear()
+    // vitest 3 reports no end of a file that has no tests, or that throws while it defines them.
+    for (const { module, to = now() } of files)
+      if (hasFailed(module)) this.#end(module, to, 'failed', true)
+    // Unhandled errors fail the run, but vitest tells of them only now, after their files have passed.
+    for (const path of new Set(errors.map((it) => it?.VITEST_TEST_PATH))) {
+      const own = files.filter(({ module }) => module.moduleId === path)
+      if (own.length === 0) this.#addFailure(OUTSIDE_TESTS, this.#startedAt, now())
+      for (const { module, from, to = now() } of own) {
+        const isListed = hasFailed(module) || this.#open.has(module.id)
+        if (!isListed) this.#addFailure(this.#nameOf(module), from, to)
+      }
+    }
   }
 
   onTestSuiteReady(suite: TestSuite): void {
@@ -85,7 +126,7 @@ class Hooks {
   }
 
   onTestSuiteResult(suite: TestSuite): void {
-    this.#end(suite, endOf(suite), suite.errors().length > 0 ? 'failed' : 'passed', true)
+    this.#end(suite, endOf(suite), hasFailed(suite) ? 'failed' : 'passed', true)
   }
 
   onTestCaseReady(test: TestCase): void {
@@ -96,6 +137,16 @@ class Hooks {
     const { state } = test.result()
     if (state === 'pending') return
     this.#end(test, endOf(test), test.diagnostic()?.flaky && state === 'passed' ? 'flaky' : state)
+  }
+
+  /** vitest replaces the object of a file when it has loaded the file. */
+  #reached(module: TestModule, to: number): void {
+    const file = this.#files.get(module.id)
+    if (file !== undefined) this.#files.set(module.id, { module, from: file.from, to })
+  }
+
+  #addFailure(name: string, from: number, to: number): void {
+    this.#writer?.end(this.#writer.begin(name, from), { time: to, result: 'failed', suite: true })
   }
 
   #nameOf({ project, moduleId }: TestModule): string {
@@ -117,6 +168,11 @@ class Hooks {
     this.#open.delete(entity.id)
     if (id !== undefined) this.#writer?.end(id, { time, result, suite })
   }
+}
+
+/** Whether a file or a suite has a failure of its own. */
+function hasFailed(suite: TestModule | TestSuite): boolean {
+  return suite.errors().length > 0
 }
 
 /** A test that is skipped has no times. A start is rounded down, which the added millisecond makes up for. */

@@ -17,6 +17,8 @@ export interface Attempt {
   /** Undefined, as is `result`, until it ends. */
   to?: number
   result?: TestResult
+  /** It may have begun as early as this. */
+  earliest?: number | undefined
   isSuite?: boolean
   /** The failed attempt before it. */
   earlier?: Attempt | undefined
@@ -53,7 +55,7 @@ export class Attempts {
     return this.#open.get(id)
   }
 
-  #end({ id, time, result, suite = false, retryOf }: EndLine): void {
+  #end({ id, time, result, suite = false, retryOf, earliest }: EndLine): void {
     const attempt = this.#open.get(id)
     if (attempt === undefined) {
       this.unpaired += 1
@@ -62,6 +64,7 @@ export class Attempts {
     this.#open.delete(id)
     attempt.to = time
     attempt.result = result
+    attempt.earliest = earliest
     attempt.isSuite = suite
     attempt.earlier = retryOf === undefined ? undefined : this.#failed.get(retryOf)
     if (attempt.earlier !== undefined) attempt.earlier.wasRetried = true

@@ -29,7 +29,8 @@ function spanLineOf(fields: Fields): SpanLine | undefined {
   const result = TEST_RESULTS.find((it) => it === fields['result'])
   if (event !== 'end' || result === undefined) return undefined
   const [suite, retryOf] = [fields['suite'] === true, idOf(fields['retryOf'])]
-  return { event, id, time, result, suite, retryOf }
+  const earliest = typeof fields['earliest'] === 'number' ? fields['earliest'] : undefined
+  return { event, id, time, result, suite, retryOf, earliest }
 }
 
 function idOf(value: unknown): string | undefined {

@@ -14,6 +14,7 @@ const CLOCK_ERROR_MS = 1_000
 const CAVEATS = {
   clock: "the runner's times lie outside the time of the command",
   unfinished: 'the runner has reported neither its end nor its result',
+  begin: 'the runner does not say whether the test began before its turn',
   overlap: 'tests ran at the same time',
   uncompared: 'there are too many tests to look for overlaps',
 }
@@ -35,9 +36,9 @@ export function reportedTests(attempts: ReadonlySet<Attempt>, run: TimeSpan): Ru
       // The events that matter are those of the attempt that has failed.
       const isFlaky = attempt.earlier !== undefined && attempt.result === 'passed'
       const shown = place((isFlaky && attempt.earlier) || attempt, run)
-      return { shown, test: testOf(shown, isFlaky) }
+      return { shown, test: fromEarliest(testOf(shown, isFlaky), shown.attempt, run) }
     })
-    .sort((a, b) => byResult(a.test, b.test) || a.test.span.from - b.test.span.from)
+    .sort((a, b) => byResult(a.test, b.test) || a.shown.span.from - b.shown.span.from)
   return listed.map(({ shown, test }, rank) => {
     if (test.result === 'skipped') return test
     if (rank >= COMPARED_MAX) return { ...test, caveat: test.caveat ?? CAVEATS.uncompared }
@@ -87,6 +88,14 @@ function testOf({ attempt, span, caveat }: Placed, isFlaky: boolean): RunTest {
     ...(result !== 'passed' && alias && { alias }),
     ...(result === undefined && { isUnfinished: true }),
   }
+}
+
+/** Only the test's own span grows. Otherwise all tests of a file would seem to have run at the same time. */
+function fromEarliest(test: RunTest, { earliest }: Attempt, run: TimeSpan): RunTest {
+  if (earliest === undefined) return test
+  const from = Math.max(Math.floor(earliest), run.from)
+  if (from >= test.span.from) return test
+  return { ...test, span: { ...test.span, from }, caveat: CAVEATS.begin }
 }
 
 /** What contains a test is no other test. */

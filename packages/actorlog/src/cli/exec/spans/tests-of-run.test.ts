@@ -48,6 +48,17 @@ async function read(content: object[] | string | Buffer, xml?: string) {
   return { tests: tests ?? [], rows, warnings }
 }
 
+t.test('a test that may have begun earlier has that span, and says so', async (t) => {
+  const earliest = RUN.from + 10
+  const { rows, tests } = await read([
+    ...[begin('a', 100), end('a', 200, 'passed', { earliest })],
+    ...[begin('b', 200), end('b', 300, 'failed', { earliest })],
+    ...[begin('c', 300), end('c', 400, 'passed', { earliest })],
+  ])
+  t.same(rows, ['b failed 10-300 []', 'a passed 10-200 []', 'c passed 10-400 []'])
+  t.match(tests[0], { durationMs: 100, caveat: /began before its turn/ })
+})
+
 t.test('a failed test has its own time, and names only the tests that overlap it', async (t) => {
   const { rows, tests, warnings } = await read([
     begin('file', 0),
