@@ -1,4 +1,4 @@
-// Decides what the page of a trace shows: what its filters match, which facts belong to a time, and their events.
+// Decides what a trace shows: what its filters match, which facts belong to a time, and their events.
 
 import { withEscapes } from './escapes.ts'
 import {
@@ -10,11 +10,21 @@ import {
 } from './history-filter.ts'
 import type { EventPattern, TraceEvent, TraceFact } from './trace-view.ts'
 
+/** What the choice needs of a fact or an event. */
+interface Timed extends EventNames {
+  readonly timestamp: number
+  readonly lastTimestamp?: number
+  readonly container?: string | undefined
+}
+
 /** The facts of a span, each list with the likeliest cause first. */
-export interface SpanFacts {
-  /** They last happened in the span. If none did, those that have an event in the span. */
-  readonly own: readonly TraceFact[]
-  readonly others: readonly TraceFact[]
+export interface SpanFacts<Fact = TraceFact> {
+  /** They last happened in the span. */
+  readonly own: readonly Fact[]
+  /** These two are about a topic or a client of the span. */
+  readonly earlier: readonly Fact[]
+  readonly later: readonly Fact[]
+  readonly others: readonly Fact[]
 }
 
 /** As `namesMatch`, but with any part of a name, in any case. The names of a trace have their escapes already. */
@@ -26,19 +36,36 @@ export function hasPart(name: string, part: string): boolean {
   return name.toLowerCase().includes(withEscapes(part).toLowerCase())
 }
 
-/** A fact has only its last time, so a later test with the same mistake may have moved it out of the span. */
-export function factsOfSpan(
-  facts: readonly TraceFact[],
-  events: readonly TraceEvent[],
+/**
+ * Chooses for the page and for the terminal. A set-up may have caused an earlier fact. A fact has only its last time,
+ * so a later test that shares a topic or a client may have moved it out of the span.
+ */
+export function factsOfSpan<Fact extends Timed & { readonly rank: number }>(
+  facts: readonly Fact[],
+  events: readonly Timed[],
   span: TimeSpan,
-): SpanFacts {
-  const ranked = facts.toSorted((a, b) => a.rank - b.rank || b.timestamp - a.timestamp)
-  const within = ranked.filter((it) => isWithin(it, span))
-  const inSpan = within.length > 0 ? [] : events.filter((it) => isWithin(it, span))
-  const own = new Set(
-    within.length > 0 ? within : ranked.filter((fact) => inSpan.some((it) => isOfFact(it, fact))),
+): SpanFacts<Fact> {
+  const names = new Set(
+    events.filter((it) => isWithin(it, span)).flatMap((it) => [...topicKeys(it), clientKey(it)]),
   )
-  return { own: [...own], others: ranked.filter((it) => !own.has(it)) }
+  const isRelated = (fact: Fact): boolean => names.has(topicKeys(fact)[0] ?? clientKey(fact))
+  const ranked = facts.toSorted((a, b) => a.rank - b.rank || b.timestamp - a.timestamp)
+  const outside = ranked.filter((it) => !isWithin(it, span))
+  return {
+    own: ranked.filter((it) => isWithin(it, span)),
+    earlier: outside.filter((it) => it.timestamp < span.from && isRelated(it)),
+    later: outside.filter((it) => it.timestamp > span.to && isRelated(it)),
+    others: outside.filter((it) => !isRelated(it)),
+  }
+}
+
+/** Two containers may have the same names. */
+function topicKeys({ container, topics }: Timed): string[] {
+  return topics.map((topic) => JSON.stringify([container, 'topic', topic]))
+}
+
+function clientKey({ container, client }: Timed): string {
+  return JSON.stringify([container, 'client', client])
 }
 
 export function isOfFact(event: TraceEvent, fact: TraceFact): boolean {

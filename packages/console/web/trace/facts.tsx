@@ -21,13 +21,14 @@ export function Facts(props: {
   onSelect: (fact: TraceFact) => void
 }): VNode {
   const { trace, span } = props
-  const { own, others } = props.facts
+  const { own, earlier, later, others } = props.facts
+  const chosen = [...own, ...earlier, ...later]
   const [showsOthers, setShowsOthers] = useState(own.length === 0)
-  const { items, pager } = usePaging(showsOthers ? [...own, ...others] : own, PAGE_SIZE)
+  const { items, pager } = usePaging(showsOthers ? [...chosen, ...others] : chosen, PAGE_SIZE)
   const tools = (
     <>
       {items.length > 0 && <span class="muted">A click selects a fact's events.</span>}
-      {own.length > 0 && others.length > 0 && (
+      {chosen.length > 0 && others.length > 0 && (
         <button
           type="button"
           class="plain"
@@ -39,9 +40,12 @@ export function Facts(props: {
       )}
     </>
   )
-  const title = own.length === 0 && others.length > 0 ? 'Facts, all of other times' : 'Facts'
+  const title = own.length === 0 && items.length > 0 ? 'Facts, all of other times' : 'Facts'
   return (
-    <Card title={own.length > 1 ? `${count(own.length)} facts` : title} tools={tools}>
+    <Card
+      title={own.length > 0 && chosen.length > 1 ? `${count(chosen.length)} facts` : title}
+      tools={tools}
+    >
       {items.length === 0 ? (
         <p>{trace.facts.length > 0 ? 'No fact matches.' : 'The brokers have no fact to report.'}</p>
       ) : (

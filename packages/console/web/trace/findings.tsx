@@ -31,7 +31,8 @@ export function Findings(props: {
     const matching = trace.facts.filter((it) => partsMatch(it, filter))
     return [events, factsOfSpan(matching, events, span)] as const
   }, [])
-  const [selection, select] = useState<Selection>({ facts: facts.own.slice(0, OPENING_FACTS_MAX) })
+  const opening = facts.own.length > 0 ? facts.own : [...facts.earlier, ...facts.later]
+  const [selection, select] = useState<Selection>({ facts: opening.slice(0, OPENING_FACTS_MAX) })
   const shown = useMemo(() => {
     const ofFacts = selection.facts.map((fact) => named.filter((it) => isOfFact(it, fact)))
     const selected = new Set(selection.marked ? [selection.marked] : ofFacts.flat())

@@ -1,8 +1,14 @@
 // The facts and events of the failed tests, as `exec` prints them.
 import { isWithin, type TimeSpan } from '@actorlog/console/history-filter'
 import { secondsAfter } from '@actorlog/console/seconds'
+import { factsOfSpan } from '@actorlog/console/trace-choices'
 import { sum } from '../../../library/facts/fact.ts'
-import { type Outcome, sumOfOutcomes, type TimedFact } from '../../../library/facts/outcome.ts'
+import {
+  type Outcome,
+  rankOf,
+  sumOfOutcomes,
+  type TimedFact,
+} from '../../../library/facts/outcome.ts'
 import { factLines, incompleteLines } from '../../../library/facts/outcome-text.ts'
 import { namesOf, namesOfFact } from '../../../library/history/history-filter.ts'
 import { historyLines, type ShownHistory } from '../../../library/history/history-text.ts'
@@ -39,7 +45,7 @@ export function failedTestLines(failed: readonly RunTest[], run: Run): string[] 
   const all = partsOf(failed.filter((it) => !it.isOnlyInXml))
   const parts = all.slice(0, PARTS_MAX)
   const laterTests = sum(all.slice(PARTS_MAX), (it) => it.tests.length)
-  const facts = parts.map((part) => factsOf(part, outcome?.facts ?? [], history))
+  const facts = factsOfParts(parts, outcome?.facts ?? [], history)
   const shown = new Set(facts.flatMap(({ own, earlier, later }) => [...own, ...earlier, ...later]))
   const otherFacts = outcome?.facts.filter((fact) => !shown.has(fact)) ?? []
   // A test that only waits has no event to relate a fact to, as when a shared consumer has begun at the end.
@@ -104,30 +110,23 @@ function namingLines(test: RunTest): string[] {
   ]
 }
 
-/**
- * The facts of a span, and those about its topics and clients. A set-up may have caused an earlier fact. A fact has
- * only its last time, so a later test that shares a topic or a client may have moved it out of the span.
- */
-function factsOf(
-  span: TimeSpan,
+function factsOfParts(
+  parts: readonly Part[],
   facts: readonly TimedFact[],
-  history: ShownHistory,
-): Record<'own' | 'earlier' | 'later', TimedFact[]> {
-  const names = history.events.filter((it) => isWithin(it, span)).map(namesOf)
-  const topics = new Set(names.flatMap((it) => it.topics))
-  const clients = new Set(names.map((it) => it.client))
-  const isRelated = (fact: TimedFact): boolean => {
-    const {
-      topics: [topic],
-      client,
-    } = namesOfFact(fact)
-    return topic === undefined ? clients.has(client) : topics.has(topic)
-  }
-  return {
-    own: facts.filter((it) => isWithin(it, span)),
-    earlier: facts.filter((it) => it.timestamp < span.from && isRelated(it)),
-    later: facts.filter((it) => it.timestamp > span.to && isRelated(it)),
-  }
+  { events }: ShownHistory,
+): Record<'own' | 'earlier' | 'later', TimedFact[]>[] {
+  const namedEvents = events.map((it) => ({ ...it, ...namesOf(it) }))
+  const namedFacts = facts.map((fact) => ({
+    ...fact,
+    ...namesOfFact(fact),
+    rank: rankOf(fact),
+    fact,
+  }))
+  const bare = (chosen: readonly { fact: TimedFact }[]): TimedFact[] => chosen.map((it) => it.fact)
+  return parts.map((part) => {
+    const { own, earlier, later } = factsOfSpan(namedFacts, namedEvents, part)
+    return { own: bare(own), earlier: bare(earlier), later: bare(later) }
+  })
 }
 
 function firstFactLines(outcome: Outcome, heading: string, facts: readonly TimedFact[]): string[] {

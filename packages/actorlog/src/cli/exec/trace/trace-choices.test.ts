@@ -57,20 +57,31 @@ t.test('a fact selects its own events', async (t) => {
   }
 })
 
-t.test(
-  'the likeliest cause of a span comes first, and else a fact with an event there',
-  async (t) => {
-    const { facts, events } = traceOf(
-      { kind: 'unread-records', ...APP, records: 2 },
-      { kind: 'began-at-end', ...BILLING, records: 1 },
+t.test('a span has its own facts, and those about its topics and clients', async (t) => {
+  const { facts, events } = traceOf(
+    { kind: 'unread-records', ...APP, records: 2 },
+    { kind: 'began-at-end', ...BILLING, records: 1 },
+    { kind: 'missing-topic', ...APP, topic: 'ordres' },
+    { kind: 'empty-topic', ...BILLING, container: 'other' },
+    { kind: 'unfinished-join', client: 'app', group: 'billing', waitedMs: 300, timestamp: 1 },
+  )
+  const kindsIn = (from: number, to: number) =>
+    Object.values(factsOfSpan(facts, events, { from, to })).map((chosen) =>
+      chosen.map(({ kind }: { kind: string }) => kind).join(' '),
     )
-    const kindsIn = (from: number, to: number) =>
-      factsOfSpan(facts, events, { from, to }).own.map(({ kind }) => kind)
-    t.same(kindsIn(9, 9), ['began-at-end', 'unread-records'])
-    t.same(kindsIn(2, 3), ['unread-records'])
-    t.same(kindsIn(0, 0), [])
-  },
-)
+  t.same(kindsIn(9, 9), [
+    'began-at-end missing-topic empty-topic unread-records',
+    'unfinished-join',
+    '',
+    '',
+  ])
+  t.same(kindsIn(2, 3), [
+    '',
+    'unfinished-join',
+    'began-at-end unread-records',
+    'missing-topic empty-topic',
+  ])
+})
 
 t.test('one client id has a role for each thing that it does', async (t) => {
   const [billing, audit] = ['consumer in "billing"', 'consumer in "audit"']
