@@ -27,6 +27,7 @@ import {
 import { replicaOf } from './leader-questions.ts'
 import { topicOf, unknownTopicError } from './topic-identity.ts'
 import { transactionRefusal, verificationError, verificationOf } from './transactional-produce.ts'
+import { closeAfterFailure } from './unanswered-produce.ts'
 
 /** Kafka's own admin client may write to internal topics. */
 const ADMIN_CLIENT_ID = '__admin_client'
@@ -161,6 +162,7 @@ function outcomeOf(
   for (const { name, topicId } of topicData)
     responses.push({ name, topicId, partitionResponses: [] })
   let failed: number = errorCodes.NONE
+  let failedReply: AppendAnswer | undefined
   for (const slot of slots) {
     const given = replies[slot.place]
     const reply = transactionalId === null ? given : given && verificationError(given, apiVersion)
@@ -176,6 +178,7 @@ function outcomeOf(
     }
     if (errorCode !== errorCodes.NONE) {
       failed = errorCode
+      failedReply = reply
       reportError(failed, subjectOf(topicData, slot))
     }
     const isElsewhere = errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER
@@ -188,7 +191,7 @@ function outcomeOf(
   }
   if (acks === 0) {
     if (failed === errorCodes.NONE) return { answer: null }
-    return { close: `produce with acks=0 failed: error ${failed}` }
+    return closeAfterFailure(failed, failedReply)
   }
   const nodeEndpoints = [...hints].flatMap((id) => endpointById(view, id) ?? [])
   return { answer: { responses, throttleTimeMs: 0, nodeEndpoints } }

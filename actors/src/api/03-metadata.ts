@@ -56,9 +56,9 @@ export const metadataHandler: ApiHandler = handler({
         const answers = topicsAsked(request, view, caller).map((topic) => {
           const why = refusals.get(topic.name ?? '')
           if (why === undefined) return topic
-          // The response has no text, so the cause goes to the log.
+          // The response has no text, so the cause goes only to the log and to the history.
           caller.reportError(errorCodes.INVALID_TOPIC_EXCEPTION, why)
-          return { ...topic, errorCode: errorCodes.INVALID_TOPIC_EXCEPTION }
+          return { ...topic, errorCode: errorCodes.INVALID_TOPIC_EXCEPTION, errorMessage: why }
         })
         return { answer: answerOf(request, view, answers) }
       }),

@@ -57,7 +57,8 @@ export interface ConnectionEventFields {
   refused: Subject & {
     readonly api: string
     readonly errorCode: number
-    readonly reason: string | undefined
+    /** Of the last time. */
+    reason: string | undefined
     readonly memberId: string | undefined
     times: number
   }
@@ -86,6 +87,12 @@ export interface ConnectionEventFields {
     /** Only with the query 'commit'. */
     readonly group: string | undefined
     readonly offset: number
+  }
+  /** The client has asked for the records or an offset of a partition that its topic does not have. */
+  missedPartition: Place & {
+    readonly partitionCount: number
+    /** The group whose committed offset it has asked for. */
+    readonly group: string | undefined
   }
   /** A Fetch is the connection's first of the partition, or does not go on from the last. */
   positioned: Place & {

@@ -25,6 +25,7 @@ export {
 } from './controller/features.ts'
 export { canLead, isActive } from './controller/leader-places.ts'
 export { knowsDirectories } from './controller/log-dirs.ts'
+export { faultOfTopicName } from './controller/topic-names.ts'
 export {
   type Change,
   delta,

@@ -84,6 +84,13 @@ const FURTHER = [
     flags: '--topic orders:3',
     lines: [/1 record.*partition 2.*orders.*no consumer/],
   },
+  {
+    ...python('missing_partition'),
+    lines: [
+      /billing.*partition 5 of topic "orders", which has only 1 partition/,
+      /1 record.*no consumer.*billing.*partition that does not exist/,
+    ],
+  },
   { ...python('missing_topic'), lines: [/invoices.*does not exist/] },
   { ...python('aborted'), lines: [/checkout.*aborted.*payments.*orders/] },
   { ...python('new_protocol_at_the_end'), lines: [/billing.*began at the end.*orders.*2 records/] },

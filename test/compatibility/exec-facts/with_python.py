@@ -130,6 +130,16 @@ def wrong_partition():
     assert to_end(reader) == [b"a"]
 
 
+def missing_partition():
+    from confluent_kafka import TopicPartition
+
+    send(b"a")
+    reader = consumer(None)
+    reader.assign([TopicPartition("orders", 5)])
+    reader.committed(reader.assignment(), timeout=60)
+    raise AssertionError("no record")
+
+
 def missing_topic():
     assert to_end(consumer("invoices")) == [b"a"]
 

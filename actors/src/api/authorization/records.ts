@@ -1,9 +1,11 @@
 // The rules of the APIs that write, read and delete records.
+
 import { errorCodes } from '@actorlog/protocol'
 import type { ProduceRequest } from '@actorlog/protocol/client'
 import { replicaIdOf } from '../../peers/fetch-plan.ts'
 import { mapAnswer } from '../api.ts'
 import { transactionRefusal } from '../transactional-produce.ts'
+import { closeAfterFailure } from '../unanswered-produce.ts'
 import {
   partitionErrors,
   type Rules,
@@ -42,8 +44,7 @@ export const RECORD_RULES: Rules<
       partitionResponses: partitionData.map(({ index }) => ({ index, errorCode, baseOffset: -1 })),
     }))
     return mapAnswer(serve({ ...request, topicData }), (answer) => {
-      if (answer === null || acks === 0)
-        return { close: `produce with acks=0 failed: error ${errorCode}` }
+      if (answer === null || acks === 0) return closeAfterFailure(errorCode)
       return { answer: { ...answer, responses: [...answer.responses, ...errors] } }
     })
   },

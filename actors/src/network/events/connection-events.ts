@@ -19,6 +19,7 @@ import { OpenRuns, Reporter } from './reporter.ts'
 import { responseErrors } from './response-errors.ts'
 import { ShareEvents } from './share-events.ts'
 import { reportAskedTopics, reportTopicOrders, type TopicOrder } from './topic-events.ts'
+import { unsentReason } from './unsent-reasons.ts'
 
 const TOPIC_ORDERS: ReadonlyMap<string, TopicOrder> = new Map([
   ['CreateTopics', 'create'],
@@ -238,11 +239,15 @@ export class ConnectionEvents implements CallerEvents {
         [JSON.stringify([key, it.errorCode, it.topic, it.group, it.transactionalId]), it] as const,
     )
     for (const [subject, error] of new Map(distinct)) {
+      const { partition: _, ...refusal } = error
+      const reason = error.reason ?? unsentReason(error, call.request as object, reporter.view)
       const run = this.#refused.touch(subject)
-      if (run !== undefined) run.times += 1
-      else {
-        const event = reporter.add('run', { type: 'refused', ...error, api, memberId, times: 1 })
-        this.#refused.set(subject, event)
+      if (run !== undefined) {
+        run.times += 1
+        run.reason = reason
+      } else {
+        const fields = { ...refusal, reason, api, memberId, times: 1 }
+        this.#refused.set(subject, reporter.add('run', { type: 'refused', ...fields }))
       }
     }
   }

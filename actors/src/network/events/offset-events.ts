@@ -55,6 +55,7 @@ export class OffsetEvents {
   }
 
   listed(request: ListOffsetsRequest, answer: ListOffsetsResponseInput): void {
+    this.#reportMissing(request.topics)
     const asked = this.#byPlace(request.topics)
     for (const [key, [place, { offset = -1, errorCode }]] of this.#byPlace(answer.topics)) {
       const timestamp = asked.get(key)?.[1].timestamp
@@ -71,6 +72,7 @@ export class OffsetEvents {
     // Before version 8, a request is about one group.
     for (const found of groups.length > 0 ? groups : [{ groupId, topics }]) {
       const group = shortened(found.groupId)
+      this.#reportMissing(found.topics, group)
       for (const [place, { committedOffset: offset, errorCode }] of this.#byPlace(
         found.topics,
       ).values())
@@ -128,6 +130,14 @@ export class OffsetEvents {
   recordsDeleted({ topics }: DeleteRecordsResponseInput): void {
     for (const [place, { lowWatermark: to }] of this.#byPlace(topics).values())
       if (to > 0) this.#reporter.add('step', { type: 'recordsDeleted', ...place, to })
+  }
+
+  #reportMissing(topics: Topics<unknown>, group?: string): void {
+    for (const { name, topicId, partitions } of topics) {
+      const topic = this.#reporter.topic(name, topicId)
+      for (const { partitionIndex } of partitions)
+        this.#reporter.addIfMissing(topic, partitionIndex, group)
+    }
   }
 
   /** The entries of the partitions that exist. */

@@ -86,7 +86,10 @@ export class RecordEvents {
     for (const { topic: name, topicId, partitions } of request.topics) {
       const topic = this.#reporter.topic(name, topicId)
       for (const { partition, fetchOffset } of partitions) {
-        if (topic?.partitions[partition] === undefined) continue
+        if (topic?.partitions[partition] === undefined) {
+          this.#reporter.addIfMissing(topic, partition)
+          continue
+        }
         const use = this.#useOf(topic, partition)
         this.#continueAt(use, fetchOffset, request)
         this.#polled(use, 0, use.heldBackAt)

@@ -48,6 +48,13 @@ export class Reporter {
       this.#questions.set(key, this.add('background', report, entries))
   }
 
+  /** Reports a partition that a client wants to read, if its topic exists without it. */
+  addIfMissing(topic: TopicImage | undefined, partition: number, group?: string): void {
+    if (topic === undefined || topic.partitions[partition] !== undefined) return
+    const fields = { ...placeOf(topic, partition), partitionCount: topic.partitions.length, group }
+    this.addQuestion({ type: 'missedPartition', ...fields })
+  }
+
   /** The topic that an entry of a request or a response names, by its id or by its name. */
   topic(name: string | null | undefined, id: Uuid = ZERO_UUID): TopicImage | undefined {
     const { image } = this.view

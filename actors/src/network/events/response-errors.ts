@@ -7,10 +7,11 @@ import { type Subject, shortened } from '../../protocols/client-events.ts'
 const TOPIC_RESOURCE = 2
 const KEY_TYPES = { group: 0, transaction: 1 }
 
-/** An error code other than NONE; `reason` is the message beside it. */
+/** An error code other than NONE; `reason` is the most specific message beside it. */
 export interface ResponseError extends Subject {
   readonly errorCode: number
   readonly reason: string | undefined
+  readonly partition: number | undefined
 }
 
 /** The fields that Kafka's schemas name alike in all responses. */
@@ -19,6 +20,10 @@ interface Entry {
   readonly partitionErrorCode?: number
   readonly acknowledgeErrorCode?: number
   readonly acknowledgeErrorMessage?: string | null
+  /** Of Produce. */
+  readonly recordErrors?: readonly { readonly batchIndexErrorMessage?: string | null }[]
+  readonly index?: number
+  readonly partitionIndex?: number
   /** Of FindCoordinator. */
   readonly key?: unknown
   readonly keyType?: number | undefined
@@ -44,8 +49,10 @@ export function responseErrors(
   const visit = (entry: Entry): void => {
     path.push(entry)
     const errorCode = entry.errorCode || entry.partitionErrorCode || entry.acknowledgeErrorCode
-    if (errorCode) errors.push({ ...subjectOf(path, image), errorCode, reason: reasonOf(entry) })
-    else {
+    if (errorCode) {
+      const partition = entry.partitionIndex ?? entry.index
+      errors.push({ ...subjectOf(path, image), errorCode, reason: reasonOf(entry), partition })
+    } else {
       for (const field in entry) {
         // The records of a Fetch may be a list of byte arrays, whose every byte would be visited.
         if (field === 'records') continue
@@ -59,8 +66,11 @@ export function responseErrors(
   return errors
 }
 
-function reasonOf({ errorMessage, acknowledgeErrorMessage }: Entry): string | undefined {
-  const message = errorMessage || acknowledgeErrorMessage
+function reasonOf(entry: Entry): string | undefined {
+  const { errorMessage, acknowledgeErrorMessage, recordErrors } = entry
+  // Beside the errors of records, the message only says that there are some.
+  const message =
+    recordErrors?.[0]?.batchIndexErrorMessage || errorMessage || acknowledgeErrorMessage
   return message ? shortened(message) : undefined
 }
 

@@ -78,6 +78,13 @@ export interface Inquiry {
   readonly group?: string | undefined
 }
 
+/** A client that has asked for the records or an offset of a partition that does not exist. */
+export interface MissedPartition extends Inquiry, Place {
+  /** Of the topic, at that time. */
+  readonly partitionCount: number
+  readonly at: number
+}
+
 /** A topic that was created because a client asked for its metadata. */
 export interface AutoCreation extends Omit<Place, 'partition'> {
   readonly client: string
@@ -168,7 +175,8 @@ export interface Refusal extends Subject {
   readonly client: string
   readonly api: string
   readonly errorCode: number
-  readonly reason: string | undefined
+  /** Of the last time. */
+  reason: string | undefined
   /** The request came from a member that its coordinator had removed. */
   removal?: MemberRemoval | undefined
   times: number
@@ -233,6 +241,8 @@ export interface Activity {
   readonly archivings: readonly Archiving[]
   /** The last for each topic. */
   readonly lookups: readonly Inquiry[]
+  /** The last for each client and topic. */
+  readonly missedPartitions: readonly MissedPartition[]
   readonly metadataRequests: readonly Inquiry[]
   /** The clients that have named any topic in Metadata, also on connections from before the mark. */
   readonly topicAskers: readonly string[]

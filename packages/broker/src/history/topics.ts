@@ -1,6 +1,6 @@
 // Follows the topics. Every broker reports a change of the metadata, and the first report counts. The change belongs to
 // the client whose order for it is the oldest, unless a response confirms that of another client.
-import type { ClientEventOf } from '@actorlog/actors'
+import type { ClientEventOf, Place } from '@actorlog/actors'
 import type { Happening, Tell } from './history-event.ts'
 import { keyOf, RecentMap } from './tables.ts'
 
@@ -50,6 +50,11 @@ export class Topics {
 
   exists(topicId: string): boolean {
     return this.#existing.has(topicId)
+  }
+
+  /** Whether this partition is known to exist. The partitions of a topic that was only found are not counted. */
+  hasPartition({ topicId, partition }: Place): boolean {
+    return partition >= 0 && partition < (this.#existing.get(topicId)?.partitions ?? 0)
   }
 
   found({ topics }: ClientEventOf<'topicsFound'>): void {

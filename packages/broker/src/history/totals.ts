@@ -9,6 +9,7 @@ import type {
   GroupMember,
   Inquiry,
   KnownTopic,
+  MissedPartition,
   Refusal,
   Seeker,
   Success,
@@ -21,6 +22,11 @@ import type { Member } from './members.ts'
 import { RecordTotals } from './record-totals.ts'
 import { keyOf, Names, RecentMap, Table } from './tables.ts'
 import type { Correction } from './topics.ts'
+
+const GROUP_IS_GONE: ReadonlySet<number> = new Set([
+  errorCodes.UNKNOWN_MEMBER_ID,
+  errorCodes.GROUP_ID_NOT_FOUND,
+])
 
 /** Of a whole run, or since one mark. */
 export class Totals {
@@ -41,6 +47,7 @@ export class Totals {
     earlyRemovals: new Table<EarlyRemoval>(),
     listers: new Table<Connection, Connection>(),
     lookups: new Table<Inquiry>(),
+    missedPartitions: new Table<MissedPartition>(),
     seekers: new Table<Seeker>(),
     members: new Table<Member, Member>(),
     refusals: new Table<Refusal>(),
@@ -165,6 +172,9 @@ export class Totals {
       repeats: records.repeats.values(),
       archivings: records.archivings.values(),
       lookups: tables.lookups.values(),
+      missedPartitions: tables.missedPartitions
+        .values()
+        .filter((it) => !this.#known.topics.hasPartition(it)),
       metadataRequests: [...this.#metadataRequests.values()],
       topicAskers: tables.topicAskers.values(),
       logStarts: copies(records.logStarts),
@@ -217,6 +227,8 @@ export class Totals {
         const group = event.group ?? (before?.client === client ? before.group : undefined)
         return void tables.lookups.add(topic, { client, topic, group })
       }
+      case 'missedPartition':
+        return this.#isEarlier(connection) ? undefined : this.#missed(event)
       case 'topicOrdered':
         if (event.isConfirmed && event.order === 'create') this.#created(event, connection)
         if (event.isConfirmed && event.order === 'delete') tables.deletedTopics.note(event.topic)
@@ -228,6 +240,15 @@ export class Totals {
       default:
         return
     }
+  }
+
+  #missed(event: ClientEventOf<'missedPartition'>): void {
+    const { client, topic, topicId, partition, partitionCount, lastAt: at } = event
+    const { missedPartitions } = this.#tables
+    const key = keyOf(client, topicId)
+    // Only the question for a commit names the group.
+    const group = event.group ?? missedPartitions.get(key)?.group
+    missedPartitions.add(key, { client, group, topic, topicId, partition, partitionCount, at })
   }
 
   #refused(event: ClientEventOf<'refused'>, connection: Connection): void {
@@ -245,6 +266,7 @@ export class Totals {
       refusals.get(key) ??
       refusals.add(key, { client, api, errorCode, reason, ...subject, times: 0, lastAt: 0 })
     refusal.times += event.times
+    if (event.lastAt >= refusal.lastAt) refusal.reason = reason
     refusal.lastAt = Math.max(refusal.lastAt, event.lastAt)
     refusal.removal = this.#known.members.removalOf(group, memberId)
   }
@@ -262,7 +284,7 @@ export class Totals {
     connection: Connection,
   ): boolean {
     if (this.#isEarlier(connection))
-      return errorOf(errorCode).retriable || errorCode === errorCodes.UNKNOWN_MEMBER_ID
+      return errorOf(errorCode).retriable || GROUP_IS_GONE.has(errorCode)
     return api === 'Metadata' && (connection.topics?.get(topic) ?? this.#mark) < this.#mark
   }
 

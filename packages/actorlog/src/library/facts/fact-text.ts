@@ -16,6 +16,7 @@ const CAUSES: Readonly<Record<UnreadCause, (who: string, records: number) => str
   'stopped-fetching': (who, records) =>
     `${who} had fetched before ${records === 1 ? 'it was' : 'they were'} written, but did not ask again`,
   'other-partitions': () => 'consumers fetched only other partitions',
+  'missing-partition': (who) => `${who} asked for a partition that does not exist`,
   'still-joining': (who) => `${who} had subscribed, but was still joining`,
   'no-partition': (who) => `${who} had subscribed, but had no partition of the topic`,
   'never-fetched': (who, records) =>
@@ -35,6 +36,8 @@ const CAUSES: Readonly<Record<UnreadCause, (who: string, records: number) => str
 const MEANINGS: Readonly<Record<string, string>> = {
   UNKNOWN_MEMBER_ID: 'the group no longer has this member',
   ILLEGAL_GENERATION: 'the group has rebalanced, and this member has not joined again',
+  INCONSISTENT_GROUP_PROTOCOL:
+    'the group is of another kind, or its members have no assignor in common with this client',
 }
 
 export function factText(fact: Fact): string {
@@ -89,6 +92,8 @@ export function factText(fact: Fact): string {
       return `${client} auto-created ${named('topic', fact.topic)}${fact.isAgain ? ' again after it had been deleted' : ''}, and no consumer read it`
     case 'missing-topic':
       return `${client} asked for ${named('topic', fact.topic)}, which does not exist`
+    case 'missing-partition':
+      return `${consumer(fact)} asked for partition ${fact.partition} of ${named('topic', fact.topic)}, which has only ${plural(fact.partitionCount, 'partition')}`
     case 'unread-records': {
       const { partitions = [], cause, otherClient = '', group } = fact
       const why =

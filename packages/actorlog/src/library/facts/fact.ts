@@ -23,6 +23,7 @@ export type UnreadCause =
   | 'later-offset'
   | 'stopped-fetching'
   | 'other-partitions'
+  | 'missing-partition'
   | 'still-joining'
   | 'no-partition'
   | 'never-fetched'
@@ -127,6 +128,11 @@ export type Fact =
       | { readonly cause: 'retention' | 'compaction'; readonly topic: string }
       | { readonly cause: 'disconnected'; readonly group: string; readonly client: string }
     ))
+  | ({
+      readonly kind: 'missing-partition'
+      readonly partition: number
+      readonly partitionCount: number
+    } & Consumer)
   | { readonly kind: 'missing-topic'; readonly client: string; readonly topic: string }
   | ({
       readonly kind: 'unread-records'

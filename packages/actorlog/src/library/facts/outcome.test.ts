@@ -205,6 +205,11 @@ t.test('no fact denies a client that came, however far it got', async (t) => {
     'only-looked-up',
     'reader',
   ])
+  t.same(
+    causeWith({ seekers: [reader], refusals: [{ ...refusal, ...reader, api: 'FindCoordinator' }] }),
+    [undefined, undefined],
+    'an admin client is refused a coordinator just as a consumer is',
+  )
   t.same(causeWith({ members: [reader] }), [undefined, undefined], 'a streams group has any topic')
   t.same(causeWith({ closings: [closing] }), [undefined, undefined])
   t.equal(outcomeOfBrokers(notes && { ...notes, clients: [] }).isUnused, true)

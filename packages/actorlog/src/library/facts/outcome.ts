@@ -5,7 +5,7 @@ import { type Fact, type Found, groupBy, sum } from './fact.ts'
 import { archivingFacts, autoCreationFacts, repeatFacts, timingFacts } from './history-facts.ts'
 import { memberFacts } from './member-facts.ts'
 import { recordFacts } from './record-facts.ts'
-import { closingFacts, refusalFacts } from './refusal-facts.ts'
+import { closingFacts, missingPartitionFacts, refusalFacts } from './refusal-facts.ts'
 
 const FACTS_MAX = 10
 const FACTS_OF_A_KIND_MAX = 3
@@ -21,6 +21,7 @@ const KINDS: readonly Fact['kind'][] = [
   'unfinished-join',
   'no-partition',
   'missing-topic',
+  'missing-partition',
   'archived-records',
   'repeated-records',
   'resumed-at-commit',
@@ -115,7 +116,12 @@ function factsOf(
     ...archivingFacts(activity),
     ...timingFacts(activity),
     ...(isComplete
-      ? [...recordFacts(activity), ...memberFacts(activity), ...autoCreationFacts(activity)]
+      ? [
+          ...recordFacts(activity),
+          ...memberFacts(activity),
+          ...missingPartitionFacts(activity),
+          ...autoCreationFacts(activity),
+        ]
       : []),
   ].sort((a, b) => rankOf(a.fact) - rankOf(b.fact) || b.at - a.at)
   const distinct = [...groupBy(found, ({ fact }) => [fact]).values()]

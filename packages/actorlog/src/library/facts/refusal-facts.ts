@@ -2,6 +2,7 @@
 import type { Activity } from '@actorlog/broker'
 import { errorCodes, errorOf } from '@actorlog/protocol'
 import { type Found, keyOf } from './fact.ts'
+import { JOINING_API } from './group-apis.ts'
 
 /** Steps of the protocol, and the answers to "create it if it is missing" and "delete it if it is there". */
 const ROUTINE: ReadonlySet<number> = new Set([
@@ -29,16 +30,26 @@ export function closingFacts(activity: Activity): Found[] {
   }))
 }
 
+export function missingPartitionFacts({ missedPartitions }: Activity): Found[] {
+  return missedPartitions.map(({ topicId: _, at, group, ...missed }) => ({
+    fact: { kind: 'missing-partition', group, ...missed },
+    at,
+  }))
+}
+
 /** Without `isComplete`, a retry may have succeeded unseen. */
 export function refusalFacts(activity: Activity, isComplete: boolean): Found[] {
   const existing = new Set(activity.existingTopics)
   const known = new Set(activity.knownTopics.map(({ topic }) => topic))
   const deleted = new Set(activity.deletedTopics)
+  const missed = new Set(activity.missedPartitions.map((it) => keyOf(it.client, it.topic)))
   const successes = new Map(activity.successes.map((it) => [keyOf(it.client, it.api), it.lastAt]))
   return activity.refusals.flatMap((refusal): Found[] => {
     const { client, api, errorCode, topic, group, transactionalId, reason } = refusal
     const { times, lastAt: at, removal } = refusal
-    if (ROUTINE.has(errorCode)) return []
+    // To a client that joins, this error says that the group is of another kind.
+    const isTurnedAway = errorCode === errorCodes.GROUP_ID_NOT_FOUND && JOINING_API.test(api)
+    if (ROUTINE.has(errorCode) && !isTurnedAway) return []
     // Clients ask this first, and go on with DescribeGroups where there are only classic groups.
     if (api === 'ConsumerGroupDescribe' && errorCode === errorCodes.UNSUPPORTED_VERSION) return []
     if (errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION && topic !== undefined) {
@@ -48,6 +59,8 @@ export function refusalFacts(activity: Activity, isComplete: boolean): Found[] {
       if (api === 'Metadata')
         return isMissing ? [{ fact: { kind: 'missing-topic', client, topic }, at }] : []
       if (!existing.has(topic) || deleted.has(topic)) return []
+      // The fact `missing-partition` says more.
+      if (isComplete && api !== 'Produce' && missed.has(keyOf(client, topic))) return []
     }
     if (isRetried(refusal)) {
       const succeededAt = successes.get(keyOf(client, api)) ?? 0

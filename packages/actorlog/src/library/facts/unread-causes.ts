@@ -1,7 +1,8 @@
 // Finds out why records reached no consumer, from what consumers have asked the brokers, and what they have not.
 import type { Activity } from '@actorlog/broker'
-import { errorCodes } from '@actorlog/protocol'
+import { errorCodes, errorOf } from '@actorlog/protocol'
 import { type Explanation, groupBy, keyOf, largest, type UnreadCause } from './fact.ts'
+import { JOINING_API, OUTSIDER_APIS } from './group-apis.ts'
 import { goneAtOf } from './member-facts.ts'
 
 type Start = Activity['readings'][number]
@@ -16,17 +17,6 @@ export interface Unread {
   readonly hasBelow: (writing: Writing, offset: number) => boolean
 }
 
-/** A client that sends these needs a group's coordinator without joining the group. */
-const INSPECTING_APIS: ReadonlySet<string> = new Set([
-  'OffsetFetch',
-  'OffsetDelete',
-  'DescribeGroups',
-  'DeleteGroups',
-  'ConsumerGroupDescribe',
-  'ShareGroupDescribe',
-  'StreamsGroupDescribe',
-])
-
 /** Every client sends these when it connects. */
 const CONNECTING_APIS: ReadonlySet<string> = new Set([
   'ApiVersions',
@@ -36,19 +26,18 @@ const CONNECTING_APIS: ReadonlySet<string> = new Set([
   'GetTelemetrySubscriptions',
 ])
 
-const JOINING_API = /^(JoinGroup|\w+GroupHeartbeat)$/
-
 /** The consumers of all brokers, arranged for questions about one topic. */
 export class UnreadCauses {
   readonly #starts: ReadonlyMap<string, readonly Start[]>
   readonly #logStarts: ReadonlyMap<string, Activity['logStarts']>
   readonly #createdAt: ReadonlyMap<string, number>
   readonly #committedTopics: ReadonlySet<string>
-  /** The next six by topic. */
+  /** The next seven by topic. */
   readonly #subscribers: ReadonlyMap<string, readonly GroupMember[]>
   readonly #owners: ReadonlyMap<string, readonly GroupMember[]>
   readonly #departures: ReadonlyMap<string, Activity['departures']>
   readonly #misses: ReadonlyMap<string, Activity['refusals']>
+  readonly #missedPartitions: ReadonlyMap<string, Activity['missedPartitions']>
   readonly #lookups: ReadonlyMap<string, Activity['lookups']>
   /** Without those of clients that write or create topics. */
   readonly #metadataRequests: ReadonlyMap<string, Activity['metadataRequests']>
@@ -64,8 +53,8 @@ export class UnreadCauses {
   readonly #seeker: Seeker | undefined
   /** The last client whose every request to join a group was refused. */
   readonly #refusedJoiner: Seeker | undefined
-  /** A client whose connection the brokers have closed may have come for any topic. */
-  readonly #hasClosings: boolean
+  /** A client whose connection was closed, or that was refused a coordinator, may have come for any topic. */
+  readonly #hasUnknownClient: boolean
   /** The last client that has only connected, as a consumer has if its first poll was too short. */
   readonly #idleClient: string | undefined
 
@@ -81,6 +70,7 @@ export class UnreadCauses {
     this.#misses = byTopic(activity.refusals, ({ api, errorCode, topic = '' }) =>
       api === 'Metadata' && errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION ? [topic] : [],
     )
+    this.#missedPartitions = byTopic(activity.missedPartitions, (it) => [it.topic])
     const refusedLookups = activity.refusals.flatMap(({ api, client, group, topic }) =>
       topic && (api === 'ListOffsets' || api === 'OffsetFetch') ? { client, group, topic } : [],
     )
@@ -92,10 +82,7 @@ export class UnreadCauses {
     this.#metadataRequests = byTopic(activity.metadataRequests, (it) =>
       writers.has(it.client) ? [] : [it.topic],
     )
-    const groups = new Set(activity.groups)
-    const inspections = activity.successes.filter((it) => INSPECTING_APIS.has(it.api))
-    const busy = new Set([...inspections, ...readings].map((it) => it.client))
-    const seekers = activity.seekers.filter((it) => !groups.has(it.group) && !busy.has(it.client))
+    const seekers = wouldBeMembers(activity)
     const consumers = [...members, ...seekers]
     this.#consumers = new Map(consumers.map((it) => [it.client, it]))
     const listings = activity.listings.toSorted((a, b) => a.at - b.at)
@@ -115,7 +102,8 @@ export class UnreadCauses {
         JOINING_API.test(api) && group ? { client, group } : [],
       )
       .findLast((it) => !joined.has(keyOf(it.client, it.group)))
-    this.#hasClosings = activity.closings.length > 0
+    this.#hasUnknownClient =
+      activity.closings.length > 0 || activity.refusals.some(isCoordinatorDenied)
     const askers = new Set(activity.topicAskers)
     const active = new Set(
       [
@@ -137,6 +125,8 @@ export class UnreadCauses {
     const starts = ofName.filter((it) => it.topicId === topicId)
     const found = this.#deletion(unread) ?? this.#waitingMember(topic, starts)
     if (found !== undefined) return found
+    const misser = this.#missedPartitions.get(topic)?.findLast((it) => it.topicId === topicId)
+    if (misser !== undefined && starts.length === 0) return about('missing-partition', misser)
     if (starts.length > 0) return whyNotFetched(unread, starts, this.#owners.get(topic) ?? [])
     const wroteAt = largest(unread.writings, (it) => it.lastAt)
     const ofNextLife = ofName.find((it) => it.firstAt >= wroteAt)
@@ -196,12 +186,37 @@ export class UnreadCauses {
     if (!isKnown || this.#committedTopics.has(topic)) return undefined
     const lookup = this.#lookups.get(topic)?.at(-1)
     if (lookup !== undefined) return about('only-looked-up', lookup)
-    if (this.#hasClosings) return undefined
+    if (this.#hasUnknownClient) return undefined
     const request = this.#metadataRequests.get(topic)?.at(-1)
     if (request !== undefined) return { cause: 'no-consumer', otherClient: request.client }
     const idleClient = this.#idleClient
     return { cause: 'no-consumer', ...(idleClient !== undefined && { idleClient }) }
   }
+}
+
+/** The clients that have looked for a group that nobody has used, for no other purpose that the brokers have seen. */
+function wouldBeMembers({ seekers, groups, successes, refusals, readings }: Activity): Seeker[] {
+  const used = new Set(groups)
+  // A success does not name its group.
+  const served = successes.filter((it) => OUTSIDER_APIS.has(it.api))
+  const busy = new Set([...served, ...readings].map((it) => it.client))
+  const refused = new Set(
+    refusals
+      .filter((it) => OUTSIDER_APIS.has(it.api) || isCoordinatorDenied(it))
+      .map((it) => keyOf(it.client, it.group)),
+  )
+  return seekers.filter(
+    ({ client, group }) =>
+      !used.has(group) &&
+      !busy.has(client) &&
+      !refused.has(keyOf(client, group)) &&
+      !refused.has(keyOf(client, undefined)),
+  )
+}
+
+/** Such a client could not show whether it is a consumer or an admin client. */
+function isCoordinatorDenied({ api, errorCode, group }: Activity['refusals'][number]): boolean {
+  return api === 'FindCoordinator' && group !== undefined && !errorOf(errorCode).retriable
 }
 
 function byTopic<Item>(

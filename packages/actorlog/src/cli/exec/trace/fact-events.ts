@@ -134,6 +134,11 @@ function patternsOf(fact: Exclude<TimedFact, { readonly kind: 'began-at-end' }>)
         : [{ kinds: ['records-deleted'], topic: fact.topic, detail: fact.cause }]
     case 'missing-topic':
       return [{ kinds: ['refused'], client: fact.client, topic: fact.topic }]
+    case 'missing-partition':
+      return [
+        { kinds: [...TOPIC_CHANGES, 'partitions-added'], topic: fact.topic },
+        { kinds: ['refused'], client: fact.client, topic: fact.topic },
+      ]
     case 'unread-records':
       return unreadPatterns(fact)
     default:
