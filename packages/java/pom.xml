@@ -60,6 +60,17 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.14.1</version>
+        <!-- The compiler reads the stubs, and writes no class for them. -->
+        <configuration>
+          <compileSourceRoots>
+            <root>${project.basedir}/src/main/java</root>
+            <root>${project.basedir}/src/stubs/java</root>
+          </compileSourceRoots>
+          <excludes>
+            <exclude>org/**</exclude>
+          </excludes>
+          <implicit>none</implicit>
+        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-help-plugin</artifactId>

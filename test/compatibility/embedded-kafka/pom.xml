@@ -19,6 +19,27 @@
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId></dependency>
   </dependencies>
   <profiles>
+    <!-- The client of ZooKeeper 3.4 cannot connect on Java 14 or later (ZOOKEEPER-3779). -->
+    <profile>
+      <id>boot-2.2</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><version>3.5.9</version>
+          <exclusions><exclusion><groupId>org.slf4j</groupId><artifactId>slf4j-log4j12</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <!-- No release of Spring Boot has chosen Spring Kafka 2.9. -->
+    <profile>
+      <id>own-spring-kafka</id>
+      <activation><property><name>spring-kafka</name></property></activation>
+      <dependencyManagement>
+        <dependencies>
+          <dependency><groupId>org.springframework.kafka</groupId><artifactId>spring-kafka</artifactId><version>${spring-kafka}</version></dependency>
+          <dependency><groupId>org.springframework.kafka</groupId><artifactId>spring-kafka-test</artifactId><version>${spring-kafka}</version></dependency>
+        </dependencies>
+      </dependencyManagement>
+    </profile>
     <profile>
       <id>boot-4</id>
       <dependencies>

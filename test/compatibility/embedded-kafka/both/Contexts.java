@@ -118,7 +118,7 @@ class Attributes {
 class SmallSegments {
   @Test
   void topic() throws Exception {
-    try (Admin admin = Seen.admin(System.getProperty(Seen.BROKERS))) {
+    try (var admin = Seen.admin(System.getProperty(Seen.BROKERS))) {
       var topic = new NewTopic("small", 1, (short) 1).configs(Map.of("segment.bytes", "1024"));
       admin.createTopics(List.of(topic)).all().get();
     }

@@ -27,18 +27,18 @@ class Seen {
     return "cluster " + ADDRESSES.indexOf(address) + " of " + address.split(",").length;
   }
 
-  static Admin admin(String address) {
-    return Admin.create(Map.<String, Object>of("bootstrap.servers", address));
+  static AdminClient admin(String address) {
+    return AdminClient.create(Map.<String, Object>of("bootstrap.servers", address));
   }
 
   /** Spring's KRaft brokers learn of the annotation's topics a little after their creation, so those are awaited. */
   static void topics(String name, String address, String... awaited) throws Exception {
-    try (Admin admin = admin(address)) {
+    try (var admin = admin(address)) {
       var shapes = new TreeMap<String, String>();
       long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
       do {
         try {
-          for (var topic : admin.describeTopics(admin.listTopics().names().get()).allTopicNames().get().values()) {
+          for (var topic : describe(admin, admin.listTopics().names().get())) {
             shapes.put(topic.name(), topic.partitions().size() + "x" + topic.partitions().get(0).replicas().size());
           }
         } catch (ExecutionException failure) {
@@ -49,12 +49,35 @@ class Seen {
     }
   }
 
+  /** kafka-clients has renamed the method in 3.1, and has removed the old name in 4.0. */
+  @SuppressWarnings("unchecked")
+  private static Collection<TopicDescription> describe(AdminClient admin, Set<String> names) throws Exception {
+    String name = isBefore("2.8") ? "all" : "allTopicNames";
+    Object described = DescribeTopicsResult.class.getMethod(name).invoke(admin.describeTopics(names));
+    return ((Future<Map<String, TopicDescription>>) described).get().values();
+  }
+
+  /** Compares the release of Spring Kafka, whose numbers have one digit. */
+  static boolean isBefore(String release) {
+    return System.getProperty("spring-kafka").compareTo(release) < 0;
+  }
+
   static void brokers(String name, String address) throws Exception {
-    try (Admin admin = admin(address)) {
+    try (var admin = admin(address)) {
       print(name + " ids", Arrays.toString(admin.describeCluster().nodes().get().stream().mapToInt(it -> it.id()).sorted().toArray()));
+      Config config = settings(address);
+      for (String setting : SETTINGS) {
+        // Kafka has raised this default in 2.5.
+        if (setting.equals("message.max.bytes") && isBefore("2.5")) continue;
+        print(name + " " + setting, config.get(setting).value());
+      }
+    }
+  }
+
+  static Config settings(String address) throws Exception {
+    try (var admin = admin(address)) {
       var broker = new ConfigResource(ConfigResource.Type.BROKER, "0");
-      Config config = admin.describeConfigs(List.of(broker)).all().get().get(broker);
-      for (String setting : SETTINGS) print(name + " " + setting, config.get(setting).value());
+      return admin.describeConfigs(List.of(broker)).all().get().get(broker);
     }
   }
 

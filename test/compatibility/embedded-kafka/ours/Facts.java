@@ -24,7 +24,7 @@ abstract class FailsSecond {
   }
 
   private static void create(String topic) throws Exception {
-    try (Admin admin = Seen.admin(System.getProperty(Seen.BROKERS))) {
+    try (var admin = Seen.admin(System.getProperty(Seen.BROKERS))) {
       admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();
     }
   }

@@ -1,5 +1,10 @@
 package actorlog.spring;
 
+import static actorlog.spring.SpringKafkaTypes.isBefore;
+
+import java.lang.reflect.Array;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -11,13 +16,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClient;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.springframework.beans.BeanUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /** The methods of EmbeddedKafkaBroker that we serve. {@link BrokerProxy} finds them by name. */
 final class BrokerMethods {
@@ -34,8 +43,13 @@ final class BrokerMethods {
     adminSeconds = cluster.attributes.adminTimeout();
   }
 
-  /** The cluster has started before its context. */
-  public void afterPropertiesSet() {}
+  /** The cluster has started before its context. Before 3.1, Spring's broker would start again. */
+  public void afterPropertiesSet() {
+    if (isBefore(3, 1, 0) && cluster.runningProcess().isEmpty()) {
+      throw new UnsupportedOperationException(
+          "@EmbeddedActorlog cannot serve afterPropertiesSet after destroy: use @DirtiesContext");
+    }
+  }
 
   public void destroy() {
     cluster.stop();
@@ -43,6 +57,19 @@ final class BrokerMethods {
 
   public String getBrokersAsString() {
     return cluster.bootstrapServers();
+  }
+
+  /** The jar is not compiled against BrokerAddress, so these have wider types. */
+  public Object[] getBrokerAddresses() {
+    Class<?> type = SpringKafkaTypes.brokerAddress();
+    Method parse = ClassUtils.getMethod(type, "fromAddress", String.class);
+    return Stream.of(getBrokersAsString().split(","))
+        .map(address -> ReflectionUtils.invokeMethod(parse, null, address))
+        .toArray(size -> (Object[]) Array.newInstance(type, size));
+  }
+
+  public Object getBrokerAddress(int index) {
+    return getBrokerAddresses()[index];
   }
 
   public int getPartitionsPerTopic() {
@@ -54,8 +81,27 @@ final class BrokerMethods {
   }
 
   public BrokerMethods adminTimeout(int seconds) {
-    adminSeconds = seconds;
+    setAdminTimeout(seconds);
     return this;
+  }
+
+  public void setAdminTimeout(int seconds) {
+    adminSeconds = seconds;
+  }
+
+  public void doWithAdmin(java.util.function.Consumer<AdminClient> callback) {
+    doWithAdminFunction(
+        admin -> {
+          callback.accept(admin);
+          return null;
+        });
+  }
+
+  /** Closing waits for the requests that the callback has not waited for. */
+  public <T> T doWithAdminFunction(Function<AdminClient, T> callback) {
+    try (AdminClient admin = newAdmin()) {
+      return callback.apply(admin);
+    }
   }
 
   public void addTopics(String... names) {
@@ -104,6 +150,7 @@ final class BrokerMethods {
     consumeFromEmbeddedTopics(consumer, false, names);
   }
 
+  /** Before Spring Kafka 2.8.2, the consumer stays where its group or its settings have put it. */
   public void consumeFromEmbeddedTopics(Consumer<?, ?> consumer, boolean isAtEnd, String... names) {
     for (String name : names) {
       if (!topics.contains(name)) {
@@ -113,16 +160,21 @@ final class BrokerMethods {
     Collection<TopicPartition> partitions = FirstAssignment.await(consumer, List.of(names));
     if (isAtEnd) {
       consumer.seekToEnd(partitions);
-      // The consumer would look for the end only at its next poll, and miss what is sent before.
-      partitions.forEach(consumer::position);
-    } else {
+    } else if (!isBefore(2, 8, 2)) {
       consumer.seekToBeginning(partitions);
     }
+    // The consumer would look for the end only at its next poll, and miss what is sent before.
+    partitions.forEach(consumer::position);
   }
 
   @Override
   public String toString() {
     return "actorlog at " + getBrokersAsString();
+  }
+
+  /** The interface Admin has come with kafka-clients 2.4. */
+  private AdminClient newAdmin() {
+    return AdminClient.create(Map.<String, Object>of("bootstrap.servers", getBrokersAsString()));
   }
 
   private NewTopic[] withDefaults(String... names) {
@@ -135,7 +187,7 @@ final class BrokerMethods {
 
   /** Returns the failure of each topic, or null for it. */
   private Map<String, Exception> create(NewTopic... added) {
-    Admin admin = Admin.create(Map.<String, Object>of("bootstrap.servers", getBrokersAsString()));
+    AdminClient admin = newAdmin();
     try {
       Map<String, Exception> failures = new HashMap<>();
       admin.createTopics(List.of(added)).values().forEach((k, v) -> failures.put(k, failureOf(v)));
@@ -160,8 +212,20 @@ final class BrokerMethods {
   private static void throwFirstOf(Map<String, Exception> failures) {
     for (Exception failure : failures.values()) {
       if (failure != null) {
-        throw new KafkaException(failure);
+        throw kafkaException(failure);
       }
     }
+  }
+
+  /** Early releases of Spring Kafka throw the class of Kafka's broker, not that of its clients. */
+  private static RuntimeException kafkaException(Exception cause) {
+    boolean isEarly = isBefore(2, 8, 10) || (!isBefore(2, 9, 0) && isBefore(2, 9, 2));
+    if (!isEarly) {
+      return new KafkaException(cause);
+    }
+    ClassLoader loader = BrokerMethods.class.getClassLoader();
+    Class<?> type = ClassUtils.resolveClassName("kafka.common.KafkaException", loader);
+    Constructor<?> withCause = ClassUtils.getConstructorIfAvailable(type, Throwable.class);
+    return (RuntimeException) BeanUtils.instantiateClass(withCause, cause);
   }
 }

@@ -1,53 +1,70 @@
 package actorlog.spring;
 
-import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
+import java.util.Optional;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.framework.AopConfigException;
+import org.springframework.aop.framework.ProxyFactory;
 
 /**
- * Implements Spring Kafka's interface EmbeddedKafkaBroker with {@link BrokerMethods}.
+ * A subclass of the broker that Spring Kafka would start, with the methods of {@link
+ * BrokerMethods}. No constructor of that class runs.
  *
- * <p>The interface needs Java 17, and the jar is built with Java 11 too. With a proxy, a method of
- * a later release also gets a clear error.
+ * <p>The class differs by release, so it is extended when a test runs. A method of a later release
+ * then also gets a clear error.
  */
-final class BrokerProxy implements InvocationHandler {
+final class BrokerProxy implements MethodInterceptor {
   private final BrokerMethods methods;
 
   private BrokerProxy(BrokerMethods methods) {
     this.methods = methods;
   }
 
-  static <T> T of(Class<T> type, EmbeddedCluster cluster) {
-    BrokerProxy handler = new BrokerProxy(new BrokerMethods(cluster));
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  /** Empty without spring-kafka-test, or if none of its types can be loaded. */
+  static Optional<Object> of(EmbeddedCluster cluster) {
+    return SpringKafkaTypes.brokerTypes(cluster.attributes).stream()
+        .flatMap(type -> of(type, cluster).stream())
+        .findFirst();
   }
 
-  /** For a test that wants one of the classes that run Apache Kafka. */
-  static RuntimeException refusalOf(Class<?> brokerClass) {
-    String remedy =
-        SpringKafkaTypes.brokerInterface().isPresent()
-            ? "use the interface EmbeddedKafkaBroker"
-            : "before Spring Kafka 3.1, use the property spring.embedded.kafka.brokers, and for"
-                + " getPartitionsPerTopic() the annotation's partitions, 2 by default";
-    return new UnsupportedOperationException(
-        "@EmbeddedActorlog cannot serve the class " + brokerClass.getSimpleName() + ": " + remedy);
+  /** Spring's classes need the jars of Kafka's broker, which a project may have excluded. */
+  private static Optional<Object> of(Class<?> type, EmbeddedCluster cluster) {
+    try {
+      ProxyFactory factory = new ProxyFactory();
+      factory.setTargetClass(type);
+      factory.setProxyTargetClass(true);
+      factory.setOpaque(true);
+      factory.addAdvice(new BrokerProxy(new BrokerMethods(cluster)));
+      return Optional.of(factory.getProxy(type.getClassLoader()));
+    } catch (LinkageError | AopConfigException unusable) {
+      return Optional.empty();
+    }
+  }
+
+  /** For a test that asks for the broker, if there is none. */
+  static RuntimeException refusal() {
+    return new IllegalStateException(
+        "@EmbeddedActorlog cannot load Spring's broker class: it needs the jars of Apache Kafka"
+            + " that spring-kafka-test depends on. Or use the property"
+            + " spring.embedded.kafka.brokers");
   }
 
   @Override
-  public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
-    if (method.getName().equals("equals")) {
-      return proxy == arguments[0];
-    }
+  public Object invoke(MethodInvocation call) throws Throwable {
+    Method method = call.getMethod();
     try {
       Method own = BrokerMethods.class.getMethod(method.getName(), method.getParameterTypes());
-      Object result = own.invoke(methods, arguments);
-      return result == methods ? proxy : result;
+      Object result = own.invoke(methods, call.getArguments());
+      return result == methods ? ((ProxyMethodInvocation) call).getProxy() : result;
     } catch (NoSuchMethodException missing) {
       throw new UnsupportedOperationException(
           "@EmbeddedActorlog cannot serve EmbeddedKafkaBroker."
               + method.getName()
-              + ": a running cluster keeps what the annotation's attributes have given it");
+              + ": this JVM runs neither Apache Kafka nor ZooKeeper, and a running cluster keeps"
+              + " what the annotation's attributes have given it");
     } catch (InvocationTargetException failure) {
       throw failure.getCause();
     }

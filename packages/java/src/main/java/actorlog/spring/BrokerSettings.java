@@ -52,7 +52,8 @@ final class BrokerSettings {
     Properties settings = new Properties();
     settings.put("num.partitions", "" + attributes.partitions());
     settings.put("group.initial.rebalance.delay.ms", "0");
-    settings.put("default.replication.factor", "" + (isKraft ? 1 : count));
+    boolean isUnreplicated = isKraft || SpringKafkaTypes.isBefore(2, 4, 0);
+    settings.put("default.replication.factor", "" + (isUnreplicated ? 1 : count));
     settings.put("offsets.topic.replication.factor", "" + (isKraft ? count : 1));
     settings.put("offsets.topic.num.partitions", isKraft ? "50" : "5");
     settings.put("log.segment.delete.delay.ms", isKraft ? "60000" : "1000");

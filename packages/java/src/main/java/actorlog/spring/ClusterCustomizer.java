@@ -1,8 +1,6 @@
 package actorlog.spring;
 
-import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
-import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.MergedContextConfiguration;
@@ -24,20 +22,10 @@ final class ClusterCustomizer implements ContextCustomizer {
     // This also stops the cluster of a context that fails, or that never creates the bean.
     beans.registerDisposableBean(EmbeddedCluster.BEAN, cluster::stop);
     beans.registerSingleton(EmbeddedCluster.BEAN, cluster);
-    SpringKafkaTypes.brokerInterface().ifPresent(type -> registerBroker(beans, type, cluster));
-    for (Class<?> type : SpringKafkaTypes.brokerClasses()) {
-      ObjectFactory<?> refusal =
-          () -> {
-            throw BrokerProxy.refusalOf(type);
-          };
-      beans.registerResolvableDependency(type, refusal);
-    }
-  }
-
-  private static <T> void registerBroker(
-      DefaultListableBeanFactory beans, Class<T> type, EmbeddedCluster cluster) {
-    beans.registerBeanDefinition(
-        "embeddedKafka", new RootBeanDefinition(type, () -> BrokerProxy.of(type, cluster)));
+    // Before Spring 6.1, a bean definition with a supplier would fail a build ahead of time.
+    SpringKafkaTypes.brokerTypes(attributes).stream()
+        .findFirst()
+        .ifPresent(type -> beans.registerSingleton(BrokerBean.NAME, new BrokerBean(type, cluster)));
   }
 
   @Override

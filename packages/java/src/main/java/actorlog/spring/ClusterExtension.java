@@ -33,17 +33,12 @@ final class ClusterExtension implements ExecutionCondition, ParameterResolver {
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     Class<?> type = parameter.getParameter().getType();
     return runningOf(context) != null
-        && (SpringKafkaTypes.brokerInterface().filter(type::equals).isPresent()
-            || SpringKafkaTypes.brokerClasses().contains(type));
+        && SpringKafkaTypes.broker().filter(it -> it.isAssignableFrom(type)).isPresent();
   }
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    Class<?> type = parameter.getParameter().getType();
-    if (!type.isInterface()) {
-      throw BrokerProxy.refusalOf(type);
-    }
-    return runningOf(context).broker;
+    return runningOf(context).broker.orElseThrow(BrokerProxy::refusal);
   }
 
   /** The cluster of a test's class, or of its Spring context. */
@@ -91,21 +86,17 @@ final class ClusterExtension implements ExecutionCondition, ParameterResolver {
   /** JUnit closes it after the class. Its releases differ in the interface that they look for. */
   private static final class Running implements Store.CloseableResource, AutoCloseable {
     final EmbeddedCluster cluster;
-
-    /** Null if Spring Kafka has no interface for it. */
-    final Object broker;
+    final Optional<Object> broker;
 
     Running(EmbeddedActorlog attributes) {
       cluster = new EmbeddedCluster(attributes, UnaryOperator.identity());
-      broker = SpringKafkaTypes.brokerInterface().map(it -> proxyOf(it)).orElse(null);
-    }
-
-    private Object proxyOf(Class<?> type) {
-      return BrokerProxy.of(type, cluster);
+      broker = BrokerProxy.of(cluster);
+      SpringKafkaTypes.brokerOfCondition().ifPresent(variable -> broker.ifPresent(variable::set));
     }
 
     @Override
     public void close() {
+      SpringKafkaTypes.brokerOfCondition().ifPresent(ThreadLocal::remove);
       cluster.stop();
     }
   }

@@ -8,6 +8,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.core.annotation.AliasFor;
+import org.springframework.test.context.aot.DisabledInAotMode;
 
 /**
  * Takes the place of Spring Kafka's {@code @EmbeddedKafka}, with the same attributes.
@@ -15,6 +16,7 @@ import org.springframework.core.annotation.AliasFor;
  * <p>Each Spring context gets a cluster, which ends with it. A JUnit Jupiter class without a
  * context gets a cluster for its own tests.
  */
+@DisabledInAotMode
 @Documented
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)

@@ -34,8 +34,10 @@ final class EmbeddedCluster {
     this.attributes = attributes;
     topics = Stream.of(attributes.topics()).map(placeholders).collect(Collectors.toSet());
     Properties settings = BrokerSettings.of(attributes, placeholders);
+    Listeners.putHandedOutFirst(attributes, settings);
     FixedPorts.settleListeners(attributes, settings);
     boolean hasListeners = settings.containsKey("listeners");
+    Listeners.addDefaults(attributes, settings);
     process = start(ClusterFlags.of(attributes, topics, hasListeners), settings);
     propertyNames().forEach(name -> System.setProperty(name, bootstrapServers()));
   }
@@ -66,7 +68,7 @@ final class EmbeddedCluster {
     names.add(given.isBlank() ? BOOT_PROPERTY : given);
     // Spring Kafka 2 takes the name of the property from this one.
     String named = System.getProperty(BROKERS_PROPERTY + ".property", "");
-    if (!named.isBlank() && SpringKafkaTypes.brokerInterface().isEmpty()) {
+    if (!named.isBlank() && SpringKafkaTypes.broker().filter(Class::isInterface).isEmpty()) {
       names.add(named);
     }
     return names;

@@ -5,9 +5,10 @@ import java.util.Collection;
 import java.util.List;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.common.TopicPartition;
 
-/** Subscribes a consumer, and polls until its group has given it partitions. */
+/** Subscribes a consumer, and polls until it has partitions. Polled records are read again. */
 final class FirstAssignment implements ConsumerRebalanceListener {
   private static final Duration WAIT_MAX = Duration.ofSeconds(60);
   private static final Duration POLL = Duration.ofMillis(20);
@@ -26,7 +27,8 @@ final class FirstAssignment implements ConsumerRebalanceListener {
         throw new IllegalStateException(
             "the consumer got no partitions of " + topics + " in " + WAIT_MAX.toSeconds() + " s");
       }
-      consumer.poll(POLL);
+      ConsumerRecords<?, ?> records = consumer.poll(POLL);
+      records.partitions().forEach(it -> consumer.seek(it, records.records(it).get(0).offset()));
     }
     return assignment.partitions;
   }

@@ -1,27 +1,54 @@
 package actorlog.spring;
 
 import java.lang.annotation.Annotation;
+import java.lang.reflect.Field;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.util.ReflectionUtils;
 
 /** The types of the user's spring-kafka-test. They differ by release, and all may be missing. */
 final class SpringKafkaTypes {
+  private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
+
   private SpringKafkaTypes() {}
 
-  /** EmbeddedKafkaBroker from 3.1 on. Before that release it is a class. */
-  static Optional<Class<?>> brokerInterface() {
-    return find("EmbeddedKafkaBroker").filter(Class::isInterface);
+  /** An interface from 3.1 on, and a class before. */
+  static Optional<Class<?>> broker() {
+    return find("EmbeddedKafkaBroker");
   }
 
-  /** The classes that run Apache Kafka in this JVM. */
-  static List<Class<?>> brokerClasses() {
-    return Stream.of("EmbeddedKafkaBroker", "EmbeddedKafkaKraftBroker", "EmbeddedKafkaZKBroker")
-        .flatMap(name -> find(name).stream())
-        .filter(type -> !type.isInterface())
-        .collect(Collectors.toList());
+  /** The types of the broker that Spring would start, beginning with its own class. */
+  static List<Class<?>> brokerTypes(EmbeddedActorlog attributes) {
+    String own = usesKraft(attributes) ? "EmbeddedKafkaKraftBroker" : "EmbeddedKafkaZKBroker";
+    return Stream.concat(find(own).stream(), broker().stream()).collect(Collectors.toList());
+  }
+
+  /** Compares with the release in the manifest of spring-kafka-test. False if there is none. */
+  static boolean isBefore(int major, int minor, int patch) {
+    return broker()
+        .map(type -> type.getPackage().getImplementationVersion())
+        .map(text -> NUMBER.matcher(text).results().mapToInt(it -> Integer.parseInt(it.group())))
+        .filter(numbers -> Arrays.compare(numbers.toArray(), new int[] {major, minor, patch}) < 0)
+        .isPresent();
+  }
+
+  static Class<?> brokerAddress() {
+    return find("core.BrokerAddress").orElseThrow();
+  }
+
+  /** The variable that {@code EmbeddedKafkaCondition.getBroker()} reads. It has no setter. */
+  @SuppressWarnings("unchecked")
+  static Optional<ThreadLocal<Object>> brokerOfCondition() {
+    Optional<Field> field =
+        find("condition.EmbeddedKafkaCondition")
+            .map(type -> ReflectionUtils.findField(type, "BROKERS", ThreadLocal.class));
+    field.ifPresent(ReflectionUtils::makeAccessible);
+    return field.map(it -> (ThreadLocal<Object>) ReflectionUtils.getField(it, null));
   }
 
   static Optional<Class<? extends Annotation>> annotation() {
