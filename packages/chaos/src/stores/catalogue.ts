@@ -91,7 +91,7 @@ export async function tablesOf(kind: DatabaseAddress['dialect'], query: Query): 
     tables.set(key, own)
     const type = typeOf(dialect, typeName?.toLowerCase() ?? '')
     const padded = dialect === 'postgres' && typeName === 'character' && { isPadded: true }
-    const initial = defaultOf(row[7] ?? 'NULL')
+    const initial = defaultOf(dialect, row[7] ?? 'NULL')
     own.columns.push({
       ...{ name: name ?? '', type, isGenerated: isGenerated === '1', ...padded },
       ...(isKey === '1' && { isKey: true }),
@@ -123,7 +123,8 @@ async function withoutInternal(tables: readonly Table[], query: Query): Promise<
 }
 
 /** The value of `'NEW'::text`, `b'0'` or `0`. The text of any other expression equals no value. */
-function defaultOf(sql: string): string | undefined {
+function defaultOf(dialect: Dialect, sql: string): string | undefined {
+  if (dialect === 'sqlite' && /^(true|false)$/i.test(sql)) return /^t/i.test(sql) ? '1' : '0'
   if (/^null(::.*)?$/i.test(sql)) return undefined
   return /^b?'(.*)'(::.*)?$/is.exec(sql)?.[1]?.replaceAll("''", "'") ?? sql
 }

@@ -4,6 +4,7 @@ import {
   cellsQuery,
   countedIds,
   type FoundStore,
+  type GoneRow,
   idAt,
   idsQuery,
   isParsedByReader,
@@ -15,16 +16,21 @@ import type { Surveyor } from './surveyor.ts'
 
 /** The ids of this run in the tables of one store. */
 export class FoundStoreIds {
-  /** Why the store proves nothing any more, while ids are gone that it has had. */
-  whyEmptied: string | undefined
+  /** The ids that it has had, and that the last read has lacked. */
+  gone: readonly GoneRow[] = []
   /** Why the last read has no result. */
   problem: string | undefined
   readonly #store: FoundStore
   readonly #surveyor: Surveyor
-  readonly #seen = new Set<string>()
+  readonly #now: () => number
+  readonly #seen = new Map<string, Omit<GoneRow, 'goneMs'> & { readonly goneMs?: number }>()
+  /** The start of the last read, and that of the last read which lacked the newest row. */
+  #readMs = 0
+  #writtenMs = 0
   #old: ReadonlySet<string> = new Set()
 
-  constructor(store: FoundStore, surveyor: Surveyor) {
+  constructor(store: FoundStore, surveyor: Surveyor, now: () => number) {
+    this.#now = now
     this.#store = store
     this.#surveyor = surveyor
   }
@@ -49,22 +55,37 @@ export class FoundStoreIds {
 
   /** A text is the reason why they are unknown. A deleted row is one: nobody has said that rows are meant to stay. */
   async read(): Promise<readonly string[] | string> {
-    const { name, sources } = this.#store
+    const [{ name, sources }, startMs] = [this.#store, this.#now()]
     try {
       const ids = (await this.#ids()).filter((id) => !this.#old.has(id))
       // The text around an id may be edited.
-      if (sources.every(({ place }) => place.form !== 'within'))
-        for (const id of ids) this.#seen.add(id)
-      const isGone = this.#seen.size > new Set(ids).size
-      this.whyEmptied = isGone
-        ? 'rows were deleted from it during the run, so a missing one proves nothing'
-        : undefined
-      this.problem = this.whyEmptied
-      if (!isGone) return ids
+      if (sources.every(({ place }) => place.form !== 'within')) this.#note(new Set(ids), startMs)
+      this.problem = this.gone[0] && 'rows were deleted from it during the run'
+      if (this.problem === undefined) return ids
     } catch (error) {
+      this.gone = []
       this.problem = `its query failed: ${messageOf(error)}`
     }
     return `${name} is not checked: ${this.problem}`
+  }
+
+  #note(ids: ReadonlySet<string>, startMs: number): void {
+    const [absentMs, nowMs] = [this.#readMs, this.#now()]
+    this.#readMs = startMs
+    if ([...ids].some((id) => !this.#seen.has(id))) this.#writtenMs = absentMs
+    for (const id of ids) {
+      const first = this.#seen.get(id) ?? { absentMs, seenMs: nowMs }
+      this.#seen.set(id, {
+        id,
+        absentMs: first.absentMs,
+        seenMs: first.seenMs,
+        keptMs: this.#writtenMs,
+      })
+    }
+    this.gone = [...this.#seen.values()]
+      .filter(({ id }) => !ids.has(id))
+      .map((row) => ({ goneMs: nowMs, ...row }))
+    for (const row of this.gone) this.#seen.set(row.id, row)
   }
 
   async #ids(): Promise<string[]> {

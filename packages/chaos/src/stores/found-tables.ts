@@ -28,6 +28,7 @@ import {
   tablesText,
   unchecked,
   whereLooked,
+  whyWaiting,
   withArrayRows,
 } from '../application/index.ts'
 import type { TablePlan, TotalPlan } from '../plan/index.ts'
@@ -144,8 +145,12 @@ export class FoundTables implements TableSearch {
       return {
         stores: [],
         totals: [],
-        unjudgeable: whereLooked(survey, chosen.findings, wholes[0]?.plan.jobInterval),
+        unjudgeable: whereLooked(survey, chosen.findings, chosen.given),
+        isUntouched: chosen.findings.unchecked.length === 0,
       }
+    // Rows that have rested for the interval of the user's job are finished.
+    const waiting = chosen.given.jobInterval ? undefined : whyWaiting(chosen)
+    if (waiting) return { stores: [], totals: [], unjudgeable: waiting }
     for (const each of this.#surveyors) each.keepsColumns = true
     this.#stores.clear()
     this.readers.clear()
@@ -176,7 +181,8 @@ export class FoundTables implements TableSearch {
       reason: `it could not be read in the end: ${survey}`,
       excuses: [],
     }
-    return { unchecked: [unread], columns: undefined, gaps: [], problems: [], waiting: 0 }
+    const nothing = { gaps: [], problems: [], remarks: [], lost: [] }
+    return { ...nothing, unchecked: [unread], columns: undefined, waiting: 0 }
   }
 
   optionFor(names: readonly string[]): string {
@@ -189,7 +195,7 @@ export class FoundTables implements TableSearch {
       [...this.#stores].find(([{ sources }]) =>
         sources.some((it) => tableName(it.table) === table?.name),
       ) ?? []
-    return ids?.whyEmptied && `${store?.name} is not checked: ${ids.whyEmptied}`
+    return ids?.gone[0] && `${store?.name} is not checked: ${ids.problem}`
   }
 
   async #markStart(requests: ReadonlySet<string>): Promise<Survey> {
@@ -214,7 +220,7 @@ export class FoundTables implements TableSearch {
     const tables = store.sources.map(({ table }) => table)
     const surveyor = tables[0] && this.#surveyors[this.#positionOf(tables[0])]
     if (surveyor === undefined) return []
-    const ids = new FoundStoreIds(store, surveyor)
+    const ids = new FoundStoreIds(store, surveyor, this.#ports.now)
     try {
       await ids.open(requests)
       this.#stores.set(store, ids)

@@ -3,7 +3,15 @@
 import { plural } from '@actorlog/ports/wording'
 import { EXTRA_KINDS, isStore } from '../../plan/application.ts'
 import { httpWorkloadsOf, servesOnly } from '../facts/accepted.ts'
-import { backlogs, inputTopics, lacksTopic, outputTopics, unusedTopics } from '../facts/backlog.ts'
+import {
+  backlogs,
+  inputTopics,
+  lacksTopic,
+  outputTopics,
+  skippedPartitions,
+  unfetchedPartitions,
+  unusedTopics,
+} from '../facts/backlog.ts'
 import { deliveriesOf, type Pairing } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, firstFaultMs } from '../facts/exposure.ts'
@@ -19,7 +27,6 @@ import { openReasons } from '../facts/trials.ts'
 import { unmetFaults } from '../facts/unmet-faults.ts'
 import { askForRole, mayBeRejections } from '../roles/declared.ts'
 import { isForFailures, type OutputRole } from '../roles/roles.ts'
-import { partitionName } from '../tap/events.ts'
 import type { StoredRecord } from '../tap/final-logs.ts'
 import { CHECKS } from './all.ts'
 import { applicationFailed } from './application-failed.ts'
@@ -57,13 +64,30 @@ export function doubtsOf(
   harness: HarnessResults,
   notes: readonly ApplicationFinding[],
 ): Doubt[] {
+  // An input that was never fetched explains whatever its output lacks.
+  const skipped = whySkipped(evidence)
+  if (skipped[0] && (harness.unjudgeable ?? harness.foreseen) && !finalExit(evidence.history))
+    return skipped.map((reason) => ({ reason }))
   const { unchecked = [], problems = [], optionFor = () => '' } = harness.tables ?? {}
   const ofTables = uncheckedLines(unchecked, optionFor).map((reason) => ({ reason }))
   if (harness.foreseen && ofTables[0]) return [...ofTables, ...harness.foreseen]
   const others = otherDoubts(evidence, harness, notes).filter(
     ({ reason }) => !problems.includes(reason),
   )
-  return harness.unjudgeable ? [...others, ...ofTables] : [...ofTables, ...others]
+  if (harness.unjudgeable) return [...others, ...ofTables]
+  // Another doubt about a topic has the better advice.
+  const ofOutputs = others[0] ? [] : (harness.uncheckedOutputs ?? [])
+  return [...ofTables, ...others, ...ofOutputs.map((reason) => ({ reason }))]
+}
+
+/** For an application that has fetched from some partitions of its input, and not from others. */
+export function whySkipped(evidence: ApplicationEvidence): string[] {
+  const skipped = skippedPartitions(evidence)
+  if (skipped.length === 0) return []
+  return [
+    `the application never fetched from ${firstOf(skipped)}`,
+    '  let it read all partitions of its input, or give its topic fewer partitions in a file',
+  ]
 }
 
 function otherDoubts(
@@ -260,13 +284,9 @@ function hintsOfTraffic(
 }
 
 function unread(evidence: ApplicationEvidence): Doubt[] {
-  const { history, logs } = evidence
-  const exit = finalExit(history)
-  const ignored = [...inputTopics(evidence)]
-    .flatMap((topic) => logs.ofTopic(topic))
-    .filter((log) => log.records.length > 0 && (history.readsOf(log)?.position ?? -1) < 0)
-  if (ignored.length > 0)
-    return [{ reason: `the application never fetched from ${firstOf(ignored.map(partitionName))}` }]
+  const { history } = evidence
+  const [exit, ignored] = [finalExit(history), unfetchedPartitions(evidence)]
+  if (ignored[0]) return [{ reason: `the application never fetched from ${firstOf(ignored)}` }]
   const waiting = plural(backlogs(evidence).flatMap(({ records }) => records).length, 'record')
   const isBehind = backlogs(evidence).length > 0
   if (exit?.isFailure) return exit.atMs < firstFaultMs(history) ? [] : [{ reason: eventText(exit) }]

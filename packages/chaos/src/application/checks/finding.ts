@@ -79,6 +79,7 @@ export type Cause =
   | 'poison-record'
   | 'stopped'
   | 'unfinished'
+  | 'deleted'
   | 'not-atomic'
   | 'library'
   | 'unknown'
@@ -190,6 +191,8 @@ export interface HarnessResults {
   readonly runPlan?: RunPlan | undefined
   /** The outputs of all applications that were not followed, with those that appeared after the plan. */
   readonly unfollowed?: readonly Unfollowed[]
+  /** Why some of those rule out a pass, and the option that excuses them. */
+  readonly uncheckedOutputs?: readonly string[]
   /** In a run that has found tables. */
   readonly tables?: TableResults | undefined
   /** What the run owed this application, and what became of it. */

@@ -20,6 +20,7 @@ import {
 } from './finding.ts'
 import { inputsWith, ledgerOf, type RecordHop } from './ledger/ledger.ts'
 import { isSilent } from './ledger/record-fates.ts'
+import { rowsDeleted, withDeletions } from './rows-deleted.ts'
 
 /** With these, a send that reached no broker would explain the loss too. */
 const IN_FLIGHT: readonly Cause[] = ['commit-first', 'not-flushed', 'dropped-in-fault', 'unknown']
@@ -47,8 +48,12 @@ export const outputMissing: Check = {
       )
     )
   },
-  find: (evidence, known) =>
-    ledgerOf(evidence).records.flatMap((hop) => lossesOf(evidence, hop, known)),
+  find: (evidence, known, { tables }) => [
+    ...ledgerOf(evidence)
+      .records.flatMap((hop) => lossesOf(evidence, hop, known))
+      .map((it) => withDeletions(evidence, it)),
+    ...rowsDeleted(evidence, tables),
+  ],
   doubts: (evidence) => ledgerOf(evidence).records.flatMap((hop) => doubtsOf(evidence, hop)),
 }
 

@@ -26,6 +26,7 @@ import {
 import { knownBugOf } from './known-bugs.ts'
 import { inputsWith, ledgerOf, type RequestHop } from './ledger/ledger.ts'
 import { breaksCalls, heldFromMs } from './ledger/request-fates.ts'
+import { withDeletions } from './rows-deleted.ts'
 
 const REMEDIES = {
   ended: ANSWER_AFTER_ACK,
@@ -78,7 +79,9 @@ export const requestLost: Check = {
     return all.length === 0 ? undefined : all.every(isShown)
   },
   find: (evidence, known) =>
-    ledgerOf(evidence).requests.flatMap((hop) => explain(evidence, hop, known)),
+    ledgerOf(evidence)
+      .requests.flatMap((hop) => explain(evidence, hop, known))
+      .map((it) => withDeletions(evidence, it)),
   doubts,
 }
 

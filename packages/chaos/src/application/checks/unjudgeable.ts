@@ -187,6 +187,11 @@ function whyRejected(evidence: ApplicationEvidence): string[] | undefined {
   ]
 }
 
+/** For a database in which no input has changed anything. `looked` says where the run has looked. */
+export function whyUntouched(evidence: ApplicationEvidence, looked: readonly string[]): string[] {
+  return whyRejected(evidence) ?? [...looked, ...rejection(evidence)]
+}
+
 /** For a total whose change no measure of these first inputs explains. */
 export function whyUnfitTotal(
   evidence: ApplicationEvidence,

@@ -1,6 +1,7 @@
 // What is checked, once the application has finished its first inputs; and how the plan says that.
 
 import type { ApplicationEvidence } from '../facts/evidence.ts'
+import { whyUnfinished } from '../facts/job-interval.ts'
 import type { TablesLook } from '../facts/tables.ts'
 import { type ColumnRule, expectedText } from './column-rules.ts'
 import { endValuesOf, isFixed } from './end-values.ts'
@@ -9,7 +10,8 @@ import type { FoundStore } from './followed-tables.ts'
 import { INPUTS_MIN } from './found-totals.ts'
 import { givenBy } from './given.ts'
 import type { OwnChanges } from './own-changes.ts'
-import { type Survey, tableName } from './survey.ts'
+import { type Survey, type TableSurvey, tableName } from './survey.ts'
+import { waitingAtPlan } from './unfinished.ts'
 
 /** The checks of a run, and what they were chosen by. */
 export interface Choice {
@@ -34,9 +36,27 @@ export function lookOf(
   // A worker may yet fill a table that is untouched so far, or change a status.
   const mayGoOn =
     unchecked.length > 0 ||
-    tables.some(({ table, changed }) => changed.length === 0 && !traced.has(table)) ||
+    idleTables({ tables }, findings).length > 0 ||
     stores.flatMap((it) => listedRules(it, given)).some(isFixed)
   return { rows, shown: mayGoOn ? 'inputs' : 'all' }
+}
+
+/** The tables that no input has changed so far. */
+export function idleTables(
+  { tables }: Pick<Survey, 'tables'>,
+  { traced }: DatabaseFindings,
+): TableSurvey[] {
+  return tables.filter(({ table, changed }) => changed.length === 0 && !traced.has(table))
+}
+
+/** For rows that wait beside such a table, which may be going to get their output. */
+export function whyWaiting({ survey, findings, given }: Choice): string[] | undefined {
+  const tables = idleTables(survey, findings)
+  const [sign] = findings.stores
+    .flatMap(({ candidates }) => candidates)
+    .flatMap((it) => waitingAtPlan(it, given))
+  const idle = `no input has changed ${tablesText({ tables })} yet`
+  return sign && tables[0] ? whyUnfinished(`${sign}; ${idle}`, {}) : undefined
 }
 
 /** The rules that list their values, without those of JSON that has just what all inputs have. */
@@ -77,10 +97,7 @@ export function planLinesOf(
 ): string[] {
   const { stores, totals } = findings
   const textOf = (rule: ColumnRule): string => `${rule.field.name} ends at ${expectedText(rule)}`
-  const idle = survey.tables.filter(
-    ({ table, changed, skipped }) =>
-      changed.length === 0 && !skipped && !findings.traced.has(table),
-  )
+  const idle = idleTables(survey, findings).filter(({ skipped }) => !skipped)
   const byHand = stores.filter(({ sources }) => sources.every(({ table }) => !table.storedIn))
   const options = [
     ...byHand.flatMap(({ query, where }) => (where ? [] : `--stored ${shellWord(query)}`)),

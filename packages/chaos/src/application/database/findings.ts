@@ -1,6 +1,7 @@
 // Decides what is checked in a database: which tables, columns, counts and sums; and what the user must excuse.
 
 import { plural } from '@actorlog/ports/wording'
+import type { Plan } from '../../plan/plan.ts'
 import { slowWriterHint } from '../facts/job-interval.ts'
 import type { UncheckedTable } from '../facts/run-plan.ts'
 import type { Addend } from '../facts/totals.ts'
@@ -23,7 +24,7 @@ const TOTALS_MAX = 8
 const NAMES_MAX = 12
 
 /** What the run without faults has given the application. */
-export interface Given {
+export interface Given extends Pick<Plan, 'jobInterval'> {
   readonly inputs: readonly Inputs[]
   /** For each start, the inputs since then. */
   readonly addends: readonly (readonly Addend[])[]
@@ -106,7 +107,9 @@ export function findingsIn({ tables }: Pick<Survey, 'tables'>, given: Given): Da
     const reason = isBeyond
       ? `a run checks ${STORES_MAX} tables and ${TOTALS_MAX} sums`
       : (other?.reason ?? 'it changes with the input, but has no test id and no sum that fits')
-    return other || changed.length > 0 ? [unchecked(table, reason)] : []
+    // A slow worker may be taking these rows one by one.
+    const advice = other?.traces.some((it) => it.hasLostIds) && { advice: slowWriterHint(given) }
+    return other || changed.length > 0 ? [{ ...unchecked(table, reason), ...advice }] : []
   }
   // A sum says nothing about the other numbers of its table. Beside a count, the rules of the columns apply.
   const whyUnsummed = (survey: TableSurvey): UncheckedTable[] => {
@@ -186,7 +189,7 @@ export function tablesText({ tables }: Pick<Survey, 'tables'>): string {
 export function whereLooked(
   survey: Survey,
   { unchecked }: DatabaseFindings,
-  jobInterval = 0,
+  given: Pick<Given, 'jobInterval'> = {},
 ): string[] {
   const { tables, excused, places, skipped } = survey
   return [
@@ -200,6 +203,6 @@ export function whereLooked(
       : ['  it has no tables; create them, or check that the application uses this database']),
     ...unchecked.map(({ output, reason }) => `  ${output}: ${reason}`),
     ...skipped.map((each) => `  ${each}`),
-    ...(tables[0] ? [`  ${slowWriterHint({ jobInterval })}`] : []),
+    ...(tables[0] ? [`  ${slowWriterHint(given)}`] : []),
   ]
 }

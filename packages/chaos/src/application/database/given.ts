@@ -24,6 +24,7 @@ export function givenBy(
   return {
     inputs: isFed ? inputs : [...inputs, ...withOwnIds(wholes, addends)],
     addends: before.map((names) => addends.filter(({ name }) => !names.has(name))),
+    jobInterval: wholes[0]?.plan.jobInterval ?? 0,
     topicsWith: (ids) => topicsWith(wholes, ids),
   }
 }

@@ -3,23 +3,32 @@
 import { plural } from '@actorlog/ports/wording'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, isEnd } from '../facts/exposure.ts'
-import { jobAdvice } from '../facts/job-interval.ts'
+import { jobAdvice, whyUnfinished } from '../facts/job-interval.ts'
 import { haveMetCrashes, whyUnheld } from '../facts/row-exposure.ts'
 import type { UncheckedTable, Unfollowed } from '../facts/run-plan.ts'
-import { type CheckedColumn, type ColumnRow, oddText, type TableReview } from '../facts/tables.ts'
+import {
+  type CheckedColumn,
+  type ColumnRow,
+  type GoneRow,
+  oddText,
+  type TableReview,
+} from '../facts/tables.ts'
 import { type Addend, addendsOf } from '../facts/totals.ts'
+import { roleOption } from '../roles/declared.ts'
 import { type DecidedOutput, rolesOf } from '../roles/roles.ts'
 import { withSetAside } from '../roles/set-aside.ts'
-import type { Choice } from './choice.ts'
+import { type Choice, idleTables } from './choice.ts'
 import { type ColumnRule, differsOnlyInNewRows, expectedText } from './column-rules.ts'
+import { deletionsOf } from './deleted-rows.ts'
 import { type EndValues, endValuesOf, hidesPlaceholders } from './end-values.ts'
 import { unchecked } from './excuses.ts'
 import { isInbox, tablesText, topicsAfter } from './findings.ts'
-import { type Candidate, candidatesOf, type FoundStore } from './followed-tables.ts'
+import { candidatesOf, type FoundStore } from './followed-tables.ts'
 import { givenBy } from './given.ts'
 import { jsonGaps } from './json-gaps.ts'
 import type { OwnChanges } from './own-changes.ts'
 import { type Survey, type Table, type TableSurvey, tableName } from './survey.ts'
+import { waitingAtEnd } from './unfinished.ts'
 
 /** What a rule lets through, so that a pass must name it. */
 const GAPS: Partial<Record<ColumnRule['type'], string>> = {
@@ -30,7 +39,7 @@ const GAPS: Partial<Record<ColumnRule['type'], string>> = {
 /** What the last read of a store has come to. */
 interface Read {
   readonly problem: string | undefined
-  readonly whyEmptied: string | undefined
+  readonly gone: readonly GoneRow[]
 }
 
 /** `survey` has the changes since the choice. */
@@ -60,7 +69,8 @@ export function reviewOf(
     const { table, skipped, changed } = each
     if (isKnown(table)) return lateColumnsOf(each)
     if (skipped !== undefined) return [unchecked(table, skipped)]
-    if (deadLetters.some(({ name }) => name === tableName(table))) return []
+    const letters = deadLetters.find(({ name }) => name === tableName(table))
+    if (letters) return mayBeLateOutput(letters) ? [lateLetters(letters, wholes)] : []
     if (changed.length === 0) return lateColumnsOf(each)
     const traces = candidatesOf(each, inputs).map((it) => it.traces[0])
     const count = Math.max(0, ...traces.map((it) => it.count))
@@ -75,37 +85,36 @@ export function reviewOf(
       ? []
       : [{ ...unchecked(table, reason), advice: jobAdvice(wholes) }]
   })
-  const idle = tables.filter(
-    ({ table, changed }) =>
-      changed.length === 0 &&
-      !isKnown(table) &&
-      !findings.traced.has(table) &&
-      !earlier.tables.some((it) => it.table === table && it.changed.length > 0),
+  const idle = idleTables({ tables }, findings).filter(
+    ({ table }) =>
+      !isKnown(table) && !earlier.tables.some((it) => it.table === table && it.changed.length > 0),
   )
+  const remarks = idle[0]
+    ? [`${tablesText({ tables: idle })}, which no input has changed; ${jobAdvice(wholes, 2)}`]
+    : []
   const broken = stores.filter((store) => reads.get(store)?.problem !== undefined)
   const sound = stores.filter((store) => !broken.includes(store))
   const nowOf = ({ table, skipped }: TableSurvey): TableSurvey | undefined =>
     tables.find((it) => it.table === table && it.skipped === skipped)
-  // A cleanup also takes the rows of the first inputs, which have met no fault.
-  const lacksFirstRows = ({ survey }: Candidate): boolean => {
-    const now = nowOf(survey)
-    const places = now && candidatesOf(now, given.inputs)
-    return places?.every(({ traces }) => traces.every(({ count }) => count === 0)) === true
-  }
-  // What an inbox or an outbox has lost is missing in the next table or topic too, so either may be cleaned up.
-  const unread = broken.flatMap((store) =>
-    store.candidates.flatMap((each): UncheckedTable[] => {
-      const { problem = '', whyEmptied } = reads.get(store) ?? {}
-      const isCleaned = problem === whyEmptied && sound.length > 0 && lacksFirstRows(each)
+  const lost: TableReview['lost'][number][] = []
+  const unread = broken.flatMap((store): UncheckedTable[] => {
+    const { problem = '', gone = [] } = reads.get(store) ?? {}
+    if (gone.length === 0) return store.sources.map(({ table }) => unchecked(table, problem))
+    const deleted = deletionsOf(store, gone, inputs, wholes)
+    // A sum may be the output of a row, and shows no id.
+    const hasSums = totals.some((it) => store.sources.every(({ table }) => table !== it.table))
+    if (!hasSums) lost.push({ store: store.name, rows: deleted.lost })
+    const isCleaned = deleted.isCleanup && sound.length > 0
+    if (isCleaned) remarks.push(`${store.name}, whose rows are deleted once they have their output`)
+    else waiting += gone.length
+    // A row may come and go between two reads, so a later table or topic must show what is missing here.
+    return store.candidates.flatMap((each) => {
       if (isCleaned && isInbox(each, sound)) return []
-      return [
-        {
-          ...unchecked(each.survey.table, problem),
-          topics: isCleaned ? topicsAfter(each, given) : [],
-        },
-      ]
-    }),
-  )
+      const topics = isCleaned ? topicsAfter(each, given) : []
+      const advice = 'if those rows are meant to stay, they are lost: do not delete them'
+      return { ...unchecked(each.survey.table, deleted.reason), topics, advice }
+    })
+  })
   const addends = withSetAside(wholes, addendsOf(wholes)).filter(({ state }) => state !== 'unknown')
   const summed = earlier.tables.filter(
     ({ table }) =>
@@ -128,11 +137,6 @@ export function reviewOf(
         reason: `${name} stays the same either way`,
       }),
     )
-  for (const { kind, name } of deadLetters.filter(mayBeLateOutput))
-    gaps.push({
-      output: `the ${kind} ${name}`,
-      reason: `it is taken for dead letters, although each of its inputs has its result; ${jobAdvice(wholes, 2)}`,
-    })
   const isRepeated = (input: Addend): boolean =>
     arrivalsOf(wholes, input).some((it) => it.length > 1)
   for (const first of firsts) {
@@ -172,14 +176,23 @@ export function reviewOf(
         })
     }
   }
+  // A column that breaks its rule has a check of its own.
+  const slow = (columns.some(({ rows }) => rows.some(({ odd }) => odd)) ? [] : sound)
+    .flatMap(({ candidates }) => candidates)
+    .flatMap((first): UncheckedTable[] => {
+      const [sign] = waitingAtEnd(first, nowOf(first.survey) ?? first.survey)
+      if (sign === undefined) return []
+      const [reason, advice] = whyUnfinished(sign, given)
+      const output = `what follows table ${tableName(first.survey.table)}`
+      return [{ output, reason, advice: advice.trim(), excuses: [] }]
+    })
   return {
-    unchecked: [...late, ...unread, ...unseen],
+    unchecked: [...(slow[0] ? slow : late), ...unread, ...unseen],
     columns: columns[0] && columns,
     problems: broken.map((store) => `${store.name} is not checked: ${reads.get(store)?.problem}`),
     gaps,
-    unchanged:
-      idle[0] &&
-      `${tablesText({ tables: idle })}, which no input has changed; ${jobAdvice(wholes, 2)}`,
+    remarks,
+    lost,
     waiting,
   }
 }
@@ -188,6 +201,18 @@ export function reviewOf(
 function mayBeLateOutput({ isDeclared, letters }: DecidedOutput): boolean {
   const inputs = letters.flatMap((each) => each.inputs)
   return !isDeclared && inputs.length > 0 && inputs.every(({ results }) => results.length > 0)
+}
+
+function lateLetters(
+  { kind, name }: DecidedOutput,
+  wholes: readonly ApplicationEvidence[],
+): UncheckedTable {
+  return {
+    output: `${kind} ${name}`,
+    reason: `it first changed under faults, and each of its inputs has its result too; if it holds dead letters, add: ${roleOption(name, 'dead-letters')}`,
+    advice: jobAdvice(wholes, 2),
+    excuses: [],
+  }
 }
 
 function lateColumnsOf({ table, lateColumns = [] }: TableSurvey): UncheckedTable[] {

@@ -3,6 +3,7 @@
 import { isStore } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
+import { partitionName } from '../tap/events.ts'
 import type { FinalLog, StoredRecord } from '../tap/final-logs.ts'
 import type { PartitionReads } from '../tap/reads.ts'
 import { httpWorkloadsOf } from './accepted.ts'
@@ -37,6 +38,19 @@ export function outputTopics(
   const further = (plan.requestOutputs ?? []).filter(({ workload }) => requests[workload])
   const all = [...(plan.expect ?? []), ...requests, ...further]
   return [...new Set(all.flatMap((each) => ('to' in each ? each.to : [])))]
+}
+
+/** The partitions with input that the application has never asked for. */
+export function unfetchedPartitions(evidence: ApplicationEvidence): string[] {
+  return [...inputTopics(evidence)]
+    .flatMap((topic) => evidence.logs.ofTopic(topic))
+    .filter((log) => log.records[0] && (evidence.history.readsOf(log)?.position ?? -1) < 0)
+    .map(partitionName)
+}
+
+/** The same, of an application that was at work on other partitions. */
+export function skippedPartitions(evidence: ApplicationEvidence): string[] {
+  return evidence.history.counts.fetched > 0 ? unfetchedPartitions(evidence) : []
 }
 
 /** The topics that the file lists, and that the application has neither read nor written. */

@@ -10,12 +10,19 @@ const MARGIN = 1.2
 const SLOW_WRITER_MS = 120_000
 
 /** For output that the run without faults has not seen. That run waits for the declared job. */
-export function slowWriterHint({ jobInterval = 0 }: Pick<Plan, 'jobInterval'>): string {
-  const start = 'if it writes only after a long batch or by a timer,'
+export function slowWriterHint(
+  { jobInterval = 0 }: Pick<Plan, 'jobInterval'>,
+  start = 'if it writes only after a long batch or by a timer,',
+): string {
   const ms = Math.min(JOB_INTERVAL_MS.max, Math.max(SLOW_WRITER_MS, 2 * jobInterval))
   return ms > jobInterval
     ? `${start} add: --job-interval ${Math.ceil(ms / 1_000)}s`
     : `${start} make it write more often`
+}
+
+/** For a run that has this sign of a worker which is still at its jobs. */
+export function whyUnfinished(sign: string, plan: Pick<Plan, 'jobInterval'>): [string, string] {
+  return [`work is unfinished: ${sign}`, `  ${slowWriterHint(plan, 'to wait for each job,')}`]
 }
 
 /** The time within which the declared job has had a turn; 0 if none is declared. */

@@ -3,12 +3,17 @@
 import type { ServicePlan } from '../../plan/application.ts'
 import { isReceiver } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
+import { roleOption } from '../roles/declared.ts'
 import { isForFailures, rolesOf } from '../roles/roles.ts'
 import { outputTopics } from './backlog.ts'
 import { deliveriesOf } from './compare.ts'
 import type { Path } from './coverage.ts'
 import type { ApplicationEvidence } from './evidence.ts'
+import { greetingTopics } from './greetings.ts'
 import type { UncheckedTable, Unfollowed } from './run-plan.ts'
+import { hasCommands } from './stages.ts'
+
+const FEW_IDS = 'it got the ids of few or none of the inputs'
 
 /** One application, with its own expectations. */
 export interface SeenApplication {
@@ -26,24 +31,46 @@ export function writtenTopics(evidence: ApplicationEvidence): string[] {
   )
 }
 
+/** Those of the written topics that no expectation and no path has. `plan` is that of the whole run. */
+function unfollowedTopics(plan: Plan, { evidence, paths = [] }: SeenApplication): string[] {
+  const followed = [
+    ...paths.flatMap(({ output, to }) => (output === 'dead-letters' ? to : [])),
+    ...outputTopics(evidence.plan),
+    ...outputTopics({ ...plan, expect: [] }),
+  ]
+  return writtenTopics(evidence).filter((topic) => !followed.includes(topic))
+}
+
+function whyUnfollowed({ plan, isInferred }: ApplicationEvidence): string {
+  if (plan.workloads.length === 0 && !plan.stores) return 'no input shows what had to be sent'
+  return isInferred || plan.stores ? FEW_IDS : 'expect does not name it'
+}
+
+/** No run passes with a topic that it has tried to follow in vain, unless the user excuses that topic. */
+export function whyOutputsUnchecked(
+  plan: Plan,
+  applications: readonly SeenApplication[],
+): string[] {
+  const all = applications
+    .filter(({ evidence }) => whyUnfollowed(evidence) === FEW_IDS && !hasCommands(evidence))
+    .flatMap((each) => {
+      const greetings = greetingTopics(each.evidence.history)
+      return unfollowedTopics(plan, each).filter((topic) => !greetings.has(topic))
+    })
+  const topics = [...new Set(all)]
+  const options = topics.map((topic) => roleOption(topic, 'notice')).join(' ')
+  return [
+    ...topics.map((topic) => `topic ${topic} is not checked: ${FEW_IDS}`),
+    ...(topics[0] ? [`  if a loss or a double there does not matter, add: ${options}`] : []),
+  ]
+}
+
 /** `plan` is that of the whole run. */
 export function unfollowedOf(plan: Plan, applications: readonly SeenApplication[]): Unfollowed[] {
   const ofRequests = outputTopics({ ...plan, expect: [] })
-  const topics = applications.flatMap(({ evidence, paths = [] }) => {
-    const followed = [
-      ...paths.flatMap(({ output, to }) => (output === 'dead-letters' ? to : [])),
-      ...outputTopics(evidence.plan),
-      ...ofRequests,
-    ]
-    const hasInput = evidence.plan.workloads.length > 0 || plan.stores !== undefined
-    const reason = !hasInput
-      ? 'no input shows what had to be sent'
-      : evidence.isInferred || plan.stores
-        ? 'it got the ids of few or none of the inputs'
-        : 'expect does not name it'
-    return writtenTopics(evidence)
-      .filter((topic) => !followed.includes(topic))
-      .map((topic) => ({ output: `topic ${topic}`, reason }))
+  const topics = applications.flatMap((each) => {
+    const reason = whyUnfollowed(each.evidence)
+    return unfollowedTopics(plan, each).map((topic) => ({ output: `topic ${topic}`, reason }))
   })
   const deliveries = applications.flatMap(({ evidence }) => deliveriesOf(evidence))
   const reached = [...ofRequests, ...deliveries.flatMap(({ from, to }) => (from ? to : []))]
@@ -53,7 +80,7 @@ export function unfollowedOf(plan: Plan, applications: readonly SeenApplication[
     .filter(({ name, table }) => !table || !deliveries.some(({ from }) => from === name))
     // A store that only is a source has no input that it must get.
     .filter(({ name }) => outputTopics(plan).includes(name) || isReceiver(name))
-    .map(({ name }) => ({ output: name, reason: 'it got the ids of few or none of the inputs' }))
+    .map(({ name }) => ({ output: name, reason: FEW_IDS }))
   const services = (plan.services ?? [])
     .filter(({ name }) => applications.some(({ called }) => called.includes(name)))
     .filter((service) => !isChecked(plan, service))

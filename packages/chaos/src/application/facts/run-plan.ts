@@ -97,4 +97,6 @@ export interface FoundStores {
   readonly lines?: readonly string[]
   /** Why no verdict is possible, such as where it has looked in vain; the run then ends before any fault. */
   readonly unjudgeable?: readonly string[]
+  /** No input has changed any table. */
+  readonly isUntouched?: boolean
 }

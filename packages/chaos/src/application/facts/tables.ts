@@ -30,6 +30,17 @@ export interface CheckedColumn {
   readonly rows: readonly ColumnRow[]
 }
 
+/** An id that a store has had, and no longer has. Each time is that of a read. */
+export interface GoneRow {
+  readonly id: string
+  /** It was written between these times. */
+  readonly absentMs: number
+  readonly seenMs: number
+  /** It was still there when the application, after this time, had written a row to the store. */
+  readonly keptMs: number
+  readonly goneMs: number
+}
+
 /** What the tables show after the faults. */
 export interface TableReview {
   /** Besides those of the plan. */
@@ -38,8 +49,10 @@ export interface TableReview {
   readonly columns: readonly CheckedColumn[] | undefined
   /** What a pass does not cover in the tables that are checked. */
   readonly gaps: readonly Unfollowed[]
-  /** The words of a pass about the tables that no input has changed. */
-  readonly unchanged?: string | undefined
+  /** The words of a pass about the tables that no input has changed, and those that are cleaned up. */
+  readonly remarks: readonly string[]
+  /** The rows that went at a restart, without any output. */
+  readonly lost: readonly { readonly store: string; readonly rows: readonly GoneRow[] }[]
   /** What the logs of the stores that were not read say. `unchecked` has those of them that matter. */
   readonly problems: readonly string[]
   /** How many rows the application may yet finish or remove. */

@@ -8,6 +8,7 @@ import type { ApplicationFinding, HarnessResults } from '../checks/finding.ts'
 import { ledgerOf } from '../checks/ledger/ledger.ts'
 import { fittingExpectations } from '../checks/output-missing.ts'
 import { uncheckedByTotals } from '../checks/total-wrong.ts'
+import { skippedPartitions } from '../facts/backlog.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { withInferredExpectations } from '../facts/infer.ts'
 import { asOfFile, unlessGiven } from '../facts/policy.ts'
@@ -62,8 +63,12 @@ export function judge(
     coverage: harness.coverage,
     doubts: doubts.map(({ reason }) => reason),
   })
-  if (verdict === 'violated' || verdict === 'planned')
-    return { verdict, findings, inconclusive: [], unchecked: [] }
+  if (verdict === 'violated' || verdict === 'planned') {
+    const unchecked = skippedPartitions(evidence).map(
+      (it) => `${it}, which the application never fetched`,
+    )
+    return { verdict, findings, inconclusive: [], unchecked }
+  }
   if (verdict === 'passed') {
     const untried = (harness.windows ?? []).filter(({ tried }) => tried === 0).length
     const longer = `; give the faults more time${unlessGiven(evidence.policy, '--time', ' with --time')}`
@@ -83,7 +88,7 @@ export function judge(
       ...errors,
       ...(isAlone ? [ONE_INSTANCE] : []),
       ...(plan.jobInterval ? [JOB_CALLS] : []),
-      ...(harness.tables?.unchanged ? [harness.tables.unchanged] : []),
+      ...(harness.tables?.remarks ?? []),
     ]
     return { verdict, findings, inconclusive, unchecked }
   }

@@ -34,6 +34,8 @@ import { type Judgement, judge } from './judge.ts'
 const AROUND_MS = 1_000
 /** About one screen, so that the story stays in view. */
 const AROUND_LINES_MAX = 40
+/** The checks which promise that nothing is missing. */
+const DELIVERY: readonly CheckName[] = ['output-missing', 'request-lost']
 const NO_OUTPUT = 'what becomes of the records that are read'
 
 /** One line of the report card. */
@@ -142,7 +144,7 @@ export function reportOf(
     ...excusesOf(harness.tables?.unchecked ?? []),
     ...unsureColumns(evidence, harness.tables),
   ]
-  return {
+  return withTrueDelivery({
     name: plan.name,
     ...(policy.onlyStep && !policy.isQuick && { step: policy.onlyStep }),
     ...(policy.part && { part: policy.part }),
@@ -201,7 +203,17 @@ export function reportOf(
       text: eventText(event),
     })),
     samples: samplesOf(evidence),
-  }
+  })
+}
+
+/** Any check may find a loss, and any doubt may hide one. So only a pass without a loss shows that nothing is missing. */
+export function withTrueDelivery(report: ApplicationReport): ApplicationReport {
+  if (report.verdict === 'passed' && report.ledger.every(({ fates }) => !fates.lost)) return report
+  const checks = report.checks.map((each): CheckOutcome => {
+    const isClaimed = each.status === 'passed' && DELIVERY.includes(each.check)
+    return isClaimed ? { ...each, status: 'skipped' } : each
+  })
+  return { ...report, checks }
 }
 
 function ledgerSummary(evidence: ApplicationEvidence): ApplicationReport['ledger'] {

@@ -14,7 +14,7 @@ import { hasCommands } from '../facts/stages.ts'
 import { eventText } from '../facts/story.ts'
 import { listedRoles } from '../roles/roles.ts'
 import type { Step } from '../tap/events.ts'
-import { type ApplicationReport, type CheckOutcome, reportOf } from './report.ts'
+import { type ApplicationReport, type CheckOutcome, reportOf, withTrueDelivery } from './report.ts'
 import { worstOf } from './verdict.ts'
 
 /** The first that any application has is that of the run. */
@@ -61,7 +61,7 @@ export function systemReport(plan: Plan, judged: readonly Judged[]): Application
   // A file that is suggested for one application would not fit the others.
   const { scenario: _, ignoreTables: __, ...shared } = first.report
   const ignoreTables = [...new Set(reports.flatMap((each) => each.ignoreTables ?? []))]
-  return {
+  return withTrueDelivery({
     ...shared,
     verdict,
     findings: ['violation', 'note'].flatMap((it) =>
@@ -71,7 +71,7 @@ export function systemReport(plan: Plan, judged: readonly Judged[]): Application
     unchecked:
       verdict === 'passed'
         ? linesOf(parts, (it) => [...undisturbed(it, parts), ...it.report.unchecked])
-        : [],
+        : linesOf(parts, ({ report }) => (report.verdict === 'passed' ? [] : report.unchecked)),
     ...(verdict === 'inconclusive' && ignoreTables[0] && { ignoreTables }),
     durationMs,
     traffic: {
@@ -123,7 +123,7 @@ export function systemReport(plan: Plan, judged: readonly Judged[]): Application
       traffic: report.traffic,
       checks: report.checks,
     })),
-  }
+  })
 }
 
 /** Each line with the name of its application, unless all have it. */

@@ -60,7 +60,11 @@ export function mayBeRejections(
 
 /** The end of a sentence about missing inputs that have turned up in an output, with the line to add. */
 export function askForRole({ kind, name }: Output): string {
-  const word = `${name}=dead-letters`
-  const quoted = /^[\w.=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
-  return `turned up in ${kind} ${name}, whose role is open; if that is only a log, its role is notice; if the work can be repeated from there, add: --role ${quoted}`
+  return `turned up in ${kind} ${name}, whose role is open; if that is only a log, its role is notice; if the work can be repeated from there, add: ${roleOption(name, 'dead-letters')}`
+}
+
+/** The arguments that declare a role. */
+export function roleOption(name: string, role: DeclaredRole): string {
+  const word = `${name}=${role}`
+  return `--role ${/^[\w.=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`}`
 }

@@ -24,6 +24,8 @@ export interface StoredRecord extends RecordSummary {
 export interface Row extends RecordContent {
   readonly absentMs: number
   readonly seenMs: number
+  /** The store has had it, and no longer has its id. */
+  readonly isGone?: true
 }
 
 /** The extent of a partition's log. */
@@ -44,6 +46,8 @@ export interface FinalLog extends LogBounds {
   unknownFrom: number
   /** Why a store could not be read. */
   problem?: string
+  /** How many rows a store has had, and no longer has. */
+  deleted?: number
 }
 
 /** A table that the application has written. */
@@ -100,7 +104,9 @@ export class FinalLogs {
     const bounds = { topic, partition: 0, startOffset: 0, endOffset: 0, isCompacted: false }
     const log = this.open(bounds)
     if (typeof rows === 'string') return void Object.assign(log, { unknownFrom: 0, problem: rows })
-    for (const row of rows) log.records.push(this.#recordOf(row, log.endOffset++))
+    for (const row of rows)
+      if (row.isGone) log.deleted = 1 + (log.deleted ?? 0)
+      else log.records.push(this.#recordOf(row, log.endOffset++))
   }
 
   of(place: TopicPartition): FinalLog | undefined {

@@ -42,6 +42,7 @@ const REMEDIES: Readonly<Record<Bug, readonly Cause[]>> = {
   'unawaited-letter': IGNORED,
   'never-reconnects': ['diverted', 'stopped'],
   'rejects-topic': [],
+  wipes: ['deleted'],
   hangs: ['stopped'],
   stops: ['stopped'],
 }

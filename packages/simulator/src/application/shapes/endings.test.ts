@@ -123,6 +123,11 @@ t.test(
       reportLines(losing).join('\n'),
       /\d+ inputs? seems? lost on the way to the store \(key "orders-/,
     )
+    const skipping = await interrupted(
+      'tables=plain hasGroup=false offsets=stored readsOne=true',
+      ({ type }) => type === 'stopped',
+    )
+    t.match(skipping.inconclusive[1], 'the application never fetched from orders-1, orders-2')
     const doubling = await interrupted('bug=repeats', ({ type }) => type === 'healed')
     t.match(doubling, {
       verdict: 'violated',

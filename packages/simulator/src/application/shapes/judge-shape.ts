@@ -10,7 +10,7 @@ import {
   reportLines,
 } from '@actorlog/chaos/application'
 import { damageOf, mends, wrongBlame, wrongDamage } from './blame.ts'
-import { bugTopicOf, inputTopicsOf } from './model-service.ts'
+import { bugTopicOf, hasTopicBetween, inputTopicsOf } from './model-service.ts'
 import { runShape, type ShapeRun, START_MS } from './run-shape.ts'
 import { type Shape, shapeText } from './shape.ts'
 import { retryTopicOf, topicsOf } from './topic-names.ts'
@@ -19,6 +19,7 @@ type Roles = NonNullable<RunRequest['scenario']['roles']>
 
 const WAIT_OPTION = /--(within|start-timeout) \d+s/
 const JOB_OPTION = /--job-interval \d+s/
+const JOB_MS = 10_000
 
 /** One shape to judge. */
 export interface ShapeTask {
@@ -77,6 +78,7 @@ export async function judgeShape(task: ShapeTask): Promise<JudgedShape> {
       first = await run([])
     }
     const asked = excusesAskedFor(first)
+    if (isWipeUndecided(shape, first)) return judged(undefined, first)
     if (asked.length === 0 || asksForTime(task, first.report))
       return judged(mistakeOf(task, first, []), first)
     const mistake = mistakeOfAsking(task, first, asked)
@@ -118,6 +120,16 @@ function excusesAskedFor({ report, outcome }: ShapeRun): readonly string[] {
   if (report.verdict === 'inconclusive') return report.ignoreTables ?? []
   const ofLog = violationsOf(report).filter((each) => damageOf(outcome, each)?.isMeant)
   return [...new Set(ofLog.flatMap(({ ignoreTables = [] }) => ignoreTables))]
+}
+
+/** Where the deleted rows have another output, they look like those of an inbox that is cleaned up at each start. */
+function isWipeUndecided(shape: Shape, { report }: ShapeRun): boolean {
+  const { bug, table, tables, output } = shape
+  const hasOthers = tables !== 'plain' || output === 'outbox' || hasTopicBetween(shape)
+  const isTold = report.inconclusive.some(
+    (it) => it.startsWith(`table ${table} is not checked`) && it.includes('at a restart'),
+  )
+  return bug === 'wipes' && hasOthers && isTold
 }
 
 /** Whether the name is that of the table whose rows do not follow from the inputs alone, or of a part of it. */
@@ -177,8 +189,14 @@ function asksForTime(
   { shape, mayNeedTime }: ShapeTask,
   { inconclusive }: ApplicationReport,
 ): boolean {
+  if (hasLongJobs(shape) && JOB_OPTION.test(inconclusive.join())) return true
   const options = shape.slowness > 1 ? [WAIT_OPTION, JOB_OPTION] : [WAIT_OPTION]
   return mayNeedTime === true && options.some((option) => option.test(inconclusive.join()))
+}
+
+/** Whether a job takes longer than a run waits without `--job-interval`. */
+function hasLongJobs({ tables, workMs }: Shape): boolean {
+  return tables === 'inbox' && workMs > JOB_MS
 }
 
 /** Records that are all rejected may be the fault of the feed, so the run must ask about their topic. */
@@ -200,7 +218,7 @@ function neverActs({ shape: { input, output, layout, offsets }, step }: ShapeTas
 
 /** A pass covers each table that the shape writes, and has no caveat that a user would learn to ignore. */
 function wrongCover(
-  { shape, mayNeedTime }: ShapeTask,
+  { shape }: ShapeTask,
   report: ApplicationReport,
   excused: readonly string[],
 ): string | undefined {
@@ -210,14 +228,7 @@ function wrongCover(
   const hasSide = tables !== 'plain' && tables !== 'status'
   const written = hasSide && excused.length === 0 ? [table, side] : [table]
   const unchecked = written.find((name) => !checked.includes(name))
-  const isNamed = (line: string): boolean =>
-    line.startsWith(`not checked: the table ${unchecked},`) && JOB_OPTION.test(line)
-  if (unchecked !== undefined)
-    return mayNeedTime &&
-      shape.slowness > 1 &&
-      reportLines(report, { isBrief: false }).some(isNamed)
-      ? undefined
-      : `unchecked table: ${unchecked}`
+  if (unchecked !== undefined) return `unchecked table: ${unchecked}`
   // The sum of a transfer's accounts cannot show a repeated transfer, so a pass must say that.
   const owed = unfollowed.find(
     ({ output }) => tables === 'transfer' && output.endsWith(`in table ${table}`),

@@ -100,7 +100,7 @@ export class ModelConsumer {
   }
 
   /** Reads all partitions without a group. */
-  async runAlone(startsAtEnd: boolean): Promise<void> {
+  async runAlone(startsAtEnd: boolean, readsOne: boolean): Promise<void> {
     const { topic, offsetOf } = this.#options
     const own: Generation = {
       generationId: -1,
@@ -110,7 +110,7 @@ export class ModelConsumer {
       end: () => {},
     }
     const count = await this.#client.partitionCountOf(topic)
-    for (let partition = 0; partition < count; partition++) {
+    for (let partition = 0; partition < (readsOne ? 1 : count); partition++) {
       const from = await (startsAtEnd
         ? this.#client.endOf(topic, partition)
         : offsetOf?.(partition))

@@ -110,6 +110,8 @@ export class ModelService {
       }
     }
     await process.sleep(shape.startMs)
+    if (isBack && shape.bug === 'wipes' && this.#around.isRestart)
+      await this.#retried(() => this.#tables.wipe())
     if (isFront && shape.extra === 'greeting')
       await this.#producer.send(this.#topics.extra, { id: 'started', amount: 0 })
     if (isFront && shape.extra === 'idle-consumer')
@@ -318,6 +320,8 @@ export class ModelService {
     else if (has('never-reconnects'))
       await this.#whileConnected(once).catch(() => divert(this.#topics.deadLetters))
     else await this.#retried(once).catch(() => divert(fallback))
+    if (this.#shape.extra === 'tally')
+      await this.#producer.send(this.#topics.extra, { id: 'tally', amount: inputs.length })
     if (!has('early')) await finish()
   }
 
@@ -413,7 +417,9 @@ export class ModelService {
       },
     })
     process.run(() =>
-      isLast && !shape.hasGroup ? consumer.runAlone(shape.bug === 'starts-at-end') : consumer.run(),
+      isLast && !shape.hasGroup
+        ? consumer.runAlone(shape.bug === 'starts-at-end', shape.readsOne)
+        : consumer.run(),
     )
   }
 

@@ -89,6 +89,17 @@ export class ModelTables {
     return isAtomic && !isApart ? this.#transaction(work) : this.#autocommit(work)
   }
 
+  /** Deletes the rows of `table`, in the way of the shape. */
+  async wipe(): Promise<void> {
+    const [table, [create = '']] = [this.#table, schemaOf(this.#shape)]
+    const sql = {
+      all: `delete from ${table}`,
+      some: `delete from ${table} where rowid % 2 = 0`,
+      drop: `drop table ${table}; ${create}`,
+    }[this.#shape.wipe]
+    await this.write({ sql })
+  }
+
   /** Writes the row that another program is going to finish. */
   async insertNew(order: Order): Promise<void> {
     const sql = `insert or ignore into ${this.#table} values (?, 'NEW')`

@@ -81,6 +81,7 @@ export class Model {
         pass()
     const prompt: Shape = {
       ...shape,
+      ...(shape.bug === 'wipes' && { bug: 'none' }),
       ...{ onDuplicate: 'work', startMs: 0, workMs: 0, flushMs: 0 },
       ...{ slowness: 1, backlogMs: 0, leaseMs: 0 },
     }

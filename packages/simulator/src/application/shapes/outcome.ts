@@ -46,7 +46,11 @@ export function damagesOf(
 ): Damage[] {
   const { output, tables, table, side, layout } = shape
   const idsOf = (effect: Effect): readonly string[] => backend.database.idsOf(effect)
-  const stored = tables === 'none' ? backend.effects.map(({ id }) => id) : idsOf('table')
+  const written = tables === 'none' ? backend.effects.map(({ id }) => id) : idsOf('table')
+  const stored =
+    shape.bug === 'wipes'
+      ? backend.database.select(`select order_id from "${table}"`).flatMap(([id]) => id ?? [])
+      : written
   const due = without([...inputs, ...stored, ...idsOf('side')], deadLetters)
   const lost = (name: string, ids: Iterable<string>): Damage => ({
     ...{ kind: 'lost', output: name, ids: without(due, ids) },

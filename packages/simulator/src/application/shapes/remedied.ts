@@ -28,6 +28,7 @@ const CURES: readonly (readonly [advice: RegExp, bugs: readonly Bug[]])[] = [
   [/only after Kafka has acknowledged/, ['marks-before-send']],
   [/mark each row as sent/, ['reads-by-counter']],
   [/auto\.offset\.reset=earliest|start from that offset/, ['starts-at-end']],
+  [/keep the table and its rows/, ['wipes']],
   [/open a failed connection again/, ['never-reconnects']],
   [/exit so that (it|the process) is restarted/, ['hangs', 'stops']],
 ]

@@ -28,6 +28,7 @@ export const BUGS = {
   'swallows-sql-error': 'it takes each error that its database returns for a duplicate key',
   'logs-id': 'it drops an input whose work has failed, and logs only its id',
   'marks-offsets': 'it knows a finished input by its offset, and not by its id',
+  wipes: 'it deletes the rows of its table at each restart',
 } as const
 
 export type Bug = keyof typeof BUGS
@@ -60,10 +61,14 @@ export interface Shape {
   readonly adds: 'one' | 'amount'
   /** A finished row of its inbox or outbox is deleted, and not marked. */
   readonly deletes: boolean
+  /** How the bug `wipes` deletes: all rows, every other row, or the table, which it then creates again. */
+  readonly wipe: 'all' | 'some' | 'drop'
   /** With `status`: the first program of the chain inserts each row as NEW, and the second only updates it. */
   readonly insertsFirst: boolean
   /** Otherwise its consumer takes all partitions itself, which needs `offsets: 'stored'`. */
   readonly hasGroup: boolean
+  /** Without a group, it reads only partition 0. No seed draws this. */
+  readonly readsOne: boolean
   /** What it needs for the row of one input. */
   readonly workMs: number
   /** If not 0, its consumer collects the records, and works on them so often. */
@@ -105,8 +110,11 @@ export interface Shape {
   readonly listens: boolean
   /** Its client goes on fetching while the handler works. */
   readonly prefetches: boolean
-  /** It sends one record at its start, or also reads a topic to which nothing comes. */
-  readonly extra: 'none' | 'greeting' | 'idle-consumer'
+  /**
+   * It sends one record at its start, or also reads a topic to which nothing comes. With `tally`, which no seed draws,
+   * each piece of work sends a record without any id.
+   */
+  readonly extra: 'none' | 'greeting' | 'idle-consumer' | 'tally'
   readonly startMs: number
   /** How many times as long its work takes. */
   readonly slowness: number
@@ -136,7 +144,7 @@ export const PLAIN: Shape = {
   ...{ tables: 'none', table: 'payments', side: 'others', column: 'total', adds: 'one' },
   ...{ deletes: false, insertsFirst: false, hasGroup: true, workMs: 0, flushMs: 0, pollMs: 300 },
   ...{ topics: 1, bugTopic: 0, onFailure: 'exit', onDuplicate: 'work', looks: false, warmUpMs: 0 },
-  ...{ letters: 'copy', names: 'usual' },
+  ...{ letters: 'copy', names: 'usual', wipe: 'all', readsOne: false },
   ...{ slowness: 1, backlogMs: 0, leaseMs: 0, hidesOutbox: false, overlapMs: 0, sharesKeys: false },
 }
 

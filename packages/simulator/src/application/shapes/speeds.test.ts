@@ -55,14 +55,6 @@ t.test('a dead letter that an earlier process has lost is not blamed for a mark'
   t.same([report?.verdict, mistake], ['violated', undefined], line)
 })
 
-t.test('the verdict names a table that may be the output of a slow job', async (t) => {
-  const shape = shapeOf('offsets=timed retries=1000 bug=job-first tables=inbox workMs=33000')
-  const { report } = await runShape(shape, 384099415, {
-    changed: (request) => ({ ...request, battery: 'quick' }),
-  })
-  t.match(report.unfollowed, [{ output: 'the table payments', reason: /--job-interval \d+s/ }])
-})
-
 t.test('the step rebalance alone says that it has tried no takeover', async (t) => {
   const untried = async (text: string) =>
     (await runShape(shapeOf(text), 0, { step: 'rebalance' })).report.untried.join()

@@ -16,6 +16,13 @@ const DESIGNS: Some<Design> = [
   { fields: { flushMs: 10_000 }, bugs: ['commits-buffered', 'swallows', 'repeats'], sides: MARKS },
   { fields: { tables: 'marks' }, bugs: ['marks-first', 'repeats', 'gives-up'], sides: MARKS },
   { fields: { tables: 'inbox', workMs: 330 }, bugs: ['job-first'], sides: ['inbox', 'received'] },
+  {
+    fields: { tables: 'inbox', workMs: 60_000 },
+    bugs: ['job-first'],
+    sides: ['inbox', 'jobs_due'],
+  },
+  { fields: { tables: 'plain' }, bugs: ['wipes'], sides: MARKS },
+  { fields: { output: 'outbox' }, bugs: ['wipes'], sides: ['outbox', 'messages'] },
   { fields: { tables: 'status' }, bugs: ['skips-unfinished'], sides: MARKS },
   { fields: { tables: 'transfer' }, bugs: ['half-transfer'], sides: MARKS },
   {
@@ -75,6 +82,7 @@ export function tableShapeOf(seed: number): Shape {
       column: pick('column', 'total', 'value', 'deliveries', 'position'),
       adds: pick('adds', 'one', 'amount'),
     }),
+    ...(bug === 'wipes' && { wipe: pick('wipe', 'all', 'some', 'drop') }),
     brokers: 1,
   }
 }

@@ -1,59 +1,11 @@
 // Which tables a run checks, which it asks to have excused, and what it finds in them. Triggers and timers give the
 // model's database what its service lacks.
-import { type RunStep, reportLines } from '@actorlog/chaos/application'
 import t from 'tap'
-import { runShape, type ShapeOptions } from './run-shape.ts'
+import { afterInsert, type Extras, run } from './fixtures/table-run.ts'
+import { runShape } from './run-shape.ts'
 import { shapeOfText } from './shape.ts'
 
 t.setTimeout(600_000)
-
-interface Extras {
-  readonly step?: RunStep
-  readonly ignore?: readonly string[]
-  readonly jobInterval?: number
-  readonly hasProxy?: boolean
-  readonly schema?: readonly string[]
-  /** Statements with their intervals, or with their times. */
-  readonly every?: Readonly<Record<string, number>>
-  readonly at?: Readonly<Record<string, number>>
-}
-
-/** The service writes `payments`, and perhaps `others`. `$now` is the time in ms. */
-async function run(shape: string, extras: Extras = {}) {
-  const { step = 'redelivery', ignore, jobInterval, schema = [], every = {}, at = {} } = extras
-  const alter: ShapeOptions['alter'] = (sql, later) => {
-    for (const each of schema) sql(each)
-    for (const [text, ms] of Object.entries(at)) later(ms, () => void sql(text))
-    for (const [text, ms] of Object.entries(every)) {
-      let now = 1_800_000_000_000
-      const tick = () => {
-        now += ms
-        sql(text.replace('$now', String(now)))
-        later(ms, tick)
-      }
-      later(ms, tick)
-    }
-  }
-  const { report, outcome } = await runShape(shapeOfText(`brokers=1 ${shape}`), 1, {
-    ...{ step, alter, hasProxy: extras.hasProxy },
-    changed: (it) => ({
-      ...it,
-      scenario: {
-        ...it.scenario,
-        ...(ignore && { ignoreTables: ignore }),
-        ...(jobInterval && { jobInterval }),
-      },
-    }),
-  })
-  const violations = report.findings.filter(({ severity }) => severity === 'violation')
-  const names = report.plan?.nodes.flatMap(({ kind, name }) => (kind === 'table' ? name : []))
-  const tables = [...new Set(names)].sort()
-  const hadFaults = report.trials.some(({ state }) => state === 'done')
-  return { ...report, outcome, violations, tables, hadFaults, text: reportLines(report).join('\n') }
-}
-
-const afterInsert = (table: string, body: string, when = 'true') =>
-  `create trigger "after ${body.length}" after insert on ${table} when ${when} begin ${body}; end`
 
 const atRepeat = (body: string) =>
   `create trigger again before insert on payments when new.order_id in (select order_id from payments) begin ${body}; end`
@@ -545,21 +497,6 @@ t.test('a consumer without a group has given up what its next process starts beh
     'done-first',
   ])
   for (const sound of ['tables=transfer', 'output=total']) t.same(await causesOf(sound), ['passed'])
-})
-
-t.test('an outbox whose rows reach a checked topic needs no excuse', async (t) => {
-  const [shape, step] = ['tables=plain output=outbox', 'crash-before-send'] as const
-  const cleaned = { step, at: { 'delete from others where done': 19_000 } }
-  for (const result of [await run(`${shape} deletes=true`, { step }), await run(shape, cleaned)])
-    t.same([result.verdict, result.unfollowed], ['passed', []])
-})
-
-t.test('rows that are deleted only under faults are no cleanup', async (t) => {
-  const result = await run('tables=plain output=outbox', {
-    step: 'crash-before-send',
-    at: { 'delete from others where done and rowid > 25': 19_000 },
-  })
-  t.same([result.verdict, result.ignoreTables], ['inconclusive', ['others']])
 })
 
 t.test('an emptied table whose rows reach nothing needs one', async (t) => {

@@ -261,8 +261,10 @@ function judgeOverdue(
   const calmDropped = calm.filter((match) => dropped.has(match))
   const exposedRate = (dropped.size - calmDropped.length) / Math.max(1, exposure.size)
   const isBlamed = exposedRate * Math.max(1, calm.length) > RATE_FACTOR * calmDropped.length
+  // A row that was deleted again was not filtered out.
+  const hasDeletions = comparison.targets.some((it) => evidence.logs.ofTopic(it)[0]?.deleted)
   const unfit =
-    calmDropped.length === 0
+    calmDropped.length === 0 || hasDeletions
       ? undefined
       : unfitness(evidence, comparison, { calm, calmDropped, routeOf })
 

@@ -14,7 +14,7 @@ const PERIOD_MS_MIN = 100
 /** A consumer may join anew on a timer. So short a join takes no time from its work. */
 const SHORT_JOIN_MS = 1_000
 
-type Span = readonly [fromMs: number, toMs: number]
+export type Span = readonly [fromMs: number, toMs: number]
 
 /** `within` is that of an entry of `expect`. */
 export function allowanceOf({ plan }: ApplicationEvidence, within?: number): Allowance {
@@ -39,7 +39,10 @@ export const silenceOf: (evidence: ApplicationEvidence) => Silence = onceForEach
     [0, Math.min(firstFaultMs(history), healedMs ?? endMs)],
     [0, history.lockedUntilMs],
     ...(fileMs === undefined ? [] : [[fileMs, healedMs ?? endMs] as const]),
-    ...[history, ...relays].flatMap((each) => outagesOf(each, evidence)),
+    ...[history, ...relays].flatMap((each) => [
+      ...disturbancesOf(each).map(({ fromMs, toMs }): Span => [fromMs, toMs]),
+      ...startsOf(each, evidence),
+    ]),
     ...relays
       .flatMap(({ sends }) => sends.all.filter(({ topic }) => outputs.includes(topic)))
       .map(({ atMs }) => [atMs, atMs] as const),
@@ -53,8 +56,11 @@ export const silenceOf: (evidence: ApplicationEvidence) => Silence = onceForEach
   }
 })
 
-/** Its faults, its starts and its joins. A lease or a timer begins anew with each process. */
-function outagesOf(history: ApplicationHistory, { endMs, plan }: ApplicationEvidence): Span[] {
+/** Its starts and its joins. A lease or a timer begins anew with each process. */
+export function startsOf(
+  history: ApplicationHistory,
+  { endMs, plan }: ApplicationEvidence,
+): Span[] {
   const { events, http, joins, joinEnds } = history
   const starts = events.filter((event) => event.type === 'started')
   // A relay need not connect until it has something to send.
@@ -76,7 +82,6 @@ function outagesOf(history: ApplicationHistory, { endMs, plan }: ApplicationEvid
   const isFirstJoin = (at: number): boolean =>
     starts.some(({ atMs }) => (joins[at - 1] ?? -1) < atMs && atMs <= (joins[at] ?? 0))
   return [
-    ...disturbancesOf(history).map(({ fromMs, toMs }): Span => [fromMs, toMs]),
     ...starting,
     ...joining.filter((span, at) => isFirstJoin(at) || span[1] - span[0] >= SHORT_JOIN_MS),
   ]

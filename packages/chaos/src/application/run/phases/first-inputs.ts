@@ -1,7 +1,7 @@
 // The run without faults. It shows whether the applications can be judged, what they owe, and which trials apply.
 
 import type { Plan } from '../../../plan/plan.ts'
-import { whyBypassed } from '../../checks/unjudgeable.ts'
+import { whyBypassed, whyUntouched } from '../../checks/unjudgeable.ts'
 import { partText } from '../../facts/battery-part.ts'
 import { feedsOf } from '../../facts/feed.ts'
 import { lacksWriters, needsFit } from '../../facts/fit.ts'
@@ -184,18 +184,22 @@ async function showOutput(
 ): Promise<Shown> {
   const { applications } = runner
   const isFitted = needsFit(written) || world.tables !== undefined
+  const look = (): ReturnType<Watcher['wholes']> => watcher.wholes(written)
+  let pollers: readonly ApplicationRunner[] = []
   if (isFitted) {
     applications.note({ type: 'baseline' })
     for (const total of totals) await total.markStart()
-    if (world.tables) await markStores(world.tables, runner).catch(world.failed)
+    if (world.tables) pollers = (await markStores(world.tables, runner).catch(world.failed)) ?? []
     await watcher.feedFirst()
   } else await watcher.baseline(written)
   if (watcher.hasFinding) return { plan: written, unjudgeable: undefined }
-  const found =
-    world.tables &&
-    (await awaitStores(world.tables, runner, written, () => watcher.wholes(written)))
+  const found = world.tables && (await awaitStores(world.tables, runner, written, look, pollers))
   const given = found ? withStores(written, found) : written
-  if (found?.unjudgeable) return { plan: given, unjudgeable: found.unjudgeable, found }
+  if (found?.unjudgeable) {
+    const [evidence] = found.isUntouched ? await look() : []
+    const unjudgeable = evidence ? whyUntouched(evidence, found.unjudgeable) : found.unjudgeable
+    return { plan: given, unjudgeable, found }
+  }
   for (const each of found?.totals ?? [])
     totals.push(
       new Total(world, runner, each.plan, totals.length, { ...each, quietMs: found?.quietMs ?? 0 }),

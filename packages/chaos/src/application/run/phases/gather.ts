@@ -3,7 +3,7 @@
 import { whyUnconnected } from '../../checks/unjudgeable.ts'
 import { servesOnly } from '../../facts/accepted.ts'
 import type { ApplicationEvidence } from '../../facts/evidence.ts'
-import { stillUnchecked, unfollowedOf } from '../../facts/outputs.ts'
+import { stillUnchecked, unfollowedOf, whyOutputsUnchecked } from '../../facts/outputs.ts'
 import { FILE_STEP } from '../../facts/policy.ts'
 import { answerableFor } from '../../facts/row-exposure.ts'
 import { hasCommands, stagesOf, wayOrder } from '../../facts/stages.ts'
@@ -68,6 +68,8 @@ export async function gather(
     [...(run.shown?.found?.unchecked ?? []), ...(review?.unchecked ?? []), ...unread],
     seen,
   )
+  const uncheckedOutputs = whyOutputsUnchecked(run.plan, seen)
+  const obstacles = unchecked.length + uncheckedOutputs.length
   const harness = {
     faults,
     coverage: owesFaults ? coverage : undefined,
@@ -84,7 +86,8 @@ export async function gather(
       ...(isAtWork ? unrouted : []),
     ],
     foreseen: earlyEnd?.type === 'planned' ? earlyEnd.doubts : undefined,
-    isPlanOnly: earlyEnd?.type === 'planned' && earlyEnd.doubts.length + unchecked.length === 0,
+    isPlanOnly: earlyEnd?.type === 'planned' && earlyEnd.doubts.length + obstacles === 0,
+    uncheckedOutputs,
     runPlan: run.runPlan,
     unfollowed: [
       ...unfollowedOf(run.plan, seen),
@@ -101,9 +104,12 @@ export async function gather(
   const accounts = run.totals.flatMap(({ account }, at) =>
     account ? { account, writer: run.plan.totals?.[at]?.writer ?? last } : [],
   )
+  const writerOf = (store: string, column = ''): string | undefined => {
+    const { columnWriters, writer } = run.plan.stores?.find(({ name }) => name === store) ?? {}
+    return columnWriters?.[column] ?? writer ?? last
+  }
   const answerable = review?.columns?.map((column) => {
-    const store = run.plan.stores?.find(({ name }) => name === column.store)
-    const writer = store?.columnWriters?.[column.column] ?? store?.writer ?? last
+    const writer = writerOf(column.store, column.column)
     return answerableFor(column, stages[runners.findIndex(({ name }) => name === writer)], stages)
   })
   run.judged = runners.flatMap((runner, at) => {
@@ -114,7 +120,8 @@ export async function gather(
       trials: trials[at] ?? [],
       findings: (evidence === checked && commands?.findings) || [],
       tables: world.tables && {
-        ...{ unchecked, problems, unchanged: review?.unchanged, isOverdue: run.overdueRows > 0 },
+        ...{ unchecked, problems, remarks: review?.remarks ?? [], isOverdue: run.overdueRows > 0 },
+        lost: (review?.lost ?? []).filter(({ store }) => writerOf(store) === application),
         optionFor: (names: readonly string[]) => world.tables?.optionFor(names) ?? '',
         columns: review?.columns?.filter((_, n) => answerable?.[n] === evidence),
       },

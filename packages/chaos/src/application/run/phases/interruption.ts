@@ -3,7 +3,9 @@
 import { plural } from '@actorlog/ports/wording'
 import { CHECKS, findingsOf } from '../../checks/all.ts'
 import { applicationFailed } from '../../checks/application-failed.ts'
+import { whySkipped } from '../../checks/doubts.ts'
 import { totalWrong } from '../../checks/total-wrong.ts'
+import { stagesOf } from '../../facts/stages.ts'
 import type { Judged } from '../../report/system-report.ts'
 import { FinalLogs } from '../../tap/final-logs.ts'
 import { progressOf } from './forecast.ts'
@@ -23,7 +25,11 @@ export async function seenSoFar(run: Run): Promise<Judged[]> {
   const checks = CHECKS.filter(
     (it) => (it.isQuick && it !== applicationFailed) || (it === totalWrong && hasWrongTotal),
   )
-  const unjudgeable = [`the run was interrupted ${whenText(run)}`, ...watcher.suspicions.lines]
+  const unjudgeable = [
+    `the run was interrupted ${whenText(run)}`,
+    ...watcher.suspicions.lines,
+    ...stagesOf(watcher.last).stages.flatMap(whySkipped),
+  ]
   return run.judged.map((each, at) => {
     const all = [...(watcher.certain[at] ?? []), ...findingsOf(each.evidence, {}, checks)]
     const seenSoFar = [...new Map(all.map((it) => [it.summary, it])).values()]

@@ -11,7 +11,7 @@ import type { ApplicationEvidence } from '../../facts/evidence.ts'
 import { replacedFields } from '../../facts/feed.ts'
 import { withInferredExpectations } from '../../facts/infer.ts'
 import type { SeenApplication } from '../../facts/outputs.ts'
-import { stillUnchecked, unfollowedOf } from '../../facts/outputs.ts'
+import { stillUnchecked, unfollowedOf, whyOutputsUnchecked } from '../../facts/outputs.ts'
 import type { RunPlan } from '../../facts/run-plan.ts'
 import { stagesOf } from '../../facts/stages.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
@@ -127,6 +127,7 @@ export async function showPlan(run: Run): Promise<PhaseEnd> {
   const obstacles = [
     ...doubts.map(({ reason }) => reason),
     ...tables.map(({ output }) => `${output} is not checked`),
+    ...(isAsked && !doubts[0] ? whyOutputsUnchecked(shown.plan, seen) : []),
   ]
   const ahead = isEnded || isHopeless ? [] : stretchesOf(run, 0)
   run.runPlan = runPlanOf(shown, runners, seen, ahead, isHopeless ? [] : obstacles)

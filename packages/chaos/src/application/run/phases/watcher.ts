@@ -33,6 +33,8 @@ export class Watcher {
   certain: readonly (readonly ApplicationFinding[])[] = []
   /** An application of that look seems to have lost input, which only its silence can confirm. */
   suspectsLoss = false
+  /** The applications at the last read of the logs. */
+  last: readonly ApplicationEvidence[] = []
   readonly suspicions: Suspicions
   readonly #runner: ApplicationRunner
   readonly #closed = new AbortController()
@@ -87,7 +89,8 @@ export class Watcher {
   async wholes(plan: Plan): Promise<readonly ApplicationEvidence[]> {
     const { applications } = this.#runner
     const logs = await this.#source.read(applications.topicsOf(plan), false)
-    return applications.wholesOf(plan, logs, () => this.#world.nowMs)
+    this.last = applications.wholesOf(plan, logs, () => this.#world.nowMs)
+    return this.last
   }
 
   /** How many inputs have no output yet; 0 if the logs cannot be read, which the last read of the run reports. */
@@ -132,7 +135,8 @@ export class Watcher {
     const endMs = this.#world.nowMs
     const logs = await this.#source.read(applications.topicsOf(plan), false).catch(() => undefined)
     if (logs === undefined || this.#closed.signal.aborted) return []
-    const { stages } = stagesOf(applications.wholesOf(plan, logs, () => endMs))
+    this.last = applications.wholesOf(plan, logs, () => endMs)
+    const { stages } = stagesOf(this.last)
     for (const [at, runner] of applications.runners.entries())
       if (stages[at] !== undefined) this.#learn(runner, stages[at])
     return stages

@@ -3,7 +3,7 @@
 
 import type { DeliveryExpectation } from '../../../plan/application.ts'
 import type { Plan } from '../../../plan/plan.ts'
-import { jobWaitMs } from '../../facts/job-interval.ts'
+import { jobWaitMs, whyUnfinished } from '../../facts/job-interval.ts'
 import type { FoundStores } from '../../facts/run-plan.ts'
 import { sumOf } from '../../facts/subset-sums.ts'
 import { addendsOf } from '../../facts/totals.ts'
@@ -17,6 +17,8 @@ import type { Look } from './total.ts'
 const LOOK_MS = 500
 /** A table that changes within this time before the first input does so by a timer. */
 const IDLE_MS = 1_500
+/** An application that calls a service in that time polls it, if it does so again within this time. */
+const POLL_MS = 3_000
 /** Enough to tell a sum from a count, and a table with every id from one with some. */
 const REQUESTS = 10
 /** An application that keeps finishing rows after the faults gets this many times `heal.within`. */
@@ -26,15 +28,37 @@ const STAGES_INPUTS = 2
 /** The longest time between two reads; the wait for a worker; and all holds together, below usual timeouts. */
 const STAGES_MS = { look: 100, worker: 2_000, held: 3_000 }
 
-/** Before the first records, since an application may fill or empty its tables when it starts. */
-export async function markStores(tables: TableSearch, runner: ApplicationRunner): Promise<void> {
-  const { history, waits } = runner.context
-  await withoutRequests(runner, async () => {
+/**
+ * Before the first records, since an application may fill or empty its tables when it starts. Resolves to the
+ * applications that poll a service while they have nothing to do.
+ */
+export async function markStores(
+  tables: TableSearch,
+  runner: ApplicationRunner,
+): Promise<ApplicationRunner[]> {
+  const [{ history, waits }, { runners }] = [runner.context, runner.applications]
+  return await withoutRequests(runner, async () => {
     const requests = new Set(
       [...history.http.accepted, ...history.http.unknown].map(({ id }) => id),
     )
+    const before = runners.map(({ services }) => services.roundTrips)
     await tables.markStart(requests, () => waits.sleep(IDLE_MS))
+    const callers = runners.filter(({ services }, at) => services.roundTrips > (before[at] ?? 0))
+    const silent = await silentAmong(callers, POLL_MS)
+    return callers.filter((each) => !silent.includes(each))
   })
+}
+
+/** Those that make no call within this time. */
+async function silentAmong(
+  runners: readonly ApplicationRunner[],
+  ms: number,
+): Promise<ApplicationRunner[]> {
+  const before = runners.map(({ services }) => services.roundTrips)
+  const silent = (): ApplicationRunner[] =>
+    runners.filter(({ services }, at) => services.roundTrips === before[at])
+  await runners[0]?.context.waits.until(() => silent().length === 0, ms)
+  return silent()
 }
 
 /** After the first inputs. `quietMs` is how long the applications may stand still amid their work. */
@@ -43,6 +67,7 @@ export async function awaitStores(
   runner: ApplicationRunner,
   plan: Plan,
   look: Look,
+  pollers: readonly ApplicationRunner[],
 ): Promise<FoundStores & { readonly quietMs: number }> {
   const { applications, context, feeds, requests } = runner
   const { world, waits } = context
@@ -51,7 +76,7 @@ export async function awaitStores(
   const rhythm = new Rhythm(world.nowMs, jobWaitMs(plan))
   requests.burst(REQUESTS)
   return await withoutRequests(runner, async () => {
-    let [offsets, inputs] = [committed(), 0]
+    let [offsets, inputs, hasPolled] = [committed(), 0, false]
     while (applications.exit === undefined && (await waits.sleep(LOOK_MS))) {
       const wholes = await look()
       const [addends, hasCommitted] = [addendsOf(wholes), committed() > offsets]
@@ -62,8 +87,14 @@ export async function awaitStores(
         isJoining: histories.some(({ isJoining }) => isJoining),
         isCommitted: !feeds.isWriting && addends.every(({ state }) => state !== 'uncommitted'),
       })
-      if (next === 'choose') break
       if (next === 'burst') feeds.burst('backlog')
+      if (next === 'choose' && (hasPolled || pollers.length === 0)) break
+      hasPolled = next === 'choose'
+      // A worker polls again when it has finished its jobs. The next look shows whether its call was such a poll.
+      const [busy] = hasPolled ? await silentAmong(pollers, rhythm.quietMs) : []
+      if (busy === undefined || applications.exit !== undefined) continue
+      const sign = `${busy.name ?? 'the application'} polled its database until it got its first inputs, and then stopped`
+      return { stores: [], totals: [], unjudgeable: whyUnfinished(sign, plan), quietMs: 0 }
     }
     applications.limitInput(rhythm.rateOf(inputs))
     const found = await tables.choose(await look())

@@ -11,7 +11,7 @@ const QUIET_MS = { all: 1_500, usual: 12_000, uncommitted: 35_000 }
 const SLOWDOWN = 1.5
 /** A table that changes for so long without a new row of an input, and without a commit, is not going to rest. */
 const RESTLESS_MS = 90_000
-/** No application is awaited for longer. */
+/** No application is awaited for longer, besides one turn of its job for each row. */
 const WAIT_MS_MAX = 600_000
 /** Work that has shown in fewer looks came in batches, whose time says nothing about the time for one input. */
 const STEPS_MIN = 4
@@ -63,8 +63,8 @@ export class Rhythm {
     }
     if (hasCommitted || isJoining || rows > this.#rows) this.#advancedMs = atMs
     this.#rows = Math.max(this.#rows, rows)
-    if (atMs - this.#advancedMs >= RESTLESS_MS + this.quietMs || atMs - this.#fedMs >= WAIT_MS_MAX)
-      return 'choose'
+    const endMs = this.#fedMs + WAIT_MS_MAX + this.#rows * this.#jobMs
+    if (atMs - this.#advancedMs >= RESTLESS_MS + this.quietMs || atMs >= endMs) return 'choose'
     const [sinceWork, sinceAny] = [
       atMs - this.#workedMs,
       atMs - Math.max(this.#workedMs, this.#advancedMs),

@@ -18,7 +18,7 @@ export function followStore(
 ): StoreReader {
   const before = countsOf(earlier)
   const known = new Map<string, Row>()
-  let absentMs = 0
+  let [absentMs, size, hasShrunk] = [0, 0, false]
   let dueMs = Number.NEGATIVE_INFINITY
   let last: ReturnType<StoreReader> = Promise.resolve([])
   const next = async (): Promise<readonly Row[] | string> => {
@@ -27,7 +27,8 @@ export function followStore(
     dueMs = now() + Math.min(GAP_MS.max, Math.max(GAP_MS.min, GAP_FACTOR * (now() - startMs)))
     if (typeof ids === 'string') return ids
     const rows: Row[] = []
-    for (const [id, count] of countsOf(ids))
+    const counts = countsOf(ids)
+    for (const [id, count] of counts)
       for (let copy = before.get(id) ?? 0; copy < count; copy++) {
         const name = `${copy} ${id}`
         const row = known.get(name) ?? {
@@ -42,7 +43,14 @@ export function followStore(
         rows.push(row)
       }
     absentMs = startMs
-    return rows.sort((a, b) => a.seenMs - b.seenMs)
+    // A text that is edited goes too, but another takes its place.
+    hasShrunk ||= rows.length < size
+    size = rows.length
+    const gone = hasShrunk ? [...known.values()].filter(({ key }) => !counts.has(String(key))) : []
+    return [
+      ...rows.sort((a, b) => a.seenMs - b.seenMs),
+      ...gone.map((it): Row => ({ ...it, isGone: true })),
+    ]
   }
   return (isFinal) => {
     last = last.then((rows) => (isFinal || now() >= dueMs ? next() : rows))
