@@ -2,7 +2,7 @@
 
 import { plural, seconds } from '@actorlog/ports/wording'
 import { type DeliveryExpectation, isStore } from '../../plan/application.ts'
-import { deliveriesOf, type Match, type Pairing } from '../facts/compare.ts'
+import { deliveriesOf, hasDeletions, type Match, type Pairing } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { isMadeUp } from '../facts/feed.ts'
 import { inferFrom } from '../facts/infer.ts'
@@ -20,7 +20,7 @@ import {
 } from './finding.ts'
 import { inputsWith, ledgerOf, type RecordHop } from './ledger/ledger.ts'
 import { isSilent } from './ledger/record-fates.ts'
-import { rowsDeleted, withDeletions } from './rows-deleted.ts'
+import { asDeleted, rowsDeleted } from './rows-deleted.ts'
 
 /** With these, a send that reached no broker would explain the loss too. */
 const IN_FLIGHT: readonly Cause[] = ['commit-first', 'not-flushed', 'dropped-in-fault', 'unknown']
@@ -49,9 +49,10 @@ export const outputMissing: Check = {
     )
   },
   find: (evidence, known, { tables }) => [
-    ...ledgerOf(evidence)
-      .records.flatMap((hop) => lossesOf(evidence, hop, known))
-      .map((it) => withDeletions(evidence, it)),
+    ...ledgerOf(evidence).records.flatMap((hop) => {
+      const losses = lossesOf(evidence, hop, known)
+      return losses[0] && hasDeletions(evidence, hop.comparison) ? losses.map(asDeleted) : losses
+    }),
     ...rowsDeleted(evidence, tables),
   ],
   doubts: (evidence) => ledgerOf(evidence).records.flatMap((hop) => doubtsOf(evidence, hop)),

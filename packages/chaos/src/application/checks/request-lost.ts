@@ -26,7 +26,7 @@ import {
 import { knownBugOf } from './known-bugs.ts'
 import { inputsWith, ledgerOf, type RequestHop } from './ledger/ledger.ts'
 import { breaksCalls, heldFromMs } from './ledger/request-fates.ts'
-import { withDeletions } from './rows-deleted.ts'
+import { asDeleted } from './rows-deleted.ts'
 
 const REMEDIES = {
   ended: ANSWER_AFTER_ACK,
@@ -79,9 +79,12 @@ export const requestLost: Check = {
     return all.length === 0 ? undefined : all.every(isShown)
   },
   find: (evidence, known) =>
-    ledgerOf(evidence)
-      .requests.flatMap((hop) => explain(evidence, hop, known))
-      .map((it) => withDeletions(evidence, it)),
+    ledgerOf(evidence).requests.flatMap((hop) => {
+      const losses = explain(evidence, hop, known)
+      const idsIn = idFinder(new Set(inputsWith(hop, 'lost').map(({ request }) => request.id)))
+      const gone = hop.comparison.targets.flatMap((it) => evidence.logs.ofTopic(it)[0]?.gone ?? [])
+      return gone.some(({ text }) => idsIn(text)[0]) ? losses.map(asDeleted) : losses
+    }),
   doubts,
 }
 

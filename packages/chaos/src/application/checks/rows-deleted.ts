@@ -1,6 +1,5 @@
 // The rows that a store has had, and has lost again.
 
-import { plural } from '@actorlog/ports/wording'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, isEnd } from '../facts/exposure.ts'
 import { firstOf, ITEMS_MAX, storyOf } from '../facts/story.ts'
@@ -12,16 +11,13 @@ import { allowanceOf } from './ledger/silence.ts'
 const KEEP = 'keep the table and its rows across restarts'
 const REMEDY = `the application deletes these rows when it starts, stops or joins its group, and nothing writes them again; ${KEEP}`
 
-/** A loss in a store of the user's. Where rows have gone again, the commits of their inputs explain nothing. */
-export function withDeletions(evidence: ApplicationEvidence, loss: Found): Found {
-  const [store = ''] = loss.to ?? []
-  const deleted = evidence.logs.ofTopic(store)[0]?.deleted
-  if (deleted === undefined) return loss
-  const remedy = `${store} has had ${plural(deleted, 'row')} that it no longer has; ${KEEP}; if it is cleaned up on purpose, check its output instead`
+/** For a loss in a store of the user's that has had the missing rows. The commits of their inputs explain nothing. */
+export function asDeleted(loss: Found): Found {
+  const remedy = `${loss.to?.[0]} has had rows that it no longer has; ${KEEP}; if it is cleaned up on purpose, check its output instead`
   return { ...loss, cause: 'deleted', remedy }
 }
 
-/** One finding for each table that was found. An application may fill a table again, so the rows have had `heal.within`. */
+/** One finding for each found table. An application may fill a table again, so the rows get `heal.within`. */
 export function rowsDeleted(evidence: ApplicationEvidence, tables?: TableResults): Found[] {
   return (tables?.isOverdue ? tables.lost : []).flatMap(({ store, rows }): Found[] => {
     const [first] = rows

@@ -199,6 +199,13 @@ function labelOf(id: string | undefined): Pick<Located, 'label'> {
   return id === undefined ? {} : { label: `id ${JSON.stringify(id.slice(0, LABEL_MAX))}` }
 }
 
+/** Whether a store has had the row of an input that now has none. */
+export function hasDeletions({ logs }: ApplicationEvidence, pairing: Pairing): boolean {
+  return pairing.targets
+    .flatMap((store) => logs.ofTopic(store)[0]?.gone ?? [])
+    .some((row) => pairing.matchesOf(row).some(({ outputs }) => outputs.length === 0))
+}
+
 /** Whether the main output of an expectation is a store. */
 export function isToStore({ to }: Pick<DeliveryExpectation, 'to'>): boolean {
   return isStore([to].flat()[0])

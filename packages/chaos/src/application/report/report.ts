@@ -206,7 +206,7 @@ export function reportOf(
   })
 }
 
-/** Any check may find a loss, and any doubt may hide one. So only a pass without a loss shows that nothing is missing. */
+/** Any check may find a loss, and any doubt may hide one. So only a pass shows that nothing is missing. */
 export function withTrueDelivery(report: ApplicationReport): ApplicationReport {
   if (report.verdict === 'passed' && report.ledger.every(({ fates }) => !fates.lost)) return report
   const checks = report.checks.map((each): CheckOutcome => {

@@ -46,8 +46,8 @@ export interface FinalLog extends LogBounds {
   unknownFrom: number
   /** Why a store could not be read. */
   problem?: string
-  /** How many rows a store has had, and no longer has. */
-  deleted?: number
+  /** The rows that a store has had, and that have been deleted or edited since. */
+  gone?: readonly StoredRecord[]
 }
 
 /** A table that the application has written. */
@@ -104,8 +104,10 @@ export class FinalLogs {
     const bounds = { topic, partition: 0, startOffset: 0, endOffset: 0, isCompacted: false }
     const log = this.open(bounds)
     if (typeof rows === 'string') return void Object.assign(log, { unknownFrom: 0, problem: rows })
+    const gone: StoredRecord[] = []
+    log.gone = gone
     for (const row of rows)
-      if (row.isGone) log.deleted = 1 + (log.deleted ?? 0)
+      if (row.isGone) gone.push(this.#recordOf(row, -1))
       else log.records.push(this.#recordOf(row, log.endOffset++))
   }
 

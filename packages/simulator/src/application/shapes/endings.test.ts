@@ -88,6 +88,7 @@ t.test(
         told: (_, event) => void (isDue(event) && stop.abort()),
         shown: {
           signal: stop.signal,
+          planned: () => void (looks === 0 && stop.abort()),
           judgingMs: () => {
             if (++looked === looks) stop.abort()
             return 0
@@ -125,7 +126,8 @@ t.test(
     )
     const skipping = await interrupted(
       'tables=plain hasGroup=false offsets=stored readsOne=true',
-      ({ type }) => type === 'stopped',
+      () => false,
+      0,
     )
     t.match(skipping.inconclusive[1], 'the application never fetched from orders-1, orders-2')
     const doubling = await interrupted('bug=repeats', ({ type }) => type === 'healed')

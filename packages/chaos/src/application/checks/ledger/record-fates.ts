@@ -7,6 +7,7 @@ import {
   attemptedTest,
   type Comparison,
   followedTest,
+  hasDeletions,
   isToStore,
   type Match,
   outputAttempts,
@@ -262,9 +263,8 @@ function judgeOverdue(
   const exposedRate = (dropped.size - calmDropped.length) / Math.max(1, exposure.size)
   const isBlamed = exposedRate * Math.max(1, calm.length) > RATE_FACTOR * calmDropped.length
   // A row that was deleted again was not filtered out.
-  const hasDeletions = comparison.targets.some((it) => evidence.logs.ofTopic(it)[0]?.deleted)
   const unfit =
-    calmDropped.length === 0 || hasDeletions
+    calmDropped.length === 0 || hasDeletions(evidence, comparison)
       ? undefined
       : unfitness(evidence, comparison, { calm, calmDropped, routeOf })
 

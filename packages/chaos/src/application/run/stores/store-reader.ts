@@ -18,7 +18,7 @@ export function followStore(
 ): StoreReader {
   const before = countsOf(earlier)
   const known = new Map<string, Row>()
-  let [absentMs, size, hasShrunk] = [0, 0, false]
+  let absentMs = 0
   let dueMs = Number.NEGATIVE_INFINITY
   let last: ReturnType<StoreReader> = Promise.resolve([])
   const next = async (): Promise<readonly Row[] | string> => {
@@ -43,10 +43,7 @@ export function followStore(
         rows.push(row)
       }
     absentMs = startMs
-    // A text that is edited goes too, but another takes its place.
-    hasShrunk ||= rows.length < size
-    size = rows.length
-    const gone = hasShrunk ? [...known.values()].filter(({ key }) => !counts.has(String(key))) : []
+    const gone = [...known.values()].filter(({ key }) => !counts.has(String(key)))
     return [
       ...rows.sort((a, b) => a.seenMs - b.seenMs),
       ...gone.map((it): Row => ({ ...it, isGone: true })),
