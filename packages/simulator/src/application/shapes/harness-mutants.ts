@@ -21,7 +21,11 @@ const edit = (file: string, find: string, put: string): Edit => ({
 
 /** Without it, the bugs that drop a table from the plan would end the run there. */
 const NO_STOP = edit('database/findings', '...tables.flatMap(whyUnchecked)', '...[]')
-const NO_LATE_STOP = edit('database/review', '[...late, ...unread, ...unseen]', '[]')
+const NO_LATE_STOP = edit(
+  'database/review',
+  '[...(slow[0] ? slow : late), ...unread, ...unseen]',
+  '[]',
+)
 
 export const HARNESS_MUTANTS: readonly HarnessMutant[] = [
   {
@@ -98,7 +102,12 @@ export const HARNESS_MUTANTS: readonly HarnessMutant[] = [
   {
     summary: 'the tables are chosen before a slow worker has filled its own',
     edits: [
-      edit('run/stores/found-stores', "if (next === 'choose')", 'if (true)'),
+      edit(
+        'run/stores/found-stores',
+        "if (next === 'choose' && (hasPolled || pollers.length === 0))",
+        'if (true)',
+      ),
+      edit('database/choice', 'sign && tables[0]', 'false'),
       NO_STOP,
       NO_LATE_STOP,
     ],
