@@ -88,6 +88,7 @@ export class Client implements AsyncDisposable {
       sasl: options.sasl ? checkedSasl(options.sasl) : undefined,
       onEvent: options.onEvent,
       onRequest: options.onRequest,
+      softwareName: options.softwareName,
       isTraced: isTraced(options),
       clientId: options.clientId ?? defaultClientId,
       requestTimeoutMs: wireMs(options.requestTimeout ?? defaultRequestTimeoutMs),

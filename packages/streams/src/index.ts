@@ -51,6 +51,7 @@ export type { TimeWindow } from './processor/records/windows.ts'
 export type { Table } from './processor/tables/table-reader.ts'
 export { type GroupProgram, programOfGroup } from './program-groups.ts'
 export { System, type SystemOptions } from './system.ts'
+export { unfinishedWork } from './unfinished-work.ts'
 export type {
   WorkflowContext,
   WorkflowStepContext,

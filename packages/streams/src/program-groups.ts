@@ -1,11 +1,13 @@
 // Finds out, for tools, whether a consumer group is that of a processor, a kind of entity or a workflow. Such a program
 // goes by the position in its changelog. The offsets of its group only show how far it is.
+
 import type { CallOptions, Client } from '@actorlog/client'
+import { kindOfGroup, processorNames } from '@actorlog/client/library-topics'
 import { codeOf } from '@actorlog/runtime/actors'
 import { findTopic, partitionsOf, type TopicIdentity } from './cluster/topics.ts'
 import { type Progress, readProgress } from './engine/store/read-changelog.ts'
 import { withinLimits } from './entity/tools/reading.ts'
-import { kindOfInbox, namesOf } from './messages/topics.ts'
+import { namesOf } from './messages/topics.ts'
 import { workflowOfKind } from './workflow/store/kind.ts'
 
 /** The program that a group belongs to. */
@@ -29,10 +31,10 @@ export function programOfGroup(
   group: string,
   options: CallOptions = {},
 ): Promise<GroupProgram | undefined> {
-  const kind = kindOfInbox(`${group}.inbox`)
+  const kind = kindOfGroup(group)
   const changelogs = [
     ...(kind === undefined ? [] : [namesOf(kind).changelog]),
-    `${group}-changelog`,
+    processorNames(group).changelog,
   ]
   return withinLimits(client, options, async (signal) => {
     for (const changelog of changelogs) {

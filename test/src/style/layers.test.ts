@@ -193,7 +193,7 @@ t.test('in streams, no import runs sideways or up', async (t) => {
     'entity/definition processor/functions/',
     'processor/partition/ processor/reading/ processor/options',
     'processor/definition workflow/',
-    'on-demand.ts program-groups.ts',
+    'on-demand.ts program-groups.ts unfinished-work.ts',
     'system.ts definitions.ts',
     'index.ts',
   ].map((line) => line.split(' '))

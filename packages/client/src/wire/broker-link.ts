@@ -25,6 +25,7 @@ export interface LinkOptions {
   readonly clientId: string
   readonly requestTimeoutMs: number
   readonly sasl?: SaslOptions | undefined
+  readonly softwareName?: string | undefined
   readonly onRequest?: ((api: string) => void) | undefined
 }
 
@@ -203,7 +204,8 @@ export class BrokerLink {
     this.#giveUp = (error) => connection.close(error)
     if (this.#closed !== undefined) connection.close(this.#closed)
     try {
-      connection.versions = await agree(connection, this.#options.requestTimeoutMs)
+      const { requestTimeoutMs, softwareName } = this.#options
+      connection.versions = await agree(connection, requestTimeoutMs, softwareName)
       if (this.#options.sasl !== undefined) await this.#authenticate(connection)
       return connection
     } catch (error) {

@@ -33,23 +33,22 @@ const lenient: Api<unknown, ApiVersionsRequestInput, ApiVersionsResponse, never>
 }
 
 /** Negotiates the API versions of a connection. */
-export async function agree(connection: Connection, timeoutMs: number): Promise<ApiVersions> {
-  let answer = await ask(connection, apiVersionsApi.latestStable, timeoutMs)
+export async function agree(
+  connection: Connection,
+  timeoutMs: number,
+  clientSoftwareName: string = clientSoftware.clientSoftwareName,
+): Promise<ApiVersions> {
+  const ask = (version: number): Promise<ApiVersionsResponse> => {
+    const request = version >= 3 ? { ...clientSoftware, clientSoftwareName } : {}
+    return connection.exchange(lenient, version, request, { timeoutMs })
+  }
+  let answer = await ask(apiVersionsApi.latestStable)
   if (answer.errorCode === unsupportedVersion) {
     const own = answer.apiKeys.find((range) => range.apiKey === apiVersionsApi.key)
-    answer = await ask(connection, own?.maxVersion ?? 0, timeoutMs)
+    answer = await ask(own?.maxVersion ?? 0)
   }
   if (answer.errorCode !== 0) throw refused(answer.errorCode, {})
   return new ApiVersions(
     answer.apiKeys.map(({ apiKey, minVersion, maxVersion }) => [apiKey, minVersion, maxVersion]),
   )
-}
-
-function ask(
-  connection: Connection,
-  version: number,
-  timeoutMs: number,
-): Promise<ApiVersionsResponse> {
-  const request = version >= 3 ? clientSoftware : {}
-  return connection.exchange(lenient, version, request, { timeoutMs })
 }

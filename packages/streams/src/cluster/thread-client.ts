@@ -16,6 +16,7 @@ import {
   type SpanClient,
   type Telemetry,
 } from '@actorlog/client'
+import { LIBRARY_SOFTWARE } from '@actorlog/client/library-topics'
 import { emitRedactedWarning } from '@actorlog/node-ports/credentials'
 import {
   ActorError,
@@ -250,7 +251,8 @@ class ThreadClient {
     this.doors = doorsOf(own)
     this.spanClient = Client.spanClientOf({ bootstrap, options })
     // Its records are the engine's own. Calls and handlers make their spans themselves.
-    this.#connect = () => Client.connect(bootstrap, { ...options, ...own, signal, isTraced: false })
+    const inner = { isTraced: false, softwareName: LIBRARY_SOFTWARE }
+    this.#connect = () => Client.connect(bootstrap, { ...options, ...own, ...inner, signal })
     thread.onClose(async () => {
       this.#closed.abort()
       await (await this.#client)?.close({ timeout: CLOSE_TIMEOUT })

@@ -1,6 +1,8 @@
 // The two topics of a journal: checked at each take-over, and read by a few actors at a time.
+
 import { partitionOfKey } from '@actorlog/bytes'
 import { type Client, type NewTopic, readUpTo } from '@actorlog/client'
+import { snapshotsOf } from '@actorlog/client/library-topics'
 import { invalid } from '@actorlog/runtime/actors'
 import { checkOwnTopic, sizeFor } from '../cluster/own-topics.ts'
 import { retentionLimits, SMALL_COMPACTED_SEGMENTS } from '../cluster/topic-needs.ts'
@@ -88,7 +90,7 @@ export class JournalTopics {
     const { settings } = events
     const expires = settings === undefined || retentionLimits(settings).length > 0
     const snapshots = await checkOwnTopic(client, {
-      name: `${name}-snapshots`,
+      name: snapshotsOf(name),
       partitions: events.partitions,
       replicas,
       config: optionsFor(this.#options, 'snapshots').config,

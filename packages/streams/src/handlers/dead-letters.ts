@@ -4,12 +4,16 @@ import type { Task } from '../engine/program/program.ts'
 import { summaryWithCauses } from '../messages/outcomes.ts'
 import type { FailedAttempt } from './retry.ts'
 
+/** The header of a dead letter that no failure has caused: `refused` or `late`. */
+export const REASON = 'dead-letter.reason'
+
 export function deadLetterHeaders({ handler, attempts, error }: FailedAttempt): [string, string][] {
-  return [
+  const headers: [string, string][] = [
     ['dead-letter.message', handler],
     ['dead-letter.attempts', `${attempts}`],
     ['dead-letter.error', summaryWithCauses(error)],
   ]
+  return isRefusal(error) ? [...headers, [REASON, 'refused']] : headers
 }
 
 export function reportDeadLetter(

@@ -1,10 +1,14 @@
 // The topics and the consumer group of a kind of entity, and the partition of an id.
+
 import { partitionOfKey } from '@actorlog/bytes'
 import type { Client } from '@actorlog/client'
+import { type KindNames, kindOfInbox, kindNames as namesOf } from '@actorlog/client/library-topics'
 import { checkOwnTopic, ensureOwnTopic } from '../cluster/own-topics.ts'
 import { BATCH_BYTES, SMALL_COMPACTED_SEGMENTS, type TopicNeeds } from '../cluster/topic-needs.ts'
 import { optionsFor, type TopicOptions } from '../cluster/topic-options.ts'
 import { findTopic, type TopicIdentity } from '../cluster/topics.ts'
+
+export { type KindNames, kindOfInbox, namesOf }
 
 /** What a caller knows of a kind. */
 export interface Kind {
@@ -18,15 +22,6 @@ export interface Kind {
   readonly untraced?: readonly string[]
   /** For topics that do not exist yet, whichever process creates them. */
   readonly topics?: TopicOptions
-}
-
-/** The consumer group and the topics of a kind. */
-export interface KindNames {
-  readonly group: string
-  readonly inbox: string
-  readonly changelog: string
-  readonly replies: string
-  readonly deadLetters: string
 }
 
 interface PreparedKind {
@@ -59,26 +54,9 @@ const NEEDS: Readonly<Record<Role, TopicNeeds>> = {
   },
   deadLetters: { ...SIZE, keeps: 'all', holds: 'dead letters', tuning: SMALL_SEGMENTS },
 }
-const INBOX = /^entity\.(.+)\.inbox$/
-
-export function namesOf(kind: string): KindNames {
-  const group = `entity.${kind}`
-  return {
-    group,
-    inbox: `${group}.inbox`,
-    changelog: `${group}.changelog`,
-    replies: `${group}.replies`,
-    deadLetters: `${group}.dead-letters`,
-  }
-}
 
 /** The kind of a workflow is its name with this before it. */
 export const WORKFLOW_PREFIX = 'workflow.'
-
-/** The kind whose inbox has this name. */
-export function kindOfInbox(topic: string): string | undefined {
-  return INBOX.exec(topic)?.[1]
-}
 
 export function partitionOf(id: string, partitions: number): number {
   return partitionOfKey(Buffer.from(id), partitions)

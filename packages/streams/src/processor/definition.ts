@@ -1,6 +1,8 @@
 // `processor()`: checks the options of a stream processor, and makes them a program of the engine.
+
 import { types } from 'node:util'
 import { type AnyTopic, codec, type Duration } from '@actorlog/client'
+import { processorNames } from '@actorlog/client/library-topics'
 import {
   checkKeys,
   checkNoGenerator,
@@ -175,8 +177,8 @@ export function processor<
     throw invalid(`${subject} has 'version' or 'migrate', but no 'state'.`)
   if (!hasState && options.constants !== undefined)
     throw invalid(`${subject} has 'constants', but no 'state'.`)
-  const changelog = `${name}-changelog`
-  const repartition = steps.keyBy && `${name}-repartition`
+  const { changelog } = processorNames(name)
+  const repartition = steps.keyBy && processorNames(name).repartition
   if ((repartition?.length ?? 0) > TOPIC_LENGTH_MAX)
     throw invalid(`${subject} has too long a name for the topic '${repartition}'.`)
   const { inputs, named } = inputsOf(options.input, owner)

@@ -155,7 +155,10 @@ export interface EntityProgress extends EntityFigures {
   readonly version: number
 }
 
+export const STATE = 's:'
 export const PARKED = 'm:'
+export const SPILLED = 'q:'
+export const TIMER = 'n:'
 export const SPILLED_ENTITY = 'w:'
 export const HELD = 'h:'
 export const HOLD_END = 'u:'
@@ -169,7 +172,7 @@ const DIGITS = 14
 const CRON_MARK = ' (a cron timer, which needs a newer actorlog)'
 
 export function stateKey(id: string): string {
-  return `s:${utf8Of(id)}`
+  return `${STATE}${utf8Of(id)}`
 }
 
 export function holdKey(id: string): string {
@@ -181,11 +184,11 @@ export function deletionKey(id: string): string {
 }
 
 export function timerKey(id: string, name: string): string {
-  return `n:${utf8Of(id)}\0${utf8Of(name)}`
+  return `${TIMER}${utf8Of(id)}\0${utf8Of(name)}`
 }
 
 export function spilledPrefix(id: string): string {
-  return `q:${utf8Of(id)}\0`
+  return `${SPILLED}${utf8Of(id)}\0`
 }
 
 export function overduePrefix(id: string): string {
@@ -201,8 +204,8 @@ export function namesIn(key: string): [id: string, name: string] {
 
 /** The entity whose state, timer or waiting message the entry is; undefined for any other entry. */
 export function entityIn(key: string, value: string): string | undefined {
-  if (key.startsWith('s:')) return textIn(key.slice(2))
-  if (key.startsWith('n:') || key.startsWith('q:')) return namesIn(key)[0]
+  if (key.startsWith(STATE)) return textIn(key.slice(2))
+  if (key.startsWith(TIMER) || key.startsWith(SPILLED)) return namesIn(key)[0]
   return key.startsWith(PARKED) ? decodeParked(value)[0].id : undefined
 }
 

@@ -14,6 +14,7 @@ import {
   readUpTo,
   type Transaction,
 } from '@actorlog/client'
+import { doneLettersOf } from '@actorlog/client/library-topics'
 import { exponentialBackoffMs } from '@actorlog/ports'
 import { codeOf, invalid, messageOf } from '@actorlog/runtime/actors'
 import { checkOwnTopic } from '../../cluster/own-topics.ts'
@@ -76,7 +77,7 @@ export async function canReadDeadLetters(
   lookUp: PartialOptions,
 ): Promise<boolean> {
   if (lookUp.onUnavailable === undefined) return true
-  const names = [namesOf(kind).deadLetters, doneTopicOf(kind)]
+  const names = [namesOf(kind).deadLetters, doneLettersOf(kind)]
   const topics = await Promise.all(names.map((name) => findTopic(client, name)))
   const places = topics.flatMap((topic) => (topic === undefined ? [] : partitionsOf(topic)))
   return (await client.admin.listOffsets(places, 'latest', lookUp)).length === places.length
@@ -116,7 +117,7 @@ export async function settleDeadLetters(
   // Without work there is no need for a topic, or to fence anybody.
   if ((await openDeadLetters(access, choice, { from: 0, limit: 0 })).total === 0) return 0
   const doneTopic = await checkOwnTopic(client, {
-    name: doneTopicOf(kind),
+    name: doneLettersOf(kind),
     partitions: 1,
     needs: {
       keeps: 'latest',
@@ -182,7 +183,7 @@ async function settle(
   const written = await transact(producer, (transaction: Transaction) =>
     Promise.all([
       transaction.sendAll(inbox, messages),
-      transaction.sendAll(doneTopicOf(kind), marks),
+      transaction.sendAll(doneLettersOf(kind), marks),
     ]),
   )
   if (written.outcome !== 'committed') throw written.error
@@ -200,7 +201,7 @@ async function eachOpen(
       await readUpTo(client, { topic, partition, from: 0n, end, signal, each: take })
   }
   const done = new Set<string>()
-  await readAll(doneTopicOf(kind), ({ key }) => void (key && done.add(latin1(key))))
+  await readAll(doneLettersOf(kind), ({ key }) => void (key && done.add(latin1(key))))
   const wanted = offsets && new Set(offsets)
   const counts = new Map<string, number>()
   await readAll(namesOf(kind).deadLetters, (record) => {
@@ -246,10 +247,6 @@ function deadLetterIn(record: RawRecord): DeadLetter {
 
 function idIn({ key }: RawRecord): string {
   return key === null ? '' : textIn(latin1(key))
-}
-
-function doneTopicOf(kind: string): string {
-  return `${namesOf(kind).deadLetters}-done`
 }
 
 /** By partition; none without the topic. Not the last stable offsets: a commit is acknowledged before its markers. */

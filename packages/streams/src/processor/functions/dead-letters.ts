@@ -1,6 +1,7 @@
 // Writes to `<name>-dead-letters`: for a step that is given up, and for a record that is late.
 import type { FetchedRecord, RawRecord as RawOutput } from '@actorlog/client'
 import type { Task } from '../../engine/program/program.ts'
+import { REASON } from '../../handlers/dead-letters.ts'
 import type { Destinations } from '../../handlers/destinations.ts'
 import { ORIGIN } from '../records/origin.ts'
 import type { TimeWindow } from '../records/windows.ts'
@@ -47,6 +48,6 @@ export function lateHeaders(
     ['dead-letter.message', isJoin ? 'join' : 'process'],
     ['dead-letter.attempts', '0'],
     ['dead-letter.error', `The record is late: its event time is ${time}, and ${cause}.`],
-    ['dead-letter.reason', 'late'],
+    [REASON, 'late'],
   ]
 }

@@ -1,5 +1,6 @@
 // The one wait for an earlier stage, for windows, timers and lookups: until the offsets of its group have
 // reached the present ends of its inputs.
+import { processorNames } from '@actorlog/client/library-topics'
 import { sleep, warnOnce } from '../../cluster/thread-client.ts'
 import type { Task } from '../../engine/program/program.ts'
 import { mayHaveLeft } from '../../messages/lineage-progress.ts'
@@ -50,7 +51,9 @@ export async function catchUp(
   const group = await readGroup(task.client, stage.name, waiter)
   if (!(await catchUpEntities(task, entitiesBefore(stage, group), waiter))) return undefined
   const first = await reachEnds(task, stage, group, waiter, listed)
-  const hasKeyBy = [...stage.inputs, ...group.inputs].includes(`${stage.name}-repartition`)
+  const hasKeyBy = [...stage.inputs, ...group.inputs].includes(
+    processorNames(stage.name).repartition,
+  )
   const last = first && hasKeyBy ? await reachEnds(task, stage, first, waiter) : first
   return first && last && { first, last }
 }

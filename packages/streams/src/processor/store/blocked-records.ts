@@ -151,6 +151,18 @@ export class BlockedRecords {
   }
 }
 
+/** The key and the value of the record that an entry begins, as text. Of a record in several parts, only its bytes. */
+export function blockedRecordIn(
+  id: string,
+  value: string,
+): { readonly id: string; readonly content: string } | undefined {
+  if (!id.endsWith('.0')) return undefined
+  if (value.length === PART_BYTES) return { id: '', content: value }
+  const { raw } = deserializeValue<StoredStep>(bytesOf(value))
+  const textOf = (bytes: Uint8Array | null): string => Buffer.from(bytes ?? []).toString()
+  return { id: textOf(raw.key), content: textOf(raw.value) }
+}
+
 function idOf(sequence: number, part: number): string {
   return `${BLOCKED}${sequence.toString(16).padStart(DIGITS, '0')}.${part}`
 }

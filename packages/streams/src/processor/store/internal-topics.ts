@@ -1,5 +1,7 @@
 // Checks a processor's topics before it joins its group and at each take-over, and creates its own.
+
 import type { Client } from '@actorlog/client'
+import { processorNames } from '@actorlog/client/library-topics'
 import { invalid } from '@actorlog/runtime/actors'
 import { checkOwnTopic, sizeFor } from '../../cluster/own-topics.ts'
 import { SMALL_COMPACTED_SEGMENTS, type TopicNeeds } from '../../cluster/topic-needs.ts'
@@ -35,7 +37,7 @@ const NEEDS: Readonly<Record<Role, TopicNeeds>> = {
 }
 
 export function deadLettersOf({ name }: ProcessorSettings): string {
-  return `${name}-dead-letters`
+  return processorNames(name).deadLetters
 }
 
 /** Creates `<name>-dead-letters` unless it exists. */

@@ -1,8 +1,11 @@
 // The timers of each key, and when its state expires. They are stored beside the state, and are rolled back with it.
+
 import { checkNoHiddenData, invalid } from '@actorlog/runtime/actors'
 import type { Store } from '../../engine/program/program.ts'
 import { DueKeys } from '../../handlers/due-keys.ts'
 import { earliestAfter, skippedMs, type TimerRequest } from '../../handlers/timers.ts'
+import { bytesOf } from '../../state/byte-strings.ts'
+import { deserializeValue } from '../../state/deserialize-value.ts'
 import { decodeValue, encodeValue } from '../../state/values.ts'
 import type { TimerStep } from '../records/steps.ts'
 import { OWN, parseSlot, type Slot, TIMERS } from '../records/windows.ts'
@@ -180,6 +183,12 @@ export class KeyTimers {
   #find(key: string | null): Stored | undefined {
     return this.#state.find<Stored>(slotOf(key))
   }
+}
+
+/** The encoded arguments of the timers in an entry that fire only once. */
+export function singleTimerArgs(value: string): string[] {
+  const { timers } = deserializeValue<Stored>(bytesOf(value))
+  return timers.flatMap(({ args, intervalMs }) => (intervalMs === undefined ? args : []))
 }
 
 function slotOf(key: string | null): Slot {
