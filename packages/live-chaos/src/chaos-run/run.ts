@@ -26,6 +26,7 @@ import type { Plan } from '@actorlog/chaos/plan'
 import type { ApplicationRunner } from '@actorlog/chaos/runner'
 import { ScenarioError } from '@actorlog/chaos/scenario'
 import { type GivenDatabase, openStores, queriesOf, RunDatabases } from '@actorlog/chaos/stores'
+import { unfinishedWork } from '@actorlog/streams'
 import { advanceClocks, injectFault } from './cluster-faults.ts'
 import { commandWorld } from './command-world.ts'
 import { expectFreeContainers } from './container-names.ts'
@@ -130,7 +131,13 @@ async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<Appli
   const schemas = new RunSchemas(options.warn, signal)
   const kafkaVersion = options.kafkaVersion ?? plan.cluster.kafkaVersion
   const newHistory = (): ApplicationHistory =>
-    new ApplicationHistory({ now, expect: plan.expect, decode: schemas.decode, kafkaVersion })
+    new ApplicationHistory({
+      now,
+      expect: plan.expect,
+      decode: schemas.decode,
+      kafkaVersion,
+      readWork: unfinishedWork,
+    })
   const programs = programsOf(plan, options.command, newHistory, options.container)
   await expectFreeContainers(programs, options.env)
   await using cluster = await options.startCluster({

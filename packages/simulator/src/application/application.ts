@@ -1,4 +1,5 @@
 // The world of an application in a simulated run, for `conduct`: hosted programs, and the logs on simulated disks.
+
 import { assert } from '@actorlog/assert'
 import type { ClusterEvent } from '@actorlog/broker'
 import {
@@ -25,6 +26,7 @@ import {
   type WorkloadPlan,
 } from '@actorlog/chaos/plan'
 import { type ProcessExit, Waits } from '@actorlog/chaos/runner'
+import { unfinishedWork } from '@actorlog/streams'
 import type { Finding } from '../checkers/index.ts'
 import { HostedProgram } from '../hosted/program.ts'
 import type { FaultInjector } from '../run/fault-injector.ts'
@@ -84,6 +86,7 @@ export class Application {
       now: () => world.nowMs,
       expect: plan.expect,
       kafkaVersion: plan.cluster.kafkaVersion,
+      readWork: unfinishedWork,
     })
     const later: RunWorld['later'] = (ms, due) => world.later(ms, due)
     this.#waits = new Waits({ later, wake: () => world.system.interrupt() }, this.#closed.signal)

@@ -18,6 +18,7 @@ import { duplicatedByRetry } from './duplicated-by-retry.ts'
 import { eventRepeated } from './event-repeated.ts'
 import type { ApplicationFinding, Check, HarnessResults } from './finding.ts'
 import { worded } from './finding.ts'
+import { handlerFailed } from './handler-failed.ts'
 import { attributed } from './known-bugs.ts'
 import { notIdempotent } from './not-idempotent.ts'
 import { outputDiverted } from './output-diverted.ts'
@@ -49,6 +50,7 @@ export const CHECKS: readonly Check[] = [
   positionRewound,
   consumerStalled,
   consumerLivelocked,
+  handlerFailed,
   outputMissing,
   outputDiverted,
   committedUnhandled,

@@ -192,6 +192,7 @@ export function sharedRows(hops: readonly RecordHop[]): Doubt[] {
 function silenceOf({ history, policy, plan }: ApplicationEvidence): Doubt | undefined {
   const { requests, fetched } = history.counts
   if (history.sends.counts.sent > 0 || fetched > 0) return undefined
+  if (history.library.hasWritten && servesOnly(history)) return undefined
   const isOutOfGroup = history.groups.size > 0 && history.reads.length === 0
   if (plan.applications?.[1] && servesOnly(history) && !isOutOfGroup) return undefined
   const order = plan.applications?.[1] ? '; if it only serves the HTTP requests, list it first' : ''
@@ -413,9 +414,12 @@ function untraced(evidence: ApplicationEvidence): Doubt[] {
 function undecided(evidence: ApplicationEvidence, notes: readonly ApplicationFinding[]): Doubt[] {
   // A share group promises no order.
   const isShared = evidence.history.reads.some((each) => each.isShared)
+  const isOfLibrary = (topic: string): boolean => evidence.history.library.sentTopics.has(topic)
   const reordered = isShared
     ? []
-    : ledgerOf(evidence).records.flatMap((each) => explainSwaps(swapsOf(evidence, each)))
+    : ledgerOf(evidence)
+        .records.filter(({ comparison }) => !comparison.targets.every(isOfLibrary))
+        .flatMap((each) => explainSwaps(swapsOf(evidence, each)))
   return [
     ...reordered.map(
       (it) => `${worded(it)} (${it.remedy}); say with ordered whether that is allowed`,

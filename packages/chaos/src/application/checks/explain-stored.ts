@@ -245,8 +245,9 @@ export function explainRows(
   const failure = acting.findLast(failsCalls)
   // The first end after the write is the one that has kept its offset from being committed.
   const end = acting.find(isEnd)
-  // Without an input record, no fetch shows that the work was repeated after that end.
-  const unseen = input === undefined ? (failure ?? end) : failure
+  // No fetch shows that the work was repeated after that end, if it is for a request, or the library has stored it.
+  const isStoredWork = evidence.history.library.hasWritten
+  const unseen = input === undefined || isStoredWork ? (failure ?? end) : failure
   const cause = fetches[1] ? (end ?? failure ?? acting.at(-1)) : unseen
   const isFedTwice = !fetches[1] && extras.some(({ kind }) => kind === 'duplicate')
   const keys = new Set(outputs.flatMap(({ record }) => fieldOf(record.text, 'header.key') ?? []))
@@ -260,7 +261,7 @@ export function explainRows(
     untilMs,
   )
   if (isFedTwice) return explanation(input, 'fed-twice', story)
-  return fetches[1] || unseen
+  return fetches[1] || unseen || isStoredWork
     ? explanation(input ?? first, 'delivered-again', story, remedy)
     : explanation(input ?? first, 'unknown', story)
 }

@@ -26,6 +26,10 @@ import { asDeleted, rowsDeleted } from './rows-deleted.ts'
 const IN_FLIGHT: readonly Cause[] = ['commit-first', 'not-flushed', 'dropped-in-fault', 'unknown']
 const USE_ACKS =
   'the output is sent with acks=0, so the offset is committed though no broker may have it; use acks=all, and commit after the acknowledgement'
+const IN_HANDLER: readonly Cause[] = [...IN_FLIGHT, 'store-error']
+/** A processor commits an input together with what it has handed on, so its commit is never too early. */
+const AWAIT_WORK =
+  'a handler or a step has ended before its work, so nothing repeats that work; await the call there, and do not swallow the error'
 
 export const outputMissing: Check = {
   name: 'output-missing',
@@ -82,6 +86,10 @@ function lossesOf(
   )
   const sends = evidence.history.sends.all.filter(({ topic }) => targets.includes(topic))
   const isUnacknowledged = sends.length > 0 && sends.every(({ acks }) => acks === 0)
+  const { reads, library } = evidence.history
+  const isOfProcessor = reads.some(
+    ({ topic, commits }) => topic === from && library.isProcessor(commits[0]?.group),
+  )
   const losses = explained.map(({ input: _, ...loss }) => loss)
   return byCause(losses, inputsWith(hop, 'lost', 'application').length)
     .filter(
@@ -106,8 +114,10 @@ function lossesOf(
       const without = cause === 'dropped' ? `; ${calm} met no fault` : ''
       const summary: Found['summary'] = (some) =>
         `${some('record')} ${never}${expects}${without}${count > 1 ? ` (${names})` : ''}`
-      const remedy = isUnacknowledged && IN_FLIGHT.includes(cause) ? { remedy: USE_ACKS } : {}
-      return { severity: 'violation', summary, count, ...rest, ...remedy }
+      const isEarly = isUnacknowledged && IN_FLIGHT.includes(cause)
+      const isUnawaited = isOfProcessor && IN_HANDLER.includes(cause)
+      const remedy = isEarly ? USE_ACKS : isUnawaited && AWAIT_WORK
+      return { severity: 'violation', summary, count, ...rest, ...(remedy && { remedy }) }
     })
 }
 

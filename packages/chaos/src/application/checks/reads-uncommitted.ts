@@ -3,7 +3,7 @@
 import type { PartitionReads } from '../tap/reads.ts'
 import { type Check, type Found, riskSeverity } from './finding.ts'
 
-const CHANGELOG = /^changelog__|[.-]changelog$/
+const CHANGELOG = /^changelog__|-changelog$/
 
 export const readsUncommitted: Check = {
   name: 'reads-uncommitted',

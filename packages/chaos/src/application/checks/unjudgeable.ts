@@ -19,6 +19,7 @@ import type { Addend } from '../facts/totals.ts'
 import { amountOf, fieldsOf, numberText } from '../facts/totals.ts'
 import { isNamedLikeId } from '../facts/unique-field.ts'
 import { askForRole, mayBeRejections } from '../roles/declared.ts'
+import { heldInputs } from '../roles/library-work.ts'
 import { rolesOf } from '../roles/roles.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import { fieldOf, pathsOf } from '../tap/record-fields.ts'
@@ -280,7 +281,8 @@ function unusedStore(evidence: ApplicationEvidence, store: string): readonly str
 }
 
 /** For an application that does not write one row for each record, or one record for each row, even without faults. */
-function unfitStore(hop: RecordHop, { plan, policy }: ApplicationEvidence): string[] {
+function unfitStore(hop: RecordHop, evidence: ApplicationEvidence): string[] {
+  const { plan, policy } = evidence
   const { comparison } = hop
   const { expectation, targets, matches } = comparison
   const duplicated = inputsWith(hop, 'doubled')
@@ -292,7 +294,11 @@ function unfitStore(hop: RecordHop, { plan, policy }: ApplicationEvidence): stri
       `${start(duplicated.length)} are in ${targets[0]} more than once`,
       '  if each is meant to have several entries, let the command print only one kind of them, or write delivery: at-least-once in a file',
     ]
-  const passed = inputsWithoutOutput(hop).filter(followedTest(comparison))
+  // An input that the library still holds was not filtered out.
+  const held = new Set(heldInputs(evidence).map(({ id }) => id))
+  const passed = inputsWithoutOutput(hop)
+    .filter(followedTest(comparison))
+    .filter(({ inputs }) => !inputs.some(({ record }) => held.has(record)))
   return passed.length === 0
     ? []
     : [

@@ -100,5 +100,11 @@ export function backlogs(evidence: ApplicationEvidence): readonly Backlog[] {
 
 /** The topics whose logs the checks need. */
 export function judgedTopics(plan: Plan, history: ApplicationHistory): ReadonlySet<string> {
-  return new Set([...history.topics, ...inputTopics({ plan }), ...outputTopics(plan)])
+  return new Set([
+    // First, so that the output of work which they show as done is read too.
+    ...history.library.workTopics,
+    ...history.topics,
+    ...inputTopics({ plan }),
+    ...outputTopics(plan),
+  ])
 }

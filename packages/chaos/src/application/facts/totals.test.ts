@@ -3,6 +3,7 @@
 import t from 'tap'
 import { type TotalAccount, withReading } from '../checks/ledger/total-fates.ts'
 import { withFollowedColumn } from '../database/found-totals.ts'
+import { ApplicationHistory } from '../tap/application-history.ts'
 import { sumOf } from './subset-sums.ts'
 import { type Addend, balanceOf, measuresOf, measureText } from './totals.ts'
 
@@ -123,9 +124,8 @@ t.test("a count that may be a relay's position is not called doubled", async (t)
       outbox as never,
     ])
     const plan = { workloads: [], totals: [{ table: { mayFollow } }] }
-    const wholes = [
-      { plan, logs: { all: [], tables: [] }, history: { topics: [], sends: { all: [] } } } as never,
-    ]
+    const history = new ApplicationHistory({ now: () => 0 })
+    const wholes = [{ plan, logs: { all: [], tables: [] }, history } as never]
     const start = {
       name: 'the total',
       measure,

@@ -46,7 +46,7 @@ export function suggestedScenario(
   const expect = expectationsOf(evidence, suggestions.delivery)
   const created = [...evidence.history.createdTopics.keys(), ...plan.topics.map(({ name }) => name)]
   const seen = [...new Set([...logs.all.map(({ topic }) => topic), ...created])].filter(
-    (topic) => !isInternalTopic(topic),
+    (topic) => !isInternalTopic(topic) && !evidence.history.library.owns(topic),
   )
   const listed = written?.topics ?? []
   const topics = seen

@@ -16,6 +16,7 @@ import {
   suggestsDeadLetters,
 } from './declared.ts'
 import { wrapsValue } from './kept-values.ts'
+import { libraryLetters } from './library-work.ts'
 import { refusalsAmong } from './refusals.ts'
 import { type Entry, entriesOf, gotFirstInputs, type Input, inputsOf } from './traffic.ts'
 
@@ -67,7 +68,10 @@ interface Use {
 
 /** The outputs of one application. The evidence must have its expectations, stated or inferred. */
 export const rolesOf: (evidence: ApplicationEvidence) => readonly DecidedOutput[] = onceForEach(
-  (evidence) => outputsOf(evidence).map((output) => decided(evidence, output)),
+  (evidence) => [
+    ...outputsOf(evidence).map((output) => decided(evidence, output)),
+    ...libraryLetters(evidence),
+  ],
 )
 
 /** Undefined if the application has not written to the topic. */

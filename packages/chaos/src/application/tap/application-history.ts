@@ -1,6 +1,7 @@
 // Records one run of an application: its traffic from the tap, and the events of the harness. Independent of whether
 // time is real or simulated.
 
+import type { WorkReader } from '@actorlog/client/library-topics'
 import { errorCodes } from '@actorlog/protocol'
 import { type Aim, ANYWHERE, type Expectation } from '../../plan/application.ts'
 import { Activity } from './activity.ts'
@@ -14,6 +15,7 @@ import {
   type WireEvent,
 } from './events.ts'
 import { HttpLedger } from './http-ledger.ts'
+import { LibraryTraffic } from './library-traffic.ts'
 import { PrintedLines } from './printed-lines.ts'
 import { ProtocolNotes } from './protocol-notes.ts'
 import { type Commit, type Moment, PartitionReads } from './reads.ts'
@@ -35,6 +37,7 @@ export interface HistoryOptions {
   readonly sentRecordsMax?: number
   readonly decode?: ContentDecoder
   readonly kafkaVersion?: WireTap['kafkaVersion']
+  readonly readWork?: WorkReader
 }
 
 /** A record whose request was held back until its connection ended. */
@@ -55,6 +58,8 @@ export class ApplicationHistory {
   /** The kinds of identity that each `RecordSummary` holds, in its order. */
   readonly bys: readonly string[]
   readonly decode: ContentDecoder | undefined
+  /** The other fields have nothing of the topics that it knows. */
+  readonly library: LibraryTraffic
   readonly sends: Sends
   readonly dropped: DroppedRecord[] = []
   readonly http: HttpLedger = new HttpLedger()
@@ -121,7 +126,9 @@ export class ApplicationHistory {
     sentRecordsMax = SENT_RECORDS_MAX,
     decode,
     kafkaVersion,
+    readWork,
   }: HistoryOptions) {
+    this.library = new LibraryTraffic(readWork)
     this.tap.kafkaVersion = kafkaVersion
     this.decode = decode
     this.#now = now
@@ -208,9 +215,16 @@ export class ApplicationHistory {
 
   /** Records a request or a response. */
   observe(event: WireEvent, origin: Origin = {}): void {
+    if (origin.isOfLibrary) this.library.learn(event)
+    const atMs = this.#now()
+    const outer = this.library.outer(event, atMs)
+    if (outer !== undefined) this.#record(outer, origin, atMs)
+  }
+
+  #record(event: WireEvent, origin: Origin, atMs: number): void {
     this.#origin = origin
     const instance = origin.instance ?? this.#instance
-    const moment = { atMs: this.#now(), request: event.request, instance }
+    const moment = { atMs, request: event.request, instance }
     this.protocol.observe(event, moment.atMs)
     if (!this.firstRequestsMs.has(instance)) this.firstRequestsMs.set(instance, moment.atMs)
     switch (event.type) {
@@ -282,7 +296,8 @@ export class ApplicationHistory {
             ...event,
             ...origin,
           })
-        if (this.groups.size < ENTRIES_MAX) this.groups.add(event.group)
+        if (this.groups.size < ENTRIES_MAX && !this.library.ownsGroup(event.group))
+          this.groups.add(event.group)
         return
       case 'transactionalId':
         return this.#own(event.transactionalId, origin)

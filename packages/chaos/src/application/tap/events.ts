@@ -62,6 +62,8 @@ export interface GroupMember {
 export interface Origin {
   readonly instance?: number | undefined
   readonly peer?: Peer | undefined
+  /** `actorlog/actors` has opened it for its own work. */
+  readonly isOfLibrary?: boolean
 }
 
 /** An API, the version that was asked for, and those that are served. */

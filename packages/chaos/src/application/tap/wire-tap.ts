@@ -2,6 +2,7 @@
 // without a tap pays nothing.
 
 import { MalformedError, Reader } from '@actorlog/bytes'
+import { LIBRARY_SOFTWARE } from '@actorlog/client/library-topics'
 import type { KafkaVersion } from '@actorlog/config'
 import type { Peer, Socket, Sockets } from '@actorlog/ports'
 import { readRequestHeader, readResponseHeader, responseHeaderVersion } from '@actorlog/protocol'
@@ -159,10 +160,11 @@ export class WireTap {
         request: ++this.#requests,
         version,
       })
-      if (this.clients.size < CLIENTS_MAX) {
-        this.clients.add(clientId ?? '')
-        if (apiKey === apiVersionsApi.key)
-          this.clients.add(apiVersionsApi.request.decode(reader, version).clientSoftwareName)
+      if (this.clients.size < CLIENTS_MAX) this.clients.add(clientId ?? '')
+      if (apiKey === apiVersionsApi.key) {
+        const software = apiVersionsApi.request.decode(reader, version).clientSoftwareName
+        if (this.clients.size < CLIENTS_MAX) this.clients.add(software)
+        if (software === LIBRARY_SOFTWARE) origin = { ...originOf(), isOfLibrary: true }
       }
       if (decode === undefined) return
       pending.set(correlationId, { headerVersion: responseHeaderVersion(apiKey, version), decode })

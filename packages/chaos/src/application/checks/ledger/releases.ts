@@ -3,6 +3,7 @@
 import { inputTopics } from '../../facts/backlog.ts'
 import type { ApplicationEvidence, Located } from '../../facts/evidence.ts'
 import { isGivenUp } from '../../facts/progress.ts'
+import { heldInputs } from '../../roles/library-work.ts'
 import { finderOf, type Input } from '../../roles/traffic.ts'
 import { recordAt } from '../../tap/final-logs.ts'
 import type { PartitionReads } from '../../tap/reads.ts'
@@ -63,7 +64,7 @@ export function releasesOf(
     (ms, { arrivedMs, doneMs }) => (doneMs === undefined ? ms : Math.min(ms, arrivedMs)),
     Infinity,
   )
-  const carried = new Map<Input['id'], number>()
+  const carried = new Map<Input['id'], number>(heldInputs(evidence).map(({ id }) => [id, Infinity]))
   const unnamed: OwnRecord[] = []
   const timed = topicsWithoutInput(evidence)
   const committed = new Set(

@@ -173,7 +173,7 @@ export class RequestErrors {
     const isRare = ({ api }: ApiOutcomes): boolean =>
       api === 'Produce' && sendsOnlyAtStart(this.#context.history)
     const times = this.#owed(sets).map(([{ row, gapMsMax }]) =>
-      isSteady(row) && !isRare(row) ? Math.min(STEADY_MS.max, STEADY_MS.min + gapMsMax) : 0,
+      this.#recurs(row) && !isRare(row) ? Math.min(STEADY_MS.max, STEADY_MS.min + gapMsMax) : 0,
     )
     return times.length === 0 ? undefined : Math.max(...times)
   }
@@ -333,13 +333,19 @@ export class RequestErrors {
     return undefined
   }
 
+  /** `actorlog/actors` names the partitions of a transaction only when it takes one of its own over. */
+  #recurs(row: ApiOutcomes): boolean {
+    const { hasWritten } = this.#context.history.library
+    return isSteady(row) && !(hasWritten && row.api === 'AddPartitionsToTxn')
+  }
+
   #isDue(used: UsedApi): boolean {
     const { row, inARow, last } = used
     const { nowMs } = this.#context.world
     const sinceMs = nowMs - (last?.atMs ?? Number.NEGATIVE_INFINITY)
     const outageMs = nowMs - (this.#outageMs ?? nowMs)
     if (RARE.includes(row.api)) return true
-    if (!isSteady(row)) return inARow < IN_A_ROW && (outageMs < OUTAGE_MS || sinceMs > outageMs)
+    if (!this.#recurs(row)) return inARow < IN_A_ROW && (outageMs < OUTAGE_MS || sinceMs > outageMs)
     // Commits and heartbeats are seconds apart, so a retry is used too: it shows that the client has not stopped.
     // After a join it is no retry, and a further join would cure a consumer that an error of this one has stopped.
     const isRetry = inARow > 0 && sinceMs < RECOVERY_MS && this.#joinedMs < (last?.atMs ?? 0)

@@ -38,7 +38,7 @@ export async function whyNoTraffic(
   const { history, waits } = context
   const lasted = { complaint: 0, listening: 0 }
   while (await waits.sleep(LOOK_MS, signal)) {
-    const isIdle = history.topics.length + history.joins.length + history.groups.size === 0
+    const isIdle = history.topics.length + history.groups.size === 0 && !history.isJoining
     const port =
       isIdle && !requests.isUsed ? instances.running[0]?.process.listensAt?.() : undefined
     const unconnected = whyUnconnected(history, policy)
@@ -112,7 +112,9 @@ export async function awaitOutput(
     const hops = ledgerOf(evidence).records
     // Records that are fetched again and again are no change.
     const [fed, { fetched, commits }] = [fedCount(evidence), history.counts]
-    const outputs = logs.all.filter(({ topic }) => !feeds.topics.includes(topic))
+    const outputs = logs.all.filter(
+      ({ topic }) => !feeds.topics.includes(topic) && !history.library.owns(topic),
+    )
     const now = `${outputs.map(({ records }) => records.length).filter(Boolean)} ${[fetched, commits].map((it) => Math.min(it, fed))}`
     const isUnread = fetched === 0 && history.reads.length > 0
     if (isFed && (now !== state || isUnread)) [state, changedMs] = [now, world.nowMs]

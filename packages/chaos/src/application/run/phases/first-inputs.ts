@@ -118,7 +118,9 @@ async function discover(parts: RunParts): Promise<Baseline> {
       (context.history.groups.size > 0 && context.history.counts.fetched > 0))
   if (!shown.unjudgeable)
     await waits.until(() => hasEnded() || !runners.some(isCommitting), COMMIT_MS)
-  const isSilent = runners.every((it) => !it.context.history.topics[0])
+  const isSilent = runners.every(
+    ({ context: { history } }) => !history.topics[0] && !history.library.hasWritten,
+  )
   if (hasEnded() || shown.unjudgeable || isSilent)
     return { ...shown, ...unjudgeable(shown.plan, shown.unjudgeable) }
   const bypassed = whyBypassed(

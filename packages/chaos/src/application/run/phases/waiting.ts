@@ -8,6 +8,7 @@ import { commitsRefused, refusedForVersion } from '../../checks/commits-refused.
 import { committedUnhandled } from '../../checks/committed-unhandled.ts'
 import { concurrentBatches } from '../../checks/concurrent-batches.ts'
 import type { ApplicationFinding, Check } from '../../checks/finding.ts'
+import { handlerFailed, hasBlockedKey } from '../../checks/handler-failed.ts'
 import { hasCertainlyLost } from '../../checks/ledger/certain-losses.ts'
 import { type Fate, inputsWithoutOutput, ledgerOf, tracedHops } from '../../checks/ledger/ledger.ts'
 import { producerSwaps } from '../../checks/ledger/order.ts'
@@ -61,6 +62,7 @@ export function certainFindings(evidence: ApplicationEvidence): ApplicationFindi
     ...given(hasCertainlyLost(evidence), evidence, acknowledgedLost),
     ...given(isKnown, evidence, abortedDelivered, outputDuplicated, outputReordered),
     ...given(true, inferred, commitRegressed, positionSkipped, positionRewound, outputDiverted),
+    ...given(true, inferred, handlerFailed),
     ...given(inferred !== evidence, inferred, outputDuplicated),
     ...given(isGivenUp, inferred, sendAbandoned),
     ...given(isSwapped, inferred, concurrentBatches, outputReordered),
@@ -192,6 +194,7 @@ export function hasCaughtUp(given: ApplicationEvidence): boolean {
   if (sinceMs === undefined || backlogs(evidence).length > 0) return false
   const { requests, rows } = ledgerOf(evidence)
   if (rows.some(({ fate }) => fate === 'pending') || owesSend(evidence)) return false
+  if (hasBlockedKey(evidence)) return false
   const inputs = inputTopics(evidence)
   const reads = history.reads.filter(({ topic }) => inputs.has(topic))
   const isUnread = [...inputs].some((topic) =>

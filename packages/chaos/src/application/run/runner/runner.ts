@@ -110,7 +110,9 @@ export class ApplicationRunner {
     const readOf = (topic: string): number =>
       history.reads.filter((each) => each.topic === topic).length
     const isReady = (): boolean => {
-      if (inputs.length === 0) return history.reads.length + history.sends.counts.sent > 0
+      const isServing = this.requests.isUsed && history.library.hasWritten
+      if (inputs.length === 0)
+        return isServing || history.reads.length + history.sends.counts.sent > 0
       const idleMs = world.nowMs - (history.connectedAtMs ?? world.nowMs)
       return inputs.some(readOf) || (history.groups.size === 0 && idleMs > CONNECTED_MS)
     }
