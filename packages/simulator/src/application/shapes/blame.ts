@@ -43,6 +43,7 @@ const REMEDIES: Readonly<Record<Bug, readonly Cause[]>> = {
   'never-reconnects': ['diverted', 'stopped'],
   'rejects-topic': [],
   wipes: ['deleted'],
+  throws: ['poison-record'],
   hangs: ['stopped'],
   stops: ['stopped'],
 }
@@ -56,6 +57,8 @@ export function wrongBlame(
   const { check, blame, application, cause = 'unknown' } = finding
   if (blame !== 'application') return `${check} blames the ${blame}`
   if (application !== culpritOf(shape)) return `${check} blames ${application ?? 'no application'}`
+  if (check === 'handler-failed')
+    return shape.bug === 'throws' ? undefined : `${check}: no handler fails by itself`
   // Workers that commit their own records also commit backwards.
   if (check === 'commit-regressed' && shape.bug === 'commits-past') return undefined
   const wrong =

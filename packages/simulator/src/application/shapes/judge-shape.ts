@@ -209,7 +209,11 @@ function mayBeInconclusive(task: ShapeTask, report: ApplicationReport): boolean 
 }
 
 /** Whether the only step waits for something that the shape never does. */
-function neverActs({ shape: { input, output, layout, offsets }, step }: ShapeTask): boolean {
+function neverActs({
+  shape: { input, output, layout, offsets, library },
+  step,
+}: ShapeTask): boolean {
+  if (library !== 'none') return false
   const isOneConsumer = input === 'topic' && layout === 'alone'
   if (step === 'crash-after-commit') return isOneConsumer && offsets === 'stored'
   if (step === 'crash-after-send') return isOneConsumer && output !== 'topic' && output !== 'outbox'

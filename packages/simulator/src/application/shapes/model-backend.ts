@@ -63,6 +63,8 @@ export class ModelBackend {
   readonly calls: Row[] = []
   /** The ids of the requests that have had a 2xx. */
   readonly accepted: Set<string> = new Set()
+  /** The ids whose call has failed in a handler of the library that may give up. */
+  readonly failedWork: Set<string> = new Set()
   /** By port. */
   readonly listeners: Map<number, Listener> = new Map()
   /** How often work was dead-lettered without any call, because a connection had failed earlier. */

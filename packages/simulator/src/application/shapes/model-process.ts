@@ -1,8 +1,12 @@
 // One process of the model service. Its code waits only through `event`, so that a pause holds it and a kill ends it.
+
 import { Connections } from '@actorlog/chaos/clients'
 import type { ApplicationProcess, ProcessEvents } from '@actorlog/chaos/runner'
+import type { Bootstrap, ClientDoors } from '@actorlog/client'
 import type { Peer } from '@actorlog/ports'
 import type { ClientParts } from '../../clients/index.ts'
+import { socketsInTurns } from '../../library/process/sockets-in-turns.ts'
+import { type Override, overridesOf, scheduleTurn } from '../../library/process/turns.ts'
 import type { SimWorld } from '../../world/sim-world.ts'
 
 /** A process, from its start to its end. */
@@ -20,6 +24,8 @@ export class ModelProcess implements ApplicationProcess {
   readonly #events: ProcessEvents | undefined
   /** While it is paused. */
   #held: (() => void)[] | undefined
+  /** The globals of a process that runs the library. */
+  #overrides: readonly Override[] | undefined
   #cancelPause: (() => void) | undefined
 
   constructor(world: SimWorld, events?: ProcessEvents) {
@@ -54,19 +60,28 @@ export class ModelProcess implements ApplicationProcess {
 
   /** Connections of its own to the brokers: a request that is kept waiting holds up those behind it. */
   connect(): ClientParts {
-    const timer = (ms: number, due: () => void): (() => void) => {
-      let isCancelled = false
-      const cancel = this.#world.later(ms, () => this.#turn(() => isCancelled || due()))
-      return () => {
-        isCancelled = true
-        cancel()
-      }
-    }
-    const doors = { ...this.#parts.doors, timer }
+    const doors = { ...this.#parts.doors, timer: this.#timer }
     const bootstrap = new Map([...this.#world.clients.brokers].map((it, at) => [at + 1, it]))
     const options = { doors, bootstrap, clientId: 'model', sent: () => {} }
     const caller = new Connections({ ...options, dialect: 'newest' })
     return { ...this.#parts, doors, caller }
+  }
+
+  get bootstrap(): Bootstrap {
+    return [...this.#world.clients.brokers]
+  }
+
+  /** From now on its code has virtual globals, as the library needs. Returns the doors for a `Client`. */
+  takeTurns(): ClientDoors {
+    const { clock, random, sockets } = this.#parts.doors
+    const warn = (warning: unknown): void => this.#events?.printed(String(warning))
+    const doors = {
+      ...{ clock, random, warn, timer: this.#timer },
+      sockets: socketsInTurns(sockets, (work) => this.#turn(work)),
+    }
+    // An error is stored with its stack, whose frames the seed does not determine.
+    this.#overrides = [...overridesOf(doors, warn), [Error, 'stackTraceLimit', 0]]
+    return doors
   }
 
   exit(code: number, line?: string): void {
@@ -124,10 +139,20 @@ export class ModelProcess implements ApplicationProcess {
     return new Promise<void>((resolve) => this.onEnd.add(resolve))
   }
 
+  readonly #timer = (ms: number, due: () => void): (() => void) => {
+    let isCancelled = false
+    const cancel = this.#world.later(ms, () => this.#turn(() => isCancelled || due()))
+    return () => {
+      isCancelled = true
+      cancel()
+    }
+  }
+
   #turn(work: () => void): void {
     if (!this.isAlive) return
     if (this.#held !== undefined) return void this.#held.push(work)
-    work()
+    if (this.#overrides === undefined) work()
+    else scheduleTurn(this.#overrides, work)
     this.#world.system.interrupt()
   }
 }

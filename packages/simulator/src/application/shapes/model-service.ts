@@ -60,7 +60,8 @@ export function kindName(at: number): string {
 }
 
 /** Whether records pass a topic between the input and the work. */
-export function hasTopicBetween({ input, output, layout }: Shape): boolean {
+export function hasTopicBetween({ input, output, layout, library }: Shape): boolean {
+  if (library !== 'none') return false
   return output !== 'outbox' && (layout === 'chain' || (input === 'http' && output !== 'topic'))
 }
 

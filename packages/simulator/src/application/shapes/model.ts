@@ -2,6 +2,8 @@
 
 import type { ProcessEvents } from '@actorlog/chaos/runner'
 import type { SimWorld } from '../../world/sim-world.ts'
+import { leaderLogs } from '../leader-logs.ts'
+import { LibraryService } from './library-service.ts'
 import { ModelBackend } from './model-backend.ts'
 import { type Fetched, ModelClient } from './model-client.ts'
 import { type Connect, ModelConnections } from './model-connections.ts'
@@ -56,7 +58,7 @@ export class Model {
     }
     const later = (ms: number, due: () => void): void =>
       void world.later(ms, shape.tables === 'none' ? due : () => between(due))
-    const service = new ModelService(shape, {
+    const service = new (shape.library === 'none' ? ModelService : LibraryService)(shape, {
       ...{ process, role, backend: this.backend, port: FIRST_PORT + slot },
       connections: new ModelConnections(process, shape, () => connect(process), later),
       isFirstStart: ++this.#starts === 1,
@@ -87,20 +89,22 @@ export class Model {
     }
     const process = this.start({ role: undefined, slot: 0, connect }, prompt)
     const client = new ModelClient(process)
+    const read = async (topic: string): Promise<Fetched[]> =>
+      shape.library === 'none' ? await recordsOf(client, topic) : committedIn(this.#world, topic)
     const fed: Fetched[] = []
-    for (const topic of inputTopicsOf(shape)) fed.push(...(await recordsOf(client, topic)))
-    const passed = hasTopicBetween(shape) ? await recordsOf(client, topicsOf(shape).between) : []
+    for (const topic of inputTopicsOf(shape)) fed.push(...(await read(topic)))
+    const passed = hasTopicBetween(shape) ? await read(topicsOf(shape).between) : []
     const inputs = new Set([...idsOf([...fed, ...passed]), ...backend.accepted])
     const idsByKey = new Map(fed.map(({ key, order }) => [key, order.id]))
     const isSent = shape.output === 'topic' || shape.output === 'outbox'
     const endMs = process.nowMs + REST_MS.max
     for (let last = { lost: -1, atMs: 0 }; ; await process.sleep(REST_MS.look)) {
-      const sent = idsOf(isSent ? await recordsOf(client, topicsOf(shape).output) : [])
-      const dead =
-        shape.onFailure === 'exit' ? [] : await recordsOf(client, topicsOf(shape).deadLetters)
+      const sent = idsOf(isSent ? await read(topicsOf(shape).output) : [])
+      const dead = shape.onFailure === 'exit' ? [] : await read(topicsOf(shape).deadLetters)
       const deadLetters = new Set([
         ...dead.map(({ order }) => orderIn(shape, order).id),
         ...backend.database.idsOf('letter'),
+        ...backend.failedWork,
       ])
       const damages = damagesOf(shape, backend, inputs, sent, deadLetters)
       const lost = harmed(damages, 'lost', 'unfinished', 'wrong-sum')
@@ -125,6 +129,17 @@ export class Model {
 
 function idsOf(records: readonly Fetched[]): string[] {
   return records.map(({ order }) => order.id)
+}
+
+/** The model's own client knows no transactions. */
+function committedIn(world: SimWorld, topic: string): Fetched[] {
+  return leaderLogs(world, new Set([topic]), []).all.flatMap(({ records }) =>
+    records.map(({ text, offset }) => ({
+      order: JSON.parse(text?.value ?? ''),
+      key: text?.key ?? '',
+      offset,
+    })),
+  )
 }
 
 async function recordsOf(client: ModelClient, topic: string): Promise<Fetched[]> {

@@ -1,4 +1,5 @@
 // The standard battery against one shape, in virtual time: the world that `conduct` gets in the place of a live one.
+
 import {
   ApplicationHistory,
   type ApplicationReport,
@@ -16,6 +17,7 @@ import {
 } from '@actorlog/chaos/application'
 import { type ApplicationRunner, serviceConnection, Waits } from '@actorlog/chaos/runner'
 import type { Stores } from '@actorlog/chaos/stores'
+import { unfinishedWork } from '@actorlog/streams'
 import { pass } from '../../run/time.ts'
 import { SimWorld } from '../../world/sim-world.ts'
 import { BatteryCluster } from './battery-cluster.ts'
@@ -156,6 +158,7 @@ class BatteryRun {
     const history = new ApplicationHistory({
       now: () => Math.round(world.nowMs),
       expect: plan.expect,
+      readWork: unfinishedWork,
     })
     world.tap.attach(
       history.tap,

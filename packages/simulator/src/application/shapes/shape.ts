@@ -13,6 +13,7 @@ export const BUGS = {
   'skips-invoice': 'the last program of its pipeline ignores the error of its work',
   'reads-by-counter': 'its relay goes on from the highest counter that it has sent',
   'commits-past': 'each of its workers commits its own record, whatever the others still hold',
+  throws: 'its handler always fails for some inputs',
   hangs: 'its handler never returns after an error',
   stops: 'its consumer ends when OffsetFetch gets NOT_COORDINATOR, and the process goes on',
   'commits-buffered': 'it commits the records that still wait for their batch',
@@ -131,6 +132,11 @@ export interface Shape {
   readonly overlapMs: number
   /** The records of different requests have the same key. */
   readonly sharesKeys: boolean
+  /**
+   * What does its work, if it is built on `actorlog/actors`. Then `onFailure: 'exit'` retries for ever, `workMs` is
+   * the time of a timer, and with `sharesKeys` its processor has `keyBy`.
+   */
+  readonly library: 'none' | 'processor' | 'entity' | 'workflow' | 'durable'
   /** Of the cluster. */
   readonly brokers: number
   readonly bug: Bug | 'none'
@@ -144,7 +150,7 @@ export const PLAIN: Shape = {
   ...{ tables: 'none', table: 'payments', side: 'others', column: 'total', adds: 'one' },
   ...{ deletes: false, insertsFirst: false, hasGroup: true, workMs: 0, flushMs: 0, pollMs: 300 },
   ...{ topics: 1, bugTopic: 0, onFailure: 'exit', onDuplicate: 'work', looks: false, warmUpMs: 0 },
-  ...{ letters: 'copy', names: 'usual', wipe: 'all', readsOne: false },
+  ...{ letters: 'copy', names: 'usual', wipe: 'all', readsOne: false, library: 'none' },
   ...{ slowness: 1, backlogMs: 0, leaseMs: 0, hidesOutbox: false, overlapMs: 0, sharesKeys: false },
 }
 

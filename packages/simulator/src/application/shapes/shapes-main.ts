@@ -6,6 +6,7 @@ import { parseArgs } from 'node:util'
 import { BATTERY_STEPS } from '@actorlog/chaos/application'
 import { changedFormsOf } from './changed-forms.ts'
 import type { JudgedShape, ShapeTask } from './judge-shape.ts'
+import { libraryShapeOf } from './library-shapes.ts'
 import { otherSpeedsOf } from './other-speeds.ts'
 import { pathShapeOf } from './path-shapes.ts'
 import { remedied } from './remedied.ts'
@@ -21,6 +22,7 @@ With both, --shape 'input=http bug=early' replaces the shape of the seed, and --
 With --quick, only the quick steps run, so a false pass is a bug that they miss.
 Two of each four seeds have SQL tables; with --tables all or --tables none, all of them or none have.
 Four of each twelve have several paths, long batches or slow starts; --paths takes all or none too.
+Two of each twenty are built on actorlog/actors, and run in one form and at one speed; --library takes all or none too.
 Each shape runs again with other names, and with other forms of its dead letters; --forms none leaves that out.
 It also runs again at other speeds; --speeds none leaves that out, and --speeds step tries one step at each speed.
 A shape with a bug runs again with its remedy.`
@@ -36,6 +38,7 @@ const { values } = parseArgs({
     step: text,
     tables: text,
     paths: text,
+    library: text,
     forms: text,
     speeds: text,
     all: flag,
@@ -51,7 +54,7 @@ const count = Number(values.count ?? (isShown ? 1 : 200))
 const jobs = Math.min(count, Number(values.jobs ?? availableParallelism()))
 const isKnown =
   step === values.step &&
-  [values.tables, values.paths, values.forms].every((each) =>
+  [values.tables, values.paths, values.library, values.forms].every((each) =>
     [undefined, 'all', 'none'].includes(each),
   ) &&
   [undefined, 'all', 'none', 'step'].includes(values.speeds)
@@ -65,9 +68,12 @@ if (values.help || !isValid) {
   const judge = async (seed: number): Promise<boolean[]> => {
     const hasTables = values.tables === undefined ? seed % 4 >= 2 : values.tables === 'all'
     const hasPaths = values.paths === undefined ? seed % 12 >= 8 : values.paths === 'all'
-    const drawn = hasPaths
-      ? pathShapeOf(seed, hasTables)
-      : (hasTables ? tableShapeOf : shapeOf)(seed)
+    const hasLibrary = values.library === undefined ? seed % 20 >= 18 : values.library === 'all'
+    const drawn = hasLibrary
+      ? libraryShapeOf(seed)
+      : hasPaths
+        ? pathShapeOf(seed, hasTables)
+        : (hasTables ? tableShapeOf : shapeOf)(seed)
     const shape = values.shape === undefined ? drawn : shapeOfText(values.shape)
     const verdicts: boolean[] = []
     const judged = (task: Omit<ShapeTask, 'seed'>): Promise<JudgedShape> =>
@@ -88,6 +94,7 @@ if (values.help || !isValid) {
       const isCured = mended.mistake === undefined && mended.report?.verdict === 'passed'
       enter({ ...mended, mistake: isCured ? undefined : `no cure: ${violations[0].remedy}` })
     }
+    if (shape.library !== 'none') return verdicts
     for (const each of values.forms === 'none' ? [] : changedFormsOf(shape, seed))
       enter(await judged({ shape: each }))
     const tried = BATTERY_STEPS.filter((each) =>

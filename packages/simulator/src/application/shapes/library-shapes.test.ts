@@ -1,0 +1,85 @@
+// Services on `actorlog/actors`, sound and with a planted bug.
+import t, { type Test } from 'tap'
+import { judgeShape } from './judge-shape.ts'
+import { libraryShapeOf } from './library-shapes.ts'
+import { shapeOfText, shapeText } from './shape.ts'
+
+t.setTimeout(900_000)
+
+const API = 'output=api connections=each'
+
+async function judged(t: Test, text: string, step: string) {
+  const shape = shapeOfText(`brokers=1 ${text}`)
+  const { mistake, report, line } = await judgeShape({ shape, seed: 2, step })
+  t.equal(mistake, undefined, line)
+  return report
+}
+
+t.test('seeds draw each part of the library, and each bug', async (t) => {
+  const shapes = Array.from({ length: 100 }, (_, seed) => libraryShapeOf(seed))
+  t.equal(new Set(shapes.map(({ library }) => library)).size, 4)
+  t.equal(new Set(shapes.map(({ bug }) => bug)).size, 5)
+  t.same(shapes.map(shapeText).map(shapeOfText), shapes)
+})
+
+// A message that has waited through the slow start makes an entity measure its clock, with acks=1.
+for (const shape of [
+  'entity startMs=2000',
+  'entity input=http',
+  'processor sharesKeys=true',
+  'durable',
+])
+  t.test(`only the service's own topics are fed and judged: ${shape}`, async (t) => {
+    const report = await judged(t, `output=topic library=${shape}`, 'crash-after-transaction')
+    const topics = shape.includes('http') ? ['invoices'] : ['invoices', 'orders']
+    t.match(report, { verdict: 'passed', findings: [], unfollowed: [], topics })
+  })
+
+for (const shape of ['entity', 'workflow', 'workflow input=http'])
+  t.test(`a call needs its idempotency key: ${shape}`, async (t) => {
+    const step = 'crash-after-call'
+    t.match(await judged(t, `${API} library=${shape}`, step), { verdict: 'passed' })
+    t.match(await judged(t, `${API} library=${shape} bug=repeats`, step), {
+      verdict: 'violated',
+      findings: [{ check: 'output-duplicated', remedy: /Idempotency-Key/ }],
+    })
+  })
+
+t.test('a handler that does not await its call loses the input', async (t) => {
+  const report = await judged(t, `${API} library=entity bug=early`, 'crash-before-call')
+  t.match(report?.findings[0], { check: 'output-missing', remedy: /await the call there/ })
+})
+
+for (const [shape, summary] of [
+  ['entity', /of the entity 'customer' stayed blocked for 60.0 s .*no such tariff/],
+  ['workflow', /of the workflow 'billing' stayed blocked for 60.0 s .*no such tariff/],
+  ['processor', /of the processor 'intake' stayed blocked for 60.0 s/],
+  ['entity onFailure=dead-letter', /went to the dead letters without any fault .*no such tariff/],
+  [
+    'processor onFailure=dead-letter',
+    /went to the dead letters without any fault .*no such tariff/,
+  ],
+  ['workflow onFailure=dead-letter', /runs? of the workflow 'billing' failed without any fault/],
+] as const)
+  t.test(
+    `a handler that always fails for some inputs is the only violation: ${shape}`,
+    async (t) => {
+      const report = await judged(t, `${API} bug=throws library=${shape}`, 'crash-after-commit')
+      const violations = report?.findings.filter(({ severity }) => severity === 'violation')
+      t.match(violations, [{ check: 'handler-failed', summary }])
+    },
+  )
+
+for (const library of ['entity', 'workflow'])
+  t.test(`what is given up in an outage is set aside, with a note: ${library}`, async (t) => {
+    const shape = `${API} onFailure=dead-letter retries=2 library=${library}`
+    t.match(await judged(t, shape, 'service-outage'), {
+      verdict: 'passed',
+      findings: [{ check: 'handler-failed', severity: 'note', summary: /during a fault/ }],
+    })
+  })
+
+t.test('the errors of a take-over need no wait for a further one', async (t) => {
+  const report = await judged(t, 'output=topic library=entity', 'record-errors')
+  t.ok((report?.durationMs ?? Infinity) < 30_000)
+})
