@@ -79,6 +79,11 @@ for (const library of ['entity', 'workflow'])
     })
   })
 
+t.test('the first output is awaited while a run sleeps', async (t) => {
+  const report = await judged(t, `${API} library=workflow workMs=15000`, 'crash-after-commit')
+  t.equal(report?.verdict, 'passed')
+})
+
 t.test('the errors of a take-over need no wait for a further one', async (t) => {
   const report = await judged(t, 'output=topic library=entity', 'record-errors')
   t.ok((report?.durationMs ?? Infinity) < 30_000)

@@ -12,6 +12,7 @@ import { finalTopics, ownTopics } from '../../facts/infer.ts'
 import { jobWaitMs } from '../../facts/job-interval.ts'
 import { isAtFirstBatch } from '../../facts/progress.ts'
 import type { FoundStores } from '../../facts/run-plan.ts'
+import { heldInputs } from '../../roles/library-work.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
 import type { Watcher } from './watcher.ts'
 
@@ -68,6 +69,11 @@ function isStarting({ history, logs, plan }: ApplicationEvidence): boolean {
   return isIdle || isAtFirstRecords || history.isJoining || (fetched === 0 && isUnread)
 }
 
+/** Whether output may yet come of the first batch, or of the inputs that `actorlog/actors` holds. */
+function hasWorkInHand(evidence: ApplicationEvidence): boolean {
+  return isAtFirstBatch(evidence) || heldInputs(evidence).length > 0
+}
+
 /** After the first input: waits until its output can be followed, or until nothing more comes. */
 export async function awaitOutput(
   runner: ApplicationRunner,
@@ -120,7 +126,7 @@ export async function awaitOutput(
     if (isFed && (now !== state || isUnread)) [state, changedMs] = [now, world.nowMs]
     if (shown.unjudgeable && seen.some(isStarting)) changedMs = world.nowMs
     const isInTime = world.nowMs < beginMs + given.healing.withinMs
-    if (shown.unjudgeable && isInTime && seen.some(isAtFirstBatch)) changedMs = world.nowMs
+    if (shown.unjudgeable && isInTime && seen.some(hasWorkInHand)) changedMs = world.nowMs
     const quietMs = world.nowMs - changedMs
     // A record that follows its row may come from an outbox, and take longer.
     const isWhole =
