@@ -12,7 +12,7 @@ t.test('the variables that choose a cluster are dropped, and others stay', async
     ...['KAFKA_BROKERS', 'KAFKA_BOOTSTRAP_SERVERS', 'KAFKA_SECURITY_PROTOCOL'],
     ...['RPK_BROKERS', 'SCHEMA_REGISTRY_URL'],
   ]
-  const kept = ['PATH', 'HOME', 'TEST_SEED', 'MY_KAFKA_BROKERS']
+  const kept = ['PATH', 'HOME', 'TEST_SEED', 'MY_KAFKA_BROKERS', 'ACTORLOG_THREADS_PER_BROKER']
   const env = Object.fromEntries([...dropped, ...kept].map((name) => [name, 'a']))
   dropProductVariables(env)
   t.same(Object.keys(env), kept)
