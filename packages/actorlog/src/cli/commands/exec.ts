@@ -190,26 +190,21 @@ async function execute(
     ownClient: options.ownClient,
     keep: keepsOnFailure ? kept : undefined,
   })
+  // Only the scripts read this variable. ACTORLOG_KAFKA_VERSION would also change the command's own clusters.
+  const release = options.kafkaVersion && { ACTORLOG_REPLACED_RELEASE: options.kafkaVersion }
+  const ofCluster = { ...release, ...cluster.env, ...engine?.env, ...addresses }
   if (flags['fixture'] === true) {
-    io.stdout.write(jsonLine({ ...cluster.env, ...engine?.env, ...addresses }))
+    io.stdout.write(jsonLine(ofCluster))
     await stdinClosed(io)
     flush()
     await tellOutcome(undefined, await engine?.finish())
     return exitCodes.done
   }
   // The name would win over the addresses, and send a `topic delete` of the command to another cluster.
-  const { ACTORLOG_NAME: _, ...inherited } = io.env
+  // An inherited release is that of an outer `exec`.
+  const { ACTORLOG_NAME: _, ACTORLOG_REPLACED_RELEASE: __, ...inherited } = io.env
   using scripts = temporaryScripts(inherited, warn)
-  // Only the scripts read this variable. ACTORLOG_KAFKA_VERSION would also change the command's own clusters.
-  const release = { ACTORLOG_REPLACED_RELEASE: options.kafkaVersion ?? '' }
-  const env = {
-    ...inherited,
-    ...scripts.env,
-    ...release,
-    ...cluster.env,
-    ...engine?.env,
-    ...addresses,
-  }
+  const env = { ...inherited, ...scripts.env, ...ofCluster }
   const code = await runCommand(io, words, env, lines, (pid) => claim?.commandStarted(pid))
   flush()
   await tellOutcome(code, await engine?.finish())
