@@ -12,6 +12,7 @@ function cleaner() {
   const partitions = new Map<string, ActorRef<never>>()
   const actor = new LogCleanerActor({
     view: { partitions, settings: new BrokerSettings(NO_LAYERS) } as never,
+    log: () => {},
   })
   return { partitions, kit: new ActorKit(actor as never) }
 }

@@ -40,17 +40,20 @@ interface Own {
 /** What the cleaner is given by its node. */
 export interface LogCleanerProps {
   readonly view: Pick<LiveView, 'partitions' | 'settings' | 'timing'> & LogCompactorProps['view']
+  readonly log: LogCompactorProps['log']
 }
 
 /** Visits the replicas one at a time, so that requests are served in between. */
 export class LogCleanerActor implements Actor<Own> {
   readonly #view: LogCleanerProps['view']
+  readonly #log: LogCleanerProps['log']
   #startedAt = 0
   /** Monotonic time of the last round that expired idle producers. */
   #expiredAt = 0
 
-  constructor({ view }: LogCleanerProps) {
+  constructor({ view, log }: LogCleanerProps) {
     this.#view = view
+    this.#log = log
   }
 
   signal(signal: Signal<Own>, context: Context<Own>): void {
@@ -58,7 +61,11 @@ export class LogCleanerActor implements Actor<Own> {
       this.#startedAt = context.now
       this.#expiredAt = context.now
       this.#startTimer('log.initial.task.delay.ms', context)
-      context.spawn(logCompactorKind, { view: this.#view }, { name: 'log-compactor' })
+      context.spawn(
+        logCompactorKind,
+        { view: this.#view, log: this.#log },
+        { name: 'log-compactor' },
+      )
       if (hasEarlyRetention(this.#view)) this.#checkEarlyLater(context)
     } else if (signal.type === 'askFailed') this.#next(signal.carry as Round, context)
   }

@@ -32,6 +32,7 @@ function broker(segments: readonly number[], settings: Readonly<Record<string, s
     config = { ...config, maxDecompressedMessageBytes: bytes }
     for (const log of logs) log.config = { ...CONFIG, inflatedRecordBytesMax: bytes }
   }
+  const warnings: string[] = []
   const actor = new LogCompactorActor({
     view: {
       timing: 'default',
@@ -41,6 +42,7 @@ function broker(segments: readonly number[], settings: Readonly<Record<string, s
       settings: new BrokerSettings({ ...NO_LAYERS, fixed: new Map(Object.entries(settings)) }),
       topicConfig: () => config,
     },
+    log: ({ level, message }) => void warnings.push(`${level} ${message}`),
   })
   const kit = new ActorKit(actor as never, { files })
   for (const _ of segments) refs.push(kit.probe())
@@ -59,7 +61,7 @@ function broker(segments: readonly number[], settings: Readonly<Record<string, s
       kit.answer(asked, isRefused ? NOT_CLEANED : clean(order, replica, { timestamp: 1_000 }))
     }
   }
-  return { files, kit, logs, serve, limitRecords }
+  return { files, kit, logs, serve, limitRecords, warnings }
 }
 
 function logOf(
@@ -164,7 +166,7 @@ t.test('a log truncated during its round is not corrupt', async (t) => {
 })
 
 t.test('a corrupt log is not retried, and the others are compacted', async (t) => {
-  const { files, kit, serve } = broker([2, 1])
+  const { files, kit, serve, warnings } = broker([2, 1])
   files.open(`/data/t-0/${'0'.repeat(20)}.log`, 'update').write(new Uint8Array([9]), 500)
   kit.advance(BACKOFF)
   t.same(serve(), ['1 look', '0 look', '1 begin'], 'both are fully dirty: the first one wins')
@@ -175,10 +177,11 @@ t.test('a corrupt log is not retried, and the others are compacted', async (t) =
   t.equal(kit.counted.get('compaction.uncleanable'), 1)
   kit.advance(BACKOFF)
   t.same(serve(), ['1 look'])
+  t.same(warnings, ['warn /data/t-0 is not compacted any more: a batch cannot be read (CORRUPT)'])
 })
 
 t.test('a compressed record above the limit stops compaction until that is raised', async (t) => {
-  const { kit, logs, serve, limitRecords } = broker([0])
+  const { kit, logs, serve, limitRecords, warnings } = broker([0])
   const log = logs[0] as Log
   const roundsWith = (bytes: number): number => {
     limitRecords(bytes)
@@ -195,6 +198,9 @@ t.test('a compressed record above the limit stops compaction until that is raise
   append('gzip')
   t.equal(roundsWith(1_000), 0)
   t.equal(kit.counted.get('compaction.uncleanable'), 1, 'it is not retried under the same limit')
+  t.same(warnings, [
+    'warn /data/t-0 is not compacted any more: a compressed record has more than 1000 bytes; raise max.decompressed.message.bytes',
+  ])
   t.equal(roundsWith(3_000), 1)
   append('none')
   t.equal(roundsWith(1_000), 1, 'the record may also be in the clean part')

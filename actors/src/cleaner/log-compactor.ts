@@ -15,6 +15,7 @@ import {
   type Signal,
 } from '@actorlog/runtime'
 import { type Compaction, StorageError } from '@actorlog/storage'
+import type { LogLine } from '@actorlog/telemetry'
 import type {
   CleaningAnswer,
   CleaningOrder,
@@ -25,6 +26,7 @@ import type { LiveView } from '../view/live-view.ts'
 import { isPlacedOn } from '../view/placement.ts'
 import { CompactionSearches } from './compaction-searches.ts'
 import { Pace } from './pace.ts'
+import { uncleanableLine } from './uncleanable-line.ts'
 
 /** A step takes about half a millisecond, which requests hardly notice. */
 const STEP_BYTES = 64 * 1024
@@ -57,11 +59,13 @@ export interface LogCompactorProps {
     LiveView,
     'image' | 'partition' | 'settings' | 'thread' | 'timing' | 'topicConfig'
   >
+  readonly log: (line: LogLine) => void
 }
 
 /** Performs one round after another. */
 export class LogCompactorActor implements Actor<Own> {
   readonly #view: LogCompactorProps['view']
+  readonly #log: LogCompactorProps['log']
   readonly #pace = new Pace()
   readonly #searches = new CompactionSearches()
   /** The replicas still to look at; the next one is last. */
@@ -74,8 +78,9 @@ export class LogCompactorActor implements Actor<Own> {
    */
   readonly #uncleanable = new Map<Replica, number>()
 
-  constructor({ view }: LogCompactorProps) {
+  constructor({ view, log }: LogCompactorProps) {
     this.#view = view
+    this.#log = log
   }
 
   signal(signal: Signal<Own>, context: Context<Own>): void {
@@ -223,7 +228,7 @@ export class LogCompactorActor implements Actor<Own> {
     if (isBroken && this.#dirtiest !== undefined) {
       this.#uncleanable.set(this.#dirtiest.replica, round.inflatedRecordBytesMax)
       context.count('compaction.uncleanable')
-      context.trace(`not compacted any more: ${error.message}`)
+      this.#log(uncleanableLine(error, round.inflatedRecordBytesMax, context.timestamp))
     }
     this.#giveUp(context)
   }

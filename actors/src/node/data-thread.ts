@@ -13,6 +13,7 @@ import {
   type Signal,
   type TellOf,
 } from '@actorlog/runtime'
+import type { LogLine } from '@actorlog/telemetry'
 import { logCompactorKind } from '../cleaner/log-compactor.ts'
 import { dataThreadCodec } from '../protocols/codecs.ts'
 import type {
@@ -124,7 +125,9 @@ export class DataThreadActor implements Actor<Own> {
       tell: (event) => this.#report({ type: 'event', event }, context),
       lost: (path, reason) => this.#report({ type: 'directoryLost', path, reason }, context),
     })
-    context.spawn(logCompactorKind, { view }, { name: 'log-compactor' })
+    const log = (line: LogLine): void =>
+      this.#report({ type: 'event', event: { event: 'log', broker: view.brokerId, line } }, context)
+    context.spawn(logCompactorKind, { view, log }, { name: 'log-compactor' })
     this.#attached = { node, view, folders, host }
   }
 

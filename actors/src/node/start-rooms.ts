@@ -61,6 +61,6 @@ export function startRooms(
   rooms.brokerApi = context.spawn(brokerApiKind, { view }, { name: 'broker-api' })
   rooms.shareFetch = context.spawn(shareFetchKind, { view, log }, { name: 'share-fetch' })
   rooms.sharePersister = context.spawn(sharePersisterKind, { view }, { name: 'share-persister' })
-  context.spawn(logCleanerKind, { view }, { name: 'log-cleaner' })
+  context.spawn(logCleanerKind, { view, log }, { name: 'log-cleaner' })
   return { view, gate: context.spawn(gateKind, { view }, { name: 'gate' }) }
 }
