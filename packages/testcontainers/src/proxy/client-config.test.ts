@@ -8,6 +8,7 @@ import { ClientConfig } from './client-config.ts'
 import { folderOf, proxied } from './fixtures/proxied.ts'
 import { storeProxyAddress } from './stored-addresses.ts'
 
+const POSIX = { skip: process.platform === 'win32' }
 const HUB = 'https://index.docker.io/v1/'
 const decoded = (header: string): unknown => JSON.parse(Buffer.from(header, 'base64url').toString())
 
@@ -46,7 +47,7 @@ t.test('a build gets the proxies of its engine, and the logins', async (t) => {
   t.same(decoded(await config.pullCredentials('mirror.test/apache/kafka')), {})
 })
 
-t.test('credential helpers are asked', { skip: process.platform === 'win32' }, async (t) => {
+t.test('credential helpers are asked', POSIX, async (t) => {
   const file = { credsStore: 'store', credHelpers: { 'b.test': 'absent' } }
   const { config, folder, warnings } = configOf(t, file)
   const script = `#!/bin/sh
@@ -58,6 +59,23 @@ t.test('credential helpers are asked', { skip: process.platform === 'win32' }, a
   })
   t.match(warnings, [/^docker-credential-absent get failed \(ENOENT\)/])
 })
+
+// Root can search every folder, so only another user meets the fault.
+t.test(
+  'a folder that cannot be searched does not hide that a helper is missing',
+  POSIX,
+  async (t) => {
+    const folder = folderOf(t)
+    const credHelpers = { 'a.test': 'absent', 'b.test': 'text' }
+    writeFileSync(join(folder, 'config.json'), JSON.stringify({ credHelpers }))
+    writeFileSync(join(folder, 'docker-credential-text'), '')
+    mkdirSync(join(folder, 'locked'), { mode: 0o600 })
+    const env = { DOCKER_CONFIG: folder, PATH: `${join(folder, 'locked')}:${folder}` }
+    const warnings: string[] = []
+    await new ClientConfig(env, (it) => warnings.push(it)).buildCredentials()
+    t.match(warnings.sort(), [/-absent get failed \(ENOENT\)/, /-text get failed \(EACCES\)/])
+  },
+)
 
 t.test('an invalid file gets a warning that quotes nothing', async (t) => {
   const { config, folder, warnings } = configOf(t, { auths: 'secret' })

@@ -25,7 +25,7 @@ await cluster.admin.createTopics([
   { name: 'orders', partitions: 1 },
 ])
 // The brokers create the topics of the coordinators for the first client that needs them.
-for (const group of ['billing', 'workers', 'of-the-last-run', 'altered'])
+for (const group of ['billing', 'workers', 'of-the-last-run', 'altered', 'noted'])
   await cluster.admin.describeGroups([group]).catch(() => {})
 await eventually(
   async () => (await ask(apis.findCoordinatorApi, 3, { key: 'a', keyType: 1 })).errorCode === 0,
@@ -93,6 +93,15 @@ const REFUSALS: readonly (readonly [string, () => Promise<unknown>, RegExp])[] =
     'a long transaction',
     () => ask(apis.initProducerIdApi, 4, { ...transaction, transactionTimeoutMs: 1_000_000 }),
     /: the timeout is 1000000 ms, and transaction.max.timeout.ms is 900000$/,
+  ],
+  [
+    'long metadata of an offset',
+    () => {
+      const offset = { partitionIndex: 0, committedOffset: 0, committedMetadata: 'a'.repeat(5_000) }
+      const topics = [{ name: 'prices', partitions: [offset] }]
+      return ask(apis.offsetCommitApi, 8, { groupId: 'noted', topics })
+    },
+    /OFFSET_METADATA_TOO_LARGE: offset.metadata.max.bytes is 4096$/,
   ],
   [
     'two mistakes of one kind',
@@ -209,6 +218,7 @@ for (const [api, read] of Object.entries(READS)) {
 t.test('a partition that was added later is not missing', async (t) => {
   await notes.mark()
   await READS['Fetch']?.(1)
+  t.match(await texts('missing-partition'), [/partition 1 /])
   await ask(apis.createPartitionsApi, 3, {
     topics: [{ name: 'orders', count: 2, assignments: null }],
     validateOnly: false,
