@@ -172,7 +172,14 @@ export class Recovery {
   #fetches({ reads, endOffset }: FedPartition, mark: Mark): boolean {
     const { history } = this.#context
     const atMs = Math.max(mark.atMs, history.joins.at(-1) ?? 0)
-    return reads.lastNewAtMs > atMs || (reads.next >= endOffset && this.#isIdle({ atMs }))
+    if (reads.lastNewAtMs > atMs) return true
+    return reads.next >= endOffset && this.#isIdle({ atMs }) && this.#asksForRecords
+  }
+
+  /** While the feed waits, only this tells an idle consumer from one that its start or join has stopped. */
+  get #asksForRecords(): boolean {
+    const { joins, firstRequestsMs, lastFetchAtMs } = this.#context.history
+    return lastFetchAtMs >= Math.max(joins.at(-1) ?? 0, ...firstRequestsMs.values())
   }
 
   #isIdle({ atMs }: Pick<Mark, 'atMs'>): boolean {

@@ -40,6 +40,9 @@ export async function injectRemainingErrors(
       // And it would blur the cause of a record that seems lost.
       await awaitSilence(runner, silenceLimitOf(plan), signal)
       if (!signal.aborted && !hasMore()) await applications.inTurn(runner, restart, signal)
+      // A process may send or serve long before its consumer has made all requests of a start.
+      const stoppedMs = await recovery.stuckSince(signal, patienceMs)
+      if (stoppedMs !== undefined) return stoppedMs
       if (!signal.aborted && !hasMore() && instances.isAtWork) errors.excuse(sets, sinceMs)
     }
     if (hasMore()) [misses, sinceMs, count] = [0, world.nowMs, errors.count]
