@@ -1,8 +1,9 @@
 // The topics that an application writes only when it starts, as with a status. No fault can wait for such a send.
 import type { ApplicationHistory } from '../tap/application-history.ts'
+import type { Send } from '../tap/sends.ts'
 
 /** Those that it wrote before its first input, and not for any input of the run without faults. */
-export function greetingTopics({ events, sends, counts, http }: ApplicationHistory): Set<string> {
+function greetingTopics({ events, sends, counts, http }: ApplicationHistory): Set<string> {
   const [beginMs = 0, endMs = Infinity] = ['baseline', 'step'].map(
     (type) => events.find((each) => each.type === type)?.atMs,
   )
@@ -14,6 +15,25 @@ export function greetingTopics({ events, sends, counts, http }: ApplicationHisto
     else topics.delete(topic)
   }
   return topics
+}
+
+/** Those greetings to which no process has sent more records in the whole run than a start had before the faults. */
+export function startOnlyTopics(history: ApplicationHistory): Set<string> {
+  const faultsMs = history.events.find(({ type }) => type === 'step')?.atMs ?? Infinity
+  const hasOnlyGreetings = (topic: string): boolean => {
+    const sends = history.sends.all.filter((each) => each.topic === topic)
+    return mostOfOneProcess(sends) <= mostOfOneProcess(sends.filter(({ atMs }) => atMs < faultsMs))
+  }
+  return new Set([...greetingTopics(history)].filter(hasOnlyGreetings))
+}
+
+/** A record that is retried counts once. */
+function mostOfOneProcess(sends: readonly Send[]): number {
+  const digests = new Map<number, Set<number>>()
+  for (const { instance, records } of sends)
+    for (const { digest } of records)
+      digests.set(instance, (digests.get(instance) ?? new Set<number>()).add(digest))
+  return Math.max(0, ...[...digests.values()].map(({ size }) => size))
 }
 
 /** Whether all that it has sent are greetings. */

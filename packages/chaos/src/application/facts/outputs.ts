@@ -9,7 +9,7 @@ import { outputTopics } from './backlog.ts'
 import { deliveriesOf } from './compare.ts'
 import type { Path } from './coverage.ts'
 import type { ApplicationEvidence } from './evidence.ts'
-import { greetingTopics } from './greetings.ts'
+import { startOnlyTopics } from './greetings.ts'
 import type { UncheckedTable, Unfollowed } from './run-plan.ts'
 import { hasCommands } from './stages.ts'
 
@@ -54,7 +54,7 @@ export function whyOutputsUnchecked(
   const all = applications
     .filter(({ evidence }) => whyUnfollowed(evidence) === FEW_IDS && !hasCommands(evidence))
     .flatMap((each) => {
-      const greetings = greetingTopics(each.evidence.history)
+      const greetings = startOnlyTopics(each.evidence.history)
       return unfollowedTopics(plan, each).filter((topic) => !greetings.has(topic))
     })
   const topics = [...new Set(all)]
