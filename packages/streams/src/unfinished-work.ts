@@ -110,8 +110,10 @@ function partsOf(record: ProgramRecord): Pick<Work, 'id' | 'content' | 'since'> 
 function deadLetterIn(record: ProgramRecord, what: Work['what']): Work {
   const header = (name: string): string | undefined =>
     record.headers.findLast(({ key }) => key === name)?.value ?? undefined
-  const state = header(REASON) === undefined ? 'failed' : 'refused'
-  return { state, what, ...partsOf(record), error: header('dead-letter.error') }
+  const error = header('dead-letter.error')
+  // A record without an error was sent there by a handler itself.
+  const state = error !== undefined && header(REASON) === undefined ? 'failed' : 'refused'
+  return { state, what, ...partsOf(record), error }
 }
 
 function messageIn({ key, value, first: since }: Entry): Work[] {
