@@ -15,6 +15,7 @@ import {
   type Signal,
 } from '@actorlog/runtime'
 import { type Compaction, StorageError } from '@actorlog/storage'
+import type { LogLine } from '@actorlog/telemetry'
 import type {
   CleaningAnswer,
   CleaningOrder,
@@ -25,6 +26,7 @@ import type { LiveView } from '../view/live-view.ts'
 import { isPlacedOn } from '../view/placement.ts'
 import { CompactionSearches } from './compaction-searches.ts'
 import { Pace } from './pace.ts'
+import { uncleanableLine } from './uncleanable-line.ts'
 
 /** A step takes about half a millisecond, which requests hardly notice. */
 const STEP_BYTES = 64 * 1024
@@ -57,22 +59,28 @@ export interface LogCompactorProps {
     LiveView,
     'image' | 'partition' | 'settings' | 'thread' | 'timing' | 'topicConfig'
   >
+  readonly log: (line: LogLine) => void
 }
 
 /** Performs one round after another. */
 export class LogCompactorActor implements Actor<Own> {
   readonly #view: LogCompactorProps['view']
+  readonly #log: LogCompactorProps['log']
   readonly #pace = new Pace()
   readonly #searches = new CompactionSearches()
   /** The replicas still to look at; the next one is last. */
   #waiting: Replica[] = []
   #dirtiest: { readonly replica: Replica; readonly dirtyRatio: number } | undefined
   #round: Compaction | undefined
-  /** Their files are damaged: they are not compacted until an operator has looked into it. */
-  readonly #uncleanable = new Set<Replica>()
+  /**
+   * Replicas with a batch that cannot be read, each with its `max.decompressed.message.bytes` at that time. They are
+   * not compacted until an operator has changed that limit, or has mended their files.
+   */
+  readonly #uncleanable = new Map<Replica, number>()
 
-  constructor({ view }: LogCompactorProps) {
+  constructor({ view, log }: LogCompactorProps) {
     this.#view = view
+    this.#log = log
   }
 
   signal(signal: Signal<Own>, context: Context<Own>): void {
@@ -118,11 +126,14 @@ export class LogCompactorActor implements Actor<Own> {
     if (!settings.flag('log.cleaner.enable')) return this.#rest(context)
     const isSearched = this.#searches.begin(this.#view, context.now)
     for (const { id, name, partitions } of image.topics.values()) {
-      if (!isSearched(this.#view.topicConfig(name))) continue
+      const config = this.#view.topicConfig(name)
+      if (!isSearched(config)) continue
       for (const index of partitions.keys()) {
         if (!isPlacedOn(this.#view.thread, name, index)) continue
         const replica = this.#view.partition(id, index)
-        if (replica !== undefined && !this.#uncleanable.has(replica)) this.#waiting.push(replica)
+        if (replica === undefined) continue
+        const isUncleanable = this.#uncleanable.get(replica) === config.maxDecompressedMessageBytes
+        if (!isUncleanable) this.#waiting.push(replica)
       }
     }
     this.#lookAtNext(context)
@@ -212,12 +223,12 @@ export class LogCompactorActor implements Actor<Own> {
 
   /** A log with a damaged batch is left as it is, for the operator; any other failure may be gone next time. */
   #failed(error: Error & { readonly code: string }, context: Context<Own>): void {
-    const isBroken =
-      error instanceof StorageError && error.isOfOneBatch && this.#round?.isIntact === true
+    const round = this.#round
+    const isBroken = error instanceof StorageError && error.isOfOneBatch && round?.isIntact === true
     if (isBroken && this.#dirtiest !== undefined) {
-      this.#uncleanable.add(this.#dirtiest.replica)
+      this.#uncleanable.set(this.#dirtiest.replica, round.inflatedRecordBytesMax)
       context.count('compaction.uncleanable')
-      context.trace(`not compacted any more: ${error.message}`)
+      this.#log(uncleanableLine(error, round.inflatedRecordBytesMax, context.timestamp))
     }
     this.#giveUp(context)
   }

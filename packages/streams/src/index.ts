@@ -62,6 +62,7 @@ export { System, type SystemOptions, type SystemPage, type SystemView } from './
 export type { FailureChoice, Failures, FailureTools, SettledFailures } from './tools/failures.ts'
 export type { PartitionOwner } from './tools/owners.ts'
 export type { TimerDescription } from './tools/timers.ts'
+export { unfinishedWork } from './unfinished-work.ts'
 export type {
   WorkflowContext,
   WorkflowStepContext,

@@ -1,9 +1,10 @@
 // Finds out, for tools, whether a consumer group is that of a processor, a kind of entity or a workflow. Such a program
 // goes by the position in its changelog. The offsets of its group only show how far it is.
 import type { Client, PartialOptions } from '@actorlog/client'
+import { kindOfGroup, processorNames } from '@actorlog/client/library-topics'
 import { findTopic, type TopicIdentity } from './cluster/topics.ts'
 import type { Progress } from './engine/store/read-changelog.ts'
-import { kindOfInbox, namesOf } from './messages/topics.ts'
+import { namesOf } from './messages/topics.ts'
 import { lookUpOptions } from './tools/availability.ts'
 import { withinLimits } from './tools/limits.ts'
 import {
@@ -75,8 +76,8 @@ async function findProgram(
   group: string,
   lookUp: LookUp,
 ): Promise<{ program: GroupProgram; changelog: TopicIdentity } | undefined> {
-  const kind = kindOfInbox(`${group}.inbox`)
-  const names = [...(kind === undefined ? [] : [namesOf(kind).changelog]), `${group}-changelog`]
+  const kind = kindOfGroup(group)
+  const names = [...(kind === undefined ? [] : [namesOf(kind).changelog]), processorNames(group).changelog]
   for (const name of names) {
     const changelog = await findTopic(client, name).catch(unlessForeign)
     if (changelog === undefined) continue

@@ -17,6 +17,7 @@ import {
   type Telemetry,
   type TopicPartition,
 } from '@actorlog/client'
+import { LIBRARY_SOFTWARE } from '@actorlog/client/library-topics'
 import { emitRedactedWarning } from '@actorlog/node-ports/credentials'
 import {
   ActorError,
@@ -265,8 +266,8 @@ class ThreadClient {
       own.onEvent?.(event)
     }
     // Its records are the engine's own. Calls and handlers make their spans themselves.
-    this.#connect = () =>
-      Client.connect(bootstrap, { ...options, ...own, onEvent, signal, isTraced: false })
+    const inner = { isTraced: false, softwareName: LIBRARY_SOFTWARE }
+    this.#connect = () => Client.connect(bootstrap, { ...options, ...own, ...inner, onEvent, signal })
     thread.onClose(async () => {
       this.#closed.abort()
       await (await this.#client)?.close({ timeout: CLOSE_TIMEOUT })

@@ -15,6 +15,7 @@ import {
   readUpTo,
   type Transaction,
 } from '@actorlog/client'
+import { doneLettersOf } from '@actorlog/client/library-topics'
 import { exponentialBackoffMs } from '@actorlog/ports'
 import { codeOf, invalid, messageOf } from '@actorlog/runtime/actors'
 import { checkOwnTopic } from '../cluster/own-topics.ts'
@@ -93,7 +94,7 @@ export async function canReadDeadLetters(
   lookUp: PartialOptions,
 ): Promise<boolean> {
   if (lookUp.onUnavailable === undefined) return true
-  const names = [topic, doneTopicOf(topic)]
+  const names = [topic, doneLettersOf(topic)]
   const topics = await Promise.all(names.map((name) => findTopic(client, name)))
   const places = topics.flatMap((topic) => (topic === undefined ? [] : partitionsOf(topic)))
   return (await client.admin.listOffsets(places, 'latest', lookUp)).length === places.length
@@ -135,7 +136,7 @@ export async function settleDeadLetters(
   if (total === 0) return { deadLetters: 0 }
   const obstacleOf = command === 'retry' ? await source.findObstacles?.() : undefined
   const doneTopic = await checkOwnTopic(client, {
-    name: doneTopicOf(topic),
+    name: doneLettersOf(topic),
     partitions: 1,
     needs: {
       keeps: 'latest',
@@ -204,7 +205,7 @@ async function settle(
   const written = await transact(producer, (transaction: Transaction) =>
     Promise.all([
       ...targets.map((name) => transaction.sendAll(name, recordsFor(name))),
-      transaction.sendAll(doneTopicOf(topic), marks),
+      transaction.sendAll(doneLettersOf(topic), marks),
     ]),
   )
   if (written.outcome !== 'committed') throw written.error
@@ -223,7 +224,7 @@ async function eachOpen(
       await readUpTo(client, { topic, partition, from: 0n, end, signal, each: take })
   }
   const done = new Set<string>()
-  await readAll(doneTopicOf(source.topic), ({ key }) => void (key && done.add(latin1(key))))
+  await readAll(doneLettersOf(source.topic), ({ key }) => void (key && done.add(latin1(key))))
   const wanted = offsets && new Set(offsets)
   const counts = new Map<string, number>()
   await readAll(source.topic, (record) => {
@@ -265,10 +266,6 @@ function deadLetterIn(source: DeadLetterSource, record: RawRecord): DeadLetter {
     attempts: Number(headers.get('dead-letter.attempts')) || 0,
     error: headers.get('dead-letter.error') ?? '',
   }
-}
-
-function doneTopicOf(deadLetters: string): string {
-  return `${deadLetters}-done`
 }
 
 /** By partition; none without the topic. Not the last stable offsets: a commit is acknowledged before its markers. */

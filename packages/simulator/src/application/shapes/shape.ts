@@ -13,6 +13,7 @@ export const BUGS = {
   'skips-invoice': 'the last program of its pipeline ignores the error of its work',
   'reads-by-counter': 'its relay goes on from the highest counter that it has sent',
   'commits-past': 'each of its workers commits its own record, whatever the others still hold',
+  throws: 'its handler always fails for some inputs',
   hangs: 'its handler never returns after an error',
   stops: 'its consumer ends when OffsetFetch gets NOT_COORDINATOR, and the process goes on',
   'commits-buffered': 'it commits the records that still wait for their batch',
@@ -28,6 +29,7 @@ export const BUGS = {
   'swallows-sql-error': 'it takes each error that its database returns for a duplicate key',
   'logs-id': 'it drops an input whose work has failed, and logs only its id',
   'marks-offsets': 'it knows a finished input by its offset, and not by its id',
+  wipes: 'it deletes the rows of its table at each restart',
 } as const
 
 export type Bug = keyof typeof BUGS
@@ -60,10 +62,14 @@ export interface Shape {
   readonly adds: 'one' | 'amount'
   /** A finished row of its inbox or outbox is deleted, and not marked. */
   readonly deletes: boolean
+  /** How the bug `wipes` deletes: all rows, every other row, or the table, which it then creates again. */
+  readonly wipe: 'all' | 'some' | 'drop'
   /** With `status`: the first program of the chain inserts each row as NEW, and the second only updates it. */
   readonly insertsFirst: boolean
   /** Otherwise its consumer takes all partitions itself, which needs `offsets: 'stored'`. */
   readonly hasGroup: boolean
+  /** Without a group, it reads only partition 0. No seed draws this. */
+  readonly readsOne: boolean
   /** What it needs for the row of one input. */
   readonly workMs: number
   /** If not 0, its consumer collects the records, and works on them so often. */
@@ -105,8 +111,11 @@ export interface Shape {
   readonly listens: boolean
   /** Its client goes on fetching while the handler works. */
   readonly prefetches: boolean
-  /** It sends one record at its start, or also reads a topic to which nothing comes. */
-  readonly extra: 'none' | 'greeting' | 'idle-consumer'
+  /**
+   * It sends one record at its start, or also reads a topic to which nothing comes. With `tally`, which no seed draws,
+   * each piece of work sends a record without any id.
+   */
+  readonly extra: 'none' | 'greeting' | 'idle-consumer' | 'tally'
   readonly startMs: number
   /** How many times as long its work takes. */
   readonly slowness: number
@@ -123,6 +132,11 @@ export interface Shape {
   readonly overlapMs: number
   /** The records of different requests have the same key. */
   readonly sharesKeys: boolean
+  /**
+   * What does its work, if it is built on `actorlog/actors`. Then `onFailure: 'exit'` retries for ever, `workMs` is
+   * the time of a timer, and with `sharesKeys` its processor has `keyBy`.
+   */
+  readonly library: 'none' | 'processor' | 'entity' | 'workflow' | 'durable'
   /** Of the cluster. */
   readonly brokers: number
   readonly bug: Bug | 'none'
@@ -136,7 +150,7 @@ export const PLAIN: Shape = {
   ...{ tables: 'none', table: 'payments', side: 'others', column: 'total', adds: 'one' },
   ...{ deletes: false, insertsFirst: false, hasGroup: true, workMs: 0, flushMs: 0, pollMs: 300 },
   ...{ topics: 1, bugTopic: 0, onFailure: 'exit', onDuplicate: 'work', looks: false, warmUpMs: 0 },
-  ...{ letters: 'copy', names: 'usual' },
+  ...{ letters: 'copy', names: 'usual', wipe: 'all', readsOne: false, library: 'none' },
   ...{ slowness: 1, backlogMs: 0, leaseMs: 0, hidesOutbox: false, overlapMs: 0, sharesKeys: false },
 }
 

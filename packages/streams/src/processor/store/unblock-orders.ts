@@ -4,6 +4,7 @@
 //
 // An order names one failure, and does nothing once that has passed. So every owner can read all orders again.
 import { type Client, readUpTo } from '@actorlog/client'
+import { processorNames } from '@actorlog/client/library-topics'
 import { codeOf } from '@actorlog/runtime/actors'
 import { checkOwnTopic } from '../../cluster/own-topics.ts'
 import type { RawRecord } from '../../cluster/plain-bytes.ts'
@@ -27,7 +28,7 @@ export interface OrdersPosition {
 const KEY = /^(\d+)\/(retry|skip)$/
 
 export function unblockTopicOf(processor: string): string {
-  return `${processor}-unblock`
+  return processorNames(processor).unblock
 }
 
 export async function sendOrders(

@@ -1,5 +1,6 @@
 // Where tools find the blocked keys and dead letters of a processor, and how they have them retried or skipped.
 import type { Client, PartialOptions } from '@actorlog/client'
+import { processorNames } from '@actorlog/client/library-topics'
 import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import { findTopic, type TopicIdentity } from '../../cluster/topics.ts'
 import type { Stored } from '../../engine/program/program.ts'
@@ -39,7 +40,7 @@ export const processorFailures: FailureTools = new FailureTools(async (client, n
       const progresses = await readProgresses(client, changelog, { signal })
       const inputs = progresses
         .flatMap((it) => [it?.input?.name ?? [], Object.keys(it?.others ?? {})].flat())
-        .filter((input) => input !== `${name}-repartition`)
+        .filter((input) => input !== processorNames(name).repartition)
       return findObstacles(client, name, [...new Set(inputs)], signal)
     },
     async blocked(id, lookUp) {

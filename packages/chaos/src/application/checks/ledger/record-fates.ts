@@ -7,6 +7,7 @@ import {
   attemptedTest,
   type Comparison,
   followedTest,
+  hasDeletions,
   isToStore,
   type Match,
   outputAttempts,
@@ -261,8 +262,9 @@ function judgeOverdue(
   const calmDropped = calm.filter((match) => dropped.has(match))
   const exposedRate = (dropped.size - calmDropped.length) / Math.max(1, exposure.size)
   const isBlamed = exposedRate * Math.max(1, calm.length) > RATE_FACTOR * calmDropped.length
+  // A row that was deleted again was not filtered out.
   const unfit =
-    calmDropped.length === 0
+    calmDropped.length === 0 || hasDeletions(evidence, comparison)
       ? undefined
       : unfitness(evidence, comparison, { calm, calmDropped, routeOf })
 

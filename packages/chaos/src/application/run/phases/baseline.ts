@@ -12,6 +12,7 @@ import { finalTopics, ownTopics } from '../../facts/infer.ts'
 import { jobWaitMs } from '../../facts/job-interval.ts'
 import { isAtFirstBatch } from '../../facts/progress.ts'
 import type { FoundStores } from '../../facts/run-plan.ts'
+import { heldInputs } from '../../roles/library-work.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
 import type { Watcher } from './watcher.ts'
 
@@ -38,7 +39,7 @@ export async function whyNoTraffic(
   const { history, waits } = context
   const lasted = { complaint: 0, listening: 0 }
   while (await waits.sleep(LOOK_MS, signal)) {
-    const isIdle = history.topics.length + history.joins.length + history.groups.size === 0
+    const isIdle = history.topics.length + history.groups.size === 0 && !history.isJoining
     const port =
       isIdle && !requests.isUsed ? instances.running[0]?.process.listensAt?.() : undefined
     const unconnected = whyUnconnected(history, policy)
@@ -66,6 +67,11 @@ function isStarting({ history, logs, plan }: ApplicationEvidence): boolean {
   // A busy machine may take long over the first records that requests have made.
   const isAtFirstRecords = feedsOf(plan).length === 0 && fetched > 0 && commits === 0
   return isIdle || isAtFirstRecords || history.isJoining || (fetched === 0 && isUnread)
+}
+
+/** Whether output may yet come of the first batch, or of the inputs that `actorlog/actors` holds. */
+function hasWorkInHand(evidence: ApplicationEvidence): boolean {
+  return isAtFirstBatch(evidence) || heldInputs(evidence).length > 0
 }
 
 /** After the first input: waits until its output can be followed, or until nothing more comes. */
@@ -112,13 +118,15 @@ export async function awaitOutput(
     const hops = ledgerOf(evidence).records
     // Records that are fetched again and again are no change.
     const [fed, { fetched, commits }] = [fedCount(evidence), history.counts]
-    const outputs = logs.all.filter(({ topic }) => !feeds.topics.includes(topic))
+    const outputs = logs.all.filter(
+      ({ topic }) => !feeds.topics.includes(topic) && !history.library.owns(topic),
+    )
     const now = `${outputs.map(({ records }) => records.length).filter(Boolean)} ${[fetched, commits].map((it) => Math.min(it, fed))}`
     const isUnread = fetched === 0 && history.reads.length > 0
     if (isFed && (now !== state || isUnread)) [state, changedMs] = [now, world.nowMs]
     if (shown.unjudgeable && seen.some(isStarting)) changedMs = world.nowMs
     const isInTime = world.nowMs < beginMs + given.healing.withinMs
-    if (shown.unjudgeable && isInTime && seen.some(isAtFirstBatch)) changedMs = world.nowMs
+    if (shown.unjudgeable && isInTime && seen.some(hasWorkInHand)) changedMs = world.nowMs
     const quietMs = world.nowMs - changedMs
     // A record that follows its row may come from an outbox, and take longer.
     const isWhole =

@@ -1,7 +1,7 @@
 // The run without faults. It shows whether the applications can be judged, what they owe, and which trials apply.
 
 import type { Plan } from '../../../plan/plan.ts'
-import { whyBypassed } from '../../checks/unjudgeable.ts'
+import { whyBypassed, whyUntouched } from '../../checks/unjudgeable.ts'
 import { partText } from '../../facts/battery-part.ts'
 import { feedsOf } from '../../facts/feed.ts'
 import { lacksWriters, needsFit } from '../../facts/fit.ts'
@@ -118,7 +118,9 @@ async function discover(parts: RunParts): Promise<Baseline> {
       (context.history.groups.size > 0 && context.history.counts.fetched > 0))
   if (!shown.unjudgeable)
     await waits.until(() => hasEnded() || !runners.some(isCommitting), COMMIT_MS)
-  const isSilent = runners.every((it) => !it.context.history.topics[0])
+  const isSilent = runners.every(
+    ({ context: { history } }) => !history.topics[0] && !history.library.hasWritten,
+  )
   if (hasEnded() || shown.unjudgeable || isSilent)
     return { ...shown, ...unjudgeable(shown.plan, shown.unjudgeable) }
   const bypassed = whyBypassed(
@@ -184,18 +186,22 @@ async function showOutput(
 ): Promise<Shown> {
   const { applications } = runner
   const isFitted = needsFit(written) || world.tables !== undefined
+  const look = (): ReturnType<Watcher['wholes']> => watcher.wholes(written)
+  let pollers: readonly ApplicationRunner[] = []
   if (isFitted) {
     applications.note({ type: 'baseline' })
     for (const total of totals) await total.markStart()
-    if (world.tables) await markStores(world.tables, runner).catch(world.failed)
+    if (world.tables) pollers = (await markStores(world.tables, runner).catch(world.failed)) ?? []
     await watcher.feedFirst()
   } else await watcher.baseline(written)
   if (watcher.hasFinding) return { plan: written, unjudgeable: undefined }
-  const found =
-    world.tables &&
-    (await awaitStores(world.tables, runner, written, () => watcher.wholes(written)))
+  const found = world.tables && (await awaitStores(world.tables, runner, written, look, pollers))
   const given = found ? withStores(written, found) : written
-  if (found?.unjudgeable) return { plan: given, unjudgeable: found.unjudgeable, found }
+  if (found?.unjudgeable) {
+    const [evidence] = found.isUntouched ? await look() : []
+    const unjudgeable = evidence ? whyUntouched(evidence, found.unjudgeable) : found.unjudgeable
+    return { plan: given, unjudgeable, found }
+  }
   for (const each of found?.totals ?? [])
     totals.push(
       new Total(world, runner, each.plan, totals.length, { ...each, quietMs: found?.quietMs ?? 0 }),
