@@ -77,7 +77,10 @@ async function findProgram(
   lookUp: LookUp,
 ): Promise<{ program: GroupProgram; changelog: TopicIdentity } | undefined> {
   const kind = kindOfGroup(group)
-  const names = [...(kind === undefined ? [] : [namesOf(kind).changelog]), processorNames(group).changelog]
+  const names = [
+    ...(kind === undefined ? [] : [namesOf(kind).changelog]),
+    processorNames(group).changelog,
+  ]
   for (const name of names) {
     const changelog = await findTopic(client, name).catch(unlessForeign)
     if (changelog === undefined) continue

@@ -267,7 +267,8 @@ class ThreadClient {
     }
     // Its records are the engine's own. Calls and handlers make their spans themselves.
     const inner = { isTraced: false, softwareName: LIBRARY_SOFTWARE }
-    this.#connect = () => Client.connect(bootstrap, { ...options, ...own, ...inner, onEvent, signal })
+    this.#connect = () =>
+      Client.connect(bootstrap, { ...options, ...own, ...inner, onEvent, signal })
     thread.onClose(async () => {
       this.#closed.abort()
       await (await this.#client)?.close({ timeout: CLOSE_TIMEOUT })

@@ -188,7 +188,7 @@ export class KeyTimers {
 
 /** The encoded arguments of the timers in an entry that fire only once. */
 export function singleTimerArgs(value: string): string[] {
-  const { timers } = deserializeValue<Stored>(bytesOf(value))
+  const { timers } = deserializeValue<StoredTimers>(bytesOf(value))
   return timers.flatMap(({ args, intervalMs }) => (intervalMs === undefined ? args : []))
 }
 
