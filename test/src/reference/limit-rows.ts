@@ -988,7 +988,7 @@ export function limitSections(): Section[] {
         ],
         [
           'HTTP connections',
-          count('packages/actorlog/src/server/control/control-server.ts', 'connectionsMax'),
+          count('packages/actorlog/src/server/control/http-server.ts', 'connectionsMax'),
           'Further connections are closed',
         ],
         [
