@@ -1,5 +1,5 @@
 // The main thread's part of a plan. This is a user's code: it runs unchanged on real and on virtual threads.
-import { type Ref, System } from '@actorlog/runtime/actors'
+import { isAboutSpeed, type Ref, System } from '@actorlog/runtime/actors'
 import { note, noteEvent, type Phase } from './account.ts'
 import { block, echo, performerOf, type Stage, send, wait } from './performer.ts'
 import type { Message, Plan } from './plan.ts'
@@ -14,7 +14,7 @@ export async function runProgram(plan: Plan, account: SharedArrayBuffer): Promis
     // On virtual threads, no stack shows which module has made a definition.
     sameAsExport: [performerOf(plan), echo],
   })
-  system.watch((event) => noteEvent(account, event))
+  system.watch((event) => isAboutSpeed(event) || noteEvent(account, event))
   const performer = performerOf(plan)
   const refs: Ref[] = []
   const stage: Stage = { plan, account, refs }

@@ -1,7 +1,9 @@
 // The journals, actor snapshots and changelog that b580ac59 wrote open whole, and are continued.
+
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { isAboutSpeed } from '@actorlog/runtime/actors'
 import { Cluster, codec, topic } from 'actorlog'
 import { actor, processor, System } from 'actorlog/actors'
 import t from 'tap'
@@ -49,7 +51,9 @@ t.test('the actors of b580ac59', async (t) => {
   await t.test("the changelog's offsets are not used for another input", async (t) => {
     await cluster.admin.createTopics({ name: 'other', partitions: 2 })
     await using system = await start()
-    const failure = new Promise((resolve) => system.watch(resolve))
+    const failure = new Promise((resolve) =>
+      system.watch((event) => isAboutSpeed(event) || resolve(event)),
+    )
     await system.run(processor('clicks', { input: 'other', window: { size: 100 }, process() {} }))
     t.match(await failure, { error: { message: /has read 'clicks' so far/ } })
   })

@@ -1,5 +1,6 @@
 // The topics and state directories of entities and processors that earlier releases wrote open whole, and are
 // continued.
+
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
@@ -7,6 +8,7 @@ import { eventually } from '@actorlog/assert/eventually'
 import { LONG } from '@actorlog/assert/long-tests'
 import { WITH_LMDB } from '@actorlog/assert/wine-limits'
 import { Client } from '@actorlog/client'
+import { isAboutSpeed } from '@actorlog/runtime/actors'
 import { describeEntityKind, readEntity } from '@actorlog/streams'
 import { Cluster, codec, topic } from 'actorlog'
 import { entity, processor, System } from 'actorlog/actors'
@@ -107,7 +109,7 @@ async function checkRelease(t: Test, release: string, hasStateDir: boolean): Pro
   await using system = await System.start({ workers: 0, cluster, stateDir })
   const reported: unknown[] = []
   const report = (what: unknown): void => void reported.push(what)
-  system.watch(report)
+  system.watch((event) => isAboutSpeed(event) || report(event))
   process.on('warning', report)
   t.teardown(() => void process.off('warning', report))
   await Promise.all([checkEntities(t, system, client), checkProcessors(t, system, client)])

@@ -1,9 +1,11 @@
 // The runs that were stored in each format of workflows open whole, and are continued.
+
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { eventually } from '@actorlog/assert/eventually'
 import { Client } from '@actorlog/client'
+import { isAboutSpeed } from '@actorlog/runtime/actors'
 import { retryWorkflowRun } from '@actorlog/streams'
 import { Cluster } from 'actorlog'
 import { entity, System, workflow } from 'actorlog/actors'
@@ -138,7 +140,7 @@ for (const release of releasesWith('workflows.tar.gz'))
     const { counter, flow } = definitionsOf({ entity, workflow }, false, calls)
     await using system = await System.start({ workers: 0, cluster })
     const reported: unknown[] = []
-    system.watch((event) => reported.push(event))
+    system.watch((event) => isAboutSpeed(event) || reported.push(event))
     await Promise.all([system.run(flow), system.run(counter)])
 
     const of = (id: string) => system.workflow(flow, id)

@@ -1,6 +1,8 @@
 // What a call to an entity costs, and that commits without a transaction are as exact as the others. In virtual time.
+
 import { Cluster } from '@actorlog/broker'
 import { Client, fenceAndMark } from '@actorlog/client'
+import { isAboutSpeed } from '@actorlog/runtime/actors'
 import { describeEntityKind, entity, readEntity, readUpTo, System } from '@actorlog/streams'
 import t, { type Test } from 'tap'
 import { CLUSTER_ID, OPTIONS, until, world } from '../scenarios/fixtures/virtual-cluster.ts'
@@ -433,7 +435,7 @@ t.test('a write without a response is repeated in a transaction, and counts once
   const { run, pass, client, process, owner, warm } = await stage(t, 1)
   const [{ network, actors }, { ask }] = [await owner(), await process()]
   const events: unknown[] = []
-  actors.watch((event) => events.push(event))
+  actors.watch((event) => isAboutSpeed(event) || events.push(event))
   await warm(ask().add)
   network.holdsFrom = toChangelog
   const asked = ask().add()

@@ -5,7 +5,7 @@ import { type PlannedFault, pick } from '@actorlog/chaos/plan'
 import { compileScenario } from '@actorlog/chaos/scenario'
 import { ActorlogError, type Client } from '@actorlog/client'
 import { apiKeyOf } from '@actorlog/protocol'
-import { type ActorEvent, codeOf, messageOf } from '@actorlog/runtime/actors'
+import { type ActorEvent, codeOf, isAboutSpeed, messageOf } from '@actorlog/runtime/actors'
 import { System } from '@actorlog/streams'
 import { unexpectedError } from '../library/checkers/c87-own-errors.ts'
 import { LogRecorder } from '../library/logs/log-recorder.ts'
@@ -258,6 +258,8 @@ export class TestRun implements RunState {
       ...(handlerTimeoutMs === undefined ? {} : { handlerTimeout: handlerTimeoutMs }),
     })
     system.watch((event) => {
+      // A handler that waits for an hour of virtual time is not slow.
+      if (isAboutSpeed(event)) return
       this.#handlerErrors.addEvent(event)
       if (event.type === 'actorFailed' && MISTAKES.includes(codeOf(event.error)))
         this.#mistake ??= { error: event.error }

@@ -133,3 +133,8 @@ export type ActorEvent =
 
 /** Why a held message was not sent: its handler's changes were not committed, or may not have been. */
 export type DropReason = 'not-committed' | 'commit-unknown'
+
+/** Whether an event says only that something is slow. Such events depend on the machine, and report no failure. */
+export function isAboutSpeed({ type }: ActorEvent): boolean {
+  return type === 'handlerSlow' || type === 'mailboxGrowing'
+}

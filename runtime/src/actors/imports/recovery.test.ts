@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { eventually } from '@actorlog/assert/eventually'
 import t, { type Test } from 'tap'
+import { isAboutSpeed } from '../api/events.ts'
 import { type ActorEvent, codeOf, messageOf, System } from '../index.ts'
 
 t.setTimeout(300_000)
@@ -38,7 +39,7 @@ async function setUp(t: Test, workers = 1) {
   const system = await System.start({ workers, askTimeout: '2m' })
   t.teardown(() => system.close())
   const events: ActorEvent[] = []
-  system.watch((event) => events.push(event))
+  system.watch((event) => isAboutSpeed(event) || events.push(event))
   const attempts = () =>
     events.flatMap((it) =>
       it.type === 'actorFailed' && it.handler === 'import' ? messageOf(it.error) : [],

@@ -1,13 +1,15 @@
 // Messages that are put aside, together with time limits, stops and the end of the system.
+
 import { once } from 'node:events'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import t, { type Test } from 'tap'
+import { isAboutSpeed } from '../api/events.ts'
 import { type ActorEvent, actor, type Ref, System } from '../index.ts'
 
 async function start(t: Test, options = {}): Promise<{ system: System; events: ActorEvent[] }> {
   const system = await System.start({ workers: 0, askTimeout: '10s', ...options })
   const events: ActorEvent[] = []
-  system.watch((event) => events.push(event))
+  system.watch((event) => isAboutSpeed(event) || events.push(event))
   t.teardown(() => system.close())
   return { system, events }
 }

@@ -1,6 +1,8 @@
 // What `this` means in deferred work, while the actor handles other messages or has restarted.
+
 import { EventEmitter, once } from 'node:events'
 import t, { type Test } from 'tap'
+import { isAboutSpeed } from '../api/events.ts'
 import { type ActorContext, type ActorEvent, actor, System } from '../index.ts'
 
 const leaf = actor('leaf', { on: {} })
@@ -10,7 +12,7 @@ async function start(t: Test, probe: (context: ActorContext) => unknown) {
   const system = await System.start({ workers: 0 })
   t.teardown(() => system.close({ timeout: 0 }))
   const events: ActorEvent[] = []
-  system.watch((event) => events.push(event))
+  system.watch((event) => isAboutSpeed(event) || events.push(event))
   const steps = new EventEmitter()
   const signals = new Map<string, AbortSignal>()
   const work = async (context: ActorContext, name: string) => {

@@ -1,6 +1,8 @@
 // Tells that meet a full stash, on the sender's thread and on another.
+
 import { EventEmitter, on, once } from 'node:events'
 import t from 'tap'
+import { isAboutSpeed } from '../api/events.ts'
 import { STASH_SURPLUS_MAX } from '../api/options.ts'
 import { desk } from '../fixtures/later.ts'
 import { type ActorEvent, actor, System } from '../index.ts'
@@ -8,7 +10,7 @@ import { type ActorEvent, actor, System } from '../index.ts'
 t.setTimeout(300_000)
 const system = await System.start({ workers: 1, askTimeout: '4m' })
 const events: ActorEvent[] = []
-system.watch((event) => events.push(event))
+system.watch((event) => isAboutSpeed(event) || events.push(event))
 t.teardown(() => system.close())
 const mailbox = { capacity: 2, stashCapacity: 3 }
 const range = (length: number) => Array.from({ length }, (_, at) => at)

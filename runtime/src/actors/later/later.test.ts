@@ -1,12 +1,14 @@
 // Stashed and deferred messages, streams and asks to oneself, in the corners that the suite plain-actors lacks.
+
 import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
+import { isAboutSpeed } from '../api/events.ts'
 import { desk } from '../fixtures/later.ts'
 import { type ActorEvent, actor, type SpawnOptions, System } from '../index.ts'
 
 const system = await System.start({ workers: 1 })
 const events: ActorEvent[] = []
-system.watch((event) => events.push(event))
+system.watch((event) => isAboutSpeed(event) || events.push(event))
 t.teardown(() => system.close())
 let ids = 0
 const errorOf = (ask: Promise<unknown>) => ask.catch((error) => error)

@@ -1,6 +1,8 @@
 // A handler that throws a `RefusalError` has not failed. Stored kinds are in `library/streams/refusals.test.ts`.
+
 import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
+import { isAboutSpeed } from '../api/events.ts'
 import { refusing } from '../fixtures/refusing.ts'
 import { type ActorEvent, type Ref, RefusalError, System } from '../index.ts'
 
@@ -10,7 +12,7 @@ const REFUSAL = { name: 'RefusalError', code: 'ACTOR_REFUSED', message: 'no' }
 async function start(workers: number) {
   const system = await System.start({ workers })
   const events: ActorEvent[] = []
-  system.watch((event) => events.push(event))
+  system.watch((event) => isAboutSpeed(event) || events.push(event))
   const ref: Ref = await system.spawn(refusing, 'a', { supervise: 'stop' })
   await ref.ask.add(5)
   return { system, events, ref, [Symbol.asyncDispose]: () => system.close() }

@@ -1,4 +1,5 @@
 // What becomes of a message when something goes wrong, case by case. `test/src/messages` generates such programs.
+
 import { fstatSync, writeFileSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -6,6 +7,7 @@ import { setImmediate } from 'node:timers/promises'
 import { MessageChannel } from 'node:worker_threads'
 import { eventually } from '@actorlog/assert/eventually'
 import t, { type Test } from 'tap'
+import { isAboutSpeed } from '../api/events.ts'
 import { BEGUN, DONE, fates, GATE } from '../fixtures/fates.ts'
 import {
   type ActorError,
@@ -22,7 +24,7 @@ const NEVER = Number.POSITIVE_INFINITY
 async function start(options: SystemOptions, isWatched = true) {
   const system = await System.start(options)
   const events: ActorEvent[] = []
-  if (isWatched) system.watch((event) => events.push(event))
+  if (isWatched) system.watch((event) => isAboutSpeed(event) || events.push(event))
   const words = new Int32Array(new SharedArrayBuffer(12))
   let ids = 0
   const spawn = (

@@ -4,6 +4,7 @@ import { deepStrictEqual, rejects, throws } from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
+import { isAboutSpeed } from '../api/events.ts'
 import { broken, counter, family, gate, hidden, oneShot } from '../fixtures/actors.ts'
 import { slow } from '../fixtures/slow-import.ts'
 import { type ActorError, type ActorEvent, actor, type Ref, System } from '../index.ts'
@@ -20,7 +21,7 @@ for (const workers of [2, 0]) {
   t.test(`with ${workers} workers`, async (t) => {
     await using system = await System.start({ workers })
     const events: ActorEvent[] = []
-    system.watch((event) => events.push(event))
+    system.watch((event) => isAboutSpeed(event) || events.push(event))
     let ids = 0
     const spawn = (options = {}) => system.spawn(counter, `c${++ids}`, options)
     const spawnFamily = async (id: string, options = {}) => {
@@ -264,7 +265,7 @@ t.test('a module that blocks while it is imported does not end its thread', asyn
 t.test('a dead thread fails its asks at once, and its actors come back', async (t) => {
   await using system = await System.start({ workers: 2, blockedTimeout: '2s' })
   const events: ActorEvent[] = []
-  system.watch((event) => events.push(event))
+  system.watch((event) => isAboutSpeed(event) || events.push(event))
   const victim = await system.spawn(counter, 'victim', { worker: 1 })
   const fragile = await system.spawn(counter, 'fragile', { worker: 1, supervise: 'stop' })
   const witness = await system.spawn(counter, 'witness', { worker: 2 })

@@ -1,9 +1,11 @@
 // Errors that a handler leaves behind, and handlers that end their thread. The test runner has listeners of its own
 // for the former, so they happen in a process.
+
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
+import { isAboutSpeed } from '../api/events.ts'
 import { fatal } from '../fixtures/fatal-actor.ts'
 import { careless } from '../fixtures/refusing.ts'
 import { type ActorEvent, messageOf, type Ref, System } from '../index.ts'
@@ -55,7 +57,7 @@ t.test('a call that keeps ending its thread is refused, and no other', async (t)
 t.test("a plain actor's stray errors are reported, and end no thread", async (t) => {
   await using system = await System.start({ workers: 1 })
   const events: ActorEvent[] = []
-  system.watch((event) => events.push(event))
+  system.watch((event) => isAboutSpeed(event) || events.push(event))
   const ref: Ref = await system.spawn(careless, 'a')
   await ref.ask.add(5)
   const ways = ['rejection', 'timer', 'microtask', 'emitter']
@@ -72,7 +74,9 @@ t.test("a plain actor's stray errors are reported, and end no thread", async (t)
 
 t.test('a broken invariant of the library is no stray error, and ends its thread', async (t) => {
   await using system = await System.start({ workers: 1 })
-  const event = new Promise((resolve) => system.watch(resolve))
+  const event = new Promise((resolve) =>
+    system.watch((event) => isAboutSpeed(event) || resolve(event)),
+  )
   const ref: Ref = await system.spawn(careless, 'a')
   await ref.ask.invariant()
   t.match(await event, { type: 'workerDied', reason: /the library is in order/ })

@@ -1,6 +1,6 @@
 // The main thread's part of a program about life. This is a user's code: it runs on real and on virtual threads.
 import { mock } from 'node:test'
-import { type Ref, System } from '@actorlog/runtime/actors'
+import { isAboutSpeed, type Ref, System } from '@actorlog/runtime/actors'
 import { entriesOf, note, noteEvent } from '../account.ts'
 import { wait } from '../performer.ts'
 import {
@@ -46,7 +46,7 @@ export async function runProgram(plan: LifePlan, account: SharedArrayBuffer): Pr
     handlerTimeout: '10m',
     blockedTimeout: '10m',
   })
-  system.watch((event) => noteEvent(account, event))
+  system.watch((event) => isAboutSpeed(event) || noteEvent(account, event))
   const store = await system.spawn(plan.hasStoreHook ? hookedStore : storeActor, 'store', {
     worker: plan.storeWorker,
     input: account,

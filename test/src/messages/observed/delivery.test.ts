@@ -1,5 +1,5 @@
 // What a program can observe of a message's way: order, copies, async contexts, bounds, time limits, errors, fairness.
-import { ActorError, transfer } from '@actorlog/runtime/actors'
+import { ActorError, isAboutSpeed, transfer } from '@actorlog/runtime/actors'
 import { inEachPlacement, outcomeOf, upTo } from './fixtures/placements-suite.ts'
 import { mostPerTurn, requests, subject } from './fixtures/subject.ts'
 import { loggedCount } from './fixtures/thread-log.ts'
@@ -214,7 +214,7 @@ inEachPlacement({
   async 'an error arrives as a copy, after its event'(t, { system, spawn, events }) {
     const a = await spawn(subject, 'a')
     let reports = 0
-    t.teardown(system.watch(() => reports++))
+    t.teardown(system.watch((event) => isAboutSpeed(event) || reports++))
     await a.ask.add(5)
     const error = await a.ask.declined().catch((thrown: unknown) => thrown)
     t.equal(reports, 1)
@@ -256,7 +256,7 @@ inEachPlacement({
     await system.stop(a)
     t.strictSame(await logged(0), upTo(20))
     let reports = 0
-    t.teardown(system.watch(() => reports++))
+    t.teardown(system.watch((event) => isAboutSpeed(event) || reports++))
     const told = a.tell.log('late')
     t.equal(reports, 0, 'no listener runs inside the tell')
     t.strictSame([await told, await outcomeOf(a.ask.sum())], [undefined, 'ACTOR_DEAD not-written'])

@@ -1,5 +1,7 @@
 // What leaves a durable actor with its commit, and what its callers are told when there is none.
+
 import { rejects } from 'node:assert/strict'
+import { isAboutSpeed } from '@actorlog/runtime/actors'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
 import { type ActorDefinition, type ActorEvent, actor, type Ref, System } from '../actors/index.ts'
@@ -7,7 +9,7 @@ import { type ActorDefinition, type ActorEvent, actor, type Ref, System } from '
 const cluster = await Cluster.start()
 const system = await System.start({ workers: 0, cluster })
 const events: ActorEvent[] = []
-system.watch((event) => events.push(event))
+system.watch((event) => isAboutSpeed(event) || events.push(event))
 t.teardown(async () => {
   await system.close()
   await cluster.close()

@@ -1,7 +1,9 @@
 // Entities as their users see them. Kills and pauses of whole processes are in test/compatibility/entities.
+
 import { rejects, throws } from 'node:assert/strict'
 import { eventually } from '@actorlog/assert/eventually'
 import { Client } from '@actorlog/client'
+import { isAboutSpeed } from '@actorlog/runtime/actors'
 import { readEntity } from '@actorlog/streams'
 import t, { containing } from 'tap'
 import { Cluster } from '../../index.ts'
@@ -11,7 +13,7 @@ import { account } from './fixtures/bank.ts'
 const cluster = await Cluster.start({ brokers: 1 })
 const system = await System.start({ workers: 0, cluster })
 const events: ActorEvent[] = []
-system.watch((event) => events.push(event))
+system.watch((event) => isAboutSpeed(event) || events.push(event))
 t.teardown(async () => {
   await system.close()
   await cluster.close()

@@ -1,6 +1,8 @@
 // Entities, processors and journals with the ACLs of deploying.md and no more, and the replicas of their topics.
+
 import { EventEmitter, once } from 'node:events'
 import type { Acl } from '@actorlog/client'
+import { isAboutSpeed } from '@actorlog/runtime/actors'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
 import { actor, entity, processor, System } from '../actors/index.ts'
@@ -48,7 +50,7 @@ async function connect(user: string, grants: Grant[]) {
   const sasl = { mechanism, username: user, password: 'secret' } as const
   const connection = await Cluster.connect(cluster.bootstrapServers, { sasl })
   const system = await System.start({ workers: 0, cluster: connection })
-  system.watch((event) => problems.push(event))
+  system.watch((event) => isAboutSpeed(event) || problems.push(event))
   const close = async () => {
     await system.close()
     await connection.close()

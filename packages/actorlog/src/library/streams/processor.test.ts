@@ -1,6 +1,8 @@
 // Processors with keyed state. Windows and kills are in test/src/processors.
+
 import { rejects, throws } from 'node:assert/strict'
 import { eventually } from '@actorlog/assert/eventually'
+import { isAboutSpeed } from '@actorlog/runtime/actors'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
 import { processor, System } from '../actors/index.ts'
@@ -47,7 +49,9 @@ t.test('two systems share the partitions, and state moves with them', async (t) 
 
   await producer.send('orders', { partition: 0, key: 'a', value: 'not JSON' })
   t.equal(Buffer.from((await outputs.next()).value.value).toString(), 'invalid 5')
-  const failure = new Promise((resolve) => second.watch(resolve))
+  const failure = new Promise((resolve) =>
+    second.watch((event) => isAboutSpeed(event) || resolve(event)),
+  )
   await second.run(strict)
   t.match(await failure, {
     type: 'actorFailed',

@@ -1,8 +1,10 @@
 // Pools. The jobs count their own runs in shared memory, so the count owes nothing to the code that is tested.
+
 import { setImmediate } from 'node:timers/promises'
 import { eventually } from '@actorlog/assert/eventually'
 import fc from 'fast-check'
 import t from 'tap'
+import { isAboutSpeed } from '../../api/events.ts'
 import { jobs } from '../../fixtures/jobs.ts'
 import {
   type ActorError,
@@ -21,7 +23,7 @@ const GATE = 4000
 async function start(options: SystemOptions, poolOptions: PoolOptions = {}, system?: System) {
   system ??= await System.start(options)
   const events: ActorEvent[] = []
-  system.watch((event) => events.push(event))
+  system.watch((event) => isAboutSpeed(event) || events.push(event))
   const runs = new Int32Array(new SharedArrayBuffer(4 * 4096))
   const pool: Ref = await system.pool(jobs, 'pool', { size: 2, ...poolOptions, input: runs })
   const open = (gate = GATE) => {
