@@ -15,10 +15,16 @@ export interface Output {
 
 /** For a worker. `unprinted` is shared with the main thread. */
 export function sendOutput(unprinted: Int32Array, send: (output: Output) => void): void {
+  /** The callbacks of the last writes, at most one for each stream. */
+  const waiting = new Set<() => void>()
+  let isEnding = false
   const whenPrinted = (done: () => void): void => {
     const left = Atomics.load(unprinted, 0)
-    if (left <= UNPRINTED_BYTES_MAX) return done()
-    void Promise.resolve(Atomics.waitAsync(unprinted, 0, left).value).then(() => whenPrinted(done))
+    if (isEnding || left <= UNPRINTED_BYTES_MAX) return done()
+    waiting.add(done)
+    void Promise.resolve(Atomics.waitAsync(unprinted, 0, left).value).then(() => {
+      if (waiting.delete(done)) whenPrinted(done)
+    })
   }
   for (const stream of ['stdout', 'stderr'] as const) {
     process[stream]._writev = (chunks, done) => {
@@ -30,6 +36,11 @@ export function sendOutput(unprinted: Int32Array, send: (output: Output) => void
       whenPrinted(done)
     }
   }
+  // The event loop turns no more, so the streams must send what they have kept, and keep nothing further.
+  process.on('exit', () => {
+    isEnding = true
+    for (const done of waiting) if (waiting.delete(done)) done()
+  })
 }
 
 /** For the main thread. */

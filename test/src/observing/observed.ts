@@ -62,6 +62,10 @@ export const car: ActorDefinition<Car> = actor('car', {
       console.error('last')
       for (;;);
     },
+    printThenExit(_, count: number) {
+      for (let line = 0; line < count; line++) console.log('x'.repeat(999))
+      process.exit(3)
+    },
     async flood(_, count: number) {
       let waits = 0
       for (let line = 0; line < count; line++) {

@@ -34,3 +34,11 @@ t.test('slows down a writer that heeds `drain`, while the main thread is behind'
     console.error((await flooded) > 0)`)
   t.same([stdout.length, stderr], [20e6, 'true\ntrue\n'])
 })
+
+t.test('is printed although its thread exits while the main thread is behind', async (t) => {
+  const { stdout } = await run(`
+    process.stdout.cork()
+    await ref.ask.printThenExit(5000).catch(() => {})
+    process.stdout.uncork()`)
+  t.equal(stdout.length, 5e6)
+})
