@@ -26,6 +26,17 @@ const OF_THREAD: readonly Instrument<ThreadView>[] = [
   [GAUGE, 'actorlog.thread.heap', 'By', 'The heap in use.', (it) => it.heapBytes],
 ]
 
+/** A counter's last value in the view, and how much it has fallen there in all. */
+interface Sum {
+  readonly value: number
+  readonly lost: number
+}
+
+/** A thread's counts end with it. A backend would take a counter that falls for a new one, and count the rest twice. */
+function nextSum(last: Sum | undefined, value: number): Sum {
+  return { value, lost: last === undefined ? 0 : last.lost + Math.max(0, last.value - value) }
+}
+
 let systems = 0
 
 /** Does nothing without an SDK for metrics. The result ends the reports. */
@@ -36,10 +47,13 @@ export function reportSystemMetrics(inspect: () => Promise<SystemView>): () => v
     all.map(([kind, name, unit, description, read]) => ({
       instrument: meter[kind](name, { unit, description }),
       read,
+      name,
+      isCounter: kind === COUNTER,
     }))
   const [ofDefinition, ofThread] = [create(OF_DEFINITION), create(OF_THREAD)]
   // Two systems of one process must not write one series.
   const ofSystem = { 'actorlog.system': ++systems }
+  let sums = new Map<string, Sum>()
   const collect: Parameters<typeof meter.addBatchObservableCallback>[0] = async (result) => {
     const observe = (instrument: object, value: number | undefined, attributes: object): void => {
       if (value !== undefined) result.observe(instrument, value, { ...ofSystem, ...attributes })
@@ -50,9 +64,16 @@ export function reportSystemMetrics(inspect: () => Promise<SystemView>): () => v
         observe(instrument, read(thread), { 'actorlog.worker': thread.worker })
     // Without a thread the sums would fall, and a backend would count their return as new messages.
     if (threads.some(({ actors }) => actors === undefined)) return
+    const before = sums
+    sums = new Map()
     for (const definition of definitions)
-      for (const { instrument, read } of ofDefinition)
-        observe(instrument, read(definition), { 'actorlog.definition': definition.name })
+      for (const { instrument, read, name, isCounter } of ofDefinition) {
+        const key = `${name} ${definition.name}`
+        const value = read(definition) ?? 0
+        if (isCounter) sums.set(key, nextSum(before.get(key), value))
+        const lost = sums.get(key)?.lost ?? 0
+        observe(instrument, value + lost, { 'actorlog.definition': definition.name })
+      }
   }
   const instruments = [...ofDefinition, ...ofThread].map(({ instrument }) => instrument)
   meter.addBatchObservableCallback(collect, instruments)

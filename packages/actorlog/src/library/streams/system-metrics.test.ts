@@ -1,6 +1,7 @@
 // The counters of a system's view, as metrics of OpenTelemetry.
 import t from 'tap'
 import { actor, System } from '../actors/index.ts'
+import { idler } from './fixtures/idler.ts'
 import { RecordingSdk } from './fixtures/recording-sdk.ts'
 
 const sdk = new RecordingSdk()
@@ -33,4 +34,22 @@ t.test('a system without a cluster reports what its view has, until it closes', 
   })
   await system.close()
   t.same(await collect(), {})
+})
+
+t.test('a counter does not fall when a thread dies with its counts', async (t) => {
+  await using system = await System.start({ workers: 1 })
+  const restarted = new Promise((resolve) =>
+    system.watch((event) => event.type === 'workerRestarted' && resolve(event)),
+  )
+  const ref = await system.spawn(idler, 'a')
+  /** A collection leaves the sums out while a thread is late. */
+  const handled = async (): Promise<number> =>
+    (await collect())['actorlog.actors.handled']?.value ?? (await handled())
+  await Promise.all([ref.ask.rest(), ref.ask.rest(), ref.ask.rest()])
+  t.equal(await handled(), 3)
+  await system.killWorker(1)
+  await restarted
+  t.equal(await handled(), 3)
+  await ref.ask.rest()
+  t.equal(await handled(), 4)
 })
