@@ -228,6 +228,11 @@ export function limitSections(): Section[] {
           "A dead letter with the reason `'full'`",
         ],
         [
+          'Output of a worker thread that the main thread has not printed yet',
+          size('runtime/src/threads/output.ts', 'UNPRINTED_BYTES_MAX'),
+          'The worker keeps further lines. They are lost if it is ended while it is blocked',
+        ],
+        [
           'Timers of one actor',
           count('runtime/src/actors/life/instance.ts', 'TIMERS_MAX'),
           '`ACTOR_OVERLOADED`',
