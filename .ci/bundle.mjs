@@ -36,6 +36,7 @@ const THREAD_CHUNKS = Object.entries({
     'ports/dist/(abort-outcome|backoff|duration|timer-heap)',
     'node-ports/dist/(clock|plain-prototype|random)',
     'runtime/dist/(codec/codec|core/fifo|errors|hosting/node-doors|kinds|random/keyed-random|refs|threads/end-thread)',
+    'runtime/dist/threads/output',
   ],
   rings: [
     'sharedarraybuffer-ringbuffer/dist/(consumer|copy|layout|producer|wake)',

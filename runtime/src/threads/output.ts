@@ -13,11 +13,12 @@ export interface Output {
   readonly bytes: Uint8Array
 }
 
+/** The callbacks of this thread's last writes, at most one for each stream. */
+const waiting = new Set<() => void>()
+let isEnding = false
+
 /** For a worker. `unprinted` is shared with the main thread. */
 export function sendOutput(unprinted: Int32Array, send: (output: Output) => void): void {
-  /** The callbacks of the last writes, at most one for each stream. */
-  const waiting = new Set<() => void>()
-  let isEnding = false
   const whenPrinted = (done: () => void): void => {
     const left = Atomics.load(unprinted, 0)
     if (isEnding || left <= UNPRINTED_BYTES_MAX) return done()
@@ -31,16 +32,19 @@ export function sendOutput(unprinted: Int32Array, send: (output: Output) => void
       const parts = chunks.map(({ chunk, encoding }) => Buffer.from(chunk, encoding))
       // A copy, since a short `Buffer` would bring its whole pool along.
       const bytes = new Uint8Array(Buffer.concat(parts))
+      if (bytes.length === 0) return done()
       Atomics.add(unprinted, 0, bytes.length + WRITE_BYTES)
       send({ type: 'output', stream, bytes })
       whenPrinted(done)
     }
   }
-  // The event loop turns no more, so the streams must send what they have kept, and keep nothing further.
-  process.on('exit', () => {
-    isEnding = true
-    for (const done of waiting) if (waiting.delete(done)) done()
-  })
+  process.on('exit', releaseOutput)
+}
+
+/** The thread is about to end, so its streams send what they have kept, and keep nothing further. */
+export function releaseOutput(): void {
+  isEnding = true
+  for (const done of waiting) if (waiting.delete(done)) done()
 }
 
 /** For the main thread. */

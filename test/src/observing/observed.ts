@@ -66,6 +66,9 @@ export const car: ActorDefinition<Car> = actor('car', {
       for (let line = 0; line < count; line++) console.log('x'.repeat(999))
       process.exit(3)
     },
+    print(_, count: number) {
+      for (let line = 0; line < count; line++) console.log('x'.repeat(999))
+    },
     async flood(_, count: number) {
       let waits = 0
       for (let line = 0; line < count; line++) {

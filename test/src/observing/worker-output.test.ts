@@ -42,3 +42,17 @@ t.test('is printed although its thread exits while the main thread is behind', a
     process.stdout.uncork()`)
   t.equal(stdout.length, 5e6)
 })
+
+t.test('is all handed over by `close`, although nobody reads it yet', async (t) => {
+  const { stdout, stderr } = await run(`
+    const { write } = process.stdout
+    process.stdout.write = (bytes, ...rest) => {
+      if (Buffer.isBuffer(bytes) && bytes.length === 0) console.error('an empty write')
+      return write.call(process.stdout, bytes, ...rest)
+    }
+    process.stdout.cork()
+    await ref.ask.print(5000)
+    await system.close()
+    process.stdout.uncork()`)
+  t.same([stdout.length, stderr], [5e6, ''])
+})

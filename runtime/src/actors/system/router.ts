@@ -4,6 +4,7 @@ import { assert } from '@actorlog/assert'
 import type { Actor, Signal } from '../../actor.ts'
 import type { Context } from '../../context.ts'
 import { type ActorKind, type AnyKind, actorKind } from '../../kinds.ts'
+import { releaseOutput } from '../../threads/output.ts'
 import type { EarlierDeaths } from '../definitions/fatal-calls.ts'
 import { contentsOf } from '../definitions/plain-module.ts'
 import { Importer } from '../imports/importer.ts'
@@ -109,6 +110,7 @@ async function retire(host: Host): Promise<void> {
 
 /** A worker's output goes through the main thread; what is still buffered when the worker ends is lost. */
 async function flushOutput(): Promise<void> {
+  releaseOutput()
   for (const stream of [process.stdout, process.stderr])
     await new Promise((resolve) => stream.write('', resolve))
 }

@@ -21,7 +21,7 @@ t.test('a thread loads only what its first job needs', async (t) => {
     'actor-host',
     'actor-values',
     'basics',
-    'output', // and comlink
+    'node-adapter', // and the rest of comlink
     'rings',
     'rolldown-runtime',
     'runtime-actors-system-actors-thread',
