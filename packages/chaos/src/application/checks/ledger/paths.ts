@@ -66,8 +66,10 @@ export const pathsOf: (evidence: ApplicationEvidence) => readonly Path[] = onceF
     ),
     ...hops.flatMap((hop) => {
       const { from = '' } = hop.comparison.expectation
-      const reached = new Set(hop.rows.flatMap(reachedBy))
-      return [...reached].map((to) =>
+      const reached = [...new Set(hop.rows.flatMap(reachedBy))]
+      // The library's dead letters are a path only if they are all that an input has reached.
+      const own = reached.filter((to) => !(isDead(to) && history.library.owns(to)))
+      return (own[0] ? own : reached).map((to) =>
         pathTo({ input: isStore(from) ? 'store' : 'topic', from }, to),
       )
     }),
