@@ -52,6 +52,7 @@ export async function judgeShape(task: ShapeTask): Promise<JudgedShape> {
   const told = (atMs: number, event: RunEvent): void =>
     void details.push(`${(atMs / 1000).toFixed(1).padStart(6)} s  ${eventText(event)}`)
   let roles: Roles | undefined
+  let accept: readonly string[] | undefined
   const run = async (ignoreTables: readonly string[]): Promise<ShapeRun> => {
     const changed = (request: RunRequest): RunRequest => ({
       ...request,
@@ -60,6 +61,7 @@ export async function judgeShape(task: ShapeTask): Promise<JudgedShape> {
         ...request.scenario,
         ...(ignoreTables[0] && { ignoreTables }),
         ...(roles && { roles }),
+        ...(accept && { accept }),
       },
     })
     const result = await runShape(shape, seed, { step, told, changed })
@@ -75,6 +77,11 @@ export async function judgeShape(task: ShapeTask): Promise<JudgedShape> {
     roles = rolesAskedFor(shape, first.report)
     if (roles !== undefined) {
       lines.push(`WITH ${JSON.stringify(roles)}`)
+      first = await run([])
+    }
+    if (hasGivenUpWork(shape, first)) {
+      accept = ['handler-failed']
+      lines.push(`ACCEPTING ${accept}`)
       first = await run([])
     }
     const asked = excusesAskedFor(first)
@@ -113,6 +120,12 @@ function rolesAskedFor(shape: Shape, { inconclusive }: ApplicationReport): Roles
     ([name]) => inconclusive.some((reason) => reason.includes(`--role ${name}=`)),
   )
   return asked[0] && Object.fromEntries(asked)
+}
+
+/** A library service with few attempts is meant to give up work in an outage, which its user must accept. */
+function hasGivenUpWork({ bug }: Shape, { report, outcome }: ShapeRun): boolean {
+  const failed = violationsOf(report).find(({ check }) => check === 'handler-failed')
+  return bug !== 'throws' && failed !== undefined && failed.count <= outcome.deadLetters.size
 }
 
 /** Those of a stop at the plan, or of the repeated rows in a log of deliveries. */

@@ -54,12 +54,9 @@ for (const [shape, summary] of [
   ['entity', /of the entity 'customer' stayed blocked for 60.0 s .*no such tariff/],
   ['workflow', /of the workflow 'billing' stayed blocked for 60.0 s .*no such tariff/],
   ['processor', /of the processor 'intake' stayed blocked for 60.0 s/],
-  ['entity onFailure=dead-letter', /went to the dead letters without any fault .*no such tariff/],
-  [
-    'processor onFailure=dead-letter',
-    /went to the dead letters without any fault .*no such tariff/,
-  ],
-  ['workflow onFailure=dead-letter', /runs? of the workflow 'billing' failed without any fault/],
+  ['entity onFailure=dead-letter', /went to the dead letters .*no such tariff/],
+  ['processor onFailure=dead-letter', /went to the dead letters .*no such tariff/],
+  ['workflow onFailure=dead-letter', /runs? of the workflow 'billing' failed .*no such tariff/],
 ] as const)
   t.test(
     `a handler that always fails for some inputs is the only violation: ${shape}`,
@@ -71,13 +68,25 @@ for (const [shape, summary] of [
   )
 
 for (const library of ['entity', 'workflow'])
-  t.test(`what is given up in an outage is set aside, with a note: ${library}`, async (t) => {
-    const shape = `${API} onFailure=dead-letter retries=2 library=${library}`
-    t.match(await judged(t, shape, 'service-outage'), {
-      verdict: 'passed',
-      findings: [{ check: 'handler-failed', severity: 'note', summary: /during a fault/ }],
-    })
-  })
+  t.test(
+    `what is given up in an outage is a violation, until it is accepted: ${library}`,
+    async (t) => {
+      const shape = shapeOfText(
+        `brokers=1 ${API} onFailure=dead-letter retries=2 library=${library}`,
+      )
+      const { mistake, line, report } = await judgeShape({ shape, seed: 2, step: 'service-outage' })
+      t.equal(mistake, undefined, line)
+      t.match(line, /: violated in .*: ACCEPTING handler-failed: .*: passed in/)
+      t.match(report?.findings, [
+        {
+          check: 'handler-failed',
+          isAccepted: true,
+          remedy: /correct the handler.*raise 'attempts'/,
+        },
+      ])
+      t.same([...new Set(report?.coverage.map(({ to }) => to))], ['the receiver'])
+    },
+  )
 
 t.test('the first output is awaited while a run sleeps', async (t) => {
   const report = await judged(t, `${API} library=workflow workMs=15000`, 'crash-after-commit')
