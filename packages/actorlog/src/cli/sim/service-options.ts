@@ -88,14 +88,16 @@ export function withServiceFlags(scenario: Scenario, flags: ServiceFlags): Scena
 }
 
 /** Those of `--role`. The last for a name counts. */
-export function declaredRoles({ role = [] }: ServiceFlags): Scenario['roles'] {
-  return Object.fromEntries(role.map(roleOf))
+export function declaredRoles({ role = [] }: Pick<ServiceFlags, 'role'>): Scenario['roles'] {
+  return Object.fromEntries(role.flatMap(rolesOf))
 }
 
-function roleOf(word: string): [name: string, role: (typeof ROLES)[number]] {
+function rolesOf(word: string): [name: string, role: (typeof ROLES)[number]][] {
   const [, name, given] = /^(.+)=([^=]*)$/s.exec(word) ?? []
   const role = ROLES.find((each) => each === given)
-  if (name !== undefined && role !== undefined) return [name, role]
+  // The name of a table may have a comma, which `table:` keeps.
+  const names = name?.startsWith('table:') ? [name] : name?.split(',')
+  if (names?.every(Boolean) && role !== undefined) return names.map((each) => [each, role])
   throw usageError(
     `--role takes the name of a topic or table, = and one of ${ROLES.join(', ')}`,
     'actorlog chaos run --role orders.failed=dead-letters -- node app.js',

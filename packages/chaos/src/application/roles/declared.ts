@@ -66,5 +66,5 @@ export function askForRole({ kind, name }: Output): string {
 /** The arguments that declare a role. */
 export function roleOption(name: string, role: DeclaredRole): string {
   const word = `${name}=${role}`
-  return `--role ${/^[\w.=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`}`
+  return `--role ${/^[\w.,=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`}`
 }
