@@ -199,13 +199,16 @@ export class Feeds {
       // Real programs commit every 30 s or more, so their output counts too.
       const outputEnd = this.unsent.outputEndOf(place)
       const done = Math.max(outputEnd, ...reads.committedOffsets().values())
+      const hasOutput = outputEnd > 0 && !this.unsent.isOutputHidden
       return {
         reads,
         endOffset,
         done: committed.has(place.topic) ? done : reads.next,
-        hasOutput: outputEnd > 0,
+        hasOutput,
         outputEnd:
-          !committed.has(place.topic) && this.unsent.isDense(place) ? outputEnd : undefined,
+          hasOutput && !committed.has(place.topic) && this.unsent.isDense(place)
+            ? outputEnd
+            : undefined,
       }
     })
   }

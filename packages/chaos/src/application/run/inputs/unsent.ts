@@ -24,6 +24,8 @@ export class Unsent {
   keepsKeys = false
   /** A record has been sent after a later record of its partition. */
   hasOvertaken = false
+  /** An output cannot be read, as with a table that has lost rows, so it shows no progress. */
+  isOutputHidden = false
   /** By the name of a fed partition: behind the last record that is known to have had output. */
   readonly #outputEnds = new Map<string, number>()
   readonly #outputCounts = new Map<string, number>()

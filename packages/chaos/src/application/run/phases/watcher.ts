@@ -144,6 +144,7 @@ export class Watcher {
 
   /** Tells the feeds how far the output has come, and the user what the requests show. */
   #learn({ feeds, name }: ApplicationRunner, evidence: ApplicationEvidence): void {
+    feeds.unsent.isOutputHidden = evidence.logs.all.some(({ problem }) => problem !== undefined)
     for (const { rows } of ledgerOf(withInferredExpectations(evidence)).records)
       for (const { inputs, outputs } of rows.map(({ input }) => input))
         for (const input of inputs.slice(0, outputs.length))

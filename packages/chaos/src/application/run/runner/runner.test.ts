@@ -6,6 +6,7 @@ import { compileScenario } from '../../../scenario/index.ts'
 import { policyOf } from '../../facts/policy.ts'
 import { ApplicationHistory } from '../../index.ts'
 import { partitionName } from '../../tap/events.ts'
+import { FinalLogs } from '../../tap/final-logs.ts'
 import { FaultSchedule } from '../faults/fault-schedule.ts'
 import { search } from '../faults/search.ts'
 import { awaitOutput } from '../phases/baseline.ts'
@@ -507,6 +508,28 @@ t.test('output shows how far the application has come, without a commit', async 
   t.equal(unsent.outputEndOf(input), 1)
   send('c')
   t.equal(unsent.outputEndOf(input), 3)
+})
+
+t.test('while a store cannot be read, the fetches show how far a consumer has come', async (t) => {
+  const { runner, signal, pass } = await started()
+  const { feeds, context } = runner
+  const progress = (): unknown[] =>
+    Reflect.get(feeds, 'progressOf')
+      .call(feeds, [{ place: input, endOffset: 5 }])
+      .flatMap(({ done, outputEnd }: Record<string, unknown>) => [done, outputEnd])
+  context.history.observe({ type: 'fetch', request: 1, positions: [{ ...input, offset: 0 }] })
+  context.history.observe({ type: 'fetched', request: 1, ...input, from: 0, to: 5 })
+  feeds.unsent.passed(input, 0)
+  t.same(progress(), [5, 1])
+  const logs = new FinalLogs([])
+  logs.setRows('the store', 'rows were deleted from it')
+  const openLogs = () => ({ read: async () => logs })
+  const watcher = new Watcher({ signal, nowMs: 0, openLogs } as unknown as RunWorld, runner)
+  const watching = watcher.watch(compileScenario({}))
+  await pass(1_500)
+  await watcher.close()
+  await watching
+  t.same(progress(), [5, undefined])
 })
 
 t.test('a fault that misses its purpose is tried three times, and then reported', async (t) => {
