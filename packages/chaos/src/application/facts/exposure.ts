@@ -174,10 +174,22 @@ export function exposureOf(
     // A row is seen only at the next read, so it does not tell when the application came to the next record.
     const cameMs = isToStore(comparison.expectation) ? 0 : Math.min(previousMs, nextMs)
     const fromMs = Math.max(fetchedMs, cameMs - quickestMs - lateMs)
-    const acting = within(all, fromMs, nextMs + lateMs)
+    const met = within(all, fromMs, nextMs + lateMs)
+    const acting = met[0] ? met : endsBeforeRebalance(evidence.history, all, fetchedMs)
     if (acting.length > 0 && !exposure.has(match)) exposure.set(match, acting)
   }
   return exposure
+}
+
+/** The ends of processes whose rebalance was still to come at this time. Other instances go on fetching until then. */
+function endsBeforeRebalance(
+  { joinEnds }: ApplicationHistory,
+  all: readonly Disturbance[],
+  atMs: number,
+): Disturbance[] {
+  return all
+    .filter((it) => isEnd(it) && it.fromMs <= atMs && atMs <= it.toMs + RECOVERY_MS)
+    .filter(({ toMs }) => joinEnds.some((ms) => atMs < ms && ms <= toMs + RECOVERY_MS))
 }
 
 /** The end of the instance that committed an input: nothing that it still held can come later. */

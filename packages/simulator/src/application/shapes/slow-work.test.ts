@@ -44,3 +44,11 @@ t.test('each group of a process gets the errors of a group', async (t) => {
   t.match(report.findings[0], { check: 'consumer-stalled', severity: 'violation' })
   t.equal(report.errors.filter(({ api }) => api === 'OffsetFetch').length, 2)
 })
+
+t.test('a batch that is dropped in the rebalance after a crash has met that crash', async (t) => {
+  const shape = shapeOfText('brokers=1 instances=2 bug=commits-buffered tables=plain flushMs=10000')
+  const { report } = await runShape(shape, 270114031)
+  const causes = report.findings.map(({ cause }) => cause)
+  t.same([causes.includes('commit-first'), causes.includes('dropped')], [true, false])
+  t.notMatch(report.findings.map(({ summary }) => summary).join(), /met no fault/)
+})
