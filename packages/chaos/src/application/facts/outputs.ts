@@ -58,7 +58,7 @@ export function whyOutputsUnchecked(
       return unfollowedTopics(plan, each).filter((topic) => !greetings.has(topic))
     })
   const topics = [...new Set(all)]
-  const options = topics.map((topic) => roleOption(topic, 'notice')).join(' ')
+  const options = roleOption(topics.join(), 'notice')
   return [
     ...topics.map((topic) => `topic ${topic} is not checked: ${FEW_IDS}`),
     ...(topics[0] ? [`  if a loss or a double there does not matter, add: ${options}`] : []),
