@@ -168,6 +168,10 @@ export class FoundTables implements TableSearch {
     return this.#found(this.#choice)
   }
 
+  readSoon(): void {
+    for (const read of this.readers.values()) void read(true)
+  }
+
   async review(wholes: readonly ApplicationEvidence[]): Promise<TableReview | undefined> {
     if (this.#choice === undefined) return undefined
     const survey = await this.#survey().catch(messageOf)

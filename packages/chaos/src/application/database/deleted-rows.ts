@@ -36,7 +36,7 @@ export function deletionsOf(
   const hasOutput = outputTest(store, gone, inputs, wholes)
   const bare = gone.filter((row) => !hasOutput(row))
   const cause = isMeant ? '' : ', each time at a restart or a fault'
-  const lack = bare[0] ? `, and ${bare.length} of them have no output` : ''
+  const lack = bare[0] ? `, and no further output followed ${bare.length} of them` : ''
   return {
     isCleanup: isMeant && bare.length === 0,
     lost: isMeant ? [] : bare.filter((row) => wentIn(restarts, row)),

@@ -20,7 +20,7 @@ import { withSetAside } from '../roles/set-aside.ts'
 import { type Choice, idleTables } from './choice.ts'
 import { type ColumnRule, differsOnlyInNewRows, expectedText } from './column-rules.ts'
 import { deletionsOf } from './deleted-rows.ts'
-import { type EndValues, endValuesOf, hidesPlaceholders } from './end-values.ts'
+import { type EndValues, endValuesOf, hidesPlaceholders, isFixed } from './end-values.ts'
 import { unchecked } from './excuses.ts'
 import { isInbox, tablesText, topicsAfter } from './findings.ts'
 import { candidatesOf, type FoundStore } from './followed-tables.ts'
@@ -137,6 +137,8 @@ export function reviewOf(
         reason: `${name} stays the same either way`,
       }),
     )
+  // A value that no row was seen to reach or leave may mark a job that runs in memory. Only time shows its output.
+  const mayHideJobs = idle.length > 0 && restarts > 0 && !given.jobInterval
   const isRepeated = (input: Addend): boolean =>
     arrivalsOf(wholes, input).some((it) => it.length > 1)
   for (const first of firsts) {
@@ -159,6 +161,7 @@ export function reviewOf(
       const [expected, gap] = [expectedText(rule), GAPS[isNew ? 'unknown' : rule.type]]
       waiting +=
         (rows[0] ? rows : each.rows).filter(({ odd }) => odd).length || Number(why !== undefined)
+      if (mayHideJobs && rows[0] && isFixed(rule) && !hasStages) waiting += 1
       if (rows[0])
         columns.push({
           store: first.store,

@@ -80,6 +80,8 @@ export function unfollowedOf(plan: Plan, applications: readonly SeenApplication[
     .filter(({ name, table }) => !table || !deliveries.some(({ from }) => from === name))
     // A store that only is a source has no input that it must get.
     .filter(({ name }) => outputTopics(plan).includes(name) || isReceiver(name))
+    // A store that cannot be read has a reason of its own.
+    .filter(({ name }) => !applications[0]?.evidence.logs.ofTopic(name)[0]?.problem)
     .map(({ name }) => ({ output: name, reason: FEW_IDS }))
   const services = (plan.services ?? [])
     .filter(({ name }) => applications.some(({ called }) => called.includes(name)))

@@ -2,6 +2,7 @@
 
 import type { TablePlan } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
+import type { ApplicationEvidence } from './evidence.ts'
 import type { UncheckedTable, Unfollowed } from './run-plan.ts'
 import { type Addend, totalName } from './totals.ts'
 
@@ -101,6 +102,14 @@ export function uncheckedLines(
       ? [`  if a loss or a double there does not matter, add: ${optionFor(names)}`]
       : []),
   ]
+}
+
+/** The found stores whose last read had no result. */
+export function unreadStores({ plan, logs }: ApplicationEvidence): UncheckedTable[] {
+  return (plan.stores ?? []).flatMap(({ name, table }) => {
+    const reason = logs.ofTopic(name)[0]?.problem?.replace(`${name} is not checked: `, '')
+    return table && reason ? { output: name, reason, excuses: table.excuses ?? [] } : []
+  })
 }
 
 /** The table of a store or a total, if it was found in a database. */

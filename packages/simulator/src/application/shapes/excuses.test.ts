@@ -36,6 +36,31 @@ t.test('a wiped table that a query of the user reads gets the same remedy', asyn
   }
 })
 
+t.test('a row that is deleted at the very next start was seen before that', async (t) => {
+  for (const step of ['crash-before-first-commit', 'crash-after-commit'] as const) {
+    const atRestart = 'delete from payments where rowid = (select max(rowid) from payments)'
+    const { violations } = await run('tables=plain', { step, atRestart })
+    t.same([...new Set(violations.map(({ cause }) => cause))], ['deleted'], step)
+  }
+})
+
+t.test('a table whose rows expire before the faults needs its excuse', async (t) => {
+  const extras: Extras = {
+    schema: [
+      'create table cache (order_id text, body text)',
+      afterInsert('payments', "insert into cache values (new.order_id, 'ok')"),
+      afterInsert('cache', 'delete from cache where rowid <= 5', 'new.rowid = 25'),
+    ],
+  }
+  const { inconclusive, ignoreTables, hadFaults, text } = await run('tables=plain', extras)
+  t.same([ignoreTables, hadFaults], [['cache'], false])
+  t.same(inconclusive, [
+    'table cache (order_id) is not checked: rows were deleted from it during the run',
+    "  if a loss or a double there does not matter, add: --ignore-table 'cache'",
+  ])
+  t.notMatch(text, /few or none/)
+})
+
 t.test('a table that is filled again after each start has lost nothing', async (t) => {
   const { verdict } = await run('tables=plain', {
     ...{ step, atRestart: 'delete from copies' },
@@ -118,6 +143,21 @@ t.test('rows that rest for the given interval are finished', async (t) => {
 t.test('a table without a change does not keep a finished worker from a pass', async (t) => {
   const { verdict } = await run('tables=inbox workMs=330', { step, schema: UNUSED })
   t.equal(verdict, 'passed')
+})
+
+t.test('a job in memory gets its time to reach a table without a change', async (t) => {
+  const schema = [
+    'create table jobs (order_id text, state text)',
+    'create table invoices (order_id text)',
+    afterInsert('payments', "insert into jobs values (new.order_id, 'running')"),
+  ]
+  const resting = await run('tables=plain', { step, schema })
+  t.equal(resting.verdict, 'passed')
+  const healedMs = resting.timeline.find(({ text }) => text === 'all faults were healed')?.atMs ?? 0
+  const finish = 'insert into invoices select order_id from jobs order by rowid desc limit 3'
+  const late = await run('tables=plain', { step, schema, at: { [finish]: healedMs + 55_000 } })
+  t.same([late.verdict, late.ignoreTables], ['inconclusive', ['invoices']])
+  t.match(late.inconclusive[1], /--job-interval 60s$/)
 })
 
 t.test('a late table whose inputs all have their result needs a role', async (t) => {

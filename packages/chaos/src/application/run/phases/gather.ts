@@ -7,6 +7,7 @@ import { stillUnchecked, unfollowedOf, whyOutputsUnchecked } from '../../facts/o
 import { FILE_STEP } from '../../facts/policy.ts'
 import { answerableFor } from '../../facts/row-exposure.ts'
 import { hasCommands, stagesOf, wayOrder } from '../../facts/stages.ts'
+import { unreadStores } from '../../facts/tables.ts'
 import { hasUnproxiedDatabase } from '../setup/battery-plan.ts'
 import { checksOnlyFiles } from '../setup/proxied-commands.ts'
 import { coverageOf } from '../steps/coverage-table.ts'
@@ -63,9 +64,14 @@ export async function gather(
     if (!table || !reason || review?.problems.includes(reason)) return []
     return { output: `table ${table.name}`, reason, excuses: table.excuses ?? [] }
   })
-  const problems = [...(review?.problems ?? []), ...unread.map(({ reason }) => reason)]
+  const broken = isAtWork ? [] : wholes.slice(0, 1).flatMap(unreadStores)
+  const problems = [
+    ...(review?.problems ?? []),
+    ...unread.map(({ reason }) => reason),
+    ...broken.map(({ output, reason }) => `${output} is not checked: ${reason}`),
+  ]
   const unchecked = stillUnchecked(
-    [...(run.shown?.found?.unchecked ?? []), ...(review?.unchecked ?? []), ...unread],
+    [...(run.shown?.found?.unchecked ?? []), ...(review?.unchecked ?? []), ...unread, ...broken],
     seen,
   )
   const uncheckedOutputs = whyOutputsUnchecked(run.plan, seen)

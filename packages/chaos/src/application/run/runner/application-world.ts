@@ -73,6 +73,8 @@ export interface ApplicationWorld extends Pick<World, 'nowMs' | 'later' | 'rando
   readonly missingSignals?: Readonly<Partial<Record<'SIGSTOP' | 'SIGTERM', string>>>
   /** Moves the wall clocks of all brokers ahead, until the result is called. */
   advanceClocks?(ms: number): Promise<() => unknown>
+  /** With databases in which the run finds the tables itself. */
+  readonly tables?: TableSearch
   /** Ends the run at once, as inconclusive for this reason. */
   giveUp?(reason: string): void
   /** A promise was resolved: virtual time must stand still until its callbacks have run. */
@@ -97,6 +99,8 @@ export interface TableSearch extends Pick<TableResults, 'optionFor'> {
   look(wholes: readonly ApplicationEvidence[], hasCommitted: boolean): Promise<TablesLook>
   /** When the tables are at rest. Rejects with a ScenarioError for a name in `ignoreTables` that fits none. */
   choose(wholes: readonly ApplicationEvidence[]): Promise<FoundStores>
+  /** Begins a read of each chosen store, even if the last read is recent. */
+  readSoon(): void
   /** After the faults; undefined if nothing was chosen. */
   review(wholes: readonly ApplicationEvidence[]): Promise<TableReview | undefined>
 }
@@ -139,8 +143,6 @@ export interface RunWorld extends ApplicationWorld, FaultWorld {
   runCommands?(evidence: ApplicationEvidence, isFinished: boolean): Promise<CommandResults>
   /** What the command of a total prints now; a text is the reason why that is unknown. */
   readTotal?(total: TotalPlan): Promise<number | string>
-  /** With databases in which the run finds the tables itself. */
-  readonly tables?: TableSearch
   /** The age in ms of each transaction that a database keeps open although its connection has closed. */
   readonly abandonedTransactions?: (() => Promise<readonly number[]>) | undefined
   /** Shows the plan, once, before any fault. */

@@ -340,6 +340,8 @@ export class Instances {
       await ended
       history.tap.doubtConnections()
       await waits.sleep(LAST_REQUEST_MS)
+      // The next start may delete the last rows, which would then seem never to have been written.
+      this.#context.world.tables?.readSoon()
       down = waits.until(isStopped, downMs - LAST_REQUEST_MS)
       await expire(this.#context, (owner) => owner === number)
     }
