@@ -74,7 +74,10 @@ export async function gather(
     [...(run.shown?.found?.unchecked ?? []), ...(review?.unchecked ?? []), ...unread, ...broken],
     seen,
   )
-  const uncheckedOutputs = whyOutputsUnchecked(run.plan, seen)
+  // Such a run cannot pass. Its own reason, such as a late start, is also why no output was followed.
+  const isUntested =
+    owesFaults && earlyEnd?.type !== 'planned' && !coverage.some(({ state }) => state === 'met')
+  const uncheckedOutputs = isUntested ? [] : whyOutputsUnchecked(run.plan, seen)
   const obstacles = unchecked.length + uncheckedOutputs.length
   const harness = {
     faults,
