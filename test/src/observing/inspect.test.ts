@@ -161,7 +161,7 @@ t.test('a blocked thread is read, with its handler and its stack', async (t) => 
     load: 1,
     actors: 3,
     running: { name: 'car', id: 'b', message: 'spin' },
-    stack: /^ +at spin .*observed/,
+    stack: /^( +at Atomics.*\n)? +at spin .*observed/,
   })
   t.match(actors[0], { id: 'b', status: 'running', waiting: 0 })
   t.match(
