@@ -8,7 +8,7 @@ import { BATCH_BYTES, SMALL_COMPACTED_SEGMENTS, type TopicNeeds } from '../clust
 import { optionsFor, type TopicOptions } from '../cluster/topic-options.ts'
 import { findTopic, type TopicIdentity } from '../cluster/topics.ts'
 
-export { type KindNames, kindOfInbox, namesOf }
+export { kindOfInbox, namesOf }
 
 /** What a caller knows of a kind. */
 export interface Kind {
