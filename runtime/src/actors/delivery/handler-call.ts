@@ -107,7 +107,10 @@ export class HandlerCall {
   outbox: Outbox | undefined
   /** The state before the handler, if the guard compares this call. */
   before: Contents | undefined
-  /** Of a plain async handler: see `asyncIdOfLatestCall`. */
+  /**
+   * Of a plain async handler. It is the trigger id of the timers and requests that the handler itself has made, but not
+   * of those that follow from them, as in a stream. Following those would slow down every promise.
+   */
   asyncId: number | undefined
   /** Ends the wait for an async handler with an error. */
   interrupt: ((error: unknown) => void) | undefined

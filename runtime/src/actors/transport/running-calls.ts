@@ -18,6 +18,8 @@ export class RunningCalls {
   readonly #words: Uint16Array
   readonly #times: Float64Array
   readonly #row: number
+  /** The time in its own row. */
+  readonly #beganAt: Float64Array
   /** What its row holds. Most calls repeat the definition and the message, and then copy only the id. */
   #name: string | undefined
   #id: string | undefined
@@ -27,17 +29,18 @@ export class RunningCalls {
     this.#words = new Uint16Array(memory, offset)
     this.#times = new Float64Array(memory, offset)
     this.#row = thread * ROW
+    this.#beganAt = this.#times.subarray(this.#row / 4)
   }
 
   enter(name: string, id: string, message: string, now: Millis): void {
     if (name !== this.#name) this.#name = this.#write(NAME, name)
     if (id !== this.#id) this.#id = this.#write(ID, id)
     if (message !== this.#message) this.#message = this.#write(MESSAGE, message)
-    this.#times[this.#row / 4] = now
+    this.#beganAt[0] = now
   }
 
   leave(): void {
-    this.#times[this.#row / 4] = 0
+    this.#beganAt[0] = 0
   }
 
   /** Undefined if the thread is in no call, or has gone on to another one during the reading. */
