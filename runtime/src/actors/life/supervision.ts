@@ -10,10 +10,12 @@ import type { Cell } from './cell.ts'
 import type { Instance } from './instance.ts'
 import { endInstance, finish } from './stopping.ts'
 
-/** What an actor keeps from its first restart on. */
+/** What an actor keeps from its first failure or restart on. */
 export interface Restarts {
   readonly failures: FailureHistory
   failedStarts: number
+  failureCount: number
+  restartCount: number
   backoff?: PendingTimer
 }
 
