@@ -84,7 +84,7 @@ export type ActorEvent =
       readonly id: string
       /** The name of the first message that waits at the sender. */
       readonly message: string
-      /** How many messages of the sender's thread the actor has not finished. */
+      /** How many messages of the sender's thread the actor or pool has not finished. */
       readonly waiting: number
     }
   /** The event loop of a worker thread has not turned for 10 s, so all actors of that thread wait. */

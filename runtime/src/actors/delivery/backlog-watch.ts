@@ -1,13 +1,24 @@
 // Reports the messages that pile up at a sender, each time their number has doubled.
+import type { Address } from '../api/address.ts'
+import type { ChannelOwner } from './channels.ts'
 
 const REPORTED_MIN = 1000
 /** A burst that its actor soon works off is no news. */
 const PATIENCE_MS = 1000
 
+/** The messages of one thread to one actor or pool. */
+interface Backlog {
+  readonly atSender: number
+  /** The name of the first that waits at the sender. */
+  readonly message: string
+  readonly unfinished: number
+}
+
 /** One for each backlog that has become long. */
 export class BacklogWatch {
-  readonly #count: () => number
-  readonly #report: () => void
+  readonly #thread: Pick<ChannelOwner, 'report'>
+  readonly #receiver: Address
+  readonly #read: () => Backlog
   #limit = REPORTED_MIN
   #timer: NodeJS.Timeout | undefined
 
@@ -15,24 +26,28 @@ export class BacklogWatch {
     return count >= REPORTED_MIN
   }
 
-  constructor(count: () => number, report: () => void) {
-    this.#count = count
-    this.#report = report
+  constructor(thread: Pick<ChannelOwner, 'report'>, receiver: Address, read: () => Backlog) {
+    this.#thread = thread
+    this.#receiver = receiver
+    this.#read = read
   }
 
   /** A message has joined the backlog. */
-  grew(): void {
-    if (this.#timer !== undefined || this.#count() < this.#limit) return
-    this.#timer = setTimeout(() => {
-      this.#timer = undefined
-      if (this.#count() < this.#limit) return
-      this.#limit = 2 * this.#count()
-      this.#report()
-    }, PATIENCE_MS).unref()
+  grew(atSender: number): void {
+    if (atSender >= this.#limit) this.#timer ??= setTimeout(() => this.#look(), PATIENCE_MS).unref()
   }
 
   /** The backlog has ended. */
   close(): void {
     clearTimeout(this.#timer)
+  }
+
+  #look(): void {
+    this.#timer = undefined
+    const { atSender, message, unfinished } = this.#read()
+    if (atSender < this.#limit) return
+    this.#limit = 2 * atSender
+    const { name, id } = this.#receiver
+    this.#thread.report({ type: 'mailboxGrowing', name, id, message, waiting: unfinished })
   }
 }

@@ -298,17 +298,11 @@ export class MailboxChannel extends Channel implements AskRoute, Window {
     this.#waiting.push(outgoing)
     this.all.waiting++
     if (!BacklogWatch.isNeededAt(this.#waiting.count)) return
-    this.#backlogWatch ??= new BacklogWatch(
-      () => this.backlog,
-      () => this.#reportBacklog(),
-    )
-    this.#backlogWatch.grew()
-  }
-
-  #reportBacklog(): void {
-    const { name, id } = this.address
-    const message = this.#waiting?.first?.message ?? ''
-    const waiting = this.counts.unfinished
-    this.all.owner.report({ type: 'mailboxGrowing', name, id, message, waiting })
+    this.#backlogWatch ??= new BacklogWatch(this.all.owner, this.address, () => ({
+      atSender: this.backlog,
+      message: this.#waiting?.first?.message ?? '',
+      unfinished: this.counts.unfinished,
+    }))
+    this.#backlogWatch.grew(this.backlog)
   }
 }

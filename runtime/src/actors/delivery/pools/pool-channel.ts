@@ -19,6 +19,7 @@ import type { Extent } from '../../transport/job-values.ts'
 import type { Parcel } from '../../values/format.ts'
 import { ARGUMENTS, discard, draftOf, hasHandles, keptParcel, sizeOf } from '../../values/packed.ts'
 import type { PoolOutlet } from '../../values/thread-ref.ts'
+import { BacklogWatch } from '../backlog-watch.ts'
 import { ACCEPTED, Channel } from '../channel.ts'
 import type { Channels } from '../channels.ts'
 import { CLOSED, STOPPED } from '../dropped-messages.ts'
@@ -88,6 +89,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
   /** The members that keep failing to start, each with the pool's last progress when it said so. */
   readonly #failing = new Map<string, Millis>()
   #members: PoolMembers | undefined
+  #backlogWatch: BacklogWatch | undefined
   #uncopiedBytes = 0
   /** The job that a sender has waited for in vain. Nobody waits again until it is copied. */
   #slowJob: Job | undefined
@@ -174,6 +176,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
       this.#keepWith(job, args)
       this.#waiting.push(job)
       this.all.waiting++
+      if (BacklogWatch.isNeededAt(this.#waiting.count)) this.#watchBacklog()
     }
     const waitsFor = this.#sent - this.#capacity
     if (ask !== undefined || waitsFor <= this.#ended) return ACCEPTED
@@ -311,6 +314,20 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
   get #queue(): JobQueue {
     assert(this.#shared !== undefined, 'a pool with jobs has a queue')
     return this.#shared
+  }
+
+  #watchBacklog(): void {
+    this.#backlogWatch ??= new BacklogWatch(this.all.owner, this.address, () => ({
+      atSender: this.#waiting.count,
+      message: this.#waiting.first?.message ?? '',
+      unfinished: this.#sent - this.#ended,
+    }))
+    this.#backlogWatch.grew(this.#waiting.count)
+  }
+
+  #endBacklog(): void {
+    this.#backlogWatch?.close()
+    this.#backlogWatch = undefined
   }
 
   #open(): void {
@@ -471,6 +488,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
       this.all.waiting--
       if (job.slot === WAITING) this.#push(job, job.args as Parcel)
     }
+    if (waiting.count === 0) this.#endBacklog()
     while ((this.#tells.first?.ended ?? Number.POSITIVE_INFINITY) <= this.#ended)
       this.#tells.shift()?.accept()
     if (this.#ended === this.#sent) this.#uncopied.clear()
@@ -508,6 +526,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
       this.all.waiting--
       if (job.slot === WAITING) jobs.push(job)
     }
+    this.#endBacklog()
     return jobs
   }
 }
