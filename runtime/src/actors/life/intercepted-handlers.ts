@@ -6,16 +6,16 @@ import {
   type Behavior,
   isStream,
 } from '../definitions/definition.ts'
-import type { Thread } from '../definitions/extension.ts'
 import { intercept, interceptorsOf } from '../interceptors/intercept.ts'
 import type { InterceptedCall, Interceptor } from '../interceptors/interceptor.ts'
+import type { Endpoint } from '../thread/endpoint.ts'
 
 type On = Behavior['on']
 
-const wrapped = new WeakMap<Thread, WeakMap<AnyDefinition, On>>()
+const wrapped = new WeakMap<Endpoint, WeakMap<AnyDefinition, On>>()
 
 /** The messages of a partition are the library's own. Its task intercepts the user's handlers. */
-export function handlersOn(thread: Thread, definition: AnyDefinition): On {
+export function handlersOn(thread: Endpoint, definition: AnyDefinition): On {
   const { name, behavior, isPartition } = definition
   const interceptors = isPartition === true ? undefined : interceptorsOf(thread, behavior)
   if (interceptors === undefined) return behavior.on
@@ -25,7 +25,7 @@ export function handlersOn(thread: Thread, definition: AnyDefinition): On {
     Object.fromEntries(
       Object.entries(behavior.on).map(([message, handler]) => [
         message,
-        wrap(interceptors, name, message, handler),
+        wrap(thread, interceptors, name, message, handler),
       ]),
     )
   wrapped.set(thread, ofThread.set(definition, on))
@@ -33,6 +33,7 @@ export function handlersOn(thread: Thread, definition: AnyDefinition): On {
 }
 
 function wrap(
+  { table, clock }: Endpoint,
   interceptors: readonly Interceptor[],
   name: string,
   message: string,
@@ -41,7 +42,9 @@ function wrap(
   function handle(this: ActorContext, state: unknown, ...args: unknown[]): Promise<unknown> {
     const service: InterceptedCall['service'] = (definition) => this.service(definition)
     const call = { kind: 'actor', name, id: this.id, message, args, state, service } as const
-    return intercept(interceptors, call, () => handler.call(this, state, ...args))
+    return intercept(interceptors, call, () =>
+      table.calls.during(call, clock.now(), () => handler.call(this, state, ...args)),
+    )
   }
   if (!isStream(handler)) return handle
   return async function* (this: ActorContext, state, ...args) {

@@ -43,6 +43,17 @@ export class RunningCalls {
     this.#beganAt[0] = 0
   }
 
+  /** For a handler that an interceptor calls: at once, when its call is entered already, or after an `await`. */
+  during<Result>({ name, id, message }: HandlerName, now: Millis, work: () => Result): Result {
+    if (this.#beganAt[0] !== 0) return work()
+    this.enter(name, id, message, now)
+    try {
+      return work()
+    } finally {
+      this.leave()
+    }
+  }
+
   /** Undefined if the thread is in no call, or has gone on to another one during the reading. */
   of(thread: number): (HandlerName & { readonly beganAt: Millis }) | undefined {
     const row = thread * ROW
