@@ -11,7 +11,7 @@ import {
   type SystemOptions,
 } from 'actorlog/actors'
 import t, { type Test } from 'tap'
-import { account, car, fleet } from './observed.ts'
+import { account, awaitsFirst, car, fleet } from './observed.ts'
 
 t.setTimeout(300_000)
 
@@ -125,6 +125,22 @@ for (const workers of [0, 2]) {
     open(gate)
     await Promise.all(jobs)
   })
+
+  t.test(`with ${workers} workers, jobs that pile up before a pool`, async (t) => {
+    const { system, next } = await start(t, { workers })
+    const pool = await system.pool(car, 'garage', { size: 2 })
+    const [gate, growing] = [newGate(), next('mailboxGrowing')]
+    const jobs = Array.from({ length: 5000 }, () => pool.ask.wait(gate))
+    t.same(await growing, {
+      type: 'mailboxGrowing',
+      name: 'car',
+      id: 'garage',
+      message: 'wait',
+      waiting: 5000,
+    })
+    open(gate)
+    await Promise.all(jobs)
+  })
 }
 
 t.test('slow calls are in the view at once, and an event once they add up', async (t) => {
@@ -184,6 +200,16 @@ t.test('a blocked thread is read, with its handler and its stack', async (t) => 
   open(later)
 })
 
+t.test('a handler that blocks is named behind an interceptor that awaits', async (t) => {
+  const { system } = await start(t, { workers: 1, interceptors: [awaitsFirst] })
+  const gate = newGate()
+  void (await system.spawn(car, 'a')).tell.spin(gate)
+  await entered(gate)
+  const { threads } = await system.inspect()
+  t.match(threads[1], { running: { name: 'car', id: 'a', message: 'spin' }, candidates: undefined })
+  open(gate)
+})
+
 t.test('in native code, only its handler is known', async (t) => {
   const { system } = await start(t, { workers: 1 })
   const [gate, file] = [newGate(), join(t.testdir(), 'go-on')]
@@ -192,6 +218,7 @@ t.test('in native code, only its handler is known', async (t) => {
   let { threads } = await system.inspect()
   while (threads[1]?.stack !== undefined) ({ threads } = await system.inspect())
   t.match(threads[1], { status: 'blocked', actors: undefined, running: { message: 'native' } })
+  t.match(threads[1]?.whyUnread, /in native code/)
   writeFileSync(file, '')
   await done
 })

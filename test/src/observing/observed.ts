@@ -6,6 +6,8 @@ import {
   actor,
   type EntityDefinition,
   entity,
+  type Interceptor,
+  interceptor,
   type Ref,
   RefusalError,
 } from 'actorlog/actors'
@@ -62,6 +64,10 @@ export const car: ActorDefinition<Car> = actor('car', {
       console.error('last')
       for (;;);
     },
+    printMuchThenSpin(_, count: number) {
+      for (let line = 0; line < count; line++) console.log('x'.repeat(999))
+      for (;;);
+    },
     printThenExit(_, count: number) {
       for (let line = 0; line < count; line++) console.log('x'.repeat(999))
       process.exit(3)
@@ -104,3 +110,11 @@ export const account: EntityDefinition<Pick<Car, 'slow'> & { spinLater(): void }
     },
   },
 )
+
+export const awaitsFirst: Interceptor = interceptor('awaitsFirst', {
+  module: import.meta.url,
+  async around(_, next) {
+    await null
+    await next()
+  },
+})

@@ -43,6 +43,14 @@ t.test('is printed although its thread exits while the main thread is behind', a
   t.equal(stdout.length, 5e6)
 })
 
+t.test('is printed although its thread blocks while the main thread is behind', async (t) => {
+  const { stdout } = await run(`
+    process.stdout.cork()
+    await ref.ask.printMuchThenSpin(5000).catch(() => {})
+    process.stdout.uncork()`)
+  t.equal(stdout.length, 5e6)
+})
+
 t.test('is all handed over by `close`, although nobody reads it yet', async (t) => {
   const { stdout, stderr } = await run(`
     const { write } = process.stdout

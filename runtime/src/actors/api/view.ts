@@ -70,6 +70,8 @@ export interface ThreadView extends Blocker {
   readonly heapLimitBytes?: number
   /** How many actors it has. Absent if the thread could not be read, so that all counts lack its actors. */
   readonly actors?: number
+  /** Why a thread that is up could not be read. */
+  readonly whyUnread?: string
 }
 
 /** The actors of one definition. The counts include those that have stopped. */

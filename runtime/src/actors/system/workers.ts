@@ -7,7 +7,6 @@ import { RandomKey } from '../../random/keyed-random.ts'
 import type { SystemEvent } from '../../system.ts'
 import { ownFile } from '../../threads/own-files.ts'
 import { ThreadSystem } from '../../threads/thread-system.ts'
-import type { Blocker } from '../api/view.ts'
 import type { AnyDefinition } from '../definitions/definition.ts'
 import { DeathRecord } from '../definitions/fatal-calls.ts'
 import { contentsOf, type ModuleContents } from '../definitions/plain-module.ts'
@@ -32,15 +31,14 @@ import { WATCH } from '../transport/frames.ts'
 import { PollLoop } from '../transport/poll-loop.ts'
 import { packThrown, unpackThrown } from '../values/thrown.ts'
 import { transfer } from '../values/transfer.ts'
-import { runningOn } from '../view/thread-reader.ts'
 import { BLOCKED_MS, type BlockedEvent, BlockedThreads } from './blocked-threads.ts'
+import { Blockers } from './blockers.ts'
 import { serveClosing } from './closing/thread-closing.ts'
 import type { Directory } from './directory.ts'
 import { JobWatchdog } from './job-watchdog.ts'
 import { type InheritedOptions, inheritedOptions } from './node-options.ts'
 import { kinds, router } from './router.ts'
 import { SpawnOrders } from './spawn-orders.ts'
-import * as view from './view/on-demand.ts'
 
 /** Frames have rings of their own, so the runtime's rings and arenas stay empty. */
 const UNUSED_BYTES = 4096
@@ -126,8 +124,7 @@ export class WorkerThreads implements Workers {
   readonly #orders: SpawnOrders
   readonly #watchdog: JobWatchdog
   readonly blocked: BlockedThreads
-  /** What was read of each blocked thread just before its end. */
-  readonly #blockers: Map<number, Blocker>
+  readonly #blockers: Blockers
   readonly imports: ImportRecovery
   readonly #tsx: string | undefined
   /** The threads that were told to end, until they have. */
@@ -162,12 +159,9 @@ export class WorkerThreads implements Workers {
   ): Promise<WorkerThreads> {
     const { resourceLimits } = options
     const execArgv = [...flags, ...preloads]
-    const blockers = new Map<number, Blocker>()
+    const blockers = new Blockers(endpoint)
     const { table, clock, handlerTimeoutMs } = endpoint
-    const report = (event: BlockedEvent): void =>
-      void view
-        .readBlocked(endpoint, event.worker)
-        .then(({ blocker }) => endpoint.report({ ...event, ...blocker }))
+    const report = (event: BlockedEvent): void => void blockers.report(event)
     const main = { table, clock, handlerTimeoutMs, report }
     const blocked = new BlockedThreads(main, options.directory, options.blockedTimeoutMs)
     const system = await ThreadSystem.start({
@@ -185,9 +179,7 @@ export class WorkerThreads implements Workers {
       mayBlock: (thread) => blocked.mayBlock(Number(thread)),
       heartbeatTimeoutMs: options.blockedTimeoutMs ?? BLOCKED_MS,
       reasonToEnd: (thread, silence) => blocked.reasonToEnd(Number(thread), silence),
-      beforeEnd: async (thread) => {
-        blockers.set(Number(thread), (await view.readBlocked(endpoint, Number(thread))).blocker)
-      },
+      beforeEnd: (thread) => blockers.beforeEnd(Number(thread)),
       spareDelayMs: SPARE_DELAY_MS,
       spareFrom: 'first-restart',
     })
@@ -210,7 +202,7 @@ export class WorkerThreads implements Workers {
   private constructor(
     endpoint: Endpoint,
     system: ThreadSystem,
-    { blocked, blockers }: { blocked: BlockedThreads; blockers: Map<number, Blocker> },
+    { blocked, blockers }: { blocked: BlockedThreads; blockers: Blockers },
     options: WorkerThreadsOptions,
     trials: TrialOptions,
   ) {
@@ -362,7 +354,6 @@ export class WorkerThreads implements Workers {
     const endpoint = this.#endpoint
     const generation = (this.#generations.get(index) ?? 0) + 1
     this.#generations.set(index, generation)
-    this.#blockers.delete(index)
     const start: ThreadStart = { index, generation, word: createStateWord() }
     const [toWorker, toMain] = routesBetween(start, this.#main)
     const props = {
@@ -409,8 +400,7 @@ export class WorkerThreads implements Workers {
     for (const other of this.#starts.keys())
       endpoint.notify(other, 'down', worker, generation, reason)
     const unfinished = endpoint.table.lostOf(worker)
-    const running = runningOn(endpoint, worker)
-    const blocker = this.#blockers.get(worker) ?? (running && { running })
+    const blocker = this.#blockers.died(worker)
     endpoint.table.clear(worker)
     const actors = this.#options.directory.countOn(worker)
     endpoint.report({ type: 'workerDied', worker, reason, actors, unfinished, ...blocker })

@@ -5,6 +5,7 @@ import { inspect } from 'node:util'
 import { getHeapStatistics } from 'node:v8'
 import { threadId } from 'node:worker_threads'
 import type { Clock, Millis } from '@actorlog/ports'
+import { releaseOutput } from '../../threads/output.ts'
 import type {
   ActorColumn,
   ActorView,
@@ -62,7 +63,7 @@ export interface Query extends InspectOptions {
 
 /** One question to a thread. */
 export type Reading =
-  | { readonly part: 'vitals' }
+  | { readonly part: 'vitals'; readonly isEnding?: boolean }
   | { readonly part: 'actors'; readonly query: Query; readonly backlogs: Backlogs }
   | {
       readonly part: 'actor'
@@ -97,6 +98,7 @@ export function serveReadings(host: Host): void {
   Reflect.set(globalThis, Symbol.for(READ), function interrupt(thread: number, reading: Reading) {
     if (thread !== threadId) return undefined
     if (reading.part !== 'vitals') return reader.read(reading)
+    if (reading.isEnding === true) releaseOutput()
     return { ...reader.read(reading), blocker: { ...reader.blocker, stack: stackBelow(interrupt) } }
   })
 }

@@ -15,6 +15,7 @@ import { joinSlow } from '../../counters/counters.ts'
 import type { Host } from '../../life/host.ts'
 import { settlesWithin } from '../../scheduling/time-limit.ts'
 import { MAIN } from '../../thread/endpoint.ts'
+import { messageOf } from '../../values/thrown.ts'
 import { type Sum, sumAt, topOf } from '../../view/sums.ts'
 import {
   type Answers,
@@ -30,7 +31,7 @@ import { BLOCKED_MS } from '../blocked-threads.ts'
 import type { Directory } from '../directory.ts'
 import type { Workers } from '../workers.ts'
 import { readBlocked } from './blocker.ts'
-import { interrupt } from './interrupt.ts'
+import { interrupt, type Outcome } from './interrupt.ts'
 import type { RecentFailures } from './recent-failures.ts'
 
 /** A thread that has not answered by then counts as blocked. */
@@ -83,8 +84,8 @@ export class SystemReader {
     const states = await this.#threads()
     const backlogs = joinBacklogs(states)
     const reading = { part: 'actors', query, backlogs: [...backlogs] } as const
-    const answers = await Promise.all(states.map((state) => this.#read(state, reading)))
-    const known = answers.filter((answer) => answer !== undefined)
+    const outcomes = await Promise.all(states.map((state) => this.#read(state, reading)))
+    const known = outcomes.flatMap((outcome) => outcome?.answer ?? [])
     const definitions = new Map<string, Sum>()
     const members = new Map<string, Sum>()
     const slow = new Map<string, SlowHandler>()
@@ -103,8 +104,8 @@ export class SystemReader {
       return { name: address.name, id: address.id, ...sumAt(members, keyOf(address)).add(queued) }
     })
     const threads = states.map(({ view }, at) => {
-      const actors = answers[at]?.count
-      return actors === undefined ? view : { ...view, actors }
+      const { answer, whyUnread } = outcomes[at] ?? {}
+      return { ...view, ...(answer && { actors: answer.count }), ...(whyUnread && { whyUnread }) }
     })
     const reason = threads.map((thread) => this.#whyUnready(thread)).find(Boolean)
     return {
@@ -131,8 +132,8 @@ export class SystemReader {
     const states = await this.#threads()
     const backlogs = [...joinBacklogs(states)].filter(([each]) => each === key)
     const reading = { part: 'actor', key, withState, backlogs } as const
-    const answers = await Promise.all(states.map((state) => this.#read(state, reading)))
-    const { actor, ...state } = answers.find((answer) => answer?.actor !== undefined) ?? {}
+    const outcomes = await Promise.all(states.map((state) => this.#read(state, reading)))
+    const { actor, ...state } = outcomes.find((outcome) => outcome?.answer?.actor)?.answer ?? {}
     return actor && { ...actor, recentFailures: this.#system.failures.of(actor), ...state }
   }
 
@@ -159,12 +160,20 @@ export class SystemReader {
 
   async #blocked(worker: number, askedAt: Millis): Promise<ThreadState> {
     const { endpoint } = this.#system.host
-    const { blocker, vitals } = await readBlocked(endpoint, worker)
+    const { blocker, answer: vitals, whyUnread } = await readBlocked(endpoint, worker)
     // An async handler of an entity may have waited for most of its time, so only a plain call counts.
     const callMs = runningOn(endpoint, worker)?.runningMs ?? 0
     const blockedMs = Math.max(Math.round(endpoint.clock.now() - askedAt), callMs)
     return {
-      view: { worker, status: 'blocked', blockedMs, ...vitals?.thread, load: 1, ...blocker },
+      view: {
+        worker,
+        status: 'blocked',
+        blockedMs,
+        ...vitals?.thread,
+        load: 1,
+        ...blocker,
+        ...(whyUnread && { whyUnread }),
+      },
       backlogs: vitals?.backlogs,
     }
   }
@@ -187,16 +196,19 @@ export class SystemReader {
     return await settlesWithin(0, answer)
   }
 
+  /** Undefined for a thread that the first round could not read. */
   async #read<Given extends Reading & { readonly backlogs: Backlogs }>(
     { view, backlogs }: ThreadState,
     reading: Given,
-  ): Promise<Answers[Given['part']] | undefined> {
-    if (view.worker === MAIN) return this.#own.read(withoutInFlight(reading))
+  ): Promise<Outcome<Answers[Given['part']]> | undefined> {
+    if (view.worker === MAIN) return { answer: this.#own.read(withoutInFlight(reading)) }
     if (backlogs === undefined) return undefined
     if (view.status === 'running') {
-      // A thread that dies meanwhile is one that cannot be read.
-      const answer = this.#call(view.worker, withoutInFlight(reading)).catch(() => undefined)
-      if (await this.#arrives(answer, ACTORS_MS)) return await answer
+      const outcome = this.#call(view.worker, withoutInFlight(reading)).then(
+        (answer) => ({ answer }),
+        (error: unknown) => ({ whyUnread: messageOf(error) }),
+      )
+      if (await this.#arrives(outcome, ACTORS_MS)) return await outcome
     }
     return await interrupt(
       this.#system.host.endpoint.table.threadIdOf(view.worker),
