@@ -311,6 +311,16 @@ export interface GroupSummary {
   /** The group has neither members nor offsets, so its lag of 0 says nothing. */
   readonly isLagUnknown?: true
   readonly isLagUpperBound?: true
+  readonly blocked?: BlockedView | undefined
+}
+
+/** The blocked keys of the program that a group belongs to. Only a program that has some, or may have, gets one. */
+export interface BlockedView {
+  readonly type: 'processor' | 'entity' | 'workflow'
+  readonly name: string
+  readonly count: Known
+  /** Such as `2 blocked keys`. */
+  readonly text: string
 }
 
 /** A group with its members, its offsets and the history of its lag. */
@@ -321,6 +331,7 @@ export interface GroupView {
   readonly lag: Offset | null
   readonly isLagUnknown?: true
   readonly isLagUpperBound?: true
+  readonly blocked?: BlockedView | undefined
   readonly topics: readonly string[]
   /** The number of partitions without a committed offset. */
   readonly uncommitted: number
@@ -418,6 +429,8 @@ export interface EntityKindView {
 /** A dead letter, which has an `offset`, or the message that holds up an entity or a key, which has a `sequence`. */
 export interface FailureView {
   readonly id: string
+  /** For a key that is no text: what its codec reads. */
+  readonly decodedKey?: string | undefined
   readonly status: 'dead' | 'held' | 'retrying'
   readonly offset?: string
   readonly sequence?: number

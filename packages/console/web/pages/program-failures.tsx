@@ -90,10 +90,10 @@ export function Failures(of: Program): VNode {
 }
 
 function Row({ of, failure }: { of: Program; failure: FailureView }): VNode {
-  const { id, status, since, attempts, call, error, pending } = failure
+  const { id, decodedKey, status, since, attempts, call, error, pending } = failure
   return (
     <tr>
-      <td class="text">{id}</td>
+      <td class="text">{decodedKey === undefined ? id : `${id} (${decodedKey})`}</td>
       <td>
         <Badge tone={status === 'dead' ? 'bad' : 'warn'}>{STATUSES[status]}</Badge>{' '}
         {pending && <Badge tone="info">{LABELS[pending]} pending</Badge>}

@@ -14,12 +14,15 @@ import {
   settleDeadLetters,
 } from './dead-letters.ts'
 import { withinLimits } from './limits.ts'
+import { hasMembers } from './owners.ts'
 
 /** The first message of an entity, or the first step of a processor's key, which holds up its others. */
 export interface BlockedMessage {
   /** It waits for other code, or for its next attempt. */
   readonly status: 'held' | 'retrying'
   readonly id: string
+  /** For a processor's key that is no text: what its codec reads. */
+  readonly decodedKey?: string | undefined
   /** Tells it from the others with that id. */
   readonly sequence: number
   readonly message: string
@@ -53,6 +56,8 @@ export interface FailureChoice extends DeadLetterChoice {
 /** The numbers of dead letters that were dealt with, and of blocked messages for which an order was sent. */
 export interface SettledFailures extends SettledDeadLetters {
   readonly blocked: number
+  /** After an order: whether a process runs the program. Undefined if that is unknown. */
+  readonly isRunning?: boolean | undefined
 }
 
 /** What differs between entities and processors. */
@@ -143,8 +148,10 @@ export class FailureTools {
         choice.blocked === undefined
           ? await settleDeadLetters(source, command, choice)
           : { deadLetters: 0 }
-      if (blocked.length > 0) await source.order(command, blocked)
-      return { ...letters, blocked: blocked.length }
+      if (blocked.length === 0) return { ...letters, blocked: 0 }
+      await source.order(command, blocked)
+      const isRunning = await hasMembers(client, source.group, signal)
+      return { ...letters, blocked: blocked.length, isRunning }
     })
   }
 }

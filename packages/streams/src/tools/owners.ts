@@ -2,6 +2,8 @@
 import type { Client, GroupDescription, PartialOptions, TopicPartition } from '@actorlog/client'
 import { codeOf } from '@actorlog/runtime/actors'
 
+const MEMBERS_MS = 2000
+
 /** Undefined if no process runs the partition; null if the group's coordinator is unavailable. */
 export type PartitionOwner =
   | { readonly memberId: string; readonly clientId: string; readonly host: string }
@@ -24,6 +26,21 @@ export async function describeGroup(
   } catch (error) {
     if (codeOf(error) === 'GROUP_ID_NOT_FOUND') return undefined
     throw error
+  }
+}
+
+/** Undefined if the group cannot be described soon. It never rejects, as it only adds to the result of a change. */
+export async function hasMembers(
+  { admin }: Client,
+  group: string,
+  signal: AbortSignal,
+): Promise<boolean | undefined> {
+  try {
+    const options = { signal, timeout: MEMBERS_MS, lag: 'offsets' } as const
+    const [found] = await admin.describeGroups([group], options)
+    return found && found.members.length > 0
+  } catch (error) {
+    return codeOf(error) === 'GROUP_ID_NOT_FOUND' ? false : undefined
   }
 }
 

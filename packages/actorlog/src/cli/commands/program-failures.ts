@@ -113,7 +113,7 @@ function print(
   ])
   const cells = rows.map((it) => [
     it.kind,
-    it.id,
+    'decodedKey' in it && it.decodedKey !== undefined ? `${it.id} (${it.decodedKey})` : it.id,
     'pending' in it && it.pending ? `${it.status}, ${it.pending} pending` : it.status,
     it.offset ?? '-',
     it.at === undefined ? '-' : timeText(it.at),
@@ -163,7 +163,7 @@ function report(
     verb,
     choice,
   }: { type: ProgramType; kind: string; verb: Verb; choice: FailureChoice },
-  { deadLetters, blocked, kept }: SettledFailures,
+  { deadLetters, blocked, kept, isRunning }: SettledFailures,
 ): void {
   const wanted = choice.offsets?.length ?? Number(choice.id !== undefined)
   const tries = [`actorlog ${type.command} dead-letters ${kind}`]
@@ -179,9 +179,8 @@ function report(
   if (verb === 'retry') lines[0] += ' again'
   if (blocked > 0) {
     const what = verb === 'retry' ? 'attempted' : 'given up'
-    lines.push(
-      `${plural(blocked, `blocked ${type.work}`)} will be ${what} once a process runs ${kind}`,
-    )
+    const when = isRunning === false ? 'once a process runs' : 'by the process that runs'
+    lines.push(`${plural(blocked, `blocked ${type.work}`)} will be ${what} ${when} ${kind}`)
   }
   if (globals.json)
     io.stdout.write(jsonLine({ [type.fields.name]: kind, action: verb, deadLetters, blocked }))

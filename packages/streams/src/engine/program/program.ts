@@ -83,7 +83,7 @@ export interface Logic {
 
 /** An entity, a run of a workflow or a key of a processor whose later work waits behind a failure. */
 export interface BlockedKey {
-  /** The id of the entity or run, or the processor's key as text. */
+  /** The id of the entity or run, or the processor's key. A key that is no text is shown as its codec reads it. */
   readonly key: string
   /** It waits for other code, or for its next attempt. */
   readonly status: 'held' | 'retrying'

@@ -1,7 +1,7 @@
 // Puts the interceptors of a system and of a processor around the processor's functions.
 import { type Interceptor, intercept, interceptorsOf } from '@actorlog/runtime/actors'
 import type { Task } from '../../engine/program/program.ts'
-import { keyShown } from '../records/steps.ts'
+import { keyShown } from '../records/shown-keys.ts'
 import type { ProcessorSettings, Steps } from '../settings.ts'
 import type { StepContext } from './step-context.ts'
 
@@ -38,7 +38,7 @@ export function intercepted(settings: ProcessorSettings, task: Task): ProcessorS
 
 function wrap(
   interceptors: readonly Interceptor[],
-  { name, repartition }: ProcessorSettings,
+  settings: ProcessorSettings,
   { message, handler, hasState }: { message: string; handler: Handler; hasState: boolean },
 ): Handler {
   return function (this: StepContext, ...given) {
@@ -46,8 +46,8 @@ function wrap(
       interceptors,
       {
         kind: 'processor',
-        name,
-        id: this.step === undefined ? '' : keyShown(this.step, repartition !== undefined),
+        name: settings.name,
+        id: this.step === undefined ? '' : keyShown(this.step, settings),
         message,
         args: hasState ? given.slice(1) : given,
         state: hasState ? given[0] : undefined,

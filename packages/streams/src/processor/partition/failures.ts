@@ -12,9 +12,9 @@ import { encodeValue } from '../../state/values.ts'
 import { letterOf, prepareForDeadLetter } from '../functions/dead-letters.ts'
 import { extendFirst } from '../functions/join.ts'
 import type { KeyedSteps } from '../functions/keyed-steps.ts'
-import { keyLabel } from '../records/key-labels.ts'
 import { keyIn } from '../records/repartition-record.ts'
-import { handlerOf, keyShown, placeOf, type Step } from '../records/steps.ts'
+import { decodedKeyOf, keyShown, labelOf } from '../records/shown-keys.ts'
+import { handlerOf, placeOf, type Step } from '../records/steps.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import type { FailingStep, FailingSteps } from '../store/failing-steps.ts'
 import { deadLettersOf } from '../store/internal-topics.ts'
@@ -39,7 +39,7 @@ export function failedAttemptOf(
   step: Step,
   { attempts, error }: Pick<Failure, 'attempts' | 'error'>,
 ): FailedAttempt {
-  const [id, handler] = [keyOf(settings, step), handlerOf(step, settings.steps)]
+  const [id, handler] = [keyShown(step, settings), handlerOf(step, settings.steps)]
   return { name: settings.name, id, handler, attempts, error }
 }
 
@@ -51,7 +51,8 @@ export function failingStepOf(
 ): Parameters<FailingSteps['note']>[0] {
   return {
     queue: step.queue,
-    key: keyLabel(step.key, settings.repartition !== undefined && step.kind !== 'keyBy'),
+    key: labelOf(step, settings),
+    decodedKey: decodedKeyOf(step, settings),
     status: holdReasonOf(error) === undefined ? 'retrying' : 'held',
     handler: handlerOf(step, settings.steps),
     place,
@@ -122,7 +123,7 @@ function storedState(stored: Stored | undefined): string | undefined {
 }
 
 function errorOf(settings: ProcessorSettings, step: Step, cause: unknown, outcome: string): Error {
-  const subject = `The processor '${settings.name}' failed for the key ${JSON.stringify(keyOf(settings, step))}`
+  const subject = `The processor '${settings.name}' failed for the key ${JSON.stringify(keyShown(step, settings))}`
   if (codeOf(cause) === 'INVALID_RECORD' && 'raw' in step) {
     const { topic, partition } = step.raw
     const text = `${subject}: ${messageOf(cause)}. ${outcome}`
@@ -130,8 +131,4 @@ function errorOf(settings: ProcessorSettings, step: Step, cause: unknown, outcom
   }
   const text = `${subject}, ${placeOf(step)}: ${messageOf(cause).replace(/\.$/, '')}. ${outcome}`
   return new ActorError('ACTOR_FAILED', text, { cause })
-}
-
-function keyOf({ repartition }: ProcessorSettings, step: Step): string {
-  return keyShown(step, repartition !== undefined)
 }

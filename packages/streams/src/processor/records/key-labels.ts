@@ -9,9 +9,13 @@ const CONTROL = /\p{Cc}/u
 /** `key` has a character per byte. `isNew`: it comes from `keyBy`. Bytes that are no text are `0x` and hex digits. */
 export function keyLabel(key: string | null, isNew: boolean): string {
   if (key === null) return 'null'
-  const text = isNew ? `${keyIn(key)}` : textIn(key)
-  const isText = isNew || (isUtf8(bytesOf(key)) && !CONTROL.test(text))
-  const label = isText ? text : `0x${bytesOf(key).toString('hex')}`
+  const label = isNew ? `${keyIn(key)}` : (textOf(key) ?? `0x${bytesOf(key).toString('hex')}`)
   if (label.length <= LENGTH_MAX) return label
   return `${label.slice(0, LENGTH_MAX).toWellFormed()}…${(hashOf(key) >>> 0).toString(16)}`
+}
+
+/** Undefined for bytes that are no text. */
+export function textOf(key: string): string | undefined {
+  const text = textIn(key)
+  return !CONTROL.test(text) && isUtf8(bytesOf(key)) ? text : undefined
 }

@@ -1,9 +1,7 @@
 // The pieces of work of a processor's partition. Each belongs to one queue, whose steps keep their order, and which
 // waits by itself if one fails. A queue is a key of the state, unless its name begins with NUL. Pure.
 import type { FetchedRecord } from '@actorlog/client'
-import { textIn } from '../../state/byte-strings.ts'
 import type { DecodedRecord } from './decoding.ts'
-import { keyIn } from './repartition-record.ts'
 import type { Slot } from './windows.ts'
 
 export type Queue = string | null
@@ -84,8 +82,6 @@ export interface TimerStep {
 
 export type Step = RecordStep | CloseStep | TimerStep
 
-const SHOWN_LENGTH_MAX = 200
-
 /** The queue of a record before `keyBy`. No new key begins with NUL. */
 export function inputQueue(key: string | null): Queue {
   return key === null ? '\0' : `\0:${key}`
@@ -118,11 +114,4 @@ export function placeOfRecord(
   record: Pick<FetchedRecord, 'topic' | 'partition' | 'offset'>,
 ): string {
   return `${record.topic}-${record.partition} at offset ${record.offset}`
-}
-
-/** The key as a person reads it. */
-export function keyShown({ kind, key }: Step, hasKeyBy: boolean): string {
-  if (key === null) return 'null'
-  const text = hasKeyBy && kind !== 'keyBy' ? `${keyIn(key)}` : textIn(key)
-  return text.slice(0, SHOWN_LENGTH_MAX)
 }

@@ -10,6 +10,8 @@ import { entriesOf } from './keyed-state.ts'
 export interface FailingStep extends BlockedKey {
   /** Tells it from all other failures of the processor, also from a later one of the same step. */
   readonly sequence: number
+  /** As `decodedKeyOf`. `key` is the name that tools take. */
+  readonly decodedKey?: string | undefined
   readonly queue: Queue
   /** `placeOf` the step. */
   readonly place: string

@@ -114,5 +114,5 @@ function blockedOf(step: FailingStep, orders: readonly UnblockOrder[]): BlockedM
     orders.find(({ command }) => command === 'skip') ??
     orders.find((order) => order.attempts >= attempts)
   const rest = { attempts, since, until: undefined, pending: pending?.command }
-  return { status, id, sequence, message, place, error, ...rest }
+  return { status, id, decodedKey: step.decodedKey, sequence, message, place, error, ...rest }
 }
