@@ -55,7 +55,6 @@ export {
   type BlockedWork,
   blockedWorkOf,
   type GroupProgram,
-  possibleProgramGroups,
   programOfGroup,
 } from './program-groups.ts'
 export { System, type SystemOptions, type SystemPage, type SystemView } from './system.ts'

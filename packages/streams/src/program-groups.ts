@@ -29,6 +29,8 @@ export interface GroupProgram {
 export interface BlockedWork {
   readonly program: GroupProgram
   readonly blockedKeys: number | null
+  /** When the oldest of their failures began, in ms since 1970. 0 if a key is held, as no retry ends that. */
+  readonly since: number | undefined
   /** The records that a processor has taken, and that wait for their key. */
   readonly waitingRecords: number | null
 }
@@ -45,10 +47,13 @@ export async function programOfGroup(
   const found = await withinLimits(client, options, (signal) =>
     findProgram(client, group, lookUpOptions(options, signal)),
   )
-  return found?.program
+  return found?.isCertain ? found.program : undefined
 }
 
-/** Undefined for the group of anything else. With `awaitsOpen`, it includes each commit that the group shows. */
+/**
+ * Undefined for the group of anything else. While its changelog cannot be read, a group may be a program's, so its
+ * figures are unknown. With `awaitsOpen`, it includes each commit that the group shows.
+ */
 export function blockedWorkOf(
   client: Client,
   group: string,
@@ -58,24 +63,25 @@ export function blockedWorkOf(
     const lookUp = { ...lookUpOptions(options, signal), awaitsOpen }
     const found = await findProgram(client, group, lookUp)
     if (found === undefined) return undefined
-    const progresses = await readProgresses(client, found.changelog, lookUp)
+    const { program, changelog, isCertain } = found
+    const progresses = isCertain ? await readProgresses(client, changelog, lookUp) : [null]
     const sum = (figure: string): number | null =>
       sumOf(progresses.map((it) => (it === null ? null : Number(it?.[figure] ?? 0))))
-    const { program } = found
-    return { program, blockedKeys: sum('blockedKeys'), waitingRecords: sum('waitingRecords') }
+    const times = progresses.flatMap((it) => (it?.blockedKeys ? (it.retryingSince ?? 0) : []))
+    return {
+      program,
+      blockedKeys: sum('blockedKeys'),
+      since: times.length === 0 ? undefined : Math.min(...times),
+      waitingRecords: sum('waitingRecords'),
+    }
   })
-}
-
-/** The names that the groups of programs would have, by the topics that exist. */
-export function possibleProgramGroups(topics: readonly string[]): string[] {
-  return topics.flatMap((topic) => /^(.+)[-.]changelog$/.exec(topic)?.[1] ?? [])
 }
 
 async function findProgram(
   client: Client,
   group: string,
   lookUp: LookUp,
-): Promise<{ program: GroupProgram; changelog: TopicIdentity } | undefined> {
+): Promise<{ program: GroupProgram; changelog: TopicIdentity; isCertain: boolean } | undefined> {
   const kind = kindOfGroup(group)
   const names = [
     ...(kind === undefined ? [] : [namesOf(kind).changelog]),
@@ -85,14 +91,15 @@ async function findProgram(
     const changelog = await findTopic(client, name).catch(unlessForeign)
     if (changelog === undefined) continue
     const progress = await firstProgress(client, changelog, lookUp).catch(unlessForeign)
-    if (!progress || !isStoredIn(changelog, progress)) continue
-    const { input, others = {} } = progress
+    const isCertain = progress !== null
+    if (progress === undefined || (isCertain && !isStoredIn(changelog, progress))) continue
+    const { input, others = {} } = progress ?? {}
     const found = { changelog: name, inputs: input && [input.name, ...Object.keys(others)] }
     if (kind === undefined || name !== namesOf(kind).changelog)
-      return { program: { type: 'processor', name: group, ...found }, changelog }
+      return { program: { type: 'processor', name: group, ...found }, changelog, isCertain }
     const workflow = workflowOfKind(kind)
     const type = workflow ? 'workflow' : 'entity'
-    return { program: { type, name: workflow ?? kind, ...found }, changelog }
+    return { program: { type, name: workflow ?? kind, ...found }, changelog, isCertain }
   }
   return undefined
 }

@@ -43,7 +43,12 @@ try {
   await page.getByRole('link', { name: 'Processors' }).click()
   await page.getByRole('row', { name: 'revenue 1 owner 3 0 2 4 – 0' }).waitFor()
   await page.screenshot({ path: join(folder, 'processors.png') })
-  await page.getByRole('link', { name: 'revenue' }).click()
+  await page.getByRole('link', { name: 'Groups' }).click()
+  const group = page.getByRole('row', { name: /^revenue Stable 2 blocked keys/ })
+  await group.getByRole('link', { name: 'revenue' }).click()
+  await page.getByText('The lag leaves out').waitFor()
+  await page.screenshot({ path: join(folder, 'processor-group.png') })
+  await page.getByRole('link', { name: '2 blocked keys' }).click()
   await page.getByText('0 dead letters · 2 blocked records').waitFor()
   const read = async (key, shown) => {
     await page.getByLabel('Key', { exact: true }).fill(key)

@@ -1,13 +1,18 @@
 // `actorlog processor`, and what the commands for groups and health say of a program with blocked keys.
 import { eventually } from '@actorlog/assert/eventually'
-import t from 'tap'
-import { Cluster, codec, type Topic, topic } from '../index.ts'
+import t, { containing } from 'tap'
+import { Cluster, type Codec, codec, type Topic, topic } from '../index.ts'
 import { entity, processor, RefusalError, System, workflow } from '../library/actors/index.ts'
 import { runCommand } from './testing/command-in-process.ts'
 
 t.setTimeout(600_000)
 
-const cluster = await Cluster.start({ brokers: 1, port: 'auto' })
+const cluster = await Cluster.start({
+  brokers: 1,
+  port: 'auto',
+  console: true,
+  schemaRegistry: true,
+})
 t.teardown(() => cluster.close())
 const producer = cluster.producer()
 /** No second attempt is made unless somebody orders it. */
@@ -20,6 +25,16 @@ const stateOf = async (name: string, key: string) =>
   Object((await run('processor', 'get', name, key, '--json')).json()[0]).state
 const caughtUp = async (group: string) =>
   (await run('wait', 'lag', group, '--timeout', '2m')).code === 0
+
+async function inConsole(path: string): Promise<unknown> {
+  const headers = { authorization: `Bearer ${cluster.http.token}` }
+  return await (await fetch(`${cluster.http.url}/v1/console/${path}`, { headers })).json()
+}
+
+/** The lag alone, whatever is blocked. */
+function untilTaken(group: string): Promise<unknown> {
+  return eventually(async () => Object(await inConsole(`group?group=${group}`)).lag === 0)
+}
 
 function untilListed(name: string, ...statuses: string[]): Promise<unknown> {
   return eventually(async () => `${(await listed(name)).map((it) => it.status)}` === `${statuses}`)
@@ -73,7 +88,7 @@ t.test('a blocked key is shown everywhere, and goes on after a retry', async (t)
   t.ok(await caughtUp('sums'))
   await send('north', 2, 3)
   await send('south', 4)
-  await cluster.until.lag('sums', 0)
+  await untilTaken('sums')
   await untilListed('sums', 'retrying')
   await eventually(async () => Object((await run('processor', '--json')).json()[0]).waiting === 2)
   t.match(await listed('sums'), [
@@ -98,13 +113,18 @@ t.test('a blocked key is shown everywhere, and goes on after a retry', async (t)
     stdout: /failed +programs +the processor sums has 1 blocked key/,
   })
   t.match(await run('wait', 'lag', 'sums', '--timeout', '2s'), { code: 4, stderr: /1 blocked key/ })
+  await t.rejects(cluster.until.lag('sums', 0, { timeout: '3s' }), { code: 'TIMED_OUT' })
+  t.match(await inConsole('group?group=sums'), {
+    blocked: { count: 1, type: 'processor', name: 'sums' },
+  })
+  t.match(await inConsole('groups'), { items: [{ group: 'sums', blocked: { count: 1 } }] })
 
   bad.clear()
   t.match(await run('processor', 'retry', 'sums', 'north'), {
     code: 0,
-    stdout: /^1 blocked record/,
+    stdout: '1 blocked record will be attempted by the process that runs sums\n',
   })
-  t.ok(await caughtUp('sums'))
+  await cluster.until.lag('sums', 0, { timeout: '2m' })
   t.same(await stateOf('sums', 'north'), { seen: [1, 2, 3] })
   t.same(await listed('sums'), [])
   t.match(await run('doctor'), { stdout: /ok +programs +1, no blocked keys/ })
@@ -118,7 +138,10 @@ t.test('a skip holds for the next owner, and its dead letter is retried once', a
   await send('ada', 1, 2)
   await untilListed('fees', 'retrying')
   await first.close()
-  t.match(await run('processor', 'skip', 'fees', 'ada', '--blocked'), { code: 0 })
+  t.match(await run('processor', 'skip', 'fees', 'ada', '--blocked'), {
+    code: 0,
+    stdout: '1 blocked record will be given up once a process runs fees\n',
+  })
   t.match(await listed('fees'), [{ pending: 'skip' }])
   bad.clear()
   await system.run(definition)
@@ -211,6 +234,47 @@ t.test('keys that are no text, and those of keyBy, are named without a codec', a
   t.match(await run('processor', 'describe', 'none'), { code: 9, stderr: /no processor 'none'/ })
 })
 
+t.test('a blocked key that is no text is shown as its codec reads it', async (t) => {
+  const registry = cluster.schemaRegistryUrl
+  const car = { type: 'record', name: 'Car', fields: [{ name: 'vin', type: 'string' }] }
+  const byte = {
+    name: 'byte',
+    encode: (it: number) => Uint8Array.of(it),
+    decode: (bytes: Uint8Array | null) => bytes?.[0],
+  }
+  const cases: [name: string, codec: Codec<unknown>, key: unknown, shown: string][] = [
+    ['avro-text', codec.avro({ schema: '"string"', registry }), 'car-7', 'car-7'],
+    [
+      'avro-record',
+      codec.avro({ schema: JSON.stringify(car), registry }),
+      { vin: 'v' },
+      "{ vin: 'v' }",
+    ],
+    ['own', byte, 7, '7'],
+    ['no-codec', codec.raw, Uint8Array.of(0xfe), '0xfe'],
+  ]
+  for (const [name, keyCodec, key, shown] of cases) {
+    const from = topic(`${name}-in`, { key: keyCodec, value: codec.string, partitions: 1 })
+    await cluster.admin.createTopics([from])
+    await using system = await started()
+    const ids: string[] = []
+    system.watch((event) => void (event.type === 'actorFailed' && ids.push(event.id)))
+    const process = () => Promise.reject(new Error('no map'))
+    await system.run(processor(name, { input: from, retry, process }))
+    await producer.send(from, { key, value: '' })
+    await untilListed(name, 'retrying')
+    const blocked = await eventually(
+      async () => (await system.inspect()).programs[0]?.blockedKeys.keys[0],
+    )
+    t.same([blocked.key, ...ids], [shown, shown], name)
+    const [{ key: label }] = await listed(name)
+    const cell = label === shown ? label : `${label} (${shown})`
+    t.match((await run('processor', 'dead-letters', name)).stdout, containing(` ${cell}  retrying`))
+    await run('processor', 'skip', name, label)
+    await untilListed(name, 'dead')
+  }
+})
+
 t.test('blocked entities and held runs are not called healthy either', async (t) => {
   const till = entity('till', {
     partitions: 1,
@@ -241,7 +305,7 @@ t.test('blocked entities and held runs are not called healthy either', async (t)
     ['entity.workflow.flow', '1 blocked run'],
   ] as const) {
     await eventually(async () => (await run('group', 'describe', group)).stdout.includes(text))
-    await cluster.until.lag(group, 0)
+    await untilTaken(group)
     t.match(await run('wait', 'lag', group, '--timeout', '2s'), {
       code: 4,
       stderr: new RegExp(text),

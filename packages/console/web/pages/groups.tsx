@@ -1,6 +1,7 @@
 // Groups: members, assignments, lag over time, resetting offsets; and the open transactions.
 
 import type {
+  BlockedView,
   GroupSummary,
   GroupView,
   Page,
@@ -44,23 +45,7 @@ function GroupList(): VNode {
               </Empty>
             ) : (
               <>
-                <Table columns={['Group', 'State', 'Type', '#Members', '#Lag']}>
-                  {shown.items.map((it) => (
-                    <tr key={it.group}>
-                      <td class="text">
-                        <a href={link('groups', it.group)}>{it.group || '(empty id)'}</a>
-                      </td>
-                      <td>
-                        <State of={it.state} />
-                      </td>
-                      <td>{it.type}</td>
-                      <td class="number">{count(it.members)}</td>
-                      <td class="number">
-                        {atMost(it.isLagUnknown ? null : it.lag, it.isLagUpperBound)}
-                      </td>
-                    </tr>
-                  ))}
-                </Table>
+                <GroupTable groups={shown.items} />
                 <Pager of={shown} page={page} onPage={setPage} />
               </>
             )
@@ -69,6 +54,36 @@ function GroupList(): VNode {
       </Card>
       <Transactions />
     </>
+  )
+}
+
+function GroupTable({ groups }: { groups: readonly GroupSummary[] }): VNode {
+  return (
+    <Table columns={['Group', 'State', 'Type', '#Members', '#Lag']}>
+      {groups.map((it) => (
+        <tr key={it.group}>
+          <td class="text">
+            <a href={link('groups', it.group)}>{it.group || '(empty id)'}</a>
+          </td>
+          <td>
+            <State of={it.state} /> {it.blocked && <Blocked of={it.blocked} />}
+          </td>
+          <td>{it.type}</td>
+          <td class="number">{count(it.members)}</td>
+          <td class="number">{atMost(it.isLagUnknown ? null : it.lag, it.isLagUpperBound)}</td>
+        </tr>
+      ))}
+    </Table>
+  )
+}
+
+/** Links to the page that lists the blocked keys with their causes. */
+function Blocked({ of: { type, name, count, text } }: { of: BlockedView }): VNode {
+  const kind = type === 'workflow' ? `workflow.${name}` : name
+  return (
+    <a href={link(type === 'processor' ? 'processors' : 'entities', kind)}>
+      <Badge tone={count === null ? 'warn' : 'bad'}>{text}</Badge>
+    </a>
   )
 }
 
@@ -93,27 +108,7 @@ export function TopicGroups({ topic }: { topic: string }): VNode {
                 Groups that could not be described may read it too: {unknown}
               </p>
             )}
-            {groups.total === 0 ? (
-              <p>None.</p>
-            ) : (
-              <Table columns={['Group', 'State', 'Type', '#Members', '#Lag']}>
-                {groups.items.map((it) => (
-                  <tr key={it.group}>
-                    <td class="text">
-                      <a href={link('groups', it.group)}>{it.group || '(empty id)'}</a>
-                    </td>
-                    <td>
-                      <State of={it.state} />
-                    </td>
-                    <td>{it.type}</td>
-                    <td class="number">{count(it.members)}</td>
-                    <td class="number">
-                      {atMost(it.isLagUnknown ? null : it.lag, it.isLagUpperBound)}
-                    </td>
-                  </tr>
-                ))}
-              </Table>
-            )}
+            {groups.total === 0 ? <p>None.</p> : <GroupTable groups={groups.items} />}
             <Pager of={groups} page={page} onPage={setPage} />
           </>
         )}
@@ -205,6 +200,12 @@ function Group({ group }: { group: string }): VNode {
                 ['Lag in time', lagInTime(it)],
               ]}
             />
+            {it.blocked && (
+              <p class="notice warn" role="status">
+                The {it.blocked.type} has <Blocked of={it.blocked} />. The lag leaves out the work
+                that waits there.
+              </p>
+            )}
             <div class="halves">
               <Card title="Lag in records">
                 <Chart label="Records" samples={it.lagRecords} />

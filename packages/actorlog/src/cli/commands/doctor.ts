@@ -63,7 +63,12 @@ export function doctorCommand(io: Io, exit: (code: number) => void): Command {
         findings.push(warning('settings', text, 'actorlog config get'))
       if (hasCluster) {
         const found = await withClient(io, globals, async (client, _cutoff, run) =>
-          (await Promise.all([checkCluster(client.admin, run), checkPrograms(client)])).flat(),
+          (
+            await Promise.all([
+              checkCluster(client.admin, run),
+              checkPrograms(client, globals.timeoutMs),
+            ])
+          ).flat(),
         ).catch((error: unknown) => {
           if (io.interrupted.aborted) throw error
           const hint = error instanceof Error && 'hint' in error ? error.hint : undefined

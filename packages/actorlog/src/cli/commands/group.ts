@@ -3,7 +3,11 @@
 import type { ActorlogError, GroupDescription, MemberDescription } from '@actorlog/client'
 import type { BlockedWork } from '@actorlog/streams'
 import type { Command } from 'commander'
-import { blockedText, blockedWork, listingCommand } from '../../library/groups/blocked-work.ts'
+import {
+  blockedText,
+  lastingBlockedWork,
+  listingCommand,
+} from '../../library/groups/blocked-work.ts'
 import { groupLagFields, lagOf, WHOLE_LAG } from '../../library/groups/lag.ts'
 import { readersOf } from '../../library/groups/topic-readers.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
@@ -38,12 +42,17 @@ export function groupCommand(io: Io, exit: (code: number) => void): Command {
         const [values, items] = [partial.values(), partial.items()]
         const onUnavailable = (error: ActorlogError): void =>
           (error.group === undefined ? values : items).onUnavailable(error)
-        for (const described of await client.admin.describeGroups(groups, {
+        const all = await client.admin.describeGroups(groups, {
           ...values,
           ...WHOLE_LAG,
           onUnavailable,
-        })) {
-          const blocked = await blockedWork(client, described.group, partial.values())
+        })
+        const call = partial.values()
+        const works = await Promise.all(
+          all.map(({ group }) => lastingBlockedWork(client, group, call, call.timeout)),
+        )
+        for (const [at, described] of all.entries()) {
+          const blocked = works[at]
           if (globals.json) io.stdout.write(jsonLine(withNulls(described, blocked)))
           else
             io.stdout.write(

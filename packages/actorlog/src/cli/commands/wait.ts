@@ -2,8 +2,8 @@
 
 import type { Client, PartialOptions, TopicDescription } from '@actorlog/client'
 import { type Command, Option } from 'commander'
-import { blockedText, blockedWork, listingCommand } from '../../library/groups/blocked-work.ts'
-import { findGroup, groupLag } from '../../library/groups/lag.ts'
+import { workLeft } from '../../library/groups/blocked-work.ts'
+import { findGroup } from '../../library/groups/lag.ts'
 import { livenessOf, withoutUnfenced } from '../../library/operations/stale-metadata.ts'
 import { openTransactionsText } from '../../library/records/open-transactions.ts'
 import { plural } from '../../library/text/plural.ts'
@@ -112,10 +112,10 @@ function lagCommand(io: Io): Command {
         const wanted = wholeNumber(records, 'records', { min: 0 }) ?? 0
         await untilCluster(io, globalsOf(options), async (client, call) => {
           const { admin } = client
-          const lag = await groupLag(admin, group, call)
-          if (typeof lag === 'string') return `group ${group} ${lag}`
-          if (lag <= wanted) return await lookBlocked(client, group, wanted - Number(lag), call)
-          const text = `group ${group} has a lag of ${lag}`
+          const left = await workLeft(client, group, wanted, call)
+          if (left === undefined) return undefined
+          const text = `group ${group} ${left.text}`
+          if (!left.isLag) return text
           const checked = async (): Promise<string> => {
             const brief = { ...call, timeout: checkMs }
             // The timeout is the error to report, even if no broker can be asked.
@@ -127,23 +127,6 @@ function lagCommand(io: Io): Command {
         })
       },
     )
-}
-
-/** `room` is how many more records may be left. */
-async function lookBlocked(
-  client: Client,
-  group: string,
-  room: number,
-  call: PartialOptions,
-): Promise<string | undefined> {
-  const work = await blockedWork(client, group, { ...call, awaitsOpen: true })
-  if (work === undefined) return undefined
-  const blocked = blockedText(work)
-  if (blocked !== undefined) return `group ${group} has ${blocked}; see ${listingCommand(work)}`
-  const waiting = work.waitingRecords ?? 0
-  return waiting > room
-    ? `group ${group} is catching up on ${plural(waiting, 'record')}`
-    : undefined
 }
 
 function groupCommand(io: Io): Command {

@@ -195,7 +195,7 @@ export class Cluster extends ConnectedCluster {
     options: ClusterOptions,
   ) {
     const { brokers } = started
-    super(client, brokers.bootstrapServers, brokersUntil(brokers, client.admin))
+    super(client, brokers.bootstrapServers, brokersUntil(brokers, client))
     this.#started = started
     this.#client = client
     this.#caFile = started.ca === undefined ? undefined : new AuthorityFile(started.ca)

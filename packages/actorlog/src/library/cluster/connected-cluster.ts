@@ -39,7 +39,7 @@ export class ConnectedCluster implements AsyncDisposable {
     this.#client = client
     this.#bootstrapServers = bootstrapServers
     const onChange = () => () => {}
-    this.until = until ?? new AdminUntil({ admin: client.admin, brokers: undefined, onChange })
+    this.until = until ?? new AdminUntil({ client, brokers: undefined, onChange })
   }
 
   /** A string of the form `'host:port,host:port'`. */

@@ -77,7 +77,7 @@ async function resetAlone(
   const { brokers } = target
   await faultsOf(brokers).healAll()
   const client = await target.connect()
-  await brokersUntil(brokers, client.admin).healthy(call)
+  await brokersUntil(brokers, client).healthy(call)
   await client.closeConsumers()
   await awaitMetadata(brokers)
   const busy: string[] = []

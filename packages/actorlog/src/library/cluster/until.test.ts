@@ -1,7 +1,7 @@
 // What waits for a cluster shares a signal with all else.
 
 import { getEventListeners } from 'node:events'
-import type { Admin } from '@actorlog/client'
+import type { Client } from '@actorlog/client'
 import t from 'tap'
 import { EventStreams } from './event-stream.ts'
 import { AdminUntil } from './until.ts'
@@ -9,8 +9,8 @@ import { AdminUntil } from './until.ts'
 t.test('many waits and loops over events leave one listener on their signal', async (t) => {
   const stop = new AbortController()
   const { signal } = stop
-  const admin = { describeTopics: () => Promise.resolve([]) } as unknown as Admin
-  const until = new AdminUntil({ admin, brokers: 1, onChange: () => () => {} })
+  const client = { admin: { describeTopics: () => Promise.resolve([]) } } as unknown as Client
+  const until = new AdminUntil({ client, brokers: 1, onChange: () => () => {} })
   const waits = Array.from({ length: 20 }, () => until.leader('orders', 0, { signal }))
   const streams = new EventStreams()
   const loops = Array.from({ length: 20 }, () => streams.open({ signal }))

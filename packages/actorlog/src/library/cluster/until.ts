@@ -4,15 +4,16 @@
 import type { Cluster as Brokers } from '@actorlog/broker'
 import {
   ActorlogError,
-  type Admin,
   type CallOptions,
+  type Client,
   callOptionNames,
   durationMs,
   expectGiven,
   onAbort,
   refuseUnknownOptions,
 } from '@actorlog/client'
-import { findGroup, groupLag } from '../groups/lag.ts'
+import { workLeft } from '../groups/blocked-work.ts'
+import { findGroup } from '../groups/lag.ts'
 import { plural } from '../text/plural.ts'
 
 const defaultTimeoutMs = 30_000
@@ -45,14 +46,15 @@ export interface Until {
   ): Promise<void>
   /**
    * Resolves when a group has at most `records` (default 0) left in its topics: those that it is assigned or has
-   * committed in. Where nothing is committed, all records count; markers and aborted records never do.
+   * committed in. Where nothing is committed, all records count; markers and aborted records never do. For a processor,
+   * an entity or a workflow, it also waits until no key is blocked.
    */
   lag(group: string, records?: number | bigint, options?: CallOptions): Promise<void>
 }
 
 /** The sources of the cluster's state. */
 export interface UntilSources {
-  readonly admin: Admin
+  readonly client: Client
   /** The number of brokers in the cluster; undefined if unknown. */
   readonly brokers: number | undefined
   /** With the timing 'kafka', the metadata has a dead broker until its session ends. Left out: unknown. */
@@ -62,9 +64,9 @@ export interface UntilSources {
 }
 
 /** For brokers in this process, whose events say when to look again. */
-export function brokersUntil(brokers: Brokers, admin: Admin): Until {
+export function brokersUntil(brokers: Brokers, client: Client): Until {
   return new AdminUntil({
-    admin,
+    client,
     get brokers(): number {
       return brokers.brokers.length
     },
@@ -111,7 +113,8 @@ export class AdminUntil implements Until {
 
   async healthy(options: CallOptions = {}): Promise<void> {
     await this.#until('the cluster is not healthy', options, async (call) => {
-      const { admin, brokers } = this.#sources
+      const { client, brokers } = this.#sources
+      const { admin } = client
       if (this.#sources.isBrokerDown?.() === true) return undefined
       const cluster = await admin.describeCluster(call)
       if (cluster.controllerId < 0 || cluster.brokers.length < (brokers ?? 1)) return undefined
@@ -135,7 +138,7 @@ export class AdminUntil implements Until {
     const wanted = members === undefined ? '' : ` with ${plural(members, 'member')}`
     const fault = (): string => `group ${group} is not stable${wanted}: it ${seen}`
     await this.#until(fault, options, async (call) => {
-      const found = await findGroup(this.#sources.admin, group, call)
+      const found = await findGroup(this.#sources.client.admin, group, call)
       if (found === undefined) return undefined
       const count = found.members.length
       seen = `is ${found.state} with ${plural(count, 'member')}`
@@ -153,14 +156,16 @@ export class AdminUntil implements Until {
     let seen = 'reads no topic'
     const fault = (): string => `group ${group} ${seen}`
     await this.#until(fault, options, async (call) => {
-      const lag = await groupLag(this.#sources.admin, group, call)
-      seen = typeof lag === 'string' ? lag : `has a lag of ${lag}, above ${records},`
-      return typeof lag === 'bigint' && lag <= records ? true : undefined
+      const left = await workLeft(this.#sources.client, group, records, call)
+      if (left === undefined) return true
+      seen = left.isLag ? `${left.text}, above ${records},` : left.text
+      return undefined
     })
   }
 
   async #partition(topic: string, partition: number, call: CallOptions) {
-    const [found] = await this.#sources.admin.describeTopics([topic], { ...call, offsets: false })
+    const { admin } = this.#sources.client
+    const [found] = await admin.describeTopics([topic], { ...call, offsets: false })
     return found?.partitions[partition]
   }
 

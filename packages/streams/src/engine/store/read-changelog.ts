@@ -43,6 +43,8 @@ export interface Progress extends InputProgress, Readonly<Record<string, unknown
   readonly checksum?: number
   /** The number of keys or entities that are held or retried, if there are any. */
   readonly blockedKeys?: number | undefined
+  /** If none of those is held: when the oldest of their failures began, in ms since 1970. */
+  readonly retryingSince?: number | undefined
   /** The number of partitions in use, if the program has fixed it. */
   readonly partitions?: number | undefined
   /** The topics that the partition has last sent to. Its next owner looks for skipped markers there. */

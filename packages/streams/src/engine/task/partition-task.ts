@@ -457,6 +457,11 @@ export class PartitionTask implements Task, Work {
       warn(`${this.#subject} ${slowness.text}`)
   }
 
+  #retryingSince(): number | undefined {
+    const { held = 0, retrying = 0 } = this.#logic.blockedKeys ?? {}
+    return held === 0 && retrying > 0 ? this.#logic.listBlocked?.(1)[0]?.since : undefined
+  }
+
   /** Without a pause, in which an async handler could end and add half of its effects. */
   #takeCommit(withOffsets: boolean): Commit {
     const { store, inputs, partition } = this
@@ -472,6 +477,7 @@ export class PartitionTask implements Task, Work {
     const progress: Progress = {
       ...first?.progress,
       ...fields,
+      retryingSince: this.#retryingSince(),
       others:
         others.length === 0
           ? undefined

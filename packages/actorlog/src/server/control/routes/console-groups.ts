@@ -1,7 +1,8 @@
 // The console's routes for groups and open transactions.
 
-import type { PartitionPosition, TopicPartition } from '@actorlog/client'
+import type { Client, PartialOptions, PartitionPosition, TopicPartition } from '@actorlog/client'
 import type {
+  BlockedView,
   GroupSummary,
   GroupView,
   Page,
@@ -12,6 +13,7 @@ import type {
 import { isFound } from '@actorlog/console/name-search'
 import { pageOf } from '@actorlog/console/paging'
 import * as v from 'valibot'
+import { blockedText, blockedWork, possibleGroups } from '../../../library/groups/blocked-work.ts'
 import { groupLagFields, WHOLE_LAG } from '../../../library/groups/lag.ts'
 import { expectOwnOffsets } from '../../../library/groups/program-group.ts'
 import { type Chosen, type Goal, seekGroup } from '../../../library/groups/seek.ts'
@@ -45,7 +47,8 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
     summary: 'Console: a page of the groups whose ids contain `search`',
     query: v.object({ search: v.optional(v.string(), ''), page: pageNumber }),
     handle: (request) =>
-      withConsoleClient(request, async ({ admin }, _call, partial): Promise<Page<GroupSummary>> => {
+      withConsoleClient(request, async (client, _call, partial): Promise<Page<GroupSummary>> => {
+        const { admin } = client
         const { search, page } = request.query
         const all = (await admin.listGroups(partial.items())).filter(({ group }) =>
           isFound(group, search),
@@ -54,14 +57,18 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
         const names = shown.items.map(({ group }) => group)
         // A group that cannot be described is shown without members and lag.
         const options = { ...partial.values(), ...WHOLE_LAG, timeout: 6_000, onError: () => {} }
-        const described = await admin.describeGroups(names, options).catch(() => [])
-        const items = shown.items.map(({ group, type, state }) => {
+        const [described, blocked] = await Promise.all([
+          admin.describeGroups(names, options).catch(() => []),
+          blockedViews(client, names, partial.values()),
+        ])
+        const items = shown.items.map(({ group, type, state }, at) => {
           const it = described.find((each) => each.group === group)
           return {
             group,
             type,
             state,
             members: it?.members.length,
+            blocked: blocked[at],
             ...(it ? groupLagFields(it) : { lag: undefined }),
           }
         })
@@ -74,7 +81,8 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
     summary: "Console: a group's members, a page of its offsets, and its lag over time",
     query: v.object({ group: v.string(), page: pageNumber }),
     handle: (request) =>
-      withConsoleClient(request, async ({ admin }, call, partial): Promise<GroupView> => {
+      withConsoleClient(request, async (client, call, partial): Promise<GroupView> => {
+        const { admin } = client
         const { group, page } = request.query
         const [described] = await admin.describeGroups([group], {
           ...partial.values(),
@@ -86,6 +94,7 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
         return {
           ...{ type, state, coordinator, memberCount: members.length },
           ...groupLagFields(described),
+          blocked: await blockedView(client, group, partial.values()),
           topics: [...new Set(offsets.map(({ topic }) => topic))],
           uncommitted: offsets.filter(({ committed }) => committed === undefined).length,
           members: members
@@ -115,11 +124,17 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
     summary: 'Console: a page of the groups that read a topic, with their lag in it',
     query: v.object({ topic: topicName, page: pageNumber }),
     handle: (request) =>
-      withConsoleClient(request, async ({ admin }, _call, partial): Promise<TopicGroupsView> => {
+      withConsoleClient(request, async (client, _call, partial): Promise<TopicGroupsView> => {
         const unknown = new Unavailable()
         const items = () => ({ ...partial.items(), onUnavailable: unknown.add })
-        const readers = await readersOf(admin, request.query.topic, { ...partial, items })
-        const groups = pageOf(readers, request.query.page, GROUPS_PER_PAGE)
+        const readers = await readersOf(client.admin, request.query.topic, { ...partial, items })
+        const shown = pageOf(readers, request.query.page, GROUPS_PER_PAGE)
+        const names = shown.items.map(({ group }) => group)
+        const blocked = await blockedViews(client, names, partial.values())
+        const groups = {
+          ...shown,
+          items: shown.items.map((it, at) => ({ ...it, blocked: blocked[at] })),
+        }
         return { groups, unknown: unknown.text ?? '' }
       }),
   }),
@@ -201,6 +216,30 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
       ),
   }),
 ]
+
+/** One list of the topics spares a look-up for each group that is no program's. */
+async function blockedViews(
+  client: Client,
+  groups: readonly string[],
+  call: PartialOptions,
+): Promise<(BlockedView | undefined)[]> {
+  const possible = new Set(await possibleGroups(client))
+  return await Promise.all(
+    groups.map((group) => (possible.has(group) ? blockedView(client, group, call) : undefined)),
+  )
+}
+
+async function blockedView(
+  client: Client,
+  group: string,
+  call: PartialOptions,
+): Promise<BlockedView | undefined> {
+  const work = await blockedWork(client, group, call)
+  const text = work && blockedText(work)
+  if (work === undefined || text === undefined) return undefined
+  const { type, name } = work.program
+  return { type, name, count: work.blockedKeys, text }
+}
 
 function goalOf(
   to:
