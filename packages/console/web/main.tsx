@@ -1,4 +1,4 @@
-// The frame of the console: navigation, theme, keys, and the state of the connection.
+// The entry of the console: navigation, theme, keys, and the state of the connection.
 
 import type { Overview } from '@actorlog/console'
 import { render, type VNode } from 'preact'
@@ -7,7 +7,7 @@ import { Dialogs } from './actions.tsx'
 import { rememberBrowser, takeToken } from './api.ts'
 import { ClusterContext } from './cluster.ts'
 import { link } from './format.ts'
-import icon from './icon.svg'
+import { Frame } from './frame.tsx'
 import { AccessPage } from './pages/access.tsx'
 import { ActorsPage } from './pages/actors.tsx'
 import { BrokersPage } from './pages/brokers.tsx'
@@ -24,7 +24,7 @@ import { WorkflowsPage } from './pages/workflows.tsx'
 import { Badge, Empty, Loaded } from './parts.tsx'
 import { refreshAll, usePolled } from './polling.ts'
 import { Results } from './results.tsx'
-import { followTheme, switchTheme } from './theme.ts'
+import { followTheme } from './theme.ts'
 import './style.css'
 
 const pages: readonly (readonly [string, (props: { name?: string }) => VNode])[] = [
@@ -66,7 +66,6 @@ function App(): VNode {
   useEffect(() => {
     if (data?.name !== undefined) rememberBrowser(data.name)
   }, [data])
-  const isLost = error?.status === 0
   useEffect(() => {
     // A shared address has no token. Its page is opened once the token has come.
     if (error?.status === 401 && location.hash.length > 2)
@@ -96,51 +95,40 @@ function App(): VNode {
       </Loaded>
     )
   }
+  const label = cluster && (
+    <span class="cluster">
+      <bdi title={`Cluster ${cluster}`}>{cluster}</bdi>
+      {data?.checkout && (
+        <bdi class="checkout" title={`Started in ${data.checkout}`}>
+          {data.checkout.split(/[\\/]/).at(-1) || data.checkout}
+        </bdi>
+      )}
+    </span>
+  )
+  const links = pages.map(
+    ([each], index) =>
+      isOffered(each) && (
+        <a
+          key={each}
+          href={link(each.toLowerCase())}
+          title={index < 9 ? `Key ${index + 1}` : undefined}
+          aria-current={each === title ? 'page' : undefined}
+        >
+          {each}
+        </a>
+      ),
+  )
   return (
     <ClusterContext.Provider value={data}>
-      <header>
-        <span class="brand">
-          <img src={icon} alt="" width={20} height={20} />
-          actorlog
-        </span>
-        {cluster && (
-          <span class="cluster">
-            <bdi title={`Cluster ${cluster}`}>{cluster}</bdi>
-            {data?.checkout && (
-              <bdi class="checkout" title={`Started in ${data.checkout}`}>
-                {data.checkout.split(/[\\/]/).at(-1) || data.checkout}
-              </bdi>
-            )}
-          </span>
-        )}
-        <nav aria-label="Pages">
-          {pages.map(
-            ([each], index) =>
-              isOffered(each) && (
-                <a
-                  key={each}
-                  href={link(each.toLowerCase())}
-                  title={index < 9 ? `Key ${index + 1}` : undefined}
-                  aria-current={each === title ? 'page' : undefined}
-                >
-                  {each}
-                </a>
-              ),
-          )}
-        </nav>
-        <span role="status">
-          {error ? <Badge tone="bad">Disconnected</Badge> : data && <Health of={data} />}
-        </span>
-        <button type="button" class="quiet" onClick={switchTheme}>
-          Theme
-        </button>
-      </header>
-      {isLost && data && (
-        <p class="notice bad" role="alert">
-          The cluster does not respond. This is its last known state; the console keeps trying.
-        </p>
-      )}
-      <main class={isLost && data ? 'stale' : undefined}>{content()}</main>
+      <Frame
+        of={overview}
+        subject="cluster"
+        label={label}
+        links={links}
+        health={(it) => <Health of={it} />}
+      >
+        {content()}
+      </Frame>
       <Results />
     </ClusterContext.Provider>
   )

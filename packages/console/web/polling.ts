@@ -41,9 +41,11 @@ export function useLoaded<Data>(
       if (isEnded) return
       setState({ key, data, error })
       // What is slow to answer is asked less often.
-      const pauseMs = error
-        ? 1000
-        : Math.max(intervalMs, Math.min(5000, 3 * (performance.now() - begun)))
+      // A read that is made once may be expensive, and what was refused is refused again.
+      const pauseMs =
+        error && error.status !== 400
+          ? 1000
+          : Math.max(intervalMs, Math.min(5000, 3 * (performance.now() - begun)))
       if (isDue || Number.isFinite(pauseMs)) timer = setTimeout(poll, isDue ? 0 : pauseMs)
     }
     const wake = (): void => {

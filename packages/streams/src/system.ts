@@ -3,6 +3,7 @@ import { accessSync, constants, mkdirSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { CallOptions, Duration } from '@actorlog/client'
+import { OPENTELEMETRY } from '@actorlog/client/telemetry-registration'
 import {
   System as ActorSystem,
   type SystemOptions as ActorSystemOptions,
@@ -39,8 +40,6 @@ const DRAIN_MS = 2000
 const REPLIES_MS = 500
 /** The end of its time is kept for those, and for leaving the groups: a fifth, and at most this. */
 const LEAVE_MS_MAX = 1000
-/** Set once something is registered with OpenTelemetry. Until then, a system loads no code for metrics. */
-const OPENTELEMETRY = Symbol.for('opentelemetry.js.api.1')
 
 /** The server of a system's page. */
 export interface SystemPage {
@@ -109,6 +108,7 @@ export class System extends ActorSystem {
     system.thread.onHandlerError = connection?.onHandlerError
     if (stateDir !== undefined) system.#partitionsOnDisk = new Map()
     if (connection !== undefined) onDemand.connectMainThread(system.thread, connection)
+    // Without a registration, a system loads no code for metrics.
     if (OPENTELEMETRY in globalThis) {
       const end = onDemand.reportSystemMetrics(() => system.inspectActors({ top: 0 }))
       system.thread.onClose(async () => end())

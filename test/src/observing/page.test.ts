@@ -18,7 +18,7 @@ t.test('it serves the view behind its token, without a cluster, until `close`', 
   const one = `/v1/system/actor?key=${encodeURIComponent(actors[0]?.key ?? '')}`
   t.match(await json(one), { id: 'a', state: undefined })
   t.match(await json(`${one}&state=true`), { state: '{ km: 3 }' })
-  t.match(await json('/v1/system?by=size'), { code: 'INVALID_ARGUMENT', error: /'by' takes/ })
+  t.match(await json('/v1/system?by=size'), { code: 'ACTOR_INVALID_ARGUMENT', error: /'by' takes/ })
   t.equal((await get('/v1/system/actor?key=x')).status, 404)
   t.equal((await get(one, 'wrong')).status, 401)
   t.match(await (await get('/', 'wrong')).text(), /<script type="module"/)

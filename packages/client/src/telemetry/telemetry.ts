@@ -19,9 +19,9 @@ import {
   type OperationStart,
   type SpanClient,
 } from './operation.ts'
+import { OPENTELEMETRY } from './registration.ts'
 import type { TraceHeaders } from './trace-headers.ts'
 
-const REGISTERED = Symbol.for('opentelemetry.js.api.1')
 const SCOPE = 'actorlog'
 
 /** Null if the package cannot be loaded. */
@@ -30,9 +30,9 @@ let redirected: MetricSink | undefined
 
 /** Undefined while the application has registered nothing. Ask for each operation: an SDK may start at any time. */
 export function openTelemetry(): Telemetry | undefined {
-  if (!(REGISTERED in globalThis) && redirected === undefined) return undefined
+  if (!(OPENTELEMETRY in globalThis) && redirected === undefined) return undefined
   if (current === undefined) current = load()
-  current?.follow(Reflect.get(globalThis, REGISTERED))
+  current?.follow(Reflect.get(globalThis, OPENTELEMETRY))
   return current ?? undefined
 }
 

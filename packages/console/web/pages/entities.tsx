@@ -1,15 +1,15 @@
 // Entities: their kinds, and the owner, backlog and timers of each partition.
 
-import type { EntityFiguresView, EntityKindSummary, EntityKindView, Page } from '@actorlog/console'
+import type { EntityFiguresView, EntityKindSummary, EntityKindView } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { withQuery } from '../api.ts'
-import { count, link, time } from '../format.ts'
-import { Card, Empty, Heading, Loaded, Pager, Stats, Table } from '../parts.tsx'
+import { count, time } from '../format.ts'
+import { Heading, Loaded, Stats } from '../parts.tsx'
 import { usePolled } from '../polling.ts'
 import { Lookup } from './entity-lookup.tsx'
 import { Failures } from './program-failures.tsx'
-import { OwnerCells, Owners } from './program-parts.tsx'
+import { OWNERSHIP, OwnershipCells, Partitions, ProgramList } from './program-tables.tsx'
 import { UnownedNotice } from './unowned-notice.tsx'
 
 const FIGURES = ['#Entities', '#Backlog', '#Waiting', '#Timers', 'Next timer', '#Dead letters']
@@ -19,44 +19,21 @@ export function EntitiesPage({ name }: { name?: string }): VNode {
 }
 
 function KindList(): VNode {
-  const [page, setPage] = useState(0)
-  const kinds = usePolled<Page<EntityKindSummary>>(
-    withQuery('/v1/console/entity-kinds', { page }),
-    3000,
-  )
   return (
-    <>
-      <Heading title="Entities" />
-      <Card>
-        <Loaded of={kinds}>
-          {(shown) =>
-            shown.total === 0 ? (
-              <Empty title="No entities yet">
-                A kind appears when a program runs an entity() of actorlog/actors on this cluster.
-              </Empty>
-            ) : (
-              <>
-                <Table columns={['Kind', 'Owners', '#Partitions', ...FIGURES]}>
-                  {shown.items.map((it) => (
-                    <tr key={it.name}>
-                      <td class="text">
-                        <a href={link('entities', it.name)}>{it.name}</a>
-                      </td>
-                      <td>
-                        <Owners of={it} />
-                      </td>
-                      <td class="number">{count(it.partitions)}</td>
-                      <Figures of={it} />
-                    </tr>
-                  ))}
-                </Table>
-                <Pager of={shown} page={page} onPage={setPage} />
-              </>
-            )
-          }
-        </Loaded>
-      </Card>
-    </>
+    <ProgramList<EntityKindSummary>
+      title="Entities"
+      noun="Kind"
+      path="/v1/console/entity-kinds"
+      hint="A kind appears when a program runs an entity() of actorlog/actors on this cluster."
+      columns={[...OWNERSHIP, ...FIGURES]}
+    >
+      {(it) => (
+        <>
+          <OwnershipCells of={it} />
+          <Figures of={it} />
+        </>
+      )}
+    </ProgramList>
   )
 }
 
@@ -94,18 +71,9 @@ function Kind({ kind }: { kind: string }): VNode {
             <UnownedNotice name={kind} of={summary} />
             <Failures type="entity" kind={kind} />
             <Lookup kind={kind} />
-            <Card title="Partitions">
-              <Table columns={['#Partition', ...FIGURES, 'Host', 'Owner']}>
-                {partitions.items.map((it) => (
-                  <tr key={it.partition}>
-                    <td class="number">{it.partition}</td>
-                    <Figures of={it} />
-                    <OwnerCells owner={it.owner} />
-                  </tr>
-                ))}
-              </Table>
-              <Pager of={partitions} page={page} onPage={setPage} />
-            </Card>
+            <Partitions of={partitions} columns={FIGURES} page={page} onPage={setPage}>
+              {(it) => <Figures of={it} />}
+            </Partitions>
           </>
         )}
       </Loaded>

@@ -8,9 +8,9 @@ import { useAddressed } from '../address.ts'
 import { request, withQuery } from '../api.ts'
 import { useCommand } from '../cluster.ts'
 import { plural, time } from '../format.ts'
-import { Card, Command, Empty, Field, Loaded } from '../parts.tsx'
+import { Card, Command, Empty, Loaded } from '../parts.tsx'
 import { usePolled } from '../polling.ts'
-import { Stored } from './program-parts.tsx'
+import { LookupForm, Stored } from './program-parts.tsx'
 
 const POLL_MS = 3000
 
@@ -24,28 +24,21 @@ export function Lookup({ kind }: { kind: string }): VNode {
     setShownId(id)
     setReads(reads + 1)
   }
-  const submit = (event: Event): void => {
-    event.preventDefault()
-    read(typed)
-  }
   const list = (): void => setListed({ prefix: typed, nth: (listed?.nth ?? 0) + 1 })
   return (
     <Card title="Find an entity">
-      <form class="action" onSubmit={submit}>
-        <div class="row">
-          <Field
-            label="Id"
-            value={typed}
-            onValue={setTyped}
-            placeholder="or its beginning, to list"
-            required
-          />
-          <button type="submit">Read</button>
-          <button type="button" onClick={list}>
-            List ids
-          </button>
-        </div>
-      </form>
+      <LookupForm
+        label="Id"
+        placeholder="or its beginning, to list"
+        value={typed}
+        onValue={setTyped}
+        verb="Read"
+        onSubmit={() => read(typed)}
+      >
+        <button type="button" onClick={list}>
+          List ids
+        </button>
+      </LookupForm>
       {listed && (
         <Ids key={`ids ${listed.nth}`} kind={kind} prefix={listed.prefix} onChoose={read} />
       )}

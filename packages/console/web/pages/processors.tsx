@@ -1,7 +1,6 @@
 // Processors: their lag and blocked keys, the owner of each partition, and the state of a key.
 
 import type {
-  Page,
   ProcessorFiguresView,
   ProcessorKeyView,
   ProcessorSummary,
@@ -12,22 +11,12 @@ import { useState } from 'preact/hooks'
 import { useAddressed } from '../address.ts'
 import { withQuery } from '../api.ts'
 import { useCommand } from '../cluster.ts'
-import { count, link, plural, time } from '../format.ts'
-import {
-  Badge,
-  Card,
-  Command,
-  Empty,
-  Field,
-  Heading,
-  Loaded,
-  Pager,
-  Stats,
-  Table,
-} from '../parts.tsx'
+import { count, plural, time } from '../format.ts'
+import { Badge, Card, Command, Heading, Loaded, Stats } from '../parts.tsx'
 import { usePolled } from '../polling.ts'
 import { Failures } from './program-failures.tsx'
-import { OwnerCells, Owners, Stored } from './program-parts.tsx'
+import { LookupForm, Stored } from './program-parts.tsx'
+import { OWNERSHIP, OwnershipCells, Partitions, ProgramList } from './program-tables.tsx'
 import { UnownedNotice } from './unowned-notice.tsx'
 
 const FIGURES = ['#Lag', '#Blocked keys', '#Waiting', 'Next timer']
@@ -37,44 +26,22 @@ export function ProcessorsPage({ name }: { name?: string }): VNode {
 }
 
 function ProcessorList(): VNode {
-  const [page, setPage] = useState(0)
-  const all = usePolled<Page<ProcessorSummary>>(withQuery('/v1/console/processors', { page }), 3000)
   return (
-    <>
-      <Heading title="Processors" />
-      <Card>
-        <Loaded of={all}>
-          {(shown) =>
-            shown.total === 0 ? (
-              <Empty title="No processors yet">
-                One appears when a program runs a processor() of actorlog/actors on this cluster.
-              </Empty>
-            ) : (
-              <>
-                <Table
-                  columns={['Processor', 'Owners', '#Partitions', ...FIGURES, '#Dead letters']}
-                >
-                  {shown.items.map((it) => (
-                    <tr key={it.name}>
-                      <td class="text">
-                        <a href={link('processors', it.name)}>{it.name}</a>
-                      </td>
-                      <td>
-                        <Owners of={it} />
-                      </td>
-                      <td class="number">{count(it.partitions)}</td>
-                      <Figures of={it} />
-                      <td class="number">{count(it.deadLetters)}</td>
-                    </tr>
-                  ))}
-                </Table>
-                <Pager of={shown} page={page} onPage={setPage} />
-              </>
-            )
-          }
-        </Loaded>
-      </Card>
-    </>
+    <ProgramList<ProcessorSummary>
+      title="Processors"
+      noun="Processor"
+      path="/v1/console/processors"
+      hint="One appears when a program runs a processor() of actorlog/actors on this cluster."
+      columns={[...OWNERSHIP, ...FIGURES, '#Dead letters']}
+    >
+      {(it) => (
+        <>
+          <OwnershipCells of={it} />
+          <Figures of={it} />
+          <td class="number">{count(it.deadLetters)}</td>
+        </>
+      )}
+    </ProgramList>
   )
 }
 
@@ -115,18 +82,9 @@ function Processor({ name }: { name: string }): VNode {
             <UnownedNotice name={name} of={summary} />
             <Failures type="processor" kind={name} />
             <KeyLookup name={name} />
-            <Card title="Partitions">
-              <Table columns={['#Partition', ...FIGURES, 'Host', 'Owner']}>
-                {partitions.items.map((it) => (
-                  <tr key={it.partition}>
-                    <td class="number">{it.partition}</td>
-                    <Figures of={it} />
-                    <OwnerCells owner={it.owner} />
-                  </tr>
-                ))}
-              </Table>
-              <Pager of={partitions} page={page} onPage={setPage} />
-            </Card>
+            <Partitions of={partitions} columns={FIGURES} page={page} onPage={setPage}>
+              {(it) => <Figures of={it} />}
+            </Partitions>
           </>
         )}
       </Loaded>
@@ -139,25 +97,20 @@ function KeyLookup({ name }: { name: string }): VNode {
   const [typed, setTyped] = useState(shown)
   const [reads, setReads] = useState(0)
   const command = useCommand()
-  const submit = (event: Event): void => {
-    event.preventDefault()
+  const read = (): void => {
     setShown(typed)
     setReads(reads + 1)
   }
   return (
     <Card title="Find a key">
-      <form class="action" onSubmit={submit}>
-        <div class="row">
-          <Field
-            label="Key"
-            value={typed}
-            onValue={setTyped}
-            placeholder="text, or 0x and hex"
-            required
-          />
-          <button type="submit">Read</button>
-        </div>
-      </form>
+      <LookupForm
+        label="Key"
+        placeholder="text, or 0x and hex"
+        value={typed}
+        onValue={setTyped}
+        verb="Read"
+        onSubmit={read}
+      />
       {shown !== '' && (
         <>
           <div class="action">

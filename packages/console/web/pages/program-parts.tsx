@@ -1,31 +1,34 @@
-// The parts that the pages of entities and of processors share: owners, and a state with its timers.
+// The parts that the pages of entities, workflows and processors share: the search for one, and its state and timers.
 
-import type { OwnershipView, OwnerView, StoredView } from '@actorlog/console'
-import type { VNode } from 'preact'
+import type { StoredView } from '@actorlog/console'
+import type { ComponentChildren, VNode } from 'preact'
 import { exactDuration } from '../../src/printed-values.ts'
-import { plural, time } from '../format.ts'
-import { Badge, Empty, Table } from '../parts.tsx'
+import { time } from '../format.ts'
+import { Empty, Field, Table } from '../parts.tsx'
 
-export function Owners({ of }: { of: OwnershipView }): VNode {
-  return <Badge tone={of.unowned === 0 ? 'good' : 'warn'}>{ownersText(of)}</Badge>
-}
-
-function ownersText({ owners, unowned }: OwnershipView): string {
-  if (owners === null) return 'Unknown'
-  if (owners === 0) return 'Not running'
-  const running = plural(owners, 'owner')
-  return unowned === 0 ? running : `${running}, ${plural(unowned, 'partition')} without`
-}
-
-/** For the columns 'Host' and 'Owner'. */
-export function OwnerCells({ owner }: { owner: OwnerView }): VNode {
+/** The form that asks for one id or key. `children` are further buttons. */
+export function LookupForm(props: {
+  label: string
+  placeholder?: string
+  value: string
+  onValue: (value: string) => void
+  verb: string
+  onSubmit: () => void
+  children?: ComponentChildren
+}): VNode {
+  const { verb, onSubmit, children, ...field } = props
+  const submit = (event: Event): void => {
+    event.preventDefault()
+    onSubmit()
+  }
   return (
-    <>
-      <td>{owner?.host ?? '–'}</td>
-      <td class="text">
-        {owner?.memberId ?? <Badge tone="warn">{owner === null ? 'Unknown' : 'None'}</Badge>}
-      </td>
-    </>
+    <form class="action" onSubmit={submit}>
+      <div class="row">
+        <Field {...field} required />
+        <button type="submit">{verb}</button>
+        {children}
+      </div>
+    </form>
   )
 }
 

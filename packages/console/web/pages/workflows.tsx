@@ -1,13 +1,15 @@
 // Workflows, and their runs by status.
 
-import type { Page, WorkflowRunsView, WorkflowSummary } from '@actorlog/console'
+import type { WorkflowRunsView, WorkflowSummary } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useAddressed } from '../address.ts'
 import { withQuery } from '../api.ts'
 import { count, link, time } from '../format.ts'
-import { Card, Empty, Field, Heading, Loaded, Pager, Table } from '../parts.tsx'
+import { Card, Empty, Heading, Loaded, Pager, Table } from '../parts.tsx'
 import { usePolled } from '../polling.ts'
+import { LookupForm } from './program-parts.tsx'
+import { ProgramList } from './program-tables.tsx'
 import { Run } from './workflow-run.tsx'
 import { STATUSES, StatusBadge } from './workflow-status.tsx'
 
@@ -27,44 +29,23 @@ export function WorkflowsPage({ name }: { name?: string }): VNode {
 }
 
 function WorkflowList(): VNode {
-  const [page, setPage] = useState(0)
-  const view = usePolled<Page<WorkflowSummary>>(
-    withQuery('/v1/console/workflows', { page }),
-    POLL_MS,
-  )
   return (
-    <>
-      <Heading title="Workflows" />
-      <Card>
-        <Loaded of={view}>
-          {(shown) =>
-            shown.total === 0 ? (
-              <Empty title="No workflows yet">
-                One appears when a program runs a workflow() of actorlog/actors on this cluster.
-              </Empty>
-            ) : (
-              <>
-                <Table columns={['Workflow', ...SHOWN.map((it) => `#${STATUSES[it][0]}`)]}>
-                  {shown.items.map(({ name, counts }) => (
-                    <tr key={name}>
-                      <td class="text">
-                        <a href={link('workflows', name)}>{name}</a>
-                      </td>
-                      {SHOWN.map((it) => (
-                        <td key={it} class={`number ${counts[it] ? STATUSES[it][1] : 'muted'}`}>
-                          {count(counts[it] === undefined ? 0 : counts[it])}
-                        </td>
-                      ))}
-                    </tr>
-                  ))}
-                </Table>
-                <Pager of={shown} page={page} onPage={setPage} />
-              </>
-            )
-          }
-        </Loaded>
-      </Card>
-    </>
+    <ProgramList<WorkflowSummary>
+      title="Workflows"
+      noun="Workflow"
+      path="/v1/console/workflows"
+      intervalMs={POLL_MS}
+      hint="One appears when a program runs a workflow() of actorlog/actors on this cluster."
+      columns={SHOWN.map((it) => `#${STATUSES[it][0]}`)}
+    >
+      {({ counts }) =>
+        SHOWN.map((it) => (
+          <td key={it} class={`number ${counts[it] ? STATUSES[it][1] : 'muted'}`}>
+            {count(counts[it] === undefined ? 0 : counts[it])}
+          </td>
+        ))
+      }
+    </ProgramList>
   )
 }
 
@@ -136,18 +117,12 @@ function Runs({ workflow }: { workflow: string }): VNode {
 
 function Lookup({ workflow }: { workflow: string }): VNode {
   const [id, setId] = useState('')
-  const submit = (event: Event): void => {
-    event.preventDefault()
+  const open = (): void => {
     location.hash = link('workflows', `${workflow}/${id}`)
   }
   return (
     <Card title="Find a run">
-      <form class="action" onSubmit={submit}>
-        <div class="row">
-          <Field label="Id" value={id} onValue={setId} required />
-          <button type="submit">Open</button>
-        </div>
-      </form>
+      <LookupForm label="Id" value={id} onValue={setId} verb="Open" onSubmit={open} />
     </Card>
   )
 }

@@ -7,10 +7,10 @@ import { useState } from 'preact/hooks'
 import { takeToken } from '../api.ts'
 import { Chart } from '../chart.tsx'
 import { count, plural, size } from '../format.ts'
-import icon from '../icon.svg'
+import { Frame } from '../frame.tsx'
 import { Badge, Card, Empty, Loaded } from '../parts.tsx'
 import { refreshAll, usePolled } from '../polling.ts'
-import { followTheme, switchTheme } from '../theme.ts'
+import { followTheme } from '../theme.ts'
 import { ThreadCard } from '../thread-card.tsx'
 import '../style.css'
 import { ActorDetail } from './actor-detail.tsx'
@@ -21,48 +21,26 @@ import { threadName } from './words.ts'
 
 function App(): VNode {
   const view = usePolled<SystemView>('/v1/system?top=5')
-  const { data, error } = view
-  const isLost = error?.status === 0
-  return (
-    <>
-      <header>
-        <span class="brand">
-          <img src={icon} alt="" width={20} height={20} />
-          actorlog
-        </span>
-        <nav aria-label="Pages">
-          <a href="#/" aria-current="page">
-            Actors
-          </a>
-        </nav>
-        <span role="status">
-          {error && <Badge tone="bad">Disconnected</Badge>}
-          {!error && data && (
-            <Badge tone={data.isReady ? 'good' : 'bad'}>
-              {data.isReady ? 'Ready' : 'Not ready'}
-            </Badge>
-          )}
-        </span>
-        <button type="button" class="quiet" onClick={switchTheme}>
-          Theme
-        </button>
-      </header>
-      {isLost && data && (
-        <p class="notice bad" role="alert">
-          The program does not respond. This is its last known state; the page keeps trying.
-        </p>
-      )}
-      <main class={isLost && data ? 'stale' : undefined}>
-        {error?.status === 401 ? (
-          <Empty title="This page needs the system's token">
-            Open the whole address of system.consoleUrl.
-          </Empty>
-        ) : (
-          <Loaded of={view}>{(it) => <SystemPage view={it} />}</Loaded>
-        )}
-      </main>
-    </>
+  const links = (
+    <a href="#/" aria-current="page">
+      Actors
+    </a>
   )
+  return (
+    <Frame of={view} subject="program" links={links} health={readiness}>
+      {view.error?.status === 401 ? (
+        <Empty title="This page needs the system's token">
+          Open the whole address of system.consoleUrl.
+        </Empty>
+      ) : (
+        <Loaded of={view}>{(it) => <SystemPage view={it} />}</Loaded>
+      )}
+    </Frame>
+  )
+}
+
+function readiness({ isReady }: SystemView): VNode {
+  return <Badge tone={isReady ? 'good' : 'bad'}>{isReady ? 'Ready' : 'Not ready'}</Badge>
 }
 
 function SystemPage({ view }: { view: SystemView }): VNode {

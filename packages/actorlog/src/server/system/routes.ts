@@ -6,6 +6,7 @@ import * as v from 'valibot'
 import { consoleFile } from '../console/files.ts'
 import { HttpError } from '../control/http-error.ts'
 import { type Route, route } from '../control/route.ts'
+import { numberText, refusalOf } from '../control/routes/console-route.ts'
 import type { SystemSampler } from './sampler.ts'
 
 /** What a route can reach. */
@@ -16,15 +17,13 @@ export interface SystemContext {
   readonly sampler: SystemSampler
 }
 
-const wholeNumber = v.pipe(v.string(), v.regex(/^\d{1,9}$/), v.transform(Number))
-
 /** `inspect` checks the values. An empty `parent` chooses the actors without one. */
 const options = v.strictObject({
-  top: v.exactOptional(wholeNumber),
+  top: v.exactOptional(numberText),
   by: v.exactOptional(v.custom<ActorColumn>((it) => typeof it === 'string')),
   name: v.exactOptional(v.string()),
   id: v.exactOptional(v.string()),
-  worker: v.exactOptional(wholeNumber),
+  worker: v.exactOptional(numberText),
   parent: v.exactOptional(
     v.pipe(
       v.string(),
@@ -83,7 +82,5 @@ export const systemRoutes: readonly Route<SystemContext>[] = [
 ]
 
 function refuse(error: unknown): never {
-  const isInvalid =
-    error instanceof Error && 'code' in error && error.code === 'ACTOR_INVALID_ARGUMENT'
-  throw isInvalid ? new HttpError(400, 'INVALID_ARGUMENT', error.message) : error
+  throw refusalOf(error)
 }

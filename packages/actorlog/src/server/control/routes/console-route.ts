@@ -22,11 +22,15 @@ export const topicName: v.GenericSchema<string> = v.pipe(
   v.maxLength(249),
 )
 
-/** The number of a page in a query, from 0. */
-export const pageNumber: v.GenericSchema<string | undefined, number> = v.optional(
-  v.pipe(v.string(), v.regex(/^\d{1,9}$/), v.transform(Number)),
-  '0',
+/** A whole number in a query, from 0. */
+export const numberText: v.GenericSchema<string, number> = v.pipe(
+  v.string(),
+  v.regex(/^\d{1,9}$/),
+  v.transform(Number),
 )
+
+/** The number of a page in a query, from 0. */
+export const pageNumber: v.GenericSchema<string | undefined, number> = v.optional(numberText, '0')
 
 /** A whole number that fits the protocol's 32 bits. */
 export const int32: v.GenericSchema<number> = v.pipe(
