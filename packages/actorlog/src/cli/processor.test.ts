@@ -232,6 +232,13 @@ t.test('keys that are no text, and those of keyBy, are named without a codec', a
   await eventually(async () => (await stateOf('rekeyed', 'Zoë'))?.count === 3)
   t.match(await run('processor', 'get', 'binary', 'nobody'), { code: 9, stderr: /has no state/ })
   t.match(await run('processor', 'describe', 'none'), { code: 9, stderr: /no processor 'none'/ })
+  await cluster.admin.createTopics([{ name: 'app-store-changelog', partitions: 1 }])
+  t.match(await run('processor', 'describe', 'app-store'), { code: 9, stderr: /no processor/ })
+  const nulls = [null, 'null', 'null'].map((key) => ({ partition: 0, key, value: '' }))
+  await producer.sendAll('raw', nulls)
+  t.ok(await caughtUp('binary'))
+  t.same(await stateOf('binary', 'null'), { count: 1 })
+  t.same(await stateOf('binary', '0x6e756c6c'), { count: 2 }, "the text 'null' is another key")
 })
 
 t.test('a blocked key that is no text is shown as its codec reads it', async (t) => {

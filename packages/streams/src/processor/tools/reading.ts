@@ -1,5 +1,5 @@
 // What is committed of processors, for tools. It needs neither their code nor a process that runs them.
-import { type ActorlogError, type Client, type PartialOptions, userDataOf } from '@actorlog/client'
+import { ActorlogError, type Client, type PartialOptions, userDataOf } from '@actorlog/client'
 import { describeGivenTopic, findTopic, type TopicIdentity } from '../../cluster/topics.ts'
 import { lookUpOptions } from '../../tools/availability.ts'
 import { withinLimits } from '../../tools/limits.ts'
@@ -78,6 +78,11 @@ export function describeProcessor(
       readProgresses(client, changelog, lookUp),
       describeGroup(client, name, lookUp),
     ])
+    if (group === undefined && progresses.every((it) => it === undefined))
+      throw new ActorlogError(
+        'UNKNOWN_TOPIC_OR_PARTITION',
+        `${changelog.name} is no processor's changelog`,
+      )
     const offsets = group?.offsets ?? []
     const partitions = progresses.map((stored, partition) => {
       const isHere = (place: { readonly partition: number }): boolean =>
