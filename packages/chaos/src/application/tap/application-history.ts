@@ -217,7 +217,8 @@ export class ApplicationHistory {
   observe(event: WireEvent, origin: Origin = {}): void {
     if (origin.isOfLibrary) this.library.learn(event)
     const atMs = this.#now()
-    const outer = this.library.outer(event, atMs)
+    // A consumer of the application's own keeps its checks, also if it reads a journal or dead letters.
+    const outer = origin.isOfLibrary ? this.library.outer(event, atMs) : event
     if (outer !== undefined) this.#record(outer, origin, atMs)
   }
 

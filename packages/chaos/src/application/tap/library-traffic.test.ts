@@ -49,6 +49,13 @@ t.test("the library's topics are neither fed nor outputs", async (t) => {
   t.same(batteryFeeds(history, []), [{ kind: 'feed', params: { topic: 'orders' } }])
 })
 
+t.test("a journal is not fed for the application's own consumer", async (t) => {
+  const history = historyOf(true, ...TRAFFIC)
+  history.observe(fetch('ledger'))
+  t.same(history.topics, ['invoices', 'orders', 'ledger'])
+  t.same(batteryFeeds(history, []), [{ kind: 'feed', params: { topic: 'orders' } }])
+})
+
 t.test("the same names are the application's on any other connection", async (t) => {
   t.same(historyOf(false, ...TRAFFIC).topics, [
     ...['entity.cart.replies', 'intake-dead-letters', 'invoices', 'ledger-snapshots'],

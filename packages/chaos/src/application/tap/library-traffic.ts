@@ -90,7 +90,7 @@ export class LibraryTraffic {
       }
   }
 
-  /** The event without the library's topics; undefined if nothing is left of it. */
+  /** An event of one of the library's connections, without the library's topics; undefined if nothing is left of it. */
   outer(event: WireEvent, atMs: number): WireEvent | undefined {
     if (this.#topics.size === 0) return event
     const isOuter = ({ topic }: Pick<TopicPartition, 'topic'>): boolean => !this.owns(topic)

@@ -1,5 +1,6 @@
 // The simulated cluster of a battery, whose faults are chosen while it runs and healed when the battery says so.
-import type { Plan, PlannedFault } from '@actorlog/chaos/plan'
+import { partitionOfId } from '@actorlog/bytes'
+import { OFFSETS_TOPIC, type Plan, type PlannedFault } from '@actorlog/chaos/plan'
 import type { InjectedFault, Waits } from '@actorlog/chaos/runner'
 import { Administrator } from '../../clients/index.ts'
 import { History } from '../../history/index.ts'
@@ -43,6 +44,7 @@ export class BatteryCluster {
     const { forMs: _, ...fault } = planned
     const injector = new FaultInjector(world, [fault], () => {})
     await waits.until(() => world.cluster.partitions().every((it) => it.leader > 0), TARGET_MS)
+    this.#findCoordinator(fault.target)
     this.#active.add(injector)
     await waits.event<void>((done) => world.later(0, () => done(injector.inject(fault))))
     acted(JSON.stringify(fault.target))
@@ -68,6 +70,15 @@ export class BatteryCluster {
     const { cluster, clocks } = this.#world
     const bends = cluster.brokers.map((id) => clocks.bend(`broker-${id}`, (now) => now + ms))
     return () => bends.map((remove) => remove())
+  }
+
+  /** The clients of the real library tell the world of no coordinator. */
+  #findCoordinator(target: PlannedFault['target']): void {
+    if (typeof target !== 'object' || !('coordinatorOf' in target)) return
+    const [{ cluster }, { group }] = [this.#world, target.coordinatorOf]
+    const { length } = cluster.partitions().filter(({ topic }) => topic === OFFSETS_TOPIC)
+    const partition = cluster.partition(OFFSETS_TOPIC, partitionOfId(group, length))
+    if (partition) cluster.coordinatorIs(group, partition.leader)
   }
 
   async #heal(injector: FaultInjector): Promise<void> {

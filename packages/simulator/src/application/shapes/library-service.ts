@@ -33,7 +33,7 @@ export class LibraryService {
     const system = await System.start({ workers: 0, cluster })
     process.beforeExit.push(() => system.close())
     const [customer, billing] = [this.#entity(), this.#workflow()]
-    const { library, input } = this.#shape
+    const { library, input, listens } = this.#shape
     if (library === 'entity') await system.run(customer)
     if (library === 'workflow') await system.run(billing)
     if (input === 'http') {
@@ -47,7 +47,10 @@ export class LibraryService {
       })
       return
     }
-    const ledger = library === 'durable' ? await system.spawn(LEDGER, 'all') : undefined
+    const isDurable = library === 'durable' || library === 'journal'
+    const ledger = isDurable ? await system.spawn(LEDGER, 'all') : undefined
+    if (library === 'journal' || (isDurable && listens))
+      process.run(() => this.#readJournal(cluster))
     const work = (sender: Sender, order: Order) => this.#work(sender, order)
     await system.run(
       processor('intake', {
@@ -58,11 +61,23 @@ export class LibraryService {
           const order: Order = JSON.parse(String(value))
           if (library === 'entity') return void this.entity(customer, order.id).tell.bill(order)
           if (library === 'workflow') return void this.workflow(billing, order.id).start(order)
-          await ledger?.ask.book(order.amount)
-          await work(this, order)
+          await ledger?.ask.book(order)
+          if (library !== 'journal') await work(this, order)
         },
       }),
     )
+  }
+
+  async #readJournal(cluster: Client): Promise<void> {
+    const [{ library, bug }, { process, isRestart, standsStill }] = [this.#shape, this.#around]
+    const consumer = cluster.consumer({ group: 'view', topics: 'ledger', from: 'earliest' })
+    const producer = cluster.producer()
+    process.beforeExit.push(() => consumer.close())
+    const handle = async (order: Order): Promise<void> => {
+      if (bug === 'hangs' && isRestart) await new Promise(standsStill)
+      if (library === 'journal') await this.#work(producer, order)
+    }
+    await consumer.run(({ value }) => handle(JSON.parse(String(value))), { retry: this.#retry })
   }
 
   get #retry(): { readonly attempts: number } {
@@ -133,12 +148,12 @@ export class LibraryService {
 const LEDGER = actor('ledger', {
   journal: 'ledger',
   state: () => ({ sum: 0 }),
-  apply(state, amount: number) {
+  apply(state, { amount }: Order) {
     state.sum += amount
   },
   on: {
-    book(_, amount: number): void {
-      this.persist(amount)
+    book(_, order: Order): void {
+      this.persist(order)
     },
   },
 })

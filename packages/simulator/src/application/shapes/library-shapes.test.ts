@@ -2,6 +2,7 @@
 import t, { type Test } from 'tap'
 import { judgeShape } from './judge-shape.ts'
 import { libraryShapeOf } from './library-shapes.ts'
+import { runShape } from './run-shape.ts'
 import { shapeOfText, shapeText } from './shape.ts'
 
 t.setTimeout(900_000)
@@ -48,6 +49,27 @@ for (const shape of ['entity', 'workflow', 'workflow input=http'])
 t.test('a handler that does not await its call loses the input', async (t) => {
   const report = await judged(t, `${API} library=entity bug=early`, 'crash-before-call')
   t.match(report?.findings[0], { check: 'output-missing', remedy: /await the call there/ })
+})
+
+t.test('a request whose work was stored is lost in the crash after its timer', async (t) => {
+  const shape = shapeOfText(`${API} input=http library=workflow workMs=2000 bug=early`)
+  const { report } = await runShape(shape, 270114039, { step: 'crash-before-call' })
+  t.match(report.findings, [{ check: 'request-lost', cause: 'answer-first' }])
+})
+
+t.test('the coordinator of a processor is restarted', async (t) => {
+  const report = await judged(t, 'output=topic library=processor', 'coordinator-restart')
+  t.equal(report?.verdict, 'passed')
+})
+
+t.test('a plain consumer of a journal is checked, and the journal is not fed', async (t) => {
+  const step = 'crash-after-commit'
+  t.match(await judged(t, 'output=topic library=journal', step), { verdict: 'passed' })
+  const hanging = shapeOfText('brokers=1 output=topic library=durable listens=true bug=hangs')
+  t.match((await runShape(hanging, 2, { step })).report, {
+    verdict: 'inconclusive',
+    inconclusive: [/did not catch up: \d+ records unread/],
+  })
 })
 
 for (const [shape, summary] of [

@@ -107,7 +107,7 @@ export interface Shape {
   readonly retries: number
   /** How many kinds of records its feed has. Only the last kind has the bug, and it takes more calls. */
   readonly kinds: number
-  /** It also reads the topic that it writes. */
+  /** It also reads the topic that it writes, or the journal of its durable actor. */
   readonly listens: boolean
   /** Its client goes on fetching while the handler works. */
   readonly prefetches: boolean
@@ -134,9 +134,10 @@ export interface Shape {
   readonly sharesKeys: boolean
   /**
    * What does its work, if it is built on `actorlog/actors`. Then `onFailure: 'exit'` retries for ever, `workMs` is
-   * the time of a timer, and with `sharesKeys` its processor has `keyBy`.
+   * the time of a timer, and with `sharesKeys` its processor has `keyBy`. With `journal`, which no seed draws, a
+   * durable actor only stores each input, and a plain consumer of its journal does the work.
    */
-  readonly library: 'none' | 'processor' | 'entity' | 'workflow' | 'durable'
+  readonly library: 'none' | 'processor' | 'entity' | 'workflow' | 'durable' | 'journal'
   /** Of the cluster. */
   readonly brokers: number
   readonly bug: Bug | 'none'

@@ -112,6 +112,8 @@ function lossFinder(
     const next = endAfter(evidence, each.dropped[0]?.instance ?? instance, atMs)
     const isInHand =
       each.dropped.length > 0 ||
+      // The library stores the work, and may do it long after the response.
+      evidence.history.library.hasWritten ||
       (instance === undefined
         ? next !== undefined && heldFromMs(next) <= endMs + IN_FLIGHT_MS
         : (passedMs.get(instance) ?? 0) <= endMs + IN_FLIGHT_MS) ||

@@ -20,7 +20,7 @@ export function batteryFeeds(
     ...history.sends.all.map(({ topic }) => topic),
   ])
   const read = [...new Set(history.reads.map(({ topic }) => topic))].filter(
-    (topic) => !isInternalTopic(topic),
+    (topic) => !isInternalTopic(topic) && !history.library.owns(topic),
   )
   const inputs = read.filter((topic) => !needsNoFeed(declared, topic))
   const found = (inputs.length > 0 ? inputs : read).filter((topic) => !taken.has(topic))
