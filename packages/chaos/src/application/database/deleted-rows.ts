@@ -1,5 +1,5 @@
 // Judges the rows that a checked table has had and no longer has. Each needs its own evidence: a row may go once its
-// output exists, and one that goes at a restart without any output is lost.
+// output exists, and one that goes at a restart is lost if no other output has its input.
 
 import { plural } from '@actorlog/ports/wording'
 import { type Span, startsOf } from '../checks/ledger/silence.ts'
@@ -33,13 +33,14 @@ export function deletionsOf(
     .flatMap(({ history }) => disturbancesOf(history).filter(failsCalls))
     .map(({ fromMs, toMs }): Span => [fromMs, toMs])
   const isMeant = gone.some((row) => !wentIn([...restarts, ...outages], row))
-  const hasOutput = outputTest(store, gone, inputs, wholes)
-  const bare = gone.filter((row) => !hasOutput(row))
+  const outputOf = outputFinder(store, gone, inputs, wholes)
+  const bare = gone.filter((row) => outputOf(row) !== 'later')
   const cause = isMeant ? '' : ', each time at a restart or a fault'
   const lack = bare[0] ? `, and no further output followed ${bare.length} of them` : ''
   return {
     isCleanup: isMeant && bare.length === 0,
-    lost: isMeant ? [] : bare.filter((row) => wentIn(restarts, row)),
+    // A cache comes after its result as a result comes after its inbox, so only the user can tell which this is.
+    lost: isMeant ? [] : bare.filter((row) => wentIn(restarts, row) && !outputOf(row)),
     reason: `the rows of ${plural(gone.length, 'input')} were deleted from it${cause}${lack}`,
   }
 }
@@ -61,13 +62,13 @@ function restartsOf(evidence: ApplicationEvidence): Span[] {
   return [...moments.map((atMs): Span => [atMs, atMs]), ...startsOf(history, evidence)]
 }
 
-/** An output is a record or another row with an id of the same input, unless that was there before the row. */
-function outputTest(
+/** Whether a record or another row has an id of the same input. An earlier one counts only where it is a result. */
+function outputFinder(
   { name, sources }: FoundStore,
   gone: readonly GoneRow[],
   inputs: readonly Inputs[],
   wholes: readonly ApplicationEvidence[],
-): (row: GoneRow) => boolean {
+): (row: GoneRow) => 'earlier' | 'later' | undefined {
   const aliases = new Map(gone.map(({ id }) => [id, [id]]))
   for (const each of inputs) {
     const fields = idFieldsOf(each)
@@ -78,18 +79,26 @@ function outputTest(
   }
   const idsIn = idFinder(new Set([...aliases.values()].flat()))
   const lastMs = new Map<string, number>()
-  const note = (text: RecordText | undefined, atMs: number): void => {
-    for (const id of idsIn(text)) lastMs.set(id, Math.max(atMs, lastMs.get(id) ?? 0))
+  const results = new Set<string>()
+  const note = (text: RecordText | undefined, atMs: number, isResult: boolean): void => {
+    for (const id of idsIn(text)) {
+      lastMs.set(id, Math.max(atMs, lastMs.get(id) ?? 0))
+      if (isResult) results.add(id)
+    }
   }
-  for (const { records, atMs } of wholes.flatMap(({ history }) => history.sends.all))
-    for (const { text } of records) note(text, atMs)
+  const read = new Set(wholes.flatMap(({ history }) => history.reads.map(({ topic }) => topic)))
+  for (const { topic, records, atMs } of wholes.flatMap(({ history }) => history.sends.all))
+    for (const { text } of records) note(text, atMs, !read.has(topic))
   const { plan, logs } = wholes[0] ?? {}
   for (const other of (plan?.stores ?? []).filter((it) => it.name !== name))
     for (const { records } of logs?.ofTopic(other.name) ?? [])
-      for (const { text, timestamp } of records) note(text, timestamp)
+      for (const { text, timestamp } of records) note(text, timestamp, true)
   const own = sources.map(({ table }) => tableName(table))
   for (const { rows } of (logs?.tables ?? []).filter((it) => !own.includes(it.name)))
-    for (const { text, atMs } of rows) note(text, atMs)
-  return ({ id, absentMs }) =>
-    aliases.get(id)?.some((each) => (lastMs.get(each) ?? -1) > absentMs) === true
+    for (const { text, atMs } of rows) note(text, atMs, false)
+  return ({ id, absentMs }) => {
+    const ids = aliases.get(id) ?? []
+    if (ids.some((each) => (lastMs.get(each) ?? -1) > absentMs)) return 'later'
+    return ids.some((each) => results.has(each)) ? 'earlier' : undefined
+  }
 }

@@ -20,12 +20,29 @@ t.test('a table that is wiped at each start is not taken for a cleaned inbox', a
 })
 
 t.test('rows that go at a restart without their outputs are lost', async (t) => {
-  const { violations, text } = await run('tables=inbox workMs=330', {
+  const { violations, text } = await run('tables=plain', {
     step,
     atRestart: 'delete from payments',
   })
   t.match(violations, [{ check: 'output-missing', table: 'payments', cause: 'deleted' }])
   t.match(text, /^violated {2}every input has its output$/m)
+})
+
+t.test('a wiped table behind another one may be a cache or the result', async (t) => {
+  const fill =
+    'insert into cache select order_id from payments where rowid > (select n from filled)'
+  const cache: Extras = {
+    ...{ step, atRestart: 'delete from cache', ignore: ['filled'] },
+    schema: ['create table cache (order_id text)', 'create table filled as select 0 as n'],
+    every: { [`${fill}; update filled set n = (select count(*) from payments)`]: 2_000 },
+  }
+  const first = await run('tables=status', cache)
+  t.same([first.verdict, first.ignoreTables], ['inconclusive', ['cache']])
+  const second = await run('tables=status', { ...cache, ignore: ['filled', 'cache'] })
+  t.equal(second.verdict, 'passed')
+  const result = await run('tables=inbox workMs=330', { step, atRestart: 'delete from payments' })
+  t.same([result.verdict, result.ignoreTables], ['inconclusive', ['payments']])
+  t.match(result.inconclusive[1], /if those rows are meant to stay, they are lost/)
 })
 
 t.test('a wiped table that a query of the user reads gets the same remedy', async (t) => {
