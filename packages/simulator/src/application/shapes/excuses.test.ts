@@ -100,7 +100,7 @@ t.test('a row of an inbox or an outbox may go once its output exists', async (t)
     [`${outbox} brokers=3`, cleaned],
     [
       'tables=inbox workMs=330',
-      { step: 'rebalance', every: { 'delete from others where done': 40_000 } },
+      { step: 'rebalance', every: { 'delete from others where done': 52_000 } },
     ],
   ] as const) {
     const { verdict, unfollowed, inconclusive } = await run(shape, extras)
@@ -116,6 +116,11 @@ t.test('a worker that stops polling for a job of a minute is not finished', asyn
       '  to wait for each job, add: --job-interval 120s',
     ])
   }
+})
+
+t.test('a service that calls its database only at its start is no stalled worker', async (t) => {
+  for (const preloadMs of [5_000, 12_000])
+    t.equal((await run(`tables=plain preloadMs=${preloadMs}`, { step })).verdict, 'passed')
 })
 
 /** Without any call, as in SQLite: a worker marks the oldest job at its start, and never gets further. */

@@ -113,6 +113,7 @@ export class ModelService {
     await process.sleep(shape.startMs)
     if (isBack && shape.bug === 'wipes' && this.#around.isRestart)
       await this.#retried(() => this.#tables.wipe())
+    if (shape.preloadMs > 0) process.run(() => this.#preload())
     if (isFront && shape.extra === 'greeting')
       await this.#producer.send(this.#topics.extra, { id: 'started', amount: 0 })
     if (isFront && shape.extra === 'idle-consumer')
@@ -131,6 +132,13 @@ export class ModelService {
       this.#consume(this.#topics.output, async () => {}, false)
     if (shape.layout === 'pipeline' && plays('billing'))
       this.#consume(this.#topics.output, (inputs) => this.#bill(inputs), false)
+  }
+
+  async #preload(): Promise<void> {
+    const [{ preloadMs, pollMs }, { process, connections }] = [this.#shape, this.#around]
+    const endMs = process.nowMs + preloadMs
+    for (; process.nowMs < endMs; await process.sleep(pollMs))
+      await this.#retried(() => connections.use((ask) => ask(() => {}, 'select from tariffs')))
   }
 
   async #bill(inputs: readonly Input[]): Promise<void> {

@@ -117,6 +117,8 @@ export interface Shape {
    */
   readonly extra: 'none' | 'greeting' | 'idle-consumer' | 'tally'
   readonly startMs: number
+  /** For so long after each start it also reads its database, as to fill a cache. No seed draws this. */
+  readonly preloadMs: number
   /** How many times as long its work takes. */
   readonly slowness: number
   /** For so long after each restart, it is too slow for its input, as on a busy machine. */
@@ -151,7 +153,14 @@ export const PLAIN: Shape = {
   ...{ tables: 'none', table: 'payments', side: 'others', column: 'total', adds: 'one' },
   ...{ deletes: false, insertsFirst: false, hasGroup: true, workMs: 0, flushMs: 0, pollMs: 300 },
   ...{ topics: 1, bugTopic: 0, onFailure: 'exit', onDuplicate: 'work', looks: false, warmUpMs: 0 },
-  ...{ letters: 'copy', names: 'usual', wipe: 'all', readsOne: false, library: 'none' },
+  ...{
+    letters: 'copy',
+    names: 'usual',
+    wipe: 'all',
+    readsOne: false,
+    library: 'none',
+    preloadMs: 0,
+  },
   ...{ slowness: 1, backlogMs: 0, leaseMs: 0, hidesOutbox: false, overlapMs: 0, sharesKeys: false },
 }
 

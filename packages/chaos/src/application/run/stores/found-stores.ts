@@ -17,8 +17,8 @@ import type { Look } from './total.ts'
 const LOOK_MS = 500
 /** A table that changes within this time before the first input does so by a timer. */
 const IDLE_MS = 1_500
-/** An application that calls a service in that time polls it, if it does so again within this time. */
-const POLL_MS = 3_000
+/** An application that calls a service in that time polls it, if it goes on for `watched` with no pause of `gap`. */
+const POLL_MS = { gap: 3_000, watched: 12_000 }
 /** Enough to tell a sum from a count, and a table with every id from one with some. */
 const REQUESTS = 10
 /** An application that keeps finishing rows after the faults gets this many times `heal.within`. */
@@ -36,16 +36,21 @@ export async function markStores(
   tables: TableSearch,
   runner: ApplicationRunner,
 ): Promise<ApplicationRunner[]> {
-  const [{ history, waits }, { runners }] = [runner.context, runner.applications]
+  const [{ history, waits, world }, { runners }] = [runner.context, runner.applications]
   return await withoutRequests(runner, async () => {
     const requests = new Set(
       [...history.http.accepted, ...history.http.unknown].map(({ id }) => id),
     )
     const before = runners.map(({ services }) => services.roundTrips)
     await tables.markStart(requests, () => waits.sleep(IDLE_MS))
-    const callers = runners.filter(({ services }, at) => services.roundTrips > (before[at] ?? 0))
-    const silent = await silentAmong(callers, POLL_MS)
-    return callers.filter((each) => !silent.includes(each))
+    let callers = runners.filter(({ services }, at) => services.roundTrips > (before[at] ?? 0))
+    // The calls of a start, as for a migration or a cache, end by themselves.
+    const endMs = world.nowMs + POLL_MS.watched
+    while (callers[0] && world.nowMs < endMs && !waits.isOver) {
+      const silent = await silentAmong(callers, POLL_MS.gap)
+      callers = callers.filter((each) => !silent.includes(each))
+    }
+    return callers
   })
 }
 
