@@ -118,7 +118,7 @@ export class FoundTables implements TableSearch {
     return { hasWorked, ...lookOf(survey, findings, given) }
   }
 
-  async choose(wholes: readonly ApplicationEvidence[]): Promise<FoundStores> {
+  async choose(wholes: readonly ApplicationEvidence[], hasSeenJob = false): Promise<FoundStores> {
     const before = [...this.#before]
     const requests = new Set(wholes[0]?.history.http.accepted.map(({ id }) => id))
     for (const each of this.#surveyors) each.keepsColumns = false
@@ -164,7 +164,7 @@ export class FoundTables implements TableSearch {
         ...failed.flat(),
       ],
     }
-    this.#choice = { ...chosen, findings }
+    this.#choice = { ...chosen, findings, hasSeenJob }
     return this.#found(this.#choice)
   }
 
@@ -190,7 +190,7 @@ export class FoundTables implements TableSearch {
   }
 
   optionFor(names: readonly string[]): string {
-    return names.map((name) => `--ignore-table ${this.#ports.shellWord(name)}`).join(' ')
+    return `--ignore-table ${this.#ports.shellWord(names.join())}`
   }
 
   /** Why a total has no value that means anything: its table is one whose rows are being deleted. */

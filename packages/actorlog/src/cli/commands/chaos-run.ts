@@ -106,7 +106,7 @@ export function chaosRunCommand(
     )
     .option(
       '--ignore-table <name>',
-      'do not check this table of the database, or with TABLE.COLUMN this column (repeatable)',
+      'do not check this table of the database, or with TABLE.COLUMN this column; separate several with commas',
       repeated,
       [],
     )

@@ -1,6 +1,12 @@
-// The words of `--role`.
+// The words of `--role` and `--ignore-table`.
 import t from 'tap'
-import { declaredRoles } from './service-options.ts'
+import { declaredRoles, withServiceFlags } from './service-options.ts'
+
+t.test('one --ignore-table may name several tables', async (t) => {
+  const none = { service: [], stored: [], total: [], receiver: [], header: [], accept: [] }
+  const { ignoreTables } = withServiceFlags({}, { ...none, ignoreTable: ['a,b.c', 'd:count'] })
+  t.same(ignoreTables, ['a', 'b.c', 'd:count'])
+})
 
 t.test('one --role may name several outputs', async (t) => {
   t.same(declaredRoles({ role: ['heartbeats,metrics=notice', 'table:a,b=dead-letters'] }), {

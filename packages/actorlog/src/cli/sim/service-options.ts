@@ -52,7 +52,7 @@ export function withServiceFlags(scenario: Scenario, flags: ServiceFlags): Scena
   const headers = header.length > 0 && { headers: Object.fromEntries(header.map(headerOf)) }
   const added = {
     databases: [...new Set(database)].map(databaseOf),
-    ignoreTables: [...new Set(flags.ignoreTable)],
+    ignoreTables: [...new Set(flags.ignoreTable?.flatMap((names) => names.split(',')))],
     services: [...new Set(service)].map((env) => {
       const [, port, address] = FIXED.exec(env) ?? []
       return port === undefined ? { env } : { listen: Number(port), address }

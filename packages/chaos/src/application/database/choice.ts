@@ -22,6 +22,8 @@ export interface Choice {
   readonly inputs: ReadonlySet<string>
   /** The tables that only a timer changes. */
   readonly timed: readonly string[]
+  /** The job of `--job-interval` has written to a table. */
+  readonly hasSeenJob?: boolean
 }
 
 /** How far a look shows the application to have come. */
@@ -49,7 +51,15 @@ export function idleTables(
   return tables.filter(({ table, changed }) => changed.length === 0 && !traced.has(table))
 }
 
-/** For rows that wait beside such a table, which may be going to get their output. */
+/**
+ * Those idle tables that need an excuse. A job in memory leaves no sign until it writes, so an empty table may be its
+ * output. A table with rows has another reason to exist, and a job that was seen at work has shown its output.
+ */
+export function awaitedTables(idle: readonly TableSurvey[], { hasSeenJob }: Choice): TableSurvey[] {
+  return hasSeenJob ? [] : idle.filter(({ sums, formerRows }) => sums?.rows === 0 && !formerRows[0])
+}
+
+/** For rows that wait beside an idle table, which may be going to get their output. */
 export function whyWaiting({ survey, findings, given }: Choice): string[] | undefined {
   const tables = idleTables(survey, findings)
   const [sign] = findings.stores
@@ -91,13 +101,12 @@ export function choiceOf(
 }
 
 /** The lines of the plan. `shellWord` quotes an argument. */
-export function planLinesOf(
-  { survey, findings, timed, given }: Choice,
-  shellWord: (word: string) => string,
-): string[] {
+export function planLinesOf(choice: Choice, shellWord: (word: string) => string): string[] {
+  const { survey, findings, timed, given } = choice
   const { stores, totals } = findings
   const textOf = (rule: ColumnRule): string => `${rule.field.name} ends at ${expectedText(rule)}`
   const idle = idleTables(survey, findings).filter(({ skipped }) => !skipped)
+  const empty = awaitedTables(idle, choice).map(({ table }) => tableName(table))
   const byHand = stores.filter(({ sources }) => sources.every(({ table }) => !table.storedIn))
   const options = [
     ...byHand.flatMap(({ query, where }) => (where ? [] : `--stored ${shellWord(query)}`)),
@@ -116,6 +125,9 @@ export function planLinesOf(
       ? [
           `unchanged: ${tablesText({ ...survey, tables: idle })}; a job that writes there later needs --job-interval`,
         ]
+      : []),
+    ...(empty[0]
+      ? [`a table that stays empty needs an excuse: --ignore-table ${shellWord(empty.join())}`]
       : []),
     ...(survey.excused[0] ? [`ignored: ${survey.excused.join(', ')}`] : []),
     ...survey.skipped.map((each) => `skipped: ${each}`),

@@ -17,7 +17,7 @@ import { type Addend, addendsOf } from '../facts/totals.ts'
 import { roleOption } from '../roles/declared.ts'
 import { type DecidedOutput, rolesOf } from '../roles/roles.ts'
 import { withSetAside } from '../roles/set-aside.ts'
-import { type Choice, idleTables } from './choice.ts'
+import { awaitedTables, type Choice, idleTables } from './choice.ts'
 import { type ColumnRule, differsOnlyInNewRows, expectedText } from './column-rules.ts'
 import { deletionsOf } from './deleted-rows.ts'
 import { type EndValues, endValuesOf, hidesPlaceholders, isFixed } from './end-values.ts'
@@ -44,12 +44,13 @@ interface Read {
 
 /** `survey` has the changes since the choice. */
 export function reviewOf(
-  { findings, given, survey: earlier }: Choice,
+  choice: Choice,
   { tables }: Survey,
   own: OwnChanges,
   wholes: readonly ApplicationEvidence[],
   reads: ReadonlyMap<FoundStore, Read>,
 ): TableReview {
+  const { findings, given, survey: earlier } = choice
   const { stores, totals } = findings
   const queues = new Set(findings.queues.map(({ survey }) => survey.table))
   const { inputs } = givenBy(wholes, [])
@@ -190,7 +191,11 @@ export function reviewOf(
       return [{ output, reason, advice: advice.trim(), excuses: [] }]
     })
   return {
-    unchecked: [...(slow[0] ? slow : late), ...unread, ...unseen],
+    unchecked: [
+      ...(slow[0] ? slow : [...late, ...stillEmpty(awaitedTables(idle, choice), wholes)]),
+      ...unread,
+      ...unseen,
+    ],
     columns: columns[0] && columns,
     problems: broken.map((store) => `${store.name} is not checked: ${reads.get(store)?.problem}`),
     gaps,
@@ -198,6 +203,24 @@ export function reviewOf(
     lost,
     waiting,
   }
+}
+
+/** One entry for all, since a schema may have many. The rows of a prompt outbox may have shown only during a fault. */
+function stillEmpty(
+  awaited: readonly TableSurvey[],
+  wholes: readonly ApplicationEvidence[],
+): UncheckedTable[] {
+  const written = wholes[0]?.logs.tables.flatMap(({ name, rows }) => (rows[0] ? name : [])) ?? []
+  const tables = awaited.filter(({ table }) => !written.includes(tableName(table)))
+  if (tables.length === 0) return []
+  return [
+    {
+      output: `what may yet reach ${tablesText({ tables })}`,
+      reason: 'no row has come so far',
+      advice: jobAdvice(wholes, 2),
+      excuses: tables.map(({ table }) => tableName(table)),
+    },
+  ]
 }
 
 /** A slow job that first writes during a fault looks the same as a letter for a write that has succeeded after all. */

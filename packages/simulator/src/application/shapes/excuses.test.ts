@@ -5,7 +5,7 @@ import { afterInsert, type Extras, run } from './fixtures/table-run.ts'
 t.setTimeout(600_000)
 
 const step = 'crash-after-commit'
-const UNUSED = ['create table unused (note text)']
+const UNUSED = ["create table unused as select 'a tariff' as note"]
 
 t.test('a table that is wiped at each start is not taken for a cleaned inbox', async (t) => {
   // Its rows come before those of the other table, as those of an inbox do.
@@ -170,7 +170,7 @@ t.test('a table without a change does not keep a finished worker from a pass', a
 t.test('a job in memory gets its time to reach a table without a change', async (t) => {
   const schema = [
     'create table jobs (order_id text, state text)',
-    'create table invoices (order_id text)',
+    "create table invoices as select 'old' as order_id",
     afterInsert('payments', "insert into jobs values (new.order_id, 'running')"),
   ]
   const resting = await run('tables=plain', { step, schema })
@@ -180,6 +180,29 @@ t.test('a job in memory gets its time to reach a table without a change', async 
   const late = await run('tables=plain', { step, schema, at: { [finish]: healedMs + 55_000 } })
   t.same([late.verdict, late.ignoreTables], ['inconclusive', ['invoices']])
   t.match(late.inconclusive[1], /--job-interval 60s$/)
+})
+
+t.test('a table that stays empty may be the output of a job that leaves no sign', async (t) => {
+  const schema = [...UNUSED, 'create table invoices (id text)', 'create table mails (id text)']
+  const first = await run('tables=plain', { step, schema })
+  t.match(first, { verdict: 'inconclusive', hadFaults: true, ignoreTables: ['invoices', 'mails'] })
+  t.match(first.inconclusive, [
+    'what may yet reach the tables invoices, mails is not checked: no row has come so far',
+    /--job-interval \d+s$/,
+    "  if a loss or a double there does not matter, add: --ignore-table 'invoices,mails'",
+  ])
+  t.match(first.text, /^a table that stays empty needs an excuse: .* 'invoices,mails'$/m)
+  const excused = await run('tables=plain', { step, schema, ignore: ['invoices', 'mails'] })
+  t.equal(excused.verdict, 'passed')
+})
+
+t.test('the interval of a job excuses an empty table only once a job has shown', async (t) => {
+  const schema = ['create table invoices (order_id text)', 'create table mails (id text)']
+  const job = 'insert into invoices select order_id from payments where order_id not in invoices'
+  const withJob = (ms: number) =>
+    run('tables=plain', { schema, every: { [job]: ms }, jobInterval: 30_000 })
+  t.match(await withJob(30_000), { verdict: 'passed', tables: ['invoices', 'payments'] })
+  t.match(await withJob(600_000), { verdict: 'inconclusive', ignoreTables: ['invoices', 'mails'] })
 })
 
 t.test('a late table whose inputs all have their result needs a role', async (t) => {

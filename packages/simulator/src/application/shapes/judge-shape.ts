@@ -13,7 +13,7 @@ import { damageOf, mends, wrongBlame, wrongDamage } from './blame.ts'
 import { bugTopicOf, hasTopicBetween, inputTopicsOf } from './model-service.ts'
 import { runShape, type ShapeRun, START_MS } from './run-shape.ts'
 import { type Shape, shapeText } from './shape.ts'
-import { retryTopicOf, topicsOf } from './topic-names.ts'
+import { failureTableOf, retryTopicOf, topicsOf } from './topic-names.ts'
 
 type Roles = NonNullable<RunRequest['scenario']['roles']>
 
@@ -156,7 +156,11 @@ function mistakeOfAsking(
   { report, outcome }: ShapeRun,
   asked: readonly string[],
 ): string | undefined {
-  const needless = asked.find((name) => !needsExcuse(shape, name))
+  // The table for failures stays empty in a run in which nothing fails for good.
+  const isUnused = report.inconclusive.some((it) => it.startsWith('what may yet reach'))
+  const needless = asked.find(
+    (name) => !needsExcuse(shape, name) && !(isUnused && name === failureTableOf(shape)),
+  )
   if (needless !== undefined) return `needless excuse: ${needless}`
   if (report.verdict === 'inconclusive') return undefined
   const isOfLog = (each: ApplicationFinding): boolean => damageOf(outcome, each)?.isMeant === true

@@ -23,7 +23,7 @@ t.test(
     const first = await run('tables=cache', { schema })
     t.match(first, { verdict: 'inconclusive', hadFaults: false })
     t.same(first.ignoreTables, ['last seen', 'others'])
-    t.match(first.inconclusive.at(-1), /add: --ignore-table 'last seen' --ignore-table 'others'$/)
+    t.match(first.inconclusive.at(-1), /add: --ignore-table 'last seen,others'$/)
     t.equal(first.text.match(/^(not checked: )?table others\b/gm)?.length, 1)
     t.equal(first.unfollowed.length, 2)
     const second = await run('tables=cache', { schema, ignore: first.ignoreTables ?? [] })
@@ -599,7 +599,7 @@ t.test('a job with a long timer is named, and awaited with the advised interval'
   const withJob = (ms: number, extras: Extras = {}, where?: string) =>
     run('tables=plain', { schema: INVOICES, every: { [invoicing(where)]: ms }, ...extras })
   t.match(
-    (await withJob(90_000)).text,
+    (await withJob(90_000, { schema: [...INVOICES, "insert into invoices values ('old')"] })).text,
     /\nnot checked: the table invoices, .* --job-interval \d+s\nPASSED {2}step redelivery of [^;]*$/,
   )
   const late = await withJob(20_000)

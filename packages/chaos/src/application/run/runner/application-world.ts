@@ -97,8 +97,8 @@ export interface TableSearch extends Pick<TableResults, 'optionFor'> {
   markStart(requests: ReadonlySet<string>, idle: () => Promise<unknown>): Promise<void>
   /** After the first inputs. `hasCommitted`: an application has done so since the look before. */
   look(wholes: readonly ApplicationEvidence[], hasCommitted: boolean): Promise<TablesLook>
-  /** When the tables are at rest. Rejects with a ScenarioError for a name in `ignoreTables` that fits none. */
-  choose(wholes: readonly ApplicationEvidence[]): Promise<FoundStores>
+  /** When the tables are at rest. `hasSeenJob`: the job of `--job-interval` has written to them. */
+  choose(wholes: readonly ApplicationEvidence[], hasSeenJob: boolean): Promise<FoundStores>
   /** Begins a read of each chosen store, even if the last read is recent. */
   readSoon(): void
   /** After the faults; undefined if nothing was chosen. */

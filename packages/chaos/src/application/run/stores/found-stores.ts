@@ -102,7 +102,7 @@ export async function awaitStores(
       return { stores: [], totals: [], unjudgeable: whyUnfinished(sign, plan), quietMs: 0 }
     }
     applications.limitInput(rhythm.rateOf(inputs))
-    const found = await tables.choose(await look())
+    const found = await tables.choose(await look(), rhythm.hasSeenJob)
     if (found.stores[0]) await showStages(tables, runner, look, rhythm.quietMs)
     return { ...found, quietMs: rhythm.quietMs }
   })

@@ -53,6 +53,11 @@ export class Rhythm {
     return Math.max(QUIET_MS.usual, this.#jobMs, SLOWDOWN * this.#pauseMs)
   }
 
+  /** Whether work has come after a pause which only the user's interval has made the run wait for. */
+  get hasSeenJob(): boolean {
+    return this.#jobMs > 0 && this.#pauseMs > QUIET_MS.usual
+  }
+
   /** What to do after this look. `burst`: a batch may be waiting for more input. */
   after(atMs: number, look: RhythmLook): 'wait' | 'burst' | 'choose' {
     const { hasWorked, hasCommitted, isJoining, isCommitted, rows, shown } = look
