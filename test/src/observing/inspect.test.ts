@@ -130,13 +130,13 @@ for (const workers of [0, 2]) {
     const { system, next } = await start(t, { workers })
     const pool = await system.pool(car, 'garage', { size: 2 })
     const [gate, growing] = [newGate(), next('mailboxGrowing')]
-    const jobs = Array.from({ length: 5000 }, () => pool.ask.wait(gate))
+    const jobs = Array.from({ length: 1010 }, () => pool.ask.wait(gate))
     t.same(await growing, {
       type: 'mailboxGrowing',
       name: 'car',
       id: 'garage',
       message: 'wait',
-      waiting: 5000,
+      waiting: 1010,
     })
     open(gate)
     await Promise.all(jobs)

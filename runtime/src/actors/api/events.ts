@@ -82,7 +82,7 @@ export type ActorEvent =
       readonly name: string
       /** The id of the receiver. */
       readonly id: string
-      /** The name of the first message that waits at the sender. */
+      /** The name of one of the first messages that wait at the sender. */
       readonly message: string
       /** How many messages of the sender's thread the actor or pool has not finished. */
       readonly waiting: number

@@ -176,8 +176,8 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
       this.#keepWith(job, args)
       this.#waiting.push(job)
       this.all.waiting++
-      if (BacklogWatch.isNeededAt(this.#waiting.count)) this.#watchBacklog()
     }
+    if (BacklogWatch.isNeededAt(this.#sent - this.#ended)) this.#watchBacklog()
     const waitsFor = this.#sent - this.#capacity
     if (ask !== undefined || waitsFor <= this.#ended) return ACCEPTED
     return new Promise((accept) => this.#tells.push({ ended: waitsFor, accept }))
@@ -318,11 +318,17 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
 
   #watchBacklog(): void {
     this.#backlogWatch ??= new BacklogWatch(this.all.owner, this.address, () => ({
-      atSender: this.#waiting.count,
-      message: this.#waiting.first?.message ?? '',
+      atSender: this.backlog,
+      message:
+        [...this.#slots, ...this.#waiting].find((job) => this.#isUntaken(job))?.message ?? '',
       unfinished: this.#sent - this.#ended,
     }))
-    this.#backlogWatch.grew(this.#waiting.count)
+    this.#backlogWatch.grew(this.#sent - this.#ended)
+  }
+
+  #isUntaken(job: Job | undefined): boolean {
+    if (job === undefined || job.slot === ENDED) return false
+    return job.slot === WAITING || this.#queue.takerOf(job.slot) === undefined
   }
 
   #endBacklog(): void {
@@ -488,7 +494,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
       this.all.waiting--
       if (job.slot === WAITING) this.#push(job, job.args as Parcel)
     }
-    if (waiting.count === 0) this.#endBacklog()
+    if (!BacklogWatch.isNeededAt(this.#sent - this.#ended)) this.#endBacklog()
     while ((this.#tells.first?.ended ?? Number.POSITIVE_INFINITY) <= this.#ended)
       this.#tells.shift()?.accept()
     if (this.#ended === this.#sent) this.#uncopied.clear()
