@@ -24,6 +24,8 @@ import { type Output, printOutput } from './output.ts'
 import { ownFile } from './own-files.ts'
 import { TerminationGuard } from './termination-guard.ts'
 
+const TERMINATE_AGAIN_MS = 100
+
 /** The options of a worker before it is assigned to a node. */
 export interface WorkerThreadOptions {
   readonly module: string
@@ -55,7 +57,7 @@ export class WorkerThread {
   #error: string | undefined
   #isEnding = false
   #isGone = false
-  #ending: Promise<number> | undefined
+  #ending: Promise<void> | undefined
   /** Not a race with `#exit`, which would retain every answer until the thread ends. */
   readonly #unanswered = new Set<() => void>()
 
@@ -141,8 +143,15 @@ export class WorkerThread {
     this.#error ??= error
     this.#isEnding = true
     if (this.#guard?.tryTake() === false) await this.#guard.take()
-    this.#ending ??= this.#worker.terminate()
+    this.#ending ??= this.#terminateUntilExit()
     await this.#ending
+  }
+
+  /** A termination that comes while the inspector evaluates an expression ends only that expression. */
+  async #terminateUntilExit(): Promise<void> {
+    const timer = setInterval(() => void this.#worker.terminate(), TERMINATE_AGAIN_MS).unref()
+    await this.#worker.terminate()
     await this.#exit
+    clearInterval(timer)
   }
 }
