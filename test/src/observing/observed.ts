@@ -1,5 +1,6 @@
 // Actors that are slow, blocked or failing, for the tests of a system's view.
 import { execFileSync } from 'node:child_process'
+import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
   type ActorDefinition,
@@ -17,6 +18,12 @@ function spin(gate: Int32Array): void {
   Atomics.store(gate, 0, 1)
   Atomics.notify(gate, 0)
   while (Atomics.load(gate, 0) === 1);
+}
+
+/** Prints without end, and heeds `drain`. */
+function pump(): void {
+  while (process.stdout.write(`${'x'.repeat(999)}\n`));
+  process.stdout.once('drain', pump)
 }
 
 export interface Car {
@@ -67,6 +74,22 @@ export const car: ActorDefinition<Car> = actor('car', {
     printMuchThenSpin(_, count: number) {
       for (let line = 0; line < count; line++) console.log('x'.repeat(999))
       for (;;);
+    },
+    pumpThenSpin() {
+      pump()
+      for (;;);
+    },
+    pump,
+    /** Whether the event loop turns for a writer that waits for its callbacks, or for `drain`. */
+    async letsLoopTurn(_, waitsFor: 'callback' | 'drain') {
+      let hasTurned = false
+      setImmediate(() => (hasTurned = true))
+      const line = `${'x'.repeat(999)}\n`
+      for (let left = 200; left > 0; left--) {
+        if (waitsFor === 'callback') await new Promise((done) => process.stdout.write(line, done))
+        else if (!process.stdout.write(line)) await once(process.stdout, 'drain')
+      }
+      return hasTurned
     },
     printThenExit(_, count: number) {
       for (let line = 0; line < count; line++) console.log('x'.repeat(999))

@@ -14,7 +14,7 @@ function run(body: string) {
     const ref = await system.spawn(car, 'a')
     ${body}
     await system.close()`
-  const options = { maxBuffer: 100e6 }
+  const options = { maxBuffer: 100e6, timeout: 100_000 }
   return promisify(execFile)(process.execPath, ['--input-type=module', '-e', program], options)
 }
 
@@ -49,6 +49,37 @@ t.test('is printed although its thread blocks while the main thread is behind', 
     await ref.ask.printMuchThenSpin(5000).catch(() => {})
     process.stdout.uncork()`)
   t.equal(stdout.length, 5e6)
+})
+
+t.test(
+  'is printed although a job outlasts its limit while the main thread is behind',
+  async (t) => {
+    const { stdout, stderr } = await run(`
+    const pool = await system.pool(car, 'garage', { size: 1, jobTimeout: '2s' })
+    const died = new Promise((resolve) => system.watch((it) => it.type === 'workerDied' && resolve(it)))
+    process.stdout.cork()
+    void pool.tell.printMuchThenSpin(3000)
+    console.error(/printMuchThenSpin/.test((await died).stack))
+    process.stdout.uncork()`)
+    t.same([stdout.length, stderr], [3e6, 'true\n'])
+  },
+)
+
+t.test('does not keep the event loop from turning', async (t) => {
+  const { stderr } = await run(`
+    console.error(await ref.ask.letsLoopTurn('callback'), await ref.ask.letsLoopTurn('drain'))`)
+  t.equal(stderr, 'true true\n')
+})
+
+t.test('stays bounded for an endless writer, when its thread ends or closes', async (t) => {
+  const { stderr } = await run(`
+    process.stdout.cork()
+    await ref.ask.pumpThenSpin().catch(({ code }) => console.error(code))
+    await ref.ask.pump()
+    await system.close()
+    console.error(process.stdout.writableLength < 3e6)
+    process.stdout.uncork()`)
+  t.equal(stderr, 'ACTOR_DEAD\ntrue\n')
 })
 
 t.test('is all handed over by `close`, although nobody reads it yet', async (t) => {

@@ -24,7 +24,9 @@ export class Blockers {
   async beforeEnd(worker: number): Promise<void> {
     const ending: { blocker?: Blocker } = {}
     this.#ending.set(worker, ending)
-    ending.blocker = (await view.readBlocked(this.#main, worker, true)).blocker
+    const { blocker, answer } = await view.readBlocked(this.#main, worker)
+    ending.blocker = blocker
+    if (answer !== undefined) await view.saveOutput(this.#main, worker)
   }
 
   /** What is known of the code that a dead thread was running. */

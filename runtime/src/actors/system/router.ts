@@ -74,8 +74,8 @@ class Router implements Actor<object> {
     endpoint.serve('down', (_, thread: number, generation: number, reason: string) =>
       peers.down(thread, generation, reason),
     )
-    endpoint.serve('flushOutput', flushOutput)
-    endpoint.onClose(flushOutput)
+    endpoint.serve('flushOutput', releaseOutput)
+    endpoint.onClose(async () => releaseOutput())
     // The loader of a bundle stores V8's code for later threads.
     endpoint.onClose(async () => Reflect.get(globalThis, Symbol.for('actorlog.keep'))?.())
     for (const order of actors) importer.respawn(order)
@@ -100,19 +100,10 @@ function serveSpawns(host: Host, importer: Importer): void {
 /** Ends the thread when its actors have nothing left to do. The main thread limits that time. */
 async function retire(host: Host): Promise<void> {
   host.leavePools()
-  do {
-    await new Promise((resolve) => setTimeout(resolve, IDLE_POLL_MS))
-    await flushOutput()
-  } while (!host.isIdle)
+  do await new Promise((resolve) => setTimeout(resolve, IDLE_POLL_MS))
+  while (!host.isIdle)
   await host.endpoint.userServices.close()
   process.exit()
-}
-
-/** A worker's output goes through the main thread; what is still buffered when the worker ends is lost. */
-async function flushOutput(): Promise<void> {
-  releaseOutput()
-  for (const stream of [process.stdout, process.stderr])
-    await new Promise((resolve) => stream.write('', resolve))
 }
 
 /** The kind of the routers. */

@@ -225,7 +225,7 @@ export class WorkerThreads implements Workers {
           if (other !== worker) endpoint.notify(other, 'overdue', worker, now)
         endpoint.jobsOverdue(worker, now)
       },
-      kill: (worker, reason) => void this.kill(worker, reason),
+      kill: (worker, reason) => void this.#endBlocked(worker, reason),
     })
     this.blocked = blocked
     this.#blockers = blockers
@@ -274,6 +274,12 @@ export class WorkerThreads implements Workers {
     for (const { end } of this.#retiring.values()) end()
     await Promise.all([this.#system.close(cutOff), trialsEnded])
     this.#loop.close()
+  }
+
+  async #endBlocked(worker: number, reason: string): Promise<void> {
+    const start = this.#starts.get(worker)
+    await this.#blockers.beforeEnd(worker)
+    if (this.#starts.get(worker) === start) await this.kill(worker, reason)
   }
 
   #recoverImports(trials: TrialOptions): ImportRecovery {

@@ -63,7 +63,9 @@ export interface Query extends InspectOptions {
 
 /** One question to a thread. */
 export type Reading =
-  | { readonly part: 'vitals'; readonly isEnding?: boolean }
+  | { readonly part: 'vitals' }
+  /** For a thread that is about to be ended: it sends the output that it has kept. */
+  | { readonly part: 'output' }
   | { readonly part: 'actors'; readonly query: Query; readonly backlogs: Backlogs }
   | {
       readonly part: 'actor'
@@ -80,6 +82,7 @@ export interface Answers {
     /** Only if the inspector has asked, and so has interrupted other code. */
     readonly blocker?: Blocker
   }
+  readonly output: true
   readonly actors: {
     readonly count: number
     readonly definitions: readonly (readonly [name: string, sum: SumOfCounts])[]
@@ -98,7 +101,6 @@ export function serveReadings(host: Host): void {
   Reflect.set(globalThis, Symbol.for(READ), function interrupt(thread: number, reading: Reading) {
     if (thread !== threadId) return undefined
     if (reading.part !== 'vitals') return reader.read(reading)
-    if (reading.isEnding === true) releaseOutput()
     return { ...reader.read(reading), blocker: { ...reader.blocker, stack: stackBelow(interrupt) } }
   })
 }
@@ -125,6 +127,10 @@ export class ThreadReader {
   read<Given extends Reading>(reading: Given): Answers[Given['part']]
   read(reading: Reading): Answers[Reading['part']] {
     if (reading.part === 'vitals') return this.#vitals()
+    if (reading.part === 'output') {
+      releaseOutput()
+      return true
+    }
     const backlogs = new Map(reading.backlogs)
     if (reading.part === 'actors') return this.#actors(reading.query, backlogs)
     const cell = this.#host.actors.get(reading.key)

@@ -7,17 +7,17 @@ import { interrupt, type Outcome } from './interrupt.ts'
 /** How long the inspector gets to reach the thread. */
 const INTERRUPT_MS = 2000
 
-/**
- * Shared memory may name the handler of a thread that the inspector cannot reach. A thread that `isEnding` also hands
- * over the output that it has kept.
- */
+/** Shared memory may name the handler of a thread that the inspector cannot reach. */
 export async function readBlocked(
   main: Endpoint,
   worker: number,
-  isEnding = false,
 ): Promise<Outcome<Answers['vitals']> & { readonly blocker: Blocker }> {
-  const threadId = main.table.threadIdOf(worker)
-  const outcome = await interrupt(threadId, { part: 'vitals', isEnding }, INTERRUPT_MS)
+  const outcome = await interrupt(main.table.threadIdOf(worker), { part: 'vitals' }, INTERRUPT_MS)
   const running = runningOn(main, worker)
   return { ...outcome, blocker: outcome.answer?.blocker ?? (running ? { running } : {}) }
+}
+
+/** Has a blocked thread send the output that it has kept. */
+export async function saveOutput(main: Endpoint, worker: number): Promise<void> {
+  await interrupt(main.table.threadIdOf(worker), { part: 'output' }, INTERRUPT_MS)
 }

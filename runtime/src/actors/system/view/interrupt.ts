@@ -22,7 +22,7 @@ export async function interrupt<Given extends Reading>(
     session.connect()
     const answer = evaluate(session, threadId, reading)
     if (await settlesWithin(timeoutMs, answer)) return { answer: await answer }
-    return { whyUnread: `It has not answered for ${timeoutMs} ms, as happens in native code.` }
+    return { whyUnread: `It has not answered for ${timeoutMs} ms. It may be in native code.` }
   } catch (error) {
     return { whyUnread: `Node's inspector is not available: ${messageOf(error)}` }
   } finally {

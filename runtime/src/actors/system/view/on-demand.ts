@@ -1,3 +1,3 @@
 // What only a system needs that somebody looks at, or whose thread is blocked.
-export { readBlocked } from './blocker.ts'
+export { readBlocked, saveOutput } from './blocker.ts'
 export { SystemReader } from './system-reader.ts'
