@@ -190,12 +190,9 @@ export function reviewOf(
       const output = `what follows table ${tableName(first.survey.table)}`
       return [{ output, reason, advice: advice.trim(), excuses: [] }]
     })
+  const untraced = slow[0] ? slow : [...late, ...stillEmpty(awaitedTables(idle, choice), wholes)]
   return {
-    unchecked: [
-      ...(slow[0] ? slow : [...late, ...stillEmpty(awaitedTables(idle, choice), wholes)]),
-      ...unread,
-      ...unseen,
-    ],
+    unchecked: [...untraced, ...unread, ...unseen],
     columns: columns[0] && columns,
     problems: broken.map((store) => `${store.name} is not checked: ${reads.get(store)?.problem}`),
     gaps,

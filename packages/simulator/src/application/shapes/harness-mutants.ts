@@ -21,11 +21,7 @@ const edit = (file: string, find: string, put: string): Edit => ({
 
 /** Without it, the bugs that drop a table from the plan would end the run there. */
 const NO_STOP = edit('database/findings', '...tables.flatMap(whyUnchecked)', '...[]')
-const NO_LATE_STOP = edit(
-  'database/review',
-  '[...(slow[0] ? slow : late), ...unread, ...unseen]',
-  '[]',
-)
+const NO_LATE_STOP = edit('database/review', '[...untraced, ...unread, ...unseen]', '[]')
 
 export const HARNESS_MUTANTS: readonly HarnessMutant[] = [
   {
