@@ -13,7 +13,7 @@ const SWALLOWED: readonly Bug[] = [
 /** Each piece of advice, and the bugs that are gone once it has been followed. */
 const CURES: readonly (readonly [advice: RegExp, bugs: readonly Bug[]])[] = [
   [/commit (it |there )?only after|commit only records whose/, ['early', 'commits-buffered']],
-  [/await the (send|write|call)|answer only after/, ['early', 'swallows']],
+  [/await the (send|write|call)|answer (the request, )?only after/, ['early', 'swallows']],
   [/at SIGTERM, (finish the work|commit only what)/, ['drops-batch', 'early', 'commits-buffered']],
   [/commit no further than the oldest/, ['commits-past', 'early']],
   [/do not swallow the error|send the record again, or stop/, SWALLOWED],

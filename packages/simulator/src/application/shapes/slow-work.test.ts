@@ -1,5 +1,6 @@
 // The faults against applications that take their time: a slow consumer, a batch, and a worker behind an inbox.
 import t from 'tap'
+import { remedied } from './remedied.ts'
 import { runShape } from './run-shape.ts'
 import { shapeOfText } from './shape.ts'
 
@@ -51,4 +52,13 @@ t.test('a batch that is dropped in the rebalance after a crash has met that cras
   const causes = report.findings.map(({ cause }) => cause)
   t.same([causes.includes('commit-first'), causes.includes('dropped')], [true, false])
   t.notMatch(report.findings.map(({ summary }) => summary).join(), /met no fault/)
+})
+
+t.test('the remedy for a total that was committed too early cures the model', async (t) => {
+  const shape = shapeOfText(
+    'brokers=1 output=total connections=pooled work=batched instances=2 retries=4 prefetches=true bug=early',
+  )
+  const { report } = await runShape(shape, 270114113)
+  t.match(report.findings[0], { remedy: /commit the offset, or answer the request, only after/ })
+  t.equal(remedied(shape, report.findings).bug, 'none')
 })
