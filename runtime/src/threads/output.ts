@@ -6,6 +6,8 @@ import { setImmediate } from 'node:timers'
 const UNPRINTED_BYTES_MAX = 1024 * 1024
 /** Stands for the cost of a message, so that short writes are bounded too. */
 const WRITE_BYTES = 64
+/** Node copies its list of the kept writes for each look at it, so a long burst would be quadratic. */
+const SENT_AHEAD_MAX = 2000
 
 /** One write of a worker. */
 export interface Output {
@@ -26,20 +28,16 @@ const senders: StreamSender[] = []
 let isExiting = false
 
 /**
- * Sends the writes of one stream. A write counts as done at the next turn of the event loop, so that its writer lets
- * that loop turn. If a further write comes first, it is done then, so that the stream need not keep that one.
+ * Sends the writes of one stream. As in Node, a write is done only after a turn of the event loop, and the stream keeps
+ * the further ones until then. Those are sent ahead.
  */
 class StreamSender {
   readonly #name: Output['stream']
   readonly #stream: Stream
   readonly #unprinted: Int32Array
   readonly #post: (output: Output) => void
-  #done: (() => void) | undefined
   /** How many of the writes that the stream keeps have been sent by `sendKept`. */
   #sentAhead = 0
-  #bytesOfTurn = 0
-  #isTurnAwaited = false
-  #owesDrain = false
 
   constructor(name: Output['stream'], unprinted: Int32Array, post: (output: Output) => void) {
     this.#name = name
@@ -49,7 +47,11 @@ class StreamSender {
     this.#stream = stream
     const { write } = stream
     stream._writev = (chunks, done) => this.#writev(chunks, done)
-    stream.write = (...args: unknown[]) => this.#write(() => Reflect.apply(write, stream, args))
+    stream.write = (...args: unknown[]) => {
+      const takesMore: boolean = Reflect.apply(write, stream, args)
+      this.#afterWrite()
+      return takesMore
+    }
   }
 
   /** Calls no callback and no listener, since the inspector may run this in the middle of any code. */
@@ -59,45 +61,23 @@ class StreamSender {
     this.#sentAhead = kept.length
   }
 
-  #write(write: () => boolean): boolean {
-    if (!isExiting) while (this.#finishWrite());
-    const takesMore = write()
-    if (isExiting) this.sendKept()
-    if (this.#bytesOfTurn < this.#stream.writableHighWaterMark) return takesMore
-    this.#owesDrain = true
-    return false
+  #afterWrite(): void {
+    const hasRoom =
+      this.#sentAhead < SENT_AHEAD_MAX && Atomics.load(this.#unprinted, 0) <= UNPRINTED_BYTES_MAX
+    if (isExiting || (hasRoom && this.#stream.writableCorked === 0)) this.sendKept()
   }
 
   #writev(chunks: readonly Chunk[], done: () => void): void {
     this.#send(chunks.slice(this.#sentAhead))
     this.#sentAhead = Math.max(0, this.#sentAhead - chunks.length)
-    this.#done = done
-    if (!this.#isTurnAwaited) setImmediate(this.#turned)
-    this.#isTurnAwaited = true
+    setImmediate(() => this.#whenPrinted(done))
   }
 
-  readonly #turned = (): void => {
+  #whenPrinted(done: () => void): void {
     const left = Atomics.load(this.#unprinted, 0)
-    if (left > UNPRINTED_BYTES_MAX) {
-      void Promise.resolve(Atomics.waitAsync(this.#unprinted, 0, left).value).then(this.#turned)
-      return
-    }
-    this.#isTurnAwaited = false
-    this.#bytesOfTurn = 0
-    if (this.#stream.writableNeedDrain) this.#owesDrain = false
-    this.#finishWrite()
-    if (!this.#owesDrain || this.#done !== undefined) return
-    this.#owesDrain = false
-    this.#stream.emit('drain')
-  }
-
-  /** False if there is none, or the main thread is behind. */
-  #finishWrite(): boolean {
-    const done = this.#done
-    if (done === undefined || Atomics.load(this.#unprinted, 0) > UNPRINTED_BYTES_MAX) return false
-    this.#done = undefined
-    done()
-    return true
+    if (left <= UNPRINTED_BYTES_MAX) return done()
+    const changed = Atomics.waitAsync(this.#unprinted, 0, left).value
+    void Promise.resolve(changed).then(() => this.#whenPrinted(done))
   }
 
   #send(chunks: readonly Chunk[]): void {
@@ -107,7 +87,6 @@ class StreamSender {
     // A copy, since a short `Buffer` would bring its whole pool along.
     const bytes = new Uint8Array(Buffer.concat(parts))
     if (bytes.length === 0) return
-    this.#bytesOfTurn += bytes.length
     Atomics.add(this.#unprinted, 0, bytes.length + WRITE_BYTES)
     this.#post({ type: 'output', stream: this.#name, bytes })
   }

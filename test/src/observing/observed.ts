@@ -80,6 +80,10 @@ export const car: ActorDefinition<Car> = actor('car', {
       for (;;);
     },
     pump,
+    printInCallback() {
+      process.stdout.write('A', () => process.stdout.write('C'))
+      process.stdout.write('B')
+    },
     /** Whether the event loop turns for a writer that waits for its callbacks, or for `drain`. */
     async letsLoopTurn(_, waitsFor: 'callback' | 'drain') {
       let hasTurned = false

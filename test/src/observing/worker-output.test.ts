@@ -65,6 +65,13 @@ t.test(
   },
 )
 
+t.test('keeps its order beside the callback of an earlier write', async (t) => {
+  const { stdout } = await run(`
+    await ref.ask.printInCallback()
+    await ref.ask.slow(1)`)
+  t.equal(stdout, 'ABC')
+})
+
 t.test('does not keep the event loop from turning', async (t) => {
   const { stderr } = await run(`
     console.error(await ref.ask.letsLoopTurn('callback'), await ref.ask.letsLoopTurn('drain'))`)

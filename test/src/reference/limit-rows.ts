@@ -230,7 +230,7 @@ export function limitSections(): Section[] {
         [
           'Output of a worker thread that the main thread has not printed yet',
           size('runtime/src/threads/output.ts', 'UNPRINTED_BYTES_MAX'),
-          'The worker keeps further lines. They are lost with a thread that ends in native code, or by `killWorker`',
+          'The worker keeps further lines, as it does those beyond 2,000 in one turn of its event loop. They are lost with a thread that ends in native code, or by `killWorker`',
         ],
         [
           'Timers of one actor',
