@@ -2,9 +2,11 @@
 // goes by the position in its changelog. The offsets of its group only show how far it is.
 import type { Client, PartialOptions } from '@actorlog/client'
 import { kindOfGroup, processorNames } from '@actorlog/client/library-topics'
+import { codeOf } from '@actorlog/runtime/actors'
 import { findTopic, type TopicIdentity } from './cluster/topics.ts'
 import type { Progress } from './engine/store/read-changelog.ts'
 import { namesOf } from './messages/topics.ts'
+import { decodeFrontier } from './processor/records/origin.ts'
 import { lookUpOptions } from './tools/availability.ts'
 import { withinLimits } from './tools/limits.ts'
 import {
@@ -60,7 +62,9 @@ export function blockedWorkOf(
   { awaitsOpen = false, ...options }: LookUp = {},
 ): Promise<BlockedWork | undefined> {
   return withinLimits(client, options, async (signal) => {
-    const lookUp = { ...lookUpOptions(options, signal), awaitsOpen }
+    const call = lookUpOptions(options, signal)
+    if (await isOrdinary(client, group, call)) return undefined
+    const lookUp = { ...call, awaitsOpen }
     const found = await findProgram(client, group, lookUp)
     if (found === undefined) return undefined
     const { program, changelog, isCertain } = found
@@ -75,6 +79,20 @@ export function blockedWorkOf(
       waitingRecords: sum('waitingRecords'),
     }
   })
+}
+
+/**
+ * A processor commits its frontier with each offset. The group of anything else may have a topic with the name of a
+ * changelog, whose size, leaders and open transactions must not hold up a look at that group.
+ */
+async function isOrdinary(client: Client, group: string, call: PartialOptions): Promise<boolean> {
+  if (kindOfGroup(group) !== undefined) return false
+  const [{ offsets = [] } = {}] = await client.admin
+    .describeGroups([group], { ...call, lag: 'offsets', onUnavailable: () => {} })
+    .catch((error: unknown) =>
+      codeOf(error) === 'GROUP_ID_NOT_FOUND' ? [] : (unlessForeign(error) ?? []),
+    )
+  return offsets.length > 0 && !offsets.some(({ metadata }) => decodeFrontier(metadata))
 }
 
 async function findProgram(

@@ -68,6 +68,15 @@ t.test('failures that overlap and each pass are no problem', async (t) => {
   })()
 })
 
+t.test("an ordinary group's own topic with the name of a changelog is not read", async (t) => {
+  const own = topic('billing-changelog', { key: codec.string, value: codec.string, partitions: 1 })
+  await withSystem({ topics: [input, own] }, async ({ cluster }) => {
+    await cluster.admin.alterGroupOffsets('billing', [{ topic: 'sales', partition: 0, offset: 0n }])
+    const { restore } = t.capture(cluster.admin, 'listOffsets', async () => [])
+    t.same(await checkPrograms(cluster, TIMEOUT_MS).finally(restore), [])
+  })()
+})
+
 t.test('a changelog without a leader is not called healthy', async (t) => {
   const { sums } = programs('1h')
   await withSystem({ run: [sums], topics: [input] }, async ({ cluster, advance }) => {

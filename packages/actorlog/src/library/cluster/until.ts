@@ -153,7 +153,7 @@ export class AdminUntil implements Until {
         hint: 'call until.lag(group, 0, options)',
       })
     }
-    let seen = 'reads no topic'
+    let seen = 'could not be read'
     const fault = (): string => `group ${group} ${seen}`
     await this.#until(fault, options, async (call) => {
       const left = await workLeft(this.#sources.client, group, records, call)
