@@ -1,5 +1,6 @@
-// Whether one actor costs more among many: the time of its spawn, of one ask, and its share of `close`. Each round has
-// a new process, which first spawns, asks and stops 10,000 actors. With workers, `close` also ends the threads.
+// Whether one actor costs more among many: the time of its spawn, of one ask, and its shares of `inspect()` and
+// `close`. Each round has a new process, which first spawns, asks and stops 10,000 actors. With workers, `close` also
+// ends the threads.
 //
 //   node bench/dist/many-actors.bench.js [--few 20000] [--many 200000] [--workers 0,2] [--rounds 3]
 import { parseArgs } from 'node:util'
@@ -8,7 +9,7 @@ import type { Measured } from './savina/loads.ts'
 import { runOnce, startActorlog } from './savina/sides.ts'
 import { wholeNumber } from './whole-number.ts'
 
-const STEPS = ['spawn', 'ask', 'close']
+const STEPS = ['spawn', 'ask', 'inspect', 'close']
 
 const { values } = parseArgs({
   options: {

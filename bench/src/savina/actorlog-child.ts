@@ -74,7 +74,8 @@ await serve({
   async life(count) {
     await warmUp()
     const { spawnMs, askMs } = await populate(count)
+    const inspectMs = await timed(undefined, async () => void (await system.inspect()))
     const closeMs = await timed(undefined, () => system.close({ timeout: '10m' }))
-    return { spawnMs, askMs, closeMs }
+    return { spawnMs, askMs, inspectMs, closeMs }
   },
 })
