@@ -88,9 +88,11 @@ function blockText({
   running,
   candidates = [],
   actors,
+  whyUnread = '',
 }: ThreadView): string {
   const blocked = `${threadName(worker)} has been blocked for ${duration(blockedMs)}`
-  const unread = actors === undefined ? ' Its actors cannot be read, and are in no count.' : ''
+  const unread =
+    actors === undefined ? ` Its actors cannot be read, and are in no count. ${whyUnread}` : ''
   if (running !== undefined) return `${blocked}, in ${handlerName(running)}.${unread}`
   const open =
     candidates.length > 0 ? ` Unfinished: ${candidates.map(handlerName).join(', ')}.` : ''
