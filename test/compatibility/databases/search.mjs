@@ -119,7 +119,9 @@ for (const { name, url, client, empty, large, slow, bytes, mark, covering } of s
     const own = stores.filter((each) => each.name.endsWith('(payload.id)'))
     await insert('{"id": "o-10003"')
     for (const { query } of own) await run(query)
-    const read = await Promise.all(own.map((each) => new FoundStoreIds(each, surveyor).read()))
+    const read = await Promise.all(
+      own.map((each) => new FoundStoreIds(each, surveyor, Date.now).read()),
+    )
     deepStrictEqual(read, [ids, ids])
   })
   await check(`${name}: a session cannot write`, () =>
