@@ -115,6 +115,12 @@ t.test('the first output is awaited while a run sleeps', async (t) => {
   t.equal(report?.verdict, 'passed')
 })
 
+t.test('an output that comes during a slow look is awaited', async (t) => {
+  const shape = shapeOfText(`brokers=1 ${API} library=workflow workMs=12000`)
+  const { report } = await runShape(shape, 2, { step: 'crash-after-commit', readMs: 9000 })
+  t.match(report.ledger, [{ to: ['the receiver'], fates: { delivered: Number } }])
+})
+
 t.test('the errors of a take-over need no wait for a further one', async (t) => {
   const report = await judged(t, 'output=topic library=entity', 'record-errors')
   t.ok((report?.durationMs ?? Infinity) < 30_000)

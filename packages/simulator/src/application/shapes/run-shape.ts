@@ -41,6 +41,8 @@ export interface ShapeOptions {
   readonly step?: RunStep | undefined
   /** With false, the run is told that its database has no proxy. */
   readonly hasProxy?: boolean | undefined
+  /** How long each look takes between the stores and the topics, as on a busy machine. */
+  readonly readMs?: number
   /** Changes what the user is taken to have written. */
   readonly changed?: (request: RunRequest) => RunRequest
   /** Replaces parts of the world, such as those that get what a user would be shown. */
@@ -130,7 +132,7 @@ class BatteryRun {
     ]
   }
 
-  async toTheEnd({ told, shown, hasProxy }: ShapeOptions): Promise<ShapeRun> {
+  async toTheEnd({ told, shown, hasProxy, readMs }: ShapeOptions): Promise<ShapeRun> {
     const [{ plan, policy }, world] = [this.#setup, this.#world]
     await this.#cluster.start(plan)
     world.onEvent(({ event, topic, partition, to, leaderEpoch }) => {
@@ -149,7 +151,7 @@ class BatteryRun {
       sleep: async (ms: number) => this.#runners.length > 0 && (await this.#waits.sleep(ms)),
     }
     const stores = await openModelStores(plan, this.#model.backend, clock, hasProxy)
-    const judged = await conduct(Object.assign(this.#runWorld(stores, told), shown), policy)
+    const judged = await conduct(Object.assign(this.#runWorld(stores, told, readMs), shown), policy)
     return { report: systemReport(plan, judged), outcome: await this.#model.outcome() }
   }
 
@@ -171,7 +173,7 @@ class BatteryRun {
     }
   }
 
-  #runWorld(stores: Stores, told: ShapeOptions['told']): RunWorld {
+  #runWorld(stores: Stores, told: ShapeOptions['told'], readMs: number | undefined): RunWorld {
     const [{ plan, scenario }, world, cluster, waits] = [
       this.#setup,
       this.#world,
@@ -225,6 +227,7 @@ class BatteryRun {
         return {
           read: async (topics, isFinal) => {
             await stores.copyTo(logs, isFinal)
+            if (readMs !== undefined) await waits.sleep(readMs, signal)
             for (const topic of topics)
               if (!(await waits.until(() => readOn(world, logs, topic), READ_MS, signal)))
                 throw new Error(`${topic} has no leader`)

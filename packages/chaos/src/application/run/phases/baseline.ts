@@ -92,6 +92,7 @@ export async function awaitOutput(
   let shown: Shown = { plan: given, unjudgeable: undefined }
   let [state, changedMs, hasBurst] = ['', beginMs, false]
   do {
+    const lookMs = world.nowMs
     const seen = await watcher.wholes(given).catch((error: unknown) => {
       const why = error instanceof Error ? error.message : String(error)
       shown = { ...shown, unjudgeable: [`the topics could not be read before the faults: ${why}`] }
@@ -127,7 +128,8 @@ export async function awaitOutput(
     if (shown.unjudgeable && seen.some(isStarting)) changedMs = world.nowMs
     const isInTime = world.nowMs < beginMs + given.healing.withinMs
     if (shown.unjudgeable && isInTime && seen.some(hasWorkInHand)) changedMs = world.nowMs
-    const quietMs = world.nowMs - changedMs
+    // A look may take seconds, and has not seen the outputs that have come during it.
+    const quietMs = Math.max(0, lookMs - changedMs)
     // A record that follows its row may come from an outbox, and take longer.
     const isWhole =
       !plan.stores ||
