@@ -108,6 +108,8 @@ export function entriesOf(account: SharedArrayBuffer, from = 0): Entry[] {
 
 /** Notes an event of the system without its long fields. */
 export function noteEvent(account: SharedArrayBuffer, event: object): void {
-  const { error: _, name: __, actors: ___, reason, ...fields } = Object(event)
+  const { reason, ...fields } = Object(event)
+  for (const name of ['error', 'name', 'actors', 'running', 'stack', 'candidates'])
+    delete fields[name]
   note(account, { type: 'event', event: { ...fields, reason: reason?.slice(0, 40) } })
 }

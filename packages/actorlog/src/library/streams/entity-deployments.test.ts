@@ -336,7 +336,7 @@ t.test('a skip that comes during an attempt makes that attempt the last', async 
     await one.ask.log()
     seen.push(attempts, (await describeEntityKind(cluster, 'account')).deadLetters)
   })()
-  t.same(seen, [{ deadLetters: 0, blocked: 1 }, 2, 1])
+  t.same(seen, [{ deadLetters: 0, blocked: 1, isRunning: true }, 2, 1])
 })
 
 t.test('a newer state keeps the messages for a missing handler too, without a limit', async (t) => {
