@@ -3,10 +3,10 @@
 
 import { expectWithin } from '../limits.ts'
 import { InvalidSchemaError } from '../schema.ts'
-import { ProtobufReader } from '../values/protobuf-read.ts'
-import { writeMessage } from '../values/protobuf-write.ts'
+import { readMessage } from '../values/protobuf-read.ts'
+import { messageWriter } from '../values/protobuf-write.ts'
 import { Walk } from '../values/walk.ts'
-import { WireWriter } from '../values/wire.ts'
+import { WireReader, writtenBy } from '../values/wire.ts'
 import { wellKnownFile } from './built-in.ts'
 import {
   type Declaration,
@@ -61,8 +61,8 @@ export function decodeDescriptor(base64: string): {
 } {
   const bytes = Buffer.from(base64, 'base64')
   const types = descriptorTypes()
-  const reader = new ProtobufReader(new Walk(bytes.length), 'native')
-  const descriptor: FileDescriptor = Object(reader.message(types.file, bytes))
+  const wire = new WireReader(bytes, new Walk(bytes.length))
+  const descriptor: FileDescriptor = Object(readMessage(types.file, wire, 'native'))
   const declarations = declarationsOf(descriptor)
   expectWithin('declarations', declarations.length, 'statements')
   const encoded = declarations.map(({ declaration }): unknown => declaration.options)
@@ -109,7 +109,5 @@ export function encodeDescriptor(pool: Pool, file: ProtoFile): string {
     name: 'default',
     syntax: syntax === 'proto2' ? undefined : syntax,
   }
-  const out = new WireWriter()
-  writeMessage(descriptorTypes().file, value, out, new Walk())
-  return out.written.toString('base64')
+  return writtenBy(messageWriter(descriptorTypes().file), value, new Walk()).toString('base64')
 }

@@ -1,10 +1,11 @@
 // The meaning of options: each sets a field of a message such as FileOptions, or an extension of it.
 
 import { InvalidSchemaError } from '../schema.ts'
-import { ProtobufReader } from '../values/protobuf-read.ts'
-import { writeField, writeScalar } from '../values/protobuf-write.ts'
+import { storedFields } from '../values/protobuf-read.ts'
+import { scalarWriter } from '../values/protobuf-scalars.ts'
+import { listWriter } from '../values/protobuf-write.ts'
 import { Walk } from '../values/walk.ts'
-import { WireWriter } from '../values/wire.ts'
+import { type Write, writtenBy } from '../values/wire.ts'
 import {
   type Declared,
   isOptionList,
@@ -123,13 +124,10 @@ export class Options {
 /** The options in the bytes of a descriptor, but for extensions that none of the pool's files declares. */
 export function decodeOptions(pool: Pool, kind: string, bytes: Buffer): Option[] {
   const walk = new Walk(bytes.length)
-  const reader = new ProtobufReader(walk, 'native')
   const decode = (type: MessageType, bytes: Buffer): Values => {
     const values: Values = new Map()
-    for (const [field, found] of reader.fields(type, bytes)) {
-      const { type: of, isRepeated } = field
-      const parts = found.filter(Buffer.isBuffer)
-      const all = isRepeated ? found : isMessage(of) ? [Buffer.concat(parts)] : found.slice(-1)
+    for (const [field, all] of storedFields(type, bytes, walk)) {
+      const of = field.type
       walk.enter(field.name)
       const items = all.map((it) => {
         if (Buffer.isBuffer(it)) return isMessage(of) ? decode(of, it) : it
@@ -211,21 +209,19 @@ function optionsOf(values: Values, isCompiled: boolean, isInBraces = false): Opt
 }
 
 function encode(values: Values): Buffer {
-  const [out, walk] = [new WireWriter(), new Walk()]
-  for (const [field, items] of entriesOf(values, true)) {
-    const { type } = field
-    writeField(field, items, out, (it, into) => {
-      if (it instanceof Map) return into.bytes(encode(it))
-      if (Buffer.isBuffer(it)) return writeScalar('bytes', it, into, walk)
-      if (isEnum(type)) return writeScalar('int32', type.numbers.get(it) ?? it, into, walk)
-      const isFloat = type === 'float' || type === 'double'
-      writeScalar(
-        String(type),
-        type === 'bool' ? it === 'true' : isFloat ? floatLiteral(it) : it,
-        into,
-        walk,
-      )
-    })
+  const parts = entriesOf(values, true).map(([field, items]) =>
+    writtenBy(listWriter(field, itemWriter(field)), items, new Walk()),
+  )
+  return Buffer.concat(parts)
+}
+
+function itemWriter({ type }: Field): Write<Buffer | string | Values> {
+  return (it, out, walk) => {
+    if (it instanceof Map) return out.bytes(encode(it))
+    if (Buffer.isBuffer(it)) return scalarWriter('bytes')(it, out, walk)
+    if (isEnum(type)) return scalarWriter('int32')(type.numbers.get(it) ?? it, out, walk)
+    const isFloat = type === 'float' || type === 'double'
+    const value = type === 'bool' ? it === 'true' : isFloat ? floatLiteral(it) : it
+    scalarWriter(String(type))(value, out, walk)
   }
-  return out.written
 }

@@ -5,6 +5,7 @@ import { mismatch } from './json-value.ts'
 import {
   decimalText,
   digitsOf,
+  hasIsoForm,
   instantText,
   ticksOf,
   unscaledOf,
@@ -50,10 +51,11 @@ function timeTypeOf(type: AvroType): TimeType | undefined {
 /** Undefined if the type is no time, or ISO 8601 has no form for the number. */
 export function timeValue(type: AvroType, stored: number | bigint, form: ValueForm): unknown {
   const time = timeTypeOf(type)
-  const instant = time && instantText(BigInt(stored) * time.unit, time.digits)
-  if (time === undefined || !instant?.startsWith(time.before)) return undefined
+  if (time === undefined) return undefined
   if (form === 'native' && type.logical?.name === 'timestamp-millis')
-    return new Date(Number(stored))
+    return hasIsoForm(Number(stored)) ? new Date(Number(stored)) : undefined
+  const instant = instantText(BigInt(stored) * time.unit, time.digits)
+  if (!instant?.startsWith(time.before)) return undefined
   return `${instant}Z`.slice(time.before.length, instant.length + 1 - time.after.length)
 }
 
@@ -76,8 +78,8 @@ export function inUnitOf(
 /** The number for a time; anything else stays as it is. */
 export function storedTime(type: AvroType, value: unknown, walk: Walk): unknown {
   const time = timeTypeOf(type)
-  const isText = typeof value === 'string' && !/^-?\d+$/.test(value)
   if (time === undefined) return value
+  const isText = typeof value === 'string' && !/^-?\d+$/.test(value)
   if (!(isText || value instanceof Date)) {
     warnOfOtherUnit(type, time, value, walk)
     return value

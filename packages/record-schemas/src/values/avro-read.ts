@@ -1,151 +1,215 @@
-// Reads Avro's binary form by walking the writer's type, into the shape of the reader's. Nothing is compiled.
+// Prepares the function that reads Avro's binary form of a writer's type into the shape of a reader's. Where the two
+// do not fit, that function fails only for a value which gets there.
 
 import { isPromoted } from '../avro/compatibility.ts'
 import type { AvroField, AvroType } from '../avro/parse.ts'
 import { bytesText, inUnitOf, timeValue } from './avro-logical.ts'
-import { absentValue, branchName, isWrapped, symbolsOf, writeAvro } from './avro-write.ts'
+import { branchName, isWrapped } from './avro-union.ts'
+import { absentBytes } from './avro-write.ts'
 import { type Fields, setField } from './json-value.ts'
-import { bytesValue, floatValue, longValue, type ValueForm } from './scalars.ts'
-import type { Walk } from './walk.ts'
-import { WireReader, WireWriter } from './wire.ts'
+import { bytesValue, floatValue, longValue } from './scalars.ts'
+import { type Read, WireReader } from './wire.ts'
 
-/** Reads one record's bytes. */
-export class AvroReader {
-  readonly #wire: WireReader
-  readonly #walk: Walk
-  readonly #form: ValueForm
+type EnumType = Extract<AvroType, { kind: 'enum' }>
 
-  constructor(wire: WireReader, walk: Walk, form: ValueForm) {
-    this.#wire = wire
-    this.#walk = walk
-    this.#form = form
+const readers = new WeakMap<AvroType, WeakMap<AvroType, Read>>()
+
+export function avroReader(writer: AvroType, reader: AvroType): Read {
+  const known = readers.get(writer)?.get(reader)
+  if (known !== undefined) return known
+  const read = prepare(writer, reader)
+  readers.set(writer, (readers.get(writer) ?? new WeakMap()).set(reader, read))
+  return read
+}
+
+function prepare(writer: AvroType, reader: AvroType): Read {
+  if (writer.kind === 'union') return unionReader(writer.branches, reader, writer === reader)
+  if (reader.kind === 'union') {
+    const branch =
+      reader.branches.find((it) => branchName(it) === branchName(writer) && isSame(writer, it)) ??
+      reader.branches.find((it) => isSame(writer, it)) ??
+      reader.branches.find((it) => isPromoted(writer, it))
+    if (branch === undefined) return failing(`the codec's union has no ${branchName(writer)}`)
+    return branchReader(writer, branch, reader.branches)
   }
-
-  read(writer: AvroType, reader: AvroType): unknown {
-    const walk: Walk = this.#walk
-    if (writer.kind === 'union') {
-      const branch = this.#chosen(writer.branches, 'branch of the union')
-      return writer === reader
-        ? this.#branch(branch, branch, writer.branches)
-        : this.read(branch, reader)
-    }
-    if (reader.kind === 'union') {
-      const branch =
-        reader.branches.find((it) => branchName(it) === branchName(writer) && isSame(writer, it)) ??
-        reader.branches.find((it) => isSame(writer, it)) ??
-        reader.branches.find((it) => isPromoted(writer, it)) ??
-        walk.fail(`the codec's union has no ${branchName(writer)}`)
-      return this.#branch(writer, branch, reader.branches)
-    }
-    if (writer !== reader && !isSame(writer, reader) && !isPromoted(writer, reader))
-      walk.fail(`written as ${branchName(writer)}, which is no ${branchName(reader)}`)
-    return this.#plain(writer, reader)
-  }
-
-  #branch(writer: AvroType, reader: AvroType, branches: readonly AvroType[]): unknown {
-    const value = this.read(writer, reader)
-    if (value === null || !isWrapped(branches)) return value
-    this.#walk.spend(branchName(reader).length)
-    return { [branchName(reader)]: value }
-  }
-
-  #plain(writer: Exclude<AvroType, { kind: 'union' }>, reader: AvroType): unknown {
-    const wire = this.#wire
-    const walk: Walk = this.#walk
-    const form = this.#form
-    switch (writer.kind) {
-      case 'null':
-        return null
-      case 'boolean': {
+  if (writer !== reader && !isSame(writer, reader) && !isPromoted(writer, reader))
+    return failing(`written as ${branchName(writer)}, which is no ${branchName(reader)}`)
+  switch (writer.kind) {
+    case 'null':
+      return () => null
+    case 'boolean':
+      return (wire) => {
         const byte = wire.byte()
-        return byte > 1 ? walk.fail(`${byte} is no boolean`) : byte === 1
+        return byte > 1 ? wire.walk.fail(`${byte} is no boolean`) : byte === 1
       }
-      case 'int':
-      case 'long': {
-        const stored = wire.zigzag()
-        if (writer.kind === 'int' && (stored < -(2 ** 31) || stored >= 2 ** 31))
-          walk.fail(`${stored} is no int`)
-        const value = inUnitOf(reader, writer, stored, walk)
-        const time = reader.logical && timeValue(reader, value, form)
-        return time ?? (reader.kind === 'long' ? longValue(value, form) : Number(value))
-      }
-      case 'float':
-        return floatValue(wire.float(32), 32, form)
-      case 'double':
-        return floatValue(wire.float(64), 64, form)
-      case 'string':
-      case 'bytes':
-      case 'fixed': {
-        const size = writer.kind === 'fixed' ? writer.size : wire.zigzag()
-        if (reader.kind === 'string') return wire.text(size)
-        const bytes = wire.slice(size)
-        if (writer.logical?.scale !== (reader.logical ?? writer.logical)?.scale && writer.logical)
-          walk.fail("written with another scale than the codec's decimal has")
-        return bytesText(reader, bytes, walk) ?? bytesValue(bytes, form)
-      }
-      case 'enum': {
-        const symbol = this.#chosen(symbolsOf(writer.symbols), `symbol of ${writer.name}`)
-        walk.spend(symbol.length)
-        if (reader.kind !== 'enum' || reader.symbols.has(symbol)) return symbol
-        return reader.default ?? walk.fail(`the codec's ${reader.name} has no ${symbol}`)
-      }
-      case 'array':
-      case 'map':
-        return this.#items(writer, 'element' in reader ? reader.element : writer.element)
-      case 'record':
-        return this.#record(writer.fields, 'fields' in reader ? reader.fields : writer.fields)
+    case 'int':
+    case 'long':
+      return integerReader(writer, reader)
+    case 'float':
+      return (wire, form) => floatValue(wire.float(32), 32, form)
+    case 'double':
+      return (wire, form) => floatValue(wire.float(64), 64, form)
+    case 'string':
+    case 'bytes':
+    case 'fixed':
+      return reader.kind === 'string' ? readString : bytesReader(writer, reader)
+    case 'enum':
+      return enumReader(writer, reader.kind === 'enum' ? reader : writer)
+    case 'array':
+    case 'map': {
+      const read = avroReader(writer.element, 'element' in reader ? reader.element : writer.element)
+      return writer.kind === 'array' ? arrayReader(read) : mapReader(read)
     }
+    case 'record':
+      return recordReader(writer.fields, 'fields' in reader ? reader.fields : writer.fields)
   }
+}
 
-  #chosen<T>(all: readonly T[], what: string): T {
-    const index = this.#wire.zigzag()
-    return all[Number(index)] ?? this.#walk.fail(`${index} is no ${what}`)
+function failing(message: string): Read {
+  return ({ walk }) => walk.fail(message)
+}
+
+function readString(wire: WireReader): string {
+  return wire.text(wire.zigzag())
+}
+
+/** Each branch is prepared at its first value, since two large unions have many pairs. */
+function unionReader(branches: readonly AvroType[], reader: AvroType, isOwn: boolean): Read {
+  const reads: (Read | undefined)[] = branches.map(() => undefined)
+  return (wire, form) => {
+    const index = wire.zigzag()
+    const at = Number(index)
+    const branch = branches[at] ?? wire.walk.fail(`${index} is no branch of the union`)
+    reads[at] ??= isOwn ? branchReader(branch, branch, branches) : avroReader(branch, reader)
+    return reads[at](wire, form)
   }
+}
 
-  #items(writer: Extract<AvroType, { element: AvroType }>, reader: AvroType): unknown {
-    const wire = this.#wire
+function branchReader(writer: AvroType, reader: AvroType, branches: readonly AvroType[]): Read {
+  const read = avroReader(writer, reader)
+  if (reader.kind === 'null' || !isWrapped(branches)) return read
+  const name = branchName(reader)
+  return (wire, form) => {
+    wire.walk.spend(name.length)
+    return { [name]: read(wire, form) }
+  }
+}
+
+function integerReader(writer: AvroType, reader: AvroType): Read {
+  const [isInt, isLong] = [writer.kind === 'int', reader.kind === 'long']
+  const isLogical = reader.logical !== undefined
+  return (wire, form) => {
+    const stored = wire.zigzag()
+    if (isInt && (stored < -(2 ** 31) || stored >= 2 ** 31)) wire.walk.fail(`${stored} is no int`)
+    const value = isLogical ? inUnitOf(reader, writer, stored, wire.walk) : stored
+    const time = isLogical ? timeValue(reader, value, form) : undefined
+    return time ?? (isLong ? longValue(value, form) : Number(value))
+  }
+}
+
+function bytesReader(writer: AvroType, reader: AvroType): Read {
+  const size = writer.kind === 'fixed' ? writer.size : undefined
+  if (writer.logical && writer.logical.scale !== (reader.logical ?? writer.logical).scale)
+    return failing("written with another scale than the codec's decimal has")
+  return (wire, form) => {
+    const bytes = wire.slice(size ?? wire.zigzag())
+    return bytesText(reader, bytes, wire.walk) ?? bytesValue(bytes, form)
+  }
+}
+
+function enumReader(writer: EnumType, reader: EnumType): Read {
+  const written = [...writer.symbols]
+  const wanted = written.map((it) => (reader.symbols.has(it) ? it : reader.default))
+  return (wire) => {
+    const index = wire.zigzag()
+    const symbol =
+      written[Number(index)] ?? wire.walk.fail(`${index} is no symbol of ${writer.name}`)
+    wire.walk.spend(symbol.length)
+    return wanted[Number(index)] ?? wire.walk.fail(`the codec's ${reader.name} has no ${symbol}`)
+  }
+}
+
+/** The number of items in the next block of an array or a map; 0 at its end. */
+function blockCount(wire: WireReader): number {
+  const count = Number(wire.zigzag())
+  // A negative count is followed by the size of its block.
+  if (count < 0) wire.zigzag()
+  return Math.abs(count)
+}
+
+function arrayReader(read: Read): Read {
+  return (wire, form) => {
     const list: unknown[] = []
-    const map: Fields = {}
-    for (let count = Number(wire.zigzag()); count !== 0; count = Number(wire.zigzag())) {
-      // A negative count is followed by the size of its block.
-      if (count < 0) wire.zigzag()
-      for (let left = Math.abs(count); left > 0; left--) {
-        const key = writer.kind === 'map' ? wire.text(wire.zigzag()) : list.length
-        this.#walk.enter(key)
-        const value = this.read(writer.element, reader)
-        this.#walk.leave()
-        if (typeof key === 'string') setField(map, key, value)
-        else list.push(value)
-      }
+    for (let left = blockCount(wire); left > 0; left = left - 1 || blockCount(wire)) {
+      wire.walk.enter(list.length)
+      list.push(read(wire, form))
+      wire.walk.leave()
     }
-    return writer.kind === 'map' ? map : list
+    return list
   }
+}
 
-  #record(written: readonly AvroField[], wanted: readonly AvroField[]): Fields {
-    const walk = this.#walk
-    const record: Fields = {}
-    for (const field of written) {
-      const own =
-        written === wanted
-          ? field
-          : (wanted.find(({ name }) => name === field.name) ??
-            wanted.find(({ aliases }) => aliases.includes(field.name)))
-      walk.enter(field.name)
-      const value = this.read(field.type, (own ?? field).type)
-      walk.leave()
-      if (own !== undefined) setField(record, own.name, value)
+function mapReader(read: Read): Read {
+  return (wire, form) => {
+    const map: Fields = {}
+    for (let left = blockCount(wire); left > 0; left = left - 1 || blockCount(wire)) {
+      const key = readString(wire)
+      wire.walk.enter(key)
+      setField(map, key, read(wire, form))
+      wire.walk.leave()
     }
-    if (written === wanted) return record
-    for (const field of wanted.filter(({ name }) => !Object.hasOwn(record, name))) {
-      walk.enter(field.name)
-      const out = new WireWriter()
-      writeAvro(field.type, absentValue(field, walk), out, walk)
-      const reader = new AvroReader(new WireReader(out.written, walk), walk, this.#form)
-      setField(record, field.name, reader.read(field.type, field.type))
-      walk.leave()
+    return map
+  }
+}
+
+interface FieldReader {
+  /** Its name in an error. */
+  readonly step: string
+  /** Undefined if the reader's record lacks it. */
+  readonly name: string | undefined
+  readonly read: Read
+}
+
+function recordReader(written: readonly AvroField[], wanted: readonly AvroField[]): Read {
+  // Made at the first value, since a record may contain itself.
+  let fields: FieldReader[] | undefined
+  return (wire, form) => {
+    fields ??= fieldReaders(written, wanted)
+    const record: Fields = {}
+    for (const { step, name, read } of fields) {
+      wire.walk.enter(step)
+      const value = read(wire, form)
+      wire.walk.leave()
+      if (name !== undefined) setField(record, name, value)
     }
     return record
   }
+}
+
+/** The written fields, and then the defaults of the others. */
+function fieldReaders(written: readonly AvroField[], wanted: readonly AvroField[]): FieldReader[] {
+  const last = wanted.toReversed()
+  const byName = new Map([
+    ...last.flatMap((field) => field.aliases.map((alias) => [alias, field] as const)),
+    ...last.map((field) => [field.name, field] as const),
+  ])
+  const stored = written.map((field): FieldReader => {
+    const own = written === wanted ? field : byName.get(field.name)
+    return { step: field.name, name: own?.name, read: avroReader(field.type, (own ?? field).type) }
+  })
+  const names = new Set(stored.map(({ name }) => name))
+  const defaults = wanted.filter(({ name }) => !names.has(name)).map(defaultReader)
+  return [...stored, ...defaults]
+}
+
+function defaultReader(field: AvroField): FieldReader {
+  const own = avroReader(field.type, field.type)
+  const read: Read = ({ walk }, form) => {
+    const bytes = absentBytes(field, walk)
+    walk.spend(bytes.length)
+    return own(new WireReader(bytes, walk), form)
+  }
+  return { step: field.name, name: field.name, read }
 }
 
 /** Avro compares names without their namespaces. */

@@ -1,17 +1,19 @@
 // Confluent's wire format: a zero, the schema's id in four bytes, for Protobuf the message's indexes, and the value.
 
+import type { AvroType } from '../avro/parse.ts'
+import type { JsonSchema } from '../json/parse.ts'
 import type { ParsedSchema } from '../parse.ts'
 import type { ProtobufSchema } from '../protobuf/parse.ts'
-import { AvroReader } from './avro-read.ts'
-import { writeAvro } from './avro-write.ts'
+import { avroReader } from './avro-read.ts'
+import { avroWriter } from './avro-write.ts'
 import { JsonValidator } from './json-validate.ts'
 import { jsonText, parseJsonValue } from './json-value.ts'
 import { type Message, messageNamed, messagesOf, messageWith } from './protobuf-messages.ts'
-import { ProtobufReader } from './protobuf-read.ts'
-import { writeMessage } from './protobuf-write.ts'
+import { readMessage } from './protobuf-read.ts'
+import { messageWriter } from './protobuf-write.ts'
 import type { ValueForm } from './scalars.ts'
 import { VALUE_LIMITS, Walk } from './walk.ts'
-import { WireReader, WireWriter } from './wire.ts'
+import { WireReader, type WireWriter, type Write, writtenBy } from './wire.ts'
 
 const HEADER_BYTES = 5
 
@@ -45,19 +47,12 @@ export function decodeFramed(
   if (writer.schemaType === 'PROTOBUF') {
     const written = messageAt(writer, wire, walk)
     const own = reader.schemaType === 'PROTOBUF' && messagesOf(reader).byName.get(written.name)
-    const value = new ProtobufReader(walk, form).message(
-      (own || written).type,
-      wire.slice(wire.left),
-    )
-    return { value, message: written.name }
+    return { value: readMessage((own || written).type, wire, form), message: written.name }
   }
   const wanted = reader.schemaType === 'AVRO' ? reader.type : writer.type
   // Confluent's serializers write a value of the schema "bytes" without its size.
-  const value = new AvroReader(
-    writer.type.kind === 'bytes' ? sized(wire, walk) : wire,
-    walk,
-    form,
-  ).read(writer.type, wanted)
+  const stored = writer.type.kind === 'bytes' ? sized(wire, walk) : wire
+  const value = avroReader(writer.type, wanted)(stored, form)
   if (wire.left > 0) walk.fail(`${wire.left} bytes follow the value`)
   return { value }
 }
@@ -83,26 +78,38 @@ export function encodeFramed(
   message?: string,
   warn?: (message: string) => void,
 ): Buffer {
-  const walk = new Walk(undefined, warn)
-  const out = new WireWriter()
-  out.byte(0)
-  for (const shift of [24, 16, 8, 0]) out.byte((id >> shift) & 255)
-  if (schema.schemaType === 'JSON') {
-    const text = jsonText(value, walk)
-    new JsonValidator(schema, walk).check(schema.root, parseJsonValue(text))
-    out.bytes(Buffer.from(text))
-  } else if (schema.schemaType === 'PROTOBUF') {
-    const { type, indexes } = messageNamed(schema, message)
-    // The first message is a single zero.
-    for (const it of indexes.join() === '0' ? [0] : [indexes.length, ...indexes]) out.zigzag(it)
-    writeMessage(type, value, out, walk)
-  } else if (schema.type.kind === 'bytes') {
-    const inner = new WireWriter()
-    writeAvro(schema.type, value, inner, walk)
-    const wire = new WireReader(inner.written, walk)
-    out.bytes(wire.slice(wire.zigzag()))
-  } else writeAvro(schema.type, value, out, walk)
-  return out.written
+  const write: Write = (_, out, walk) => {
+    out.byte(0)
+    for (let shift = 24; shift >= 0; shift -= 8) out.byte((id >> shift) & 255)
+    if (schema.schemaType === 'JSON') writeJson(schema, value, out, walk)
+    else if (schema.schemaType === 'AVRO') writeAvro(schema.type, value, out, walk)
+    else writeProtobuf(messageNamed(schema, message), value, out, walk)
+  }
+  return writtenBy(write, value, new Walk(undefined, warn))
+}
+
+function writeJson(schema: JsonSchema, value: unknown, out: WireWriter, walk: Walk): void {
+  const text = jsonText(value, walk)
+  new JsonValidator(schema, walk).check(schema.root, parseJsonValue(text))
+  out.bytes(Buffer.from(text))
+}
+
+function writeAvro(type: AvroType, value: unknown, out: WireWriter, walk: Walk): void {
+  if (type.kind !== 'bytes') return avroWriter(type)(value, out, walk)
+  const wire = new WireReader(writtenBy(avroWriter(type), value, walk), walk)
+  out.bytes(wire.slice(wire.zigzag()))
+}
+
+function writeProtobuf(
+  { type, indexes }: Message,
+  value: unknown,
+  out: WireWriter,
+  walk: Walk,
+): void {
+  // The first message is a single zero.
+  if (indexes.length > 1 || indexes[0] !== 0) out.zigzag(indexes.length)
+  for (const it of indexes) out.zigzag(it)
+  messageWriter(type)(value, out, walk)
 }
 
 /** Other JSON behind the same prefix, which names the schema and the message. JSON Schema stores the text as it is. */
@@ -111,9 +118,8 @@ export function withOtherValue(schema: ParsedSchema, bytes: Uint8Array, json: st
   const walk = new Walk()
   const wire = payloadOf(bytes, walk)
   if (schema.schemaType === 'PROTOBUF') {
-    const out = new WireWriter()
-    writeMessage(messageAt(schema, wire, walk).type, value, out, walk)
-    return Buffer.concat([bytes.subarray(0, wire.at), out.written])
+    const written = writtenBy(messageWriter(messageAt(schema, wire, walk).type), value, walk)
+    return Buffer.concat([bytes.subarray(0, wire.at), written])
   }
   const checked = encodeFramed(schema, 0, value).subarray(HEADER_BYTES)
   const payload = schema.schemaType === 'JSON' ? Buffer.from(json) : checked
@@ -137,10 +143,8 @@ function payloadOf(bytes: Uint8Array, walk: Walk): WireReader {
 
 /** The rest of the bytes, behind their size. */
 function sized(wire: WireReader, walk: Walk): WireReader {
-  const out = new WireWriter()
-  out.zigzag(wire.left)
-  out.bytes(wire.slice(wire.left))
-  return new WireReader(out.written, walk)
+  const size = writtenBy((left, out) => out.zigzag(left), wire.left, walk)
+  return new WireReader(Buffer.concat([size, wire.slice(wire.left)]), walk)
 }
 
 function messageAt(schema: ProtobufSchema, wire: WireReader, walk: Walk): Message {
@@ -152,9 +156,7 @@ function messageAt(schema: ProtobufSchema, wire: WireReader, walk: Walk): Messag
       const count = wire.zigzag()
       while (indexes.length < count && count < VALUE_LIMITS.depth) indexes.push(wire.zigzag())
     })
-  const found = error
-    ? undefined
-    : messageWith(schema, indexes.join(), wire.bytes.subarray(wire.at))
+  const found = error ? undefined : messageWith(schema, indexes.join(), wire)
   if (found !== undefined) return found
   // No field's tag is below 8.
   if (first !== undefined && first < 8) walk.fail(`the schema has no message at [${indexes}]`)

@@ -3,11 +3,11 @@
 import { isMapEntry } from '../protobuf/descriptor.ts'
 import type { MessageType } from '../protobuf/model.ts'
 import type { ProtobufSchema } from '../protobuf/parse.ts'
-import { ProtobufReader } from './protobuf-read.ts'
-import { writeMessage } from './protobuf-write.ts'
+import { readMessage } from './protobuf-read.ts'
+import { messageWriter } from './protobuf-write.ts'
 import type { ValueForm } from './scalars.ts'
 import { InvalidValueError, Walk } from './walk.ts'
-import { WireWriter } from './wire.ts'
+import { WireReader, writtenBy } from './wire.ts'
 
 /** A message of a file, and the indexes that we write for it. */
 export interface Message {
@@ -62,15 +62,15 @@ export function messagesOf(schema: ProtobufSchema): Messages {
 export function messageWith(
   schema: ProtobufSchema,
   indexes: string,
-  bytes: Buffer,
+  wire: WireReader,
 ): Message | undefined {
   const { withEntries, withoutEntries } = messagesOf(schema)
   const [first, second] = [withEntries.get(indexes), withoutEntries.get(indexes)]
   if (first === undefined || second === undefined || first.type === second.type)
     return first ?? second
-  const walk = new Walk(bytes.length)
+  const walk = new Walk(wire.left)
   const fits = ({ type }: Message): boolean =>
-    walk.attempt(() => new ProtobufReader(walk, 'json').message(type, bytes)) === undefined
+    walk.attempt(() => readMessage(type, new WireReader(wire.rest, walk), 'json')) === undefined
   return fits(first) || !fits(second) ? first : second
 }
 
@@ -97,17 +97,13 @@ export interface PlainProtobuf {
 /** `name` is that of a message of the file, or the full name of an imported one; by default the file's first. */
 export function plainProtobuf(schema: ProtobufSchema, name?: string): PlainProtobuf {
   const type = schema.file.all.get(name ?? '') ?? messageNamed(schema, name).type
+  const write = messageWriter(type)
   return {
     message: type.fullName,
-    decode: ({ buffer, byteOffset, length }, form) =>
-      new ProtobufReader(new Walk(length), form).message(
-        type,
-        Buffer.from(buffer, byteOffset, length),
-      ),
-    encode(value) {
-      const out = new WireWriter()
-      writeMessage(type, value, out, new Walk())
-      return out.written
+    decode({ buffer, byteOffset, length }, form) {
+      const wire = new WireReader(Buffer.from(buffer, byteOffset, length), new Walk(length))
+      return readMessage(type, wire, form)
     },
+    encode: (value) => writtenBy(write, value, new Walk()),
   }
 }

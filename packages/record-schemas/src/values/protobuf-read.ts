@@ -1,9 +1,8 @@
-// Reads Protobuf's binary form by walking a message's fields. The libraries accept nearly any bytes.
+// Reads Protobuf's binary form, with a table that is prepared once for each message. A message is read in two passes,
+// since the last value of a scalar counts, and the parts of a nested message are merged.
 
-import { jsonNameOf } from '../protobuf/descriptor.ts'
 import {
   type Field,
-  isEnum,
   isMessage,
   type MessageType,
   mapOf,
@@ -11,244 +10,285 @@ import {
   type ValueType,
 } from '../protobuf/model.ts'
 import { type Fields, setField } from './json-value.ts'
-import {
-  heldType,
-  isNullValue,
-  snakeCase,
-  WIRE,
-  wellKnownOf,
-  wireTypeOf,
-} from './protobuf-types.ts'
-import {
-  bytesValue,
-  decimalText,
-  floatValue,
-  instantText,
-  longValue,
-  type ValueForm,
-} from './scalars.ts'
+import { scalarReader } from './protobuf-scalars.ts'
+import { heldType, isNullValue, WIRE, wellKnownOf, wireTypeOf } from './protobuf-types.ts'
+import { wellKnownValue } from './protobuf-well-known.ts'
+import type { ValueForm } from './scalars.ts'
 import type { Walk } from './walk.ts'
-import { WireReader } from './wire.ts'
+import { type Read, WireReader } from './wire.ts'
 
 /** Every scalar's default is written as zeros. */
 const ZEROS = Buffer.alloc(8)
 
-/** Reads one record's bytes. */
-export class ProtobufReader {
-  readonly #walk: Walk
-  readonly #form: ValueForm
+/** Reads the values of one type. */
+class ValueReader {
+  readonly wireType: number
+  /** Undefined for a message. */
+  readonly scalar: Read | undefined
+  readonly #type: ValueType
+  readonly #isNullValue: boolean
+  /** Found at the first value, since a message may contain itself. */
+  #message: MessageReader | undefined
 
-  /** A program skips unknown fields, as Protobuf's readers do. As JSON they would be left out in silence. */
-  constructor(walk: Walk, form: ValueForm) {
-    this.#walk = walk
-    this.#form = form
+  constructor(type: ValueType) {
+    this.wireType = wireTypeOf(type)
+    this.scalar = isMessage(type) ? undefined : scalarReader(type)
+    this.#type = type
+    this.#isNullValue = isNullValue(type)
   }
 
-  message(type: MessageType, bytes: Buffer): unknown {
-    const walk: Walk = this.#walk
-    const found = this.fields(type, bytes)
+  /** For the first pass: a scalar, or a reader of a message's bytes. */
+  stored(wire: WireReader, tag: number, form: ValueForm): unknown {
+    const wireType = tag & 7
+    if (this.scalar === undefined && wireType === WIRE.group) return skipGroup(wire, tag)
+    if (wireType !== this.wireType) wire.walk.fail('is written as another type')
+    return this.scalar === undefined ? wire.part(wire.varint()) : this.scalar(wire, form)
+  }
+
+  /** For the second pass. `stored` is undefined if the bytes had no value. */
+  value(stored: unknown, walk: Walk, form: ValueForm): unknown {
+    if (this.scalar !== undefined) {
+      const value = stored ?? this.scalar(new WireReader(ZEROS, walk), form)
+      return this.#isNullValue && value === 'NULL_VALUE' ? null : value
+    }
+    if (isMessage(this.#type)) this.#message ??= messageReader(this.#type)
+    return this.#message?.read(wireOf(stored, walk), form)
+  }
+
+  /** What is stored of a field that is not repeated, after a further value. */
+  merged(earlier: unknown, stored: unknown): unknown {
+    if (earlier === undefined || this.scalar !== undefined) return stored
+    const parts: unknown[] = Array.isArray(earlier) ? earlier : [earlier]
+    parts.push(stored)
+    return parts
+  }
+}
+
+interface FieldReader {
+  readonly field: Field
+  /** Its place in the file. */
+  readonly at: number
+  readonly values: ValueReader
+  /** Of a map. */
+  readonly entries: { readonly keys: ValueReader; readonly values: ValueReader } | undefined
+}
+
+/** Reads one type of message. */
+class MessageReader {
+  readonly fields: readonly FieldReader[]
+  readonly #type: MessageType
+  readonly #byNumber: ReadonlyMap<number, FieldReader>
+  readonly #kind: ReturnType<typeof wellKnownOf>
+
+  constructor(type: MessageType) {
+    this.#type = type
+    this.#kind = wellKnownOf(type)
+    this.fields = type.fields.map((field, at) => {
+      const map = mapOf(field)
+      const entries = map && {
+        keys: new ValueReader(map.key.type),
+        values: new ValueReader(map.value.type),
+      }
+      return { field, at, values: new ValueReader(field.type), entries }
+    })
+    const own = this.fields.filter(({ field }) => type.byNumber.get(field.number) === field)
+    this.#byNumber = new Map(own.map((it) => [it.field.number, it]))
+  }
+
+  read(wire: WireReader, form: ValueForm): unknown {
+    const walk: Walk = wire.walk
+    const found = this.stored(wire, form)
     const fields: Fields = {}
-    for (const field of type.fields) {
-      const values = found.get(field)
-      const isUnset = values === undefined && field.hasPresence
-      walk.spend(4)
+    for (const reader of this.fields) {
+      const { field } = reader
+      const stored = found[reader.at]
+      const isUnset = stored === undefined && field.hasPresence
       if (isUnset && !field.isRequired) continue
       walk.enter(field.name)
       if (isUnset) walk.fail('is required, and missing')
       const value = field.isRepeated
-        ? this.#list(field, values ?? [])
-        : this.#single(field.type, values ?? [])
+        ? repeatedValue(reader, Array.isArray(stored) ? stored : [], walk, form)
+        : reader.values.value(stored, walk, form)
       setField(fields, field.name, value)
       walk.leave()
     }
-    return this.#wellKnown(type, fields)
+    const kind = this.#kind
+    if (kind === undefined) return fields
+    if (kind === 'only') return Object.values(fields)[0] ?? null
+    if (kind === 'Any') return anyValue(this.#type, fields, walk, form) ?? fields
+    return wellKnownValue(kind, fields)
   }
 
-  /** The scalars of each field; messages and the entries of maps as their bytes. */
-  fields(type: MessageType, bytes: Buffer): Map<Field, unknown[]> {
-    const walk: Walk = this.#walk
-    const wire = new WireReader(bytes, walk)
-    const found = new Map<Field, unknown[]>()
-    let chosen: Map<Oneof, Field> | undefined
+  /** The first pass: what the bytes have for each field, in the file's order. A repeated field gets a list. */
+  stored(wire: WireReader, form: ValueForm): unknown[] {
+    const walk: Walk = wire.walk
+    walk.spend(4 * this.fields.length)
+    const found: unknown[] = new Array(this.fields.length)
+    let chosen: Map<Oneof, number> | undefined
     while (wire.left > 0) {
       const tag = Number(wire.varint())
-      const field = type.byNumber.get(Math.floor(tag / 8))
-      if (field === undefined) {
-        if (this.#form === 'json' || tag < 8)
-          walk.fail(`${type.name} has no field number ${Math.floor(tag / 8)}`)
-        this.#skip(wire, tag)
+      const number = Math.floor(tag / 8)
+      const reader = this.#byNumber.get(number)
+      if (reader === undefined) {
+        // A program skips unknown fields, as Protobuf's readers do. As JSON they would be left out in silence.
+        if (form === 'json' || tag < 8)
+          walk.fail(`${this.#type.name} has no field number ${number}`)
+        skip(wire, tag)
         continue
       }
-      if (field.oneof) {
+      const { field, at, values } = reader
+      if (field.oneof !== undefined) {
         chosen ??= new Map()
-        const other = chosen.get(field.oneof)
-        if (other !== undefined && other !== field) found.delete(other)
-        chosen.set(field.oneof, field)
+        const other = chosen.get(field.oneof) ?? at
+        if (other !== at) found[other] = undefined
+        chosen.set(field.oneof, at)
       }
-      const values = found.get(field) ?? []
-      found.set(field, values)
       walk.enter(field.name)
-      const of = field.type
-      if (field.isRepeated && tag % 8 === WIRE.sized && wireTypeOf(of) !== WIRE.sized) {
-        const packed = new WireReader(wire.slice(wire.varint()), walk)
-        while (packed.left > 0) values.push(this.#scalar(packed, of))
-      } else values.push(this.#stored(wire, tag, of))
+      const earlier = found[at]
+      found[at] = field.isRepeated
+        ? withItems(Array.isArray(earlier) ? earlier : [], values, wire, tag, form)
+        : values.merged(earlier, values.stored(wire, tag, form))
       walk.leave()
     }
     return found
   }
+}
 
-  #stored(wire: WireReader, tag: number, type: ValueType): unknown {
-    if (isMessage(type) && tag % 8 === WIRE.group) return this.#skip(wire, tag)
-    if (tag % 8 !== wireTypeOf(type)) this.#walk.fail(`is written as another type`)
-    return isMessage(type) ? wire.slice(wire.varint()) : this.#scalar(wire, type)
+const readers = new WeakMap<MessageType, MessageReader>()
+
+function messageReader(type: MessageType): MessageReader {
+  const known = readers.get(type)
+  // While a schema is parsed, a later file may extend a message of options.
+  if (known?.fields.length === type.fields.length) return known
+  const reader = new MessageReader(type)
+  readers.set(type, reader)
+  return reader
+}
+
+/** Reads all bytes that are left. */
+export function readMessage(type: MessageType, wire: WireReader, form: ValueForm): unknown {
+  return messageReader(type).read(wire, form)
+}
+
+/** The values of each field that the bytes have; messages and the entries of maps as their bytes. */
+export function storedFields(type: MessageType, bytes: Buffer, walk: Walk): [Field, unknown[]][] {
+  const found = messageReader(type).stored(new WireReader(bytes, walk), 'native')
+  return type.fields.flatMap((field, at): [Field, unknown[]][] => {
+    const stored = found[at]
+    if (stored === undefined) return []
+    const all = field.isRepeated && Array.isArray(stored) ? stored : [stored]
+    return [[field, isMessage(field.type) ? all.map((it) => wireOf(it, walk).rest) : all]]
+  })
+}
+
+/** The bytes of a message that was stored in any number of parts. */
+function wireOf(stored: unknown, walk: Walk): WireReader {
+  if (stored instanceof WireReader) return stored
+  const parts: WireReader[] = Array.isArray(stored) ? stored : []
+  return new WireReader(Buffer.concat(parts.map(({ rest }) => rest)), walk)
+}
+
+/** Adds one item, or a packed run of them. */
+function withItems(
+  items: unknown[],
+  values: ValueReader,
+  wire: WireReader,
+  tag: number,
+  form: ValueForm,
+): unknown[] {
+  const { scalar, wireType } = values
+  if (scalar !== undefined && (tag & 7) === WIRE.sized && wireType !== WIRE.sized) {
+    const packed = wire.part(wire.varint())
+    while (packed.left > 0) items.push(scalar(packed, form))
+  } else items.push(values.stored(wire, tag, form))
+  return items
+}
+
+function repeatedValue(
+  { values, entries }: FieldReader,
+  items: unknown[],
+  walk: Walk,
+  form: ValueForm,
+): unknown {
+  if (entries !== undefined) return mapValue(entries.keys, entries.values, items, walk, form)
+  for (let at = 0; at < items.length; at++) {
+    walk.enter(at)
+    items[at] = values.value(items[at], walk, form)
+    walk.leave()
   }
+  return items
+}
 
-  /** Returns the contents of a group. */
-  #skip(wire: WireReader, tag: number): Buffer | undefined {
-    const kind = tag % 8
-    if (kind === WIRE.varint) wire.varint()
-    else if (kind === WIRE.sized) wire.skip(wire.varint())
-    else if (kind === WIRE.fixed32 || kind === WIRE.fixed64)
-      wire.skip(kind === WIRE.fixed32 ? 4 : 8)
-    else if (kind !== WIRE.group) this.#walk.fail(`${kind} is no wire type here`)
-    else {
-      for (const start = wire.at; ; ) {
-        const end = wire.at
-        const inner = Number(wire.varint())
-        if (inner === tag + 1) return wire.bytes.subarray(start, end)
-        this.#walk.enter(0)
-        this.#skip(wire, inner)
-        this.#walk.leave()
-      }
+function mapValue(
+  keys: ValueReader,
+  values: ValueReader,
+  entries: readonly unknown[],
+  walk: Walk,
+  form: ValueForm,
+): Fields {
+  const map: Fields = {}
+  for (const entry of entries) {
+    const wire = wireOf(entry, walk)
+    let key: unknown
+    let stored: unknown
+    while (wire.left > 0) {
+      const tag = Number(wire.varint())
+      if (tag < 8 || tag >= 24) walk.fail('the entry of a map has more than a key and a value')
+      if (tag < 16) key = keys.stored(wire, tag, form)
+      else stored = values.merged(stored, values.stored(wire, tag, form))
     }
-    return undefined
+    const name = String(keys.value(key, walk, form))
+    walk.enter(name)
+    setField(map, name, values.value(stored, walk, form))
+    walk.leave()
   }
+  return map
+}
 
-  /** The last scalar counts, and the parts of a message are merged. */
-  #single(type: ValueType, values: readonly unknown[]): unknown {
-    if (!isMessage(type)) {
-      const value = values.at(-1) ?? this.#scalar(new WireReader(ZEROS, this.#walk), type)
-      return value === 'NULL_VALUE' && isNullValue(type) ? null : value
-    }
-    const parts = values.filter(Buffer.isBuffer)
-    const [only] = parts
-    return this.message(type, only && parts.length === 1 ? only : Buffer.concat(parts))
-  }
+function skip(wire: WireReader, tag: number): void {
+  const kind = tag % 8
+  if (kind === WIRE.varint) wire.varint()
+  else if (kind === WIRE.sized) wire.skip(wire.varint())
+  else if (kind === WIRE.fixed32 || kind === WIRE.fixed64) wire.skip(kind === WIRE.fixed32 ? 4 : 8)
+  else if (kind === WIRE.group) skipGroup(wire, tag)
+  else wire.walk.fail(`${kind} is no wire type here`)
+}
 
-  #list(field: Field, values: readonly unknown[]): unknown {
-    const walk = this.#walk
-    const entries = mapOf(field)
-    const [keyType, type] = [entries?.key.type, entries?.value.type ?? field.type]
-    const item = (step: string | number, parts: readonly unknown[]): unknown => {
-      walk.enter(step)
-      const value = this.#single(type, parts)
-      walk.leave()
-      return value
-    }
-    if (keyType === undefined) return values.map((it, at) => item(at, [it]))
-    const map: Fields = {}
-    for (const entry of values.filter(Buffer.isBuffer)) {
-      const wire = new WireReader(entry, walk)
-      const keys: unknown[] = []
-      const parts: unknown[] = []
-      while (wire.left > 0) {
-        const tag = Number(wire.varint())
-        if (tag < 8 || tag >= 24) walk.fail('the entry of a map has more than a key and a value')
-        if (tag < 16) keys.push(this.#stored(wire, tag, keyType))
-        else parts.push(this.#stored(wire, tag, type))
-      }
-      const key = String(this.#single(keyType, keys))
-      setField(map, key, item(key, parts))
-    }
-    return map
-  }
-
-  #scalar(wire: WireReader, type: ValueType): unknown {
-    const form = this.#form
-    if (typeof type !== 'string') {
-      const number = int32(wire.varint())
-      const name = isEnum(type) ? type.names.get(number) : undefined
-      this.#walk.spend(name?.length ?? 0)
-      return name ?? number
-    }
-    switch (type) {
-      case 'string':
-        return wire.text(wire.varint())
-      case 'bytes':
-        return bytesValue(wire.slice(wire.varint()), form)
-      case 'bool':
-        return Number(wire.varint()) !== 0
-      case 'float':
-        return floatValue(wire.float(32), 32, form)
-      case 'double':
-        return floatValue(wire.float(64), 64, form)
-      case 'int32':
-        return int32(wire.varint())
-      case 'uint32':
-        return int32(wire.varint()) >>> 0
-      case 'sint32':
-        return int32(wire.zigzag())
-      case 'fixed32':
-        return wire.bytes.readUInt32LE(wire.skip(4))
-      case 'sfixed32':
-        return wire.bytes.readInt32LE(wire.skip(4))
-      case 'int64':
-        return longValue(BigInt.asIntN(64, BigInt(wire.varint())), form)
-      case 'sint64':
-        return longValue(wire.zigzag(), form)
-      case 'fixed64':
-        return longValue(wire.bytes.readBigUInt64LE(wire.skip(8)), form)
-      case 'sfixed64':
-        return longValue(wire.bytes.readBigInt64LE(wire.skip(8)), form)
-      default:
-        return longValue(wire.varint(), form)
-    }
-  }
-
-  /** A time or a mask that its text could not give back stays a message. */
-  #wellKnown(type: MessageType, fields: Fields): unknown {
-    const kind = wellKnownOf(type)
-    if (kind === undefined) return fields
-    const [first = null, second] = Object.values(fields)
-    if (kind === 'only' || kind === 'Value') return first
-    if (kind === 'Any') return this.#any(type, String(first), second) ?? fields
-    if (kind === 'FieldMask') {
-      const paths = [first].flat().map(String)
-      const isKept = (it: string): boolean => /^[^,]+$/.test(it) && snakeCase(jsonNameOf(it)) === it
-      return paths.every(isKept) ? paths.map(jsonNameOf).join() : fields
-    }
-    if (!/^-?\d+,-?\d{1,9}$/.test(`${first},${second}`)) return fields
-    const [seconds, nanos] = [BigInt(String(first)), BigInt(String(second))]
-    const ticks = seconds * 1_000_000_000n + nanos
-    const isTime = kind === 'Timestamp'
-    if (isTime ? nanos < 0n : seconds * nanos < 0n) return fields
-    const text = isTime ? instantText(ticks, 9) : decimalText(ticks, 9)
-    return text === undefined ? fields : text.replace(/\.?(000)+$/, '') + (isTime ? 'Z' : 's')
-  }
-
-  /** Undefined if the schema lacks the message, or has another version of it. */
-  #any(type: MessageType, url: string, value: unknown): Fields | undefined {
-    const bytes = Buffer.isBuffer(value) ? value : Buffer.from(String(value), 'base64')
-    if (url === '' && bytes.length === 0) return {}
-    const held = heldType(type, url)
-    if (held === undefined) return undefined
-    const walk = this.#walk
-    let any: Fields | undefined
-    walk.attempt(() => {
-      walk.enter('value')
-      const inner = this.message(held, bytes)
-      walk.leave()
-      any = { '@type': url, ...(wellKnownOf(held) ? { value: inner } : Object(inner)) }
-    })
-    // A program can still hand the bytes to a generated class.
-    for (const [name, it] of Object.entries({ type_url: url, value }))
-      if (any && this.#form === 'native' && !Object.hasOwn(any, name))
-        Object.defineProperty(any, name, { value: it, writable: true, configurable: true })
-    return any
+/** Returns a reader of its contents. */
+function skipGroup(wire: WireReader, tag: number): WireReader {
+  for (const start = wire.at; ; ) {
+    const end = wire.at
+    const inner = Number(wire.varint())
+    if (inner === tag + 1) return new WireReader(wire.bytes, wire.walk, start, end)
+    wire.walk.enter(0)
+    skip(wire, inner)
+    wire.walk.leave()
   }
 }
 
-function int32(value: number | bigint): number {
-  return typeof value === 'number' ? value | 0 : Number(BigInt.asIntN(32, value))
+/** Undefined if the schema lacks the message, or has another version of it. */
+function anyValue(
+  type: MessageType,
+  fields: Fields,
+  walk: Walk,
+  form: ValueForm,
+): Fields | undefined {
+  const [first = null, value] = Object.values(fields)
+  const url = String(first)
+  const bytes = Buffer.isBuffer(value) ? value : Buffer.from(String(value), 'base64')
+  if (url === '' && bytes.length === 0) return {}
+  const held = heldType(type, url)
+  if (held === undefined) return undefined
+  let any: Fields | undefined
+  walk.attempt(() => {
+    walk.enter('value')
+    const inner = readMessage(held, new WireReader(bytes, walk), form)
+    walk.leave()
+    any = { '@type': url, ...(wellKnownOf(held) ? { value: inner } : Object(inner)) }
+  })
+  // A program can still hand the bytes to a generated class.
+  for (const [name, it] of Object.entries({ type_url: url, value }))
+    if (any && form === 'native' && !Object.hasOwn(any, name))
+      Object.defineProperty(any, name, { value: it, writable: true, configurable: true })
+  return any
 }

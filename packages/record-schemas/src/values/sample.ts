@@ -6,7 +6,7 @@ import type { JsonSchema } from '../json/parse.ts'
 import type { ParsedSchema } from '../parse.ts'
 import { isMessage, type MessageType, mapOf } from '../protobuf/model.ts'
 import { isDecimal, isUuid } from './avro-logical.ts'
-import { branchName, isWrapped, symbolsOf } from './avro-write.ts'
+import { branchName, isWrapped } from './avro-union.ts'
 import { isFields } from './json-value.ts'
 import { messageNamed } from './protobuf-messages.ts'
 import { wellKnownOf } from './protobuf-types.ts'
@@ -86,7 +86,7 @@ class Sampler {
         )
       }
       case 'enum':
-        return this.#pick(symbolsOf(type.symbols))
+        return this.#pick([...type.symbols])
       case 'array':
       case 'map': {
         const items = this.#isFilled ? [this.#within('0', () => this.avro(type.element))] : []

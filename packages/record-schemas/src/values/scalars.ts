@@ -7,7 +7,7 @@ import type { Walk } from './walk.ts'
 /** `json`: what `JSON.stringify` keeps. `native`: with bigint, Buffer and Date. */
 export type ValueForm = 'json' | 'native'
 
-const SECONDS = { min: -62_167_219_200n, max: 253_402_300_799n }
+const SECONDS = { min: -62_167_219_200, max: 253_402_300_799 }
 
 /** In JSON, a number if a double holds it, and otherwise its digits. */
 export function longValue(value: number | bigint, form: ValueForm): number | bigint | string {
@@ -36,36 +36,49 @@ export function digitsOf(value: unknown): string {
   return ['string', 'number', 'bigint'].includes(typeof value) ? String(value) : ''
 }
 
-export function integerOf(value: unknown, bits: 32 | 64, isSigned: boolean, walk: Walk): bigint {
-  if (typeof value === 'number' && Number.isInteger(value) && !Number.isSafeInteger(value))
-    walk.fail(`${value} may have lost digits: give a bigint or a string`)
-  const [, digits] = /^(-?\d{1,20})(?:\.0+)?$/.exec(digitsOf(value)) ?? []
-  const integer = digits === undefined ? undefined : BigInt(digits)
-  if (
-    integer !== undefined &&
-    (isSigned ? BigInt.asIntN : BigInt.asUintN)(bits, integer) === integer
-  )
-    return integer
+/** A number stays a number. */
+export function integerOf(
+  value: unknown,
+  bits: 32 | 64,
+  isSigned: boolean,
+  walk: Walk,
+): number | bigint {
+  const integer = wholeOf(value, walk)
+  const end = bits === 32 ? 2 ** 32 : 2 ** 64
+  const min = isSigned ? -end / 2 : 0
+  if (integer !== undefined && integer >= min && integer < min + end) return integer
   return mismatch(walk, `${isSigned ? 'an' : 'an unsigned'} integer of ${bits} bits`, value)
 }
 
+function wholeOf(value: unknown, walk: Walk): number | bigint | undefined {
+  if (typeof value === 'bigint') return value
+  if (typeof value === 'number') {
+    if (Number.isSafeInteger(value)) return value
+    if (Number.isInteger(value))
+      walk.fail(`${value} may have lost digits: give a bigint or a string`)
+  }
+  const [, digits] = /^(-?\d{1,20})(?:\.0+)?$/.exec(digitsOf(value)) ?? []
+  return digits === undefined ? undefined : BigInt(digits)
+}
+
 export function floatOf(value: unknown, bits: 32 | 64, walk: Walk): number {
-  const text = digitsOf(value)
+  const number = typeof value === 'number' ? value : numberOf(digitsOf(value))
+  // Only a finite number can be too large.
+  const fits = bits === 64 || !Number.isFinite(number) || Number.isFinite(Math.fround(number ?? 0))
+  return number !== undefined && fits ? number : mismatch(walk, `a number of ${bits} bits`, value)
+}
+
+function numberOf(text: string): number | undefined {
   if (/^(NaN|-?Infinity)$/.test(text)) return Number(text)
-  const number = typeof value === 'number' ? value : Number(text)
-  const fits = Number.isFinite(bits === 32 ? Math.fround(number) : number)
-  return fits && /^-?\d[\d.eE+-]*$/.test(text)
-    ? number
-    : mismatch(walk, `a number of ${bits} bits`, value)
+  return /^-?\d[\d.eE+-]*$/.test(text) && Number.isFinite(Number(text)) ? Number(text) : undefined
 }
 
 export function booleanOf(value: unknown, walk: Walk): boolean {
   return typeof value === 'boolean' ? value : mismatch(walk, 'true or false', value)
 }
 
-export function utf8Of(value: unknown, walk: Walk): Uint8Array {
-  if (typeof value !== 'string') return mismatch(walk, 'a string', value)
-  return /\p{Cs}/u.test(value) ? walk.fail('contains half a surrogate pair') : Buffer.from(value)
+export function stringOf(value: unknown, walk: Walk): string {
+  return typeof value === 'string' ? value : mismatch(walk, 'a string', value)
 }
 
 export function bytesOf(value: unknown, walk: Walk): Uint8Array {
@@ -93,10 +106,10 @@ export function instantText(ticks: bigint, digits: number): string | undefined {
 
 /** The reverse, for a text with a zone or a Date; undefined if it is no time, or has more digits. */
 export function ticksOf(value: unknown, digits: number): bigint | undefined {
-  const text = value instanceof Date ? value.toJSON() : value
+  if (value instanceof Date) return ticksOfMillis(value.getTime(), digits)
   const [, whole, fraction = '', zone] =
     /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)$/.exec(
-      typeof text === 'string' ? text : '',
+      typeof value === 'string' ? value : '',
     ) ?? []
   const ms = Date.parse(`${whole}${zone}`)
   if (whole === undefined || Number.isNaN(ms) || /[1-9]/.test(fraction.slice(digits)))
@@ -106,6 +119,19 @@ export function ticksOf(value: unknown, digits: number): bigint | undefined {
   return (
     BigInt(ms / 1000) * 10n ** BigInt(digits) + BigInt(fraction.padEnd(9, '0').slice(0, digits))
   )
+}
+
+function ticksOfMillis(ms: number, digits: number): bigint | undefined {
+  if (!hasIsoForm(ms)) return undefined
+  if (digits >= 3) return BigInt(ms) * BigInt(10 ** (digits - 3))
+  const ticks = ms / 10 ** (3 - digits)
+  return Number.isInteger(ticks) ? BigInt(ticks) : undefined
+}
+
+/** Whether milliseconds since 1970 are within the years 0 to 9999. */
+export function hasIsoForm(ms: number): boolean {
+  const seconds = Math.floor(ms / 1000)
+  return seconds >= SECONDS.min && seconds <= SECONDS.max
 }
 
 /** `12.30` for 1230 at scale 2. */

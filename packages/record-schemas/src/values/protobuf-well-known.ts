@@ -1,0 +1,56 @@
+// Converts between the fields of a Value, a time or a mask, and the forms that Protobuf's JSON gives them.
+
+import { jsonNameOf } from '../protobuf/descriptor.ts'
+import { type Fields, isFields, mismatch } from './json-value.ts'
+import { snakeCase } from './protobuf-types.ts'
+import { decimalText, floatOf, instantText, ticksOf, unscaledOf } from './scalars.ts'
+import type { Walk } from './walk.ts'
+
+const NANOS = 1_000_000_000n
+
+/** The values of a message's fields, by their numbers. */
+export type ByNumber = Readonly<Record<number, unknown>>
+
+type Kind = 'Value' | 'FieldMask' | 'Timestamp' | 'Duration'
+
+/** Undefined for a time or a mask that is given as the message that it is. */
+export function wellKnownFields(kind: Kind, value: unknown, walk: Walk): ByNumber | undefined {
+  if (kind === 'Value') {
+    if (typeof value === 'bigint' && BigInt(floatOf(value, 64, walk)) !== value)
+      walk.fail(`${value} would lose digits, as a Value's number is a double: give a string`)
+    const scalar =
+      value === null ? 1 : typeof value === 'string' ? 3 : typeof value === 'boolean' ? 4 : 2
+    return { [Array.isArray(value) ? 6 : isFields(value) ? 5 : scalar]: value }
+  }
+  if (isFields(value)) return undefined
+  if (kind === 'FieldMask') {
+    if (typeof value !== 'string' || value.includes('_'))
+      mismatch(walk, 'a FieldMask such as "name,unitPrice"', value)
+    return { 1: value === '' ? [] : value.split(',').map(snakeCase) }
+  }
+  const isTime = kind === 'Timestamp'
+  const duration = typeof value === 'string' && value.endsWith('s') ? value.slice(0, -1) : ''
+  const ticks =
+    (isTime ? ticksOf(value, 9) : unscaledOf(duration, 9)) ??
+    mismatch(walk, `a ${kind} such as "${isTime ? '1970-01-01T00:00:00Z' : '1.5s'}"`, value)
+  const nanos = isTime ? ((ticks % NANOS) + NANOS) % NANOS : ticks % NANOS
+  return { 1: (ticks - nanos) / NANOS, 2: nanos }
+}
+
+/** A time or a mask that its text could not give back stays a message. */
+export function wellKnownValue(kind: Kind, fields: Fields): unknown {
+  const [first = null, second] = Object.values(fields)
+  if (kind === 'Value') return first
+  if (kind === 'FieldMask') {
+    const paths = [first].flat().map(String)
+    const isKept = (it: string): boolean => /^[^,]+$/.test(it) && snakeCase(jsonNameOf(it)) === it
+    return paths.every(isKept) ? paths.map(jsonNameOf).join() : fields
+  }
+  if (!/^-?\d+,-?\d{1,9}$/.test(`${first},${second}`)) return fields
+  const [seconds, nanos] = [BigInt(String(first)), BigInt(String(second))]
+  const ticks = seconds * NANOS + nanos
+  const isTime = kind === 'Timestamp'
+  if (isTime ? nanos < 0n : seconds * nanos < 0n) return fields
+  const text = isTime ? instantText(ticks, 9) : decimalText(ticks, 9)
+  return text === undefined ? fields : text.replace(/\.?(000)+$/, '') + (isTime ? 'Z' : 's')
+}
