@@ -3,6 +3,7 @@
 import { createRequire } from 'node:module'
 
 interface Libraries {
+  'ajv/dist/2020.js': typeof import('ajv/dist/2020.js')
   '@bufbuild/protobuf': typeof import('@bufbuild/protobuf')
   '@bufbuild/protobuf/wkt': typeof import('@bufbuild/protobuf/wkt')
 }

@@ -6,8 +6,9 @@ import type { ParsedSchema } from '../parse.ts'
 import type { ProtobufSchema } from '../protobuf/parse.ts'
 import { avroReader } from './avro-read.ts'
 import { avroWriter } from './avro-write.ts'
-import { JsonValidator } from './json-validate.ts'
-import { jsonText, parseJsonValue } from './json-value.ts'
+import { exactText, PlainJson } from './json-plain.ts'
+import { validateJson } from './json-validate.ts'
+import { parseJsonValue } from './json-value.ts'
 import { type Message, messageNamed, messagesOf, messageWith } from './protobuf-messages.ts'
 import { readMessage } from './protobuf-read.ts'
 import { messageWriter } from './protobuf-write.ts'
@@ -24,6 +25,8 @@ export interface DecodedValue {
   readonly message?: string
   /** The JSON of a record whose numbers a double cannot hold; `value` has those as strings. */
   readonly exactText?: string
+  /** In the native form: the JSON had such a number, so that `value` may have a bigint. */
+  readonly isInexact?: true
 }
 
 /** The id, if the bytes look framed. Ids begin at 1, so a small number in eight bytes does not. */
@@ -66,8 +69,9 @@ export function decodeFramedJson(bytes: Uint8Array, form: ValueForm): DecodedVal
     if (form === 'json') return digits
     return /^-?\d{1,1000}$/.test(digits) ? BigInt(digits) : Number(digits)
   })
-  if (!isInexact || form === 'native') return { value }
-  return { value, exactText: jsonText(parseJsonValue(text), new Walk()) }
+  if (!isInexact) return { value }
+  if (form === 'native') return { value, isInexact }
+  return { value, exactText: exactText(parseJsonValue(text)) }
 }
 
 /** Takes a value in either form; throws InvalidValueError, which names the field. */
@@ -89,9 +93,9 @@ export function encodeFramed(
 }
 
 function writeJson(schema: JsonSchema, value: unknown, out: WireWriter, walk: Walk): void {
-  const text = jsonText(value, walk)
-  new JsonValidator(schema, walk).check(schema.root, parseJsonValue(text))
-  out.bytes(Buffer.from(text))
+  const json = new PlainJson(value, walk)
+  validateJson(schema, json, walk)
+  out.text(json.text, walk)
 }
 
 function writeAvro(type: AvroType, value: unknown, out: WireWriter, walk: Walk): void {

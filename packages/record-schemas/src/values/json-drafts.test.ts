@@ -11,7 +11,8 @@ import {
 } from '../index.ts'
 import { parseJsonSchema } from '../json/parse.ts'
 import { Pattern } from '../json/pattern.ts'
-import { JsonValidator } from './json-validate.ts'
+import { PlainJson } from './json-plain.ts'
+import { validateJson } from './json-validate.ts'
 import { ValueLimitError, Walk } from './walk.ts'
 
 const [D4, D6, D7] = [4, 6, 7].map((it) => `http://json-schema.org/draft-0${it}/schema#`)
@@ -204,14 +205,67 @@ t.test('long lists in a schema count towards the limit of a value', async (t) =>
   const wide = Object.fromEntries(many(0).map((it, at) => [at, it]))
   const cases: [schema: object, value: unknown][] = [
     [{ items: { allOf: many(true) } }, many(0)],
-    [{ items: { type: many('number') } }, many(0)],
-    [{ anyOf: many({ required: ['a'] }).slice(0, 100) }, wide],
+    [{ allOf: many({ uniqueItems: true }).slice(0, 50) }, Object.keys(wide)],
+    [{ anyOf: many({ maxProperties: 1 }).slice(0, 100) }, wide],
   ]
   for (const [schema, value] of cases) {
     const parsed = parseJsonSchema({ schemaType: 'JSON', schema: JSON.stringify(schema) })
     t.throws(
-      () => new JsonValidator(parsed, new Walk(0)).check(parsed.root, value),
+      () => validateJson(parsed, new PlainJson(value, new Walk()), new Walk(0)),
       /needs more than/,
     )
   }
+})
+
+t.test('references that double the work at each level end at the limit', async (t) => {
+  const twice = (at: number) => ({ allOf: [0, 1].map(() => ({ $ref: `#/definitions/${at + 1}` })) })
+  const definitions = { ...Array.from({ length: 40 }, (_, at) => twice(at)), 40: {} }
+  const parsed = parseJsonSchema({
+    schemaType: 'JSON',
+    schema: JSON.stringify({ definitions, $ref: '#/definitions/0' }),
+  })
+  t.throws(() => validateJson(parsed, new PlainJson(1, new Walk()), new Walk(1000)), /needs more/)
+})
+
+t.test('a schema may have thousands of properties or branches', async (t) => {
+  const names = Array.from({ length: 3000 }, (_, at) => `p${at}`)
+  const properties = Object.fromEntries(names.map((it) => [it, { type: 'string' }]))
+  const cases: [schema: object, fitting: unknown, ...others: unknown[]][] = [
+    [{ properties, additionalProperties: false }, { p2999: '' }, { p2999: 1 }, { q: '' }],
+    [{ oneOf: [...names, 'p0'].map((it) => ({ const: it })) }, 'p2999', 'p0', 'q'],
+  ]
+  for (const [schema, fitting, ...others] of cases) {
+    const parsed = parse(schema)
+    t.ok(encodeFramed(parsed, 1, fitting))
+    for (const it of others) t.throws(() => encodeFramed(parsed, 1, it), InvalidValueError)
+  }
+})
+
+t.test('no text of a schema runs as code, and any name is checked', async (t) => {
+  const code = '"\'`\\*/\n$(1);process.exit(9)//'
+  for (const name of [code, '__proto__', 'toString', 'a/b~c', '']) {
+    const schema = { properties: { [name]: { enum: [code] } }, required: [name], title: code }
+    t.same(
+      [{ [name]: code }, { [name]: 1 }, {}].map((it) => isValid(schema, it)),
+      [true, false, false],
+      name,
+    )
+  }
+})
+
+t.test('an error names its path, also behind a reference', async (t) => {
+  const line = { properties: { price: { oneOf: [{ type: 'null' }, { minimum: 0 }] } } }
+  const schema = parse({
+    definitions: { line: { ...line, required: ['sku'], additionalProperties: { maxLength: 1 } } },
+    properties: { 'a/b': { items: { $ref: '#/definitions/line' } } },
+  })
+  for (const [item, message] of [
+    [{}, 'a/b[1].sku: is required, and missing'],
+    [{ sku: 'xy' }, 'a/b[1].sku: expected at most 1 characters, not 2'],
+    [
+      { sku: 1, price: -(2n ** 60n) },
+      /^a\/b\[1]\.price: fits no branch of oneOf .*expected null, not -1152921504606846976; .*at least 0/,
+    ],
+  ] as const)
+    t.throws(() => encodeFramed(schema, 1, { 'a/b': [{ sku: 1 }, item] }), { message })
 })

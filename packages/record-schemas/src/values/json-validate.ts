@@ -1,243 +1,168 @@
-// Checks a value against a JSON Schema by walking both. ajv would compile the schema, and run its patterns with
-// backtracking. `format` is an annotation, as in the later drafts.
+// Checks values against a JSON Schema with ajv, within the bounds of a `Walk`. Each target of a reference is compiled
+// by itself, when the first value reaches it. `format` is an annotation, as in the later drafts.
 
-import { ExactNumber } from '../exact-json.ts'
-import { asNode, entryOf, itemsOf, type JsonNode, type ObjectNode } from '../json/node.ts'
-import type { JsonSchema, JsonScope } from '../json/parse.ts'
-import { type Fields, isFields, mismatch } from './json-value.ts'
-import { digitsOf, unscaledOf } from './scalars.ts'
-import { type InvalidValueError, ValueLimitError, type Walk } from './walk.ts'
+import type { Ajv2020, CodeKeywordDefinition, KeywordCxt, ValidateFunction } from 'ajv/dist/2020.js'
+import type { JsonNode, ObjectNode } from '../json/node.ts'
+import type { JsonSchema } from '../json/parse.ts'
+import { library } from '../libraries.ts'
+import { failWith } from './json-errors.ts'
+import type { Subschemas } from './json-evaluated.ts'
+import type { PlainJson } from './json-plain.ts'
+import { type Cost, cannotCheck, type Patterns, Translation } from './json-translate.ts'
+import { type Check, type Misfit, Validation } from './json-validation.ts'
+import { ValueLimitError, type Walk } from './walk.ts'
 
-/** The decimal places to which numbers are compared exactly. */
-const PLACES = 30
-/** Subschemas within each other, also those that apply to the same value. */
+/** Separately compiled subschemas within each other, also those that apply to the same value. */
 const APPLIED_MAX = 800
+/** What compiling one subschema counts for. */
+const COMPILE_STEPS = 1000
 
-/** The properties or items that a subschema has looked at, for `unevaluatedProperties` and `unevaluatedItems`. */
-type Evaluated = Set<string | number>
+const validators = new WeakMap<JsonSchema, Validator>()
 
-/** Checks one value, which `parseJsonValue` has made. */
-export class JsonValidator {
+/** Throws InvalidValueError, which names the field. */
+export function validateJson(schema: JsonSchema, json: PlainJson, walk: Walk): void {
+  let validator = validators.get(schema)
+  if (validator === undefined) {
+    validator = new Validator(schema)
+    validators.set(schema, validator)
+  }
+  validator.check(new Validation(json, walk))?.(walk)
+}
+
+/** The compiled parts of one schema. */
+class Validator implements Subschemas {
   readonly #schema: JsonSchema
-  readonly #walk: Walk
-  /** The scope of each subschema that is being applied, from the outside. */
-  readonly #applied: (JsonScope | undefined)[] = []
+  readonly #checks = new Map<JsonNode, Check>([
+    [true, () => undefined],
+    [false, () => (walk) => walk.fail('is not allowed')],
+  ])
+  readonly #root: Check
+  readonly #ajv: Ajv2020
+  /** For the patterns, which ajv calls with nothing but their text. */
+  #walk: Walk | undefined
+  readonly #patterns: Patterns = []
 
-  constructor(schema: JsonSchema, walk: Walk) {
+  constructor(schema: JsonSchema) {
     this.#schema = schema
-    this.#walk = walk
-  }
-
-  check(node: JsonNode, value: unknown): Evaluated {
-    const seen: Evaluated = new Set()
-    if (typeof node === 'boolean') return node ? seen : this.#walk.fail('is not allowed')
-    this.#walk.spend(16)
-    if (node.$unchecked !== undefined)
-      throw new ValueLimitError(`cannot be checked: ${node.$unchecked}`)
-    if (this.#applied.push(this.#schema.scopes.get(node)) > APPLIED_MAX)
-      throw new ValueLimitError(`more than ${APPLIED_MAX} subschemas apply within each other`)
-    try {
-      this.#scalar(node, value)
-      this.#combined(node, value, seen)
-      if (Array.isArray(value)) this.#array(node, value, seen)
-      else if (isFields(value)) this.#object(node, value, seen)
-      return seen
-    } finally {
-      this.#applied.pop()
-    }
-  }
-
-  #scalar(node: ObjectNode, value: unknown): void {
-    const walk: Walk = this.#walk
-    const isNumber = typeof value === 'number' || value instanceof ExactNumber
-    const plain = value === null ? 'null' : Array.isArray(value) ? 'array' : typeof value
-    const type = isNumber ? 'number' : plain
-    const types = [node.type ?? type].flat()
-    walk.spend(types.length)
-    const isInteger = (): boolean => isNumber && unscaledOf(digitsOf(value), 0) !== undefined
-    if (!types.includes(type) && !(types.includes('integer') && isInteger()))
-      mismatch(walk, types.join(' or '), value)
-    if ('const' in node) this.#listed([exactOf(node, 'const')], value, [node['const']])
-    const listed = exactOf(node, 'enum')
-    if (Array.isArray(listed)) this.#listed(listed, value, node.enum ?? listed)
-    if (isNumber) this.#number(node, value)
-    if (typeof value !== 'string') return
-    if ('minLength' in node || 'maxLength' in node) {
-      walk.spend(value.length)
-      this.#count(node, 'Length', [...value].length, 'characters')
-    }
-    if (node.pattern !== undefined && !this.#matches(node.pattern, value))
-      mismatch(walk, `a string that matches ${node.pattern}`, value)
-  }
-
-  #listed(listed: readonly unknown[], value: unknown, shown: readonly unknown[]): void {
-    const own = this.#identity(value)
-    if (!listed.some((it) => this.#identity(it) === own))
-      mismatch(this.#walk, `one of ${JSON.stringify(shown)}`, value)
-  }
-
-  #number(node: ObjectNode, value: number | ExactNumber): void {
-    const digits = digitsOf(value)
-    const expect = (keyword: string, words: string, holds: (bound: string) => boolean): void => {
-      const bound = digitsOf(exactOf(node, keyword))
-      if (bound !== '' && !holds(bound)) mismatch(this.#walk, `${words} ${bound}`, value)
-    }
-    expect('minimum', 'at least', (it) => compare(digits, it) >= 0)
-    expect('maximum', 'at most', (it) => compare(digits, it) <= 0)
-    // In draft 4 these are flags beside the bounds.
-    const [above, below] = ['exclusiveMinimum', 'exclusiveMaximum'] as const
-    expect(node[above] === true ? 'minimum' : above, 'more than', (it) => compare(digits, it) > 0)
-    expect(node[below] === true ? 'maximum' : below, 'less than', (it) => compare(digits, it) < 0)
-    expect('multipleOf', 'a multiple of', (it) => {
-      const [whole, unit] = [unscaledOf(digits, PLACES), unscaledOf(it, PLACES)]
-      if (unit) return whole !== undefined && whole % unit === 0n
-      return Number.isInteger(Number(digits) / Number(it))
+    this.#root = this.checkOf(schema.root)
+    this.#ajv = newAjv((index, text) => {
+      const source = this.#patterns[index]
+      return source === undefined ? text === '__proto__' : this.matches(source, text)
     })
   }
 
-  #count(node: ObjectNode, keyword: string, count: number, unit: string): void {
-    const [min, max] = [Number(node[`min${keyword}`]), Number(node[`max${keyword}`])]
-    if (count < min) this.#walk.fail(`expected at least ${min} ${unit}, not ${count}`)
-    if (count > max) this.#walk.fail(`expected at most ${max} ${unit}, not ${count}`)
+  check(run: Validation): Misfit | undefined {
+    this.#walk = run.walk
+    return this.#root(run.data, run)
   }
 
-  #combined(node: ObjectNode, value: unknown, seen: Evaluated): void {
-    const walk: Walk = this.#walk
-    const apply = (inner: JsonNode): void => this.#apply(inner, value, seen)
-    const attempt = (inner: JsonNode): InvalidValueError | undefined =>
-      walk.attempt(() => apply(inner))
-    apply(this.#schema.targets.get(node) ?? true)
-    apply(this.#dynamicTarget(node))
-    for (const it of node.allOf ?? []) apply(it)
-    for (const keyword of ['anyOf', 'oneOf'] as const) {
-      const errors = node[keyword]?.map(attempt) ?? [undefined]
-      const fitting = errors.filter((it) => it === undefined).length
-      const reasons = errors.slice(0, 3).map((it) => it?.message.slice(0, 200))
-      if (fitting === 0) walk.fail(`fits no branch of ${keyword} (${reasons.join('; ')})`)
-      if (fitting > 1 && keyword === 'oneOf') walk.fail('fits more than one branch of oneOf')
-    }
-    const { not } = node
-    if (not !== undefined && walk.attempt(() => this.check(not, value)) === undefined)
-      walk.fail('fits what `not` forbids')
-    if ('if' in node) apply(nodeAt(node, attempt(nodeAt(node, 'if')) ? 'else' : 'then'))
+  readonly checkOf = (node: JsonNode): Check => {
+    const known = this.#checks.get(node)
+    if (known !== undefined) return known
+    const check = this.#separateCheck(Object(node))
+    this.#checks.set(node, check)
+    return check
   }
 
-  #dynamicTarget(node: ObjectNode): JsonNode {
+  targetsOf(node: ObjectNode, { scopes, walk }: Validation): JsonNode[] {
     const { target = true, anchor } = this.#schema.dynamicTargets.get(node) ?? {}
-    if (anchor === undefined) return target
-    this.#walk.spend(this.#applied.length)
-    return (
-      this.#applied.find((it) => it?.dynamicAnchors.has(anchor))?.dynamicAnchors.get(anchor) ??
-      target
-    )
+    walk.spend(scopes.length)
+    const outermost = scopes.map((it) => it?.dynamicAnchors.get(anchor ?? '#')).find(isDefined)
+    return [this.#schema.targets.get(node) ?? true, outermost ?? target]
   }
 
-  #apply(node: JsonNode, value: unknown, seen: Evaluated): void {
-    if (node === true) return this.#walk.spend(1)
-    const steps = this.check(node, value)
-    this.#walk.spend(steps.size)
-    for (const step of steps) seen.add(step)
+  within<Result>(node: ObjectNode, run: Validation, work: () => Result): Result {
+    if (run.scopes.push(this.#schema.scopes.get(node)) > APPLIED_MAX)
+      throw new ValueLimitError(`more than ${APPLIED_MAX} subschemas apply within each other`)
+    const result = work()
+    run.scopes.pop()
+    return result
   }
 
-  #inner(step: string | number, node: JsonNode, value: unknown, seen: Evaluated): void {
-    this.#walk.enter(step)
-    this.check(node, value)
-    this.#walk.leave()
-    seen.add(step)
+  matches(source: string, text: string): boolean {
+    const pattern =
+      this.#schema.patterns.get(source) ??
+      cannotCheck(`the pattern ${source.slice(0, 100)} is malformed or too long`)
+    return pattern.test(text, (steps) => this.#walk?.spend(steps))
   }
 
-  #array(node: ObjectNode, items: readonly unknown[], seen: Evaluated): void {
-    const walk: Walk = this.#walk
-    this.#count(node, 'Items', items.length, 'items')
-    const { first, rest } = itemsOf(node)
-    const hasRest = Array.isArray(node.items) ? 'additionalItems' in node : 'items' in node
-    walk.spend(items.length)
-    for (const [at, it] of items.entries())
-      if (hasRest || at < first.length) this.#inner(at, first[at] ?? rest, it, seen)
-    if ('contains' in node) {
-      const found: Evaluated = this.#applied.at(-1)?.draft === '2020-12' ? seen : new Set()
-      const { length } = items.filter(
-        (it, at) => !walk.attempt(() => this.#inner(at, nodeAt(node, 'contains'), it, found)),
-      )
-      this.#count({ minContains: 1, ...node }, 'Contains', length, 'items that fit `contains`')
+  countsContained(node: ObjectNode): boolean {
+    return this.#schema.scopes.get(node)?.draft === '2020-12'
+  }
+
+  #separateCheck(node: ObjectNode): Check {
+    let compiled: ValidateFunction | undefined
+    return (data, run) => {
+      run.walk.spend(16)
+      compiled ??= this.#compile(node, run.walk)
+      const validate = compiled
+      if (this.within(node, run, () => validate.call(run, data))) return undefined
+      const failure = { errors: validate.errors ?? [], data, run, patterns: this.#patterns }
+      return (walk) => failWith(failure, walk)
     }
-    const isRepeated = (): boolean =>
-      new Set(items.map((it) => this.#identity(it))).size < items.length
-    if (node['uniqueItems'] === true && isRepeated()) walk.fail('has the same item twice')
-    if ('unevaluatedItems' in node)
-      this.#others(items.entries(), nodeAt(node, 'unevaluatedItems'), seen)
   }
 
-  #object(node: ObjectNode, fields: Fields, seen: Evaluated): void {
-    const walk: Walk = this.#walk
-    const entries = Object.entries(fields)
-    walk.spend(8 * entries.length)
-    this.#count(node, 'Properties', entries.length, 'properties')
-    const require = (names: readonly string[]): void => {
-      walk.spend(names.length)
-      const missing = names.find((name) => !Object.hasOwn(fields, name))
-      if (missing === undefined) return
-      walk.enter(missing)
-      walk.fail('is required, and missing')
+  #compile(node: ObjectNode, walk: Walk): ValidateFunction {
+    const { schema, size } = new Translation(this.#schema, node, this, this.#patterns)
+    walk.spend(COMPILE_STEPS * size)
+    try {
+      return this.#ajv.compile(schema)
+    } catch (error) {
+      if (error instanceof RangeError) cannotCheck('a list in the schema is too long')
+      throw error
     }
-    require(node.required ?? [])
-    for (const [name, value] of entries) {
-      const own = entryOf(node.properties, name)
-      const matching = Object.entries(node.patternProperties ?? {})
-        .filter(([pattern]) => this.#matches(pattern, name))
-        .map(([, it]) => it)
-      const named = own === undefined ? matching : [own, ...matching]
-      for (const it of named.length > 0 ? named : [node.additionalProperties])
-        if (it !== undefined) this.#inner(name, it, value, seen)
-      if (node.propertyNames !== undefined) this.#inner(name, node.propertyNames, name, new Set())
-      for (const keyword of ['dependencies', 'dependentRequired', 'dependentSchemas']) {
-        const needed = entryOf<JsonNode | string[]>(Object(node[keyword]), name) ?? true
-        if (Array.isArray(needed)) require(needed)
-        else this.#apply(asNode(needed), fields, seen)
-      }
-    }
-    if ('unevaluatedProperties' in node)
-      this.#others(entries, nodeAt(node, 'unevaluatedProperties'), seen)
-  }
-
-  #others(entries: Iterable<[string | number, unknown]>, node: JsonNode, seen: Evaluated): void {
-    for (const [step, it] of entries) if (!seen.has(step)) this.#inner(step, node, it, seen)
-  }
-
-  /** Equal for equal values. */
-  #identity(value: unknown): string {
-    this.#walk.spend(8 + (typeof value === 'string' ? value.length : 0))
-    if (Array.isArray(value)) return `[${value.map((it) => this.#identity(it))}]`
-    if (isFields(value)) {
-      const keys = Object.keys(value).sort()
-      return `{${keys.map((it) => `${this.#identity(it)}:${this.#identity(value[it])}`)}}`
-    }
-    if (typeof value !== 'number' && !(value instanceof ExactNumber)) return JSON.stringify(value)
-    if (Number.isSafeInteger(value)) return String(value)
-    this.#walk.spend(100)
-    return String(unscaledOf(digitsOf(value), 0) ?? Number(digitsOf(value)))
-  }
-
-  #matches(source: string, text: string): boolean {
-    const pattern = this.#schema.patterns.get(source)
-    if (pattern !== undefined) return pattern.test(text, (steps) => this.#walk.spend(steps))
-    throw new ValueLimitError(
-      `cannot be checked: the pattern ${source.slice(0, 100)} is malformed or too long`,
-    )
   }
 }
 
-function exactOf(node: ObjectNode, keyword: string): unknown {
-  return node.$exact?.[keyword] ?? node[keyword]
+function isDefined(node: JsonNode | undefined): boolean {
+  return node !== undefined
 }
 
-/** The sign of `a - b`, also where both are the same double. */
-function compare(a: string, b: string): number {
-  if (Number(a) !== Number(b)) return Number(a) - Number(b)
-  const [first, second] = [unscaledOf(a, PLACES), unscaledOf(b, PLACES)]
-  return first === undefined || second === undefined ? 0 : Number(first - second)
+/** ajv writes names into its code as JSON. Our functions and patterns are passed as values. */
+function newAjv(matches: (pattern: number, text: string) => boolean): Ajv2020 {
+  const { Ajv2020, _ } = library('ajv/dist/2020.js')
+  const regExp = (index: string): { test(text: string): boolean; toString(): string } => ({
+    test: (text) => matches(Number(index), text),
+    toString: () => index,
+  })
+  const ajv = new Ajv2020({
+    meta: false,
+    validateSchema: false,
+    strict: false,
+    messages: false,
+    ownProperties: true,
+    passContext: true,
+    loopRequired: 100,
+    code: { regExp: Object.assign(regExp, { code: 'regExp' }) },
+  })
+  // These options of its constructor would make it track what was evaluated, which `json-evaluated.ts` does.
+  Object.assign(ajv.opts, { unevaluated: false, dynamicRef: false })
+  const check = {
+    error: { message: '', params: ({ params }) => _`{ misfit: ${params['misfit']} }` },
+    code(cxt: KeywordCxt): void {
+      const own = cxt.gen.scopeValue('keyword', { ref: cxt.schema })
+      const misfit = cxt.gen.const('misfit', _`${own}(${cxt.data}, this)`)
+      cxt.setParams({ misfit })
+      cxt.fail(_`${misfit} !== undefined`)
+    },
+  } satisfies Omit<CodeKeywordDefinition, 'keyword'>
+  ajv.addKeyword({ ...check, keyword: 'check', before: 'not' })
+  ajv.addKeyword({ ...check, keyword: 'checkObject', type: 'object' })
+  ajv.addKeyword({
+    keyword: 'spend',
+    before: 'check',
+    code({ gen, data, schema }: KeywordCxt): void {
+      const { steps, stepsEach }: Cost = schema
+      const size = gen.scopeValue('func', { ref: stepsOfSize })
+      const further = stepsEach === 0 ? 0 : _`${size}(${data}, ${stepsEach})`
+      gen.code(_`this.walk.spend(${steps} + ${further})`)
+    },
+  })
+  return ajv
 }
 
-function nodeAt(node: ObjectNode, keyword: string): JsonNode {
-  return asNode(node[keyword])
+function stepsOfSize(value: unknown, stepsEach: number): number {
+  if (typeof value === 'string') return value.length
+  if (typeof value !== 'object' || value === null) return 0
+  return stepsEach * (Array.isArray(value) ? value.length : Object.keys(value).length)
 }

@@ -47,31 +47,6 @@ function untagged(value: unknown, inexact: (digits: string) => unknown): unknown
   return isExact ? number : inexact(text)
 }
 
-/** As `JSON.stringify`, but it writes every digit, and refuses what JSON has no form for. */
-export function jsonText(given: unknown, walk: Walk): string {
-  const value: unknown =
-    typeof Object(given).toJSON === 'function' && typeof given === 'object'
-      ? Object(given).toJSON()
-      : given
-  if (value instanceof ExactNumber) return value.text
-  if (typeof value === 'bigint') return String(value)
-  const inner = (step: string | number, it: unknown): string => {
-    walk.enter(step)
-    const text = jsonText(it, walk)
-    walk.leave()
-    return text
-  }
-  if (Array.isArray(value)) return `[${Array.from(value, (it, at) => inner(at, it)).join(',')}]`
-  const entries = entriesOf(value)?.map(([key, it]) => `${JSON.stringify(key)}:${inner(key, it)}`)
-  if (entries !== undefined) return `{${entries.join(',')}}`
-  const isScalar =
-    value === null ||
-    typeof value === 'string' ||
-    typeof value === 'boolean' ||
-    Number.isFinite(value)
-  return isScalar ? JSON.stringify(value) : mismatch(walk, 'a value of JSON', value)
-}
-
 export function isFields(value: unknown): value is Fields {
   return (
     Object.prototype.toString.call(value) === '[object Object]' && !(value instanceof ExactNumber)

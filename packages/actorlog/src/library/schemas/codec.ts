@@ -236,11 +236,12 @@ function registryCodec<T>(
     }
     if (frame === undefined) throw new Error("the bytes do not begin with a schema's id")
     const writer = expectFormat(frame.id, cache.get(frame.id, subject))
-    const { value } = formats.decodeFramed(writer, frame.bytes, 'native', own)
+    const { value, isInexact } = formats.decodeFramed(writer, frame.bytes, 'native', own)
     const root = { value }
-    if (convert !== undefined) for (const it of bigintsIn(root)) it.set(convert(`${it.value}`))
-    // Avro and Protobuf have no option that the advice could name.
-    else if (schemaType === 'JSON' && bigintsIn(root).length > 0) noteBigintGiven()
+    // Only JSON has it: Avro and Protobuf have no option that converts their bigints, or that the advice could name.
+    const bigints = isInexact ? bigintsIn(root) : []
+    if (convert !== undefined) for (const it of bigints) it.set(convert(`${it.value}`))
+    else if (bigints.length > 0) noteBigintGiven()
     // The caller has named the type that its schema describes.
     return root.value as T
   }
@@ -305,8 +306,12 @@ function refuseHiddenData(given: unknown, usesToJson: boolean): void {
     const name: string = value.constructor?.name || 'a class'
     throw new Error(`an instance of ${name} would lose data, as ${reason}; write plain data`)
   }
-  for (const part of isList ? value.values() : Object.values(value))
-    refuseHiddenData(part, usesToJson)
+  if (isList) for (const part of value.values()) refuseHiddenData(part, usesToJson)
+  else
+    for (const name in value) {
+      const part: unknown = (value as Record<string, unknown>)[name]
+      if (typeof part === 'object' && Object.hasOwn(value, name)) refuseHiddenData(part, usesToJson)
+    }
 }
 
 function invalid(message: string): ActorlogError {
