@@ -30,6 +30,7 @@ import type { Cutoff } from '../cutoff.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
 import { type Io, written } from '../io.ts'
+import { BatchedOutput } from '../output/batched-output.ts'
 import { warner } from '../output/warning.ts'
 import { incomplete } from '../partial-answer.ts'
 import { recordFormat } from '../records/record-format.ts'
@@ -39,6 +40,11 @@ import { withClient } from '../session.ts'
 import { type DecodingFlags, RecordSelector } from './consume-decoding.ts'
 import { consumeShared, type ShareFlags, type ShareMode, shareModeOf } from './consume-share.ts'
 
+type Print = (
+  record: RawConsumedRecord,
+  decoded: Parameters<Job['print']>[1],
+  transaction: Parameters<Job['print']>[3],
+) => 'more' | Promise<'more'>
 type Isolation = 'read_committed' | 'read_uncommitted'
 type GroupProtocol = 'classic' | 'consumer'
 type Options = DecodingFlags &
@@ -279,28 +285,35 @@ async function consume(io: Io, client: Client, job: Job, cutoff: Cutoff): Promis
   const markOf = job.marksTransactions && transactionMarks(client.admin, { signal: cutoff.signal })
   let count = 0
   let isOutdated = false
-  const print = async (
+  const output = new BatchedOutput(io.stdout)
+  const print: Print = (record, decoded, transaction) => {
+    const line = job.print(record, decoded, leaders.get(partitionName(record)), transaction)
+    // A group may commit a record as soon as the next one is asked for, so it must have been written by then.
+    const writing = group === undefined ? output.add(line) : written(io.stdout, line)
+    isOutdated ||=
+      wantsLast &&
+      bounds.held.some((it) => it.name === partitionName(record) && record.offset < it.offset)
+    return writing === undefined ? printed() : writing.then(printed)
+  }
+  const printed = (): 'more' => {
+    count += 1
+    // Ends the consumer even if no further record arrives.
+    if (count === limit) setImmediate(() => stop.abort())
+    return 'more'
+  }
+  /** For a record whose schema or transaction must first be looked up. */
+  const printLater = async (
     record: RawConsumedRecord,
     selected: ReturnType<RecordSelector['select']>,
   ): Promise<'enough' | 'more'> => {
-    let line: string | Uint8Array
     try {
-      const decoded = selected instanceof Promise ? await selected : selected
+      const decoded = await selected
       if (decoded === undefined) return 'more'
-      const transaction = markOf ? await markOf(record) : undefined
-      line = job.print(record, decoded, leaders.get(partitionName(record)), transaction)
+      return await print(record, decoded, markOf ? await markOf(record) : undefined)
     } catch (error) {
       if (cutoff.isReached) return 'enough'
       throw error
     }
-    await written(io.stdout, line)
-    count += 1
-    isOutdated ||=
-      wantsLast &&
-      bounds.held.some((it) => it.name === partitionName(record) && record.offset < it.offset)
-    // Ends the consumer even if no further record arrives.
-    if (count === limit) setImmediate(() => stop.abort())
-    return 'more'
   }
   const consumer = group === undefined ? {} : { group, groupProtocol }
   const reading = { ...job, bounds, giveUpAt, consumer, warn, signal: stop.signal }
@@ -308,10 +321,12 @@ async function consume(io: Io, client: Client, job: Job, cutoff: Cutoff): Promis
     // This record is not printed, but asking for it has marked the previous one as done.
     if (count === limit) return 'enough'
     const selected = job.selector.select(record)
-    return selected === undefined ? 'more' : print(whole(record), selected)
+    if (selected === undefined) return 'more'
+    if (selected instanceof Promise || markOf) return printLater(whole(record), selected)
+    return print(whole(record), selected, undefined)
   }).finally(() => {
     stop.abort()
-    return telling
+    return Promise.all([output.flush(), telling])
   })
   if (group !== undefined && !isAssigned && cutoff.isTimedOut)
     warn(`group ${group} has assigned no partition: it is rebalancing, or has no coordinator`)

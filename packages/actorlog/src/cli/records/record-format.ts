@@ -47,7 +47,11 @@ export function recordFormat(format: string): (record: RawConsumedRecord) => Uin
     const literal = unescaped(whole === '%%' ? '%' : whole)
     return () => literal
   })
-  return (record) => Buffer.concat(pieces.map((piece) => Buffer.from(piece(record) ?? '')))
+  return (record) => Buffer.concat(pieces.map((piece) => bytesOf(piece(record))))
+}
+
+function bytesOf(piece: ReturnType<Piece>): Uint8Array {
+  return piece instanceof Uint8Array ? piece : Buffer.from(piece ?? '')
 }
 
 function pieceFor(
