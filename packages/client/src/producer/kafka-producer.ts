@@ -64,7 +64,7 @@ export class KafkaProducer implements Producer {
   readonly #stickyBytes: number
   /** Left out, a record that exceeds the default is sent in a request of its own. */
   readonly #requestBytes: number | undefined
-  readonly #unsubscribe: () => void
+  readonly #onMissing = (topic: string): void => this.#forgetMissingTopic(topic)
   readonly #deliveryTimeoutMs: number
   readonly #createsTopics: boolean
   readonly #lookups: CodecLookups
@@ -114,7 +114,6 @@ export class KafkaProducer implements Producer {
       broken: (error) => this.abandon(error),
       left: (topic, partition) => this.#lanes.get(topic)?.partitioner.batchLeft(partition),
     })
-    this.#unsubscribe = cluster.onChange((topics) => this.#forgetMissingTopics(topics))
   }
 
   send(
@@ -389,7 +388,7 @@ export class KafkaProducer implements Producer {
   abandon(error: ActorlogError): void {
     this.#closed = error
     for (const lane of this.#lanes.values()) this.#failWaiting(lane, error)
-    this.#unsubscribe()
+    for (const name of this.#lanes.keys()) this.#cluster.offMissing(name, this.#onMissing)
     this.#sender.close(error)
     this.#ended()
   }
@@ -611,21 +610,19 @@ export class KafkaProducer implements Producer {
         : this.#sender.requestSize.recordBytesMax(name)
     const lane = new TopicLane(name, this.#cluster, this.#stickyBytes, recordBytesMax)
     this.#lanes.set(name, lane)
+    this.#cluster.onMissing(name, this.#onMissing)
     return lane
   }
 
   /** The view lacks topics that were deleted, and those that have not been used for long. */
-  #forgetMissingTopics(changed: Iterable<string> = this.#lanes.keys()): void {
-    for (const name of changed) {
-      const lane = this.#lanes.get(name)
-      if (lane === undefined) continue
-      const isUsed = lane.view !== undefined || lane.hasWaiting || lane.isLookingUp
-      if (isUsed) continue
-      if (this.#sender.forget(name)) {
-        this.#lanes.delete(name)
-        this.#lastLane = undefined
-      } else if (lane.declared !== undefined && this.#sender.hasRecordsFor(name)) this.#find(lane)
-    }
+  #forgetMissingTopic(name: string): void {
+    const lane = this.#lanes.get(name)
+    if (lane === undefined || lane.hasWaiting || lane.isLookingUp) return
+    if (this.#sender.forget(name)) {
+      this.#lanes.delete(name)
+      this.#cluster.offMissing(name, this.#onMissing)
+      this.#lastLane = undefined
+    } else if (lane.declared !== undefined && this.#sender.hasRecordsFor(name)) this.#find(lane)
   }
 }
 

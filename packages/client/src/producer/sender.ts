@@ -111,7 +111,8 @@ export class Sender {
   #pumpAt = Number.POSITIVE_INFINITY
   #cancelExpiry: (() => void) | undefined
   #expiryAt = Number.POSITIVE_INFINITY
-  readonly #unsubscribe: () => void
+  /** Set while it listens to the view. A client may have thousands of idle producers, which no refresh should wake. */
+  #unsubscribe: (() => void) | undefined
 
   constructor(cluster: Cluster, options: SenderOptions) {
     this.#cluster = cluster
@@ -139,7 +140,6 @@ export class Sender {
         this.#spareBytes = bytes
       },
     }
-    this.#unsubscribe = cluster.onChange(() => this.#pumpSoon(0))
   }
 
   /** An empty one, which is used again once its batch is sent. */
@@ -153,7 +153,7 @@ export class Sender {
     const queue = this.#queue(topic, partition)
     // The first record of a batch has set its timers.
     if (!queue.append(record)) return
-    this.#active.add(queue)
+    this.#activate(queue)
     this.#used.add(queue)
     const readyAt = queue.isReadyForNewEpoch ? 0 : queue.readyAt(this.#isFlushing)
     // Usually the next pump is due early enough, and the clock need not be read.
@@ -241,7 +241,7 @@ export class Sender {
 
   /** Fails all remaining batches and stops sending. */
   close(error: ActorlogError): void {
-    this.#unsubscribe()
+    this.#stopListening()
     this.#cancelPump?.()
     this.#cancelExpiry?.()
     this.#identity.close()
@@ -272,6 +272,16 @@ export class Sender {
     return queue
   }
 
+  #activate(queue: PartitionQueue): void {
+    this.#active.add(queue)
+    this.#unsubscribe ??= this.#cluster.onChange(() => this.#pumpSoon(0))
+  }
+
+  #stopListening(): void {
+    this.#unsubscribe?.()
+    this.#unsubscribe = undefined
+  }
+
   #unsettled(): OutgoingBatch[] {
     for (const queue of this.#used) if (queue.isEmpty) this.#used.delete(queue)
     return [...this.#used].flatMap((queue) => queue.unsettled())
@@ -291,7 +301,7 @@ export class Sender {
 
   /** Sends every batch that is due. Later ones set a timer; blocked ones are resumed by an answer. */
   #pump(): void {
-    if (this.#active.size === 0 || this.#cluster.isClosed) return
+    if (this.#active.size === 0 || this.#cluster.isClosed) return this.#stopListening()
     const { idempotent, transactional } = this.#options
     if (idempotent && transactional === undefined && !this.#identity.isKnown) {
       this.#identity.ask((error) => this.#refuseAll(error))
@@ -356,7 +366,7 @@ export class Sender {
     batch.leader = leader
     this.#options.left(queue.topic, queue.partition)
     this.#active.delete(queue)
-    if (queue.hasQueued) this.#active.add(queue)
+    if (queue.hasQueued) this.#activate(queue)
     const request = open ?? { leader, batches: [], sizeBytes: requestSize.emptyBytes }
     request.batches.push(batch)
     request.sizeBytes += requestSize.of(queue.topic, batch.sizeBytes)
@@ -511,7 +521,7 @@ export class Sender {
     const queue = this.#queue(batch.topic, batch.partition)
     const pauseMs = atOnce ? 0 : backoffMs(batch.attempts, random)
     queue.retry(batch, clock.now() + pauseMs)
-    if (queue.hasQueued) this.#active.add(queue)
+    if (queue.hasQueued) this.#activate(queue)
     if (batch.isSettled) return
     const { topic, partition, attempts: attempt } = batch
     this.#cluster.events.retry({ operation: 'produce', attempt, error, topic, partition })
@@ -523,7 +533,7 @@ export class Sender {
     const { records } = readRecords(batch.bytes, 0)
     const halves = batch.split(this.#queueOptions.acquireBuilder, records)
     queue.replace(batch, halves)
-    this.#active.add(queue)
+    this.#activate(queue)
     for (const flush of this.#flushes) {
       if (flush.left.delete(batch)) for (const half of halves) flush.left.add(half)
     }

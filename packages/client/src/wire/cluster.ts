@@ -113,6 +113,7 @@ export class Cluster {
   lostConnections = 0
   readonly #interests = new Map<string, Interest>()
   readonly #listeners = new Set<ViewListener>()
+  readonly #missingListeners = new Map<string, Set<(topic: string) => void>>()
   /** The number of unanswered metadata requests on each link that has any. */
   readonly #unanswered = new Map<BrokerLink, number>()
   /** Rotates the broker that is asked for metadata. */
@@ -176,6 +177,18 @@ export class Cluster {
   onChange(listener: ViewListener): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
+  }
+
+  /** Calls `listener` after each refresh that leaves the topic out of the view, until `offMissing`. */
+  onMissing(topic: string, listener: (topic: string) => void): void {
+    const listeners = this.#missingListeners.get(topic) ?? new Set()
+    this.#missingListeners.set(topic, listeners.add(listener))
+  }
+
+  offMissing(topic: string, listener: (topic: string) => void): void {
+    const listeners = this.#missingListeners.get(topic)
+    listeners?.delete(listener)
+    if (listeners?.size === 0) this.#missingListeners.delete(topic)
   }
 
   /** The link to a broker; undefined if no broker has that id at the moment. */
@@ -368,6 +381,7 @@ export class Cluster {
     for (const link of this.#links.values()) link.close(error)
     this.#links.clear()
     this.#listeners.clear()
+    this.#missingListeners.clear()
   }
 
   async #refresh(isPaced: boolean): Promise<void> {
@@ -532,6 +546,10 @@ export class Cluster {
 
   #changed(topics: ReadonlySet<string> | undefined): void {
     for (const listener of [...this.#listeners]) listener(topics)
+    for (const topic of topics ?? [...this.#missingListeners.keys()]) {
+      if (this.view.topic(topic) !== undefined) continue
+      for (const listener of [...(this.#missingListeners.get(topic) ?? [])]) listener(topic)
+    }
   }
 }
 
