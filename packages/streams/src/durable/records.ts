@@ -63,6 +63,9 @@ export interface ActorKeys {
 
 export const INDEXED: Buffer = Buffer.from('indexed')
 
+/** What an entry takes beside its value, with its headers. */
+export const ENTRY_BYTES = 100
+
 const ENCODINGS: readonly Encoding[] = ['codec', 'json', 'v8', 'state']
 
 export function keysOf(name: string, id: string): ActorKeys {
@@ -112,6 +115,11 @@ export function decodeEntry(
       "The journal was written with a topic's codec: pass that topic as 'journal', not its name.",
     )
   return encoding === 'json' ? JSON.parse(Buffer.from(value).toString()) : deserializeValue(value)
+}
+
+/** About what the entries take in a journal. */
+export function sizeOfEntries(entries: readonly Encoded[]): number {
+  return entries.reduce((sum, { value }) => sum + ENTRY_BYTES + (value?.length ?? 0), 0)
 }
 
 export function headersOf(

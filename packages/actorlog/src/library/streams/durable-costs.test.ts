@@ -1,0 +1,95 @@
+// The work of a durable actor grows neither with its state nor with its journal, and no change is lost for that.
+import t from 'tap'
+import { Cluster } from '../../index.ts'
+import { type ActorDefinition, actor, type DurableOptions, System } from '../actors/index.ts'
+import { warningsOf } from './fixtures/warnings.ts'
+
+const cluster = await Cluster.start({ brokers: 1 })
+t.teardown(() => cluster.close())
+
+interface List {
+  items: string[]
+  status?: object
+}
+type Options = DurableOptions<List, string> & { state?(): List }
+
+const ITEM = 'x'.repeat(50)
+const OPEN = Object.freeze({ name: 'open' })
+const large = (): List => ({ items: Array(2000).fill(ITEM) })
+
+function list(journal: string, options: Options = {}): ActorDefinition {
+  return actor('list', {
+    journal,
+    state: (): List => ({ items: [] }),
+    apply: (s: List, item: string) => void s.items.push(item),
+    ...options,
+    on: {
+      add(s, count: number) {
+        for (let i = 0; i < count; i++) this.persist(ITEM)
+        return s.items.length
+      },
+    },
+  })
+}
+
+/** Adds so many hundreds of items in a new system, and resolves with the length of the list. */
+async function run(definition: ActorDefinition, hundreds: number, id = 'a'): Promise<number> {
+  await using system = await System.start({ workers: 0, cluster })
+  const ref = await system.spawn(definition, id)
+  for (let i = 0; i < hundreds; i++) await ref.ask.add(100)
+  return await ref.ask.add(0)
+}
+
+/** The sizes of the snapshots of the actor 'a'. */
+async function snapshotsIn(journal: string): Promise<number[]> {
+  const topic = `${journal}-snapshots`
+  await using producer = cluster.producer()
+  await producer.send(topic, { key: 'done', value: '' })
+  await using consumer = cluster.consumer({ topics: topic, from: 'earliest' })
+  const sizes: number[] = []
+  for await (const { key, value } of consumer) {
+    if (`${key}` === 'done') break
+    if (`${key}` === '["list","a"]') sizes.push(value?.length ?? 0)
+  }
+  return sizes
+}
+
+t.test(
+  'an event pays for as many bytes of snapshots in a long list as in a short one',
+  async (t) => {
+    for (const hundreds of [10, 100]) {
+      const name = `grows-${hundreds}`
+      await run(list(name), hundreds)
+      const bytes = (await snapshotsIn(name)).reduce((sum, size) => sum + size)
+      t.ok(bytes / (hundreds * 100) < 250, `${bytes} bytes`)
+      t.equal(await run(list(name), 0), hundreds * 100)
+    }
+  },
+)
+
+t.test('snapshots stay 100 events apart where that is asked for, cheap or needed', async (t) => {
+  const rows: Record<string, [options: Options, snapshots: number]> = {
+    spaced: [{ state: large }, 2],
+    explicit: [{ state: large, snapshotEvery: 100 }, 5],
+    small: [{ apply: () => {} }, 5],
+    expiring: [{ state: large, topics: { config: { 'retention.ms': 604_800_000 } } }, 5],
+    constant: [{ state: () => ({ ...large(), status: OPEN }) }, 5],
+  }
+  for (const [name, [options, snapshots]] of Object.entries(rows)) {
+    await run(list(name, options), 5)
+    t.equal((await snapshotsIn(name)).length, snapshots, name)
+  }
+})
+
+t.test('a large state that differs after a snapshot is noticed, and opens whole', async (t) => {
+  // From the first snapshot on, and only from the second, which is the last.
+  for (const from of [2100, 2300]) {
+    const apply = (s: List, item: string): void => {
+      s.status ??= OPEN
+      if (s.items.length < from || s.status === OPEN) s.items.push(item)
+    }
+    const definition = list(`differs-${from}`, { state: large, apply })
+    t.equal((await warningsOf(/differs/, () => run(definition, 5))).length, 1)
+    t.equal(await run(definition, 0), 2500)
+  }
+})
