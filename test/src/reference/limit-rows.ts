@@ -244,6 +244,11 @@ export function limitSections(): Section[] {
           '`ACTOR_FAILED`, and the actor keeps its state. A larger snapshot only gives a warning, and is not stored',
         ],
         [
+          "A thread's index of the snapshots of one journal",
+          size('packages/streams/src/durable/snapshot-reader.ts', 'INDEX_BYTES_MAX'),
+          'Each recovery also reads the part of its partition that the index lacks',
+        ],
+        [
           "Jobs that one thread has in a pool's [shared queue](actors.md#pools)",
           count('runtime/src/actors/transport/job-queue.ts', 'SPARE_SLOTS'),
           "Further jobs wait on the sender's thread",

@@ -33,6 +33,8 @@ export interface ReadOptions extends ReadRange {
   readonly typed?: Topic<Bytes, Bytes> | undefined
   /** The id of the topic that the offsets were taken from. Without it, `from` and each skip look the id up. */
   readonly topicId?: string | undefined
+  /** With `skip`, how much one fetch asks for. */
+  readonly fetchBytes?: number | undefined
   readonly each: (record: ConsumedRecord<Bytes, Bytes>) => void
 }
 
@@ -99,14 +101,14 @@ export async function readUpTo(client: Client, options: ReadOptions): Promise<vo
   const { topic, partition, end, isolation = 'read_committed', signal, skip, each } = options
   const from = skip?.(options.from) ?? options.from
   if (end <= from) return
-  const { typed = rawTopic(topic), topicId } = options
+  const { typed = rawTopic(topic), topicId, fetchBytes = skippingFetchBytes } = options
   const consumer = client.consumer({
     topics: topicId === undefined ? typed : withTopicId(typed, topicId),
     partitions: [partition],
     from: from === 0n ? 'earliest' : from,
     isolation,
     maxWait: '50ms',
-    ...(skip === undefined ? {} : { partitionBytes: skippingFetchBytes }),
+    ...(skip === undefined ? {} : { partitionBytes: fetchBytes }),
     ...(signal === undefined ? {} : { signal }),
   })
   const range = { topic, partition, from, end, skip }

@@ -34,8 +34,12 @@ export interface RecoveredPartition {
   readonly partition: number
   /** The offset of the marker. */
   readonly end: bigint
-  /** Passes the committed records from `from` up to the marker. */
-  read(from: bigint, each: (record: RawRecord) => void, skip?: ReadOptions['skip']): Promise<void>
+  /** Passes the committed records from `from` up to the marker, or up to another `end`. */
+  read(
+    from: bigint,
+    each: (record: RawRecord) => void,
+    options?: Partial<Pick<ReadOptions, 'skip' | 'end' | 'fetchBytes'>>,
+  ): Promise<void>
 }
 
 /** What to take over. */
@@ -100,8 +104,8 @@ export async function takeOver<Name extends string>(
           topic,
           partition: place.partition,
           end,
-          read: (from, each, skip) =>
-            readUnlessDeleted(client, topic, owner, { ...place, from, end, signal, each, skip }),
+          read: (from, each, more) =>
+            readUnlessDeleted(client, topic, owner, { ...place, from, end, signal, each, ...more }),
         }
       }
       return { producer, partition, recovered }

@@ -10,6 +10,7 @@ import { optionsFor, type TopicOptions } from '../cluster/topic-options.ts'
 import { partitionsOf, type TopicIdentity } from '../cluster/topics.ts'
 import { INDEXED } from './records.ts'
 import { readValues, writeValue } from './single-values.ts'
+import { SnapshotReader } from './snapshot-reader.ts'
 
 // Each reader has connections and buffers of its own.
 const READERS_MAX = 8
@@ -27,6 +28,7 @@ export interface JournalLayout {
   readonly partitions: number
   /** Whether the journal's retention is limited. */
   readonly expires: boolean
+  readonly reader: SnapshotReader
 }
 
 /** A journal topic and its snapshot topic. */
@@ -112,7 +114,9 @@ export class JournalTopics {
         `The actors of the journal '${name}' are spread over ${partitions} partitions, but '${smaller.name}' has only ${smaller.partitions}. To start over, delete both '${name}' and '${snapshots.name}'.`,
       )
     }
-    this.#layout = { events, snapshots, partitions, expires }
+    const reader =
+      snapshots.id === known?.snapshots.id ? known.reader : new SnapshotReader(client, partitions)
+    this.#layout = { events, snapshots, partitions, expires, reader }
     return this.#layout
   }
 }

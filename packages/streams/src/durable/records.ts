@@ -85,8 +85,13 @@ export function hasKey(record: RawRecord, key: Buffer): boolean {
   return record.key !== null && key.equals(record.key)
 }
 
+/** Also true for the snapshot of an actor whose id is 'owner'. */
+export function isOwnerKey(key: string): boolean {
+  return key.endsWith(',"owner"]')
+}
+
 /** The value of a record as text; undefined for a tombstone. */
-export function textOf({ value }: RawRecord): string | undefined {
+export function textOf(value: Uint8Array | null): string | undefined {
   return value === null ? undefined : Buffer.from(value).toString()
 }
 

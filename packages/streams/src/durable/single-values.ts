@@ -48,7 +48,7 @@ export async function readValues(
     // Others' open transactions must not hold it up.
     isolation: 'read_uncommitted',
     each: (record) => {
-      if (hasKey(record, place.key)) each(textOf(record))
+      if (hasKey(record, place.key)) each(textOf(record.value))
     },
   })
 }

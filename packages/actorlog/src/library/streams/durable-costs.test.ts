@@ -93,3 +93,24 @@ t.test('a large state that differs after a snapshot is noticed, and opens whole'
     t.equal(await run(definition, 0), 2500)
   }
 })
+
+t.test('a spawn finds what another system has written since the last one', async (t) => {
+  const definition = list('shared')
+  await using system = await System.start({ workers: 0, cluster })
+  const addOne = async (id: string): Promise<number> => {
+    const ref = await system.spawn(definition, id)
+    const length = await ref.ask.add(1)
+    await system.stop(ref)
+    return length
+  }
+  const ids = Array.from({ length: 20 }, (_, i) => `${i}`)
+  t.same(await Promise.all(ids.map(addOne)), Array(20).fill(1))
+  await run(definition, 2, '3')
+  await run(definition, 1, 'new')
+  t.same(await Promise.all(['3', 'new', '4'].map(addOne)), [202, 101, 2])
+  // Only the snapshot now has these events.
+  await run(definition, 1, 'last')
+  await addOne('5')
+  await cluster.admin.deleteRecords([{ topic: 'shared', partition: 0 }])
+  t.equal(await addOne('last'), 101)
+})
