@@ -40,7 +40,8 @@ const join = (name, more) => ({
   name,
   body: (version) => ({
     groupId: 'joined',
-    sessionTimeoutMs: 10_000,
+    // No member may expire between the answers of the two brokers.
+    sessionTimeoutMs: 600_000,
     ...(version >= 1 ? { rebalanceTimeoutMs: 100 } : {}),
     memberId: '',
     protocolType: 'consumer',
