@@ -28,11 +28,10 @@ export class PlainJson {
       this.hasExactNumber = true
       return typeof value === 'bigint' ? new ExactNumber(String(value)) : value
     }
-    const isKept = value === given && isFields(value) && value.constructor === Object
-    const entries = isKept
-      ? undefined
-      : (entriesOf(value) ?? mismatch(walk, 'a value of JSON', value))
-    return this.#object(entries === undefined ? Object(value) : Object.fromEntries(entries), walk)
+    if (value === given && isFields(value) && value.constructor === Object)
+      return this.#object(value, walk)
+    const entries = entriesOf(value) ?? mismatch(walk, 'a value of JSON', value)
+    return this.#object(Object.fromEntries(entries), walk)
   }
 
   #list(items: readonly unknown[], walk: Walk): readonly unknown[] {

@@ -15,7 +15,7 @@ const COUNTS = ['Length', 'Items', 'Properties'].flatMap((it) => [`min${it}`, `m
 /** The work of these grows with the value. */
 const LOOPS = [...COUNTS, 'items', 'additionalProperties', 'patternProperties', 'propertyNames']
 /** The steps that one subschema costs. */
-const STEPS = 16
+export const STEPS = 16
 
 type AjvSchema = boolean | Fields
 
@@ -74,14 +74,10 @@ export class Translation {
     const schemas = this.#subschemas
     const { $unchecked, allOf: all = [], anyOf, oneOf } = node
     if ($unchecked !== undefined) return [() => cannotCheck($unchecked)]
-    const hasTargets = this.#whole.targets.has(node) || this.#whole.dynamicTargets.has(node)
     const checksOf = (nodes: readonly JsonNode[]): Check[] => nodes.map(schemas.checkOf)
-    const referenced: Check = (value, run) =>
-      allOf(checksOf(schemas.targetsOf(node, run)))(value, run)
-    const target = this.#whole.dynamicTargets.has(node) ? undefined : this.#whole.targets.get(node)
     return [
       ...comparingChecks(node),
-      hasTargets && (target === undefined ? referenced : schemas.checkOf(target)),
+      this.#referenceCheck(node),
       all.length > WIDTH_MAX && allOf(checksOf(all)),
       anyOf !== undefined && !isNarrow(anyOf) && branchCheck('anyOf', checksOf(anyOf)),
       oneOf !== undefined && !isNarrow(oneOf) && branchCheck('oneOf', checksOf(oneOf)),
@@ -89,6 +85,15 @@ export class Translation {
       ('unevaluatedItems' in node || 'unevaluatedProperties' in node) &&
         unevaluatedCheck(node, schemas),
     ].filter((it) => it !== false)
+  }
+
+  /** The target of a dynamic reference depends on the way by which a value has come. */
+  #referenceCheck(node: ObjectNode): Check | false {
+    const schemas = this.#subschemas
+    if (this.#whole.dynamicTargets.has(node))
+      return (value, run) => allOf(schemas.targetsOf(node, run).map(schemas.checkOf))(value, run)
+    const target = this.#whole.targets.get(node)
+    return target !== undefined && schemas.checkOf(target)
   }
 
   #combined(node: ObjectNode): Fields {

@@ -8,7 +8,7 @@ import { library } from '../libraries.ts'
 import { failWith } from './json-errors.ts'
 import type { Subschemas } from './json-evaluated.ts'
 import type { PlainJson } from './json-plain.ts'
-import { type Cost, cannotCheck, type Patterns, Translation } from './json-translate.ts'
+import { type Cost, cannotCheck, type Patterns, STEPS, Translation } from './json-translate.ts'
 import { type Check, type Misfit, Validation } from './json-validation.ts'
 import { ValueLimitError, type Walk } from './walk.ts'
 
@@ -93,7 +93,7 @@ class Validator implements Subschemas {
   #separateCheck(node: ObjectNode): Check {
     let compiled: ValidateFunction | undefined
     return (data, run) => {
-      run.walk.spend(16)
+      run.walk.spend(STEPS)
       compiled ??= this.#compile(node, run.walk)
       const validate = compiled
       if (this.within(node, run, () => validate.call(run, data))) return undefined
