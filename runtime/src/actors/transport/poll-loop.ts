@@ -5,13 +5,8 @@ import { performance } from 'node:perf_hooks'
 import timers from 'node:timers'
 import { Sleeper } from 'sharedarraybuffer-ringbuffer'
 import type { PeerLoop } from './peers.ts'
+import { Wakefulness } from './wakefulness.ts'
 
-/**
- * Waking a core that has gone idle takes longer than a small call and its answer. So while frames come this closely, a
- * thread keeps its event loop turning for so long after each, and reads its state word without being woken. The count
- * bounds that under a clock that stands still.
- */
-const AWAKE = { ms: 0.1, turnsMax: 200 }
 const HAS_SEVERAL_CORES = availableParallelism() > 1
 /** Taken before a test installs fake timers, which would count these turns among its own. */
 const nextTurn = timers.setImmediate
@@ -20,10 +15,10 @@ const nextTurn = timers.setImmediate
 export class PollLoop implements PeerLoop {
   readonly #sleeper: Sleeper
   readonly #poll: () => void
+  readonly #wakefulness = new Wakefulness()
   #immediate: NodeJS.Immediate | undefined
   #isClosed = false
-  #turnedAt = 0
-  #awakeTurns = 0
+  #isLookDue = false
 
   constructor(word: Int32Array, poll: () => void) {
     this.#sleeper = new Sleeper(word)
@@ -59,22 +54,25 @@ export class PollLoop implements PeerLoop {
       this.pollSoon()
       throw error
     }
-    const now = performance.now()
-    const isBusy = now - this.#turnedAt < 2 * AWAKE.ms
-    this.#turnedAt = now
-    if (!isBusy || !HAS_SEVERAL_CORES || setImmediate !== nextTurn) return this.#sleep()
-    if (this.#awakeTurns === 0) nextTurn(this.#look)
-    this.#awakeTurns = AWAKE.turnsMax
+    const mayStayAwake = HAS_SEVERAL_CORES && setImmediate === nextTurn
+    if (mayStayAwake && this.#wakefulness.afterTurn(performance.now())) this.#lookSoon()
+    else this.#sleep()
+  }
+
+  /** Keeps the event loop turning, and reads the state word without being woken. */
+  #lookSoon(): void {
+    if (!this.#isLookDue) nextTurn(this.#look)
+    this.#isLookDue = true
   }
 
   readonly #look = (): void => {
-    const turnsLeft = this.#awakeTurns - 1
-    this.#awakeTurns = 0
+    this.#isLookDue = false
     if (this.#isClosed) return
-    if (this.#sleeper.take() !== 0) return this.#turn()
-    if (turnsLeft === 0 || performance.now() - this.#turnedAt >= AWAKE.ms) return this.#sleep()
-    this.#awakeTurns = turnsLeft
-    nextTurn(this.#look)
+    const hasFrames = this.#sleeper.take() !== 0
+    const staysAwake = this.#wakefulness.afterLook(performance.now(), hasFrames)
+    if (hasFrames) this.#turn()
+    else if (staysAwake) this.#lookSoon()
+    else this.#sleep()
   }
 
   #sleep(): void {
