@@ -75,6 +75,25 @@ for (const worker of [0, 1]) {
     t.same(events, [])
   })
 
+  t.test(`${worker}: a message is handled at the next yield of a stream`, async (t) => {
+    const { ask } = await spawn()
+    await ask.open()
+    const counts: number[] = []
+    for await (const count of ask.notesItself(1000)) counts.push(count)
+    t.same(
+      counts,
+      Array.from({ length: 1000 }, (_, n) => Math.ceil(n / 5)),
+    )
+  })
+
+  t.test(`${worker}: a stream without a reader holds up no message`, async (t) => {
+    const { ask, tell } = await spawn()
+    await tell.untilOpen()
+    for (let left = 10; left > 0; left--) t.same(await ask.seen(), [])
+    await ask.open()
+    t.equal(await eventually(async () => (await ask.seen())[0]), 'opened')
+  })
+
   t.test(`${worker}: a stream gives its items before its error`, async (t) => {
     for (const [last, code, kept] of [
       ['throw', 'ACTOR_FAILED', 0],
@@ -112,6 +131,17 @@ for (const worker of [0, 1]) {
     t.same(await ask.seen(), ['detached', 'deferred', ...races, 'namesake', 'decorated'])
   })
 }
+
+t.test('the items of a stream arrive although its next step blocks the thread', async (t) => {
+  const { ask } = await system.spawn(desk, 'blocking', { worker: 1 })
+  const gate = new Int32Array(new SharedArrayBuffer(4))
+  const items = ask.blocksAfter(1003, gate)
+  for (let n = 0; n < 1002; n++) await items.next()
+  t.same(await items.next(), { done: false, value: 1002 })
+  Atomics.store(gate, 0, 1)
+  Atomics.notify(gate, 0)
+  t.same(await items.next(), { done: true, value: undefined })
+})
 
 t.test('the death of a thread ends all that its actor has put aside', async (t) => {
   const { ask, tell } = await system.spawn(desk, 'killed')

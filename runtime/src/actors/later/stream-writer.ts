@@ -1,7 +1,8 @@
 // Runs the generator of an `async *` handler. Its ask stays open, and each item is a frame before the answer.
 //
-// Each step, from one `yield` to the next, is a turn of the actor at the end of its mailbox. So a slow reader holds up
-// no other message, and may ask the same actor within its loop. The job of a pool keeps its member instead.
+// A turn of the actor ends at a `yield` if anything else waits, or if the reader has no room. The next turn is at the end
+// of the mailbox. So a slow reader holds up no other message, and may ask the same actor within its loop. The job of a
+// pool keeps its member instead.
 import { type HandlerCall, refusedResult } from '../delivery/handler-call.ts'
 import { Envelope, type Handler } from '../delivery/mailbox.ts'
 import { ITEM, STREAM_WINDOW } from '../transport/frames.ts'
@@ -27,16 +28,23 @@ export class StreamWriter implements OpenCall {
 
   /** One turn. After the last, the call has no sequel, and so the result answers it. */
   readonly step = async (): Promise<unknown> => {
-    const isOver = this.#isOver
-    const { done, value } = await (isOver ? this.#finish() : this.#generator.next())
-    if (done !== true && !isOver) return await this.#send(value)
-    this.call.sequel = undefined
-    this.#close()
+    const { call } = this
+    while (!this.#isOver) {
+      const { done, value } = await this.#next()
+      if (done === true) return this.#end(value)
+      try {
+        this.#send(value)
+      } catch (cause) {
+        await this.#finish()
+        const error = refusedResult(this.#all.owner.parts.address, call.message, cause)
+        throw call.refuse(error, () => call.reject(error))
+      }
+      if (!this.#keepsTurn()) return undefined
+    }
+    await this.#finish()
+    this.#leaveCall()
     // A result would tell a reader that has not yet seen its own timeout that the stream is whole.
-    if (isOver) throw this.call.refuse(new Error('given up'), () => this.call.drop('given-up'))
-    // The generator may have returned only because `callerSignal` showed the time limit.
-    if (this.call.hasPassedLimit) this.call.signal.throwIfAborted()
-    return value
+    throw call.refuse(new Error('given up'), () => call.drop('given-up'))
   }
 
   /** All steps in one turn. */
@@ -87,20 +95,43 @@ export class StreamWriter implements OpenCall {
     return this.#generator.return(undefined)
   }
 
-  async #send(item: unknown): Promise<void> {
+  /** Shows the handler's name to other threads while the generator runs, as it may block this one. */
+  #next(): Promise<IteratorResult<unknown>> {
+    const { endpoint, parts } = this.#all.owner
+    try {
+      endpoint.table.enterCall(parts.address, this.call, endpoint.runQueue.now)
+      return this.#generator.next()
+    } finally {
+      endpoint.table.leaveCall()
+    }
+  }
+
+  /** The first turn has one item, since its end frees the message's place in the mailbox. */
+  #keepsTurn(): boolean {
+    const { envelope } = this.call
+    return envelope.isAside && this.#credit > 0 && !this.#isClosed && this.#all.owner.mayKeepTurn()
+  }
+
+  #end(result: unknown): unknown {
+    this.#leaveCall()
+    // The generator may have returned only because `callerSignal` showed the time limit.
+    if (this.call.hasPassedLimit) this.call.signal.throwIfAborted()
+    return result
+  }
+
+  #leaveCall(): void {
+    this.call.sequel = undefined
+    this.#close()
+  }
+
+  #send(item: unknown): void {
     const { call } = this
     const { endpoint, parts } = this.#all.owner
     // The items of a tell have no reader.
     if (!call.isAsk || this.#isClosed) return
     const { from, ask } = call.envelope
-    try {
-      from?.sendNow([ITEM, ask, parts.key, pack(item, endpoint.refs, 'result')])
-      this.#credit--
-    } catch (cause) {
-      await this.#finish()
-      const error = refusedResult(parts.address, call.message, cause)
-      throw call.refuse(error, () => call.reject(error))
-    }
+    from?.sendNow([ITEM, ask, parts.key, pack(item, endpoint.refs, 'result')])
+    this.#credit--
   }
 
   #whenReady(resume: () => void): void {

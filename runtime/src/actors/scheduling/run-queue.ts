@@ -69,6 +69,11 @@ export class RunQueue {
     return this.now < this.#sliceEndsAt && this.#readings < SLICE_READINGS_MAX
   }
 
+  /** Whether a further round would follow at once, and no task waits for it. */
+  get hasSpareTime(): boolean {
+    return !this.#hasWork() && this.#hasTime()
+  }
+
   /** A task calls this after each piece of a user's code, as any of them may take long. */
   readClock(): void {
     this.now = this.#clock.now()

@@ -2,6 +2,7 @@
 // after it has died. A living thread is the only writer of its row.
 import type { Millis } from '@actorlog/ports'
 import { THREADS_MAX } from '../../threads/topology.ts'
+import type { HandlerName } from '../api/view.ts'
 import { RUNNING_CALLS_BYTES, RunningCalls } from './running-calls.ts'
 
 /** Each row has cache lines of its own. */
@@ -101,12 +102,18 @@ export class ThreadTable {
   }
 
   /** A handler is called. `dueAt` is undefined unless it runs a job with a time limit. */
-  enterCall(dueAt: Millis | undefined): void {
+  enterCall(
+    { name, id }: Omit<HandlerName, 'message'>,
+    { message, dueAt }: { readonly message: string; readonly dueAt: Millis | undefined },
+    now: Millis,
+  ): void {
     this.#cells[this.#row + CALL_DUE_AT] = dueAt ?? NO_LIMIT
+    this.calls.enter(name, id, message, now)
   }
 
   leaveCall(): void {
     this.#cells[this.#row + CALL_DUE_AT] = 0
+    this.calls.leave()
   }
 
   countOtherHandlers(by: number): void {
