@@ -15,6 +15,7 @@ import {
   checkKeys,
   checkNoDecider,
   checkResourceLimits,
+  chosenCapacityOf,
   invalid,
   limitOf,
   memberSupervise,
@@ -141,7 +142,7 @@ interface Blueprint {
 }
 
 /** Where and how it is spawned. */
-interface Placement extends Pick<Address, 'id' | 'isPool' | 'jobTimeoutMs'> {
+interface Placement extends Pick<Address, 'id' | 'isPool' | 'jobCapacity' | 'jobTimeoutMs'> {
   readonly settings: Settings
   readonly workers: readonly number[]
 }
@@ -364,7 +365,7 @@ export class System implements AsyncDisposable {
     const { size = this.#workers.indexes.length, jobTimeout } = options
     checkInteger(size, 'size', 1, POOL_SIZE_MAX)
     checkNoDecider(options)
-    const settings = settingsOf(defaults, options, 1)
+    const settings = settingsOf(defaults, options)
     if (settings.supervise === 'stop' || settings.supervise === 'escalate')
       throw invalid(
         `The members of a pool restart or resume; with '${settings.supervise}' it would lose them.`,
@@ -376,6 +377,7 @@ export class System implements AsyncDisposable {
       settings: { ...settings, supervise: memberSupervise(settings.supervise) },
       workers: this.#place(hosts, source, size),
       isPool: true,
+      jobCapacity: chosenCapacityOf(defaults, options) ?? 1,
       ...(jobTimeoutMs !== undefined && { jobTimeoutMs }),
     }
   }
@@ -609,7 +611,8 @@ export class System implements AsyncDisposable {
     const directory = this.#directory
     const { outline, module, definition } = blueprint
     const { name } = outline
-    const { id, settings, workers, isPool, jobTimeoutMs } = placement
+    const { id, settings, workers, ...ofPool } = placement
+    const { isPool, jobTimeoutMs } = ofPool
     this.#hasSpawnedInline ||= workers.includes(MAIN)
     if (definition?.openJournal !== undefined) checkStoredValues([given], "'input'")
     const input = packReusable(given, endpoint.refs, 'input')
@@ -624,9 +627,7 @@ export class System implements AsyncDisposable {
       key: actorKey(++this.#serial, name, idOf(member)),
     }))
     const single = addressOf(outline, id, settings, targets)
-    const address = isPool
-      ? { ...single, isPool, ...(jobTimeoutMs !== undefined && { jobTimeoutMs }) }
-      : single
+    const address = isPool ? { ...single, ...ofPool } : single
     directory.add(address)
     const starts = targets.map((target, member) =>
       this.#start(target.worker, definition, {
