@@ -1,6 +1,8 @@
-// What the thread of a plain module's pool loads from the bundle before its first job. Each file delays the start.
+// What a pool's caller and its threads load from the bundle before the first job. Each file delays the start.
+import { execFileSync } from 'node:child_process'
 import { readFileSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import t from 'tap'
 import type * as modules from './index.ts'
 
@@ -10,6 +12,7 @@ const bundled: typeof modules = await import(
 
 const JOB = `exports.loaded = () => [Object.keys(require.cache), process.moduleLoadList]`
 const BYTES_MAX = 380_000
+const IMPORT_BYTES_MAX = 560_000
 
 t.test('a thread loads only what its first job needs', async (t) => {
   const job = join(t.testdir({ 'job.cjs': JOB }), 'job.cjs')
@@ -43,6 +46,16 @@ t.test('a thread loads only what its first job needs', async (t) => {
     builtins.filter((it) => /^NativeModule (crypto|tls|http|child_process)$/.test(it)),
     [],
   )
+})
+
+t.test('a caller without a cluster does not load the client', async (t) => {
+  const entry = fileURLToPath(new URL('../../bundle/actors.js', import.meta.url))
+  const program = 'require(process.argv[1]); JSON.stringify(Object.keys(require.cache))'
+  const files: string[] = JSON.parse(
+    execFileSync(process.execPath, ['-p', program, entry], { encoding: 'utf8' }),
+  )
+  const bytes = files.reduce((sum, it) => sum + statSync(it).size, 0)
+  t.ok(bytes <= IMPORT_BYTES_MAX, `${bytes} bytes`)
 })
 
 t.test('the bundle exports what the modules do', async (t) => {
