@@ -1,8 +1,8 @@
 // Runs the generator of an `async *` handler. Its ask stays open, and each item is a frame before the answer.
 //
-// A turn of the actor ends at a `yield` if anything else waits, or if the reader has no room. The next turn is at the end
-// of the mailbox. So a slow reader holds up no other message, and may ask the same actor within its loop. The job of a
-// pool keeps its member instead.
+// A turn of the actor ends at a `yield` if anything else waits, or if the reader has no room. The next turn is at the
+// end of the mailbox. So a slow reader holds up no other message, and may ask the same actor within its loop. The job
+// of a pool keeps its member instead.
 import { type HandlerCall, refusedResult } from '../delivery/handler-call.ts'
 import { Envelope, type Handler } from '../delivery/mailbox.ts'
 import { ITEM, STREAM_WINDOW } from '../transport/frames.ts'

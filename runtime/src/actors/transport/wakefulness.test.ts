@@ -1,3 +1,4 @@
+// When a thread waits awake, under a clock of the test's own.
 import t from 'tap'
 import { Wakefulness } from './wakefulness.ts'
 

@@ -1,8 +1,8 @@
 // Decides whether a thread waits for its next frame awake or asleep.
 //
-// Waking a core that has gone idle takes longer than a small call and its answer. So while frames come closely, a thread
-// stays awake for a moment after each. But on a busy machine, the other thread may need that very core to answer. So
-// each wait in vain doubles the number of waits that the thread then spends asleep.
+// Waking a core that has gone idle takes longer than a small call and its answer. So while frames come closely, a
+// thread stays awake for a moment after each. But on a busy machine, the other thread may need that very core to
+// answer. So each wait in vain doubles the number of waits that the thread then spends asleep.
 import type { Millis } from '@actorlog/ports'
 
 const AWAKE_MS = 0.1
