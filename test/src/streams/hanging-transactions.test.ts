@@ -333,6 +333,32 @@ for (const id of ['a', 'b'])
     t.equal(await run(again.ask.add()), 3)
   })
 
+t.test('among many actors, a recovery lists the producers only if a commit hangs', async (t) => {
+  const { run, pass, process, skip, open, reports } = await stage(t)
+  const ids = Array.from({ length: 110 }, (_, at) => `other-${at}`)
+  const first = await process({ runs: false })
+  await run(Promise.all(ids.map(async (id) => (await first.actors.spawn(tally, id)).ask.add())))
+  const ref = await run(first.actors.spawn(tally, 'a'))
+  const { actors, network } = await process({ runs: false })
+  const add = async (id: string) => (await actors.spawn(tally, id)).ask.add()
+  let lists = 0
+  network.drops = (request) => keyOf(request) === DESCRIBE_PRODUCERS && ++lists < 0
+  t.equal(await run(add('other-0')), 2)
+  t.strictSame(await run(Promise.all(ids.slice(1, 21).map(add))), Array(20).fill(2))
+  t.equal(lists, 1, 'only the first')
+
+  await pass(100)
+  skip(['tallies'])
+  await run(ref.ask.add())
+  await pass(100)
+  first.network.isCut = true
+  t.equal((await open('tallies')).length, 1)
+  t.equal(await run(add('a')), 2)
+  t.ok(lists > 1)
+  await pass(100)
+  t.strictSame([await open('tallies'), reports], [[], []])
+})
+
 t.test(
   "without Alter, another actor's commit is reported with its outcome and that right",
   async (t) => {

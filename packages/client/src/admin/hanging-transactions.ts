@@ -23,8 +23,11 @@ export async function openTransactions(
   calls: Calls,
   partitions: readonly TopicPartition[],
 ): Promise<OpenTransaction[]> {
-  const producers = await describeProducers(calls, partitions)
-  return producers.filter((it): it is OpenTransaction => it.transactionStartOffset !== undefined)
+  return (await describeProducers(calls, partitions)).filter(isOpen)
+}
+
+export function isOpen(producer: ProducerDescription): producer is OpenTransaction {
+  return producer.transactionStartOffset !== undefined
 }
 
 /** Rejects unless all coordinators answer, since a silent one may know the transaction. */
@@ -66,8 +69,8 @@ export async function expectHanging(
       'use a principal with Describe on all transactional ids. If it is refused too, the id has expired: add --force, or { force: true }'
     throw new ActorlogError('INVALID_ARGUMENT', message, { ...place, hint })
   }
-  const isOpen = (await openTransactions(calls, [place])).some(startsThere)
-  const why = isOpen
+  const isLive = (await openTransactions(calls, [place])).some(startsThere)
+  const why = isLive
     ? `the transaction at offset ${startOffset} does not hang: its coordinator will end it`
     : `no open transaction starts at offset ${startOffset}`
   throw new ActorlogError('INVALID_ARGUMENT', `${topic}-${partition}: ${why}`, place)

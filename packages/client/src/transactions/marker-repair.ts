@@ -20,6 +20,7 @@ import { groupBy } from '../group-by.ts'
 import type { ProducerIdentity } from '../producer/outgoing-batch.ts'
 import { backoffMs } from '../retry.ts'
 import { isRefusedForGood } from '../wire/refused.ts'
+import { lastingTransactions } from './crowded-partitions.ts'
 import { reportHanging } from './hanging-reports.ts'
 import { type CoordinatorState, outcomeAtCoordinator, outcomeInLog } from './outcome-proofs.ts'
 import type { TransactionSession } from './session.ts'
@@ -186,7 +187,7 @@ async function visibleTransactions(
   calls: Calls,
   places: readonly TopicPartition[],
 ): Promise<OpenTransaction[]> {
-  const open = await openTransactions(calls, places).catch(unlessRefused)
+  const open = await lastingTransactions(calls, places).catch(unlessRefused)
   if (open !== undefined) return open
   const byTopic = [...groupBy(places, (it) => it.topic).values()]
   if (byTopic.length === 1) return []

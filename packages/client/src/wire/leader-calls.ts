@@ -84,8 +84,8 @@ async function askLeader<Asked extends TopicPartition, Found extends TopicPartit
   partitions: readonly Asked[],
   ask: LeaderAsk<Asked, Found>,
 ): Promise<Outcome<Asked, Found>> {
-  const failure = refused(errorCodes.LEADER_NOT_AVAILABLE, {})
-  if (link === undefined) return { found: [], failed: partitions, failure }
+  if (link === undefined)
+    return { found: [], failed: partitions, failure: refused(errorCodes.LEADER_NOT_AVAILABLE, {}) }
   try {
     return judged(cluster, partitions, await ask(link, partitions))
   } catch (error) {

@@ -11,6 +11,9 @@ import { askLeaders, type LeaderAnswer, type LeaderOptions } from './leader-call
 export const latestTimestamp = -1
 export const earliestTimestamp = -2
 
+const consumerReplicaId = -1
+const debuggingReplicaId = -2
+
 /** A leader's answer for one partition. `offset` -1: no record matches. */
 export interface LeaderOffset extends TopicPartition {
   readonly offset: number
@@ -21,7 +24,8 @@ export interface LeaderOffset extends TopicPartition {
 /** What to look up. */
 interface Sought {
   readonly timestamp: number
-  readonly isolation?: 'read_committed' | 'read_uncommitted'
+  /** 'unreplicated' also counts the records above the high watermark. */
+  readonly isolation?: 'read_committed' | 'read_uncommitted' | 'unreplicated'
 }
 
 /** What to look up, and for how long. */
@@ -44,7 +48,7 @@ export async function offsetsFrom(
 ): Promise<LeaderAnswer<LeaderOffset>[]> {
   const isolationLevel = isolation === 'read_committed' ? 1 : 0
   const answer = await link.call(listOffsetsApi, (version) => ({
-    replicaId: -1,
+    replicaId: isolation === 'unreplicated' ? debuggingReplicaId : consumerReplicaId,
     ...(version >= 2 ? { isolationLevel } : {}),
     topics: [...groupBy(partitions, (each) => each.topic)].map(([name, its]) => ({
       name,
