@@ -1,6 +1,8 @@
 // Bytes as text, a character per byte. Such a string can key a Map, sorts as its bytes do, and keeps no buffer alive.
 
 const NOT_ASCII = /[\x80-\uffff]/
+/** Up to here the pattern is faster than counting the bytes. */
+const PATTERN_CHARACTERS = 64
 /** Up to here V8 joins strings by copying, and a loop is faster than a Buffer. */
 const SHORT_BYTES = 12
 /** Copying so few bytes costs less than making a Buffer over them. */
@@ -22,24 +24,26 @@ export function bytesOf(byteString: string): Buffer {
   return Buffer.from(byteString, 'latin1')
 }
 
-/** Such a byte string is its own text. */
-export function isAscii(byteString: string): boolean {
-  return !NOT_ASCII.test(byteString)
+/** Such a byte string is its own text, and such a text its own UTF-8. */
+export function isAscii(text: string): boolean {
+  return text.length > PATTERN_CHARACTERS
+    ? Buffer.byteLength(text) === text.length
+    : !NOT_ASCII.test(text)
 }
 
 /** The UTF-8 of a text, as a byte string. */
 export function utf8Of(text: string): string {
-  return NOT_ASCII.test(text) ? Buffer.from(text).toString('latin1') : text
+  return isAscii(text) ? text : Buffer.from(text).toString('latin1')
 }
 
 /** Reverses `utf8Of`. */
 export function textIn(byteString: string): string {
-  return NOT_ASCII.test(byteString) ? bytesOf(byteString).toString() : byteString
+  return isAscii(byteString) ? byteString : bytesOf(byteString).toString()
 }
 
 /** A byte string as the key or value of a record. A producer writes ASCII without a buffer in between. */
 export function recordPartOf(byteString: string): string | Uint8Array {
-  return NOT_ASCII.test(byteString) ? bytesOf(byteString) : byteString
+  return isAscii(byteString) ? byteString : bytesOf(byteString)
 }
 
 /** 32-bit FNV-1a. Its results are stored, so it cannot change. */

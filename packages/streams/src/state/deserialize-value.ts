@@ -15,7 +15,12 @@ const READABLE_VERSION_MAX = 16
 /** Beyond it, the bytes are taken for something else that begins with 0xff, such as a JPEG or UTF-16. */
 const PLAUSIBLE_VERSION_MAX = 63
 const SHORT_CHARACTERS = 12
+const NAME_CHARACTERS_MAX = 32
+const NAME_SLOTS = 1024
 const NEWER = Symbol.for('actorlog.fromNewerCode')
+
+/** Recent names of fields, by a hash of their bytes. V8 finds a field faster by a string that it has seen before. */
+const names: string[] = Array(NAME_SLOTS).fill('')
 
 /**
  * Whether `deserializeValue` has thrown this for a value that a later release or a later Node.js may be able to read.
@@ -134,7 +139,7 @@ class Reader {
     const fields = object as Record<string | number, unknown>
     let count = 0
     for (; !this.#takes(end); count++) {
-      const key = this.value()
+      const key = this.#name()
       if (typeof key !== 'string' && typeof key !== 'number') return fail('a field has no name')
       const value = this.value()
       // An assignment to `__proto__` would change the prototype.
@@ -143,6 +148,23 @@ class Reader {
     }
     if (this.#varint() !== count) fail('a field is missing')
     return object
+  }
+
+  /** As `value`, but a name that was read before is the same string again. */
+  #name(): unknown {
+    const bytes = this.#bytes
+    const length = bytes[this.#at + 1] ?? 0
+    if (bytes[this.#at] !== TAG.LATIN1 || length > NAME_CHARACTERS_MAX) return this.value()
+    const from = this.#skip(2 + length) + 2
+    let slot = 0
+    for (let at = 0; at < length; at++) slot = (slot * 31 + (bytes[from + at] ?? 0)) % NAME_SLOTS
+    const known = names[slot] ?? ''
+    let isSame = known.length === length
+    for (let at = 0; isSame && at < length; at++) isSame = known.charCodeAt(at) === bytes[from + at]
+    if (isSame) return known
+    const name = bytes.toString('latin1', from, this.#at)
+    names[slot] = name
+    return name
   }
 
   #array(isDense: boolean): unknown[] {

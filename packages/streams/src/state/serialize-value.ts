@@ -3,7 +3,7 @@
 import { types } from 'node:util'
 import { droppedFieldOf, hiddenDataOf } from '@actorlog/node-ports/hidden-data'
 import { ActorError, isHandle, messageOf, serialize, warnIfEmptied } from '@actorlog/runtime/actors'
-import { isPlainObject, placeOf } from './storable.ts'
+import { encodeStorable, isPlainObject, type ObjectCheck, placeOf } from './storable.ts'
 import {
   ERROR_CLASSES,
   ERROR_TAG,
@@ -16,14 +16,28 @@ import {
 
 const NOT_LATIN1 = /[\u0100-\uffff]/
 const SHORT_CHARACTERS = 24
-const FIRST_BYTES = 256
+const FIRST_BYTES = 4096
+const SPARE_BYTES_MAX = 1024 * 1024
 /** Any reader's stack has room for this depth. */
 const SAFE_DEPTH = 500
 
+/** The buffer of the last writer. A writer takes it while it runs, since a getter may start another. */
+let spare: Buffer | undefined
+
 /** Throws ACTOR_NOT_ENCODABLE for what `structuredClone` refuses, a ref, shared memory, a handle or hidden data. */
 export function serializeValue(value: unknown): Buffer {
+  return serializeChecking(value, undefined)
+}
+
+/** As `checkStorable` and then `serializeValue`, in one walk. */
+export function serializeState(state: unknown, owner: string): Buffer {
+  return encodeStorable(state, owner, serializeChecking)
+}
+
+/** As `serializeValue`, for `encodeStorable`. */
+export function serializeChecking(value: unknown, check: ObjectCheck | undefined): Buffer {
   try {
-    return new Writer(value).write()
+    return new Writer(value, check).write()
   } catch (cause) {
     if (cause instanceof ActorError) throw cause
     const text = `A value cannot be stored: ${messageOf(cause).slice(0, 200)}`
@@ -34,12 +48,16 @@ export function serializeValue(value: unknown): Buffer {
 class Writer {
   readonly #root: unknown
   readonly #numbers = new Map<object, number>()
-  #bytes = Buffer.allocUnsafe(FIRST_BYTES)
+  readonly #check: ObjectCheck | undefined
+  #bytes: Buffer
   #length = 0
   #isChecked = false
 
-  constructor(root: unknown) {
+  constructor(root: unknown, check: ObjectCheck | undefined) {
     this.#root = root
+    this.#check = check
+    this.#bytes = spare ?? Buffer.allocUnsafeSlow(FIRST_BYTES)
+    spare = undefined
   }
 
   write(): Buffer {
@@ -47,7 +65,10 @@ class Writer {
     this.#byte(VERSION)
     this.#value(this.#root, 0)
     this.#byte(0)
-    return this.#bytes.subarray(0, this.#length)
+    const written = this.#bytes.subarray(0, this.#length)
+    if (this.#bytes.length > SPARE_BYTES_MAX) return written
+    spare = this.#bytes
+    return Buffer.from(written)
   }
 
   /** Only V8 can tell an instance of a class from an object with hidden contents, such as a WeakMap. */
@@ -74,6 +95,7 @@ class Writer {
     const number = this.#numbers.get(value)
     if (number !== undefined) return this.#tagged(TAG.REFERENCE, number)
     this.#numbers.set(value, this.#numbers.size)
+    this.#check?.(value)
     if (depth === SAFE_DEPTH || types.isProxy(value)) this.#checkCloneable()
     if (Array.isArray(value)) return this.#array(value, depth + 1)
     if (!isPlainObject(value)) {
@@ -108,7 +130,7 @@ class Writer {
   #fields(object: object, keys: readonly string[], end: number, depth: number): void {
     for (const key of keys) {
       this.#string(key)
-      this.#value(Reflect.get(object, key), depth)
+      this.#value((object as Record<string, unknown>)[key], depth)
     }
     this.#tagged(end, keys.length)
   }
@@ -226,13 +248,29 @@ class Writer {
 
   #string(text: string): void {
     const { length } = text
+    if (length <= SHORT_CHARACTERS && this.#shortLatin1(text)) return
     const isWide = NOT_LATIN1.test(text)
-    this.#tagged(isWide ? TAG.UTF16 : TAG.LATIN1, isWide ? length * 2 : length)
-    this.#reserve(length * 2)
+    const size = isWide ? length * 2 : length
+    this.#tagged(isWide ? TAG.UTF16 : TAG.LATIN1, size)
+    this.#reserve(size)
+    this.#length += this.#bytes.write(text, this.#length, isWide ? 'utf16le' : 'latin1')
+  }
+
+  /** A loop copies a few characters faster than a Buffer. False, with nothing written, if one of them is wide. */
+  #shortLatin1(text: string): boolean {
+    const { length } = text
+    this.#reserve(2 + length)
     const bytes = this.#bytes
-    if (isWide || length > SHORT_CHARACTERS)
-      this.#length += bytes.write(text, this.#length, isWide ? 'utf16le' : 'latin1')
-    else for (let at = 0; at < length; at++) bytes[this.#length++] = text.charCodeAt(at)
+    let end = this.#length
+    bytes[end++] = TAG.LATIN1
+    bytes[end++] = length
+    for (let at = 0; at < length; at++) {
+      const code = text.charCodeAt(at)
+      if (code > 0xff) return false
+      bytes[end++] = code
+    }
+    this.#length = end
+    return true
   }
 
   #tagged(tag: number, number: number): void {
@@ -258,8 +296,11 @@ class Writer {
   }
 
   #reserve(count: number): void {
-    if (this.#length + count <= this.#bytes.length) return
-    const larger = Buffer.allocUnsafe(Math.max(this.#length + count, this.#bytes.length * 2))
+    if (this.#length + count > this.#bytes.length) this.#grow(count)
+  }
+
+  #grow(count: number): void {
+    const larger = Buffer.allocUnsafeSlow(Math.max(this.#length + count, this.#bytes.length * 2))
     this.#bytes.copy(larger, 0, 0, this.#length)
     this.#bytes = larger
   }

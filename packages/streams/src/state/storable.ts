@@ -14,6 +14,39 @@ interface Visit {
   readonly key: unknown
 }
 
+/** Why an object cannot be stored, whatever its parts are. */
+interface Flaw {
+  readonly what: string
+  /** The field that has the flaw, unless the object itself has it. */
+  readonly key?: PropertyKey
+}
+
+/** An encoder calls it for each object, before it reads that object. */
+export type ObjectCheck = (object: object) => void
+
+/**
+ * Runs an encoder, and throws as `checkStorable` does, without a walk of its own unless there is a place to name. The
+ * encoder must throw for a function and for a symbol.
+ */
+export function encodeStorable<Encoded>(
+  state: unknown,
+  owner: string,
+  encode: (state: unknown, check: ObjectCheck) => Encoded,
+): Encoded {
+  let isChecked = false
+  try {
+    return encode(state, (object) => {
+      if (isChecked || flawOf(object) === undefined) return
+      // It passes if the flaw is in a part that only the encoder judges, such as the cause of an error.
+      checkStorable(state, owner)
+      isChecked = true
+    })
+  } catch (error) {
+    checkStorable(state, owner)
+    throw error
+  }
+}
+
 /** Throws ACTOR_NOT_ENCODABLE, naming the place, unless a state can be stored as it is; returns its count of values. */
 export function checkStorable(state: unknown, owner: string): number {
   // A Map visits what is added while it is iterated, so depth costs no stack.
@@ -33,7 +66,9 @@ export function checkStorable(state: unknown, owner: string): number {
   add(state, undefined, undefined)
   for (const [object, visit] of visits) {
     const flaw = flawOf(object)
-    if (flaw !== undefined) refuse(visit, flaw)
+    if (flaw?.key !== undefined)
+      refuse({ value: undefined, parent: visit, key: flaw.key }, flaw.what)
+    if (flaw !== undefined) refuse(visit, flaw.what)
     if (Array.isArray(object)) object.forEach((item, index) => void add(item, visit, index))
     else if (types.isSet(object)) for (const item of object) add(item, visit, undefined)
     else if (types.isMap(object)) {
@@ -41,15 +76,8 @@ export function checkStorable(state: unknown, owner: string): number {
         add(key, visit, undefined)
         add(item, visit, key)
       }
-    } else if (isPlainObject(object)) {
-      for (const key of Reflect.ownKeys(object)) {
-        const field = Object.getOwnPropertyDescriptor(object, key) ?? {}
-        const place = { value: undefined, parent: visit, key }
-        if (!('value' in field)) refuse(place, 'is a getter or setter')
-        if (typeof key === 'symbol' || !field.enumerable) refuse(place, 'is a hidden property')
-        add(field.value, visit, key)
-      }
-    }
+    } else if (isPlainObject(object))
+      for (const key of Object.keys(object)) add(object[key], visit, key)
   }
   return count
 }
@@ -98,12 +126,29 @@ export function* partsOf(root: unknown, skips?: (part: object) => boolean): Gene
 export function isPlainObject(value: unknown): value is Record<string, unknown> {
   if (typeof value !== 'object' || value === null) return false
   const prototype: object | null = Object.getPrototypeOf(value)
-  return prototype === null || Object.getPrototypeOf(prototype) === null
+  if (prototype === Object.prototype || prototype === null) return true
+  return Object.getPrototypeOf(prototype) === null
 }
 
-function flawOf(object: object): string | undefined {
-  if (types.isProxy(object)) return 'is a Proxy'
-  if (isPlainObject(object)) return undefined
+function flawOf(object: object): Flaw | undefined {
+  if (types.isProxy(object)) return { what: 'is a Proxy' }
+  if (isPlainObject(object)) return flawOfFields(object)
+  const what = flawOfInstance(object)
+  return what === undefined ? undefined : { what }
+}
+
+/** Names and symbols are listed apart, since `Reflect.ownKeys` takes three times as long. */
+function flawOfFields(object: object): Flaw | undefined {
+  for (const key of Object.getOwnPropertyNames(object)) {
+    const field = Object.getOwnPropertyDescriptor(object, key) ?? {}
+    if (!('value' in field)) return { key, what: 'is a getter or setter' }
+    if (!field.enumerable) return { key, what: 'is a hidden property' }
+  }
+  const key = Object.getOwnPropertySymbols(object)[0]
+  return key === undefined ? undefined : { key, what: 'is a hidden property' }
+}
+
+function flawOfInstance(object: object): string | undefined {
   const name: string = Object.getPrototypeOf(object).constructor?.name ?? ''
   if (types.isPromise(object)) return 'is an instance of Promise. Await it first'
   if (!BUILT_IN.test(name)) return `is an instance of ${name || 'a class'}`

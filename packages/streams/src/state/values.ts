@@ -4,7 +4,8 @@ import { deserialize, serialize } from '@actorlog/runtime/actors'
 import { bytesOf, hashOf, latin1, textIn, utf8Of } from './byte-strings.ts'
 import { deserializeValue } from './deserialize-value.ts'
 import { canonicalHash } from './fingerprint.ts'
-import { serializeValue } from './serialize-value.ts'
+import { serializeChecking, serializeValue } from './serialize-value.ts'
+import { encodeStorable, type ObjectCheck } from './storable.ts'
 import { HEADER } from './value-format.ts'
 
 /** The hashes of a value. */
@@ -25,17 +26,25 @@ const JSON_DEPTH_MAX = 32
 
 /** Throws ACTOR_NOT_ENCODABLE for what `structuredClone` refuses. */
 export function encodeValue(value: unknown): string {
-  if (value === undefined) return ''
-  return isJson(value, new Set(), 0) ? utf8Of(JSON.stringify(value)) : latin1(serializeValue(value))
+  return encodeChecking(value, undefined)
+}
+
+/** As `checkStorable` and then `encodeValue`, with the check as a part of the encoder's walk. */
+export function encodeState(state: unknown, owner: string): string {
+  return encodeStorable(state, owner, encodeChecking)
+}
+
+/** Whether any code can decode it, unless it is damaged. */
+export function isJsonEncoded(encoded: string): boolean {
+  // No UTF-8 has this byte.
+  return encoded.charCodeAt(0) !== HEADER
 }
 
 /** The type is the caller's claim, as that of `JSON.parse`. See `isFromNewerCode` for what it throws. */
 export function decodeValue<Value>(encoded: string): Value
 export function decodeValue(encoded: string): unknown {
   if (encoded === '') return undefined
-  // No UTF-8 has this byte.
-  if (encoded.charCodeAt(0) === HEADER) return deserializeValue(bytesOf(encoded))
-  return JSON.parse(textIn(encoded))
+  return isJsonEncoded(encoded) ? JSON.parse(textIn(encoded)) : deserializeValue(bytesOf(encoded))
 }
 
 /** Of a value that a handler has made, and that can be encoded. */
@@ -59,23 +68,32 @@ export function fingerprintOfCall(message: string, args: readonly unknown[]): Fi
   return { canonical: canonicalHash(call), legacy }
 }
 
+function encodeChecking(value: unknown, check: ObjectCheck | undefined): string {
+  if (value === undefined) return ''
+  const seen = new Set<object>()
+  if (isJson(value, seen, 0, check)) return utf8Of(JSON.stringify(value))
+  const checkRest = check && ((object: object): void => void (seen.has(object) || check(object)))
+  return latin1(serializeChecking(value, checkRest))
+}
+
 function legacyHashOf(value: unknown): number {
   return hashOf(isJson(value, new Set(), 0) ? encodeValue(value) : latin1(serialize(value)))
 }
 
-function isJson(value: unknown, seen: Set<object>, depth: number): boolean {
+function isJson(value: unknown, seen: Set<object>, depth: number, check?: ObjectCheck): boolean {
   if (typeof value === 'string' || typeof value === 'boolean' || value === null) return true
   if (typeof value === 'number') return Number.isFinite(value) && !Object.is(value, -0)
   if (typeof value !== 'object' || depth === JSON_DEPTH_MAX || seen.has(value)) return false
   seen.add(value)
+  check?.(value)
   const items = Object.values(value)
   if (Array.isArray(value)) {
     // A hole is undefined here, and a named field makes the counts differ.
     if (items.length !== value.length || 'toJSON' in value) return false
-    for (const item of value) if (!isJson(item, seen, depth + 1)) return false
+    for (const item of value) if (!isJson(item, seen, depth + 1, check)) return false
     return true
   }
   if (Object.getPrototypeOf(value) !== Object.prototype) return false
-  for (const item of items) if (!isJson(item, seen, depth + 1)) return false
+  for (const item of items) if (!isJson(item, seen, depth + 1, check)) return false
   return true
 }

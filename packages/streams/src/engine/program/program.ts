@@ -115,6 +115,8 @@ export interface Task {
   readonly unanswered: readonly string[]
   /** How many more bytes the next transaction takes. A logic that keeps changes back passes them on before that. */
   readonly roomBytes: number
+  /** Whether fetched records wait for their turn. */
+  readonly hasBacklog: boolean
   readonly pace: Pick<TransactionSize, 'usualMs'>
   /** For a step that does many pieces of work: counts one as done, and returns whether it may begin another. */
   mayGoOn(): boolean
