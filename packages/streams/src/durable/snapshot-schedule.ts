@@ -2,6 +2,7 @@
 //
 // A snapshot costs as much as the state is large. So by default it waits until the events since the last one take as
 // many bytes as that did. Each event then pays a fixed share, and a recovery replays no more than the snapshot's size.
+import { ENTRY_BYTES } from './records.ts'
 
 /** The default of `snapshotEvery`, and the least distance between snapshots that are spaced by size. */
 export const SNAPSHOT_EVERY = 100
@@ -11,7 +12,7 @@ const UNSPACED_SNAPSHOTS = 2
 /** One for each recovery. */
 export class SnapshotSchedule {
   readonly #every: number
-  readonly #isSpacedBySize: boolean
+  #isSpacedBySize: boolean
   #sequence: number
   #taken = 0
   /** What the events must still add before the next snapshot. */
@@ -37,9 +38,12 @@ export class SnapshotSchedule {
     return sequence - this.#sequence >= this.#every && this.#bytesLeft <= 0
   }
 
-  taken(sequence: number, stateBytes: number): void {
+  /** `holdsConstant` is called only if the next snapshot would wait for more than the least number of events. */
+  taken(sequence: number, stateBytes: number, holdsConstant: () => boolean): void {
     this.#sequence = sequence
     this.#taken++
-    this.#bytesLeft = this.#isSpacedBySize && this.#taken >= UNSPACED_SNAPSHOTS ? stateBytes : 0
+    const mayWait = this.#taken >= UNSPACED_SNAPSHOTS && stateBytes > this.#every * ENTRY_BYTES
+    if (mayWait) this.#isSpacedBySize &&= !holdsConstant()
+    this.#bytesLeft = mayWait && this.#isSpacedBySize ? stateBytes : 0
   }
 }

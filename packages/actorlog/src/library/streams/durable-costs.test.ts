@@ -15,6 +15,7 @@ type Options = DurableOptions<List, string> & { state?(): List }
 
 const ITEM = 'x'.repeat(50)
 const OPEN = Object.freeze({ name: 'open' })
+const UNFROZEN = { name: 'open' }
 const large = (): List => ({ items: Array(2000).fill(ITEM) })
 
 function list(journal: string, options: Options = {}): ActorDefinition {
@@ -74,6 +75,8 @@ t.test('snapshots stay 100 events apart where that is asked for, cheap or needed
     small: [{ apply: () => {} }, 5],
     expiring: [{ state: large, topics: { config: { 'retention.ms': 604_800_000 } } }, 5],
     constant: [{ state: () => ({ ...large(), status: OPEN }) }, 5],
+    'applied-constant': [{ state: large, apply: (s) => Object.assign(s, { status: UNFROZEN }) }, 5],
+    'applied-copy': [{ state: large, apply: (s) => Object.assign(s, { status: {} }) }, 2],
   }
   for (const [name, [options, snapshots]] of Object.entries(rows)) {
     await run(list(name, options), 5)
@@ -113,4 +116,38 @@ t.test('a spawn finds what another system has written since the last one', async
   await addOne('5')
   await cluster.admin.deleteRecords([{ topic: 'shared', partition: 0 }])
   t.equal(await addOne('last'), 101)
+})
+
+t.test('a late comparison with a constant gives the right state without a stop', async (t) => {
+  const apply = (s: List, item: string): void => {
+    s.status ??= UNFROZEN
+    if (s.items.length < 2300 || s.status === UNFROZEN) s.items.push(item)
+  }
+  // The second instance gets its constant from the events that it recovers.
+  for (const recovered of [0, 1]) {
+    const definition = list(`crashed-${recovered}`, { state: large, apply })
+    const warnings = await warningsOf(/differs/, async () => {
+      await using early = await System.start({ workers: 0, cluster })
+      await (await early.spawn(definition, 'a')).ask.add(recovered)
+      await early.close()
+      await using system = await System.start({ workers: 0, cluster })
+      const ref = await system.spawn(definition, 'a')
+      for (let i = 0; i < 6; i++) await ref.ask.add(100)
+      // As after a crash, that instance has had no stop at which to compare its state.
+      t.equal(await run(definition, 0), 2600 + recovered)
+    })
+    t.ok(warnings.length > 0)
+  }
+})
+
+t.test('with limited retention, a large state is checked as often as it can afford', async (t) => {
+  const topics = { config: { 'retention.ms': 604_800_000 } }
+  const apply = (s: List, item: string): void => {
+    // A state of 2,000 values is checked after every third handler.
+    if (s.items.push(item) === 2004) s.status = new URL('kafka://localhost')
+  }
+  await using system = await System.start({ workers: 0, cluster })
+  const ref = await system.spawn(list('unstorable', { state: large, apply, topics }), 'a')
+  for (let i = 0; i < 3; i++) await ref.ask.add(1)
+  await t.rejects(ref.ask.add(1), /state.status is an instance of URL/)
 })
