@@ -99,7 +99,7 @@ export class StreamWriter implements OpenCall {
   #next(): Promise<IteratorResult<unknown>> {
     const { endpoint, parts } = this.#all.owner
     try {
-      endpoint.table.enterCall(parts.address, this.call, endpoint.runQueue.now)
+      endpoint.table.enterCall(parts.address, this.call, endpoint.clock.now())
       return this.#generator.next()
     } finally {
       endpoint.table.leaveCall()
