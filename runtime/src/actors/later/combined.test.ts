@@ -1,15 +1,19 @@
 // Messages that are put aside, together with time limits, stops and the end of the system.
 
-import { once } from 'node:events'
+import { EventEmitter, once } from 'node:events'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import t, { type Test } from 'tap'
 import { isAboutSpeed } from '../api/events.ts'
 import { type ActorEvent, actor, type Ref, System } from '../index.ts'
 
+/** On a busy machine, a signal may show the time limit before its handler can listen. The report always comes later. */
+const reports = new EventEmitter()
+
 async function start(t: Test, options = {}): Promise<{ system: System; events: ActorEvent[] }> {
   const system = await System.start({ workers: 0, askTimeout: '10s', ...options })
   const events: ActorEvent[] = []
   system.watch((event) => isAboutSpeed(event) || events.push(event))
+  system.watch(({ type }) => reports.emit(type))
   t.teardown(() => system.close())
   return { system, events }
 }
@@ -19,11 +23,11 @@ const timed = actor('timed', {
   on: {
     ping: () => 'pong',
     async defersLate() {
-      await once(this.callerSignal, 'abort')
+      await once(reports, 'actorFailed')
       return this.defer(() => {})
     },
     async *yieldsLate() {
-      await once(this.callerSignal, 'abort')
+      await once(reports, 'actorFailed')
       yield 1
     },
     async *obeys() {
