@@ -9,7 +9,8 @@ export interface Out {
   readonly isTTY?: boolean | undefined
   readonly columns?: number | undefined
   readonly rows?: number | undefined
-  write(text: string | Uint8Array): boolean
+  /** `done` is called once the text has left the process, or has failed to. */
+  write(text: string | Uint8Array, done?: (error?: Error | null) => void): boolean
   once(event: 'drain', listener: () => void): unknown
 }
 

@@ -35,8 +35,9 @@ class Caught {
     this.isTTY = isTTY
   }
 
-  write(text: string | Uint8Array): boolean {
+  write(text: string | Uint8Array, done?: () => void): boolean {
     this.text += Buffer.from(text).toString()
+    done?.()
     return true
   }
 

@@ -99,7 +99,7 @@ t.test('a timestamp in nanoseconds is printed exactly', (t) => {
   const its = record({ timestamp: new Date(Number.NaN), rawTimestamp: 1795212345678000001n })
   t.match(kcatLine(its), /"ts":1795212345678000001,/)
   t.match(jsonLine(recordFields(its, true)), /"timestamp":"1795212345678000001"/)
-  t.equal(Buffer.from(recordFormat('%T')(its)).toString(), '1795212345678000001')
+  t.same(recordFormat('%T')(its), ['1795212345678000001'])
   t.end()
 })
 
@@ -231,7 +231,7 @@ t.test('lines that are no record say why', (t) => {
 
 t.test('formats: rpk by letter, kcat where there is %s', (t) => {
   const printed = (format: string, of = record()) =>
-    Buffer.from(recordFormat(format)(of)).toString()
+    Buffer.concat(recordFormat(format)(of).map((piece) => Buffer.from(piece))).toString()
   t.equal(printed('%t-%p@%o e%e %d %k=%v\\n'), 'orders-4@7 e2 1795212345678 cart-1={"id":1}\n')
   t.equal(printed('%K %V %H %h'), '6 8 2 trace=abc,none=')
   t.equal(printed('%s %S %T'), '{"id":1} 8 1795212345678')
@@ -239,7 +239,7 @@ t.test('formats: rpk by letter, kcat where there is %s', (t) => {
   t.equal(printed('100%% \\t\\\\ \\q %'), '100% \t\\ \\q %')
   t.equal(printed('[%k][%v] %K', record({ key: null, value: null })), '[][] -1')
   const raw = new Uint8Array([0xff, 0])
-  t.same([...recordFormat('%v')(record({ value: raw }))], [...raw], 'bytes pass as they are')
+  t.same(recordFormat('%v')(record({ value: raw })), [raw], 'bytes pass as they are')
   t.throws(() => recordFormat('%x'), { exitCode: 2, message: 'unknown format letter %x' })
   t.throws(() => recordFormat('%k{md5}'), {
     message: 'unknown encoding {md5}: use hex, base64 or json',

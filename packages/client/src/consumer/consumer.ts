@@ -139,6 +139,8 @@ export interface ConsumerOptions<T extends AnyTopic | string | RegExp = AnyTopic
   readonly partitionBytes?: number
   /** Bytes fetched ahead of the loop; fetching pauses above this. Default 16 MiB. */
   readonly prefetchBytes?: number
+  /** The most records in one item of `batches()`. By default it has those of one fetch. @internal */
+  readonly batchRecords?: number
   /** Aborting closes the consumer and ends the loop. */
   readonly signal?: AbortSignal
   /**
@@ -168,6 +170,8 @@ export interface Consumer<K, V> extends AsyncIterable<ConsumedRecord<K, V>>, Asy
    * ```
    */
   run(handler: RecordHandler<K, V>, options?: RunOptions): Promise<void>
+  /** The loop's current batch is done up to and including this record, even if the loop ends. @internal */
+  doneThrough(record: Pick<ConsumedRecord<K, V>, 'offset' | 'leaderEpoch'>): void
   /** Commits all done records; resolves once the group has stored them. INVALID_ARGUMENT without a group. */
   commit(options?: CallOptions): Promise<void>
   /**

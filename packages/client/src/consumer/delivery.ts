@@ -146,6 +146,13 @@ export class Delivery {
     out.flow = undefined
   }
 
+  /** The loop's batch is done before `offset`, so only its rest can be taken back. */
+  settleBefore(offset: number, leaderEpoch: number): void {
+    const out = this.#out
+    if (out.round === out.flow?.round) out.flow.done(offset, leaderEpoch)
+    out.startOffset = offset
+  }
+
   /** The loop ended without asking again: its last item is not done and is delivered again. */
   takeBack(): void {
     const out = this.#out
@@ -188,8 +195,8 @@ export class Delivery {
     }
   }
 
-  /** The next batch: the records that one fetch returned for one partition. */
-  nextBatch(now: Millis): AnyBatch | undefined {
+  /** The next batch: the records that one fetch returned for one partition, or so many of them. */
+  nextBatch(now: Millis, recordsMax: number): AnyBatch | undefined {
     for (;;) {
       const queued = this.#head()
       if (queued === undefined) return undefined
@@ -198,7 +205,7 @@ export class Delivery {
       const reader = hasRecordReader(typed)
         ? new RecordReader(chunk, queued.flow.topicId)
         : undefined
-      const records = this.#readUpTo(queued, reader ? 1 : Number.POSITIVE_INFINITY)
+      const records = this.#readUpTo(queued, reader ? 1 : recordsMax)
       const first = records[0]
       if (first === undefined) {
         if (queued.lookup !== undefined) return undefined
@@ -212,7 +219,8 @@ export class Delivery {
       const batch = { topic, partition, records, lag: BigInt(Math.max(0, end - to)) }
       noteProducerBatches(typed, batch, chunk.bytes)
       if (reader !== undefined) noteRecordReader(batch, reader)
-      if (queued.lookup === undefined) this.#drop(queued)
+      const mayHaveMore = reader === undefined && records.length === recordsMax
+      if (queued.lookup === undefined && !mayHaveMore) this.#drop(queued)
       return batch
     }
   }

@@ -167,7 +167,8 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   batches(): AsyncIterable<AnyBatch> {
     return {
       [Symbol.asyncIterator]: () => {
-        const batches = this.#iterator((now) => this.#delivery.nextBatch(now))
+        const { batchRecords } = this.#settings
+        const batches = this.#iterator((now) => this.#delivery.nextBatch(now, batchRecords))
         return new TracedLoop(batches, this.#cluster, (it) => batchStart(it.records, this.#group))
       },
     }
@@ -228,6 +229,10 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
       this.#isIterating = false
       await this.#commitForRun()
     }
+  }
+
+  doneThrough({ offset, leaderEpoch }: Pick<AnyRecord, 'offset' | 'leaderEpoch'>): void {
+    this.#delivery.settleBefore(Number(offset) + 1, leaderEpoch)
   }
 
   async commit(options: CallOptions = {}): Promise<void> {

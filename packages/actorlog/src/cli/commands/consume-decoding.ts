@@ -131,7 +131,9 @@ export class RecordSelector {
       break
     }
     const shown = this.#decoder?.hasRegistry || this.#plain ? this.#printed : this.#formatted
-    return Object.fromEntries(shown.map((part) => [part, decoded[part]]))
+    const selected: { -readonly [Name in Part]?: DecodedParts[Name] } = {}
+    for (const part of shown) selected[part] = decoded[part]
+    return selected
   }
 
   /** Says what could not be read, however the command ends. */

@@ -9,7 +9,8 @@ import { printable, shellWord } from '../../library/text/printable.ts'
 import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
 import type { Cutoff } from '../cutoff.ts'
-import { type Io, written } from '../io.ts'
+import type { Io } from '../io.ts'
+import { BatchedOutput, type Line } from '../output/batched-output.ts'
 import type { RecordSelector } from './consume-decoding.ts'
 
 /** How often `--exit` asks whether the group has reached the end. */
@@ -40,11 +41,7 @@ export interface ShareJob {
   readonly limit: number | undefined
   readonly exits: boolean
   readonly selector: RecordSelector
-  readonly print: (
-    record: RawConsumedRecord,
-    decoded: DecodedParts,
-    broker?: number,
-  ) => string | Uint8Array
+  readonly print: (record: RawConsumedRecord, decoded: DecodedParts, broker?: number) => Line
 }
 
 const startWords: ReadonlyMap<string, 'earliest' | 'latest'> = new Map([
@@ -138,11 +135,13 @@ export async function consumeShared(
     }
   })()
   const leaders = new Map(places.map((place) => [partitionName(place), place.leader]))
+  const output = new BatchedOutput(io.stdout)
   let count = 0
   try {
     for await (const record of consumer) {
       const decoded = (await job.selector.select(record)) ?? {}
-      await written(io.stdout, job.print(record, decoded, leaders.get(partitionName(record))))
+      void output.add(job.print(record, decoded, leaders.get(partitionName(record))))
+      await output.flush()
       count += 1
       if (!stop.signal.aborted) consumer[job.acknowledgement](record)
       if (count === limit) break

@@ -14,7 +14,7 @@ import { type OffsetRange, offsetRanges } from '../../library/records/offset-ran
 import { heldText, openTransactionsText } from '../../library/records/open-transactions.ts'
 import { PartitionBounds } from '../../library/records/partition-bounds.ts'
 import { hasEnd } from '../../library/records/read-bounds.ts'
-import { placesOf, readRecords, whole } from '../../library/records/read-records.ts'
+import { placesOf, readRecords, type Taken, whole } from '../../library/records/read-records.ts'
 import {
   kcatLine,
   printDecoded,
@@ -22,15 +22,14 @@ import {
   recordFields,
 } from '../../library/records/record-line.ts'
 import { type TransactionMark, transactionMarks } from '../../library/records/transaction-marks.ts'
-import { jsonLine, prettyJson } from '../../library/text/json.ts'
 import { count as counted, plural } from '../../library/text/plural.ts'
 import { printableJson } from '../../library/text/printable.ts'
 import { CommandError, usageError } from '../command-error.ts'
 import type { Cutoff } from '../cutoff.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
-import { type Io, written } from '../io.ts'
-import { BatchedOutput } from '../output/batched-output.ts'
+import type { Io } from '../io.ts'
+import { BatchedOutput, type Line } from '../output/batched-output.ts'
 import { warner } from '../output/warning.ts'
 import { incomplete } from '../partial-answer.ts'
 import { recordFormat } from '../records/record-format.ts'
@@ -40,11 +39,6 @@ import { withClient } from '../session.ts'
 import { type DecodingFlags, RecordSelector } from './consume-decoding.ts'
 import { consumeShared, type ShareFlags, type ShareMode, shareModeOf } from './consume-share.ts'
 
-type Print = (
-  record: RawConsumedRecord,
-  decoded: Parameters<Job['print']>[1],
-  transaction: Parameters<Job['print']>[3],
-) => 'more' | Promise<'more'>
 type Isolation = 'read_committed' | 'read_uncommitted'
 type GroupProtocol = 'classic' | 'consumer'
 type Options = DecodingFlags &
@@ -197,7 +191,7 @@ interface Job {
     decoded: DecodedParts,
     broker?: number,
     transaction?: TransactionMark,
-  ) => string | Uint8Array
+  ) => Line
 }
 
 function jobFor(io: Io, named: readonly string[], options: Options): Job {
@@ -281,31 +275,31 @@ async function consume(io: Io, client: Client, job: Job, cutoff: Cutoff): Promis
     : findOpen(Math.min(TRANSACTION_WAIT_MS, cutoff.remainingMs / 2), { signal: stop.signal }).then(
         (open) => open && warn(`${open}; ${UNCOMMITTED_ADVICE}`),
       )
-  const leaders = new Map(places.map((place) => [partitionName(place), place.leader]))
+  const leaders = new Map(job.topics.map((topic) => [topic, new Map<number, number>()]))
+  for (const { topic, partition, leader } of places) leaders.get(topic)?.set(partition, leader)
   const markOf = job.marksTransactions && transactionMarks(client.admin, { signal: cutoff.signal })
   let count = 0
   let isOutdated = false
   const output = new BatchedOutput(io.stdout)
-  const print: Print = (record, decoded, transaction) => {
-    const line = job.print(record, decoded, leaders.get(partitionName(record)), transaction)
-    // A group may commit a record as soon as the next one is asked for, so it must have been written by then.
-    const writing = group === undefined ? output.add(line) : written(io.stdout, line)
+  const print = (
+    record: RawConsumedRecord,
+    decoded: DecodedParts,
+    transaction?: TransactionMark,
+  ): Taken | Promise<Taken> => {
+    const leader = leaders.get(record.topic)?.get(record.partition)
+    const writing = output.add(job.print(record, decoded, leader, transaction))
     isOutdated ||=
       wantsLast &&
       bounds.held.some((it) => it.name === partitionName(record) && record.offset < it.offset)
-    return writing === undefined ? printed() : writing.then(printed)
-  }
-  const printed = (): 'more' => {
     count += 1
-    // Ends the consumer even if no further record arrives.
-    if (count === limit) setImmediate(() => stop.abort())
-    return 'more'
+    const taken = count === limit ? 'last' : 'more'
+    return writing === undefined ? taken : writing.then(() => taken)
   }
   /** For a record whose schema or transaction must first be looked up. */
   const printLater = async (
     record: RawConsumedRecord,
     selected: ReturnType<RecordSelector['select']>,
-  ): Promise<'enough' | 'more'> => {
+  ): Promise<Taken> => {
     try {
       const decoded = await selected
       if (decoded === undefined) return 'more'
@@ -316,14 +310,13 @@ async function consume(io: Io, client: Client, job: Job, cutoff: Cutoff): Promis
     }
   }
   const consumer = group === undefined ? {} : { group, groupProtocol }
-  const reading = { ...job, bounds, giveUpAt, consumer, warn, signal: stop.signal }
+  const flush = (): Promise<void> => output.flush()
+  const reading = { ...job, bounds, giveUpAt, consumer, warn, flush, signal: stop.signal }
   const { isComplete, isAssigned } = await readRecords(client, reading, (record) => {
-    // This record is not printed, but asking for it has marked the previous one as done.
-    if (count === limit) return 'enough'
     const selected = job.selector.select(record)
     if (selected === undefined) return 'more'
     if (selected instanceof Promise || markOf) return printLater(whole(record), selected)
-    return print(whole(record), selected, undefined)
+    return print(record, selected)
   }).finally(() => {
     stop.abort()
     return Promise.all([output.flush(), telling])
@@ -388,13 +381,13 @@ function printer(globals: Globals, options: Options): Job['print'] {
     // What no schema has decoded is a number or a UUID, which needs no quotes.
     const textOf = (it: Parameters<typeof decodedText>[0]): string =>
       'id' in it || 'message' in it ? printableJson(decodedJson(it)) : decodedText(it)
-    return (record, decoded) => format(withText(record, decoded, textOf))
+    return (record, decoded) => format(withText(whole(record), decoded, textOf))
   }
-  if (options.envelope) return (record, decoded, broker) => kcatLine(record, broker, decoded)
-  const json = globals.json ? jsonLine : prettyJson
+  if (options.envelope) return (record, decoded, broker) => kcatLine(whole(record), broker, decoded)
+  const indent = globals.json ? undefined : 2
   return (record, decoded, _broker, transaction) => {
     const fields = recordFields(record, metaOnly)
-    return printDecoded(transaction ? { ...fields, transaction } : fields, decoded, json)
+    return printDecoded(transaction ? { ...fields, transaction } : fields, decoded, indent)
   }
 }
 

@@ -15,12 +15,11 @@ import { Findings } from '../dump/findings.ts'
 import type { DecoderName } from '../dump/record-decoders.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
-import { type Io, written } from '../io.ts'
+import type { Io } from '../io.ts'
+import { BatchedOutput } from '../output/batched-output.ts'
 
 type Options = Readonly<Record<string, unknown>>
 
-/** Output is buffered up to this size. */
-const CHUNK_CHARACTERS = 64 * 1024
 const CHECK_EVERY_MS = 50
 
 /** The option of each decoder, and Kafka's spelling of it. */
@@ -84,12 +83,15 @@ class Dump {
   readonly #files: Files
   readonly #options: DumpOptions
   readonly #onlyContents: boolean
-  #text = ''
+  readonly #output: BatchedOutput
+  /** Set when the reader must be waited for. */
+  #isAhead = false
   #fileCount = 0
   #checkAt = 0
 
   constructor(io: Io, { json }: Globals, files: Files, options: Options) {
     this.#io = io
+    this.#output = new BatchedOutput(io.stdout)
     this.#isJson = json
     this.#files = files
     this.#options = dumpOptionsOf(options)
@@ -99,7 +101,7 @@ class Dump {
       const text = json
         ? jsonLine({ type: 'finding', file, finding })
         : `${printable(`${file}: ${finding}`)}\n`
-      if (isVerifying || json) this.#text += text
+      if (isVerifying || json) this.#add(text)
       else io.stderr.write(text)
     }, isVerifying)
   }
@@ -116,7 +118,7 @@ class Dump {
     }
     for (const entry of entries) {
       if (!isVerifying) this.#print(entry)
-      if (this.#text.length > CHUNK_CHARACTERS) await this.#flush()
+      if (this.#isAhead) await this.#flush()
       if (performance.now() >= this.#checkAt) await this.#check(path, cutoff)
     }
   }
@@ -144,15 +146,20 @@ class Dump {
   #print(entry: Parameters<typeof entryText>[0]): void {
     const text = this.#isJson ? entryJson(entry) : entryText(entry, this.#onlyContents)
     // A pipe gets exactly the text of Kafka's tool; a terminal must not act on the contents of records.
-    this.#text +=
+    this.#add(
       this.#io.stdout.isTTY === true
         ? text.replace(/^.*(?=\n$)/s, this.#isJson ? printableJson : printable)
-        : text
+        : text,
+    )
   }
 
-  async #flush(): Promise<void> {
-    if (this.#text !== '') await written(this.#io.stdout, this.#text)
-    this.#text = ''
+  #add(text: string): void {
+    this.#isAhead = this.#output.add(text) !== undefined || this.#isAhead
+  }
+
+  #flush(): Promise<void> {
+    this.#isAhead = false
+    return this.#output.flush()
   }
 }
 

@@ -12,10 +12,10 @@ export function withRelayedStderr(io: Io): Io {
     ...io,
     relaysStderr: true,
     stderr: {
-      write: (text) =>
+      write: (text, done) =>
         io.stdin.destroyed
-          ? io.stderr.write(text)
-          : io.stdout.write(jsonLine({ [FIELD]: Buffer.from(text).toString() })),
+          ? io.stderr.write(text, done)
+          : io.stdout.write(jsonLine({ [FIELD]: Buffer.from(text).toString() }), done),
       once: (event, listener) => target().once(event, listener),
     },
   }

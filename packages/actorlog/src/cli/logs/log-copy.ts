@@ -31,7 +31,7 @@ export function logCopy(io: Io, name: string, warn: Warn, bytesMax: number = BYT
   // A run file is left only by a crash, and the log then says why.
   if (readRunFile(io.env, name) === undefined) attempt(() => emptyLog(io.env, name))
   const file: Out = {
-    write(text) {
+    write(text, done) {
       attempt(() => {
         if (bytes > bytesMax) {
           emptyLog(io.env, name, `the log had ${bytes} bytes, and was emptied\n`)
@@ -41,6 +41,7 @@ export function logCopy(io: Io, name: string, warn: Warn, bytesMax: number = BYT
         appendFileSync(path, text, { mode: 0o600 })
         bytes += Buffer.byteLength(text)
       })
+      done?.()
       return true
     },
     once: () => {},

@@ -6,17 +6,18 @@ import { BatchedOutput } from './batched-output.ts'
 
 function start() {
   const writes: string[] = []
-  const callbacks: (() => void)[] = []
+  const callbacks: ((error?: Error) => void)[] = []
   const write = (chunk: Buffer, _: unknown, done: () => void) => {
     writes.push(String(chunk))
     callbacks.push(done)
   }
-  return { writes, callbacks, output: new BatchedOutput(new Writable({ write })) }
+  const stream = new Writable({ write }).on('error', () => {})
+  return { writes, callbacks, output: new BatchedOutput(stream) }
 }
 
 t.test('the lines of one turn are one write, which needs no further line', async (t) => {
   const { writes, output } = start()
-  t.same([output.add('ä\n'), output.add(Buffer.from('b\n'))], [undefined, undefined])
+  t.same([output.add('ä\n'), output.add([Buffer.from('b'), '\n'])], [undefined, undefined])
   await turn()
   t.same(writes, ['ä\nb\n'])
 })
@@ -30,6 +31,37 @@ t.test('a full batch waits for a slow reader', async (t) => {
   callbacks[0]?.()
   await added
   void output.add('last')
-  await output.flush()
+  const flushed = output.flush()
+  callbacks[1]?.()
+  await flushed
   t.equal(writes[1], 'last')
+})
+
+t.test('a flush waits even for a short line, and fails with its write', async (t) => {
+  const { callbacks, output } = start()
+  void output.add('short')
+  const flushed = output.flush()
+  t.equal(await Promise.race([flushed, turn('waiting')]), 'waiting')
+  callbacks[0]?.(new Error('EPIPE'))
+  await t.rejects(flushed, { message: 'EPIPE' })
+})
+
+t.test('lines of any size keep their bytes, however late the stream reads them', async (t) => {
+  const sizes = [1, 20_000, 90_000, 0, 7, 400_000, ...Array<number>(50).fill(3_000)]
+  const lines = sizes.map((size, at) => `${'€'.repeat(size)}${at}`)
+  for (const isAwaited of [true, false]) {
+    let text = ''
+    const write = (chunk: Buffer, _: unknown, done: () => void) =>
+      setImmediate(() => {
+        text += chunk
+        done()
+      })
+    const output = new BatchedOutput(new Writable({ write }))
+    for (const line of lines) {
+      const writing = output.add([line, Buffer.from(line)])
+      if (isAwaited) await writing
+    }
+    await output.flush()
+    t.ok(text === lines.map((it) => it + it).join(''))
+  }
 })

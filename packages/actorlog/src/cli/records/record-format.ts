@@ -38,8 +38,10 @@ const kcatLetters: Readonly<Record<string, Piece>> = {
   h: (record) => headersOf(record, 'NULL'),
 }
 
-/** Compiles a format to a function from a record to the bytes to print. */
-export function recordFormat(format: string): (record: RawConsumedRecord) => Uint8Array {
+/** Compiles a format to a function from a record to the pieces to print. */
+export function recordFormat(
+  format: string,
+): (record: RawConsumedRecord) => (string | Uint8Array)[] {
   const known = /%[sSRT]/.test(format.replaceAll('%%', '')) ? kcatLetters : letters
   const token = /%%|%([a-zA-Z])(?:\{(\w+)\})?|[^%]+|%/gs
   const pieces = [...format.matchAll(token)].map(([whole, letter, form]): Piece => {
@@ -47,11 +49,7 @@ export function recordFormat(format: string): (record: RawConsumedRecord) => Uin
     const literal = unescaped(whole === '%%' ? '%' : whole)
     return () => literal
   })
-  return (record) => Buffer.concat(pieces.map((piece) => bytesOf(piece(record))))
-}
-
-function bytesOf(piece: ReturnType<Piece>): Uint8Array {
-  return piece instanceof Uint8Array ? piece : Buffer.from(piece ?? '')
+  return (record) => pieces.map((piece) => piece(record) ?? '')
 }
 
 function pieceFor(

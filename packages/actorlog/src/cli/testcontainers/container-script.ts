@@ -16,8 +16,9 @@ export function runInContainer(call: ScriptCall): Promise<number> {
 /** The engine bounds unread output itself, so a script never waits for 'drain'. */
 function outOf(write: ScriptCall['stdout']): Out {
   return {
-    write(data) {
+    write(data, done) {
       write(data)
+      done?.()
       return true
     },
     once() {},

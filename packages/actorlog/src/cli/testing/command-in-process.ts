@@ -46,8 +46,9 @@ export async function runAttended(
 class Caught {
   text = ''
 
-  write(text: string | Uint8Array): boolean {
+  write(text: string | Uint8Array, done?: () => void): boolean {
     this.text += Buffer.from(text).toString()
+    done?.()
     return true
   }
 

@@ -6,6 +6,7 @@ import {
   type Admin,
   type CallOptions,
   type Client,
+  type ConsumedBatch,
   type Consumer,
   type ConsumerOptions,
   codec,
@@ -25,6 +26,10 @@ import { isEmptyRange, watchEnds } from './read-bounds.ts'
 import type { RawConsumedRecord } from './record-line.ts'
 
 const LOOK_AGAIN_MS = 250
+/** A group takes so many records between two flushes. A rebalance waits for them, however slow their reader is. */
+const GROUP_BATCH_RECORDS = 256
+
+type RawBatch = ConsumedBatch<Uint8Array | null, Uint8Array | null>
 
 /** What to read. */
 export interface Reading extends Wanted {
@@ -41,11 +46,16 @@ export interface Reading extends Wanted {
   /** Ends the read. */
   readonly signal: AbortSignal
   readonly warn: Warn
+  /** Resolves when the records that were taken so far are safe. A group commits none before that. */
+  readonly flush?: () => Promise<void>
   readonly onConsumer?: (consumer: Pick<Consumer<unknown, unknown>, 'position'>) => void
 }
 
-/** With 'enough' the read ends, and a group does not commit that record. One that is kept or printed needs `whole`. */
-export type Take = (record: RawConsumedRecord) => 'enough' | 'more' | Promise<'enough' | 'more'>
+/** With 'last' and 'enough' the read ends. After 'enough', a group does not commit that record. */
+export type Taken = 'more' | 'last' | 'enough'
+
+/** A record that is kept or copied needs `whole`. */
+export type Take = (record: RawConsumedRecord) => Taken | Promise<Taken>
 
 /** With all its fields. Until then a record makes only those that a filter asks for, which is several times faster. */
 export function whole(record: RawConsumedRecord): RawConsumedRecord {
@@ -93,6 +103,11 @@ export async function readRecords(
   const stop = new AbortController()
   const unlisten = onAbort(reading.signal, () => stop.abort())
   if (reading.signal.aborted) stop.abort()
+  const close = new AbortController()
+  /** While a group's batch is open, closing would leave what has been taken of it uncommitted. */
+  let isBatchOpen = false
+  if (stop.signal.aborted) close.abort()
+  onAbort(stop.signal, () => isBatchOpen || close.abort())
   const consumer = client.consumer({
     ...reading.consumer,
     topics: topics.map((name) => {
@@ -103,7 +118,8 @@ export async function readRecords(
     // Without a group this applies only if records are deleted before they are read: what is left is not skipped.
     from: range === undefined ? 'committed' : 'earliest',
     isolation,
-    signal: stop.signal,
+    batchRecords: GROUP_BATCH_RECORDS,
+    signal: close.signal,
     onAssigned: (assigned) => {
       isAssigned = true
       seek(assigned)
@@ -141,7 +157,7 @@ export async function readRecords(
   })
   const until = range?.untilTimestamp ?? Infinity
   const left = new Set<string>()
-  const takeBatch = async (batch: TopicPartition): Promise<'enough' | 'more'> => {
+  const takeInRange = async (batch: TopicPartition): Promise<'enough' | 'more'> => {
     const name = partitionName(batch)
     // Its partition is read from the right offset once that is known.
     if (bounds.isMissing(name)) return 'more'
@@ -157,17 +173,32 @@ export async function readRecords(
       if (record.timestampMs >= until) continue
       const taken = take(record)
       if (taken === 'more') continue
-      if ((await taken) === 'enough' || stop.signal.aborted) return 'enough'
+      if ((await taken) !== 'more' || stop.signal.aborted) return 'enough'
     }
     return 'more'
   }
-  try {
-    if (range === undefined) {
-      // A group commits record by record. It takes those that arrived after the start too, as it passes them.
-      for await (const record of consumer) if ((await take(record)) === 'enough') break
-    } else {
-      for await (const batch of consumer.batches()) if ((await takeBatch(batch)) === 'enough') break
+  /** A group takes the records that arrived after the start too, as it passes them. */
+  const takeInGroup = async ({ records }: RawBatch): Promise<'enough' | 'more'> => {
+    let last: RawConsumedRecord | undefined
+    isBatchOpen = true
+    try {
+      for (const record of records) {
+        if (stop.signal.aborted) break
+        const taking = take(record)
+        const taken = taking instanceof Promise ? await taking : taking
+        if (taken !== 'enough') last = record
+        if (taken !== 'more') stop.abort()
+      }
+    } finally {
+      await reading.flush?.()
+      if (last !== undefined) consumer.doneThrough(last)
+      isBatchOpen = false
     }
+    return stop.signal.aborted ? 'enough' : 'more'
+  }
+  const takeBatch = range === undefined ? takeInGroup : takeInRange
+  try {
+    for await (const batch of consumer.batches()) if ((await takeBatch(batch)) === 'enough') break
   } finally {
     stop.abort()
     unlisten()

@@ -2,7 +2,7 @@
 // without loss.
 
 import { isUtf8 } from 'node:buffer'
-import { ActorlogError, type ConsumedRecord } from '@actorlog/client'
+import { ActorlogError, type ConsumedRecord, FetchedRecord } from '@actorlog/client'
 import { InvalidValueError, parseJsonValue } from '@actorlog/record-schemas'
 import {
   type DecodedParts,
@@ -14,7 +14,7 @@ import type { Encoders } from '@actorlog/schema-registry/record-encoder'
 import { nanoid } from 'nanoid'
 import { usageError } from '../explained-error.ts'
 import { jsonItems, jsonMember } from '../input/json-parts.ts'
-import { jsonLine } from '../text/json.ts'
+import { jsonInteger } from '../text/json.ts'
 import { printableJson } from '../text/printable.ts'
 import type { Warn } from '../warn.ts'
 import { fromJson, toJson } from './bytes-text.ts'
@@ -42,7 +42,13 @@ export interface LineRecord extends Pick<RecordToSend, 'key' | 'value' | 'header
 
 /** The timestamp as the producer wrote it, even if no Date can hold it. */
 export function exactTimestamp(record: RawConsumedRecord): number | bigint {
+  if (record instanceof FetchedRecord) return record.rare?.rawTimestamp ?? record.timestampMs
   return record.rawTimestamp ?? record.timestamp.getTime()
+}
+
+function jsonTimestamp(record: RawConsumedRecord): number | string {
+  const timestamp = exactTimestamp(record)
+  return typeof timestamp === 'bigint' ? jsonInteger(timestamp) : timestamp
 }
 
 /** The record's JSON fields; `metaOnly` omits key, value and headers. */
@@ -50,21 +56,18 @@ export function recordFields(
   record: RawConsumedRecord,
   metaOnly: boolean,
 ): Record<string, unknown> {
-  const { topic, partition, offset } = record
-  const timestamp = exactTimestamp(record)
-  const delivery = 'deliveryCount' in record ? { deliveryCount: record.deliveryCount } : {}
-  if (metaOnly) return { topic, timestamp, partition, offset, ...delivery }
-  const headers = [...record.headers].map(([key, value]) => ({ key, value: toJson(value) }))
-  return {
-    topic,
-    key: toJson(record.key),
-    value: toJson(record.value),
-    ...(headers.length === 0 ? {} : { headers }),
-    timestamp,
-    partition,
-    offset,
-    ...delivery,
-  }
+  const { topic, partition } = record
+  const offset = jsonInteger(record.offset)
+  const timestamp = jsonTimestamp(record)
+  const deliveryCount = 'deliveryCount' in record ? record.deliveryCount : undefined
+  if (metaOnly) return { topic, timestamp, partition, offset, deliveryCount }
+  const headers =
+    record.headers.size === 0
+      ? undefined
+      : [...record.headers].map(([key, value]) => ({ key, value: toJson(value) }))
+  const key = toJson(record.key)
+  const value = toJson(record.value)
+  return { topic, key, value, headers, timestamp, partition, offset, deliveryCount }
 }
 
 /** The same in kcat's format (`-J`); `broker` is the partition's leader. */
@@ -73,11 +76,11 @@ export function kcatFields(record: RawConsumedRecord, broker = -1): Record<strin
   return {
     topic: record.topic,
     partition: record.partition,
-    offset: record.offset,
+    offset: jsonInteger(record.offset),
     tstype: record.timestampType === 'LogAppendTime' ? 'logappend' : 'create',
-    ts: exactTimestamp(record),
+    ts: jsonTimestamp(record),
     broker,
-    ...(headers.length === 0 ? {} : { headers }),
+    headers: headers.length === 0 ? undefined : headers,
     key: toJson(record.key),
     payload: toJson(record.value),
   }
@@ -87,7 +90,7 @@ export function kcatFields(record: RawConsumedRecord, broker = -1): Record<strin
 export function printDecoded(
   fields: Record<string, unknown>,
   decoded: DecodedParts,
-  print: (fields: unknown) => string,
+  indent?: number,
 ): string {
   // JSON.stringify cannot write the digits that a double lacks, so a token keeps their place.
   const exact: [token: string, text: string][] = []
@@ -107,7 +110,9 @@ export function printDecoded(
       message: it.message,
     }
   }
-  return exact.reduce((line, [token, text]) => line.replace(token, () => text), print(fields))
+  // The fields have no bigint, so this needs no replacer, which would double the cost.
+  const printed = `${printableJson(JSON.stringify(fields, undefined, indent))}\n`
+  return exact.reduce((line, [token, text]) => line.replace(token, () => text), printed)
 }
 
 /** The line of `-J`. kcat prints numbers of any size without quotes. */
@@ -116,7 +121,7 @@ export function kcatLine(
   broker?: number,
   decoded: DecodedParts = {},
 ): string {
-  const line = printDecoded(kcatFields(record, broker), decoded, jsonLine)
+  const line = printDecoded(kcatFields(record, broker), decoded)
   return record.rawTimestamp === undefined ? line : line.replace(/"ts":"(-?\d+)"/, '"ts":$1')
 }
 

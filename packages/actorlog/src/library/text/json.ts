@@ -13,7 +13,11 @@ export function prettyJson(value: unknown): string {
 }
 
 function exact(_key: string, value: unknown): unknown {
-  if (typeof value !== 'bigint') return value
+  return typeof value === 'bigint' ? jsonInteger(value) : value
+}
+
+/** A bigint as JSON can hold it. */
+export function jsonInteger(value: bigint): number | string {
   const number = Number(value)
   return Number.isSafeInteger(number) ? number : String(value)
 }

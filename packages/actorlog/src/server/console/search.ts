@@ -1,7 +1,7 @@
 // Searches a topic, and reports as it goes. It holds few matches, and reads no faster than they are taken.
 
 import { setImmediate } from 'node:timers/promises'
-import { type CallOptions, type Client, FetchedRecord, onAbort } from '@actorlog/client'
+import { type CallOptions, type Client, onAbort } from '@actorlog/client'
 import type { SearchUpdate } from '@actorlog/console'
 import { whole } from '../../library/records/read-records.ts'
 import { exactTimestamp, type RawConsumedRecord } from '../../library/records/record-line.ts'
@@ -162,8 +162,7 @@ function newestOf(records: RawConsumedRecord[]): RawConsumedRecord[] {
 }
 
 function rankOf(record: RawConsumedRecord): Rank {
-  const timestamp =
-    (record instanceof FetchedRecord && record.timestampMs) || Number(exactTimestamp(whole(record)))
+  const timestamp = Number(exactTimestamp(record))
   return { timestamp, partition: record.partition, offset: record.offset }
 }
 

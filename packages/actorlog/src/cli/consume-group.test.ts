@@ -1,0 +1,128 @@
+// `consume -g` joins its writes, and commits exactly the records that it has written.
+
+import { PassThrough } from 'node:stream'
+import { eventually } from '@actorlog/assert/eventually'
+import t from 'tap'
+import { Client, Cluster } from '../index.ts'
+import { main } from './main.ts'
+import { CommandHome } from './testing/command-line.ts'
+
+const RECORDS = 2_000
+const BATCH = 256
+
+const cluster = await Cluster.start({ port: 'auto', brokers: 1 })
+const observer = await Client.connect(cluster.bootstrapServers)
+const home = new CommandHome()
+t.teardown(async () => {
+  home.end()
+  await observer.close()
+  await cluster.close()
+})
+const values = Array.from({ length: RECORDS }, (_, at) => `${at}`)
+await cluster.admin.createTopics({ name: 'numbers', partitions: 1 })
+await cluster.producer().sendBatch(
+  'numbers',
+  values.map((value) => ({ value })),
+)
+
+const wordsFor = (group: string) => [
+  'consume',
+  'numbers',
+  '-g',
+  group,
+  '-b',
+  cluster.bootstrapServers,
+]
+
+/** The reader takes the first `freeWrites` at once, and each later one when the test calls `held`. */
+function start(group: string, words: readonly string[], freeWrites = Infinity) {
+  const writes: string[] = []
+  const held: ((error?: Error) => void)[] = []
+  const write = (chunk: string | Uint8Array, done = (_error?: Error): void => {}): boolean => {
+    if (writes.push(Buffer.from(chunk).toString()) > freeWrites) held.push(done)
+    else done()
+    // As a pipe does for a short text that it has only queued.
+    return true
+  }
+  const interrupt = new AbortController()
+  const code = main([...wordsFor(group), '-f', '%v\\n', ...words], {
+    env: { ACTORLOG_HOME: home.folder },
+    stdin: new PassThrough(),
+    stdout: { write, once() {} },
+    stderr: new PassThrough().resume(),
+    interrupted: interrupt.signal,
+  })
+  const lines = () => writes.join('').split('\n').slice(0, -1)
+  return { code, writes, held, interrupt, lines }
+}
+
+async function committed(group: string): Promise<number> {
+  const [first] = await observer.committedOffsets(group)
+  return Number(first?.offset ?? 0)
+}
+
+t.test('a write has many records', async (t) => {
+  const { code, writes, lines } = start('all', ['-e'])
+  t.same([await code, lines(), await committed('all')], [0, values, RECORDS])
+  t.equal(writes.length, Math.ceil(RECORDS / BATCH))
+})
+
+t.test('-n commits what it prints, within a batch and at its end', async (t) => {
+  let from = 0
+  for (const count of [1, BATCH, BATCH + 1]) {
+    const { code, lines } = start('some', ['-n', `${count}`])
+    t.same([await code, lines()], [0, values.slice(from, from + count)])
+    from += count
+    t.equal(await committed('some'), from)
+  }
+})
+
+t.test('-n commits no record after its last match', async (t) => {
+  const { code, lines } = start('filtered', ['-n', '2', '--filter-value', '*00'])
+  t.same([await code, lines(), await committed('filtered')], [0, ['100', '200'], 201])
+})
+
+t.test('Ctrl-C waits for a write, and commits it', async (t) => {
+  const { code, held, interrupt, lines } = start('interrupted', [], 1)
+  const release = await eventually(() => held[0])
+  interrupt.abort()
+  t.ok((await committed('interrupted')) <= BATCH)
+  release()
+  t.same([await code, lines().length, await committed('interrupted')], [0, 2 * BATCH, 2 * BATCH])
+})
+
+t.test('a write that fails is not committed, also with -n and after Ctrl-C', async (t) => {
+  for (const group of ['failed', 'failed-n', 'failed-interrupted']) {
+    const { code, held, interrupt } = start(group, group === 'failed-n' ? ['-n', '300'] : [], 1)
+    const release = await eventually(() => held[0])
+    if (group === 'failed-interrupted') interrupt.abort()
+    release(new Error('EPIPE'))
+    t.same([await code, await committed(group)], [1, BATCH], group)
+  }
+})
+
+t.test('a reader that has closed the pipe leaves all records to the next one', async (t) => {
+  const { child, finished } = home.start(...wordsFor('closed'), '-n', '3')
+  child.stdout?.destroy()
+  t.match(await finished, { code: 0, stderr: '' })
+  t.equal(await committed('closed'), 0)
+})
+
+t.test('a rebalance waits for a write, and hands over what is not written', async (t) => {
+  const outcomes = [undefined, new Error('EPIPE')]
+  for (const [at, outcome] of outcomes.entries()) {
+    const group = `shared-${at}`
+    const first = start(group, [], 1)
+    const release = await eventually(() => first.held[0])
+    const second = start(group, ['-e'])
+    await eventually(async () => {
+      const [described] = await cluster.admin.describeGroups([group])
+      return described?.state === 'PreparingRebalance'
+    })
+    t.ok((await committed(group)) <= BATCH)
+    first.interrupt.abort()
+    release(outcome)
+    await Promise.all([first.code, second.code])
+    t.same(second.lines(), values.slice(outcome ? BATCH : 2 * BATCH))
+  }
+})
