@@ -9,6 +9,7 @@ import type { ConsoleContext } from './context.ts'
 import { isExternal } from './external-cluster.ts'
 import { externalSummary, type Summary } from './external-summary.ts'
 import { GroupSampler } from './group-sampler.ts'
+import { LentClients } from './lent-clients.ts'
 import { TrafficSampler } from './traffic-sampler.ts'
 
 /** Measuring stops this long after the last request. */
@@ -26,6 +27,7 @@ type Measure = (signal: AbortSignal) => Promise<number>
 export class ConsoleSession {
   readonly traffic: TrafficSampler = new TrafficSampler()
   readonly groups: GroupSampler
+  readonly ownClients: LentClients = new LentClients(() => this.#connect())
   /** The number of those that run. */
   searches = 0
   readonly #context: ConsoleContext
@@ -63,8 +65,7 @@ export class ConsoleSession {
     return { client: await this.#shared(), call: { signal, timeout: CALL_TIMEOUT_MS } }
   }
 
-  /** A new client, which the caller closes. */
-  async connect(): Promise<Client> {
+  async #connect(): Promise<Client> {
     this.#closed.signal.throwIfAborted()
     const { cluster, options } = this.#context
     const common = {
@@ -116,11 +117,11 @@ export class ConsoleSession {
   async close(): Promise<void> {
     this.#closed.abort()
     const client = await this.#client?.catch(() => undefined)
-    await client?.close()
+    await Promise.all([client?.close(), this.ownClients.close()])
   }
 
   #shared(): Promise<Client> {
-    this.#client ??= this.connect().catch((error: unknown) => {
+    this.#client ??= this.#connect().catch((error: unknown) => {
       this.#client = undefined
       throw error
     })

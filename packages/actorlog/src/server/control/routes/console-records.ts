@@ -5,6 +5,7 @@ import type { ProtoChoice } from '@actorlog/console'
 import * as v from 'valibot'
 import { FORMATS } from '../../../library/records/deserializers.ts'
 import type { WriteRequest } from '../../console/record-to-write.ts'
+import { producerFor } from '../../console/topic-producer.ts'
 import { HttpError } from '../http-error.ts'
 import { jsonLinesFrom, jsonLinesType } from '../json-lines.ts'
 import { type ClientContext, type Route, route } from '../route.ts'
@@ -15,6 +16,7 @@ import {
   position,
   topicName as topic,
   withConsoleClient,
+  withOwnClient,
 } from './console-route.ts'
 
 const BODY_BYTES_MAX = 2 * 1024 * 1024
@@ -219,16 +221,10 @@ function write(
   request: ClientContext & { readonly signal: AbortSignal },
   body: WriteRequest,
 ): Promise<RecordMetadata> {
-  return withConsoleClient(request, async (shared, call) => {
+  return withOwnClient(request, async (client, call) => {
     const { recordToWrite } = await import('../../console/record-to-write.ts')
-    const record = await recordToWrite(consoleOf(request), shared, body, request.signal)
-    // A producer creates the topics that it misses: a mistyped one now, and a deleted one as long as it lives.
-    await shared.admin.describeTopics([body.topic], { ...call, offsets: false })
-    const client = await (await consoleOf(request).session()).connect()
-    try {
-      return await client.producer({ deliveryTimeout: 10_000 }).send(body.topic, record)
-    } finally {
-      await client.close()
-    }
+    const record = await recordToWrite(consoleOf(request), client, body, request.signal)
+    const producer = await producerFor(client, body.topic, call)
+    return await producer.send(body.topic, record)
   })
 }

@@ -91,14 +91,14 @@ export async function withConsoleClient<Result>(
   }
 }
 
-/** For a change that needs the controller. While it waits for one, it holds up the later requests of its connection. */
+/** For a change that may wait for a controller or for replicas, and so hold up the later requests of its connection. */
 export function withOwnClient<Result>(
   request: ClientContext & { readonly signal: AbortSignal },
   work: (client: Client, call: CallOptions) => Promise<Result>,
 ): Promise<Result> {
   return withConsoleClient(request, async (_shared, call) => {
-    const client = await (await consoleOf(request).session()).connect()
-    return await work(client, call).finally(() => client.close({ timeout: 0 }))
+    const { ownClients } = await consoleOf(request).session()
+    return await ownClients.use((client) => work(client, call))
   })
 }
 
