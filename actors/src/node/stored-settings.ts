@@ -10,14 +10,20 @@ export interface StoredSettings {
   readonly shared: readonly (readonly [name: string, value: string])[]
   /** The groups that have settings. */
   readonly groups: readonly string[]
+  /** The topics that have settings. */
+  readonly topics: readonly string[]
 }
 
 export function storedSettings({ image, brokerId }: BrokerView): StoredSettings {
-  const prefix = configKey(ConfigResource.group, '')
-  return {
-    groups: [...image.configs.keys()].flatMap((key) =>
+  const namesOf = (resource: Parameters<typeof configKey>[0]): string[] => {
+    const prefix = configKey(resource, '')
+    return [...image.configs.keys()].flatMap((key) =>
       key.startsWith(prefix) ? key.slice(prefix.length) : [],
-    ),
+    )
+  }
+  return {
+    groups: namesOf(ConfigResource.group),
+    topics: namesOf(ConfigResource.topic),
     own: [...configOf(image, ConfigResource.broker, `${brokerId}`).keys()],
     shared: [...configOf(image, ConfigResource.broker, '')],
   }

@@ -143,3 +143,17 @@ t.test('keepTopics replaces a topic that a client creates while it is gone', asy
     message: /^reset: topic "orders"/,
   })
 })
+
+t.test('keepTopics replaces many topics at once, and loses none if a deletion fails', async (t) => {
+  await using cluster = await Cluster.start({ brokers: 1 })
+  const { admin } = cluster
+  await admin.createTopics(Array.from({ length: 20 }, (_, at) => ({ name: `t${at}` })))
+  const deleteTopics = admin.deleteTopics.bind(admin)
+  let deletions = 0
+  admin.deleteTopics = (names, call) =>
+    deleteTopics(++deletions === 1 ? names : [...names, 'missing'], call)
+  await cluster.reset({ keepTopics: true })
+  t.equal(deletions, 1)
+  await t.rejects(cluster.reset({ keepTopics: true }), { code: 'UNKNOWN_TOPIC_OR_PARTITION' })
+  t.equal((await admin.listTopics()).length, 20)
+})

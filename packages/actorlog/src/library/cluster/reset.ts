@@ -83,7 +83,7 @@ async function resetAlone(
   const busy: string[] = []
   await keepingSchemaIds(client, call, async () => {
     busy.push(...(await removeGroups(brokers, client.admin, call)))
-    await (keepTopics ? emptyTopics(client.admin, call) : removeTopics(client.admin, call))
+    await (keepTopics ? emptyTopics(brokers, client.admin, call) : removeTopics(client.admin, call))
     if (!(await hasFirstSettings(target))) await restoreBrokers(client.admin, target.defaults, call)
     await awaitMetadata(brokers)
   })
