@@ -5,14 +5,27 @@ import { setMaxListeners } from 'node:events'
 import type { Taken } from './delivery.ts'
 import type { PartitionFlow } from './partition-flow.ts'
 
+/** A record that a run has taken. The lists are linked, since to take the first entry of a Map again and again is slow. */
+export interface OpenRecord {
+  readonly taken: Taken
+  /** Records with the same key wait for each other. */
+  readonly key: string | undefined
+  isDone: boolean
+  /** The next one of the partition. */
+  next: OpenRecord | undefined
+  nextWithKey: OpenRecord | undefined
+}
+
 /** One partition in a run. */
 export class OpenRecords {
   readonly flow: PartitionFlow
   readonly #lost = new AbortController()
-  /** In the order of their offsets, each with whether it is done. */
-  readonly #open = new Map<Taken, boolean>()
-  /** For each key that is being handled, the records that wait for it. */
-  readonly #waiting = new Map<string, Taken[]>()
+  /** The ends of the list, which is in the order of the offsets. */
+  #first: OpenRecord | undefined
+  #last: OpenRecord | undefined
+  #size = 0
+  /** For each key that is being handled, its newest record. */
+  readonly #lastByKey = new Map<string, OpenRecord>()
 
   constructor(flow: PartitionFlow) {
     this.flow = flow
@@ -21,7 +34,7 @@ export class OpenRecords {
   }
 
   get size(): number {
-    return this.#open.size
+    return this.#size
   }
 
   /** Aborted when the partition is no longer ours. */
@@ -29,29 +42,38 @@ export class OpenRecords {
     return this.#lost.signal
   }
 
-  /** Adds the partition's next record; returns whether it may start, or must wait for an earlier one with its key. */
-  add(taken: Taken, key: string | undefined): boolean {
-    this.#open.set(taken, false)
-    if (key === undefined) return true
-    const waiting = this.#waiting.get(key)
-    if (waiting === undefined) this.#waiting.set(key, [])
-    else waiting.push(taken)
-    return waiting === undefined
+  /** Adds the partition's next record, and returns it unless it must wait for an earlier one with its key. */
+  add(taken: Taken, key: string | undefined): OpenRecord | undefined {
+    const record = { taken, key, isDone: false, next: undefined, nextWithKey: undefined }
+    if (this.#last === undefined) this.#first = record
+    else this.#last.next = record
+    this.#last = record
+    this.#size += 1
+    if (key === undefined) return record
+    const earlier = this.#lastByKey.get(key)
+    this.#lastByKey.set(key, record)
+    if (earlier === undefined) return record
+    earlier.nextWithKey = record
+    return undefined
   }
 
   /** Marks a record as done; returns the next one with its key, which may start now. */
-  done(taken: Taken, key: string | undefined): Taken | undefined {
-    this.#open.set(taken, true)
-    for (const [first, isDone] of this.#open) {
-      if (!isDone) break
-      this.#open.delete(first)
+  done(record: OpenRecord): OpenRecord | undefined {
+    const { key, nextWithKey } = record
+    record.isDone = true
+    // The links of a record that is old would keep its successors alive until a full garbage collection.
+    record.nextWithKey = undefined
+    if (key !== undefined && nextWithKey === undefined) this.#lastByKey.delete(key)
+    for (let first = this.#first; first?.isDone; first = this.#first) {
+      this.#first = first.next
+      first.next = undefined
+      this.#size -= 1
+      const { round, nextOffset, leaderEpoch } = first.taken
       // After a seek, earlier records say nothing about the position.
-      if (first.round === this.flow.round) this.flow.done(first.nextOffset, first.leaderEpoch)
+      if (round === this.flow.round) this.flow.done(nextOffset, leaderEpoch)
     }
-    if (key === undefined) return undefined
-    const next = this.#waiting.get(key)?.shift()
-    if (next === undefined) this.#waiting.delete(key)
-    return next
+    if (this.#first === undefined) this.#last = undefined
+    return nextWithKey
   }
 
   /** Forgets all open records; they are fetched and delivered again. None may be running. */
@@ -60,8 +82,10 @@ export class OpenRecords {
     if (this.size > 0 && doneOffset !== undefined && position !== undefined) {
       this.flow.rewind(doneOffset)
     }
-    this.#open.clear()
-    this.#waiting.clear()
+    this.#first = undefined
+    this.#last = undefined
+    this.#size = 0
+    this.#lastByKey.clear()
   }
 
   lose(reason: unknown): void {

@@ -9,7 +9,7 @@ import { ActorlogError } from '../errors.ts'
 import { Attempts, type Handling } from './attempts.ts'
 import { overdueError } from './callbacks.ts'
 import type { Taken, TakenRecord } from './delivery.ts'
-import { OpenRecords } from './open-records.ts'
+import { type OpenRecord, OpenRecords } from './open-records.ts'
 import type { PartitionFlow } from './partition-flow.ts'
 
 /** How far a partition may get ahead of its oldest unfinished record; after a crash these are handled again. */
@@ -45,7 +45,7 @@ export class Run {
   readonly #partitions = new Map<PartitionFlow, OpenRecords>()
   readonly #running = new Map<Attempts, OpenRecords>()
   /** Records whose key has become free. */
-  #ready: Taken[] = []
+  #ready: OpenRecord[] = []
   #interrupt = new AbortController()
   /** Called once no handler is running; until then none starts. */
   #drained: (() => void)[] = []
@@ -82,8 +82,8 @@ export class Run {
     try {
       while (this.#running.size < this.concurrency && this.#mayStart) {
         const next = this.#ready.shift() ?? this.#takeNext()
-        if (next?.record === undefined) break
-        this.#start(next, next.record)
+        if (next?.taken.record === undefined) break
+        this.#start(next, next.taken.record)
       }
     } catch (error) {
       this.fail(error)
@@ -103,7 +103,7 @@ export class Run {
   /** All other partitions are no longer ours: the outcomes of their handlers do not count. */
   keep(flows: readonly PartitionFlow[]): void {
     const kept = new Set(flows)
-    this.#ready = this.#ready.filter(({ flow }) => kept.has(flow))
+    this.#ready = this.#ready.filter(({ taken }) => kept.has(taken.flow))
     for (const [flow, open] of this.#partitions) {
       if (kept.has(flow)) continue
       this.#partitions.delete(flow)
@@ -157,26 +157,27 @@ export class Run {
   }
 
   /** The next record that may start; those that must wait for their key are put aside. */
-  #takeNext(): Taken | undefined {
+  #takeNext(): OpenRecord | undefined {
     const { orderBy, concurrency } = this.#handling.settings
     const openMax = orderBy === 'partition' ? 1 : Math.max(aheadMin, concurrency)
     for (;;) {
       const taken = this.#hooks.take((flow) => (this.#partitions.get(flow)?.size ?? 0) < openMax)
       if (taken === undefined) return undefined
       const open = this.#openOf(taken.flow)
-      const mayStart = open.add(taken, this.#keyOf(taken))
-      if (taken.record === undefined) this.#done(open, taken)
-      else if (mayStart) return taken
+      const startable = open.add(taken, this.#keyOf(taken))
+      if (startable === undefined) continue
+      if (taken.record !== undefined) return startable
+      this.#done(open, startable)
     }
   }
 
-  #start(taken: Taken, record: TakenRecord): void {
-    const open = this.#openOf(taken.flow)
+  #start(started: OpenRecord, record: TakenRecord): void {
+    const open = this.#openOf(started.taken.flow)
     const attempts = new Attempts(this.#handling, open.lost, this.#interrupt.signal)
     this.#running.set(attempts, open)
     const ended = (isDone: boolean): void => {
       if (!this.#running.delete(attempts)) return
-      if (isDone && !open.lost.aborted) this.#done(open, taken)
+      if (isDone && !open.lost.aborted) this.#done(open, started)
       if (open.lost.aborted) this.#lostRunning -= 1
       if (this.#lostRunning === 0) this.#hooks.responsive()
       this.#restIfIdle()
@@ -191,8 +192,8 @@ export class Run {
       })
   }
 
-  #done(open: OpenRecords, taken: Taken): void {
-    const next = open.done(taken, this.#keyOf(taken))
+  #done(open: OpenRecords, record: OpenRecord): void {
+    const next = open.done(record)
     if (next !== undefined) this.#ready.push(next)
     this.#hooks.freed(open.flow)
     this.#hasProgressed = true
@@ -222,7 +223,9 @@ export class Run {
   }
 
   #openOf(flow: PartitionFlow): OpenRecords {
-    const open = this.#partitions.get(flow) ?? new OpenRecords(flow)
+    const known = this.#partitions.get(flow)
+    if (known !== undefined) return known
+    const open = new OpenRecords(flow)
     this.#partitions.set(flow, open)
     return open
   }
