@@ -467,5 +467,6 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
 
 /** One name given as a string would be taken for a list of its characters. */
 function listOf(names: readonly string[]): readonly string[] {
-  return [names].flat()
+  // Not `flat`, which is slow for thousands of names.
+  return ([] as string[]).concat(names)
 }

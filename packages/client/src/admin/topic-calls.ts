@@ -229,8 +229,8 @@ export async function describeTopics(
     if (view === undefined) throw cluster.missing(topic)
     return view
   })
-  const partitions = topics.flatMap((topic) =>
-    withOffsets ? topic.partitions.map((_, partition) => ({ topic: topic.name, partition })) : [],
+  const partitions = (withOffsets ? topics : []).flatMap((topic) =>
+    topic.partitions.map((_, partition) => ({ topic: topic.name, partition })),
   )
   const found = await fromLeaders(calls, partitions, (its, deadline) =>
     logRanges(cluster, its, deadline),
@@ -241,10 +241,15 @@ export async function describeTopics(
     id,
     internal,
     partitions: its.map((view, partition): PartitionDescription => {
-      const log = logs.get(placeOf({ topic: name, partition }))
+      const { leader, leaderEpoch, replicas, isr, offlineReplicas } = view
+      const log = withOffsets ? logs.get(placeOf({ topic: name, partition })) : undefined
       return {
         partition,
-        ...view,
+        leader,
+        leaderEpoch,
+        replicas,
+        isr,
+        offlineReplicas,
         logStartOffset: log && BigInt(log.logStart),
         highWatermark: log && BigInt(log.end),
       }

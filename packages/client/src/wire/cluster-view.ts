@@ -163,25 +163,21 @@ export class ClusterView {
             offlineReplicas: each.offlineReplicas,
           }
     }
-    if (known !== undefined) this.#names.delete(known.id)
+    for (let at = 0; at < partitions.length; at++) partitions[at] ??= noPartition
+    if (known !== undefined && known.id !== topic.topicId) this.#names.delete(known.id)
     this.#names.set(topic.topicId, name)
     this.#topics.set(
       name,
-      withChoice({
-        name,
-        id: topic.topicId,
-        internal: topic.isInternal,
-        partitions: Array.from(partitions, (partition) => partition ?? noPartition),
-      }),
+      withChoice({ name, id: topic.topicId, internal: topic.isInternal, partitions }),
     )
   }
 }
 
 function withChoice(topic: Omit<KnownTopic, 'count' | 'usable' | 'hasId'>): KnownTopic {
   const usable: number[] = []
-  for (const [index, partition] of topic.partitions.entries()) {
-    if (partition.leader >= 0) usable.push(index)
-  }
+  topic.partitions.forEach(({ leader }, index) => {
+    if (leader >= 0) usable.push(index)
+  })
   const { name, id, internal, partitions } = topic
   const hasId = id !== ZERO_UUID
   return { name, id, hasId, internal, partitions, count: partitions.length, usable }

@@ -396,13 +396,14 @@ export class Cluster {
     const topics = this.#nextTopics
     if (topics === undefined) this.#forgetIdleTopics()
     // Auto-creation applies to a whole request, so topics that are only looked up go in a separate one.
-    const interests = [...(topics ?? this.#interests.keys())].flatMap((name) => {
+    const mayBegin: string[] = []
+    const others: string[] = []
+    for (const name of topics ?? this.#interests.keys()) {
       const interest = this.#interests.get(name)
-      return interest === undefined ? [] : [[name, interest] as const]
-    })
-    const mayBegin = interests.filter(([name, { create }]) => create && !this.view.topic(name))
-    const beginning = new Set(mayBegin)
-    const others = interests.filter((each) => !beginning.has(each))
+      if (interest === undefined) continue
+      if (interest.create && !this.view.topic(name)) mayBegin.push(name)
+      else others.push(name)
+    }
     if (mayBegin.length > 0) await this.#look(mayBegin, true)
     if (others.length > 0 || mayBegin.length === 0) await this.#look(others, false)
     this.#dropStaleLinks()
@@ -410,8 +411,7 @@ export class Cluster {
     this.#changed(topics)
   }
 
-  async #look(interests: readonly (readonly [string, Interest])[], create: boolean): Promise<void> {
-    const names = interests.map(([name]) => name)
+  async #look(names: readonly string[], create: boolean): Promise<void> {
     const { answer, version } = await this.#askAnyBroker(names, create)
     const hasEpochs = version >= firstVersionWithEpochs
     for (const [name, errorCode] of this.view.apply(answer, hasEpochs)) {
