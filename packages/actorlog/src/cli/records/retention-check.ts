@@ -23,8 +23,9 @@ export function retentionCheck(admin: Admin, call: CallOptions): NonNullable<Sen
   const known = new Map<string, Retention>()
   const check = (record: AddressedRecord): Promise<void> | undefined => {
     const { topic, timestamp = -1 } = record
+    if (timestamp < 0) return undefined
     const ageMs = Date.now() - timestamp
-    if (timestamp < 0 || ageMs < OLD_MS) return undefined
+    if (ageMs < OLD_MS) return undefined
     const retention = known.get(topic)
     if (retention === undefined)
       return retentionOf(admin, topic, call).then((found) => {
