@@ -1,7 +1,13 @@
 // Sends the records of `produce` in order, and reports each acknowledgement as it arrives. Whatever ends it early, the
 // error says how many records were written.
 
-import { ActorlogError, type Producer, type RawRecord, type RecordMetadata } from '@actorlog/client'
+import {
+  ActorlogError,
+  type Producer,
+  type RawRecord,
+  type RecordMetadata,
+  SendBatchError,
+} from '@actorlog/client'
 import { plural } from '../../library/text/plural.ts'
 import type { Cutoff } from '../cutoff.ts'
 import { withReason } from '../output/error-report.ts'
@@ -30,22 +36,27 @@ export interface Sending {
   readonly acknowledged: (placed: readonly RecordMetadata[]) => Promise<void>
 }
 
-/** A record that was sent, and is not reported yet. */
+type Outcome = RecordMetadata | { readonly error: unknown }
+
+/** Records that were sent together, and are not reported yet. */
 interface Pending {
-  readonly line: number
-  readonly bytes: number
+  readonly records: readonly AddressedRecord[]
   readonly settled: Promise<void>
-  outcome: RecordMetadata | { readonly error: unknown } | undefined
+  outcomes: readonly Outcome[] | undefined
 }
 
 /** Resolves once every record of the input is acknowledged. */
 export async function sendRecords(
-  producer: Pick<Producer, 'send'>,
+  producer: Pick<Producer, 'sendBatch'>,
   sending: Sending,
   cutoff: Cutoff,
 ): Promise<void> {
   const pending: Pending[] = []
   const tally = { written: 0, refused: 0, unknown: 0 }
+  /** Of one topic. A promise for each record would cost a third of the command's time. */
+  let unsent: AddressedRecord[] = []
+  /** These count the unsent records too. */
+  let pendingRecords = 0
   let pendingBytes = 0
   let lastLine = 0
   let reporting: Promise<void> | undefined
@@ -57,20 +68,24 @@ export async function sendRecords(
     wasIdle = isReading && sending.isInputIdle()
     sending.closeInput()
   })
-  /** Reports the oldest record, and those after it that have an outcome too. */
+  const failed = ({ line }: InputRecord, error: unknown): void => {
+    tally[mayBeWritten(error) ? 'unknown' : 'refused'] += 1
+    if (!(cutoff.isReached && mayBeWritten(error))) failure ??= { error, line }
+    sending.closeInput()
+  }
+  /** Reports the oldest batch, and those after it that have their outcomes too. */
   const report = async (): Promise<void> => {
     await pending[0]?.settled
-    const open = pending.findIndex(({ outcome }) => outcome === undefined)
+    const open = pending.findIndex(({ outcomes }) => outcomes === undefined)
     const placed: RecordMetadata[] = []
-    for (const { outcome, line, bytes } of pending.splice(0, open < 0 ? pending.length : open)) {
-      pendingBytes -= bytes
-      if (outcome === undefined) continue
-      if ('error' in outcome) {
-        const { error } = outcome
-        tally[mayBeWritten(error) ? 'unknown' : 'refused'] += 1
-        if (!(cutoff.isReached && mayBeWritten(error))) failure ??= { error, line }
-        sending.closeInput()
-      } else placed.push(outcome)
+    for (const { records, outcomes } of pending.splice(0, open < 0 ? pending.length : open)) {
+      pendingRecords -= records.length
+      records.forEach((record, at) => {
+        const outcome = outcomes?.[at] as Outcome
+        pendingBytes -= sizeOf(record)
+        if ('error' in outcome) failed(record, outcome.error)
+        else placed.push(outcome)
+      })
     }
     tally.written += placed.length
     await sending.acknowledged(placed).catch((error: unknown) => {
@@ -79,34 +94,42 @@ export async function sendRecords(
     })
     reporting = pending.length > 0 ? report() : undefined
   }
-  const send = (record: AddressedRecord): void => {
-    const { topic, line, key, value } = record
-    const bytes = (key?.length ?? 0) + (value?.length ?? 0)
-    const settled = producer.send(topic, sentForm(record)).then(
-      (placed) => {
-        sent.outcome = placed
-      },
-      (error: unknown) => {
-        sent.outcome = { error }
-      },
-    )
-    const sent: Pending = { line, bytes, settled, outcome: undefined }
-    pending.push(sent)
-    lastLine = line
-    pendingBytes += bytes
+  const send = (): void => {
+    const records = unsent
+    const last = records.at(-1)
+    if (last === undefined) return
+    unsent = []
+    const settled = outcomesOf(producer, last.topic, records).then((outcomes) => {
+      batch.outcomes = outcomes
+    })
+    const batch: Pending = { records, settled, outcomes: undefined }
+    pending.push(batch)
+    lastLine = last.line
     reporting ??= report()
+  }
+  const add = (record: AddressedRecord): void => {
+    if (record.topic !== unsent[0]?.topic) send()
+    unsent.push(record)
+    pendingRecords += 1
+    pendingBytes += sizeOf(record)
   }
   try {
     reading: for await (const records of sending.records) {
       isReading = false
       for (const record of records) {
         const checking = sending.check?.(record)
-        if (checking !== undefined) await checking
+        if (checking !== undefined) {
+          send()
+          await checking
+        }
         if (cutoff.isReached || failure !== undefined) break reading
-        send(record)
-        while (pending.length >= UNACKNOWLEDGED_MAX || pendingBytes > UNACKNOWLEDGED_BYTES_MAX)
+        add(record)
+        while (pendingRecords >= UNACKNOWLEDGED_MAX || pendingBytes > UNACKNOWLEDGED_BYTES_MAX) {
+          send()
           await reporting
+        }
       }
+      send()
       isReading = true
     }
     isRead = !cutoff.isReached && failure === undefined
@@ -114,6 +137,8 @@ export async function sendRecords(
     // Otherwise the error only tells that the input was closed.
     if (!cutoff.isReached) failure ??= { error }
   }
+  // The records before a bad line.
+  send()
   while (reporting !== undefined) await reporting
   const done = [
     `${plural(tally.written, 'record')} written`,
@@ -128,6 +153,24 @@ export async function sendRecords(
   const isComplete = isRead || (wasIdle && !cutoff.isTimedOut)
   if (isComplete && tally.unknown === 0) return
   throw cutoff.error(isComplete ? done : `${done}; the rest of the input was not sent`)
+}
+
+/** One for each record. A malformed record would fail them all, but the parser lets none pass. */
+async function outcomesOf(
+  producer: Pick<Producer, 'sendBatch'>,
+  topic: string,
+  records: readonly InputRecord[],
+): Promise<Outcome[]> {
+  try {
+    return [...(await producer.sendBatch(topic, records.map(sentForm)))]
+  } catch (error) {
+    if (!(error instanceof SendBatchError)) return records.map(() => ({ error }))
+    return error.results.map((it) => (it instanceof ActorlogError ? { error: it } : it))
+  }
+}
+
+function sizeOf({ key, value }: InputRecord): number {
+  return (key?.length ?? 0) + (value?.length ?? 0)
 }
 
 /** Spreading would take longer than the send. */
