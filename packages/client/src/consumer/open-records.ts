@@ -5,7 +5,7 @@ import { setMaxListeners } from 'node:events'
 import type { Taken } from './delivery.ts'
 import type { PartitionFlow } from './partition-flow.ts'
 
-/** A record that a run has taken. The lists are linked, since to take the first entry of a Map again and again is slow. */
+/** A record that a run has taken. The lists are linked, since taking the first entry of a Map repeatedly is slow. */
 export interface OpenRecord {
   readonly taken: Taken
   /** Records with the same key wait for each other. */
