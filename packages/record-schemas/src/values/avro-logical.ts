@@ -1,16 +1,9 @@
 // Avro's logical types as people write them: times in ISO 8601, and decimals and UUIDs as text.
 
 import type { AvroType } from '../avro/parse.ts'
+import { hasIsoForm, type Instant, instantOf, instantText } from './instants.ts'
 import { mismatch } from './json-value.ts'
-import {
-  decimalText,
-  digitsOf,
-  hasIsoForm,
-  instantText,
-  ticksOf,
-  unscaledOf,
-  type ValueForm,
-} from './scalars.ts'
+import { decimalText, digitsOf, unscaledOf, type ValueForm } from './scalars.ts'
 import type { Walk } from './walk.ts'
 
 const DIGITS = { millis: 3, micros: 6, nanos: 9 }
@@ -20,7 +13,7 @@ const UNITS = new Map([
   [6, 'microseconds'],
   [9, 'nanoseconds'],
 ])
-const DAY_SECONDS = 86_400n
+const DAY_SECONDS = 86_400
 const DECIMAL_DIGITS_MAX = 1_000
 
 /** A time is the text between `before` and `after` of an instant in UTC. */
@@ -28,18 +21,18 @@ interface TimeType {
   readonly kind: 'int' | 'long'
   readonly digits: number
   /** The ticks that 1 stands for. */
-  readonly unit: bigint
+  readonly unit: number
   readonly before: string
   readonly after: string
 }
 
 const TIMES = new Map<string | undefined, TimeType>([
   ['date', { kind: 'int', digits: 0, unit: DAY_SECONDS, before: '', after: 'T00:00:00Z' }],
-  ['time-millis', { kind: 'int', digits: 3, unit: 1n, before: '1970-01-01T', after: 'Z' }],
-  ['time-micros', { kind: 'long', digits: 6, unit: 1n, before: '1970-01-01T', after: 'Z' }],
+  ['time-millis', { kind: 'int', digits: 3, unit: 1, before: '1970-01-01T', after: 'Z' }],
+  ['time-micros', { kind: 'long', digits: 6, unit: 1, before: '1970-01-01T', after: 'Z' }],
   ...Object.entries(DIGITS).flatMap(([name, digits]): [string, TimeType][] => [
-    [`timestamp-${name}`, { kind: 'long', digits, unit: 1n, before: '', after: '' }],
-    [`local-timestamp-${name}`, { kind: 'long', digits, unit: 1n, before: '', after: 'Z' }],
+    [`timestamp-${name}`, { kind: 'long', digits, unit: 1, before: '', after: '' }],
+    [`local-timestamp-${name}`, { kind: 'long', digits, unit: 1, before: '', after: 'Z' }],
   ]),
 ])
 
@@ -54,9 +47,31 @@ export function timeValue(type: AvroType, stored: number | bigint, form: ValueFo
   if (time === undefined) return undefined
   if (form === 'native' && type.logical?.name === 'timestamp-millis')
     return hasIsoForm(Number(stored)) ? new Date(Number(stored)) : undefined
-  const instant = instantText(BigInt(stored) * time.unit, time.digits)
+  const instant = instantText(instantAt(time, stored), time.digits)
   if (!instant?.startsWith(time.before)) return undefined
   return `${instant}Z`.slice(time.before.length, instant.length + 1 - time.after.length)
+}
+
+function instantAt({ digits, unit }: TimeType, stored: number | bigint): Instant {
+  const perSecond = ticksPerSecond(digits)
+  const isLarge = typeof stored === 'bigint'
+  const rest = isLarge ? Number(stored % BigInt(perSecond)) : stored % perSecond
+  const whole = isLarge ? Number(stored / BigInt(perSecond)) : (stored - rest) / perSecond
+  const nanos = rest * (1e9 / perSecond)
+  return rest < 0 ? { seconds: whole - 1, nanos: nanos + 1e9 } : { seconds: whole * unit, nanos }
+}
+
+/** The reverse; undefined if the instant would have to be rounded. */
+function numberAt({ digits, unit }: TimeType, instant: Instant): number | bigint | undefined {
+  const perSecond = ticksPerSecond(digits)
+  const [whole, rest] = [instant.seconds / unit, instant.nanos / (1e9 / perSecond)]
+  if (!Number.isInteger(whole) || !Number.isInteger(rest)) return undefined
+  const number = whole * perSecond + rest
+  return Number.isSafeInteger(number) ? number : BigInt(whole) * BigInt(perSecond) + BigInt(rest)
+}
+
+function ticksPerSecond(digits: number): number {
+  return digits === 0 ? 1 : digits === 3 ? 1e3 : digits === 6 ? 1e6 : 1e9
 }
 
 /** Avro's rules ignore logical types, so a compatible reader may count time in another unit than the writer. */
@@ -69,8 +84,8 @@ export function inUnitOf(
   if (reader.logical?.name === writer.logical?.name) return stored
   const [to, from] = [timeTypeOf(reader), timeTypeOf(writer)]
   if (to === undefined || from === undefined) return stored
-  const ticks = BigInt(stored) * from.unit * 10n ** BigInt(to.digits)
-  const unit = to.unit * 10n ** BigInt(from.digits)
+  const ticks = BigInt(stored) * BigInt(from.unit) * 10n ** BigInt(to.digits)
+  const unit = BigInt(to.unit) * 10n ** BigInt(from.digits)
   if (from.before === to.before && ticks % unit === 0n) return ticks / unit
   return walk.fail(`the ${writer.logical?.name} ${stored} is no ${reader.logical?.name}`)
 }
@@ -84,8 +99,9 @@ export function storedTime(type: AvroType, value: unknown, walk: Walk): unknown 
     warnOfOtherUnit(type, time, value, walk)
     return value
   }
-  const ticks = ticksOf(isText ? time.before + value + time.after : value, time.digits)
-  if (ticks !== undefined && ticks % time.unit === 0n) return ticks / time.unit
+  const instant = instantOf(isText ? time.before + value + time.after : value)
+  const number = instant && numberAt(time, instant)
+  if (number !== undefined) return number
   return mismatch(walk, `a ${type.logical?.name} such as "${timeValue(type, 0, 'json')}"`, value)
 }
 

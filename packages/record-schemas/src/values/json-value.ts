@@ -55,11 +55,16 @@ export function isFields(value: unknown): value is Fields {
 
 /** The entries of an object or a Map, without those that are undefined. */
 export function entriesOf(value: unknown): (readonly [string, unknown])[] | undefined {
-  const all =
-    value instanceof Map ? [...value] : isFields(value) ? Object.entries(value) : undefined
+  const entries: (readonly [string, unknown])[] = []
+  const add = (value: unknown, key: unknown): void => {
+    if (value !== undefined) entries.push([String(key), value])
+  }
   // Such keys would all become '[object Object]'.
   if (hasObjectKey(value)) return undefined
-  return all?.filter(([, it]) => it !== undefined).map(([key, it]) => [String(key), it])
+  if (value instanceof Map) value.forEach(add)
+  else if (isFields(value)) for (const key of Object.keys(value)) add(value[key], key)
+  else return undefined
+  return entries
 }
 
 function hasObjectKey(value: unknown): boolean {

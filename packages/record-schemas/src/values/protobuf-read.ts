@@ -6,7 +6,6 @@ import {
   isMessage,
   type MessageType,
   mapOf,
-  type Oneof,
   type ValueType,
 } from '../protobuf/model.ts'
 import { type Fields, setField } from './json-value.ts'
@@ -68,6 +67,8 @@ interface FieldReader {
   readonly field: Field
   /** Its place in the file. */
   readonly at: number
+  /** Of a oneof: where the first pass keeps the place of the field that is set. */
+  readonly choiceAt: number | undefined
   readonly values: ValueReader
   /** Of a map. */
   readonly entries: { readonly keys: ValueReader; readonly values: ValueReader } | undefined
@@ -77,22 +78,28 @@ interface FieldReader {
 class MessageReader {
   readonly fields: readonly FieldReader[]
   readonly #type: MessageType
-  readonly #byNumber: ReadonlyMap<number, FieldReader>
+  /** With holes. */
+  readonly #byNumber: FieldReader[] = []
+  readonly #places: number
   readonly #kind: ReturnType<typeof wellKnownOf>
 
   constructor(type: MessageType) {
     this.#type = type
     this.#kind = wellKnownOf(type)
+    const oneofs = new Set(type.fields.flatMap(({ oneof }) => oneof ?? []))
+    const choices = new Map([...oneofs].map((it, at) => [it, type.fields.length + at]))
+    this.#places = type.fields.length + oneofs.size
     this.fields = type.fields.map((field, at) => {
       const map = mapOf(field)
       const entries = map && {
         keys: new ValueReader(map.key.type),
         values: new ValueReader(map.value.type),
       }
-      return { field, at, values: new ValueReader(field.type), entries }
+      const choiceAt = field.oneof && choices.get(field.oneof)
+      return { field, at, choiceAt, values: new ValueReader(field.type), entries }
     })
-    const own = this.fields.filter(({ field }) => type.byNumber.get(field.number) === field)
-    this.#byNumber = new Map(own.map((it) => [it.field.number, it]))
+    for (const it of this.fields)
+      if (type.byNumber.get(it.field.number) === it.field) this.#byNumber[it.field.number] = it
   }
 
   read(wire: WireReader, form: ValueForm): unknown {
@@ -123,12 +130,11 @@ class MessageReader {
   stored(wire: WireReader, form: ValueForm): unknown[] {
     const walk: Walk = wire.walk
     walk.spend(4 * this.fields.length)
-    const found: unknown[] = new Array(this.fields.length)
-    let chosen: Map<Oneof, number> | undefined
+    const found: unknown[] = new Array(this.#places)
     while (wire.left > 0) {
       const tag = Number(wire.varint())
       const number = Math.floor(tag / 8)
-      const reader = this.#byNumber.get(number)
+      const reader = this.#byNumber[number]
       if (reader === undefined) {
         // A program skips unknown fields, as Protobuf's readers do. As JSON they would be left out in silence.
         if (form === 'json' || tag < 8)
@@ -136,12 +142,11 @@ class MessageReader {
         skip(wire, tag)
         continue
       }
-      const { field, at, values } = reader
-      if (field.oneof !== undefined) {
-        chosen ??= new Map()
-        const other = chosen.get(field.oneof) ?? at
+      const { field, at, choiceAt, values } = reader
+      if (choiceAt !== undefined) {
+        const other = Number(found[choiceAt] ?? at)
         if (other !== at) found[other] = undefined
-        chosen.set(field.oneof, at)
+        found[choiceAt] = at
       }
       walk.enter(field.name)
       const earlier = found[at]

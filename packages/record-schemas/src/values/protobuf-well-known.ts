@@ -1,9 +1,10 @@
 // Converts between the fields of a Value, a time or a mask, and the forms that Protobuf's JSON gives them.
 
 import { jsonNameOf } from '../protobuf/descriptor.ts'
+import { instantOf, instantText } from './instants.ts'
 import { type Fields, isFields, mismatch } from './json-value.ts'
 import { snakeCase } from './protobuf-types.ts'
-import { decimalText, floatOf, instantText, ticksOf, unscaledOf } from './scalars.ts'
+import { decimalText, floatOf, unscaledOf } from './scalars.ts'
 import type { Walk } from './walk.ts'
 
 const NANOS = 1_000_000_000n
@@ -28,13 +29,14 @@ export function wellKnownFields(kind: Kind, value: unknown, walk: Walk): ByNumbe
       mismatch(walk, 'a FieldMask such as "name,unitPrice"', value)
     return { 1: value === '' ? [] : value.split(',').map(snakeCase) }
   }
-  const isTime = kind === 'Timestamp'
+  if (kind === 'Timestamp') {
+    const { seconds, nanos } =
+      instantOf(value) ?? mismatch(walk, 'a Timestamp such as "1970-01-01T00:00:00Z"', value)
+    return { 1: seconds, 2: nanos }
+  }
   const duration = typeof value === 'string' && value.endsWith('s') ? value.slice(0, -1) : ''
-  const ticks =
-    (isTime ? ticksOf(value, 9) : unscaledOf(duration, 9)) ??
-    mismatch(walk, `a ${kind} such as "${isTime ? '1970-01-01T00:00:00Z' : '1.5s'}"`, value)
-  const nanos = isTime ? ((ticks % NANOS) + NANOS) % NANOS : ticks % NANOS
-  return { 1: (ticks - nanos) / NANOS, 2: nanos }
+  const ticks = unscaledOf(duration, 9) ?? mismatch(walk, 'a Duration such as "1.5s"', value)
+  return { 1: ticks / NANOS, 2: ticks % NANOS }
 }
 
 /** A time or a mask that its text could not give back stays a message. */
@@ -47,10 +49,20 @@ export function wellKnownValue(kind: Kind, fields: Fields): unknown {
     return paths.every(isKept) ? paths.map(jsonNameOf).join() : fields
   }
   if (!/^-?\d+,-?\d{1,9}$/.test(`${first},${second}`)) return fields
-  const [seconds, nanos] = [BigInt(String(first)), BigInt(String(second))]
-  const ticks = seconds * NANOS + nanos
-  const isTime = kind === 'Timestamp'
-  if (isTime ? nanos < 0n : seconds * nanos < 0n) return fields
-  const text = isTime ? instantText(ticks, 9) : decimalText(ticks, 9)
-  return text === undefined ? fields : text.replace(/\.?(000)+$/, '') + (isTime ? 'Z' : 's')
+  const text =
+    kind === 'Timestamp'
+      ? timestampText(Number(first), Number(second))
+      : durationText(BigInt(String(first)), BigInt(String(second)))
+  return text ?? fields
+}
+
+function timestampText(seconds: number, nanos: number): string | undefined {
+  const digits = nanos === 0 ? 0 : nanos % 1e6 === 0 ? 3 : nanos % 1e3 === 0 ? 6 : 9
+  const text = nanos < 0 ? undefined : instantText({ seconds, nanos }, digits)
+  return text && `${text}Z`
+}
+
+function durationText(seconds: bigint, nanos: bigint): string | undefined {
+  if (seconds * nanos < 0n) return undefined
+  return `${decimalText(seconds * NANOS + nanos, 9).replace(/\.?(000)+$/, '')}s`
 }

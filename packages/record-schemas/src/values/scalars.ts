@@ -2,12 +2,11 @@
 
 import { ExactNumber } from '../exact-json.ts'
 import { mismatch } from './json-value.ts'
+import { shortFloat } from './short-float.ts'
 import type { Walk } from './walk.ts'
 
 /** `json`: what `JSON.stringify` keeps. `native`: with bigint, Buffer and Date. */
 export type ValueForm = 'json' | 'native'
-
-const SECONDS = { min: -62_167_219_200, max: 253_402_300_799 }
 
 /** In JSON, a number if a double holds it, and otherwise its digits. */
 export function longValue(value: number | bigint, form: ValueForm): number | bigint | string {
@@ -19,11 +18,7 @@ export function longValue(value: number | bigint, form: ValueForm): number | big
 export function floatValue(value: number, bits: 32 | 64, form: ValueForm): number | string {
   if (Object.is(value, -0)) return form === 'json' ? '-0' : value
   if (!Number.isFinite(value)) return form === 'json' ? String(value) : value
-  for (let digits = 6; bits === 32 && digits <= 9; digits++) {
-    const short = Number(value.toPrecision(digits))
-    if (Math.fround(short) === value) return short
-  }
-  return value
+  return bits === 32 ? shortFloat(value) : value
 }
 
 export function bytesValue(bytes: Buffer, form: ValueForm): Buffer | string {
@@ -94,46 +89,6 @@ export function bytesOf(value: unknown, walk: Walk): Uint8Array {
   return bytes.toString('base64url') === plain ? bytes : mismatch(walk, 'bytes in base64', value)
 }
 
-/** ISO 8601 without a zone, for a count of 10^-digits seconds since 1970; undefined outside the years 0 to 9999. */
-export function instantText(ticks: bigint, digits: number): string | undefined {
-  const unit = 10n ** BigInt(digits)
-  const fraction = ((ticks % unit) + unit) % unit
-  const seconds = (ticks - fraction) / unit
-  if (seconds < SECONDS.min || seconds > SECONDS.max) return undefined
-  const whole = new Date(Number(seconds) * 1000).toISOString().slice(0, 19)
-  return digits === 0 ? whole : `${whole}.${String(fraction).padStart(digits, '0')}`
-}
-
-/** The reverse, for a text with a zone or a Date; undefined if it is no time, or has more digits. */
-export function ticksOf(value: unknown, digits: number): bigint | undefined {
-  if (value instanceof Date) return ticksOfMillis(value.getTime(), digits)
-  const [, whole, fraction = '', zone] =
-    /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)$/.exec(
-      typeof value === 'string' ? value : '',
-    ) ?? []
-  const ms = Date.parse(`${whole}${zone}`)
-  if (whole === undefined || Number.isNaN(ms) || /[1-9]/.test(fraction.slice(digits)))
-    return undefined
-  // Date takes the 30th of February for a day in March.
-  if (!new Date(`${whole}Z`).toISOString().startsWith(whole)) return undefined
-  return (
-    BigInt(ms / 1000) * 10n ** BigInt(digits) + BigInt(fraction.padEnd(9, '0').slice(0, digits))
-  )
-}
-
-function ticksOfMillis(ms: number, digits: number): bigint | undefined {
-  if (!hasIsoForm(ms)) return undefined
-  if (digits >= 3) return BigInt(ms) * BigInt(10 ** (digits - 3))
-  const ticks = ms / 10 ** (3 - digits)
-  return Number.isInteger(ticks) ? BigInt(ticks) : undefined
-}
-
-/** Whether milliseconds since 1970 are within the years 0 to 9999. */
-export function hasIsoForm(ms: number): boolean {
-  const seconds = Math.floor(ms / 1000)
-  return seconds >= SECONDS.min && seconds <= SECONDS.max
-}
-
 /** `12.30` for 1230 at scale 2. */
 export function decimalText(unscaled: bigint, scale: number): string {
   const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(scale + 1, '0')
@@ -147,7 +102,7 @@ export function unscaledOf(text: string, scale: number): bigint | undefined {
     /^(-?\d{1,2000})(?:\.(\d{1,2000}))?(?:[eE]([+-]?\d{1,3}))?$/.exec(text) ?? []
   if (whole === undefined) return undefined
   const shift = scale + Number(exponent) - fraction.length
-  const [digits, unit] = [BigInt(whole + fraction), 10n ** BigInt(Math.abs(shift))]
-  if (shift >= 0) return digits * unit
+  if (shift >= 0) return BigInt(whole + fraction + '0'.repeat(shift))
+  const [digits, unit] = [BigInt(whole + fraction), 10n ** BigInt(-shift)]
   return digits % unit === 0n ? digits / unit : undefined
 }

@@ -20,9 +20,11 @@ export class ValueLimitError extends InvalidValueError {}
 
 /** One pass over a value. */
 export class Walk {
-  readonly #path: (string | number)[] = []
+  /** Its first `#depth` steps count. */
+  readonly #path: (string | number)[] = ['', '', '', '']
   readonly #budget: number
   readonly #warn: ((message: string) => void) | undefined
+  #depth = 0
   #spent = 0
 
   /** `bytes` is the size of the record that is decoded. */
@@ -33,31 +35,29 @@ export class Walk {
   }
 
   enter(step: string | number): void {
-    const depth = this.#path.push(step)
-    if (depth > VALUE_LIMITS.depth)
-      throw new ValueLimitError(`the value is nested more than ${VALUE_LIMITS.depth} deep`)
-    this.spend(8 + 2 * depth + (typeof step === 'string' ? step.length : 0))
+    if (this.#depth >= VALUE_LIMITS.depth) refuseDepth()
+    this.spend(10 + 2 * this.#depth + (typeof step === 'string' ? step.length : 0))
+    this.#path[this.#depth++] = step
   }
 
   leave(): void {
-    this.#path.pop()
+    this.#depth -= 1
   }
 
   spend(characters: number): void {
     this.#spent += characters
-    if (this.#spent > this.#budget)
-      throw new ValueLimitError(`the value needs more than ${this.#budget} characters or steps`)
+    if (this.#spent > this.#budget) refuseSize(this.#budget)
   }
 
   /** Runs `work`; returns why the value does not fit, if it does not. */
   attempt(work: () => void): InvalidValueError | undefined {
-    const depth = this.#path.length
+    const depth = this.#depth
     try {
       work()
       return undefined
     } catch (error) {
       if (!(error instanceof InvalidValueError) || error instanceof ValueLimitError) throw error
-      this.#path.length = depth
+      this.#depth = depth
       this.spend(500)
       return error
     }
@@ -74,10 +74,20 @@ export class Walk {
   }
 
   #placed(message: string): string {
-    const steps = this.#path.map((it) =>
-      typeof it === 'number' ? `[${it}]` : `.${it.slice(0, 100)}`,
-    )
+    const steps = this.#path
+      .slice(0, this.#depth)
+      .map((it) => (typeof it === 'number' ? `[${it}]` : `.${it.slice(0, 100)}`))
     const path = steps.join('').replace(/^\./, '')
     return path === '' ? message : `${path}: ${message}`
   }
+}
+
+// These are functions of their own, so that V8 finds their callers small enough to inline.
+
+function refuseDepth(): never {
+  throw new ValueLimitError(`the value is nested more than ${VALUE_LIMITS.depth} deep`)
+}
+
+function refuseSize(budget: number): never {
+  throw new ValueLimitError(`the value needs more than ${budget} characters or steps`)
 }

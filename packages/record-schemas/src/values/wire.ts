@@ -1,6 +1,7 @@
 // The varints, floats and sized bytes that the binary forms of Avro and Protobuf are made of.
 /// <reference lib="es2024.string" />
 
+import { readUtf8 } from '@actorlog/bytes'
 import type { ValueForm } from './scalars.ts'
 import type { Walk } from './walk.ts'
 
@@ -36,7 +37,7 @@ export class WireReader {
     return this.bytes.subarray(this.at, this.#end)
   }
 
-  /** Unsigned; a bigint if it has more than 49 bits. */
+  /** Unsigned; a bigint if it has more than 53 bits. */
   varint(): number | bigint {
     const first = this.byte()
     return first < 128 ? first : this.#longVarint(first & 127)
@@ -72,7 +73,7 @@ export class WireReader {
 
   text(size: number | bigint): string {
     const start = this.skip(size)
-    const text = this.bytes.toString(undefined, start, this.at)
+    const text = readUtf8(this.bytes, start, this.at)
     if (!text.includes('\ufffd')) return text
     try {
       return strict.decode(this.bytes.subarray(start, this.at))
@@ -82,7 +83,7 @@ export class WireReader {
   }
 
   float(bits: 32 | 64): number {
-    const at = this.skip(bits / 8)
+    const at = this.skip(bits >> 3)
     return bits === 32 ? this.bytes.readFloatLE(at) : this.bytes.readDoubleLE(at)
   }
 
@@ -93,6 +94,8 @@ export class WireReader {
       value += (byte & 127) * unit
       if (byte < 128) return value
     }
+    // Microseconds since 1970 end in the eighth byte.
+    if (this.left > 0 && (this.bytes[this.at] ?? 0) < 16) return value + this.byte() * 2 ** 49
     let long = BigInt(value)
     for (let shift = 49n; shift < 64n; shift += 7n) {
       const byte = this.byte()
@@ -127,6 +130,7 @@ export function writtenBy<Value>(write: Write<Value>, value: Value, walk: Walk):
 export class WireWriter {
   length = 0
   #buffer = Buffer.allocUnsafeSlow(1024)
+  #view = new DataView(this.#buffer.buffer)
 
   get capacity(): number {
     return this.#buffer.length
@@ -147,7 +151,8 @@ export class WireWriter {
 
   /** A negative number takes ten bytes. */
   varint(value: number | bigint): void {
-    let rest = typeof value === 'number' && value >= 0 ? value : this.#lowBytes(BigInt(value))
+    let rest = Number(value)
+    if (rest < 0 || rest > Number.MAX_SAFE_INTEGER) rest = this.#lowBytes(BigInt(value))
     const buffer = this.#withRoom(VARINT_BYTES_MAX)
     let at = this.length
     for (; rest >= 128; rest = Math.floor(rest / 128)) buffer[at++] = (rest & 127) | 128
@@ -156,8 +161,8 @@ export class WireWriter {
   }
 
   zigzag(value: number | bigint): void {
-    if (typeof value === 'number' && Math.abs(value) < 2 ** 52)
-      this.varint(value < 0 ? -2 * value - 1 : 2 * value)
+    const number = Number(value)
+    if (Math.abs(number) < 2 ** 52) this.varint(number < 0 ? -2 * number - 1 : 2 * number)
     else this.varint((BigInt(value) << 1n) ^ (BigInt(value) >> 63n))
   }
 
@@ -178,11 +183,10 @@ export class WireWriter {
   }
 
   float(value: number, bits: 32 | 64): void {
-    const buffer = this.#withRoom(8)
-    this.length =
-      bits === 32
-        ? buffer.writeFloatLE(value, this.length)
-        : buffer.writeDoubleLE(value, this.length)
+    this.#withRoom(8)
+    if (bits === 32) this.#view.setFloat32(this.length, value, true)
+    else this.#view.setFloat64(this.length, value, true)
+    this.length += bits >> 3
   }
 
   /** Little-endian. */
@@ -242,5 +246,6 @@ export class WireWriter {
     const larger = Buffer.allocUnsafeSlow(capacity)
     larger.set(this.#buffer)
     this.#buffer = larger
+    this.#view = new DataView(larger.buffer)
   }
 }

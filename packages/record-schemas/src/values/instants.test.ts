@@ -1,0 +1,32 @@
+// An instant's text is that of Date, and reads back.
+import fc from 'fast-check'
+import t from 'tap'
+import { instantOf, instantText } from './instants.ts'
+
+t.test('any time of the years 0 to 9999 has the text of toISOString', (t) => {
+  const ms = fc.integer({ min: -62_167_219_200_000, max: 253_402_300_799_999 })
+  const property = fc.property(ms, (it) => {
+    const date = new Date(it)
+    const texts = [date, date.toISOString()].map((given) => {
+      const instant = instantOf(given)
+      return `${instant && instantText(instant, 3)}Z`
+    })
+    return texts.every((text) => text === date.toISOString())
+  })
+  t.doesNotThrow(() => fc.assert(property, { numRuns: 5_000 }))
+  t.end()
+})
+
+t.test('a zone and nine digits count, and a day that does not exist is no time', (t) => {
+  t.same(instantOf('1970-01-01T00:00:00.000000001+01:00'), { seconds: -3600, nanos: 1 })
+  for (const it of [
+    '2026-02-30T00:00:00Z',
+    '2026-01-01T24:00:00Z',
+    '2026-01-01T00:00:00+25:00',
+    '2026-01-01T00:00:00',
+    new Date(Number.NaN),
+  ])
+    t.equal(instantOf(it), undefined, String(it))
+  t.equal(instantText({ seconds: 253_402_300_800, nanos: 0 }, 0), undefined)
+  t.end()
+})
