@@ -4,6 +4,8 @@ import { ExactNumber, tagScalars } from '../exact-json.ts'
 import { InvalidValueError, VALUE_LIMITS, ValueLimitError, type Walk } from './walk.ts'
 
 const MAY_BE_INEXACT = /[\d.]{16}|\d[eE][+-]?\d{3}/
+/** Each number that may be inexact, and what looks like one within a string. */
+const LONG_NUMBER = /(?:^|[:,[\s])(-?(?:[\d.]{16}|[\d.]{1,15}[eE][+-]?\d{3})[\d.eE+-]*)/g
 /** A union or a map of Protobuf adds a level of JSON to one of its schema. */
 const DEPTH_MAX = 2 * VALUE_LIMITS.depth + 1
 
@@ -21,7 +23,19 @@ export function parseJsonValue(
     throw new InvalidValueError(`not JSON: ${cause instanceof Error ? cause.message : cause}`)
   }
   if (text.length > 2 * DEPTH_MAX) expectShallow(value, 0)
-  return MAY_BE_INEXACT.test(text) ? untagged(JSON.parse(tagScalars(text)), inexact) : value
+  return mayHaveInexactNumber(text) ? untagged(JSON.parse(tagScalars(text)), inexact) : value
+}
+
+/** A computed double such as 0.30000000000000004 is exact, and so are the digits of an id in a string. */
+function mayHaveInexactNumber(json: string): boolean {
+  if (!MAY_BE_INEXACT.test(json)) return false
+  for (const [, digits = ''] of json.matchAll(LONG_NUMBER)) if (!isExact(digits)) return true
+  return false
+}
+
+function isExact(digits: string): boolean {
+  if (/^-?\d+$/.test(digits)) return Number.isSafeInteger(Number(digits))
+  return !MAY_BE_INEXACT.test(digits) || String(Number(digits)) === digits
 }
 
 function expectShallow(value: unknown, depth: number): void {
@@ -40,11 +54,7 @@ function untagged(value: unknown, inexact: (digits: string) => unknown): unknown
   if (typeof value !== 'string') return value
   const text = value.slice(1)
   if (value[0] === 's') return text
-  const number = Number(text)
-  const isExact = /^-?\d+$/.test(text)
-    ? Number.isSafeInteger(number)
-    : !MAY_BE_INEXACT.test(text) || String(number) === text
-  return isExact ? number : inexact(text)
+  return isExact(text) ? Number(text) : inexact(text)
 }
 
 export function isFields(value: unknown): value is Fields {
