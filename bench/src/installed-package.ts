@@ -6,7 +6,7 @@ import { execPath } from 'node:process'
 import { fileURLToPath } from 'node:url'
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url))
-const KAFKAJS = 'kafkajs@2.2.4'
+export const KAFKAJS = 'kafkajs@2.2.4'
 
 /** What an import took in a new process, without Node's own start. */
 export interface ImportCost {
