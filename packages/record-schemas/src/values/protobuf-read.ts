@@ -69,6 +69,8 @@ interface FieldReader {
   readonly at: number
   /** Of a oneof: where the first pass keeps the place of the field that is set. */
   readonly choiceAt: number | undefined
+  /** Whether the first pass gives its final value. */
+  readonly isReadAtOnce: boolean
   readonly values: ValueReader
   /** Of a map. */
   readonly entries: { readonly keys: ValueReader; readonly values: ValueReader } | undefined
@@ -96,7 +98,8 @@ class MessageReader {
         values: new ValueReader(map.value.type),
       }
       const choiceAt = field.oneof && choices.get(field.oneof)
-      return { field, at, choiceAt, values: new ValueReader(field.type), entries }
+      const isReadAtOnce = !field.isRepeated && !isMessage(field.type) && !isNullValue(field.type)
+      return { field, at, choiceAt, isReadAtOnce, values: new ValueReader(field.type), entries }
     })
     for (const it of this.fields)
       if (type.byNumber.get(it.field.number) === it.field) this.#byNumber[it.field.number] = it
@@ -109,6 +112,10 @@ class MessageReader {
     for (const reader of this.fields) {
       const { field } = reader
       const stored = found[reader.at]
+      if (stored !== undefined && reader.isReadAtOnce) {
+        setField(fields, field.name, stored)
+        continue
+      }
       const isUnset = stored === undefined && field.hasPresence
       if (isUnset && !field.isRequired) continue
       walk.enter(field.name)
