@@ -2,7 +2,7 @@
 // and beside a peer or a floor. Each side of each round is a new process, whose programs are in bench/clients/features.
 // The figures are operations for a second of its CPU time, without that of the brokers.
 //
-//   node bench/dist/features.bench.js [--only REGEX] [--rounds 3]
+//   node bench/dist/features.bench.js [--only GROUP_OR_LOAD,…] [--rounds 3]
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -24,7 +24,7 @@ const PACKAGES = [
   'protobufjs@8.8.1',
   'ajv@8.20.0',
 ]
-const RUN_MS_MAX = 180_000
+const RUN_MS_MAX = 300_000
 
 interface Load {
   /** The file of its programs, which says what a size counts. */
@@ -50,12 +50,15 @@ const LOADS: readonly Load[] = [
 ]
 
 const { values } = parseArgs({
-  options: { only: { type: 'string', default: '' }, rounds: { type: 'string', default: '3' } },
+  options: { only: { type: 'string' }, rounds: { type: 'string', default: '3' } },
 })
 const rounds = wholeNumber('rounds', values.rounds)
+const known = new Set(LOADS.flatMap(({ group, name }) => [group, name]))
+const wanted = values.only?.split(',') ?? [...known]
+if (!wanted.every((it) => known.has(it))) throw new Error(`--only takes ${[...known].join(', ')}`)
 
 function isWanted({ group, name }: Load): boolean {
-  if (!new RegExp(values.only).test(name)) return false
+  if (!wanted.includes(group) && !wanted.includes(name)) return false
   if (group !== 'pipes' || missingOf(['kcat']).length === 0) return true
   return skip(name, 'it needs kcat') ?? false
 }
@@ -73,18 +76,21 @@ async function measure({ folder }: InstalledPackage, cluster: StartedCluster): P
   } as const
   const figures: Record<string, Figure> = {}
   const ratios: Record<string, readonly [string, string]> = {}
-  for (const { group, name, sizes } of LOADS.filter(isWanted)) {
+  const loads = LOADS.filter(isWanted)
+  for (const { group, name, sizes } of loads) {
     for (const size of sizes) {
       const row = `${name} ${size}`
       for (const side of ['actorlog', 'other']) {
         const words = [SIDE, group, name, String(size), side]
         const round = (): number => Number(execFileSync(execPath, words, options))
-        figures[`${row} ${side}`] = { unit: 'a CPU-s', round }
+        figures[`${row} ${side}`] = { unit: 'per CPU-s', round }
       }
       ratios[row] = [`${row} actorlog`, `${row} other`]
     }
   }
-  const details = { packages: [KAFKAJS, ...PACKAGES] }
+  const details = {
+    packages: loads.some(({ group }) => group === 'schemas') ? [KAFKAJS, ...PACKAGES] : [],
+  }
   await bench({ name: 'features', figures, ratios, warmUpRounds: 0, rounds, details })
 }
 
