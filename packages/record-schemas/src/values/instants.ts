@@ -5,6 +5,7 @@ const SECONDS = { min: -62_167_219_200, max: 253_402_300_799 }
 const WITH_ZONE = /^(\d{4}-\d\d-(\d\d)T\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)$/
 const TWO_DIGITS = Array.from({ length: 100 }, (_, it) => String(it).padStart(2, '0'))
 
+/** A point in time. */
 export interface Instant {
   /** Since 1970. */
   readonly seconds: number
