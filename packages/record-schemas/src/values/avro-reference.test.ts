@@ -164,3 +164,14 @@ t.test("a getter that encodes another value leaves the outer one's bytes alone",
   }
   t.same(encodeFramed(schema, 1, new Value()), encodeFramed(schema, 1, { a: 'x', b: '12' }))
 })
+
+t.test('every NaN has the same bytes', async (t) => {
+  const negative = Buffer.from('010000000000f8ff', 'hex').readDoubleLE()
+  for (const [type, hex] of [
+    ['double', '000000000000f87f'],
+    ['float', '0000c07f'],
+  ]) {
+    const schema = parseSchema({ schemaType: 'AVRO', schema: `"${type}"` })
+    t.equal(encodeFramed(schema, 1, negative).toString('hex', 5), hex)
+  }
+})

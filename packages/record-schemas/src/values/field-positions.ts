@@ -1,10 +1,7 @@
 // Sorts the properties of a value by the fields of an Avro record or a Protobuf message.
 
-import type { Fields } from './json-value.ts'
+import { type Fields, isOwn } from './json-value.ts'
 import type { Walk } from './walk.ts'
-
-/** Unlike `Object.hasOwn`, V8 removes a call of this within `for…in`. */
-const isOwn = Object.prototype.hasOwnProperty
 
 /** The fields of one type. */
 export class FieldPositions {

@@ -9,6 +9,8 @@ import type { Walk } from './walk.ts'
 
 /** The decimal places to which numbers are compared exactly. */
 const PLACES = 30
+/** What it costs to compare a number by its digits. */
+const DIGITS_STEPS = 100
 
 type JsonNumber = number | ExactNumber
 
@@ -42,6 +44,7 @@ function numberCheck(
   return (value, run) => {
     if (typeof value !== 'number') return undefined
     const number = run.numberOf(value)
+    run.walk.spend(holds === isMultiple || typeof number !== 'number' ? DIGITS_STEPS : 0)
     if (holds(number, bound)) return undefined
     return (walk) => mismatch(walk, `${words} ${digitsOf(bound)}`, number)
   }
@@ -96,6 +99,6 @@ function identityOf(value: unknown, numberOf: (it: number) => JsonNumber, walk: 
   const number = typeof value === 'number' ? numberOf(value) : value
   if (typeof number !== 'number' && !(number instanceof ExactNumber)) return JSON.stringify(value)
   if (Number.isSafeInteger(number)) return String(number)
-  walk.spend(100)
+  walk.spend(DIGITS_STEPS)
   return String(unscaledOf(digitsOf(number), 0) ?? Number(digitsOf(number)))
 }

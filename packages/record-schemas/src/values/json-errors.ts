@@ -19,7 +19,7 @@ export interface Failure {
   readonly data: unknown
   readonly run: Validation
   /** The sources of the patterns, by the number that ajv has for each. */
-  readonly patterns: readonly (string | undefined)[]
+  readonly patterns: readonly string[]
 }
 
 export function failWith(failure: Failure, walk: Walk): never {
@@ -27,7 +27,8 @@ export function failWith(failure: Failure, walk: Walk): never {
   const error = failure.errors.findLast(({ keyword }) => !/^(if|propertyNames)$/.test(keyword))
   if (error === undefined) return walk.fail('does not fit')
   const { keyword, params } = error
-  const reasons = /^(any|one)Of$/.test(keyword) ? reasonsOf(error, failure, walk) : ''
+  const hasBranches = /^(any|one)Of$/.test(keyword)
+  const reasons = hasBranches ? reasonsOf(misfitsOfBranches(error, failure), walk) : ''
   const value = enterPath(error, failure.data, walk)
   const [, limit, counted = ''] = /^(min|max)(.+)$/.exec(keyword) ?? []
   if (limit !== undefined) {
@@ -37,7 +38,7 @@ export function failWith(failure: Failure, walk: Walk): never {
   const shown = failure.run.shown(value)
   switch (keyword) {
     case 'check':
-    case 'checkObject': {
+    case 'checkLast': {
       const misfit: Misfit = params['misfit']
       return misfit(walk)
     }
@@ -65,16 +66,23 @@ export function failWith(failure: Failure, walk: Walk): never {
   }
 }
 
+/** For branches that were compiled separately, of which none fits. */
+export function failWithBranches(keyword: string, misfits: readonly Misfit[], walk: Walk): never {
+  return walk.fail(`fits no branch of ${keyword} (${reasonsOf(misfits, walk)})`)
+}
+
+function misfitsOfBranches({ schemaPath }: ErrorObject, failure: Failure): Misfit[] {
+  const errorsOf = (_: unknown, branch: number): ErrorObject[] =>
+    failure.errors.filter((it) => it.schemaPath.startsWith(`${schemaPath}/${branch}/`))
+  return Array.from({ length: REASONS_MAX }, errorsOf)
+    .filter((errors) => errors.length > 0)
+    .map((errors) => (walk) => failWith({ ...failure, errors }, walk))
+}
+
 /** Why the first branches do not fit. */
-function reasonsOf({ schemaPath }: ErrorObject, failure: Failure, walk: Walk): string {
-  const reasons = Array.from({ length: REASONS_MAX }, (_, branch) => {
-    const errors = failure.errors.filter((it) =>
-      it.schemaPath.startsWith(`${schemaPath}/${branch}/`),
-    )
-    if (errors.length === 0) return []
-    return walk.attempt(() => failWith({ ...failure, errors }, walk))?.message.slice(0, 200) ?? []
-  })
-  return reasons.flat().join('; ')
+function reasonsOf(misfits: readonly Misfit[], walk: Walk): string {
+  const errors = misfits.slice(0, REASONS_MAX).map((misfit) => walk.attempt(() => misfit(walk)))
+  return errors.map((it) => it?.message.slice(0, 200)).join('; ')
 }
 
 /** Returns the value that the error is about. */

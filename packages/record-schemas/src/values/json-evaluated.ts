@@ -2,19 +2,8 @@
 // see into a subschema that is compiled separately.
 
 import { asNode, entryOf, itemsOf, type JsonNode, type ObjectNode } from '../json/node.ts'
-import type { Check, CheckOf, Validation } from './json-validation.ts'
+import { type Check, misfitAt, type Subschemas, type Validation } from './json-validation.ts'
 import { type Fields, isFields } from './json-value.ts'
-
-/** What these keywords use of their schema. */
-export interface Subschemas {
-  readonly checkOf: CheckOf
-  /** The targets of its references. */
-  targetsOf(node: ObjectNode, run: Validation): JsonNode[]
-  /** Runs `work` within the node's scope. */
-  within<Result>(node: ObjectNode, run: Validation, work: () => Result): Result
-  matches(pattern: string, text: string): boolean
-  countsContained(node: ObjectNode): boolean
-}
 
 type Step = string | number
 
@@ -30,21 +19,18 @@ export function containsCheck(node: ObjectNode, { checkOf }: Subschemas): Check 
   }
 }
 
-/** It counts only if the node's other keywords hold, so it takes for granted that they do. */
+/** It runs after the node's other keywords, and takes for granted that they hold. */
 export function unevaluatedCheck(node: ObjectNode, schemas: Subschemas): Check {
   return (value, run) => {
     const keyword = keywordFor(value)
     if (keyword === undefined || !(keyword in node)) return undefined
+    run.verdicts ??= new Map()
     const seen = new Set<Step>()
     addEvaluated(node, value, seen, schemas, run)
     const check = schemas.checkOf(asNode(node[keyword]))
     for (const [step, it] of entriesIn(value)) {
       const misfit = seen.has(step) ? undefined : check(it, run)
-      if (misfit === undefined) continue
-      return (walk) => {
-        walk.enter(step)
-        return misfit(walk)
-      }
+      if (misfit !== undefined) return misfitAt(step, misfit)
     }
     return undefined
   }

@@ -1,26 +1,31 @@
-// Writes a subschema of any draft as a schema for ajv. It gets no `$ref`, pattern or annotation of the original, and
-// our own keywords are functions under `check`.
+// Writes a subschema of any draft as a schema for ajv. It gets no `$ref`, pattern or annotation of the original. Our
+// own keywords are functions under `check` and `checkLast`, which run before and after those of ajv.
+/// <reference lib="es2024.string" />
 
 import { asNode, itemsOf, type JsonNode, type ObjectNode } from '../json/node.ts'
 import type { JsonSchema } from '../json/parse.ts'
 import { comparingChecks } from './json-comparing.ts'
-import { containsCheck, type Subschemas, unevaluatedCheck } from './json-evaluated.ts'
-import type { Check } from './json-validation.ts'
+import { failWithBranches } from './json-errors.ts'
+import { containsCheck, unevaluatedCheck } from './json-evaluated.ts'
+import { checkEmptyName, dependentChecks, itemsCheck, propertiesCheck } from './json-members.ts'
+import { type Check, STEPS, type Subschemas } from './json-validation.ts'
 import type { Fields } from './json-value.ts'
 import { ValueLimitError } from './walk.ts'
 
 /** ajv nests the code of each subschema within that of the one before, and its compiler recurses as deep. */
 const WIDTH_MAX = 100
+/** ajv repeats a name in the code of each subschema below it. */
+const NAME_LENGTH_MAX = 100
 const COUNTS = ['Length', 'Items', 'Properties'].flatMap((it) => [`min${it}`, `max${it}`])
 /** The work of these grows with the value. */
-const LOOPS = [...COUNTS, 'items', 'additionalProperties', 'patternProperties', 'propertyNames']
-/** The steps that one subschema costs. */
-export const STEPS = 16
+const LOOPS = [...COUNTS, 'items', 'additionalProperties', 'propertyNames']
+/** To look up a name in an object, and to test the type of its value. */
+const NAME_STEPS = 2
 
 type AjvSchema = boolean | Fields
 
-/** ajv gets the index of each source. Undefined stands for the name `__proto__`, which ajv skips in `properties`. */
-export type Patterns = (string | undefined)[]
+/** ajv gets the index of each source. */
+export type Patterns = string[]
 
 /** The value of our keyword `spend`. */
 export interface Cost {
@@ -56,17 +61,20 @@ export class Translation {
   #translated(node: ObjectNode): Fields {
     this.size++
     if (node.type?.length === 0) return { not: {} }
-    const checks = this.#checksOf(node)
+    const [checks, lastChecks] = [this.#checksOf(node), this.#lastChecksOf(node)]
     const schema: Fields = {
       ...(node.type !== undefined && { type: [...new Set([node.type].flat())] }),
       ...(checks.length > 0 && { check: allOf(checks) }),
+      ...(lastChecks.length > 0 && { checkLast: allOf(lastChecks) }),
       ...Object.fromEntries(COUNTS.filter((it) => it in node).map((it) => [it, node[it]])),
       ...(node.pattern !== undefined && { pattern: this.#pattern(node.pattern) }),
       ...this.#combined(node),
-      ...this.#items(node),
-      ...this.#properties(node),
+      ...(node.required && { required: node.required }),
+      ...(node.propertyNames !== undefined && { propertyNames: this.#inner(node.propertyNames) }),
+      ...(suitsItems(node) && this.#items(node)),
+      ...(suitsProperties(node) && this.#properties(node)),
     }
-    const spend = costOf(node, schema)
+    const spend = costOf(schema)
     return spend === undefined ? schema : { ...schema, spend }
   }
 
@@ -82,6 +90,16 @@ export class Translation {
       anyOf !== undefined && !isNarrow(anyOf) && branchCheck('anyOf', checksOf(anyOf)),
       oneOf !== undefined && !isNarrow(oneOf) && branchCheck('oneOf', checksOf(oneOf)),
       'contains' in node && containsCheck(node, schemas),
+    ].filter((it) => it !== false)
+  }
+
+  #lastChecksOf(node: ObjectNode): Check[] {
+    const schemas = this.#subschemas
+    return [
+      !suitsItems(node) && itemsCheck(node, schemas),
+      node.required?.includes('') === true && checkEmptyName,
+      !suitsProperties(node) && propertiesCheck(node, schemas),
+      ...dependentChecks(node, schemas),
       ('unevaluatedItems' in node || 'unevaluatedProperties' in node) &&
         unevaluatedCheck(node, schemas),
     ].filter((it) => it !== false)
@@ -115,43 +133,17 @@ export class Translation {
     }
   }
 
-  #properties(node: ObjectNode): Fields {
-    const { required, additionalProperties, propertyNames } = node
-    const named = Object.entries(node.properties ?? {})
-    const patterns = Object.entries(node.patternProperties ?? {})
-    const matched = [
-      ...patterns.map(([source, it]) => [this.#pattern(source), it] as const),
-      ...named.filter(isProto).map(([, it]) => [this.#pattern(undefined), it] as const),
-    ]
-    const own = named.filter((it) => !isProto(it))
-    const properties = own.map(([name, it], at) => [name, at < WIDTH_MAX ? this.#inner(it) : true])
-    const further = [
-      ...this.#furtherProperties(own.slice(WIDTH_MAX)),
-      ...dependentChecks(node, this.#subschemas),
-      ...(required?.includes('') ? [checkEmptyName] : []),
-    ]
+  #properties({ properties = {}, additionalProperties }: ObjectNode): Fields {
+    const named = Object.entries(properties).map(([name, it]) => [name, this.#inner(it)])
     return {
-      ...(required && { required }),
-      ...(own.length > 0 && { properties: Object.fromEntries(properties) }),
-      ...(matched.length > 0 && {
-        patternProperties: Object.fromEntries(matched.map(([at, it]) => [at, this.#inner(it)])),
-      }),
+      ...(named.length > 0 && { properties: Object.fromEntries(named) }),
       ...(additionalProperties !== undefined && {
         additionalProperties: this.#inner(additionalProperties),
       }),
-      ...(propertyNames !== undefined && { propertyNames: this.#inner(propertyNames) }),
-      ...(further.length > 0 && { checkObject: allOf(further) }),
     }
   }
 
-  #furtherProperties(named: readonly (readonly [string, JsonNode])[]): Check[] {
-    return Array.from({ length: Math.ceil(named.length / WIDTH_MAX) }, (_, at) => {
-      const part = named.slice(at * WIDTH_MAX, (at + 1) * WIDTH_MAX)
-      return this.#subschemas.checkOf({ properties: Object.fromEntries(part) })
-    })
-  }
-
-  #pattern(source: string | undefined): string {
+  #pattern(source: string): string {
     return String(this.#patterns.push(source) - 1)
   }
 }
@@ -160,8 +152,17 @@ export function cannotCheck(reason: string): never {
   throw new ValueLimitError(`cannot be checked: ${reason}`)
 }
 
-function isProto([name]: readonly [string, unknown]): boolean {
-  return name === '__proto__'
+function suitsItems(node: ObjectNode): boolean {
+  return itemsOf(node).first.length <= WIDTH_MAX
+}
+
+/** ajv skips the name `__proto__`, and throws for half a surrogate pair. */
+function suitsProperties({ properties = {}, patternProperties }: ObjectNode): boolean {
+  const names = Object.keys(properties)
+  if (patternProperties !== undefined || names.length > WIDTH_MAX) return false
+  return names.every(
+    (it) => it !== '__proto__' && it.length <= NAME_LENGTH_MAX && it.isWellFormed(),
+  )
 }
 
 /** ajv takes no empty list either. */
@@ -170,13 +171,15 @@ function isNarrow(branches: readonly JsonNode[]): boolean {
 }
 
 /** Undefined for a subschema whose little work its parent has paid for. */
-function costOf(node: ObjectNode, schema: Fields): Cost | undefined {
-  const lists = ['allOf', 'anyOf', 'oneOf', 'prefixItems', 'required', 'properties']
-  const entries = lists.reduce((sum, it) => sum + Object.keys(Object(schema[it])).length, 0)
+function costOf(schema: Fields): Cost | undefined {
+  const entriesOf = (...lists: readonly string[]): number =>
+    lists.reduce((sum, it) => sum + Object.keys(Object(schema[it])).length, 0)
+  const subschemas = entriesOf('allOf', 'anyOf', 'oneOf', 'prefixItems')
+  const names = entriesOf('required', 'properties')
   const hasLoop = LOOPS.some((it) => it in schema)
-  if (entries === 0 && !hasLoop && !('not' in node || 'if' in node)) return undefined
-  const patterns = Object.keys(node.patternProperties ?? {}).length
-  return { steps: STEPS * (1 + entries), stepsEach: hasLoop ? STEPS * (1 + patterns) : 0 }
+  const hasCall = ['not', 'if', 'check', 'checkLast'].some((it) => it in schema)
+  if (subschemas + names === 0 && !hasLoop && !hasCall) return undefined
+  return { steps: STEPS * (1 + subschemas) + NAME_STEPS * names, stepsEach: hasLoop ? STEPS : 0 }
 }
 
 function allOf(checks: readonly Check[]): Check {
@@ -195,25 +198,10 @@ function allOf(checks: readonly Check[]): Check {
 function branchCheck(keyword: 'anyOf' | 'oneOf', checks: readonly Check[]): Check {
   return (value, run) => {
     run.walk.spend(checks.length)
-    const { length } = checks.filter((check) => check(value, run) === undefined)
-    if (length === 1 || (length > 1 && keyword === 'anyOf')) return undefined
-    return (walk) => walk.fail(`fits ${length === 0 ? 'no' : 'more than one'} branch of ${keyword}`)
+    const misfits = checks.map((check) => check(value, run)).filter((it) => it !== undefined)
+    const fitting = checks.length - misfits.length
+    if (fitting === 1 || (fitting > 1 && keyword === 'anyOf')) return undefined
+    if (fitting > 1) return (walk) => walk.fail('fits more than one branch of oneOf')
+    return (walk) => failWithBranches(keyword, misfits, walk)
   }
-}
-
-/** ajv would skip the name `__proto__` here too. */
-function dependentChecks(node: ObjectNode, { checkOf }: Subschemas): Check[] {
-  const all = [node.dependencies, node.dependentRequired, node.dependentSchemas]
-  return all
-    .flatMap((it) => Object.entries<unknown>(it ?? {}))
-    .map(([name, needed]): Check => {
-      const check = checkOf(Array.isArray(needed) ? { required: needed } : asNode(needed))
-      return (value, run) => (Object.hasOwn(Object(value), name) ? check(value, run) : undefined)
-    })
-}
-
-/** ajv's `required` takes the empty name for no missing one. */
-const checkEmptyName: Check = (value) => {
-  if (Object.hasOwn(Object(value), '')) return undefined
-  return (walk) => walk.fail('the property with the empty name is required, and missing')
 }

@@ -6,16 +6,17 @@ import type { JsonNode, ObjectNode } from '../json/node.ts'
 import type { JsonSchema } from '../json/parse.ts'
 import { library } from '../libraries.ts'
 import { failWith } from './json-errors.ts'
-import type { Subschemas } from './json-evaluated.ts'
 import type { PlainJson } from './json-plain.ts'
-import { type Cost, cannotCheck, type Patterns, STEPS, Translation } from './json-translate.ts'
-import { type Check, type Misfit, Validation } from './json-validation.ts'
+import { type Cost, cannotCheck, type Patterns, Translation } from './json-translate.ts'
+import { type Check, type Misfit, STEPS, type Subschemas, Validation } from './json-validation.ts'
 import { ValueLimitError, type Walk } from './walk.ts'
 
 /** Separately compiled subschemas within each other, also those that apply to the same value. */
 const APPLIED_MAX = 800
-/** What compiling one subschema counts for. */
+/** What compiling one subschema counts for. Each value that reaches it pays, so that no verdict depends on another. */
 const COMPILE_STEPS = 1000
+/** What keeping one verdict counts for. */
+const VERDICT_STEPS = 64
 
 const validators = new WeakMap<JsonSchema, Validator>()
 
@@ -26,7 +27,13 @@ export function validateJson(schema: JsonSchema, json: PlainJson, walk: Walk): v
     validator = new Validator(schema)
     validators.set(schema, validator)
   }
-  validator.check(new Validation(json, walk))?.(walk)
+  try {
+    validator.check(new Validation(json, walk))?.(walk)
+  } catch (error) {
+    // Large functions fill the stack before APPLIED_MAX is reached.
+    if (error instanceof RangeError) cannotCheck('too many subschemas apply within each other')
+    throw error
+  }
 }
 
 /** The compiled parts of one schema. */
@@ -41,18 +48,18 @@ class Validator implements Subschemas {
   /** For the patterns, which ajv calls with nothing but their text. */
   #walk: Walk | undefined
   readonly #patterns: Patterns = []
+  /** The number of the value that is being checked. */
+  #runs = 0
 
   constructor(schema: JsonSchema) {
     this.#schema = schema
     this.#root = this.checkOf(schema.root)
-    this.#ajv = newAjv((index, text) => {
-      const source = this.#patterns[index]
-      return source === undefined ? text === '__proto__' : this.matches(source, text)
-    })
+    this.#ajv = newAjv((index, text) => this.matches(this.#patterns[index] ?? '', text))
   }
 
   check(run: Validation): Misfit | undefined {
     this.#walk = run.walk
+    this.#runs += 1
     return this.#root(run.data, run)
   }
 
@@ -91,27 +98,43 @@ class Validator implements Subschemas {
   }
 
   #separateCheck(node: ObjectNode): Check {
+    let translation: Translation | undefined
     let compiled: ValidateFunction | undefined
-    return (data, run) => {
-      run.walk.spend(STEPS)
-      compiled ??= this.#compile(node, run.walk)
+    let paidRun = 0
+    const check: Check = (data, run) => {
+      translation ??= new Translation(this.#schema, node, this, this.#patterns)
+      run.walk.spend(paidRun === this.#runs ? STEPS : COMPILE_STEPS * translation.size)
+      paidRun = this.#runs
+      compiled ??= this.#ajv.compile(translation.schema)
       const validate = compiled
       if (this.within(node, run, () => validate.call(run, data))) return undefined
       const failure = { errors: validate.errors ?? [], data, run, patterns: this.#patterns }
       return (walk) => failWith(failure, walk)
     }
+    return (data, run) =>
+      typeof data === 'object' ? this.#checkOnce(node, check, data, run) : check(data, run)
   }
 
-  #compile(node: ObjectNode, walk: Walk): ValidateFunction {
-    const { schema, size } = new Translation(this.#schema, node, this, this.#patterns)
-    walk.spend(COMPILE_STEPS * size)
-    try {
-      return this.#ajv.compile(schema)
-    } catch (error) {
-      if (error instanceof RangeError) cannotCheck('a list in the schema is too long')
-      throw error
-    }
+  #checkOnce(node: ObjectNode, check: Check, data: unknown, run: Validation): Misfit | undefined {
+    const known = run.verdicts?.get(node)?.get(data)
+    if (known !== undefined && isSameList(known.anchors, this.#anchorsOf(run))) return known.misfit
+    const misfit = check(data, run)
+    if (run.verdicts === undefined) return misfit
+    run.walk.spend(VERDICT_STEPS)
+    const verdict = { misfit, anchors: this.#anchorsOf(run) }
+    run.verdicts.set(node, (run.verdicts.get(node) ?? new Map()).set(data, verdict))
+    return misfit
   }
+
+  #anchorsOf({ scopes, walk }: Validation): unknown[] {
+    const isDynamic = this.#schema.dynamicTargets.size > 0
+    walk.spend(isDynamic ? STEPS + scopes.length : STEPS)
+    return isDynamic ? [...new Set(scopes)].filter((it) => it?.dynamicAnchors.size) : []
+  }
+}
+
+function isSameList(one: readonly unknown[], other: readonly unknown[]): boolean {
+  return one.length === other.length && one.every((it, at) => it === other[at])
 }
 
 function isDefined(node: JsonNode | undefined): boolean {
@@ -130,6 +153,7 @@ function newAjv(matches: (pattern: number, text: string) => boolean): Ajv2020 {
     validateSchema: false,
     strict: false,
     messages: false,
+    logger: false,
     ownProperties: true,
     passContext: true,
     loopRequired: 100,
@@ -147,7 +171,7 @@ function newAjv(matches: (pattern: number, text: string) => boolean): Ajv2020 {
     },
   } satisfies Omit<CodeKeywordDefinition, 'keyword'>
   ajv.addKeyword({ ...check, keyword: 'check', before: 'not' })
-  ajv.addKeyword({ ...check, keyword: 'checkObject', type: 'object' })
+  ajv.addKeyword({ ...check, keyword: 'checkLast', post: true })
   ajv.addKeyword({
     keyword: 'spend',
     before: 'check',

@@ -9,6 +9,9 @@ const LONG_NUMBER = /(?:^|[:,[\s])(-?(?:[\d.]{16}|[\d.]{1,15}[eE][+-]?\d{3})[\d.
 /** A union or a map of Protobuf adds a level of JSON to one of its schema. */
 const DEPTH_MAX = 2 * VALUE_LIMITS.depth + 1
 
+/** Unlike `Object.hasOwn`, V8 removes a call of this within `for…in`. */
+export const isOwn: (name: string) => boolean = Object.prototype.hasOwnProperty
+
 export type Fields = Record<string, unknown>
 
 /** Parses JSON. `inexact` gets the text of each number that a double would change; by default it is kept. */

@@ -8,6 +8,7 @@ import type { Walk } from './walk.ts'
 const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 const VARINT_BYTES_MAX = 10
+const NAN_BITS = { 32: 0x7fc0_0000n, 64: 0x7ff8_0000_0000_0000n }
 const SAFE_MAX = BigInt(Number.MAX_SAFE_INTEGER)
 /** Up to this length, a loop copies ASCII sooner than a call of Node's encoder returns. */
 const LOOPED_CHARACTERS_MAX = 64
@@ -182,7 +183,12 @@ export class WireWriter {
     this.length += this.#withRoom(Buffer.byteLength(text)).write(text, this.length)
   }
 
+  /** A computed NaN may have other bits than a parsed one, but equal keys need equal bytes. */
   float(value: number, bits: 32 | 64): void {
+    if (Number.isNaN(value)) {
+      this.fixed(NAN_BITS[bits], bits)
+      return
+    }
     this.#withRoom(8)
     if (bits === 32) this.#view.setFloat32(this.length, value, true)
     else this.#view.setFloat64(this.length, value, true)
