@@ -1,9 +1,11 @@
 // `kafka-console-producer`: sends each line of stdin as a record.
 
+import type { Producer } from '@actorlog/client'
 import type { RecordToSend } from '../../library/records/record-line.ts'
 import { usageError } from '../command-error.ts'
 import { Properties } from '../connection/properties.ts'
 import { splitLines } from '../input/split.ts'
+import { outcomesOf } from '../records/send-records.ts'
 import {
   type Call,
   connected,
@@ -61,7 +63,7 @@ export const consoleProducer: Script = {
     optional: ['compression-codec'],
   },
   async run(call) {
-    const { flags, io, warn } = call
+    const { flags, io } = call
     const topic = flags.required('topic')
     const recordOf = lineReader(call)
     printDeprecations(call, 'Warning:', RENAMED)
@@ -84,32 +86,59 @@ export const consoleProducer: Script = {
       async (client, cutoff) => {
         const producer = client.producer()
         cutoff.onReached(() => io.stdin.destroy())
-        const pending: Promise<unknown>[] = []
-        let bytes = 0
-        let number = 0
+        const pending: Promise<void>[] = []
+        let unsent: RecordToSend[] = []
+        let [number, records, bytes] = [0, 0, 0]
+        const send = (): void => {
+          if (unsent.length === 0) return
+          pending.push(sendLines(call, producer, topic, unsent, number - unsent.length + 1))
+          unsent = []
+        }
+        const isSync = flags.has('sync')
         try {
-          for await (const lines of splitLines(io.stdin.map((chunk) => Buffer.from(chunk))))
+          for await (const lines of splitLines(io.stdin.map((chunk) => Buffer.from(chunk)))) {
             for (const line of lines) {
+              const record = recordOf(line.toString(), number + 1)
               number += 1
-              const failed = `line ${number} was not acknowledged by ${topic}`
-              const sent = producer.send(topic, recordOf(line.toString(), number))
               // Only with --sync does Kafka's tool end at a record that fails.
-              if (flags.has('sync')) await sent
-              else pending.push(sent.catch((error) => warn(`${failed}: ${messageOf(error)}`)))
+              if (isSync) await producer.send(topic, record)
+              else unsent.push(record)
+              records += 1
               bytes += line.length
-              if (pending.length < UNACKNOWLEDGED_MAX && bytes < UNACKNOWLEDGED_BYTES_MAX) continue
+              if (records < UNACKNOWLEDGED_MAX && bytes < UNACKNOWLEDGED_BYTES_MAX) continue
+              send()
               await Promise.all(pending.splice(0))
+              records = 0
               bytes = 0
             }
+            send()
+          }
         } catch (error) {
           if (!cutoff.isReached) throw error
         } finally {
+          // The records before a bad line.
+          send()
           await Promise.all(pending)
         }
       },
       { properties, connectMs, endsItself: true },
     )
   },
+}
+
+/** Sends the records of consecutive lines, and warns of each that fails. */
+async function sendLines(
+  { warn }: Call,
+  producer: Producer,
+  topic: string,
+  records: readonly RecordToSend[],
+  firstLine: number,
+): Promise<void> {
+  const outcomes = await outcomesOf(producer, topic, records)
+  outcomes.forEach((it, at) => {
+    if ('error' in it)
+      warn(`line ${firstLine + at} was not acknowledged by ${topic}: ${messageOf(it.error)}`)
+  })
 }
 
 /** A line is `headers, delimiter, key, separator, value`, of which only the value is there by default. */

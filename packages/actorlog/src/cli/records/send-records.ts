@@ -99,7 +99,7 @@ export async function sendRecords(
     const last = records.at(-1)
     if (last === undefined) return
     unsent = []
-    const settled = outcomesOf(producer, last.topic, records).then((outcomes) => {
+    const settled = outcomesOf(producer, last.topic, records.map(sentForm)).then((outcomes) => {
       batch.outcomes = outcomes
     })
     const batch: Pending = { records, settled, outcomes: undefined }
@@ -155,14 +155,14 @@ export async function sendRecords(
   throw cutoff.error(isComplete ? done : `${done}; the rest of the input was not sent`)
 }
 
-/** One for each record. A malformed record would fail them all, but the parser lets none pass. */
-async function outcomesOf(
+/** One for each record. A malformed record would fail them all, so the caller's parser must let none pass. */
+export async function outcomesOf(
   producer: Pick<Producer, 'sendBatch'>,
   topic: string,
-  records: readonly InputRecord[],
+  records: readonly RawRecord[],
 ): Promise<Outcome[]> {
   try {
-    return [...(await producer.sendBatch(topic, records.map(sentForm)))]
+    return [...(await producer.sendBatch(topic, records))]
   } catch (error) {
     if (!(error instanceof SendBatchError)) return records.map(() => ({ error }))
     return error.results.map((it) => (it instanceof ActorlogError ? { error: it } : it))
