@@ -10,11 +10,12 @@ import {
 import { type Command, Option } from 'commander'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import { FORMATS } from '../../library/records/deserializers.ts'
+import type { Taken } from '../../library/records/flushed-batches.ts'
 import { type OffsetRange, offsetRanges } from '../../library/records/offset-range.ts'
 import { heldText, openTransactionsText } from '../../library/records/open-transactions.ts'
 import { PartitionBounds } from '../../library/records/partition-bounds.ts'
 import { hasEnd } from '../../library/records/read-bounds.ts'
-import { placesOf, readRecords, type Taken, whole } from '../../library/records/read-records.ts'
+import { placesOf, readRecords, whole } from '../../library/records/read-records.ts'
 import {
   kcatLine,
   printDecoded,

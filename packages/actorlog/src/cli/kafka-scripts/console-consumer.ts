@@ -4,11 +4,12 @@ import { ActorlogError, type Client, type ConsumerOptions } from '@actorlog/clie
 import { startTimer } from '@actorlog/node-ports'
 import { errorCodes } from '@actorlog/protocol'
 import { metadataApi } from '@actorlog/protocol/client/03-metadata'
+import { FlushedBatches, type Take } from '../../library/records/flushed-batches.ts'
 import type { RawConsumedRecord } from '../../library/records/record-line.ts'
 import { usageError } from '../command-error.ts'
 import { Properties } from '../connection/properties.ts'
 import type { Cutoff } from '../cutoff.ts'
-import { written } from '../io.ts'
+import { BatchedOutput, type Line } from '../output/batched-output.ts'
 import { ageMs } from '../partitions/seek-goal.ts'
 import type { Flags } from './flags.ts'
 import { messageFormatter } from './message-formatter.ts'
@@ -38,7 +39,7 @@ interface Job {
   readonly options: ConsumerOptions<string | RegExp>
   readonly limit: number
   readonly idleMs: number
-  readonly format: (record: RawConsumedRecord) => Uint8Array
+  readonly format: (record: RawConsumedRecord) => Line
 }
 
 export const consoleConsumer: Script = {
@@ -147,6 +148,23 @@ async function read(
       warn(`no record within ${idleMs} ms (TimeoutException)`)
       stop.abort()
     })
+  const output = new BatchedOutput(io.stdout)
+  const flushed = new FlushedBatches(stop, () => output.flush())
+  const printOrSkip = (record: RawConsumedRecord): Promise<void> | undefined => {
+    try {
+      return output.add(format(record))
+    } catch (error) {
+      if (!flags.has('skip-message-on-error')) throw error
+      // On a terminal, the warning follows the lines of the records before it.
+      return output.flush().then(() => warn(`${messageOf(error)}; it is skipped`))
+    }
+  }
+  const take: Take = (record) => {
+    const writing = printOrSkip(record)
+    printed.count += 1
+    const taken = printed.count === limit ? 'last' : 'more'
+    return writing === undefined ? taken : writing.then(() => taken)
+  }
   let cancelIdle = watchIdle()
   try {
     const { topics } = options
@@ -157,22 +175,11 @@ async function read(
     if (stop.signal.aborted) return
     // This is Kafka's default. The property `isolation.level` replaces it.
     const isolation = 'read_uncommitted'
-    await using consumer = client.consumer({ ...options, isolation, signal: stop.signal })
-    for await (const record of consumer) {
-      // This record is not printed, but asking for it has marked the previous one as done.
-      if (printed.count === limit) break
+    await using consumer = client.consumer({ ...options, isolation, ...flushed.options })
+    for await (const batch of consumer.batches()) {
       cancelIdle()
-      let line: Uint8Array | undefined
-      try {
-        line = format(record)
-      } catch (error) {
-        if (!flags.has('skip-message-on-error')) throw error
-        warn(`${messageOf(error)}; it is skipped`)
-      }
-      if (line !== undefined) await written(io.stdout, line)
-      printed.count += 1
-      if (printed.count === limit) setImmediate(() => stop.abort())
-      else cancelIdle = watchIdle()
+      if ((await flushed.take(consumer, batch, take)) === 'enough') break
+      cancelIdle = watchIdle()
     }
   } finally {
     cancelIdle()

@@ -3,6 +3,7 @@
 import { DESERIALIZERS } from '../../library/records/deserializers.ts'
 import { exactTimestamp, type RawConsumedRecord } from '../../library/records/record-line.ts'
 import { CommandError, usageError } from '../command-error.ts'
+import type { Line } from '../output/batched-output.ts'
 import { type Call, formatProperties } from './script.ts'
 
 type Part = string | Uint8Array | null
@@ -15,7 +16,7 @@ const FIELDS = ['timestamp', 'partition', 'offset', 'delivery', 'epoch', 'header
 const SEPARATORS = ['key.separator', 'line.separator', 'headers.separator', 'null.literal']
 
 /** The returned function throws for a record that its deserializer cannot read. */
-export function messageFormatter(call: Call): (record: RawConsumedRecord) => Uint8Array {
+export function messageFormatter(call: Call): (record: RawConsumedRecord) => Line {
   const { flags } = call
   const named = flags.one('formatter')
   const kind = named === undefined ? 'Default' : FORMATTER.exec(named)?.[1]
@@ -35,7 +36,8 @@ export function messageFormatter(call: Call): (record: RawConsumedRecord) => Uin
   )
   const reader = (part: string) => deserializerNamed(text(`${part}.deserializer`)?.trim())
   const [readKey, readValue, readHeader] = [reader('key'), reader('value'), reader('headers')]
-  const bytesOf = (part: Part): Buffer => Buffer.from(part ?? text('null.literal') ?? 'null')
+  const nullLiteral = text('null.literal') ?? 'null'
+  const bytesOf = (part: Part): Buffer => Buffer.from(part ?? nullLiteral)
   const joined = (parts: readonly Part[], separator: string): Buffer =>
     Buffer.concat(parts.flatMap((part, at) => (at === 0 ? [part] : [separator, part])).map(bytesOf))
   const fields: Readonly<Record<string, (record: RawConsumedRecord) => Part>> = {
@@ -55,11 +57,13 @@ export function messageFormatter(call: Call): (record: RawConsumedRecord) => Uin
   const shown = Object.entries(fields).filter(
     ([name]) => kind !== 'NoOp' && isOn(`print.${name}`, name === 'value'),
   )
-  const end = shown.length === 0 ? '' : (text('line.separator') ?? '\n')
+  const between = text('key.separator') ?? '\t'
+  const end = text('line.separator') ?? '\n'
   return (record) => {
-    const parts = shown.map(([name, field]) => {
+    const pieces: (string | Uint8Array)[] = []
+    shown.forEach(([name, field], at) => {
       try {
-        return field(record)
+        pieces.push(field(record) ?? nullLiteral, at < shown.length - 1 ? between : end)
       } catch (cause) {
         const { topic, partition, offset } = record
         const why = cause instanceof Error ? cause.message : cause
@@ -67,7 +71,7 @@ export function messageFormatter(call: Call): (record: RawConsumedRecord) => Uin
         throw new CommandError(message, { code: 'INVALID_RECORD', exitCode: 1 })
       }
     })
-    return joined([joined(parts, text('key.separator') ?? '\t'), end], '')
+    return pieces
   }
 }
 

@@ -6,7 +6,6 @@ import {
   type Admin,
   type CallOptions,
   type Client,
-  type ConsumedBatch,
   type Consumer,
   type ConsumerOptions,
   codec,
@@ -21,15 +20,12 @@ import {
 import { noPartition } from '../partitions/no-partition.ts'
 import { partitionName } from '../partitions/partition-name.ts'
 import type { Warn } from '../warn.ts'
+import { FlushedBatches, type Take } from './flushed-batches.ts'
 import type { PartitionBounds, Wanted } from './partition-bounds.ts'
 import { isEmptyRange, watchEnds } from './read-bounds.ts'
 import type { RawConsumedRecord } from './record-line.ts'
 
 const LOOK_AGAIN_MS = 250
-/** A group takes so many records between two flushes. A rebalance waits for them, however slow their reader is. */
-const GROUP_BATCH_RECORDS = 256
-
-type RawBatch = ConsumedBatch<Uint8Array | null, Uint8Array | null>
 
 /** What to read. */
 export interface Reading extends Wanted {
@@ -50,12 +46,6 @@ export interface Reading extends Wanted {
   readonly flush?: () => Promise<void>
   readonly onConsumer?: (consumer: Pick<Consumer<unknown, unknown>, 'position'>) => void
 }
-
-/** With 'last' and 'enough' the read ends. After 'enough', a group does not commit that record. */
-export type Taken = 'more' | 'last' | 'enough'
-
-/** A record that is kept or copied needs `whole`. */
-export type Take = (record: RawConsumedRecord) => Taken | Promise<Taken>
 
 /** With all its fields. Until then a record makes only those that a filter asks for, which is several times faster. */
 export function whole(record: RawConsumedRecord): RawConsumedRecord {
@@ -87,7 +77,7 @@ export function placesIn(
   })
 }
 
-/** `isComplete`: all partitions with bounds were read to their ends. */
+/** `isComplete`: all partitions with bounds were read to their ends. A record that `take` keeps or copies needs `whole`. */
 export async function readRecords(
   client: Client,
   reading: Reading,
@@ -103,11 +93,7 @@ export async function readRecords(
   const stop = new AbortController()
   const unlisten = onAbort(reading.signal, () => stop.abort())
   if (reading.signal.aborted) stop.abort()
-  const close = new AbortController()
-  /** While a group's batch is open, closing would leave what has been taken of it uncommitted. */
-  let isBatchOpen = false
-  if (stop.signal.aborted) close.abort()
-  onAbort(stop.signal, () => isBatchOpen || close.abort())
+  const flushed = new FlushedBatches(stop, reading.flush)
   const consumer = client.consumer({
     ...reading.consumer,
     topics: topics.map((name) => {
@@ -118,8 +104,7 @@ export async function readRecords(
     // Without a group this applies only if records are deleted before they are read: what is left is not skipped.
     from: range === undefined ? 'committed' : 'earliest',
     isolation,
-    batchRecords: GROUP_BATCH_RECORDS,
-    signal: close.signal,
+    ...flushed.options,
     onAssigned: (assigned) => {
       isAssigned = true
       seek(assigned)
@@ -177,28 +162,12 @@ export async function readRecords(
     }
     return 'more'
   }
-  /** A group takes the records that arrived after the start too, as it passes them. */
-  const takeInGroup = async ({ records }: RawBatch): Promise<'enough' | 'more'> => {
-    let last: RawConsumedRecord | undefined
-    isBatchOpen = true
-    try {
-      for (const record of records) {
-        if (stop.signal.aborted) break
-        const taking = take(record)
-        const taken = taking instanceof Promise ? await taking : taking
-        if (taken !== 'enough') last = record
-        if (taken !== 'more') stop.abort()
-      }
-    } finally {
-      await reading.flush?.()
-      if (last !== undefined) consumer.doneThrough(last)
-      isBatchOpen = false
-    }
-    return stop.signal.aborted ? 'enough' : 'more'
-  }
-  const takeBatch = range === undefined ? takeInGroup : takeInRange
   try {
-    for await (const batch of consumer.batches()) if ((await takeBatch(batch)) === 'enough') break
+    for await (const batch of consumer.batches()) {
+      // A group takes the records that arrived after the start too, as it passes them.
+      const taking = range === undefined ? flushed.take(consumer, batch, take) : takeInRange(batch)
+      if ((await taking) === 'enough') break
+    }
   } finally {
     stop.abort()
     unlisten()

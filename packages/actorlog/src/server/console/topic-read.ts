@@ -21,10 +21,11 @@ import {
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import { toJson } from '../../library/records/bytes-text.ts'
 import { type Format, type Formats, readersOf } from '../../library/records/deserializers.ts'
+import type { Take } from '../../library/records/flushed-batches.ts'
 import type { OffsetRange } from '../../library/records/offset-range.ts'
 import { PartitionBounds } from '../../library/records/partition-bounds.ts'
 import { larger } from '../../library/records/read-bounds.ts'
-import { type Reading, readRecords, type Take } from '../../library/records/read-records.ts'
+import { type Reading, readRecords } from '../../library/records/read-records.ts'
 import {
   type FilterOptions,
   filteredParts,
