@@ -8,7 +8,7 @@ const IDLE_MS = 5_000
 
 type Closable = Pick<Client, 'close'>
 
-/** The clients of one console. */
+/** The clients of one console, or of the other routes of one server. */
 export class LentClients<Lent extends Closable = Client> {
   readonly #connect: () => Promise<Lent>
   /** Each with the timer that closes it. */

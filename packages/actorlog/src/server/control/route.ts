@@ -6,6 +6,7 @@ import type { ResetOptions } from '../../library/cluster/reset.ts'
 import type { FactsSource } from '../../library/facts/facts-source.ts'
 import type { OwnClient } from '../../library/listeners/own-client.ts'
 import type { ConsoleContext } from '../console/context.ts'
+import type { LentClients } from '../console/lent-clients.ts'
 import type { MetricsContext } from '../metrics/context.ts'
 import { HttpError } from './http-error.ts'
 
@@ -34,6 +35,8 @@ export interface FactsContext {
 /** The context of a cluster, with what the server adds. */
 export interface ServerContext extends ControlContext, FactsContext {
   readonly metrics: MetricsContext
+  /** For the routes that work without the console. */
+  readonly clients: LentClients
   readonly access: ServerAccess
 }
 

@@ -1,9 +1,7 @@
 // The route that creates a topic, for test fixtures that have no Kafka client of their own.
 
 import { awaitMetadata } from '@actorlog/broker'
-import { Client } from '@actorlog/client'
 import * as v from 'valibot'
-import { ownConnection } from '../../../library/listeners/own-client.ts'
 import { type Route, route } from '../route.ts'
 import { int32, refusalOf, topicName, withOutages } from './console-route.ts'
 
@@ -24,19 +22,19 @@ export const topicRoutes: readonly Route[] = [
       partitions: v.number(),
       replicas: v.number(),
     }),
-    async handle({ cluster, ownClient = { listener: 'PLAINTEXT' }, body, signal }) {
-      const [servers, options] = ownConnection(ownClient, cluster.listeners)
-      const connecting = Client.connect(servers, { ...options, clientId: 'actorlog-http' })
-      await using client = await connecting.catch((error: unknown) => {
+    async handle({ cluster, clients, body, signal }) {
+      const creating = clients.use(async (client) => {
+        try {
+          const [created] = await client.admin.createTopics(body, { signal })
+          await awaitMetadata(cluster)
+          return created
+        } catch (error) {
+          throw await withOutages(error, client)
+        }
+      })
+      return await creating.catch((error: unknown) => {
         throw refusalOf(error)
       })
-      try {
-        const [created] = await client.admin.createTopics(body, { signal })
-        await awaitMetadata(cluster)
-        return created
-      } catch (error) {
-        throw await withOutages(error, client)
-      }
     },
   }),
 ]
