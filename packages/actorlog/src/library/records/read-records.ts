@@ -77,7 +77,10 @@ export function placesIn(
   })
 }
 
-/** `isComplete`: all partitions with bounds were read to their ends. A record that `take` keeps or copies needs `whole`. */
+/**
+ * `isComplete`: all partitions with bounds were read to their ends.
+ * A record that `take` keeps or copies needs `whole`.
+ */
 export async function readRecords(
   client: Client,
   reading: Reading,
