@@ -15,13 +15,10 @@ export interface Address {
   readonly messages: readonly string[]
   /** The messages with an `async *` handler. */
   readonly streams?: readonly string[]
-  /** Of the actor's mailbox, or of each member's. */
   readonly capacity: number
   readonly overflow: 'block' | 'reject'
   readonly isPool: boolean
   readonly isDurable?: boolean
-  /** With so many unfinished jobs of one thread for each member, a pool is full. */
-  readonly jobCapacity?: number
   /** The `jobTimeout` of a pool and of its members. */
   readonly jobTimeoutMs?: Millis
   /** One actor, or the members of a pool. */

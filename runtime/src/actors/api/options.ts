@@ -165,25 +165,22 @@ function checkAfterMaxRestarts({ maxRestarts, afterMaxRestarts }: RestartOptions
 }
 
 /** The options of `spawn` over those of the definition, over the defaults. */
-export function settingsOf(definition: SpawnSettings, options: SpawnSettings): Settings {
-  if (hasNoSettings(options) && hasNoSettings(definition)) return DEFAULT_SETTINGS
+export function settingsOf(
+  definition: SpawnSettings,
+  options: SpawnSettings,
+  capacity: number = CAPACITY,
+): Settings {
+  if (hasNoSettings(options) && hasNoSettings(definition) && capacity === CAPACITY)
+    return DEFAULT_SETTINGS
   checkSpawnSettings(options)
   return {
     supervise: withoutDecider(options.supervise ?? definition.supervise ?? 'restart'),
     isDefaultSupervise: options.supervise === undefined,
     stashCapacity:
       options.mailbox?.stashCapacity ?? definition.mailbox?.stashCapacity ?? STASH_CAPACITY,
-    capacity: chosenCapacityOf(definition, options) ?? CAPACITY,
+    capacity: options.mailbox?.capacity ?? definition.mailbox?.capacity ?? capacity,
     overflow: options.mailbox?.overflow ?? definition.mailbox?.overflow ?? 'block',
   }
-}
-
-/** Undefined if the user has left the default. */
-export function chosenCapacityOf(
-  definition: SpawnSettings,
-  options: SpawnSettings,
-): number | undefined {
-  return options.mailbox?.capacity ?? definition.mailbox?.capacity
 }
 
 function hasNoSettings({ supervise, mailbox }: SpawnSettings): boolean {

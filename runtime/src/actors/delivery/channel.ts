@@ -51,10 +51,6 @@ export abstract class Channel<Args extends Packed = Packed> implements Outlet {
   /** Whether it has a message in flight. */
   abstract get isBusy(): boolean
 
-  protected get capacity(): number {
-    return this.address.capacity
-  }
-
   /** Whether a further message would exceed the capacity. */
   protected abstract get isFull(): boolean
 
@@ -165,7 +161,7 @@ export abstract class Channel<Args extends Packed = Packed> implements Outlet {
   }
 
   #fullError(): ActorError {
-    const text = `The mailbox of ${labelOf(this.address)} is full: its capacity is ${this.capacity}.`
+    const text = `The mailbox of ${labelOf(this.address)} is full: its capacity is ${this.address.capacity}.`
     return new ActorError('ACTOR_OVERLOADED', text)
   }
 }

@@ -15,7 +15,6 @@ import {
   checkKeys,
   checkNoDecider,
   checkResourceLimits,
-  chosenCapacityOf,
   invalid,
   limitOf,
   memberSupervise,
@@ -142,7 +141,7 @@ interface Blueprint {
 }
 
 /** Where and how it is spawned. */
-interface Placement extends Pick<Address, 'id' | 'isPool' | 'jobCapacity' | 'jobTimeoutMs'> {
+interface Placement extends Pick<Address, 'id' | 'isPool' | 'jobTimeoutMs'> {
   readonly settings: Settings
   readonly workers: readonly number[]
 }
@@ -365,7 +364,7 @@ export class System implements AsyncDisposable {
     const { size = this.#workers.indexes.length, jobTimeout } = options
     checkInteger(size, 'size', 1, POOL_SIZE_MAX)
     checkNoDecider(options)
-    const settings = settingsOf(defaults, options)
+    const settings = settingsOf(defaults, options, 1)
     if (settings.supervise === 'stop' || settings.supervise === 'escalate')
       throw invalid(
         `The members of a pool restart or resume; with '${settings.supervise}' it would lose them.`,
@@ -377,7 +376,6 @@ export class System implements AsyncDisposable {
       settings: { ...settings, supervise: memberSupervise(settings.supervise) },
       workers: this.#place(hosts, source, size),
       isPool: true,
-      jobCapacity: chosenCapacityOf(defaults, options) ?? 1,
       ...(jobTimeoutMs !== undefined && { jobTimeoutMs }),
     }
   }
@@ -611,8 +609,7 @@ export class System implements AsyncDisposable {
     const directory = this.#directory
     const { outline, module, definition } = blueprint
     const { name } = outline
-    const { id, settings, workers, ...ofPool } = placement
-    const { isPool, jobTimeoutMs } = ofPool
+    const { id, settings, workers, isPool, jobTimeoutMs } = placement
     this.#hasSpawnedInline ||= workers.includes(MAIN)
     if (definition?.openJournal !== undefined) checkStoredValues([given], "'input'")
     const input = packReusable(given, endpoint.refs, 'input')
@@ -627,7 +624,9 @@ export class System implements AsyncDisposable {
       key: actorKey(++this.#serial, name, idOf(member)),
     }))
     const single = addressOf(outline, id, settings, targets)
-    const address = isPool ? { ...single, ...ofPool } : single
+    const address = isPool
+      ? { ...single, isPool, ...(jobTimeoutMs !== undefined && { jobTimeoutMs }) }
+      : single
     directory.add(address)
     const starts = targets.map((target, member) =>
       this.#start(target.worker, definition, {

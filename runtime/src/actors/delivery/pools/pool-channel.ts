@@ -133,19 +133,17 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
   }
 
   get #taken(): number {
-    return this.#slots.filter((job) => job !== undefined && this.#isTaken(job)).length
+    return this.#slots.filter(
+      (job) => job !== undefined && this.#queue.takerOf(job.slot) !== undefined,
+    ).length
   }
 
   get isBusy(): boolean {
     return this.#sent > this.#ended
   }
 
-  protected override get capacity(): number {
-    return this.address.jobCapacity ?? 1
-  }
-
   protected get isFull(): boolean {
-    return this.#phase === 'open' && this.#sent - this.#ended >= this.#jobsMax
+    return this.#phase === 'open' && this.#sent - this.#ended >= this.#capacity
   }
 
   protected prepare(given: unknown[]): Parcel {
@@ -180,7 +178,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
       this.all.waiting++
     }
     if (BacklogWatch.isNeededAt(this.#sent - this.#ended)) this.#watchBacklog()
-    const waitsFor = this.#sent - this.#jobsMax
+    const waitsFor = this.#sent - this.#capacity
     if (ask !== undefined || waitsFor <= this.#ended) return ACCEPTED
     return new Promise((accept) => this.#tells.push({ ended: waitsFor, accept }))
   }
@@ -229,8 +227,9 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
   }
 
   /** The time from which the default timeout of a job counts: its start, and until then the pool's last progress. */
-  countsFrom(job: Job): Millis {
-    return this.#isTaken(job) ? this.#queue.takenAt(job.slot) : this.#queue.progressAt
+  countsFrom({ slot }: Job): Millis {
+    const queue = this.#queue
+    return slot >= 0 && queue.takerOf(slot) !== undefined ? queue.takenAt(slot) : queue.progressAt
   }
 
   /** True if the job has not begun, and never will. Otherwise its member learns that the caller has given up. */
@@ -308,8 +307,8 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
     this.pace?.close()
   }
 
-  get #jobsMax(): number {
-    return this.capacity * this.address.targets.length
+  get #capacity(): number {
+    return this.address.capacity * this.address.targets.length
   }
 
   get #queue(): JobQueue {
@@ -321,16 +320,15 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
     this.#backlogWatch ??= new BacklogWatch(this.all.owner, this.address, () => ({
       atSender: this.backlog,
       message:
-        [...this.#slots, ...this.#waiting].find(
-          (job) => job !== undefined && job.slot !== ENDED && !this.#isTaken(job),
-        )?.message ?? '',
+        [...this.#slots, ...this.#waiting].find((job) => this.#isUntaken(job))?.message ?? '',
       unfinished: this.#sent - this.#ended,
     }))
     this.#backlogWatch.grew(this.#sent - this.#ended)
   }
 
-  #isTaken({ slot }: Job): boolean {
-    return slot >= 0 && this.#queue.takerOf(slot) !== undefined
+  #isUntaken(job: Job | undefined): boolean {
+    if (job === undefined || job.slot === ENDED) return false
+    return job.slot === WAITING || this.#queue.takerOf(job.slot) === undefined
   }
 
   #endBacklog(): void {

@@ -2,7 +2,7 @@
 import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { shard } from '../../fixtures/shards.ts'
-import { isPool, type MailboxSettings, System, transfer } from '../../index.ts'
+import { isPool, System, transfer } from '../../index.ts'
 
 t.setTimeout(300_000)
 
@@ -47,19 +47,6 @@ for (const workers of [0, 2])
       const [items] = await Promise.all([pool.route('ada').ask.items(), system.stop(pool)])
       t.same(items, ['first', ...NUMBERS])
       await t.rejects(pool.broadcast.ask.id(), { code: 'ACTOR_DEAD' })
-    })
-
-    await t.test("a member's mailbox has the capacity of an actor's", async (t) => {
-      const acceptedOf = async (id: string, mailbox: MailboxSettings): Promise<number[]> => {
-        const pool = await system.pool(shard, id, { size: 2, mailbox })
-        const counts = [pool, pool.route(1), pool.broadcast].map(async ({ tell }) => {
-          const tells = await Promise.allSettled(Array.from({ length: 1100 }, () => tell.add(1)))
-          return tells.filter(({ status }) => status === 'fulfilled').length
-        })
-        return await Promise.all(counts)
-      }
-      t.same(await acceptedOf('default', { overflow: 'reject' }), [2, 1024, 0])
-      t.same(await acceptedOf('three', { overflow: 'reject', capacity: 3 }), [6, 3, 0])
     })
 
     await t.test('the counts follow the jobs', async (t) => {
