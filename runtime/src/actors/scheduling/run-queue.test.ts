@@ -17,6 +17,13 @@ t.test('frames leave after each round, and before the tasks that it has queued',
   t.same(log, ['flush', 'second', 'flush'])
 })
 
+t.test('a turn that has waited for an answer gets no time of the new slice', async (t) => {
+  let now = 300
+  const queue = new RunQueue({ now: () => (now += 0.01), timestamp: () => 0 }, () => {})
+  queue.runAfter(() => {})
+  t.same([queue.hasSpareTimeFor(300), queue.hasSpareTimeFor(0)], [true, false])
+})
+
 for (const how of ['plain', 'async', 'deferred'] as const)
   t.test(`${how} handlers get whole turns beside an actor that uses up each slice`, async (t) => {
     let now = 0

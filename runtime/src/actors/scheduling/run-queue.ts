@@ -69,9 +69,12 @@ export class RunQueue {
     return this.now < this.#sliceEndsAt && this.#readings < SLICE_READINGS_MAX
   }
 
-  /** Whether a further round would follow at once, and no task waits for it. */
-  get hasSpareTime(): boolean {
-    return !this.#hasWork() && this.#hasTime()
+  /**
+   * Whether a further round would follow at once, and no task waits for it. A turn that is older than a slice ends all
+   * the same, since it has one time limit for all its steps.
+   */
+  hasSpareTimeFor(turnBeganAt: Millis): boolean {
+    return this.now - turnBeganAt < SLICE_MS && !this.#hasWork() && this.#hasTime()
   }
 
   /** A task calls this after each piece of a user's code, as any of them may take long. */
