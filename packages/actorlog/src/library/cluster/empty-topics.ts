@@ -2,8 +2,11 @@
 
 import type { Cluster as Brokers } from '@actorlog/broker'
 import { ActorlogError, type Admin, type CallOptions, type NewTopic } from '@actorlog/client'
+import { PARTITIONS_PER_REQUEST_MAX } from '@actorlog/metadata'
 
 const TOPICS_AT_ONCE = 100
+/** Well below the controller's limit for one request. */
+const BATCH_CONFIG_CHARACTERS_MAX = 1024 * 1024
 /** How often a topic is created, if other clients auto-create it each time it is gone. */
 const ATTEMPTS_MAX = 10
 
@@ -29,7 +32,7 @@ export async function emptyTopics(
       configured,
       call,
     )
-    await replaceTopics(admin, topics, uninterrupted)
+    for (const batch of batchesOf(topics)) await replaceTopics(admin, batch, uninterrupted)
   }
 }
 
@@ -51,6 +54,26 @@ async function definitionsOf(
     return { name, config, assignment: partitions.map(({ replicas }) => replicas.slice(0, count)) }
   })
   return await Promise.all(definitions)
+}
+
+/** The controller refuses too large a request as a whole, which would leave all its topics deleted. */
+function* batchesOf(topics: readonly NewTopic[]): Generator<NewTopic[]> {
+  let batch: NewTopic[] = []
+  let [partitions, characters] = [0, 0]
+  for (const topic of topics) {
+    const ownPartitions = topic.assignment?.length ?? topic.partitions ?? 1
+    const ownCharacters = JSON.stringify(topic.config ?? {}).length
+    partitions += ownPartitions
+    characters += ownCharacters
+    if (partitions > PARTITIONS_PER_REQUEST_MAX || characters > BATCH_CONFIG_CHARACTERS_MAX) {
+      yield batch
+      batch = []
+      partitions = ownPartitions
+      characters = ownCharacters
+    }
+    batch.push(topic)
+  }
+  yield batch
 }
 
 async function replaceTopics(
