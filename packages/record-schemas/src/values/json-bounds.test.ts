@@ -89,6 +89,11 @@ t.test('absent properties cost little', async (t) => {
   }
 })
 
+t.test('a multiple of an integer costs little', async (t) => {
+  t.doesNotThrow(checkBriefly({ items: { multipleOf: 5 } }, Array(3_000).fill(-15)))
+  t.throws(checkBriefly({ multipleOf: 5 }, 16), /a multiple of 5/)
+})
+
 t.test('the limit does not depend on earlier values', async (t) => {
   const check = checkBriefly({ allOf: listOf(3, () => ({ allOf: listOf(99, () => ({})) })) }, 1)
   for (let round = 0; round < 3; round++) t.throws(check, /needs more than/)

@@ -38,14 +38,13 @@ function exactOf(node: ObjectNode, keyword: string): unknown {
 function numberCheck(
   bound: unknown,
   words: string,
-  holds: (value: JsonNumber, bound: JsonNumber) => boolean,
+  holds: (value: JsonNumber, bound: JsonNumber, walk: Walk) => boolean,
 ): Check | false {
   if (typeof bound !== 'number' && !(bound instanceof ExactNumber)) return false
   return (value, run) => {
     if (typeof value !== 'number') return undefined
     const number = run.numberOf(value)
-    run.walk.spend(holds === isMultiple || typeof number !== 'number' ? DIGITS_STEPS : 0)
-    if (holds(number, bound)) return undefined
+    if (holds(number, bound, run.walk)) return undefined
     return (walk) => mismatch(walk, `${words} ${digitsOf(bound)}`, number)
   }
 }
@@ -59,7 +58,10 @@ function compare(a: JsonNumber, b: JsonNumber): number {
   return first === undefined || second === undefined ? 0 : Number(first - second)
 }
 
-function isMultiple(value: JsonNumber, of: JsonNumber): boolean {
+function isMultiple(value: JsonNumber, of: JsonNumber, walk: Walk): boolean {
+  if (Number.isSafeInteger(value) && Number.isSafeInteger(of))
+    return Number(value) % Number(of) === 0
+  walk.spend(DIGITS_STEPS)
   const [whole, unit] = [unscaledOf(digitsOf(value), PLACES), unscaledOf(digitsOf(of), PLACES)]
   if (unit) return whole !== undefined && whole % unit === 0n
   return Number.isInteger(Number(digitsOf(value)) / Number(digitsOf(of)))
