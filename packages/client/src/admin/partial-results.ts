@@ -33,13 +33,14 @@ export async function fromLeaders<Found extends TopicPartition>(
     if (leader === undefined) return []
     const result = leader < 0 ? [] : await calls.stepAt(leader, (deadline) => ask(its, deadline))
     const [found, cause] = result instanceof ActorlogError ? [[], result] : [result, noLeader]
+    if (found.length === its.length) return found
     const places = new Set(found.map(placeOf))
     for (const { topic, partition } of its.filter((it) => !places.has(placeOf(it)))) {
       const why = (leaderOf({ topic, partition }) ?? 0) < 0 ? noLeader : cause
       onUnavailable(about(placeOf({ topic, partition }), why, { topic, partition }))
     }
     // So that a caller who asks again meets the next leader.
-    if (found.length < its.length) cluster.refreshSoon()
+    cluster.refreshSoon()
     return found
   })
   return (await Promise.all(parts)).flat()

@@ -18,13 +18,16 @@ export async function countTopics(
     partitions.map(({ partition }) => ({ topic, partition })),
   )
   const logs = await logsOf(calls, places, calls.half())
-  const counts = [...logs.values()].filter((log) => log instanceof RecordCount)
+  const counts = [...logs.values()].filter(
+    (log): log is RecordCount => log instanceof RecordCount && log.logStart < log.end,
+  )
   for (const count of counts) count.want(0)
   await countRecords(calls.cluster, counts, calls.half())
   return topics.map(({ name: topic, partitions: all }) => {
     const partitions = all.map(({ partition }) => {
       const log = logs.get(placeOf({ topic, partition }))
       if (!(log instanceof RecordCount)) return { records: undefined }
+      if (log.logStart >= log.end) return { records: 0n }
       const { count, isExact } = log.from(0)
       return totalOf(BigInt(count), count > 0 && (!isExact || log.hasOpenTransaction))
     })

@@ -55,9 +55,10 @@ export async function offsetsFrom(
       partitions: its.map(({ partition }) => ({ partitionIndex: partition, timestamp })),
     })),
   }))
-  return answer.topics.flatMap(({ name: topic, partitions: its }) =>
-    its.map(({ partitionIndex: partition, errorCode, offset, timestamp, leaderEpoch }) => {
-      return { topic, partition, errorCode, offset, timestamp, leaderEpoch }
-    }),
-  )
+  const found: LeaderAnswer<LeaderOffset>[] = []
+  for (const { name: topic, partitions: its } of answer.topics) {
+    for (const { partitionIndex: partition, errorCode, offset, timestamp, leaderEpoch } of its)
+      found.push({ topic, partition, errorCode, offset, timestamp, leaderEpoch })
+  }
+  return found
 }

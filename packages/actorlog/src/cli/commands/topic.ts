@@ -133,32 +133,26 @@ async function list(io: Io, globals: Globals, options: Options): Promise<void> {
     const sizes = options['sizes']
       ? (await sizesOf(client.admin, partial.values())).topics
       : undefined
-    const topics = listed.map((it) => ({
-      ...it,
-      ...totalOf(counts.get(it.name)),
-      ...sizes?.get(it.name),
-    }))
     if (globals.json) {
       const unknown = names.length === 0 ? undefined : null
-      for (const topic of topics)
-        io.stdout.write(jsonLine({ ...topic, records: topic.records ?? unknown }))
+      const lines = listed.map((it) => {
+        const total = totalOf(counts.get(it.name))
+        return jsonLine({
+          ...it,
+          ...total,
+          records: total.records ?? unknown,
+          ...sizes?.get(it.name),
+        })
+      })
+      io.stdout.write(lines.join(''))
       return
     }
-    const rows = topics.map((it) => [
-      it.name,
-      it.partitions,
-      it.replicas,
-      recordsCell(it),
-      sizeCell(it),
-    ])
+    const rows = listed.map(({ name, partitions, replicas }) => {
+      const row = [name, partitions, replicas, recordsCell(counts.get(name) ?? {})]
+      return sizes ? [...row, sizeCell(sizes.get(name) ?? {})] : row
+    })
     const heads = ['NAME', 'PARTITIONS', 'REPLICAS', 'RECORDS', ...(sizes ? ['BYTES'] : [])]
-    io.stdout.write(
-      table(
-        heads,
-        rows.map((row) => row.slice(0, heads.length)),
-        io.stdout.columns,
-      ),
-    )
+    io.stdout.write(table(heads, rows, io.stdout.columns))
   })
 }
 
