@@ -8,7 +8,7 @@ import { main } from './main.ts'
 import { CommandHome } from './testing/command-line.ts'
 
 const RECORDS = 2_000
-const BATCH = 256
+const BATCH = 64
 
 const cluster = await Cluster.start({ port: 'auto', brokers: 1 })
 const observer = await Client.connect(cluster.bootstrapServers)
@@ -25,9 +25,9 @@ await cluster.producer().sendBatch(
   values.map((value) => ({ value })),
 )
 
-const wordsFor = (group: string) => [
+const wordsFor = (group: string, topic = 'numbers') => [
   'consume',
-  'numbers',
+  topic,
   '-g',
   group,
   '-b',
@@ -35,7 +35,7 @@ const wordsFor = (group: string) => [
 ]
 
 /** The reader takes the first `freeWrites` at once, and each later one when the test calls `held`. */
-function start(group: string, words: readonly string[], freeWrites = Infinity) {
+function start(group: string, words: readonly string[], freeWrites = Infinity, topic = 'numbers') {
   const writes: string[] = []
   const held: ((error?: Error) => void)[] = []
   const write = (chunk: string | Uint8Array, done = (_error?: Error): void => {}): boolean => {
@@ -45,7 +45,7 @@ function start(group: string, words: readonly string[], freeWrites = Infinity) {
     return true
   }
   const interrupt = new AbortController()
-  const code = main([...wordsFor(group), '-f', '%v\\n', ...words], {
+  const code = main([...wordsFor(group, topic), '-f', '%v\\n', ...words], {
     env: { ACTORLOG_HOME: home.folder },
     stdin: new PassThrough(),
     stdout: { write, once() {} },
@@ -85,15 +85,36 @@ t.test('-n commits no record after its last match', async (t) => {
 t.test('Ctrl-C waits for a write, and commits it', async (t) => {
   const { code, held, interrupt, lines } = start('interrupted', [], 1)
   const release = await eventually(() => held[0])
-  interrupt.abort()
   t.ok((await committed('interrupted')) <= BATCH)
+  interrupt.abort()
   release()
   t.same([await code, lines().length, await committed('interrupted')], [0, 2 * BATCH, 2 * BATCH])
 })
 
+t.test(
+  'Ctrl-C leaves the group and commits the earlier writes, if the reader is stuck',
+  async (t) => {
+    const { code, held, interrupt } = start('stuck', [], 1)
+    const release = await eventually(() => held[0])
+    interrupt.abort()
+    await eventually(
+      async () => (await cluster.admin.describeGroups(['stuck']))[0]?.state === 'Empty',
+    )
+    release()
+    t.same([await code, await committed('stuck')], [0, BATCH])
+  },
+)
+
+t.test('a write has fewer large records, so that a slow reader stays in the group', async (t) => {
+  await cluster.admin.createTopics({ name: 'large', partitions: 1 })
+  await cluster.producer().sendBatch('large', Array(40).fill({ value: 'x'.repeat(4_100) }))
+  const { code, writes } = start('large', ['-e'], Infinity, 'large')
+  t.same([await code, writes.length], [0, 10])
+})
+
 t.test('a write that fails is not committed, also with -n and after Ctrl-C', async (t) => {
   for (const group of ['failed', 'failed-n', 'failed-interrupted']) {
-    const { code, held, interrupt } = start(group, group === 'failed-n' ? ['-n', '300'] : [], 1)
+    const { code, held, interrupt } = start(group, group === 'failed-n' ? ['-n', '100'] : [], 1)
     const release = await eventually(() => held[0])
     if (group === 'failed-interrupted') interrupt.abort()
     release(new Error('EPIPE'))

@@ -139,8 +139,8 @@ export interface ConsumerOptions<T extends AnyTopic | string | RegExp = AnyTopic
   readonly partitionBytes?: number
   /** Bytes fetched ahead of the loop; fetching pauses above this. Default 16 MiB. */
   readonly prefetchBytes?: number
-  /** The most records in one item of `batches()`. By default it has those of one fetch. @internal */
-  readonly batchRecords?: number
+  /** Ends an item of `batches()` at this size of its records. By default it has those of one fetch. @internal */
+  readonly batchBytes?: number
   /** Aborting closes the consumer and ends the loop. */
   readonly signal?: AbortSignal
   /**

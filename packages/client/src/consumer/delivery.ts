@@ -17,6 +17,9 @@ import type { PartitionFlow } from './partition-flow.ts'
 import { noteProducerBatches } from './producer-batches.ts'
 import { fetchedAt, hasRecordReader, noteRecordReader, RecordReader } from './record-reader.ts'
 
+/** What a small record counts for in a batch of limited size: about its length when printed with its metadata. */
+const RECORD_BYTES_MIN = 256
+
 type AnyRecord = ConsumedRecord<unknown, unknown>
 type AnyBatch = ConsumedBatch<unknown, unknown>
 
@@ -195,8 +198,8 @@ export class Delivery {
     }
   }
 
-  /** The next batch: the records that one fetch returned for one partition, or so many of them. */
-  nextBatch(now: Millis, recordsMax: number): AnyBatch | undefined {
+  /** The next batch: the records that one fetch returned for one partition, up to a size. */
+  nextBatch(now: Millis, bytesMax: number): AnyBatch | undefined {
     for (;;) {
       const queued = this.#head()
       if (queued === undefined) return undefined
@@ -205,7 +208,7 @@ export class Delivery {
       const reader = hasRecordReader(typed)
         ? new RecordReader(chunk, queued.flow.topicId)
         : undefined
-      const records = this.#readUpTo(queued, reader ? 1 : recordsMax)
+      const { records, isFull } = this.#readUpTo(queued, reader ? 0 : bytesMax)
       const first = records[0]
       if (first === undefined) {
         if (queued.lookup !== undefined) return undefined
@@ -219,7 +222,7 @@ export class Delivery {
       const batch = { topic, partition, records, lag: BigInt(Math.max(0, end - to)) }
       noteProducerBatches(typed, batch, chunk.bytes)
       if (reader !== undefined) noteRecordReader(batch, reader)
-      const mayHaveMore = reader === undefined && records.length === recordsMax
+      const mayHaveMore = reader === undefined && isFull
       if (queued.lookup === undefined && !mayHaveMore) this.#drop(queued)
       return batch
     }
@@ -304,16 +307,20 @@ export class Delivery {
   }
 
   /** So many records of the chunk, or those before an unreadable one; the next call throws for that one. */
-  #readUpTo(queued: Queued, count: number): AnyRecord[] {
+  #readUpTo(queued: Queued, bytesMax: number): { records: AnyRecord[]; isFull: boolean } {
+    const { chunk } = queued
     const records: AnyRecord[] = []
+    let bytes = 0
     try {
       for (let next = this.#read(queued); next !== undefined; next = this.#read(queued)) {
-        if (records.push(next) === count) break
+        records.push(next)
+        bytes += Math.max(RECORD_BYTES_MIN, chunk.keySizeBytes + chunk.valueSizeBytes)
+        if (bytes >= bytesMax) return { records, isFull: true }
       }
     } catch (error) {
       if (records.length === 0) throw error
     }
-    return records
+    return { records, isFull: false }
   }
 
   #read(queued: Queued): AnyRecord | undefined {

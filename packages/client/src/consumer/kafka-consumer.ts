@@ -167,8 +167,8 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   batches(): AsyncIterable<AnyBatch> {
     return {
       [Symbol.asyncIterator]: () => {
-        const { batchRecords } = this.#settings
-        const batches = this.#iterator((now) => this.#delivery.nextBatch(now, batchRecords))
+        const { batchBytes } = this.#settings
+        const batches = this.#iterator((now) => this.#delivery.nextBatch(now, batchBytes))
         return new TracedLoop(batches, this.#cluster, (it) => batchStart(it.records, this.#group))
       },
     }

@@ -44,7 +44,7 @@ const optionNames: OptionNames<AnyConsumerOptions> = {
   minBytes: true,
   partitionBytes: true,
   prefetchBytes: true,
-  batchRecords: true,
+  batchBytes: true,
   signal: true,
   onAssigned: true,
   onRevoked: true,
@@ -54,7 +54,7 @@ const optionNames: OptionNames<AnyConsumerOptions> = {
 export interface Settings {
   readonly fetch: Omit<FetchOptions, 'maxBytes'>
   readonly prefetchBytes: number
-  readonly batchRecords: number
+  readonly batchBytes: number
   readonly commitsItself: boolean
   readonly commitIntervalMs: number
   readonly discoveryIntervalMs: number
@@ -137,7 +137,7 @@ function filled(options: AnyConsumerOptions, from: Reset | number): Settings {
       isolation: options.isolation ?? 'read_committed',
     },
     prefetchBytes: options.prefetchBytes ?? defaults.prefetchBytes,
-    batchRecords: options.batchRecords ?? Number.POSITIVE_INFINITY,
+    batchBytes: options.batchBytes ?? Number.POSITIVE_INFINITY,
     commitsItself: options.group !== undefined && options.commit !== 'manual',
     commitIntervalMs: durationMs(options.commitInterval ?? defaults.commitIntervalMs),
     discoveryIntervalMs: durationMs(options.discoveryInterval ?? defaults.discoveryIntervalMs),

@@ -9,7 +9,7 @@ import { runAttended } from '../testing/command-in-process.ts'
 import { CommandHome } from '../testing/command-line.ts'
 
 const RECORDS = 2_000
-const BATCH = 256
+const BATCH = 64
 
 const cluster = await Cluster.start({ port: 'auto', brokers: 1 })
 const observer = await Client.connect(cluster.bootstrapServers)
@@ -85,8 +85,8 @@ t.test('Ctrl-C waits for a write, and commits it unless it fails', async (t) => 
   ] as const) {
     const { code, held, interrupt } = consume(`--topic=numbers --group=${group}`, 1)
     const release = await eventually(() => held[0])
-    interrupt.abort()
     t.ok((await committed(group)) <= BATCH)
+    interrupt.abort()
     release(error)
     t.same([await code, await committed(group)], [130, expected], group)
   }

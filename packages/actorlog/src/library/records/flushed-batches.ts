@@ -3,8 +3,10 @@
 import { type ConsumedBatch, type Consumer, type ConsumerOptions, onAbort } from '@actorlog/client'
 import type { RawConsumedRecord } from './record-line.ts'
 
-/** So many records are taken between two flushes. A rebalance waits for them, however slow their reader is. */
-const BATCH_RECORDS = 256
+/** Taken between two flushes. Even a slow reader must get through so much before its group evicts the member. */
+const BATCH_BYTES = 16 * 1024
+/** How long an interrupted read waits for its last flush, before it commits the earlier ones and leaves the group. */
+const LAST_FLUSH_MS = 2_000
 
 type RawBatch = ConsumedBatch<Uint8Array | null, Uint8Array | null>
 
@@ -17,20 +19,29 @@ export type Take = (record: RawConsumedRecord) => Taken | Promise<Taken>
 /** The batches of one read. */
 export class FlushedBatches {
   /** The consumer needs these. */
-  readonly options: Pick<ConsumerOptions, 'batchRecords' | 'signal'>
+  readonly options: Pick<ConsumerOptions, 'batchBytes' | 'signal'>
   readonly #stop: AbortController
+  readonly #interrupted: AbortSignal
+  readonly #close = new AbortController()
   readonly #flush: (() => Promise<void>) | undefined
   /** While a batch is open, closing would leave what has been taken of it uncommitted. */
   #isOpen = false
 
-  /** `stop` ends the read. `flush` resolves when the records that were taken so far are safe. */
-  constructor(stop: AbortController, flush: (() => Promise<void>) | undefined) {
+  /**
+   * `stop` ends the read, and the caller aborts it after `interrupted` too. `flush` resolves when the records that
+   * were taken so far are safe.
+   */
+  constructor(
+    stop: AbortController,
+    interrupted: AbortSignal,
+    flush: (() => Promise<void>) | undefined,
+  ) {
     this.#stop = stop
     this.#flush = flush
-    const close = new AbortController()
-    if (stop.signal.aborted) close.abort()
-    onAbort(stop.signal, () => this.#isOpen || close.abort())
-    this.options = { batchRecords: BATCH_RECORDS, signal: close.signal }
+    this.#interrupted = interrupted
+    if (stop.signal.aborted) this.#close.abort()
+    onAbort(stop.signal, () => this.#isOpen || this.#close.abort())
+    this.options = { batchBytes: BATCH_BYTES, signal: this.#close.signal }
   }
 
   /** After 'enough' the caller leaves its loop and closes the consumer. */
@@ -42,6 +53,9 @@ export class FlushedBatches {
     const { signal } = this.#stop
     let last: RawConsumedRecord | undefined
     this.#isOpen = true
+    const unlisten = onAbort(this.#interrupted, () => {
+      setTimeout(() => this.#close.abort(), LAST_FLUSH_MS).unref()
+    })
     try {
       for (const record of records) {
         if (signal.aborted) break
@@ -51,7 +65,7 @@ export class FlushedBatches {
         if (taken !== 'more') this.#stop.abort()
       }
     } finally {
-      await this.#flush?.()
+      await Promise.resolve(this.#flush?.()).finally(unlisten)
       if (last !== undefined) consumer.doneThrough(last)
       this.#isOpen = false
     }
