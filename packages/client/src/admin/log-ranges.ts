@@ -14,14 +14,13 @@ export async function logRanges(
   deadline: Deadline,
 ): Promise<RecordCount[]> {
   const query = { deadline, skipLeaderless: true }
-  const ends = await leaderOffsets(cluster, partitions, { ...query, timestamp: latestTimestamp })
-  // A log that ends at 0 starts there too.
-  const used = ends.filter((end) => end.offset > 0)
-  const starts = await leaderOffsets(cluster, used, { ...query, timestamp: earliestTimestamp })
+  const [starts, ends] = await Promise.all([
+    leaderOffsets(cluster, partitions, { ...query, timestamp: earliestTimestamp }),
+    leaderOffsets(cluster, partitions, { ...query, timestamp: latestTimestamp }),
+  ])
   const logStarts = new Map(starts.map((it) => [placeOf(it), it.offset]))
   return ends.flatMap((end) => {
-    const start = end.offset > 0 ? logStarts.get(placeOf(end)) : 0
-    // Records may be written and deleted between the two requests.
-    return start === undefined ? [] : new RecordCount(end, start, Math.max(start, end.offset))
+    const start = logStarts.get(placeOf(end))
+    return start === undefined ? [] : new RecordCount(end, start, end.offset)
   })
 }
