@@ -6,7 +6,8 @@
 //                                        later events give; used only if the journal no longer gives the state
 //               key [name, id, "owner"]  value: the instance that started last
 //               key [name, id, "topic"]  value: the id of the journal topic, written with the actor's first entry
-//               key [name, id, "last"]   value: the sequence of the last entry, if the journal's retention is limited
+//               key [name, id, "last"]   value: the sequence of the last entry, if the journal's retention is limited;
+//                                        otherwise of every 100th or so, while a snapshot waits
 //               key [name, id, "spans"]  value: where its entries lie, as JSON (`entry-spans.ts`)
 //               key indexed              value: the id of a journal in which every actor with entries has a "topic"
 //               key partitions           value: the number of partitions that the actors are spread over

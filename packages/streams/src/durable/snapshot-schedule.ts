@@ -14,6 +14,7 @@ export class SnapshotSchedule {
   readonly #every: number
   #isSpacedBySize: boolean
   #sequence: number
+  #markedSequence = 0
   #taken = 0
   /** What the events must still add before the next snapshot. */
   #bytesLeft = 0
@@ -38,12 +39,19 @@ export class SnapshotSchedule {
     return sequence - this.#sequence >= this.#every && this.#bytesLeft <= 0
   }
 
-  /** `holdsConstant` is called only if the next snapshot would wait for more than the least number of events. */
-  taken(sequence: number, stateBytes: number, holdsConstant: () => boolean): void {
+  /** Whether to store this sequence while a snapshot waits, so that a recovery notices the loss of the events. */
+  takeMark(sequence: number): boolean {
+    if (sequence - Math.max(this.#sequence, this.#markedSequence) < this.#every) return false
+    this.#markedSequence = sequence
+    return true
+  }
+
+  /** A snapshot that may be inexact ends the spacing, as only the next one shows whether that matters. */
+  taken(sequence: number, stateBytes: number, mayBeInexact: boolean): void {
     this.#sequence = sequence
     this.#taken++
     const mayWait = this.#taken >= UNSPACED_SNAPSHOTS && stateBytes > this.#every * ENTRY_BYTES
-    if (mayWait) this.#isSpacedBySize &&= !holdsConstant()
+    if (mayWait) this.#isSpacedBySize &&= !mayBeInexact
     this.#bytesLeft = mayWait && this.#isSpacedBySize ? stateBytes : 0
   }
 }

@@ -151,3 +151,62 @@ t.test('with limited retention, a large state is checked as often as it can affo
   for (let i = 0; i < 3; i++) await ref.ask.add(1)
   await t.rejects(ref.ask.add(1), /state.status is an instance of URL/)
 })
+
+t.test('a large state is checked as often while each message has its own commit', async (t) => {
+  const apply = (s: List, item: string): void => {
+    if (s.items.push(item) === 2004) s.status = new URL('kafka://localhost')
+  }
+  await using system = await System.start({ workers: 0, cluster })
+  const ref = await system.spawn(list('unstorable-kept', { state: large, apply }), 'a')
+  for (let i = 0; i < 3; i++) await ref.ask.add(1)
+  await t.rejects(ref.ask.add(1), /state.status is an instance of URL/)
+})
+
+t.test('an actor opens again although no snapshot can hold its initial state', async (t) => {
+  const state = (): List => ({ items: Object.assign([], { kind: Symbol.for('kind') }) })
+  const definition = list('unwritable', { state })
+  await warningsOf(/no snapshots/, async () => {
+    await run(definition, 1)
+    t.equal(await run(definition, 0), 100)
+  })
+})
+
+t.test('views that share a buffer give the right state without a stop', async (t) => {
+  const apply = (s: List & { all?: Int32Array; row?: Int32Array }, item: string): void => {
+    s.all ??= new Int32Array(4)
+    s.row ??= s.all.subarray(0, 2)
+    s.row[0] = s.items.length
+    if (s.items.length < 2300 || s.all[0] === s.items.length) s.items.push(item)
+  }
+  // Until then, a snapshot and its events give the same state.
+  const late: typeof apply = (s, item) => {
+    if (s.items.length === 2150 || s.items.length >= 2200) apply(s, item)
+    else s.items.push(item)
+  }
+  const definition = list('views', { state: large, apply: late })
+  await warningsOf(/differs/, async () => {
+    await using system = await System.start({ workers: 0, cluster })
+    const ref = await system.spawn(definition, 'a')
+    for (let i = 0; i < 6; i++) await ref.ask.add(100)
+    t.equal(await run(definition, 0), 2600)
+  })
+})
+
+t.test('an actor refuses to start without 100 events that follow its snapshot', async (t) => {
+  const definition = list('trimmed', { state: large })
+  await run(definition, 3)
+  await cluster.admin.deleteRecords([{ topic: 'trimmed', partition: 0 }])
+  await t.rejects(run(definition, 0), /'trimmed' has deleted its old records/)
+})
+
+t.test('a recovery asks its events for a constant at once, and need not keep them', async (t) => {
+  let calls = 0
+  const definition = list('asked', { apply: () => void calls++ })
+  await using system = await System.start({ workers: 0, cluster })
+  const ref = await system.spawn(definition, 'a')
+  await ref.ask.add(5)
+  await system.stop(ref)
+  calls = 0
+  await system.spawn(definition, 'a')
+  t.equal(calls, 2 * 5)
+})
