@@ -8,6 +8,8 @@ import { ENTRY_BYTES } from './records.ts'
 export const SNAPSHOT_EVERY = 100
 /** A snapshot compares the state with what the one before gives, so a mistake in `apply` shows early. */
 const UNSPACED_SNAPSHOTS = 2
+/** A snapshot, a stop and a recovery each apply the events since the last snapshot in one go, which blocks the thread. */
+const APPLY_MS_MAX = 250
 
 /** One for each recovery. */
 export class SnapshotSchedule {
@@ -18,6 +20,8 @@ export class SnapshotSchedule {
   #taken = 0
   /** What the events must still add before the next snapshot. */
   #bytesLeft = 0
+  /** How long `apply` has taken for the events since the last one. */
+  #applyMs = 0
 
   /** Without the sequence of a snapshot, one is due at the next change. */
   constructor(every: number, isSpacedBySize: boolean, sequence: number | undefined) {
@@ -35,8 +39,13 @@ export class SnapshotSchedule {
     this.#bytesLeft -= eventBytes
   }
 
+  applied(tookMs: number): void {
+    this.#applyMs += tookMs
+  }
+
   isDue(sequence: number): boolean {
-    return sequence - this.#sequence >= this.#every && this.#bytesLeft <= 0
+    const mayWait = this.#bytesLeft > 0 && this.#applyMs < APPLY_MS_MAX
+    return sequence - this.#sequence >= this.#every && !mayWait
   }
 
   /** Whether to store this sequence while a snapshot waits, so that a recovery notices the loss of the events. */
@@ -50,6 +59,7 @@ export class SnapshotSchedule {
   taken(sequence: number, stateBytes: number, mayBeInexact: boolean): void {
     this.#sequence = sequence
     this.#taken++
+    this.#applyMs = 0
     const mayWait = this.#taken >= UNSPACED_SNAPSHOTS && stateBytes > this.#every * ENTRY_BYTES
     if (mayWait) this.#isSpacedBySize &&= !mayBeInexact
     this.#bytesLeft = mayWait && this.#isSpacedBySize ? stateBytes : 0
