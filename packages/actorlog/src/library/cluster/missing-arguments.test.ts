@@ -60,7 +60,7 @@ const ARGUMENTS: Record<string, unknown[]> = {
 /** They need no argument, and would end or change what the other calls use. */
 const LEFT_OUT = ['constructor', 'close', 'closeConsumers', 'reset', 'addBroker', 'abort', 'commit']
 /** Marked as internal, or in no public interface. */
-const INTERNAL = ['abandon', 'request', 'committedOffsets', 'limitFetches']
+const INTERNAL = ['abandon', 'request', 'committedOffsets', 'limitFetches', 'doneThrough']
 
 function methodsOf(object: object): string[] {
   const names = new Set<string>()
