@@ -26,9 +26,15 @@ const [commandWord] = commandFirst(words)
 // something continue, because that matters more than their output, and `exec`, whose exit code is its command's.
 // 'drain' releases whatever waits for the reader.
 const outlivesReader = /^(produce$|exec$|kafka-(?!console-consumer))/.test(commandWord ?? '')
+// These leave their group first, or its next member would wait for the session to end.
+const mayBeInGroup = /^(consume|kafka-console-consumer)$/.test(commandWord ?? '')
 let hasLostOutput = false
 for (const stream of [process.stdout, process.stderr]) {
   stream.on('error', (error: NodeJS.ErrnoException) => {
+    if (mayBeInGroup && stream === process.stdout) {
+      if (error.code !== 'EPIPE') warnOfLostOutput(error)
+      return interrupt.abort()
+    }
     if (error.code !== 'EPIPE') {
       if (commandWord !== 'exec') throw error
       if (stream === process.stdout) warnOfLostOutput(error)
@@ -61,6 +67,8 @@ void loadMain(commandWord).then(async ({ main }) => {
 function warnOfLostOutput(error: Error): void {
   if (hasLostOutput) return
   hasLostOutput = true
+  // The command may have ended already.
+  process.exitCode ||= 1
   const message = `stdout is incomplete: ${error.message}`
   const isJson = words.slice(0, words.indexOf('--')).includes('--json')
   process.stderr.write(

@@ -1,12 +1,18 @@
 // `consume -g` joins its writes, and commits exactly the records that it has written.
 
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, openSync } from 'node:fs'
 import { PassThrough } from 'node:stream'
+import { text } from 'node:stream/consumers'
+import { fileURLToPath } from 'node:url'
 import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { Client, Cluster } from '../index.ts'
 import { main } from './main.ts'
 import { CommandHome } from './testing/command-line.ts'
 
+const PROGRAM = fileURLToPath(new URL('../cli.js', import.meta.url))
 const RECORDS = 2_000
 const BATCH = 64
 
@@ -127,7 +133,25 @@ t.test('a reader that has closed the pipe leaves all records to the next one', a
   child.stdout?.destroy()
   t.match(await finished, { code: 0, stderr: '' })
   t.equal(await committed('closed'), 0)
+  t.match(await cluster.admin.describeGroups(['closed']), [{ state: 'Empty' }])
 })
+
+t.test(
+  'a full disk is reported, and the group is left',
+  { skip: !existsSync('/dev/full') },
+  async (t) => {
+    const child = spawn(process.execPath, [PROGRAM, ...wordsFor('full')], {
+      env: { ACTORLOG_HOME: home.folder },
+      stdio: ['ignore', openSync('/dev/full', 'w'), 'pipe'],
+    })
+    const [stderr, [code]] = await Promise.all([
+      text(child.stderr ?? new PassThrough()),
+      once(child, 'exit'),
+    ])
+    t.match([code, stderr, await committed('full')], [1, /^warning: .*ENOSPC.*\n$/, 0])
+    t.match(await cluster.admin.describeGroups(['full']), [{ state: 'Empty' }])
+  },
+)
 
 t.test('a rebalance waits for a write, and hands over what is not written', async (t) => {
   const outcomes = [undefined, new Error('EPIPE')]

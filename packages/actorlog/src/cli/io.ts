@@ -86,3 +86,6 @@ export async function written(out: Out, text: string | Uint8Array): Promise<void
   if (out.write(text)) return
   await new Promise<void>((resolve) => out.once('drain', resolve))
 }
+
+/** Standard output takes no more, as after `| head -1`. The process's listener on that stream reports any other cause. */
+export class ClosedOutputError extends Error {}

@@ -5,7 +5,7 @@ import { version } from '../version.ts'
 import { commandTable } from './command-table.ts'
 import { exitCodes } from './exit-codes.ts'
 import { helpScreen } from './help-screen.ts'
-import { type Io, stylesFor } from './io.ts'
+import { ClosedOutputError, type Io, stylesFor } from './io.ts'
 import { commandFirst } from './words.ts'
 
 /** Runs one command; resolves to its exit code and never rejects. */
@@ -17,6 +17,7 @@ export async function main(words: readonly string[], given: Io): Promise<number>
   try {
     return await run(words, io)
   } catch (error) {
+    if (error instanceof ClosedOutputError) return exitCodes.done
     return await told(error, own, io)
   }
 }

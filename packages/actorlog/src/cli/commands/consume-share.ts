@@ -9,7 +9,7 @@ import { printable, shellWord } from '../../library/text/printable.ts'
 import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
 import type { Cutoff } from '../cutoff.ts'
-import type { Io } from '../io.ts'
+import { ClosedOutputError, type Io } from '../io.ts'
 import { BatchedOutput, type Line } from '../output/batched-output.ts'
 import type { RecordSelector } from './consume-decoding.ts'
 
@@ -148,7 +148,7 @@ export async function consumeShared(
     }
   } catch (error) {
     // The cutoff has ended a lookup, whose record is released.
-    if (!cutoff.isReached) throw error
+    if (!cutoff.isReached || error instanceof ClosedOutputError) throw error
   } finally {
     stop.abort()
     await watching

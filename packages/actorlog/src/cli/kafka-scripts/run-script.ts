@@ -2,7 +2,7 @@
 
 import { version } from '../../version.ts'
 import { usageError } from '../command-error.ts'
-import { type Io, stylesFor } from '../io.ts'
+import { ClosedOutputError, type Io, stylesFor } from '../io.ts'
 import { errorText } from '../output/error-report.ts'
 import { warner } from '../output/warning.ts'
 import { type FlagNames, Flags } from './flags.ts'
@@ -64,6 +64,7 @@ export async function runScript(
     if (io.interrupted.aborted) return signalCode
     return typeof code === 'number' ? code : 0
   } catch (error) {
+    if (error instanceof ClosedOutputError) return 0
     const isUsage = error instanceof Error && 'code' in error && error.code === 'USAGE'
     if (call && script.failureText && !isUsage) print(call, script.failureText(messageOf(error)))
     io.stderr.write(errorText(error, stylesFor(io.stderr, io.env), false))

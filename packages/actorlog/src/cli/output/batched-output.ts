@@ -1,6 +1,6 @@
 // Joins the lines of one turn of the event loop into few writes, since each write is a system call.
 
-import type { Out } from '../io.ts'
+import { ClosedOutputError, type Out } from '../io.ts'
 
 /** The size of a pipe on Linux. */
 const BATCH_BYTES = 64 * 1024
@@ -84,8 +84,8 @@ export class BatchedOutput {
       this.#openWrites += 1
       this.#out.write(batch, (error) => {
         this.#openWrites -= 1
-        if (error) reject(error)
-        else resolve()
+        if (!error) resolve()
+        else reject('syscall' in error ? new ClosedOutputError(error.message) : error)
       })
     })
     this.#written = Promise.all([this.#written, writing]).then(() => {})
