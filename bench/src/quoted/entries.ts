@@ -28,6 +28,8 @@ export const ENTRIES: Readonly<Record<string, Entry>> = {
     against: [APACHE_KAFKA],
   },
   clients: { command: 'clients', needs: ["cc with librdkafka's headers"] },
+  schemas: { command: 'features --only schemas', needs: [] },
+  features: { command: 'features --only pipes,states,actors', needs: ['kcat'] },
   // Of the seven loads, these are our worst and our best beside Kafka Streams, and the slowest on both sides.
   'windowed-count': {
     command: 'windowed-count --loads lookup,by-key,join --records 400000',

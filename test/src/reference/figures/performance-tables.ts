@@ -1,5 +1,6 @@
 // The tables of the performance page. No text here says which side wins, because the next run may turn that round.
 import { code, table } from '../markdown.ts'
+import { features, schemas } from './feature-tables.ts'
 import { StoredRun } from './stored-run.ts'
 
 /** The labels of rows, by the name that the benchmark gives them. */
@@ -271,6 +272,8 @@ const TABLES: Readonly<Record<string, (run: StoredRun) => string>> = {
   failover,
   load: brokers,
   clients,
+  schemas,
+  features,
   'windowed-count': processors,
   'entities-http': entities,
   'entities-slow-syncs': entities,
