@@ -94,6 +94,12 @@ t.test('a multiple of an integer costs little', async (t) => {
   t.throws(checkBriefly({ multipleOf: 5 }, 16), /a multiple of 5/)
 })
 
+t.test('a comparison by digits counts towards the limit', async (t) => {
+  const schema = { items: { minimum: 0 } }
+  t.doesNotThrow(checkBriefly(schema, Array(3_000).fill(1)))
+  t.throws(checkBriefly(schema, Array(3_000).fill(2n ** 60n)), /needs more than/)
+})
+
 t.test('the limit does not depend on earlier values', async (t) => {
   const check = checkBriefly({ allOf: listOf(3, () => ({ allOf: listOf(99, () => ({})) })) }, 1)
   for (let round = 0; round < 3; round++) t.throws(check, /needs more than/)

@@ -22,10 +22,18 @@ export function comparingChecks(node: ObjectNode): Check[] {
   return [
     'const' in node && listedCheck([exactOf(node, 'const')], [node['const']]),
     Array.isArray(listed) && listedCheck(listed, node.enum ?? listed),
-    numberCheck(exactOf(node, 'minimum'), 'at least', (it, min) => compare(it, min) >= 0),
-    numberCheck(exactOf(node, 'maximum'), 'at most', (it, max) => compare(it, max) <= 0),
-    numberCheck(exactOf(node, above), 'more than', (it, min) => compare(it, min) > 0),
-    numberCheck(exactOf(node, below), 'less than', (it, max) => compare(it, max) < 0),
+    numberCheck(
+      exactOf(node, 'minimum'),
+      'at least',
+      (it, min, walk) => compare(it, min, walk) >= 0,
+    ),
+    numberCheck(
+      exactOf(node, 'maximum'),
+      'at most',
+      (it, max, walk) => compare(it, max, walk) <= 0,
+    ),
+    numberCheck(exactOf(node, above), 'more than', (it, min, walk) => compare(it, min, walk) > 0),
+    numberCheck(exactOf(node, below), 'less than', (it, max, walk) => compare(it, max, walk) < 0),
     numberCheck(exactOf(node, 'multipleOf'), 'a multiple of', isMultiple),
     node['uniqueItems'] === true && checkUnique,
   ].filter((it) => it !== false)
@@ -50,8 +58,9 @@ function numberCheck(
 }
 
 /** The sign of `a - b`, also where both are the same double. */
-function compare(a: JsonNumber, b: JsonNumber): number {
+function compare(a: JsonNumber, b: JsonNumber, walk: Walk): number {
   if (typeof a === 'number' && typeof b === 'number') return a - b
+  walk.spend(DIGITS_STEPS)
   const [one, other] = [digitsOf(a), digitsOf(b)]
   if (Number(one) !== Number(other)) return Number(one) - Number(other)
   const [first, second] = [unscaledOf(one, PLACES), unscaledOf(other, PLACES)]
