@@ -64,7 +64,7 @@ const SCHEMAS = {
   ),
 }
 
-/** Each checks a value as far as its library can. */
+/** Each checks a value that it encodes as far as its library can. */
 const LIBRARIES = {
   avro(schema) {
     const type = installed('avsc').Type.forSchema(JSON.parse(schema))

@@ -48,11 +48,17 @@ export function schemas(run: StoredRun): string {
     FORMATS.map(([format, formatLabel, library]) => [
       `${label} with ${formatLabel}`,
       run.figure(`${verb}-${format} 4 actorlog`),
-      verb.endsWith('code') ? library : 'kafkajs',
+      otherOf(verb, format, library),
       ...[4, 200].map((size) => run.ratioWithRange(`${verb}-${format} ${size}`)),
     ]),
   )
   return table(['Load', 'actorlog, 350 bytes', 'Against', 'Ratio, 350 bytes', 'Ratio, 14 kB'], rows)
+}
+
+function otherOf(verb: string, format: string, library: string): string {
+  if (verb === 'produce' || verb === 'consume') return 'kafkajs'
+  // Neither side validates JSON when it reads.
+  return verb === 'decode' && format === 'json' ? '`JSON.parse`' : library
 }
 
 export function features(run: StoredRun): string {
