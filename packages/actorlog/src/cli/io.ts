@@ -87,5 +87,5 @@ export async function written(out: Out, text: string | Uint8Array): Promise<void
   await new Promise<void>((resolve) => out.once('drain', resolve))
 }
 
-/** Standard output takes no more, as after `| head -1`. The process's listener on that stream reports any other cause. */
+/** Standard output takes no more, as after `| head -1`. The listener on that stream reports any other cause. */
 export class ClosedOutputError extends Error {}

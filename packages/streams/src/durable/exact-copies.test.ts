@@ -1,3 +1,4 @@
+// Which states a snapshot is known to keep exactly.
 import t from 'tap'
 import { serializeChecking } from '../state/serialize-value.ts'
 import { ExactCopies } from './exact-copies.ts'

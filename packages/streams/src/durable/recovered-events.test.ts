@@ -1,3 +1,4 @@
+// A second replay finds the constants that the events of a recovery have put into the state.
 import t from 'tap'
 import { encodeEvent } from './records.ts'
 import { RecoveredEvents } from './recovered-events.ts'

@@ -8,7 +8,7 @@ import { ENTRY_BYTES } from './records.ts'
 export const SNAPSHOT_EVERY = 100
 /** A snapshot compares the state with what the one before gives, so a mistake in `apply` shows early. */
 const UNSPACED_SNAPSHOTS = 2
-/** A snapshot, a stop and a recovery each apply the events since the last snapshot in one go, which blocks the thread. */
+/** A snapshot, a stop and a recovery apply the events since the last snapshot at once, which blocks the thread. */
 const APPLY_MS_MAX = 250
 
 /** One for each recovery. */
