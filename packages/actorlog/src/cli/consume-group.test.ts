@@ -51,15 +51,16 @@ function start(group: string, words: readonly string[], freeWrites = Infinity, t
     return true
   }
   const interrupt = new AbortController()
+  const stderr = new PassThrough()
   const code = main([...wordsFor(group, topic), '-f', '%v\\n', ...words], {
     env: { ACTORLOG_HOME: home.folder },
     stdin: new PassThrough(),
     stdout: { write, once() {} },
-    stderr: new PassThrough().resume(),
+    stderr,
     interrupted: interrupt.signal,
   })
   const lines = () => writes.join('').split('\n').slice(0, -1)
-  return { code, writes, held, interrupt, lines }
+  return { code, writes, held, interrupt, lines, stderr }
 }
 
 async function committed(group: string): Promise<number> {
@@ -98,9 +99,9 @@ t.test('Ctrl-C waits for a write, and commits it', async (t) => {
 })
 
 t.test(
-  'Ctrl-C leaves the group and commits the earlier writes, if the reader is stuck',
+  'if the reader is stuck after Ctrl-C, the earlier writes are committed, with a warning',
   async (t) => {
-    const { code, held, interrupt } = start('stuck', [], 1)
+    const { code, held, interrupt, stderr } = start('stuck', [], 1)
     const release = await eventually(() => held[0])
     interrupt.abort()
     await eventually(
@@ -108,12 +109,14 @@ t.test(
     )
     release()
     t.same([await code, await committed('stuck')], [0, BATCH])
+    t.match(String(stderr.read()), /its last records are not committed/)
   },
 )
 
 t.test('a write has fewer large records, so that a slow reader stays in the group', async (t) => {
+  const half = 'x'.repeat(2_050)
   await cluster.admin.createTopics({ name: 'large', partitions: 1 })
-  await cluster.producer().sendBatch('large', Array(40).fill({ value: 'x'.repeat(4_100) }))
+  await cluster.producer().sendBatch('large', Array(40).fill({ value: half, headers: { half } }))
   const { code, writes } = start('large', ['-e'], Infinity, 'large')
   t.same([await code, writes.length], [0, 10])
 })

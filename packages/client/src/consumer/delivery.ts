@@ -314,7 +314,7 @@ export class Delivery {
     try {
       for (let next = this.#read(queued); next !== undefined; next = this.#read(queued)) {
         records.push(next)
-        bytes += Math.max(RECORD_BYTES_MIN, chunk.keySizeBytes + chunk.valueSizeBytes)
+        bytes += Math.max(RECORD_BYTES_MIN, chunk.recordSizeBytes)
         if (bytes >= bytesMax) return { records, isFull: true }
       }
     } catch (error) {

@@ -99,6 +99,11 @@ export class FetchedChunk implements EncodedRecord {
     return Math.abs(this.#cursor.timestamp) > dateMsMax ? this.#cursor.exactTimestamp() : undefined
   }
 
+  /** With its key, value and headers, and without compression. */
+  get recordSizeBytes(): number {
+    return this.#cursor.end - this.#cursor.start
+  }
+
   get keyBytes(): Uint8Array {
     return this.#cursor.bytes
   }

@@ -149,7 +149,11 @@ async function read(
       stop.abort()
     })
   const output = new BatchedOutput(io.stdout)
-  const flushed = new FlushedBatches(stop, cutoff.signal, () => output.flush())
+  const flushed = new FlushedBatches(stop, {
+    signal: cutoff.signal,
+    flush: () => output.flush(),
+    warn,
+  })
   const printOrSkip = (record: RawConsumedRecord): Promise<void> | undefined => {
     try {
       return output.add(format(record))

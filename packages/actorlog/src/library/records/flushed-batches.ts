@@ -1,6 +1,7 @@
 // Takes the batches of a consumer so that its group commits only the records that have been taken and flushed.
 
 import { type ConsumedBatch, type Consumer, type ConsumerOptions, onAbort } from '@actorlog/client'
+import type { Warn } from '../warn.ts'
 import type { RawConsumedRecord } from './record-line.ts'
 
 /** Taken between two flushes. Even a slow reader must get through so much before its group evicts the member. */
@@ -16,29 +17,29 @@ export type Taken = 'more' | 'last' | 'enough'
 /** Gets each record of a read. */
 export type Take = (record: RawConsumedRecord) => Taken | Promise<Taken>
 
+/** Who takes the records. */
+interface Reader {
+  /** Interrupts the read. */
+  readonly signal: AbortSignal
+  /** Resolves when the records that were taken so far are safe. */
+  readonly flush?: () => Promise<void>
+  readonly warn: Warn
+}
+
 /** The batches of one read. */
 export class FlushedBatches {
   /** The consumer needs these. */
   readonly options: Pick<ConsumerOptions, 'batchBytes' | 'signal'>
   readonly #stop: AbortController
-  readonly #interrupted: AbortSignal
+  readonly #reader: Reader
   readonly #close = new AbortController()
-  readonly #flush: (() => Promise<void>) | undefined
   /** While a batch is open, closing would leave what has been taken of it uncommitted. */
   #isOpen = false
 
-  /**
-   * `stop` ends the read, and the caller aborts it after `interrupted` too. `flush` resolves when the records that
-   * were taken so far are safe.
-   */
-  constructor(
-    stop: AbortController,
-    interrupted: AbortSignal,
-    flush: (() => Promise<void>) | undefined,
-  ) {
+  /** `stop` ends the read. The caller also aborts it after the reader's `signal`. */
+  constructor(stop: AbortController, reader: Reader) {
     this.#stop = stop
-    this.#flush = flush
-    this.#interrupted = interrupted
+    this.#reader = reader
     if (stop.signal.aborted) this.#close.abort()
     onAbort(stop.signal, () => this.#isOpen || this.#close.abort())
     this.options = { batchBytes: BATCH_BYTES, signal: this.#close.signal }
@@ -53,8 +54,9 @@ export class FlushedBatches {
     const { signal } = this.#stop
     let last: RawConsumedRecord | undefined
     this.#isOpen = true
-    const unlisten = onAbort(this.#interrupted, () => {
-      setTimeout(() => this.#close.abort(), LAST_FLUSH_MS).unref()
+    let timer: NodeJS.Timeout | undefined
+    const unlisten = onAbort(this.#reader.signal, () => {
+      timer = setTimeout(() => this.#giveUp(), LAST_FLUSH_MS)
     })
     try {
       for (const record of records) {
@@ -65,10 +67,18 @@ export class FlushedBatches {
         if (taken !== 'more') this.#stop.abort()
       }
     } finally {
-      await Promise.resolve(this.#flush?.()).finally(unlisten)
+      await Promise.resolve(this.#reader.flush?.()).finally(() => {
+        unlisten()
+        clearTimeout(timer)
+      })
       if (last !== undefined) consumer.doneThrough(last)
       this.#isOpen = false
     }
     return signal.aborted ? 'enough' : 'more'
+  }
+
+  #giveUp(): void {
+    this.#reader.warn('the output is still being read, so its last records are not committed')
+    this.#close.abort()
   }
 }

@@ -96,7 +96,7 @@ export async function readRecords(
   const stop = new AbortController()
   const unlisten = onAbort(reading.signal, () => stop.abort())
   if (reading.signal.aborted) stop.abort()
-  const flushed = new FlushedBatches(stop, reading.signal, reading.flush)
+  const flushed = new FlushedBatches(stop, reading)
   const consumer = client.consumer({
     ...reading.consumer,
     topics: topics.map((name) => {
