@@ -63,7 +63,7 @@ void loadMain(commandWord).then(async ({ main }) => {
   if (exitsWhenDone) process.stdout.write('', () => process.stderr.write('', () => process.exit()))
 })
 
-/** For the output of a command that `exec` passes on, such as to a full disk. */
+/** For the output of `consume`, or of a command that `exec` passes on, such as to a full disk. */
 function warnOfLostOutput(error: Error): void {
   if (hasLostOutput) return
   hasLostOutput = true

@@ -9,8 +9,8 @@ import { fileURLToPath } from 'node:url'
 import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { Client, Cluster } from '../index.ts'
-import { main } from './main.ts'
 import { CommandHome } from './testing/command-line.ts'
+import { startHeld } from './testing/held-writes.ts'
 
 const PROGRAM = fileURLToPath(new URL('../cli.js', import.meta.url))
 const RECORDS = 2_000
@@ -40,27 +40,8 @@ const wordsFor = (group: string, topic = 'numbers') => [
   cluster.bootstrapServers,
 ]
 
-/** The reader takes the first `freeWrites` at once, and each later one when the test calls `held`. */
 function start(group: string, words: readonly string[], freeWrites = Infinity, topic = 'numbers') {
-  const writes: string[] = []
-  const held: ((error?: Error) => void)[] = []
-  const write = (chunk: string | Uint8Array, done = (_error?: Error): void => {}): boolean => {
-    if (writes.push(Buffer.from(chunk).toString()) > freeWrites) held.push(done)
-    else done()
-    // As a pipe does for a short text that it has only queued.
-    return true
-  }
-  const interrupt = new AbortController()
-  const stderr = new PassThrough()
-  const code = main([...wordsFor(group, topic), '-f', '%v\\n', ...words], {
-    env: { ACTORLOG_HOME: home.folder },
-    stdin: new PassThrough(),
-    stdout: { write, once() {} },
-    stderr,
-    interrupted: interrupt.signal,
-  })
-  const lines = () => writes.join('').split('\n').slice(0, -1)
-  return { code, writes, held, interrupt, lines, stderr }
+  return startHeld(home.folder, [...wordsFor(group, topic), '-f', '%v\\n', ...words], freeWrites)
 }
 
 async function committed(group: string): Promise<number> {
@@ -141,7 +122,7 @@ t.test('a reader that has closed the pipe leaves all records to the next one', a
 
 t.test(
   'a full disk is reported, and the group is left',
-  { skip: !existsSync('/dev/full') },
+  { skip: !existsSync('/dev/full') && 'this system has no /dev/full' },
   async (t) => {
     const child = spawn(process.execPath, [PROGRAM, ...wordsFor('full')], {
       env: { ACTORLOG_HOME: home.folder },

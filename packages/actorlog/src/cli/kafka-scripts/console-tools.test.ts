@@ -1,12 +1,12 @@
 // Kafka's console tools work in batches, and the consumer commits exactly the records that it has written.
 
-import { PassThrough, Readable } from 'node:stream'
+import { Readable } from 'node:stream'
 import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { Client, Cluster } from '../../index.ts'
-import { main } from '../main.ts'
 import { runAttended } from '../testing/command-in-process.ts'
 import { CommandHome } from '../testing/command-line.ts'
+import { startHeld } from '../testing/held-writes.ts'
 
 const RECORDS = 2_000
 const BATCH = 64
@@ -27,26 +27,9 @@ await cluster.producer().sendBatch(
   values.map((value) => ({ value })),
 )
 
-/** The reader takes the first `freeWrites` at once, and each later one when the test calls `held`. */
 function consume(flags: string, freeWrites = Infinity) {
-  const writes: string[] = []
-  const held: ((error?: Error) => void)[] = []
-  const write = (chunk: string | Uint8Array, done = (_error?: Error): void => {}): boolean => {
-    if (writes.push(Buffer.from(chunk).toString()) > freeWrites) held.push(done)
-    else done()
-    return true
-  }
-  const interrupt = new AbortController()
-  const stderr = new PassThrough({ encoding: 'utf8' })
-  const code = main(['kafka-console-consumer', server, '--from-beginning', ...flags.split(' ')], {
-    env: { ACTORLOG_HOME: home.folder },
-    stdin: new PassThrough(),
-    stdout: { write, once() {} },
-    stderr,
-    interrupted: interrupt.signal,
-  })
-  const lines = () => writes.join('').split('\n').slice(0, -1)
-  return { code, writes, held, interrupt, lines, stderr }
+  const words = ['kafka-console-consumer', server, '--from-beginning', ...flags.split(' ')]
+  return startHeld(home.folder, words, freeWrites)
 }
 
 async function committed(group: string): Promise<number> {
