@@ -43,7 +43,8 @@ export function reachedFolders(files, manifests = allManifests()) {
   const folders = [...manifests.keys()]
   const ownerOf = (file) => folders.find((folder) => file.startsWith(`${folder}/`))
   if (files.length === 0) return []
-  if (files.some((file) => ownerOf(file) === undefined && !file.endsWith('.md'))) return folders
+  const isManual = (file) => file.endsWith('.md') || file.startsWith('docs/')
+  if (files.some((file) => ownerOf(file) === undefined && !isManual(file))) return folders
 
   const reached = new Set(files.flatMap((file) => ownerOf(file) ?? []))
   // Fixtures that a package exports for the tests of others may import its devDependencies.

@@ -17,17 +17,15 @@ export const LEFT_BY_EXAMPLES = [
 
 /** The contents of the files, by their paths in the package. */
 export function manualFiles() {
-  const places = new Map([
-    ['CHANGELOG.md', 'CHANGELOG.md'],
-    ...filesUnder('examples').map((path) => [path, path]),
-    ...filesUnder('packages/docs')
-      .filter((path) => !/^packages\/docs\/(package\.json$|internals\/)/.test(path))
-      .map((path) => [path, path.replace('packages/', '')]),
-  ])
+  const paths = [
+    'CHANGELOG.md',
+    ...filesUnder('examples'),
+    ...filesUnder('docs').filter((path) => !path.startsWith('docs/internals/')),
+  ]
   return new Map(
-    [...places].map(([path, place]) => {
+    paths.map((path) => {
       const content = readFileSync(join(ROOT, path))
-      return [place, path.endsWith('.md') ? relinked(String(content), path, places) : content]
+      return [path, path.endsWith('.md') ? relinked(String(content), path, paths) : content]
     }),
   )
 }
@@ -42,16 +40,13 @@ function filesUnder(folder) {
 }
 
 /** A link to a file that only the repository has becomes text with its path. Code is left as it is. */
-function relinked(page, path, places) {
+function relinked(page, path, shipped) {
   const codeOrLink = /^```[\s\S]*?^```|`[^`\n]*`|\[([^\]]*)\]\((?!https?:)([^)#\s]+)(#[^)\s]*)?\)/gm
-  return page.replace(codeOrLink, (all, text, link, anchor = '') => {
+  return page.replace(codeOrLink, (all, text, link) => {
     if (link === undefined) return all
     const target = posix.join(posix.dirname(path), link)
-    const isFolder = [...places.keys()].some((each) => each.startsWith(`${target}/`))
-    const place = isFolder ? target.replace('packages/', '') : places.get(target)
+    if (shipped.some((each) => each === target || each.startsWith(`${target}/`))) return all
     const named = `\`${target}\` in the repository`
-    if (place === undefined)
-      return target.endsWith(text.replaceAll('`', '')) ? named : `${text} (${named})`
-    return `[${text}](${posix.relative(posix.dirname(places.get(path)), place)}${anchor})`
+    return target.endsWith(text.replaceAll('`', '')) ? named : `${text} (${named})`
   })
 }

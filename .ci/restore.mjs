@@ -9,6 +9,7 @@ export const CHECKOUT_MANIFEST = '.package.checkout.json'
 export const CHECKOUT_PAGES = {
   'README.md': '.readme.checkout.md',
   'CHANGELOG.md': '.changelog.checkout.md',
+  docs: '.docs.checkout',
 }
 
 /** Restores a folder from the root, if it was changed for packing. */
@@ -18,11 +19,13 @@ export function restoreCheckout(folder) {
   for (const name of folder === '' ? ['NOTICE'] : ['NOTICE', 'LICENSE']) {
     rmSync(place(name), { force: true })
   }
-  for (const name of { '': ['docs'], [MAIN]: ['CHANGELOG.md', 'docs', 'examples'] }[folder] ?? []) {
+  for (const name of folder === MAIN ? ['CHANGELOG.md', 'docs', 'examples'] : []) {
     rmSync(place(name), { recursive: true, force: true })
   }
   for (const [name, kept] of Object.entries(CHECKOUT_PAGES)) {
-    if (existsSync(place(kept))) renameSync(place(kept), place(name))
+    if (!existsSync(place(kept))) continue
+    rmSync(place(name), { recursive: true, force: true })
+    renameSync(place(kept), place(name))
   }
   renameSync(place(CHECKOUT_MANIFEST), place('package.json'))
 }

@@ -13,8 +13,8 @@ export const MAIN = 'packages/actorlog'
 export const VERSIONED_FILES = [
   `${MAIN}/src/version.ts`,
   'packages/client/src/wire/handshake.ts',
-  'packages/docs/installation.md',
-  'packages/docs/java.md',
+  'docs/installation.md',
+  'docs/java.md',
   'examples/spring-boot/pom.xml',
   'README.md',
 ]

@@ -25,7 +25,7 @@ function commandsOf({ language, text, before }, _, blocks) {
   return [`cp "$programs/${name}" .${isUsed ? '' : ` && node ${name}`}`]
 }
 
-for (const path of ['README.md', 'packages/docs/getting-started.md']) {
+for (const path of ['README.md', 'docs/getting-started.md']) {
   const { blocks } = pages().find((page) => page.path === path)
   console.log(blocks.flatMap(commandsOf).join('\n'))
 }

@@ -8,6 +8,6 @@ function tableIn(readme: string): string {
 }
 
 t.test('both READMEs have the same table for choosing', async (t) => {
-  const withPaths = tableIn('README.md').replace(/\[[^\]]*\]\(packages\/([^)#]*)[^)]*\)/g, '`$1`')
+  const withPaths = tableIn('README.md').replace(/\[[^\]]*\]\(([^)#]*)[^)]*\)/g, '`$1`')
   t.equal(tableIn('packages/actorlog/README.md'), withPaths)
 })

@@ -138,7 +138,7 @@ for (const readme of ['README.md', 'packages/actorlog/README.md']) {
     `${readme}, and then getting-started.md with the same home`,
     { ...WITH_LINKS },
     async (t) => {
-      const sessions = [readme, 'packages/docs/getting-started.md'].map(sessionsOf)
+      const sessions = [readme, 'docs/getting-started.md'].map(sessionsOf)
       t.ok(sessions.every(({ length }) => length > 0))
       // `chaos run` leaves nothing in the home.
       checkSessions(

@@ -39,8 +39,8 @@ t.test('every page of the manual can be reached from the README', async (t) => {
   const reached = new Set(['README.md'])
   // The loop also visits the pages that it adds.
   for (const page of reached) for (const { from, to } of links) if (from === page) reached.add(to)
-  const manual = all.map(({ path }) => path).filter((path) => path.startsWith('packages/docs/'))
-  t.ok(manual.includes('packages/docs/internals/README.md'))
+  const manual = all.map(({ path }) => path).filter((path) => path.startsWith('docs/'))
+  t.ok(manual.includes('docs/internals/README.md'))
   t.same(
     manual.filter((path) => !reached.has(path)),
     [],
@@ -48,11 +48,9 @@ t.test('every page of the manual can be reached from the README', async (t) => {
 })
 
 t.test('the index of the manual links every guide and reference page', async (t) => {
-  const index = 'packages/docs/README.md'
+  const index = 'docs/README.md'
   const linked = new Set(links.filter(({ from }) => from === index).map(({ to }) => to))
-  const manual = all.filter(({ path }) =>
-    /^packages\/docs\/(?!README)(reference\/)?[^/]+$/.test(path),
-  )
+  const manual = all.filter(({ path }) => /^docs\/(?!README)(reference\/)?[^/]+$/.test(path))
   t.same(
     manual.map(({ path }) => path).filter((path) => !linked.has(path)),
     [],

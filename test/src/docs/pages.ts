@@ -21,12 +21,13 @@ export interface Page {
 
 const FENCE = /^```(\w*)\n([\s\S]*?)^```$/gm
 
-/** The READMEs, the changelog, GitHub's pages, and every page of every package. */
+/** The READMEs, the changelog, the manual, GitHub's pages, and every page of every package. */
 export function pages(): Page[] {
   const read = (path: string) => ({ path, text: readFileSync(join(ROOT, path), 'utf8') })
   const files = [
     ...['README.md', 'CHANGELOG.md', 'packages/README.md'].map(read),
     ...sources('.github', '.md'),
+    ...sources('docs', '.md'),
     ...sources('examples', 'README.md'),
     ...workspaces().flatMap(({ folder }) => sources(folder, '.md')),
   ]

@@ -11,7 +11,7 @@ import t from 'tap'
 import { pages } from './pages.ts'
 import { FILE, newProject } from './project.ts'
 
-const GUIDE = /^(README|packages\/actorlog\/README|packages\/docs\/[\w-]+)\.md$/
+const GUIDE = /^(README|packages\/actorlog\/README|docs\/[\w-]+)\.md$/
 const START = /Cluster\.start\((?:\{ (.*?) \})?\)/
 /** It takes broker 1 out of the cluster for good. */
 const ONCE = ['replace-broker.mjs']

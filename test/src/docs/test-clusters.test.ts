@@ -36,12 +36,9 @@ const actorlog = (...words: string[]): Promise<{ stdout: string }> =>
 
 /** The cells of each row, by the text of the row's first link. */
 const ROWS = new Map(
-  [
-    ...read('packages/docs/reference/test-clusters.md').matchAll(/^\| \[(.*?)\].*? \| (.*) \|$/gm),
-  ].map(([, way = '', cells = '']) => [
-    way.replaceAll('`', ''),
-    cells.replaceAll('`', '').split(' | '),
-  ]),
+  [...read('docs/reference/test-clusters.md').matchAll(/^\| \[(.*?)\].*? \| (.*) \|$/gm)].map(
+    ([, way = '', cells = '']) => [way.replaceAll('`', ''), cells.replaceAll('`', '').split(' | ')],
+  ),
 )
 /** What the tests have found out about each way. */
 const seen = new Map<string, Defaults>()

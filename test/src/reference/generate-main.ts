@@ -1,4 +1,4 @@
-// Writes five pages of packages/docs/reference, and the figures of benchmarks; with --check it only says whether they
+// Writes five pages of docs/reference, and the figures of benchmarks; with --check it only says whether they
 // are current. The pages of commands and faults are written by the packages that define those.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -19,7 +19,7 @@ const pages = {
 }
 
 for (const [name, make] of Object.entries(pages))
-  writeOrCheck(join(ROOT, 'packages/docs/reference', `${name}.md`), make())
+  writeOrCheck(join(ROOT, 'docs/reference', `${name}.md`), make())
 for (const [path, make] of Object.entries(figurePages)) writeOrCheck(join(ROOT, path), make())
 
 function writeOrCheck(path: string, text: string): void {

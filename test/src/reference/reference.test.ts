@@ -16,8 +16,7 @@ const below = (members: readonly Member[], owner: string): Member[] =>
   ])
 const members = api.flatMap(({ members, name }) => below(members, name))
 const everything = [...api.filter(({ exportedBy }) => exportedBy.length > 0), ...members]
-const pageOf = (name: string) =>
-  readFileSync(join(ROOT, `packages/docs/reference/${name}.md`), 'utf8')
+const pageOf = (name: string) => readFileSync(join(ROOT, `docs/reference/${name}.md`), 'utf8')
 const product = (folder: string) =>
   sources(folder, '.ts').filter(({ path }) => !/\.test\.ts$|\/testing\//.test(path))
 

@@ -1,6 +1,6 @@
 // The dependency law: an import points to a package of a lower rank, or stays inside its own.
 //
-//   6  people      actorlog   docs
+//   6  people      actorlog
 //   5  around      console   simulator   live-chaos   connect   testcontainers
 //   4  assembled   broker   chaos   schema-registry   streams
 //   3  rooms       actors   client
@@ -52,7 +52,6 @@ const RANKS: Readonly<Record<string, number>> = {
   '@actorlog/simulator': 5,
   '@actorlog/live-chaos': 5,
   actorlog: 6,
-  '@actorlog/docs': 6,
   '@actorlog/test': 7,
   '@actorlog/bench': 7,
 }

@@ -19,6 +19,7 @@ const all = workspaces()
 const code = all.flatMap(codeOf)
 const pages = [
   ...sources('.github', '.md'),
+  ...sources('docs', '.md'),
   ...sources('examples', 'README.md'),
   ...all.flatMap(({ folder }) => sources(folder, '.md')),
   readSource('README.md'),
@@ -93,7 +94,7 @@ rule('a page has one title', pages, ({ lines }) => {
 })
 
 t.test('every package says what it is', async (t) => {
-  for (const { folder } of all.filter(({ folder }) => folder !== 'packages/docs')) {
+  for (const { folder } of all) {
     t.ok(
       pages.some(({ path }) => path === `${folder}/README.md`),
       `${folder}/README.md`,

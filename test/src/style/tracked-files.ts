@@ -11,6 +11,7 @@ export const TOP_LEVEL: readonly string[] = [
   'README.md',
   'actors',
   'bench',
+  'docs',
   'examples',
   'lerna.json',
   'package-lock.json',

@@ -10,7 +10,7 @@ type Makers = Readonly<Record<string, () => string>>
 const REGION = /<!-- figures: ([\w-]+) -->\n.*?<!-- \/figures -->/gs
 const REGIONS: Readonly<Record<string, Makers>> = {
   'README.md': { summary: readmeFigures },
-  'packages/docs/reference/performance.md': PERFORMANCE_TABLES,
+  'docs/reference/performance.md': PERFORMANCE_TABLES,
 }
 
 /** The text that each page should have, by its path from the root. */
