@@ -149,9 +149,19 @@ export class WorkerThread {
 
   /** A termination that comes while the inspector evaluates an expression ends only that expression. */
   async #terminateUntilExit(): Promise<void> {
-    const timer = setInterval(() => void this.#worker.terminate(), TERMINATE_AGAIN_MS).unref()
+    const timer = setInterval(() => this.#terminateAgain(), TERMINATE_AGAIN_MS).unref()
     await this.#worker.terminate()
     await this.#exit
     clearInterval(timer)
+  }
+
+  /** Each `terminate` adds a listener, and a thread in a native call may take any time to end. */
+  #terminateAgain(): void {
+    const worker = this.#worker
+    const { length } = worker.listeners('exit')
+    void worker.terminate()
+    // Node's types give a listener as a `Function`, and take none back.
+    const added = worker.listeners('exit').slice(length) as (() => void)[]
+    for (const listener of added) worker.off('exit', listener)
   }
 }

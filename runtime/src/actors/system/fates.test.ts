@@ -1,10 +1,11 @@
 // What becomes of a message when something goes wrong, case by case. `test/src/messages` generates such programs.
 
+import { EventEmitter } from 'node:events'
 import { fstatSync, writeFileSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
-import { MessageChannel } from 'node:worker_threads'
+import { MessageChannel, Worker } from 'node:worker_threads'
 import { eventually } from '@actorlog/assert/eventually'
 import t, { type Test } from 'tap'
 import { isAboutSpeed } from '../api/events.ts'
@@ -352,9 +353,15 @@ t.test('a job in a call that Node cannot interrupt fails on time', async (t) => 
   await using it = await start({ workers: 1 })
   const pool = await it.spawn('pool', { jobTimeout: 50 })
   const gate = join(t.testdir(), 'gate')
+  const warnings = warningsOf(t)
+  const terminations = t.capture(Worker.prototype, 'terminate', Worker.prototype.terminate)
   t.match(await errorOf(pool.ask.waitInChild(gate)), { code: 'ACTOR_HANDLER_TIMEOUT' })
+  // The call goes on until its thread is being ended: an earlier end of the call would race with that.
+  await eventually(() => terminations.calls.length > EventEmitter.defaultMaxListeners)
   writeFileSync(gate, '')
+  await eventually(() => it.events.some(({ type }) => type === 'workerDied'))
   t.equal(await pool.ask.work(1), 1)
+  t.notMatch(warnings.join(), /MaxListenersExceededWarning/)
 })
 
 t.test('the pools that follow a stopped pool allocate no shared memory', async (t) => {
