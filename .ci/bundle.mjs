@@ -34,8 +34,8 @@ const THREAD_CHUNKS = Object.entries({
   basics: [
     'assert/dist/(assert|sometimes)',
     'client/dist/telemetry/registration',
-    'ports/dist/(abort-outcome|backoff|duration|timer-heap)',
-    'node-ports/dist/(clock|plain-prototype|random)',
+    'io-interfaces/dist/(abort-outcome|backoff|duration|timer-heap)',
+    'io-node/dist/(clock|plain-prototype|random)',
     'runtime/dist/(codec/codec|core/fifo|errors|hosting/node-doors|kinds|random/keyed-random|refs|threads/end-thread)',
     'runtime/dist/threads/output',
   ],

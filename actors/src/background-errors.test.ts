@@ -1,7 +1,7 @@
 // Disk calls that follow background work run outside of any actor's turn. Their errors must go to the callback: thrown,
 // they would end the broker's thread.
 import { BrokerSettings, NO_LAYERS } from '@actorlog/config'
-import { type FileCall, type Files, faultyFiles, MemoryFiles } from '@actorlog/ports'
+import { type FileCall, type Files, faultyFiles, MemoryFiles } from '@actorlog/io-interfaces'
 import { snapshotBytes } from '@actorlog/raft'
 import type { Log } from '@actorlog/storage'
 import t from 'tap'

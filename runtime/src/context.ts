@@ -1,6 +1,14 @@
 // What an actor may do. Clock, randomness, files and sockets are accessible only through its context, so the same
 // actor runs on worker threads, on the caller's thread and in virtual time.
-import type { Clock, Files, Millis, Random, SendPath, Sockets, Tokens } from '@actorlog/ports'
+import type {
+  Clock,
+  Files,
+  Millis,
+  Random,
+  SendPath,
+  Sockets,
+  Tokens,
+} from '@actorlog/io-interfaces'
 import type { ActorRef, AnyRef, AskOf, BodyOf, ReplyOf, ReplyTo, Sent, TellOf } from './actor.ts'
 import type { Block } from './arena/block.ts'
 import type { LinkJudge } from './hosting/judged-links.ts'

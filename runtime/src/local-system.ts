@@ -1,8 +1,8 @@
 // Actors on the caller's thread, in real time: several nodes, each with its own doors. For tests, tools, and programs
 // that need no second thread.
 
-import { NodeRandom, nodeClock } from '@actorlog/node-ports'
-import type { Clock, Random } from '@actorlog/ports'
+import type { Clock, Random } from '@actorlog/io-interfaces'
+import { NodeRandom, nodeClock } from '@actorlog/io-node'
 import { nanoid } from 'nanoid'
 import type { ThreadCoreOptions } from './core/options.ts'
 import {

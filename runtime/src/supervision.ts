@@ -1,5 +1,5 @@
 // Counts an actor's failures, and decides the back-off before its next instance or when to give up.
-import { exponentialBackoffMs, type Millis, type Random } from '@actorlog/ports'
+import { exponentialBackoffMs, type Millis, type Random } from '@actorlog/io-interfaces'
 import type { RestartSupervision, Supervision } from './system.ts'
 
 const BACKOFF_MS_MIN = 100

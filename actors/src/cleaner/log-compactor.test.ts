@@ -1,7 +1,7 @@
 // The compactor over real logs in memory: the dirtiest log goes first, in small steps, and a disturbance ends only its
 // own round.
 import { BrokerSettings, NO_LAYERS, topicConfig } from '@actorlog/config'
-import { limitOpenFiles, MemoryFiles } from '@actorlog/ports'
+import { limitOpenFiles, MemoryFiles } from '@actorlog/io-interfaces'
 import { BatchBuilder } from '@actorlog/records'
 import type { ActorRef } from '@actorlog/runtime'
 import { ActorKit } from '@actorlog/runtime/testing'

@@ -4,7 +4,7 @@
 //   every log.cleaner.backoff.ms ─▶ look at each compacted replica ─▶ begin with the dirtiest
 //        ─▶ a step, a pause, a step, … ─▶ a new segment ─▶ synced ─▶ swapped ─▶ … ─▶ finished ─▶ look again
 import { sometimes } from '@actorlog/assert'
-import { FileError } from '@actorlog/ports'
+import { FileError } from '@actorlog/io-interfaces'
 import {
   type Actor,
   type ActorKind,

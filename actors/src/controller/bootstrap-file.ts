@@ -3,6 +3,7 @@
 // tool puts them into the first snapshot of the metadata log instead, but Kafka still reads the file.
 import { MalformedError } from '@actorlog/bytes'
 import type { KafkaVersion } from '@actorlog/config'
+import { type Files, readWhole, replaceWhole } from '@actorlog/io-interfaces'
 import {
   bootstrapRecords,
   decodeBatch,
@@ -11,7 +12,6 @@ import {
   type MetadataRecord,
   metadataVersionOf,
 } from '@actorlog/metadata'
-import { type Files, readWhole, replaceWhole } from '@actorlog/ports'
 import { readSnapshot, snapshotBytes, snapshotFileName } from '@actorlog/raft'
 
 const NAME = 'bootstrap.checkpoint'

@@ -1,6 +1,7 @@
 // A single controller: handling of requests while the quorum has no leader.
 import { ONE_UUID, ZERO_UUID } from '@actorlog/bytes'
 import { BrokerSettings, NO_LAYERS } from '@actorlog/config'
+import { MemoryFiles } from '@actorlog/io-interfaces'
 import {
   type ControllerRequest,
   EMPTY_IMAGE,
@@ -8,7 +9,6 @@ import {
   type MetadataImage,
   SUPPORTED_FEATURES,
 } from '@actorlog/metadata'
-import { MemoryFiles } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import type { BrokerRegistrationResponse } from '@actorlog/protocol/client'
 import { METADATA_TOPIC } from '@actorlog/raft'

@@ -5,6 +5,7 @@
 //                            └──▶ replay (here at once, on standbys when committed) ──▶ image ──▶ the node
 import type { Uuid } from '@actorlog/bytes'
 import { BrokerSettings, type KafkaVersion, NO_LAYERS, type Timing } from '@actorlog/config'
+import type { NameRules } from '@actorlog/io-interfaces'
 import {
   Controller,
   type Decision,
@@ -13,7 +14,6 @@ import {
   type MetadataRecord,
   metadataVersionOf,
 } from '@actorlog/metadata'
-import type { NameRules } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import type { DescribeQuorumRequest } from '@actorlog/protocol/client'
 import type { RaftEffect, RaftRequest } from '@actorlog/raft'

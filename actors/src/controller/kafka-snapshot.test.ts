@@ -1,6 +1,7 @@
 // A snapshot written by Apache Kafka can be opened, and ours of the same cluster has the same records.
 import { readFileSync } from 'node:fs'
 import { BrokerSettings, NO_LAYERS } from '@actorlog/config'
+import { MemoryFiles } from '@actorlog/io-interfaces'
 import {
   bootstrapRecords,
   decodeBatch,
@@ -8,7 +9,6 @@ import {
   snapshotBatches,
   topicByName,
 } from '@actorlog/metadata'
-import { MemoryFiles } from '@actorlog/ports'
 import { readSnapshot } from '@actorlog/raft'
 import t from 'tap'
 import { readBootstrap, writeBootstrap } from './bootstrap-file.ts'

@@ -2,8 +2,8 @@
 // snapshot, or Kafka would have no quorum.
 import { eventually } from '@actorlog/assert/eventually'
 import { BrokerSettings, NO_LAYERS } from '@actorlog/config'
+import { MemoryFiles, readWhole } from '@actorlog/io-interfaces'
 import { EMPTY_IMAGE, type MetadataImage } from '@actorlog/metadata'
-import { MemoryFiles, readWhole } from '@actorlog/ports'
 import { encodeControlBody, votersRecord } from '@actorlog/protocol/control-bodies'
 import { type QuorumVoters, readSnapshot, snapshotBytes } from '@actorlog/raft'
 import { controlBatch } from '@actorlog/records'

@@ -1,7 +1,7 @@
 // A voter acknowledges everything in its log, so all of it must be durable, even records of a previous process.
 import { BrokerSettings, NO_LAYERS } from '@actorlog/config'
+import { faultyFiles, MemoryFiles, replaceWhole } from '@actorlog/io-interfaces'
 import { encodeBatch } from '@actorlog/metadata'
-import { faultyFiles, MemoryFiles, replaceWhole } from '@actorlog/ports'
 import { type SnapshotId, snapshotBytes } from '@actorlog/raft'
 import t from 'tap'
 import { MetadataLog, type Synced } from './metadata-log.ts'

@@ -1,13 +1,13 @@
 // The metadata log on this replica's disk: raft's view of it, and the effects that change it.
 import { assert } from '@actorlog/assert'
 import type { BrokerSettings } from '@actorlog/config'
+import { FileError, type Files, readWhole, replaceWhole, tryFiles } from '@actorlog/io-interfaces'
 import {
   decodeBatch,
   EMPTY_IMAGE,
   type MetadataBatch,
   type MetadataImage,
 } from '@actorlog/metadata'
-import { FileError, type Files, readWhole, replaceWhole, tryFiles } from '@actorlog/ports'
 import { encodeControlBody, leaderChangeMessage } from '@actorlog/protocol/control-bodies'
 import {
   decodeQuorumState,

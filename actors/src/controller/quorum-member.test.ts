@@ -1,6 +1,6 @@
 // What a member of the quorum reports to its controller.
 import { BrokerSettings, NO_LAYERS } from '@actorlog/config'
-import { MemoryFiles } from '@actorlog/ports'
+import { MemoryFiles } from '@actorlog/io-interfaces'
 import { encodeParts } from '@actorlog/protocol'
 import {
   DEFAULT_TIMEOUTS,

@@ -8,7 +8,7 @@ import {
   folderOf,
   readWhole,
   tryFiles,
-} from '@actorlog/ports'
+} from '@actorlog/io-interfaces'
 import {
   compareSnapshots,
   isSameSnapshot,

@@ -1,7 +1,7 @@
 // A failed snapshot leaves no files behind, and is retried a minute later.
 import { BrokerSettings, NO_LAYERS } from '@actorlog/config'
+import { faultyFiles, MemoryFiles } from '@actorlog/io-interfaces'
 import { EMPTY_IMAGE, encodeBatch, replay } from '@actorlog/metadata'
-import { faultyFiles, MemoryFiles } from '@actorlog/ports'
 import t from 'tap'
 import { MetadataLog } from './metadata-log.ts'
 import { type SnapshotKept, SnapshotTaking } from './snapshot-taking.ts'

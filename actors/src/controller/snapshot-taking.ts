@@ -1,8 +1,8 @@
 // Takes snapshots of the committed state from time to time: one batch per step, so that nothing else has to wait. An
 // image never changes, so there is no hurry.
 import type { BrokerSettings } from '@actorlog/config'
+import { FileError } from '@actorlog/io-interfaces'
 import { type MetadataImage, snapshotBatches } from '@actorlog/metadata'
-import { FileError } from '@actorlog/ports'
 import { snapshotBytes } from '@actorlog/raft'
 import type { MetadataLog } from './metadata-log.ts'
 import type { SnapshotDraft } from './snapshot-files.ts'

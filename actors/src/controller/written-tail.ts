@@ -1,7 +1,7 @@
 // The newest bytes of the metadata log, as this broker wrote them. Apache Kafka opens that log before it tries the
 // directory's lock: it writes over what was appended since then, and cuts off the rest when it gives up.
 
-import type { Files } from '@actorlog/ports'
+import type { Files } from '@actorlog/io-interfaces'
 
 /** At least half of this is kept. */
 const BYTES_MAX = 4 * 1024 * 1024

@@ -4,7 +4,7 @@
 
 import { sometimes } from '@actorlog/assert'
 import { MalformedError } from '@actorlog/bytes'
-import { exponentialBackoffMs } from '@actorlog/ports'
+import { exponentialBackoffMs } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
 import type { Context } from '@actorlog/runtime'
 import type { CoordinatorProps } from '../protocols/coordinator-protocol.ts'

@@ -1,7 +1,7 @@
 // Which connections a broker accepts: none while it starts, and then up to its configured limits.
 import { BrokerSettings, NO_LAYERS } from '@actorlog/config'
+import { MemorySockets, type Socket } from '@actorlog/io-interfaces'
 import { replay } from '@actorlog/metadata'
-import { MemorySockets, type Socket } from '@actorlog/ports'
 import { ActorKit } from '@actorlog/runtime/testing'
 import t from 'tap'
 import { IMAGE, viewOf } from '../api/fixtures/small-cluster.ts'

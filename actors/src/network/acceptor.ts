@@ -1,7 +1,7 @@
 // Listens on one broker's addresses and spawns a connection for every socket. Lives on the broker's thread, spawned by
 // the node. The port must be known before the broker registers, so clients that connect earlier have to wait.
 import type { ListenerOptions } from '@actorlog/access'
-import type { Address, Listener, ListenerEvents, Socket } from '@actorlog/ports'
+import type { Address, Listener, ListenerEvents, Socket } from '@actorlog/io-interfaces'
 import {
   type Actor,
   type ActorKind,

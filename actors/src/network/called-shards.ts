@@ -1,7 +1,7 @@
 // The coordinators of groups that one connection has called. With the timing 'fast' they are told of its end, so that
 // they need not wait for the session timeout of a member whose process is gone.
 import type { ClosedBy } from '@actorlog/groups'
-import type { Socket } from '@actorlog/ports'
+import type { Socket } from '@actorlog/io-interfaces'
 import type { ActorRef, BaseContext } from '@actorlog/runtime'
 import type { GroupShardProtocol } from '../protocols/group-shard-protocol.ts'
 

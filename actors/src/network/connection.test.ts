@@ -1,5 +1,5 @@
 // Connections of misbehaving or idle clients: counted, logged once, and closed in time.
-import type { Receiver, Socket, SocketEvents } from '@actorlog/ports'
+import type { Receiver, Socket, SocketEvents } from '@actorlog/io-interfaces'
 import { encodeRequest, errorCodes } from '@actorlog/protocol'
 import { metadataApi } from '@actorlog/protocol/client/03-metadata'
 import { ActorKit } from '@actorlog/runtime/testing'

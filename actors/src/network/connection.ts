@@ -6,7 +6,7 @@
 import { ANONYMOUS, type Identity, type SecurityProtocol } from '@actorlog/access'
 import { sometimes } from '@actorlog/assert'
 import { MalformedError } from '@actorlog/bytes'
-import type { Address, JwtVerdict, Socket } from '@actorlog/ports'
+import type { Address, JwtVerdict, Socket } from '@actorlog/io-interfaces'
 import {
   encodeResponse,
   encodeResponseWithRegions,

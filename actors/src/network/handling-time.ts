@@ -1,5 +1,5 @@
 // The time that a connection's actor spends on its client, for the quota `request_percentage`.
-import type { Clock } from '@actorlog/ports'
+import type { Clock } from '@actorlog/io-interfaces'
 
 /** Adds up the time between `begin` and `end`; waiting for records or replicas happens outside of those. */
 export class HandlingTime {

@@ -7,7 +7,7 @@
 //   own     ──▶ whole frames, in place; records may be held there for as long as somebody needs them
 //           └─▶ full: the next block, twice as large; after a block of small frames only: the scratch
 import { copyInto } from '@actorlog/bytes'
-import type { Receiver } from '@actorlog/ports'
+import type { Receiver } from '@actorlog/io-interfaces'
 import { type Frames, splitFrames } from '@actorlog/protocol'
 import type { Block, Memory } from '@actorlog/runtime'
 import { RECEIVING_SHARE_MAX } from './nursery.ts'

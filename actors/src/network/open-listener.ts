@@ -8,7 +8,7 @@ import {
   type SecurityProtocol,
 } from '@actorlog/access'
 import { assert } from '@actorlog/assert'
-import type { Address, Peer } from '@actorlog/ports'
+import type { Address, Peer } from '@actorlog/io-interfaces'
 import type { BrokerView } from '../view/broker-view.ts'
 import { listenerView } from '../view/listener-view.ts'
 import { Credentials } from './credentials.ts'

@@ -1,6 +1,6 @@
 // Answers of one connection on their way out, one write per turn. The kernel reads them in place: their memory is held
 // until it has taken them, however many follow.
-import { type Clock, type Socket, type SocketPart, writeParts } from '@actorlog/ports'
+import { type Clock, type Socket, type SocketPart, writeParts } from '@actorlog/io-interfaces'
 import type { Block } from '@actorlog/runtime'
 import { releaseAll } from './call.ts'
 import type { ResponseQueue, Timed } from './response-queue.ts'

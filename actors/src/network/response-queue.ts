@@ -1,6 +1,6 @@
 // Sends answers in the order of their requests, whenever they are ready. Every request takes a place when it arrives;
 // its answer waits there until all places before it are settled.
-import type { SocketPart } from '@actorlog/ports'
+import type { SocketPart } from '@actorlog/io-interfaces'
 import type { Block } from '@actorlog/runtime'
 import type { RequestTimes, Stopwatch } from '../view/request-times.ts'
 

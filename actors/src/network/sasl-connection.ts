@@ -8,7 +8,7 @@ import {
   SaslSession,
 } from '@actorlog/access'
 import type { KafkaVersion } from '@actorlog/config'
-import type { JwtVerdict } from '@actorlog/ports'
+import type { JwtVerdict } from '@actorlog/io-interfaces'
 import {
   apiName,
   encodeResponse,

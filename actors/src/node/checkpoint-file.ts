@@ -1,6 +1,6 @@
 // One checkpoint file of a data directory, with an offset per replica. While the broker runs it is replaced in the
 // background, since a sync can take as long as all pending writes; when something depends on it, synchronously.
-import { type FileError, tryFiles } from '@actorlog/ports'
+import { type FileError, tryFiles } from '@actorlog/io-interfaces'
 import { type Log, logFolderName } from '@actorlog/storage'
 import { areSame, type CheckpointStore, type Entries, type Entry } from './checkpoint-store.ts'
 

@@ -1,5 +1,5 @@
 // Where the entries of a checkpoint are read and written: a whole file, unless several threads share it.
-import type { FileError, Files } from '@actorlog/ports'
+import type { FileError, Files } from '@actorlog/io-interfaces'
 import {
   readOffsetCheckpoint,
   StorageError,

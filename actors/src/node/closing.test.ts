@@ -1,5 +1,5 @@
 // When a broker may report a clean shutdown.
-import { FileError, MemoryFiles, syncNow } from '@actorlog/ports'
+import { FileError, MemoryFiles, syncNow } from '@actorlog/io-interfaces'
 import type { AskFailure } from '@actorlog/runtime'
 import { Log } from '@actorlog/storage'
 import t from 'tap'

@@ -2,7 +2,7 @@
 // next start its recovery.
 //
 //   all replicas have stopped ─▶ some logs at a time: write, sync in the background, close ─▶ clean
-import type { FileError } from '@actorlog/ports'
+import type { FileError } from '@actorlog/io-interfaces'
 import type { AskFailure } from '@actorlog/runtime'
 import { type Log, type LogFlush, StorageError } from '@actorlog/storage'
 import { SYNCS_MAX, type SyncQueue } from '../partition/sync-queue.ts'

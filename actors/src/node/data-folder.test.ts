@@ -1,6 +1,6 @@
 // A broker's data directory: durability, checkpoints and deleted replicas.
 import { type Uuid, ZERO_UUID } from '@actorlog/bytes'
-import { faultyFiles, MemoryFiles, replaceWhole } from '@actorlog/ports'
+import { faultyFiles, MemoryFiles, replaceWhole } from '@actorlog/io-interfaces'
 import { BatchBuilder } from '@actorlog/records'
 import {
   type Log,

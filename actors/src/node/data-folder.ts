@@ -1,6 +1,6 @@
 // The data directory of one broker: locked at start, checkpointed while it runs, marked clean at a controlled shutdown.
 import type { Uuid } from '@actorlog/bytes'
-import { FileError, type Files, makeDurableFolder } from '@actorlog/ports'
+import { FileError, type Files, makeDurableFolder } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
 import {
   asideFolderName,

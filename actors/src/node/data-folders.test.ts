@@ -1,6 +1,6 @@
 // Placement of replicas on several data directories, and the failure of one.
 import { uuidFromBytes, ZERO_UUID } from '@actorlog/bytes'
-import { faultyFiles, MemoryFiles } from '@actorlog/ports'
+import { faultyFiles, MemoryFiles } from '@actorlog/io-interfaces'
 import { BatchBuilder } from '@actorlog/records'
 import { Log, type LogConfig, StorageError } from '@actorlog/storage'
 import t from 'tap'

@@ -1,8 +1,8 @@
 // The data directories of one broker: which one holds each replica, and which have failed. The first one also holds the
 // metadata log, which the broker cannot run without; any other may fail, and costs only its own replicas.
 import type { Uuid } from '@actorlog/bytes'
+import { FileError } from '@actorlog/io-interfaces'
 import { isReservedDirectory } from '@actorlog/metadata'
-import { FileError } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import { type Log, type LogConfig, logFolderName, StorageError } from '@actorlog/storage'
 import type { LockedDirectory } from '../protocols/data-thread-protocol.ts'

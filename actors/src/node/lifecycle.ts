@@ -4,9 +4,9 @@
 //   register ──▶ epoch ──▶ caught up ──▶ logs loaded ──▶ heartbeats: fenced ──▶ unfenced ──▶ … ──▶ may stop
 
 import type { Uuid } from '@actorlog/bytes'
+import { exponentialBackoffMs } from '@actorlog/io-interfaces'
 import type { BrokerImage } from '@actorlog/metadata'
 import { type ControllerRequest, knowsDirectories, supportedFeatures } from '@actorlog/metadata'
-import { exponentialBackoffMs } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import type { BrokerHeartbeatResponse, BrokerRegistrationResponse } from '@actorlog/protocol/client'
 import {

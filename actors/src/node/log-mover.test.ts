@@ -1,5 +1,5 @@
 // Failed moves of logs between directories do not affect later ones.
-import { FileError, MemoryFiles } from '@actorlog/ports'
+import { FileError, MemoryFiles } from '@actorlog/io-interfaces'
 import { ActorKit } from '@actorlog/runtime/testing'
 import { type Relocation, StorageError } from '@actorlog/storage'
 import t from 'tap'

@@ -2,7 +2,7 @@
 // spawned by the node, which says what moves and puts each log into its new place.
 //
 //   begin ─▶ a step ─▶ synced beside the thread ─▶ a pause ─▶ … ─▶ little is missing ─▶ the node settles it
-import { FileError } from '@actorlog/ports'
+import { FileError } from '@actorlog/io-interfaces'
 import {
   type Actor,
   type ActorKind,

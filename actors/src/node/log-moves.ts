@@ -1,7 +1,7 @@
 // Replicas that move between the data directories of their broker (AlterReplicaLogDirs): which may, where they are, and
 // how each gets into its place. The mover copies; the node's replicas ask here.
 import type { Uuid } from '@actorlog/bytes'
-import { FileError } from '@actorlog/ports'
+import { FileError } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
 import type { ActorRef, BaseContext } from '@actorlog/runtime'
 import { type Relocation, StorageError } from '@actorlog/storage'

@@ -1,6 +1,6 @@
 // What a broker reports for metrics, beyond its status: its traffic, its replicas, and the partitions as it knows them.
 
-import type { SendPath } from '@actorlog/ports'
+import type { SendPath } from '@actorlog/io-interfaces'
 import type { BaseContext } from '@actorlog/runtime'
 import { isOffline } from '../api/cluster-answers.ts'
 import type { Traffic } from '../network/traffic-meter.ts'

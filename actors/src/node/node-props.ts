@@ -1,7 +1,7 @@
 // What the owner of a cluster starts a node with.
 import type { ListenerOptions } from '@actorlog/access'
 import type { KafkaVersion, Timing } from '@actorlog/config'
-import type { Address, NameRules } from '@actorlog/ports'
+import type { Address, NameRules } from '@actorlog/io-interfaces'
 import type { ActorRef } from '@actorlog/runtime'
 import type { DataThreadProtocol } from '../protocols/data-thread-protocol.ts'
 import type { BrokerThread } from '../view/placement.ts'

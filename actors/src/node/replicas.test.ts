@@ -1,12 +1,12 @@
 // Replicas follow the metadata until their broker stops.
 import { ONE_UUID, type Uuid } from '@actorlog/bytes'
+import { FileError, type Files, faultyFiles, MemoryFiles } from '@actorlog/io-interfaces'
 import {
   type BrokerImage,
   type PartitionImage,
   PersistentMap,
   type TopicImage,
 } from '@actorlog/metadata'
-import { FileError, type Files, faultyFiles, MemoryFiles } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import { BatchBuilder } from '@actorlog/records'
 import type { AnyRef } from '@actorlog/runtime'

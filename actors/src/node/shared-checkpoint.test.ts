@@ -1,5 +1,5 @@
 // Several threads write one checkpoint file, and none of them undoes what another has written.
-import { type Files, faultyFiles, MemoryFiles } from '@actorlog/ports'
+import { type Files, faultyFiles, MemoryFiles } from '@actorlog/io-interfaces'
 import { readOffsetCheckpoint } from '@actorlog/storage'
 import t from 'tap'
 import { threadOfPartition } from '../view/placement.ts'

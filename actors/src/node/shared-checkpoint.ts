@@ -1,6 +1,6 @@
 // A checkpoint file that several threads write: each replaces the entries of its own partitions and keeps the others.
 // So the directory is Kafka's at every moment, and opens with any number of threads.
-import { FileError, type Files, folderOf } from '@actorlog/ports'
+import { FileError, type Files, folderOf } from '@actorlog/io-interfaces'
 import { writeOffsetCheckpoint, writeOffsetCheckpointInBackground } from '@actorlog/storage'
 import { type BrokerThread, isPlacedOn } from '../view/placement.ts'
 import { areSame, type CheckpointStore, type Entries, readEntries } from './checkpoint-store.ts'

@@ -1,5 +1,5 @@
 // Syncs run in the background: the replica serves meanwhile, and nothing vouches for a record before its sync.
-import { FileError, faultyFiles, MemoryFiles, syncNow } from '@actorlog/ports'
+import { FileError, faultyFiles, MemoryFiles, syncNow } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
 import t from 'tap'
 import { ALONE, batch, FOLLOWED, news, read, replica } from './partition.test.kit.ts'

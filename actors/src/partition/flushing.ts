@@ -9,7 +9,7 @@
 // is appended during one waits for the next.
 import { LONG_MAX } from '@actorlog/bytes'
 import type { TopicConfig } from '@actorlog/config'
-import type { FileError } from '@actorlog/ports'
+import type { FileError } from '@actorlog/io-interfaces'
 import type { BaseContext, Context, ReplyTo } from '@actorlog/runtime'
 import type { Log, LogFlush } from '@actorlog/storage'
 import { ThreadMeter } from '../view/thread-meter.ts'

@@ -1,7 +1,7 @@
 // A replica with a real log in memory, for the tests of leaders and followers.
 import { type BrokerLayers, NO_LAYERS, topicConfig } from '@actorlog/config'
+import { type Files, faultyFiles, MemoryFiles, syncNow } from '@actorlog/io-interfaces'
 import type { PartitionImage } from '@actorlog/metadata'
-import { type Files, faultyFiles, MemoryFiles, syncNow } from '@actorlog/ports'
 import { BatchBuilder } from '@actorlog/records'
 import { ActorKit } from '@actorlog/runtime/testing'
 import { Log } from '@actorlog/storage'

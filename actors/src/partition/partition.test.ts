@@ -1,7 +1,7 @@
 // One replica: durability of appends, wake-ups of waiting fetches, and retention.
 import { BrokerSettings, NO_LAYERS } from '@actorlog/config'
+import { MemoryFiles } from '@actorlog/io-interfaces'
 import type { BrokerImage } from '@actorlog/metadata'
-import { MemoryFiles } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import { BatchBuilder, endTransactionBatch } from '@actorlog/records'
 import t from 'tap'

@@ -1,7 +1,7 @@
 // The syncs of one thread's logs. Those that an answer waits for happen in place while the disk is quick. In the
 // background several run side by side, so that a file system can serve them with one commit of its journal. The others
 // wait here: each takes a descriptor, and the quorum's sync must not queue behind thousands.
-import { type Clock, type FileError, type Files, tryFiles } from '@actorlog/ports'
+import { type Clock, type FileError, type Files, tryFiles } from '@actorlog/io-interfaces'
 import type { Log } from '@actorlog/storage'
 import { SyncPlace } from './sync-place.ts'
 

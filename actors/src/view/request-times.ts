@@ -3,7 +3,7 @@
 //
 //   read ─queue─▶ decode, scatter ─remote─▶ gather, encode ─responseQueue─▶ write ─responseSend─▶ written
 //                 └───────────────── local ──────────────┘
-import type { Clock } from '@actorlog/ports'
+import type { Clock } from '@actorlog/io-interfaces'
 import { type Histogram, localHistogram, type PackedHistogram, pack } from '@actorlog/telemetry'
 
 /** A prime, so that clients that send in rounds do not always have the same place of a round sampled. */

@@ -1,5 +1,5 @@
 // Every call of the door to the disk, and whether its thread says meanwhile that it waits.
-import { type File, type Files, MemoryFiles } from '@actorlog/ports'
+import { type File, type Files, MemoryFiles } from '@actorlog/io-interfaces'
 import t from 'tap'
 import { blockingFiles } from './blocking-files.ts'
 

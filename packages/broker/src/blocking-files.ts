@@ -1,6 +1,6 @@
 // Tolerates a slow disk: a thread that waits for the disk says so, and is not taken for dead. Restarting it would not
 // help, as it would face the same disk with logs to recover.
-import type { File, Files } from '@actorlog/ports'
+import type { File, Files } from '@actorlog/io-interfaces'
 import type { GivenDoors } from '@actorlog/runtime'
 
 type Block = GivenDoors['block']

@@ -7,7 +7,7 @@ import {
   type Timing,
   timingProperties,
 } from '@actorlog/config'
-import type { NameRules } from '@actorlog/ports'
+import type { NameRules } from '@actorlog/io-interfaces'
 import type { HistoryOptions } from './history/recorder.ts'
 import type { Home } from './homes.ts'
 import type { StoredMembership } from './membership/membership-file.ts'

@@ -1,5 +1,5 @@
 // Describes cluster events to people: one line each, with the structured detail kept separate.
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import type { ClusterEvent } from './cluster.ts'
 
 /** An event as it is printed. */

@@ -1,6 +1,6 @@
 // Shares the descriptors of the process (`ulimit -n`) between files and connections, so that neither many partitions
 // nor many clients use them up. Logs beyond the budget are served too: their files are closed and reopened.
-import { descriptorLimit } from '@actorlog/node-ports'
+import { descriptorLimit } from '@actorlog/io-node'
 
 /** What the threads of a cluster may keep open. */
 export interface DescriptorBudget {

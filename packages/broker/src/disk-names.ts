@@ -6,7 +6,7 @@ import {
   makeDurableFolder,
   type NameRules,
   probeNameRules,
-} from '@actorlog/ports'
+} from '@actorlog/io-interfaces'
 import type { Home } from './homes.ts'
 
 /** Creates the brokers' directories and probes each. One that fails is left to its broker, which reports it. */

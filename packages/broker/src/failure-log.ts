@@ -1,5 +1,5 @@
 // Actor failures as log lines, rate-limited; the node's counters include the rest.
-import type { Clock } from '@actorlog/ports'
+import type { Clock } from '@actorlog/io-interfaces'
 import type { SystemEvent } from '@actorlog/runtime'
 import { LineLimit, type LogLine } from '@actorlog/telemetry'
 

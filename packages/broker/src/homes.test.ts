@@ -1,6 +1,6 @@
 // Whose directories a folder holds, and what is said when they cannot be one cluster.
 import { ZERO_UUID } from '@actorlog/bytes'
-import { type Files, MemoryFiles, replaceWhole } from '@actorlog/ports'
+import { type Files, MemoryFiles, replaceWhole } from '@actorlog/io-interfaces'
 import { encodeQuorumState, snapshotBytes, snapshotFileName } from '@actorlog/raft'
 import { writeMetaProperties } from '@actorlog/storage'
 import t from 'tap'

@@ -2,7 +2,7 @@
 // beside them. A folder either is one broker's directory or contains some for each.
 import { MalformedError } from '@actorlog/bytes'
 import { type KafkaVersion, nodeIdIn } from '@actorlog/config'
-import { FileError, type Files, nameOf, portablePath, readWhole } from '@actorlog/ports'
+import { FileError, type Files, nameOf, portablePath, readWhole } from '@actorlog/io-interfaces'
 import { QUORUM_STATE_FILE, readSnapshotHeader, snapshotFileName, votersIn } from '@actorlog/raft'
 import { readMetaProperties } from '@actorlog/storage'
 import type { ClusterOptions } from './cluster-options.ts'

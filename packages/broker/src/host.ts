@@ -1,6 +1,7 @@
 // What a cluster requires of the system that hosts its brokers.
-import { nodeClock, startTimer } from '@actorlog/node-ports'
-import type { Clock, Files } from '@actorlog/ports'
+
+import type { Clock, Files } from '@actorlog/io-interfaces'
+import { nodeClock, startTimer } from '@actorlog/io-node'
 import type { ActorError, ActorSystem, NodeCounters, RemoteInspector } from '@actorlog/runtime'
 import type { Home } from './homes.ts'
 import type { ClusterHooks } from './hooks/cluster-hooks.ts'

@@ -1,6 +1,12 @@
 // The disk of one broker that shares its thread with others: when the broker dies, its locks and open files are
 // released, as the operating system does for a dead process.
-import { type File, FileError, type Files, type FolderLock, type OpenMode } from '@actorlog/ports'
+import {
+  type File,
+  FileError,
+  type Files,
+  type FolderLock,
+  type OpenMode,
+} from '@actorlog/io-interfaces'
 
 /** A Files door that tracks what was opened through it. */
 export interface OwnedFiles extends Files {

@@ -1,5 +1,5 @@
 // What is remembered of the sockets of a broker that lives long.
-import type { Address, ListenerEvents, Socket, Sockets } from '@actorlog/ports'
+import type { Address, ListenerEvents, Socket, Sockets } from '@actorlog/io-interfaces'
 import t from 'tap'
 import { OwnedSockets } from './owned-sockets.ts'
 

@@ -8,7 +8,7 @@ import {
   type Socket,
   type Sockets,
   writeParts,
-} from '@actorlog/ports'
+} from '@actorlog/io-interfaces'
 
 /** A Sockets door that tracks what was opened through it. */
 export class OwnedSockets implements Sockets {

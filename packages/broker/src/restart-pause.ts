@@ -1,7 +1,7 @@
 // A broker that died on its own is restarted after a back-off that doubles each time, so that a persistent cause does
 // not keep the others busy. The back-off is reset once the broker has served for a while.
 
-import { exponentialBackoffMs } from '@actorlog/ports'
+import { exponentialBackoffMs } from '@actorlog/io-interfaces'
 
 const PAUSE_MS_MIN = 100
 const PAUSE_MS_MAX = 10_000

@@ -1,7 +1,7 @@
 // A cluster for the command line: on threads, with its topics created.
 
 import { setTimeout } from 'node:timers/promises'
-import { FileError } from '@actorlog/ports'
+import { FileError } from '@actorlog/io-interfaces'
 import type { WorkerThread } from '@actorlog/runtime/hire'
 import type { Cluster } from './cluster.ts'
 import { type ClusterOptions, syncProperties } from './cluster-options.ts'

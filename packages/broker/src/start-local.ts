@@ -3,14 +3,14 @@
 import { randomBytes } from 'node:crypto'
 import { totalmem } from 'node:os'
 import { uuidFromBytes } from '@actorlog/bytes'
-import { NodeSockets, NodeTokens, nodeClock, nodeFiles, sendPathOf } from '@actorlog/node-ports'
 import {
   type Files,
   limitOpenFiles,
   MemoryFiles,
   MemorySockets,
   type Sockets,
-} from '@actorlog/ports'
+} from '@actorlog/io-interfaces'
+import { NodeSockets, NodeTokens, nodeClock, nodeFiles, sendPathOf } from '@actorlog/io-node'
 import { LocalSystem } from '@actorlog/runtime'
 import { Cluster } from './cluster.ts'
 import type { ClusterOptions } from './cluster-options.ts'

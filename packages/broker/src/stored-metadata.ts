@@ -1,5 +1,5 @@
 // Reads the files of a node's metadata without opening its log, which would write to it.
-import type { File, Files } from '@actorlog/ports'
+import type { File, Files } from '@actorlog/io-interfaces'
 import { compareSnapshots, parseSnapshotFileName, snapshotFileName } from '@actorlog/raft'
 import { RecordBatch } from '@actorlog/records'
 

@@ -1,5 +1,7 @@
 // The protection that the users, tokens and ACLs of a data directory ask for, read before any broker listens.
 import { MalformedError } from '@actorlog/bytes'
+import { FileError, readWhole } from '@actorlog/io-interfaces'
+import { nodeFiles } from '@actorlog/io-node'
 import {
   aclsOf,
   decodeBatch,
@@ -10,8 +12,6 @@ import {
   replay,
   scramCredentialsOf,
 } from '@actorlog/metadata'
-import { nodeFiles } from '@actorlog/node-ports'
-import { FileError, readWhole } from '@actorlog/ports'
 import { readSnapshot } from '@actorlog/raft'
 import { RecordBatch } from '@actorlog/records'
 import { metadataFiles, wholeBatches } from './stored-metadata.ts'

@@ -1,6 +1,7 @@
 // The feature levels that a directory has, wherever Kafka or actorlog has left them.
+
+import { MemoryFiles, replaceWhole } from '@actorlog/io-interfaces'
 import { encodeBatch } from '@actorlog/metadata'
-import { MemoryFiles, replaceWhole } from '@actorlog/ports'
 import { snapshotBytes, snapshotFileName } from '@actorlog/raft'
 import { BatchBuilder } from '@actorlog/records'
 import t from 'tap'

@@ -1,8 +1,8 @@
 // Which release of Kafka the data directories of a cluster need, by their feature levels.
 import type { KafkaVersion } from '@actorlog/config'
+import { FileError, type Files } from '@actorlog/io-interfaces'
+import { nodeFiles } from '@actorlog/io-node'
 import { supportedFeatures } from '@actorlog/metadata/features'
-import { nodeFiles } from '@actorlog/node-ports'
-import { FileError, type Files } from '@actorlog/ports'
 import { storedLevels } from './stored-levels.ts'
 
 /** What the feature levels of some directories ask for. */

@@ -1,5 +1,5 @@
 // What a broker's thread finds behind its doors.
-import { folderOf, newDiskMemory } from '@actorlog/ports'
+import { folderOf, newDiskMemory } from '@actorlog/io-interfaces'
 import type { GivenDoors } from '@actorlog/runtime'
 import t from 'tap'
 import { openDoors } from './thread-module.ts'

@@ -1,14 +1,14 @@
 // The module that every thread of a cluster imports: a broker's kinds of actors, and its doors.
 import { totalmem } from 'node:os'
 import { kinds } from '@actorlog/actors'
+import { type DiskMemory, limitOpenFiles, MemoryFiles } from '@actorlog/io-interfaces'
 import {
   loadSystemCallsWithin,
   NodeSockets,
   NodeTokens,
   nodeFiles,
   sendPathOf,
-} from '@actorlog/node-ports'
-import { type DiskMemory, limitOpenFiles, MemoryFiles } from '@actorlog/ports'
+} from '@actorlog/io-node'
 import type { Doors, GivenDoors } from '@actorlog/runtime'
 import { blockingFiles } from './blocking-files.ts'
 import { type DescriptorBudget, descriptorBudget, newOpenFiles } from './descriptor-budget.ts'

@@ -1,7 +1,7 @@
 // The protection that a data directory asks for, and that which a cluster enforces.
 
 import { ADMIN_LISTENER } from '@actorlog/access'
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import type { ClusterOptions } from './cluster-options.ts'
 import type { ListenerAddresses } from './listeners.ts'
 

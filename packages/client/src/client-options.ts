@@ -1,7 +1,7 @@
 // Options for connecting to a cluster.
 
-import type { TlsOptions } from '@actorlog/node-ports'
-import type { Address } from '@actorlog/ports'
+import type { Address } from '@actorlog/io-interfaces'
+import type { TlsOptions } from '@actorlog/io-node'
 import type { ClientDoors } from './doors.ts'
 import type { CallOptions, Duration } from './duration.ts'
 import type { ClientEvent } from './events.ts'

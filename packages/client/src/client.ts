@@ -1,7 +1,7 @@
 // One client of one cluster; the producers, consumers and the admin created from it share its connections.
 
-import { tlsClientSockets } from '@actorlog/node-ports'
-import type { Address } from '@actorlog/ports'
+import type { Address } from '@actorlog/io-interfaces'
+import { tlsClientSockets } from '@actorlog/io-node'
 import type { Api } from '@actorlog/protocol'
 import type { Admin } from './admin/admin.ts'
 import { expectFields } from './admin/arguments.ts'

@@ -1,7 +1,7 @@
 // The client's access to the outside world. With Node's doors it speaks TCP; with in-memory or simulated ones the same
 // client runs unchanged inside one process or a simulation.
 
-import type { Clock, Random, Sockets } from '@actorlog/ports'
+import type { Clock, Random, Sockets } from '@actorlog/io-interfaces'
 
 /** Everything the client needs from its environment. */
 export interface ClientDoors {

@@ -1,6 +1,6 @@
 // Durations in readable form, and the options that every call accepts: a signal and a timeout.
 
-import { type Duration, parseDuration } from '@actorlog/ports'
+import { type Duration, parseDuration } from '@actorlog/io-interfaces'
 import { ActorlogError } from './errors.ts'
 
 export type { Duration }

@@ -1,8 +1,8 @@
 // Passes events to the application's hook. Without one they become warnings, few enough for a log.
 // What is left out is summed up in one more warning, after a minute or when the client closes.
 
-import { textWithoutCredentials } from '@actorlog/node-ports/credentials'
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
+import { textWithoutCredentials } from '@actorlog/io-node/credentials'
 import type { ClientDoors } from './doors.ts'
 import { invalidArgument } from './errors.ts'
 import type { ClientEvent, CommitFailedEvent, RetryEvent } from './events.ts'

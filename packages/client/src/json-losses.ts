@@ -1,8 +1,8 @@
 // Finds the part of a value that JSON writes without its data, and without an error. It runs for each value, so plain
 // data costs one pass without allocations, and the path is put together only on the way back from a loss.
 import { types } from 'node:util'
-import { hiddenDataOf } from '@actorlog/node-ports/hidden-data'
-import { isPlainPrototype } from '@actorlog/node-ports/plain-prototype'
+import { hiddenDataOf } from '@actorlog/io-node/hidden-data'
+import { isPlainPrototype } from '@actorlog/io-node/plain-prototype'
 
 interface Loss {
   readonly what: string

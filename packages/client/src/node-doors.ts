@@ -1,7 +1,7 @@
 // The client's doors in Node: TCP, and Node's clock and timers.
 
-import { NodeRandom, NodeSockets, nodeClock, startTimer } from '@actorlog/node-ports'
-import { emitRedactedWarning } from '@actorlog/node-ports/credentials'
+import { NodeRandom, NodeSockets, nodeClock, startTimer } from '@actorlog/io-node'
+import { emitRedactedWarning } from '@actorlog/io-node/credentials'
 import type { ClientDoors } from './doors.ts'
 
 /** The default doors of a client. */

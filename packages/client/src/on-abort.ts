@@ -1,6 +1,6 @@
 // Registers one listener per signal, however many calls share it: Node warns of a leak at the eleventh listener, and a
 // server may pass one signal to all its calls.
-import { noteMayHaveRun } from '@actorlog/ports'
+import { noteMayHaveRun } from '@actorlog/io-interfaces'
 
 interface Shared {
   readonly all: Set<() => void>

@@ -1,7 +1,7 @@
 // When to retry, and the back-off before it: exponential, with jitter, so that clients that lost the same broker do
 // not reconnect in step.
 
-import { exponentialBackoffMs, type Random } from '@actorlog/ports'
+import { exponentialBackoffMs, type Random } from '@actorlog/io-interfaces'
 import type { Deadline } from './deadline.ts'
 import { ActorlogError } from './errors.ts'
 import type { EventReporter } from './event-reporter.ts'

@@ -1,7 +1,7 @@
 // The broker's end of a client connection, split into requests and answers. Rules for requests take effect here; the
 // order on the connection is kept, since a broker answers in the order of the requests.
 import { int32At } from '@actorlog/bytes'
-import type { Address, Receiver, Socket, SocketEvents } from '@actorlog/ports'
+import type { Address, Receiver, Socket, SocketEvents } from '@actorlog/io-interfaces'
 import { altered, refusalOf } from './answers.ts'
 import type { CallFate, Healable } from './fates.ts'
 import { AnswerFrames, FRAME_HEAD, joined, RequestFrames } from './frames.ts'

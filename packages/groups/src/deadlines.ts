@@ -1,6 +1,6 @@
 // The deadlines of a shard, by key: sessions and rebalances. There may be very many, so only the earliest has an
 // external timer. If that deadline is postponed, a spurious wakeup is cheaper than a new timer.
-import { Due, type Millis, TimerHeap } from '@actorlog/ports'
+import { Due, type Millis, TimerHeap } from '@actorlog/io-interfaces'
 
 interface Deadline {
   readonly key: string

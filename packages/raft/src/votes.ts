@@ -2,7 +2,7 @@
 
 import { sometimes } from '@actorlog/assert'
 import { ZERO_UUID } from '@actorlog/bytes'
-import { exponentialBackoffMs } from '@actorlog/ports'
+import { exponentialBackoffMs } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
 import type { VoteRequest, VoteRequestPartitionData, VoteResponse } from '@actorlog/protocol/client'
 import type { RaftResponse } from './effects.ts'

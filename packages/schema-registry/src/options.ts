@@ -1,7 +1,7 @@
 // How a registry listens and connects. All of it is plain data, so that it can be sent to a thread.
 
 import type { ClientOptions } from '@actorlog/client'
-import type { TlsServerOptions } from '@actorlog/ports'
+import type { TlsServerOptions } from '@actorlog/io-interfaces'
 import type { CompatibilityLevel } from '@actorlog/record-schemas'
 
 /** Where the registry listens. */

@@ -6,7 +6,7 @@
 // stored these records as archiving, so after a change of leader the next one writes them, perhaps a second time.
 // That needs a fetch, which may never come, so a writer also finishes its work after its partition has been unloaded.
 import { sometimes } from '@actorlog/assert'
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { errorCodes, errorOf } from '@actorlog/protocol'
 import {
   type DeadLetterBatch,

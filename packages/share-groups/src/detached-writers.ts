@@ -1,5 +1,5 @@
 // The writers of dead letters whose share partition has been unloaded, until they have finished.
-import { Due, type TimerHeap } from '@actorlog/ports'
+import { Due, type TimerHeap } from '@actorlog/io-interfaces'
 import type { DeadLetterWriter } from './dead-letter-writer.ts'
 import type { PartitionHandle } from './leader-effects.ts'
 

@@ -1,6 +1,6 @@
 // The offsets of a share partition between its start offset and the first one never read, as ranges that are split
 // when only a part of one changes.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { deliveryStates, isTerminal } from './state-batches.ts'
 
 /** Consecutive offsets in the same state. */

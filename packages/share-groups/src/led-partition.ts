@@ -3,7 +3,7 @@
 //
 //   read the state ─▶ (no start offset: find one ─▶ write it) ─▶ serve
 import { sometimes } from '@actorlog/assert'
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
 import type { AcknowledgementBatch } from './acknowledgements.ts'
 import type { DeadLetterRun } from './dead-letter-batch.ts'

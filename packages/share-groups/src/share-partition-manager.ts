@@ -1,7 +1,7 @@
 // ShareFetch and ShareAcknowledge on one broker: checks the session, applies acknowledgements, and takes a fetch from
 // partition to partition until it has records or its time is up.
 import type { Uuid } from '@actorlog/bytes'
-import { Due, type Millis, TimerHeap } from '@actorlog/ports'
+import { Due, type Millis, TimerHeap } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
 import type { ShareFetchRequest } from '@actorlog/protocol/client/78-share-fetch'
 import type { ShareAcknowledgeRequest } from '@actorlog/protocol/client/79-share-acknowledge'

@@ -9,7 +9,7 @@
 //
 // An acknowledgement takes effect only once it is written, so the start offset never passes a record that another
 // leader could deliver again. Acquisitions are not written: after a change of leader those records are available.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
 import { type AcknowledgementBatch, acknowledgeTypes, runsOf } from './acknowledgements.ts'
 import type { DeadLetterCause, DeadLetterRun } from './dead-letter-batch.ts'

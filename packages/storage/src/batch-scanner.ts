@@ -2,7 +2,7 @@
 // bodies too or a caller asks for them.
 
 import { firstBytes } from '@actorlog/bytes'
-import type { File } from '@actorlog/ports'
+import type { File } from '@actorlog/io-interfaces'
 import { RecordBatch, stepBatch } from '@actorlog/records'
 
 /** For lookups: enough for a few dozen small batches. */

@@ -1,7 +1,7 @@
 // Kafka's text checkpoints: a version, a count, and one line of fields per entry. Replaced atomically: a crash leaves
 // either the old file or the new one.
 
-import type { FileError, Files } from '@actorlog/ports'
+import type { FileError, Files } from '@actorlog/io-interfaces'
 import { StorageError } from './storage-error.ts'
 import { draftText, readText, replaceText, replaceTextInBackground } from './text-file.ts'
 

@@ -1,7 +1,7 @@
 // `.kafka_cleanshutdown`: its existence says that every log of the data directory was flushed and closed. It is removed
 // before the first log is opened, so that a crash during the open counts as an unclean shutdown.
 
-import type { Files } from '@actorlog/ports'
+import type { Files } from '@actorlog/io-interfaces'
 import { readText, replaceText } from './text-file.ts'
 
 /** Its name, in the data directory. */

@@ -12,7 +12,7 @@ import {
   faultyFiles,
   MemoryFiles,
   type Random,
-} from '@actorlog/ports'
+} from '@actorlog/io-interfaces'
 import { endTransactionBatch, RecordBatch } from '@actorlog/records'
 import t from 'tap'
 import {

@@ -1,5 +1,5 @@
 // Bit rot: reads of damaged bytes fail as corrupt, and the log serves everything else as before.
-import { MemoryFiles } from '@actorlog/ports'
+import { MemoryFiles } from '@actorlog/io-interfaces'
 import { RecordBatch } from '@actorlog/records'
 import t from 'tap'
 import { batch, contents, FOLDER, filled, NOW, open, readBytes, spans } from './log.test.kit.ts'

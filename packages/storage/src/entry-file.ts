@@ -3,7 +3,7 @@
 // rebuilds it. Indexes of old segments are not kept in memory: a search reads the file.
 
 import { assert } from '@actorlog/assert'
-import type { File, Files } from '@actorlog/ports'
+import type { File, Files } from '@actorlog/io-interfaces'
 
 /** Size of the write buffer: 63 entries of an offset index, 42 of a time index. */
 const TAIL_BYTES = 504

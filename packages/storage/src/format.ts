@@ -1,7 +1,7 @@
 // The contents of a partition's folder: file names and entry sizes, as Apache Kafka 4.x writes them. A segment's files
 // are named by its base offset in 20 digits and a suffix, a producer snapshot by the first offset after it.
 
-import type { Files } from '@actorlog/ports'
+import type { Files } from '@actorlog/io-interfaces'
 import type { LogConfig } from './log-types.ts'
 
 export const LOG_SUFFIX = '.log'

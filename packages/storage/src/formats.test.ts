@@ -1,6 +1,6 @@
 // The small file formats: bytes of indexes and snapshots, text of checkpoints, folder names, and lookups of
 // leader epochs.
-import { type Files, MemoryFiles, readWhole } from '@actorlog/ports'
+import { type Files, MemoryFiles, readWhole } from '@actorlog/io-interfaces'
 import fc from 'fast-check'
 import t from 'tap'
 import type { LogPlace } from './format.ts'

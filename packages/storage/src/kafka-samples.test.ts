@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
-import { type Files, folderOf, MemoryFiles } from '@actorlog/ports'
+import { type Files, folderOf, MemoryFiles } from '@actorlog/io-interfaces'
 import { RecordBatch, readRecords } from '@actorlog/records'
 import t, { type Test } from 'tap'
 import {

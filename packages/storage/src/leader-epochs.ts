@@ -4,7 +4,7 @@
 // without records is not written at all: every start drops it, and an election alone must not cost a sync.
 
 import { assert, sometimes } from '@actorlog/assert'
-import type { Files } from '@actorlog/ports'
+import type { Files } from '@actorlog/io-interfaces'
 import { draftCheckpoint, parseCount, readCheckpoint, writeCheckpoint } from './checkpoint.ts'
 import { LEADER_EPOCH_CHECKPOINT, type LogPlace } from './format.ts'
 import type { EpochEndOffset } from './log-types.ts'

@@ -2,7 +2,7 @@
 // in memory (end offset, epochs, producers). After a clean shutdown nothing is scanned.
 
 import { sometimes } from '@actorlog/assert'
-import type { Files } from '@actorlog/ports'
+import type { Files } from '@actorlog/io-interfaces'
 import { CleanPoint } from './compaction/clean-point.ts'
 import { DroppedSegments } from './dropped-segments.ts'
 import {

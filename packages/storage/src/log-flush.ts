@@ -4,7 +4,7 @@
 //   write unproven batches again ─▶ segments, indexes, snapshots, topic id, draft of the epochs ─▶ rename the draft
 //     ─▶ the folder ─▶ recovery point
 
-import { type FileError, folderOf } from '@actorlog/ports'
+import { type FileError, folderOf } from '@actorlog/io-interfaces'
 import { PARTITION_METADATA } from './format.ts'
 import type { LogParts } from './log-parts.ts'
 import type { LogWriter } from './log-writer.ts'

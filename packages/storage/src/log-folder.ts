@@ -2,7 +2,7 @@
 // of any other form, so we must not add any of our own.
 
 import { assert } from '@actorlog/assert'
-import type { Files } from '@actorlog/ports'
+import type { Files } from '@actorlog/io-interfaces'
 
 /** Longest name of a file or folder. */
 const NAME_MAX = 255

@@ -8,7 +8,7 @@ import {
   limitOpenFiles,
   MemoryFiles,
   modelledFiles,
-} from '@actorlog/ports'
+} from '@actorlog/io-interfaces'
 import { RecordBatch } from '@actorlog/records'
 import fc from 'fast-check'
 import t from 'tap'

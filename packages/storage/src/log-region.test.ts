@@ -1,5 +1,5 @@
 // A region has the batches that a read would return, and keeps them whatever happens to its log afterwards.
-import { type FileFault, type Files, faultyFiles, MemoryFiles } from '@actorlog/ports'
+import { type FileFault, type Files, faultyFiles, MemoryFiles } from '@actorlog/io-interfaces'
 import t from 'tap'
 import type { Log } from './index.ts'
 import { batch, FOLDER, filled, NOW, open } from './log.test.kit.ts'

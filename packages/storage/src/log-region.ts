@@ -4,7 +4,7 @@
 // As in Apache Kafka, the broker does not look at the batches in the middle of a region. A consumer finds damage there
 // by its own checks.
 
-import { type File, FileError, type FileRegion } from '@actorlog/ports'
+import { type File, FileError, type FileRegion } from '@actorlog/io-interfaces'
 import { RecordBatch } from '@actorlog/records'
 
 /** What one change of a segment copies, while its thread serves nobody. */

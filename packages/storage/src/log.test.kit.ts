@@ -1,6 +1,6 @@
 // Shared by the log tests: small batches, a log in memory, and helpers that read it back.
 
-import { type Files, MemoryFiles, readWhole } from '@actorlog/ports'
+import { type Files, MemoryFiles, readWhole } from '@actorlog/io-interfaces'
 import { BatchBuilder, type LogRecord, RecordBatch, readRecords } from '@actorlog/records'
 import {
   type AppendOptions,

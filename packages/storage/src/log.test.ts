@@ -1,5 +1,5 @@
 // Appends, rolls, reads and lookups on one log in memory.
-import { MemoryFiles } from '@actorlog/ports'
+import { MemoryFiles } from '@actorlog/io-interfaces'
 import { endTransactionBatch, RecordBatch } from '@actorlog/records'
 import t from 'tap'
 import type { Log, ReadOptions } from './index.ts'

@@ -2,7 +2,7 @@
 // so a Kafka broker could take them over. One owner; every call is synchronous.
 
 import { assert } from '@actorlog/assert'
-import { FileError, type Files, syncPath } from '@actorlog/ports'
+import { FileError, type Files, syncPath } from '@actorlog/io-interfaces'
 import { LogCompaction } from './compaction/log-compaction.ts'
 import { type LoadedLog, loadLog } from './load-log.ts'
 import { LogBounds } from './log-bounds.ts'

@@ -2,7 +2,7 @@
 
 import { isUuid, type Uuid } from '@actorlog/bytes'
 import { formatProperties, parseProperties } from '@actorlog/config'
-import type { Files } from '@actorlog/ports'
+import type { Files } from '@actorlog/io-interfaces'
 import { StorageError } from './storage-error.ts'
 import { readText, replaceText } from './text-file.ts'
 

@@ -3,7 +3,7 @@
 //   int32 last offset of the batch, relative to the segment's base   int32 position of the batch's first byte
 
 import { assert } from '@actorlog/assert'
-import type { Files } from '@actorlog/ports'
+import type { Files } from '@actorlog/io-interfaces'
 import { EntryFile } from './entry-file.ts'
 
 const ENTRY_BYTES = 8

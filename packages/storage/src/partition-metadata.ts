@@ -3,7 +3,7 @@
 // contains nothing that had to survive a power failure.
 
 import { isUuid, type Uuid, ZERO_UUID } from '@actorlog/bytes'
-import type { Files } from '@actorlog/ports'
+import type { Files } from '@actorlog/io-interfaces'
 import { PARTITION_METADATA } from './format.ts'
 import { StorageError } from './storage-error.ts'
 import { readText, writeNewText } from './text-file.ts'

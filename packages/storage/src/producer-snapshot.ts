@@ -4,7 +4,7 @@
 //   int16 version 1   uint32 crc of what follows   int32 count   entries of 46 bytes
 
 import { crc32c, MalformedError, Reader, Writer } from '@actorlog/bytes'
-import { readWhole } from '@actorlog/ports'
+import { readWhole } from '@actorlog/io-interfaces'
 import { type LogPlace, offsetFileName, parseOffsetFileName, SNAPSHOT_SUFFIX } from './format.ts'
 import type { PendingSync } from './pending-sync.ts'
 import { ProducerEntry } from './producer-entry.ts'

@@ -1,5 +1,5 @@
 // A log after a clean or unclean shutdown, on a disk that lost or damaged something; and when it goes offline.
-import { MemoryFiles } from '@actorlog/ports'
+import { MemoryFiles } from '@actorlog/io-interfaces'
 import { RecordBatch } from '@actorlog/records'
 import t from 'tap'
 import type { Log } from './index.ts'

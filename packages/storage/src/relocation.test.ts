@@ -1,7 +1,13 @@
 // A log that moves to another directory is unchanged there, whatever happened to it during the move; and a crash at any
 // call leaves at least one folder with everything durable.
 import { searchSize } from '@actorlog/assert/long-tests'
-import { type FileCall, FileError, type FileFault, faultyFiles, MemoryFiles } from '@actorlog/ports'
+import {
+  type FileCall,
+  FileError,
+  type FileFault,
+  faultyFiles,
+  MemoryFiles,
+} from '@actorlog/io-interfaces'
 import t from 'tap'
 import { type Log, logFileName, StorageError } from './index.ts'
 import { batch, FOLDER, NOW, open, readBytes, TOPIC_ID } from './log.test.kit.ts'

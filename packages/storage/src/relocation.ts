@@ -8,7 +8,7 @@
 // directories cannot change atomically: the metadata says which one counts.
 
 import { assert, sometimes } from '@actorlog/assert'
-import { type Files, folderOf } from '@actorlog/ports'
+import { type Files, folderOf } from '@actorlog/io-interfaces'
 import { intactBytes } from '@actorlog/records'
 import {
   LEADER_EPOCH_CHECKPOINT,

@@ -1,6 +1,12 @@
 // The process dies, or power fails, at every call of a log that deletes its oldest records: what is left is a run of
 // the batches written without gaps, with everything durable at its end and everything retained at its start.
-import { type FileCall, FileError, faultyFiles, MemoryFiles, type Random } from '@actorlog/ports'
+import {
+  type FileCall,
+  FileError,
+  faultyFiles,
+  MemoryFiles,
+  type Random,
+} from '@actorlog/io-interfaces'
 import { endTransactionBatch, RecordBatch } from '@actorlog/records'
 import t from 'tap'
 import { StorageError } from './index.ts'

@@ -1,5 +1,5 @@
 // Which segments retention drops: as a table, and on a real log.
-import { MemoryFiles } from '@actorlog/ports'
+import { MemoryFiles } from '@actorlog/io-interfaces'
 import t from 'tap'
 import {
   batch,

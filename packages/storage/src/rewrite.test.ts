@@ -1,6 +1,6 @@
 // A failed sync is never made good by a second sync alone. The disk behaves as Linux does, and a power failure judges.
 
-import { faultyFiles, MemoryFiles, readWhole, syncPath } from '@actorlog/ports'
+import { faultyFiles, MemoryFiles, readWhole, syncPath } from '@actorlog/io-interfaces'
 import t from 'tap'
 import { type Log, REWRITE_BYTES, readTopicId } from './index.ts'
 import { batch, CONFIG, FOLDER, NOW, open, readBytes, TOPIC_ID } from './log.test.kit.ts'

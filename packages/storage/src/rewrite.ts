@@ -4,7 +4,7 @@
 // begun are spared (`sync-marker.ts`).
 
 import { sometimes } from '@actorlog/assert'
-import { type Files, readWhole } from '@actorlog/ports'
+import { type Files, readWhole } from '@actorlog/io-interfaces'
 import { intactBytes } from '@actorlog/records'
 import type { LogParts } from './log-parts.ts'
 import type { Segment } from './segment.ts'

@@ -2,7 +2,7 @@
 // counted and indexed (`add`), then written, many at once. Files of old segments are opened on demand.
 
 import { assert } from '@actorlog/assert'
-import { type File, syncPath } from '@actorlog/ports'
+import { type File, syncPath } from '@actorlog/io-interfaces'
 import { RecordBatch } from '@actorlog/records'
 import { BatchScanner, LOOKUP_BUFFER_BYTES } from './batch-scanner.ts'
 import type { EntryFile } from './entry-file.ts'

@@ -1,7 +1,7 @@
 // The only error that callers of this package must expect: the environment failed (disk full, I/O error, inconsistent
 // files). Unless it is `isOfOneBatch`, the log is then offline; opening it again recovers it.
 
-import { FileError } from '@actorlog/ports'
+import { FileError } from '@actorlog/io-interfaces'
 
 /** `code` is a system error code (ENOSPC, EIO, …) or one of our own: see `StorageErrorCode`. */
 export class StorageError extends Error {

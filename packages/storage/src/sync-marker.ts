@@ -2,7 +2,7 @@
 // written before a sync begins, since a process may be killed before it can record a failure. It is never synced
 // itself: after a power failure, all that can be read is on the disk anyway.
 
-import { FileError, readWhole } from '@actorlog/ports'
+import { FileError, readWhole } from '@actorlog/io-interfaces'
 import { type LogPlace, offsetFileName } from './format.ts'
 import type { Segment } from './segment.ts'
 

@@ -2,7 +2,7 @@
 
 import { searchSize } from '@actorlog/assert/long-tests'
 import { crc32c } from '@actorlog/bytes'
-import { FileError, faultyFiles, MemoryFiles, syncPath } from '@actorlog/ports'
+import { FileError, faultyFiles, MemoryFiles, syncPath } from '@actorlog/io-interfaces'
 import { endTransactionBatch } from '@actorlog/records'
 import t from 'tap'
 import type { Log, LogFlush, LogOptions } from './index.ts'

@@ -8,7 +8,7 @@ import {
   replaceInBackground,
   replaceWhole,
   writeDraft,
-} from '@actorlog/ports'
+} from '@actorlog/io-interfaces'
 
 /** The text of a file, or undefined when there is none. */
 export function readText(files: Files, path: string): string | undefined {

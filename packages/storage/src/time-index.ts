@@ -3,7 +3,7 @@
 //   int64 largest timestamp so far   int32 last offset of the first batch with it, relative to the segment's base
 
 import { assert } from '@actorlog/assert'
-import type { Files } from '@actorlog/ports'
+import type { Files } from '@actorlog/io-interfaces'
 import { EntryFile } from './entry-file.ts'
 import { getInt64, setInt64 } from './format.ts'
 

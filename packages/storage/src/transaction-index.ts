@@ -4,7 +4,7 @@
 //   int64 last stable offset when the transaction had ended
 
 import { assert } from '@actorlog/assert'
-import type { Files } from '@actorlog/ports'
+import type { Files } from '@actorlog/io-interfaces'
 import { EntryFile } from './entry-file.ts'
 import { getInt64, setInt64 } from './format.ts'
 

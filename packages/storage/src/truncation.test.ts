@@ -1,5 +1,5 @@
 // Truncation to a new leader's history, at any batch and in any segment.
-import { faultyFiles, MemoryFiles } from '@actorlog/ports'
+import { faultyFiles, MemoryFiles } from '@actorlog/io-interfaces'
 import t from 'tap'
 import { batch, FOLDER, filled, NOW, open, readBytes, spans } from './log.test.kit.ts'
 

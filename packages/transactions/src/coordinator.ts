@@ -7,7 +7,7 @@
 // producer's next transaction begins without a back-off.
 
 import { assert, sometimes } from '@actorlog/assert'
-import { exponentialBackoffMs } from '@actorlog/ports'
+import { exponentialBackoffMs } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
 import {
   type AddCall,

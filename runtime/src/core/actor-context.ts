@@ -1,6 +1,6 @@
 // The operations of one instance, forwarded to its thread. A context belongs to one life of an actor: stale code of a
 // former life can neither spawn nor start anything.
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { ActorRef, AnyRef, ReplyTo } from '../actor.ts'
 import type { AskOptions, Context, Doors, Memory } from '../context.ts'
 import { ActorError } from '../errors.ts'

@@ -1,6 +1,6 @@
 // A thread's record of one actor: its instance, mailbox and relations. A cell outlives its instances: a restart begins
 // a new life in the same cell, under the same ref.
-import { Due } from '@actorlog/ports'
+import { Due } from '@actorlog/io-interfaces'
 import type { Actor, AnyRef, Signal } from '../actor.ts'
 import type { BytesOf } from '../kinds.ts'
 import type { RandomKey } from '../random/keyed-random.ts'

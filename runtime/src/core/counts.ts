@@ -1,6 +1,6 @@
 // A thread's counters and recent events, for operators and post-mortems.
 import { sometimes } from '@actorlog/assert'
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import type { AnyRef } from '../actor.ts'
 import { type DeadLetter, type DeadLetterReason, LastFew } from './dead-letters.ts'
 

@@ -1,5 +1,5 @@
 // Messages that were not received: all are counted, and the most recent ones are kept.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import type { AnyRef } from '../actor.ts'
 
 /** Why a message was not received. */

@@ -1,6 +1,6 @@
 // The pending asks of one thread. An ask's number leads directly to its place in a table, so asking and answering need
 // no lookup and allocate only the entry, which is pooled.
-import { Due } from '@actorlog/ports'
+import { Due } from '@actorlog/io-interfaces'
 import type { AnyRef } from '../actor.ts'
 import { ASKS_MAX } from '../refs.ts'
 import type { Cell } from './cell.ts'

@@ -2,7 +2,7 @@
 //
 //   turn:  clock ─▶ what is due ─▶ run queue, orders before each message ─▶ turn ends ─▶ the host publishes
 import { assert } from '@actorlog/assert'
-import type { Clock, Millis } from '@actorlog/ports'
+import type { Clock, Millis } from '@actorlog/io-interfaces'
 import type { AnyRef, Signal } from '../actor.ts'
 import { kindOf } from '../refs.ts'
 import type { ActorTimer, AnyActor, Cell } from './cell.ts'

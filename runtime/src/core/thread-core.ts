@@ -1,7 +1,7 @@
 // The actors of one thread, and the delivery of messages to them. It never waits: its host runs a turn when there is
 // work, and transports what leaves the thread. All systems share this core.
 import { assert } from '@actorlog/assert'
-import { type Millis, TimerHeap } from '@actorlog/ports'
+import { type Millis, TimerHeap } from '@actorlog/io-interfaces'
 import type { AnyRef, ReplyTo, Signal } from '../actor.ts'
 import type { Doors, Memory } from '../context.ts'
 import type { KindTable } from '../kinds.ts'

@@ -1,6 +1,6 @@
 // The common part of LocalSystem and SimulatedSystem: several nodes on one thread, each with its own core and doors,
 // and the outside. The subclasses decide what time is, and when a node gets a turn.
-import type { Clock, Random } from '@actorlog/ports'
+import type { Clock, Random } from '@actorlog/io-interfaces'
 import type { ActorRef, AnyRef, AskOf, ReplyOf, ReplyTo, Sent, TellOf } from '../actor.ts'
 import { CodecRoundTrip } from '../codec/round-trip.ts'
 import type {

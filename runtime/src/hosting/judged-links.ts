@@ -1,6 +1,6 @@
 // Lets a node's judge decide the fate of each message that leaves the node, in real time. A delayed message holds back
 // those behind it on its link, unless its fate lets them overtake.
-import type { Clock, Millis } from '@actorlog/ports'
+import type { Clock, Millis } from '@actorlog/io-interfaces'
 import { Fifo } from '../core/fifo.ts'
 import type { PassageFate } from '../simulated/passage.ts'
 

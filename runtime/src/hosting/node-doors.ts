@@ -1,5 +1,5 @@
 // The doors of one node: those that the caller opens, with the system's as defaults.
-import type { Clock, Files, Random, Sockets } from '@actorlog/ports'
+import type { Clock, Files, Random, Sockets } from '@actorlog/io-interfaces'
 import type { Doors } from '../context.ts'
 import { ActorError } from '../errors.ts'
 

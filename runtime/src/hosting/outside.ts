@@ -1,6 +1,6 @@
 // Callers outside the actor system: their asks and watches are promises. The outside has thread number 0 and hosts no
 // actors.
-import { Due, type Millis, TimerHeap } from '@actorlog/ports'
+import { Due, type Millis, TimerHeap } from '@actorlog/io-interfaces'
 import type { AnyRef, AskFailure } from '../actor.ts'
 import type { AskEnvelope } from '../core/control.ts'
 import { ActorError, type ActorErrorCode } from '../errors.ts'

@@ -1,5 +1,5 @@
 // The running traces of one thread. The scheduler calls them only while there are some.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import type { AnyRef } from '../actor.ts'
 import type { Cell } from '../core/cell.ts'
 import type { AnyMessage } from '../core/control.ts'

@@ -2,7 +2,7 @@
 // Salmon et al., "Parallel random numbers: as easy as 1, 2, 3", SC11). Every consumer has its own key, derived from
 // the seed and its path, so that one more draw here changes nothing elsewhere.
 import { assert } from '@actorlog/assert'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 
 const KEY_PARITY = 0x1bd1_1bda
 const ROTATIONS = [13, 15, 26, 6, 17, 29, 16, 24] as const

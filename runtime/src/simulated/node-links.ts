@@ -1,6 +1,6 @@
 // The links between the nodes of a simulation: their latency, each drawn from its own random stream, and the order of
 // deliveries.
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { RandomKey } from '../random/keyed-random.ts'
 import { OrderedRoute } from './arrivals.ts'
 

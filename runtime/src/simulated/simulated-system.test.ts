@@ -1,5 +1,5 @@
 // Virtual time: the same seed gives the same run, the real world is shut, and time is only what is planned.
-import { MemoryFiles, MemorySockets } from '@actorlog/ports'
+import { MemoryFiles, MemorySockets } from '@actorlog/io-interfaces'
 import t from 'tap'
 import type { Actor, MessageOf } from '../actor.ts'
 import type { Context } from '../context.ts'

@@ -1,6 +1,6 @@
 // Actors in virtual time: events happen one after another, each at its microsecond, and all randomness comes from one
 // seed. The same seed gives the same run, down to the last delivery; `eventHash` identifies it.
-import { type Clock, Due, type Random, TimerHeap } from '@actorlog/ports'
+import { type Clock, Due, type Random, TimerHeap } from '@actorlog/io-interfaces'
 import type { ThreadCoreOptions } from '../core/options.ts'
 import { type Crossing, type HostedNode, HostedSystem } from '../hosting/hosted-system.ts'
 import type { GivenDoors } from '../hosting/node-doors.ts'

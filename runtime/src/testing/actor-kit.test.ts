@@ -1,5 +1,5 @@
 // The kit: what an actor does is data, time moves by hand, and answers are the test's.
-import { MemoryFiles } from '@actorlog/ports'
+import { MemoryFiles } from '@actorlog/io-interfaces'
 import t from 'tap'
 import type { Actor, ActorRef, MessageOf, ReplyTo, Signal } from '../actor.ts'
 import type { Context } from '../context.ts'

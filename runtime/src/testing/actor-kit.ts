@@ -1,6 +1,6 @@
 // Runs one actor on the test's own call stack: it receives only what the test sends, and its effects are recorded as
 // data. Nothing runs in the background, and time advances only by hand. To test several actors together, use a system.
-import type { Files, Sockets } from '@actorlog/ports'
+import type { Files, Sockets } from '@actorlog/io-interfaces'
 import type {
   Actor,
   ActorRef,

@@ -1,5 +1,5 @@
 // The context of an actor under test: performs nothing and records everything.
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { ActorRef, AnyRef, ReplyTo } from '../actor.ts'
 import type { AskOptions, Context, Doors, Memory } from '../context.ts'
 import { ActorError } from '../errors.ts'

@@ -1,5 +1,5 @@
 // A clock that moves only when told to.
-import type { Clock, Millis } from '@actorlog/ports'
+import type { Clock, Millis } from '@actorlog/io-interfaces'
 
 const START_TIMESTAMP = 1_577_836_800_000
 

@@ -1,6 +1,6 @@
 // A worker's own timer: it gives the heartbeat, measures the event loop and guards the heap. It fires often while the
 // thread works, and only as often as the heartbeat needs while it is idle, since each wake-up costs CPU.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import type { LoopLoad } from '../inspection/reports.ts'
 import { endThread } from './end-thread.ts'
 import { oldGeneration } from './heap.ts'

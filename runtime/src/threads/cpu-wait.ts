@@ -1,7 +1,7 @@
 // How long a thread has waited for a CPU, and has had one. Only Linux tells.
 import { readFileSync, readlinkSync } from 'node:fs'
 import { basename } from 'node:path'
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 
 /** The operating system's id of the calling thread, or 0 if it is unknown. */
 export function ownTaskId(): number {

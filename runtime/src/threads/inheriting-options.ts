@@ -1,7 +1,7 @@
 // The options of a thread that runs users' code. Node applies its configuration file only to a thread that is started
 // without flags and an environment of its own.
 import type { WorkerOptions } from 'node:worker_threads'
-import { nodeOptions, preloads, threadOptions } from '@actorlog/node-ports/thread-options'
+import { nodeOptions, preloads, threadOptions } from '@actorlog/io-node/thread-options'
 
 const CONFIG_FILE = /^--(experimental-(default-)?)?config-file$/
 

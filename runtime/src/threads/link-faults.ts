@@ -1,6 +1,6 @@
 // Faults injected into one directed link, and how often each occurred. They are decided before a message is encoded,
 // so a dropped message costs nothing and holds no memory.
-import type { Millis, Random } from '@actorlog/ports'
+import type { Millis, Random } from '@actorlog/io-interfaces'
 import type { Block } from '../arena/block.ts'
 import type { Admission } from '../core/control.ts'
 

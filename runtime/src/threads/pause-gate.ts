@@ -1,5 +1,5 @@
 // A word in shared memory between a blocked thread and the one that paused it: requested, closed, or open again.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 
 const ASKED = 0
 const CLOSED = 1

@@ -1,6 +1,6 @@
 // Decides what happens after a thread dies: it stays down until started explicitly, or it restarts, immediately the
 // first time and after a growing back-off if it keeps dying.
-import { exponentialBackoffMs, type Millis } from '@actorlog/ports'
+import { exponentialBackoffMs, type Millis } from '@actorlog/io-interfaces'
 
 /** Whether and when a dead thread is restarted. */
 export type RestartPolicy =

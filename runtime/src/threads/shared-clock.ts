@@ -2,8 +2,8 @@
 // on another. `performance.now()` counts from the start of its thread; the system's counter does not.
 // The global of this name is a getter, which every reading would call.
 import { performance } from 'node:perf_hooks'
-import { wallClockMs } from '@actorlog/node-ports'
-import type { Clock } from '@actorlog/ports'
+import type { Clock } from '@actorlog/io-interfaces'
+import { wallClockMs } from '@actorlog/io-node'
 
 /** Opens this thread's view of the process-wide clock. */
 export function openSharedClock(): Clock {

@@ -1,5 +1,5 @@
 // The module that defines what a system's threads can run. Each thread and the supervisor import it.
-import { NodeRandom } from '@actorlog/node-ports'
+import { NodeRandom } from '@actorlog/io-node'
 import type { Doors } from '../context.ts'
 import { ActorError } from '../errors.ts'
 import { doorsOf, type GivenDoors } from '../hosting/node-doors.ts'

@@ -3,7 +3,7 @@
 //   take the sources' bits ─▶ drain rings (bounded) ─▶ run actors (bounded) ─▶ publish once ─▶ arm, check again
 //
 // Between turns the thread belongs to Node's event loop; callbacks of sockets and timers end with a turn.
-import type { Clock, Millis } from '@actorlog/ports'
+import type { Clock, Millis } from '@actorlog/io-interfaces'
 import type { Sleeper } from 'sharedarraybuffer-ringbuffer'
 import type { Mesh } from './mesh.ts'
 import type { Vitals } from './vitals.ts'

@@ -1,7 +1,8 @@
 // Heartbeats that a worker writes to shared memory and the supervisor reads. They need no messages, so a thread that
 // hangs is detected too. Only the worker writes.
-import { isDebugged } from '@actorlog/node-ports/thread-options'
-import type { Millis } from '@actorlog/ports'
+
+import type { Millis } from '@actorlog/io-interfaces'
+import { isDebugged } from '@actorlog/io-node/thread-options'
 import { cpuTimeOf, cpuWaitOf, ownTaskId } from './cpu-wait.ts'
 
 const BEATS = 0

@@ -8,7 +8,7 @@ import {
   receiveMessageOnPort,
   Worker,
 } from 'node:worker_threads'
-import { threadLimits, threadOptions } from '@actorlog/node-ports/thread-options'
+import { threadLimits, threadOptions } from '@actorlog/io-node/thread-options'
 import { wrap } from 'comlink'
 import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs'
 import { ActorError, describeError } from '../errors.ts'

@@ -5,7 +5,7 @@ import { type Commented, type Declared, entryPoints, type Member, publicApi } fr
 /** The sections in their order. A declaration belongs to the last one that matches the path of its file. */
 const SECTIONS: readonly (readonly [title: string, paths: RegExp])[] = [
   ['Clusters', /./],
-  ['Clients', /^packages\/(client|node-ports|ports)\//],
+  ['Clients', /^packages\/(client|io-node|io-interfaces)\//],
   ['Topics and codecs', /client\/src\/(topic|codec|standard-schema)|schemas\/|schema-registry\//],
   ['Producing', /client\/src\/(producer|transactions|record-headers)/],
   ['Consuming', /client\/src\/(consumer|share)\//],

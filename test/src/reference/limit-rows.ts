@@ -675,7 +675,7 @@ export function limitSections(): Section[] {
       rows: [
         [
           'A TLS handshake',
-          time('packages/node-ports/src/tls-server.ts', 'HANDSHAKE_MS'),
+          time('packages/io-node/src/tls-server.ts', 'HANDSHAKE_MS'),
           'The connection is closed',
         ],
         [
@@ -690,12 +690,12 @@ export function limitSections(): Section[] {
         ],
         [
           'A key store or trust store',
-          size('packages/node-ports/src/key-stores.ts', 'storeBytesMax'),
+          size('packages/io-node/src/key-stores.ts', 'storeBytesMax'),
           'The cluster does not start. A running broker warns, and keeps its certificates',
         ],
         [
           'The key set of an OAuth provider',
-          `${size('packages/node-ports/src/token-keys.ts', 'KEY_SET_BYTES_MAX')}, within ${time('packages/node-ports/src/token-keys.ts', 'FETCH_MS')} and ${count('packages/node-ports/src/token-keys.ts', 'REDIRECTS_MAX')} redirects`,
+          `${size('packages/io-node/src/token-keys.ts', 'KEY_SET_BYTES_MAX')}, within ${time('packages/io-node/src/token-keys.ts', 'FETCH_MS')} and ${count('packages/io-node/src/token-keys.ts', 'REDIRECTS_MAX')} redirects`,
           'A warning. The broker keeps the keys that it has',
         ],
         [

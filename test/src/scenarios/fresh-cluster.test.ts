@@ -1,7 +1,7 @@
 // A cluster on the caller's thread, its sockets and files in memory: serves at once, leaves nothing open.
 import { type LocalCluster, startLocal } from '@actorlog/broker'
 import { Client, type ClientDoors } from '@actorlog/client'
-import { NodeRandom, nodeClock } from '@actorlog/node-ports'
+import { NodeRandom, nodeClock } from '@actorlog/io-node'
 import t from 'tap'
 
 async function startSmall(brokers: number): Promise<LocalCluster> {

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { type LocalCluster, startLocal } from '@actorlog/broker'
 import { Client, type ConsumedRecord } from '@actorlog/client'
-import { NodeRandom, nodeClock } from '@actorlog/node-ports'
+import { NodeRandom, nodeClock } from '@actorlog/io-node'
 import t, { type Test } from 'tap'
 import { temporaryFolder } from './temporary-folder.ts'
 

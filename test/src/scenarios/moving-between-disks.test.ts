@@ -2,8 +2,8 @@
 import { eventually } from '@actorlog/assert/eventually'
 import { startLocal } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
-import { NodeRandom, nodeClock } from '@actorlog/node-ports'
-import { MemoryFiles } from '@actorlog/ports'
+import { MemoryFiles } from '@actorlog/io-interfaces'
+import { NodeRandom, nodeClock } from '@actorlog/io-node'
 import t from 'tap'
 
 const RECORDS = 300

@@ -2,14 +2,14 @@
 import { eventually } from '@actorlog/assert/eventually'
 import { type LocalClusterOptions, startLocal } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
-import { NodeRandom, nodeClock } from '@actorlog/node-ports'
 import {
   type DiskModel,
   type Files,
   limitOpenFiles,
   MemoryFiles,
   modelledFiles,
-} from '@actorlog/ports'
+} from '@actorlog/io-interfaces'
+import { NodeRandom, nodeClock } from '@actorlog/io-node'
 import t from 'tap'
 
 const FOLDERS = { 'case-insensitive': '/data', windows: 'C:\\kafka\\data' }

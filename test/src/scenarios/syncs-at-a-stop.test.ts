@@ -2,7 +2,7 @@
 import { eventually } from '@actorlog/assert/eventually'
 import { startLocal } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
-import { faultyFiles, MemoryFiles } from '@actorlog/ports'
+import { faultyFiles, MemoryFiles } from '@actorlog/io-interfaces'
 import t from 'tap'
 
 t.setTimeout(240_000)

@@ -2,7 +2,7 @@
 import { eventually } from '@actorlog/assert/eventually'
 import type { Cluster } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
-import { nodeFiles } from '@actorlog/node-ports'
+import { nodeFiles } from '@actorlog/io-node'
 import { OFFSET_CHECKPOINTS, readOffsetCheckpoint } from '@actorlog/storage'
 import { Cluster as Library } from 'actorlog'
 import t, { seededBytes } from 'tap'

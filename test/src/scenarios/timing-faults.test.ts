@@ -1,6 +1,6 @@
 // With the timing 'fast', a member keeps its place if an injected fault ends its connection, or makes its client do so.
 import { eventually } from '@actorlog/assert/eventually'
-import { NodeSockets } from '@actorlog/node-ports'
+import { NodeSockets } from '@actorlog/io-node'
 import { errorCodes } from '@actorlog/protocol'
 import { findCoordinatorApi } from '@actorlog/protocol/client/10-find-coordinator'
 import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'

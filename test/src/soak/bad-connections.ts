@@ -1,7 +1,7 @@
 // Connections that make a broker hold something and then go: slow readers, abandoned fetches, and broken frames.
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
-import type { Address } from '@actorlog/ports'
+import type { Address } from '@actorlog/io-interfaces'
 import { encodeRequest } from '@actorlog/protocol'
 import { fetchApi } from '@actorlog/protocol/client/01-fetch'
 

@@ -19,7 +19,7 @@ export const PLANTED_LEAKS: Readonly<Record<string, Edits>> = {
   /** The files of one topic, of all that come and go, are never closed. */
   'deleted-files': [
     {
-      in: 'node-ports/files',
+      in: 'io-node/files',
       find: "guard('close', this.path, () => fs.closeSync(descriptor));",
       put: "if (!this.path.includes('/passing-2-0/')) fs.closeSync(descriptor);",
     },

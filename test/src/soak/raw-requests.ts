@@ -1,7 +1,7 @@
 // The requests that the shipped client does not send, each on a connection of its own.
 import { connect } from 'node:net'
 import { Reader, type Uuid } from '@actorlog/bytes'
-import type { Address } from '@actorlog/ports'
+import type { Address } from '@actorlog/io-interfaces'
 import {
   type Api,
   type ErrorName,

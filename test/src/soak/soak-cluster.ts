@@ -2,7 +2,7 @@
 // taken for a leak and so that the code which removes it runs.
 import { type Cluster, startThreads } from '@actorlog/broker'
 import { Client, type ClientOptions } from '@actorlog/client'
-import { newAuthority, serverCertificate } from '@actorlog/node-ports/local-authority'
+import { newAuthority, serverCertificate } from '@actorlog/io-node/local-authority'
 
 const HOST = '127.0.0.1'
 /** A thread stands still while its heap is measured, and must not count as dead. */

@@ -1,6 +1,6 @@
 // Processors, entities and workflows with a backlog behind a link of little bandwidth, in virtual time.
 import { Client, type ClientDoors } from '@actorlog/client'
-import type { Socket } from '@actorlog/ports'
+import type { Socket } from '@actorlog/io-interfaces'
 import { runSystemTest } from '@actorlog/simulator/system-test'
 import { entity, processor, System, workflow } from '@actorlog/streams'
 import t from 'tap'

@@ -1,6 +1,6 @@
 // Processors, entities and workflows whose brokers are far away, in round trips of virtual time.
 import { Client, type ClientDoors, fenceAndMark, readUpTo } from '@actorlog/client'
-import type { Socket } from '@actorlog/ports'
+import type { Socket } from '@actorlog/io-interfaces'
 import { runSystemTest } from '@actorlog/simulator/system-test'
 import {
   entity,

@@ -5,8 +5,8 @@
 //   4  assembled   broker   chaos   schema-registry   streams
 //   3  rooms       actors   client
 //   2  decisions   storage   raft   metadata   replication   groups   transactions   access ┆ runtime
-//   1  formats     protocol   records   record-schemas   config   telemetry ┆ node-ports  ring buffer
-//   0  alphabet    bytes   ports   schema   (below them all: assert)   ┆
+//   1  formats     protocol   records   record-schemas   config   telemetry ┆ io-node  ring buffer
+//   0  alphabet    bytes   io-interfaces   protocol-codegen (below them all: assert)   ┆
 import { dirname, join } from 'node:path/posix'
 import t from 'tap'
 import {
@@ -21,14 +21,14 @@ import {
 const RANKS: Readonly<Record<string, number>> = {
   '@actorlog/assert': -1,
   '@actorlog/bytes': 0,
-  '@actorlog/ports': 0,
-  '@actorlog/schema': 0,
+  '@actorlog/io-interfaces': 0,
+  '@actorlog/protocol-codegen': 0,
   '@actorlog/protocol': 1,
   '@actorlog/records': 1,
   '@actorlog/record-schemas': 1,
   '@actorlog/config': 1,
   '@actorlog/telemetry': 1,
-  '@actorlog/node-ports': 1,
+  '@actorlog/io-node': 1,
   'sharedarraybuffer-ringbuffer': 1,
   '@actorlog/storage': 2,
   '@actorlog/raft': 2,
@@ -75,11 +75,11 @@ const BLIND: Readonly<Record<string, { to: RegExp; why: string }>> = {
 /** Packages that touch the world: the only ones below rank 3 that may import node:*. */
 const EFFECTFUL = new Set([
   '@actorlog/runtime',
-  '@actorlog/node-ports',
+  '@actorlog/io-node',
   'sharedarraybuffer-ringbuffer',
 ])
 const MAY_IMPORT_NODE =
-  /^packages\/(bytes\/src\/(native-crc32c|re2)\.ts|metadata\/src\/security\/hashes\.ts|record-schemas\/src\/libraries\.ts|records\/src\/compression|schema\/src\/(generate|sources)\.ts)/
+  /^packages\/(bytes\/src\/(native-crc32c|re2)\.ts|metadata\/src\/security\/hashes\.ts|record-schemas\/src\/libraries\.ts|records\/src\/compression|protocol-codegen\/src\/(generate|sources)\.ts)/
 
 const all = workspaces()
 
@@ -256,7 +256,7 @@ function faultOfPath(workspace: Workspace, source: Source, from: string): string
 function faultOfNode(workspace: Workspace, source: Source): string | undefined {
   const isPure = (RANKS[workspace.name] ?? 0) < 3 && !EFFECTFUL.has(workspace.name)
   if (!isPure || isTest(source) || MAY_IMPORT_NODE.test(source.path)) return undefined
-  return 'pure code imports no effects: take the door from @actorlog/ports as an argument'
+  return 'pure code imports no effects: take the door from @actorlog/io-interfaces as an argument'
 }
 
 function faultOfLibrary(workspace: Workspace, source: Source, name: string): string | undefined {

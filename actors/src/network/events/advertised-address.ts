@@ -1,5 +1,5 @@
 // Decides whether the address that a broker advertises is the address on which a client has reached it.
-import type { Address } from '@actorlog/ports'
+import type { Address } from '@actorlog/io-interfaces'
 
 const LOOPBACK: ReadonlySet<string> = new Set(['localhost', '127.0.0.1', '::1', '::ffff:127.0.0.1'])
 

@@ -1,6 +1,6 @@
 // A broker's events about its clients, until the owner of the cluster takes them. A broker has this queue only if its
 // owner keeps a history.
-import type { Clock } from '@actorlog/ports'
+import type { Clock } from '@actorlog/io-interfaces'
 import {
   type BrokerReport,
   type ClientEvent,

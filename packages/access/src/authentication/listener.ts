@@ -1,6 +1,6 @@
 // What a listener is: its addresses, and how its clients authenticate. Plain JSON, since it crosses threads and
 // processes. It holds keys and passwords, so it is never logged or shown.
-import type { JwtOptions, TlsServerOptions } from '@actorlog/ports'
+import type { JwtOptions, TlsServerOptions } from '@actorlog/io-interfaces'
 
 /** In the order of Kafka's ids for them. */
 export const SECURITY_PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const

@@ -1,5 +1,5 @@
 // What all SASL mechanisms share: the steps of an exchange, and what they need from the broker.
-import type { JwtVerdict } from '@actorlog/ports'
+import type { JwtVerdict } from '@actorlog/io-interfaces'
 import type { EarlierPrincipal } from './principal.ts'
 
 export type ScramMechanism = 'SCRAM-SHA-256' | 'SCRAM-SHA-512'

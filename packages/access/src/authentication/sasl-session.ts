@@ -1,7 +1,7 @@
 // The SASL state of one connection, including re-authentication (KIP-368).
 //
 //   start ─ handshake ─▶ exchanging ─ messages ─▶ authenticated ─ handshake, if the session ends ─▶ exchanging
-import type { JwtVerdict } from '@actorlog/ports'
+import type { JwtVerdict } from '@actorlog/io-interfaces'
 import type { SaslMechanism, SaslOptions } from './listener.ts'
 import type { Exchange, Identity, SaslEnvironment, Step } from './mechanism.ts'
 import { oauthBearerExchange } from './oauth-bearer.ts'

@@ -1,6 +1,6 @@
 // Ends a command early: at Ctrl-C, or when its time limit is over.
 
-import { startTimer } from '@actorlog/node-ports'
+import { startTimer } from '@actorlog/io-node'
 import { CommandError } from './command-error.ts'
 import { exitCodes } from './exit-codes.ts'
 import type { Io } from './io.ts'

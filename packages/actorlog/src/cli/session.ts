@@ -2,7 +2,7 @@
 // port.
 
 import type { Client } from '@actorlog/client'
-import { startTimer } from '@actorlog/node-ports'
+import { startTimer } from '@actorlog/io-node'
 import { propertiesInVariables } from '../library/listeners/client-variables.ts'
 import { mayBeOutage, outagesText } from '../library/operations/unavailable.ts'
 import { CommandError } from './command-error.ts'

@@ -151,7 +151,7 @@ t.test('a regular expression (KIP-848) follows what its subscriber may describe'
 
 t.test("a regular expression follows the ACLs of its subscriber's earlier name", async (t) => {
   const fixture = (name: string) =>
-    fileURLToPath(new URL(`../../../node-ports/src/fixtures/${name}`, import.meta.url))
+    fileURLToPath(new URL(`../../../io-node/src/fixtures/${name}`, import.meta.url))
   const config = {
     listeners: 'SSL://:0',
     'ssl.keystore.location': fixture('rsa.p12'),

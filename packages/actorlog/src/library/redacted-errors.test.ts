@@ -1,6 +1,6 @@
 // No error is stored or printed with its credentials.
 import { eventually } from '@actorlog/assert/eventually'
-import { textWithoutCredentials } from '@actorlog/node-ports/credentials'
+import { textWithoutCredentials } from '@actorlog/io-node/credentials'
 import t from 'tap'
 import { Cluster, codec, topic } from '../index.ts'
 import { actor, entity, processor, RefusalError, System } from './actors/index.ts'

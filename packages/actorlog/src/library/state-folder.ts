@@ -4,8 +4,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { basename, dirname, join, resolve, sep } from 'node:path'
-import { makePrivateFolder } from '@actorlog/node-ports'
-import { isDeviceName } from '@actorlog/ports'
+import { isDeviceName } from '@actorlog/io-interfaces'
+import { makePrivateFolder } from '@actorlog/io-node'
 import { usageError } from './explained-error.ts'
 import { lengthFault } from './input/length.ts'
 

@@ -1,5 +1,5 @@
 // A live power failure takes only what was appended since the last sync.
-import { MemoryFiles, readWhole } from '@actorlog/ports'
+import { MemoryFiles, readWhole } from '@actorlog/io-interfaces'
 import t from 'tap'
 import { HookedFiles } from './hooked-files.ts'
 

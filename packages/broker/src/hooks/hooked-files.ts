@@ -10,7 +10,7 @@ import {
   type Listing,
   type OpenMode,
   type Random,
-} from '@actorlog/ports'
+} from '@actorlog/io-interfaces'
 import { FLAGS, type HookContext } from './protocol.ts'
 import { type Unsynced, UnsyncedLogs } from './unsynced-logs.ts'
 

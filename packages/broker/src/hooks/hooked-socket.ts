@@ -13,7 +13,7 @@ import {
   type SocketPart,
   writeCopies,
   writeParts,
-} from '@actorlog/ports'
+} from '@actorlog/io-interfaces'
 import { FaultedStream } from './faulted-stream.ts'
 import { FLAGS, type HookContext } from './protocol.ts'
 

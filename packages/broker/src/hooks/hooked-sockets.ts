@@ -7,7 +7,7 @@ import type {
   ListenerEvents,
   Socket,
   Sockets,
-} from '@actorlog/ports'
+} from '@actorlog/io-interfaces'
 import { HookedSocket } from './hooked-socket.ts'
 import { FLAGS, type HookContext, LAST_CONNECTION } from './protocol.ts'
 

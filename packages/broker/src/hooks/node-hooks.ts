@@ -1,7 +1,7 @@
 // The fault hooks of one life of a node: wrappers around its files, sockets and clock, and a judge of its messages.
 // While no fault is armed, each costs the reading of a flag.
 import { FaultTimers } from '@actorlog/fault-effects'
-import type { Clock, Files, Sockets } from '@actorlog/ports'
+import type { Clock, Files, Sockets } from '@actorlog/io-interfaces'
 import { type Doors, type LinkJudge, type PassageFate, RandomKey } from '@actorlog/runtime'
 import { brokerOf } from './cluster-hooks.ts'
 import { HookedFiles } from './hooked-files.ts'

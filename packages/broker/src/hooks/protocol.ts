@@ -8,7 +8,7 @@ import type {
   PowerLoss,
   SegmentFate,
 } from '@actorlog/fault-effects'
-import type { FileOperation } from '@actorlog/ports'
+import type { FileOperation } from '@actorlog/io-interfaces'
 
 /** The index of each hook's flag. */
 export const FLAGS = {

@@ -1,7 +1,7 @@
 // Remembers where the unsynced end of each log segment begins, so that a power failure can take it away. Segments are
 // only appended to; the other files of a log are rebuilt from them, or synced when they are written.
 import type { PowerLoss } from '@actorlog/fault-effects'
-import { type File, FileError, type Files, type Random } from '@actorlog/ports'
+import { type File, FileError, type Files, type Random } from '@actorlog/io-interfaces'
 
 const SECTOR_BYTES = 512
 const PAGE_BYTES = 4096

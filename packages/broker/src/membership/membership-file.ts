@@ -1,6 +1,6 @@
 // The file `brokers.json` beside the brokers' directories: what adding and removing brokers has changed, so that the
 // next start finds the same cluster. A cluster that never changed has none.
-import { type Files, readWhole, replaceWhole } from '@actorlog/ports'
+import { type Files, readWhole, replaceWhole } from '@actorlog/io-interfaces'
 
 const NAME = 'brokers.json'
 

@@ -4,7 +4,7 @@
 //   remove:  no replicas ─▶ not a voter ─▶ shut down ─▶ unregister ─▶ record ─▶ threads
 import type { NodeStatus } from '@actorlog/actors'
 import { assert } from '@actorlog/assert'
-import { type Files, portablePath } from '@actorlog/ports'
+import { type Files, portablePath } from '@actorlog/io-interfaces'
 import { type ClusterOptions, effectiveProperties } from '../cluster-options.ts'
 import { type Home, homeOfBroker } from '../homes.ts'
 import type { Host, NodeChanges } from '../host.ts'

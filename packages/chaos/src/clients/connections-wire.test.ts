@@ -1,6 +1,6 @@
 // One connection to a broker that answers on request: ordering and timeouts.
 import type { ClientDoors } from '@actorlog/client'
-import type { Receiver, Socket } from '@actorlog/ports'
+import type { Receiver, Socket } from '@actorlog/io-interfaces'
 import { encodeResponse } from '@actorlog/protocol'
 import { heartbeatApi } from '@actorlog/protocol/client/12-heartbeat'
 import { apiVersionsApi } from '@actorlog/protocol/client/18-api-versions'

@@ -5,7 +5,7 @@
 import { assert } from '@actorlog/assert'
 import { Reader } from '@actorlog/bytes'
 import type { ClientDoors } from '@actorlog/client'
-import type { Address, Receiver, Socket } from '@actorlog/ports'
+import type { Address, Receiver, Socket } from '@actorlog/io-interfaces'
 import { type Api, encodeRequest, readResponseHeader, splitFrames } from '@actorlog/protocol'
 import { saslHandshakeApi } from '@actorlog/protocol/client/17-sasl-handshake'
 import {

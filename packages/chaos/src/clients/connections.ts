@@ -1,7 +1,7 @@
 // A client's connections to all brokers, and its metadata: the leaders of partitions, and the brokers' addresses.
 import { type Uuid, ZERO_UUID } from '@actorlog/bytes'
 import type { ClientDoors } from '@actorlog/client'
-import type { Address } from '@actorlog/ports'
+import type { Address } from '@actorlog/io-interfaces'
 import type { Api } from '@actorlog/protocol'
 import {
   type MetadataRequestInput,

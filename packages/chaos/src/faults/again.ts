@@ -1,6 +1,6 @@
 // Building blocks of several kinds of faults: actions that recur at random intervals, combined removals, and brokers
 // that restart.
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { Removal } from '../world/hook.ts'
 import type { World } from '../world/world.ts'
 

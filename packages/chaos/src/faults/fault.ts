@@ -1,5 +1,5 @@
 // The shape of a kind of fault: data about it, and `begin`, which acts on the world. One file per kind.
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { JsonFields } from '../plan/json.ts'
 import type { Target } from '../plan/target.ts'
 import type { Removal } from '../world/hook.ts'

@@ -1,6 +1,6 @@
 // Resolves targets to the brokers and links that they currently mean.
 
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { BrokersTarget, LinkTarget, Target } from '../plan/target.ts'
 import type { World } from '../world/world.ts'
 

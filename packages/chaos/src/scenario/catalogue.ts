@@ -1,6 +1,6 @@
 // The building blocks of plans: the kinds of faults and workloads, and the ranges of their parameters.
 import { closestName } from '@actorlog/config'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { AnyFaultKind, ParamRange } from '../faults/fault.ts'
 import { faultKinds, isLiveOnly } from '../faults/index.ts'
 import { FEED_WORKLOAD, HTTP_WORKLOAD } from '../plan/application.ts'

@@ -1,6 +1,6 @@
 // The times at which faults begin: recurring ones are expanded into single occurrences, drawn from the fault's own
 // random stream.
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { When } from '../plan/plan.ts'
 import { Field } from './field.ts'
 import { whenAt } from './parse-plan.ts'

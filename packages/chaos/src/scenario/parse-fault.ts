@@ -1,5 +1,5 @@
 // Parses one fault without a schedule, as it is injected into a live cluster.
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { AnyFaultKind } from '../faults/fault.ts'
 import type { JsonFields } from '../plan/json.ts'
 import type { Target } from '../plan/target.ts'

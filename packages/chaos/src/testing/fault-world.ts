@@ -1,6 +1,6 @@
 // A world of rules and switches for the tests of faults: nothing runs in it, but it is busy, so that each fault finds
 // something to act on. It knows when it is well again.
-import type { FileOperation, Random } from '@actorlog/ports'
+import type { FileOperation, Random } from '@actorlog/io-interfaces'
 import { RandomKey } from '@actorlog/runtime'
 import type { Target } from '../plan/target.ts'
 import type { Call, CallFate, Calls } from '../world/calls.ts'

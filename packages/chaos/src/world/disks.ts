@@ -1,7 +1,7 @@
 // The disks of brokers: calls that fail, lie or are slow, and damage to files. The world keeps the correct bytes next
 // to the damaged ones, so that it always knows what was lost because of which fault.
 import type { DiskFate } from '@actorlog/fault-effects'
-import type { FileOperation, Random } from '@actorlog/ports'
+import type { FileOperation, Random } from '@actorlog/io-interfaces'
 import type { FileClass } from '../plan/target.ts'
 import type { Hook } from './hook.ts'
 

@@ -1,6 +1,6 @@
 // Brokers as processes: everything that a signal, a scheduler or a power failure can do to them.
 import type { PowerLoss } from '@actorlog/fault-effects'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { Removal } from './hook.ts'
 
 export type { PowerLoss }

@@ -1,7 +1,7 @@
 // Everything that a fault can control. The simulator is one world, a cluster on threads another: faults, workloads and
 // targets depend on neither.
 import type { Healable } from '@actorlog/fault-effects'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { Calls } from './calls.ts'
 import type { Clocks } from './clocks.ts'
 import type { ClusterView } from './cluster-view.ts'

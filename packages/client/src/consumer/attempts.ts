@@ -1,7 +1,7 @@
 // Takes one record of a run to its end: calls the handler, again after a pause if it throws, and at last hands the
 // record to the dead-letter topic.
 
-import { exponentialBackoffMs, type Millis } from '@actorlog/ports'
+import { exponentialBackoffMs, type Millis } from '@actorlog/io-interfaces'
 import type { ClientDoors } from '../doors.ts'
 import { explainBigint } from '../large-integers.ts'
 import { onAbort } from '../on-abort.ts'

@@ -1,7 +1,7 @@
 // The dead-letter topic of a run: records that could not be handled are copied there, with their origin and the error.
 
 import { inspect } from 'node:util'
-import { textWithoutCredentials, withoutCredentials } from '@actorlog/node-ports/credentials'
+import { textWithoutCredentials, withoutCredentials } from '@actorlog/io-node/credentials'
 import { KafkaAdmin } from '../admin/kafka-admin.ts'
 import { ActorlogError } from '../errors.ts'
 import { KafkaProducer } from '../producer/kafka-producer.ts'

@@ -1,7 +1,7 @@
 // Hands fetched records to the loop, one record or one batch at a time, and tracks which are done. A record is done
 // when the next one is asked for.
 
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
 import type { RecordHeader } from '@actorlog/records'
 import { bytesToDecode, type Codec } from '../codec.ts'

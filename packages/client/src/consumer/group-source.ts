@@ -2,7 +2,7 @@
 // cleanly in a rebalance: the loop finishes its current record, `onRevoked` is awaited, done records are committed,
 // and only then does the member rejoin.
 
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
 import { Deadline } from '../deadline.ts'
 import { ActorlogError, bugOf } from '../errors.ts'

@@ -1,6 +1,6 @@
 // Implements the Consumer interface: connects the loop, the fetcher, the group and the commits.
 
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { expectGiven } from '../admin/arguments.ts'
 import { Deadline } from '../deadline.ts'
 import type { CallOptions } from '../duration.ts'

@@ -2,7 +2,7 @@
 //
 //   fetched ahead ──▶ delivered to the loop ──▶ done (what a commit may cover)
 
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import type { OffsetResetEvent } from '../events.ts'
 import type { TopicPartition } from './consumer.ts'
 import type { FetchedChunk } from './fetched-chunk.ts'

@@ -1,7 +1,7 @@
 // The calls of `consumer.reach`. A flow reports when it gets to an awaited offset, also by transaction markers and
 // aborted records, which no loop sees.
 
-import { exponentialBackoffMs } from '@actorlog/ports'
+import { exponentialBackoffMs } from '@actorlog/io-interfaces'
 import { Deadline } from '../deadline.ts'
 import { type CallOptions, durationMs } from '../duration.ts'
 import { ActorlogError, invalidArgument } from '../errors.ts'

@@ -4,7 +4,7 @@
 // A rebalance does not wait for a record that is between two attempts. The partition's next owner begins that record
 // again, at attempt 1.
 
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { ActorlogError } from '../errors.ts'
 import { Attempts, type Handling } from './attempts.ts'
 import { overdueError } from './callbacks.ts'

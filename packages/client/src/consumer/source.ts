@@ -1,6 +1,6 @@
 // The source of a consumer's partitions: all partitions of its topics, or those its group assigns.
 
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
 import { groupBy } from '../group-by.ts'

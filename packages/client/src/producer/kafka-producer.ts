@@ -1,7 +1,7 @@
 // Implements the Producer interface: encodes values, chooses the partition, and holds records back while their topic
 // is unknown or the buffer is full.
 
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
 import { Deadline } from '../deadline.ts'
 import { type CallOptions, durationMs } from '../duration.ts'

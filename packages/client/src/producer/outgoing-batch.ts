@@ -2,7 +2,7 @@
 // bytes to send, retried with the same sequence numbers until a broker has them.
 
 import { assert } from '@actorlog/assert'
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import {
   BatchBuilder,
   type HeadersPart,

@@ -11,7 +11,7 @@
 // In a transaction, batches that were certainly not written may be retried together.
 
 import { assert } from '@actorlog/assert'
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import type { BatchBuilder } from '@actorlog/records'
 import {
   type Delivery,

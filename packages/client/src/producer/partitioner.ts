@@ -3,7 +3,7 @@
 // for a batch's worth of bytes, then move to another with a leader (KIP-480, KIP-794), so that batches fill.
 
 import { partitionOfKey } from '@actorlog/bytes'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { RecordPart } from '@actorlog/records'
 
 /** A topic's current partitions. Every change creates a new object, except that `usable` may grow at its end. */

@@ -2,7 +2,7 @@
 // the records beside it.
 
 import { Buffer } from 'node:buffer'
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import {
   encodeHeaders,
   type HeaderPart,

@@ -2,7 +2,7 @@
 // that waited for a commit would outlive a garbage collection, which costs more than all else that is done with them.
 
 import { assert } from '@actorlog/assert'
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import {
   type BatchBuilder,
   type HeadersPart,

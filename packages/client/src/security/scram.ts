@@ -1,7 +1,7 @@
 // The client's side of SCRAM (RFC 5802). Like Kafka, it takes names and passwords as UTF-8 without SASLprep.
 
 import { createHash, createHmac, pbkdf2Sync, timingSafeEqual } from 'node:crypto'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import { ActorlogError } from '../errors.ts'
 import type { PasswordSasl, ScramMechanism } from './sasl-options.ts'
 

@@ -1,6 +1,6 @@
 // Says what a failure of TLS means, and what to do.
 
-import type { Address } from '@actorlog/ports'
+import type { Address } from '@actorlog/io-interfaces'
 import { ActorlogError } from '../errors.ts'
 
 /** By OpenSSL's code: why, and the remedy. */

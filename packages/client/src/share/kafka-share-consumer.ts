@@ -1,6 +1,6 @@
 // Implements the ShareConsumer interface: hands acquired records to the loop, and tracks which are not acknowledged.
 
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { Deadline } from '../deadline.ts'

@@ -1,7 +1,7 @@
 // Fetches the assigned partitions of a share consumer from their leaders, with one session per broker. Locks run from
 // the moment of the fetch, so nothing is fetched ahead: only while the loop is waiting.
 
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
 import type {
   ShareFetchResponse,

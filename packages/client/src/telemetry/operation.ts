@@ -1,8 +1,8 @@
 // One send, call or handled record: its span and its metrics, by OpenTelemetry's conventions for messaging.
 
-import { nodeClock } from '@actorlog/node-ports'
-import { textWithoutCredentials, withoutCredentials } from '@actorlog/node-ports/credentials'
-import type { Address } from '@actorlog/ports'
+import type { Address } from '@actorlog/io-interfaces'
+import { nodeClock } from '@actorlog/io-node'
+import { textWithoutCredentials, withoutCredentials } from '@actorlog/io-node/credentials'
 import { SendBatchError } from '../producer/send-batch-error.ts'
 import type { Api, Attributes, Context, Span, Tracer } from './api.ts'
 import type { MetricSink } from './metrics.ts'

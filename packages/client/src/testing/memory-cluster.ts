@@ -2,7 +2,7 @@
 // of members. A test can intercept any request: answer it, cut the connection, or stay silent.
 
 import { type Uuid, uuidFromBytes } from '@actorlog/bytes'
-import type { Socket } from '@actorlog/ports'
+import type { Socket } from '@actorlog/io-interfaces'
 import { FrameReader } from '../wire/frame-reader.ts'
 import { answerers } from './memory-answers.ts'
 import { MemoryGroup } from './memory-group.ts'

@@ -1,6 +1,6 @@
 // Test support: the client's doors on virtual time. Nothing really waits; the clock jumps to the next task.
 
-import { MemorySockets, type Random } from '@actorlog/ports'
+import { MemorySockets, type Random } from '@actorlog/io-interfaces'
 import type { ClientDoors } from '../doors.ts'
 
 interface Task {

@@ -2,7 +2,7 @@
 // transaction that began before an offset is open once the stable offset has reached it. So where the list was long,
 // the producer first waits briefly for the stable offset to reach the present end of the log.
 
-import { exponentialBackoffMs } from '@actorlog/ports'
+import { exponentialBackoffMs } from '@actorlog/io-interfaces'
 import type { Calls } from '../admin/calls.ts'
 import { isOpen, type OpenTransaction } from '../admin/hanging-transactions.ts'
 import { describeProducers } from '../admin/transaction-calls.ts'

@@ -1,6 +1,6 @@
 // Checks the argument of `sendOffsets`, and turns a consumer into the offsets it stands for.
 
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import type { Consumer } from '../consumer/consumer.ts'
 import { KafkaConsumer } from '../consumer/kafka-consumer.ts'
 import type { OffsetsToCommit } from '../consumer/source.ts'

@@ -2,7 +2,7 @@
 // leader still answers, with an end from before. So the producer commits a transaction without records, and looks for
 // its marker, which no consumer sees. Only replicated records are fetched, so whoever returns it has all before it.
 
-import { exponentialBackoffMs } from '@actorlog/ports'
+import { exponentialBackoffMs } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
 import { fetchApi } from '@actorlog/protocol/client/01-fetch'
 import { RecordBatch, stepBatch } from '@actorlog/records'

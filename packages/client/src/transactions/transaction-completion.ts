@@ -6,7 +6,7 @@
 // Sending the first batch alone avoids that, and costs a round trip. So batches leave together only if the coordinator
 // will have finished when they arrive, as on a slow link to a quick cluster.
 
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 
 /** The two writes that follow the answer, with a margin of as much again. */
 const writesAfterAnswer = 4

@@ -1,7 +1,7 @@
 // The link to one broker: connects on demand, reconnects after a loss, and backs off longer after each failure.
 
-import { TLS_FAILURE } from '@actorlog/node-ports'
-import type { Address, Socket } from '@actorlog/ports'
+import type { Address, Socket } from '@actorlog/io-interfaces'
+import { TLS_FAILURE } from '@actorlog/io-node'
 import type { Api } from '@actorlog/protocol'
 import { apiVersionsApi } from '@actorlog/protocol/client/18-api-versions'
 import type { ClientDoors } from '../doors.ts'

@@ -2,7 +2,7 @@
 // answer from a broker with stale metadata changes nothing.
 
 import { ZERO_UUID } from '@actorlog/bytes'
-import type { Address } from '@actorlog/ports'
+import type { Address } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
 import type { MetadataResponse, MetadataResponseTopic } from '@actorlog/protocol/client/03-metadata'
 

@@ -1,7 +1,7 @@
 // The client's access to the cluster: a link for each broker and lane, and a view that is refreshed when it is old or
 // an answer proves it stale.
 
-import type { Address } from '@actorlog/ports'
+import type { Address } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
 import {
   type MetadataRequestInput,

@@ -3,7 +3,7 @@
 
 import { assert } from '@actorlog/assert'
 import { Reader } from '@actorlog/bytes'
-import type { Address, Socket } from '@actorlog/ports'
+import type { Address, Socket } from '@actorlog/io-interfaces'
 import {
   type Api,
   encodeRequest,

@@ -7,7 +7,7 @@
 // small request measures the round trip of the idle link, which a smaller fetch would take too. Only the time beyond
 // that lowers the limit, and quick fetches raise it again.
 
-import type { Clock } from '@actorlog/ports'
+import type { Clock } from '@actorlog/io-interfaces'
 import type { ClientDoors } from '../doors.ts'
 
 /** Smaller responses say nothing about the bandwidth. A broker returns a larger batch all the same. */

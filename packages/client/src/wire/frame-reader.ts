@@ -3,7 +3,7 @@
 
 import { assert } from '@actorlog/assert'
 import { int32At } from '@actorlog/bytes'
-import type { Receiver } from '@actorlog/ports'
+import type { Receiver } from '@actorlog/io-interfaces'
 
 const chunkBytes = 64 * 1024
 const sizeBytes = 4

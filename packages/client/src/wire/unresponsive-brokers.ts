@@ -1,6 +1,6 @@
 // Remembers the brokers that a call has waited for in vain, so that the next calls do not wait as long again.
 
-import type { Address } from '@actorlog/ports'
+import type { Address } from '@actorlog/io-interfaces'
 
 const rememberedMs = 10_000
 

@@ -3,7 +3,7 @@
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { constants } from 'node:os'
-import { spawnCodeOf } from '@actorlog/node-ports'
+import { spawnCodeOf } from '@actorlog/io-node'
 import { NotStartedError } from './not-started-error.ts'
 import {
   type CommandLine,

@@ -4,7 +4,7 @@
 import type { ApplicationHistory } from '@actorlog/chaos/application'
 import type { ApplicationPlan, Plan } from '@actorlog/chaos/plan'
 import { ScenarioError } from '@actorlog/chaos/scenario'
-import type { Sockets } from '@actorlog/ports'
+import type { Sockets } from '@actorlog/io-interfaces'
 import type { CommandLine, Environment } from './process-system.ts'
 import type { RunCluster } from './run-cluster.ts'
 

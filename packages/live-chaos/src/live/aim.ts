@@ -6,7 +6,7 @@ import type { CallTarget, Target } from '@actorlog/chaos/plan'
 import type { ParsedFault } from '@actorlog/chaos/scenario'
 import type { World } from '@actorlog/chaos/world'
 import { ActorlogError } from '@actorlog/client'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 
 /** A broker cannot tell which program a connection belongs to, so all clients are one party. */
 export const CLIENTS = 0

@@ -10,7 +10,7 @@ import type {
   ProcessState,
   Removal,
 } from '@actorlog/chaos/world'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { RemoteInspector } from '@actorlog/runtime'
 
 const START_AGAIN_MS = 250

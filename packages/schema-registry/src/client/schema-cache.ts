@@ -2,7 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { ActorlogError, type CallOptions } from '@actorlog/client'
-import { exponentialBackoffMs } from '@actorlog/ports'
+import { exponentialBackoffMs } from '@actorlog/io-interfaces'
 import {
   InvalidSchemaError,
   InvalidValueError,

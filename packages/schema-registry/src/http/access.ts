@@ -3,7 +3,7 @@
 
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { ActorlogError, Client, type ClientOptions, type SaslOptions } from '@actorlog/client'
-import { NodeSockets, tlsClientSockets } from '@actorlog/node-ports'
+import { NodeSockets, tlsClientSockets } from '@actorlog/io-node'
 import { RegistryError, SCHEMAS_TOPIC } from '../api.ts'
 import { withoutContext } from '../decisions/contexts.ts'
 import type { CallerOptions } from '../options.ts'

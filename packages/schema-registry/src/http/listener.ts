@@ -2,7 +2,7 @@
 
 import { once } from 'node:events'
 import { createServer, type RequestListener, type Server } from 'node:http'
-import { expectNoListener } from '@actorlog/node-ports/port-probe'
+import { expectNoListener } from '@actorlog/io-node/port-probe'
 import type { ListenOptions } from '../options.ts'
 
 const CONNECTIONS_MAX = 1_024
@@ -25,7 +25,7 @@ export async function listen({ host, ports, tls }: ListenOptions): Promise<Liste
   const handler = new Promise<RequestListener>((resolve) => {
     serve = resolve
   })
-  const secure = tls && (await import('@actorlog/node-ports')).secureContextOptions(tls)
+  const secure = tls && (await import('@actorlog/io-node')).secureContextOptions(tls)
   const servers: Server[] = []
   const open = async (address: string, port: number): Promise<number> => {
     const server = secure

@@ -1,7 +1,7 @@
 // Runs a registry on a thread of its own, so that parsing and checking schemas never delays a broker.
 
 import { Worker } from 'node:worker_threads'
-import { threadOptions } from '@actorlog/node-ports/thread-options'
+import { threadOptions } from '@actorlog/io-node/thread-options'
 import type { AnswerListener } from '../http/app.ts'
 import type { KafkaOptions, ListenOptions } from '../options.ts'
 import type { FromRegistry, GatedRequest, RegistryData, ToRegistry } from './messages.ts'

@@ -2,7 +2,7 @@
 
 import type { CallFate } from '@actorlog/chaos/world'
 import { askedIn, joined, RequestFrames, refusalOf } from '@actorlog/fault-effects'
-import type { SocketEvents } from '@actorlog/ports'
+import type { SocketEvents } from '@actorlog/io-interfaces'
 import { decodeMessage, encodeRequest, encodeResponse } from '@actorlog/protocol'
 import { apis } from '@actorlog/protocol/apis'
 import { produceApi } from '@actorlog/protocol/client/00-produce'

@@ -4,7 +4,7 @@ import { type AnyFaultKind, type BegunFault, faultKind, faultKinds } from '@acto
 import type { CallTarget, Target } from '@actorlog/chaos/plan'
 import type { World } from '@actorlog/chaos/world'
 import { askedIn } from '@actorlog/fault-effects'
-import type { Socket, SocketEvents } from '@actorlog/ports'
+import type { Socket, SocketEvents } from '@actorlog/io-interfaces'
 import { encodeRequest, encodeResponse } from '@actorlog/protocol'
 import { apis } from '@actorlog/protocol/apis'
 import t from 'tap'

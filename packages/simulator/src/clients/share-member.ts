@@ -3,7 +3,7 @@
 
 import type { CallEnd, ClientParts } from '@actorlog/chaos/clients'
 import { Coordinator, type CoordinatorOptions } from '@actorlog/chaos/clients'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import { errorCodes, errorOf } from '@actorlog/protocol'
 import { shareGroupHeartbeatApi } from '@actorlog/protocol/client/76-share-group-heartbeat'
 import {

@@ -3,7 +3,7 @@
 
 import type { ClientParts } from '@actorlog/chaos/clients'
 import { allTopics, partitionsIn } from '@actorlog/chaos/clients'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import { errorCodes, errorOf } from '@actorlog/protocol'
 import { fetchApi } from '@actorlog/protocol/client/01-fetch'
 import { listOffsetsApi } from '@actorlog/protocol/client/02-list-offsets'

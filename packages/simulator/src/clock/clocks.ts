@@ -1,6 +1,6 @@
 // Wall clocks that are wrong, and timers that fire late. Monotonic time is never changed.
 import type { Removal } from '@actorlog/chaos/world'
-import type { Clock } from '@actorlog/ports'
+import type { Clock } from '@actorlog/io-interfaces'
 import type { Kernel } from '../world/kernel.ts'
 import type { ClockPart } from '../world/parts.ts'
 

@@ -1,6 +1,6 @@
 // Disk work that a broker's thread does not wait for. Each path takes effect in an event of its own, and the broker
 // hears of the end in a later one: a crash or a power failure can come before, between and after them.
-import type { FileError, Random } from '@actorlog/ports'
+import type { FileError, Random } from '@actorlog/io-interfaces'
 import type { Kernel } from '../world/kernel.ts'
 
 type Done = (error: FileError | undefined) => void

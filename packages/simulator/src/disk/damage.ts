@@ -1,6 +1,6 @@
 // Damages stored bytes, and describes the damage in words.
 import type { Damage, DamagePlace } from '@actorlog/chaos/world'
-import type { MemoryFiles, MemoryHandle, Random } from '@actorlog/ports'
+import type { MemoryFiles, MemoryHandle, Random } from '@actorlog/io-interfaces'
 import { forEachBatch } from '@actorlog/records'
 
 /** Byte positions in a batch's header. */

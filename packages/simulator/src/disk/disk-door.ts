@@ -11,7 +11,7 @@ import {
   type MemoryHandle,
   removeFoldersNow,
   syncNow,
-} from '@actorlog/ports'
+} from '@actorlog/io-interfaces'
 import type { BackgroundIo } from './background-io.ts'
 
 /** What the file system needs from its disk. */

@@ -1,7 +1,7 @@
 // Compares which disks hold which records before and after a fault destroys some: records that no disk holds afterwards
 // are an excusable loss. Costs nothing in between.
 
-import type { MemoryFiles } from '@actorlog/ports'
+import type { MemoryFiles } from '@actorlog/io-interfaces'
 import type { ExcusedLoss } from '../checkers/index.ts'
 import { type HeldBatch, type HeldBatches, heldBatches } from './held-batches.ts'
 

@@ -2,7 +2,7 @@
 // rest, and process restarts.
 import type { DiskCall, DiskFate } from '@actorlog/chaos/world'
 import { filePlace, isOfQuorum } from '@actorlog/chaos/world'
-import { type Files, filesSuite } from '@actorlog/ports'
+import { type Files, filesSuite } from '@actorlog/io-interfaces'
 import fc from 'fast-check'
 import t from 'tap'
 import { TestKernel } from '../testing/test-kernel.ts'

@@ -12,7 +12,7 @@ import {
   type PowerLoss,
   Rules,
 } from '@actorlog/chaos/world'
-import { type Files, MemoryFiles, type Random, readWhole } from '@actorlog/ports'
+import { type Files, MemoryFiles, type Random, readWhole } from '@actorlog/io-interfaces'
 import { CLEAN_SHUTDOWN_FILE, logFolderName } from '@actorlog/storage'
 import type { ExcusedLoss } from '../checkers/index.ts'
 import type { Kernel } from '../world/kernel.ts'

@@ -1,8 +1,8 @@
 // The contents of a disk's logs: every batch that recovery can reach, segment by segment, up to the first damage.
 
 import { filePlace } from '@actorlog/chaos/world'
-import type { MemoryFiles } from '@actorlog/ports'
-import { folderOf, readWhole } from '@actorlog/ports'
+import type { MemoryFiles } from '@actorlog/io-interfaces'
+import { folderOf, readWhole } from '@actorlog/io-interfaces'
 import { RecordBatch, stepBatch } from '@actorlog/records'
 import { logFolderName, parseLogFolderName, readTopicId } from '@actorlog/storage'
 

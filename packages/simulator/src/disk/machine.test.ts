@@ -6,7 +6,7 @@ import { ONE_UUID } from '@actorlog/bytes'
 import { type AnyFaultKind, faultKinds } from '@actorlog/chaos/faults'
 import type { JsonFields } from '@actorlog/chaos/plan'
 import type { PowerLoss, Processes, ProcessState, World } from '@actorlog/chaos/world'
-import { FileError, type Files, type Random } from '@actorlog/ports'
+import { FileError, type Files, type Random } from '@actorlog/io-interfaces'
 import { BatchBuilder, RecordBatch, stepBatch } from '@actorlog/records'
 import {
   Log,

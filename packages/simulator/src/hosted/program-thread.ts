@@ -3,12 +3,12 @@
 
 import { MessageChannel, Worker } from 'node:worker_threads'
 import type { ClientDoors } from '@actorlog/client'
+import type { Socket } from '@actorlog/io-interfaces'
 import {
   breakpointAllowanceMs,
   threadLimits,
   threadOptions,
-} from '@actorlog/node-ports/thread-options'
-import type { Socket } from '@actorlog/ports'
+} from '@actorlog/io-node/thread-options'
 import {
   heardFrom,
   type Line,

@@ -2,7 +2,7 @@
 // for Node, and runs in virtual time as if in its own process.
 import type { WorkloadPlan } from '@actorlog/chaos/plan'
 import type { ApplicationProcess, ProcessEvents, ProcessExit, Waits } from '@actorlog/chaos/runner'
-import type { Peer } from '@actorlog/ports'
+import type { Peer } from '@actorlog/io-interfaces'
 import type { SimWorld } from '../world/sim-world.ts'
 import { type ProgramEnd, ProgramThread } from './program-thread.ts'
 

@@ -1,7 +1,7 @@
 // Who listens on which address. Every party is a host with its own name; the names of the local machine are one host
 // that all share, so that brokers can also be told apart by their ports alone.
 import type { Party } from '@actorlog/chaos/world'
-import type { Address, ListenerEvents } from '@actorlog/ports'
+import type { Address, ListenerEvents } from '@actorlog/io-interfaces'
 import type { Life } from './life.ts'
 
 /** The range of ephemeral ports. */

@@ -1,6 +1,6 @@
 // One attempt to connect, from the call to its result: rules may refuse it, delay it, or leave it unanswered.
 import type { Attempt, AttemptFate, Link, Rules } from '@actorlog/chaos/world'
-import type { ConnectEvents, Socket } from '@actorlog/ports'
+import type { ConnectEvents, Socket } from '@actorlog/io-interfaces'
 import type { Kernel } from '../world/kernel.ts'
 import type { OpenListener } from './addresses.ts'
 import type { Life } from './life.ts'

@@ -2,7 +2,7 @@
 // connections as real networks do.
 import type { NetworkPlan } from '@actorlog/chaos/plan'
 import type { Segment, SegmentFate } from '@actorlog/chaos/world'
-import { type Socket, type SocketEvents, type Sockets, socketsSuite } from '@actorlog/ports'
+import { type Socket, type SocketEvents, type Sockets, socketsSuite } from '@actorlog/io-interfaces'
 import fc from 'fast-check'
 import t from 'tap'
 import { TestKernel } from '../testing/test-kernel.ts'

@@ -8,7 +8,7 @@ import type {
   SocketEvents,
   SocketPart,
   Sockets,
-} from '@actorlog/ports'
+} from '@actorlog/io-interfaces'
 
 const DELAY_US_MAX = 500
 /** One region in this many waits long enough for much to happen to its log. */

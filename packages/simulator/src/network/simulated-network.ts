@@ -13,7 +13,13 @@ import {
   type Segment,
   type SegmentFate,
 } from '@actorlog/chaos/world'
-import type { Address, ConnectEvents, Listener, ListenerEvents, Peer } from '@actorlog/ports'
+import type {
+  Address,
+  ConnectEvents,
+  Listener,
+  ListenerEvents,
+  Peer,
+} from '@actorlog/io-interfaces'
 import type { Kernel } from '../world/kernel.ts'
 import type { NetworkPart, PartyDoor } from '../world/parts.ts'
 import { Addresses, type OpenListener } from './addresses.ts'

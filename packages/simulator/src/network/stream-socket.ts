@@ -3,7 +3,7 @@
 import { assert } from '@actorlog/assert'
 import { shortLivedBytes } from '@actorlog/bytes'
 import { PartQueue } from '@actorlog/fault-effects'
-import type { Address, Random, Receiver, Socket, SocketEvents } from '@actorlog/ports'
+import type { Address, Random, Receiver, Socket, SocketEvents } from '@actorlog/io-interfaces'
 import type { Kernel } from '../world/kernel.ts'
 import type { Life, Owned } from './life.ts'
 import { NOTES, SEGMENT_BYTES_MAX } from './network-limits.ts'

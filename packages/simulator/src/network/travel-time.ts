@@ -1,7 +1,7 @@
 // The travel time on a link without faults: one draw from the link's own random stream.
 import type { NetworkPlan } from '@actorlog/chaos/plan'
 import type { Link } from '@actorlog/chaos/world'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 
 const SLOW_FACTOR_MAX = 10
 // A draw has 53 bits: the upper ones decide whether the delivery is slow, the lower ones its delay.

@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import type { Plan } from '@actorlog/chaos/plan'
-import { resolverOptions } from '@actorlog/node-ports/thread-options'
+import { resolverOptions } from '@actorlog/io-node/thread-options'
 
 const PROGRAM = new URL('./crash-reporter-main.js', import.meta.url)
 

@@ -4,7 +4,7 @@
 import { availableParallelism } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import type { Plan } from '@actorlog/chaos/plan'
-import { threadLimits, threadOptions } from '@actorlog/node-ports/thread-options'
+import { threadLimits, threadOptions } from '@actorlog/io-node/thread-options'
 import { Piscina } from 'piscina'
 import { CrashReporter } from './crash-reporter.ts'
 import { brokenOff, type PooledRun, type RunRequest } from './pooled-run.ts'

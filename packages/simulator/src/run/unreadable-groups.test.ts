@@ -1,6 +1,6 @@
 // Whether a group's log is readable, and how often it is read to find out.
 
-import { MemoryFiles, readWhole } from '@actorlog/ports'
+import { MemoryFiles, readWhole } from '@actorlog/io-interfaces'
 import { BatchBuilder } from '@actorlog/records'
 import t from 'tap'
 import type { Operation } from '../history/index.ts'

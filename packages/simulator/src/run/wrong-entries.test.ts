@@ -1,5 +1,5 @@
 // Indexes written by the broker pass; any changed entry is found.
-import { MemoryFiles } from '@actorlog/ports'
+import { MemoryFiles } from '@actorlog/io-interfaces'
 import { BatchBuilder } from '@actorlog/records'
 import { Log, type LogConfig } from '@actorlog/storage'
 import t from 'tap'

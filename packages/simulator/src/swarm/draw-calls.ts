@@ -4,7 +4,7 @@
 import type { CallTarget } from '@actorlog/chaos/plan'
 import { pick } from '@actorlog/chaos/plan'
 import type { WorkloadCalls, WorkloadDescription } from '@actorlog/chaos/scenario'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 
 /** One in a hundred suffices for requests that are sent all the time; for rare ones it would never happen. */
 const RATES = { often: [0.01, 0.1, 0.5, 1], seldom: [0.5, 1] } as const

@@ -3,7 +3,7 @@
 import type { FaultBudget } from '@actorlog/chaos/faults'
 import type { ClusterPlan, NetworkPlan, TopicPlan } from '@actorlog/chaos/plan'
 import { pick } from '@actorlog/chaos/plan'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 
 /** Three brokers are the most common size; one and five are where bugs have been found least. */
 const SIZES = [1, 2, 3, 3, 3, 3, 3, 4, 5, 5]

@@ -3,7 +3,7 @@
 
 import type { ClusterPlan, TopicPlan } from '@actorlog/chaos/plan'
 import { pick } from '@actorlog/chaos/plan'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { RandomKey } from '@actorlog/runtime'
 
 /** The share of clusters with compaction, and of their topics that use it. */

@@ -13,7 +13,7 @@ import type {
 import { pick } from '@actorlog/chaos/plan'
 import type { WorkloadDescription } from '@actorlog/chaos/scenario'
 import { drawParams } from '@actorlog/chaos/scenario'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { RandomKey } from '@actorlog/runtime'
 import { drawAimed } from './draw-aimed.ts'
 import { drawCalls } from './draw-calls.ts'

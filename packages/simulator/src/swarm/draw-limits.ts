@@ -3,7 +3,7 @@
 
 import type { ClusterPlan } from '@actorlog/chaos/plan'
 import { pick } from '@actorlog/chaos/plan'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import { isSlow } from './draw-cluster.ts'
 
 const INT_MAX = '2147483647'

@@ -1,7 +1,7 @@
 // The faults of a seed. A test takes milliseconds of virtual time between its skips, so faults at random times would
 // miss it: each one waits for one of the writes that the run without faults has counted.
 import { type PlannedFault, pick } from '@actorlog/chaos/plan'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import { RandomKey } from '@actorlog/runtime'
 import type { TestFault } from './system-test.ts'
 

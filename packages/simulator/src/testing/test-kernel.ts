@@ -1,6 +1,6 @@
 // A kernel of a few lines, for the tests of parts: planned work in order of time, chance by key.
 import type { Removal } from '@actorlog/chaos/world'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import { Arrivals, RandomKey } from '@actorlog/runtime'
 import type { Kernel } from '../world/kernel.ts'
 

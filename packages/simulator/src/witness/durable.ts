@@ -1,7 +1,7 @@
 // What a power failure at this moment would leave of one broker: its logs, how far recovery would trust them, and its
 // vote.
 
-import { folderOf, type MemoryFiles, readWhole } from '@actorlog/ports'
+import { folderOf, type MemoryFiles, readWhole } from '@actorlog/io-interfaces'
 import { decodeQuorumState, METADATA_TOPIC, QUORUM_STATE_FILE } from '@actorlog/raft'
 import {
   CLEAN_SHUTDOWN_FILE,

@@ -1,6 +1,6 @@
 // What recovery would make of a log if its broker crashed now: opens a copy of its files.
 
-import { MemoryFiles } from '@actorlog/ports'
+import { MemoryFiles } from '@actorlog/io-interfaces'
 import { Log, type LogConfig, type ProducerView } from '@actorlog/storage'
 import type { LogFacts, ReopenedView } from '../invariants/index.ts'
 import type { Inspectable, SeenReplica } from './actor-reports.ts'

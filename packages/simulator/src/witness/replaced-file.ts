@@ -1,6 +1,6 @@
 // What was true of a file at the moment when background work put it in the place of another.
 
-import { type MemoryFiles, readWhole } from '@actorlog/ports'
+import { type MemoryFiles, readWhole } from '@actorlog/io-interfaces'
 import { forEachBatch, RecordBatch } from '@actorlog/records'
 import type { ReplacedFile } from '../invariants/index.ts'
 

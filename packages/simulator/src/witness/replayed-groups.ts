@@ -6,7 +6,7 @@ import {
   encodeGroupRecord,
   type GroupRecord,
 } from '@actorlog/groups'
-import type { MemoryFiles } from '@actorlog/ports'
+import type { MemoryFiles } from '@actorlog/io-interfaces'
 import { eachSegment } from './written-log.ts'
 
 /** One line for each group and offset, as decoded from its record. */

@@ -1,7 +1,7 @@
 // The state of the other rooms of live brokers: only inspected when a sample is taken.
 
 import { OFFSETS_TOPIC } from '@actorlog/chaos/plan'
-import type { MemoryFiles } from '@actorlog/ports'
+import type { MemoryFiles } from '@actorlog/io-interfaces'
 import type { FetcherView, ShardView, WaitingReadView } from '../invariants/index.ts'
 import type { Inspectable, SeenAcceptor, SeenFetchRoom, SeenShard } from './actor-reports.ts'
 import { groupsText, replayedGroups } from './replayed-groups.ts'

@@ -3,8 +3,8 @@
 
 import { OFFSETS_TOPIC, type Plan, votersOf } from '@actorlog/chaos/plan'
 import { filePlace, isOfQuorum, SECOND_DISK } from '@actorlog/chaos/world'
+import { folderOf } from '@actorlog/io-interfaces'
 import { EMPTY_IMAGE, type MetadataImage, type TopicImage, topicConfig } from '@actorlog/metadata'
-import { folderOf } from '@actorlog/ports'
 import { type Election, isCompacted } from '../checkers/index.ts'
 import type {
   BrokerView,

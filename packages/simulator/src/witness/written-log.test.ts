@@ -1,5 +1,5 @@
 // The records written to a log while its segments are created and deleted.
-import { MemoryFiles } from '@actorlog/ports'
+import { MemoryFiles } from '@actorlog/io-interfaces'
 import { BatchBuilder } from '@actorlog/records'
 import t from 'tap'
 import { WrittenLog } from './written-log.ts'

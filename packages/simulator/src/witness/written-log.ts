@@ -1,7 +1,7 @@
 // The batches of one log as they were written to disk. Each is read once: replicas are compared by one number per
 // range, however long that is.
 import { shortLivedBytes } from '@actorlog/bytes'
-import type { MemoryFiles } from '@actorlog/ports'
+import type { MemoryFiles } from '@actorlog/io-interfaces'
 import { RecordBatch, stepBatch } from '@actorlog/records'
 import type { BatchView, LogView } from '../invariants/index.ts'
 

@@ -5,7 +5,7 @@
 
 import type { Caller } from '@actorlog/chaos/clients'
 import type { JsonFields } from '@actorlog/chaos/plan'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import { Administrator } from '../clients/administrator.ts'
 import { Lives } from '../clients/lives.ts'
 import { Reader } from '../clients/reader.ts'

@@ -4,7 +4,7 @@
 import type { Dialect } from '@actorlog/chaos/clients'
 import { Coordinator } from '@actorlog/chaos/clients'
 import type { JsonFields } from '@actorlog/chaos/plan'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { CodecName } from '@actorlog/records'
 import { AbsentMember } from '../clients/absent-member.ts'
 import type { Appetite } from '../clients/appetite.ts'

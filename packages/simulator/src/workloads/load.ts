@@ -2,7 +2,7 @@
 // leaving one out does not move any other.
 
 import type { Dialect } from '@actorlog/chaos/clients'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import { Lives } from '../clients/lives.ts'
 import { Producer, type ProducerOptions } from '../clients/producer.ts'
 import type { Stage } from './workload.ts'

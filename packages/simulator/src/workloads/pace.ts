@@ -1,6 +1,6 @@
 // What a workload does repeatedly at random times. Each time has a number and a random stream of its own, so that
 // leaving one out does not move any other.
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { Stage } from './workload.ts'
 
 /** The action, and its timing. */

@@ -2,7 +2,7 @@
 // id and fence each other. A reader follows the committed records; at the end another one reads them all.
 
 import type { JsonFields } from '@actorlog/chaos/plan'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import { Administrator } from '../clients/administrator.ts'
 import { CommittedReader } from '../clients/committed-reader.ts'
 import { Lives } from '../clients/lives.ts'

@@ -3,7 +3,7 @@
 
 import type { Dialect } from '@actorlog/chaos/clients'
 import type { JsonFields } from '@actorlog/chaos/plan'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import { Lives } from '../clients/lives.ts'
 import { Watcher } from '../clients/watcher.ts'
 import { DIALECTS } from './choices.ts'

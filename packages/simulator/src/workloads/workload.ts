@@ -5,7 +5,7 @@ import type { Caller, ClientParts, Dialect } from '@actorlog/chaos/clients'
 import type { JsonFields, TopicPlan, WorkloadPlan } from '@actorlog/chaos/plan'
 import type { WorkloadDescription } from '@actorlog/chaos/scenario'
 import type { Removal } from '@actorlog/chaos/world'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { FinalRead } from '../checkers/checker.ts'
 import type { History } from '../history/history.ts'
 

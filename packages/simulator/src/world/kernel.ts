@@ -1,7 +1,7 @@
 // The foundation of a simulated world's parts: virtual time, keyed randomness, and the hash of all events. Parts depend
 // on nothing else of the simulation, so that each can be tested with a kernel of a few lines.
 import type { Removal } from '@actorlog/chaos/world'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { Arrivals } from '@actorlog/runtime'
 
 /** Virtual time and randomness. */

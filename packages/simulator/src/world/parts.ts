@@ -12,7 +12,7 @@ import type {
   PeerMessage,
   PowerLoss,
 } from '@actorlog/chaos/world'
-import type { Clock, Files, MemoryFiles, Peer, Random, Sockets } from '@actorlog/ports'
+import type { Clock, Files, MemoryFiles, Peer, Random, Sockets } from '@actorlog/io-interfaces'
 import type { ExcusedLoss, MemberRequest, RepeatedRequest } from '../checkers/index.ts'
 import type { ConnectionRecord } from '../network/connection-record.ts'
 

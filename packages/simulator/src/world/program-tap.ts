@@ -1,7 +1,7 @@
 // Shows the connections of the user's programs to a tap, at the brokers' end and as the programs see them: outside the
 // faults that change responses.
 import type { WireTap } from '@actorlog/chaos/application'
-import type { Peer, Sockets } from '@actorlog/ports'
+import type { Peer, Sockets } from '@actorlog/io-interfaces'
 import type { PartyDoor } from './parts.ts'
 
 interface Attached {

@@ -1,7 +1,7 @@
 // The clients of a simulated world: their network and clocks, their connections, and their ids.
 
 import type { Clients } from '@actorlog/chaos/world'
-import type { Address, Clock } from '@actorlog/ports'
+import type { Address, Clock } from '@actorlog/io-interfaces'
 import { type Caller, type ClientParts, Connections, type Dialect } from '../clients/index.ts'
 import type { Kernel } from './kernel.ts'
 import type { ClockPart, NetworkPart } from './parts.ts'

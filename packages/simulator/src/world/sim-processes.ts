@@ -1,7 +1,7 @@
 // Brokers as processes of a simulated cluster: signals and power failures, through the cluster's own supervisor.
 import type { Cluster } from '@actorlog/broker'
 import type { PowerLoss, Processes, ProcessState, Removal } from '@actorlog/chaos/world'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { SimulatedSystem } from '@actorlog/runtime'
 
 const US_PER_MS = 1000

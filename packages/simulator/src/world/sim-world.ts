@@ -10,7 +10,7 @@ import {
   SECOND_DISK,
   type World,
 } from '@actorlog/chaos/world'
-import type { Address, Clock, Random } from '@actorlog/ports'
+import type { Address, Clock, Random } from '@actorlog/io-interfaces'
 import { type Delivery, SimulatedSystem } from '@actorlog/runtime'
 import { openCalls } from '../calls/index.ts'
 import type { Finding } from '../checkers/index.ts'

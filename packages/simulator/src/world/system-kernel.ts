@@ -1,6 +1,6 @@
 // A kernel on top of a simulated system: its time, events, randomness and hash.
 import type { Removal } from '@actorlog/chaos/world'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { Arrivals, SimulatedSystem } from '@actorlog/runtime'
 import type { Kernel } from './kernel.ts'
 

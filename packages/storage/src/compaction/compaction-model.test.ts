@@ -9,7 +9,7 @@ import {
   limitOpenFiles,
   MemoryFiles,
   modelledFiles,
-} from '@actorlog/ports'
+} from '@actorlog/io-interfaces'
 import { type CodecName, endTransactionBatch } from '@actorlog/records'
 import fc from 'fast-check'
 import t from 'tap'

@@ -1,5 +1,5 @@
 // Compaction by example: headers of rewritten batches, the records that survive a round, and when a round is abandoned.
-import { MemoryFiles } from '@actorlog/ports'
+import { MemoryFiles } from '@actorlog/io-interfaces'
 import { endTransactionBatch, RecordBatch, RecordCursor } from '@actorlog/records'
 import t from 'tap'
 import type { Log } from '../index.ts'

@@ -2,7 +2,7 @@
 // horizons and indexes. It holds every codec, tombstones, idempotent producers, committed and aborted transactions.
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
-import { MemoryFiles } from '@actorlog/ports'
+import { MemoryFiles } from '@actorlog/io-interfaces'
 import { RecordBatch, readRecords } from '@actorlog/records'
 import t from 'tap'
 import { CONFIG, contents, FOLDER, open } from '../log.test.kit.ts'

@@ -1,7 +1,7 @@
 // Reads the batches of a sealed segment from its file, independently of the log that owns it: whole, and with verified
 // checksums. Compaction must not rewrite a corrupt batch with a valid checksum.
 
-import type { File } from '@actorlog/ports'
+import type { File } from '@actorlog/io-interfaces'
 import { RecordBatch } from '@actorlog/records'
 import { BatchScanner } from '../batch-scanner.ts'
 import { LOG_SUFFIX, type LogPlace, offsetFileName } from '../format.ts'

@@ -12,7 +12,7 @@ import {
   faultyFiles,
   MemoryFiles,
   type Random,
-} from '@actorlog/ports'
+} from '@actorlog/io-interfaces'
 import t from 'tap'
 import { type Log, StorageError } from '../index.ts'
 import { FOLDER, open } from '../log.test.kit.ts'

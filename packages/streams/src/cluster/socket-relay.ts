@@ -7,7 +7,7 @@ import type {
   Socket,
   SocketEvents,
   Sockets,
-} from '@actorlog/ports'
+} from '@actorlog/io-interfaces'
 import type { Thread } from '@actorlog/runtime/actors'
 
 export const MAIN = 0

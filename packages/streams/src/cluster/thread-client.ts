@@ -18,7 +18,7 @@ import {
   type TopicPartition,
 } from '@actorlog/client'
 import { LIBRARY_SOFTWARE } from '@actorlog/client/library-topics'
-import { emitRedactedWarning } from '@actorlog/node-ports/credentials'
+import { emitRedactedWarning } from '@actorlog/io-node/credentials'
 import {
   ActorError,
   breakpointAllowanceMs,

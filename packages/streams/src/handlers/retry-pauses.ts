@@ -1,6 +1,6 @@
 // The entities or keys of one partition that wait for their next attempt. A pause goes by the wall clock, which a test
 // skips and stops. If that clock is set back, a pause still ends after its length. Pure.
-import { exponentialBackoffMs } from '@actorlog/ports'
+import { exponentialBackoffMs } from '@actorlog/io-interfaces'
 import { DueKeys } from './due-keys.ts'
 import type { Retry } from './retry.ts'
 

@@ -2,7 +2,7 @@
 // and an error. Pure.
 
 /// <reference lib="es2024.string" />
-import { textWithoutCredentials, withoutCredentials } from '@actorlog/node-ports/credentials'
+import { textWithoutCredentials, withoutCredentials } from '@actorlog/io-node/credentials'
 import {
   ActorError,
   codeOf,

@@ -1,7 +1,7 @@
 // Writes a value in the format of `value-format.ts`. The bytes depend on the value alone.
 
 import { types } from 'node:util'
-import { droppedFieldOf, hiddenDataOf } from '@actorlog/node-ports/hidden-data'
+import { droppedFieldOf, hiddenDataOf } from '@actorlog/io-node/hidden-data'
 import { ActorError, isHandle, messageOf, serialize, warnIfEmptied } from '@actorlog/runtime/actors'
 import { encodeStorable, isPlainObject, type ObjectCheck, placeOf } from './storable.ts'
 import {

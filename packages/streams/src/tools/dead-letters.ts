@@ -16,7 +16,7 @@ import {
   type Transaction,
 } from '@actorlog/client'
 import { doneLettersOf } from '@actorlog/client/library-topics'
-import { exponentialBackoffMs } from '@actorlog/ports'
+import { exponentialBackoffMs } from '@actorlog/io-interfaces'
 import { codeOf, invalid, messageOf } from '@actorlog/runtime/actors'
 import { checkOwnTopic } from '../cluster/own-topics.ts'
 import type { RawRecord } from '../cluster/plain-bytes.ts'

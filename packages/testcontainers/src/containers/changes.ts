@@ -1,5 +1,5 @@
 // Lets scripts and requests wait for the next change of any container, so that nothing has to poll.
-import { startTimer } from '@actorlog/node-ports'
+import { startTimer } from '@actorlog/io-node'
 
 /** A change is a new file, a service that is ready, or a container in another state. */
 export class Changes {

@@ -2,7 +2,7 @@
 // modules need its number for `advertised.listeners`.
 import { once } from 'node:events'
 import { connect, createServer, type Server, type Socket } from 'node:net'
-import { expectNoListener } from '@actorlog/node-ports/port-probe'
+import { expectNoListener } from '@actorlog/io-node/port-probe'
 
 const NO_IPV6 = ['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EINVAL']
 const ATTEMPTS = 5

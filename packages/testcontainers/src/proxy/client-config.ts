@@ -1,7 +1,7 @@
 // The proxies and credentials that the `docker` command would add to a build or a pull.
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
-import { spawnCodeOf } from '@actorlog/node-ports'
+import { spawnCodeOf } from '@actorlog/io-node'
 import * as v from 'valibot'
 import { partsOf } from '../decisions/images.ts'
 import type { Texts } from '../decisions/requests.ts'

@@ -1,5 +1,5 @@
 // A ref as plain data, which can be sent to another thread.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { ActorError, type ActorOutcome } from '../../errors.ts'
 
 /** One actor: its thread, and its key there. The key is the same after restarts of both. */

@@ -1,6 +1,6 @@
 // The options of one actor, their validation, and their translation into the runtime's supervision.
 import type { ResourceLimits } from 'node:worker_threads'
-import { type Duration, type Millis, parseDuration } from '@actorlog/ports'
+import { type Duration, type Millis, parseDuration } from '@actorlog/io-interfaces'
 import { ActorError } from '../../errors.ts'
 import type { RestartSupervision } from '../../system.ts'
 

@@ -1,5 +1,5 @@
 // Refs as users see them: an actor or a pool, with a method for each of its messages.
-import type { Duration } from '@actorlog/ports'
+import type { Duration } from '@actorlog/io-interfaces'
 
 /** The messages of an actor whose definition is not known. */
 // biome-ignore lint/suspicious/noExplicitAny: such a ref accepts every message.

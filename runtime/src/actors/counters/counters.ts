@@ -1,6 +1,6 @@
 // What a thread counts beside the fields of its actors: the sums of those that have stopped, the calls of entities,
 // processors and workflows, and the slow calls.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import type { ActorEvent } from '../api/events.ts'
 import type { SlowHandler } from '../api/view.ts'
 

@@ -5,7 +5,7 @@
 // is not made again for a while: it throws, and takes the way of any failure.
 import { createHook, executionAsyncResource } from 'node:async_hooks'
 import { createHash } from 'node:crypto'
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { ActorError } from '../../errors.ts'
 
 /** One call of a user's function. The fields are read only after something has gone wrong, so they may be getters. */

@@ -1,6 +1,6 @@
 // What sending to one actor and sending to a pool have in common: the checks, the asks, and the tells that a durable
 // handler holds back.
-import { addOutcome } from '@actorlog/ports'
+import { addOutcome } from '@actorlog/io-interfaces'
 import { ActorError } from '../../errors.ts'
 import { type Address, labelOf, type Target } from '../api/address.ts'
 import type { Ref } from '../api/ref.ts'

@@ -1,5 +1,5 @@
 // The channels of one thread, one for each address that it sends to, and what they share.
-import type { Clock, Millis } from '@actorlog/ports'
+import type { Clock, Millis } from '@actorlog/io-interfaces'
 import type { Target } from '../api/address.ts'
 import type { SelfAsker } from '../inference/index.ts'
 import { type Loss, STOP } from '../transport/frames.ts'

@@ -4,7 +4,7 @@
 // promise, both go on before either result leaves. If the second then ends the thread, the ask of the first rejects
 // with 'unknown' although its handler has finished.
 import { assert } from '@actorlog/assert'
-import type { Clock, Millis } from '@actorlog/ports'
+import type { Clock, Millis } from '@actorlog/io-interfaces'
 import { ActorError } from '../../errors.ts'
 import { type Address, labelOf } from '../api/address.ts'
 import type { ActorEvent } from '../api/events.ts'

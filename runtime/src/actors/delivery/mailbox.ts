@@ -1,5 +1,5 @@
 // The messages that have reached an actor. The senders' windows bound them.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import type { STOP } from '../transport/frames.ts'
 import type { Peer } from '../transport/peer.ts'
 import type { Packed } from '../values/packed.ts'

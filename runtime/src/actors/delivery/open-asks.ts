@@ -7,7 +7,7 @@ import {
   type Millis,
   noteMayHaveRun,
   TimerHeap,
-} from '@actorlog/ports'
+} from '@actorlog/io-interfaces'
 import { ActorError, type ActorOutcome } from '../../errors.ts'
 import { type Address, labelOf } from '../api/address.ts'
 import { TIMER_MS_MAX } from '../scheduling/time-limit.ts'

@@ -3,7 +3,7 @@
 //
 // The receiver may itself be waiting for the sender, which must not become a deadlock. So each time that it finishes
 // nothing for a while, a few more tells get through: one the first time, two the second, and so on.
-import type { Clock, Millis } from '@actorlog/ports'
+import type { Clock, Millis } from '@actorlog/io-interfaces'
 import { STASH_SURPLUS_MAX } from '../api/options.ts'
 
 const LIMIT_BYTES = 32 * 1024 * 1024

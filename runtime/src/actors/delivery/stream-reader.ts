@@ -1,6 +1,7 @@
 // The caller's side of an `async *` handler: an ask whose items arrive before its answer.
-import { emitRedactedWarning } from '@actorlog/node-ports/credentials'
-import type { Clock, Millis } from '@actorlog/ports'
+
+import type { Clock, Millis } from '@actorlog/io-interfaces'
+import { emitRedactedWarning } from '@actorlog/io-node/credentials'
 import { Fifo } from '../../core/fifo.ts'
 import { DEMAND, STREAM_WINDOW } from '../transport/frames.ts'
 import type { Peer } from '../transport/peer.ts'

@@ -10,7 +10,7 @@
 //   failed, on a thread with only other actors ──a spawn──▶ importing, on the same thread
 //
 // Trials are made on threads of their own, with growing pauses, for as long as an actor or a watcher needs the module.
-import { exponentialBackoffMs, type Millis } from '@actorlog/ports'
+import { exponentialBackoffMs, type Millis } from '@actorlog/io-interfaces'
 import { ActorError } from '../../errors.ts'
 import type { ActorEvent } from '../api/events.ts'
 import { codeOf, messageOf } from '../values/thrown.ts'

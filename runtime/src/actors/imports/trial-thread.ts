@@ -2,7 +2,7 @@
 
 import nodeModule from 'node:module'
 import workerThreads from 'node:worker_threads'
-import { emitRedactedWarning } from '@actorlog/node-ports/credentials'
+import { emitRedactedWarning } from '@actorlog/io-node/credentials'
 import { markActorThread } from '../api/actor-thread.ts'
 import { ThreadServices } from '../services/thread-services.ts'
 import { messageOf, packThrown, type Thrown } from '../values/thrown.ts'

@@ -2,8 +2,8 @@
 // restart a worker for each attempt would cost its other actors their states each time.
 
 import { MessageChannel, type MessagePort, type ResourceLimits, Worker } from 'node:worker_threads'
-import { threadLimits } from '@actorlog/node-ports/thread-options'
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
+import { threadLimits } from '@actorlog/io-node/thread-options'
 import { ActorError } from '../../errors.ts'
 import { inheritingOptions } from '../../threads/inheriting-options.ts'
 import { ownFile } from '../../threads/own-files.ts'

@@ -1,7 +1,7 @@
 // Refuses a value that a durable kind would store without some of its data, such as a URL or private fields.
 import { types } from 'node:util'
-import { droppedFieldOf, hiddenDataOf } from '@actorlog/node-ports/hidden-data'
-import { isPlainPrototype } from '@actorlog/node-ports/plain-prototype'
+import { droppedFieldOf, hiddenDataOf } from '@actorlog/io-node/hidden-data'
+import { isPlainPrototype } from '@actorlog/io-node/plain-prototype'
 import { ActorError } from '../../errors.ts'
 import { isHandle } from '../values/classes.ts'
 import { classNameOf } from '../values/refusal.ts'

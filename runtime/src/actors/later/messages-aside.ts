@@ -1,7 +1,7 @@
 // The messages that one actor has taken from its mailbox and not yet answered: stashed, deferred or streaming.
 import { AsyncResource } from 'node:async_hooks'
 import { types } from 'node:util'
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { ActorError } from '../../errors.ts'
 import { THREADS_MAX } from '../../threads/topology.ts'
 import { labelOf } from '../api/address.ts'

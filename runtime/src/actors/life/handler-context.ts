@@ -1,7 +1,7 @@
 // `this` in the handlers of one instance. After the instance has ended, what is left of its async code can start
 // nothing.
 
-import type { Duration, Millis } from '@actorlog/ports'
+import type { Duration, Millis } from '@actorlog/io-interfaces'
 import { ActorError } from '../../errors.ts'
 import { labelOf } from '../api/address.ts'
 import {

@@ -1,5 +1,5 @@
 // The defined actors of one thread: it starts them, finds them by key, and stops them when the system closes.
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { StopReason } from '../api/stop-reason.ts'
 import { type AnyDefinition, isDefinition } from '../definitions/definition.ts'
 import { STOPPED } from '../delivery/dropped-messages.ts'

@@ -1,5 +1,5 @@
 // One instance of an actor, from a start to the next failure or the stop: its state, and all that ends with it.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { ActorError } from '../../errors.ts'
 import { labelOf } from '../api/address.ts'
 import type { StopReason } from '../api/stop-reason.ts'

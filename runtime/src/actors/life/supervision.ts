@@ -1,6 +1,6 @@
 // What follows a failure: a restart, also of siblings, a stop, or the failure of the parent. The count of failures and
 // the back-off are those of the core.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { ActorError } from '../../errors.ts'
 import type { FailureHistory } from '../../supervision.ts'
 import { labelOf } from '../api/address.ts'

@@ -2,7 +2,7 @@
 //
 //   slice:  due timers ─▶ round ─▶ round ─▶ … ─▶ the event loop
 //   round:  each task that was queued at its start, with the pending callbacks before and after each
-import type { Clock, Millis } from '@actorlog/ports'
+import type { Clock, Millis } from '@actorlog/io-interfaces'
 import { Fifo } from '../../core/fifo.ts'
 import { inEmptyContext } from './async-context.ts'
 import { Timers } from './timers.ts'

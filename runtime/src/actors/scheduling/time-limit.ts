@@ -1,5 +1,5 @@
 // How long a stop or a close waits.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 
 /** The longest delay of a Node timer, about 25 days. */
 export const TIMER_MS_MAX: Millis = 2 ** 31 - 1

@@ -1,5 +1,5 @@
 // The timers and back-offs of a thread's actors, behind one timer of Node. It keeps the process alive while any is set.
-import { type Clock, Due, type Millis, TimerHeap } from '@actorlog/ports'
+import { type Clock, Due, type Millis, TimerHeap } from '@actorlog/io-interfaces'
 import type { RunQueue, Task } from './run-queue.ts'
 import { timerDelayOf } from './time-limit.ts'
 

@@ -1,5 +1,5 @@
 // Closes a service that has reported that it is broken, and opens it again with a backoff.
-import { exponentialBackoffMs } from '@actorlog/ports'
+import { exponentialBackoffMs } from '@actorlog/io-interfaces'
 import { ActorError } from '../../errors.ts'
 import { inEmptyContext } from '../scheduling/async-context.ts'
 import { settlesWithin } from '../scheduling/time-limit.ts'

@@ -3,7 +3,7 @@
 // The end of a thread costs each plain actor there its state, so by default plain code gets `handlerTimeout`. An
 // entity, a processor or a workflow loses nothing with its thread, but holds up all keys of its partition, so its
 // thread ends at once.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import type { Silence } from '../../threads/vitals.ts'
 import { type Address, keyOf } from '../api/address.ts'
 import type { ActorEvent } from '../api/events.ts'

@@ -1,7 +1,7 @@
 // A member of a pool times its own jobs, but its timer cannot fire while a job keeps the event loop from running. So
 // the main thread watches the limits too, has the asks of overdue jobs rejected, and ends a thread that only such a job
 // can be blocking.
-import type { Clock, Millis } from '@actorlog/ports'
+import type { Clock, Millis } from '@actorlog/io-interfaces'
 import { GRACE_MS } from '../delivery/pools/job-timeout.ts'
 import type { ThreadTable } from '../transport/thread-table.ts'
 

@@ -9,7 +9,7 @@ import {
   type Preload,
   preloadOf,
   preloads,
-} from '@actorlog/node-ports/thread-options'
+} from '@actorlog/io-node/thread-options'
 
 /** These name the main program, or wait for a debugger before it. With `--input-type`, a thread loads no file. */
 const OF_MAIN_PROGRAM = /^(-e|-p|-pe|--eval|--print|--input-type|--inspect-(brk|wait))$/

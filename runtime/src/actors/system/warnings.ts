@@ -1,7 +1,8 @@
 // The process warnings that stand in for a listener of the system's events. Dropped tells and lost states may come by
 // the thousand, so those of one kind share a warning with their count.
-import { emitRedactedWarning } from '@actorlog/node-ports/credentials'
-import { plural } from '@actorlog/ports/wording'
+
+import { plural } from '@actorlog/io-interfaces/wording'
+import { emitRedactedWarning } from '@actorlog/io-node/credentials'
 import { describeError } from '../../errors.ts'
 import { labelOf } from '../api/address.ts'
 import type { ActorEvent } from '../api/events.ts'

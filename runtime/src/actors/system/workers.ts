@@ -1,7 +1,7 @@
 // Where a system's actors run: on worker threads, which restart when they die, or on the main thread alone.
 
 import type { ResourceLimits } from 'node:worker_threads'
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { createStateWord } from 'sharedarraybuffer-ringbuffer'
 import { RandomKey } from '../../random/keyed-random.ts'
 import type { SystemEvent } from '../../system.ts'

@@ -1,6 +1,6 @@
 // One thread's end of a system: it sends messages, calls and watches, and dispatches the frames that arrive.
 
-import type { Clock, Millis } from '@actorlog/ports'
+import type { Clock, Millis } from '@actorlog/io-interfaces'
 import { openSharedClock } from '../../threads/shared-clock.ts'
 import type { ActorEvent } from '../api/events.ts'
 import { Counters } from '../counters/counters.ts'

@@ -2,7 +2,7 @@
 //
 // Rarer news, such as a drop, an abort or an event, may call a user's listener or send further messages. That must not
 // happen inside `tell` or a handler, so the run queue passes such news on, in order and before the next handler.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { Envelope } from '../delivery/mailbox.ts'
 import {
   ANSWERED,

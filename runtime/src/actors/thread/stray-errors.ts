@@ -3,7 +3,7 @@
 // so the handlers of plain actors are not traced.
 import { AsyncLocalStorage, triggerAsyncId } from 'node:async_hooks'
 import { AssertionError } from '@actorlog/assert'
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { endThread } from '../../threads/end-thread.ts'
 import { isRefusal } from '../api/refusal-error.ts'
 import type { HandlerName } from '../api/view.ts'

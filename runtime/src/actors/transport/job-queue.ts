@@ -8,7 +8,7 @@
 // A slot's state is the job's position in the ring while it is queued. One compare-and-exchange then decides whether a
 // member takes the job or the sender withdraws it. No thread holds a lock, so any of them may die at any point.
 import { assert } from '@actorlog/assert'
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 
 /** A queue has this many slots, and one for each member's running job. Further jobs wait on the sender's thread. */
 const SPARE_SLOTS = 1024

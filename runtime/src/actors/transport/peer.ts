@@ -1,5 +1,5 @@
 // A thread as the actors of one thread reach it: another thread, or their own.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import type { Packed } from '../values/packed.ts'
 import type { Frame, STOP } from './frames.ts'
 

@@ -1,7 +1,7 @@
 // The other threads as one thread sees them: frames go to each in order, and without loss while both ends live. Frames
 // wait for the end of the tick, so that many share a batch, unless somebody waits for them.
 import { assert } from '@actorlog/assert'
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { Fifo } from '../../core/fifo.ts'
 import { discard, isParcel, type Packed } from '../values/packed.ts'
 import { FrameLink, type Route } from './frame-link.ts'

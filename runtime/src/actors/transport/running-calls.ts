@@ -1,6 +1,6 @@
 // The name of the handler that each thread has called last, in shared memory. The main thread reads it while that
 // thread is blocked, also in native code, and after it has died.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { THREADS_MAX } from '../../threads/topology.ts'
 import type { HandlerName } from '../api/view.ts'
 

@@ -1,6 +1,6 @@
 // What each thread of a system shows the others in shared memory, so that they see it even while it is blocked, and
 // after it has died. A living thread is the only writer of its row.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { THREADS_MAX } from '../../threads/topology.ts'
 import type { HandlerName } from '../api/view.ts'
 import { RUNNING_CALLS_BYTES, RunningCalls } from './running-calls.ts'

@@ -3,7 +3,7 @@
 // Waking a core that has gone idle takes longer than a small call and its answer. So while frames come closely, a
 // thread stays awake for a moment after each. But on a busy machine, the other thread may need that very core to
 // answer. So each wait in vain doubles the number of waits that the thread then spends asleep.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 
 const AWAKE_MS = 0.1
 /** Bounds a wait under a clock that stands still. */

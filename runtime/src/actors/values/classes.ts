@@ -2,7 +2,7 @@
 // as a Blob or a key. Nothing but `structuredClone` knows which is which, so it is asked once for each class.
 
 import { types } from 'node:util'
-import { isPlainPrototype } from '@actorlog/node-ports/plain-prototype'
+import { isPlainPrototype } from '@actorlog/io-node/plain-prototype'
 import { classNameOf, Refusal } from './refusal.ts'
 
 /**

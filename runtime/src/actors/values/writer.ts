@@ -5,7 +5,7 @@
 // Proxy of a plain object or an array is read through its traps. An `arguments` object arrives as a plain object.
 
 import { types } from 'node:util'
-import { isPlainPrototype } from '@actorlog/node-ports/plain-prototype'
+import { isPlainPrototype } from '@actorlog/io-node/plain-prototype'
 import { cloneKindOf, instanceName, warnOfEmpty } from './classes.ts'
 import * as format from './format.ts'
 import { Refusal } from './refusal.ts'

@@ -4,7 +4,7 @@ import { performance } from 'node:perf_hooks'
 import { inspect } from 'node:util'
 import { getHeapStatistics } from 'node:v8'
 import { threadId } from 'node:worker_threads'
-import type { Clock, Millis } from '@actorlog/ports'
+import type { Clock, Millis } from '@actorlog/io-interfaces'
 import { releaseOutput } from '../../threads/output.ts'
 import type {
   ActorColumn,

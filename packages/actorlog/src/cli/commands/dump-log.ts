@@ -1,7 +1,7 @@
 // `actorlog dump-log`: the content of a data directory's files, in the format of Kafka's own dump tool.
 
 import { setImmediate } from 'node:timers/promises'
-import type { Files } from '@actorlog/ports'
+import type { Files } from '@actorlog/io-interfaces'
 import type { Command } from 'commander'
 import { jsonLine } from '../../library/text/json.ts'
 import { plural } from '../../library/text/plural.ts'
@@ -49,7 +49,7 @@ export function dumpLogCommand(io: Io, exit: (code: number) => void): Command {
     .option('--verify', 'print only what is damaged; exit 7 if anything is')
     .action(async (paths: string[], options: Options) => {
       const globals = globalsOf(options)
-      const { nodeFiles } = await import('@actorlog/node-ports')
+      const { nodeFiles } = await import('@actorlog/io-node')
       const listed = typeof options['files'] === 'string' ? options['files'].split(',') : []
       const all = [...paths, ...listed]
       if (all.length === 0) throw usageError('dump-log needs a file or a directory')

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs'
 import { stripVTControlCharacters } from 'node:util'
-import { isProcessAlive } from '@actorlog/node-ports'
+import { isProcessAlive } from '@actorlog/io-node'
 import type { Command } from 'commander'
 import type { HistoryFilter } from '../../library/history/history-filter.ts'
 import { changesFile, checkedName, logFile } from '../../library/state-folder.ts'

@@ -2,8 +2,8 @@
 
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { nodeFiles } from '@actorlog/node-ports'
-import { FileError } from '@actorlog/ports'
+import { FileError } from '@actorlog/io-interfaces'
+import { nodeFiles } from '@actorlog/io-node'
 import type { Command } from 'commander'
 import {
   browsersFile,

@@ -2,7 +2,7 @@
 
 import { existsSync, rmSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { nodeFiles } from '@actorlog/node-ports'
+import { nodeFiles } from '@actorlog/io-node'
 import type { Command } from 'commander'
 import { checkedName, makeSnapshotFolder, shortPath } from '../../library/state-folder.ts'
 import { jsonLine } from '../../library/text/json.ts'

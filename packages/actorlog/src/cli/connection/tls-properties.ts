@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import type { TlsOptions } from '@actorlog/node-ports'
+import type { TlsOptions } from '@actorlog/io-node'
 import { inlinePem } from '../../library/listeners/inline-pem.ts'
 import { shellWord } from '../../library/text/printable.ts'
 import { usageError } from '../command-error.ts'
@@ -33,7 +33,7 @@ export async function tlsOf(properties: Properties): Promise<TlsOptions> {
   if (!(trustStore || keyStore || certificateFile || keyFile)) return given
 
   const { KeyStoreError, readKeyStore, readTrustStore } = await import(
-    '@actorlog/node-ports/key-stores'
+    '@actorlog/io-node/key-stores'
   )
   const pemIn = (path: string): string => {
     const store = readKeyStore(path)

@@ -1,7 +1,7 @@
 // Finds the cluster that a command reaches over HTTP. Under `exec` that is the cluster around the command, and
 // never another one that runs on this machine.
 
-import type { ProcessLook } from '@actorlog/node-ports'
+import type { ProcessLook } from '@actorlog/io-node'
 import { CommandError, usageError } from '../command-error.ts'
 import type { Globals } from '../globals.ts'
 import type { Io } from '../io.ts'

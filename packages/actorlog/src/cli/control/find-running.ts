@@ -1,7 +1,7 @@
 // Chooses the local cluster that a command means: the named one, that of the project in the current directory, the
 // only one, or the one called `default`. A cluster that another project's file has named is not among those.
 
-import type { ProcessLook } from '@actorlog/node-ports'
+import type { ProcessLook } from '@actorlog/io-node'
 import type { Io } from '../io.ts'
 import {
   type FoundLife,

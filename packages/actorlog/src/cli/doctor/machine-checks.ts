@@ -2,7 +2,7 @@
 
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { descriptorLimit, nodeFiles, sendPathOf } from '@actorlog/node-ports'
+import { descriptorLimit, nodeFiles, sendPathOf } from '@actorlog/io-node'
 import { codecNamed } from '@actorlog/records'
 import { shortPath } from '../../library/state-folder.ts'
 import { count } from '../../library/text/plural.ts'

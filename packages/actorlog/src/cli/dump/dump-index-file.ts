@@ -1,7 +1,7 @@
 // Dumps the indexes of a segment and compares each entry with the log. Read-only: the index of a log that was not
 // closed keeps the zeros at its end.
 
-import type { File, Files } from '@actorlog/ports'
+import type { File, Files } from '@actorlog/io-interfaces'
 import { RecordBatch, RecordCursor } from '@actorlog/records'
 import { BatchScanner } from '@actorlog/storage'
 import type { Entry } from './entry.ts'

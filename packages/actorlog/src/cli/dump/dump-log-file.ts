@@ -3,7 +3,7 @@
 
 import { basename } from 'node:path'
 import { crc32c } from '@actorlog/bytes'
-import type { File, Files } from '@actorlog/ports'
+import type { File, Files } from '@actorlog/io-interfaces'
 import { codecOf, RecordBatch, RecordCursor } from '@actorlog/records'
 import { BatchScanner, SCAN_BUFFER_BYTES } from '@actorlog/storage'
 import { controlText } from './control-text.ts'

@@ -2,7 +2,7 @@
 
 import { basename } from 'node:path'
 import { readUtf8 } from '@actorlog/bytes'
-import { type Files, readWhole } from '@actorlog/ports'
+import { type Files, readWhole } from '@actorlog/io-interfaces'
 import { decodeSnapshot, readCheckpoint, StorageError } from '@actorlog/storage'
 import type { Entry } from './entry.ts'
 import type { Findings } from './findings.ts'

@@ -1,7 +1,7 @@
 // Finds the files to dump and chooses a reader by extension. A folder stands for all known files in it.
 
 import { basename, dirname, join } from 'node:path'
-import type { Files } from '@actorlog/ports'
+import type { Files } from '@actorlog/io-interfaces'
 import { parseLogFolderName } from '@actorlog/storage'
 import {
   baseOffsetOf,

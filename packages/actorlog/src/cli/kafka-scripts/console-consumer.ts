@@ -1,7 +1,7 @@
 // `kafka-console-consumer`: prints records until --max-messages, --timeout-ms or a signal.
 
 import { ActorlogError, type Client, type ConsumerOptions } from '@actorlog/client'
-import { startTimer } from '@actorlog/node-ports'
+import { startTimer } from '@actorlog/io-node'
 import { errorCodes } from '@actorlog/protocol'
 import { metadataApi } from '@actorlog/protocol/client/03-metadata'
 import { FlushedBatches, type Take } from '../../library/records/flushed-batches.ts'

@@ -14,12 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import {
-  identifyProcess,
-  markProcess,
-  type ProcessLook,
-  type ProcessMark,
-} from '@actorlog/node-ports'
+import { identifyProcess, markProcess, type ProcessLook, type ProcessMark } from '@actorlog/io-node'
 import { makeRunFolder, runFolder } from '../../library/state-folder.ts'
 import type { RunFile } from '../control/run-file.ts'
 import type { Io } from '../io.ts'

@@ -13,7 +13,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { isProcessAlive, markProcess } from '@actorlog/node-ports'
+import { isProcessAlive, markProcess } from '@actorlog/io-node'
 import t, { containing, type Test } from 'tap'
 import { version } from '../../version.ts'
 import { CommandHome, WITH_SIGNALS } from '../testing/command-line.ts'

@@ -1,7 +1,7 @@
 // Ends a cluster in any state, and waits until its processes are gone. A signal goes only to a process that was
 // identified just before.
 
-import { identifyProcess, type ProcessMark } from '@actorlog/node-ports'
+import { identifyProcess, type ProcessMark } from '@actorlog/io-node'
 import type { Warn } from '../../library/warn.ts'
 import { CommandError } from '../command-error.ts'
 import { readRunFile, removeRunFile } from '../control/run-file.ts'

@@ -1,6 +1,6 @@
 // Gives the cluster of `exec` a name, by which other terminals list, reach and stop it.
 
-import { isProcessAlive, markProcess } from '@actorlog/node-ports'
+import { isProcessAlive, markProcess } from '@actorlog/io-node'
 import type { Cluster } from '../../library/cluster/cluster.ts'
 import { checkedName } from '../../library/state-folder.ts'
 import { systemErrorText } from '../../library/text/system-error.ts'

@@ -1,7 +1,7 @@
 // Finds out the state of a named cluster, from its claim and its run file, and says it in words.
 
 import { existsSync } from 'node:fs'
-import type { ProcessLook } from '@actorlog/node-ports'
+import type { ProcessLook } from '@actorlog/io-node'
 import { logFile, shortPath } from '../../library/state-folder.ts'
 import { CommandError } from '../command-error.ts'
 import { type RunFile, readRunFile, runningClusters } from '../control/run-file.ts'

@@ -1,7 +1,7 @@
 // Brings a request to stop to a cluster in every way that is open. The file needs a state folder that can be written,
 // and an owner that is not paused. The control port needs neither, but only brokers that serve have one.
 
-import { identifyProcess, type ProcessMark } from '@actorlog/node-ports'
+import { identifyProcess, type ProcessMark } from '@actorlog/io-node'
 import { askStop } from '../control/control-client.ts'
 import { readRunFile } from '../control/run-file.ts'
 import type { Io } from '../io.ts'

@@ -2,7 +2,7 @@
 
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { isProcessAlive } from '@actorlog/node-ports'
+import { isProcessAlive } from '@actorlog/io-node'
 import t, { containing, type Test } from 'tap'
 import { CommandHome, WITH_SIGNALS } from '../testing/command-line.ts'
 

@@ -3,7 +3,7 @@
 
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { isProcessAlive } from '@actorlog/node-ports'
+import { isProcessAlive } from '@actorlog/io-node'
 import { makeRunFolder, runFolder } from '../../library/state-folder.ts'
 import type { Io } from '../io.ts'
 import type { Claim } from '../life/claim.ts'

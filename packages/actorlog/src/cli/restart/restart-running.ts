@@ -1,7 +1,7 @@
 // `restart` of a cluster that has processes: ends it, and waits until its supervisor has started it again.
 
 import { existsSync } from 'node:fs'
-import { isProcessAlive } from '@actorlog/node-ports'
+import { isProcessAlive } from '@actorlog/io-node'
 import { logFile } from '../../library/state-folder.ts'
 import { CommandError, usageError } from '../command-error.ts'
 import { type Cutoff, withCutoff } from '../cutoff.ts'

@@ -5,7 +5,7 @@ import { createReadStream, createWriteStream, mkdirSync, renameSync, rmSync } fr
 import { dirname } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { createGunzip, createGzip } from 'node:zlib'
-import { nodeFiles } from '@actorlog/node-ports'
+import { nodeFiles } from '@actorlog/io-node'
 import * as v from 'valibot'
 import { CommandError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'

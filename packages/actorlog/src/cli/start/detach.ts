@@ -4,7 +4,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs'
-import { markProcess } from '@actorlog/node-ports'
+import { markProcess } from '@actorlog/io-node'
 import { logFile, makeRunFolder } from '../../library/state-folder.ts'
 import { CommandError } from '../command-error.ts'
 import { readRunFile } from '../control/run-file.ts'

@@ -50,7 +50,7 @@ export async function withListeners(
   const hasFlags = ['host', 'advertise', 'tls', 'sasl'].some((key) => flags[key] !== undefined)
   if (!hasFlags && !hasSettings && !context.needsSuperUser) return plain
   const { ListenerError, resolveListeners } = await import('../../library/listeners/listeners.ts')
-  const { storedAuthority } = await import('@actorlog/node-ports/local-authority')
+  const { storedAuthority } = await import('@actorlog/io-node/local-authority')
   const authority =
     flags['tls'] === true ? storedAuthority(join(dirname(makeRunFolder(io.env)), 'tls')) : undefined
   const [defaultPort = 0] = plain.ports

@@ -1,7 +1,7 @@
 // Each listener notices a program that answers on its port, also where the bind succeeds, as it does on macOS.
 import { once } from 'node:events'
 import { type AddressInfo, createServer, Server, Socket } from 'node:net'
-import { NodeSockets } from '@actorlog/node-ports'
+import { NodeSockets } from '@actorlog/io-node'
 import t from 'tap'
 import { serveConsole } from '../../server/control/control-server.ts'
 import { checkPorts } from '../doctor/machine-checks.ts'

@@ -3,7 +3,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import { basename } from 'node:path'
-import { expectNoListener } from '@actorlog/node-ports/port-probe'
+import { expectNoListener } from '@actorlog/io-node/port-probe'
 import { portsFrom } from '../../library/listeners/addresses.ts'
 import { ownCommand } from '../../library/own-command.ts'
 import { shortPath } from '../../library/state-folder.ts'

@@ -1,6 +1,6 @@
 // Stops, health checks, scripts and TLS behave as in the real images.
 import { eventually } from '@actorlog/assert/eventually'
-import { newAuthority, serverCertificate } from '@actorlog/node-ports/local-authority'
+import { newAuthority, serverCertificate } from '@actorlog/io-node/local-authority'
 import t, { type Test } from 'tap'
 import { AWAIT_SCRIPT, Docker } from './fixtures/docker.ts'
 

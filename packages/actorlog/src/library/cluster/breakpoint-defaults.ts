@@ -1,7 +1,7 @@
 // Under a debugger, the producers and consumers of a cluster that ends with this process wait out a breakpoint.
 
 import type { Duration, ProducerOptions } from '@actorlog/client'
-import { breakpointAllowanceMs } from '@actorlog/node-ports/thread-options'
+import { breakpointAllowanceMs } from '@actorlog/io-node/thread-options'
 
 export function producerAllowingBreakpoints(options: ProducerOptions): ProducerOptions {
   const ms = breakpointAllowanceMs()

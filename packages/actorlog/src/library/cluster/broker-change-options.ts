@@ -10,7 +10,7 @@ import {
   onAbort,
   refuseUnknownOptions,
 } from '@actorlog/client'
-import { startTimer } from '@actorlog/node-ports'
+import { startTimer } from '@actorlog/io-node'
 import type { BrokerChange, BrokerProgress } from './broker-changes.ts'
 import { rethrowForLibrary } from './operation-errors.ts'
 

@@ -10,7 +10,7 @@ import {
   type MachineLimits,
   machineLimits,
   nodeFiles,
-} from '@actorlog/node-ports'
+} from '@actorlog/io-node'
 
 /** What a cluster asks of the machine. */
 export interface Demand {

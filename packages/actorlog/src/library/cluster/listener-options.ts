@@ -40,7 +40,7 @@ export async function withListeners(
   if (!isAsked && !Object.keys(plain.properties).some(isListenerSetting))
     return { brokerOptions: plain }
   const { ListenerError, resolveListeners } = await import('../listeners/listeners.ts')
-  const { newAuthority } = await import('@actorlog/node-ports/local-authority')
+  const { newAuthority } = await import('@actorlog/io-node/local-authority')
   const authority = tls ? newAuthority() : undefined
   try {
     const { cluster, ownClient, warnings, notes } = resolveListeners({

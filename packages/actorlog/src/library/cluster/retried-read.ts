@@ -2,7 +2,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import { ActorlogError, type CallOptions } from '@actorlog/client'
-import { exponentialBackoffMs } from '@actorlog/ports'
+import { exponentialBackoffMs } from '@actorlog/io-interfaces'
 
 const FIRST_MS = 2_000
 const ATTEMPTS_MAX = 5

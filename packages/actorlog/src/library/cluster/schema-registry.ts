@@ -2,8 +2,8 @@
 
 import type { ClusterOptions as BrokerOptions, Cluster as Brokers } from '@actorlog/broker'
 import { ActorlogError } from '@actorlog/client'
+import { emitRedactedWarning } from '@actorlog/io-node/credentials'
 import { registryOf } from '@actorlog/live-chaos/live/registry-of'
-import { emitRedactedWarning } from '@actorlog/node-ports/credentials'
 import { notesOf } from '../facts/cluster-notes.ts'
 import type { OwnClient } from '../listeners/own-client.ts'
 import type { OwnRegistry } from '../schemas/own-registry.ts'

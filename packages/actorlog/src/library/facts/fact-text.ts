@@ -1,5 +1,5 @@
 // One fact as a sentence.
-import { seconds } from '@actorlog/ports/wording'
+import { seconds } from '@actorlog/io-interfaces/wording'
 import { REFETCH_CAUSES, rangeText, removalText } from '../history/event-text.ts'
 import { count, plural, someOf } from '../text/plural.ts'
 import type { Fact, UnreadCause } from './fact.ts'

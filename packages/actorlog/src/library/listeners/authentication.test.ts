@@ -4,12 +4,12 @@ import { once } from 'node:events'
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:https'
 import { fileURLToPath } from 'node:url'
-import { newAuthority, serverCertificate } from '@actorlog/node-ports/local-authority'
+import { newAuthority, serverCertificate } from '@actorlog/io-node/local-authority'
 import t from 'tap'
 import { Cluster } from '../cluster/cluster.ts'
 
 const fixture = (name: string) =>
-  fileURLToPath(new URL(`../../../../node-ports/src/fixtures/${name}`, import.meta.url))
+  fileURLToPath(new URL(`../../../../io-node/src/fixtures/${name}`, import.meta.url))
 const read = (name: string) => readFileSync(fixture(name), 'utf8')
 /** A client whose certificate the issuing authority signed, and that trusts only that one. */
 const app = {

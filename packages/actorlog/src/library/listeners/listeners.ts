@@ -4,7 +4,7 @@
 import type { ListenerOptions, SaslOptions, SecurityProtocol, StaticUser } from '@actorlog/access'
 import { ADMIN_LISTENER, ADMIN_PRINCIPAL } from '@actorlog/access'
 import { BROKER_KEYS, isListenerSetting, type KafkaVersion } from '@actorlog/config'
-import { type Certified, serverCertificate } from '@actorlog/node-ports/local-authority'
+import { type Certified, serverCertificate } from '@actorlog/io-node/local-authority'
 import { nanoid } from 'nanoid'
 import {
   type AddressedListener,

@@ -1,7 +1,7 @@
 // Selects records by their key, value or headers: `consume --filter-key 'cart-*' --where 'value.total > 9'`.
 
 import { parseJsonExactly, readUtf8, stringifyBigints } from '@actorlog/bytes'
-import { matchesGlob } from '@actorlog/ports/glob'
+import { matchesGlob } from '@actorlog/io-interfaces/glob'
 import {
   type DecodedParts,
   decodedText,

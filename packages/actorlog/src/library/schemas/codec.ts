@@ -12,8 +12,8 @@ import {
   noteBigintGiven,
   type StandardSchemaV1,
 } from '@actorlog/client'
-import { hiddenDataOf } from '@actorlog/node-ports/hidden-data'
-import { isPlainPrototype } from '@actorlog/node-ports/plain-prototype'
+import { hiddenDataOf } from '@actorlog/io-node/hidden-data'
+import { isPlainPrototype } from '@actorlog/io-node/plain-prototype'
 import type { ParsedSchema, SchemaId, SchemaType } from '@actorlog/record-schemas'
 import type {
   Exchange,

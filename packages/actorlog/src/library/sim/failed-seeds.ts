@@ -1,6 +1,6 @@
 // Finds seeds that failed before, from their repro files. Only the seed is used, as the scenario may have changed.
 import { join } from 'node:path'
-import { nodeFiles } from '@actorlog/node-ports'
+import { nodeFiles } from '@actorlog/io-node'
 import { parseRepro } from '@actorlog/simulator/repro'
 import { readTextFile } from '../input/text-file.ts'
 import type { Subject } from './subject.ts'

@@ -1,7 +1,7 @@
 // Describes simulations in words: what was run, what held, what broke, and why.
 
 import { faultKind } from '@actorlog/chaos'
-import { seconds } from '@actorlog/ports/wording'
+import { seconds } from '@actorlog/io-interfaces/wording'
 import type { TimelineEntry } from '@actorlog/simulator'
 import { storyOf } from '@actorlog/simulator/search'
 import { count, plural } from '../text/plural.ts'

@@ -4,7 +4,7 @@
 import { writeFileSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import type { Plan } from '@actorlog/chaos/plan'
-import { nodeFiles } from '@actorlog/node-ports'
+import { nodeFiles } from '@actorlog/io-node'
 import type { ShrinkStep, Verdict } from '@actorlog/simulator'
 import type { PooledRun, SimulationPool } from '@actorlog/simulator/pool'
 import {

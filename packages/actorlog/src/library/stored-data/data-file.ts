@@ -2,8 +2,8 @@
 // Kafka's own files do not tell them, because they come from the flags and files of a start.
 
 import { join } from 'node:path'
-import { nodeFiles } from '@actorlog/node-ports'
-import { FileError, readWhole, replaceWhole } from '@actorlog/ports'
+import { FileError, readWhole, replaceWhole } from '@actorlog/io-interfaces'
+import { nodeFiles } from '@actorlog/io-node'
 
 const FILE = '.actorlog-data.json'
 

@@ -1,6 +1,6 @@
 // Numbers in sentences.
 
-export { count, plural } from '@actorlog/ports/wording'
+export { count, plural } from '@actorlog/io-interfaces/wording'
 
 const NAMED_MAX = 5
 

@@ -1,6 +1,6 @@
 // Describes errors of the operating system: a missing file, a folder without permission.
 
-import { systemCodeOf } from '@actorlog/node-ports'
+import { systemCodeOf } from '@actorlog/io-node'
 
 const REASONS: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',

@@ -4,7 +4,7 @@
 import { once } from 'node:events'
 import { createServer, type RequestListener, type Server } from 'node:http'
 import { assert } from '@actorlog/assert'
-import { expectNoListener } from '@actorlog/node-ports/port-probe'
+import { expectNoListener } from '@actorlog/io-node/port-probe'
 import { nanoid } from 'nanoid'
 import { isWildcard } from '../../library/listeners/addresses.ts'
 import { jsonLine } from '../../library/text/json.ts'

@@ -1,6 +1,6 @@
 // A column, such as a status, that breaks under faults the rule which the run without faults has shown.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import { differsByDuplicates } from '../facts/duplicate-events.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import {

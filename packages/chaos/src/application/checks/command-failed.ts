@@ -1,6 +1,6 @@
 // The findings of an `expect` command that fails. For the ids that it prints, they tell what happened to the records.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import type { SentRecord } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { endAfter, withHolds, within } from '../facts/exposure.ts'

@@ -1,6 +1,6 @@
 // A commit that takes a group's offset back, although its consumer has not gone back.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { commitStep, storyOf } from '../facts/story.ts'
 import { partitionName } from '../tap/events.ts'

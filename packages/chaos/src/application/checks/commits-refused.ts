@@ -1,6 +1,6 @@
 // A consumer none of whose commits succeeds. Its output is complete, and each restart repeats all of it.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import { errorCodes, errorOf } from '@actorlog/protocol'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, within } from '../facts/exposure.ts'

@@ -1,6 +1,6 @@
 // A consumer that fetches the same records again and again.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import { errorOf } from '@actorlog/protocol'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, failsCalls } from '../facts/exposure.ts'

@@ -1,6 +1,6 @@
 // A consumer that never resumes.
 
-import { plural, seconds } from '@actorlog/ports/wording'
+import { plural, seconds } from '@actorlog/io-interfaces/wording'
 import { errorOf } from '@actorlog/protocol'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, within } from '../facts/exposure.ts'

@@ -1,6 +1,6 @@
 // Why a run without violations is no pass: delivery was not checked, the faults met no traffic, or input is left.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import { EXTRA_KINDS, isStore } from '../../plan/application.ts'
 import { httpWorkloadsOf, servesOnly } from '../facts/accepted.ts'
 import {

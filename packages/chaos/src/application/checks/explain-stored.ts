@@ -1,7 +1,7 @@
 // Finds in the history why a record has no row or several, and why a row has no record. No request shows the write
 // itself, so a cause is named only where the fetches, the commits and the faults leave no other.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import { errorOf } from '@actorlog/protocol'
 import { isReceiver } from '../../plan/application.ts'
 import { attemptedTest, type Match, outputAttempts, type Pairing } from '../facts/compare.ts'

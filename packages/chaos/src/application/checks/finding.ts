@@ -1,6 +1,6 @@
 // What a check is, and what it finds.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import type { Scenario } from '../../scenario/scenario.ts'
 import type { CoverageCell } from '../facts/coverage.ts'
 import type { ApplicationEvidence, Located } from '../facts/evidence.ts'

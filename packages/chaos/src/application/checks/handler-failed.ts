@@ -1,6 +1,6 @@
 // The blocked keys, dead letters and failed runs of an application that is built on `actorlog/actors`.
 
-import { plural, seconds } from '@actorlog/ports/wording'
+import { plural, seconds } from '@actorlog/io-interfaces/wording'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { firstFaultMs } from '../facts/exposure.ts'
 import { healedMs } from '../facts/progress.ts'

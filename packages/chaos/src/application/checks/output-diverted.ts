@@ -1,6 +1,6 @@
 // Dead letters are allowed while a fault lasts. Once it has healed, new inputs must reach their usual output again.
 
-import { seconds } from '@actorlog/ports/wording'
+import { seconds } from '@actorlog/io-interfaces/wording'
 import { isStore } from '../../plan/application.ts'
 import type { ApplicationEvidence, Located } from '../facts/evidence.ts'
 import { type Disturbance, disturbancesOf } from '../facts/exposure.ts'

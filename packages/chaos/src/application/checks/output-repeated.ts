@@ -1,6 +1,6 @@
 // Far more repeats than crashes and retries call for. At-least-once allows them, so this is only a remark.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import { type Match, outputAttempts, type Pairing } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { isAcknowledged } from '../tap/sends.ts'

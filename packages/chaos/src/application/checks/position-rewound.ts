@@ -1,6 +1,6 @@
 // A consumer that goes back behind the committed offset of its group.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import { storyOf } from '../facts/story.ts'
 import { partitionName } from '../tap/events.ts'
 import type { Jump, PartitionReads } from '../tap/reads.ts'

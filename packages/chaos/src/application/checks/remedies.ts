@@ -1,6 +1,6 @@
 // The remedies that depend on what the requests show: they name that, and advise nothing that is done already.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import { errorCodes, errorOf } from '@actorlog/protocol'
 import type { SentRecord } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'

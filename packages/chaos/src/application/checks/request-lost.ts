@@ -1,6 +1,6 @@
 // A request of an `http` workload that got a 2xx response, and whose id is in no record.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import { isStore } from '../../plan/application.ts'
 import { servesOnly } from '../facts/accepted.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'

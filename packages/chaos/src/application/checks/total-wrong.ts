@@ -1,6 +1,6 @@
 // A total that does not fit its inputs.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import { inputTopics } from '../facts/backlog.ts'
 import { deliveriesOf } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'

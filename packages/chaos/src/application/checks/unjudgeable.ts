@@ -1,6 +1,6 @@
 // What the run without faults shows to be in the way of any verdict, each with the line that removes it.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import { isReceiver, isStore } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
 import { databaseAddress } from '../../scenario/address.ts'

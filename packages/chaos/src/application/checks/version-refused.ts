@@ -1,5 +1,5 @@
 // Requests in a version that the brokers do not serve. An old client may only be probing, so it is a note.
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import type { RefusedVersion } from '../tap/events.ts'
 import type { Check } from './finding.ts'
 

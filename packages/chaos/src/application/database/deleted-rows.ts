@@ -1,7 +1,7 @@
 // Judges the rows that a checked table has had and no longer has. Each needs its own evidence: a row may go once its
 // output exists, and one that goes at a restart is lost if no other output has its input.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import { type Span, startsOf } from '../checks/ledger/silence.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, failsCalls, isEnd } from '../facts/exposure.ts'

@@ -1,6 +1,6 @@
 // Decides what is checked in a database: which tables, columns, counts and sums; and what the user must excuse.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import type { Plan } from '../../plan/plan.ts'
 import { slowWriterHint } from '../facts/job-interval.ts'
 import type { UncheckedTable } from '../facts/run-plan.ts'

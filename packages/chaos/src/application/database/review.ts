@@ -1,6 +1,6 @@
 // Compares the tables after the faults with what the run without faults has shown of them.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, isEnd } from '../facts/exposure.ts'
 import { jobAdvice, whyUnfinished } from '../facts/job-interval.ts'

@@ -1,6 +1,6 @@
 // Finds the rows that wait for a worker: some rows of their table have moved on from a value that they still have.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import { valueText } from './column-rules.ts'
 import { endValuesOf } from './end-values.ts'
 import type { Given } from './findings.ts'

@@ -1,6 +1,6 @@
 // The table of steps and paths, which decides whether a run without violations is a pass.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { Disturbance } from './exposure.ts'
 import { firstOf } from './story.ts'

@@ -1,6 +1,6 @@
 // Follows the id of a record from one application to the next, wherever each of them puts it.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import { ANYWHERE, type DeliveryExpectation } from '../../plan/application.ts'
 import type { StoredRecord } from '../tap/final-logs.ts'
 import { fieldOf } from '../tap/record-fields.ts'

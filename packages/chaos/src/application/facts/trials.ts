@@ -1,6 +1,6 @@
 // What a run owes before it may pass. The list follows from the run without faults, or from the faults of a file.
 
-import { plural, seconds } from '@actorlog/ports/wording'
+import { plural, seconds } from '@actorlog/io-interfaces/wording'
 import { firstOf } from './story.ts'
 
 /** One fault at one moment, or one error of one request. */

@@ -1,6 +1,6 @@
 // What a terminal shows of a run that has passed: the roles, what was tried, the notes and the gaps.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import { FILE_STEP } from '../facts/policy.ts'
 import type { ApplicationReport } from './report.ts'
 import { firedText, headlineOf, roleText, subjectRows, summaryOf } from './report-text.ts'

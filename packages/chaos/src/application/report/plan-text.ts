@@ -1,6 +1,6 @@
 // The plan of a run, and its progress, as text. Users' text is not escaped here.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import type { PlanEdge, PlanNode, RunPlan, TrialProgress, Unfollowed } from '../facts/run-plan.ts'
 
 const ARROW = ' ──> '

@@ -1,6 +1,6 @@
 // The faults, findings, lag and throughput of a run over one axis of time, as SVG.
 
-import { seconds } from '@actorlog/ports/wording'
+import { seconds } from '@actorlog/io-interfaces/wording'
 import type { Sample } from '../facts/samples.ts'
 import { escaped } from './junit.ts'
 import type { ApplicationReport } from './report.ts'

@@ -1,6 +1,6 @@
 // A report as JUnit XML, and as an HTML page without scripts or external files.
 
-import { seconds } from '@actorlog/ports/wording'
+import { seconds } from '@actorlog/io-interfaces/wording'
 import { nameWithPart } from '../facts/battery-part.ts'
 import { type CoverageCell, pathText } from '../facts/coverage.ts'
 import { type FindingGroup, groupedByCause } from './finding-groups.ts'

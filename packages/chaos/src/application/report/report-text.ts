@@ -1,6 +1,6 @@
 // A report as lines of text. Users' text is not escaped here: each output does that in its own way.
 
-import { plural, seconds } from '@actorlog/ports/wording'
+import { plural, seconds } from '@actorlog/io-interfaces/wording'
 import { type Expectation, isStore } from '../../plan/application.ts'
 import { CHECKS } from '../checks/all.ts'
 import type { ApplicationFinding, ErrorsMet, FaultOutcome } from '../checks/finding.ts'

@@ -1,6 +1,6 @@
 // The verdict of a run: one pure function of the ledger, the trials, the table of dangers, and the findings.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import type { ApplicationFinding } from '../checks/finding.ts'
 import type { Ledger } from '../checks/ledger/ledger.ts'
 import { backlogText, type CoverageCell, inputTopicsOf, pathText } from '../facts/coverage.ts'

@@ -1,5 +1,5 @@
 // What happens in a run with an application: its requests as brokers see them, and what the harness and the cluster do.
-import type { Peer } from '@actorlog/ports'
+import type { Peer } from '@actorlog/io-interfaces'
 import type { StreamsGroupHeartbeatRequestTopology } from '@actorlog/protocol/client/88-streams-group-heartbeat'
 import type { LogRecord } from '@actorlog/records'
 import type { Aim } from '../../plan/application.ts'

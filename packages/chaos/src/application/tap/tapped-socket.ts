@@ -1,5 +1,5 @@
 // A broker's socket whose bytes pass the tap, which may hold them back.
-import type { Socket } from '@actorlog/ports'
+import type { Socket } from '@actorlog/io-interfaces'
 import type { HoldEnd } from './gate.ts'
 import type { TappedConnection } from './wire-tap.ts'
 

@@ -4,7 +4,7 @@
 import { MalformedError, Reader } from '@actorlog/bytes'
 import { LIBRARY_SOFTWARE } from '@actorlog/client/library-topics'
 import type { KafkaVersion } from '@actorlog/config'
-import type { Peer, Socket, Sockets } from '@actorlog/ports'
+import type { Peer, Socket, Sockets } from '@actorlog/io-interfaces'
 import { readRequestHeader, readResponseHeader, responseHeaderVersion } from '@actorlog/protocol'
 import { apis } from '@actorlog/protocol/apis'
 import { produceApi } from '@actorlog/protocol/client/00-produce'

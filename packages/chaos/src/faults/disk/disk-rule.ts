@@ -1,5 +1,5 @@
 // Rules for disk calls: selects the calls that a fault's target means, and reports when it acts.
-import type { FileOperation } from '@actorlog/ports'
+import type { FileOperation } from '@actorlog/io-interfaces'
 import type { DiskTarget } from '../../plan/target.ts'
 import type { DiskCall, DiskFate } from '../../world/disks.ts'
 import type { Removal } from '../../world/hook.ts'

@@ -1,6 +1,6 @@
 // Random latency. A stream keeps its order, but links overtake each other.
 
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { FaultKind } from '../fault.ts'
 import { delaying, linkRule } from './link-rule.ts'
 

@@ -3,7 +3,7 @@
 import { Connections } from '@actorlog/chaos/clients'
 import type { ApplicationProcess, ProcessEvents } from '@actorlog/chaos/runner'
 import type { Bootstrap, ClientDoors } from '@actorlog/client'
-import type { Peer } from '@actorlog/ports'
+import type { Peer } from '@actorlog/io-interfaces'
 import type { ClientParts } from '../../clients/index.ts'
 import { socketsInTurns } from '../../library/process/sockets-in-turns.ts'
 import { type Override, overridesOf, scheduleTurn } from '../../library/process/turns.ts'

@@ -1,7 +1,7 @@
 // Makes a program's randomness deterministic: `Math.random` and the random functions of `node:crypto` draw from the
 // seed of the run.
 import crypto from 'node:crypto'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 
 const UUID_VERSION = 0x40
 const UUID_VARIANT = 0x80

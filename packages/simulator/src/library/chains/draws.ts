@@ -1,6 +1,6 @@
 // Random choices for the generator of chains.
 import { pick } from '@actorlog/chaos/plan'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import type { Span } from './chain.ts'
 
 /** One stream of choices. */

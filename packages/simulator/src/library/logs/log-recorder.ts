@@ -2,7 +2,7 @@
 // take them away before the run ends. What is still there at the end is read again.
 import { OFFSETS_TOPIC } from '@actorlog/chaos/plan'
 import { decodeGroupRecord } from '@actorlog/groups'
-import type { MemoryFiles } from '@actorlog/ports'
+import type { MemoryFiles } from '@actorlog/io-interfaces'
 import {
   forEachBatch,
   type LogRecord,

@@ -1,6 +1,6 @@
 // The sockets of a simulated process: each of their events is a turn of that process.
 import type { ClientDoors } from '@actorlog/client'
-import type { Receiver, Socket, SocketEvents } from '@actorlog/ports'
+import type { Receiver, Socket, SocketEvents } from '@actorlog/io-interfaces'
 
 type InTurn = (work: () => void) => void
 

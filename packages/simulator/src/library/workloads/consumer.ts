@@ -1,7 +1,7 @@
 // The library's consumer: alone or in a group of either protocol, as a loop, by batches or with `run`.
 import { OFFSETS_TOPIC } from '@actorlog/chaos/plan'
 import type { Client, ConsumedRecord, Consumer, TopicPartition } from '@actorlog/client'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import {
   type Assignment,
   checkSkips,

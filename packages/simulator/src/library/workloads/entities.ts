@@ -1,7 +1,7 @@
 // A bank of entities in processes that come and go, and two further processes that only call it.
 import { OFFSETS_TOPIC, pick } from '@actorlog/chaos/plan'
 import type { Client } from '@actorlog/client'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import { messageOf } from '@actorlog/runtime/actors'
 import { describeEntityKind, type System } from '@actorlog/streams'
 import { checkKeys } from '../checkers/c97-other-keys.ts'

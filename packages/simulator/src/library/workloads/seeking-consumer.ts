@@ -1,6 +1,6 @@
 // The library's consumer under a fetch session: it seeks and pauses, while its topic is deleted and created again.
 import type { Client, ConsumedRecord, Consumer } from '@actorlog/client'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import {
   checkSeeks,
   partitionsOwed,

@@ -1,7 +1,7 @@
 // The library's transactions: committed, aborted, left open too long, and overtaken by a producer with the same id.
 import { OFFSETS_TOPIC, pick } from '@actorlog/chaos/plan'
 import { ActorlogError, type Client, type Producer, type Transaction } from '@actorlog/client'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import { messageOf } from '@actorlog/runtime/actors'
 import { checkTransactions, type ToldTransaction } from '../checkers/c81-transaction-outcome.ts'
 import type {

@@ -1,6 +1,6 @@
 // Draws the programs of workflows, and runs one with the library as a user's function would.
 import { pick } from '@actorlog/chaos/plan'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import { messageOf } from '@actorlog/runtime/actors'
 import type { WorkflowContext, WorkflowDefinition, WorkflowStepContext } from '@actorlog/streams'
 import {

@@ -1,7 +1,7 @@
 // Generated workflows in processes that come and go, and two further processes that start, signal and cancel them.
 import { OFFSETS_TOPIC, pick } from '@actorlog/chaos/plan'
 import type { Client } from '@actorlog/client'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 import { codeOf, messageOf } from '@actorlog/runtime/actors'
 import { entity, type System, workflow } from '@actorlog/streams'
 import {

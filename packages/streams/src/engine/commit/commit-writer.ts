@@ -15,7 +15,7 @@ import {
   type TopicPartition,
   type TransactionOffset,
 } from '@actorlog/client'
-import { exponentialBackoffMs } from '@actorlog/ports'
+import { exponentialBackoffMs } from '@actorlog/io-interfaces'
 import { deletedError, unlessDeleted } from '../../cluster/deleted-topics.ts'
 import { sleep } from '../../cluster/thread-client.ts'
 import type { TopicIdentity } from '../../cluster/topics.ts'

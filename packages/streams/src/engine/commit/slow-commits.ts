@@ -1,5 +1,5 @@
 // Notices when a partition's backlog waits for its commits, and says why. Pure.
-import { seconds } from '@actorlog/ports/wording'
+import { seconds } from '@actorlog/io-interfaces/wording'
 import type { TransactionSize } from '../../cluster/transaction-size.ts'
 
 /** Quicker commits are not what limits a partition. */

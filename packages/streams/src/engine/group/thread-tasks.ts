@@ -3,7 +3,7 @@
 // A question gets two answers. The first is sent at once, and so shows that the thread is not blocked. The second waits
 // for the brokers.
 
-import { textWithoutCredentials } from '@actorlog/node-ports/credentials'
+import { textWithoutCredentials } from '@actorlog/io-node/credentials'
 import { messageOf, type Thread } from '@actorlog/runtime/actors'
 import { MAIN } from '../../cluster/socket-relay.ts'
 import type { Program } from '../program/program.ts'

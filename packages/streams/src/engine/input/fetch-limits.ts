@@ -1,6 +1,6 @@
 // Keeps the fetches of a thread from delaying the heartbeats and commits of its programs, and says when they lag.
 import type { Client } from '@actorlog/client'
-import { seconds } from '@actorlog/ports/wording'
+import { seconds } from '@actorlog/io-interfaces/wording'
 import { isFirst, warn } from '../../cluster/thread-client.ts'
 import { TRANSACTION_TIMEOUT_MS } from '../../cluster/transactions.ts'
 import type { Program } from '../program/program.ts'

@@ -1,5 +1,5 @@
 // How many files a state directory keeps open, against the limit of the process.
-import { descriptorLimit, descriptorRemedy } from '@actorlog/node-ports'
+import { descriptorLimit, descriptorRemedy } from '@actorlog/io-node'
 
 /** LMDB opens the data file twice and the lock file once, and `FileWatch` each of them once more. */
 const FILES_PER_PARTITION = 5

@@ -1,5 +1,5 @@
 // Makes messages of the timers that are due, and ends those timers when their messages are done.
-import type { Clock } from '@actorlog/ports'
+import type { Clock } from '@actorlog/io-interfaces'
 import { encodeValue } from '../../state/values.ts'
 import type { Holds } from '../mailbox/holds.ts'
 import type { Mailbox } from '../mailbox/mailboxes.ts'

@@ -2,7 +2,7 @@
 // Not before, since the records are handled again if the commit fails.
 
 import type { ClientEvent, FetchedRecord } from '@actorlog/client'
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import { messageOf } from '@actorlog/runtime/actors'
 import { warn } from '../../cluster/thread-client.ts'
 import type { Task } from '../../engine/program/program.ts'

@@ -1,7 +1,7 @@
 // Describes the lookups that may have missed a value, for the event `lookupsIncomplete`. `LateReports` counts them.
 
 import type { ClientEvent } from '@actorlog/client'
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import { shownBytes } from '../keys/key-conflicts.ts'
 import type { ProcessorSettings } from '../settings.ts'
 

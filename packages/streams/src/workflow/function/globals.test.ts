@@ -1,7 +1,7 @@
 // `Date`, `Math.random` and `randomUUID` in a workflow's function. Without a cluster.
 import nodeCrypto, { randomUUID } from 'node:crypto'
 import { inspect } from 'node:util'
-import { nodeClock } from '@actorlog/node-ports'
+import { nodeClock } from '@actorlog/io-node'
 import { inEmptyContext } from '@actorlog/runtime/actors'
 import t from 'tap'
 import { holdFingerprintOf } from '../../handlers/holds.ts'

@@ -3,7 +3,7 @@
 import crypto from 'node:crypto'
 import nodeModule from 'node:module'
 import { inspect } from 'node:util'
-import { PROCESS_DATE } from '@actorlog/node-ports'
+import { PROCESS_DATE } from '@actorlog/io-node'
 import { overriding } from './overrides.ts'
 import { type ChanceSource, currentRaces } from './waits.ts'
 

@@ -1,6 +1,6 @@
 // The runs of one partition. For each message it has a turn taken, and performs its changes with the handler's commit.
 
-import { withoutCredentials } from '@actorlog/node-ports/credentials'
+import { withoutCredentials } from '@actorlog/io-node/credentials'
 import {
   ActorError,
   type ActorEvent,

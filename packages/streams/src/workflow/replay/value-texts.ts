@@ -1,7 +1,7 @@
 // The text of a value that has left a run, so that a difference can show both values. Only digests decide whether
 // values differ. Pure.
 import { inspect } from 'node:util'
-import { textWithoutCredentials } from '@actorlog/node-ports/credentials'
+import { textWithoutCredentials } from '@actorlog/io-node/credentials'
 import { textIn } from '../../state/byte-strings.ts'
 import { canonicalHash } from '../../state/fingerprint.ts'
 import { HEADER } from '../../state/value-format.ts'

@@ -19,7 +19,7 @@
 //   r:<id>                  the run has a step to attempt, so a new owner must replay it
 //   a:                      the LaterKeys of the partition
 
-import { withoutCredentials } from '@actorlog/node-ports/credentials'
+import { withoutCredentials } from '@actorlog/io-node/credentials'
 import { messageOf, packThrown, type Thrown, unpackThrown } from '@actorlog/runtime/actors'
 import { numberedKey } from '../../entity/store/records.ts'
 import { summaryOf } from '../../messages/outcomes.ts'

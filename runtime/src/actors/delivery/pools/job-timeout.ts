@@ -1,5 +1,5 @@
 // The `jobTimeout` of a pool, for its members and for `system/job-watchdog.ts`.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { ActorError } from '../../../errors.ts'
 import { type Address, labelOf } from '../../api/address.ts'
 

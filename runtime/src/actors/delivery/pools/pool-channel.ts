@@ -1,7 +1,7 @@
 // The sending side of a pool. A job goes into the shared queue, or waits here while that is full. The pool's capacity
 // does not limit the queue: it decides when a tell resolves, and when `overflow: 'reject'` refuses.
 import { assert } from '@actorlog/assert'
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { Fifo } from '../../../core/fifo.ts'
 import { type Address, keyOf, type Target } from '../../api/address.ts'
 import type { PoolStats } from '../../api/pool-ref.ts'

@@ -3,7 +3,7 @@
 // A job that waits for a file and then computes would hold up another job on its thread. So a thread that has jobs
 // takes no further one while another thread is idle, and leaves as many in the queue as threads with fewer jobs can
 // take.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import type { RunQueue, Task } from '../../scheduling/run-queue.ts'
 import { ANSWERED, CLAIM } from '../../transport/frames.ts'
 import {

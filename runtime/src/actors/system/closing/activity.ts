@@ -1,6 +1,6 @@
 // Whether the threads of a closing system still have work. Once a step has run out of time, some work may never end.
 // That work is *stuck*, and must not use up the time of the later steps.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import type { Target } from '../../api/address.ts'
 import type { Cell } from '../../life/cell.ts'
 import type { Host } from '../../life/host.ts'

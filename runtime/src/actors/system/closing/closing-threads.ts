@@ -1,5 +1,5 @@
 // The threads of a closing system, as the main thread gives them its steps and waits for their messages.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import type { Target } from '../../api/address.ts'
 import { sourceOf } from '../../imports/source.ts'
 import type { TimeLimit } from '../../scheduling/time-limit.ts'

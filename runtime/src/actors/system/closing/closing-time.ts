@@ -1,6 +1,6 @@
 // The time of a closing system. Each step has the same time: the messages, each turn of the hooks `stop`, what those
 // have sent, and the rest. Without a given timeout, that time begins anew whenever an accepted message finishes.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { TimeLimit } from '../../scheduling/time-limit.ts'
 import type { Endpoint } from '../../thread/endpoint.ts'
 

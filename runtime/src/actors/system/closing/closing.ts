@@ -1,6 +1,6 @@
 // The end of a system, as the main thread leads it: the actors finish their messages, their hooks `stop` run, the other
 // actors stop, the services close, and the threads end.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { labelOf } from '../../api/address.ts'
 import type { ActorEvent } from '../../api/events.ts'
 import { settlesWithin, TIMER_MS_MAX, type TimeLimit } from '../../scheduling/time-limit.ts'

@@ -1,5 +1,5 @@
 // A thread's part in the end of its system. The main thread says when each step is due (`closing.ts`).
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { labelOf, type Target } from '../../api/address.ts'
 import { CLOSED } from '../../delivery/dropped-messages.ts'
 import { drop } from '../../delivery/handler-call.ts'

@@ -1,5 +1,5 @@
 // The last failures of a system, and of each actor. The main thread keeps them, so that they outlast a dead worker.
-import { textWithoutCredentials } from '@actorlog/node-ports/credentials'
+import { textWithoutCredentials } from '@actorlog/io-node/credentials'
 import type { FailureView } from '../../api/view.ts'
 import { isError, messageOf } from '../../values/thrown.ts'
 

@@ -1,6 +1,6 @@
 // Makes the view of a system from two rounds of questions to its threads. The first finds the blocked threads, and the
 // messages that wait at senders. The second needs those messages to choose the top actors.
-import type { Millis } from '@actorlog/ports'
+import type { Millis } from '@actorlog/io-interfaces'
 import { keyOf, labelOf } from '../../api/address.ts'
 import { checkInteger, checkKeys, invalid } from '../../api/options.ts'
 import type {

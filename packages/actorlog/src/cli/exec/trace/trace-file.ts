@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { chmodSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve, sep } from 'node:path'
-import { makePrivateFolder } from '@actorlog/node-ports'
+import { makePrivateFolder } from '@actorlog/io-node'
 import { traceFolder } from '../../../library/state-folder.ts'
 import type { Warn } from '../../../library/warn.ts'
 

@@ -1,6 +1,6 @@
 // The route of the console's page Actors.
 
-import { matchesGlob } from '@actorlog/ports/glob'
+import { matchesGlob } from '@actorlog/io-interfaces/glob'
 import * as v from 'valibot'
 import { type Route, route } from '../route.ts'
 import { consoleOf, pageNumber as wholeNumber } from './console-route.ts'

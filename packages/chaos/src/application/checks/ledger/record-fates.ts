@@ -1,6 +1,6 @@
 // The fate of each record, or stored row, at one hop: which are lost, and which only do not fit the expectation.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import { isStore } from '../../../plan/application.ts'
 import type { Pairing } from '../../facts/compare.ts'
 import {

@@ -1,6 +1,6 @@
 // A worker that has stopped for good: its inbox goes on getting the inputs, and its own table gets none of them.
 
-import { seconds } from '@actorlog/ports/wording'
+import { seconds } from '@actorlog/io-interfaces/wording'
 import { followedTest } from '../../facts/compare.ts'
 import { type ApplicationEvidence, type Located, onceForEach } from '../../facts/evidence.ts'
 import { disturbancesOf } from '../../facts/exposure.ts'

@@ -1,6 +1,6 @@
 // The time of faults for an application of unknown speed: it is stretched until every fault has had its effect.
 
-import { seconds } from '@actorlog/ports/wording'
+import { seconds } from '@actorlog/io-interfaces/wording'
 import type { Plan, PlannedFault } from '../../../plan/plan.ts'
 import { servesOnly } from '../../facts/accepted.ts'
 import { strandsSends, whyMissed } from '../../facts/fault-purpose.ts'

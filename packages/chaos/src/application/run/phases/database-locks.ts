@@ -1,7 +1,7 @@
 // Waits out the transactions that a database keeps open for a client which a fault has killed or cut off. Their locks
 // hold up a sound application too, so that time does not count against the application.
 
-import { seconds } from '@actorlog/ports/wording'
+import { seconds } from '@actorlog/io-interfaces/wording'
 import { disturbancesOf } from '../../facts/exposure.ts'
 import { GRACE_MS } from '../faults/performers/deployment.ts'
 import type { Run } from './run.ts'

@@ -1,6 +1,6 @@
 // What became of the faults of a run, under the names that its report gives them, and of its trials.
 
-import { seconds } from '@actorlog/ports/wording'
+import { seconds } from '@actorlog/io-interfaces/wording'
 import type { Plan } from '../../../plan/plan.ts'
 import type { ScenarioFault } from '../../../scenario/scenario.ts'
 import type { FaultOutcome } from '../../checks/finding.ts'

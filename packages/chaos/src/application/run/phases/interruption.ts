@@ -1,6 +1,6 @@
 // What a run has seen when it is interrupted. Its logs can no longer be read, so only what was certain by then counts.
 
-import { plural } from '@actorlog/ports/wording'
+import { plural } from '@actorlog/io-interfaces/wording'
 import { CHECKS, findingsOf } from '../../checks/all.ts'
 import { applicationFailed } from '../../checks/application-failed.ts'
 import { whySkipped } from '../../checks/doubts.ts'

@@ -1,6 +1,6 @@
 // Tells the user of inputs that seem lost, while the run waits for their time to pass.
 
-import { plural, seconds } from '@actorlog/ports/wording'
+import { plural, seconds } from '@actorlog/io-interfaces/wording'
 import { findingsOf } from '../../checks/all.ts'
 import { committedUnhandled } from '../../checks/committed-unhandled.ts'
 import type { Pending } from '../../checks/ledger/fate.ts'

@@ -1,6 +1,6 @@
 // The phases with faults: the moments of the battery, and the faults of a file or a simulation.
 
-import { seconds } from '@actorlog/ports/wording'
+import { seconds } from '@actorlog/io-interfaces/wording'
 import type { PlannedFault } from '../../../plan/plan.ts'
 import { disturbancesOf } from '../../facts/exposure.ts'
 import { FILE_STEP } from '../../facts/policy.ts'

@@ -1,6 +1,6 @@
 // What the runner needs from its world, real or simulated: time, Kafka clients, and the application's processes.
 
-import type { Peer } from '@actorlog/ports'
+import type { Peer } from '@actorlog/io-interfaces'
 import type { ClientParts } from '../../../clients/caller.ts'
 import type { FeedParams, TotalPlan } from '../../../plan/application.ts'
 import type { Plan } from '../../../plan/plan.ts'

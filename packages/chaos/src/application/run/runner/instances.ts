@@ -1,7 +1,7 @@
 // The processes of the application: starts, kills, pauses and restarts them, and records each of those. A slot is the
 // place of one process; each start in it is a new instance.
-import type { Peer } from '@actorlog/ports'
-import { seconds } from '@actorlog/ports/wording'
+import type { Peer } from '@actorlog/io-interfaces'
+import { seconds } from '@actorlog/io-interfaces/wording'
 import type { Aim } from '../../../plan/application.ts'
 import type { Removal } from '../../../world/hook.ts'
 import type { Origin, RunEvent } from '../../tap/events.ts'

@@ -1,6 +1,6 @@
 // What the faults make of one connection to a service. A proxy carries the bytes, over TCP or in a simulation.
 
-import type { Peer } from '@actorlog/ports'
+import type { Peer } from '@actorlog/io-interfaces'
 import type { Origin } from '../../tap/events.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
 import { SKIPPED } from './protocols/protocol.ts'

@@ -1,6 +1,6 @@
 // The faults of services: when each begins, and how long it lasts.
 
-import { seconds } from '@actorlog/ports/wording'
+import { seconds } from '@actorlog/io-interfaces/wording'
 import type { PlannedFault } from '../../../../plan/plan.ts'
 import type { Removal } from '../../../../world/hook.ts'
 import { type Outage, outageText } from '../../../facts/trials.ts'

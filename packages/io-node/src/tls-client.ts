@@ -2,7 +2,7 @@
 
 import { isIP } from 'node:net'
 import process from 'node:process'
-import type { Sockets } from '@actorlog/ports'
+import type { Sockets } from '@actorlog/io-interfaces'
 import { lookupOptions } from './localhost.ts'
 import { copyingSocket, KEEP_ALIVE_MS } from './sockets.ts'
 

@@ -1,7 +1,7 @@
 // Real time; both clocks work in any worker.
 
 import { performance } from 'node:perf_hooks'
-import type { Clock } from '@actorlog/ports'
+import type { Clock } from '@actorlog/io-interfaces'
 
 /** While a workflow's function has a `Date` of its own, that has the `Date` of the process under this key. */
 export const PROCESS_DATE: unique symbol = Symbol.for('actorlog.processDate')

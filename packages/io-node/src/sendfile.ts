@@ -1,7 +1,7 @@
 // Files that go to sockets by sendfile(2). The call copies nothing: the socket refers to the pages of the page cache
 // until the peer has them, so a truncation must not change those pages.
 import fs from 'node:fs'
-import type { SendPath } from '@actorlog/ports'
+import type { SendPath } from '@actorlog/io-interfaces'
 import { systemCalls, whyNoSystemCalls } from './system-calls.ts'
 
 /** ext4, XFS and overlayfs, by their `f_type`: there `protectSentPages` works. On tmpfs, for one, it does not. */

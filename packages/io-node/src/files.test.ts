@@ -5,7 +5,7 @@ import fs from 'node:fs'
 import os from 'node:os'
 import { Worker } from 'node:worker_threads'
 import { WITH_LINKS } from '@actorlog/assert/wine-limits'
-import { filesSuite, replaceInBackground, replaceWhole } from '@actorlog/ports'
+import { filesSuite, replaceInBackground, replaceWhole } from '@actorlog/io-interfaces'
 import t, { containing } from 'tap'
 import { NodeRandom, nodeClock, nodeFiles } from './index.ts'
 

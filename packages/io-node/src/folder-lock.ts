@@ -6,7 +6,7 @@
 import fs from 'node:fs'
 import { createRequire } from 'node:module'
 import process from 'node:process'
-import { FileError, type FolderLock } from '@actorlog/ports'
+import { FileError, type FolderLock } from '@actorlog/io-interfaces'
 import { describeHolder, isOtherThread, liveHolder, ownHolderText } from './lock-holder.ts'
 import { lockCalls } from './system-calls.ts'
 

@@ -1,6 +1,6 @@
 // Over TLS, whose reads take another way than those of TCP, no byte is lost or moved, however the receiver pauses.
 import { connect } from 'node:tls'
-import type { Socket } from '@actorlog/ports'
+import type { Socket } from '@actorlog/io-interfaces'
 import t, { seededBytes } from 'tap'
 import { newAuthority, serverCertificate } from './local-authority.ts'
 import { NodeSockets } from './sockets.ts'

@@ -1,6 +1,6 @@
 // Verifies JSON Web Tokens with jose, which is loaded for the first one, by the rules of Kafka's two validators.
 
-import type { JwtOptions, JwtVerdict, Tokens } from '@actorlog/ports'
+import type { JwtOptions, JwtVerdict, Tokens } from '@actorlog/io-interfaces'
 import type { JWTPayload } from 'jose'
 import { TokenKeys } from './token-keys.ts'
 

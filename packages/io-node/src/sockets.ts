@@ -18,7 +18,7 @@ import {
   type SocketPart,
   type Sockets,
   writeCopies,
-} from '@actorlog/ports'
+} from '@actorlog/io-interfaces'
 import { lookupOptions } from './localhost.ts'
 import { expectNoListener } from './port-probe.ts'
 import { descriptorOf, RegionWriter } from './region-writer.ts'

@@ -2,7 +2,7 @@
 // nothing queued. Node cannot be asked when a full socket has room again, so it is given a copy of the next few bytes,
 // and reports when it has written them.
 import type { Socket as NetSocket } from 'node:net'
-import type { FileRegion, SocketPart } from '@actorlog/ports'
+import type { FileRegion, SocketPart } from '@actorlog/io-interfaces'
 import { systemCalls } from './system-calls.ts'
 
 /** The copy doubles for as long as `sendfile` takes nothing, as when the region is no longer in its file. */

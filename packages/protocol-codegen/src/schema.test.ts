@@ -133,6 +133,6 @@ t.test('the committed code matches the schemas', async (t) => {
   )
   for (const [path, text] of texts) {
     if (readFileSync(join(folder, path), 'utf8') !== text)
-      t.fail(`${path} is stale: npm run generate -w @actorlog/schema`)
+      t.fail(`${path} is stale: npm run generate -w @actorlog/protocol-codegen`)
   }
 })

@@ -1,7 +1,7 @@
 // The keys that verify tokens, from a URL or a file. Those that were loaded last stay in use while their source fails.
 
 import { readFile } from 'node:fs/promises'
-import { exponentialBackoffMs, type JwtOptions } from '@actorlog/ports'
+import { exponentialBackoffMs, type JwtOptions } from '@actorlog/io-interfaces'
 import type { JWTVerifyGetKey } from 'jose'
 
 const FETCH_MS = 5_000

@@ -1,7 +1,7 @@
 // The real disk, with Node's calls failing as they do on Windows.
 import fs from 'node:fs'
 import os from 'node:os'
-import { filesSuite, replaceInBackground } from '@actorlog/ports'
+import { filesSuite, replaceInBackground } from '@actorlog/io-interfaces'
 import t, { type Test } from 'tap'
 import { nodeFiles } from './index.ts'
 

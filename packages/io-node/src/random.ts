@@ -2,7 +2,7 @@
 
 import { createRequire } from 'node:module'
 import { assert } from '@actorlog/assert'
-import type { Random } from '@actorlog/ports'
+import type { Random } from '@actorlog/io-interfaces'
 
 const POOL_WORDS = 1024
 

@@ -13,7 +13,7 @@ import {
   type Listing,
   type OpenMode,
   syncNow,
-} from '@actorlog/ports'
+} from '@actorlog/io-interfaces'
 import { nanoid } from 'nanoid'
 import { lockFolder } from './folder-lock.ts'
 import { maySendfile, pathOf, prefetch, protectSentPages, transfer } from './sendfile.ts'

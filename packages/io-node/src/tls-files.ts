@@ -1,7 +1,7 @@
 // The certificates of a listener that come from files, which may be replaced while it runs.
 
 import { statSync } from 'node:fs'
-import type { TlsFiles, TlsServerOptions } from '@actorlog/ports'
+import type { TlsFiles, TlsServerOptions } from '@actorlog/io-interfaces'
 
 /** Changes whenever a store is written, or a link to it is moved. */
 export function versionOf({ keyStore, trustStore }: Omit<TlsFiles, 'version'>): string {

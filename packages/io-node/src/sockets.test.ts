@@ -7,7 +7,7 @@ import {
   setDefaultAutoSelectFamily,
 } from 'node:net'
 import { networkInterfaces } from 'node:os'
-import { type Address, type Listener, socketsSuite } from '@actorlog/ports'
+import { type Address, type Listener, socketsSuite } from '@actorlog/io-interfaces'
 import t from 'tap'
 import { NodeSockets } from './sockets.ts'
 
