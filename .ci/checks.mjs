@@ -148,7 +148,7 @@ export const TESTS = [
       'packages/simulator/src/mutants/',
       'packages/simulator/src/run/simulate.',
       'packages/simulator/src/system-test/',
-      'packages/streams/src/workflow/replay/added-calls.',
+      'packages/workflows/src/replay/added-calls.',
       'runtime/src/actors/imports/',
       'test/',
       'test/src/docs/commands.',

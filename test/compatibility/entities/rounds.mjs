@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { Client } from '@actorlog/client'
-import { describeEntityKind } from '@actorlog/streams'
+import { describeEntityKind } from '@actorlog/stateful-system'
 import { System } from 'actorlog/actors'
 import { startBrokers } from '../../dist/driver/brokers.js'
 import { drive, report, reportJudged, say } from '../../dist/driver/driver.js'

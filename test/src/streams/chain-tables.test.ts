@@ -2,7 +2,7 @@
 // time.
 import { codec, type Topic, topic } from '@actorlog/client'
 import { runSystemTest, type TestSystem } from '@actorlog/simulator/system-test'
-import { entity, processor } from '@actorlog/streams'
+import { entity, processor } from '@actorlog/stateful-system'
 import t from 'tap'
 import { DAY, EVENING, jsonTopic, MINUTE, warningsOf } from './fixtures/chain-parts.ts'
 

@@ -3,7 +3,7 @@
 import { Cluster } from '@actorlog/broker'
 import { Client, fenceAndMark } from '@actorlog/client'
 import { isAboutSpeed } from '@actorlog/runtime/actors'
-import { describeEntityKind, entity, readEntity, readUpTo, System } from '@actorlog/streams'
+import { describeEntityKind, entity, readEntity, readUpTo, System } from '@actorlog/stateful-system'
 import t, { type Test } from 'tap'
 import { CLUSTER_ID, OPTIONS, until, world } from '../scenarios/fixtures/virtual-cluster.ts'
 import { Network, WRITES } from './fixtures/network.ts'

@@ -1,7 +1,7 @@
 // Transactions whose markers the coordinator skips, as Apache Kafka's can. In virtual time.
 import { Cluster } from '@actorlog/broker'
 import { Client, type ClientEvent, codec, topic } from '@actorlog/client'
-import { actor, entity, System } from '@actorlog/streams'
+import { actor, entity, System } from '@actorlog/stateful-system'
 import t, { containing, type Test } from 'tap'
 import { CLUSTER_ID, OPTIONS, until, world } from '../scenarios/fixtures/virtual-cluster.ts'
 import { Network } from './fixtures/network.ts'

@@ -2,7 +2,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { Cluster } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
-import { type ProcessorDefinition, processor, System } from '@actorlog/streams'
+import { type ProcessorDefinition, processor, System } from '@actorlog/stateful-system'
 import t, { type Test } from 'tap'
 import { CLUSTER_ID, OPTIONS, until, world } from '../scenarios/fixtures/virtual-cluster.ts'
 import { Network } from './fixtures/network.ts'

@@ -2,7 +2,7 @@
 import { Client, type ClientDoors } from '@actorlog/client'
 import type { Socket } from '@actorlog/io-interfaces'
 import { runSystemTest } from '@actorlog/simulator/system-test'
-import { entity, processor, System, workflow } from '@actorlog/streams'
+import { entity, processor, System, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
 
 t.setTimeout(240_000)

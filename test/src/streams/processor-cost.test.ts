@@ -2,7 +2,7 @@
 import { promiseHooks } from 'node:v8'
 import { Cluster } from '@actorlog/broker'
 import { Client, codec, readUpTo, topic } from '@actorlog/client'
-import { processor, System } from '@actorlog/streams'
+import { processor, System } from '@actorlog/stateful-system'
 import t from 'tap'
 import { CLUSTER_ID, OPTIONS, until, world } from '../scenarios/fixtures/virtual-cluster.ts'
 

@@ -10,7 +10,7 @@ import {
   processor,
   System,
   workflow,
-} from '@actorlog/streams'
+} from '@actorlog/stateful-system'
 import t from 'tap'
 
 t.setTimeout(240_000)

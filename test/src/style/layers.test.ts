@@ -45,7 +45,7 @@ const RANKS: Readonly<Record<string, number>> = {
   '@actorlog/broker': 4,
   '@actorlog/chaos': 4,
   '@actorlog/schema-registry': 4,
-  '@actorlog/streams': 4,
+  '@actorlog/stateful-system': 4,
   '@actorlog/console': 5,
   '@actorlog/testcontainers': 5,
   '@actorlog/connect': 5,
@@ -174,7 +174,7 @@ t.test(
 )
 
 t.test('in streams, no import runs sideways or up', async (t) => {
-  const root = 'packages/streams/src/'
+  const root = 'packages/stateful-system/src/'
   // From the bottom up. Those of one line do not know each other.
   const layers = [
     'state/',

@@ -1,5 +1,5 @@
 // One kind of entity, as the command line, the console and /metrics show it.
-import { entity, System } from '@actorlog/streams'
+import { entity, System } from '@actorlog/stateful-system'
 import t from 'tap'
 import { Cluster } from '../index.ts'
 import { runCommand } from './testing/command-in-process.ts'

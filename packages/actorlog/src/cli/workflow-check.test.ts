@@ -11,7 +11,7 @@ import {
   readEntity,
   System,
   type WorkflowDefinition,
-} from '@actorlog/streams'
+} from '@actorlog/stateful-system'
 import t from 'tap'
 import { Cluster } from '../index.ts'
 import { runCommand } from './testing/command-in-process.ts'

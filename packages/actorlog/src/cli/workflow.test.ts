@@ -1,6 +1,6 @@
 // The runs of one workflow, as the command line and the console's routes show and change them.
 import { eventually } from '@actorlog/assert/eventually'
-import { System, workflow } from '@actorlog/streams'
+import { System, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
 import { Cluster } from '../index.ts'
 import { runCommand } from './testing/command-in-process.ts'

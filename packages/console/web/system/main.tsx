@@ -1,7 +1,7 @@
 // The page of `System.start({ console: true })`: a program's own actors, live.
 
 import type { SystemCharts } from '@actorlog/console'
-import type { SystemView } from '@actorlog/streams'
+import type { SystemView } from '@actorlog/stateful-system'
 import { render, type VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { takeToken } from '../api.ts'

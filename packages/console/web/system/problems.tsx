@@ -1,7 +1,7 @@
 // What needs attention in a system, with the actor that causes it.
 
 import type { ThreadView } from '@actorlog/runtime/actors'
-import type { SystemView } from '@actorlog/streams'
+import type { SystemView } from '@actorlog/stateful-system'
 import type { VNode } from 'preact'
 import { count, duration, plural, time } from '../format.ts'
 import { Badge, Card, Table, type Tone } from '../parts.tsx'

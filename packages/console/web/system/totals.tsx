@@ -1,6 +1,6 @@
 // The tables of a system's definitions and pools, and of its entities, processors and workflows.
 
-import type { SystemView } from '@actorlog/streams'
+import type { SystemView } from '@actorlog/stateful-system'
 import type { VNode } from 'preact'
 import { count, duration } from '../format.ts'
 import { Badge, Card, Table } from '../parts.tsx'

@@ -26,7 +26,7 @@ import {
   type WorkloadPlan,
 } from '@actorlog/chaos/plan'
 import { type ProcessExit, Waits } from '@actorlog/chaos/runner'
-import { unfinishedWork } from '@actorlog/streams'
+import { unfinishedWork } from '@actorlog/stateful-system'
 import type { Finding } from '../checkers/index.ts'
 import { HostedProgram } from '../hosted/program.ts'
 import type { FaultInjector } from '../run/fault-injector.ts'

@@ -1,6 +1,6 @@
 // What entities and processors have yet to do, by what they have committed.
 import { ActorlogError, type Client } from '@actorlog/client'
-import { isEndedEntry, PROGRESS } from '@actorlog/streams'
+import { isEndedEntry, PROGRESS } from '@actorlog/stateful-system'
 import { type CommittedLog, isVisible } from '../library/logs/committed-log.ts'
 import type { Runnable } from './system-test.ts'
 

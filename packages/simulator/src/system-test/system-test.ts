@@ -14,7 +14,7 @@ import type {
   ProcessorDefinition,
   System,
   WorkflowDefinition,
-} from '@actorlog/streams'
+} from '@actorlog/stateful-system'
 
 /** An entity, a workflow or a processor. */
 export type Runnable =

@@ -1,6 +1,6 @@
 // `actorlog entity ids` and `delete`: finding the entities of a kind, and removing one.
 
-import { deleteEntity, listEntityIds } from '@actorlog/streams'
+import { deleteEntity, listEntityIds } from '@actorlog/stateful-system'
 import type { Command } from 'commander'
 import { knownEntity } from '../../library/operations/known-entity.ts'
 import { ENTITIES, ofKnown } from '../../library/operations/program-types.ts'

@@ -4,7 +4,7 @@ import {
   describeEntityKind,
   type EntityDescription,
   type EntityKindDescription,
-} from '@actorlog/streams'
+} from '@actorlog/stateful-system'
 import type { Command } from 'commander'
 import { plainOf } from '../../library/operations/entity-values.ts'
 import { knownEntity } from '../../library/operations/known-entity.ts'

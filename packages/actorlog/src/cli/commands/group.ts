@@ -1,7 +1,7 @@
 // `actorlog group`: the groups of a cluster, their members, and their lag.
 
 import type { ActorlogError, GroupDescription, MemberDescription } from '@actorlog/client'
-import type { BlockedWork } from '@actorlog/streams'
+import type { BlockedWork } from '@actorlog/stateful-system'
 import type { Command } from 'commander'
 import {
   blockedText,

@@ -1,6 +1,6 @@
 // `actorlog processor`: the processors on any cluster, who runs them, what is blocked, and the state of a key.
 
-import type { ProcessorFigures } from '@actorlog/streams'
+import type { ProcessorFigures } from '@actorlog/stateful-system'
 import type { Command } from 'commander'
 import { plainOf } from '../../library/operations/entity-values.ts'
 import { knownKey } from '../../library/operations/known-entity.ts'

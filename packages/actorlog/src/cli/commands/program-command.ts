@@ -1,7 +1,7 @@
 // What `actorlog entity` and `actorlog processor` have in common: their subcommands for failures, and their listing.
 
 import type { Client } from '@actorlog/client'
-import type { PartitionOwner } from '@actorlog/streams'
+import type { PartitionOwner } from '@actorlog/stateful-system'
 import type { Command } from 'commander'
 import { ownersOf, timeText } from '../../library/operations/entity-values.ts'
 import { ofKnown, type ProgramType } from '../../library/operations/program-types.ts'

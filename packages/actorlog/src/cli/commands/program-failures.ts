@@ -1,7 +1,7 @@
 // `dead-letters`, `retry` and `skip` of `actorlog entity` and `actorlog processor`: what has failed, and what a person
 // decides for it.
 
-import type { FailureChoice, Failures, SettledFailures } from '@actorlog/streams'
+import type { FailureChoice, Failures, SettledFailures } from '@actorlog/stateful-system'
 import type { Command } from 'commander'
 import { callText, plainOf, timeText } from '../../library/operations/entity-values.ts'
 import { ofKnown, type ProgramType } from '../../library/operations/program-types.ts'

@@ -1,6 +1,6 @@
 // `actorlog workflow accept`: lets runs go on with code that differs from them, whether they are held yet or not.
 
-import type { WorkflowAcceptance, WorkflowDefinition } from '@actorlog/streams'
+import type { WorkflowAcceptance, WorkflowDefinition } from '@actorlog/stateful-system'
 import { jsonLine } from '../../library/text/json.ts'
 import { printable } from '../../library/text/printable.ts'
 import { CommandError, usageError } from '../command-error.ts'

@@ -3,7 +3,11 @@
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { checkWorkflow, type WorkflowCheck, type WorkflowDefinition } from '@actorlog/streams'
+import {
+  checkWorkflow,
+  type WorkflowCheck,
+  type WorkflowDefinition,
+} from '@actorlog/stateful-system'
 import { jsonLine } from '../../library/text/json.ts'
 import { printable } from '../../library/text/printable.ts'
 import { CommandError, usageError } from '../command-error.ts'

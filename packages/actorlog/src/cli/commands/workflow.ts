@@ -12,7 +12,7 @@ import {
   signalWorkflowRun,
   type WorkflowRunDescription,
   type WorkflowStatus,
-} from '@actorlog/streams'
+} from '@actorlog/stateful-system'
 import { type Command, Option } from 'commander'
 import { plainOf } from '../../library/operations/entity-values.ts'
 import { runsWithCounts } from '../../library/operations/run-counts.ts'

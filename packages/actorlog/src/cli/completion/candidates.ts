@@ -81,11 +81,11 @@ async function namesOf(
     async (client) => {
       const { admin } = client
       if (kind === 'entity-kind')
-        return await (await import('@actorlog/streams')).listEntityKinds(client)
+        return await (await import('@actorlog/stateful-system')).listEntityKinds(client)
       if (kind === 'workflow')
-        return await (await import('@actorlog/streams')).listWorkflows(client)
+        return await (await import('@actorlog/stateful-system')).listWorkflows(client)
       if (kind === 'processor')
-        return await (await import('@actorlog/streams')).listProcessors(client)
+        return await (await import('@actorlog/stateful-system')).listProcessors(client)
       if (kind === 'topic') return (await admin.listTopics()).map(({ name }) => name)
       if (kind === 'group') return (await admin.listGroups()).map(({ group }) => group)
       return (await admin.describeCluster()).brokers.map(({ id }) => String(id))

@@ -3,7 +3,7 @@
 
 import { setTimeout } from 'node:timers/promises'
 import { type Client, topic } from '@actorlog/client'
-import { entity, System, workflow } from '@actorlog/streams'
+import { entity, System, workflow } from '@actorlog/stateful-system'
 import { nanoid } from 'nanoid'
 import { codec } from '../../library/schemas/codec.ts'
 

@@ -1,6 +1,6 @@
 // The state and the timers of an entity, or of a processor's key, as text.
 
-import type { TimerDescription } from '@actorlog/streams'
+import type { TimerDescription } from '@actorlog/stateful-system'
 import {
   callText,
   scheduleText,

@@ -1,6 +1,6 @@
 // The differences between code and the runs of a workflow, as `workflow check` and `workflow accept` print them.
 
-import type { WorkflowDifference } from '@actorlog/streams'
+import type { WorkflowDifference } from '@actorlog/stateful-system'
 
 /** `WorkflowDifference.pairs` goes no higher. */
 const PAIRS_COUNTED = 100

@@ -1,6 +1,6 @@
 // Workflows and their runs as text. No line is cut to the terminal's width, as errors come last.
 
-import type { WorkflowRun, WorkflowRunDescription, WorkflowStep } from '@actorlog/streams'
+import type { WorkflowRun, WorkflowRunDescription, WorkflowStep } from '@actorlog/stateful-system'
 import { timeText, valueText } from '../../library/operations/entity-values.ts'
 import { RUN_STATUSES, stepName, waitingText } from '../../library/operations/workflow-values.ts'
 import { printable } from '../../library/text/printable.ts'

@@ -101,5 +101,5 @@ export {
   type WorkflowStepContext,
   type WorkflowStepOptions,
   workflow,
-} from '@actorlog/streams'
+} from '@actorlog/stateful-system'
 export { System, type SystemOptions } from './system.ts'

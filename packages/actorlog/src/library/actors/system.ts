@@ -1,7 +1,10 @@
-// The system that users get: that of `@actorlog/streams`, and the server of its page.
+// The system that users get: that of `@actorlog/stateful-system`, and the server of its page.
 
 import { checkInteger } from '@actorlog/runtime/actors'
-import { type SystemOptions as StreamsOptions, System as StreamsSystem } from '@actorlog/streams'
+import {
+  type SystemOptions as StreamsOptions,
+  System as StreamsSystem,
+} from '@actorlog/stateful-system'
 
 /** Options of `System.start`. */
 export interface SystemOptions extends StreamsOptions {

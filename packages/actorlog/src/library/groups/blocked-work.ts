@@ -1,7 +1,7 @@
 // The blocked keys of a processor, an entity or a workflow. Their records were taken, so no lag counts them.
 
 import type { Client, PartialOptions } from '@actorlog/client'
-import type { BlockedWork } from '@actorlog/streams'
+import type { BlockedWork } from '@actorlog/stateful-system'
 import { plural } from '../text/plural.ts'
 import { shellWord } from '../text/printable.ts'
 import { groupLag } from './lag.ts'
@@ -23,7 +23,7 @@ export async function blockedWork(
   group: string,
   call: PartialOptions & { readonly awaitsOpen?: boolean },
 ): Promise<BlockedWork | undefined> {
-  const { blockedWorkOf } = await import('@actorlog/streams')
+  const { blockedWorkOf } = await import('@actorlog/stateful-system')
   return await blockedWorkOf(client, group, call)
 }
 

@@ -2,7 +2,7 @@
 // Kafka's scripts do not ask, and change them as they do on Kafka.
 
 import type { CallOptions, Client } from '@actorlog/client'
-import type { GroupProgram } from '@actorlog/streams'
+import type { GroupProgram } from '@actorlog/stateful-system'
 import { ExplainedError } from '../explained-error.ts'
 import { shellWord } from '../text/printable.ts'
 
@@ -12,7 +12,7 @@ export async function programOf(
   group: string,
   call: CallOptions,
 ): Promise<GroupProgram | undefined> {
-  const { programOfGroup } = await import('@actorlog/streams')
+  const { programOfGroup } = await import('@actorlog/stateful-system')
   return await programOfGroup(client, group, call)
 }
 

@@ -1,7 +1,7 @@
 // Entities and processors as the command line and the console show them. A state may hold what JSON has no form for.
 
 import { inspect } from 'node:util'
-import type { EntityDescription, PartitionOwner, TimerDescription } from '@actorlog/streams'
+import type { EntityDescription, PartitionOwner, TimerDescription } from '@actorlog/stateful-system'
 
 /** Whether anything is stored for it. */
 export function isKnown({ state, timers, waiting }: EntityDescription): boolean {

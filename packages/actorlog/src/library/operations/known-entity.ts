@@ -6,7 +6,7 @@ import {
   type ProcessorKeyDescription,
   readEntity,
   readProcessorKey,
-} from '@actorlog/streams'
+} from '@actorlog/stateful-system'
 import { ExplainedError } from '../explained-error.ts'
 import { isKnown } from './entity-values.ts'
 import { ENTITIES, ofKnown, PROCESSORS } from './program-types.ts'

@@ -1,7 +1,11 @@
 // The figures of a processor, as the command line and the console show them.
 
 import type { Client } from '@actorlog/client'
-import { describeProcessor, type ProcessorDescription, processorFailures } from '@actorlog/streams'
+import {
+  describeProcessor,
+  type ProcessorDescription,
+  processorFailures,
+} from '@actorlog/stateful-system'
 import type { PartialAnswer } from './unavailable.ts'
 
 /** Its dead letters are those that nobody has retried or skipped; null if that is unknown. */

@@ -7,7 +7,7 @@ import {
   listEntityKinds,
   listProcessors,
   processorFailures,
-} from '@actorlog/streams'
+} from '@actorlog/stateful-system'
 import { ExplainedError } from '../explained-error.ts'
 
 /** The tools of a type, and its words. */

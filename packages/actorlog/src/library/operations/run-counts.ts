@@ -1,7 +1,7 @@
 // Counts the runs of a workflow by their status.
 
 import type { Client } from '@actorlog/client'
-import { listWorkflowRuns, type WorkflowStatus } from '@actorlog/streams'
+import { listWorkflowRuns, type WorkflowStatus } from '@actorlog/stateful-system'
 import type { PartialCall } from './unavailable.ts'
 import { RUN_STATUSES } from './workflow-values.ts'
 

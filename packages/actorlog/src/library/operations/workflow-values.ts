@@ -1,6 +1,6 @@
 // Runs of workflows as the command line and the console show them, and what a person can do to one.
 
-import type { WorkflowRunDescription, WorkflowStep } from '@actorlog/streams'
+import type { WorkflowRunDescription, WorkflowStep } from '@actorlog/stateful-system'
 
 export type RunAction = 'signal' | 'cancel' | 'retry'
 

@@ -1,5 +1,5 @@
 // A handler's ask is applied once, however late the handler runs again. In virtual time.
-import { entityFailures } from '@actorlog/streams'
+import { entityFailures } from '@actorlog/stateful-system'
 import t from 'tap'
 import { entity } from '../actors/index.ts'
 import { withSystem } from '../test/index.ts'

@@ -1,7 +1,7 @@
 // What becomes of a tell or timer that fails: for how long it is tried again, who learns of it, and how it is skipped.
 // In virtual time.
 import { codec, topic } from '@actorlog/client'
-import { entityFailures } from '@actorlog/streams'
+import { entityFailures } from '@actorlog/stateful-system'
 import t from 'tap'
 import { type EntityDefinition, entity, RefusalError } from '../actors/index.ts'
 import { type TestSystem, withSystem } from '../test/index.ts'

@@ -1,6 +1,6 @@
 // Somebody hears of a failed run, of a signal that nothing receives, and of a release that does not fit.
 import assert from 'node:assert/strict'
-import { deleteEntity, retryWorkflowRun } from '@actorlog/streams'
+import { deleteEntity, retryWorkflowRun } from '@actorlog/stateful-system'
 import t from 'tap'
 import { type ActorEvent, entity, type WorkflowContext, workflow } from '../actors/index.ts'
 import { withSystem } from '../test/index.ts'

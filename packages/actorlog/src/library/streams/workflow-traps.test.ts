@@ -1,6 +1,6 @@
 // Ten ways in which the users of other workflow engines have lost work or time. In virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { listWorkflowRuns, readWorkflowRun } from '@actorlog/streams'
+import { listWorkflowRuns, readWorkflowRun } from '@actorlog/stateful-system'
 import t from 'tap'
 import { workflow } from '../actors/index.ts'
 import { withSystem } from '../test/index.ts'

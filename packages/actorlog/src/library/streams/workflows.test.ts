@@ -7,7 +7,7 @@ import {
   readWorkflowRun,
   retryWorkflowRun,
   signalWorkflowRun,
-} from '@actorlog/streams'
+} from '@actorlog/stateful-system'
 import t from 'tap'
 import { entity, type WorkflowContext, workflow } from '../actors/index.ts'
 import { withSystem } from '../test/index.ts'

@@ -1,6 +1,6 @@
 // Metrics of the entities of `actorlog/actors`, from what their partitions have committed.
 
-import type { EntityPartitionDescription } from '@actorlog/streams'
+import type { EntityPartitionDescription } from '@actorlog/stateful-system'
 import type { Reading } from './reading.ts'
 import type { Samples } from './samples.ts'
 

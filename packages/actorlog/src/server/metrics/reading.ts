@@ -2,7 +2,7 @@
 
 import type { BrokerMeasures, ClusterSummary, Measures } from '@actorlog/broker'
 import type { GroupDescription } from '@actorlog/client'
-import type { EntityKindDescription } from '@actorlog/streams'
+import type { EntityKindDescription } from '@actorlog/stateful-system'
 
 type Measured<Name extends keyof Measures> = NonNullable<Awaited<ReturnType<Measures[Name]>>>
 type Replica = BrokerMeasures['replicas'][number]

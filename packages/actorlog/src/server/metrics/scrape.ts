@@ -2,7 +2,11 @@
 
 import { Client, type GroupDescription } from '@actorlog/client'
 import { faultsOf } from '@actorlog/live-chaos/live/faults'
-import { describeEntityKind, type EntityKindDescription, listEntityKinds } from '@actorlog/streams'
+import {
+  describeEntityKind,
+  type EntityKindDescription,
+  listEntityKinds,
+} from '@actorlog/stateful-system'
 import { WHOLE_LAG } from '../../library/groups/lag.ts'
 import { ownConnection } from '../../library/listeners/own-client.ts'
 import { addActorMetrics, addFaultMetrics } from './actor-metrics.ts'

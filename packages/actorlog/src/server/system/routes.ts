@@ -1,7 +1,7 @@
 // The routes of a system's page. They only read.
 
 import type { ActorColumn, InspectOptions, SystemView } from '@actorlog/runtime/actors'
-import type { System } from '@actorlog/streams'
+import type { System } from '@actorlog/stateful-system'
 import * as v from 'valibot'
 import { consoleFile } from '../console/files.ts'
 import { HttpError } from '../control/http-error.ts'

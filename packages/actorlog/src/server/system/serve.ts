@@ -1,6 +1,6 @@
 // Serves the page of a system of actors, on loopback and behind a token.
 
-import type { SystemPage } from '@actorlog/streams'
+import type { SystemPage } from '@actorlog/stateful-system'
 import { consoleUrlOf, listenOn, served } from '../control/http-server.ts'
 import type { SystemContext } from './routes.ts'
 import { SystemSampler } from './sampler.ts'

@@ -1,6 +1,6 @@
 // The model service on `actorlog/actors`: the real library in a simulated process, with at most one planted bug.
 import { Client } from '@actorlog/client'
-import { actor, entity, processor, System, workflow } from '@actorlog/streams'
+import { actor, entity, processor, System, workflow } from '@actorlog/stateful-system'
 import type { Order } from './model-client.ts'
 import type { Surroundings } from './model-service.ts'
 import type { Shape } from './shape.ts'

@@ -17,7 +17,7 @@ import {
 } from '@actorlog/chaos/application'
 import { type ApplicationRunner, serviceConnection, Waits } from '@actorlog/chaos/runner'
 import type { Stores } from '@actorlog/chaos/stores'
-import { unfinishedWork } from '@actorlog/streams'
+import { unfinishedWork } from '@actorlog/stateful-system'
 import { pass } from '../../run/time.ts'
 import { SimWorld } from '../../world/sim-world.ts'
 import { BatteryCluster } from './battery-cluster.ts'

@@ -1,6 +1,10 @@
 // The processors of a generated chain, as a user would write them.
 import { codec, type Topic, topic } from '@actorlog/client'
-import { type ProcessorContext, type ProcessorDefinition, processor } from '@actorlog/streams'
+import {
+  type ProcessorContext,
+  type ProcessorDefinition,
+  processor,
+} from '@actorlog/stateful-system'
 import { type Chain, isIn, type Stage, type Value, writersOf } from './chain.ts'
 import { entitiesOf, type RelayEntity } from './entities.ts'
 import { LAST, StageFunctions } from './stage-functions.ts'

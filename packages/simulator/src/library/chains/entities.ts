@@ -1,6 +1,6 @@
 // The entities that the results of a stage pass through. They change nothing, so the model need not know them.
 import type { Topic } from '@actorlog/client'
-import { type EntityDefinition, entity } from '@actorlog/streams'
+import { type EntityDefinition, entity } from '@actorlog/stateful-system'
 import type { Stage, Value } from './chain.ts'
 
 /** The id of each entity is the key of its results. `hop` is a place in `Relay.hops`. */

@@ -22,7 +22,7 @@ const PLANTED: readonly { summary: string; seed: number; finds: RegExp; edit: Ed
     seed: 6,
     finds: /\d+ late, \d+ missing/,
     edit: {
-      in: 'streams/processor/time/source',
+      in: 'processors/time/source',
       find: 'this.declared?.times.time ?? this.streamTime.time',
       put: 'this.streamTime.time',
     },
@@ -32,7 +32,7 @@ const PLANTED: readonly { summary: string; seed: number; finds: RegExp; edit: Ed
     seed: 7,
     finds: /\d+ late, \d+ missing/,
     edit: {
-      in: 'streams/processor/declared/input-option',
+      in: 'processors/declared/input-option',
       find: 'names: [...new Set(names)], entities, noWaitFor,',
       put: 'names: names.slice(-1), entities, noWaitFor: names.slice(0, -1),',
     },

@@ -1,7 +1,7 @@
 // A system of actors in a simulated process.
 import type { Client } from '@actorlog/client'
 import { codeOf, messageOf } from '@actorlog/runtime/actors'
-import { System } from '@actorlog/streams'
+import { System } from '@actorlog/stateful-system'
 import { causesOf } from '../checkers/c87-own-errors.ts'
 import type { SimProcess } from '../process/sim-process.ts'
 

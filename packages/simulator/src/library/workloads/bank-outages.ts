@@ -2,7 +2,7 @@
 // Each has an entity of its own, so that the accounts go on.
 import { sometimes } from '@actorlog/assert'
 import { pick } from '@actorlog/chaos/plan'
-import { type EntityDefinition, entityFailures } from '@actorlog/streams'
+import { type EntityDefinition, entityFailures } from '@actorlog/stateful-system'
 import type { FailingTell } from '../checkers/c100-failing-tells.ts'
 import type { LibraryStage } from '../library-workload.ts'
 import type { Service } from '../process/service.ts'

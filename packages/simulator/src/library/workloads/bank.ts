@@ -1,5 +1,5 @@
 // The entity of the workload `entities`: an account whose state is the history of all that has happened to it.
-import { type EntityDefinition, entity } from '@actorlog/streams'
+import { type EntityDefinition, entity } from '@actorlog/stateful-system'
 import {
   type Account,
   type Order,

@@ -2,7 +2,7 @@
 import { pick } from '@actorlog/chaos/plan'
 import { type Client, codec, topic } from '@actorlog/client'
 import { codeOf, messageOf, type RefOf } from '@actorlog/runtime/actors'
-import { actor, type System } from '@actorlog/streams'
+import { actor, type System } from '@actorlog/stateful-system'
 import { type Ask, checkActor } from '../checkers/c85-durable-state.ts'
 import { causesOf } from '../checkers/c87-own-errors.ts'
 import { checkKeys } from '../checkers/c97-other-keys.ts'

@@ -5,7 +5,11 @@
 import { sometimes } from '@actorlog/assert'
 import { pick, type TopicPlan } from '@actorlog/chaos/plan'
 import { codec, type Producer, topic } from '@actorlog/client'
-import { type ProcessorContext, type ProcessorDefinition, processor } from '@actorlog/streams'
+import {
+  type ProcessorContext,
+  type ProcessorDefinition,
+  processor,
+} from '@actorlog/stateful-system'
 import { type JobOutput, newKeyOf } from '../checkers/c86-job-output.ts'
 import { eventTimeOf, WINDOW_MS } from '../checkers/c86-processor-output.ts'
 import { checkKeys } from '../checkers/c97-other-keys.ts'

@@ -1,6 +1,10 @@
 // The processor of the workload `processor` when it draws `keyBy`, a table, hopping windows or sessions.
 import type { ConsumedRecord, Producer } from '@actorlog/client'
-import { type ProcessorContext, type ProcessorDefinition, processor } from '@actorlog/streams'
+import {
+  type ProcessorContext,
+  type ProcessorDefinition,
+  processor,
+} from '@actorlog/stateful-system'
 import {
   ADVANCE_MS,
   GAP_MS,

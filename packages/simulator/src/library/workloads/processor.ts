@@ -7,7 +7,7 @@ import {
   type ProcessorDefinition,
   processor,
   type System,
-} from '@actorlog/streams'
+} from '@actorlog/stateful-system'
 import {
   checkJob,
   type JobEvidence,

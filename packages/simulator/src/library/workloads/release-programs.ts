@@ -1,7 +1,11 @@
 // Draws a function with an edit of it, and runs either as a user's function would.
 import { pick } from '@actorlog/chaos/plan'
 import type { Random } from '@actorlog/io-interfaces'
-import type { WorkflowContext, WorkflowDefinition, WorkflowStepContext } from '@actorlog/streams'
+import type {
+  WorkflowContext,
+  WorkflowDefinition,
+  WorkflowStepContext,
+} from '@actorlog/stateful-system'
 import {
   type Beliefs,
   type Code,

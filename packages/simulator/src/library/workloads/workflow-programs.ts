@@ -2,7 +2,11 @@
 import { pick } from '@actorlog/chaos/plan'
 import type { Random } from '@actorlog/io-interfaces'
 import { messageOf } from '@actorlog/runtime/actors'
-import type { WorkflowContext, WorkflowDefinition, WorkflowStepContext } from '@actorlog/streams'
+import type {
+  WorkflowContext,
+  WorkflowDefinition,
+  WorkflowStepContext,
+} from '@actorlog/stateful-system'
 import {
   ATTEMPTS,
   type Leaf,

@@ -4,7 +4,7 @@
 import { OFFSETS_TOPIC } from '@actorlog/chaos/plan'
 import type { Client } from '@actorlog/client'
 import { codeOf, messageOf } from '@actorlog/runtime/actors'
-import { type System, type WorkflowRef, workflow } from '@actorlog/streams'
+import { type System, type WorkflowRef, workflow } from '@actorlog/stateful-system'
 import {
   type Beliefs,
   checkKeys,

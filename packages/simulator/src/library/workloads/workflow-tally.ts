@@ -1,5 +1,5 @@
 // A run without an end that keeps each value it gets: by a race of receives, by a handler, and from its schedule.
-import { type WorkflowDefinition, type WorkflowOptions, workflow } from '@actorlog/streams'
+import { type WorkflowDefinition, type WorkflowOptions, workflow } from '@actorlog/stateful-system'
 
 export const TALLY_ID = 'all'
 /** A race of receives takes the first two, and a handler the third. */

@@ -3,7 +3,7 @@ import { OFFSETS_TOPIC, pick } from '@actorlog/chaos/plan'
 import type { Client } from '@actorlog/client'
 import type { Random } from '@actorlog/io-interfaces'
 import { codeOf, messageOf } from '@actorlog/runtime/actors'
-import { entity, type System, workflow } from '@actorlog/streams'
+import { entity, type System, workflow } from '@actorlog/stateful-system'
 import {
   checkWorkflows,
   missingSignal,

@@ -8,21 +8,21 @@ export const staleRecovery: Mutant = {
   edits: [
     // As before the fix, an instance starts without asking for metadata.
     {
-      in: 'streams/durable/journal-topics',
+      in: 'durable-actors/journal-topics',
       find: 'this.#preparing ??= this.#prepare()',
       put: 'this.#preparing ??= (this.#layout ? Promise.resolve(this.#layout) : this.#prepare())',
     },
     // Nor does it write anything before it has the end offsets, which would tell it of the new leader.
-    { in: 'streams/cluster/recovery', find: 'await beforeFencing?.();', put: '' },
-    { in: 'streams/durable/journal-recovery', find: 'ownership.isForeign(claim)', put: 'false' },
+    { in: 'stateful-engine/cluster/recovery', find: 'await beforeFencing?.();', put: '' },
+    { in: 'durable-actors/journal-recovery', find: 'ownership.isForeign(claim)', put: 'false' },
     {
-      in: 'streams/cluster/recovery',
+      in: 'stateful-engine/cluster/recovery',
       find: 'const markers = await fenceAndMark(producer, Object.values(partitions), options);',
       put: `await producer.initTransactions({ signal });
 const markers = await client.admin.listOffsets(Object.values(partitions), 'latest', { signal });
 await beforeFencing?.();`,
     },
     // Unlike a marker's offset, an end offset is that of the next entry.
-    { in: 'streams/durable/journal-watch', find: 'offset <= previous', put: 'offset < previous' },
+    { in: 'durable-actors/journal-watch', find: 'offset <= previous', put: 'offset < previous' },
   ],
 }

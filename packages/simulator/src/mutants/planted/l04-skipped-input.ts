@@ -7,7 +7,7 @@ export const skippedInput: Mutant = {
   summary: 'a processor skips the beginning of another input',
   edits: [
     {
-      in: 'streams/engine/input/input-position',
+      in: 'stateful-engine/engine/input/input-position',
       find: 'if (name !== undefined && name !== input.name) {',
       put: 'if (name !== undefined && name !== input.name) { return { from: offset, stored: now };',
     },

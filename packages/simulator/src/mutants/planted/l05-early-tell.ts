@@ -7,7 +7,7 @@ export const earlyTell: Mutant = {
   summary: 'the tells of an entity are sent outside its transaction',
   edits: [
     {
-      in: 'streams/entity/partition/results',
+      in: 'entities/partition/results',
       find: 'task.send(inbox,',
       put: 'void (this.plain ??= task.client.producer()).send(inbox,',
     },

@@ -7,7 +7,7 @@ export const forgottenKey: Mutant = {
   summary: 'an entity does not remember idempotency keys',
   edits: [
     {
-      in: 'streams/entity/partition/results',
+      in: 'entities/partition/results',
       find: 'idempotency.remember(keyed, outcome, task.client.doors.clock.timestamp(), mail.sequence);',
       put: ';',
     },

@@ -7,7 +7,7 @@ export const unparkedMessage: Mutant = {
   summary: 'messages that wait behind a slow handler are not stored',
   edits: [
     {
-      in: 'streams/entity/partition/entity-logic',
+      in: 'entities/partition/entity-logic',
       find: 'mailboxes.park(); takenBatches.flush();',
       put: 'takenBatches.flush();',
     },

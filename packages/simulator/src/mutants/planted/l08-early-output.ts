@@ -7,7 +7,7 @@ export const earlyOutput: Mutant = {
   summary: 'the output of an entity is sent outside its transaction',
   edits: [
     {
-      in: 'streams/entity/partition/results',
+      in: 'entities/partition/results',
       find: 'task.send(topic, record);',
       put: 'void (this.plain ??= task.client.producer()).send(topic, record);',
     },

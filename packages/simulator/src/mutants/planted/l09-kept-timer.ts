@@ -7,7 +7,7 @@ export const keptTimer: Mutant = {
   summary: 'a cancelled timer of an entity fires',
   edits: [
     {
-      in: 'streams/entity/store/timers',
+      in: 'entities/store/timers',
       find: 'this.#remove(timerKey(id, name));',
       put: 'if (this.#get(timerKey(id, name))?.intervalMs !== null) this.#remove(timerKey(id, name));',
     },

@@ -7,7 +7,7 @@ export const uncommittedReply: Mutant = {
   summary: 'replies of entities are read before their commit',
   edits: [
     {
-      in: 'streams/entity/calls/caller',
+      in: 'entities/calls/caller',
       find: "isolation: 'read_committed'",
       put: "isolation: 'read_uncommitted'",
     },

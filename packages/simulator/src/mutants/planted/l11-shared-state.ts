@@ -7,7 +7,7 @@ export const sharedState: Mutant = {
   summary: 'the state of an entity is not rolled back',
   edits: [
     {
-      in: 'streams/entity/store/states',
+      in: 'entities/store/states',
       find: 'prepare(loaded, isReadOnly, isGuarded = false) {',
       put: 'prepare(loaded, isReadOnly, isGuarded = false) { const kept = (this.kept ??= new Map()); if (kept.has(loaded.id)) loaded.state = kept.get(loaded.id); else { this.fresh(loaded, true); kept.set(loaded.id, loaded.state); } } fresh(loaded, isReadOnly, isGuarded) {',
     },

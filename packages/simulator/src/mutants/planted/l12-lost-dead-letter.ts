@@ -7,7 +7,7 @@ export const lostDeadLetter: Mutant = {
   summary: 'an entity drops its dead letters',
   edits: [
     {
-      in: 'streams/entity/partition/outcomes',
+      in: 'entities/partition/outcomes',
       find: 'this.#task.send(namesOf(name).deadLetters,',
       put: 'void (',
     },

@@ -7,7 +7,7 @@ export const fastestSource: Mutant = {
   summary: 'the fastest partition of its input closes the windows of a processor',
   edits: [
     {
-      in: 'streams/processor/records/watermark',
+      in: 'processors/records/watermark',
       find: 'source.time = time;',
       put: 'source.time = time; this.time = Math.max(this.time, time);',
     },

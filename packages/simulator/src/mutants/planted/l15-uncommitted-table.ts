@@ -7,7 +7,7 @@ export const uncommittedTable: Mutant = {
   summary: 'a processor looks up a value that was never committed',
   edits: [
     {
-      in: 'streams/processor/tables/table-log',
+      in: 'processors/tables/table-log',
       find: 'prefetchBytes: PREFETCH_BYTES,',
       put: "prefetchBytes: PREFETCH_BYTES, isolation: 'read_uncommitted',",
     },

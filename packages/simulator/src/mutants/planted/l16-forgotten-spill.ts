@@ -5,7 +5,5 @@ export const forgottenSpill: Mutant = {
   id: 'L16',
   class: 'medium',
   summary: 'an idle entity is not queued when its message is spilled',
-  edits: [
-    { in: 'streams/entity/mailbox/spilled-mail', find: 'if (queuesEntity)', put: 'if (false)' },
-  ],
+  edits: [{ in: 'entities/mailbox/spilled-mail', find: 'if (queuesEntity)', put: 'if (false)' }],
 }

@@ -7,7 +7,7 @@ export const earlyTimer: Mutant = {
   summary: 'timers that are due overtake the inbox',
   edits: [
     {
-      in: 'streams/entity/partition/intake',
+      in: 'entities/partition/intake',
       find: 'if (time !== undefined && nextAt <= time) dueTimers.fire(time);',
       put: 'if (nextAt <= now) dueTimers.fire(nextAt);',
     },

@@ -7,7 +7,7 @@ export const ignoredUpstream: Mutant = {
   summary: 'event time is not carried from one processor to the next',
   edits: [
     {
-      in: 'streams/processor/time/source',
+      in: 'processors/time/source',
       find: 'this.declared?.times.time ?? this.streamTime.time',
       put: 'this.streamTime.time',
     },

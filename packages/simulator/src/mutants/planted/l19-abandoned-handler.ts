@@ -7,7 +7,7 @@ export const abandonedHandler: Mutant = {
   summary: 'a stop does not wait for running handlers',
   edits: [
     {
-      in: 'streams/engine/commit/commit-machine',
+      in: 'stateful-engine/engine/commit/commit-machine',
       find: 'now >= this.#at.stop ||',
       put: 'this.#at.stop !== NEVER ||',
     },

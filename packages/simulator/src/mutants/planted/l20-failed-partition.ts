@@ -7,7 +7,7 @@ export const failedPartition: Mutant = {
   summary: 'an entity that needs other code fails its partition',
   edits: [
     {
-      in: 'streams/entity/partition/failures',
+      in: 'entities/partition/failures',
       find: 'mail.heldSince = since;',
       put: 'task.fail(cause);',
     },

@@ -7,7 +7,7 @@ export const blockingKey: Mutant = {
   summary: 'a key that fails stops its partition',
   edits: [
     {
-      in: 'streams/processor/partition/key-queues',
+      in: 'processors/partition/key-queues',
       find: 'this.#blocked.size >= BLOCKED_KEYS_MAX',
       put: '[...this.#blocked.values()].some(({ failure }) => failure !== undefined)',
     },

@@ -7,7 +7,7 @@ export const forgottenFence: Mutant = {
   summary: 'entities rely on the epoch of a producer that the brokers forget',
   edits: [
     {
-      in: 'streams/engine/commit/producer-expiry',
+      in: 'stateful-engine/engine/commit/producer-expiry',
       find: 'const EXPIRY_MS_MIN = 3_600_000;',
       put: 'const EXPIRY_MS_MIN = 0;',
     },

@@ -7,7 +7,7 @@ export const earlyTrim: Mutant = {
   summary: 'entities rely on the brokers to recognize a retry, though they trim their inbox',
   edits: [
     {
-      in: 'streams/entity/store/taken-batches',
+      in: 'entities/store/taken-batches',
       find: 'if (taken.runs.some(hasIt)) return true;',
       put: '',
     },

@@ -8,7 +8,7 @@ export const replayOrder: Mutant = {
   workloads: ['workflows'],
   edits: [
     {
-      in: 'streams/workflow/replay/replay',
+      in: 'workflows/replay/replay',
       find: 'a.position - b.position',
       put: 'a.entry.number - b.entry.number',
     },

@@ -6,7 +6,5 @@ export const lostReceive: Mutant = {
   class: 'medium',
   summary: "a workflow's receive takes a signal after it has lost a race",
   workloads: ['workflows'],
-  edits: [
-    { in: 'streams/workflow/replay/open-entries', find: 'pauses && call.hasLost', put: 'false' },
-  ],
+  edits: [{ in: 'workflows/replay/open-entries', find: 'pauses && call.hasLost', put: 'false' }],
 }

@@ -6,5 +6,5 @@ export const checkpointAsks: Mutant = {
   class: 'medium',
   summary: "a step's asks after a checkpoint get the answers of those before it",
   workloads: ['workflows'],
-  edits: [{ in: 'streams/workflow/steps/step-attempt', find: 'serial === undefined', put: 'true' }],
+  edits: [{ in: 'workflows/steps/step-attempt', find: 'serial === undefined', put: 'true' }],
 }

@@ -6,5 +6,7 @@ export const movedKeys: Mutant = {
   class: 'hard',
   summary: 'a processor accepts partitions that are added before its first commit',
   workloads: ['processor'],
-  edits: [{ in: 'streams/engine/input/program-topics', find: 'offset !== 0n', put: 'false' }],
+  edits: [
+    { in: 'stateful-engine/engine/input/program-topics', find: 'offset !== 0n', put: 'false' },
+  ],
 }

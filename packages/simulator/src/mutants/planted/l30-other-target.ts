@@ -6,5 +6,5 @@ export const otherTarget: Mutant = {
   class: 'medium',
   summary: 'a replay may send to another target',
   workloads: ['workflow-releases'],
-  edits: [{ in: 'streams/workflow/replay/differences', find: 'found !== stored', put: 'false' }],
+  edits: [{ in: 'workflows/replay/differences', find: 'found !== stored', put: 'false' }],
 }

@@ -8,7 +8,7 @@ export const otherValue: Mutant = {
   workloads: ['workflow-releases'],
   edits: [
     {
-      in: 'streams/workflow/replay/differences',
+      in: 'workflows/replay/differences',
       find: 'stored: entry.sent,',
       put: 'stored: undefined,',
     },

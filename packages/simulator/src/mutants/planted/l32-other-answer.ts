@@ -8,7 +8,7 @@ export const otherAnswer: Mutant = {
   workloads: ['workflow-releases'],
   edits: [
     {
-      in: 'streams/workflow/replay/differences',
+      in: 'workflows/replay/differences',
       find: 'stored.answer, found: digestOf',
       put: 'undefined, found: digestOf',
     },

@@ -8,7 +8,7 @@ export const newRefusal: Mutant = {
   workloads: ['workflow-releases'],
   edits: [
     {
-      in: 'streams/workflow/replay/differences',
+      in: 'workflows/replay/differences',
       find: 'if (!stored.isRefused)',
       put: 'if (false)',
     },

@@ -8,7 +8,7 @@ export const lostRefusal: Mutant = {
   workloads: ['workflow-releases'],
   edits: [
     {
-      in: 'streams/workflow/replay/differences',
+      in: 'workflows/replay/differences',
       find: 'if (stored.isRefused)',
       put: 'if (stored.isRefused) return []; if (false)',
     },

@@ -8,7 +8,7 @@ export const shiftedDraws: Mutant = {
   workloads: ['workflow-releases'],
   edits: [
     {
-      in: 'streams/workflow/replay/differences',
+      in: 'workflows/replay/differences',
       find: 'before === count',
       put: 'true',
     },

@@ -7,8 +7,8 @@ export const addedCall: Mutant = {
   summary: 'an added step may get the outcome of one with its name',
   workloads: ['workflow-releases'],
   edits: [
-    { in: 'streams/workflow/replay/differences', find: 'entry.sent !== undefined', put: 'true' },
+    { in: 'workflows/replay/differences', find: 'entry.sent !== undefined', put: 'true' },
     // Or the step would still hold the run, as one that is added to its past.
-    { in: 'streams/workflow/replay/added-calls', find: "type === 'step' ||", put: '' },
+    { in: 'workflows/replay/added-calls', find: "type === 'step' ||", put: '' },
   ],
 }

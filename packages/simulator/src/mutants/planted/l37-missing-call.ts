@@ -8,7 +8,7 @@ export const missingCall: Mutant = {
   workloads: ['workflow-releases'],
   edits: [
     {
-      in: 'streams/workflow/replay/replay',
+      in: 'workflows/replay/replay',
       find: '!it.entry?.accepted?.includes(signatureOf(it))',
       put: "it.kind !== 'call'",
     },

@@ -8,7 +8,7 @@ export const blindCheck: Mutant = {
   workloads: ['workflow-releases'],
   edits: [
     {
-      in: 'streams/workflow/replay/findings',
+      in: 'workflows/replay/findings',
       find: '= replayed.differences',
       put: "= replayed.differences.filter((it) => it.kind === 'call')",
     },

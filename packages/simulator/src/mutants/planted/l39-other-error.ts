@@ -8,7 +8,7 @@ export const otherError: Mutant = {
   workloads: ['workflow-releases'],
   edits: [
     {
-      in: 'streams/workflow/replay/differences',
+      in: 'workflows/replay/differences',
       find: 'stored.answer, found: errorDigestOf',
       put: 'undefined, found: errorDigestOf',
     },

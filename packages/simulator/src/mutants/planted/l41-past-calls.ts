@@ -8,7 +8,7 @@ export const pastCalls: Mutant = {
   workloads: ['workflow-releases'],
   edits: [
     {
-      in: 'streams/workflow/replay/fitting',
+      in: 'workflows/replay/fitting',
       find: 'hasWaited ? Number.POSITIVE_INFINITY : passed',
       put: '0',
     },

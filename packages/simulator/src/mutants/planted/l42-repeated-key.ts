@@ -6,7 +6,5 @@ export const repeatedKey: Mutant = {
   class: 'medium',
   summary: 'a step gets the key of a call that an accepted release has removed',
   workloads: ['workflow-releases'],
-  edits: [
-    { in: 'streams/workflow/function/calls', find: 'call.repeats === undefined', put: 'true' },
-  ],
+  edits: [{ in: 'workflows/function/calls', find: 'call.repeats === undefined', put: 'true' }],
 }

@@ -6,5 +6,5 @@ export const unclearRemoval: Mutant = {
   class: 'medium',
   summary: 'a step gets the result of a removed step of its name',
   workloads: ['workflow-releases'],
-  edits: [{ in: 'streams/workflow/replay/fitting', find: 'unclear === undefined', put: 'true' }],
+  edits: [{ in: 'workflows/replay/fitting', find: 'unclear === undefined', put: 'true' }],
 }

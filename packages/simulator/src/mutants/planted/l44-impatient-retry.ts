@@ -5,5 +5,5 @@ export const impatientRetry: Mutant = {
   id: 'L44',
   class: 'easy',
   summary: 'an entity gives a tell up during a short outage',
-  edits: [{ in: 'streams/entity/mailbox/retry-limits', find: 'hasTime ?', put: 'false ?' }],
+  edits: [{ in: 'entities/mailbox/retry-limits', find: 'hasTime ?', put: 'false ?' }],
 }

@@ -5,7 +5,5 @@ export const unreadSkip: Mutant = {
   id: 'L45',
   class: 'easy',
   summary: 'an entity executes a message that was skipped while no process ran',
-  edits: [
-    { in: 'streams/entity/partition/commands-ahead', find: 'isSearched === true', put: 'true' },
-  ],
+  edits: [{ in: 'entities/partition/commands-ahead', find: 'isSearched === true', put: 'true' }],
 }

@@ -3,7 +3,7 @@
 import type { Client } from '@actorlog/client'
 import type { EntityKindSummary, EntityKindView, EntityView, Page } from '@actorlog/console'
 import { pageOf } from '@actorlog/console/paging'
-import type { EntityIdPage, EntityKindDescription } from '@actorlog/streams'
+import type { EntityIdPage, EntityKindDescription } from '@actorlog/stateful-system'
 import * as v from 'valibot'
 import type { PartialAnswer } from '../../../library/operations/unavailable.ts'
 import { type ClientContext, type Route, route } from '../route.ts'
@@ -24,7 +24,7 @@ export const consoleEntityRoutes: readonly Route<ClientContext>[] = [
       withConsoleClient(
         request,
         async (client, call, partial): Promise<Page<EntityKindSummary>> => {
-          const { listEntityKinds } = await import('@actorlog/streams')
+          const { listEntityKinds } = await import('@actorlog/stateful-system')
           const shown = pageOf(
             await listEntityKinds(client, call),
             request.query.page,
@@ -53,7 +53,7 @@ export const consoleEntityRoutes: readonly Route<ClientContext>[] = [
     query: v.object({ kind: v.string(), id: v.string() }),
     handle: (request) =>
       withConsoleClient(request, async (client, call): Promise<EntityView> => {
-        const { readEntity } = await import('@actorlog/streams')
+        const { readEntity } = await import('@actorlog/stateful-system')
         const { kind, id } = request.query
         const readAt = client.doors.clock.timestamp()
         const entity = await readEntity(client, kind, id, call)
@@ -71,7 +71,7 @@ export const consoleEntityRoutes: readonly Route<ClientContext>[] = [
     }),
     handle: (request) =>
       withConsoleClient(request, async (client, _call, partial): Promise<EntityIdPage> => {
-        const { listEntityIds } = await import('@actorlog/streams')
+        const { listEntityIds } = await import('@actorlog/stateful-system')
         const { kind, prefix, after } = request.query
         return await listEntityIds(client, kind, {
           ...partial.items(),
@@ -88,7 +88,7 @@ export const consoleEntityRoutes: readonly Route<ClientContext>[] = [
     body: v.strictObject({ kind: v.string(), id: v.string() }),
     handle: (request) =>
       withConsoleClient(request, async (client, call) => {
-        const { deleteEntity } = await import('@actorlog/streams')
+        const { deleteEntity } = await import('@actorlog/stateful-system')
         const { knownEntity } = await import('../../../library/operations/known-entity.ts')
         await knownEntity(client, request.body.kind, request.body.id, call)
         const { isAnswered } = await deleteEntity(client, request.body.kind, request.body.id, call)
@@ -104,7 +104,7 @@ async function describeKind(
   name: string,
   partial: PartialAnswer,
 ): Promise<EntityKindDescription> {
-  const { describeEntityKind, entityFailures } = await import('@actorlog/streams')
+  const { describeEntityKind, entityFailures } = await import('@actorlog/stateful-system')
   const [kind, left] = await Promise.all([
     describeEntityKind(client, name, partial.values()),
     entityFailures.countDeadLetters(client, name, partial.values()),

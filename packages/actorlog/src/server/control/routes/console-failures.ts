@@ -1,7 +1,7 @@
 // The console's routes for what has failed in a kind of entity or in a processor. `kind` is the name of either.
 
 import type { FailuresView } from '@actorlog/console'
-import type { FailureTools } from '@actorlog/streams'
+import type { FailureTools } from '@actorlog/stateful-system'
 import * as v from 'valibot'
 import { callText } from '../../../library/operations/entity-values.ts'
 import { HttpError } from '../http-error.ts'
@@ -19,7 +19,7 @@ export function failureRoutes(type: Type): Route<ClientContext>[] {
 }
 
 async function toolsOf(type: Type): Promise<FailureTools> {
-  const { entityFailures, processorFailures } = await import('@actorlog/streams')
+  const { entityFailures, processorFailures } = await import('@actorlog/stateful-system')
   return type === 'entity' ? entityFailures : processorFailures
 }
 

@@ -21,7 +21,7 @@ export const consoleProcessorRoutes: readonly Route<ClientContext>[] = [
       withConsoleClient(
         request,
         async (client, _call, partial): Promise<Page<ProcessorSummary>> => {
-          const { listProcessors } = await import('@actorlog/streams')
+          const { listProcessors } = await import('@actorlog/stateful-system')
           const { describeWhole } = await import('../../../library/operations/processor-figures.ts')
           const names = await listProcessors(client, partial.items())
           const shown = pageOf(names, request.query.page, PROCESSORS_PER_PAGE)
@@ -50,7 +50,7 @@ export const consoleProcessorRoutes: readonly Route<ClientContext>[] = [
     query: v.object({ name: v.string(), key: v.string() }),
     handle: (request) =>
       withConsoleClient(request, async (client, call): Promise<ProcessorKeyView> => {
-        const { readProcessorKey } = await import('@actorlog/streams')
+        const { readProcessorKey } = await import('@actorlog/stateful-system')
         const readAt = client.doors.clock.timestamp()
         const found = await readProcessorKey(client, request.query.name, request.query.key, call)
         const { partition, blocked } = found ?? {}

@@ -1,7 +1,7 @@
 // What the console's routes for entities and for processors show in the same way.
 
 import type { OwnershipView, StoredView } from '@actorlog/console'
-import type { TimerDescription } from '@actorlog/streams'
+import type { TimerDescription } from '@actorlog/stateful-system'
 import {
   cutOff,
   ownersOf,

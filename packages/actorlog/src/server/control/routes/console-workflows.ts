@@ -10,7 +10,7 @@ import type {
   WorkflowSummary,
 } from '@actorlog/console'
 import { pageOf } from '@actorlog/console/paging'
-import type { WorkflowRun, WorkflowRunDescription, WorkflowStep } from '@actorlog/streams'
+import type { WorkflowRun, WorkflowRunDescription, WorkflowStep } from '@actorlog/stateful-system'
 import * as v from 'valibot'
 import { cutOff, valueText } from '../../../library/operations/entity-values.ts'
 import {
@@ -41,7 +41,7 @@ export const consoleWorkflowRoutes: readonly Route<ClientContext>[] = [
     query: v.object({ page: pageNumber }),
     handle: (request) =>
       withConsoleClient(request, async (client, _call, partial): Promise<Page<WorkflowSummary>> => {
-        const { listWorkflows } = await import('@actorlog/streams')
+        const { listWorkflows } = await import('@actorlog/stateful-system')
         const { runsWithCounts } = await import('../../../library/operations/run-counts.ts')
         const shown = pageOf(
           await listWorkflows(client, partial.values()),
@@ -121,7 +121,7 @@ export const consoleWorkflowRoutes: readonly Route<ClientContext>[] = [
     hasBigints: true,
     handle: (request) =>
       withConsoleClient(request, async (client, call) => {
-        const { signalWorkflowRun } = await import('@actorlog/streams')
+        const { signalWorkflowRun } = await import('@actorlog/stateful-system')
         const { workflow, id, name, value } = request.body
         await knownRun(client, call, request.body, 'signal')
         await signalWorkflowRun(client, workflow, id, { name, value }, call)
@@ -140,7 +140,7 @@ function decisionRoute(action: 'cancel' | 'retry'): Route<ClientContext> {
     body: v.strictObject(ofRun),
     handle: (request) =>
       withConsoleClient(request, async (client, call) => {
-        const { cancelWorkflowRun, retryWorkflowRun } = await import('@actorlog/streams')
+        const { cancelWorkflowRun, retryWorkflowRun } = await import('@actorlog/stateful-system')
         const { workflow, id } = request.body
         await knownRun(client, call, request.body, action)
         await (action === 'cancel' ? cancelWorkflowRun : retryWorkflowRun)(
@@ -161,7 +161,7 @@ async function knownRun(
   { workflow, id }: { readonly workflow: string; readonly id: string },
   action?: RunAction,
 ): Promise<WorkflowRunDescription> {
-  const { readWorkflowRun } = await import('@actorlog/streams')
+  const { readWorkflowRun } = await import('@actorlog/stateful-system')
   const run = await readWorkflowRun(client, workflow, id, call)
   const refusal = runRefusal(run, action)
   if (refusal === undefined) return run
