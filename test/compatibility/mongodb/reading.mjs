@@ -1,8 +1,8 @@
 // What `--database` reads of MongoDB's collections, and that it only reads. The argument is the server's port.
 import { deepStrictEqual, equal, match, rejects } from 'node:assert'
-import { databaseAddress } from '@actorlog/chaos/application'
-import { Surveyor } from '@actorlog/chaos/stores'
-import { Database } from '@actorlog/live-chaos/chaos-run/database/database'
+import { databaseAddress } from '@actorlog/chaos-run'
+import { Surveyor } from '@actorlog/chaos-run/stores'
+import { Database } from '@actorlog/chaos-run-live/database/database'
 import { Binary, Decimal128, Long, MongoClient, ObjectId, UUID } from 'mongodb'
 import { check } from './check.mjs'
 

@@ -1,21 +1,25 @@
-// Writes five pages of docs/reference, and the figures of benchmarks; with --check it only says whether they
-// are current. The pages of commands and faults are written by the packages that define those.
+// Writes the generated pages of docs/reference, and the figures of benchmarks; with --check it only says whether they
+// are current. The page of commands is written by the package that defines those.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from '../style/repository.ts'
 import { apiPage } from './api-page.ts'
 import { errorsPage } from './errors-page.ts'
+import { faultsPage } from './faults-page.ts'
 import { figurePages } from './figures/pages.ts'
 import { limitsPage } from './limits-page.ts'
 import { scenarioPage } from './scenario-page.ts'
 import { settingsPage } from './settings-page.ts'
+import { stepsPage } from './steps-page.ts'
 
 const pages = {
   api: apiPage,
   errors: errorsPage,
+  faults: faultsPage,
   limits: limitsPage,
   scenario: scenarioPage,
   settings: settingsPage,
+  steps: stepsPage,
 }
 
 for (const [name, make] of Object.entries(pages))

@@ -16,9 +16,9 @@ function workersMax(): number {
 }
 
 const CONTAINERS = 'packages/testcontainers/src/decisions/limits.ts'
-const SURVEYOR = 'packages/chaos/src/stores/surveyor.ts'
-const FINDINGS = 'packages/chaos/src/application/database/findings.ts'
-const SESSION = 'packages/live-chaos/src/chaos-run/database/session.ts'
+const SURVEYOR = 'packages/chaos-run/src/stores/surveyor.ts'
+const FINDINGS = 'packages/chaos-run/src/database/findings.ts'
+const SESSION = 'packages/chaos-run-live/src/database/session.ts'
 
 export function limitSections(): Section[] {
   return [
@@ -988,7 +988,7 @@ export function limitSections(): Section[] {
         ],
         [
           'Fed records that wait for their acknowledgement',
-          count('packages/chaos/src/application/run/inputs/feeds.ts', 'QUEUED_MAX'),
+          count('packages/chaos-run/src/run/inputs/feeds.ts', 'QUEUED_MAX'),
           'The feeds pause',
         ],
         [
@@ -1020,12 +1020,12 @@ export function limitSections(): Section[] {
         ],
         [
           'Documents of all collections of MongoDB',
-          count('packages/live-chaos/src/chaos-run/database/mongodb.ts', 'DOCUMENTS_MAX'),
+          count('packages/chaos-run-live/src/database/mongodb.ts', 'DOCUMENTS_MAX'),
           'The largest collections are not read, and need an excuse. So does a collection beyond the limits of a table',
         ],
         [
           'Elements of all arrays of MongoDB',
-          count('packages/live-chaos/src/chaos-run/database/collection-tables.ts', 'ELEMENTS_MAX'),
+          count('packages/chaos-run-live/src/database/collection-tables.ts', 'ELEMENTS_MAX'),
           'Further arrays are checked as JSON, and not as tables',
         ],
         [
@@ -1051,7 +1051,7 @@ export function limitSections(): Section[] {
         ['Columns of a table', count(SURVEYOR, 'LIMITS.columns'), 'The other columns are skipped'],
         [
           'Characters of one value',
-          count('packages/chaos/src/application/database/queries.ts', 'CELL_LENGTH_MAX'),
+          count('packages/chaos-run/src/database/queries.ts', 'CELL_LENGTH_MAX'),
           'An id further on is not found, and JSON is not checked by field',
         ],
         [
@@ -1061,7 +1061,7 @@ export function limitSections(): Section[] {
         ],
         [
           'A file of SQLite',
-          size('packages/live-chaos/src/chaos-run/database/sqlite-image.ts', 'BYTES_MAX'),
+          size('packages/chaos-run-live/src/database/sqlite-image.ts', 'BYTES_MAX'),
           'The run ends with an error. Use `--stored` with the program `sqlite3`',
         ],
       ],

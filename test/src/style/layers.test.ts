@@ -135,7 +135,7 @@ t.test('in actorlog, imports go from the command line to the server to the libra
 })
 
 t.test('in the checker of applications, data flows from the tap to the report', async (t) => {
-  const root = 'packages/chaos/src/application/'
+  const root = 'packages/chaos-run/src/'
   const parts = ['tap', 'facts', 'checks', 'report', 'run']
   const placeOf = (path: string) => parts.findIndex((part) => path.startsWith(`${root}${part}/`))
   const upwards = all
@@ -153,7 +153,7 @@ t.test('in the checker of applications, data flows from the tap to the report', 
 t.test(
   'in the checker of applications, only the ledger compares inputs with outputs',
   async (t) => {
-    const root = 'packages/chaos/src/application/'
+    const root = 'packages/chaos-run/src/'
     // These choose the expectations, by trying candidates, and the roles.
     const choosing =
       /^(facts\/(compare|accepted|infer|fit|hops)|database\/found-totals|roles\/traffic)\.ts$/

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { compileScenario } from '@actorlog/chaos/scenario'
-import { runExpectCommands } from '@actorlog/live-chaos/chaos-run/expect-command'
+import { runExpectCommands } from '@actorlog/chaos-run-live/expect-command'
 import t from 'tap'
 import { CommandHome } from './testing/command-line.ts'
 

@@ -3,6 +3,13 @@
 import { assert } from '@actorlog/assert'
 import type { ClusterEvent } from '@actorlog/broker'
 import {
+  FEED_WORKLOAD,
+  type Plan,
+  type PlannedFault,
+  PROGRAM_WORKLOAD,
+  type WorkloadPlan,
+} from '@actorlog/chaos/plan'
+import {
   type ApplicationEvidence,
   type ApplicationFinding,
   ApplicationHistory,
@@ -17,15 +24,8 @@ import {
   judgedTopics,
   policyOf,
   type RunWorld,
-} from '@actorlog/chaos/application'
-import {
-  FEED_WORKLOAD,
-  type Plan,
-  type PlannedFault,
-  PROGRAM_WORKLOAD,
-  type WorkloadPlan,
-} from '@actorlog/chaos/plan'
-import { type ProcessExit, Waits } from '@actorlog/chaos/runner'
+} from '@actorlog/chaos-run'
+import { type ProcessExit, Waits } from '@actorlog/chaos-run/runner'
 import { unfinishedWork } from '@actorlog/stateful-system'
 import type { Finding } from '../checkers/index.ts'
 import { HostedProgram } from '../hosted/program.ts'

@@ -1,5 +1,5 @@
 // A finding about the user's application, in the form of the simulation's other findings.
-import { type ApplicationFinding, findingLines, headlineOf } from '@actorlog/chaos/application'
+import { type ApplicationFinding, findingLines, headlineOf } from '@actorlog/chaos-run'
 import type { Finding } from '../checkers/index.ts'
 
 const US_PER_MS = 1000

@@ -1,5 +1,5 @@
 // The logs that an application is judged against, read from the disks of their leaders.
-import { type FinalLog, FinalLogs } from '@actorlog/chaos/application'
+import { type FinalLog, FinalLogs } from '@actorlog/chaos-run'
 import {
   forEachBatch,
   type LogRecord,

@@ -1,7 +1,12 @@
 // One instance of a user's program: a module with a default function, or an ordinary script. It uses any Kafka client
 // for Node, and runs in virtual time as if in its own process.
 import type { WorkloadPlan } from '@actorlog/chaos/plan'
-import type { ApplicationProcess, ProcessEvents, ProcessExit, Waits } from '@actorlog/chaos/runner'
+import type {
+  ApplicationProcess,
+  ProcessEvents,
+  ProcessExit,
+  Waits,
+} from '@actorlog/chaos-run/runner'
 import type { Peer } from '@actorlog/io-interfaces'
 import type { SimWorld } from '../world/sim-world.ts'
 import { type ProgramEnd, ProgramThread } from './program-thread.ts'

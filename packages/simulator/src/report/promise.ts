@@ -1,6 +1,6 @@
 // The promises of all checkers and invariants, in words.
 
-import { CHECKS } from '@actorlog/chaos/application'
+import { CHECKS } from '@actorlog/chaos-run'
 import { checkers } from '../checkers/index.ts'
 import { invariants } from '../invariants/index.ts'
 import { libraryCheckers } from '../library/checkers/index.ts'

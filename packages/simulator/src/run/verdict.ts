@@ -1,7 +1,7 @@
 // The result of a run: plain data, the same for the same plan.
 
-import type { InputStory } from '@actorlog/chaos/application'
 import type { Plan } from '@actorlog/chaos/plan'
+import type { InputStory } from '@actorlog/chaos-run'
 import type { Finding } from '../checkers/index.ts'
 
 /** How often and where one planned fault acted. */

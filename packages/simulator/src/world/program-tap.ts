@@ -1,6 +1,6 @@
 // Shows the connections of the user's programs to a tap, at the brokers' end and as the programs see them: outside the
 // faults that change responses.
-import type { WireTap } from '@actorlog/chaos/application'
+import type { WireTap } from '@actorlog/chaos-run'
 import type { Peer, Sockets } from '@actorlog/io-interfaces'
 import type { PartyDoor } from './parts.ts'
 

@@ -1,7 +1,7 @@
 // The options of `chaos run` that choose a part of the battery.
 
-import { batteryPart, hasBattery, type PartRequest } from '@actorlog/chaos/application'
 import type { Scenario } from '@actorlog/chaos/scenario'
+import { batteryPart, hasBattery, type PartRequest } from '@actorlog/chaos-run'
 import { usageError } from '../command-error.ts'
 
 /** Those options, and the options that rule them out. */

@@ -1,11 +1,6 @@
 // What `chaos run` prints on stderr while it runs: its events, its plan, and how far its faults have come.
 
-import {
-  planLines,
-  progressText,
-  type RunPlan,
-  type TrialProgress,
-} from '@actorlog/chaos/application'
+import { planLines, progressText, type RunPlan, type TrialProgress } from '@actorlog/chaos-run'
 import { printable } from '../../library/text/printable.ts'
 import { type Io, stylesFor } from '../io.ts'
 import { StatusLines } from '../output/status-lines.ts'

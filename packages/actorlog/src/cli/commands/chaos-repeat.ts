@@ -1,13 +1,13 @@
 // The command that repeats a finding of `chaos run`.
 
+import { isSecretSetting, mayBeSecret } from '@actorlog/chaos/secret-names'
 import {
   databaseAddress,
   SECRET_LENGTH_MIN,
   Secrets,
   withoutPassword,
   withoutSecrets,
-} from '@actorlog/chaos/application'
-import { isSecretSetting, mayBeSecret } from '@actorlog/chaos/secret-names'
+} from '@actorlog/chaos-run'
 import { shellWord } from '../../library/text/printable.ts'
 import type { Io } from '../io.ts'
 import { databaseOf } from '../sim/service-options.ts'

@@ -1,10 +1,10 @@
 // `actorlog chaos run`: runs the user's application against a cluster with faults, and judges what it did.
 
 import { existsSync, writeFileSync } from 'node:fs'
-import type { ApplicationReport, RunStep } from '@actorlog/chaos/application'
 import type { Scenario } from '@actorlog/chaos/scenario'
+import type { ApplicationReport, RunStep } from '@actorlog/chaos-run'
+import type { RunCluster, RunClusterOptions } from '@actorlog/chaos-run-live/run-cluster'
 import { DEFAULT_KAFKA_VERSION } from '@actorlog/config'
-import type { RunCluster, RunClusterOptions } from '@actorlog/live-chaos/chaos-run/run-cluster'
 import type { Command } from 'commander'
 import { chosenKafkaVersion } from '../../library/cluster/choices.ts'
 import type { ProvidedSchema } from '../../library/schemas/provide.ts'
@@ -314,7 +314,7 @@ async function expectStep(
   const step = names.at(-1)
   if (new Set(names).size > 1) throw usageError('a run takes one --step: start one run for each')
   if (step === undefined) return undefined
-  const { BATTERY_STEPS, FILE_STEP, hasBattery } = await import('@actorlog/chaos/application')
+  const { BATTERY_STEPS, FILE_STEP, hasBattery } = await import('@actorlog/chaos-run')
   const steps: RunStep[] = [
     ...BATTERY_STEPS,
     ...(scenario.faults?.[0] ? ([FILE_STEP] as const) : []),
@@ -353,7 +353,7 @@ async function run(
   const addressVariables = variableNames(flags.env, 'chaos run', 'java -jar app.jar')
   for (const path of [flags.junit, flags.html]) if (path !== undefined) expectWritable(path)
   const [{ runApplication }, { ScenarioError }, { wholeCatalogue }] = await Promise.all([
-    import('@actorlog/live-chaos/chaos-run/run'),
+    import('@actorlog/chaos-run-live/run'),
     import('@actorlog/chaos/scenario'),
     import('@actorlog/simulator/swarm'),
   ])
@@ -529,7 +529,7 @@ async function print(
   raw: readonly string[],
   hasPicture: boolean,
 ): Promise<void> {
-  const { reportHtml, reportJunit, reportLines } = await import('@actorlog/chaos/application')
+  const { reportHtml, reportJunit, reportLines } = await import('@actorlog/chaos-run')
   const { repeatCommand } = await import('./chaos-repeat.ts')
   if (flags.json === true) io.stdout.write(jsonLine(report))
   else {

@@ -1,9 +1,9 @@
 // The file of `chaos run --save`: the command line of a run and the roles that it has found, without any secret.
 
 import { writeFileSync } from 'node:fs'
-import { type ApplicationReport, qualifiedName } from '@actorlog/chaos/application'
 import { ROLES } from '@actorlog/chaos/plan'
 import { readScenario, type Scenario, ScenarioError } from '@actorlog/chaos/scenario'
+import { type ApplicationReport, qualifiedName } from '@actorlog/chaos-run'
 import type { Option } from 'commander'
 import { Document, isMap, isScalar } from 'yaml'
 import { withoutJsonComments } from '../../library/input/json-comments.ts'

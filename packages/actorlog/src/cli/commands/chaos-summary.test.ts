@@ -1,5 +1,5 @@
 // A pass on a terminal.
-import type { ApplicationReport } from '@actorlog/chaos/application'
+import type { ApplicationReport } from '@actorlog/chaos-run'
 import t from 'tap'
 import { summaryLines } from './chaos-summary.ts'
 

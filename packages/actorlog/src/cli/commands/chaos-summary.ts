@@ -1,6 +1,6 @@
 // Fits the report of a pass into one screen of a terminal.
 
-import { type ApplicationReport, passSummary, verdictLine } from '@actorlog/chaos/application'
+import { type ApplicationReport, passSummary, verdictLine } from '@actorlog/chaos-run'
 import { printable } from '../../library/text/printable.ts'
 
 const ROWS_MAX = 20

@@ -2,7 +2,7 @@
 
 import type { StdioOptions } from 'node:child_process'
 import { finished } from 'node:stream/promises'
-import { ProcessGroup } from '@actorlog/live-chaos/chaos-run/process-group'
+import { ProcessGroup } from '@actorlog/chaos-run-live/process-group'
 import type { Io } from '../io.ts'
 import { relayStdout } from './relay-stdout.ts'
 import type { RunnerLines } from './spans/runner-lines.ts'

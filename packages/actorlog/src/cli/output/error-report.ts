@@ -1,8 +1,8 @@
 // Formats errors: `error: what`, the reasons indented, and `try:` with commands to paste; or one JSON value.
 
+import { NotStartedError } from '@actorlog/chaos-run-live/not-started-error'
 import { ActorlogError } from '@actorlog/client'
 import { textWithoutCredentials } from '@actorlog/io-node/credentials'
-import { NotStartedError } from '@actorlog/live-chaos/chaos-run/not-started-error'
 import { ExplainedError } from '../../library/explained-error.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import { isPowerShell, printable, printableLines } from '../../library/text/printable.ts'

@@ -3,7 +3,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { Readable } from 'node:stream'
-import { RunSchemas } from '@actorlog/live-chaos/chaos-run/run-schemas'
+import { RunSchemas } from '@actorlog/chaos-run-live/run-schemas'
 import { SchemaRegistryClient } from '@actorlog/schema-registry/client'
 import t from 'tap'
 import { Cluster, codec, topic } from '../../index.ts'

@@ -1,7 +1,7 @@
 // What Confluent's serializers and clients send, and what they read from the answers. The GUIDs were computed by its
 // Java client.
 import { Readable } from 'node:stream'
-import { RunSchemas } from '@actorlog/live-chaos/chaos-run/run-schemas'
+import { RunSchemas } from '@actorlog/chaos-run-live/run-schemas'
 import { SchemaRegistryClient } from '@actorlog/schema-registry/client'
 import t from 'tap'
 import { Client, Cluster, codec, topic } from '../../index.ts'

@@ -1,7 +1,8 @@
 // `--feed TOPIC=FILE`: real payloads for a topic, in the standard battery or in a scenario.
-import { idField } from '@actorlog/chaos/application'
+
 import { FEED_WORKLOAD } from '@actorlog/chaos/plan'
 import type { Scenario, ScenarioWorkload } from '@actorlog/chaos/scenario'
+import { idField } from '@actorlog/chaos-run'
 import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
 import { feedValues } from './feed-file.ts'

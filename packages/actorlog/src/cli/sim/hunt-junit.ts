@@ -1,5 +1,5 @@
 // The result of a search as JUnit XML, for CI servers.
-import { conclusiveCase, type JunitCase, junitXml } from '@actorlog/chaos/application'
+import { conclusiveCase, type JunitCase, junitXml } from '@actorlog/chaos-run'
 import type { Hunt } from '../../library/sim/hunt.ts'
 import { failureText, spanLine } from '../../library/sim/hunt-text.ts'
 

@@ -1,9 +1,9 @@
 // The actions of `actorlog sim`: a search through seeds, a detailed report of one run, a replay, an example.
 
 import { writeFileSync } from 'node:fs'
-import { scenarioLines } from '@actorlog/chaos/application'
 import type { ClusterPlan, Plan } from '@actorlog/chaos/plan'
 import { readScenario, ScenarioError } from '@actorlog/chaos/scenario'
+import { scenarioLines } from '@actorlog/chaos-run'
 import { parseRepro, type Repro, replayOf } from '@actorlog/simulator/repro'
 import { storyOf } from '@actorlog/simulator/search'
 import { chosenKinds, wholeCatalogue } from '@actorlog/simulator/swarm'

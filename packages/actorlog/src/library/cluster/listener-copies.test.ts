@@ -1,8 +1,9 @@
 // `chaos run` tells several applications apart by their listeners.
-import { ApplicationHistory, HARNESS_CLIENT_ID } from '@actorlog/chaos/application'
+
 import { compileScenario } from '@actorlog/chaos/scenario'
+import { ApplicationHistory, HARNESS_CLIENT_ID } from '@actorlog/chaos-run'
+import { programsOf } from '@actorlog/chaos-run-live/programs'
 import { Client } from '@actorlog/client'
-import { programsOf } from '@actorlog/live-chaos/chaos-run/programs'
 import t from 'tap'
 import { Cluster } from './cluster.ts'
 

@@ -1,11 +1,8 @@
 // Runs simulations together with the commands of their `expect`, which reset and check a store outside the simulation.
-import { COMMANDS_SKIPPED } from '@actorlog/chaos/application'
+
 import type { Plan } from '@actorlog/chaos/plan'
-import {
-  commandsOf,
-  resetStores,
-  runExpectCommands,
-} from '@actorlog/live-chaos/chaos-run/expect-command'
+import { COMMANDS_SKIPPED } from '@actorlog/chaos-run'
+import { commandsOf, resetStores, runExpectCommands } from '@actorlog/chaos-run-live/expect-command'
 import {
   type PooledRun,
   type PooledRunOptions,

@@ -1,7 +1,7 @@
 // The simulated cluster of a battery, whose faults are chosen while it runs and healed when the battery says so.
 import { partitionOfId } from '@actorlog/bytes'
 import { OFFSETS_TOPIC, type Plan, type PlannedFault } from '@actorlog/chaos/plan'
-import type { InjectedFault, Waits } from '@actorlog/chaos/runner'
+import type { InjectedFault, Waits } from '@actorlog/chaos-run/runner'
 import { Administrator } from '../../clients/index.ts'
 import { History } from '../../history/index.ts'
 import { FaultInjector } from '../../run/fault-injector.ts'

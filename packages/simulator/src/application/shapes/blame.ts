@@ -1,5 +1,5 @@
 // Whether a violation has the true blame: the program, the output, the kind of damage, the inputs, and the remedy.
-import type { ApplicationFinding } from '@actorlog/chaos/application'
+import type { ApplicationFinding } from '@actorlog/chaos-run'
 import { bugTopicOf } from './model-service.ts'
 import type { Damage, Outcome } from './outcome.ts'
 import { remedied } from './remedied.ts'

@@ -1,5 +1,5 @@
 // The table of steps and paths against shapes whose bug a fault can miss.
-import { planLines, reportHtml, reportJunit, reportLines } from '@actorlog/chaos/application'
+import { planLines, reportHtml, reportJunit, reportLines } from '@actorlog/chaos-run'
 import t from 'tap'
 import { runShape } from './run-shape.ts'
 import { shapeOfText } from './shape.ts'

@@ -1,5 +1,5 @@
 // What a run says without a full verdict: when no fault acts, when it is stuck, and when it is interrupted.
-import { type Judged, type RunEvent, reportLines, systemReport } from '@actorlog/chaos/application'
+import { type Judged, type RunEvent, reportLines, systemReport } from '@actorlog/chaos-run'
 import t, { containing } from 'tap'
 import { runShape, type ShapeOptions } from './run-shape.ts'
 import { shapeOfText } from './shape.ts'

@@ -1,5 +1,5 @@
 // Follows the logs on the disks of their leaders, as far as a reader of committed records gets.
-import type { FinalLog, FinalLogs } from '@actorlog/chaos/application'
+import type { FinalLog, FinalLogs } from '@actorlog/chaos-run'
 import {
   forEachBatch,
   type LogRecord,

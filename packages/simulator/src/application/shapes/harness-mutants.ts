@@ -1,5 +1,5 @@
 // Planted bugs of `chaos run` itself. Each has given a wrong verdict once, and names a shape that must show it.
-import type { RunStep } from '@actorlog/chaos/application'
+import type { RunStep } from '@actorlog/chaos-run'
 import type { Edit } from '../../mutants/mutant.ts'
 
 /** One bug of the harness. */

@@ -8,7 +8,7 @@ import {
   type RunRequest,
   type RunStep,
   reportLines,
-} from '@actorlog/chaos/application'
+} from '@actorlog/chaos-run'
 import { damageOf, mends, wrongBlame, wrongDamage } from './blame.ts'
 import { bugTopicOf, hasTopicBetween, inputTopicsOf } from './model-service.ts'
 import { runShape, type ShapeRun, START_MS } from './run-shape.ts'

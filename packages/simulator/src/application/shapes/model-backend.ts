@@ -1,5 +1,5 @@
 // What lies outside the model's processes: its database, the API that it calls, and the ports of its own web API.
-import type { HttpOutcome, Row } from '@actorlog/chaos/application'
+import type { HttpOutcome, Row } from '@actorlog/chaos-run'
 import type { Order } from './model-client.ts'
 import type { ModelDatabase } from './model-database.ts'
 import type { ModelProcess } from './model-process.ts'

@@ -1,5 +1,5 @@
 // The model's connections to its database or API, through a proxy that may hold, lose or refuse each round trip.
-import type { serviceConnection } from '@actorlog/chaos/runner'
+import type { serviceConnection } from '@actorlog/chaos-run/runner'
 import type { ModelProcess } from './model-process.ts'
 import { loginPacket, queryPacket, resultPacket, StatementError } from './model-wire.ts'
 import type { Shape } from './shape.ts'

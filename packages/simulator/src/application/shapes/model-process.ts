@@ -1,7 +1,7 @@
 // One process of the model service. Its code waits only through `event`, so that a pause holds it and a kill ends it.
 
 import { Connections } from '@actorlog/chaos/clients'
-import type { ApplicationProcess, ProcessEvents } from '@actorlog/chaos/runner'
+import type { ApplicationProcess, ProcessEvents } from '@actorlog/chaos-run/runner'
 import type { Bootstrap, ClientDoors } from '@actorlog/client'
 import type { Peer } from '@actorlog/io-interfaces'
 import type { ClientParts } from '../../clients/index.ts'

@@ -8,7 +8,7 @@ import {
   RunDatabases,
   type StorePorts,
   type Stores,
-} from '@actorlog/chaos/stores'
+} from '@actorlog/chaos-run/stores'
 import type { ModelBackend } from './model-backend.ts'
 import type { Order } from './model-client.ts'
 import { INVOICES } from './request.ts'

@@ -1,6 +1,6 @@
 // The model of one run: starts the processes of a shape, and counts what really became of their inputs.
 
-import type { ProcessEvents } from '@actorlog/chaos/runner'
+import type { ProcessEvents } from '@actorlog/chaos-run/runner'
 import type { SimWorld } from '../../world/sim-world.ts'
 import { leaderLogs } from '../leader-logs.ts'
 import { LibraryService } from './library-service.ts'

@@ -1,5 +1,5 @@
 // Three applications with a store at each end: who is drawn as the writer of each, and who is blamed for a loss.
-import { planLines, type RunRequest, type RunStep } from '@actorlog/chaos/application'
+import { planLines, type RunRequest, type RunStep } from '@actorlog/chaos-run'
 import t from 'tap'
 import { INVOICES } from './request.ts'
 import { runShape } from './run-shape.ts'

@@ -5,7 +5,7 @@ import {
   type RunRequest,
   reportLines,
   type TrialProgress,
-} from '@actorlog/chaos/application'
+} from '@actorlog/chaos-run'
 import t from 'tap'
 import { runShape, type ShapeOptions } from './run-shape.ts'
 import { shapeOfText } from './shape.ts'

@@ -1,5 +1,5 @@
 // What a developer makes of a printed remedy. It goes by the words that the developer reads, and not by `cause`.
-import type { ApplicationFinding } from '@actorlog/chaos/application'
+import type { ApplicationFinding } from '@actorlog/chaos-run'
 import type { Bug, Shape } from './shape.ts'
 
 const SWALLOWED: readonly Bug[] = [

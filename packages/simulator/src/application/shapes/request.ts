@@ -1,6 +1,6 @@
 // What a user would write to check a shape: the options of `chaos run`, as the scenario that they stand for.
 
-import type { RunRequest, RunStep } from '@actorlog/chaos/application'
+import type { RunRequest, RunStep } from '@actorlog/chaos-run'
 import { wholeCatalogue } from '../../swarm/index.ts'
 import { hasTopicBetween, inputTopicsOf, kindName } from './model-service.ts'
 import type { Shape } from './shape.ts'

@@ -14,9 +14,9 @@ import {
   type Supervised,
   setUpRun,
   systemReport,
-} from '@actorlog/chaos/application'
-import { type ApplicationRunner, serviceConnection, Waits } from '@actorlog/chaos/runner'
-import type { Stores } from '@actorlog/chaos/stores'
+} from '@actorlog/chaos-run'
+import { type ApplicationRunner, serviceConnection, Waits } from '@actorlog/chaos-run/runner'
+import type { Stores } from '@actorlog/chaos-run/stores'
 import { unfinishedWork } from '@actorlog/stateful-system'
 import { pass } from '../../run/time.ts'
 import { SimWorld } from '../../world/sim-world.ts'

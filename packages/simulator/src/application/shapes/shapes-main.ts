@@ -3,7 +3,7 @@
 import { randomInt } from 'node:crypto'
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
-import { BATTERY_STEPS } from '@actorlog/chaos/application'
+import { BATTERY_STEPS } from '@actorlog/chaos-run'
 import { changedFormsOf } from './changed-forms.ts'
 import type { JudgedShape, ShapeTask } from './judge-shape.ts'
 import { libraryShapeOf } from './library-shapes.ts'
