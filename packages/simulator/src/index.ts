@@ -1,7 +1,7 @@
-export { checkers, type Evidence, type Finding } from './checkers/index.ts'
-export { History, type Operation } from './history/index.ts'
+export { checkers, type Evidence, type Finding } from '@actorlog/simulator-checkers/checkers'
+export { History, type Operation } from '@actorlog/simulator-checkers/history'
+export { type Invariant, invariants } from '@actorlog/simulator-checkers/invariants'
 export type { ProgramContext } from './hosted/inside/program-context.ts'
-export { type Invariant, invariants } from './invariants/index.ts'
 export { REPRO_BYTES_MAX, REPRO_VERSION, type Repro } from './repro/repro.ts'
 export { simulate } from './run/simulate.ts'
 export type {

@@ -11,7 +11,7 @@ import { pathToFileURL } from 'node:url'
 const [root, server, ...only] = process.argv.slice(2)
 const cli = join(root, 'packages/actorlog/dist/cli.js')
 const simulated = (name) =>
-  import(pathToFileURL(join(root, 'packages/simulator/dist/application/shapes', name)))
+  import(pathToFileURL(join(root, 'packages/self-checks/dist/shapes', name)))
 const { shapeOfText } = await simulated('shape.js')
 const { judgeShape } = await simulated('judge-shape.js')
 const here = import.meta.dirname

@@ -1,6 +1,6 @@
 // One service whose shape is chosen by SHAPE, and that has at most one planted bug. It exits at an error that outlasts its
 // retries, and relies on being started again. It writes what it gets and what it achieves to files, from which the
-// suite counts the outcome. Its twin in virtual time is packages/simulator/src/application/shapes/model-service.ts.
+// suite counts the outcome. Its twin in virtual time is packages/self-checks/src/shapes/model-service.ts.
 //
 //   node service.mjs [front | back]      without a word, the whole service in one process
 import { randomUUID } from 'node:crypto'

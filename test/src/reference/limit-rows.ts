@@ -815,12 +815,12 @@ export function limitSections(): Section[] {
         ],
         [
           'Timers of one `advance` in `withSystem`',
-          count('packages/simulator/src/system-test/test-system.ts', 'STEPS_MAX'),
+          count('packages/with-system/src/test-system.ts', 'STEPS_MAX'),
           'An error',
         ],
         [
           '`events` of `withSystem`',
-          count('packages/simulator/src/system-test/test-run.ts', 'EVENTS_MAX'),
+          count('packages/with-system/src/test-run.ts', 'EVENTS_MAX'),
           'Older events are dropped',
         ],
         [

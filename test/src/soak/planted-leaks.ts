@@ -1,5 +1,5 @@
 // Leaks that `--plant NAME` puts into the brokers' threads, to show that the soak finds them. No file changes.
-import type { mutants } from '@actorlog/simulator/mutants'
+import type { mutants } from '@actorlog/self-checks/mutants'
 
 type Edits = (typeof mutants)[number]['edits']
 

@@ -1,8 +1,8 @@
 // A lookup waits for the processor that fills its table, and with `history` goes by its record's own time. In virtual
 // time.
 import { codec, type Topic, topic } from '@actorlog/client'
-import { runSystemTest, type TestSystem } from '@actorlog/simulator/system-test'
 import { entity, processor } from '@actorlog/stateful-system'
+import { runSystemTest, type TestSystem } from '@actorlog/with-system'
 import t from 'tap'
 import { DAY, EVENING, jsonTopic, MINUTE, warningsOf } from './fixtures/chain-parts.ts'
 

@@ -1,6 +1,7 @@
 // An output carries its event time to the next processor, wherever that time came from. In virtual time.
-import { runSystemTest, type TestSystem } from '@actorlog/simulator/system-test'
+
 import { processor } from '@actorlog/stateful-system'
+import { runSystemTest, type TestSystem } from '@actorlog/with-system'
 import t from 'tap'
 import { DAY, EVENING, HOUR, jsonTopic, MINUTE, warningsOf } from './fixtures/chain-parts.ts'
 

@@ -1,7 +1,7 @@
 // With `filledBy`, no timeout and no order of starts makes a record late, and windows still close. In virtual time.
 import { setImmediate } from 'node:timers/promises'
-import { runSystemTest, type TestSystem } from '@actorlog/simulator/system-test'
 import { entity, type ProcessorDefinition, processor, workflow } from '@actorlog/stateful-system'
+import { runSystemTest, type TestSystem } from '@actorlog/with-system'
 import t, { type Test } from 'tap'
 import { DAY, EVENING, HOUR, jsonTopic, MINUTE, warningsOf } from './fixtures/chain-parts.ts'
 

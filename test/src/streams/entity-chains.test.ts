@@ -1,6 +1,7 @@
 // Event time through entities, and the warning of windows that a join holds. In virtual time.
-import { runSystemTest, type TestSystem } from '@actorlog/simulator/system-test'
+
 import { entity, processor, workflow } from '@actorlog/stateful-system'
+import { runSystemTest, type TestSystem } from '@actorlog/with-system'
 import t, { type Test } from 'tap'
 import { DAY, EVENING, jsonTopic, MINUTE, warningsOf } from './fixtures/chain-parts.ts'
 

@@ -1,6 +1,7 @@
 // By default no record vanishes: a wrong time closes no window, and a late record is a dead letter. In virtual time.
-import { runSystemTest, type TestSystem } from '@actorlog/simulator/system-test'
+
 import { processor } from '@actorlog/stateful-system'
+import { runSystemTest, type TestSystem } from '@actorlog/with-system'
 import t from 'tap'
 import { DAY, EVENING, jsonTopic, warningsOf } from './fixtures/chain-parts.ts'
 

@@ -1,8 +1,8 @@
 // Processors, entities and workflows with a backlog behind a link of little bandwidth, in virtual time.
 import { Client, type ClientDoors } from '@actorlog/client'
 import type { Socket } from '@actorlog/io-interfaces'
-import { runSystemTest } from '@actorlog/simulator/system-test'
 import { entity, processor, System, workflow } from '@actorlog/stateful-system'
+import { runSystemTest } from '@actorlog/with-system'
 import t from 'tap'
 
 t.setTimeout(240_000)

@@ -1,6 +1,7 @@
 // A record that has waited gets its time from the fixed code, and finds the values of that time. In virtual time.
-import { runSystemTest } from '@actorlog/simulator/system-test'
+
 import { processor } from '@actorlog/stateful-system'
+import { runSystemTest } from '@actorlog/with-system'
 import t from 'tap'
 import { DAY, EVENING, jsonTopic, MINUTE, warningsOf } from './fixtures/chain-parts.ts'
 

@@ -1,7 +1,6 @@
 // Processors, entities and workflows whose brokers are far away, in round trips of virtual time.
 import { Client, type ClientDoors, fenceAndMark, readUpTo } from '@actorlog/client'
 import type { Socket } from '@actorlog/io-interfaces'
-import { runSystemTest } from '@actorlog/simulator/system-test'
 import {
   entity,
   entityFailures,
@@ -11,6 +10,7 @@ import {
   System,
   workflow,
 } from '@actorlog/stateful-system'
+import { runSystemTest } from '@actorlog/with-system'
 import t from 'tap'
 
 t.setTimeout(240_000)

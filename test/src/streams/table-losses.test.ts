@@ -1,7 +1,7 @@
 // A lookup whose value the table's topic may have lost is reported, and no other lookup is. In virtual time.
 import { codec, topic } from '@actorlog/client'
-import { runSystemTest, type TestSystem } from '@actorlog/simulator/system-test'
 import { processor } from '@actorlog/stateful-system'
+import { runSystemTest, type TestSystem } from '@actorlog/with-system'
 import t from 'tap'
 import { DAY, jsonTopic, warningsOf } from './fixtures/chain-parts.ts'
 

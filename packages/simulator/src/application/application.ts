@@ -26,8 +26,8 @@ import {
   type RunWorld,
 } from '@actorlog/chaos-run'
 import { type ProcessExit, Waits } from '@actorlog/chaos-run/runner'
+import type { Finding } from '@actorlog/simulator-checkers/checkers'
 import { unfinishedWork } from '@actorlog/stateful-system'
-import type { Finding } from '../checkers/index.ts'
 import { HostedProgram } from '../hosted/program.ts'
 import type { FaultInjector } from '../run/fault-injector.ts'
 import { passFor } from '../run/time.ts'

@@ -1,6 +1,6 @@
 // A finding about the user's application, in the form of the simulation's other findings.
 import { type ApplicationFinding, findingLines, headlineOf } from '@actorlog/chaos-run'
-import type { Finding } from '../checkers/index.ts'
+import type { Finding } from '@actorlog/simulator-checkers/checkers'
 
 const US_PER_MS = 1000
 

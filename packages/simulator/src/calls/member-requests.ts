@@ -9,7 +9,7 @@ import { syncGroupApi } from '@actorlog/protocol/client/14-sync-group'
 import { consumerGroupHeartbeatApi } from '@actorlog/protocol/client/68-consumer-group-heartbeat'
 import { shareGroupHeartbeatApi } from '@actorlog/protocol/client/76-share-group-heartbeat'
 import { streamsGroupHeartbeatApi } from '@actorlog/protocol/client/88-streams-group-heartbeat'
-import type { ConnectionSpan, MemberRequest } from '../checkers/index.ts'
+import type { ConnectionSpan, MemberRequest } from '@actorlog/simulator-checkers/checkers'
 import type { Kernel } from '../world/kernel.ts'
 
 const KINDS: ReadonlyMap<number, MemberRequest['kind']> = new Map([

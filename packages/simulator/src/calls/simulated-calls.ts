@@ -3,7 +3,7 @@
 import { type Call, type CallFate, callOf, type Hook, Rules } from '@actorlog/chaos/world'
 import { type Asked, CallSocket } from '@actorlog/fault-effects'
 import type { ListenerEvents, Sockets } from '@actorlog/io-interfaces'
-import type { MemberRequest, RepeatedRequest } from '../checkers/index.ts'
+import type { MemberRequest, RepeatedRequest } from '@actorlog/simulator-checkers/checkers'
 import type { Kernel } from '../world/kernel.ts'
 import type { CallPart, NetworkPart, PartyDoor } from '../world/parts.ts'
 import { MemberRequests } from './member-requests.ts'

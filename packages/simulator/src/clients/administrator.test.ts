@@ -1,8 +1,8 @@
 // How the admin client interprets responses.
 
 import type { Caller, ClientParts } from '@actorlog/chaos/clients'
+import { History } from '@actorlog/simulator-checkers/history/history'
 import t from 'tap'
-import { History } from '../history/history.ts'
 import { Administrator } from './administrator.ts'
 
 /** Requests a topic with this response; returns whether it was created, and the recorded outcome. */

@@ -2,8 +2,8 @@
 
 import type { CallEnd, Coordinator } from '@actorlog/chaos/clients'
 import { errorCodes, errorOf } from '@actorlog/protocol'
-import type { History } from '../history/history.ts'
-import type { ClaimOperation } from '../history/operation.ts'
+import type { History } from '@actorlog/simulator-checkers/history/history'
+import type { ClaimOperation } from '@actorlog/simulator-checkers/history/operation'
 
 /** Ends the claim; true when it was accepted. The answer may have a different generation than the claim. */
 export function endClaim(

@@ -4,8 +4,8 @@ import type { ClientParts } from '@actorlog/chaos/clients'
 import { errorCodes } from '@actorlog/protocol'
 import type { ProduceRequestInput } from '@actorlog/protocol/client/00-produce'
 import { RecordBatch } from '@actorlog/records'
+import { sent } from '@actorlog/simulator-checkers/checkers/fixtures/by-hand'
 import t from 'tap'
-import { sent } from '../checkers/fixtures/by-hand.ts'
 import { LateBatches } from './late-batches.ts'
 
 /** Late batches with a random source that returns `face`; `numbers` has id, epoch and first sequence of each batch. */

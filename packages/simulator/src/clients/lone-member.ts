@@ -11,7 +11,7 @@ import { heartbeatApi } from '@actorlog/protocol/client/12-heartbeat'
 import { syncGroupApi } from '@actorlog/protocol/client/14-sync-group'
 import { deleteGroupsApi } from '@actorlog/protocol/client/42-delete-groups'
 import { offsetDeleteApi } from '@actorlog/protocol/client/47-offset-delete'
-import { History } from '../history/history.ts'
+import { History } from '@actorlog/simulator-checkers/history/history'
 import { GroupOffsets } from './group-offsets.ts'
 import {
   type GroupOptions,

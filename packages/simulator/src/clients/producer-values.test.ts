@@ -1,7 +1,7 @@
 // Records are recognized with either timestamp type, and changes to them are detected.
 import { BatchBuilder, RecordBatch, RecordCursor } from '@actorlog/records'
+import { isTombstone } from '@actorlog/simulator-checkers/history/record-key'
 import t from 'tap'
-import { isTombstone } from '../history/record-key.ts'
 import { batchOf, valuesOf } from './producer-values.ts'
 
 const options = { timestamp: 1_700_000_000_000, valueBytes: 64, codec: 'none' } as const

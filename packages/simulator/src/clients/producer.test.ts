@@ -3,8 +3,8 @@
 import type { CallEnd, Caller, ClientParts } from '@actorlog/chaos/clients'
 import { errorCodes } from '@actorlog/protocol'
 import { initProducerIdApi } from '@actorlog/protocol/client/22-init-producer-id'
+import { History } from '@actorlog/simulator-checkers/history/history'
 import t from 'tap'
-import { History } from '../history/history.ts'
 import { Producer, type ProducerOptions } from './producer.ts'
 
 const options: ProducerOptions = {

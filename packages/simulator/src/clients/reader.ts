@@ -8,8 +8,8 @@ import {
   type FetchResponsePartitionData,
   fetchApi,
 } from '@actorlog/protocol/client/01-fetch'
-import type { History } from '../history/history.ts'
-import type { PollOperation } from '../history/operation.ts'
+import type { History } from '@actorlog/simulator-checkers/history/history'
+import type { PollOperation } from '@actorlog/simulator-checkers/history/operation'
 import { type Appetite, BITES, type Bites } from './appetite.ts'
 import { FetchSession } from './fetch-session.ts'
 import { type Position, placeName } from './place.ts'

@@ -1,7 +1,7 @@
 // What a member of a share group acknowledges, whatever its metadata says by then.
 import { shareAcknowledgeApi } from '@actorlog/protocol/client/79-share-acknowledge'
+import { History } from '@actorlog/simulator-checkers/history/history'
 import t from 'tap'
-import { History } from '../history/history.ts'
 import { manualClient } from './manual-client.test.kit.ts'
 import { ShareMember } from './share-member.ts'
 

@@ -11,12 +11,12 @@ import {
   shareFetchApi,
 } from '@actorlog/protocol/client/78-share-fetch'
 import { shareAcknowledgeApi } from '@actorlog/protocol/client/79-share-acknowledge'
-import type { History } from '../history/history.ts'
+import type { History } from '@actorlog/simulator-checkers/history/history'
 import type {
   AcknowledgeOperation,
   AcquiredRecord,
   AcquireOperation,
-} from '../history/share-operations.ts'
+} from '@actorlog/simulator-checkers/history/share-operations'
 import { type Place, placeName } from './place.ts'
 import { valuesOf } from './producer-values.ts'
 

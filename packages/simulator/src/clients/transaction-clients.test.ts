@@ -1,6 +1,7 @@
 // Clients of transactions that are closed while they wait leave no operation open, which V08 would take for unanswered.
+
+import { History } from '@actorlog/simulator-checkers/history/history'
 import t from 'tap'
-import { History } from '../history/history.ts'
 import { CommittedReader } from './committed-reader.ts'
 import { manualClient } from './manual-client.test.kit.ts'
 import { TransactionalProducer } from './transactional-producer.ts'

@@ -8,12 +8,12 @@ import { addOffsetsToTxnApi } from '@actorlog/protocol/client/25-add-offsets-to-
 import { endTxnApi } from '@actorlog/protocol/client/26-end-txn'
 import { txnOffsetCommitApi } from '@actorlog/protocol/client/28-txn-offset-commit'
 import { BatchBuilder } from '@actorlog/records'
-import type { History } from '../history/history.ts'
+import type { History } from '@actorlog/simulator-checkers/history/history'
 import type {
   InitOperation,
   PlacedValue,
   TransactionOperation,
-} from '../history/transaction-operations.ts'
+} from '@actorlog/simulator-checkers/history/transaction-operations'
 import { runSteps, type Steps } from './steps.ts'
 import { groupOf, TransactionCalls } from './transaction-calls.ts'
 

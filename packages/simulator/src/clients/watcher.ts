@@ -9,12 +9,12 @@ import { fetchApi } from '@actorlog/protocol/client/01-fetch'
 import { listOffsetsApi } from '@actorlog/protocol/client/02-list-offsets'
 import { metadataApi } from '@actorlog/protocol/client/03-metadata'
 import { offsetForLeaderEpochApi } from '@actorlog/protocol/client/23-offset-for-leader-epoch'
-import type { History } from '../history/history.ts'
+import type { History } from '@actorlog/simulator-checkers/history/history'
 import type {
   EpochEndOperation,
   ListOffsetsOperation,
   MetadataOperation,
-} from '../history/operation.ts'
+} from '@actorlog/simulator-checkers/history/operation'
 import { type Place, placeName } from './place.ts'
 
 const REQUEST_MS = 5_000

@@ -2,7 +2,7 @@
 // are an excusable loss. Costs nothing in between.
 
 import type { MemoryFiles } from '@actorlog/io-interfaces'
-import type { ExcusedLoss } from '../checkers/index.ts'
+import type { ExcusedLoss } from '@actorlog/simulator-checkers/checkers'
 import { type HeldBatch, type HeldBatches, heldBatches } from './held-batches.ts'
 
 /** Whether a disk has this batch too; for a log emptied by deletion, whether its own reaches as far. */

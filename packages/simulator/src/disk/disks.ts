@@ -13,8 +13,8 @@ import {
   Rules,
 } from '@actorlog/chaos/world'
 import { type Files, MemoryFiles, type Random, readWhole } from '@actorlog/io-interfaces'
+import type { ExcusedLoss } from '@actorlog/simulator-checkers/checkers'
 import { CLEAN_SHUTDOWN_FILE, logFolderName } from '@actorlog/storage'
-import type { ExcusedLoss } from '../checkers/index.ts'
 import type { Kernel } from '../world/kernel.ts'
 import type { DiskHarm, DiskPart } from '../world/parts.ts'
 import { BackgroundIo } from './background-io.ts'

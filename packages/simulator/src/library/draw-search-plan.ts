@@ -4,7 +4,7 @@
 import type { ClusterPlan, Plan, PlannedFault } from '@actorlog/chaos/plan'
 import type { Catalogue } from '@actorlog/chaos/scenario'
 import { RandomKey } from '@actorlog/runtime'
-import { isCorruption } from '../checkers/index.ts'
+import { isCorruption } from '@actorlog/simulator-checkers/checkers'
 import { chosenKinds, type DrawOptions, drawPlan, wholeCatalogue } from '../swarm/index.ts'
 import { drawLateRetries, steadyMsOf } from './late-retries.ts'
 import type { AimedFault } from './library-workload.ts'

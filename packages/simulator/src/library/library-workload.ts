@@ -5,7 +5,7 @@ import type { JsonFields, PlannedFault, TopicPlan } from '@actorlog/chaos/plan'
 import type { WorkloadDescription } from '@actorlog/chaos/scenario'
 import type { ClientDoors, ClientEvent } from '@actorlog/client'
 import type { Address } from '@actorlog/io-interfaces'
-import type { FaultSpan, Finding } from '../checkers/index.ts'
+import type { FaultSpan, Finding } from '@actorlog/simulator-checkers/checkers'
 import type { Stage } from '../workloads/index.ts'
 import type { CommittedLog, StoredCommit } from './logs/committed-log.ts'
 

@@ -1,7 +1,7 @@
 // The library's workloads in one run: their topics, the times of their operations, their counts and their findings.
 
 import type { Plan, TopicPlan, WorkloadPlan } from '@actorlog/chaos/plan'
-import { FINDINGS_MAX, type Finding, isCorruption } from '../checkers/index.ts'
+import { FINDINGS_MAX, type Finding, isCorruption } from '@actorlog/simulator-checkers/checkers'
 import type { FaultInjector } from '../run/fault-injector.ts'
 import type { LibraryCounts, RunCounts, TimelineEntry } from '../run/verdict.ts'
 import { slotMs } from '../shrink/sooner-plans.ts'

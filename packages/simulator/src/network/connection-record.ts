@@ -1,5 +1,5 @@
 // What has happened to one connection, for the checkers. It only takes notes: no party can read them.
-import type { ConnectionEnd, ConnectionSpan } from '../checkers/index.ts'
+import type { ConnectionEnd, ConnectionSpan } from '@actorlog/simulator-checkers/checkers'
 import type { Kernel } from '../world/kernel.ts'
 
 /** Keeps the first end and the first disturbance. */

@@ -1,8 +1,8 @@
 // The promises of all checkers and invariants, in words.
 
 import { CHECKS } from '@actorlog/chaos-run'
-import { checkers } from '../checkers/index.ts'
-import { invariants } from '../invariants/index.ts'
+import { checkers } from '@actorlog/simulator-checkers/checkers'
+import { invariants } from '@actorlog/simulator-checkers/invariants'
 import { libraryCheckers } from '../library/checkers/index.ts'
 import { SAME_RUN_CHECKER } from '../pool/pooled-run.ts'
 import { RUN_CHECKER } from '../run/error-finding.ts'

@@ -1,6 +1,6 @@
 // The timeline of a run as a chart: a lane for each party, bars for what lasts, marks for single events, and lines
 // through all lanes where a promise broke and where everything was healed.
-import type { Finding } from '../checkers/index.ts'
+import type { Finding } from '@actorlog/simulator-checkers/checkers'
 import type { Fired, TimelineEntry } from '../run/verdict.ts'
 import { html, type Markup } from './html.ts'
 import { type Bar, type Lane, lanesOf } from './lanes.ts'

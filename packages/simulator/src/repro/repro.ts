@@ -2,7 +2,7 @@
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import type { Plan } from '@actorlog/chaos/plan'
 import { parsePlan, ScenarioError } from '@actorlog/chaos/scenario'
-import type { Finding } from '../checkers/index.ts'
+import type { Finding } from '@actorlog/simulator-checkers/checkers'
 import { simCatalogue } from '../library/index.ts'
 import type { Verdict } from '../run/verdict.ts'
 

@@ -1,5 +1,5 @@
 // An error that ends a run, as a finding. Files are named without their paths, so it is the same on any machine.
-import type { Finding } from '../checkers/index.ts'
+import type { Finding } from '@actorlog/simulator-checkers/checkers'
 
 /** Findings of this checker are about the simulation itself: it crashed, or did not end. */
 export const RUN_CHECKER = 'run'

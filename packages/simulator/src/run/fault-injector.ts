@@ -5,8 +5,8 @@ import { type BegunFault, brokersOf, faultKind, linksOf } from '@actorlog/chaos/
 import type { PlannedFault } from '@actorlog/chaos/plan'
 import { markedWorld, type Removal, type World } from '@actorlog/chaos/world'
 import { FaultTriggers, type Occurrence } from '@actorlog/chaos-run/runner'
-import type { FaultSpan } from '../checkers/index.ts'
-import type { Operation } from '../history/index.ts'
+import type { FaultSpan } from '@actorlog/simulator-checkers/checkers'
+import type { Operation } from '@actorlog/simulator-checkers/history'
 import type { Kernel } from '../world/kernel.ts'
 import type { Fired, TimelineEntry } from './verdict.ts'
 

@@ -3,7 +3,7 @@
 import { GroupLogReader } from '@actorlog/actors'
 import { partitionOfId } from '@actorlog/bytes'
 import { OFFSETS_TOPIC } from '@actorlog/chaos/plan'
-import type { GroupLog } from '../checkers/index.ts'
+import type { GroupLog } from '@actorlog/simulator-checkers/checkers'
 import type { SimWorld } from '../world/sim-world.ts'
 import { groupSegments, isLoaded } from './unreadable-groups.ts'
 

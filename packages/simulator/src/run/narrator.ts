@@ -2,7 +2,7 @@
 // perform operations. It only listens.
 import type { ClusterEvent } from '@actorlog/broker'
 import type { ClusterView, PartitionView } from '@actorlog/chaos/world'
-import type { Operation } from '../history/index.ts'
+import type { Operation } from '@actorlog/simulator-checkers/history'
 import type { TimelineEntry } from './verdict.ts'
 
 /** The resulting state of a broker, in the terms of the timeline. */

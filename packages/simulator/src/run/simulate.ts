@@ -2,16 +2,16 @@
 import { countPlaces } from '@actorlog/assert'
 import { OFFSETS_TOPIC, type Plan } from '@actorlog/chaos/plan'
 import type { Delivery } from '@actorlog/runtime'
-import { Application, isOfApplication } from '../application/application.ts'
 import {
   checkers,
   type Evidence,
   type FinalRead,
   type Finding,
   hasOtherDisk,
-} from '../checkers/index.ts'
+} from '@actorlog/simulator-checkers/checkers'
+import { History, type Operation } from '@actorlog/simulator-checkers/history'
+import { Application, isOfApplication } from '../application/application.ts'
 import { Administrator } from '../clients/index.ts'
-import { History, type Operation } from '../history/index.ts'
 import { Library } from '../library/library.ts'
 import { libraryKind } from '../library/workloads/index.ts'
 import { type RunningWorkload, readAll, type Stage, workloadKinds } from '../workloads/index.ts'

@@ -1,7 +1,7 @@
 // The logs of all partitions on disk at the end of a run, to compare replicas.
 
 import { forEachBatch, RecordBatch } from '@actorlog/records'
-import type { StoredBatch, StoredReplica } from '../checkers/index.ts'
+import type { StoredBatch, StoredReplica } from '@actorlog/simulator-checkers/checkers'
 import type { SimWorld } from '../world/sim-world.ts'
 import { wrongEntriesOf } from './wrong-entries.ts'
 

@@ -2,8 +2,8 @@
 
 import { MemoryFiles, readWhole } from '@actorlog/io-interfaces'
 import { BatchBuilder } from '@actorlog/records'
+import type { Operation } from '@actorlog/simulator-checkers/history'
 import t from 'tap'
-import type { Operation } from '../history/index.ts'
 import type { SimWorld } from '../world/sim-world.ts'
 import { UnreadableGroups } from './unreadable-groups.ts'
 

@@ -6,7 +6,7 @@ import { MalformedError, partitionOfId } from '@actorlog/bytes'
 import { OFFSETS_TOPIC } from '@actorlog/chaos/plan'
 import { CommittedState } from '@actorlog/groups'
 import { forEachBatch } from '@actorlog/records'
-import { groupOf, type Operation } from '../history/index.ts'
+import { groupOf, type Operation } from '@actorlog/simulator-checkers/history'
 import type { SimWorld } from '../world/sim-world.ts'
 
 /** The default of `offsets.topic.replication.factor`. */

@@ -2,7 +2,7 @@
 
 import type { Plan } from '@actorlog/chaos/plan'
 import type { InputStory } from '@actorlog/chaos-run'
-import type { Finding } from '../checkers/index.ts'
+import type { Finding } from '@actorlog/simulator-checkers/checkers'
 
 /** How often and where one planned fault acted. */
 export interface Fired {

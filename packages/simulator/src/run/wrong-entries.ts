@@ -2,7 +2,7 @@
 // without an error.
 
 import { forEachBatch, RecordBatch } from '@actorlog/records'
-import type { WrongEntry } from '../checkers/index.ts'
+import type { WrongEntry } from '@actorlog/simulator-checkers/checkers'
 
 /** `.index`: int32 last offset of a batch from the segment's base, int32 its position. */
 const POSITION_BYTES = 8

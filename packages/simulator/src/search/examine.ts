@@ -1,6 +1,6 @@
 // Prepares a failed run for presentation: the shortest plan that still breaks the promise, its timeline, a file that
 // reproduces it, and a report.
-import type { Finding } from '../checkers/index.ts'
+import type { Finding } from '@actorlog/simulator-checkers/checkers'
 import type { PooledRun, SimulationPool } from '../pool/index.ts'
 import { buildReport } from '../report/report.ts'
 import { formatRepro, reproOf } from '../repro/repro.ts'

@@ -1,6 +1,6 @@
 // The few timeline entries that tell what happened: faults, leaders, replicas, and the operations in a finding. Routine
 // operations are left out, and simultaneous changes are combined.
-import type { Finding } from '../checkers/index.ts'
+import type { Finding } from '@actorlog/simulator-checkers/checkers'
 import { TOGETHER_US, topicOfLane } from '../run/partition-lanes.ts'
 import type { TimelineEntry } from '../run/verdict.ts'
 

@@ -2,8 +2,8 @@
 
 import type { Plan } from '@actorlog/chaos/plan'
 import { compileScenario } from '@actorlog/chaos/scenario'
+import type { Finding } from '@actorlog/simulator-checkers/checkers'
 import t from 'tap'
-import type { Finding } from '../checkers/index.ts'
 import { brokenOff } from '../pool/pooled-run.ts'
 import { shrinkApplication } from './shrink-application.ts'
 

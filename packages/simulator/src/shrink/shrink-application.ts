@@ -2,7 +2,7 @@
 // settings stay, since the application depends on them.
 
 import type { Plan } from '@actorlog/chaos/plan'
-import type { Finding } from '../checkers/index.ts'
+import type { Finding } from '@actorlog/simulator-checkers/checkers'
 import type { Verdict } from '../run/verdict.ts'
 import { Attempts } from './attempts.ts'
 import { leaveOutFaults, simplify } from './shrink.ts'

@@ -2,8 +2,12 @@
 
 import type { GroupRecord } from '@actorlog/groups'
 import type { MetadataImage } from '@actorlog/metadata'
+import type {
+  ReplicaView,
+  VoterView,
+  WaitingReadView,
+} from '@actorlog/simulator-checkers/invariants'
 import type { ProducerView } from '@actorlog/storage'
-import type { ReplicaView, VoterView, WaitingReadView } from '../invariants/index.ts'
 
 /** An actor that reports its state. */
 export interface Inspectable<Report extends object = object> {

@@ -3,6 +3,7 @@
 
 import { folderOf, type MemoryFiles, readWhole } from '@actorlog/io-interfaces'
 import { decodeQuorumState, METADATA_TOPIC, QUORUM_STATE_FILE } from '@actorlog/raft'
+import type { DurableLog, LeftLog, Vote } from '@actorlog/simulator-checkers/invariants'
 import {
   CLEAN_SHUTDOWN_FILE,
   listDataFolder,
@@ -10,7 +11,6 @@ import {
   OFFSET_CHECKPOINTS,
   readOffsetCheckpoint,
 } from '@actorlog/storage'
-import type { DurableLog, LeftLog, Vote } from '../invariants/index.ts'
 import type { SeenReplica, SeenVoter } from './actor-reports.ts'
 import { isSegment, WrittenLog } from './written-log.ts'
 

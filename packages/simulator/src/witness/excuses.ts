@@ -1,7 +1,7 @@
 // Which losses the invariants must accept, because faults forced them. An excuse belongs to one partition of one topic
 // id, or to one replica of it. It begins with the fault, and ends when the replicas agree again; after that only the
 // offsets that were on a damaged disk stay excused.
-import type { Loss, PartitionPlace } from '../invariants/index.ts'
+import type { Loss, PartitionPlace } from '@actorlog/simulator-checkers/invariants'
 
 interface Excuse {
   readonly place: PartitionPlace

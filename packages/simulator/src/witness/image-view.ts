@@ -1,7 +1,11 @@
 // The cluster's metadata as invariants see it.
 
 import type { MetadataImage, PersistentMap } from '@actorlog/metadata'
-import type { BrokerTruth, ImageView, NamedPartition } from '../invariants/index.ts'
+import type {
+  BrokerTruth,
+  ImageView,
+  NamedPartition,
+} from '@actorlog/simulator-checkers/invariants'
 
 /** A view of one image on one broker. */
 export class SeenImage implements ImageView {

@@ -1,6 +1,6 @@
 // Notes when each member of a group comes and goes, by comparing a coordinator's members after each of its messages.
 import type { MemberReport } from '@actorlog/groups'
-import type { Membership, MembershipEnd, Outage } from '../checkers/index.ts'
+import type { Membership, MembershipEnd, Outage } from '@actorlog/simulator-checkers/checkers'
 
 const US_PER_MS = 1000
 

@@ -1,8 +1,8 @@
 // What recovery would make of a log if its broker crashed now: opens a copy of its files.
 
 import { MemoryFiles } from '@actorlog/io-interfaces'
+import type { LogFacts, ReopenedView } from '@actorlog/simulator-checkers/invariants'
 import { Log, type LogConfig, type ProducerView } from '@actorlog/storage'
-import type { LogFacts, ReopenedView } from '../invariants/index.ts'
 import type { Inspectable, SeenReplica } from './actor-reports.ts'
 import { isSegment } from './written-log.ts'
 

@@ -2,7 +2,7 @@
 
 import { type MemoryFiles, readWhole } from '@actorlog/io-interfaces'
 import { forEachBatch, RecordBatch } from '@actorlog/records'
-import type { ReplacedFile } from '../invariants/index.ts'
+import type { ReplacedFile } from '@actorlog/simulator-checkers/invariants'
 
 /** Compacted segments with their indexes, snapshots of the metadata, and checkpoints of offsets. */
 const DRAFT = /\.cleaned$|\.checkpoint\.part$|-offset-checkpoint[^/]*\.tmp$/

@@ -2,7 +2,11 @@
 
 import { OFFSETS_TOPIC } from '@actorlog/chaos/plan'
 import type { MemoryFiles } from '@actorlog/io-interfaces'
-import type { FetcherView, ShardView, WaitingReadView } from '../invariants/index.ts'
+import type {
+  FetcherView,
+  ShardView,
+  WaitingReadView,
+} from '@actorlog/simulator-checkers/invariants'
 import type { Inspectable, SeenAcceptor, SeenFetchRoom, SeenShard } from './actor-reports.ts'
 import { groupsText, replayedGroups } from './replayed-groups.ts'
 import type { Seats } from './seats.ts'

@@ -1,5 +1,5 @@
 // The replicas of live brokers, by partition.
-import type { PartitionPlace } from '../invariants/index.ts'
+import type { PartitionPlace } from '@actorlog/simulator-checkers/invariants'
 import type { Inspectable, SeenReplica } from './actor-reports.ts'
 
 /** The state of one partition. */

@@ -1,8 +1,8 @@
 // What the witness records about a run: losses excused by faults, and the lifetimes of topics.
 
 import { EMPTY_IMAGE, type MetadataImage } from '@actorlog/metadata'
+import type { ExcusedLoss } from '@actorlog/simulator-checkers/checkers'
 import t from 'tap'
-import type { ExcusedLoss } from '../checkers/index.ts'
 import { drawPlan } from '../swarm/index.ts'
 import type { DiskHarm, DiskPart } from '../world/parts.ts'
 import type { SeenReplica } from './actor-reports.ts'

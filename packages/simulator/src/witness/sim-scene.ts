@@ -5,7 +5,7 @@ import { OFFSETS_TOPIC, type Plan, votersOf } from '@actorlog/chaos/plan'
 import { filePlace, isOfQuorum, SECOND_DISK } from '@actorlog/chaos/world'
 import { folderOf } from '@actorlog/io-interfaces'
 import { EMPTY_IMAGE, type MetadataImage, type TopicImage, topicConfig } from '@actorlog/metadata'
-import { type Election, isCompacted } from '../checkers/index.ts'
+import { type Election, isCompacted } from '@actorlog/simulator-checkers/checkers'
 import type {
   BrokerView,
   DurableLog,
@@ -24,7 +24,7 @@ import type {
   VoterView,
   WaitingAppendView,
   WaitingReadView,
-} from '../invariants/index.ts'
+} from '@actorlog/simulator-checkers/invariants'
 import type { ExcusedCounts } from '../run/verdict.ts'
 import type { DiskHarm, DiskPart } from '../world/parts.ts'
 import type { Inspectable, SeenReplica, SeenVoter } from './actor-reports.ts'

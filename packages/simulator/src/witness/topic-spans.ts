@@ -1,7 +1,7 @@
 // The topics of a run with the times of their creation and deletion, as committed by the quorum.
 
 import type { MetadataImage } from '@actorlog/metadata'
-import type { TopicSpan } from '../checkers/index.ts'
+import type { TopicSpan } from '@actorlog/simulator-checkers/checkers'
 
 type Open = { -readonly [Name in keyof TopicSpan]: TopicSpan[Name] }
 

@@ -4,14 +4,14 @@ import { kinds } from '@actorlog/actors'
 import { LONG } from '@actorlog/assert/long-tests'
 import { PLAN_VERSION, type Plan, type WorkloadPlan } from '@actorlog/chaos/plan'
 import type { MetadataImage } from '@actorlog/metadata'
-import { Log, LogRegion } from '@actorlog/storage'
-import t from 'tap'
 import {
   type FetcherView,
   invariants,
   type ReplicaView,
   type VoterView,
-} from '../invariants/index.ts'
+} from '@actorlog/simulator-checkers/invariants'
+import { Log, LogRegion } from '@actorlog/storage'
+import t from 'tap'
 import { simulate } from '../run/simulate.ts'
 import { workloadKinds } from '../workloads/index.ts'
 

@@ -1,14 +1,14 @@
 // Shows the state of actors to the invariants after each message. It only reads: a run with a witness is the same as
 // without.
-import type { Election, Finding, TopicSpan } from '../checkers/index.ts'
-import { type Operation, topicOf } from '../history/index.ts'
+import type { Election, Finding, TopicSpan } from '@actorlog/simulator-checkers/checkers'
+import { type Operation, topicOf } from '@actorlog/simulator-checkers/history'
 import type {
   Breach,
   Invariant,
   InvariantWatch,
   PartitionPlace,
   SampleMoment,
-} from '../invariants/index.ts'
+} from '@actorlog/simulator-checkers/invariants'
 import type { ExcusedCounts } from '../run/verdict.ts'
 import type { Inspectable, SeenReplica, SeenVoter } from './actor-reports.ts'
 import { SeenImage } from './image-view.ts'

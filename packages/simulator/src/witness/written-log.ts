@@ -3,7 +3,7 @@
 import { shortLivedBytes } from '@actorlog/bytes'
 import type { MemoryFiles } from '@actorlog/io-interfaces'
 import { RecordBatch, stepBatch } from '@actorlog/records'
-import type { BatchView, LogView } from '../invariants/index.ts'
+import type { BatchView, LogView } from '@actorlog/simulator-checkers/invariants'
 
 const SEGMENT = /^\d{20}\.log$/
 

@@ -9,7 +9,10 @@ import { createTopicsApi } from '@actorlog/protocol/client/19-create-topics'
 import { describeConfigsApi } from '@actorlog/protocol/client/32-describe-configs'
 import { incrementalAlterConfigsApi } from '@actorlog/protocol/client/44-incremental-alter-configs'
 import { forEachBatch, RecordBatch, readRecords } from '@actorlog/records'
-import type { DeadLetter, DeadLettersOperation } from '../history/share-operations.ts'
+import type {
+  DeadLetter,
+  DeadLettersOperation,
+} from '@actorlog/simulator-checkers/history/share-operations'
 import { type DecodeRecords, readTopics } from './read-all.ts'
 import { SHARE_GROUP_CALLS, type ShareGroupParams, shareGroup } from './share-group.ts'
 import type { RunningWorkload, Stage, WorkloadKind } from './workload.ts'

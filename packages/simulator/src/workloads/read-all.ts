@@ -5,7 +5,7 @@ import type { TopicPlan } from '@actorlog/chaos/plan'
 import { errorCodes } from '@actorlog/protocol'
 import { fetchApi } from '@actorlog/protocol/client/01-fetch'
 import { listOffsetsApi } from '@actorlog/protocol/client/02-list-offsets'
-import type { FinalRead } from '../checkers/checker.ts'
+import type { FinalRead } from '@actorlog/simulator-checkers/checkers/checker'
 import { type ReadValues, valuesOf } from '../clients/producer-values.ts'
 import type { ReadAll, Stage } from './workload.ts'
 

@@ -13,7 +13,11 @@ import type {
   PowerLoss,
 } from '@actorlog/chaos/world'
 import type { Clock, Files, MemoryFiles, Peer, Random, Sockets } from '@actorlog/io-interfaces'
-import type { ExcusedLoss, MemberRequest, RepeatedRequest } from '../checkers/index.ts'
+import type {
+  ExcusedLoss,
+  MemberRequest,
+  RepeatedRequest,
+} from '@actorlog/simulator-checkers/checkers'
 import type { ConnectionRecord } from '../network/connection-record.ts'
 
 /** The sockets of a party, until its end. */

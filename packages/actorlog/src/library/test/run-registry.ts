@@ -1,7 +1,7 @@
 // Gives each run of `withSystem` a schema registry of its own.
 
 import type { Exchange } from '@actorlog/schema-registry/client'
-import type { RunGlobals } from '@actorlog/simulator/system-test'
+import type { RunGlobals } from '@actorlog/with-system'
 import { loadRegistryCode, type TestRegistry, testRegistry } from '../schemas/test-registry.ts'
 
 const load = () => Promise.all([loadRegistryCode(), import('@actorlog/schema-registry/memory')])

@@ -1,6 +1,6 @@
 // A test of entities and processors in virtual time. The simulator is loaded when the test runs, so that a file which
 // only uses real clusters does not pay for it.
-import type { SystemTest, SystemTestOptions } from '@actorlog/simulator/system-test'
+import type { SystemTest, SystemTestOptions } from '@actorlog/with-system'
 import { registryGlobals } from './run-registry.ts'
 
 /**
@@ -19,7 +19,7 @@ export function withSystem(options: SystemTestOptions, body: SystemTest): () => 
   if (typeof body !== 'function')
     throw new TypeError('call withSystem(options, ({ system, advance }) => { … })')
   return async () => {
-    const { runSystemTest } = await import('@actorlog/simulator/system-test')
+    const { runSystemTest } = await import('@actorlog/with-system')
     await runSystemTest(options, body, await registryGlobals())
   }
 }

@@ -1,5 +1,5 @@
 // C80: what `send` has told its caller is true of the logs.
-import type { FaultSpan } from '../../checkers/index.ts'
+import type { FaultSpan } from '@actorlog/simulator-checkers/checkers'
 import type { LibraryChecker, Violation } from '../library-workload.ts'
 import { byValue, type CommittedLog, type Located, placeText } from '../logs/committed-log.ts'
 import { repeatedRequest } from './excuses.ts'

@@ -1,5 +1,5 @@
 // C81: what `commit` and `abort` have told their caller is true of the logs.
-import type { FaultSpan } from '../../checkers/index.ts'
+import type { FaultSpan } from '@actorlog/simulator-checkers/checkers'
 import type { LibraryChecker, Violation } from '../library-workload.ts'
 import {
   byValue,

@@ -1,5 +1,5 @@
 // C85: the state of a durable actor is the fold of its acknowledged events. Here that state is the list of its events.
-import type { FaultSpan } from '../../checkers/index.ts'
+import type { FaultSpan } from '@actorlog/simulator-checkers/checkers'
 import type { LibraryChecker, Violation } from '../library-workload.ts'
 import { repeatedRequest } from './excuses.ts'
 

@@ -1,5 +1,5 @@
 // C96: a clean stop, and the rebalance that it causes, repeat no handler. Only a fault or a killed process may.
-import type { FaultSpan } from '../../checkers/index.ts'
+import type { FaultSpan } from '@actorlog/simulator-checkers/checkers'
 import type { LibraryChecker, Violation } from '../library-workload.ts'
 
 export const cleanStop: LibraryChecker = {

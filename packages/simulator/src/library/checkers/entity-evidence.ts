@@ -1,5 +1,5 @@
 // What the checkers of entities compare: the calls to a bank, and the traces that each has left in its accounts.
-import type { FaultSpan } from '../../checkers/index.ts'
+import type { FaultSpan } from '@actorlog/simulator-checkers/checkers'
 import type { StoredRecord } from '../logs/committed-log.ts'
 
 /** How often a repeated timer rings before it cancels itself. */

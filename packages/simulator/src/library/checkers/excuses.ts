@@ -1,5 +1,5 @@
 // Reasons for a checker of the library to be silent.
-import type { FaultSpan } from '../../checkers/index.ts'
+import type { FaultSpan } from '@actorlog/simulator-checkers/checkers'
 import type { Notice } from '../library-workload.ts'
 
 /** Faults that execute a copy of a request, whose answer the client never gets. */
