@@ -79,7 +79,7 @@ export async function bundle() {
   const { isBundleCurrent, stampName } = await import(program.href)
   if (isBundleCurrent()) return
   stderr.write('bundling …\n')
-  const target = await writeBundle(MAIN, ['dist/cli.js', 'dist/cli/main.js'])
+  const target = await writeBundle(MAIN, ['dist/cli.js', 'dist/main.js'])
   const inputs = [
     ...neededFolders(MAIN).map((folder) => `${folder}/dist/.tsbuildinfo`),
     `${MAIN}/package.json`,

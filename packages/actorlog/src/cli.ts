@@ -2,13 +2,13 @@
 // The program `actorlog`: connects `main` to the process's streams and signals.
 
 import { createRequire } from 'node:module'
-import type { Io } from './cli/io.ts'
+import type { ProcessIo } from './cli/io.ts'
 import { commandFirst } from './cli/words.ts'
 import { commandLineProgram } from './library/cluster-program.ts'
 
 const interrupt = new AbortController()
 let exitsWhenDone = false
-const io: Io = {
+const io: ProcessIo = {
   env: process.env,
   stdin: process.stdin,
   stdout: process.stdout,
@@ -77,9 +77,7 @@ function warnOfLostOutput(error: Error): void {
 }
 
 /** In a checkout a user's scenario imports the modules, so `sim` must run from them too and not from the bundle. */
-async function loadMain(command: string | undefined): Promise<typeof import('./cli/main.ts')> {
+async function loadMain(command: string | undefined): Promise<typeof import('./main.ts')> {
   const bundled = command === 'sim' ? undefined : commandLineProgram()
-  return bundled === undefined
-    ? await import('./cli/main.ts')
-    : createRequire(import.meta.url)(bundled)
+  return bundled === undefined ? await import('./main.ts') : createRequire(import.meta.url)(bundled)
 }

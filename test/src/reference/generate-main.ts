@@ -1,9 +1,10 @@
 // Writes the generated pages of docs/reference, and the figures of benchmarks; with --check it only says whether they
-// are current. The page of commands is written by the package that defines those.
+// are current.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from '../style/repository.ts'
 import { apiPage } from './api-page.ts'
+import { commandsPage } from './commands-page.ts'
 import { errorsPage } from './errors-page.ts'
 import { faultsPage } from './faults-page.ts'
 import { figurePages } from './figures/pages.ts'
@@ -14,6 +15,7 @@ import { stepsPage } from './steps-page.ts'
 
 const pages = {
   api: apiPage,
+  commands: commandsPage,
   errors: errorsPage,
   faults: faultsPage,
   limits: limitsPage,
@@ -23,7 +25,7 @@ const pages = {
 }
 
 for (const [name, make] of Object.entries(pages))
-  writeOrCheck(join(ROOT, 'docs/reference', `${name}.md`), make())
+  writeOrCheck(join(ROOT, 'docs/reference', `${name}.md`), await make())
 for (const [path, make] of Object.entries(figurePages)) writeOrCheck(join(ROOT, path), make())
 
 function writeOrCheck(path: string, text: string): void {

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
 import t, { containing } from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { runAttended, runCommand, type Said } from './testing/command-in-process.ts'
 import { CommandHome } from './testing/command-line.ts'
 

@@ -3,9 +3,9 @@
 import { once } from 'node:events'
 import { PassThrough } from 'node:stream'
 import t from 'tap'
-import { Cluster } from '../index.ts'
-import { main } from './main.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { runCommand } from './testing/command-in-process.ts'
+import { main } from './testing/whole-main.ts'
 
 const cluster = await Cluster.start({
   brokers: 1,

@@ -1,7 +1,7 @@
 // `consume --share`, and the group commands on share groups.
 
 import t from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { runCommand } from './testing/command-in-process.ts'
 
 const cluster = await Cluster.start({

@@ -2,7 +2,7 @@
 import { request } from 'node:http'
 import { join } from 'node:path'
 import t from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { runCommand } from './testing/command-in-process.ts'
 import { CommandHome } from './testing/command-line.ts'
 

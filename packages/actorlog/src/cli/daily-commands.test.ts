@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { matchesGlob } from '@actorlog/io-interfaces/glob'
 import t from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { runAttended } from './testing/command-in-process.ts'
 
 const home = t.testdir()

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path'
 import t, { containing } from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { runCommand } from './testing/command-in-process.ts'
 
 const cluster = await Cluster.start({ port: 'auto', console: true })

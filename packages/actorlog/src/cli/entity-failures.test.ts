@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { entity, System } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { runCommand } from './testing/command-in-process.ts'
 
 t.setTimeout(120_000)

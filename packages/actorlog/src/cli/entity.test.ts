@@ -1,7 +1,7 @@
 // One kind of entity, as the command line, the console and /metrics show it.
 import { entity, System } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { runCommand } from './testing/command-in-process.ts'
 
 t.setTimeout(120_000)

@@ -1,6 +1,6 @@
 // The commands for groups, with a consumer group (KIP-848).
 import t from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { runCommand, type Said } from './testing/command-in-process.ts'
 
 const cluster = await Cluster.start({ brokers: 1, port: 'auto' })

@@ -3,6 +3,7 @@
 import type { Readable } from 'node:stream'
 import { styleText } from 'node:util'
 import type { Command } from 'commander'
+import type { ContainerStandIn } from './container-stand-in.ts'
 
 /** An output stream, with `isTTY` and `columns` as in Node's terminals. */
 export interface Out {
@@ -30,7 +31,14 @@ export interface Io {
   command?(): Command
   /** Has the process end with the command. A user's module may have opened connections or set timers. */
   exitWhenDone?(): void
+  readonly containerStandIn: ContainerStandIn
 }
+
+/** The part of `Io` that a process or a test gives. */
+export type ProcessIo = Omit<Io, 'containerStandIn'>
+
+/** The command line of the program, which adds the rest of `Io`. */
+export type WholeMain = (words: readonly string[], io: ProcessIo) => Promise<number>
 
 type Style = (text: string) => string
 

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
 import t from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { runAttended, runCommand } from './testing/command-in-process.ts'
 
 const cluster = await Cluster.start({ brokers: 3, port: 'auto' })

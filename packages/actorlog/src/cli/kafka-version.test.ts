@@ -2,7 +2,7 @@
 // test/compatibility/differences.
 import { join } from 'node:path'
 import t from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { runCommand } from './testing/command-in-process.ts'
 
 t.setTimeout(180_000)

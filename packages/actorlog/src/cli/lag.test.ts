@@ -3,7 +3,7 @@
 import { eventually } from '@actorlog/assert/eventually'
 import { searchSize } from '@actorlog/assert/long-tests'
 import t, { containing } from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { runCommand } from './testing/command-in-process.ts'
 
 t.setTimeout(300_000)

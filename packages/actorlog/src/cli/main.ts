@@ -38,9 +38,8 @@ async function run(words: readonly string[], io: Io): Promise<number> {
   }
   if (first === 'help') return await run(rest.length === 0 ? [] : [...rest, '--help'], io)
   if (first.startsWith('kafka-') && first === words[0])
-    return await (await import('./kafka-scripts/run-script.ts')).runScript(first, rest, io)
-  if (first === '__image')
-    return await (await import('./image/image-programs.ts')).runImageProgram(rest, io, run)
+    return await io.containerStandIn.runScript(first, rest, io)
+  if (first === '__image') return await io.containerStandIn.runImageProgram(rest, io, run)
   const load = Object.hasOwn(commandTable, first) ? commandTable[first] : undefined
   if (load === undefined) throw await unknownCommand(io, first, Object.keys(commandTable))
   const [make, { completeHelp }] = await Promise.all([load(), import('./help/command-help.ts')])

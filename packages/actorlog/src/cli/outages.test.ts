@@ -5,7 +5,7 @@ import { Readable } from 'node:stream'
 import { setTimeout } from 'node:timers/promises'
 import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { groupLag } from '../library/groups/lag.ts'
 import { routes } from '../server/control/routes/index.ts'
 import { type BrokenCluster, brokenCluster, STATES, type State } from './fixtures/broken-cluster.ts'
@@ -13,6 +13,7 @@ import { COMMAND_ROWS, WITHOUT_CLUSTER } from './fixtures/command-rows.ts'
 import type { Expected, Row } from './fixtures/outage-rows.ts'
 import { NOT_CALLED, ROUTE_ROWS } from './fixtures/route-rows.ts'
 import { allCommands } from './help/command-tree.ts'
+import type { Io } from './io.ts'
 import { scriptTable } from './kafka-scripts/script-table.ts'
 import { runAttended, runCommand } from './testing/command-in-process.ts'
 
@@ -25,7 +26,7 @@ const WAITING_MS_MAX = 28_000
 const interrupted = new AbortController().signal
 const stream = { write: () => true, once: () => {} }
 const io = { env: {}, stdin: Readable.from([]), stdout: stream, stderr: stream, interrupted }
-const commands = await allCommands(io)
+const commands = await allCommands(io as unknown as Io)
 
 function commandOf(line: string): string {
   const [noun = '', verb] = line.split(' ')

@@ -14,7 +14,6 @@ import { exitCodeOf } from './exit-code-of.ts'
 import { globalsOf } from './globals.ts'
 import { helpScreen } from './help-screen.ts'
 import { type Io, signsFor, stylesFor } from './io.ts'
-import { main } from './main.ts'
 import { errorJson, errorText } from './output/error-report.ts'
 import { kafkaLine, Latencies, measuredLine } from './output/latencies.ts'
 import { logText } from './output/log-text.ts'
@@ -22,6 +21,7 @@ import { table } from './output/table.ts'
 import { banner, eventJson, eventLine } from './start/banner.ts'
 import { failureOf } from './start/failure.ts'
 import { Keys } from './start/keys.ts'
+import { main } from './testing/whole-main.ts'
 import { commandFirst } from './words.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'actorlog-output-'))
@@ -47,13 +47,13 @@ class Caught {
 function caught(env: Io['env'] = {}, isTTY = false) {
   const stdout = new Caught(isTTY)
   const stderr = new Caught(isTTY)
-  const io: Io = {
+  const io = {
     env: { ACTORLOG_HOME: home, ...env },
     stdin: new PassThrough(),
     stdout,
     stderr,
     interrupted: new AbortController().signal,
-  }
+  } as unknown as Io
   return { io, stdout, stderr }
 }
 

@@ -1,8 +1,12 @@
 // `actorlog processor`, and what the commands for groups and health say of a program with blocked keys.
 import { eventually } from '@actorlog/assert/eventually'
+import { type Codec, type Topic, topic } from '@actorlog/client'
+import { RefusalError } from '@actorlog/runtime/actors'
+import { entity, processor, workflow } from '@actorlog/stateful-system'
 import t, { containing } from 'tap'
-import { Cluster, type Codec, codec, type Topic, topic } from '../index.ts'
-import { entity, processor, RefusalError, System, workflow } from '../library/actors/index.ts'
+import { System } from '../library/actors/system.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
+import { codec } from '../library/schemas/codec.ts'
 import { runCommand } from './testing/command-in-process.ts'
 
 t.setTimeout(600_000)

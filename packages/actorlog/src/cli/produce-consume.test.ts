@@ -2,7 +2,7 @@
 
 import { PassThrough, Readable } from 'node:stream'
 import t from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { offsetRange, offsetRanges } from '../library/records/offset-range.ts'
 import { runAttended, runCommand } from './testing/command-in-process.ts'
 

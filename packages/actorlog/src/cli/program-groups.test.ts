@@ -1,7 +1,7 @@
 // A change of the offsets of a processor, an entity or a workflow would have no effect, so our commands refuse it.
 import { entity, processor, System, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { runCommand } from './testing/command-in-process.ts'
 
 t.setTimeout(120_000)

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { awaitMetadata } from '@actorlog/broker'
 import t from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { until } from '../library/streams/fixtures/processing.ts'
 import { runCommand } from './testing/command-in-process.ts'
 

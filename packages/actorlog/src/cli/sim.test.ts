@@ -6,9 +6,9 @@ import { PassThrough } from 'node:stream'
 import { LONG } from '@actorlog/assert/long-tests'
 import t, { containing } from 'tap'
 import type { Out } from './io.ts'
-import { main } from './main.ts'
 import { ProgressLine } from './output/progress-line.ts'
 import { FIRST_LOOK } from './sim/first-look.ts'
+import { main } from './testing/whole-main.ts'
 
 // Simulations are slow where others want the processor too.
 t.setTimeout(180_000)

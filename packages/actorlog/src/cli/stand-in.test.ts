@@ -9,9 +9,9 @@ import { PassThrough } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
 import { Cluster } from '../library/cluster/cluster.ts'
-import { main } from './main.ts'
 import { isFree } from './start/ports.ts'
 import { CommandHome, WITH_SIGNALS } from './testing/command-line.ts'
+import { main } from './testing/whole-main.ts'
 
 const cli = fileURLToPath(new URL('../cli.js', import.meta.url))
 const node = process.execPath

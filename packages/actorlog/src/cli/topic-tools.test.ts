@@ -3,7 +3,7 @@
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import t, { containing } from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { opensJson } from './records/open-json.ts'
 import { runAttended, runCommand } from './testing/command-in-process.ts'
 

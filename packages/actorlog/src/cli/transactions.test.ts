@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { containing } from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { runCommand, type Said } from './testing/command-in-process.ts'
 
 const cluster = await Cluster.start({ port: 'auto' })

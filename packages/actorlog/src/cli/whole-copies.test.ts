@@ -2,7 +2,7 @@
 
 import { PassThrough } from 'node:stream'
 import t from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { runAttended, type Said } from './testing/command-in-process.ts'
 
 t.setTimeout(120_000)

@@ -13,7 +13,7 @@ import {
   type WorkflowDefinition,
 } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { runCommand } from './testing/command-in-process.ts'
 
 t.setTimeout(120_000)

@@ -2,7 +2,7 @@
 import { eventually } from '@actorlog/assert/eventually'
 import { System, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from '../library/cluster/cluster.ts'
 import { runCommand } from './testing/command-in-process.ts'
 
 t.setTimeout(120_000)

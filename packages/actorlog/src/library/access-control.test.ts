@@ -13,7 +13,7 @@ import {
   metadataApi,
 } from '@actorlog/protocol/client'
 import t, { seededBytes, type Test } from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from './cluster/cluster.ts'
 import { ask } from './raw-request.test.kit.ts'
 
 const mechanism = 'SCRAM-SHA-512'

@@ -14,6 +14,11 @@ const isInBundle = typeof __filename === 'string'
 /** In the bundle's folder: the modification time of each build it contains, by the path of its marker file. */
 export const stampName = 'built-from.json'
 
+/** The file of the program `actorlog`, for a command that starts it again or writes a script that does. */
+export function ownProgram(): string {
+  return fileURLToPath(new URL('../cli.js', import.meta.url))
+}
+
 /** The program of the cluster's process; undefined: use the modules. */
 export function clusterProgram(): URL | undefined {
   return bundled(clusterName)
@@ -32,7 +37,7 @@ export function threadPrograms(): { entry: URL; kinds: URL } | undefined {
 
 /** The script that exports `main`; undefined: use the modules. */
 export function commandLineProgram(): string | undefined {
-  const main = bundled('actorlog-cli-main.js')
+  const main = bundled('actorlog-main.js')
   return main === undefined ? undefined : fileURLToPath(main)
 }
 

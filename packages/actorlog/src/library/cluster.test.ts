@@ -7,8 +7,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execPath } from 'node:process'
 import { fileURLToPath } from 'node:url'
+import { type Consumer, topic } from '@actorlog/client'
 import t from 'tap'
-import { Cluster, type ClusterEvent, type Consumer, codec, topic } from '../index.ts'
+import { Cluster } from './cluster/cluster.ts'
+import { type ClusterEvent } from './cluster/event-stream.ts'
+import { codec } from './schemas/codec.ts'
 
 const Orders = topic('orders', {
   key: codec.string,

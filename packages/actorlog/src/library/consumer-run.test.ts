@@ -2,8 +2,10 @@
 
 import { once } from 'node:events'
 import { setImmediate as turn } from 'node:timers/promises'
+import { type Consumer, topic } from '@actorlog/client'
 import t from 'tap'
-import { Cluster, type Consumer, codec, topic } from '../index.ts'
+import { Cluster } from './cluster/cluster.ts'
+import { codec } from './schemas/codec.ts'
 
 t.setTimeout(120_000)
 const cluster = await Cluster.start({

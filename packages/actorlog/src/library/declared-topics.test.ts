@@ -1,7 +1,11 @@
 // Whichever call creates a declared topic gives it the partitions and settings of its `topic()` value.
+
+import { type Producer, topic } from '@actorlog/client'
+import { entity, processor } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster, codec, type Producer, topic } from '../index.ts'
-import { entity, processor, System } from './actors/index.ts'
+import { System } from './actors/system.ts'
+import { Cluster } from './cluster/cluster.ts'
+import { codec } from './schemas/codec.ts'
 
 const config = { 'cleanup.policy': 'compact' }
 const declared = (name: string) =>

@@ -1,9 +1,12 @@
 // Integers beyond 2^53 in `codec.json()`, as a time in nanoseconds or a 64-bit id.
 import { spawnSync } from 'node:child_process'
+import { topic } from '@actorlog/client'
+import { processor, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
 import * as v from 'valibot'
-import { Cluster, codec, topic } from '../index.ts'
-import { processor, System, workflow } from './actors/index.ts'
+import { System } from './actors/system.ts'
+import { Cluster } from './cluster/cluster.ts'
+import { codec } from './schemas/codec.ts'
 
 const DIGITS = '1767225600123456789'
 const bytes = Buffer.from(

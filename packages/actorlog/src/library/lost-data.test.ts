@@ -1,8 +1,12 @@
 // A codec writes a value with all its data, or refuses it.
 // biome-ignore-all lint/suspicious/noExplicitAny: the values are wrong on purpose.
+
+import { type Codec, topic } from '@actorlog/client'
+import { processor } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster, type Codec, codec, topic } from '../index.ts'
-import { processor, System } from './actors/index.ts'
+import { System } from './actors/system.ts'
+import { Cluster } from './cluster/cluster.ts'
+import { codec } from './schemas/codec.ts'
 
 class Money {
   readonly currency = 'EUR'

@@ -3,7 +3,7 @@ import { connect, type Socket } from 'node:net'
 import { type ConnectionOptions, connect as connectTls } from 'node:tls'
 import { Reader } from '@actorlog/bytes'
 import { type Api, encodeRequest, readResponseHeader } from '@actorlog/protocol'
-import type { Cluster } from '../index.ts'
+import type { Cluster } from './cluster/cluster.ts'
 
 export async function ask<Q, QI, R, RI>(
   cluster: Cluster,

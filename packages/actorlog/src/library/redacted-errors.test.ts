@@ -1,9 +1,13 @@
 // No error is stored or printed with its credentials.
 import { eventually } from '@actorlog/assert/eventually'
+import { topic } from '@actorlog/client'
 import { textWithoutCredentials } from '@actorlog/io-node/credentials'
+import { RefusalError } from '@actorlog/runtime/actors'
+import { actor, entity, processor } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster, codec, topic } from '../index.ts'
-import { actor, entity, processor, RefusalError, System } from './actors/index.ts'
+import { System } from './actors/system.ts'
+import { Cluster } from './cluster/cluster.ts'
+import { codec } from './schemas/codec.ts'
 
 const TEXT = 'cannot connect to postgres://app:hunter2hunter2@db/shop'
 const REDACTED = /postgres:\/\/app:\[redacted\]@db/

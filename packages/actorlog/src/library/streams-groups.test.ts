@@ -2,7 +2,7 @@
 import { eventually } from '@actorlog/assert/eventually'
 import { findCoordinatorApi, streamsGroupHeartbeatApi } from '@actorlog/protocol/client'
 import t from 'tap'
-import { Cluster } from '../index.ts'
+import { Cluster } from './cluster/cluster.ts'
 import { ask } from './raw-request.test.kit.ts'
 
 t.setTimeout(120_000)

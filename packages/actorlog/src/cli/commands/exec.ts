@@ -17,7 +17,6 @@ import { runnerLinesOf } from '../exec/spans/runner-lines.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, repeated } from '../globals.ts'
 import { type Io, stylesFor } from '../io.ts'
-import { temporaryScripts } from '../kafka-scripts/script-files.ts'
 import { claimForExec } from '../life/exec-claim.ts'
 import { warner, warnLoudly } from '../output/warning.ts'
 import { projectFolder } from '../project/project-folder.ts'
@@ -89,10 +88,8 @@ export function execCommand(ownIo: Io, exit: (code: number) => void): Command {
       if (!isFixture && flags['relayStderr'] === true)
         throw usageError('--relay-stderr needs --fixture')
       const io = flags['relayStderr'] === true ? withRelayedStderr(ownIo) : ownIo
-      if (flags['docker'] === true) {
-        const { executeWithDocker } = await import('../docker/exec-docker.ts')
-        return exit(await executeWithDocker(io, words, flags))
-      }
+      if (flags['docker'] === true)
+        return exit(await io.containerStandIn.executeWithDocker(io, words, flags))
       if (exec.getOptionValueSource('dockerKeep') === 'cli')
         throw usageError('--docker-keep needs --docker')
       if (flags['testcontainers'] !== true && imagesIn(flags).length > 0)
@@ -100,8 +97,7 @@ export function execCommand(ownIo: Io, exit: (code: number) => void): Command {
       if (flags['cluster'] === false) {
         if (flags['testcontainers'] !== true)
           throw usageError('--no-cluster needs --testcontainers')
-        const { executeWithEngine } = await import('../testcontainers/exec-engine.ts')
-        return exit(await executeWithEngine(io, words, flags))
+        return exit(await io.containerStandIn.executeWithEngine(io, words, flags))
       }
       exit(await execute(io, words, flags))
     })
@@ -146,7 +142,7 @@ async function execute(
   if (io.interrupted.aborted) return exitCodes.interrupted
   await using engine =
     flags['testcontainers'] === true
-      ? await (await import('../testcontainers/start-engine.ts')).startEngine({
+      ? await io.containerStandIn.startEngine({
           ...{ io, onLog, warn },
           ...(!isPrepared(options) && { cluster }),
           shared: options,
@@ -203,7 +199,7 @@ async function execute(
   // The name would win over the addresses, and send a `topic delete` of the command to another cluster.
   // An inherited release is that of an outer `exec`.
   const { ACTORLOG_NAME: _, ACTORLOG_REPLACED_RELEASE: __, ...inherited } = io.env
-  using scripts = temporaryScripts(inherited, warn)
+  using scripts = await io.containerStandIn.temporaryScripts(inherited, warn)
   const env = { ...inherited, ...scripts.env, ...ofCluster }
   const code = await runCommand(io, words, env, lines, (pid) => claim?.commandStarted(pid))
   flush()

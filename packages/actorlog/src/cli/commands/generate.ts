@@ -10,7 +10,6 @@ import { expectControl } from '../control/find-control.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
-import { writeScripts } from '../kafka-scripts/script-files.ts'
 import { warner } from '../output/warning.ts'
 import { completionCommand } from './completion.ts'
 
@@ -38,20 +37,16 @@ export function generateCommand(io: Io, exit: (code: number) => void): Command {
     .addCommand(
       command('kafka-scripts', "write kafka-topics.sh and Kafka's other scripts into folders")
         .argument('<folder...>')
-        .action((folders: string[]) => {
+        .action(async (folders: string[]) => {
           const warn = warner(io, { json: false, quiet: false })
-          for (const folder of folders) writeScripts(folder, warn)
+          for (const folder of folders) await io.containerStandIn.writeScripts(folder, warn)
         }),
     )
     .addCommand(
       command('image', "build actorlog's container image with your Docker engine")
         .option('-t, --tag <name>', 'the name of the image', 'actorlog')
         .action(async ({ tag }: { tag: string }) => {
-          const { buildOwnImage, reachEngine } = await import('../docker/user-engine.ts')
-          using engine = await reachEngine(io)
-          const say = (line: string): void => void io.stderr.write(`${line}\n`)
-          const warn = warner(io, { json: false, quiet: false })
-          await buildOwnImage(io, engine, { tag, variant: 'own' }, { say, warn })
+          await io.containerStandIn.generateImage(io, tag)
           if (io.interrupted.aborted) exit(exitCodes.interrupted)
         }),
     )

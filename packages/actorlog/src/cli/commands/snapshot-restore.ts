@@ -3,9 +3,9 @@
 import { accessSync, constants, existsSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import type { Client } from '@actorlog/client'
 import { customAlphabet } from 'nanoid'
+import { ownProgram } from '../../library/cluster-program.ts'
 import { makeSnapshotFolder } from '../../library/state-folder.ts'
 import { plural, someOf } from '../../library/text/plural.ts'
 import { shellWord } from '../../library/text/printable.ts'
@@ -22,7 +22,7 @@ import { planRestore, restoreSnapshot } from '../snapshots/restore.ts'
 import type { SnapshotCounts } from '../snapshots/save.ts'
 import type { Settlement } from '../snapshots/settle.ts'
 
-const program = fileURLToPath(new URL('../../cli.js', import.meta.url))
+const program = ownProgram()
 /** Without the characters that Kafka confuses in the names of topics. */
 const newId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 8)
 

@@ -2,8 +2,8 @@
 // restarted if it crashes.
 
 import { dirname } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { type Command, Option } from 'commander'
+import { ownProgram } from '../../library/cluster-program.ts'
 import { checkedName, shortPath } from '../../library/state-folder.ts'
 import type { Warn } from '../../library/warn.ts'
 import { readRunFile } from '../control/run-file.ts'
@@ -33,7 +33,7 @@ import type { StartOptions } from '../start/start-options.ts'
 
 type Options = Record<string, unknown>
 
-const program = fileURLToPath(new URL('../../cli.js', import.meta.url))
+const program = ownProgram()
 const DEFAULTS: FlagDefaults = { port: '9092', registryPort: '8081' }
 
 export function startCommand(io: Io, exit: (code: number) => void): Command {
@@ -74,7 +74,7 @@ export async function claimAndStart(
   const config = await startedConfig(file, name === fileName)
   const wanted = { name, command: 'start', project: projectFolder(file), config } as const
   const image =
-    io.env['ACTORLOG_IMAGE'] === '1' ? await import('../image/image-start.ts') : undefined
+    io.env['ACTORLOG_IMAGE'] === '1' ? await io.containerStandIn.imageStart() : undefined
   const optionsOf = async (): Promise<StartOptions> => {
     const read = (from: Io, added: object, onWarning: Warn): Promise<StartOptions> =>
       startOptions(from, { ...added, ...flags, name }, onWarning, { file: found })

@@ -5,9 +5,14 @@ import { execOutput } from '../exec/exec-output.ts'
 import { runnerLinesOf } from '../exec/spans/runner-lines.ts'
 import { outcomeTeller } from '../exec/tell-outcome.ts'
 import { RECORDS_VARIABLE } from '../exec/trace/kept-records.ts'
-import { brokerChoices, listIn, refuseClusterFlags, runOnEngine } from '../exec/without-cluster.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { Io } from '../io.ts'
+import {
+  brokerChoices,
+  listIn,
+  refuseClusterFlags,
+  runOnEngine,
+} from '../testcontainers/without-cluster.ts'
 import { buildId } from './own-package.ts'
 import { startProxy } from './start-proxy.ts'
 import { buildOwnImage, reachEngine } from './user-engine.ts'

@@ -1,12 +1,12 @@
 // This installation of actorlog as an npm package for its image.
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import type { FileContents } from '@actorlog/testcontainers'
+import { ownProgram } from '../../library/cluster-program.ts'
 import { version } from '../../version.ts'
 import { installedDependencies, manifestIn, neededBy } from './installed-dependencies.ts'
 
-const programFolder = dirname(fileURLToPath(new URL('../../cli.js', import.meta.url)))
+const programFolder = dirname(ownProgram())
 /** In a checkout, the program may run from the modules beside the bundle. */
 const bundle = join(programFolder, existsSync(join(programFolder, 'build.json')) ? '' : 'bundle')
 /** V8's cached code and the stamp of a checkout belong to this machine. */

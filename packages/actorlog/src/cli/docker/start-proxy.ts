@@ -9,14 +9,11 @@ import {
 } from '@actorlog/testcontainers'
 import type { FactsSource } from '../../library/facts/facts-source.ts'
 import type { Warn } from '../../library/warn.ts'
-import type { RunNotes } from '../image/run-notes.ts'
+import type { RunningEngine } from '../container-stand-in.ts'
+import { ContainerOutcomes } from '../exec/container-outcomes.ts'
 import type { Io } from '../io.ts'
-import { ContainerOutcomes } from '../testcontainers/container-outcomes.ts'
-import {
-  checkedImages,
-  openSocketFolder,
-  type RunningEngine,
-} from '../testcontainers/engine-socket.ts'
+import type { RunNotes } from '../start/run-notes.ts'
+import { checkedImages, openSocketFolder } from '../testcontainers/engine-socket.ts'
 
 interface ProxyOptions {
   readonly engine: EngineClient

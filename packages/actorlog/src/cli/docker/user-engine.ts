@@ -1,4 +1,5 @@
 // Reaches the user's Docker engine, and has it build our image. Only `exec --docker` and `generate image` do so.
+
 import { addAbortListener } from 'node:events'
 import { stripVTControlCharacters } from 'node:util'
 import {
@@ -12,6 +13,7 @@ import { printable } from '../../library/text/printable.ts'
 import { CommandError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { Io } from '../io.ts'
+import { warner } from '../output/warning.ts'
 import { packageFiles } from './own-package.ts'
 
 const BASE_IMAGE = 'node:22-slim'
@@ -34,6 +36,14 @@ export async function reachEngine({ env }: Io): Promise<EngineClient> {
       'tests with only Kafka containers need none: use exec --testcontainers',
     )
   }
+}
+
+/** `generate image`. */
+export async function generateImage(io: Io, tag: string): Promise<void> {
+  using engine = await reachEngine(io)
+  const say = (line: string): void => void io.stderr.write(`${line}\n`)
+  const warn = warner(io, { json: false, quiet: false })
+  await buildOwnImage(io, engine, { tag, variant: 'own' }, { say, warn })
 }
 
 export async function buildOwnImage(

@@ -1,8 +1,10 @@
 // When a failure counts as a blocked key, in virtual time.
+
+import { topic } from '@actorlog/client'
+import { entity, processor } from '@actorlog/stateful-system'
 import t from 'tap'
-import { codec, topic } from '../../index.ts'
-import { entity, processor } from '../../library/actors/index.ts'
-import { withSystem } from '../../library/test/index.ts'
+import { codec } from '../../library/schemas/codec.ts'
+import { withSystem } from '../../library/test/with-system.ts'
 import { checkPrograms } from './program-checks.ts'
 
 const TIMEOUT_MS = 30_000

@@ -1,7 +1,7 @@
 // What `exec --testcontainers` and `exec --docker` say about containers.
 import { plural } from '../../library/text/plural.ts'
 import { printable } from '../../library/text/printable.ts'
-import type { ContainersResult } from '../testcontainers/container-outcomes.ts'
+import type { ContainersResult } from './container-outcomes.ts'
 
 export const NO_CONTAINER_WARNING =
   'no container was started: the tests were skipped or cached, or DOCKER_HOST did not reach them'

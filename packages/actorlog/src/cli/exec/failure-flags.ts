@@ -1,17 +1,12 @@
 // The flags of `exec` for the trace and the tests of a failed command.
+
 import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { repeated } from '../globals.ts'
+import type { TraceChoice } from './trace/write-trace.ts'
 
 const EXAMPLE = 'actorlog exec --junit junit.xml --trace trace.html -- npm test'
-
-/** How the trace is written. */
-export interface TraceChoice {
-  /** Undefined: into actorlog's own folder. */
-  readonly path: string | undefined
-  readonly hasRecords: boolean
-}
 
 /** What the flags ask for. */
 export interface FailureChoices {

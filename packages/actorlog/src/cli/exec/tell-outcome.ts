@@ -24,7 +24,6 @@ import { jsonLine } from '../../library/text/json.ts'
 import { printable } from '../../library/text/printable.ts'
 import type { Io } from '../io.ts'
 import { warner } from '../output/warning.ts'
-import type { ContainersResult } from '../testcontainers/container-outcomes.ts'
 import {
   BOTH_USED_WARNING,
   containerFields,
@@ -33,6 +32,7 @@ import {
   NONE_REPLACED_WARNING,
   ONLY_CLUSTER_LINE,
 } from './container-lines.ts'
+import type { ContainersResult } from './container-outcomes.ts'
 import type { ExecOutput } from './exec-output.ts'
 import type { FailureReport } from './failure-report.ts'
 import type { RunTest } from './spans/run-test.ts'

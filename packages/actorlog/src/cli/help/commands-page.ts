@@ -3,6 +3,7 @@
 import { PassThrough } from 'node:stream'
 import { type Command, Help, type Option } from 'commander'
 import { isCommonOption } from '../globals.ts'
+import { containerStandIn } from '../testcontainers/index.ts'
 import { commonCommand, commonNotes, helpSections, helpTextOf, partsOf } from './command-help.ts'
 import { allCommands } from './command-tree.ts'
 import type { HelpSection } from './help-text.ts'
@@ -26,6 +27,7 @@ export async function commandsPage(): Promise<string> {
     stdout: stream,
     stderr: stream,
     interrupted,
+    containerStandIn,
   })
   const contents = helpSections.map((section) => {
     const links = nounsOf(section).map((noun) => `[\`${noun}\`](#${noun})`)

@@ -1,7 +1,7 @@
 // `actorlog __image NAME …`: the programs behind the scripts in actorlog's image. Users do not call them.
 import { usageError } from '../command-error.ts'
+import type { RunCommand } from '../container-stand-in.ts'
 import type { Io } from '../io.ts'
-import type { RunCommand } from './launch.ts'
 import { addToReport, requestNotes, withKeepAdvice } from './report-files.ts'
 
 /** In a container of `exec --docker`, a failure also reaches that `exec`, with the option that avoids it. */

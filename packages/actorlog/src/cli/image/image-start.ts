@@ -11,7 +11,7 @@ import {
 } from '@actorlog/testcontainers/image'
 import { portsFrom } from '../../library/listeners/addresses.ts'
 import { homesIn } from '../../library/state-folder.ts'
-import type { Warn } from '../../library/warn.ts'
+import type { OptionsOf } from '../container-stand-in.ts'
 import { RECORDS_VARIABLE } from '../exec/trace/kept-records.ts'
 import type { Globals } from '../globals.ts'
 import type { Io } from '../io.ts'
@@ -27,12 +27,6 @@ import { storedFormat } from './storage.ts'
 const CLUSTER_ID = /^[\w+/=.-]{1,255}$/
 /** Bitnami's image runs the scripts in this folder before its first start. */
 const INIT_SCRIPTS = '/docker-entrypoint-initdb.d'
-
-type OptionsOf = (
-  io: Io,
-  flags: SettingFlags & { isStandIn: boolean },
-  warn: Warn,
-) => Promise<StartOptions>
 
 export function definedVariables({ env }: Io): Record<string, string> {
   return Object.fromEntries(Object.entries(env).map(([name, value]) => [name, value ?? '']))

@@ -1,4 +1,5 @@
 // The start scripts of Kafka's images, in actorlog's image. As there, each starts a single broker.
+
 import { existsSync } from 'node:fs'
 import { delimiter } from 'node:path'
 import {
@@ -8,13 +9,11 @@ import {
   variableOfSetting,
 } from '@actorlog/testcontainers/image'
 import { usageError } from '../command-error.ts'
+import type { RunCommand } from '../container-stand-in.ts'
 import type { Io } from '../io.ts'
 import { definedVariables } from './image-start.ts'
 import { kafkaVolumes, settingsIn } from './kafka-volumes.ts'
 import { warnInImage } from './report-files.ts'
-
-/** Runs a command of actorlog in this process. */
-export type RunCommand = (words: readonly string[], io: Io) => Promise<number>
 
 /** The first word lists the files in which the image looks for settings. */
 export function launchImage(

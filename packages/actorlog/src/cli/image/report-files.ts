@@ -9,13 +9,11 @@ import {
   REPORT_FILES,
   REPORT_VARIABLE,
 } from '@actorlog/testcontainers/image'
+import { NOTES_SOCKET } from '../container-stand-in.ts'
 import type { Io } from '../io.ts'
 import { warnAlways } from '../output/warning.ts'
 
 const FILE_LENGTH_MAX = 100_000
-
-/** In the folder. A connection makes the broker write its notes. */
-export const NOTES_SOCKET = 'notes.sock'
 
 /** Does nothing in other containers. A health check may fail in one way for hours, so each line is kept once. */
 export function addToReport(

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { containing } from 'tap'
-import { Cluster } from '../../index.ts'
+import { Cluster } from '../../library/cluster/cluster.ts'
 import { ConfigProviders } from '../../library/input/config-providers.ts'
 import { readClientProperties } from '../connection/properties-file.ts'
 import type { Io } from '../io.ts'

@@ -2,8 +2,9 @@
 
 import { Readable } from 'node:stream'
 import { eventually } from '@actorlog/assert/eventually'
+import { Client } from '@actorlog/client'
 import t from 'tap'
-import { Client, Cluster } from '../../index.ts'
+import { Cluster } from '../../library/cluster/cluster.ts'
 import { runAttended } from '../testing/command-in-process.ts'
 import { CommandHome } from '../testing/command-line.ts'
 import { startHeld } from '../testing/held-writes.ts'

@@ -3,12 +3,12 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join, resolve } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { ownProgram } from '../../library/cluster-program.ts'
 import type { Warn } from '../../library/warn.ts'
 import type { Io } from '../io.ts'
 import { scriptTable } from './script-table.ts'
 
-const program = fileURLToPath(new URL('../../cli.js', import.meta.url))
+const program = ownProgram()
 
 /** Keeps the files that exist, as they may be Kafka's own. */
 export function writeScripts(folder: string, warn: Warn): void {

@@ -4,8 +4,8 @@ import { Readable } from 'node:stream'
 import { Client } from '@actorlog/client'
 import t, { containing } from 'tap'
 import { logFile } from '../../library/state-folder.ts'
-import { main } from '../main.ts'
 import { CommandHome } from '../testing/command-line.ts'
+import { main } from '../testing/whole-main.ts'
 
 t.setTimeout(240_000)
 

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import t, { containing } from 'tap'
-import { Cluster } from '../../index.ts'
+import { Cluster } from '../../library/cluster/cluster.ts'
 import { runAttended } from '../testing/command-in-process.ts'
 import { CommandHome } from '../testing/command-line.ts'
 

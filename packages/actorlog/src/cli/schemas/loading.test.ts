@@ -1,7 +1,7 @@
 // Without its option, neither the registry nor the code for schemas is loaded.
 import { Session } from 'node:inspector'
 import t from 'tap'
-import { Cluster } from '../../index.ts'
+import { Cluster } from '../../library/cluster/cluster.ts'
 import { runCommand } from '../testing/command-in-process.ts'
 
 function loaded(): string[] {

@@ -4,9 +4,11 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { Readable } from 'node:stream'
 import { RunSchemas } from '@actorlog/chaos-run-live/run-schemas'
+import { topic } from '@actorlog/client'
 import { SchemaRegistryClient } from '@actorlog/schema-registry/client'
 import t from 'tap'
-import { Cluster, codec, topic } from '../../index.ts'
+import { Cluster } from '../../library/cluster/cluster.ts'
+import { codec } from '../../library/schemas/codec.ts'
 import { runAttended } from '../testing/command-in-process.ts'
 
 t.setTimeout(200_000)

@@ -2,9 +2,11 @@
 // Java client.
 import { Readable } from 'node:stream'
 import { RunSchemas } from '@actorlog/chaos-run-live/run-schemas'
+import { Client, topic } from '@actorlog/client'
 import { SchemaRegistryClient } from '@actorlog/schema-registry/client'
 import t from 'tap'
-import { Client, Cluster, codec, topic } from '../../index.ts'
+import { Cluster } from '../../library/cluster/cluster.ts'
+import { codec } from '../../library/schemas/codec.ts'
 import { readPage } from '../../server/console/records.ts'
 import { runAttended } from '../testing/command-in-process.ts'
 

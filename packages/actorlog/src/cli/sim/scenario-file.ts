@@ -30,7 +30,7 @@ export async function readSubject(path: string, warn: Warn): Promise<Subject> {
   throw new CommandError(`${path} exports no scenario`, {
     code: 'NO_SCENARIO',
     exitCode: exitCodes.usage,
-    why: ["it needs `export default scenario({ … })`, imported from '../../library/sim/index.ts'"],
+    why: ["it needs `export default scenario({ … })`, imported from 'actorlog/sim'"],
   })
 }
 

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
-import { Cluster } from '../../index.ts'
+import { Cluster } from '../../library/cluster/cluster.ts'
 import { runAttended } from '../testing/command-in-process.ts'
 
 t.setTimeout(300_000)

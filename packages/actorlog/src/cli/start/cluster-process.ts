@@ -121,7 +121,7 @@ class ClusterProcess {
         throw error
       }
       if (reportFolder !== undefined) {
-        const { serveNotes } = await import('../image/run-notes.ts')
+        const { serveNotes } = await import('./run-notes.ts')
         this.#writeLastNotes = await serveNotes(cluster, reportFolder, options)
       }
       await logChanges(options, cluster)

@@ -2,9 +2,10 @@
 
 import { type Cluster, effectiveProperties } from '@actorlog/broker'
 import { type Admin, Client } from '@actorlog/client'
-import { type ResetOptions, resetCluster } from '../../library/cluster/reset.ts'
+import { resetCluster } from '../../library/cluster/reset.ts'
 import { RESET_CLIENT_ID } from '../../library/facts/own-clients.ts'
 import { ownConnection } from '../../library/listeners/own-client.ts'
+import type { ResetOptions } from '../../library/operations/reset-options.ts'
 import type { OwnRegistry } from '../../library/schemas/own-registry.ts'
 import { createAtStart } from './provision.ts'
 import type { StartOptions } from './start-options.ts'

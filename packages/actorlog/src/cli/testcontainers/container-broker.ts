@@ -1,7 +1,8 @@
 // The cluster of one broker that stands in for a Kafka container. It runs on this thread, with its data in memory.
+
 import type { HistoryEvent } from '@actorlog/broker'
 import { DEFAULT_KAFKA_VERSION } from '@actorlog/config'
-import { isEnabled, type LogLine } from '@actorlog/telemetry'
+import { isEnabled } from '@actorlog/telemetry'
 import {
   type Broker,
   type BrokerAdmin,
@@ -16,23 +17,20 @@ import { EXEC_CLIENT_ID, RUN_HISTORY } from '../../library/facts/own-clients.ts'
 import { withHostPaths } from '../../library/input/host-path.ts'
 import { resolveListeners } from '../../library/listeners/listeners.ts'
 import { type OwnClient, ownConnection, ownProperties } from '../../library/listeners/own-client.ts'
+import type { BrokerChoices } from '../container-stand-in.ts'
+import {
+  type ContainerOutcomes,
+  type ContainerSummary,
+  summaryOf,
+} from '../exec/container-outcomes.ts'
 import type { KeptRecords } from '../exec/trace/kept-records.ts'
-import type { Io } from '../io.ts'
 import { plainLogText } from '../output/log-text.ts'
 import { gatherSettings } from '../start/gathered-settings.ts'
 import { createAtStart } from '../start/provision.ts'
-import type { StartOptions } from '../start/start-options.ts'
 import type { ContainerFacts, MarkedBroker } from './container-facts.ts'
-import { type ContainerOutcomes, type ContainerSummary, summaryOf } from './container-outcomes.ts'
 
 /** What all containers of an `exec` share. */
-export interface BrokerContext {
-  readonly io: Io
-  /** The options of the cluster of `exec` that apply to containers too. */
-  readonly shared: Pick<StartOptions, 'timing' | 'kafkaVersion'>
-  readonly onLog: (line: LogLine) => void
-  /** With `--trace-records`: a broker's records are read before it ends. */
-  readonly keepsRecords: boolean
+export interface BrokerContext extends BrokerChoices {
   readonly outcomes: ContainerOutcomes
   readonly facts: ContainerFacts
 }

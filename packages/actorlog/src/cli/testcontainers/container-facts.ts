@@ -1,6 +1,6 @@
 // The facts and the history of one test, from the containers that have run during that test.
 import type { FactsSource, TestFacts } from '../../library/facts/facts-source.ts'
-import { ContainerOutcomes, type ContainerSummary } from './container-outcomes.ts'
+import { ContainerOutcomes, type ContainerSummary } from '../exec/container-outcomes.ts'
 
 /** The broker of a container that exists. */
 export interface MarkedBroker {

@@ -1,14 +1,21 @@
 // Runs one of Kafka's scripts in this process, for a command of a container.
 import type { ScriptCall } from '@actorlog/testcontainers'
-import type { Out } from '../io.ts'
+import type { Io, Out } from '../io.ts'
 import { runScript } from '../kafka-scripts/run-script.ts'
 
-export function runInContainer(call: ScriptCall): Promise<number> {
+export function runInContainer({ containerStandIn }: Io, call: ScriptCall): Promise<number> {
   const { name, args, env, stdin, signal, stdout, stderr } = call
   return runScript(
     name,
     args,
-    { env, stdin, stdout: outOf(stdout), stderr: outOf(stderr), interrupted: signal },
+    {
+      env,
+      stdin,
+      stdout: outOf(stdout),
+      stderr: outOf(stderr),
+      interrupted: signal,
+      containerStandIn,
+    },
     call,
   )
 }

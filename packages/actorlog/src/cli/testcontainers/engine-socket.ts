@@ -17,28 +17,17 @@ import { dirname, join, resolve } from 'node:path'
 import { parseProperties } from '@actorlog/config'
 import { isProcessAlive, makePrivateFolder } from '@actorlog/io-node'
 import { declaredImages, EngineError, OTHER_ENGINE_VARIABLES } from '@actorlog/testcontainers'
-import type { FactsSource } from '../../library/facts/facts-source.ts'
 import { faultIn, readTextFile } from '../../library/input/text-file.ts'
 import { makeRunFolder } from '../../library/state-folder.ts'
 import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
 import type { Io } from '../io.ts'
-import type { ContainersResult } from './container-outcomes.ts'
 
 /** macOS takes no longer path for a socket, and Node would cut it short in silence. */
 const SOCKET_PATH_BYTES_MAX = 103
 const SOCKET = 'docker.sock'
 /** DOCKER_HOST is a URL. Java refuses a space in it, and not all libraries decode an escape. */
 const PLAIN_PATH = /^[\w/.+@~=,-]*$/
-
-/** Disposing it removes the socket, and the containers that exist only in this process. */
-export interface RunningEngine extends AsyncDisposable {
-  /** The variables for the tests. Those with undefined must not be inherited. */
-  readonly env: Io['env']
-  readonly facts: FactsSource
-  /** Closes the socket, and tells of all containers that there were. */
-  finish(): Promise<ContainersResult>
-}
 
 interface SocketFolder {
   readonly folder: string

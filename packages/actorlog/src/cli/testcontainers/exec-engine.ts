@@ -5,10 +5,10 @@ import { brokerLog } from '../exec/broker-log.ts'
 import { execOutput } from '../exec/exec-output.ts'
 import { runnerLinesOf } from '../exec/spans/runner-lines.ts'
 import { outcomeTeller } from '../exec/tell-outcome.ts'
-import { brokerChoices, listIn, refuseClusterFlags, runOnEngine } from '../exec/without-cluster.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { Io } from '../io.ts'
 import { startEngine } from './start-engine.ts'
+import { brokerChoices, listIn, refuseClusterFlags, runOnEngine } from './without-cluster.ts'
 
 export async function executeWithEngine(
   io: Io,

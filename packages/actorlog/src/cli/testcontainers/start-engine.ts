@@ -1,26 +1,15 @@
 // `exec --testcontainers`: serves the Engine API on a private socket, with this process's brokers behind it.
 
 import { Engine, engineVariables, serveEngine } from '@actorlog/testcontainers'
-import type { Cluster } from '../../library/cluster/cluster.ts'
-import type { Warn } from '../../library/warn.ts'
+import type { EngineOptions, RunningEngine } from '../container-stand-in.ts'
+import { ContainerOutcomes } from '../exec/container-outcomes.ts'
 import { scriptTable } from '../kafka-scripts/script-table.ts'
 import { ryukImagesOfProject } from './class-path-ryuk.ts'
-import { type BrokerContext, ContainerBroker } from './container-broker.ts'
+import { ContainerBroker } from './container-broker.ts'
 import { ContainerFacts } from './container-facts.ts'
-import { ContainerOutcomes } from './container-outcomes.ts'
-import { checkedImages, openSocketFolder, type RunningEngine } from './engine-socket.ts'
+import { checkedImages, openSocketFolder } from './engine-socket.ts'
 import { switchFrameworkVariables } from './framework-variables.ts'
 import { declaresRyuk, ryukChoices } from './ryuk-choices.ts'
-
-interface EngineOptions extends Omit<BrokerContext, 'outcomes' | 'facts'> {
-  /** The values of `--testcontainers-image`. */
-  readonly images: readonly string[]
-  /** The value of `--name`, which this process has claimed. It makes the address the same in each run. */
-  readonly name: string | undefined
-  /** The cluster of KAFKA_BROKERS, if a container may take its place in the variables of frameworks. */
-  readonly cluster?: Cluster
-  readonly warn: Warn
-}
 
 export async function startEngine({
   images,
@@ -51,6 +40,7 @@ export async function startEngine({
         const { runInContainer } = await import('./container-script.ts')
         const { kafkaVersion } = context.shared
         return await runInContainer(
+          context.io,
           kafkaVersion ? { ...call, isBeforeKafka4: kafkaVersion === '3.9' } : call,
         )
       },

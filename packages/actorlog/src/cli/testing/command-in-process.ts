@@ -4,8 +4,8 @@ import { rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
-import type { Io } from '../io.ts'
-import { main } from '../main.ts'
+import type { ProcessIo } from '../io.ts'
+import { main } from './whole-main.ts'
 
 /** It exists only once `exec` has claimed a name there. */
 const home = join(tmpdir(), `actorlog-in-process-${process.pid}`)
@@ -27,13 +27,13 @@ export function runCommand(...words: readonly string[]): Promise<Said> {
 
 /** Does the same with keyboard input and an interrupt signal. */
 export async function runAttended(
-  by: Pick<Io, 'stdin' | 'interrupted'> & Partial<Pick<Io, 'env'>>,
+  by: Pick<ProcessIo, 'stdin' | 'interrupted'> & Partial<Pick<ProcessIo, 'env'>>,
   words: readonly string[],
 ): Promise<Said> {
   const stdout = new Caught()
   const stderr = new Caught()
   const env = { ACTORLOG_HOME: home }
-  const io: Io = { env, stdout, stderr, ...by }
+  const io: ProcessIo = { env, stdout, stderr, ...by }
   const code = await main(words, io)
   const json = (): unknown[] =>
     stdout.text

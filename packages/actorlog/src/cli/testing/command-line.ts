@@ -4,9 +4,9 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { ownProgram } from '../../library/cluster-program.ts'
 
-const program = fileURLToPath(new URL('../../cli.js', import.meta.url))
+const program = ownProgram()
 
 /** Tap's options for a test of signals, which Windows does not have. */
 export const WITH_SIGNALS: { readonly skip: string | false } = {

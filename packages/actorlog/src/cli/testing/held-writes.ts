@@ -1,7 +1,7 @@
 // Runs a command in this process with a reader whose pace the test decides.
 
 import { PassThrough } from 'node:stream'
-import { main } from '../main.ts'
+import { main } from './whole-main.ts'
 
 type Done = (error?: Error) => void
 

@@ -2,25 +2,11 @@
 
 import type { Cluster as Brokers } from '@actorlog/broker'
 import { ActorlogError } from '@actorlog/client'
+import type { HttpServer } from '../../server/serve.ts'
 import { notesOf } from '../facts/cluster-notes.ts'
 import type { OwnClient } from '../listeners/own-client.ts'
+import type { ResetOptions } from '../operations/reset-options.ts'
 import type { ClusterOptions } from './cluster-options.ts'
-import type { ResetOptions } from './reset.ts'
-
-/** Where the HTTP API is, and the bearer token that it requires. */
-export interface HttpAccess {
-  /** The base URL of the HTTP API. */
-  readonly url: string
-  /** The token for the header `Authorization: Bearer TOKEN`. */
-  readonly token: string
-}
-
-/** The server of a cluster. */
-export interface HttpServer extends HttpAccess {
-  /** Undefined: the console is off. */
-  readonly consoleUrl: string | undefined
-  close(): Promise<void>
-}
 
 /** What the server's owner does on request, and where it listens besides loopback. */
 interface HttpOwner {

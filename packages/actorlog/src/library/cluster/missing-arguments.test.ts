@@ -1,8 +1,9 @@
 // Every public method, with each argument and each field left out in turn, succeeds or gives an error of the client.
 // biome-ignore-all lint/suspicious/noExplicitAny: these calls are wrong on purpose.
 import { inspect } from 'node:util'
+import { Client } from '@actorlog/client'
 import t from 'tap'
-import { Client, Cluster } from '../../index.ts'
+import { Cluster } from './cluster.ts'
 
 const place = { topic: 't', partition: 0 }
 const position = { ...place, offset: 0n }

@@ -1,7 +1,8 @@
 // `cluster.reset()` leaves nothing of one test for the next.
 
+import { Client } from '@actorlog/client'
 import t from 'tap'
-import { Client, Cluster } from '../../index.ts'
+import { Cluster } from './cluster.ts'
 
 t.setTimeout(120_000)
 

@@ -14,21 +14,13 @@ import {
 } from '@actorlog/client'
 import { faultsOf } from '@actorlog/live-chaos/live/faults'
 import { notesOf } from '../facts/cluster-notes.ts'
+import type { ResetOptions } from '../operations/reset-options.ts'
 import { keepingSchemaIds } from '../schemas/keep-ids.ts'
 import { emptyTopics } from './empty-topics.ts'
 import { brokersUntil } from './until.ts'
 
 /** The settings of all brokers that a cluster has stored, by name. */
 export type StoredDefaults = ReadonlyMap<string, string | null>
-
-/** The options of `cluster.reset`. */
-export interface ResetOptions extends CallOptions {
-  /**
-   * Keeps each topic with its partitions, replicas and settings, and empties it. Its offsets begin at 0 again, and it
-   * gets a new id. The default is false.
-   */
-  readonly keepTopics?: boolean
-}
 
 /** What a reset works on. */
 export interface ResetTarget {

@@ -1,7 +1,9 @@
 // Arguments as users of other clients, and of plain JavaScript, write them: refused, never misread.
 
+import { topic } from '@actorlog/client'
 import t from 'tap'
-import { Cluster, codec, topic } from '../../index.ts'
+import { codec } from '../schemas/codec.ts'
+import { Cluster } from './cluster.ts'
 
 // biome-ignore lint/suspicious/noExplicitAny: these calls are wrong on purpose.
 const untyped = (value: unknown): any => value

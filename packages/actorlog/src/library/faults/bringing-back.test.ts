@@ -1,8 +1,9 @@
 // A broker that is restarted or resumed is free of the faults that stopped it, however they were written.
 
 import { eventually } from '@actorlog/assert/eventually'
+import { type FaultSpec } from '@actorlog/live-chaos/live/fault'
 import t from 'tap'
-import { Cluster, type FaultSpec } from '../../index.ts'
+import { Cluster } from '../cluster/cluster.ts'
 
 const cluster = await Cluster.start({ brokers: 3, http: true })
 const { chaos } = cluster

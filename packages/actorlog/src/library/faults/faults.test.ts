@@ -2,7 +2,7 @@
 
 import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
-import { Cluster } from '../../index.ts'
+import { Cluster } from '../cluster/cluster.ts'
 import { Lab } from './fixtures/lab.ts'
 
 const lab = await Lab.start({ http: true })

@@ -1,8 +1,8 @@
 // Healing a fault releases what it still holds. Each fault here would hold for longer than the test may take.
 
 import { eventually } from '@actorlog/assert/eventually'
+import type { FaultSpec } from '@actorlog/live-chaos/live/fault'
 import t from 'tap'
-import type { FaultSpec } from '../../index.ts'
 import { Lab, timed, type Wire } from './fixtures/lab.ts'
 
 const HOUR = 3_600_000

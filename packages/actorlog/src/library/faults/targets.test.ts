@@ -2,7 +2,7 @@
 
 import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
-import { Cluster } from '../../index.ts'
+import { Cluster } from '../cluster/cluster.ts'
 
 const cluster = await Cluster.start({ brokers: 3 })
 const { chaos } = cluster

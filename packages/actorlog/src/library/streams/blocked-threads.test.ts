@@ -1,7 +1,9 @@
 // What becomes of a blocked thread under the default limits. All cases share one wait of 10 s.
+
+import { type ActorEvent, type Ref } from '@actorlog/runtime/actors'
 import t from 'tap'
-import { Cluster } from '../../index.ts'
-import { type ActorEvent, type Ref, System } from '../actors/index.ts'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
 import { plain, stored } from './fixtures/blocking.ts'
 
 t.setTimeout(300_000)

@@ -1,8 +1,9 @@
 // The handlers and hooks that `close` lets finish can still tell entities.
 import { setImmediate } from 'node:timers/promises'
+import { actor, entity } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster } from '../../index.ts'
-import { actor, entity, System } from '../actors/index.ts'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
 
 t.setTimeout(300_000)
 

@@ -1,7 +1,10 @@
 // How long a close and a stop wait by default, in virtual time.
+
+import { type Ref } from '@actorlog/runtime/actors'
+import { actor } from '@actorlog/stateful-system'
 import t from 'tap'
-import { actor, type Ref, type System } from '../actors/index.ts'
-import { withSystem } from '../test/index.ts'
+import { type System } from '../actors/system.ts'
+import { withSystem } from '../test/with-system.ts'
 
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms))
 const never = () => new Promise(() => {})

@@ -1,10 +1,16 @@
 // What leaves a durable actor with its commit, and what its callers are told when there is none.
 
 import { rejects } from 'node:assert/strict'
-import { isAboutSpeed } from '@actorlog/runtime/actors'
+import {
+  type ActorDefinition,
+  type ActorEvent,
+  isAboutSpeed,
+  type Ref,
+} from '@actorlog/runtime/actors'
+import { actor } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster } from '../../index.ts'
-import { type ActorDefinition, type ActorEvent, actor, type Ref, System } from '../actors/index.ts'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
 
 const cluster = await Cluster.start()
 const system = await System.start({ workers: 0, cluster })

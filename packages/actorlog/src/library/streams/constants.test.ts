@@ -1,14 +1,9 @@
 // The rule for constants: `state` returns new objects or deeply frozen ones, unless the definition has `constants`.
 import { rejects, throws } from 'node:assert/strict'
 import { eventually } from '@actorlog/assert/eventually'
+import { type ActorContext, type ActorDefinition } from '@actorlog/runtime/actors'
+import { actor, entity, processor } from '@actorlog/stateful-system'
 import t from 'tap'
-import {
-  type ActorContext,
-  type ActorDefinition,
-  actor,
-  entity,
-  processor,
-} from '../actors/index.ts'
 import { Processing } from './fixtures/processing.ts'
 import { type Program, STORED_KINDS, shopOf } from './fixtures/stored-kinds.ts'
 

@@ -5,10 +5,12 @@ import { join } from 'node:path'
 import { eventually } from '@actorlog/assert/eventually'
 import { LONG } from '@actorlog/assert/long-tests'
 import { WITH_LMDB } from '@actorlog/assert/wine-limits'
-import { Client } from '@actorlog/client'
+import { Client, topic } from '@actorlog/client'
+import { actor, entity, processor } from '@actorlog/stateful-system'
 import t, { type Test } from 'tap'
-import { Cluster, codec, topic } from '../../index.ts'
-import { actor, entity, processor, System } from '../actors/index.ts'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
+import { codec } from '../schemas/codec.ts'
 
 const cluster = await Cluster.start({ brokers: 1, onEvent() {} })
 const { admin } = cluster

@@ -1,7 +1,10 @@
 // The work of a durable actor grows neither with its state nor with its journal, and no change is lost for that.
+
+import { type ActorDefinition } from '@actorlog/runtime/actors'
+import { actor, type DurableOptions } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster } from '../../index.ts'
-import { type ActorDefinition, actor, type DurableOptions, System } from '../actors/index.ts'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
 import { warningsOf } from './fixtures/warnings.ts'
 
 const cluster = await Cluster.start({ brokers: 1 })

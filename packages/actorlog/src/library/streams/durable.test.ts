@@ -2,9 +2,10 @@
 
 import { rejects } from 'node:assert/strict'
 import { eventually } from '@actorlog/assert/eventually'
+import { actor, entity } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster } from '../../index.ts'
-import { actor, entity, System } from '../actors/index.ts'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
 import { account, cart, payments } from './fixtures/shop.ts'
 
 const cluster = await Cluster.start()

@@ -3,11 +3,11 @@
 import { rejects, throws } from 'node:assert/strict'
 import { eventually } from '@actorlog/assert/eventually'
 import { Client } from '@actorlog/client'
-import { isAboutSpeed } from '@actorlog/runtime/actors'
-import { readEntity } from '@actorlog/stateful-system'
+import { type ActorEvent, isAboutSpeed } from '@actorlog/runtime/actors'
+import { type EntityDefinition, entity, readEntity } from '@actorlog/stateful-system'
 import t, { containing } from 'tap'
-import { Cluster } from '../../index.ts'
-import { type ActorEvent, type EntityDefinition, entity, System } from '../actors/index.ts'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
 import { account } from './fixtures/bank.ts'
 
 const cluster = await Cluster.start({ brokers: 1 })

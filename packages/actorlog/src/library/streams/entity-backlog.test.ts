@@ -2,9 +2,11 @@
 import { syncBuiltinESMExports } from 'node:module'
 import v8 from 'node:v8'
 import { LONG } from '@actorlog/assert/long-tests'
+import { type ActorEvent } from '@actorlog/runtime/actors'
+import { type EntityDefinition, entity } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster } from '../../index.ts'
-import { type ActorEvent, type EntityDefinition, entity, System } from '../actors/index.ts'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
 
 t.setTimeout(600_000)
 

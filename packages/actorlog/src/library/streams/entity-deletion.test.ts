@@ -1,8 +1,8 @@
 // Listing the ids of a kind, and deleting an entity from outside. In virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
+import { entity } from '@actorlog/stateful-system'
 import t from 'tap'
-import { entity } from '../actors/index.ts'
-import { withSystem } from '../test/index.ts'
+import { withSystem } from '../test/with-system.ts'
 
 t.setTimeout(300_000)
 

@@ -4,11 +4,17 @@ import { throws } from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import { eventually } from '@actorlog/assert/eventually'
-import { describeEntityKind, entityFailures } from '@actorlog/stateful-system'
+import { topic } from '@actorlog/client'
+import { type ActorEvent } from '@actorlog/runtime/actors'
+import {
+  describeEntityKind,
+  type EntityDefinition,
+  entity,
+  entityFailures,
+} from '@actorlog/stateful-system'
 import t from 'tap'
-import { codec, topic } from '../../index.ts'
-import { type ActorEvent, type EntityDefinition, entity } from '../actors/index.ts'
-import { withSystem } from '../test/index.ts'
+import { codec } from '../schemas/codec.ts'
+import { withSystem } from '../test/with-system.ts'
 
 t.setTimeout(300_000)
 

@@ -1,8 +1,7 @@
 // A handler's ask is applied once, however late the handler runs again. In virtual time.
-import { entityFailures } from '@actorlog/stateful-system'
+import { entity, entityFailures } from '@actorlog/stateful-system'
 import t from 'tap'
-import { entity } from '../actors/index.ts'
-import { withSystem } from '../test/index.ts'
+import { withSystem } from '../test/with-system.ts'
 
 t.setTimeout(300_000)
 

@@ -1,10 +1,11 @@
 // What becomes of a tell or timer that fails: for how long it is tried again, who learns of it, and how it is skipped.
 // In virtual time.
 import { codec, topic } from '@actorlog/client'
-import { entityFailures } from '@actorlog/stateful-system'
+import { RefusalError } from '@actorlog/runtime/actors'
+import { type EntityDefinition, entity, entityFailures } from '@actorlog/stateful-system'
+import { type TestSystem } from '@actorlog/with-system'
 import t from 'tap'
-import { type EntityDefinition, entity, RefusalError } from '../actors/index.ts'
-import { type TestSystem, withSystem } from '../test/index.ts'
+import { withSystem } from '../test/with-system.ts'
 
 t.setTimeout(300_000)
 

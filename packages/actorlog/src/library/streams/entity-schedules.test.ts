@@ -1,8 +1,8 @@
 // Cron expressions and skipped ticks, in virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
+import { entity, type TimerSchedule } from '@actorlog/stateful-system'
 import t from 'tap'
-import { entity, type TimerSchedule } from '../actors/index.ts'
-import { withSystem } from '../test/index.ts'
+import { withSystem } from '../test/with-system.ts'
 
 t.setTimeout(300_000)
 

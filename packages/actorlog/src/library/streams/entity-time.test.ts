@@ -1,8 +1,9 @@
 // The order of an entity's messages and timers after a downtime or in a backlog. In virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
+import { type EntityDefinition, entity } from '@actorlog/stateful-system'
 import t from 'tap'
-import { type EntityDefinition, entity, type System } from '../actors/index.ts'
-import { withSystem } from '../test/index.ts'
+import { type System } from '../actors/system.ts'
+import { withSystem } from '../test/with-system.ts'
 
 t.setTimeout(300_000)
 

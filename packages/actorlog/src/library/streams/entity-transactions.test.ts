@@ -3,9 +3,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { eventually } from '@actorlog/assert/eventually'
 import type { Client } from '@actorlog/client'
+import { entity } from '@actorlog/stateful-system'
 import t from 'tap'
-import { entity } from '../actors/index.ts'
-import { withSystem } from '../test/index.ts'
+import { withSystem } from '../test/with-system.ts'
 
 t.setTimeout(300_000)
 

@@ -1,10 +1,15 @@
 // A failure or a wait stays with its entity or key, keeps its cause, and takes no share of `concurrency`.
 // In virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { entityFailures } from '@actorlog/stateful-system'
+import {
+  type EntityContext,
+  type EntityDefinition,
+  entity,
+  entityFailures,
+  processor,
+} from '@actorlog/stateful-system'
 import t, { containing } from 'tap'
-import { type EntityContext, type EntityDefinition, entity, processor } from '../actors/index.ts'
-import { withSystem } from '../test/index.ts'
+import { withSystem } from '../test/with-system.ts'
 
 t.setTimeout(300_000)
 

@@ -1,8 +1,10 @@
 // No durable kind stores an argument without some of its data, or gives a dictionary a prototype.
 // biome-ignore-all lint/suspicious/noExplicitAny: one loop calls every kind.
+
+import { actor, entity, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster } from '../../index.ts'
-import { actor, entity, System, workflow } from '../actors/index.ts'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
 
 class Money {
   readonly #cents = 5

@@ -3,9 +3,10 @@
 import { EventEmitter, once } from 'node:events'
 import type { Acl } from '@actorlog/client'
 import { isAboutSpeed } from '@actorlog/runtime/actors'
+import { actor, entity, processor } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster } from '../../index.ts'
-import { actor, entity, processor, System } from '../actors/index.ts'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
 
 const mechanism = 'SCRAM-SHA-512'
 const cluster = await Cluster.start({

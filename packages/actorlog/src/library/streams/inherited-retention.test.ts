@@ -1,7 +1,9 @@
 // A topic that must keep its records may have been created by another client, with the brokers' retention.
+
+import { actor } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster } from '../../index.ts'
-import { actor, System } from '../actors/index.ts'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
 
 const cluster = await Cluster.start({ port: 'auto', config: { 'log.retention.bytes': 1_000_000 } })
 t.teardown(() => cluster.close())

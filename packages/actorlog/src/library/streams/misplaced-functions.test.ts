@@ -1,7 +1,10 @@
 // A promise or a function in the wrong place is honoured or refused, and a default acts as its value written out.
+
+import { actor, entity, processor } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster, codec } from '../../index.ts'
-import { actor, entity, processor, System } from '../actors/index.ts'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
+import { codec } from '../schemas/codec.ts'
 
 t.test('a generator is refused, as it would never run', async (t) => {
   function* run() {}

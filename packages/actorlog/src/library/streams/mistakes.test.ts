@@ -8,8 +8,8 @@ import { isDeepStrictEqual } from 'node:util'
 import { BroadcastChannel, receiveMessageOnPort } from 'node:worker_threads'
 import { searchSize } from '@actorlog/assert/long-tests'
 import t from 'tap'
-import { Cluster } from '../../index.ts'
-import { System } from '../actors/index.ts'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
 import { type Call, inputOf, KINDS, type Kind, ROWS, type Row } from './fixtures/mistakes.ts'
 
 const CALLS: Call[] = [

@@ -1,8 +1,10 @@
 // `codec.json()` writes null as a tombstone, and reads both a tombstone and the text `null` as null.
+
+import { type Producer, topic } from '@actorlog/client'
+import { entity, processor } from '@actorlog/stateful-system'
 import t from 'tap'
-import { codec, type Producer, topic } from '../../index.ts'
-import { entity, processor } from '../actors/index.ts'
-import { withSystem } from '../test/index.ts'
+import { codec } from '../schemas/codec.ts'
+import { withSystem } from '../test/with-system.ts'
 import { warningsOf } from './fixtures/warnings.ts'
 
 t.setTimeout(300_000)

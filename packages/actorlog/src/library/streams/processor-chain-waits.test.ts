@@ -1,9 +1,11 @@
 // A later processor waits for all that an earlier one may still send. In virtual time, with the default `idleTimeout`.
 import { setTimeout as sleep } from 'node:timers/promises'
+import { topic } from '@actorlog/client'
+import { type ProcessorDefinition, processor } from '@actorlog/stateful-system'
 import t from 'tap'
-import { codec, topic } from '../../index.ts'
-import { type ProcessorDefinition, processor, type System } from '../actors/index.ts'
-import { withSystem } from '../test/index.ts'
+import { type System } from '../actors/system.ts'
+import { codec } from '../schemas/codec.ts'
+import { withSystem } from '../test/with-system.ts'
 
 t.setTimeout(300_000)
 

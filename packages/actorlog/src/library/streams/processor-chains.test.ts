@@ -1,7 +1,8 @@
 // Event time is carried from one processor to the next: records that are in order in each partition are never late.
+
+import type { Topic } from '@actorlog/client'
+import { processor } from '@actorlog/stateful-system'
 import t from 'tap'
-import type { Topic } from '../../index.ts'
-import { processor } from '../actors/index.ts'
 import { Processing, until } from './fixtures/processing.ts'
 
 t.setTimeout(120_000)

@@ -2,14 +2,15 @@
 import { rejects } from 'node:assert/strict'
 import { eventually } from '@actorlog/assert/eventually'
 import { LONG } from '@actorlog/assert/long-tests'
-import t from 'tap'
-import { type ClientEvent, Cluster } from '../../index.ts'
+import { type ClientEvent } from '@actorlog/client'
 import {
   type ProcessorDefinition,
   type ProcessorOptions,
   processor,
-  System,
-} from '../actors/index.ts'
+} from '@actorlog/stateful-system'
+import t from 'tap'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
 import { punctual } from './fixtures/shop.ts'
 
 const events: ClientEvent[] = []

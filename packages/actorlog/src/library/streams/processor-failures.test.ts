@@ -1,6 +1,7 @@
 // A failure in a processor stays with its key, and loses nothing.
+
+import { type ProcessorDefinition, processor } from '@actorlog/stateful-system'
 import t, { containing } from 'tap'
-import { type ProcessorDefinition, processor } from '../actors/index.ts'
 import { Processing, until } from './fixtures/processing.ts'
 
 t.setTimeout(120_000)

@@ -4,14 +4,16 @@ import { rejects, throws } from 'node:assert/strict'
 import { eventually } from '@actorlog/assert/eventually'
 import { LONG } from '@actorlog/assert/long-tests'
 import { WITH_LMDB } from '@actorlog/assert/wine-limits'
-import t from 'tap'
-import { type ClientEvent, Cluster, codec, topic } from '../../index.ts'
+import { type ClientEvent, topic } from '@actorlog/client'
 import {
   type ProcessorContext,
   type ProcessorDefinition,
   processor,
-  System,
-} from '../actors/index.ts'
+} from '@actorlog/stateful-system'
+import t from 'tap'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
+import { codec } from '../schemas/codec.ts'
 
 t.setTimeout(120_000)
 

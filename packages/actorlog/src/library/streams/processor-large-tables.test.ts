@@ -1,7 +1,11 @@
 // Processors start on ten days of prices, which would take more memory than a table may have.
+
+import { topic } from '@actorlog/client'
+import { processor } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster, codec, topic } from '../../index.ts'
-import { processor, System } from '../actors/index.ts'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
+import { codec } from '../schemas/codec.ts'
 
 t.setTimeout(600_000)
 

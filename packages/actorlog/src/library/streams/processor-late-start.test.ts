@@ -3,8 +3,8 @@ import { once } from 'node:events'
 import { BroadcastChannel } from 'node:worker_threads'
 import { Client, nodeDoors } from '@actorlog/client'
 import t from 'tap'
-import { Cluster } from '../../index.ts'
-import { System } from '../actors/index.ts'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
 import { GATE, late } from './fixtures/late-import.ts'
 
 /** What the processor's `stopTimeout` allows for a start. No other wait is about as long. */

@@ -1,6 +1,7 @@
 // A processor takes its records in runs, but one at a time while a key is blocked. Both give the same results.
+
+import { processor } from '@actorlog/stateful-system'
 import t from 'tap'
-import { processor } from '../actors/index.ts'
 import { Processing, until } from './fixtures/processing.ts'
 
 t.setTimeout(120_000)

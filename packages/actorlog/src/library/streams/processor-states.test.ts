@@ -1,10 +1,11 @@
 // `states` lists the committed state of all keys, or of those with a prefix.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { searchSize } from '@actorlog/assert/long-tests'
+import { type Codec, topic } from '@actorlog/client'
+import { processor } from '@actorlog/stateful-system'
 import t from 'tap'
-import { type Codec, codec, topic } from '../../index.ts'
-import { processor } from '../actors/index.ts'
-import { withSystem } from '../test/index.ts'
+import { codec } from '../schemas/codec.ts'
+import { withSystem } from '../test/with-system.ts'
 import { Processing, until } from './fixtures/processing.ts'
 import { randomOf } from './fixtures/random.ts'
 

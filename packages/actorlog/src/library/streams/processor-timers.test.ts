@@ -1,9 +1,10 @@
 // The timers of a processor must leave its records their turn, and its states their time. In virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
+import { topic } from '@actorlog/client'
+import { processor } from '@actorlog/stateful-system'
 import t from 'tap'
-import { codec, topic } from '../../index.ts'
-import { processor } from '../actors/index.ts'
-import { withSystem } from '../test/index.ts'
+import { codec } from '../schemas/codec.ts'
+import { withSystem } from '../test/with-system.ts'
 
 t.setTimeout(300_000)
 

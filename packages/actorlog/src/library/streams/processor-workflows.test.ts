@@ -1,7 +1,7 @@
 // Tells, timers, expiry and joins in a processor. test/compatibility/processors has joins beside Kafka Streams.
 import { throws } from 'node:assert/strict'
+import { entity, processor } from '@actorlog/stateful-system'
 import t from 'tap'
-import { entity, processor } from '../actors/index.ts'
 import { Processing, until } from './fixtures/processing.ts'
 
 t.setTimeout(120_000)

@@ -3,9 +3,10 @@
 import { rejects, throws } from 'node:assert/strict'
 import { eventually } from '@actorlog/assert/eventually'
 import { isAboutSpeed } from '@actorlog/runtime/actors'
+import { processor } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster } from '../../index.ts'
-import { processor, System } from '../actors/index.ts'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
 import { orders, strict, sums } from './fixtures/shop.ts'
 
 t.test('two systems share the partitions, and state moves with them', async (t) => {

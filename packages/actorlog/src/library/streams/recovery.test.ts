@@ -1,9 +1,11 @@
 // What a durable actor recovers, and who owns its journal, when leaders, instances and topics change.
 import { rejects } from 'node:assert/strict'
 import { eventually } from '@actorlog/assert/eventually'
+import { type ActorDefinition } from '@actorlog/runtime/actors'
+import { actor } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster } from '../../index.ts'
-import { type ActorDefinition, actor, System } from '../actors/index.ts'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
 import { account, branch } from './fixtures/shop.ts'
 
 const cluster = await Cluster.start()

@@ -1,9 +1,10 @@
 // The topics of an entity are deleted and created again just when its owner has found its offsets.
 import { EventEmitter, once } from 'node:events'
 import { Client } from '@actorlog/client'
+import { actor, entity } from '@actorlog/stateful-system'
 import t, { type Test } from 'tap'
-import { Cluster } from '../../index.ts'
-import { actor, entity, System } from '../actors/index.ts'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
 
 const cluster = await Cluster.start({ brokers: 1, onEvent() {} })
 t.teardown(() => cluster.close())

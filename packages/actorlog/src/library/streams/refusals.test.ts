@@ -1,7 +1,9 @@
 // A `RefusalError` in the kinds that store their state. In virtual time.
+
+import { RefusalError } from '@actorlog/runtime/actors'
+import { actor, entity, processor, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
-import { actor, entity, processor, RefusalError, workflow } from '../actors/index.ts'
-import { withSystem } from '../test/index.ts'
+import { withSystem } from '../test/with-system.ts'
 
 t.setTimeout(300_000)
 

@@ -1,8 +1,9 @@
 // A program may use an array, a Date or a headers object again after a send, and change the record that it is given.
 import { inspect } from 'node:util'
+import { topic } from '@actorlog/client'
+import { entity, processor } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster, topic } from '../../index.ts'
-import { entity, processor } from '../actors/index.ts'
+import { Cluster } from '../cluster/cluster.ts'
 import { Processing } from './fixtures/processing.ts'
 
 t.setTimeout(120_000)

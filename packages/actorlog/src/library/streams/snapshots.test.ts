@@ -1,8 +1,10 @@
 // A snapshot and a replay give the same state, also when the code changes.
 import { rejects, throws } from 'node:assert/strict'
+import { type ActorDefinition } from '@actorlog/runtime/actors'
+import { actor, type DurableOptions } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster } from '../../index.ts'
-import { type ActorDefinition, actor, type DurableOptions, System } from '../actors/index.ts'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
 import { warningsOf } from './fixtures/warnings.ts'
 
 const cluster = await Cluster.start()

@@ -1,8 +1,11 @@
 // How often a call walks, encodes and decodes a stored state.
 import { eventually } from '@actorlog/assert/eventually'
+import { topic } from '@actorlog/client'
+import { actor, entity, processor } from '@actorlog/stateful-system'
 import t, { containing, type Test } from 'tap'
-import { Cluster, codec, topic } from '../../index.ts'
-import { actor, entity, processor, System } from '../actors/index.ts'
+import { System } from '../actors/system.ts'
+import { Cluster } from '../cluster/cluster.ts'
+import { codec } from '../schemas/codec.ts'
 
 const cluster = await Cluster.start({ brokers: 1 })
 t.teardown(() => cluster.close())

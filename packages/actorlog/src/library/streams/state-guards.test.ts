@@ -2,9 +2,10 @@
 // biome-ignore-all lint/suspicious/noExplicitAny: these programs are wrong on purpose.
 import { rejects } from 'node:assert/strict'
 import { setImmediate } from 'node:timers/promises'
+import { topic } from '@actorlog/client'
+import { actor, processor } from '@actorlog/stateful-system'
 import t from 'tap'
-import { codec, topic } from '../../index.ts'
-import { actor, processor } from '../actors/index.ts'
+import { codec } from '../schemas/codec.ts'
 import { Processing, until } from './fixtures/processing.ts'
 import { type Program, STORED_KINDS, shopOf } from './fixtures/stored-kinds.ts'
 

@@ -1,7 +1,9 @@
 // The counters of a system's view, as metrics of OpenTelemetry.
+
+import { actor } from '@actorlog/stateful-system'
 import { context, metrics, propagation, trace } from '@opentelemetry/api'
 import t from 'tap'
-import { actor, System } from '../actors/index.ts'
+import { System } from '../actors/system.ts'
 import { idler } from './fixtures/idler.ts'
 import { RecordingSdk } from './fixtures/recording-sdk.ts'
 

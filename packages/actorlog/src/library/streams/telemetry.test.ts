@@ -1,9 +1,10 @@
 // Spans and metrics, of the client and of entities, processors and workflows. The SDK starts after the cluster.
 import { readFileSync } from 'node:fs'
+import { Client, topic } from '@actorlog/client'
+import { entity, processor, workflow } from '@actorlog/stateful-system'
 import { context, propagation, trace } from '@opentelemetry/api'
 import t from 'tap'
-import { Client, codec, topic } from '../../index.ts'
-import { entity, processor, workflow } from '../actors/index.ts'
+import { codec } from '../schemas/codec.ts'
 import { lateSdk } from './fixtures/late-sdk.ts'
 import { Processing, until } from './fixtures/processing.ts'
 import { RecordingSdk } from './fixtures/recording-sdk.ts'

@@ -1,8 +1,9 @@
 // Values that a processor takes without an error, although they cannot be meant.
 
+import { topic } from '@actorlog/client'
+import { processor } from '@actorlog/stateful-system'
 import t from 'tap'
-import { codec, topic } from '../../index.ts'
-import { processor } from '../actors/index.ts'
+import { codec } from '../schemas/codec.ts'
 import { withSystem } from '../test/with-system.ts'
 import { warningsOf } from './fixtures/workflows.ts'
 

@@ -1,7 +1,9 @@
 // A difference that is accepted before its release holds no run, and nothing else is accepted with it.
+
+import { workflow } from '@actorlog/stateful-system'
+import { type TestSystem } from '@actorlog/with-system'
 import t from 'tap'
-import { workflow } from '../actors/index.ts'
-import { type TestSystem, withSystem } from '../test/index.ts'
+import { withSystem } from '../test/with-system.ts'
 
 t.setTimeout(300_000)
 

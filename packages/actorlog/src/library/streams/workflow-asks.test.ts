@@ -1,7 +1,8 @@
 // A stored answer goes only to the same question, in a step and in an entity's handler. In virtual time.
+
+import { entity, type WorkflowStepContext, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
-import { entity, type WorkflowStepContext, workflow } from '../actors/index.ts'
-import { withSystem } from '../test/index.ts'
+import { withSystem } from '../test/with-system.ts'
 import { ONE } from './fixtures/workflows.ts'
 
 t.setTimeout(300_000)

@@ -1,9 +1,8 @@
 // Workflows that are held, wait through a downtime, or share their prefix with an entity. In virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { listWorkflows } from '@actorlog/stateful-system'
+import { entity, listWorkflows, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
-import { entity, workflow } from '../actors/index.ts'
-import { withSystem } from '../test/index.ts'
+import { withSystem } from '../test/with-system.ts'
 import { ONE } from './fixtures/workflows.ts'
 
 t.setTimeout(300_000)

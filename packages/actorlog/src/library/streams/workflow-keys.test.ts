@@ -1,7 +1,8 @@
 // No key is given twice after an accepted release has removed calls, and an open step keeps its key.
+
+import { type WorkflowContext, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
-import { type WorkflowContext, workflow } from '../actors/index.ts'
-import { withSystem } from '../test/index.ts'
+import { withSystem } from '../test/with-system.ts'
 
 t.setTimeout(300_000)
 

@@ -1,9 +1,9 @@
 // What `withSystem` finds in a workflow's function, and how much a run is replayed. In virtual time.
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { type WorkflowContext, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
-import { type WorkflowContext, workflow } from '../actors/index.ts'
-import { withSystem } from '../test/index.ts'
+import { withSystem } from '../test/with-system.ts'
 import { ONE, warningsOf } from './fixtures/workflows.ts'
 
 t.setTimeout(300_000)

@@ -1,9 +1,15 @@
 // Somebody hears of a failed run, of a signal that nothing receives, and of a release that does not fit.
 import assert from 'node:assert/strict'
-import { deleteEntity, retryWorkflowRun } from '@actorlog/stateful-system'
+import { type ActorEvent } from '@actorlog/runtime/actors'
+import {
+  deleteEntity,
+  entity,
+  retryWorkflowRun,
+  type WorkflowContext,
+  workflow,
+} from '@actorlog/stateful-system'
 import t from 'tap'
-import { type ActorEvent, entity, type WorkflowContext, workflow } from '../actors/index.ts'
-import { withSystem } from '../test/index.ts'
+import { withSystem } from '../test/with-system.ts'
 
 t.setTimeout(300_000)
 

@@ -1,7 +1,8 @@
 // Runs that entities, processors, other runs and schedules start, signal and cancel. In virtual time.
+
+import { entity, processor, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
-import { entity, processor, workflow } from '../actors/index.ts'
-import { withSystem } from '../test/index.ts'
+import { withSystem } from '../test/with-system.ts'
 import { ONE, warningsOf } from './fixtures/workflows.ts'
 
 t.setTimeout(300_000)

@@ -1,9 +1,8 @@
 // Ten ways in which the users of other workflow engines have lost work or time. In virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { listWorkflowRuns, readWorkflowRun } from '@actorlog/stateful-system'
+import { listWorkflowRuns, readWorkflowRun, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
-import { workflow } from '../actors/index.ts'
-import { withSystem } from '../test/index.ts'
+import { withSystem } from '../test/with-system.ts'
 import { failureOf, ONE, warningsOf } from './fixtures/workflows.ts'
 
 t.setTimeout(300_000)

@@ -3,14 +3,16 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import {
   cancelWorkflowRun,
   describeEntityKind,
+  entity,
   listWorkflows,
   readWorkflowRun,
   retryWorkflowRun,
   signalWorkflowRun,
+  type WorkflowContext,
+  workflow,
 } from '@actorlog/stateful-system'
 import t from 'tap'
-import { entity, type WorkflowContext, workflow } from '../actors/index.ts'
-import { withSystem } from '../test/index.ts'
+import { withSystem } from '../test/with-system.ts'
 import { failureOf, ONE } from './fixtures/workflows.ts'
 
 t.setTimeout(300_000)

@@ -2,7 +2,7 @@
 import { localHistogram, pack } from '@actorlog/telemetry'
 import t, { containing } from 'tap'
 import { httpOptions } from '../../cli/start/console-flags.ts'
-import { Cluster } from '../../index.ts'
+import { Cluster } from '../../library/cluster/cluster.ts'
 import { TrafficSampler } from './traffic-sampler.ts'
 
 function post(cluster: Cluster, path: string, body: object): Promise<Response> {

@@ -1,8 +1,9 @@
 // What the console's routes list and count, against what the test has written.
 import { eventually } from '@actorlog/assert/eventually'
+import { entity, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
-import { Cluster } from '../../index.ts'
-import { entity, System, workflow } from '../../library/actors/index.ts'
+import { System } from '../../library/actors/system.ts'
+import { Cluster } from '../../library/cluster/cluster.ts'
 
 t.setTimeout(300_000)
 const cluster = await Cluster.start({

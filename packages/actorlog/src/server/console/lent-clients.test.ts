@@ -1,6 +1,6 @@
 // The console's writes keep their clients: how many, and that a kept one follows its cluster.
 import t from 'tap'
-import { Cluster } from '../../index.ts'
+import { Cluster } from '../../library/cluster/cluster.ts'
 import { LentClients } from './lent-clients.ts'
 
 function counted() {

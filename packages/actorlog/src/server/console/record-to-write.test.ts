@@ -8,7 +8,7 @@ import { decideWrite, editorOf, type Part, type RecordDraft } from '@actorlog/co
 import fc from 'fast-check'
 import t from 'tap'
 import { runAttended } from '../../cli/testing/command-in-process.ts'
-import { Cluster } from '../../index.ts'
+import { Cluster } from '../../library/cluster/cluster.ts'
 import { fromJson } from '../../library/records/bytes-text.ts'
 
 const cluster = await Cluster.start({ brokers: 1, port: 'auto', console: true })

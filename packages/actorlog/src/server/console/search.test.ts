@@ -4,7 +4,7 @@ import type { Transaction } from '@actorlog/client'
 import fc from 'fast-check'
 import t from 'tap'
 import { runCommand } from '../../cli/testing/command-in-process.ts'
-import { Cluster } from '../../index.ts'
+import { Cluster } from '../../library/cluster/cluster.ts'
 
 t.setTimeout(600_000)
 const cluster = await Cluster.start({ console: true })

@@ -3,7 +3,7 @@
 import { Readable } from 'node:stream'
 import t from 'tap'
 import { runAttended } from '../../cli/testing/command-in-process.ts'
-import { Cluster } from '../../index.ts'
+import { Cluster } from '../../library/cluster/cluster.ts'
 
 const cluster = await Cluster.start({ port: 'auto', console: true, schemaRegistry: true })
 t.teardown(() => cluster.close())

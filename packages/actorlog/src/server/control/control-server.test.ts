@@ -2,7 +2,7 @@
 
 import { request } from 'node:http'
 import t from 'tap'
-import { Cluster } from '../../index.ts'
+import { Cluster } from '../../library/cluster/cluster.ts'
 
 const cluster = await Cluster.start({ brokers: 3, http: true })
 t.teardown(() => cluster.close())

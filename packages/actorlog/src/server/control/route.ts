@@ -2,9 +2,9 @@
 
 import type { Cluster } from '@actorlog/broker'
 import * as v from 'valibot'
-import type { ResetOptions } from '../../library/cluster/reset.ts'
 import type { FactsSource } from '../../library/facts/facts-source.ts'
 import type { OwnClient } from '../../library/listeners/own-client.ts'
+import type { ResetOptions } from '../../library/operations/reset-options.ts'
 import type { ConsoleContext } from '../console/context.ts'
 import type { LentClients } from '../console/lent-clients.ts'
 import type { MetricsContext } from '../metrics/context.ts'

@@ -1,6 +1,8 @@
 // `POST /v1/topics` keeps its client between requests, and that client follows its cluster.
+
+import { Client } from '@actorlog/client'
 import t from 'tap'
-import { Client, Cluster } from '../../index.ts'
+import { Cluster } from '../../library/cluster/cluster.ts'
 
 t.test('topics in a row need one client, which outlasts a reset and a broker', async (t) => {
   await using cluster = await Cluster.start({ http: true, port: 'auto', brokers: 3 })

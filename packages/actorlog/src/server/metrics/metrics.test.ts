@@ -3,7 +3,7 @@
 import { eventually } from '@actorlog/assert/eventually'
 import { localHistogram, pack } from '@actorlog/telemetry'
 import t from 'tap'
-import { Cluster } from '../../index.ts'
+import { Cluster } from '../../library/cluster/cluster.ts'
 import { LagClock } from './lag-clock.ts'
 import { RequestMetrics } from './request-metrics.ts'
 import { Samples } from './samples.ts'

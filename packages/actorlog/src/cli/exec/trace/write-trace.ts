@@ -1,12 +1,18 @@
 // Writes the trace of a failed command.
 import { systemErrorText } from '../../../library/text/system-error.ts'
 import type { Warn } from '../../../library/warn.ts'
-import type { TraceChoice } from '../failure-flags.ts'
 import { type KeptRecords, sumOfRecords } from './kept-records.ts'
 import { writeTraceFile } from './trace-file.ts'
 import { traceHtml } from './trace-html.ts'
 import type { RecordSource } from './trace-records.ts'
 import { type FailedRun, traceView } from './trace-view.ts'
+
+/** How the trace is written. */
+export interface TraceChoice {
+  /** Undefined: into actorlog's own folder. */
+  readonly path: string | undefined
+  readonly hasRecords: boolean
+}
 
 /** Where the records come from, and where the file and the warnings go. */
 export interface TraceContext {

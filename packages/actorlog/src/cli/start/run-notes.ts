@@ -6,9 +6,9 @@ import { join } from 'node:path'
 import { serialize } from 'node:v8'
 import type { Cluster } from '@actorlog/broker'
 import { notesOf } from '../../library/facts/cluster-notes.ts'
+import { NOTES_SOCKET } from '../container-stand-in.ts'
+import { type ContainerSummary, summaryOf } from '../exec/container-outcomes.ts'
 import type { StartOptions } from '../start/start-options.ts'
-import { type ContainerSummary, summaryOf } from '../testcontainers/container-outcomes.ts'
-import { NOTES_SOCKET } from './report-files.ts'
 
 /** The content of the file. It has no summary if the broker died before anybody asked. */
 export interface RunNotes {

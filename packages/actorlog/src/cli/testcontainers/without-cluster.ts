@@ -3,11 +3,11 @@ import { chosenKafkaVersion, chosenTiming, variableSource } from '../../library/
 import { jsonLine } from '../../library/text/json.ts'
 import { serveFacts } from '../../server/control/control-server.ts'
 import { usageError } from '../command-error.ts'
+import type { RunningEngine } from '../container-stand-in.ts'
+import { runCommand, stdinClosed } from '../exec/run-command.ts'
+import type { RunnerLines } from '../exec/spans/runner-lines.ts'
 import type { Io } from '../io.ts'
 import type { StartOptions } from '../start/start-options.ts'
-import type { RunningEngine } from '../testcontainers/engine-socket.ts'
-import { runCommand, stdinClosed } from './run-command.ts'
-import type { RunnerLines } from './spans/runner-lines.ts'
 
 type Flags = Readonly<Record<string, unknown>>
 
