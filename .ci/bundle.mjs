@@ -75,7 +75,7 @@ const THREAD_CHUNKS = Object.entries({
 /** Bundles what `tsc -b` has compiled of the main package, unless that was done. */
 export async function bundle() {
   await buildConsole()
-  const program = pathToFileURL(join(ROOT, MAIN, 'dist/library/cluster-program.js'))
+  const program = pathToFileURL(join(ROOT, 'packages/library/dist/cluster-program.js'))
   const { isBundleCurrent, stampName } = await import(program.href)
   if (isBundleCurrent()) return
   stderr.write('bundling …\n')

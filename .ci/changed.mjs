@@ -1,9 +1,11 @@
 // For `npm test -- --changed`: the files that a change has touched, and the packages that it can reach.
 import { spawnSync } from 'node:child_process'
-import { ROOT, readManifest, workspaceFolders } from './workspaces.mjs'
+import { MAIN, ROOT, readManifest, workspaceFolders } from './workspaces.mjs'
 
 /** Its tests of style and of the manual read every file of the repository. */
 const READS_ALL = 'test'
+/** Their tests run the program or the exports of the main package, which depends on them. */
+const RUN_MAIN = ['packages/cli', 'packages/container-stand-in', 'packages/library']
 const OUTPUT_BYTES_MAX = 67_108_864
 
 /**
@@ -54,6 +56,7 @@ export function reachedFolders(files, manifests = allManifests()) {
       if (name in { ...dependencies, ...devDependencies }) reached.add(user)
     }
   }
+  if (reached.has(MAIN)) for (const folder of RUN_MAIN) reached.add(folder)
   return folders.filter((folder) => reached.has(folder) || folder === READS_ALL)
 }
 

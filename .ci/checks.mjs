@@ -83,9 +83,9 @@ export const QUICK_CPU_SECONDS = 2
 
 /** The three uses, each once from end to end. `npm test` runs them whatever they take. */
 export const END_TO_END = [
-  'packages/actorlog/src/cli/produce-consume.test.ts',
-  'packages/actorlog/src/library/streams/processor.test.ts',
-  'packages/actorlog/src/cli/first-chaos-run.test.ts',
+  'packages/cli/src/produce-consume.test.ts',
+  'packages/library/src/stateful/processor.test.ts',
+  'packages/cli/src/first-chaos-run.test.ts',
 ]
 
 /**
@@ -101,20 +101,21 @@ export const TESTS = [
     paths: [
       'actors/',
       'packages/',
-      'packages/actorlog/src/cli/commands/',
-      'packages/actorlog/src/cli/control/',
-      'packages/actorlog/src/cli/first-chaos-run.',
-      'packages/actorlog/src/cli/help/',
-      'packages/actorlog/src/cli/input/',
-      'packages/actorlog/src/cli/life/life-cycle.',
-      'packages/actorlog/src/cli/output',
-      'packages/actorlog/src/cli/produce-consume.',
-      'packages/actorlog/src/cli/records',
-      'packages/actorlog/src/cli/start.',
-      'packages/actorlog/src/cli/start/',
-      'packages/actorlog/src/cli/windows.',
-      'packages/actorlog/src/library/streams/entity-repeats.',
-      'packages/actorlog/src/library/streams/processor.',
+      'packages/cli/src/commands/',
+      'packages/cli/src/control/',
+      'packages/cli/src/first-chaos-run.',
+      'packages/cli/src/help/',
+      'packages/cli/src/http-api/',
+      'packages/cli/src/input/',
+      'packages/cli/src/life/life-cycle.',
+      'packages/cli/src/output',
+      'packages/cli/src/produce-consume.',
+      'packages/cli/src/records',
+      'packages/cli/src/start.',
+      'packages/cli/src/start/',
+      'packages/cli/src/windows.',
+      'packages/library/src/stateful/entity-repeats.',
+      'packages/library/src/stateful/processor.',
       'packages/self-checks/src/shapes/shapes.',
       'runtime/',
       'test/src/docs/',
@@ -129,23 +130,27 @@ export const TESTS = [
   {
     tier: 'ci',
     paths: [
-      'packages/actorlog/src/cli/',
-      'packages/actorlog/src/library/cluster/actors.',
-      'packages/actorlog/src/library/cluster/broker-changes.',
-      'packages/actorlog/src/library/cluster/reset.',
-      'packages/actorlog/src/library/facts/',
-      'packages/actorlog/src/library/faults/',
-      'packages/actorlog/src/library/history/',
-      'packages/actorlog/src/library/large-integers.',
-      'packages/actorlog/src/library/listeners/',
-      'packages/actorlog/src/library/streams/',
-      'packages/actorlog/src/server/console/reading.',
-      'packages/actorlog/src/server/console/search.',
-      'packages/actorlog/src/server/metrics/',
+      'packages/cli/src/',
+      'packages/library/src/cluster/actors.',
+      'packages/library/src/cluster/broker-changes.',
+      'packages/library/src/cluster/reset.',
+      'packages/library/src/facts/',
+      'packages/library/src/faults/',
+      'packages/library/src/history/',
+      'packages/library/src/large-integers.',
+      'packages/library/src/listeners/',
+      'packages/library/src/stateful/',
+      'packages/cli/src/http-api/metrics.',
+      'packages/cli/src/http-api/reading.',
+      'packages/cli/src/http-api/search.',
+      'packages/container-stand-in/src/exec-testcontainers/',
+      'packages/container-stand-in/src/kafka-scripts/',
+      'packages/test-traces/',
       'packages/simulator/src/application/',
       'packages/simulator/src/hosted/',
       'packages/simulator/src/library/library.',
       'packages/self-checks/src/mutants/',
+      'packages/self-checks/src/shapes/',
       'packages/simulator/src/run/simulate.',
       'packages/with-system/src/',
       'packages/workflows/src/replay/added-calls.',
@@ -159,16 +164,16 @@ export const TESTS = [
     ],
   },
   // It lists the loaded modules, among which those of other files would be.
-  { tier: 'ci', paths: ['packages/actorlog/src/cli/schemas/loading.'] },
+  { tier: 'ci', paths: ['packages/cli/src/schemas/loading.'] },
   // They measure the heap, which the clusters of other files would have filled.
-  { tier: 'ci', paths: ['test/src/streams/'] },
+  { tier: 'ci', paths: ['test/src/stateful/'] },
   // Its rows tell a silent broker from a slow one by the clock.
-  { tier: 'ci', paths: ['packages/actorlog/src/cli/outages.'], isAlone: true },
+  { tier: 'ci', paths: ['packages/actorlog/src/outages.'], isAlone: true },
   // The longest searches. With them, `.ci/run` takes more than 90 minutes on two slow cores.
   {
     tier: 'all',
     paths: [
-      'packages/actorlog/src/cli/project/layouts.',
+      'packages/cli/src/project/layouts.',
       'packages/self-checks/src/shapes/harness-mutants.',
       'packages/self-checks/src/shapes/late-work.',
       'packages/self-checks/src/shapes/library-shapes.',
@@ -184,7 +189,10 @@ export const TESTS = [
 ]
 
 /** Only the tests in these folders can reach the bundle. */
-export const WITH_BUNDLE = ['packages/actorlog/', 'packages/console/', 'test/']
+export const WITH_BUNDLE = [
+  ...['actorlog', 'cli', 'console', 'container-stand-in', 'library'].map((it) => `packages/${it}/`),
+  'test/',
+]
 
 /**
  * What `.ci/run` runs: those that are alone in this order, then the others side by side, the longest of times.json first.

@@ -11,7 +11,7 @@ export const MAIN = 'packages/actorlog'
 
 /** Files besides the manifests that hold the number of the release. */
 export const VERSIONED_FILES = [
-  `${MAIN}/src/version.ts`,
+  'packages/user-io/src/version.ts',
   'packages/client/src/wire/handshake.ts',
   'docs/installation.md',
   'docs/java.md',

@@ -1,6 +1,7 @@
 // A process that runs jobs with the library of a checkout, and obeys a ProcessorProcess. It ends with its parent.
 import process from 'node:process'
 import { promiseHooks } from 'node:v8'
+import { exportUrl } from './checkout-export.ts'
 import { countByHand } from './count-floor.ts'
 import type { Job } from './processor-loads.ts'
 import type { Order, ProcessOptions } from './processor-process.ts'
@@ -8,7 +9,7 @@ import type { Order, ProcessOptions } from './processor-process.ts'
 const { servers, library, isFloor }: ProcessOptions = JSON.parse(process.argv[2] ?? '')
 const { Cluster }: typeof import('actorlog') = await import(`${library}/index.js`)
 const { System }: typeof import('actorlog/actors') = await import(
-  `${library}/library/actors/index.js`
+  exportUrl(library, 'actorlog/actors')
 )
 const cluster = await Cluster.connect(servers)
 let system: import('actorlog/actors').System | undefined

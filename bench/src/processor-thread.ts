@@ -1,13 +1,15 @@
 // The processor of one job. The job is in this module's URL, so each job gets its own instance of the module.
+
 import type { System } from 'actorlog/actors'
+import { exportUrl } from './checkout-export.ts'
 import { JOIN_MS, type Job, WINDOW_MS } from './processor-loads.ts'
 
 const query = new URL(import.meta.url).searchParams
 const { load, name, inputs, output }: Job = JSON.parse(query.get('job') ?? '')
-const library = query.get('library')
+const library = query.get('library') ?? ''
 const { codec, topic }: typeof import('actorlog') = await import(`${library}/index.js`)
 const { processor }: typeof import('actorlog/actors') = await import(
-  `${library}/library/actors/index.js`
+  exportUrl(library, 'actorlog/actors')
 )
 
 const text = (name: string) => topic(name, { key: codec.string, value: codec.string })

@@ -6,7 +6,7 @@ import { basename, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { runInThisContext } from 'node:vm'
 import { isMainThread } from 'node:worker_threads'
-import { BundledModules, type Exports } from './library/bundled-modules.ts'
+import { BundledModules, type Exports } from './bundled-modules.ts'
 
 /** By then a thread has run its startup code. */
 const STARTED_MS = 2_000

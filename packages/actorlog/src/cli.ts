@@ -2,9 +2,9 @@
 // The program `actorlog`: connects `main` to the process's streams and signals.
 
 import { createRequire } from 'node:module'
-import type { ProcessIo } from './cli/io.ts'
-import { commandFirst } from './cli/words.ts'
-import { commandLineProgram } from './library/cluster-program.ts'
+import type { ProcessIo } from '@actorlog/cli/io'
+import { commandFirst } from '@actorlog/cli/words'
+import { commandLineProgram } from '@actorlog/library/cluster-program'
 
 const interrupt = new AbortController()
 let exitsWhenDone = false

@@ -43,21 +43,21 @@ export {
   type TransactionOffsets,
   topic,
 } from '@actorlog/client'
-export type { FaultInfo, FaultLimits, FaultSpec } from '@actorlog/live-chaos/live/fault'
-export type { Actors, StalledActor } from './library/cluster/actors.ts'
-export type { AddOptions, DrainOptions } from './library/cluster/broker-change-options.ts'
+export type { HttpAccess } from '@actorlog/http-api/serve'
+export type { Actors, StalledActor } from '@actorlog/library/cluster/actors'
+export type { AddOptions, DrainOptions } from '@actorlog/library/cluster/broker-change-options'
 export type {
   AddedBroker,
   BrokerProgress,
   RemovedBroker,
-} from './library/cluster/broker-changes.ts'
-export type { DrainedBroker } from './library/cluster/broker-moves.ts'
-export type { Chaos, Fault } from './library/cluster/chaos.ts'
-export { Cluster } from './library/cluster/cluster.ts'
-export type { ClusterOptions } from './library/cluster/cluster-options.ts'
-export { ConnectedCluster } from './library/cluster/connected-cluster.ts'
-export type { ClusterEvent } from './library/cluster/event-stream.ts'
-export type { Until } from './library/cluster/until.ts'
-export type { ResetOptions } from './library/operations/reset-options.ts'
-export { codec, type RegistryCodecOptions } from './library/schemas/codec.ts'
-export type { HttpAccess } from './server/serve.ts'
+} from '@actorlog/library/cluster/broker-changes'
+export type { DrainedBroker } from '@actorlog/library/cluster/broker-moves'
+export type { Chaos, Fault } from '@actorlog/library/cluster/chaos'
+export { Cluster } from '@actorlog/library/cluster/cluster'
+export type { ClusterOptions } from '@actorlog/library/cluster/cluster-options'
+export { ConnectedCluster } from '@actorlog/library/cluster/connected-cluster'
+export type { ClusterEvent } from '@actorlog/library/cluster/event-stream'
+export type { Until } from '@actorlog/library/cluster/until'
+export { codec, type RegistryCodecOptions } from '@actorlog/library/schemas/codec'
+export type { FaultInfo, FaultLimits, FaultSpec } from '@actorlog/live-chaos/live/fault'
+export type { ResetOptions } from '@actorlog/operations/reset-options'

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
+import { processor, System } from '../../../packages/actorlog/dist/actors.js'
 import { Client, codec, topic } from '../../../packages/actorlog/dist/index.js'
-import { processor, System } from '../../../packages/actorlog/dist/library/actors/index.js'
 import { eventually } from '../../../packages/assert/dist/eventually.js'
 
 const { chromium } = createRequire(join(process.env.CLIENT_FOLDER, 'x.js'))('playwright-core')

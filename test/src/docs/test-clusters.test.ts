@@ -156,7 +156,7 @@ t.test('Python and the JVM run exec --fixture', async (t) => {
 t.test('a container of Testcontainers is a Cluster.start', async (t) => {
   const [brokers, , storage] = seenOf('Cluster.start')
   const timing = found(
-    'packages/actorlog/src/cli/testcontainers/container-broker.ts',
+    'packages/container-stand-in/src/exec-testcontainers/container-broker.ts',
     /\{ port: 'auto', timing: shared.timing \?\? '(\w+)', kafkaVersion, config \}/,
   )
   for (const way of ['exec --testcontainers', 'The jar'])
@@ -165,10 +165,14 @@ t.test('a container of Testcontainers is a Cluster.start', async (t) => {
 
 t.test('a container of Docker runs start', async (t) => {
   const ofStart = seenOf('start')
-  t.same(flagsIn('packages/testcontainers/src/image/dockerfile.ts'), [], 'the image adds no flag')
+  t.same(
+    flagsIn('packages/container-stand-in/src/image/dockerfile.ts'),
+    [],
+    'the image adds no flag',
+  )
   expectRow(t, 'The image', ofStart)
 
-  const launch = 'packages/actorlog/src/cli/image/launch.ts'
+  const launch = 'packages/container-stand-in/src/image-programs/launch.ts'
   t.same(flagsIn(launch), ['--brokers'], "Kafka's start script adds a count")
   expectRow(t, 'exec --docker', [found(launch, /'--brokers', '(\d+)'/), ofStart[1], ofStart[2]])
 })

@@ -13,11 +13,11 @@ const SECTIONS: readonly (readonly [title: string, paths: RegExp])[] = [
   ['Errors and events of the client', /client\/src\/(errors|events)/],
   ['Faults', /live-chaos\/|cluster\/chaos/],
   ["Inspecting the cluster's own actors", /inspection\/|cluster\/actors/],
-  ['Actors', /^runtime\/src\/(?!inspection)|^packages\/streams\//],
-  ['Entities', /streams\/src\/entity\//],
-  ['Processors', /streams\/src\/processor\//],
-  ['Tests', /library\/test\/|system-test/],
-  ['Simulation', /library\/sim\/|^packages\/(chaos\/|simulator\/(?!.*system-test))/],
+  ['Actors', /^runtime\/src\/(?!inspection)|^packages\/(stateful-\w+|durable-actors|workflows)\//],
+  ['Entities', /^packages\/entities\//],
+  ['Processors', /^packages\/processors\//],
+  ['Tests', /library\/src\/test\/|^packages\/with-system\//],
+  ['Simulation', /library\/src\/sim\/|^packages\/(chaos|chaos-run|simulator|simulator-checkers)\//],
 ]
 
 /** A longer signature loses the bodies of its object types, whose members are listed below it. */

@@ -52,10 +52,7 @@ export function errorsPage(): string {
     explained(COMMAND_ERRORS),
     '## Exit codes',
     '`actorlog exec` passes on the exit code of its command. All other commands use these:',
-    table(
-      ['Code', 'Meaning'],
-      commented('packages/actorlog/src/cli/exit-codes.ts', '\\w+: (\\d+),'),
-    ),
+    table(['Code', 'Meaning'], commented('packages/cli/src/exit-codes.ts', '\\w+: (\\d+),')),
   ])
 }
 

@@ -15,7 +15,7 @@ function workersMax(): number {
   return constantOf('runtime/src/threads/topology.ts', 'THREADS_MAX', { SOURCES_MAX }) - 1
 }
 
-const CONTAINERS = 'packages/testcontainers/src/decisions/limits.ts'
+const CONTAINERS = 'packages/container-stand-in/src/decisions/limits.ts'
 const SURVEYOR = 'packages/chaos-run/src/stores/surveyor.ts'
 const FINDINGS = 'packages/chaos-run/src/database/findings.ts'
 const SESSION = 'packages/chaos-run-live/src/database/session.ts'
@@ -39,7 +39,7 @@ export function limitSections(): Section[] {
         ],
         [
           'Dedicated controllers',
-          count('packages/actorlog/src/cli/start/start-flags.ts', 'controllersMax'),
+          count('packages/cli/src/start/start-flags.ts', 'controllersMax'),
           'The cluster does not start',
         ],
         [
@@ -750,47 +750,47 @@ export function limitSections(): Section[] {
         ],
         [
           "[Traces](../trace.md) in actorlog's own folder",
-          count('packages/actorlog/src/cli/exec/trace/trace-file.ts', 'TRACES_KEPT'),
+          count('packages/test-traces/src/trace/trace-file.ts', 'TRACES_KEPT'),
           'The oldest is removed',
         ],
         [
           'Records in a trace',
-          `${count('packages/actorlog/src/cli/exec/trace/kept-records.ts', 'RECORDS_MAX')}, read within ${time('packages/actorlog/src/cli/exec/trace/trace-records.ts', 'READ_MS')}`,
+          `${count('packages/test-traces/src/trace/kept-records.ts', 'RECORDS_MAX')}, read within ${time('packages/test-traces/src/trace/trace-records.ts', 'READ_MS')}`,
           'Each run of writes keeps its first and last records, and the trace says how many it has',
         ],
         [
           'Characters of a key or a value in a trace',
-          count('packages/actorlog/src/cli/exec/trace/trace-records.ts', 'CHARACTERS_MAX'),
+          count('packages/test-traces/src/trace/trace-records.ts', 'CHARACTERS_MAX'),
           'The rest is cut off',
         ],
         [
           'The file of `ACTORLOG_SPANS`',
-          `${size('packages/actorlog/src/cli/exec/spans/runner-lines.ts', 'FILE_BYTES_MAX')}, in lines of ${size('packages/actorlog/src/cli/exec/spans/line-reader.ts', 'LINE_BYTES_MAX')}`,
+          `${size('packages/test-traces/src/spans/runner-lines.ts', 'FILE_BYTES_MAX')}, in lines of ${size('packages/test-traces/src/spans/line-reader.ts', 'LINE_BYTES_MAX')}`,
           'The rest, or the line, is left out with a warning',
         ],
         [
           'Tests that a runner reports to `exec`',
-          `${count('packages/actorlog/src/cli/exec/spans/run-test.ts', 'TESTS_MAX')}, and ${count('packages/actorlog/src/cli/exec/spans/attempts.ts', 'SPARE_MAX')} more that fail`,
+          `${count('packages/test-traces/src/spans/run-test.ts', 'TESTS_MAX')}, and ${count('packages/test-traces/src/spans/attempts.ts', 'SPARE_MAX')} more that fail`,
           'Further tests are left out, with a warning',
         ],
         [
           'Overlaps of tests',
-          `${count('packages/actorlog/src/cli/exec/spans/reported-tests.ts', 'OVERLAPS_MAX')} names each for ${count('packages/actorlog/src/cli/exec/spans/reported-tests.ts', 'COMPARED_MAX')} tests, the failed tests first`,
+          `${count('packages/test-traces/src/spans/reported-tests.ts', 'OVERLAPS_MAX')} names each for ${count('packages/test-traces/src/spans/reported-tests.ts', 'COMPARED_MAX')} tests, the failed tests first`,
           'Further names are counted. Further tests get a caveat',
         ],
         [
           'JUnit XML of `exec --junit`',
-          `${count('packages/actorlog/src/cli/exec/junit/read-tests.ts', 'FILES_MAX')} files of ${size('packages/actorlog/src/cli/exec/junit/read-tests.ts', 'FILE_BYTES_MAX')}, with ${count('packages/actorlog/src/cli/exec/spans/run-test.ts', 'TESTS_MAX')} tests in all`,
+          `${count('packages/test-traces/src/junit/read-tests.ts', 'FILES_MAX')} files of ${size('packages/test-traces/src/junit/read-tests.ts', 'FILE_BYTES_MAX')}, with ${count('packages/test-traces/src/spans/run-test.ts', 'TESTS_MAX')} tests in all`,
           'The file is left out, with a warning',
         ],
         [
           'History that `exec` prints for failed tests',
-          `${count('packages/actorlog/src/cli/exec/spans/failed-test-lines.ts', 'LINES_MAX')} lines, of ${count('packages/actorlog/src/cli/exec/spans/failed-test-lines.ts', 'PARTS_MAX')} spans`,
+          `${count('packages/test-traces/src/spans/failed-test-lines.ts', 'LINES_MAX')} lines, of ${count('packages/test-traces/src/spans/failed-test-lines.ts', 'PARTS_MAX')} spans`,
           'The rest is counted, and is in the trace',
         ],
         [
           'Changes of topics and groups in `logs`',
-          `${count('packages/actorlog/src/cli/logs/change-log.ts', 'LINES_MAX')} in ${time('packages/actorlog/src/cli/logs/change-log.ts', 'SPAN_MS')}, and ${size('packages/actorlog/src/cli/logs/change-log.ts', 'BYTES_MAX')} in all`,
+          `${count('packages/cli/src/logs/change-log.ts', 'LINES_MAX')} in ${time('packages/cli/src/logs/change-log.ts', 'SPAN_MS')}, and ${size('packages/cli/src/logs/change-log.ts', 'BYTES_MAX')} in all`,
           'Further changes are counted, and a full file is emptied. A line says so',
         ],
         [
@@ -800,7 +800,7 @@ export function limitSections(): Section[] {
         ],
         [
           'Events that wait for the reader of `logs --history -f`',
-          count('packages/actorlog/src/server/control/routes/history-stream.ts', 'UNREAD_MAX'),
+          count('packages/http-api/src/control/routes/history-stream.ts', 'UNREAD_MAX'),
           'A line counts the further events',
         ],
         [
@@ -887,12 +887,12 @@ export function limitSections(): Section[] {
       rows: [
         [
           'A page of records without a filter',
-          `${count('packages/actorlog/src/server/console/page-limits.ts', 'RECORDS_MAX')} records, ${size('packages/actorlog/src/server/console/page-limits.ts', 'KEPT_BYTES_MAX')}, or a read of ${time('packages/actorlog/src/server/console/records.ts', 'READ_MS')}`,
+          `${count('packages/http-api/src/console/page-limits.ts', 'RECORDS_MAX')} records, ${size('packages/http-api/src/console/page-limits.ts', 'KEPT_BYTES_MAX')}, or a read of ${time('packages/http-api/src/console/records.ts', 'READ_MS')}`,
           'Further pages have the rest',
         ],
         [
           'Partitions that such a page reads',
-          `the first ${count('packages/actorlog/src/server/console/records.ts', 'PARTITIONS_MAX')}`,
+          `the first ${count('packages/http-api/src/console/records.ts', 'PARTITIONS_MAX')}`,
           'Choose a partition',
         ],
         [
@@ -907,12 +907,12 @@ export function limitSections(): Section[] {
         ],
         [
           'Searches at once',
-          count('packages/actorlog/src/server/control/routes/console-records.ts', 'SEARCHES_MAX'),
+          count('packages/http-api/src/control/routes/console-records.ts', 'SEARCHES_MAX'),
           'Status 429',
         ],
         [
           "A search's wait for a record",
-          time('packages/actorlog/src/server/console/search.ts', 'STALL_MS'),
+          time('packages/http-api/src/console/search.ts', 'STALL_MS'),
           'The search stops, and says so',
         ],
         [
@@ -922,32 +922,32 @@ export function limitSections(): Section[] {
         ],
         [
           "Characters of a run's input, progress and result",
-          `${count('packages/actorlog/src/server/control/routes/console-workflows.ts', 'VALUE_LENGTH_MAX')}, and ${count('packages/actorlog/src/server/control/routes/console-workflows.ts', 'STEP_RESULT_LENGTH_MAX')} of a step's result`,
+          `${count('packages/http-api/src/control/routes/console-workflows.ts', 'VALUE_LENGTH_MAX')}, and ${count('packages/http-api/src/control/routes/console-workflows.ts', 'STEP_RESULT_LENGTH_MAX')} of a step's result`,
           '`workflow get --json` prints all',
         ],
         [
           "An entity, or a processor's key",
-          `${count('packages/actorlog/src/server/control/routes/console-programs.ts', 'STATE_LENGTH_MAX')} characters of its state, and ${count('packages/actorlog/src/server/control/routes/console-programs.ts', 'TIMERS_MAX')} timers`,
+          `${count('packages/http-api/src/control/routes/console-programs.ts', 'STATE_LENGTH_MAX')} characters of its state, and ${count('packages/http-api/src/control/routes/console-programs.ts', 'TIMERS_MAX')} timers`,
           '`entity get` and `processor get` print all',
         ],
         [
           'Groups with a history of their lag',
-          count('packages/actorlog/src/server/console/group-sampler.ts', 'GROUPS_MAX'),
+          count('packages/http-api/src/console/group-sampler.ts', 'GROUPS_MAX'),
           'The groups that you have opened come first',
         ],
         [
           'Listed actors of a broker',
-          count('packages/actorlog/src/server/control/routes/console-actors.ts', 'SHOWN_MAX'),
+          count('packages/http-api/src/control/routes/console-actors.ts', 'SHOWN_MAX'),
           'A search finds the others',
         ],
         [
           'Events of each type',
-          count('packages/actorlog/src/server/console/event-history.ts', 'EVENTS_PER_TYPE'),
+          count('packages/http-api/src/console/event-history.ts', 'EVENTS_PER_TYPE'),
           'Older events are dropped',
         ],
         [
           'Samples of a chart',
-          count('packages/actorlog/src/server/console/series.ts', 'SAMPLES_MAX'),
+          count('packages/http-api/src/console/series.ts', 'SAMPLES_MAX'),
           'Older samples are dropped',
         ],
       ],
@@ -993,17 +993,17 @@ export function limitSections(): Section[] {
         ],
         [
           'The body of an HTTP request',
-          `${size('packages/actorlog/src/server/control/app.ts', 'defaultBodyBytesMax')}, or ${size('packages/actorlog/src/server/control/routes/console-records.ts', 'BODY_BYTES_MAX')} for some routes of the console, and ${count('packages/actorlog/src/server/control/app.ts', 'bodyDepthMax')} levels of JSON`,
+          `${size('packages/http-api/src/control/app.ts', 'defaultBodyBytesMax')}, or ${size('packages/http-api/src/control/routes/console-records.ts', 'BODY_BYTES_MAX')} for some routes of the console, and ${count('packages/http-api/src/control/app.ts', 'bodyDepthMax')} levels of JSON`,
           'Status 400',
         ],
         [
           'HTTP connections',
-          count('packages/actorlog/src/server/control/http-server.ts', 'connectionsMax'),
+          count('packages/http-api/src/control/http-server.ts', 'connectionsMax'),
           'Further connections are closed',
         ],
         [
           'Unread events of an HTTP client',
-          size('packages/actorlog/src/server/control/json-lines.ts', 'unreadBytesMax'),
+          size('packages/http-api/src/control/json-lines.ts', 'unreadBytesMax'),
           'The connection is closed',
         ],
       ],
@@ -1071,17 +1071,17 @@ export function limitSections(): Section[] {
       rows: [
         [
           'The wait until all brokers show a change that is read back, also in the console',
-          time('packages/actorlog/src/library/operations/read-back.ts', 'READ_BACK_MS'),
+          time('packages/operations/src/read-back.ts', 'READ_BACK_MS'),
           'A warning names the brokers that lag',
         ],
         [
           'A line or record of `produce` or `bench`',
-          size('packages/actorlog/src/cli/input/split.ts', 'PIECE_BYTES_MAX'),
+          size('packages/cli/src/input/split.ts', 'PIECE_BYTES_MAX'),
           'Exit code 2',
         ],
         [
           'A file of properties or offsets, a plan of moves, or the file of `sim --replay`',
-          `${count('packages/actorlog/src/library/input/text-file.ts', 'FILE_MIB_MAX')} MiB`,
+          `${count('packages/user-io/src/input/text-file.ts', 'FILE_MIB_MAX')} MiB`,
           'Exit code 2',
         ],
         [
@@ -1101,22 +1101,22 @@ export function limitSections(): Section[] {
         ],
         [
           'Characters in the name of a cluster',
-          count('packages/actorlog/src/library/state-folder.ts', 'NAME_LENGTH_MAX'),
+          count('packages/user-io/src/state-folder.ts', 'NAME_LENGTH_MAX'),
           'Exit code 2',
         ],
         [
           'Racks',
-          `${count('packages/actorlog/src/library/cluster/racks.ts', 'RACKS_MAX')}, with names of ${count('packages/actorlog/src/library/cluster/racks.ts', 'NAME_LENGTH_MAX')} characters`,
+          `${count('packages/library/src/cluster/racks.ts', 'RACKS_MAX')}, with names of ${count('packages/library/src/cluster/racks.ts', 'NAME_LENGTH_MAX')} characters`,
           'Exit code 2',
         ],
         [
           'Seeds and workers of `sim`',
-          `${count('packages/actorlog/src/cli/commands/sim.ts', 'SEEDS_MAX')} seeds and ${count('packages/actorlog/src/cli/commands/sim.ts', 'WORKERS_MAX')} workers`,
+          `${count('packages/cli/src/commands/sim.ts', 'SEEDS_MAX')} seeds and ${count('packages/cli/src/commands/sim.ts', 'WORKERS_MAX')} workers`,
           'Exit code 2',
         ],
         [
           'A line in the file of a snapshot',
-          size('packages/actorlog/src/cli/snapshots/snapshot-file.ts', 'LINE_BYTES_MAX'),
+          size('packages/cli/src/snapshots/snapshot-file.ts', 'LINE_BYTES_MAX'),
           'Exit code 7',
         ],
       ],

@@ -42,9 +42,9 @@ export interface Declared extends Commented {
 /** The modules that users import. Only test runners load the reporters. */
 export function entryPoints(): string[] {
   const manifest = JSON.parse(readFileSync(join(ROOT, 'packages/actorlog/package.json'), 'utf8'))
-  return Object.entries<{ default: string }>(manifest.exports)
-    .filter(([, target]) => !target.default.includes('/reporters/'))
-    .map(([subpath]) => `actorlog${subpath.slice(1)}`)
+  return Object.keys(manifest.exports)
+    .filter((subpath) => !['./jest', './node-test', './vitest'].includes(subpath))
+    .map((subpath) => `actorlog${subpath.slice(1)}`)
 }
 
 /** What these modules export, and then what that names. */

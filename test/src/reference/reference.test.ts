@@ -89,10 +89,17 @@ t.test("a processor's options stand under the name that users import", async (t)
 
 t.test('the page of errors has every code of our own', async (t) => {
   const folders = [
-    'actorlog',
+    ...['actorlog', 'cli', 'container-stand-in', 'library', 'http-api', 'test-traces'],
+    ...['operations', 'cluster-history', 'listeners', 'user-io', 'live-chaos', 'chaos-run-live'],
+    ...[
+      'stateful-system',
+      'stateful-engine',
+      'durable-actors',
+      'entities',
+      'processors',
+      'workflows',
+    ],
     'client',
-    'streams',
-    'live-chaos',
     'broker',
     'schema-registry/src/client',
   ]

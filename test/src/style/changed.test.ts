@@ -44,6 +44,7 @@ t.test(
   'the manifests of the checkout lead from a codec to the command line, and not back',
   async (t) => {
     t.ok(reachedFolders(['packages/records/src/index.ts']).includes('packages/actorlog'))
+    t.ok(reachedFolders(['packages/actorlog/src/cli.ts']).includes('packages/cli'))
     t.notOk(reachedFolders(['packages/actorlog/src/cli.ts']).includes('packages/records'))
   },
 )

@@ -1,13 +1,5 @@
 // The dependency law: an import points to a package of a lower rank, or stays inside its own.
-//
-//   6  people      actorlog
-//   5  around      console   simulator   live-chaos   connect   testcontainers
-//   4  assembled   broker   chaos   schema-registry   streams
-//   3  rooms       actors   client
-//   2  decisions   storage   raft   metadata   replication   groups   transactions   access ┆ runtime
-//   1  formats     protocol   records   record-schemas   config   telemetry ┆ io-node  ring buffer
-//   0  alphabet    bytes   io-interfaces   protocol-codegen (below them all: assert)   ┆
-import { dirname, join } from 'node:path/posix'
+import { basename, dirname, join } from 'node:path/posix'
 import t from 'tap'
 import {
   briefly,
@@ -18,42 +10,41 @@ import {
   workspaces,
 } from './repository.ts'
 
-const RANKS: Readonly<Record<string, number>> = {
-  '@actorlog/assert': -1,
-  '@actorlog/bytes': 0,
-  '@actorlog/io-interfaces': 0,
-  '@actorlog/protocol-codegen': 0,
-  '@actorlog/protocol': 1,
-  '@actorlog/records': 1,
-  '@actorlog/record-schemas': 1,
-  '@actorlog/config': 1,
-  '@actorlog/telemetry': 1,
-  '@actorlog/io-node': 1,
-  'sharedarraybuffer-ringbuffer': 1,
-  '@actorlog/storage': 2,
-  '@actorlog/raft': 2,
-  '@actorlog/metadata': 2,
-  '@actorlog/replication': 2,
-  '@actorlog/groups': 2,
-  '@actorlog/share-groups': 2,
-  '@actorlog/transactions': 2,
-  '@actorlog/access': 2,
-  '@actorlog/fault-effects': 2,
-  '@actorlog/runtime': 2,
-  '@actorlog/actors': 3,
-  '@actorlog/client': 3,
-  '@actorlog/broker': 4,
-  '@actorlog/chaos': 4,
-  '@actorlog/schema-registry': 4,
-  '@actorlog/stateful-system': 4,
-  '@actorlog/console': 5,
-  '@actorlog/testcontainers': 5,
-  '@actorlog/connect': 5,
-  '@actorlog/simulator': 5,
-  '@actorlog/live-chaos': 5,
-  actorlog: 6,
-  '@actorlog/test': 7,
-  '@actorlog/bench': 7,
+/** The folders of the packages, from the lowest rank up. Those of one line do not know each other. */
+const LEVELS = [
+  'assert',
+  'bytes io-interfaces protocol-codegen',
+  'protocol records record-schemas config telemetry io-node sharedarraybuffer-ringbuffer',
+  'storage raft metadata replication groups share-groups transactions access fault-effects runtime',
+  'actors client',
+  'broker chaos schema-registry stateful-engine',
+  'chaos-run live-chaos simulator-checkers durable-actors entities processors',
+  'workflows',
+  'stateful-system',
+  'chaos-run-live simulator console',
+  'with-system user-io',
+  'self-checks operations cluster-history listeners',
+  'http-api',
+  'library test-traces',
+  'cli',
+  'container-stand-in',
+  'actorlog',
+  'test bench',
+].map((line) => line.split(' '))
+
+const all = workspaces()
+const levelOf = (folder: string) => LEVELS.findIndex((level) => level.includes(basename(folder)))
+const RANKS: Readonly<Record<string, number>> = Object.fromEntries(
+  all.map(({ name, folder }) => [name, levelOf(folder)]),
+)
+
+const WORLD_ONLY = {
+  to: /^@actorlog\/(broker|actors)$/,
+  why: 'faults see a World, not a broker: add what is missing to the World',
+}
+const ANY_KAFKA = {
+  to: /^@actorlog\/(broker|actors|chaos|chaos-run|live-chaos)$/,
+  why: 'stateful programs work with any Kafka cluster: they know the client, not our broker',
 }
 
 /** What a package may not know although its rank would allow it. */
@@ -66,13 +57,17 @@ const BLIND: Readonly<Record<string, { to: RegExp; why: string }>> = {
     to: /^@actorlog\/(actors|runtime|storage|raft|metadata|replication|groups|share-groups)$/,
     why: 'the client works with any Kafka cluster: it knows the protocol, not our broker',
   },
-  '@actorlog/chaos': {
-    to: /^@actorlog\/(broker|actors)$/,
-    why: 'faults see a World, not a broker: add what is missing to the World',
-  },
+  '@actorlog/chaos': WORLD_ONLY,
+  '@actorlog/chaos-run': WORLD_ONLY,
+  '@actorlog/stateful-engine': ANY_KAFKA,
+  '@actorlog/durable-actors': ANY_KAFKA,
+  '@actorlog/entities': ANY_KAFKA,
+  '@actorlog/processors': ANY_KAFKA,
+  '@actorlog/workflows': ANY_KAFKA,
+  '@actorlog/stateful-system': ANY_KAFKA,
 }
 
-/** Packages that touch the world: the only ones below rank 3 that may import node:*. */
+/** Packages that touch the world: the only ones below `actors` that may import node:*. */
 const EFFECTFUL = new Set([
   '@actorlog/runtime',
   '@actorlog/io-node',
@@ -81,12 +76,11 @@ const EFFECTFUL = new Set([
 const MAY_IMPORT_NODE =
   /^packages\/(bytes\/src\/(native-crc32c|re2)\.ts|metadata\/src\/security\/hashes\.ts|record-schemas\/src\/libraries\.ts|records\/src\/compression|protocol-codegen\/src\/(generate|sources)\.ts)/
 
-const all = workspaces()
-
 t.test('every package has a rank', async (t) => {
   for (const { name, folder } of all) {
-    t.ok(name in RANKS, `${folder}: give ${name} a rank in test/src/style/layers.test.ts`)
+    t.not(levelOf(folder), -1, `give ${name} a rank in test/src/style/layers.test.ts`)
   }
+  t.equal(LEVELS.flat().length, all.length, 'and every rank is that of a package')
 })
 
 for (const workspace of all) {
@@ -102,36 +96,14 @@ for (const workspace of all) {
   })
 }
 
-t.test('in actorlog, imports go from the command line to the server to the library', async (t) => {
-  const root = 'packages/actorlog/src/'
-  const parts = ['cli', 'server', 'library']
-  const topFiles: Readonly<Record<string, string>> = {
-    'cli.ts': 'cli',
-    'index.ts': 'library',
-    'bundle-main.ts': 'library',
-    'version.ts': 'library',
-  }
-  const placeOf = (path: string): number => {
-    const [first = ''] = path.slice(root.length).split('/')
-    return parts.indexOf(topFiles[first] ?? first)
-  }
-  const sources = all.flatMap(codeOf).filter(({ path }) => path.startsWith(root))
-  const strays = sources.filter(({ path }) => placeOf(path) < 0).map(({ path }) => path)
-  t.same(strays, [], 'every file is in one of the three parts')
-  const upwards = sources
-    .filter((source) => !isTest(source))
-    .flatMap((source) =>
-      importsOf(source)
-        .filter(({ from }) => from.startsWith('.'))
-        .map(({ from }) => join(dirname(source.path), from))
-        .filter((target) => placeOf(target) < placeOf(source.path))
-        .map((target) => `${source.path} imports ${target}`.replaceAll(root, '')),
-    )
-  // `Cluster.start` and `System.start` have no caller above the library that could pass the server in.
-  t.same(upwards, [
-    'library/actors/system.ts imports server/system/serve.ts',
-    'library/cluster/http.ts imports server/serve.ts',
-  ])
+t.test('no package that users get knows our own checks', async (t) => {
+  const users = all.filter(
+    ({ manifest }) => '@actorlog/self-checks' in { ...manifest.dependencies },
+  )
+  t.same(
+    users.map(({ folder }) => folder),
+    ['test'],
+  )
 })
 
 t.test('in the checker of applications, data flows from the tap to the report', async (t) => {
@@ -173,52 +145,64 @@ t.test(
   },
 )
 
-t.test('in streams, no import runs sideways or up', async (t) => {
-  const root = 'packages/stateful-system/src/'
-  // From the bottom up. Those of one line do not know each other.
-  const layers = [
+/** The parts of a package from the bottom up. Those of one line do not know each other. */
+const PARTS: Readonly<Record<string, readonly string[]>> = {
+  'stateful-engine': [
     'state/',
     'cluster/',
-    'durable/ engine/program/',
+    'engine/program/',
     'engine/store/',
     'engine/input/ engine/commit/',
     'engine/task/',
     'engine/group/',
     'messages/',
     'handlers/ tools/',
-    'entity/settings entity/store/ entity/calls/ processor/records/',
-    'entity/mailbox/ entity/tools/ processor/settings',
-    'processor/keys/ processor/groups/',
-    'processor/declared/',
-    'entity/time/ entity/handler/ processor/tables/ processor/store/',
-    'entity/partition/ processor/time/',
-    'entity/definition processor/functions/',
-    'processor/partition/ processor/reading/ processor/tools/ processor/options',
-    'processor/definition workflow/',
+  ],
+  entities: [
+    'settings store/ calls/',
+    'mailbox/ tools/',
+    'time/ handler/',
+    'partition/',
+    'definition',
+  ],
+  processors: [
+    'records/',
+    'settings',
+    'keys/ groups/',
+    'declared/',
+    'tables/ store/',
+    'time/',
+    'functions/',
+    'partition/ reading/ tools/ options',
+    'definition',
+  ],
+  'stateful-system': [
     'on-demand.ts program-groups.ts unfinished-work.ts',
     'system.ts definitions.ts',
     'index.ts',
-  ].map((line) => line.split(' '))
-  const partOf = (path: string) => layers.flat().find((part) => path.startsWith(root + part))
-  const rankOf = (path: string) => layers.findIndex((parts) => parts.includes(partOf(path) ?? ''))
-  const programOf = (path: string) =>
-    /^(durable|entity|processor)\//.exec(path.slice(root.length))?.[1]
-  const sources = all.flatMap(codeOf).filter((it) => it.path.startsWith(root) && !isTest(it))
-  const strays = sources.filter(({ path }) => partOf(path) === undefined).map(({ path }) => path)
-  t.same(strays, [], 'every file is in a layer')
-  const wrong = sources.flatMap(({ path, ...source }) =>
-    importsOf({ path, ...source })
-      .filter(({ from }) => from.startsWith('.'))
-      .map(({ from }) => join(dirname(path), from))
-      .filter((target) => {
-        const [own, other] = [programOf(path), programOf(target)]
-        if (own !== undefined && other !== undefined && own !== other) return true
-        return partOf(target) !== partOf(path) && rankOf(target) >= rankOf(path)
-      })
-      .map((target) => `${path} imports ${target}`.replaceAll(root, '')),
-  )
-  t.same(wrong, [])
-})
+  ],
+}
+
+for (const [name, lines] of Object.entries(PARTS)) {
+  t.test(`in ${name}, no import runs sideways or up`, async (t) => {
+    const root = `packages/${name}/src/`
+    const layers = lines.map((line) => line.split(' '))
+    const partOf = (path: string) => layers.flat().find((part) => path.startsWith(root + part))
+    const rankOf = (path: string) => layers.findIndex((parts) => parts.includes(partOf(path) ?? ''))
+    const sources = all.flatMap(codeOf).filter((it) => it.path.startsWith(root) && !isTest(it))
+    t.ok(sources.length > 0)
+    const strays = sources.filter(({ path }) => partOf(path) === undefined).map(({ path }) => path)
+    t.same(strays, [], 'every file is in a layer')
+    const wrong = sources.flatMap(({ path, ...source }) =>
+      importsOf({ path, ...source })
+        .filter(({ from }) => from.startsWith('.'))
+        .map(({ from }) => join(dirname(path), from))
+        .filter((target) => partOf(target) !== partOf(path) && rankOf(target) >= rankOf(path))
+        .map((target) => `${path} imports ${target}`.replaceAll(root, '')),
+    )
+    t.same(wrong, [])
+  })
+}
 
 t.test('a folder of inference is imported only through its index', async (t) => {
   const wrong = all.flatMap(codeOf).flatMap((source) =>
@@ -237,7 +221,7 @@ function faultOf(workspace: Workspace, source: Source, from: string): string | u
   if (rank === undefined) return faultOfLibrary(workspace, source, name)
   if (name === workspace.name) return 'import your own files by their path: ./name.ts'
   const own = RANKS[workspace.name] ?? 0
-  if (own === 7) return undefined
+  if (own === levelOf('test')) return undefined
   if (isTest(source)) return rank > own ? 'a test here knows what the code here knows' : undefined
   if (rank === own) return 'packages of one rank do not know each other: move what both need down'
   if (rank > own) return 'an import points downwards: return an effect, or take a type as argument'
@@ -254,7 +238,7 @@ function faultOfPath(workspace: Workspace, source: Source, from: string): string
 }
 
 function faultOfNode(workspace: Workspace, source: Source): string | undefined {
-  const isPure = (RANKS[workspace.name] ?? 0) < 3 && !EFFECTFUL.has(workspace.name)
+  const isPure = (RANKS[workspace.name] ?? 0) < levelOf('actors') && !EFFECTFUL.has(workspace.name)
   if (!isPure || isTest(source) || MAY_IMPORT_NODE.test(source.path)) return undefined
   return 'pure code imports no effects: take the door from @actorlog/io-interfaces as an argument'
 }

@@ -9,11 +9,11 @@ t.test('every broker setting is read by somebody, or known to have no effect', a
     .flatMap(codeOf)
     .filter(({ path }) => !/\.test\.ts$|\/testing\//.test(path))
     // Client properties share some names with the settings of brokers.
-    .filter(({ path }) => !/src\/cli\/(connection\/|kafka-scripts\/console-producer)/.test(path))
+    .filter(({ path }) => !/cli\/src\/connection\/|kafka-scripts\/console-producer/.test(path))
     // These turn variables into settings and flags, and give no broker anything to do.
-    .filter(({ path }) => !/actorlog\/src\/cli\/start\/(image\/|gathered-settings)/.test(path))
+    .filter(({ path }) => !/cli\/src\/start\/(image\/|gathered-settings)/.test(path))
     // The engine reads a container's settings only to place its listeners, to refuse, or to warn.
-    .filter(({ path }) => !path.startsWith('packages/testcontainers/'))
+    .filter(({ path }) => !path.startsWith('packages/container-stand-in/'))
   // The default and the limits of a group's setting are read with its field of GroupConfig.
   const fieldOf = (name: string) =>
     /^group\.(consumer|share|streams)\./.test(name)

@@ -1,0 +1,7 @@
+// `actorlog/jest`: the reporter that gives `exec` the span of each test.
+import { JestReporter } from '@actorlog/test-traces/reporters/jest'
+
+export { JestReporter }
+
+/** @alias Runners load the default export. */
+export default JestReporter

@@ -1,0 +1,22 @@
+// `actorlog/sim`: clusters in virtual time, for programs and tests.
+export {
+  type FaultWords,
+  fault,
+  faults,
+  type Scenario,
+  type ScenarioFault,
+  scenario,
+  target,
+  when,
+  workload,
+} from '@actorlog/chaos/scenario'
+export {
+  type SimFinding,
+  type SimOptions,
+  type SimOutcome,
+  SimulationError,
+  sim,
+  simTest,
+} from '@actorlog/library/sim/sim'
+export { program, type Span, type Subject, type Swarm, swarm } from '@actorlog/library/sim/subject'
+export type { ProgramContext } from '@actorlog/simulator'

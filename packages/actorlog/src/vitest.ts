@@ -1,0 +1,7 @@
+// `actorlog/vitest`: the reporter that gives `exec` the span of each test.
+import { VitestReporter } from '@actorlog/test-traces/reporters/vitest'
+
+export { VitestReporter }
+
+/** @alias Runners load the default export. */
+export default VitestReporter
