@@ -73,6 +73,7 @@ export const places: readonly string[] = [
   'reassignment.begun',
   'reassignment.cancelled',
   'reassignment.finished',
+  // This place and 'compaction.overtaken' take thousands of seeds to reach.
   'recovery.indexRebuilt',
   'recovery.rewritten',
   'recovery.tornTail',
