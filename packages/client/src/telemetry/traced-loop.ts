@@ -1,4 +1,5 @@
 // Spans for a `for await` loop over a consumer. Each lasts from the delivery of an item until the loop asks again.
+// The span is active in the body of a loop over the consumer itself, but not behind a user's generator.
 
 import type { RecordHeaders } from '../record-headers.ts'
 import type { Operation, OperationStart } from './operation.ts'

@@ -1,6 +1,7 @@
 // Finds entities that wait for each other's answers. A handler's ask that has to wait sends a probe along the open asks
 // of the entity that it waits for. Each receiver checks that the ask which the probe has followed is still unanswered.
 // If the probe comes back to the waiting ask itself, that is refused. The ask that closes a circle finds it.
+// An ask that has lost a `Promise.race` is still open, so its handler counts as waiting for it.
 import { ActorError } from '@actorlog/runtime/actors'
 import type { Task } from '../../engine/program/program.ts'
 import { type Deadlock, type EntityPlace, labelOf, type Probe } from '../../messages/envelopes.ts'
