@@ -1,3 +1,4 @@
+// `actorlog/actors`: actors, pools, entities, workflows and processors.
 export { System, type SystemOptions } from '@actorlog/library/actors/system'
 export {
   type ActorColumn,

@@ -1,5 +1,5 @@
 // The tables that a run finds by itself: looks into its databases before, with and after the inputs, and keeps what the
-// decisions in `application/database` need from one look to the next.
+// decisions in `../database` need from one look to the next.
 
 import type { TablePlan, TotalPlan } from '@actorlog/chaos/plan'
 import {

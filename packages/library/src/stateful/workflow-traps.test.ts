@@ -197,7 +197,7 @@ t.test('a deployment continues the runs that fit, and holds and names the others
   t.same(calls, ['early pack', 'late wrap'])
 })
 
-// `turn.test.ts` of the package `streams` has the limit on bytes, and a loop that ignores the error.
+// `turn.test.ts` of the package `workflows` has the limit on bytes, and a loop that ignores the error.
 t.test('a loop without an end is warned of, and then told the limit', async (t) => {
   const flow = workflow('flow', {
     ...ONE,

@@ -1,4 +1,4 @@
-// What a workflow adds to the changelog of its kind (`entity/store/records.ts`). Values are encoded by
+// What a workflow adds to the changelog of its kind (`entities/src/store/records.ts`). Values are encoded by
 // `state/values.ts`. Pure.
 //
 //   s:<id>                  a RunState: the state of the run's entity, whose version is FORMAT_VERSION

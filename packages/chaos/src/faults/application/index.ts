@@ -1,4 +1,4 @@
-// A: what only a run with the user's application has. Each has a file in application/run/faults/performers; a
+// A: what only a run with the user's application has. Each has a file in chaos-run/src/run/faults/performers; a
 // world alone has nothing for them to act on, so they never fire there.
 import type { AnyFaultKind, ParamRange } from '../fault.ts'
 import { REQUEST_SETS, SURVIVABLE_ERRORS } from './survivable-errors.ts'
