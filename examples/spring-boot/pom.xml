@@ -22,7 +22,7 @@
     <dependency>
       <groupId>actorlog</groupId>
       <artifactId>actorlog</artifactId>
-      <version>0.9.0</version>
+      <version>0.10.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
