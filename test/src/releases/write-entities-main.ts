@@ -90,7 +90,12 @@ await of('retried').tell.fail('first')
 await of('parked').tell.hang(1n)
 for (const id of ['parked', 'retried', 'spilled', 'spilled-too'])
   for (const value of ['next', VALUES]) await of(id).tell.add(value)
-await cluster.until.lag('entity.list', 0)
+// `until.lag` would also wait for the entity that is between attempts.
+const isRead = async (): Promise<boolean> => {
+  const [group] = await cluster.admin.describeGroups(['entity.list'])
+  return group?.offsets[0]?.lag === 0n
+}
+await eventually(isRead, { what: 'the inbox is read', timeoutMs: WAIT_MS })
 await system.close()
 
 const caller = await actors.System.start({ workers: 0, cluster })
