@@ -4,12 +4,13 @@ import { errorCodes, errorOf } from '@actorlog/protocol'
 import { type Found, keyOf } from './fact.ts'
 import { JOINING_API } from './group-apis.ts'
 
-/** Steps of the protocol, and the answers to "create it if it is missing" and "delete it if it is there". */
+/** Steps of the protocol, and the answers to "does it exist?", "create it if missing" and "delete it if there". */
 const ROUTINE: ReadonlySet<number> = new Set([
   errorCodes.MEMBER_ID_REQUIRED,
   errorCodes.REBALANCE_IN_PROGRESS,
   errorCodes.TOPIC_ALREADY_EXISTS,
   errorCodes.GROUP_ID_NOT_FOUND,
+  errorCodes.TRANSACTIONAL_ID_NOT_FOUND,
   errorCodes.UNKNOWN_TOPIC_ID,
   errorCodes.ELECTION_NOT_NEEDED,
 ])

@@ -3,7 +3,7 @@ import { eventually } from '@actorlog/assert/eventually'
 import { notesOf } from '@actorlog/cluster-history/facts/cluster-notes'
 import { factText } from '@actorlog/cluster-history/facts/fact-text'
 import { outcomeOf } from '@actorlog/cluster-history/facts/outcome'
-import type { Api } from '@actorlog/protocol'
+import { type Api, errorCodes } from '@actorlog/protocol'
 import * as apis from '@actorlog/protocol/client'
 import { Kafka, logLevel, Partitioners } from 'kafkajs'
 import t from 'tap'
@@ -225,4 +225,11 @@ t.test('a partition that was added later is not missing', async (t) => {
     timeoutMs: 60_000,
   })
   await t.resolves(eventually(async () => (await texts('missing-partition')).length === 0))
+})
+
+t.test('a question about a transactional id that is new is no fact', async (t) => {
+  const request = { transactionalIds: ['never-used'] }
+  const { transactionStates } = await ask(apis.describeTransactionsApi, 0, request)
+  t.match(transactionStates, [{ errorCode: errorCodes.TRANSACTIONAL_ID_NOT_FOUND }])
+  t.notMatch((await texts('refused-request')).join(), /TRANSACTIONAL_ID_NOT_FOUND/)
 })
