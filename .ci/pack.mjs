@@ -29,7 +29,7 @@ const isGitInstall = env._PACOTE_NO_PREPARE_ !== undefined
 const step = argv[2]
 if (step === 'prepack' || (step === 'prepare' && isGitInstall)) await prepack()
 if (step === 'prepare' && isGitInstall && env.npm_config_global === 'true') unlinkClone()
-if (step === 'postpack') restoreCheckout(here)
+if (step === 'postpack') restoreCheckout(here, { wasInterrupted: false })
 
 async function prepack() {
   await (step === 'prepare' ? readyInClone() : ready(MAIN))

@@ -1,6 +1,7 @@
 // Takes back what pack.mjs puts into a package's folder: after packing, or at the next build if that was interrupted.
 import { existsSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { stderr } from 'node:process'
 import { MAIN, ROOT } from './workspaces.mjs'
 
 /** Where the checkout's package.json is kept while its package is packed. */
@@ -13,7 +14,7 @@ export const CHECKOUT_PAGES = {
 }
 
 /** Restores a folder from the root, if it was changed for packing. */
-export function restoreCheckout(folder) {
+export function restoreCheckout(folder, { wasInterrupted = true } = {}) {
   const place = (name) => join(ROOT, folder, name)
   if (!existsSync(place(CHECKOUT_MANIFEST))) return
   for (const name of folder === '' ? ['NOTICE'] : ['NOTICE', 'LICENSE']) {
@@ -24,8 +25,16 @@ export function restoreCheckout(folder) {
   }
   for (const [name, kept] of Object.entries(CHECKOUT_PAGES)) {
     if (!existsSync(place(kept))) continue
+    if (wasInterrupted && existsSync(place(name))) setAside(place(name))
     rmSync(place(name), { recursive: true, force: true })
     renameSync(place(kept), place(name))
   }
   renameSync(place(CHECKOUT_MANIFEST), place('package.json'))
+}
+
+/** Since the interruption, somebody may have edited the package's page for the checkout's. */
+function setAside(path) {
+  const aside = `${path}.packed-${Date.now()}`
+  renameSync(path, aside)
+  stderr.write(`packing was interrupted: delete ${aside}, unless it has edits of yours\n`)
 }
