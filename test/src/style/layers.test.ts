@@ -39,28 +39,37 @@ const RANKS: Readonly<Record<string, number>> = Object.fromEntries(
 )
 
 const WORLD_ONLY = {
-  to: /^@actorlog\/(broker|actors)$/,
+  to: /^@actorlog\/(broker|actors|schema-registry|stateful-engine)(\/|$)/,
   why: 'faults see a World, not a broker: add what is missing to the World',
 }
+const NOTHING_LIVE = {
+  to: /^@actorlog\/live-chaos(\/|$)/,
+  why: 'it runs in virtual time or in a browser, where no cluster has real threads',
+}
 const ANY_KAFKA = {
-  to: /^@actorlog\/(broker|actors|chaos|chaos-run|live-chaos)$/,
+  to: /^@actorlog\/(broker|actors|schema-registry|chaos|chaos-run|live-chaos|simulator-checkers)(\/|$)/,
   why: 'stateful programs work with any Kafka cluster: they know the client, not our broker',
 }
 
 /** What a package may not know although its rank would allow it. */
 const BLIND: Readonly<Record<string, { to: RegExp; why: string }>> = {
   '@actorlog/runtime': {
-    to: /^@actorlog\/(protocol|records|config)$/,
+    to: /^@actorlog\/(protocol|records|config)(\/|$)/,
     why: 'the runtime knows no Kafka: pass what it needs as an opaque message',
   },
   '@actorlog/client': {
-    to: /^@actorlog\/(actors|runtime|storage|raft|metadata|replication|groups|share-groups)$/,
+    to: /^@actorlog\/(actors|runtime|storage|raft|metadata|replication|groups|share-groups)(\/|$)/,
     why: 'the client works with any Kafka cluster: it knows the protocol, not our broker',
   },
+  '@actorlog/simulator': NOTHING_LIVE,
+  '@actorlog/console': NOTHING_LIVE,
   '@actorlog/chaos': WORLD_ONLY,
   '@actorlog/chaos-run': WORLD_ONLY,
   '@actorlog/stateful-engine': ANY_KAFKA,
-  '@actorlog/durable-actors': ANY_KAFKA,
+  '@actorlog/durable-actors': {
+    to: new RegExp(`${ANY_KAFKA.to.source}|^@actorlog/stateful-engine/(?!state/|cluster/)`),
+    why: "a durable actor is no program of the engine: it shares only the engine's state and cluster",
+  },
   '@actorlog/entities': ANY_KAFKA,
   '@actorlog/processors': ANY_KAFKA,
   '@actorlog/workflows': ANY_KAFKA,
@@ -104,6 +113,26 @@ t.test('no package that users get knows our own checks', async (t) => {
     users.map(({ folder }) => folder),
     ['test'],
   )
+})
+
+t.test("in the stand-in for containers, Docker's API knows no broker and no command", async (t) => {
+  const root = 'packages/container-stand-in/src/'
+  const isOfApi = (path: string) =>
+    ['api', 'containers', 'decisions', 'image', 'proxy', 'shell'].some((it) =>
+      path.startsWith(`${root}${it}/`),
+    )
+  const sources = all.flatMap(codeOf).filter((it) => isOfApi(it.path) && !isTest(it))
+  t.ok(sources.length > 0)
+  const wrong = sources.flatMap((source) =>
+    importsOf(source)
+      .filter(({ from }) =>
+        from.startsWith('.')
+          ? !isOfApi(join(dirname(source.path), from))
+          : (RANKS[from.split('/', 2).join('/')] ?? 0) >= levelOf('actors'),
+      )
+      .map(({ from }) => `${source.path} imports ${from}`),
+  )
+  t.same(wrong, [])
 })
 
 t.test('in the checker of applications, data flows from the tap to the report', async (t) => {
@@ -226,7 +255,7 @@ function faultOf(workspace: Workspace, source: Source, from: string): string | u
   if (rank === own) return 'packages of one rank do not know each other: move what both need down'
   if (rank > own) return 'an import points downwards: return an effect, or take a type as argument'
   const blind = BLIND[workspace.name]
-  return blind?.to.test(name) === true ? blind.why : undefined
+  return blind?.to.test(from) === true ? blind.why : undefined
 }
 
 function faultOfPath(workspace: Workspace, source: Source, from: string): string | undefined {
