@@ -48,11 +48,11 @@ function setUp(t: Test) {
       'run',
       file('app.mjs', billing),
     )
-  const startWith = (...command: string[]) =>
+  const startWith = (time: string, ...command: string[]) =>
     home.start(
       'chaos',
       'run',
-      file('s.yaml', scenario.replace('2s', '5s')),
+      file('s.yaml', scenario.replace('2s', time)),
       '--json',
       '--',
       ...command,
@@ -90,15 +90,21 @@ if (process.platform !== 'win32') {
 
   t.test('work that goes on after the kill ends the run, whatever has started it', async (t) => {
     const { startWith, file } = setUp(t)
-    const { stdout } = await startWith(process.execPath, fake, 'run', file('app.mjs', billing))
-      .finished
+    // The kill ends the run. On a slow machine, a short feed would leave no work to go on with.
+    const { stdout } = await startWith(
+      '60s',
+      process.execPath,
+      fake,
+      'run',
+      file('app.mjs', billing),
+    ).finished
     t.match(JSON.parse(stdout).inconclusive, [/closed none.*--container NAME/])
   })
 
   t.test('a service passes behind a sidecar that it reaches over a Unix socket', async (t) => {
     const { startWith } = setUp(t)
     const service = fileURLToPath(new URL('./fixtures/behind-sidecar.js', import.meta.url))
-    const { stdout } = await startWith(process.execPath, service).finished
+    const { stdout } = await startWith('5s', process.execPath, service).finished
     t.equal(JSON.parse(stdout).verdict, 'passed', stdout)
     t.match(stdout, /connections outlived a kill/)
   })
