@@ -4,7 +4,7 @@ import { isServiceFault } from './application/index.ts'
 import type { AnyFaultKind } from './fault.ts'
 
 const DAMAGE =
-  'it damages stored data, and only a simulated disk keeps the correct bytes to judge the outcome by'
+  'it damages stored data, and only a simulated disk keeps the correct bytes to compare with'
 const PAGE_CACHE =
   'it needs a page cache that differs from the disk, which only a simulated disk has'
 const ORDER = 'the operating system decides the order in which live threads run'
