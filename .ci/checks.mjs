@@ -145,7 +145,7 @@ export const TESTS = [
       'packages/cli/src/http-api/search.',
       'packages/container-stand-in/src/exec-testcontainers/',
       'packages/container-stand-in/src/kafka-scripts/',
-      'packages/test-traces/',
+      'packages/test-traces/src/spans/',
       'packages/simulator/src/application/',
       'packages/simulator/src/hosted/',
       'packages/simulator/src/library/library.',

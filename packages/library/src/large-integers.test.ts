@@ -129,7 +129,7 @@ t.test('a handler that fails on the bigint is told of the option', async (t) => 
 
 t.test('so is a handler that has the bigint from a registry', async (t) => {
   // In a process of its own, since no other codec may have given a bigint.
-  const program = `import { Cluster, codec, topic } from '${new URL('../index.js', import.meta.url)}'
+  const program = `import { Cluster, codec, topic } from '${new URL('../../actorlog/dist/index.js', import.meta.url)}'
     const cluster = await Cluster.start({ brokers: 1, schemaRegistry: true })
     const value = codec.json({ registry: cluster.schemaRegistryUrl, schema: { type: 'object' } })
     const events = topic('events', { value, partitions: 1 })

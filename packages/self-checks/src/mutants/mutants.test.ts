@@ -1,7 +1,6 @@
 // Every mutant still applies to the current code, and its edits replace what they should.
 import { readdirSync, readFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { compileScenario } from '@actorlog/chaos/scenario'
 import { SimulationPool } from '@actorlog/simulator/pool'
@@ -9,12 +8,13 @@ import { wholeCatalogue } from '@actorlog/simulator/swarm'
 import t from 'tap'
 import { mutants } from './index.ts'
 import { type Edit, edited, isIn } from './mutant.ts'
+import { ROOT } from './operator-tests.ts'
 
-/** The compiled file of an edit, found through the entry point of its package. */
+/** The compiled file of an edit, in the link that npm has made to its package. */
 function fileOf({ in: place }: Edit): string {
   const cut = place.indexOf('/')
-  const entry = createRequire(import.meta.url).resolve(`@actorlog/${place.slice(0, cut)}`)
-  return join(dirname(entry), `${place.slice(cut + 1)}.js`)
+  const folder = join(ROOT, 'node_modules/@actorlog', place.slice(0, cut))
+  return join(folder, 'dist', `${place.slice(cut + 1)}.js`)
 }
 
 t.test('the text of each edit occurs exactly once', async (t) => {
