@@ -1,5 +1,5 @@
 // Takes back what pack.mjs puts into a package's folder: after packing, or at the next build if that was interrupted.
-import { existsSync, renameSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { stderr } from 'node:process'
 import { MAIN, ROOT } from './workspaces.mjs'
@@ -14,8 +14,8 @@ export const CHECKOUT_PAGES = {
 }
 
 /** Restores a folder from the root, if it was changed for packing. */
-export function restoreCheckout(folder, { wasInterrupted = true } = {}) {
-  const place = (name) => join(ROOT, folder, name)
+export function restoreCheckout(folder, { wasInterrupted = true, root = ROOT } = {}) {
+  const place = (name) => join(root, folder, name)
   if (!existsSync(place(CHECKOUT_MANIFEST))) return
   for (const name of folder === '' ? ['NOTICE'] : ['NOTICE', 'LICENSE']) {
     rmSync(place(name), { force: true })
@@ -23,18 +23,15 @@ export function restoreCheckout(folder, { wasInterrupted = true } = {}) {
   for (const name of folder === MAIN ? ['CHANGELOG.md', 'docs', 'examples'] : []) {
     rmSync(place(name), { recursive: true, force: true })
   }
-  for (const [name, kept] of Object.entries(CHECKOUT_PAGES)) {
+  // Since an interruption, somebody may have edited the package's files for the checkout's.
+  const aside = wasInterrupted ? mkdtempSync(join(root, '.interrupted-pack-')) : undefined
+  const keptFiles = { ...CHECKOUT_PAGES, 'package.json': CHECKOUT_MANIFEST }
+  for (const [name, kept] of Object.entries(keptFiles)) {
     if (!existsSync(place(kept))) continue
-    if (wasInterrupted && existsSync(place(name))) setAside(place(name))
+    if (aside && existsSync(place(name))) renameSync(place(name), join(aside, name))
     rmSync(place(name), { recursive: true, force: true })
     renameSync(place(kept), place(name))
   }
-  renameSync(place(CHECKOUT_MANIFEST), place('package.json'))
-}
-
-/** Since the interruption, somebody may have edited the package's page for the checkout's. */
-function setAside(path) {
-  const aside = `${path}.packed-${Date.now()}`
-  renameSync(path, aside)
-  stderr.write(`packing was interrupted: delete ${aside}, unless it has edits of yours\n`)
+  if (aside)
+    stderr.write(`packing was interrupted: delete ${aside}, unless it has edits of yours\n`)
 }
