@@ -43,7 +43,7 @@ const WORLD_ONLY = {
   why: 'faults see a World, not a broker: add what is missing to the World',
 }
 const NOTHING_LIVE = {
-  to: /^@actorlog\/live-chaos(\/|$)/,
+  to: /^@actorlog\/(live-chaos|chaos-run-live|console)(\/|$)/,
   why: 'it runs in virtual time or in a browser, where no cluster has real threads',
 }
 const ANY_KAFKA = {
@@ -62,6 +62,8 @@ const BLIND: Readonly<Record<string, { to: RegExp; why: string }>> = {
     why: 'the client works with any Kafka cluster: it knows the protocol, not our broker',
   },
   '@actorlog/simulator': NOTHING_LIVE,
+  '@actorlog/with-system': NOTHING_LIVE,
+  '@actorlog/self-checks': NOTHING_LIVE,
   '@actorlog/console': NOTHING_LIVE,
   '@actorlog/chaos': WORLD_ONLY,
   '@actorlog/chaos-run': WORLD_ONLY,
