@@ -18,8 +18,8 @@ const attempts = {
     if (fs.existsSync(join(folder, 'open'))) throw new Error('its name is still there')
   },
   'the API of the TypeScript compiler': () => {
-    const call = `import('typescript/unstable/sync').then(({ API }) => {
-      new API({ cwd: '.' }).updateSnapshot({})
+    const call = `import('typescript/sync').then(({ API }) => {
+      new API({ cwd: '.' }).createSnapshot()
       process.exit()
     })`
     execFileSync(process.execPath, ['-e', call], { stdio: 'ignore', timeout: 20_000 })

@@ -1,6 +1,7 @@
 // Gives the TypeScript compiler the declarations that users get, and files that exist only in memory.
 import { join } from 'node:path'
-import { API, type Project } from 'typescript/unstable/sync'
+import { createFileSystemLayer } from 'typescript/fs'
+import { API, type Project } from 'typescript/sync'
 import { ROOT } from '../style/repository.ts'
 
 /** The settings of a strict project. */
@@ -27,12 +28,11 @@ export function withProject<T>(
   const texts = new Map(Object.entries(sources).map(([name, text]) => [pathInMemory(name), text]))
   const config = pathInMemory('tsconfig.json')
   texts.set(config, JSON.stringify({ compilerOptions, files: [...texts.keys()] }))
-  const api = new API({
-    cwd: ROOT,
-    fs: { readFile: (path) => texts.get(path), fileExists: (path) => texts.has(path) || undefined },
-  })
+  const api = new API({ cwd: ROOT })
   try {
-    const project = api.updateSnapshot({ openProjects: [config] }).getProject(config)
+    const fileSystem = createFileSystemLayer([...texts])
+    const snapshot = api.createSnapshot({ openProjects: [config], fileSystem })
+    const project = snapshot.getConfiguredProject(config)
     if (project === undefined) throw new Error('the compiler did not open the project')
     return use(project)
   } finally {

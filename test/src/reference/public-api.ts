@@ -2,9 +2,9 @@
 // members of both, each with its comment.
 import { readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { type Node, SyntaxKind } from 'typescript/unstable/ast'
-import * as is from 'typescript/unstable/ast/is'
-import { type Project, SymbolFlags, type Symbol as TsSymbol } from 'typescript/unstable/sync'
+import { type Node, SyntaxKind } from 'typescript/ast'
+import * as is from 'typescript/ast/is'
+import { type Project, SymbolFlags, type Symbol as TsSymbol } from 'typescript/sync'
 import { ROOT } from '../style/repository.ts'
 import { pathInMemory, withProject } from './compiler.ts'
 

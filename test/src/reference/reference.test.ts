@@ -64,8 +64,8 @@ t.test('the main ones have an example, and all examples compile', WITH_COMPILER,
     ),
     ['wrong.ts', program('cluster.producer().sned()')],
   ])
-  const errors = withProject(files, ({ program, rootFiles }) =>
-    rootFiles
+  const errors = withProject(files, ({ program, parsedCommandLine }) =>
+    parsedCommandLine.fileNames
       .flatMap((it) => [
         ...program.getSyntacticDiagnostics(it),
         ...program.getSemanticDiagnostics(it),
