@@ -31,9 +31,8 @@ export const NEEDS = {
   go: { what: 'Go', probe: 'hash go' },
   rust: { what: 'Rust', probe: 'hash cargo' },
   python: {
-    what: 'Python 3.10 with venv',
-    probe: 'python3 -c "import ensurepip, sys; sys.exit(sys.version_info < (3, 10))"',
-    debian: 'python3-venv',
+    what: 'Python 3.15 with venv',
+    probe: 'python3 -c "import ensurepip, sys; sys.exit(sys.version_info < (3, 15))"',
   },
   databases: {
     what: 'PostgreSQL and SQLite',
@@ -208,7 +207,7 @@ export const SUITES = [
   command('ci', 'npm test -- --tier ci', { testTier: 'ci', needs: ['shells'] }),
   command('all', 'npm test -- --tier all', { testTier: 'all' }),
   command('ci', 'npm run generate -- --check', { isOneCheck: true }),
-  compatibility('all', 'node-versions 24 quick', 'debian'),
+  compatibility('all', 'node-versions 20 quick', 'debian'),
   ...[20, 22, 24, 26].map((major) =>
     compatibility('all', `node-versions ${major}`, 'debian', { isAlone: true }),
   ),

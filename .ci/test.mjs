@@ -159,7 +159,7 @@ async function runRows(rows, /** @type {number} */ processes) {
   )
   const queue = flags.isolate || flags.long ? groups.flat().map((file) => [file]) : groups
   await sideBySide(queue, processes, async (group) => {
-    for (let left = group; left.length > 0; ) left = await runGroup(left)
+    for (let left = group; left.length > 0;) left = await runGroup(left)
   })
 }
 

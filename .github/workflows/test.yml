@@ -29,11 +29,21 @@ jobs:
           fetch-depth: 0 # the suite `readme full` clones the repository
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 26
           cache: npm
+      - uses: actions/setup-python@v5
+        with:
+          # The last one is the default. The suite `kafka-python` needs the other.
+          python-version: |
+            3.14
+            3.15
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
       - uses: actions/setup-go@v5
         with:
-          go-version: stable
+          go-version: '1.27'
           cache: false
       - uses: mamba-org/setup-micromamba@v2
         with:

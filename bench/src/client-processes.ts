@@ -1,7 +1,6 @@
 // The clients of clients.bench.ts and load.bench.ts, each in a process of its own. Their programs are in bench/clients.
 import { type ChildProcessByStdio, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { execPath } from 'node:process'
 import { createInterface } from 'node:readline'
@@ -15,10 +14,10 @@ const PROGRAMS = fileURLToPath(new URL('../clients', import.meta.url))
 /** No workload takes this long unless its client hangs. */
 const RUN_MS_MAX = 60_000
 
-/** What each JavaScript client needs from npm. @platformatic/kafka does not support Node.js 20. */
+/** What each JavaScript client needs from npm. */
 export const PACKAGES = {
   kafkajs: ['kafkajs@2.2.4'],
-  platformatic: ['@platformatic/kafka@2.15.0', 'node@22.22.0'],
+  platformatic: ['@platformatic/kafka@2.15.0'],
 } as const
 
 export type ClientName = 'actorlog' | 'librdkafka' | keyof typeof PACKAGES
@@ -98,6 +97,5 @@ function commandOf(name: ClientName, brokers: string, folder: string): Command |
   }
   const installed = install(PACKAGES[name])
   if (installed === undefined) return skip(name, `npm cannot install ${PACKAGES[name].join(' ')}`)
-  const ownNode = join(installed, 'node_modules/.bin/node')
-  return [existsSync(ownNode) ? ownNode : execPath, script, brokers, installed]
+  return [execPath, script, brokers, installed]
 }

@@ -1,4 +1,4 @@
-// The resident memory of a process with a pool of two threads, beside piscina. It runs on Node.js 20 and 24, whose
+// The resident memory of a process with a pool of two threads, beside piscina. It runs on Node.js 20 and 26, whose
 // young generations differ in size. Each round of each side is a new process.
 //
 //   node bench/dist/pool-memory.bench.js [--rounds 3]
@@ -13,7 +13,7 @@ import type { PoolMemory } from './pool-memory-child.ts'
 import { skip } from './skipped.ts'
 
 const NODE = `node-linux-${arch}`
-const NODES = { 'Node 20': `${NODE}@20.20.2`, 'Node 24': `${NODE}@24.24.0` }
+const NODES = { 'Node 20': `${NODE}@20.20.2`, 'Node 26': `${NODE}@26.15.1` }
 const MOMENTS = ['started', 'tiny', 'bytes-1MiB'] as const
 const CHILD = fileURLToPath(new URL('./pool-memory-child.js', import.meta.url))
 const RUN_MS_MAX = 120_000

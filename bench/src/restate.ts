@@ -14,13 +14,11 @@ import { skip } from './skipped.ts'
 
 const HOST = '127.0.0.1'
 const START_MS_MAX = 120_000
-const NODE = `node-linux-${arch}`
 
-/** Its SDK does not support Node.js 20. */
+/** The server, and the SDK of its service. */
 export const RESTATE_PACKAGES: readonly string[] = [
   '@restatedev/restate-server@1.8.1',
   '@restatedev/restate-sdk@1.17.2',
-  `${NODE}@22.24.0`,
 ]
 
 /** The server, and the process of its service. */
@@ -81,7 +79,6 @@ export class Restate implements AsyncDisposable {
       stdio: ['ignore', 2, 2],
     })
     const service = fork(new URL('../clients/restate-service.mjs', import.meta.url), [installed], {
-      execPath: join(modules, NODE, 'bin/node'),
       execArgv: [],
       // It would log two lines for each call.
       env: { NODE_ENV: 'production', RESTATE_LOGGING: 'ERROR' },

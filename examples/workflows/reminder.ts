@@ -5,7 +5,7 @@ import { services } from './services.ts'
 export const reminder = workflow('reminder', {
   module: import.meta.url,
   async run(first: Date) {
-    for (let due: Date | undefined = first; due !== undefined; ) {
+    for (let due: Date | undefined = first; due !== undefined;) {
       this.setProgress({ due })
       due = await this.receive<Date>('move', { timeout: due })
     }

@@ -6,6 +6,7 @@
   <version>1</version>
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <!-- The jar replaces the embedded broker of Spring Kafka from 2.3 on, and an old Spring cannot read newer classes. -->
     <maven.compiler.release>11</maven.compiler.release>
     <target>${project.basedir}/target</target>
   </properties>
@@ -59,7 +60,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <!-- The compiler reads the stubs, and writes no class for them. -->
         <configuration>
           <compileSourceRoots>
@@ -74,7 +75,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-help-plugin</artifactId>
-        <version>3.5.1</version>
+        <version>3.6.0</version>
         <configuration>
           <expression>settings.localRepository</expression>
           <output>${target}/local-repository</output>

@@ -7,7 +7,7 @@
 #   tests_of COMMAND...            a run of `npm test`, whose counts are added
 #   same WANT GOT                  a command for `check`, or inside its functions
 #   set_up NAME COMMAND...         a download or a build: it counts only if it fails, and then ends the run
-#   pip_install PACKAGE...         into a virtual environment; sets $python
+#   pip_install PACKAGE...         into a virtual environment of $base_python or python3; sets $python
 #   npm_install PACKAGE...         into $folder/client
 #   need_apache_kafka POM [NUMBER] sets $jars
 #   start_apache_kafka [KEY=VALUE] one node; sets $kafka_bootstrap
@@ -103,7 +103,7 @@ set_up() {
 
 pip_install() {
   python=$folder/client/bin/python
-  set_up 'python makes a virtual environment' python3 -m venv "$folder/client"
+  set_up 'python makes a virtual environment' "${base_python:-python3}" -m venv "$folder/client"
   set_up "pip installs $*" "$python" -m pip install -q --only-binary :all: "$@"
   echo "$*"
 }

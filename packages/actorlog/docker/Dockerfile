@@ -1,10 +1,10 @@
 # From the root of a checkout: docker build -f packages/actorlog/docker/Dockerfile -t actorlog .
-FROM node:22-slim AS build
+FROM node:26-slim AS build
 WORKDIR /checkout
 COPY . .
 RUN npm pack -w actorlog
 
-FROM node:22-slim
+FROM node:26-slim
 COPY --from=build /checkout/actorlog-*.tgz /tmp/
 ENV ACTORLOG_HOME=/var/lib/actorlog ACTORLOG_PROGRAM_COPY=off ACTORLOG_IMAGE=1
 RUN npm install --global /tmp/actorlog-*.tgz \

@@ -142,7 +142,7 @@ await check(
 await check('pages of records hold each record once; filters and offsets select', async () => {
   await shell(`seq 1 250 | sed 's/.*/k&:v&/' | actorlog produce orders -K :`)
   const values = []
-  for (let next = { hasMore: true }; next.hasMore; ) {
+  for (let next = { hasMore: true }; next.hasMore;) {
     next = await api('records/read', { topic: 'orders', from: 'oldest', cursor: next.cursor })
     values.push(...next.records.map(({ value }) => value))
   }

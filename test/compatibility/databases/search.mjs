@@ -151,7 +151,7 @@ for (const mode of ['wal', 'delete', 'truncate'])
     await once(writer.stdout, 'data')
     const database = open(`sqlite:///${path}`)
     const seen = []
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       isLast = writer.exitCode !== null
       const sql = 'select total(n), max(n), (select * from pragma_quick_check) from t'
       const [[sum, last, health]] = await database.read((query) => query(sql))

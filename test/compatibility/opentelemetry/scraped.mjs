@@ -16,6 +16,6 @@ const expected = [
   /^actorlog_consumer_lag\{(?=.*thread_id)(?=.*"entity.cart").*\} 0$/m,
 ]
 // The timeout of `run` ends this loop if they never come.
-for (let page = ''; !expected.every((it) => it.test(page)); ) page = await (await fetch(url)).text()
+for (let page = ''; !expected.every((it) => it.test(page));) page = await (await fetch(url)).text()
 await system.close()
 await cluster.close()

@@ -67,7 +67,7 @@ async function lines(...words) {
 
 /** A broker applies a change a moment after the controller has acknowledged it. */
 async function applied(body) {
-  for (const end = Date.now() + 20_000; ; ) {
+  for (const end = Date.now() + 20_000; ;) {
     try {
       return await body()
     } catch (error) {

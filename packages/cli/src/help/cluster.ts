@@ -130,7 +130,7 @@ export const clusterHelp: HelpSection = {
     'generate image': {
       examples: ['actorlog generate image'],
       notes: [
-        "The engine needs the image `node:22-slim`. It must reach npm's registry too, unless actorlog was installed for its platform.",
+        "The engine needs the image `node:26-slim`. It must reach npm's registry too, unless actorlog was installed for its platform.",
       ],
     },
     'generate completion': {

@@ -10,7 +10,7 @@ import { printable } from '@actorlog/user-io/text/printable'
 import { buildImage, ClientConfig, EngineClient, findEngine, type ImageVariant } from '../index.ts'
 import { packageFiles } from './own-package.ts'
 
-const BASE_IMAGE = 'node:22-slim'
+const BASE_IMAGE = 'node:26-slim'
 /** Where the engine's names differ from Node's. */
 const PROCESSORS: Readonly<Record<string, string>> = { amd64: 'x64', ppc64le: 'ppc64' }
 

@@ -4,7 +4,7 @@ import { IMAGE_HOME, REFUSALS_FOLDER } from '../decisions/image-layout.ts'
 /** 'own': for users, by its name. 'stand-in': for `exec --docker`, with no port or health check that Kafka's lack. */
 export type ImageVariant = 'own' | 'stand-in'
 
-const COMMON = `FROM node:22-slim
+const COMMON = `FROM node:26-slim
 COPY actorlog-*.tgz /tmp/
 ENV ACTORLOG_HOME=${IMAGE_HOME} ACTORLOG_PROGRAM_COPY=off ACTORLOG_IMAGE=1
 RUN npm install --global /tmp/actorlog-*.tgz \\

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict'
 import { check, sh } from '../commands.mjs'
 
 await check('the installed package and the base image are enough', () => {
-  sh(`docker tag node:22-slim with-cache
-    printf 'FROM with-cache\nRUN rm -r /root/.npm /root/.npmrc' | docker build -q -t node:22-slim -`)
+  sh(`docker tag node:26-slim with-cache
+    printf 'FROM with-cache\nRUN rm -r /root/.npm /root/.npmrc' | docker build -q -t node:26-slim -`)
   try {
     sh('actorlog generate image --tag offline')
     assert.equal(sh('docker run --rm offline --version'), sh('actorlog --version'))
@@ -12,6 +12,6 @@ await check('the installed package and the base image are enough', () => {
     sh(`docker run --rm -w /usr/local/lib/node_modules/actorlog offline node -e "${load}"`)
     sh('docker rmi offline')
   } finally {
-    sh('docker tag with-cache node:22-slim; docker rmi with-cache')
+    sh('docker tag with-cache node:26-slim; docker rmi with-cache')
   }
 })

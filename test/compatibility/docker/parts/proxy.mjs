@@ -28,13 +28,13 @@ const tags = () =>
 async function passesThrough() {
   await check('stdin, its end, both outputs and the status pass through', () => {
     const { status, stdout, stderr } = attempt(
-      `seq 300000 | docker run --rm -i node:22-slim sh -c 'tac; echo late >&2; exit 7'`,
+      `seq 300000 | docker run --rm -i node:26-slim sh -c 'tac; echo late >&2; exit 7'`,
     )
     assert.deepEqual([status, stderr], [7, 'late\n'])
     assert(stdout.trim() === sh('seq 300000 | tac'), 'the output differs')
   })
   await scenario('logs -f and attach stream while the container runs', async () => {
-    sh(`docker run -di --name echo node:22-slim sh -c 'echo first; read word; echo "$word"'`)
+    sh(`docker run -di --name echo node:26-slim sh -c 'echo first; read word; echo "$word"'`)
     const follower = spawn('docker', ['logs', '-f', 'echo'])
     const signal = AbortSignal.timeout(WAIT_MS)
     assert.equal(String(await once(follower.stdout, 'data', { signal })), 'first\n')
@@ -44,7 +44,7 @@ async function passesThrough() {
   })
   await check('a build passes through', () => {
     sh(
-      `mkdir app; head -c 3000000 /dev/urandom >app/data; printf 'FROM node:22-slim\nCOPY data /' >app/Dockerfile`,
+      `mkdir app; head -c 3000000 /dev/urandom >app/data; printf 'FROM node:26-slim\nCOPY data /' >app/Dockerfile`,
     )
     const id = sh('docker build -q app')
     assert.equal(sh(`docker run --rm ${id} sha256sum data`), sh('cd app; sha256sum data'))

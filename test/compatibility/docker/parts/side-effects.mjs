@@ -47,7 +47,7 @@ const address = String(await once(registry.stdout, 'data')).trim()
 process.env.REMOTE = `${address}/apache/kafka:4.0.0`
 process.env.KAFKA = 'confluentinc/cp-kafka:7.5.0'
 // Like a pulled image, it has no parent.
-sh(`id=$(docker create node:22-slim)
+sh(`id=$(docker create node:26-slim)
   docker export $id | docker import -c 'VOLUME /var/lib/kafka/data' -c 'CMD ["sleep", "1d"]' - $KAFKA; docker rm $id`)
 
 for (const [name, each] of Object.entries(SCRIPTS))

@@ -13,24 +13,24 @@ const READ = 'compose exec -T kafka cat /var/lib/kafka/data/orders'
 const OLD_DATA = { before: `${UP}; ${WRITE}`, after: `${UP}; ${READ}` }
 const NAMES = `docker ps -a --format '{{.Names}} {{.Image}}'`
 const BUILDER = '$BUILDX inspect | grep -e ^Name -e ^Endpoint'
-const WITH_SOCKET = '--network none -v /run/docker.sock:/docker.sock node:22-slim'
+const WITH_SOCKET = '--network none -v /run/docker.sock:/docker.sock node:26-slim'
 const CONNECT = `node -e 'const s = net.connect("/docker.sock", () => { console.log("connected"); s.destroy() })'`
 const EVENTS = `docker events --since $begin --until $(date +%s.%N) -f event=create -f event=destroy --format '{{.Action}} {{.From}} {{.Actor.Attributes}}'`
 
 export const SCRIPTS = {
   'lists, filters and inspections': {
-    script: `${RUN} --name kafka -l team=shop $KAFKA sleep 1d; docker create --name app node:22-slim
+    script: `${RUN} --name kafka -l team=shop $KAFKA sleep 1d; docker create --name app node:26-slim
       docker create --name voter -e KAFKA_PROCESS_ROLES=controller $KAFKA
       id=$(docker image inspect -f '{{.Id}}' $KAFKA); echo $id
       ${NAMES}; docker ps -a --format '{{.Labels}}' | tr , '\\n' | grep -v -e ^stand-in -e '^$' | sort
-      for image in $KAFKA docker.io/$KAFKA $id node:22-slim apache/kafka:0; do echo $image; ${NAMES} -f ancestor=$image; done
-      ${NAMES} -f ancestor=$KAFKA -f ancestor=node:22-slim -n 2; ${NAMES} -f ancestor=$KAFKA -f status=running
+      for image in $KAFKA docker.io/$KAFKA $id node:26-slim apache/kafka:0; do echo $image; ${NAMES} -f ancestor=$image; done
+      ${NAMES} -f ancestor=$KAFKA -f ancestor=node:26-slim -n 2; ${NAMES} -f ancestor=$KAFKA -f status=running
       docker inspect -f '{{.Image}} {{.Config.Image}} {{.Config.Labels}}' kafka voter app
       docker image inspect -f '{{.RepoTags}} {{.Config.Cmd}}' $KAFKA; docker images -q $KAFKA`,
     replaced: ['kafka'],
   },
   events: {
-    script: `begin=$(date +%s.%N); docker create --name kafka $KAFKA; docker create --name app node:22-slim
+    script: `begin=$(date +%s.%N); docker create --name kafka $KAFKA; docker create --name app node:26-slim
       docker create --name other $REMOTE 2>/dev/null; for name in kafka app other; do docker rm -v $name; done; docker rmi $REMOTE >/dev/null
       ${EVENTS}; ${EVENTS} -f image=$KAFKA; ${EVENTS} -f image=\${KAFKA%:*}; ${EVENTS} -f image=node`,
   },
@@ -121,7 +121,7 @@ export const SCRIPTS = {
   'Compose in a container': {
     services: { kafka: KAFKA },
     script: `docker run --rm --network none -v /run/docker.sock:/var/run/docker.sock:z -e KAFKA -v $PWD:/shop -w /shop \\
-      -v $(realpath $(which docker-compose)):/compose node:22-slim /compose --progress quiet up -d; ${NAMES}`,
+      -v $(realpath $(which docker-compose)):/compose node:26-slim /compose --progress quiet up -d; ${NAMES}`,
     replaced: ['shop-kafka-1'],
   },
   'a container with the socket that changes its user, and one for later': {
@@ -131,7 +131,7 @@ export const SCRIPTS = {
     says: /withLocalCompose\(true\)/,
   },
   'a container with the socket that stays': {
-    script: `${RUN} --name agent -v /run/docker.sock:/docker.sock node:22-slim sleep 1d`,
+    script: `${RUN} --name agent -v /run/docker.sock:/docker.sock node:26-slim sleep 1d`,
     after: 'docker restart agent; docker exec agent test -S /docker.sock; echo $?',
     says: /withLocalCompose\(true\)/,
   },

@@ -63,7 +63,7 @@ export async function drive(chain, { cluster, system, results, base }) {
     }
   }
   async function restart(definition, at) {
-    for (let time = below(3) === 0 ? 0 : below(SPAN_MS), last = 0; time < SPAN_MS; ) {
+    for (let time = below(3) === 0 ? 0 : below(SPAN_MS), last = 0; time < SPAN_MS;) {
       const downMs = below(2) === 0 ? below(IDLE_MS) : below(5 * IDLE_MS)
       await pause(time - last)
       await jobs[at].close()

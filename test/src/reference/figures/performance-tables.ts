@@ -248,7 +248,7 @@ function pools(run: StoredRun, shape = 'pool', loads = POOL_LOADS): string {
 }
 
 function poolMemory(run: StoredRun): string {
-  const columns = ['Node 20', 'Node 24'].flatMap((node) =>
+  const columns = ['Node 20', 'Node 26'].flatMap((node) =>
     ['actorlog', 'piscina'].map((side) => ({ node, side })),
   )
   const rows = rowsOf(POOL_MOMENTS, (moment) =>
