@@ -38,7 +38,7 @@ async function lead(folder: string): Promise<void> {
         Atomics.store(words, word, writes)
         Atomics.notify(words, word)
       }
-      for (let done = Atomics.load(words, 0); done < FOLLOWER_WORDS.length * writes; ) {
+      for (let done = Atomics.load(words, 0); done < FOLLOWER_WORDS.length * writes;) {
         await Atomics.waitAsync(words, 0, done).value
         done = Atomics.load(words, 0)
       }

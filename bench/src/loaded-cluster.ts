@@ -223,6 +223,6 @@ function touchPageCache(sizeBytes: number): void {
   const descriptor = openSync(path, 'wx')
   rmSync(path)
   const chunk = new Uint8Array(1024 * 1024)
-  for (let left = sizeBytes; left > 0; ) left -= writeSync(descriptor, chunk)
+  for (let left = sizeBytes; left > 0;) left -= writeSync(descriptor, chunk)
   closeSync(descriptor)
 }

@@ -28,9 +28,7 @@ export interface RestartSupervision {
 
 /** What happens when an actor throws: a new instance takes over the mailbox, the actor stops, or its parent fails. */
 export type Supervision =
-  | RestartSupervision
-  | { readonly onFailure: 'stop' }
-  | { readonly onFailure: 'escalate' }
+  RestartSupervision | { readonly onFailure: 'stop' } | { readonly onFailure: 'escalate' }
 
 /** Options of `spawn`; the kind provides the defaults. */
 export interface SpawnOptions {

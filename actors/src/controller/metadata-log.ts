@@ -344,7 +344,7 @@ export class MetadataLog implements LogView {
 
   /** The bytes of whole batches that contain [from, to), and possibly of some after them. */
   *#pieces(from: number, to: number): Generator<Uint8Array> {
-    for (let offset = from; offset < to; ) {
+    for (let offset = from; offset < to;) {
       const bytes = this.read(offset, REPLAY_BYTES)
       offset = endOfRun(bytes, offset, this.folder)
       yield bytes

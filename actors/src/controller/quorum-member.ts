@@ -64,8 +64,7 @@ type Of<Type extends Effect['type']> = Extract<Effect, { type: Type }>
 
 /** The recipient of an answer from raft: a member of the quorum, or a local decision. */
 type Waiter =
-  | { readonly type: 'quorum'; readonly replyTo: QuorumReply }
-  | { readonly type: 'decision' }
+  { readonly type: 'quorum'; readonly replyTo: QuorumReply } | { readonly type: 'decision' }
 
 /** Raft on top of the metadata log. Every call performs all effects before it returns. */
 export class QuorumMember {

@@ -34,8 +34,7 @@ const STARTUP_TIMEOUT_MS = 2_000
 
 /** The ports that the listeners got, in their order; or the one that failed, with a system code such as EADDRINUSE. */
 export type Opened =
-  | { readonly ports: readonly number[] }
-  | { readonly address: Address; readonly code: string }
+  { readonly ports: readonly number[] } | { readonly address: Address; readonly code: string }
 
 /** A client, and the listener that it came to. */
 interface Accepted {

@@ -57,7 +57,7 @@ function connection(arena = new CountedMemory(), keepsRecords = false) {
   })
   const send = (sizes: readonly number[], readMax = 64 * KIB): void => {
     const bytes = stream(sizes, expected)
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const target = intake.buffer()
       if (target.length === 0) throw new Error('the read buffer is empty')
       const length = Math.min(target.length, readMax, bytes.length - at)

@@ -23,8 +23,7 @@ export interface ProposalAnswer {
 
 /** What became of a proposal. */
 export type ProposalOutcome =
-  | { readonly state: PartitionState }
-  | { readonly state?: undefined; readonly errorCode: number }
+  { readonly state: PartitionState } | { readonly state?: undefined; readonly errorCode: number }
 
 /** Turns proposals into AlterPartition requests, and answers into states. */
 export class IsrKeeper {

@@ -20,7 +20,7 @@ export function withFileBytes<T>(
     const memory = size > reused.length ? new ArrayBuffer(size, { maxByteLength: size }) : undefined
     const bytes = memory ? Buffer.from(memory, 0, size) : reused.subarray(0, size)
     bytes.write(before, 'latin1')
-    for (let at = before.length; at < end; ) {
+    for (let at = before.length; at < end;) {
       const count = readSync(file, bytes, at, end - at, null)
       if (count === 0) throw new Error(`${path} was cut short while it was read`)
       at += count

@@ -45,7 +45,7 @@ export function metadataFiles(
 /** The file in pieces that consist of whole batches. */
 export function* wholeBatches(file: File): Generator<Buffer> {
   const sizeBytes = file.size()
-  for (let position = 0, readBytes = READ_BYTES; position < sizeBytes; ) {
+  for (let position = 0, readBytes = READ_BYTES; position < sizeBytes;) {
     const bytes = Buffer.allocUnsafe(Math.min(readBytes, sizeBytes - position))
     const length = file.read(bytes, position)
     let end = 0

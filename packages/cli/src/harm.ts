@@ -13,8 +13,7 @@ export type Harm =
 
 /** A function, if the harm depends on the options or the arguments. */
 export type DeclaredHarm =
-  | Harm
-  | ((options: OptionValues, words: readonly string[]) => Harm | undefined)
+  Harm | ((options: OptionValues, words: readonly string[]) => Harm | undefined)
 
 const declared = new WeakMap<Command, DeclaredHarm>()
 

@@ -106,8 +106,7 @@ export function unreadHeaders(unread: UnreadHeaders): RecordHeaders {
 
 /** The headers of a consumed record, or of one in a batch. */
 export type AnyHeaders =
-  | RecordHeaders
-  | readonly { readonly key: string; readonly value: Uint8Array | null }[]
+  RecordHeaders | readonly { readonly key: string; readonly value: Uint8Array | null }[]
 
 /** The bytes of the last header with that name. */
 export function lastHeader(headers: AnyHeaders, name: string): Uint8Array | null | undefined {

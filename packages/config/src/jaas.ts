@@ -63,7 +63,7 @@ function sectionsOf(tokens: readonly Token[]): Map<string, JaasEntry[]> | Fault 
       return faultAt(name, 'a section must begin with its name and {')
     if (sections.has(name.text)) return faultAt(name, 'this section is there twice')
     const entries: JaasEntry[] = []
-    for (at += 2; at < tokens.length && !isSign(tokens[at], '}'); ) {
+    for (at += 2; at < tokens.length && !isSign(tokens[at], '}');) {
       const found = entryAt(tokens, at)
       if ('fault' in found) return found
       entries.push(found.entry)

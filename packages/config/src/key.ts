@@ -3,15 +3,7 @@
 
 /** Kafka's types of settings. */
 export type ConfigType =
-  | 'boolean'
-  | 'string'
-  | 'int'
-  | 'short'
-  | 'long'
-  | 'double'
-  | 'list'
-  | 'class'
-  | 'password'
+  'boolean' | 'string' | 'int' | 'short' | 'long' | 'double' | 'list' | 'class' | 'password'
 
 /** A parsed value: numbers for int, short, long and double; a list for list; null for unset. */
 export type ConfigValue = boolean | number | string | readonly string[] | null

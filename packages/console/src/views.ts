@@ -512,13 +512,7 @@ export interface StoredView {
 }
 
 export type WorkflowRunStatus =
-  | 'running'
-  | 'waiting'
-  | 'held'
-  | 'completed'
-  | 'failed'
-  | 'cancelled'
-  | 'notStarted'
+  'running' | 'waiting' | 'held' | 'completed' | 'failed' | 'cancelled' | 'notStarted'
 
 /** A workflow, with the numbers of its runs. */
 export interface WorkflowSummary {

@@ -102,7 +102,7 @@ export async function* requestLines<Line>(
 ): AsyncGenerator<Line> {
   const response = await respond('POST', path, body, signal)
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader()
-  for (let begun = ''; reader !== undefined; ) {
+  for (let begun = ''; reader !== undefined;) {
     const { value } = await reader.read().catch(lost)
     if (value === undefined) return
     const [first, ...others] = value.split('\n')

@@ -22,7 +22,7 @@ export function lineDifferences(before: string, after: string): Line[] {
       common[i * b.length + j] =
         a[i] === b[j] ? from(i + 1, j + 1) + 1 : Math.max(from(i + 1, j), from(i, j + 1))
   }
-  for (let i = 0, j = 0; i < a.length || j < b.length; ) {
+  for (let i = 0, j = 0; i < a.length || j < b.length;) {
     if (a[i] === b[j]) {
       head.push([' ', a[i++] ?? ''])
       j += 1

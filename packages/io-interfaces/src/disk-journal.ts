@@ -44,7 +44,7 @@ export class DiskJournal {
   *records(): Generator<Uint32Array> {
     const area = this.#areas[this.#active] as Uint32Array
     const end = this.#length
-    for (let at = 0; at < end; ) {
+    for (let at = 0; at < end;) {
       const next = at + 1 + (area[at] as number)
       yield area.subarray(at + 1, next)
       at = next

@@ -3,12 +3,7 @@ import type { Millis } from './clock.ts'
 
 /** Milliseconds, or a number with a unit: `500`, `'500ms'`, `'10s'`, `'2m'`, `'1h'`, `'30d'`. */
 export type Duration =
-  | number
-  | `${number}ms`
-  | `${number}s`
-  | `${number}m`
-  | `${number}h`
-  | `${number}d`
+  number | `${number}ms` | `${number}s` | `${number}m` | `${number}h` | `${number}d`
 
 const unitsMs: Readonly<Record<string, number>> = {
   ms: 1,

@@ -197,7 +197,7 @@ interface NameWords {
 }
 
 function* namesOf(record: Uint32Array): Generator<NameWords> {
-  for (let at = 1; at < record.length; ) {
+  for (let at = 1; at < record.length;) {
     const [folder = 0, node = 0, kind = 0, length = 0] = record.subarray(at, at + 4)
     const name = String.fromCharCode(...record.subarray(at + 4, at + 4 + length))
     yield { folder, node, kind, name }

@@ -70,7 +70,7 @@ function childrenOf(element: Element | undefined): Element[] {
 /** Throws a RangeError for what is not DER; OpenSSL also takes values of indefinite length. */
 function elementsOf(bytes: Buffer): Element[] {
   const elements: Element[] = []
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const [tag, first] = [bytes.readUInt8(at), bytes.readUInt8(at + 1)]
     const start = at + 2 + (first < 0x80 ? 0 : first - 0x80)
     const end = start + (first < 0x80 ? first : bytes.readUIntBE(at + 2, first - 0x80))

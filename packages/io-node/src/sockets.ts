@@ -321,7 +321,7 @@ class NodeSocket implements Socket {
 
   #startByCopy(receiver: Receiver): void {
     const received = (chunk: Uint8Array): void => {
-      for (let at = 0; at < chunk.length; ) {
+      for (let at = 0; at < chunk.length;) {
         const target = receiver.buffer()
         const length = Math.min(target.length, chunk.length - at)
         // Into shared memory, `set` copies unaligned bytes one by one; `fill` is eight times as fast.

@@ -30,7 +30,7 @@ function rig({ ownsPool = false, hasThreads = true } = {}) {
     for (const each of descriptors) syncs.sync(each, (error) => ended.push([each, error]))
   }
   const pass = (ms: number): void => {
-    for (const end = now + ms; now < end; ) {
+    for (const end = now + ms; now < end;) {
       now++
       const due = timers.filter(({ at }) => at <= now)
       timers = timers.filter(({ at }) => at > now)

@@ -2,12 +2,7 @@
 
 /** The events that have a deadline. */
 export type DeadlineName =
-  | 'election'
-  | 'fetch'
-  | 'checkQuorum'
-  | 'beginQuorumEpoch'
-  | 'voterChange'
-  | 'waitingFetches'
+  'election' | 'fetch' | 'checkQuorum' | 'beginQuorumEpoch' | 'voterChange' | 'waitingFetches'
 
 /** The deadlines of a role; a change of role clears them. */
 export class Deadlines {

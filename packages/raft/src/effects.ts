@@ -46,12 +46,7 @@ export type RaftResponse = {
 
 /** The current role of a replica of the metadata log. */
 export type RoleName =
-  | 'unattached'
-  | 'follower'
-  | 'prospective'
-  | 'candidate'
-  | 'leader'
-  | 'resigned'
+  'unattached' | 'follower' | 'prospective' | 'candidate' | 'leader' | 'resigned'
 
 /** The largest epoch that is at most the requested one, and its end in this log. */
 export interface EpochEndOffset {

@@ -57,7 +57,7 @@ export function forEachBatch(
 
 /** The size of the whole batches with valid checksums at the beginning of `bytes`, up to `end`. */
 export function intactBytes(bytes: Uint8Array, end: number): number {
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const step = stepBatch(bytes, at, end)
     if (typeof step !== 'number' || !RecordBatch.crcMatches(bytes, at)) return at
     at += step

@@ -63,8 +63,7 @@ export interface ListedOffset {
 
 /** A search of the log, whose result goes to `foundOffset`. */
 export type OffsetSearch =
-  | { readonly search: 'timestamp'; readonly timestamp: number }
-  | { readonly search: 'maxTimestamp' }
+  { readonly search: 'timestamp'; readonly timestamp: number } | { readonly search: 'maxTimestamp' }
 
 /** The answer, or what to search for first. */
 export function listOffset(

@@ -78,7 +78,7 @@ function unpack(sample: string): { files: Files; data: string } {
   const tar = archive(sample)
   const text = (start: number, end: number): string =>
     tar.toString('latin1', start, end).replace(/\0.*$/, '')
-  for (let at = 0; tar[at] !== 0; ) {
+  for (let at = 0; tar[at] !== 0;) {
     const path = `/${text(at, at + 100)}`
     const size = Number.parseInt(text(at + 124, at + 136), 8)
     if (text(at + 156, at + 157) === '0') {

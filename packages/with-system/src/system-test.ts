@@ -18,18 +18,11 @@ import type {
 
 /** An entity, a workflow or a processor. */
 export type Runnable =
-  | EntityDefinition
-  | WorkflowDefinition<unknown, unknown, unknown>
-  | ProcessorDefinition
+  EntityDefinition | WorkflowDefinition<unknown, unknown, unknown> | ProcessorDefinition
 
 /** A kind of fault that a test can meet. */
 export type TestFault =
-  | 'crash-client'
-  | 'pause-client'
-  | 'kill'
-  | 'pause'
-  | 'lost-answer'
-  | 'lost-request'
+  'crash-client' | 'pause-client' | 'kill' | 'pause' | 'lost-answer' | 'lost-request'
 
 /** Options of `withSystem`. */
 export interface SystemTestOptions {

@@ -181,7 +181,7 @@ export class TestRun implements RunState {
     cluster.trouble()
     const own = new SimProcess(this.#stage, { killed() {}, failed: (error) => this.#fail(error) })
     own.run(() => this.#test(own, body))
-    for (let still = 0; this.#end === undefined; ) {
+    for (let still = 0; this.#end === undefined;) {
       const atMs = system.nowMs
       system.advance(atMs + STEP_MS)
       still = system.nowMs > atMs ? 0 : still + 1

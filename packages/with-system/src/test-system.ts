@@ -169,7 +169,7 @@ async function throughRetries(parts: Parts): Promise<void> {
   let before = state.events.at(-1)
   let beganAt = clock.timestamp()
   let deadLetters = 0
-  for (let { nextRetryAt } = await untilIdle(parts); ; ) {
+  for (let { nextRetryAt } = await untilIdle(parts); ;) {
     const pauseMs = nextRetryAt - clock.timestamp()
     if (pauseMs > RETRY_PAUSE_MS_MAX) return
     const hasGivenUp = eventsAfter(state.events, before).some(({ type }) => type === 'deadLetter')

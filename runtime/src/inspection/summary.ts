@@ -3,12 +3,7 @@
 
 /** A value that JSON represents exactly. */
 export type Json =
-  | null
-  | boolean
-  | number
-  | string
-  | readonly Json[]
-  | { readonly [key: string]: Json }
+  null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
 
 const DEPTH_MAX = 8
 const ITEMS_MAX = 32

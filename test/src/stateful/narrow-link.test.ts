@@ -49,7 +49,7 @@ function doorsBehind(doors: ClientDoors, link: Link): ClientDoors {
     let isClosed = false
     const startQueued: Socket['start'] = (receiver, events) => {
       const pass = (): void => {
-        for (let bytes = waiting.shift(); bytes?.length && !isClosed; ) {
+        for (let bytes = waiting.shift(); bytes?.length && !isClosed;) {
           const buffer = receiver.buffer()
           const part = bytes.subarray(0, buffer.length)
           buffer.set(part)

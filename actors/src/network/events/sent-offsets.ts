@@ -33,7 +33,7 @@ export function sentOffsets({
     // A region stays in its file, so a marker at either end counts as a record.
     if (!(part instanceof Uint8Array))
       return { fetchOffset, from: fetchOffset, to: regionEnd, nextOffset: regionEnd }
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       const size = RecordBatch.wholeSizeBytes(part, at, part.length)
       if (size < RecordBatch.HEADER_BYTES || !RecordBatch.fitsNumbers(part, at)) break
       nextOffset = RecordBatch.nextOffset(part, at)
@@ -62,7 +62,7 @@ export function acquiredOffsets(
   const markers = new Set<number>()
   for (const part of Array.isArray(records) ? records : [records]) {
     if (!(part instanceof Uint8Array)) continue
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       const size = RecordBatch.wholeSizeBytes(part, at, part.length)
       if (size < RecordBatch.HEADER_BYTES || !RecordBatch.fitsNumbers(part, at)) break
       if (RecordBatch.isControl(part, at)) markers.add(RecordBatch.baseOffset(part, at))

@@ -166,7 +166,7 @@ export class HookedSocket implements Socket, Receiver {
 
   #follow(length: number): void {
     this.#hasReceived = true
-    for (let at = 0; at < length; ) {
+    for (let at = 0; at < length;) {
       if (this.#sizeBytes === 0 && this.#frameBytesLeft > 0) {
         const taken = Math.min(this.#frameBytesLeft, length - at)
         this.#frameBytesLeft -= taken

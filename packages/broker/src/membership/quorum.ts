@@ -167,7 +167,7 @@ export class Quorum {
     step: () => Promise<Result | undefined>,
   ): Promise<Result> {
     const { clock, timer } = this.#host
-    for (const endsAt = clock.now() + STEP_MS_MAX; clock.now() < endsAt; ) {
+    for (const endsAt = clock.now() + STEP_MS_MAX; clock.now() < endsAt;) {
       signal?.throwIfAborted()
       if (this.#running.length === 0) break
       try {

@@ -54,8 +54,7 @@ export type Balance =
 
 /** Why a total has no value to compare: it cannot be read, or keeps changing without input. */
 export type Unread =
-  | { readonly cause: 'command' | 'logs'; readonly problem: string }
-  | { readonly cause: 'restless' }
+  { readonly cause: 'command' | 'logs'; readonly problem: string } | { readonly cause: 'restless' }
 
 /** One comparison of a total, and with it the fate of the inputs since the one before. */
 export type TotalRow = {

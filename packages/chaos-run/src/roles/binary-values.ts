@@ -69,7 +69,7 @@ function withoutStrings(bytes: Buffer): Buffer {
   const text = bytes.toString('latin1', hasHeader ? SCHEMA_HEADER_BYTES : 0)
   const rests = STRING_FORMS.map((sizesOf) => {
     let rest = ''
-    for (let at = 0; at < text.length; ) {
+    for (let at = 0; at < text.length;) {
       const [prefix, length] = sizesOf(text.charCodeAt(at), text.charCodeAt(at + 1))
       const string = text.slice(at + prefix, at + prefix + Math.max(0, length))
       if (string.length === length && PRINTABLE.test(string)) at += prefix + length

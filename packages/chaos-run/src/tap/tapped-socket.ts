@@ -46,7 +46,7 @@ export function tapped(socket: Socket, connection: TappedConnection): Socket {
           return socket.destroy()
         }
         for (const chunk of held ?? []) {
-          for (let at = 0; at < chunk.length && !isClosed; ) {
+          for (let at = 0; at < chunk.length && !isClosed;) {
             const part = chunk.subarray(at, at + buffer().length)
             memory.set(part)
             at += part.length

@@ -11,8 +11,7 @@ export type CallFailure = 'unsent' | 'disconnected' | 'timedOut'
 
 /** The result of a call: a decoded response, or why there is none. */
 export type CallEnd<Response> =
-  | { readonly response: Response; readonly apiVersion: number }
-  | { readonly failure: CallFailure }
+  { readonly response: Response; readonly apiVersion: number } | { readonly failure: CallFailure }
 
 /** The version to choose among those that both sides support; `mixed`: a random one per connection and API. */
 export type Dialect = 'newest' | 'oldest' | 'mixed'

@@ -28,8 +28,7 @@ export interface Clients {
 
 /** What becomes of a request to the schema registry. */
 export type RegistryFate =
-  | ({ readonly type: 'delay'; readonly ms: number } & Healable)
-  | { readonly type: 'refuse' }
+  ({ readonly type: 'delay'; readonly ms: number } & Healable) | { readonly type: 'refuse' }
 
 /** A transaction marker that a coordinator is about to send. */
 export interface Marker {

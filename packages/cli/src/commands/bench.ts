@@ -140,7 +140,7 @@ async function benchProduce(
   const inFlight = new InFlight(unacknowledgedMax)
   const begun = performance.now()
   let failure: unknown
-  for (let sent = 0; !goal.isReached(sent) && failure === undefined; ) {
+  for (let sent = 0; !goal.isReached(sent) && failure === undefined;) {
     const due = rate === undefined ? perCall : await dueAfter(begun, sent, rate)
     const count = Math.min(perCall, due, goal.left(sent))
     await inFlight.add(count)

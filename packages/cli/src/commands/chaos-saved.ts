@@ -146,7 +146,7 @@ function atDashes(words: readonly string[]): Record<'own' | 'command', readonly 
 function withoutUnsaved({ words, options }: SavedRun): string[] {
   const { own, command } = atDashes(words)
   const kept: string[] = []
-  for (let at = 0; at < own.length; ) {
+  for (let at = 0; at < own.length;) {
     const [flag, value] = (own[at] ?? '').split('=')
     const option = options.find(({ long, short }) => flag === long || flag === short)
     const end = at + (option?.required && value === undefined ? 2 : 1)

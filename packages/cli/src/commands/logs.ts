@@ -62,7 +62,7 @@ export function logsCommand(io: Io): Command {
         written(io.stdout, lines.map(globals.json ? asJson : asText).join(''))
       const follows = follow && hasProcesses(life.state)
       await withCutoff(io, globals.limitMs, async (cutoff) => {
-        for (let endedMs = 0; !cutoff.isReached; ) {
+        for (let endedMs = 0; !cutoff.isReached;) {
           const lines = reader.read()
           if (lines !== undefined) await print(lines)
           else if (!follows || endedMs >= ENDED_MS) break

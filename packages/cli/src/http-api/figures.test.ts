@@ -48,7 +48,7 @@ for (const early of [1, 2, 30])
     })
     await fill(topic, 2, records)
     const pages: number[][] = []
-    for (let page = { hasOlder: true, before: undefined }; page.hasOlder; ) {
+    for (let page = { hasOlder: true, before: undefined }; page.hasOlder;) {
       const next = await call('records/read', { topic, from: 'newest', before: page.before })
       pages.push(valuesOf(next))
       page = next

@@ -148,7 +148,7 @@ t.test('binary data is found by the hexadecimal bytes that a page shows', async 
 /** All pages from the newest to the oldest, each with its newest record first. */
 async function pagesOf(query: object): Promise<Shown[][]> {
   const pages: Shown[][] = []
-  for (let next = {}; pages.length < 100; ) {
+  for (let next = {}; pages.length < 100;) {
     const page = await call('records/read', { ...query, from: 'newest', ...next })
     pages.push(page.records.toReversed())
     if (!page.hasOlder) break

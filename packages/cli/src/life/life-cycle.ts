@@ -124,11 +124,7 @@ export function observed(
 export type Answer = 'proceed' | 'done' | 'wait' | 'taken' | 'notRunning'
 
 export type LifeCommand =
-  | 'start'
-  | 'start --if-not-running'
-  | 'stop'
-  | 'stop --if-running'
-  | 'purge'
+  'start' | 'start --if-not-running' | 'stop' | 'stop --if-running' | 'purge'
 
 export function answer(command: LifeCommand, state: State): Answer {
   const isFree = !hasProcesses(state)

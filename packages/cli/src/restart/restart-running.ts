@@ -91,7 +91,7 @@ async function successorOf(
   { name, id, owner }: Claim,
   cutoff: Cutoff,
 ): Promise<Claim & Required<Pick<Claim, 'ready'>>> {
-  for (let claimedAt = performance.now(); ; ) {
+  for (let claimedAt = performance.now(); ;) {
     const next = readClaim(env, name)
     const isNext = next !== undefined && next.id !== id && next.owner.pid === owner.pid
     if (isNext && next.life.state === 'running' && next.ready) return { ...next, ready: next.ready }

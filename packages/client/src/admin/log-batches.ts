@@ -38,7 +38,7 @@ export async function fetchBatches(
   )
   const bytes = span?.bytes ?? new Uint8Array(0)
   const batches: LogBatch[] = []
-  for (let at = 0, end = place.from; ; ) {
+  for (let at = 0, end = place.from; ;) {
     const size = stepBatch(bytes, at, bytes.length, RecordBatch.hasSafeIds)
     if (typeof size !== 'number') return { ...span, batches, end }
     end = Math.max(end, RecordBatch.nextOffset(bytes, at))

@@ -142,7 +142,7 @@ async function countAt(
   const rankOf = (read: SpanRead): number => Number(large.has(placeOf(read)))
   let idleReads = 0
   // A response without progress may have had no room, or met an open transaction; the third is final.
-  for (let bytes = 0; link !== undefined && bytes < bytesMax && idleReads < 3; ) {
+  for (let bytes = 0; link !== undefined && bytes < bytesMax && idleReads < 3;) {
     const all = counts.flatMap((count) => count.nextRead() ?? [])
     all.sort((a, b) => rankOf(a) - rankOf(b) || a.to - a.from - (b.to - b.from))
     const isStable = all[0]?.isStable

@@ -5,12 +5,7 @@ import type { ScramMechanism } from '../security/sasl-options.ts'
 
 /** What an ACL is about. The cluster's name is always 'kafka-cluster'. */
 export type AclResourceType =
-  | 'topic'
-  | 'group'
-  | 'cluster'
-  | 'transactional-id'
-  | 'delegation-token'
-  | 'user'
+  'topic' | 'group' | 'cluster' | 'transactional-id' | 'delegation-token' | 'user'
 
 /** Kafka's operations. */
 export type AclOperation =

@@ -47,7 +47,7 @@ export async function transactionStates(
     const isOpen = (it: Batch): boolean => (starts.get(it.producerId) ?? it.to) < it.to
     const open = undecided.filter(isOpen)
     undecided = undecided.filter((it) => !isOpen(it))
-    for (let span = first; undecided.length > 0 && span.hasBatches; ) {
+    for (let span = first; undecided.length > 0 && span.hasBatches;) {
       for (const { marker, producerId, from } of span.batches) {
         if (marker === undefined) continue
         const hasEnded = (it: Batch): boolean => it.producerId === producerId && it.from < from

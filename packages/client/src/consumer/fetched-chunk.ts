@@ -162,7 +162,7 @@ export class FetchedChunk implements EncodedRecord {
   endOffset(): number {
     let next = this.#from
     const bytes = this.#bytes
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       const size = stepBatch(bytes, at, bytes.length, RecordBatch.hasSafeIds)
       if (typeof size !== 'number') return next
       next = Math.max(next, RecordBatch.nextOffset(bytes, at))
@@ -174,7 +174,7 @@ export class FetchedChunk implements EncodedRecord {
   lastLeaderEpoch(): number {
     let epoch = -1
     const bytes = this.#bytes
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       const size = stepBatch(bytes, at, bytes.length, RecordBatch.hasSafeIds)
       if (typeof size !== 'number') return epoch
       epoch = RecordBatch.partitionLeaderEpoch(bytes, at)

@@ -20,7 +20,7 @@ export function withGapListener<T extends AnyTopic>(topic: T, listener: GapListe
 export function noteGaps(topic: AnyTopic, { partition, bytes, nextOffset }: FetchedChunk): void {
   const listener = listeners.get(topic)
   if (listener === undefined) return
-  for (let [at, expected] = [0, nextOffset]; ; ) {
+  for (let [at, expected] = [0, nextOffset]; ;) {
     const size = stepBatch(bytes, at, bytes.length, RecordBatch.hasSafeIds)
     if (typeof size !== 'number') return
     const [base, next] = [RecordBatch.baseOffset(bytes, at), RecordBatch.nextOffset(bytes, at)]

@@ -106,7 +106,7 @@ export class HeartbeatMembership implements GroupMember {
   async #heartbeatLoop(): Promise<void> {
     const { clock, random } = this.#cluster.doors
     let heardAt = clock.now()
-    for (let [failures, ownFaults] = [0, 0]; !this.#isOver; ) {
+    for (let [failures, ownFaults] = [0, 0]; !this.#isOver;) {
       let pauseMs = this.#options.heartbeatIntervalMs
       try {
         // A member that was removed rejoins only when it owns nothing.
@@ -210,7 +210,7 @@ export class HeartbeatMembership implements GroupMember {
   }
 
   async #reconcileLoop(): Promise<void> {
-    for (let failures = 0; ; ) {
+    for (let failures = 0; ;) {
       const isLost = this.#isLost
       const wanted = new Set((this.#isLeaving ? [] : this.#target).map(keyOf))
       const revoked = this.#owned.filter((place) => !wanted.has(keyOf(place)))

@@ -137,7 +137,7 @@ export class Membership implements GroupMember {
   }
 
   async #run(): Promise<void> {
-    for (let [failures, ownFaults] = [0, 0]; !this.#isLeaving; ) {
+    for (let [failures, ownFaults] = [0, 0]; !this.#isLeaving;) {
       try {
         this.#rejoinNeeded = false
         await this.#join()

@@ -32,7 +32,7 @@ export function noteProducerBatches(topic: AnyTopic, consumed: object, bytes: Ui
   if (!topics.has(topic)) return
   const batches: ProducerBatch[] = []
   found.set(consumed, batches)
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const size = stepBatch(bytes, at, bytes.length, RecordBatch.hasSafeIds)
     if (typeof size !== 'number') return
     const producerId = RecordBatch.producerId(bytes, at)

@@ -86,13 +86,13 @@ async function findMarker(
 ): Promise<number | undefined> {
   const endsAt = cluster.doors.clock.now() + markerMs
   let next = from
-  for (let emptyFetches = 0; ; ) {
+  for (let emptyFetches = 0; ;) {
     const before = next
     const [fetched] = await askLeaders(cluster, [place], { deadline }, (link) =>
       fetchFrom(link, place, before),
     )
     const bytes = fetched?.records ?? new Uint8Array()
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       const size = stepBatch(bytes, at, bytes.length, RecordBatch.hasSafeIds)
       if (typeof size !== 'number') break
       // With KIP-890 the marker has the next epoch. Those of the predecessors have lower ones.

@@ -90,7 +90,7 @@ export async function outcomeInLog(
   const { first, growth, max } = searchedOffsets
   for (let count = first; count <= max; count *= growth) {
     const batches: LogBatch[] = []
-    for (let from = Math.max(start, end - count); from < end; ) {
+    for (let from = Math.max(start, end - count); from < end;) {
       const fetched = await fetchBatches(calls, { ...place, from, bytesMax: readBytesMax })
       if (fetched.batches.length === 0) break
       for (const batch of fetched.batches) batches.push(batch)

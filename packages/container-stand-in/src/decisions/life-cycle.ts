@@ -7,11 +7,7 @@ export type Status = 'created' | 'running' | 'paused' | 'exited' | 'removing'
 export type Step = 'start' | 'stop' | 'kill' | 'pause' | 'unpause' | 'remove'
 /** What a request asks for. */
 export type Action =
-  | Step
-  | 'restart'
-  | 'terminate'
-  | 'signal'
-  | `force-${'stop' | 'restart' | 'remove'}`
+  Step | 'restart' | 'terminate' | 'signal' | `force-${'stop' | 'restart' | 'remove'}`
 
 const WITHOUT_PROCESS = {
   start: ['start'],

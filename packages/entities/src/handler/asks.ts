@@ -176,7 +176,7 @@ export class HandlerAsks {
   async #areRepeated(target: number): Promise<boolean> {
     const { doors } = this.#host.task.client
     const unrepeated = this.#numbers.unrepeated(target)
-    for (let isFewer = true; isFewer && unrepeated.size > 0; ) {
+    for (let isFewer = true; isFewer && unrepeated.size > 0;) {
       const fewer = this.#numbers.whenFewer(target)
       isFewer = await new Promise<boolean>((resolve) => {
         const cancel = doors.timer(REPEAT_MS, () => resolve(false))

@@ -13,8 +13,7 @@ import { partitionCount } from './reading.ts'
 
 /** Without an answer, the message is stored, and is handled once a process gets to it. */
 export type ToolAnswer =
-  | { readonly isAnswered: true; readonly result: unknown }
-  | { readonly isAnswered: false }
+  { readonly isAnswered: true; readonly result: unknown } | { readonly isAnswered: false }
 
 /** `waitMs` is how long the answer is waited for, once the message is stored. */
 export interface ToolAskOptions extends CallOptions {

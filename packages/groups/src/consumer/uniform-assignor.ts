@@ -52,9 +52,9 @@ export function uniformAssignor(
 
 /** Each move lowers the sum of the squared counts, so this ends. */
 function balance(loads: Loads): void {
-  for (let hasMoved = true; hasMoved; ) {
+  for (let hasMoved = true; hasMoved;) {
     hasMoved = false
-    for (let at = loads.order.length - 1; at > 0; ) {
+    for (let at = loads.order.length - 1; at > 0;) {
       const heavy = loads.order[at]
       if (heavy !== undefined && moveOne(loads, heavy)) hasMoved = true
       else at -= 1
@@ -104,7 +104,7 @@ class Loads {
   /** The first position with at least that count. */
   #firstWith(count: number): number {
     let low = 0
-    for (let high = this.order.length; low < high; ) {
+    for (let high = this.order.length; low < high;) {
       const middle = (low + high) >>> 1
       if ((this.order[middle]?.count ?? count) < count) low = middle + 1
       else high = middle

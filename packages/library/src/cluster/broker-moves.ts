@@ -159,7 +159,7 @@ export class BrokerMoves {
     this.#moves = [...this.#moves, ...adopted, ...moves]
     this.#hasAdopted ||= adopted.length > 0
     for (const partition of awaited) this.#awaited.set(nameOf(partition), partition.replicas)
-    for (let left = awaited.length; ; ) {
+    for (let left = awaited.length; ;) {
       const total = this.#awaited.size
       if (this.#reported !== `${left}/${total}`) onProgress({ moved: total - left, total })
       this.#reported = `${left}/${total}`

@@ -71,7 +71,7 @@ export async function awaitOpenBrokers(
         () => true,
         () => false,
       )
-  for (const endsAt = performance.now() + HEARTBEAT_MS_MAX; performance.now() < endsAt; ) {
+  for (const endsAt = performance.now() + HEARTBEAT_MS_MAX; performance.now() < endsAt;) {
     if ((await canPlace(open)) && !(await canPlace(open + 1))) return
     call.signal?.throwIfAborted()
     await pause(LOOK_MS)

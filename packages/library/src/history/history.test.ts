@@ -194,7 +194,7 @@ for (const [cause, config] of [
     await using world = await started({ timing: 'fast' }, config)
     await world.send(3)
     // Only a later write closes the segment.
-    for (const end = Date.now() + 5; Date.now() < end; );
+    for (const end = Date.now() + 5; Date.now() < end;);
     await world.send(1)
     await world.shows(
       new RegExp(`deleted .*offsets 0 to [23] by ${cause}.*because of the timing fast`),

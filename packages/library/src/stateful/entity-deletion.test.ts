@@ -49,7 +49,7 @@ t.test('the ids come in order and in pages', async (t) => {
     await system.entity(newer, 'held').tell.refund()
     await advance('1s')
     const pages: string[][] = []
-    for (let after: string | undefined = ''; after !== undefined; ) {
+    for (let after: string | undefined = ''; after !== undefined;) {
       const page = await system.entityIds(kind, { after, limit: 5 })
       pages.push(page.ids)
       after = page.next

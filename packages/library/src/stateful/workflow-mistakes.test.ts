@@ -28,7 +28,7 @@ t.test('Date, Math.random and randomUUID are the same after each crash', async (
   const draw = () => `${Date.now()} ${Math.random()} ${crypto.randomUUID()} ${randomUUID()}`
   const way = async (run: WorkflowContext): Promise<void> => {
     const values = draw()
-    for (const until = Date.now() + 3_600_000; Date.now() < until; ) {
+    for (const until = Date.now() + 3_600_000; Date.now() < until;) {
       await run.sleep('poll', '20m')
       polls.add(Date.now() - run.now)
       await run.step('use', () => void [drawn.add(values), real.add(draw())])

@@ -91,7 +91,7 @@ function levelReplicas(
   load: Map<number, number>,
 ): void {
   const countOf = (id: number) => load.get(id) ?? 0
-  for (let isMoving = true; isMoving; ) {
+  for (let isMoving = true; isMoving;) {
     isMoving = false
     const sorted = brokers.map(({ id }) => id).sort((a, b) => countOf(b) - countOf(a) || a - b)
     const pairs = sorted.flatMap((from) => sorted.toReversed().map((to) => [from, to] as const))
@@ -117,7 +117,7 @@ function levelLeaders(goals: number[][]): void {
   const leads = new Map<number, number>()
   const countOf = (id: number) => leads.get(id) ?? 0
   for (const [first] of goals) if (first !== undefined) leads.set(first, countOf(first) + 1)
-  for (let isMoving = true; isMoving; ) {
+  for (let isMoving = true; isMoving;) {
     isMoving = false
     for (const goal of goals) {
       const [first, ...others] = goal

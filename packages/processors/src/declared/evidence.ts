@@ -5,9 +5,7 @@ import type { Input, Task } from '@actorlog/stateful-engine/engine/program/progr
 import type { WaitReports } from './wait-reports.ts'
 
 type State<Answer> =
-  | { readonly name: 'idle'; readonly since: number }
-  | { readonly name: 'asking' }
-  | Answered<Answer>
+  { readonly name: 'idle'; readonly since: number } | { readonly name: 'asking' } | Answered<Answer>
 
 interface Answered<Answer> {
   readonly name: 'answered'

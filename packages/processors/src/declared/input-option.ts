@@ -7,8 +7,7 @@ import type { ProcessorSettings } from '../settings.ts'
 
 /** What the option is known to be, unless the program is plain JavaScript. */
 type Given =
-  | string
-  | Readonly<{ name?: unknown; settings?: Partial<ProcessorSettings>; entity?: Kind }>
+  string | Readonly<{ name?: unknown; settings?: Partial<ProcessorSettings>; entity?: Kind }>
 
 /** The options of an input or a table that name its writers. */
 export interface WriterOptions {

@@ -59,7 +59,7 @@ export async function survey(
 ): Promise<Survey> {
   const found = new Map<string, Found>([[own, {}]])
   const namedBy = (name: string): readonly string[] => found.get(name)?.stage?.writers ?? []
-  for (let names = writers; names.length > 0; ) {
+  for (let names = writers; names.length > 0;) {
     const fresh = [...new Set(names)].filter((name) => !found.has(name))
     await Promise.all(
       fresh.map(async (name) => found.set(name, await find(client, name, definedBefore.get(name)))),

@@ -74,7 +74,7 @@ export class RecordLoop {
   #runOf(keyed: Input | undefined, count: number): Stepped {
     const { task, queues } = this.#parts
     const { isStateful } = this.#settings
-    for (let steps = 0; ; ) {
+    for (let steps = 0; ;) {
       // Before the clock sees the next record, whose timestamp may set it back.
       const fired = steps > 0 && queues.fireNext()
       const stepped = fired || (keyed === undefined ? this.#stepSources() : this.#stepKeyed(keyed))

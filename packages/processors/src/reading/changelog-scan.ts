@@ -40,7 +40,7 @@ export async function* scanChangelog(
   }
   for await (const first of readPartitions(partitions, signal, readFrom(''))) {
     const { partition } = first
-    for (let { range } = first; ; ) {
+    for (let { range } = first; ;) {
       for (const found of range.takeKeys()) yield { ...found, partition }
       if (range.next === undefined) break
       range = (await readFrom(range.next)({ partition, signal, resize: () => {} })).range

@@ -226,7 +226,7 @@ export class KeyedState {
 
 /** The store may change between two entries. */
 export function* entriesOf(store: Store, prefix: string): Generator<[string, Stored]> {
-  for (let from: string | undefined; ; ) {
+  for (let from: string | undefined; ;) {
     const entries = store.range(prefix, SCAN_ENTRIES, from)
     yield* entries
     const [last] = entries.at(SCAN_ENTRIES - 1) ?? []

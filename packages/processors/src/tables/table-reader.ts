@@ -244,7 +244,7 @@ export class TableReader {
   async read(time: number, listed: TableEnds, limit?: AbortSignal): Promise<boolean> {
     const { log } = this
     this.#copy.removed.resume()
-    for (let ends = listed; ; ) {
+    for (let ends = listed; ;) {
       if (this.#state === 'outdated') await this.#startOver()
       const behind = log.behind(ends)
       const completeBefore = this.#completeIfEnough(behind, time)

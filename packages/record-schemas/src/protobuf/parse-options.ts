@@ -16,7 +16,7 @@ export function parseOption(tokens: Tokens, end: ';' | ']'): Option[] {
   }
   const failed = tokens.at
   tokens.at = start
-  for (let depth = 0; depth > 0 || tokens.at < failed || tokens.peek() !== end; ) {
+  for (let depth = 0; depth > 0 || tokens.at < failed || tokens.peek() !== end;) {
     const token = tokens.next()
     depth += Number(token === '{' || token === '[') - Number(token === '}' || token === ']')
   }

@@ -268,7 +268,7 @@ function skip(wire: WireReader, tag: number): void {
 
 /** Returns a reader of its contents. */
 function skipGroup(wire: WireReader, tag: number): WireReader {
-  for (const start = wire.at; ; ) {
+  for (const start = wire.at; ;) {
     const end = wire.at
     const inner = Number(wire.varint())
     if (inner === tag + 1) return new WireReader(wire.bytes, wire.walk, start, end)

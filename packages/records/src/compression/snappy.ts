@@ -130,7 +130,7 @@ function hasValidInstructions(
 
 function littleEndian(bytes: Uint8Array, at: number, count: number): number {
   let value = 0
-  for (let index = count; index-- > 0; ) value = value * 256 + (bytes[at + index] as number)
+  for (let index = count; index-- > 0;) value = value * 256 + (bytes[at + index] as number)
   return value
 }
 

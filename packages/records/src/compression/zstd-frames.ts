@@ -10,7 +10,7 @@ export function largestWindow(bytes: Uint8Array): number {
   let at = 0
   const take = (count: number): number => {
     let value = 0
-    for (let index = count; index-- > 0; ) value = value * 256 + (bytes[at + index] ?? 0)
+    for (let index = count; index-- > 0;) value = value * 256 + (bytes[at + index] ?? 0)
     at += count
     return value
   }
@@ -31,7 +31,7 @@ export function largestWindow(bytes: Uint8Array): number {
     const dictionaryBytes = (1 << (flags & 3)) >> 1
     const contentSizeBytes = flags >> 6 === 0 ? Number(isSingleSegment) : 1 << (flags >> 6)
     at += dictionaryBytes + contentSizeBytes
-    for (let isLast = false; !isLast && at < bytes.length; ) {
+    for (let isLast = false; !isLast && at < bytes.length;) {
       const block = take(3)
       isLast = (block & 1) !== 0
       at += ((block >> 1) & 3) === RLE_BLOCK ? 1 : block >> 3

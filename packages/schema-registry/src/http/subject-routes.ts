@@ -153,7 +153,7 @@ async function reading<Reply>(
   operation: Operation = 'read',
 ): Promise<Reply> {
   // A refusal may quote the subject's schemas, so nothing is asked before the permission is known.
-  for (let subject = named; ; ) {
+  for (let subject = named; ;) {
     const permitted = subject
     const found = await call.store.read((state) => {
       subject = state.resolved(named)

@@ -183,7 +183,7 @@ export class ModelConsumer {
     this.#fetchers.set(partition, client)
     const buffer: Fetched[] = []
     if (flushMs > 0) this.#process.run(() => this.#flush(generation, partition, buffer))
-    for (let from = first; !generation.isOver; ) {
+    for (let from = first; !generation.isOver;) {
       const records = (await client.fetch(topic, partition, from)) ?? []
       if (records.length === 0) continue
       from = (records.at(-1)?.offset ?? from) + 1

@@ -146,7 +146,7 @@ async function recordsOf(client: ModelClient, topic: string): Promise<Fetched[]>
   const all: Fetched[] = []
   const count = await client.partitionCountOf(topic)
   for (let partition = 0; partition < count; partition++)
-    for (let from = 0; ; ) {
+    for (let from = 0; ;) {
       const records = await client.fetch(topic, partition, from)
       if (records?.length === 0) break
       all.push(...(records ?? []))

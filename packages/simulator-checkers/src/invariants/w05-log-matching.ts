@@ -40,7 +40,7 @@ function differences(scene: Scene, one: ReplicaView, other: ReplicaView): readon
   const [left, right] = [own.batches(from, to), its.batches(from, to)]
   const mayLack = scene.isCompacted(one)
   const offsets: number[] = []
-  for (let [l, r] = [0, 0]; l < left.length || r < right.length; ) {
+  for (let [l, r] = [0, 0]; l < left.length || r < right.length;) {
     const [a, b] = [left[l], right[r]]
     if (a !== undefined && b !== undefined && overlap(a, b)) {
       if (!isSame(a, b, mayLack)) offsets.push(Math.min(a.baseOffset, b.baseOffset))

@@ -112,7 +112,7 @@ function openWorld() {
 /** The broker's side; its buffer is large enough to receive complete frames. */
 function answerOn(socket: Socket): void {
   const ear = new Ear((bytes) => {
-    for (let at = 0; at + 4 <= bytes.length; ) {
+    for (let at = 0; at + 4 <= bytes.length;) {
       const end = at + 4 + new DataView(bytes.buffer, bytes.byteOffset).getInt32(at)
       if (end < at || end > bytes.length) return
       const asked = askedIn(bytes.subarray(at, end))

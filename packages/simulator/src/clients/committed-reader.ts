@@ -87,7 +87,7 @@ export class CommittedReader {
     }
     const values: string[] = []
     operation.values = values
-    for (let partition = 0, looks = 0; partition < partitions; ) {
+    for (let partition = 0, looks = 0; partition < partitions;) {
       const { response, error } = yield* this.#poll(partition)
       if (response === undefined) return `${topic}-${partition} cannot be read: ${error}`
       values.push(...response.values)

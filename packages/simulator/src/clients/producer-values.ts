@@ -79,7 +79,7 @@ export function valuesOf(bytes: Uint8Array, fromOffset: number): ReadValues {
   const cursor = new RecordCursor()
   let nextOffset = fromOffset
   let readEpoch = -1
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const size = stepBatch(bytes, at, bytes.length)
     if (typeof size !== 'number') break
     const count = offsets.length

@@ -134,7 +134,7 @@ interface SoundBatch {
 /** The batches of a segment, each from the first view in which it is intact. Damage ends it, unless that is ignored. */
 function soundBatches(view: readonly Uint8Array[], ignoresDamage: boolean): readonly SoundBatch[] {
   const found: SoundBatch[] = []
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const sound = view.find((each) => isSoundAt(each, at))
     const bytes = sound ?? (view[0] as Uint8Array)
     const sizeBytes = stepBatch(bytes, at, bytes.length)

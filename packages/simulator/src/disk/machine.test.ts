@@ -136,7 +136,7 @@ class Machine {
     for (const { path } of this.disks.files(1)) {
       if (!path.endsWith('.log')) continue
       const bytes = this.disks.read(1, path) as Uint8Array
-      for (let at = 0; ; ) {
+      for (let at = 0; ;) {
         const step = stepBatch(bytes, at, bytes.length)
         if (typeof step !== 'number' || !RecordBatch.crcMatches(bytes, at)) break
         held.add(`${RecordBatch.baseOffset(bytes, at)} ${RecordBatch.storedCrc(bytes, at)}`)

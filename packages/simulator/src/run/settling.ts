@@ -76,7 +76,7 @@ export async function settle(
     return [...unwell(), ...(canWork ? workloads.flatMap((each) => each.unsettled()) : [])]
   }
   const isOver = (): boolean => isWell() && unsettled().length === 0
-  for (let leftMs = wasWell ? withinMs : 0; leftMs > 0; ) {
+  for (let leftMs = wasWell ? withinMs : 0; leftMs > 0;) {
     const fromUs = kernel.nowUs
     if (await passUntil(system, system.nowMs + leftMs, isOver)) break
     const progressUs = Math.max(0, ...workloads.map((each) => each.progressAtUs?.() ?? 0))

@@ -19,7 +19,7 @@ export async function probdd<T>(
 ): Promise<readonly T[]> {
   if (items.length === 0 || (await firstFailing([[]])) === 0) return []
   // An item may have been needed only together with others that are gone by now.
-  for (let kept = items; ; ) {
+  for (let kept = items; ;) {
     const fewer = await reduced(kept, firstFailing)
     if (fewer.length === kept.length) return kept
     kept = fewer
@@ -44,7 +44,7 @@ async function reduced<T>(
 
 /** The lists to try as long as none of them fails. The empty one has been tried. */
 function* attempts<T>(guess: Guess<T>, omitted: (readonly T[])[]): Generator<readonly T[]> {
-  for (let now = guess; now.size > 1; ) {
+  for (let now = guess; now.size > 1;) {
     const out = mostPromising(now)
     if (out.length === 0) return
     omitted.push(out)

@@ -109,7 +109,7 @@ export class WrittenLog implements LogView {
 
   #readOn(path: string): void {
     const bytes = writtenFrom(this.#files, path, this.#position)
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       const step = stepBatch(bytes, at, bytes.length)
       if (typeof step !== 'number') return
       this.#add(bytes, at)

@@ -111,7 +111,7 @@ class RelayedSocket implements Socket {
   }
 
   received(bytes: Uint8Array): void {
-    for (let at = 0; at < bytes.length && this.#receiver !== undefined; ) {
+    for (let at = 0; at < bytes.length && this.#receiver !== undefined;) {
       const target = this.#receiver.buffer()
       const length = Math.min(target.length, bytes.length - at)
       target.set(bytes.subarray(at, at + length))

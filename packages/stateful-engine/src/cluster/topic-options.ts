@@ -6,12 +6,7 @@ export type TopicConfig = Readonly<Record<string, string | number | boolean>>
 
 /** What one of those topics is for. */
 export type TopicRole =
-  | 'changelog'
-  | 'inbox'
-  | 'replies'
-  | 'deadLetters'
-  | 'repartition'
-  | 'snapshots'
+  'changelog' | 'inbox' | 'replies' | 'deadLetters' | 'repartition' | 'snapshots'
 
 /** The replicas and settings of all the topics, and under its role the settings of each. They replace ours. */
 export type TopicOptions<Role extends TopicRole = TopicRole> = {

@@ -54,7 +54,7 @@ function runFar(latencyMs: number, { fromMs = 0, isMeasured = false } = {}): num
   const size = new TransactionSize(TIMEOUT_MS)
   if (isMeasured) size.assumeRoundTrip(latencyMs / 2)
   const kibs: number[] = []
-  for (let at = 0; kibs.length < 10; ) {
+  for (let at = 0; kibs.length < 10;) {
     const bytes = at < fromMs ? 100 : size.limitBytes
     if (at >= fromMs) kibs.push(Math.round(bytes / 1024))
     const tookMs = at < fromMs ? LATENCY_MS : latencyMs

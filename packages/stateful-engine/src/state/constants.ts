@@ -80,7 +80,7 @@ function areEqual(one: unknown, other: unknown): boolean {
 function differenceOf(first: unknown, second: unknown): string {
   const seen = new Set<unknown>()
   let path = 'state'
-  for (let [one, other] = [first, second]; isPlainObject(one) && isPlainObject(other); ) {
+  for (let [one, other] = [first, second]; isPlainObject(one) && isPlainObject(other);) {
     seen.add(one)
     const [left, right] = [one, other]
     const key = Object.keys({ ...left, ...right }).find(

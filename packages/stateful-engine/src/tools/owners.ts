@@ -6,9 +6,7 @@ const MEMBERS_MS = 2000
 
 /** Undefined if no process runs the partition; null if the group's coordinator is unavailable. */
 export type PartitionOwner =
-  | { readonly memberId: string; readonly clientId: string; readonly host: string }
-  | undefined
-  | null
+  { readonly memberId: string; readonly clientId: string; readonly host: string } | undefined | null
 
 /** Undefined if no process has run the program yet; null if its coordinator is unavailable. */
 export async function describeGroup(

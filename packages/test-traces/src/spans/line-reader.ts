@@ -24,7 +24,7 @@ export class LineReader {
   }
 
   write(chunk: Buffer): void {
-    for (let from = 0; from < chunk.length; ) {
+    for (let from = 0; from < chunk.length;) {
       const feed = chunk.indexOf(LINE_FEED, from)
       const to = feed < 0 ? chunk.length : feed
       if (this.#size < LINE_BYTES_MAX) chunk.copy(this.#line, this.#size, from, to)

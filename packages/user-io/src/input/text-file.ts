@@ -50,7 +50,7 @@ export function readBounded(path: string): Buffer {
     descriptor = openSync(path, 'r')
     const chunks: Buffer[] = []
     const chunk = Buffer.allocUnsafe(CHUNK_BYTES)
-    for (let total = 0; total <= FILE_MIB_MAX * 1024 * 1024; ) {
+    for (let total = 0; total <= FILE_MIB_MAX * 1024 * 1024;) {
       const size = readSync(descriptor, chunk)
       if (size === 0) return Buffer.concat(chunks)
       chunks.push(Buffer.from(chunk.subarray(0, size)))

@@ -137,7 +137,7 @@ function as<Result>(its: typeof user, use: () => Result): Result {
 export class CallPromise extends Promise<unknown> {
   static {
     // `await` asks for it. Any other answer would make it go on later than it does with a native promise.
-    Object.defineProperty(CallPromise.prototype, 'constructor', {
+    void Object.defineProperty(CallPromise.prototype, 'constructor', {
       get(this: object) {
         if (user === undefined) waitsOf(this).awaited()
         return Promise

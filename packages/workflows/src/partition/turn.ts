@@ -48,7 +48,7 @@ export async function takeTurn(
   const live = kept ?? (await load(changes, failedAt, test?.newObserver()))
   const { execution, open } = live
   let hasFailure = false
-  for (let need: ReturnType<RunMachine['decide']> = 'load'; need !== undefined; ) {
+  for (let need: ReturnType<RunMachine['decide']> = 'load'; need !== undefined;) {
     if (need !== 'load') await execution.deliver(need)
     hasFailure ||= need !== 'load' && 'error' in need.outcome
     checkReplayable(live)

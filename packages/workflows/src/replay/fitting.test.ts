@@ -177,7 +177,7 @@ t.test('in a run of 0.9.0, a value that differs in each replay gives a warning',
     const code: Code = (run) => run.on('add', () => ({ at: value() }))
     const run = await released(code, code, askedEarlier)
     // The clock may not have moved yet.
-    for (const since = Date.now(); Date.now() === since; );
+    for (const since = Date.now(); Date.now() === since;);
     t.equal(await run.hold(), undefined)
     t.match(run.state.warnings, [/another answer to the ask 'add' in each replay.*this\.now/])
   }

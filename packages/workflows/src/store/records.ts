@@ -36,18 +36,11 @@ export const LATER_KEYS = 'a:'
 
 /** A value, or what was thrown. `awaitsRetry` tells a parent that its child has failed in a step. */
 export type Outcome =
-  | { readonly value?: unknown }
-  | { readonly error: Thrown; readonly awaitsRetry?: true }
+  { readonly value?: unknown } | { readonly error: Thrown; readonly awaitsRetry?: true }
 
 /** What a journal has. A 'send' starts, signals or cancels another run, and a 'handler' is one call of `this.on`'s. */
 export type WorkflowStepType =
-  | 'step'
-  | 'sleep'
-  | 'receive'
-  | 'child'
-  | 'condition'
-  | 'send'
-  | 'handler'
+  'step' | 'sleep' | 'receive' | 'child' | 'condition' | 'send' | 'handler'
 
 /** An attempt at a step that has failed. */
 export interface WorkflowAttemptError {
@@ -96,9 +89,7 @@ export type Digest = number | string | Readonly<Record<string, number | string>>
  * are stored.
  */
 export type ValueText =
-  | string
-  | { readonly encoded: string }
-  | readonly [head: string, tail: string]
+  string | { readonly encoded: string } | readonly [head: string, tail: string]
 
 /** For the fields that a `Digest` has as a hash. The name of a whole value is empty. Stored since 0.5.0. */
 export type ValueTexts = Readonly<Record<string, ValueText>>

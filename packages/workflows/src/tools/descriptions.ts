@@ -11,13 +11,7 @@ import type { Entry, RunState, WorkflowAttemptError, WorkflowStepType } from '..
  * child. It is 'held' while the code does not fit it. An id that was never started, or was deleted, is 'notStarted'.
  */
 export type WorkflowStatus =
-  | 'notStarted'
-  | 'running'
-  | 'waiting'
-  | 'held'
-  | 'completed'
-  | 'failed'
-  | 'cancelled'
+  'notStarted' | 'running' | 'waiting' | 'held' | 'completed' | 'failed' | 'cancelled'
 
 /** One run of a workflow. Times are in ms since 1970. */
 export interface WorkflowRun {

@@ -72,7 +72,7 @@ async function readCommits(
   }
   const takeRest: typeof each = (key, stored) => (isWhole ? undefined : take(key, stored))
   let end = await readChangelog(client, place, 0n, take, signal)
-  for (let from = 0n; !isWhole && end > from; ) {
+  for (let from = 0n; !isWhole && end > from;) {
     from = end
     end = await readChangelog(client, place, from, takeRest, signal)
   }

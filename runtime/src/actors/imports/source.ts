@@ -13,8 +13,7 @@ export interface Source {
 
 /** How far a worker thread has come with an import. */
 export type ImportReport =
-  | { readonly state: 'importing' | 'loaded' }
-  | { readonly state: 'failed'; readonly error: Thrown }
+  { readonly state: 'importing' | 'loaded' } | { readonly state: 'failed'; readonly error: Thrown }
 
 /** A module that ends its thread within this time after its import has not loaded: its connection may have failed. */
 export const SETTLE_MS = 500

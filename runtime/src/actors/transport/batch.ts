@@ -84,7 +84,7 @@ export class BatchWriter {
     const count = this.#count
     numbers[0] = count
     numbers[1] = this.#textBytes
-    for (let from = 0, to = offset / 8; from < count; ) doubles[to++] = numbers[from++] as number
+    for (let from = 0, to = offset / 8; from < count;) doubles[to++] = numbers[from++] as number
     let at = offset + count * 8
     if (this.#textBytes > 0) {
       at += bytes.write(this.#text, at, this.#textBytes)

@@ -4,8 +4,7 @@ import type { World } from '@actorlog/chaos/world/world'
 
 /** What a fault can wait for. */
 export type Occurrence =
-  | { readonly place: string }
-  | { readonly operation: string; readonly outcome: string }
+  { readonly place: string } | { readonly operation: string; readonly outcome: string }
 
 /** The triggers of one run. */
 export class FaultTriggers {

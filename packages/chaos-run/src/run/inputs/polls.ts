@@ -67,7 +67,7 @@ export async function findPoll(runner: ApplicationRunner): Promise<Poll | undefi
   // That poll may have found the last input.
   await runner.context.waits.sleep(WATCH_MS.usual)
   const polls: Poll[] = []
-  for (const endMs = world.nowMs + WATCH_MS.usual; world.nowMs < endMs || !polls[1]; ) {
+  for (const endMs = world.nowMs + WATCH_MS.usual; world.nowMs < endMs || !polls[1];) {
     const poll = await nextPoll(runner, longMs)
     if (poll === undefined) return undefined
     polls.push(poll)
@@ -86,7 +86,7 @@ export async function afterEmptyPolls(
   signal?: AbortSignal,
 ): Promise<void> {
   const { poll } = runner.services
-  for (let [empty, busy] = [0, 0]; poll && empty < count && busy < BUSY_POLLS_MAX; ) {
+  for (let [empty, busy] = [0, 0]; poll && empty < count && busy < BUSY_POLLS_MAX;) {
     const next = await nextPoll(runner, poll.everyMs + WATCH_MS.min, signal)
     if (next === undefined) return
     if ([...next.sizes].every((size) => poll.sizes.has(size))) empty += 1

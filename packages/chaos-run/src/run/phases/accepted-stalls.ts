@@ -22,7 +22,7 @@ export async function restartAcceptedStalls(
 ): Promise<void> {
   const { history, waits, world } = context
   const progress = new Map<PartitionReads, { readonly done: number; readonly atMs: number }>()
-  for (let restarts = 0; restarts < RESTARTS_MAX && (await waits.sleep(LOOK_MS)); ) {
+  for (let restarts = 0; restarts < RESTARTS_MAX && (await waits.sleep(LOOK_MS));) {
     const startedMs = instances.running.at(-1)?.startedAtMs ?? world.nowMs
     for (const { reads, done, endOffset } of feeds.partitions)
       if (progress.get(reads)?.done !== done || done >= endOffset)

@@ -34,7 +34,7 @@ export async function awaitCaughtUp(run: Run): Promise<number> {
   const resume = applications.pauseInput()
   try {
     let first: { readonly waiting: number; readonly atMs: number } | undefined
-    for (let last = { state: '', atMs: 0 }; ; ) {
+    for (let last = { state: '', atMs: 0 }; ;) {
       // No commit shows how far a worker has come.
       const unfinished = times.hasWorker ? await times.undelivered() : 0
       const waiting = Math.max(waitingNow(), unfinished)

@@ -25,7 +25,7 @@ function socketInTurns(socket: Socket, inTurn: InTurn): Socket {
   let isDestroyed = false
   const start = (receiver: Receiver, events: SocketEvents): void => {
     const pass = (bytes: Uint8Array): void => {
-      for (let at = 0; at < bytes.length && !isDestroyed; ) {
+      for (let at = 0; at < bytes.length && !isDestroyed;) {
         const buffer = receiver.buffer()
         const part = bytes.subarray(at, at + buffer.length)
         buffer.set(part)

@@ -37,7 +37,7 @@ export function tallyOf(
         await this.step('check', pause).catch(() => {})
         return add(value)
       })
-      for (let round = 0; round < ROUNDS; ) {
+      for (let round = 0; round < ROUNDS;) {
         const since = this.now
         const [left, right] = [this.receive<string>('left'), this.receive<string>('right')]
         add(await Promise.race([left, right.then(String)]))

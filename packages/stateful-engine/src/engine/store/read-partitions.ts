@@ -23,7 +23,7 @@ export async function* readPartitions<Result>(
   signal: AbortSignal | undefined,
   read: (each: PartitionRead) => Promise<Result>,
 ): AsyncGenerator<Result> {
-  for (let [done, count] = [0, PARTITIONS_MAX]; done < partitions.length; ) {
+  for (let [done, count] = [0, PARTITIONS_MAX]; done < partitions.length;) {
     signal?.throwIfAborted()
     const { results, sizeBytes } = await readTogether(
       partitions.slice(done, done + count),

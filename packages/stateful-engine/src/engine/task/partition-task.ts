@@ -395,7 +395,7 @@ export class PartitionTask implements Task, Work {
     this.#size.age(beganAt)
     const slice = Object.assign(this.#slice, { steps: 0, endsAt: beganAt + SLICE_MS })
     try {
-      for (let goesOn = this.#mayStep; goesOn; ) {
+      for (let goesOn = this.#mayStep; goesOn;) {
         const stepped = this.#logic.step()
         const isAsync = typeof stepped !== 'boolean'
         hasMore = isAsync ? await stepped : stepped

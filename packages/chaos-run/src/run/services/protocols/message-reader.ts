@@ -32,7 +32,7 @@ export class MessageReader {
 
   read(bytes: Buffer): Message[] {
     const messages: Message[] = []
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const count = Math.min(bytes.length - at, this.#due - this.#seen)
       if (this.#seen < HEAD_BYTES) bytes.copy(this.#head, this.#seen, at, at + count)
       at += count
