@@ -108,6 +108,8 @@ export async function writeBundle(folder, programs) {
     input: Object.fromEntries(exported),
     // `THREAD_CHUNKS` needs that. A test compares the exports with those of the modules.
     preserveEntrySignatures: 'allow-extension',
+    // Our indexes make cycles among the planned chunks, with which rolldown skips this pass and warns.
+    experimental: { chunkOptimization: { avoidRedundantChunkLoads: false } },
     plugins: [bundlePlugin(started, thirdParty(folder))],
     output: {
       dir: join(target, 'code'),
