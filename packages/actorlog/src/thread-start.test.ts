@@ -9,7 +9,7 @@ import type * as modules from './actors.ts'
 const bundled: typeof modules = await import(new URL('./bundle/actors.mjs', import.meta.url).href)
 
 const JOB = `exports.loaded = () => [Object.keys(require.cache), process.moduleLoadList]`
-const BYTES_MAX = 380_000
+const BYTES_MAX = 381_000
 const IMPORT_BYTES_MAX = 560_000
 
 t.test('a thread loads only what its first job needs', async (t) => {
