@@ -21,6 +21,7 @@ import {
 } from '@actorlog/io-interfaces'
 import { lookupOptions } from './localhost.ts'
 import { expectNoListener } from './port-probe.ts'
+import { readTarget } from './read-target.ts'
 import { descriptorOf, RegionWriter } from './region-writer.ts'
 import { readTls } from './tls-reads.ts'
 import { tlsServer } from './tls-server.ts'
@@ -308,7 +309,7 @@ class NodeSocket implements Socket {
     const socket = new AdoptingSocket({
       handle,
       onread: {
-        buffer: () => receiver.buffer(),
+        buffer: () => readTarget(receiver.buffer()),
         callback: (length) => {
           receiver.received(length)
           return !this.#paused
