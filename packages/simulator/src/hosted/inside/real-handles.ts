@@ -1,18 +1,39 @@
 // Finds resources that a program has opened in the real world, bypassing the virtual one. Reading files is allowed, and
 // time waits for it; anything else that stays open would make the program nondeterministic.
 
+import { createHook } from 'node:async_hooks'
+
 /** File system requests, which end by themselves. */
 const READING = /^(FSReq|FileHandle|CloseReq)/
 /** A thread's output goes through one of these. */
 const PRINTING = 'MessagePort'
 
+/** Node 26 reads or writes a whole file in one job, which it does not list among the active resources. */
+const fileJobs = new Set<number>()
+/** A hook slows each promise of a Node that does not know `trackPromises`. */
+const MAY_HIDE_JOBS = Number.parseInt(process.versions.node, 10) >= 24
+const fileJobHooks = {
+  trackPromises: false,
+  init(id: number, type: string): void {
+    if (type === 'FSREQCALLBACK') fileJobs.add(id)
+  },
+  after: (id: number): void => void fileJobs.delete(id),
+  // A request that Node refuses at once has no callback.
+  destroy: (id: number): void => void fileJobs.delete(id),
+}
+const fileJobHook = createHook(fileJobHooks)
+
 /** Compares the open resources with those at the start. */
 export class RealHandles {
   readonly #known = countsOf(process.getActiveResourcesInfo())
 
+  constructor() {
+    if (MAY_HIDE_JOBS) fileJobHook.enable()
+  }
+
   /** True while a file is being read or written. */
   get areReading(): boolean {
-    return process.getActiveResourcesInfo().some((name) => READING.test(name))
+    return fileJobs.size > 0 || process.getActiveResourcesInfo().some((name) => READING.test(name))
   }
 
   /** Node's names of the resources opened since. */
