@@ -49,7 +49,16 @@ export function decodeValue(encoded: string): unknown {
 
 /** Of a value that a handler has made, and that can be encoded. */
 export function fingerprintOf(value: unknown): Fingerprint {
-  return { canonical: canonicalHash(value), legacy: () => legacyHashOf(value) }
+  return { canonical: canonicalHash(value), legacy: () => legacyHashOf(packed(value)) }
+}
+
+/** V8 writes a list that it takes for holey in another way, and optimized code makes such lists of arguments. */
+function packed(value: unknown): unknown {
+  if (!Array.isArray(value)) return value
+  // A literal would take its kind from the earlier arrays of its place.
+  const copy: unknown[] = JSON.parse('[]')
+  for (const item of value) copy.push(item)
+  return copy
 }
 
 /** Of a message that has arrived. */
