@@ -2,6 +2,10 @@
 import './whole-patterns.js'
 import * as tap from 'node-tap'
 
+// On Node 26, tap silences the warnings of every child process. Tests look for those.
+if (process.env.NODE_OPTIONS)
+  process.env.NODE_OPTIONS = process.env.NODE_OPTIONS.replace(/ ?--no-warnings$/, '')
+
 // Tap writes into a test's options, so a filter that skips one test would skip every later test that shares `LONG`.
 const { sub } = tap.TestBase.prototype
 tap.TestBase.prototype.sub = function (kind, options, caller) {
