@@ -1,5 +1,5 @@
 // The bytes that a record allocates on its way through the client and through a processor. The limits lie a third
-// above what is measured on Node 20, so that a further copy of each record fails.
+// above what is measured on Node 26, so that a further copy of each record fails.
 import { execFileSync } from 'node:child_process'
 import { execPath } from 'node:process'
 import { fileURLToPath } from 'node:url'
@@ -11,9 +11,9 @@ const BYTES_MAX = {
   read: 600,
   'read-write': 700,
   'same-headers': 1150,
-  map: 2300,
-  'by-key': 2300,
-  'by-new-key': 6200,
+  map: 3250,
+  'by-key': 3500,
+  'by-new-key': 8000,
 }
 
 // What is optimized allocates less, and with this flag that depends on the count of calls, not on the machine.
