@@ -147,7 +147,8 @@ def test_the_marker_works_beside_a_fixture_of_the_same_name(pytester):
 
         class TestOnOurCluster:
             @pytest.fixture(scope="class")
-            def kafka(self, kafka_cluster):
+            @classmethod
+            def kafka(cls, kafka_cluster):
                 return kafka_cluster.bootstrap_servers
 
             @pytest.mark.kafka_topic("orders", partitions=4)

@@ -36,21 +36,21 @@ class SpanWriter:
             self._give_up(error)
 
     @pytest.hookimpl(hookwrapper=True, tryfirst=True)
-    def pytest_make_collect_report(self, collector: pytest.Collector) -> Generator[None, Any, None]:
+    def pytest_make_collect_report(self, collector: pytest.Collector) -> Generator[None, Any]:
         began = self._now_ms()
         outcome = yield
         if outcome.excinfo is None and outcome.get_result().failed:
             self._end(self._begin(collector.nodeid or collector.name, began), "failed", suite=True)
 
     @pytest.hookimpl(hookwrapper=True, tryfirst=True)
-    def pytest_runtest_setup(self, item: pytest.Item) -> Generator[None, Any, None]:
+    def pytest_runtest_setup(self, item: pytest.Item) -> Generator[None, Any]:
         item.stash[_ID] = self._begin(item.nodeid, self._now_ms())
         item.stash[_RESULT] = "passed"
         yield
 
     # As the outermost wrapper, it sees what xfail has made of a report.
     @pytest.hookimpl(hookwrapper=True, tryfirst=True)
-    def pytest_runtest_makereport(self, item: pytest.Item) -> Generator[None, Any, None]:
+    def pytest_runtest_makereport(self, item: pytest.Item) -> Generator[None, Any]:
         outcome = yield
         if outcome.excinfo is not None or _ID not in item.stash:
             return

@@ -38,7 +38,7 @@ class Fault:
     id: str
     target: Any
     """What it acts on, with roles resolved: `broker-2` for `leader of orders-0`."""
-    _cluster: "Cluster"
+    _cluster: Cluster
 
     @property
     def fired(self) -> int:
@@ -188,7 +188,7 @@ class Cluster:
         """Stops the cluster, and waits for its end."""
         self._resources.close()
 
-    def __enter__(self) -> "Cluster":
+    def __enter__(self) -> Cluster:
         return self
 
     def __exit__(self, *_: object) -> None:

@@ -117,7 +117,7 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_fixture_setup(fixturedef: Any, request: pytest.FixtureRequest) -> Generator[None, Any, None]:
+def pytest_fixture_setup(fixturedef: Any, request: pytest.FixtureRequest) -> Generator[None, Any]:
     """A fixture that tests share runs only for the first of them, but may be the cause for all.
 
     This hook sends no request, because the fixture may have mocked the sockets.
@@ -187,7 +187,7 @@ def _history_of(item: pytest.Item, cluster: Cluster) -> str:
 
 # `wrapper=True` would stop every pytest run in an environment with pluggy before 1.2, which pytest 7 allows.
 @pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any]:
     outcome = yield
     if outcome.excinfo is not None:
         return
