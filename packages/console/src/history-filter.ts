@@ -46,7 +46,8 @@ export function isWithin(
   timed: { readonly timestamp: number; readonly lastTimestamp?: number },
   { from, to }: TimeSpan,
 ): boolean {
-  return timed.timestamp <= to && (timed.lastTimestamp ?? timed.timestamp) >= from
+  // Runners tell the end of a test in whole milliseconds, and cut off the rest.
+  return Math.floor(timed.timestamp) <= to && (timed.lastTimestamp ?? timed.timestamp) >= from
 }
 
 /**

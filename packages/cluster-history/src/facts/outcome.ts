@@ -125,7 +125,7 @@ function factsOf(
       : []),
   ].sort((a, b) => rankOf(a.fact) - rankOf(b.fact) || b.at - a.at)
   const distinct = [...groupBy(found, ({ fact }) => [fact]).values()]
-  return distinct.map(([{ fact, at }]) => ({ ...fact, timestamp: Math.round(at) }))
+  return distinct.map(([{ fact, at }]) => ({ ...fact, timestamp: Math.floor(at) }))
 }
 
 /** Each kind gets its first line before any gets a second. */

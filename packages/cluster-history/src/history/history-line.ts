@@ -15,5 +15,5 @@ export type HistoryLine = (HistoryEvent | Omission) & { readonly message: string
 
 export function omission(timestamp: number, events: number | undefined, why: string): HistoryLine {
   const message = `${events === undefined ? 'events' : plural(events, 'event')} left out: ${why}`
-  return { kind: 'omitted', timestamp: Math.round(timestamp), events, message }
+  return { kind: 'omitted', timestamp: Math.floor(timestamp), events, message }
 }

@@ -9,7 +9,7 @@ export function historyRows(events: readonly HistoryEvent[]): (event: HistoryEve
   const recordsOf = recordFinder(events)
   return (event) => ({
     kind: event.kind,
-    timestamp: Math.round(event.timestamp),
+    timestamp: Math.floor(event.timestamp),
     // In a page too, a name could reverse the rest of its sentence.
     subject: printable(subjectText(event)),
     message: printable(eventText(event)),

@@ -99,7 +99,7 @@ export function historyJson(
 ): object {
   const omitted = Math.max(0, events.length - tail)
   return {
-    startedAt: Math.round(startedAt),
+    startedAt: Math.floor(startedAt),
     events: events.slice(omitted).map(eventJson),
     omitted,
     dropped,
@@ -107,7 +107,7 @@ export function historyJson(
 }
 
 export function eventJson(event: HistoryEvent): object {
-  const [timestamp, lastTimestamp] = [event.timestamp, event.lastTimestamp].map(Math.round)
+  const [timestamp, lastTimestamp] = [event.timestamp, event.lastTimestamp].map(Math.floor)
   // Programs rely on `isAgain` for every second response, of which a refetch is one.
   const refetch = event.kind === 'sent' && event.isRefetch && { isAgain: true }
   return {

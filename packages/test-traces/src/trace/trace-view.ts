@@ -98,7 +98,7 @@ function traceEvents({ events }: ShownHistory): TraceEvent[] {
       ...row,
       ...shownNames(namesOf(event)),
       message: row.message + printable(suffixOf(event)),
-      lastTimestamp: Math.round(event.lastTimestamp),
+      lastTimestamp: Math.floor(event.lastTimestamp),
       role: shown(roleOf(event)),
       detail: shown(detailOf(event)),
       container: shown(event.container),
