@@ -55,8 +55,9 @@ export function fingerprintOf(value: unknown): Fingerprint {
 /** V8 writes a list that it takes for holey in another way, and optimized code makes such lists of arguments. */
 function packed(value: unknown): unknown {
   if (!Array.isArray(value)) return value
-  // A literal would take its kind from the earlier arrays of its place.
-  const copy: unknown[] = JSON.parse('[]')
+  // A literal would take its kind from the earlier arrays of its place. An empty list would turn into one of doubles.
+  const copy: unknown[] = JSON.parse('[""]')
+  copy.pop()
   for (const item of value) copy.push(item)
   return copy
 }
