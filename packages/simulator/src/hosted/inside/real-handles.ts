@@ -5,6 +5,8 @@ import { createHook } from 'node:async_hooks'
 
 /** File system requests, which end by themselves. */
 const READING = /^(FSReq|FileHandle|CloseReq)/
+/** Node keeps it for reuse after a blob of a file has been read. */
+const KEPT = 'FileHandleReadWrap'
 /** A thread's output goes through one of these. */
 const PRINTING = 'MessagePort'
 
@@ -14,8 +16,8 @@ const fileJobs = new Set<number>()
 const MAY_HIDE_JOBS = Number.parseInt(process.versions.node, 10) >= 24
 const fileJobHooks = {
   trackPromises: false,
-  init(id: number, type: string): void {
-    if (type === 'FSREQCALLBACK') fileJobs.add(id)
+  init(id: number, type: string, _: number, resource: object): void {
+    if (type === 'FSREQCALLBACK' && resource.constructor.name.endsWith('FileJob')) fileJobs.add(id)
   },
   after: (id: number): void => void fileJobs.delete(id),
   // A request that Node refuses at once has no callback.
@@ -33,7 +35,10 @@ export class RealHandles {
 
   /** True while a file is being read or written. */
   get areReading(): boolean {
-    return fileJobs.size > 0 || process.getActiveResourcesInfo().some((name) => READING.test(name))
+    return (
+      fileJobs.size > 0 ||
+      process.getActiveResourcesInfo().some((name) => READING.test(name) && name !== KEPT)
+    )
   }
 
   /** Node's names of the resources opened since. */
