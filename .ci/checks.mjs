@@ -24,9 +24,9 @@
 /** How to see that a machine has a need, and the Debian packages that bring it. */
 export const NEEDS = {
   java: {
-    what: 'a JDK and Maven',
-    probe: 'hash javac keytool mvn',
-    debian: 'default-jdk-headless maven',
+    what: 'JDK 25 and Maven',
+    probe: 'hash keytool mvn && javac --release 25 -version',
+    debian: 'maven',
   },
   go: { what: 'Go', probe: 'hash go' },
   rust: { what: 'Rust', probe: 'hash cargo' },

@@ -22,7 +22,7 @@ const PACKAGES = [
   '@kafkajs/confluent-schema-registry@3.9.0',
   'avsc@5.7.9',
   'protobufjs@8.8.1',
-  'ajv@8.20.0',
+  'ajv@8.21.0',
 ]
 const RUN_MS_MAX = 300_000
 
