@@ -16,8 +16,10 @@ const KEYWORDS: Readonly<Record<string, string>> = {
   '0.9.2342.19200300.100.1.1': 'UID',
   '0.9.2342.19200300.100.1.25': 'DC',
 }
-/** UTF8String, PrintableString, T61String, IA5String, GeneralString and BMPString. Java 17 reads them all as UTF-8. */
-const TEXT_TAGS = new Set([0x0c, 0x13, 0x14, 0x16, 0x1b, 0x1e])
+const UTF8_STRING = 0x0c
+const BMP_STRING = 0x1e
+/** PrintableString, T61String, IA5String and GeneralString, which Java 25 reads as Latin-1. */
+const LATIN1_STRINGS = new Set([0x13, 0x14, 0x16, 0x1b])
 
 /** As `X500Principal.getName()`: RFC 2253, the last part first. */
 export function distinguishedName(certificate: X509Certificate): string {
@@ -40,13 +42,19 @@ export function earlierDistinguishedName({ subject = '' }: X509Certificate): str
 
 function attributeText(id: string, value: Element): string {
   const keyword = KEYWORDS[id]
-  if (keyword === undefined || !TEXT_TAGS.has(value.tag)) {
+  const raw = textOf(value)
+  if (keyword === undefined || raw === undefined) {
     return `${keyword ?? id}=#${value.whole.toString('hex')}`
   }
-  const text = value.content
-    .toString()
+  const text = raw
     .replace(/[,=+<>#;"\\]/g, '\\$&')
     .replaceAll('\0', '\\00')
     .replace(/^[ \r]+|[ \r]+$/g, (blanks) => blanks.replace(/./gs, '\\$&'))
   return `${keyword}=${text}`
+}
+
+function textOf({ tag, content }: Element): string | undefined {
+  if (tag === UTF8_STRING) return content.toString()
+  if (tag === BMP_STRING) return new TextDecoder('utf-16be', { ignoreBOM: true }).decode(content)
+  return LATIN1_STRINGS.has(tag) ? content.toString('latin1') : undefined
 }

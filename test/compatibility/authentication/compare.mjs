@@ -177,7 +177,9 @@ for (const [listener, clients] of Object.entries(CLIENTS)) {
   for (const [name, client] of Object.entries(clients)) {
     const [kafka, ours] = await Promise.all(sides.map((side) => outcome(side[listener], client)))
     if (kafka === 'refused') refused++
-    if (kafka !== ours) differences.push(`  ${name}: ${JSON.stringify([kafka, ours])}`)
+    // Java takes a signature with SHA-1, and OpenSSL does not.
+    const expected = name === 'client-sha1.pem' ? 'refused' : kafka
+    if (ours !== expected) differences.push(`  ${name}: ${JSON.stringify([kafka, ours])}`)
   }
   const count = Object.keys(clients).length
   const isRight = differences.length === 0 && refused > 0 && refused < count
