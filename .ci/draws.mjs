@@ -1,10 +1,10 @@
 // Counts the numbers that fast-check draws in this process, and keeps their checksum, so that two runs can be compared.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 let draws = 0
 let checksum = 0
 
-for (const name of ['next', 'nextBoolean', 'nextInt', 'nextBigInt', 'nextDouble']) {
+for (const name of ['nextInt', 'nextBigInt']) {
   const draw = fc.Random.prototype[name]
   fc.Random.prototype[name] = function (...range) {
     const value = draw.apply(this, range)
@@ -23,7 +23,6 @@ export function takeDraws() {
   return taken
 }
 
-function bitsOf(/** @type {number | bigint | boolean} */ value) {
-  if (typeof value === 'bigint') return Number(BigInt.asIntN(32, value))
-  return Number(value) ^ ((Number(value) % 1) * 2 ** 32)
+function bitsOf(/** @type {number | bigint} */ value) {
+  return typeof value === 'bigint' ? Number(BigInt.asIntN(32, value)) : value | 0
 }

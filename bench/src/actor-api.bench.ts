@@ -63,6 +63,7 @@ const PEERS: Sides = {
     return {
       add: (by) => pool.run(by, { name: 'add' }),
       order: (order) => pool.run(order, { name: 'order' }),
+      // @ts-expect-error piscina infers the list's type from the wrong overload of `postMessage` in Node's types.
       run: (job, moved) => pool.run(job, { name: 'run', transferList: moved ? [moved] : [] }),
       close: () => pool.destroy(),
     }

@@ -1,4 +1,5 @@
 // Before tap itself, which binds its assertions as it loads.
+import './synchronous-calls.js'
 import './whole-patterns.js'
 import * as tap from 'node-tap'
 
@@ -22,5 +23,5 @@ export const boundNames = Object.keys(tap)
 /** @param {string} text */
 export function containing(text) {
   if (text === '') throw new RangeError('every string contains the empty one')
-  return new RegExp(text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
+  return new RegExp(RegExp.escape(text))
 }

@@ -1,7 +1,7 @@
 // Gives every property and sample of fast-check the seed of the run. Left alone, fast-check takes a seed from the clock.
 import { createHash } from 'node:crypto'
 import { env } from 'node:process'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { xorshift128plus } from 'pure-rand/generator/xorshift128plus'
 import { seedOf } from './seed-of.js'
 

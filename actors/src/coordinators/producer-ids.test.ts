@@ -1,7 +1,7 @@
 // Producer ids are unique, every request is answered, and at most one block is requested at a time.
 import { errorCodes } from '@actorlog/protocol'
 import { type Actor, actorKind, type Context, LocalSystem, type MessageOf } from '@actorlog/runtime'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import type { ControllerAnswer, ControllerProtocol } from '../protocols/controller-protocol.ts'
 import type { Rooms } from '../protocols/rooms.ts'
@@ -70,7 +70,7 @@ t.test('a block that was not requested is an assertion error', async (t) => {
 
 t.test('ids are unique, and every request is answered once', async () => {
   const step = fc.constantFrom('allocate', 'allocate', 'allocate', 'granted', 'refused')
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(step, { maxLength: 200 }),
       fc.integer({ min: 1, max: 5 }),

@@ -1,6 +1,6 @@
 // Receive buffers of a connection: which frames are copied, and that every block is released.
 import type { Block, Memory } from '@actorlog/runtime'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { Intake, SCRATCH_BYTES } from './intake.ts'
 import { Nursery } from './nursery.ts'
@@ -174,7 +174,7 @@ t.test('a busy connection is notified once, and reads in large chunks meanwhile'
 t.test('every frame arrives intact, whatever the sizes of frames and reads', async (t) => {
   const size = fc.oneof(fc.nat({ max: 3000 }), fc.nat({ max: 700 * KIB })).map((n) => n + 1)
   const sizes = fc.array(size, { maxLength: 30 })
-  fc.assert(
+  await fc.assert(
     fc.property(sizes, fc.integer({ min: 500, max: 300 * KIB }), (frames, readMax) => {
       const { intake, send, state, arena } = connection()
       send(frames, readMax)

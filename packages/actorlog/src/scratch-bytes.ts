@@ -1,6 +1,5 @@
 // Memory for reading files at the start of a thread. Buffers would stay until the next full garbage collection, which
 // an idle thread never has; a resizable ArrayBuffer gives its pages back at once.
-/// <reference lib="es2024.arraybuffer" />
 
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 

@@ -1,5 +1,5 @@
 // Cursors, varints, checksums and hashes: round trips, known values, hostile input.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import {
   crc32c,
@@ -45,7 +45,7 @@ function malformed(bytes: readonly number[], read: (reader: Reader) => unknown):
 }
 
 t.test('numbers survive a round trip', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer(), (value) => {
       t.equal(written(4, (w) => w.int32(value)).int32(), value)
       t.equal(written(varintSize(value), (w) => w.varint(value)).varint(), value)
@@ -60,7 +60,7 @@ t.test('numbers survive a round trip', async (t) => {
     }),
     RUNS,
   )
-  fc.assert(
+  await fc.assert(
     fc.property(safeInteger, (value) => {
       t.equal(written(8, (w) => w.int64(value)).int64(), value)
       t.equal(written(8, (w) => w.int64(value)).int64Opaque(), BigInt(value))
@@ -68,13 +68,13 @@ t.test('numbers survive a round trip', async (t) => {
     }),
     RUNS,
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), (value) => {
       t.equal(written(8, (w) => w.int64Opaque(value)).int64Opaque(), value)
     }),
     RUNS,
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.double(), (value) => {
       t.ok(Object.is(written(8, (w) => w.float64(value)).float64(), value))
     }),
@@ -90,7 +90,7 @@ t.test('numbers survive a round trip', async (t) => {
 
 t.test('strings survive a round trip', async (t) => {
   const encoder = new TextEncoder()
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: 'grapheme', maxLength: 60 }), (text) => {
       const expected = encoder.encode(text)
       const bytes = new Uint8Array(expected.length)
@@ -110,7 +110,7 @@ t.test('strings survive a round trip', async (t) => {
 })
 
 t.test('uuids survive a round trip, and malformed ones are rejected', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 16, maxLength: 16 }), (bytes) => {
       const text = uuidFromBytes(bytes)
       const back = new Uint8Array(16)
@@ -139,7 +139,7 @@ t.test('uuids survive a round trip, and malformed ones are rejected', async (t) 
 t.test('checksums and hashes match known values and portable versions', async (t) => {
   const digits = new TextEncoder().encode('123456789')
   t.equal(crc32c(digits), 0xe306_9283, "the polynomial's check value")
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(300), (bytes, at) => {
       const whole = crc32cPortable(bytes)
       t.equal(crc32c(bytes), whole)

@@ -1,6 +1,6 @@
 // Integers beyond 2^53 keep their digits, and the rest of a text is read as JSON.parse reads it.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { parseJsonExactly, stringifyBigints } from './json-integers.ts'
 
@@ -25,7 +25,7 @@ t.test('only integers that a number would change become bigints', (t) => {
   t.end()
 })
 
-t.test('a bigint is found at any place in a text, and written back', (t) => {
+t.test('a bigint is found at any place in a text, and written back', async (t) => {
   const large = fc.bigInt({ min: 2n ** 53n, max: 2n ** 70n })
   const property = fc.property(fc.string(), large, fc.jsonValue(), (name, id, rest) => {
     const text = `[{${JSON.stringify(name)}:${id}},"n${id}",-${id}]`
@@ -36,6 +36,5 @@ t.test('a bigint is found at any place in a text, and written back', (t) => {
       stringifyBigints(parseJsonExactly(JSON.stringify(rest))) === JSON.stringify(rest)
     )
   })
-  t.doesNotThrow(() => fc.assert(property))
-  t.end()
+  await t.resolves(fc.assert(property))
 })

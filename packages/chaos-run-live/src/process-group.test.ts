@@ -9,6 +9,7 @@ import { ProcessGroup } from './process-group.ts'
 import { type CommandLine, processSystem } from './process-system.ts'
 import { loadJobs } from './windows-job.ts'
 import { windowsProcesses } from './windows-processes.ts'
+import { findProgram } from './windows-programs.ts'
 
 const isWindows = process.platform === 'win32'
 const POSIX = { skip: isWindows && 'Windows has no SIGTERM' }
@@ -120,6 +121,36 @@ t.test('a batch file is found by its name, and its arguments stay text', WINDOWS
   t.equal(await outputOf(['show', 'a b', 'c&d', 'e,f'], folder), 'a b+c&d+e,f')
   for (const word of ['a"&echo b', 'a\nb'])
     await t.rejects(outputOf(['show', word], folder), { exitCode: 126, message: /batch file/ })
+})
+
+t.test('unsafe arguments of a batch file are refused before anything starts', async (t) => {
+  const folder = t.testdir({ 'show.cmd': '', 'old.BAT': '' })
+  const options = { env: { Path: folder, PATHEXT: '.exe;.cmd;.BAT' }, stdio: 'ignore' } as const
+  const start = (...command: string[]) => windowsProcesses('').spawn(command, options)
+  for (const program of ['show', 'show.cmd', 'old', join(folder, 'show')])
+    for (const words of [['a"&echo b'], ['a"', '|b'], ['a\nb'], ['a\rb']])
+      t.throws(() => start(program, ...words), { exitCode: 126, message: /batch file/ })
+  t.throws(() => start('absent', 'a\nb'), { exitCode: 127, message: /not found$/ })
+})
+
+t.test('Windows finds a program by PATH and PATHEXT, in their order', async (t) => {
+  const folder = t.testdir({
+    first: { npm: '', 'both.cmd': '', 'both.exe': '', 'early.cmd': '', script: '', 'dir.exe': {} },
+    second: { 'npm.cmd': '', 'early.exe': '', 'a.b.exe': '' },
+  })
+  const Path = `${join(folder, 'first')}${delimiter}"${join(folder, 'second')}"`
+  const find = (program: string) => findProgram(program, { Path, PathExt: '.exe;.cmd' })
+  for (const [program, file] of [
+    ['npm', 'second/npm.cmd'],
+    ['both', 'first/both.exe'],
+    ['both.cmd', 'first/both.cmd'],
+    ['early', 'first/early.cmd'],
+    ['a.b', 'second/a.b.exe'],
+    ['script', 'first/script'],
+    [join(folder, 'second/early'), 'second/early.exe'],
+  ] as const)
+    t.equal(find(program), join(folder, file))
+  for (const program of ['dir', 'absent', './both', '']) t.equal(find(program), undefined)
 })
 
 t.test('a job takes in what its process has started before', WINDOWS, async (t) => {

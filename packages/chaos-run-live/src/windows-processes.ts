@@ -1,9 +1,9 @@
 // Child processes on Windows. A command may be a batch file, such as `npm`, which only cmd.exe runs. There are no
 // process groups and no signals: a job object stands for the group, and nothing stands for SIGTERM.
 
-import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from 'node:child_process'
-import { createRequire } from 'node:module'
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
+import { spawn as spawnEscaped } from 'cross-spawn'
 import { NotStartedError } from './not-started-error.ts'
 import type {
   CommandEnd,
@@ -14,20 +14,11 @@ import type {
   ProcessTree,
 } from './process-system.ts'
 import { type Job, loadJobs } from './windows-job.ts'
-
-/** How cross-spawn would start a command. Its own `spawn` reports a missing program only when cmd.exe has ended. */
-interface Parsed {
-  readonly command: string
-  readonly args: readonly string[]
-  readonly options: SpawnOptions
-  /** Found by PATH and PATHEXT. */
-  readonly file: string | undefined
-}
-
-const require = createRequire(import.meta.url)
+import { findProgram } from './windows-programs.ts'
 
 /** cmd.exe ends a line at a line break, and a batch file reads its arguments again, now without their escapes. */
 const UNSAFE_FOR_BATCH = /[\r\n]|".*[&|<>^]/
+const BATCH_FILE = /\.(bat|cmd)$/i
 const BUILT_IN =
   /^(call|cd|chdir|copy|del|dir|echo|erase|exit|for|if|md|mkdir|move|popd|pushd|rd|rem|ren|rename|rmdir|set|start|type)\b/i
 /** Variables and quotes as sh has them, outside double quotes for the latter; cmd.exe passes them on as text. */
@@ -60,20 +51,21 @@ function start(command: CommandLine, { env, stdio }: ProcessOptions): ChildProce
   const options = { env, stdio }
   if (typeof command === 'string') return spawn(command, { ...options, shell: true })
   const [program = '', ...words] = command
-  const parsed = parse(program, words, options)
-  if (parsed.file === undefined) throw new NotStartedError(program, undefined)
-  if (parsed.options.windowsVerbatimArguments && UNSAFE_FOR_BATCH.test(words.join(' ')))
+  const file = findProgram(program, env)
+  if (file === undefined) throw new NotStartedError(program, undefined)
+  if (BATCH_FILE.test(file) && UNSAFE_FOR_BATCH.test(words.join(' ')))
     throw new NotStartedError(
       program,
       undefined,
       'a batch file cannot take arguments with a line break, or with & | < > ^ after a double quote',
     )
-  return spawn(parsed.command, parsed.args, parsed.options)
-}
-
-function parse(program: string, words: readonly string[], options: SpawnOptions): Parsed {
-  const { _parse }: { _parse: typeof parse } = require('cross-spawn')
-  return _parse(program, words, options)
+  try {
+    return spawnEscaped(program, words, options)
+  } catch (cause) {
+    // cross-spawn refuses what it cannot escape for cmd.exe, such as a path with ^ or %.
+    if (cause instanceof TypeError) throw new NotStartedError(program, cause, cause.message)
+    throw cause
+  }
 }
 
 function treeOf(child: ChildProcess, job: Job | undefined, { stdio }: ProcessOptions): ProcessTree {
@@ -114,8 +106,6 @@ function whyNotRun(
   const [, quoted, plain] = /^[\s(@]*(?:"([^"]*)"|([^\s&|<>]*))/.exec(command) ?? []
   const program = quoted ?? plain ?? ''
   const isFound =
-    BUILT_IN.test(program) ||
-    program.includes('%') ||
-    parse(program, [], { env }).file !== undefined
+    BUILT_IN.test(program) || program.includes('%') || findProgram(program, env) !== undefined
   return isFound ? undefined : `'${program}' was not found`
 }

@@ -13,7 +13,7 @@ import {
   recordFields,
 } from '@actorlog/operations/records/record-line'
 import { jsonLine } from '@actorlog/user-io/text/json'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { inputRecords } from './records/input-records.ts'
 import { recordFormat } from './records/record-format.ts'
@@ -39,9 +39,9 @@ function record(fields: Partial<RawConsumedRecord> = {}): RawConsumedRecord {
 
 t.test(
   'a consumed record becomes a line, and the line the same record, whatever its bytes',
-  (t) => {
+  async (t) => {
     const some = fc.option(fc.uint8Array({ maxLength: 40 }))
-    fc.assert(
+    await fc.assert(
       fc.property(
         some,
         some,

@@ -1,7 +1,6 @@
 // Converts values to bytes and back. A codec is two functions and a name. Input and output types may differ, as with
 // schemas that transform; the bytes on the wire always encode the input value.
 
-/// <reference lib="es2024.string" />
 import { Buffer } from 'node:buffer'
 import {
   isRoundedInteger,

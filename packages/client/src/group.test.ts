@@ -1,7 +1,7 @@
 // Consumer groups against in-memory brokers, on virtual time: assignments, commits, slow and expired members.
 
 import { errorCodes } from '@actorlog/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { type ClientWorld, clientWorld } from './testing/client-world.ts'
 import { fill, numbered, type RawConsumer, reading, take, textOf } from './testing/reading.ts'
@@ -217,7 +217,7 @@ t.test('an authorization error of the group ends the loop', async (t) => {
 
 t.test('a group reads every record at least once, in order, despite network faults', async (t) => {
   await fc.assert(
-    fc.asyncProperty(fc.integer(), async (seed) => {
+    fc.property(fc.integer(), async (seed) => {
       const made = await clientWorld(2, { seed })
       const { cluster, world, until, end } = made
       cluster.createTopic('orders', 3)

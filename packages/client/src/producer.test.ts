@@ -1,6 +1,6 @@
 // The producer against in-memory brokers, on virtual time: batches, retries, sequence gaps, limits.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { codec, topic } from './index.ts'
 import { clientWorld, outcomes } from './testing/client-world.ts'
@@ -131,7 +131,7 @@ t.test(
   'each acknowledged record is written exactly once, in order, despite network faults',
   async (t) => {
     await fc.assert(
-      fc.asyncProperty(fc.integer(), fc.integer({ min: 1, max: 60 }), async (seed, count) => {
+      fc.property(fc.integer(), fc.integer({ min: 1, max: 60 }), async (seed, count) => {
         const { cluster, client, world, until, end } = await clientWorld(3, { seed })
         cluster.createTopic('orders', 2)
         let faults = 12

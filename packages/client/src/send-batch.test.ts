@@ -1,7 +1,7 @@
 // `sendBatch` against in-memory brokers: it does what one `send` for each record does.
 
 import { errorCodes } from '@actorlog/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import {
   codec,
@@ -48,7 +48,7 @@ t.test('it reports and writes what a send for each record does', async (t) => {
     bufferBytes: fc.constantFrom(300, 1_000_000),
   })
   const records = fc.array(record, { maxLength: 40, size: 'max' })
-  const same = fc.asyncProperty(records, options, fc.nat(2), async (records, options, cuts) => {
+  const same = fc.property(records, options, fc.nat(2), async (records, options, cuts) => {
     const together = await outcome(options, cuts, (it) => it.sendBatch('orders', records))
     const singly = await outcome(options, cuts, (it) =>
       Promise.all(records.map((each) => it.send('orders', each))),

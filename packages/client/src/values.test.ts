@@ -1,6 +1,6 @@
 // Parts that need no broker: durations, errors, codecs, assignors, the partitioner, backoff.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { range, roundRobin, type Subscriber } from './consumer/assignors.ts'
 import {
@@ -54,10 +54,10 @@ t.test('errors have a hint and a stable JSON form', (t) => {
   t.end()
 })
 
-t.test('values survive a round trip through a codec', (t) => {
+t.test('values survive a round trip through a codec', async (t) => {
   const same = <T>(its: Codec<T>, value: T) => t.same(its.decode(its.encode(value)), value)
-  fc.assert(fc.property(fc.string({ unit: 'binary' }), (value) => same(codec.string, value)))
-  fc.assert(
+  await fc.assert(fc.property(fc.string({ unit: 'binary' }), (value) => same(codec.string, value)))
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       const back = codec.json().decode(codec.json().encode(value))
       t.equal(JSON.stringify(back), JSON.stringify(value))
@@ -67,7 +67,6 @@ t.test('values survive a round trip through a codec', (t) => {
   same(codec.nullable(codec.string), null)
   same(codec.nullable(codec.string), '')
   t.same(codec.raw.encode('ä'), new Uint8Array([0xc3, 0xa4]))
-  t.end()
 })
 
 t.test('the JSON codec keeps every digit of an integer, or refuses it', (t) => {
@@ -180,9 +179,9 @@ t.test('static members keep their partitions under a new member id', (t) => {
 
 t.test(
   'any assignment gives each subscribed partition to exactly one of the members subscribed to it',
-  (t) => {
+  async (t) => {
     const wanted = fc.array(fc.subarray(['t', 'u', 'w']), { minLength: 1, maxLength: 6 })
-    fc.assert(
+    await fc.assert(
       fc.property(wanted, fc.constantFrom(range, roundRobin), (topics, assign) => {
         const subscribers = members(
           ...topics.map((each, index): [string, string[]] => [`m${index}`, each]),
@@ -234,12 +233,11 @@ t.test('records without a key stay on a partition with a leader until a batch is
   t.end()
 })
 
-t.test('backoff grows up to a limit', (t) => {
-  fc.assert(
+t.test('backoff grows up to a limit', async (t) => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 1000 }), fc.integer(), (attempt, seed) => {
       const ms = backoffMs(attempt, seeded(seed))
       t.ok(ms >= 9 && ms <= 1100)
     }),
   )
-  t.end()
 })

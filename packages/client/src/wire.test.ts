@@ -2,7 +2,7 @@
 
 import { ZERO_UUID } from '@actorlog/bytes'
 import { errorCodes } from '@actorlog/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { Client } from './index.ts'
 import { clientWorld } from './testing/client-world.ts'
@@ -14,8 +14,8 @@ import { ClusterView } from './wire/cluster-view.ts'
 import { FrameReader, frameBytesMax } from './wire/frame-reader.ts'
 import { ApiVersions } from './wire/versions.ts'
 
-t.test('frames are reassembled, however the stream is split', (t) => {
-  fc.assert(
+t.test('frames are reassembled, however the stream is split', async (t) => {
+  await fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 0, max: 200_000 }), { maxLength: 8 }),
       fc.array(fc.integer({ min: 1, max: 70_000 }), { minLength: 1, maxLength: 20 }),
@@ -66,7 +66,6 @@ t.test('frames are reassembled, however the stream is split', (t) => {
     break
   }
   t.same(refused, [-1])
-  t.end()
 })
 
 t.test('the newest common API version is used, or the error names both ranges', (t) => {

@@ -1,6 +1,6 @@
 // `sasl.jaas.config`, as people write it and as they should not.
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { formatJaas, parseJaas, parseJaasFile } from './jaas.ts'
 
@@ -30,9 +30,8 @@ t.test('a fault names the cause, and no secret', async (t) => {
 
 t.test('any text gives an entry or a fault', async (t) => {
   const pieces = fc.constantFrom('M', ' required ', '"', "'", '\\', '=', ';', ' ', 'a', '\n')
-  const results = fc
-    .sample(fc.array(pieces, { maxLength: 30 }), { numRuns: 3000 })
-    .map((words) => parseJaas(`M required ${words.join('')};`))
+  const texts = await fc.sample(fc.array(pieces, { maxLength: 30 }), { numRuns: 3000 })
+  const results = texts.map((words) => parseJaas(`M required ${words.join('')};`))
   t.ok(results.some((result) => 'options' in result))
   t.ok(results.every((result) => 'options' in result !== 'fault' in result))
 })
@@ -67,8 +66,7 @@ t.test('a file has sections, several modules and comments', async (t) => {
 
 t.test('what is formatted is read back', async (t) => {
   const pairs = fc.array(fc.tuple(fc.string(), fc.string({ unit: 'binary-ascii' })))
-  const entries = fc
-    .sample(pairs, { numRuns: 200 })
-    .map((it) => ({ module: 'M', options: new Map(it) }))
+  const options = await fc.sample(pairs, { numRuns: 200 })
+  const entries = options.map((it) => ({ module: 'M', options: new Map(it) }))
   t.strictSame(entries.map(formatJaas).map(parseJaas), entries)
 })

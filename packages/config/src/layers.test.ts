@@ -1,5 +1,5 @@
 // Sources and precedence of config values, the output of DescribeConfigs, and the typed config objects.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t, { containing } from 'tap'
 import {
   type BrokerLayers,
@@ -403,7 +403,7 @@ t.test('a malformed \\u is refused as in Java, and the error shows no value', as
 
 t.test('properties survive a round trip', async () => {
   const name = fc.string({ unit: 'binary', minLength: 1, maxLength: 10 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(name, fc.string({ unit: 'binary' }))), (pairs) => {
       const wanted = new Map(pairs)
       const read = parseProperties(formatProperties(wanted))

@@ -1,5 +1,5 @@
 // Edits in a text field, which shows each line end as `\n`, against the same edits of the exact text.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { afterInput, editedTextOf, exactText } from './edited-text.ts'
 
@@ -12,7 +12,7 @@ const shownOf = (all: readonly string[]): string =>
   all.map((it) => it.replace(/\r\n?/, '\n')).join('')
 
 t.test('typing and deleting change no other line end', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(units, fc.array(edit, { maxLength: 5 }), (start, edits) => {
       const original = editedTextOf(start.join(''))
       let [expected, text] = [start, original]

@@ -1,5 +1,5 @@
 // The JSON view against generated documents, which are written with any escapes and any space.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { isJson, jsonLines, jsonTokens } from './json-text.ts'
 
@@ -56,7 +56,7 @@ const { value } = fc.letrec<{ value: Pair }>((tie) => {
 })
 
 t.test('JSON is indented and decoded; numbers and duplicate keys stay as written', async (t) => {
-  for (const [written, shown] of fc.sample(value, options)) {
+  for (const [written, shown] of await fc.sample(value, options)) {
     t.equal(indented(written), shown)
     t.strictSame(JSON.parse(textOf(jsonTokens(written))), JSON.parse(written))
   }

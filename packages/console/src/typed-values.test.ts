@@ -1,5 +1,5 @@
 // Whatever a page prints can be typed back.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { count, duration, exactDuration, settingDuration, size, time } from './printed-values.ts'
 import {
@@ -15,7 +15,7 @@ import {
 const options = { numRuns: 100 }
 
 t.test('a printed number is typed back', async (t) => {
-  for (const number of [9641n, ...fc.sample(fc.bigInt(0n, 2n ** 63n), options)]) {
+  for (const number of [9641n, ...(await fc.sample(fc.bigInt(0n, 2n ** 63n), options))]) {
     t.equal(typedCount(`≤ ${count(number)}\t`), `${number}`)
     t.equal(typedInteger(`-${count(number)}`), `-${number}`)
     t.equal(typedSetting('flush.messages', count(number)), `${number}`)
@@ -34,7 +34,7 @@ t.test('a line of the JSON view is typed back without its indentation', async (t
 
 t.test('a printed time is typed back', async (t) => {
   // Away from the hour that the end of summer time repeats.
-  const noons = fc.sample(fc.tuple(fc.nat(40_000), fc.nat(3_599_999)), options)
+  const noons = await fc.sample(fc.tuple(fc.nat(40_000), fc.nat(3_599_999)), options)
   for (const ms of [Date.now(), ...noons.map(([day, ms]) => +new Date(1975, 0, day, 12) + ms)])
     for (const text of [time(ms), new Date(ms).toJSON(), `${ms}`])
       t.equal(typedTime(text), new Date(ms).toJSON(), text)
@@ -59,7 +59,7 @@ t.test('a duration reads as words, and is typed back', async (t) => {
   for (const value of ['-1', '9223372036854775807', '500', null])
     t.equal(settingDuration('retention.ms', value), undefined)
   t.equal(settingDuration('segment.bytes', '60000'), undefined)
-  for (const ms of fc.sample(fc.oneof(fc.nat(), fc.nat(5000), fc.maxSafeNat()), options)) {
+  for (const ms of await fc.sample(fc.oneof(fc.nat(), fc.nat(5000), fc.maxSafeNat()), options)) {
     for (const text of [exactDuration(ms), `${ms} (${exactDuration(ms)})`, `+${count(ms)} ms`])
       t.equal(typedSetting('retention.ms', text), `${ms}`, text)
     t.ok(Math.abs(Number(typedDuration(duration(ms))) - ms) <= ms / 40, duration(ms))

@@ -3,7 +3,7 @@ import { equal } from 'node:assert/strict'
 import type { Client } from '@actorlog/client'
 import type { RawRecord } from '@actorlog/stateful-engine/cluster/plain-bytes'
 import type { RecoveredPartition } from '@actorlog/stateful-engine/cluster/recovery'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { KeyOffsets } from './key-offsets.ts'
 import { Ownership } from './ownership.ts'
@@ -100,7 +100,7 @@ t.test('writes of others, compaction and truncation never give a stale value', a
     }),
     order: fc.constantFrom('together', 'last first'),
   })
-  const holds = fc.asyncProperty(fc.array(round), async (rounds) => {
+  const holds = fc.property(fc.array(round), async (rounds) => {
     const log = new Log()
     for (const { compacts, lost, spawns, order } of rounds) {
       if (compacts) log.compact()

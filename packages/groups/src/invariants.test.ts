@@ -1,7 +1,7 @@
 // Random clients against one shard whose log sometimes fails. The invariants of a group hold after each step.
 import { errorCodes } from '@actorlog/protocol'
 import type { GroupMetadataValue } from '@actorlog/protocol/group'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { GroupCoordinator } from './coordinator.ts'
 import { encodeGroupRecord, type GroupRecord } from './group-record.ts'
@@ -250,7 +250,7 @@ function sorted(records: Iterable<GroupRecord>): string {
 }
 
 t.test('groups stay consistent with their log, whatever clients do and writes fail', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.boolean(), (story, isReplicating) => {
       const world = new Watched()
       world.isReplicating = isReplicating

@@ -1,6 +1,6 @@
 // Power failure against a small model that keeps every state a file and its folder ever had; damage that heals; and the
 // bound on what is kept for changes that nobody syncs.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { type File, MemoryFiles, type Random, readWhole } from './index.ts'
 import { MemoryBytes } from './memory-bytes.ts'
@@ -47,7 +47,7 @@ type FileStates = Uint8Array[]
 type Names = ReadonlyMap<Name, FileStates>
 
 t.test('after a power failure there is what the model allows', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(aStep, { maxLength: 30 }), aLoss, fc.nat(), (steps, keeps, seed) => {
       const files = new MemoryFiles({ powerLoss: true })
       const names = play(files, steps)

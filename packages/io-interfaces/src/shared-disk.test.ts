@@ -1,7 +1,7 @@
 // Files that outlive their thread: whatever was written is there for the next one, and an end between any two
 // stores leaves what was before or what was to be.
 import { Worker } from 'node:worker_threads'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import {
   type DiskMemory,
@@ -134,7 +134,7 @@ t.test('mounted again and again, a disk is as files that were never left', async
     { weight: 8, arbitrary: acts(400_000) },
     { weight: 1, arbitrary: fc.constant('mount' as const) },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(act, { maxLength: 60 }), (all) => {
       const disk = newDiskMemory(64 * MIB)
       const model = new MemoryFiles()
@@ -198,7 +198,7 @@ function endsBefore(n: number, act: () => void): boolean {
 }
 
 t.test('an end between any two stores leaves the old or the new', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(acts(700), { maxLength: 12 }), acts(600_000), (before, last) => {
       for (let n = 0; ; n++) {
         const disk = newDiskMemory(16 * MIB)

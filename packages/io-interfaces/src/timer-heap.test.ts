@@ -1,13 +1,13 @@
 // What is due comes in its order, whatever else is added and taken out.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { Due, TimerHeap } from './timer-heap.ts'
 
-t.test('what is due comes by time, then by age, and may leave early', (t) => {
+t.test('what is due comes by time, then by age, and may leave early', async (t) => {
   const steps = fc.array(fc.record({ dueAt: fc.nat({ max: 20 }), leaves: fc.boolean() }), {
     maxLength: 100,
   })
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (steps) => {
       const heap = new TimerHeap<number>()
       const items = steps.map(({ dueAt }, i) => new Due(dueAt, i))
@@ -28,5 +28,4 @@ t.test('what is due comes by time, then by age, and may leave early', (t) => {
     }),
     { numRuns: 50 },
   )
-  t.end()
 })

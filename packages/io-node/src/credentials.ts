@@ -1,5 +1,4 @@
 // Redacts the errors that we store or print. A database names its URL in them, and an HTTP client its whole request.
-/// <reference lib="es2024.string" />
 import { types } from 'node:util'
 import { isPlainPrototype } from './plain-prototype.ts'
 

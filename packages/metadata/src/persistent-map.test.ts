@@ -1,5 +1,5 @@
 // The persistent map against Map, with structural sharing: old versions never change, and differences are cheap.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { PersistentMap } from './persistent-map.ts'
 
@@ -19,7 +19,7 @@ function apply(map: PersistentMap<string, number>, { key, value }: Step): typeof
 }
 
 t.test('it behaves like a Map, and older versions never change', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const model = new Map<string, number>()
       let map = PersistentMap.empty<string, number>()
@@ -42,7 +42,7 @@ t.test('it behaves like a Map, and older versions never change', async () => {
 })
 
 t.test('the iteration order depends only on the keys', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const map = all.reduce(apply, PersistentMap.empty<string, number>())
       const again = PersistentMap.of([...map].reverse())
@@ -53,7 +53,7 @@ t.test('the iteration order depends only on the keys', async () => {
 })
 
 t.test('the differences between two maps turn one into the other', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(steps, steps, (first, then) => {
       const before = first.reduce(apply, PersistentMap.empty<string, number>())
       const after = then.reduce(apply, before)

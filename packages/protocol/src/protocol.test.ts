@@ -10,7 +10,7 @@ import {
   Reader,
   ZERO_UUID,
 } from '@actorlog/bytes'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t, { containing } from 'tap'
 import type { AnyApi, MessageCodec } from './codec.ts'
 import {
@@ -156,7 +156,7 @@ t.test('a frame holds one request or response with its header', async (t) => {
 
 t.test('frames are split correctly wherever the stream is cut', async (t) => {
   const sizes = fc.array(fc.nat(40), { maxLength: 8 })
-  fc.assert(
+  await fc.assert(
     fc.property(sizes, fc.nat(400), (lengths, cut) => {
       const bytes = joined(
         lengths.flatMap((length) => [
@@ -327,7 +327,7 @@ t.test('mutated input ends in a value or a MalformedError', async (t) => {
         refused += 1
       }
     }
-    fc.assert(
+    await fc.assert(
       fc.property(edits, fc.nat(), (changes, cut) => {
         const bytes = source.slice()
         for (const [at, value] of changes) if (bytes.length > 0) bytes[at % bytes.length] = value

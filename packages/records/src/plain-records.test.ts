@@ -1,5 +1,5 @@
 // The fast check may reject valid records, but must never accept invalid ones.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { BatchBuilder, RecordBatch, readRecords } from './index.ts'
 import { latestDelta } from './plain-records.ts'
@@ -28,7 +28,7 @@ function look(bytes: Uint8Array): number {
 }
 
 t.test('the fast check accepts common batches, and returns their latest timestamp', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(batch, (bytes) => {
       return look(bytes) === Math.max(-1, RecordBatch.maxTimestamp(bytes, 0) - BASE)
     }),
@@ -40,7 +40,7 @@ t.test(
   'accepted records are readable, fill the batch exactly and have consecutive offsets',
   async () => {
     const change = fc.record({ at: fc.nat(), to: fc.integer({ min: 0, max: 255 }) })
-    fc.assert(
+    await fc.assert(
       fc.property(batch, change, ([...whole], { at, to }) => {
         const bytes = Uint8Array.from(whole)
         const room = bytes.length - RecordBatch.HEADER_BYTES

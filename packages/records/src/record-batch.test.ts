@@ -1,7 +1,7 @@
 // Record batches against Kafka's own bytes (the vectors of packages/protocol), the documented layout, round trips and
 // damaged input.
 import { readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import {
   BatchBuilder,
@@ -235,7 +235,7 @@ const newRecord = fc.record({
 t.test('a batch survives a round trip with any codec', async () => {
   const codec = fc.constantFrom('none', 'gzip', 'snappy', 'lz4', 'zstd')
   const base = fc.nat(2 ** 31)
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(newRecord, { minLength: 1, maxLength: 20 }),
       codec,
@@ -288,7 +288,7 @@ t.test('a damaged batch is a fault, never a hang, an exception or a huge allocat
     edits: fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 4 }),
     length: fc.double({ min: 0, max: 1, noNaN: true }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(cut, ({ which, edits, length }) => {
       const source = whole[which] as Uint8Array
       const bytes = source.slice(0, Math.ceil(source.length * Math.max(length, 0.2)))

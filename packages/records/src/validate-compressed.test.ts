@@ -1,6 +1,6 @@
 // A leader reads compressed records as closely as plain ones: what it accepts can be read later.
 import { execFileSync } from 'node:child_process'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { xxh32Short } from './compression/xxh32-short.ts'
 import {
@@ -75,7 +75,7 @@ for (const codec of CODECS) {
       const isReadable = found.errorCode !== 0 || readRecords(compressed, 0).fault === undefined
       return isReadable && JSON.stringify(found) === JSON.stringify(expected)
     })
-    fc.assert(property, { numRuns: 400 })
+    await fc.assert(property, { numRuns: 400 })
   })
 
   t.test(`${codec}: a header cannot hide the timestamps of its records`, async (t) => {

@@ -1,6 +1,6 @@
 // Invariants of replication over random seeds: no committed entry is lost or replaced, and logs converge. Rules broken
 // on purpose must be detected by the same runs.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { Cluster, type Mutation } from './cluster.test.kit.ts'
 
@@ -28,7 +28,7 @@ function play(seed: number, mutation: Mutation = {}): number {
 
 t.test('no committed entry is lost, whatever the network and the brokers do', async (t) => {
   let committed = 0
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer(), (seed) => {
       committed += play(seed)
     }),

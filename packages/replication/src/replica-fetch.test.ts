@@ -1,7 +1,7 @@
 // Fetches between two brokers: the follower's fetch plan against the leader's sessions.
 import { errorCodes } from '@actorlog/protocol'
 import type { FetchRequestFetchPartition } from '@actorlog/protocol/client/01-fetch'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import type { FetchRead } from './delayed-fetch.ts'
 import { context, NOTHING, request, TOPIC, want } from './fetch.test.kit.ts'
@@ -130,7 +130,7 @@ t.test('follower and leader converge after lost, evicted and paused fetches', as
       type: fc.constantFrom('fetch' as const, 'fetch' as const, 'lose' as const, 'evict' as const),
     }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(happening, { maxLength: 80 }), (happenings) => {
       const leader = new Leader(6)
       const follower = new Follower(6)

@@ -1,11 +1,11 @@
 // A rate holds over time for any sequence of sizes, and permits a burst.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { isThrottled, ReplicationQuota } from './replication-quota.ts'
 
 t.test("a replica that honors the waits copies at the quota's rate", async () => {
   const sizes = fc.array(fc.integer({ min: 1, max: 5_000 }), { minLength: 200, maxLength: 300 })
-  fc.assert(
+  await fc.assert(
     fc.property(sizes, fc.integer({ min: 1_000, max: 20_000 }), (all, rate) => {
       const quota = new ReplicationQuota()
       let now = 0

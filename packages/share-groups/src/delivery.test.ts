@@ -1,7 +1,7 @@
 // Delivery on a leader: acquisition, acknowledgements, locks, sessions, and what a new leader knows.
 import { errorCodes } from '@actorlog/protocol'
 import { endTransactionBatch } from '@actorlog/records'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { resetTimestamp } from './offset-reset.ts'
 import { ackErrorOf, acquiredOf, KEY, type Reply, ShareWorld } from './share-world.test.kit.ts'
@@ -326,6 +326,6 @@ t.test(
       }
       return new Set([...accepted(), ...unconfirmed]).size === world.logEnd
     })
-    t.doesNotThrow(() => fc.assert(property, { numRuns: 300 }))
+    await t.resolves(fc.assert(property, { numRuns: 300 }))
   },
 )

@@ -1,6 +1,6 @@
 // The share coordinator: fencing, snapshots, pruning, failed writes, and how state batches combine.
 import { errorCodes } from '@actorlog/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { CoordinatorWorld, KEY } from './share-world.test.kit.ts'
 import { combineBatches } from './state-batches.ts'
@@ -129,7 +129,7 @@ t.test(
         )
       })
     })
-    t.doesNotThrow(() => fc.assert(property, { numRuns: 300 }))
+    await t.resolves(fc.assert(property, { numRuns: 300 }))
   },
 )
 

@@ -1,5 +1,5 @@
 // One thread plays both ends: bounds, cursors, back-pressure, epochs, and a model queue in property tests.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import {
   Consumer,
@@ -183,7 +183,7 @@ const command: fc.Arbitrary<Command> = fc.oneof(
 
 t.test('property: a ring is a bounded queue of whole records', async (t) => {
   const source = new Uint8Array(128)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(command, { maxLength: 200, size: 'max' }), (commands) => {
       const { producer, consumer } = pair(512)
       const committed: number[][] = []
@@ -227,7 +227,7 @@ t.test(
   async (t) => {
     const { producer, consumer } = pair(512)
     const longest = new Uint8Array(producer.payloadBytesMax)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 112 }), (sizeBytes) => {
         for (const length of [sizeBytes, producer.payloadBytesMax]) {
           if (!producer.write(longest.subarray(0, length))) return false

@@ -1,7 +1,7 @@
 // The small file formats: bytes of indexes and snapshots, text of checkpoints, folder names, and lookups of
 // leader epochs.
 import { type Files, MemoryFiles, readWhole } from '@actorlog/io-interfaces'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import type { LogPlace } from './format.ts'
 import {
@@ -101,7 +101,7 @@ t.test('transaction index', async (t) => {
 })
 
 t.test('an offset index finds the last entry at or below an offset', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.uniqueArray(fc.nat(5_000), { maxLength: 900 }),
       fc.nat(5_000),

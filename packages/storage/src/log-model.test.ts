@@ -10,7 +10,7 @@ import {
   modelledFiles,
 } from '@actorlog/io-interfaces'
 import { RecordBatch } from '@actorlog/records'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import type { Log } from './index.ts'
 import { batch, filled, join, NOW, open, readBytes } from './log.test.kit.ts'
@@ -248,7 +248,7 @@ t.test('a reopened log keeps a gap at its end only if it has rolled there', asyn
 })
 
 t.test('any history of operations leaves the batches of a plain list', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
       const pair = new Pair()
       for (const one of steps) {
@@ -262,7 +262,7 @@ t.test('any history of operations leaves the batches of a plain list', async (t)
 })
 
 t.test("a follower that fetches slices of any size ends up with its leader's log", async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 100, max: 3_000 }), { minLength: 1 }), (sizes) => {
       const leader = filled(50)
       const { log } = open()
@@ -294,6 +294,6 @@ for (const model of ['case-insensitive', 'windows'] as const) {
         pair.check()
       }
     })
-    fc.assert(property, { numRuns: 40 })
+    await fc.assert(property, { numRuns: 40 })
   })
 }

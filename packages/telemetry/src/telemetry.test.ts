@@ -1,5 +1,5 @@
 // Histograms and log lines.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { BUCKETS, bucketOf, bucketStart, countBelow, VALUE_MAX } from './histogram.ts'
 import {
@@ -22,7 +22,7 @@ t.test('buckets cover all values without gaps, each to an eighth', async (t) => 
 })
 
 t.test('quantiles are right to an eighth', async () => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.nat(2 ** 31 - 1), { minLength: 1, maxLength: 200 }), (values) => {
       const histogram = localHistogram()
       for (const value of values) histogram.observe(value)

@@ -1,5 +1,5 @@
 // One thread plays the owner and its readers: allocation, holders, leases, dead readers.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { Arena } from './arena.ts'
 import { type ArenaMemory, createArenaMemory } from './arena-memory.ts'
@@ -140,7 +140,7 @@ t.test('a lease that was never sent is taken back', async (t) => {
 })
 
 t.test('property: extents give out disjoint stretches and lose none', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.nat({ max: 40 }), { maxLength: 120, size: 'max' }), (steps) => {
       const extents = new Extents(64 * 64)
       const taken: { start: number; size: number }[] = []
@@ -172,7 +172,7 @@ t.test('property: what is held or lent is never overwritten', async (t) => {
     pick: fc.nat(),
     size: fc.integer({ min: 1, max: 900 }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 150, size: 'max' }), (steps) => {
       const { arena, memory } = make(8 * KIB)
       const reader = new ForeignArena(memory, 1)

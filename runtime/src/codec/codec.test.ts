@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execPath } from 'node:process'
 import { fileURLToPath } from 'node:url'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t, { containing } from 'tap'
 import type { AnyRef, AskOf, ReplyTo, Sent } from '../actor.ts'
 import { cornersCodec } from '../generated/corners.codec.ts'
@@ -121,8 +121,8 @@ t.test('generated files are current', (t) => {
   t.end()
 })
 
-t.test('every value of every type arrives as it was sent', (t) => {
-  fc.assert(
+t.test('every value of every type arrives as it was sent', async (t) => {
+  await fc.assert(
     fc.property(everything, (body) => {
       const message: Sent<ScribeProtocol, 'everything'> = { type: 'everything', ...body }
       const { message: codec, reply } = method('everything')
@@ -131,7 +131,6 @@ t.test('every value of every type arrives as it was sent', (t) => {
     }),
     { numRuns: 150 },
   )
-  t.end()
 })
 
 const leaf = plain({ name: texts, counts: fc.array(int64s, few) })
@@ -172,9 +171,9 @@ const corners: { [T in AskOf<CornersProtocol>]: fc.Arbitrary<object> } = {
 }
 
 for (const [name, bodies] of Object.entries(corners)) {
-  t.test(`the corners of the vocabulary: ${name}`, (t) => {
+  t.test(`the corners of the vocabulary: ${name}`, async (t) => {
     const { message, reply } = method(name, cornersCodec)
-    fc.assert(
+    await fc.assert(
       fc.property(bodies, (body) => {
         const sent = { type: name, ...body }
         t.strictSame(throughMemory(t, message, sent), sent)
@@ -182,7 +181,6 @@ for (const [name, bodies] of Object.entries(corners)) {
       }),
       { numRuns: 100 },
     )
-    t.end()
   })
 }
 
@@ -210,7 +208,7 @@ t.test('messages without fields take no room', (t) => {
   t.end()
 })
 
-t.test('a field that does not fit is refused by name', (t) => {
+t.test('a field that does not fit is refused by name', async (t) => {
   const refused = (name: string, body: object, protocol?: ProtocolCodec): void => {
     const codec = method(name, protocol).message
     const encode = (): void => {
@@ -219,7 +217,7 @@ t.test('a field that does not fit is refused by name', (t) => {
     }
     t.throws(encode, { code: 'ACTOR_NOT_ENCODABLE' }, Object.keys(body).join())
   }
-  const whole = fc.sample(everything, { numRuns: 1 })[0] as Everything
+  const whole = (await fc.sample(everything, { numRuns: 1 }))[0] as Everything
   for (const name of Object.keys(whole)) {
     refused('everything', { type: 'everything', ...whole, [name]: Symbol.iterator })
     if (!/^(absent|optional|any|named)/.test(name))
@@ -231,7 +229,7 @@ t.test('a field that does not fit is refused by name', (t) => {
   refused('branch', { ...branch, leaves: [null] }, cornersCodec)
   refused('branch', { ...branch, crown: undefined }, cornersCodec)
   refused('branch', { ...branch, crown: { name: '', counts: [2 ** 53] } }, cornersCodec)
-  const named = fc.sample(names, { numRuns: 1 })[0]
+  const named = (await fc.sample(names, { numRuns: 1 }))[0]
   for (const wrong of [
     { at: 2 ** 31 },
     { at: '5' },
@@ -245,7 +243,6 @@ t.test('a field that does not fit is refused by name', (t) => {
     { flags0: 1 },
   ])
     refused('names', { type: 'names', ...named, ...wrong }, cornersCodec)
-  t.end()
 })
 
 t.test('what has no layout is refused by line', (t) => {

@@ -1,6 +1,6 @@
 // Plain data arrives unchanged, within the size that was claimed for it; anything else is refused.
 import { deepStrictEqual, ok } from 'node:assert'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { type BodyCodec, type MethodCodec, methodNumber } from './codec.ts'
 import { plainCodec } from './plain-codec.ts'
@@ -31,7 +31,7 @@ t.test('any plain value arrives unchanged', async (t) => {
   const property = fc.property(any, (value) => {
     deepStrictEqual(through(message, { type: 'any', value }), { type: 'any', value })
   })
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 500 }))
+  await t.resolves(fc.assert(property, { numRuns: 500 }))
 })
 
 t.test('a field named __proto__ stays a field', async (t) => {

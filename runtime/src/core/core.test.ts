@@ -1,5 +1,5 @@
 // The parts of the core, each by itself: queues, open asks, names, and chance.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { HeapArena } from '../heap-arena.ts'
 import { KeyedRandom, RandomKey, threefry } from '../random/keyed-random.ts'
@@ -11,11 +11,11 @@ import { Mailbox, OWN, TELL } from './mailbox.ts'
 import { Names } from './names.ts'
 import { OPEN_ASKS_MAX, OpenAsks } from './open-asks.ts'
 
-t.test('a queue behaves as an array does', (t) => {
+t.test('a queue behaves as an array does', async (t) => {
   const pushes = fc.nat().map((n) => ({ push: n }))
   const removals = fc.nat({ max: 20 }).map((at) => ({ at }))
   const steps = fc.array(fc.oneof(pushes, pushes, removals), { maxLength: 200 })
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (steps) => {
       const fifo = new Fifo<number>()
       const model: number[] = []
@@ -34,7 +34,6 @@ t.test('a queue behaves as an array does', (t) => {
     }),
     { numRuns: 50 },
   )
-  t.end()
 })
 
 t.test('a mailbox keeps messages with their stamps, and can lose the own ones', (t) => {
@@ -119,14 +118,14 @@ t.test('chance is Threefry, and keys make streams apart', (t) => {
   t.end()
 })
 
-t.test('a ref is its parts, below 2^52', (t) => {
+t.test('a ref is its parts, below 2^52', async (t) => {
   const parts = fc.record({
     thread: fc.nat({ max: 4095 }),
     kind: fc.nat({ max: 255 }),
     slot: fc.nat({ max: 2 ** 20 - 1 }),
     incarnation: fc.nat({ max: 4095 }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(parts, (parts) => {
       const ref = refOf(parts)
       t.ok(ref < 2 ** 52 && Number.isSafeInteger(ref))
@@ -135,7 +134,6 @@ t.test('a ref is its parts, below 2^52', (t) => {
     }),
     { numRuns: 100 },
   )
-  t.end()
 })
 
 t.test('pauses double, are capped and lengthened by chance, and begin anew after quiet', (t) => {

@@ -6,8 +6,8 @@ import { ROOT } from '../style/repository.ts'
 
 /** The settings of a strict project. */
 const compilerOptions = {
-  target: 'es2023',
-  lib: ['es2023', 'esnext.disposable'],
+  target: 'esnext',
+  lib: ['esnext'],
   module: 'nodenext',
   types: ['node'],
   strict: true,

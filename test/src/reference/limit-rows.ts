@@ -780,7 +780,7 @@ export function limitSections(): Section[] {
         ],
         [
           'JUnit XML of `exec --junit`',
-          `${count('packages/test-traces/src/junit/read-tests.ts', 'FILES_MAX')} files of ${size('packages/test-traces/src/junit/read-tests.ts', 'FILE_BYTES_MAX')}, with ${count('packages/test-traces/src/spans/run-test.ts', 'TESTS_MAX')} tests in all`,
+          `${count('packages/test-traces/src/junit/read-tests.ts', 'FILES_MAX')} files of ${size('packages/test-traces/src/junit/read-tests.ts', 'FILE_BYTES_MAX')}, with ${count('packages/test-traces/src/spans/run-test.ts', 'TESTS_MAX')} tests in all, and ${count('packages/test-traces/src/junit/junit-xml.ts', 'UNFINISHED_LENGTH_MAX')} characters in an attribute or a comment`,
           'The file is left out, with a warning',
         ],
         [

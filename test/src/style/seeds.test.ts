@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { FILES, ROOT } from './repository.ts'
 
@@ -31,9 +31,9 @@ function testCodeWhere(holds: (text: string) => boolean) {
 
 /** Draws in a process of its own, as a test file that is run directly. */
 function drawn(TEST_SEED: string, setUp: string) {
-  const program = `import fc from 'fast-check'; ${setUp}
-    const values = fc.sample(fc.integer(), 5)
-    fc.assert(fc.property(fc.integer(), (it) => void values.push(it)), { numRuns: 5 })
+  const program = `import * as fc from 'fast-check'; ${setUp}
+    const values = await fc.sample(fc.integer(), { numRuns: 5 })
+    await fc.assert(fc.property(fc.integer(), (it) => void values.push(it)), { numRuns: 5 })
     console.error(values.join())`
   const options = { cwd: ROOT, env: { ...process.env, TEST_SEED }, encoding: 'utf8' } as const
   return spawnSync(process.execPath, ['--input-type=module', '-e', program], options).stderr
@@ -52,8 +52,8 @@ t.test('the seed is 1, unless TEST_SEED or the importing program has another', a
 t.test('a property or sample with its own seed fails', async (t) => {
   const own = { seed: fc.readConfigureGlobal().seed === 5 ? 6 : 5 }
   const property = fc.property(fc.nat(), () => true)
-  t.throws(() => fc.assert(property, own), /no seed of its own/)
-  t.throws(() => fc.sample(fc.nat(), own), /no seed of its own/)
+  await t.rejects(async () => await fc.assert(property, own), /no seed of its own/)
+  await t.rejects(fc.sample(fc.nat(), own), /no seed of its own/)
 })
 
 t.test('test code draws only from the seed of the run', async (t) => {

@@ -1,6 +1,6 @@
 // The server's side of SASL: known exchanges, re-authentication, and damaged messages.
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { SASL_MECHANISMS } from './listener.ts'
 import type { SaslEnvironment } from './mechanism.ts'
@@ -118,7 +118,7 @@ t.test('no damaged message throws, authenticates or is quoted', async (t) => {
       return !isQuoted && (!session.isAuthenticated || meaning(sent) === meaning(messages))
     },
   )
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 3000 }))
+  await t.resolves(fc.assert(property, { numRuns: 3000 }))
 })
 
 t.test('principal mapping rules', async (t) => {
@@ -142,7 +142,7 @@ t.test('principal mapping rules', async (t) => {
   const text = fc
     .array(fc.constantFrom('RULE:', 'DEFAULT', '/', '\\', ',', '(', ')', '$1', 'L', ' ', '.*'))
     .map((it) => it.join(''))
-  t.doesNotThrow(() =>
+  await t.resolves(
     fc.assert(
       fc.property(text, (it) => void map(it, 'CN=a')),
       { numRuns: 2000 },

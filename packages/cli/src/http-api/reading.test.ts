@@ -1,7 +1,7 @@
 // Searches in escaped JSON, older pages, and topics that are created again, against what the test has written.
 import { eventually } from '@actorlog/assert/eventually'
 import { Cluster } from '@actorlog/library/cluster/cluster'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { runCommand } from '../testing/command-in-process.ts'
 
@@ -57,7 +57,10 @@ const WRITERS = {
 t.test('a text is found however JSON has escaped it, by each filter and route', async (t) => {
   const letter = fc.constantFrom(...'&<>\'"+=/\\`\n\t*?.$üÜßéЖ日😀\u2028xXyz ')
   const text = fc.array(letter, { minLength: 1, maxLength: 5 }).map((it) => `x${it.join('')}y`)
-  const texts = [...['AT&T', "O'Brien", 'ann+shop', 'München'], ...fc.sample(text, { numRuns: 20 })]
+  const texts = [
+    ...['AT&T', "O'Brien", 'ann+shop', 'München'],
+    ...(await fc.sample(text, { numRuns: 20 })),
+  ]
   const written = texts.flatMap((text) =>
     Object.values(WRITERS).map((write) => ({ text, json: `{"w":${write(text)}}` })),
   )
@@ -163,7 +166,7 @@ t.test('the older pages hold each record once, newest first', async (t) => {
     count: fc.constantFrom(1, 1, 2, 17, 100, 150),
     end: fc.constantFrom('none', 'commit', 'abort'),
   })
-  const histories = fc.sample(fc.array(step, { minLength: 12, maxLength: 12 }), {
+  const histories = await fc.sample(fc.array(step, { minLength: 12, maxLength: 12 }), {
     numRuns: 4,
   })
   for (const [round, steps] of histories.entries()) {

@@ -7,7 +7,7 @@ import type { RecordView } from '@actorlog/console'
 import { decideWrite, editorOf, type Part, type RecordDraft } from '@actorlog/console/record-draft'
 import { Cluster } from '@actorlog/library/cluster/cluster'
 import { fromJson } from '@actorlog/operations/records/bytes-text'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { runAttended } from '../testing/command-in-process.ts'
 
@@ -70,61 +70,57 @@ const changes = fc.record({
 })
 
 t.test('a record keeps all that was not changed', async (t) => {
-  const property = fc.asyncProperty(
-    fc.option(stored, { freq: 4 }),
-    changes,
-    async (before, change) => {
-      const original = before ? await viewAt(await producer.send('orders', before)) : undefined
-      const removedHeaders = change.removes
-        ? (before?.headers ?? []).slice(0, 1).map(([it]) => it)
-        : []
-      const blank: RecordDraft = {
-        ...{ ...change, original, removedHeaders, topic: 'orders' },
-        ...{ texts: {}, subjects: {}, formats: {}, topicSubjects: {} },
+  const property = fc.property(fc.option(stored, { freq: 4 }), changes, async (before, change) => {
+    const original = before ? await viewAt(await producer.send('orders', before)) : undefined
+    const removedHeaders = change.removes
+      ? (before?.headers ?? []).slice(0, 1).map(([it]) => it)
+      : []
+    const blank: RecordDraft = {
+      ...{ ...change, original, removedHeaders, topic: 'orders' },
+      ...{ texts: {}, subjects: {}, formats: {}, topicSubjects: {} },
+    }
+    const edited = (part: Part): { text?: string; bytes: Uint8Array | null } => {
+      const [old, splice] = [before?.[part] ?? null, change[part]]
+      if (splice === undefined) return { bytes: old }
+      const [at, removed, typed] = splice
+      const editor = editorOf(blank, part)
+      if (editor.form === 'text') {
+        const text = [...editor.text].toSpliced(at, removed, typed).join('')
+        return { text, bytes: Buffer.from(text) }
       }
-      const edited = (part: Part): { text?: string; bytes: Uint8Array | null } => {
-        const [old, splice] = [before?.[part] ?? null, change[part]]
-        if (splice === undefined) return { bytes: old }
-        const [at, removed, typed] = splice
-        const editor = editorOf(blank, part)
-        if (editor.form === 'text') {
-          const text = [...editor.text].toSpliced(at, removed, typed).join('')
-          return { text, bytes: Buffer.from(text) }
-        }
-        const bytes = Buffer.from([...(old ?? [])].toSpliced(at, removed, ...Buffer.from(typed)))
-        return { text: bytes.toString('base64'), bytes }
-      }
-      const [key, value] = [edited('key'), edited('value')]
-      const decision = decideWrite({ ...blank, texts: { key: key.text, value: value.text } })
-      if ('problem' in decision || !decision.command) throw new Error(JSON.stringify(decision))
+      const bytes = Buffer.from([...(old ?? [])].toSpliced(at, removed, ...Buffer.from(typed)))
+      return { text: bytes.toString('base64'), bytes }
+    }
+    const [key, value] = [edited('key'), edited('value')]
+    const decision = decideWrite({ ...blank, texts: { key: key.text, value: value.text } })
+    if ('problem' in decision || !decision.command) throw new Error(JSON.stringify(decision))
 
-      const gone = [...removedHeaders, ...change.headers.map(([it]) => it)]
-      const expected = {
-        key: key.text === '' && before?.key?.length !== 0 ? null : hex(key.bytes),
-        value: change.isTombstone ? null : (hex(value.bytes) ?? ''),
-        headers: [
-          ...(before?.headers ?? []).filter(([it]) => !gone.includes(it)),
-          ...change.headers.map(([name, text]) => [name, Buffer.from(text)] as const),
-        ].map(([name, bytes]) => [name, hex(bytes)]),
-      }
-      const { flags, input = '', isLine } = decision.command
-      for (const place of [
-        await post<Place>(original ? 'records/resend' : 'records', decision.write),
-        await byCommand(flags, isLine ? `${input}\n` : input),
-      ]) {
-        const view = await viewAt(place)
-        deepStrictEqual(
-          {
-            key: hex(fromJson(view.key)),
-            value: hex(fromJson(view.value)),
-            headers: view.headers.map((it) => [it.key, hex(fromJson(it.value))]),
-          },
-          expected,
-        )
-        const kept = hex(before?.key) === expected.key ? before?.partition : undefined
-        deepStrictEqual(place.partition, change.partition ?? kept ?? place.partition)
-      }
-    },
-  )
+    const gone = [...removedHeaders, ...change.headers.map(([it]) => it)]
+    const expected = {
+      key: key.text === '' && before?.key?.length !== 0 ? null : hex(key.bytes),
+      value: change.isTombstone ? null : (hex(value.bytes) ?? ''),
+      headers: [
+        ...(before?.headers ?? []).filter(([it]) => !gone.includes(it)),
+        ...change.headers.map(([name, text]) => [name, Buffer.from(text)] as const),
+      ].map(([name, bytes]) => [name, hex(bytes)]),
+    }
+    const { flags, input = '', isLine } = decision.command
+    for (const place of [
+      await post<Place>(original ? 'records/resend' : 'records', decision.write),
+      await byCommand(flags, isLine ? `${input}\n` : input),
+    ]) {
+      const view = await viewAt(place)
+      deepStrictEqual(
+        {
+          key: hex(fromJson(view.key)),
+          value: hex(fromJson(view.value)),
+          headers: view.headers.map((it) => [it.key, hex(fromJson(it.value))]),
+        },
+        expected,
+      )
+      const kept = hex(before?.key) === expected.key ? before?.partition : undefined
+      deepStrictEqual(place.partition, change.partition ?? kept ?? place.partition)
+    }
+  })
   await t.resolves(fc.assert(property, { numRuns: 60 }))
 })

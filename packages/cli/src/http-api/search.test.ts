@@ -2,7 +2,7 @@
 import { eventually } from '@actorlog/assert/eventually'
 import type { Transaction } from '@actorlog/client'
 import { Cluster } from '@actorlog/library/cluster/cluster'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { runCommand } from '../testing/command-in-process.ts'
 
@@ -33,7 +33,7 @@ const consume = (...words: string[]) =>
 
 t.test('each record has the mark of its transaction, however they interleave', async (t) => {
   const step = fc.tuple(fc.nat(3), fc.constantFrom('send', 'send', 'large', 'commit', 'abort'))
-  const histories = fc.sample(fc.array(step, { minLength: 25, maxLength: 25 }), {
+  const histories = await fc.sample(fc.array(step, { minLength: 25, maxLength: 25 }), {
     numRuns: 4,
   })
   for (const [round, steps] of histories.entries()) {

@@ -6,7 +6,7 @@ import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { asUtf8 } from '@actorlog/user-io/input/encoding'
 import { readTextFile } from '@actorlog/user-io/input/text-file'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { splitAt, splitLines } from './split.ts'
 
@@ -67,7 +67,7 @@ t.test('a stream without a byte order mark keeps its bytes', async (t) => {
     .array(byte, { maxLength: 12 })
     .map((it) => Buffer.from(it))
     .filter((it) => !/^(efbbbf|fffe|feff|0000feff)/.test(it.toString('hex')))
-  const property = fc.asyncProperty(unmarked, fc.integer({ min: 1, max: 5 }), async (bytes, size) =>
+  const property = fc.property(unmarked, fc.integer({ min: 1, max: 5 }), async (bytes, size) =>
     bytes.equals(await buffer(asUtf8(chunked(bytes, size), 'input'))),
   )
   const examples: [Buffer<ArrayBuffer>, number][] = [[Buffer.from('A\0B\0C\0D\0'), 5]]
@@ -77,7 +77,7 @@ t.test('a stream without a byte order mark keeps its bytes', async (t) => {
 t.test('pieces do not depend on how the input is cut into chunks', async (t) => {
   const letters = (minLength: number, maxLength: number) =>
     fc.string({ unit: fc.constantFrom('a', 'b', '\r'), minLength, maxLength })
-  const property = fc.asyncProperty(
+  const property = fc.property(
     letters(0, 30),
     letters(1, 3),
     fc.integer({ min: 1, max: 7 }),

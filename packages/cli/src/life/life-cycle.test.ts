@@ -1,7 +1,7 @@
 // Generated commands, crashes and pauses against the pure machine. The judge is a table of simulated processes.
 
 import { searchSize } from '@actorlog/assert/long-tests'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import {
   ABSENT,
@@ -146,7 +146,7 @@ const parameters = { numRuns: searchSize(2_000, 100_000) }
 
 t.test('one cluster at most, each command finds it, and stop ends it', async (t) => {
   const seen = new Set<State>()
-  fc.assert(
+  await fc.assert(
     fc.property(moves, (some) => play(machine, some, seen)),
     parameters,
   )
@@ -173,7 +173,8 @@ t.test('the judge finds planted faults', async (t) => {
   }
   for (const [name, faulty] of Object.entries(planted)) {
     const property = fc.property(moves, (some) => play(faulty, some))
-    t.ok(fc.check(property, { ...parameters, endOnFailure: true }).failed, name)
+    const judged = { ...parameters, endOnFailure: true }
+    await t.rejects(fc.assert(property, judged), /Property failed/, name)
   }
 })
 

@@ -2,7 +2,7 @@
 
 import { fileURLToPath } from 'node:url'
 import { searchSize } from '@actorlog/assert/long-tests'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { WITH_SIGNALS } from '../testing/command-line.ts'
 import { ACTIONS, judge, type Round } from './fixtures/process-judge.ts'
@@ -33,6 +33,6 @@ t.test('generated rounds', WITH_SIGNALS, async (t) => {
     actions: fc.array(fc.constantFrom(...ACTIONS), { minLength: 1, maxLength: 3 }),
     duringStart: fc.boolean(),
   })
-  const rounds = fc.sample(round, { numRuns: searchSize(8, 200) })
+  const rounds = await fc.sample(round, { numRuns: searchSize(8, 200) })
   t.equal(await judge(program, [{ actions: ['start'] }, ...rounds]), undefined)
 })

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ExplainedError } from '@actorlog/user-io/explained-error'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { readClientProperties } from '../connection/properties-file.ts'
 import type { Io } from '../io.ts'
@@ -95,7 +95,7 @@ t.test('a damaged file is read or refused, and its password is not quoted', asyn
     fc.string(),
     fc.constantFrom('\n', '[', '{', '&a ', '*a', ': ', '- ', '"', '!!x ', '---\n', 'null'),
   )
-  const property = fc.asyncProperty(fc.nat(YAML.length), fc.nat(6), piece, async (at, cut, put) => {
+  const property = fc.property(fc.nat(YAML.length), fc.nat(6), piece, async (at, cut, put) => {
     writeFileSync(path, YAML.slice(0, at) + put + YAML.slice(at + cut))
     return await readConfigFile(path, { APP_PASSWORD: 'a' }, () => {}).then(
       () => true,

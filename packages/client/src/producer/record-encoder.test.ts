@@ -1,5 +1,5 @@
 // Records are encoded straight into their open batches: a refused call leaves nothing there, and headers stay apart.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { codec, type HeadersInput, topic } from '../index.ts'
 import { clientWorld, outcomes } from '../testing/client-world.ts'
@@ -24,7 +24,7 @@ t.test('refused calls among others change neither the log nor what is reported',
     batchBytes: fc.constantFrom(200, 1000, 100_000),
     bufferBytes: fc.constantFrom(1500, 1_000_000),
   })
-  const property = fc.asyncProperty(calls, limits, async (calls, limits) => {
+  const property = fc.property(calls, limits, async (calls, limits) => {
     const outcome = async (withRefused: boolean) => {
       const { client, until, stored, end } = await worldWithOrders()
       const producer = client.producer({ ...limits, linger: 50 })

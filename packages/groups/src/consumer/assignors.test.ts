@@ -1,5 +1,5 @@
 // The assignors: every partition has one owner that subscribes to it; uniform is balanced and moves little.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import type { Subscriber } from './assignor.ts'
 import type { Partitions } from './partitions.ts'
@@ -40,7 +40,7 @@ for (const assign of [uniformAssignor, rangeAssignor]) {
       )
       return areSubscribed && given.sort().join() === expected.sort().join()
     })
-    t.doesNotThrow(() => fc.assert(isComplete, runs))
+    await t.resolves(fc.assert(isComplete, runs))
   })
 }
 
@@ -56,7 +56,7 @@ t.test('uniform leaves no move that would improve the balance', async (t) => {
       ),
     )
   })
-  t.doesNotThrow(() => fc.assert(isBalanced, runs))
+  await t.resolves(fc.assert(isBalanced, runs))
 })
 
 t.test('uniform moves only what a new member gets, and what a member leaves', async (t) => {
@@ -79,7 +79,7 @@ t.test('uniform moves only what a new member gets, and what a member leaves', as
       ids.slice(1).every((id) => isWithin(before.get(id), shrunk.get(id)))
     )
   })
-  t.doesNotThrow(() => fc.assert(isSticky, runs))
+  await t.resolves(fc.assert(isSticky, runs))
 })
 
 t.test(

@@ -7,7 +7,7 @@ import {
   encodeAssignment,
   encodeSubscription,
 } from '@actorlog/protocol/consumer-protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { CommittedState } from '../committed-state.ts'
 import { encodeGroupRecord, type GroupRecord } from '../group-record.ts'
@@ -202,5 +202,5 @@ t.test('one owner for each partition, whatever fails', async (t) => {
       loaded.replay(record, { offset, producerId: -1 })
     return textOf(loaded.records()) === textOf(world.coordinator.records())
   })
-  t.doesNotThrow(() => fc.assert(holds, { numRuns: searchSize(60, 300) }))
+  await t.resolves(fc.assert(holds, { numRuns: searchSize(60, 300) }))
 })

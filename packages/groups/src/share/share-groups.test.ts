@@ -1,6 +1,6 @@
 // Share groups in one shard: membership, the assignor, and the state at the share coordinator.
 import { errorCodes } from '@actorlog/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { committing, joining, ShardWorld, TOPIC_ID } from '../shard-world.test.kit.ts'
 import { assignSimple } from './simple-assignor.ts'
@@ -185,7 +185,7 @@ t.test(
         ) === String(sizes.toSorted())
       return isBalanced && isKept && new Set(own.flat()).size === partitionCount
     })
-    t.doesNotThrow(() => fc.assert(property, { numRuns: 300 }))
+    await t.resolves(fc.assert(property, { numRuns: 300 }))
     const members = ['a', 'b'].map((id, at) => ({
       id,
       topicIds: new Set([TOPIC_ID]),

@@ -87,7 +87,8 @@ async function respond<Reach>(
       ...(body === undefined ? Object.keys(given) : []),
     ]
     if (field !== undefined) throw invalid(`${field.slice(0, 100)}: unknown field`)
-    const [twice] = Object.entries(c.req.queries()).find(([, values]) => values.length > 1) ?? []
+    const [twice] =
+      Object.entries(c.req.queries()).find(([, values = []]) => values.length > 1) ?? []
     if (twice !== undefined) throw invalid(`${twice.slice(0, 100)}: given more than once`)
   }
   const result = await handle({

@@ -5,7 +5,7 @@ import { notesOf } from '@actorlog/cluster-history/facts/cluster-notes'
 import { type Outcome, outcomeOf } from '@actorlog/cluster-history/facts/outcome'
 import { failureLines, stoppedLine } from '@actorlog/cluster-history/facts/outcome-text'
 import { RegistryNotes } from '@actorlog/cluster-history/facts/registry-notes'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { Cluster } from '../cluster/cluster.ts'
 
@@ -44,9 +44,8 @@ t.test('the unread records are those that no consumer got, in any order of steps
     isOwn: fc.boolean(),
   })
   let written = 0
-  for (const [at, steps] of fc
-    .sample(fc.array(step, { minLength: 4, maxLength: 12 }), { numRuns: 12 })
-    .entries()) {
+  const stories = await fc.sample(fc.array(step, { minLength: 4, maxLength: 12 }), { numRuns: 12 })
+  for (const [at, steps] of stories.entries()) {
     const topic = `topic-${at}`
     await world.cluster.admin.createTopics({ name: topic, partitions: 3 })
     const logs: { isOwn: boolean; isRead: boolean }[][] = [[], [], []]

@@ -1,6 +1,6 @@
 // The controller as a whole: bootstrap records, uncommitted state, and invariants under random operations.
 import { assert } from '@actorlog/assert'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { delta, localChanges } from '../delta.ts'
 import { EMPTY_IMAGE, type MetadataImage, topicByName } from '../image.ts'
@@ -39,7 +39,7 @@ t.test(
 
 t.test('random operations keep partitions valid, and the log reproduces the image', async () => {
   const step = fc.tuple(fc.nat(9), fc.integer({ min: 1, max: 4 }), fc.nat(7))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(1000), fc.array(step, { minLength: 20, maxLength: 80 }), (seed, steps) => {
       const cluster = new Cluster(seed).start(1, 2, 3)
       cluster.create('t0', { numPartitions: 3, replicationFactor: 2 })

@@ -1,6 +1,6 @@
 // Partitions spread over brokers: even, few copies, racks apart, whatever was there before.
 import { assert } from '@actorlog/assert'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { type Place, type Placed, spread } from './spread.ts'
 
@@ -40,7 +40,7 @@ t.test('always even, whole and without doubles', async () => {
   const partition = fc.uniqueArray(fc.integer({ min: 1, max: 6 }), { minLength: 1, maxLength: 4 })
   const partitions = fc.array(partition, { minLength: 1, maxLength: 20 })
   const brokers = fc.uniqueArray(fc.integer({ min: 1, max: 8 }), { minLength: 1, maxLength: 6 })
-  fc.assert(
+  await fc.assert(
     fc.property(partitions, brokers, (before, ids) => {
       const goals = spread(at(...before), places(...ids))
       for (const [index, goal] of goals.entries()) {

@@ -1,5 +1,5 @@
 // Windows, stream time, the watermark and the order of inputs, each against a model that keeps every record.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { Watermark } from '../records/watermark.ts'
 import {
@@ -34,7 +34,7 @@ t.test('a time is in every aligned window that contains it, also before 1970', a
       `${windows.map((it) => [it.start, it.end])}` === `${starts.map((it) => [it, it + sizeMs])}`
     )
   })
-  t.doesNotThrow(() => fc.assert(property, RUNS))
+  await t.resolves(fc.assert(property, RUNS))
 })
 
 t.test('the windows that are kept from one time to the next are those of each', async (t) => {
@@ -45,7 +45,7 @@ t.test('the windows that are kept from one time to the next are those of each', 
     const found = times.map((time) => finder.at(windowing, time))
     return JSON.stringify(found) === JSON.stringify(times.map((it) => windowsAt(windowing, it)))
   })
-  t.doesNotThrow(() => fc.assert(property, RUNS))
+  await t.resolves(fc.assert(property, RUNS))
 })
 
 t.test('the id of a state gives back its window and its key of any bytes', async (t) => {
@@ -95,7 +95,7 @@ t.test('sessions in any order of arrival are the runs of sorted times', async (t
       drain(open, 999).length === runs.length - due.length
     )
   })
-  t.doesNotThrow(() => fc.assert(property, RUNS))
+  await t.resolves(fc.assert(property, RUNS))
 })
 
 t.test('one wrong time moves the stream time nowhere, and a real jump counts', async (t) => {
@@ -119,7 +119,7 @@ t.test('one wrong time moves the stream time nowhere, and a real jump counts', a
       return after(...times.toSpliced(place, 0, wrong)) === Math.max(...times)
     },
   )
-  t.doesNotThrow(() => fc.assert(property, RUNS))
+  await t.resolves(fc.assert(property, RUNS))
   t.equal(after(9 * JUMP_MS, 1, 2), 2, 'as the first record')
   t.equal(after(1, 2, 9 * JUMP_MS, 9 * JUMP_MS - 1), 9 * JUMP_MS)
   t.equal(after(1, 2, 2 * CLOCK, 2 * CLOCK + 1, 2 * CLOCK + 2), 2, 'ahead of the clock')
@@ -161,7 +161,7 @@ t.test('the watermark passes no record that was written before the last check', 
     check()
     return watermark.time === Math.max(...logs.flat())
   })
-  t.doesNotThrow(() => fc.assert(property, RUNS))
+  await t.resolves(fc.assert(property, RUNS))
 })
 
 t.test('after a quiet time, the first source to wake up does not run ahead', async (t) => {

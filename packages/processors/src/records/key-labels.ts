@@ -1,5 +1,4 @@
 // The keys of a processor as tools show and take them. Tools have no codecs, and two keys must not look alike. Pure.
-/// <reference lib="es2024.string" />
 import { isUtf8 } from 'node:buffer'
 import { bytesOf, hashOf, textIn } from '@actorlog/stateful-engine/state/byte-strings'
 import { keyIn } from './repartition-record.ts'

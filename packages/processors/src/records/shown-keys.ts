@@ -1,5 +1,4 @@
 // The key of a step as a person reads it, in events, errors, spans and the view of a system. Pure.
-/// <reference lib="es2024.string" />
 import { inspect } from 'node:util'
 import { type AnyTopic, decodeKey } from '@actorlog/client'
 import { bytesOf } from '@actorlog/stateful-engine/state/byte-strings'

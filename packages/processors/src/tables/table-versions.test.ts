@@ -1,5 +1,5 @@
 // A table against a model that keeps every record.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { TableVersions } from './table-versions.ts'
 
@@ -33,7 +33,7 @@ t.test('a lookup finds the last record up to its time, whatever was pruned', asy
     table.prune(31)
     return table.sizeBytes === 0 && table.historyBytes === 0
   })
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 200 }))
+  await t.resolves(fc.assert(property, { numRuns: 200 }))
 })
 
 t.test('ordered by time, a lookup finds the value of its time, or nothing', async (t) => {
@@ -62,7 +62,7 @@ t.test('ordered by time, a lookup finds the value of its time, or nothing', asyn
     }
     return true
   })
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 300 }))
+  await t.resolves(fc.assert(property, { numRuns: 300 }))
 })
 
 t.test('a key that has moved to another partition is ordered by time', async (t) => {

@@ -1,7 +1,7 @@
 // JSON Schema's references, each compatibility rule, and that compatible schemas accept each other's data.
 import { searchSize } from '@actorlog/assert/long-tests'
 import { Ajv } from 'ajv'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { incompatibilities, type NamedSchema } from '../index.ts'
 import { parseJsonSchema } from './parse.ts'
@@ -363,6 +363,6 @@ t.test('a compatible reader accepts every document that the writer accepts', asy
     },
   )
   const numRuns = searchSize(400, 6_000)
-  fc.assert(property, { numRuns })
+  await fc.assert(property, { numRuns })
   t.ok(compatible > numRuns / 10, `${compatible} compatible pairs`)
 })

@@ -1,6 +1,6 @@
 // Protobuf's texts, each compatibility rule, and that compatible schemas read each other's data.
 import { searchSize } from '@actorlog/assert/long-tests'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { incompatibilities, type NamedSchema, parseSchema, plainProtobuf } from '../index.ts'
 import { parseProtobuf } from './parse.ts'
@@ -243,7 +243,7 @@ t.test(
       },
     )
     const numRuns = searchSize(300, 4_000)
-    fc.assert(property, { numRuns })
+    await fc.assert(property, { numRuns })
     t.ok(compatible > numRuns / 10, `${compatible} compatible pairs`)
   },
 )

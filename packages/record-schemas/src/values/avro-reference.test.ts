@@ -1,7 +1,7 @@
 // Any Avro schema and value have the bytes of avsc, and read back.
 import { isDeepStrictEqual } from 'node:util'
 import avsc from 'avsc'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { decodeFramed, encodeFramed, parseSchema } from '../index.ts'
 
@@ -141,7 +141,7 @@ t.test('each value has the bytes of avsc, and those read back as the value', asy
       isDeepStrictEqual(decodeFramed(schema, bytes, 'native').value, ours)
     )
   })
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 500 }))
+  await t.resolves(fc.assert(property, { numRuns: 500 }))
 })
 
 t.test('a number has the same bytes as its bigint', async (t) => {
@@ -149,7 +149,7 @@ t.test('a number has the same bytes as its bigint', async (t) => {
   const property = fc.property(fc.maxSafeInteger(), (it) =>
     encodeFramed(schema, 1, it).equals(encodeFramed(schema, 1, BigInt(it))),
   )
-  t.doesNotThrow(() => fc.assert(property))
+  await t.resolves(fc.assert(property))
 })
 
 t.test("a getter that encodes another value leaves the outer one's bytes alone", async (t) => {

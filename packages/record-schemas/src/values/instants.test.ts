@@ -1,9 +1,9 @@
 // An instant's text is that of Date, and reads back.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { instantOf, instantText } from './instants.ts'
 
-t.test('any time of the years 0 to 9999 has the text of toISOString', (t) => {
+t.test('any time of the years 0 to 9999 has the text of toISOString', async (t) => {
   const ms = fc.integer({ min: -62_167_219_200_000, max: 253_402_300_799_999 })
   const property = fc.property(ms, (it) => {
     const date = new Date(it)
@@ -13,8 +13,7 @@ t.test('any time of the years 0 to 9999 has the text of toISOString', (t) => {
     })
     return texts.every((text) => text === date.toISOString())
   })
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 5_000 }))
-  t.end()
+  await t.resolves(fc.assert(property, { numRuns: 5_000 }))
 })
 
 t.test('a zone and nine digits count, and a day that does not exist is no time', (t) => {

@@ -1,6 +1,6 @@
 // A value is checked by the keywords of its schema's draft, and by any pattern, within a bound.
 import { searchSize } from '@actorlog/assert/long-tests'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import {
   encodeFramed,
@@ -184,7 +184,7 @@ t.test('a pattern matches what a RegExp does', async (t) => {
     const wanted = new RegExp(`^[^]*(?:${source})`, 'u').test(it)
     return new Pattern(source).test(it, () => undefined) === wanted
   })
-  t.doesNotThrow(() => fc.assert(property, { numRuns: searchSize(300, 5_000) }))
+  await t.resolves(fc.assert(property, { numRuns: searchSize(300, 5_000) }))
 })
 
 t.test("up to draft 7, a pointer below an $id also finds the document's definitions", async (t) => {

@@ -1,6 +1,5 @@
 // Writes a subschema of any draft as a schema for ajv. It gets no `$ref`, pattern or annotation of the original. Our
 // own keywords are functions under `check` and `checkLast`, which run before and after those of ajv.
-/// <reference lib="es2024.string" />
 
 import { asNode, itemsOf, type JsonNode, type ObjectNode } from '../json/node.ts'
 import type { JsonSchema } from '../json/parse.ts'

@@ -1,5 +1,5 @@
 // JSON keeps each number that a double would change, wherever it stands.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { parseJsonValue } from './json-value.ts'
 
@@ -29,11 +29,10 @@ t.test('a number with more digits or a larger exponent than a double has is repo
   t.end()
 })
 
-t.test('no double that JavaScript writes with a fraction is reported', (t) => {
+t.test('no double that JavaScript writes with a fraction is reported', async (t) => {
   const fraction = fc.double({ min: -1e15, max: 1e15, noNaN: true })
   const property = fc.property(fraction, (it) =>
     PLACES.every((place) => inexactIn(place(String(it))).length === 0),
   )
-  t.doesNotThrow(() => fc.assert(property))
-  t.end()
+  await t.resolves(fc.assert(property))
 })

@@ -9,7 +9,7 @@ import {
   toBinary,
 } from '@bufbuild/protobuf'
 import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { plainProtobuf } from '../index.ts'
 import { parseProtobuf } from '../protobuf/parse.ts'
@@ -91,7 +91,7 @@ t.test('each value has the bytes of the library', async (t) => {
     const { ours, theirs } = codecsOf(text)
     return ours.encode(value).equals(toBinary(theirs, fromJson(theirs, value)))
   })
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 200 }))
+  await t.resolves(fc.assert(property, { numRuns: 200 }))
 })
 
 t.test('two messages in a row are merged as the library merges them', async (t) => {
@@ -101,5 +101,5 @@ t.test('two messages in a row are merged as the library merges them', async (t) 
     const read = fromJson(theirs, ours.decode(bytes, 'json') as JsonValue)
     return equals(theirs, read, fromBinary(theirs, new Uint8Array(bytes)))
   })
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 200 }))
+  await t.resolves(fc.assert(property, { numRuns: 200 }))
 })

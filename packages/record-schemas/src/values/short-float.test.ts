@@ -1,5 +1,5 @@
 // A float is read as the first of its texts with 6 to 9 digits that gives it back.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { shortFloat } from './short-float.ts'
 
@@ -9,12 +9,11 @@ t.test('a float has the digits that were written', (t) => {
   t.end()
 })
 
-t.test('any float has the digits of toPrecision', (t) => {
+t.test('any float has the digits of toPrecision', async (t) => {
   const ofBits = fc.integer().map((it) => new Float32Array(Int32Array.of(it).buffer)[0] ?? 0)
   const property = fc.property(ofBits.filter(Number.isFinite), (value) => {
     const texts = [6, 7, 8, 9].map((digits) => Number(value.toPrecision(digits)))
     return shortFloat(value) === texts.find((it) => Math.fround(it) === value)
   })
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 20_000 }))
-  t.end()
+  await t.resolves(fc.assert(property, { numRuns: 20_000 }))
 })

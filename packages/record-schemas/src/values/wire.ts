@@ -1,5 +1,4 @@
 // The varints, floats and sized bytes that the binary forms of Avro and Protobuf are made of.
-/// <reference lib="es2024.string" />
 
 import { readUtf8 } from '@actorlog/bytes'
 import type { ValueForm } from './scalars.ts'

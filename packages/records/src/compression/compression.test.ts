@@ -1,7 +1,7 @@
 // Every codec: round trips, the framings that other clients write, and hostile input. The frames below were made with
 // the lz4 1.9.4 and zstd 1.5.4 command lines.
 import { execFileSync } from 'node:child_process'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { BatchBuilder, RecordBatch } from '../index.ts'
 import { type Codec, CodecFault } from './codec.ts'
@@ -41,7 +41,7 @@ for (const name of NAMES) {
   const codec = codecNamed(name)
 
   t.test(`${name}: data survives a round trip`, async () => {
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 4096 }),
         fc.integer({ min: 1, max: 60 }),
@@ -58,7 +58,7 @@ for (const name of NAMES) {
   })
 
   t.test(`${name}: compressed data is recognized as such`, async () => {
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 300 }), fc.nat(9), (seed, at) => {
         const packed = codec.compress(seed)
         const bytes = new Uint8Array(at + packed.length + 9)
@@ -92,7 +92,7 @@ for (const name of PACKING) {
   t.test(`${name}: mutated and truncated input is a fault or stays within the limit`, async () => {
     const packed = new Uint8Array(codec.compress(orders))
     const mutation = fc.tuple(fc.nat(packed.length - 1), fc.nat(255), fc.nat(packed.length))
-    fc.assert(
+    await fc.assert(
       fc.property(mutation, ([at, value, length]) => {
         const bytes = packed.slice()
         bytes[at] = value
@@ -130,7 +130,7 @@ t.test('gzip: concatenated members are one stream', async (t) => {
 t.test('snappy: a raw block is recognized as such, and uncompressed records are not', async (t) => {
   const snappy = codecNamed('snappy')
   const streamBytes = 20
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.constantFrom('a', 'order-', '{"id":17}'), { minLength: 1 }),
       (words) => {

@@ -1,6 +1,6 @@
 // Registries that race on one topic, with late, repeated and split writes and with compaction, agree on every answer.
 import { searchSize } from '@actorlog/assert/long-tests'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { RegistryError } from '../api.ts'
 import { deleteSubject } from './delete.ts'
@@ -97,7 +97,7 @@ t.test('an answered id names one schema for ever, and every replay agrees', asyn
     }
     decide(() => ({ records: [], reply: undefined }))
   })
-  fc.assert(property, { endOnFailure: true, numRuns: searchSize(200, 4_000) })
+  await fc.assert(property, { endOnFailure: true, numRuns: searchSize(200, 4_000) })
   t.ok(rejections > 100, `${rejections} records were rejected`)
 })
 

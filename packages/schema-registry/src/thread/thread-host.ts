@@ -81,7 +81,7 @@ export class RegistryThread {
         this.#options = { ...this.#options, ports: [message.port] }
         resolve()
       })
-      worker.on('error', (error) =>
+      worker.on('error', (error: Error) =>
         isListening ? this.#warn(`its thread died: ${error.stack}`) : reject(error),
       )
       worker.once('exit', () => {

@@ -3,7 +3,7 @@
 import type { DiskCall, DiskFate } from '@actorlog/chaos/world'
 import { filePlace, isOfQuorum } from '@actorlog/chaos/world'
 import { type Files, filesSuite } from '@actorlog/io-interfaces'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { TestKernel } from '../testing/test-kernel.ts'
 import { openDisks } from './index.ts'
@@ -219,7 +219,7 @@ t.test('damage at rest stays within its range', async () => {
       chunkBytes: fc.integer({ min: 1, max: 30 }),
     }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.nat(100),
       fc.nat(120),

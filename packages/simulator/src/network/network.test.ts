@@ -3,7 +3,7 @@
 import type { NetworkPlan } from '@actorlog/chaos/plan'
 import type { Segment, SegmentFate } from '@actorlog/chaos/world'
 import { type Socket, type SocketEvents, type Sockets, socketsSuite } from '@actorlog/io-interfaces'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { TestKernel } from '../testing/test-kernel.ts'
 import type { NetworkPart } from '../world/parts.ts'
@@ -116,7 +116,7 @@ const fates = fc.oneof(
 
 t.test('a stream keeps its order and every byte, whatever delays its segments', async (t) => {
   const written = fc.array(fc.integer({ min: 1, max: 3_000 }), { minLength: 1, maxLength: 12 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fates, { maxLength: 40 }), written, fc.nat(), (drawn, sizes, seed) => {
       const { kernel, network, client, atBroker } = pairOf(ROUGH, seed)
       let asked = 0

@@ -1,6 +1,6 @@
 // Shrinking removes what a failure does not need, keeps what it needs, and respects its limits.
 import type { Plan } from '@actorlog/chaos/plan'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import type { Verdict } from '../run/verdict.ts'
 import { pretendedPlan, pretendedRun } from '../testing/pretended-run.ts'
@@ -22,7 +22,7 @@ async function shrinkPlan(
 t.test('probdd finds the smallest list, wherever its elements are', async (t) => {
   const places = fc.uniqueArray(fc.nat(99), { minLength: 1, maxLength: 4 })
   await fc.assert(
-    fc.asyncProperty(places, async (needed) => {
+    fc.property(places, async (needed) => {
       let runs = 0
       const all = Array.from({ length: 100 }, (_, at) => at)
       const kept = await probdd(all, async (lists) => {

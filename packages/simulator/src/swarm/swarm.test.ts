@@ -5,7 +5,7 @@ import { faultKind } from '@actorlog/chaos/faults'
 import { drawParam, parsePlan } from '@actorlog/chaos/scenario'
 import { BROKER_KEYS, TOPIC_KEYS } from '@actorlog/config'
 import { RandomKey } from '@actorlog/runtime'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import type { AnyWorkloadKind } from '../workloads/workload.ts'
 import { wholeCatalogue } from './catalogue.ts'
@@ -45,7 +45,7 @@ const made = {
 }
 
 t.test('a seed determines its plan, which survives a round trip through JSON', async (t) => {
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ minLength: 1, maxLength: 12 }), (seed) => {
       const plan = drawPlan(seed, { catalogue: made })
       const back = parsePlan(JSON.parse(JSON.stringify(plan)), made)

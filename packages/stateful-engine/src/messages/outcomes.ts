@@ -1,7 +1,6 @@
 // The records of a kind's replies. The key is the call's `reply`, and the value an outcome: 'R' and a result, or 'E'
 // and an error. Pure.
 
-/// <reference lib="es2024.string" />
 import { textWithoutCredentials, withoutCredentials } from '@actorlog/io-node/credentials'
 import {
   ActorError,

@@ -1,5 +1,5 @@
 // An outline tells states apart as their encodings do.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { Outline } from './outline.ts'
 import { decodeValue, encodeValue } from './values.ts'
@@ -23,7 +23,7 @@ t.test('a value fits its copy, and another only if that is stored alike', async 
     const isAlike = encoded === encodeValue(other)
     return outline.fits(other) === isAlike && outline.fits(decodeValue(encoded))
   })
-  t.doesNotThrow(() => fc.assert(property, { numRuns: 300 }))
+  await t.resolves(fc.assert(property, { numRuns: 300 }))
 })
 
 t.test('each change in place is noticed', async (t) => {

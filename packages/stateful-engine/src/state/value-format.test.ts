@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { runInNewContext } from 'node:vm'
 import { deserialize, serialize } from '@actorlog/runtime/actors'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { deserializeValue, isFromNewerCode } from './deserialize-value.ts'
 import { canonicalHash } from './fingerprint.ts'
@@ -60,7 +60,7 @@ function thrownBy(bytes: Uint8Array): unknown {
 
 t.test('V8 reads what we write, and we read what V8 writes', async (t) => {
   for (const [at, value] of unusual().entries()) t.ok(agrees(value), `value ${at}`)
-  fc.assert(fc.property(anything, agrees), { numRuns: 300 })
+  await fc.assert(fc.property(anything, agrees), { numRuns: 300 })
 })
 
 t.test('only an object without a prototype comes back without one', async (t) => {

@@ -11,7 +11,7 @@ import {
   modelledFiles,
 } from '@actorlog/io-interfaces'
 import { type CodecName, endTransactionBatch } from '@actorlog/records'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import type { Log } from '../index.ts'
 import { FOLDER, open } from '../log.test.kit.ts'
@@ -220,7 +220,7 @@ class History {
 
 t.test('a compacted log keeps the newest value of each key at its original offset', async (t) => {
   let rounds = 0
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
       const history = new History()
       for (const one of steps) {
@@ -245,7 +245,7 @@ for (const model of ['case-insensitive', 'windows'] as const) {
       }
       rounds += history.rounds
     })
-    fc.assert(property, { numRuns: 20 })
+    await fc.assert(property, { numRuns: 20 })
     t.ok(rounds > 20, `${rounds} rounds`)
   })
 }

@@ -1,5 +1,5 @@
 // The offset map against a plain Map, and its hash against vectors of the reference implementation.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { KeyHash } from './key-hash.ts'
 import { OffsetMap, SLOT_BYTES } from './offset-map.ts'
@@ -25,7 +25,7 @@ t.test('the key hash is 128-bit MurmurHash3', async (t) => {
 
 t.test('the map keeps the newest offset of each key, and rejects new keys when full', async (t) => {
   const step = fc.record({ key: fc.string({ maxLength: 3 }), gap: fc.constantFrom(1, 2, 2 ** 32) })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step), fc.integer({ min: 2, max: 12 }), (steps, slots) => {
       const map = new OffsetMap({ memoryBytes: slots * SLOT_BYTES, loadFactor: 0.9 })
       const keysMax = Math.min(Math.floor(slots * 0.9), slots - 1)

@@ -2,13 +2,14 @@
 import { StringDecoder } from 'node:string_decoder'
 import type { TraceTest } from '@actorlog/console'
 import { count } from '@actorlog/user-io/text/plural'
-import sax from 'sax'
+import { SAXParser } from 'sax'
 import { shortName, TESTS_MAX, type XmlName } from '../spans/run-test.ts'
 
 const DEPTH_MAX = 100
 const ATTRIBUTES_MAX = 1_000
-/** Less than the 64 KiB that sax allows for an unfinished value. */
 const PIECE_BYTES = 16 * 1024
+/** Of an attribute or a comment. Until it ends, sax may keep it in parts of one character, at 32 bytes each. */
+const UNFINISHED_LENGTH_MAX = 4_000_000
 /** More than we keep of any value. */
 const VALUE_LENGTH_MAX = 1_000
 
@@ -42,22 +43,23 @@ type Attributes = Readonly<Record<string, string | undefined>>
 
 /** Throws if the bytes are no JUnit XML, and as soon as they have more than `casesMax` tests. */
 export function parseJunit(bytes: Buffer, encoding: BufferEncoding, casesMax: number): JunitReport {
-  const parser = sax.parser(true)
+  const parser = new SAXParser(true, { maxBufferLength: UNFINISHED_LENGTH_MAX })
   const open: (JunitSuite | JunitCase | undefined)[] = []
   const cases: JunitCase[] = []
-  let root: Pick<JunitReport, 'title'> | undefined
+  let title: string | undefined
   parser.onerror = ({ message }) => {
+    if (message.startsWith('Max buffer length exceeded'))
+      throw new Error(`a value has more than ${count(UNFINISHED_LENGTH_MAX)} characters`)
     throw new Error(`line ${parser.line + 1} is not valid XML (${message.split('\n')[0]})`)
   }
   parser.onclosetag = () => void open.pop()
-  parser.onopentag = ({ name: tag, attributes: given }) => {
-    const attributes: Attributes = Object.fromEntries(Object.entries(given))
+  boundAttributes(parser)
+  parser.onopentag = ({ name: tag, attributes }) => {
     const parent = open.at(-1)
     const isSuite = tag === 'testsuite' || tag === 'testsuites'
     if (open.length === 0) {
-      if (root !== undefined) throw new Error(`line ${parser.line + 1} begins a second document`)
       if (!isSuite) throw new Error('it is not JUnit XML')
-      root = { title: tag === 'testsuites' ? shortName(attributes['name'] ?? '') : undefined }
+      if (tag === 'testsuites') title = shortName(attributes['name'] ?? '')
     }
     if (open.length >= DEPTH_MAX) throw new Error(`it has more than ${DEPTH_MAX} levels`)
     if (parent !== undefined && 'result' in parent) noteResult(parent, tag, attributes)
@@ -71,23 +73,23 @@ export function parseJunit(bytes: Buffer, encoding: BufferEncoding, casesMax: nu
     open.push(isSuite ? suiteOf(attributes) : undefined)
   }
   const decoder = new StringDecoder(encoding)
-  for (let at = 0; at < bytes.length; at += PIECE_BYTES) {
+  for (let at = 0; at < bytes.length; at += PIECE_BYTES)
     parser.write(decoder.write(bytes.subarray(at, at + PIECE_BYTES)))
-    boundUnfinished(parser)
-  }
   parser.write(decoder.end()).close()
-  if (root === undefined) throw new Error('it is empty')
-  return { ...root, cases }
+  return { title, cases }
 }
 
-/** sax builds a value character by character, at 32 bytes each, and refuses a long value between two pieces. */
-function boundUnfinished(parser: sax.SAXParser): void {
-  for (const field of ['attribValue', 'comment']) {
-    const text: unknown = Reflect.get(parser, field)
-    if (typeof text === 'string') Reflect.set(parser, field, text.slice(0, VALUE_LENGTH_MAX))
+/** sax keeps the attributes of each open element, so they are counted and cut as they arrive. */
+function boundAttributes(parser: SAXParser): void {
+  let attributeCount = 0
+  parser.onopentagstart = () => {
+    attributeCount = 0
   }
-  if (Object.keys(parser.tag?.attributes ?? {}).length > ATTRIBUTES_MAX)
-    throw new Error(`an element has more than ${count(ATTRIBUTES_MAX)} attributes`)
+  parser.onattribute = ({ name, value }) => {
+    if (++attributeCount > ATTRIBUTES_MAX)
+      throw new Error(`an element has more than ${count(ATTRIBUTES_MAX)} attributes`)
+    if (parser.tag !== null) parser.tag.attributes[name] = value.slice(0, VALUE_LENGTH_MAX)
+  }
 }
 
 function suiteOf({ timestamp, time = '' }: Attributes): JunitSuite {

@@ -129,12 +129,14 @@ t.test('a limit ends the reading of a file, before its broken end is reached', a
     ['deep.xml', `${'<testsuite>'.repeat(101)}<<`],
     ['good.xml', suite(THREE)],
     ['tests.xml', `<testsuite>${'<testcase/>'.repeat(99_998)}<<`],
+    ['value.xml', `<testsuite name="${'x'.repeat(4_100_000)}<<`],
   ])
   t.equal(tests.length, 3)
   t.match(warnings, [
     /attributes.xml: an element has more than 1,000 attributes/,
     /deep.xml: it has more than 100 levels/,
     /tests.xml: the limit is 100,000 tests/,
+    /value.xml: a value has more than 4,000,000 characters/,
   ])
 })
 
@@ -192,9 +194,9 @@ t.test('each file that is left out is named, and the others count', async (t) =>
   t.match(warnings, [
     /found no XML file at .*none.xml/,
     /cut.xml: line 1 is not valid XML/,
-    /empty.xml: it is empty/,
+    /empty.xml: line 1 is not valid XML \(Empty document/,
     /old.xml: an earlier run wrote it/,
     /pom.xml: it is not JUnit XML/,
-    /twice.xml: line 1 begins a second document/,
+    /twice.xml: line 1 is not valid XML \(More than one root tag/,
   ])
 })

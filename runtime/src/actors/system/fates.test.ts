@@ -343,6 +343,7 @@ t.test('the warning of a close is out when the close resolves', async (t) => {
   t.capture(process, 'emit', (name: string, ...args: unknown[]) => {
     if (name !== 'warning') return Reflect.apply(emit, process, [name, ...args])
     warning = String(args[0])
+    return true
   })
   void (await it.spawn('spawn')).tell.hang()
   await it.system.close({ timeout: 0 })

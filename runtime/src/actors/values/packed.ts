@@ -1,5 +1,5 @@
 // Copies the values of messages when they are sent. A large buffer is copied once, and that copy is then transferred.
-import type { TransferListItem } from 'node:worker_threads'
+import type { Transferable } from 'node:worker_threads'
 import { ActorError } from '../../errors.ts'
 import { LARGE_BYTES, ownCopy, type Parcel } from './format.ts'
 import { NOT_PLAIN, plainCopy } from './plain-copy.ts'
@@ -116,7 +116,7 @@ function parcelOf(draft: Draft): Parcel {
   if (!hasHandles(draft)) return { bytes, blocks, handles: NONE, transferred: NONE }
   const { handles, transferred } = draft
   try {
-    const transfer = transferred as TransferListItem[]
+    const transfer = transferred as Transferable[]
     const cloned = structuredClone({ handles, transferred }, { transfer })
     for (const value of draft.marked) removeMark(value)
     return { bytes, blocks, ...cloned }
@@ -141,11 +141,11 @@ export function isParcel(packed: unknown): packed is Parcel {
 }
 
 /** What `postMessage` must move, so that nothing of a parcel is copied again. */
-export function transferListOf({ bytes, blocks, transferred }: Parcel): TransferListItem[] {
+export function transferListOf({ bytes, blocks, transferred }: Parcel): Transferable[] {
   const list = [...transferred]
   if (bytes.length >= LARGE_BYTES) list.push(bytes.buffer)
   for (const block of blocks) if (typeof block !== 'string') list.push(block.buffer)
-  return list as TransferListItem[]
+  return list as Transferable[]
 }
 
 /** About the memory that a parcel holds. */

@@ -5,7 +5,7 @@ import { once } from 'node:events'
 import { BlockList } from 'node:net'
 import { MessageChannel } from 'node:worker_threads'
 import { searchSize } from '@actorlog/assert/long-tests'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { jobs } from '../fixtures/jobs.ts'
 import { type Ref, System, transfer } from '../index.ts'
@@ -115,7 +115,7 @@ for (const workers of [2, 0]) {
 
     await t.test('generated values arrive as structuredClone returns them', async (t) => {
       let compared = 0
-      const property = fc.asyncProperty(anyValue, async (value) => {
+      const property = fc.property(anyValue, async (value) => {
         const expected = describe(structuredClone(value))
         for (const echo of await echoes(value)) deepStrictEqual(describe(echo), expected)
         compared++
@@ -132,7 +132,7 @@ for (const workers of [2, 0]) {
 
     await t.test('messages of all sizes keep their order, and are copied when sent', async (t) => {
       const ref: Ref = await system.spawn(jobs, 'ordered', { mailbox: { capacity: 8 } })
-      const sizes = fc.sample(size, { numRuns: 200 })
+      const sizes = await fc.sample(size, { numRuns: 200 })
       const bytes = new Uint8Array(300_000)
       for (const [index, length] of sizes.entries())
         void ref.tell.note(bytes.fill(index).subarray(0, length))

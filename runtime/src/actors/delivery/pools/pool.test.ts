@@ -2,7 +2,7 @@
 
 import { setImmediate } from 'node:timers/promises'
 import { eventually } from '@actorlog/assert/eventually'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import t from 'tap'
 import { isAboutSpeed } from '../../api/events.ts'
 import { jobs } from '../../fixtures/jobs.ts'
@@ -282,7 +282,7 @@ t.test(
       () => new Uint8Array(200_000),
       () => transfer(new ArrayBuffer(1000)),
     ]
-    const draws = fc.sample(fc.noBias(fc.nat(399)), { numRuns: 1500 })
+    const draws = await fc.sample(fc.noBias(fc.nat(399)), { numRuns: 1500 })
     const exits = draws.filter((draw) => draw === 0).length
     const results = await Promise.allSettled(
       draws.map((draw, index) => {
