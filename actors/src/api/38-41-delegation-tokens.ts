@@ -1,7 +1,7 @@
 // CreateDelegationToken, RenewDelegationToken and ExpireDelegationToken, decided by the controller, and
 // DescribeDelegationToken, from this broker's image. Version notes: v3 of Create and Describe a token for another owner
 // (KIP-373).
-import { ANONYMOUS } from '@actorlog/access'
+import { ANONYMOUS, grantingSpellings } from '@actorlog/access'
 import {
   delegationTokenOf,
   delegationTokensOf,
@@ -135,11 +135,11 @@ function inEitherSpelling(
   caller: Caller,
   ask: (caller: Caller) => Outcome<RenewDelegationTokenResponse>,
 ): Outcome<RenewDelegationTokenResponse> {
-  const { principal, earlier } = caller
-  if (!earlier?.grants || earlier.principal === principal) return ask(caller)
+  const [, earlier] = grantingSpellings(caller.principal, caller.earlier)
+  if (earlier === undefined) return ask(caller)
   return mapAnswer(ask(caller), (answer) =>
     answer?.errorCode === errorCodes.DELEGATION_TOKEN_OWNER_MISMATCH
-      ? ask({ ...caller, principal: earlier.principal })
+      ? ask({ ...caller, principal: earlier })
       : { answer },
   )
 }

@@ -67,7 +67,7 @@ export interface Caller {
   readonly host: string
   /** Such as `User:alice`; `User:ANONYMOUS` without authentication. */
   readonly principal: string
-  readonly earlier?: EarlierPrincipal | undefined
+  readonly earlier?: readonly EarlierPrincipal[] | undefined
   /** The listener that the client connected to; empty for the requests of brokers. */
   readonly listenerName: string
   readonly securityProtocol: SecurityProtocol

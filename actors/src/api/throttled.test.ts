@@ -66,7 +66,7 @@ holds('fetch', rateOf('consumer_byte_rate', records.length * 20, 1, fetch, { roo
 holds('request', rateOf('request_percentage', 0.2, 3, { topics: [] }), 20)
 for (const [user, who] of [
   ['CN=a,street=b', { principal: 'User:CN=a,STREET=b' }],
-  ['a', { principal: 'User:aa', earlier: { principal: 'User:a', grants: true } }],
+  ['a', { principal: 'User:aa', earlier: [{ principal: 'User:a', grants: true }] }],
 ] as const) {
   const rate = rateOf('request_percentage', 0.2, 3, { topics: [] }, { user, who })
   holds(`the earlier spelling ${user}`, rate, 20)

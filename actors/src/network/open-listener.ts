@@ -42,10 +42,10 @@ export class OpenListener {
   identityOf({ tls }: Peer): Identity | { readonly refusal: string } {
     if (this.#options.tls === undefined) return { principal: ANONYMOUS }
     if (tls === undefined) return { refusal: 'this network does not support TLS' }
-    const { subject, earlierSubject } = tls
+    const { subject, earlierSubjects } = tls
     if (subject === undefined || this.#options.sasl !== undefined) return { principal: ANONYMOUS }
     const user = this.#userOf(subject)
-    const earlier = this.#userOf.earlier(subject, earlierSubject ?? subject)
+    const earlier = earlierSubjects && this.#userOf.earlier(subject, earlierSubjects)
     if (user) return { principal: `User:${user}`, earlier }
     return { refusal: `no rule of ssl.principal.mapping.rules applies to ${subject}` }
   }

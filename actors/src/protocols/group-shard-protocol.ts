@@ -12,7 +12,7 @@ export interface GroupRequest {
   /** The client's address, from its socket. */
   readonly clientHost: string
   readonly principal?: string
-  readonly earlier?: EarlierPrincipal
+  readonly earlier?: readonly EarlierPrincipal[]
   /** Only if the shard will get `connectionClosed` for it. */
   readonly connectionId?: number
   readonly request: object

@@ -17,7 +17,12 @@ export type {
   ScramMechanism,
   ScramSecret,
 } from './authentication/mechanism.ts'
-export { ADMIN_PRINCIPAL, ANONYMOUS, type EarlierPrincipal } from './authentication/principal.ts'
+export {
+  ADMIN_PRINCIPAL,
+  ANONYMOUS,
+  type EarlierPrincipal,
+  grantingSpellings,
+} from './authentication/principal.ts'
 export { type PrincipalMapper, parsePrincipalRules } from './authentication/principal-rules.ts'
 export { type SaslAnswer, SaslSession } from './authentication/sasl-session.ts'
 export {

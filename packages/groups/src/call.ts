@@ -219,8 +219,8 @@ export interface GroupSettings {
 /** The client on whose behalf a regular expression is matched. */
 export interface Subscriber {
   readonly principal: string
-  /** Its spelling before 0.2.0, for the authorizer. */
-  readonly earlier?: { readonly principal: string; readonly grants: boolean } | undefined
+  /** Its spellings in earlier releases, for the authorizer. */
+  readonly earlier?: readonly { readonly principal: string; readonly grants: boolean }[] | undefined
   /** As Kafka stores it, with a slash in front. */
   readonly clientHost: string
 }

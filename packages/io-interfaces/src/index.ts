@@ -18,6 +18,7 @@ export { type DiskMemory, newDiskMemory } from './shared-disk.ts'
 export type {
   Address,
   ConnectEvents,
+  EarlierSubjects,
   FileRegion,
   ListenAddress,
   Listener,

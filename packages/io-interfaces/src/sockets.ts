@@ -51,9 +51,16 @@ export interface Peer extends Address {
   /** Present if it was accepted over TLS. `subject` is that of its verified certificate (RFC 2253). */
   readonly tls?: {
     readonly subject: string | undefined
-    /** As builds before 0.2.0 spelled it. */
-    readonly earlierSubject?: string
+    readonly earlierSubjects?: EarlierSubjects
   }
+}
+
+/** The subject of a certificate as earlier releases spelled it, which stored ACLs may still have. */
+export interface EarlierSubjects {
+  /** Before 0.2.0. */
+  readonly openssl: string
+  /** From 0.2.0 to 0.9.0. It garbles each string that is not in UTF-8. */
+  readonly java17: string
 }
 
 /** Receives the bytes of a socket. */

@@ -2,6 +2,7 @@
 // own text has other names for attributes, and has lost the type of each value.
 
 import type { X509Certificate } from 'node:crypto'
+import type { EarlierSubjects } from '@actorlog/io-interfaces'
 import { type Element, subjectOf } from './certificate-fields.ts'
 
 /** The attributes that RFC 2253 names; the others are written as object id and DER. */
@@ -23,14 +24,22 @@ const LATIN1_STRINGS = new Set([0x13, 0x14, 0x16, 0x1b])
 
 /** As `X500Principal.getName()`: RFC 2253, the last part first. */
 export function distinguishedName(certificate: X509Certificate): string {
+  return javaName(certificate, textOf)
+}
+
+export function earlierDistinguishedNames(certificate: X509Certificate): EarlierSubjects {
+  return { openssl: opensslName(certificate), java17: javaName(certificate, java17TextOf) }
+}
+
+function javaName(certificate: X509Certificate, read: typeof textOf): string {
   return subjectOf(certificate)
-    .map((part) => part.map(({ id, value }) => attributeText(id, value)).join('+'))
+    .map((part) => part.map(({ id, value }) => attributeText(id, value, read(value))).join('+'))
     .reverse()
     .join(',')
 }
 
-/** As builds before 0.2.0 wrote it, which stored ACLs may still have: OpenSSL's text, but for an e-mail address. */
-export function earlierDistinguishedName({ subject = '' }: X509Certificate): string {
+/** OpenSSL's text, but for an e-mail address. */
+function opensslName({ subject = '' }: X509Certificate): string {
   const parts = subject.split('\n').map((part) => {
     const address = /^emailAddress=(.{1,127})$/.exec(part)?.[1]?.replace(/\\(.)/g, '$1')
     if (address === undefined) return part.replaceAll(' + ', '+')
@@ -40,9 +49,8 @@ export function earlierDistinguishedName({ subject = '' }: X509Certificate): str
   return parts.reverse().join(',')
 }
 
-function attributeText(id: string, value: Element): string {
+function attributeText(id: string, value: Element, raw: string | undefined): string {
   const keyword = KEYWORDS[id]
-  const raw = textOf(value)
   if (keyword === undefined || raw === undefined) {
     return `${keyword ?? id}=#${value.whole.toString('hex')}`
   }
@@ -57,4 +65,9 @@ function textOf({ tag, content }: Element): string | undefined {
   if (tag === UTF8_STRING) return content.toString()
   if (tag === BMP_STRING) return new TextDecoder('utf-16be', { ignoreBOM: true }).decode(content)
   return LATIN1_STRINGS.has(tag) ? content.toString('latin1') : undefined
+}
+
+/** Java 17 takes the same types for text, but reads them all as UTF-8. */
+function java17TextOf(value: Element): string | undefined {
+  return textOf(value) === undefined ? undefined : value.content.toString()
 }

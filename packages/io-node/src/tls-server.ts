@@ -6,7 +6,7 @@ import process from 'node:process'
 import { createServer, type SecureContextOptions, type TLSSocket } from 'node:tls'
 import type { ListenerEvents, Peer, TlsServerOptions } from '@actorlog/io-interfaces'
 import { maySign } from './certificate-fields.ts'
-import { distinguishedName, earlierDistinguishedName } from './distinguished-name.ts'
+import { distinguishedName, earlierDistinguishedNames } from './distinguished-name.ts'
 import { certificatesOf, versionOf } from './tls-files.ts'
 
 /** For the whole handshake; Node's own limit restarts with every byte. */
@@ -152,7 +152,7 @@ function handshakeServer(tls: TlsServerOptions, { refuse, secured }: HandshakeEv
     } catch {
       return refuse(socket, 'the client certificate is not in DER')
     }
-    secured(socket, { subject, earlierSubject: earlierDistinguishedName(own) })
+    secured(socket, { subject, earlierSubjects: earlierDistinguishedNames(own) })
   })
   return server
 }

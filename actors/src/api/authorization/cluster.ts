@@ -1,4 +1,5 @@
 // The rules of the APIs that administer the cluster: brokers, the quorum, ACLs, users, tokens and quotas.
+import { grantingSpellings } from '@actorlog/access'
 import { errorCodes } from '@actorlog/protocol'
 import { tokenNotCreated, tokenRefusal } from '../38-41-delegation-tokens.ts'
 import { CLUSTER_DENIAL, CLUSTER_DENIED, partitionErrors, type Rules } from './rule.ts'
@@ -142,8 +143,8 @@ export const CLUSTER_RULES: Rules<
     const owner = ownerPrincipalName
       ? `${ownerPrincipalType}:${ownerPrincipalName}`
       : caller.principal
-    if (owner === caller.principal || may.resource('createTokens', 'user', owner))
-      return serve(request)
+    const isOwn = owner === caller.principal
+    if (isOwn ? may.ownToken() : may.resource('createTokens', 'user', owner)) return serve(request)
     const errorCode = tokenRefusal(caller) || errorCodes.DELEGATION_TOKEN_AUTHORIZATION_FAILED
     return { answer: tokenNotCreated(request, caller, errorCode) }
   },
@@ -156,8 +157,7 @@ export const CLUSTER_RULES: Rules<
           (it) => `${it.principalType}:${it.principalName}`,
         )
         const requester = `${token.tokenRequesterPrincipalType}:${token.tokenRequesterPrincipalName}`
-        const { principal, earlier } = may.caller
-        const own = earlier?.grants ? [principal, earlier.principal] : [principal]
+        const own = grantingSpellings(may.caller.principal, may.caller.earlier)
         return (
           [owner, requester, ...renewers].some((it) => own.includes(it)) ||
           may.resource('describe', 'delegationToken', token.tokenId) ||

@@ -101,6 +101,11 @@ export class Permissions {
     return this.resource(operation, 'cluster', CLUSTER_NAME)
   }
 
+  /** A token has only the text of its owner's principal, and must not free the owner from a denial. */
+  ownToken(): boolean {
+    return !this.#authorizer.hasHiddenDenial(this.caller)
+  }
+
   /** Those of a handler's authorized operations, a bit for each, that the client has. */
   operations(all: number | undefined, type: ResourceName, name: string): number {
     if (all === undefined || all === OPERATIONS_NOT_ASKED) return OPERATIONS_NOT_ASKED

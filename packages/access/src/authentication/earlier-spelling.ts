@@ -36,9 +36,9 @@ const MAY_DIFFER = /=#|\\|STREET=/
 /** An escape, the street, or an attribute in DER with its type and length. */
 const PART = /\\(00|.)|\bSTREET=|(\d+(?:\.\d+)+)=#\w\w(?:81\w\w|82\w{4}|\w\w)((?:[\da-f]{2})*)/gi
 
-/** Undefined for most principals, whose spelling has not changed. */
-export function earlierSpellingOf(principal: string): EarlierPrincipal | undefined {
-  if (!principal.startsWith('User:') || !MAY_DIFFER.test(principal)) return undefined
+/** Empty for most principals, whose spelling has not changed. */
+export function earlierSpellingsOf(principal: string): EarlierPrincipal[] {
+  if (!principal.startsWith('User:') || !MAY_DIFFER.test(principal)) return []
   const name = principal.slice('User:'.length)
   const earlier = name.replace(
     PART,
@@ -54,7 +54,7 @@ export function earlierSpellingOf(principal: string): EarlierPrincipal | undefin
   const isLower = /\bcn=/.test(name) && name === name.toLowerCase()
   // The text may also be the name from a password or token, and without its `\00` that of another user.
   const grants = SUBJECT.test(name) && !name.includes('\\00')
-  return { principal: `User:${isLower ? earlier.toLowerCase() : earlier}`, grants }
+  return [{ principal: `User:${isLower ? earlier.toLowerCase() : earlier}`, grants }]
 }
 
 /** The first attribute in the text that only the earlier spelling has. */

@@ -15,7 +15,7 @@ export interface ScramSecret {
 /** Who has authenticated. */
 export interface Identity {
   readonly principal: string
-  readonly earlier?: EarlierPrincipal | undefined
+  readonly earlier?: readonly EarlierPrincipal[] | undefined
   /** Wall-clock milliseconds; left out: the credential does not expire. */
   readonly expiresAtMs?: number | undefined
   readonly isDelegationToken?: boolean

@@ -30,7 +30,7 @@ export const oauthBearerExchange: Exchange = (message) => {
       }
       const identity = { principal: `User:${subject}`, expiresAtMs }
       if (earlierSubject === subject) return { identity, reply: '' }
-      const earlier = { principal: `User:${earlierSubject}`, grants: true }
+      const earlier = [{ principal: `User:${earlierSubject}`, grants: true }]
       return { identity: { ...identity, earlier }, reply: '' }
     },
   }

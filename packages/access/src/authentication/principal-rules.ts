@@ -1,7 +1,8 @@
 // `ssl.principal.mapping.rules`: turns the subject of a client certificate into a user name.
 //
 //   RULE:^CN=(.*?),OU=Services$/$1/L, DEFAULT
-import { earlierAttributeIn } from './earlier-spelling.ts'
+import type { EarlierSubjects } from '@actorlog/io-interfaces'
+import { earlierAttributeIn, earlierSpellingsOf } from './earlier-spelling.ts'
 import type { EarlierPrincipal } from './principal.ts'
 
 const LENGTH_MAX = 64 * 1024
@@ -15,9 +16,9 @@ const REPLACEMENT_PART = /\\(.)|\$\{(\w+)\}|\$(\d+)|\$/g
 /** The user name for a subject; undefined if no rule applies. */
 export interface PrincipalMapper {
   (subject: string): string | undefined
-  /** What builds before 0.2.0 made of the same certificate, whose subject they spelled `earlierSubject`. */
-  earlier(subject: string, earlierSubject: string): EarlierPrincipal | undefined
-  /** An attribute that a pattern looks for, but that subjects had only in those builds. */
+  /** What earlier releases made of the same certificate. */
+  earlier(subject: string, earlierSubjects: EarlierSubjects): EarlierPrincipal[]
+  /** An attribute that a pattern looks for, but that subjects had only before 0.2.0. */
   readonly earlierAttribute: string | undefined
 }
 
@@ -50,14 +51,22 @@ export function parsePrincipalRules(text: string): PrincipalMapper | { readonly 
     earlierAttribute ??= earlierAttributeIn(pattern ?? '')
   }
   const ruleFor = (subject: string): Rule | undefined => rules.find((it) => it.applies(subject))
-  const earlier: PrincipalMapper['earlier'] = (subject, earlierSubject) => {
-    const rule = ruleFor(earlierSubject)
-    if (rule === undefined) return undefined
+  const nameOf = (subject: string): string | undefined => ruleFor(subject)?.nameOf(subject)
+  const opensslSpellings = (subject: string, openssl: string): EarlierPrincipal[] => {
+    const rule = ruleFor(openssl)
+    if (rule === undefined) return earlierSpellingsOf(`User:${nameOf(subject) ?? ''}`)
     // What another rule makes of the subject is another user, whose rights Kafka would not give.
     const grants = rule === ruleFor(subject)
-    return { principal: `User:${rule.earlierNameOf(earlierSubject)}`, grants }
+    return [{ principal: `User:${rule.earlierNameOf(openssl)}`, grants }]
   }
-  const nameOf = (subject: string): string | undefined => ruleFor(subject)?.nameOf(subject)
+  const earlier: PrincipalMapper['earlier'] = (subject, { openssl, java17 }) => {
+    const spellings = opensslSpellings(subject, openssl)
+    const garbled = java17 === subject ? undefined : nameOf(java17)
+    if (garbled === undefined) return spellings
+    // Several names share one garbled spelling, so only its denials count.
+    const denied = [{ principal: `User:${garbled}` }, ...opensslSpellings(java17, openssl)]
+    return [...spellings, ...denied.map(({ principal }) => ({ principal, grants: false }))]
+  }
   return Object.assign(nameOf, { earlier, earlierAttribute })
 }
 

@@ -80,6 +80,6 @@ export interface Acl {
 export interface Client {
   readonly principal: string
   /** Left out: derived from the text of `principal`. */
-  readonly earlier?: EarlierPrincipal | undefined
+  readonly earlier?: readonly EarlierPrincipal[] | undefined
   readonly host: string
 }

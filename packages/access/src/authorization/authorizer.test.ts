@@ -91,11 +91,22 @@ t.test('rules in the earlier spelling of a subject keep their effect', async (t)
 })
 
 t.test('the name from another mapping rule gives nothing, but its denials hold', async (t) => {
-  const client = { ...bob, earlier: { principal: 'User:ann', grants: false } }
+  const client = { ...bob, earlier: [{ principal: 'User:ann', grants: false }] }
   t.notOk(authorizer([{}]).allows(client, read, topic, 'orders'))
   const denied = authorizer([{ principal: 'User:*' }, { permissionType: 2 }])
   t.notOk(denied.allows(client, read, topic, 'orders'))
-  t.notOk(denied.isSuperUser({ ...bob, earlier: { principal: 'User:root', grants: false } }))
+  t.notOk(denied.isSuperUser({ ...bob, earlier: [{ principal: 'User:root', grants: false }] }))
+})
+
+t.test("a denial is hidden if the principal's text does not lead to it", async (t) => {
+  const denial = { permissionType: 2 }
+  const client = { ...bob, earlier: [{ principal: 'User:ann', grants: false }] }
+  const it = authorizer([{}, denial])
+  t.ok(it.hasHiddenDenial(client))
+  t.notOk(it.hasHiddenDenial({ ...client, principal: 'User:ann' }))
+  t.notOk(it.hasHiddenDenial({ ...client, principal: 'User:\\00ann' }))
+  it.remove(acl(denial))
+  t.notOk(it.hasHiddenDenial(client))
 })
 
 t.test("a name that only resembles another user's does not get its rights", async (t) => {

@@ -1,12 +1,12 @@
 // Decides as Apache Kafka's StandardAuthorizer. ACLs are indexed by resource and principal, so a decision costs a few
 // look-ups however many there are.
 import { ipBits, ipRangeBits } from '@actorlog/bytes'
-import { earlierSpellingOf } from '../authentication/earlier-spelling.ts'
+import { earlierSpellingsOf } from '../authentication/earlier-spelling.ts'
 import { type Acl, ALLOW, type Client, Operation, PREFIXED } from './acl.ts'
 import { canonicalAddress } from './address.ts'
 
 const WILDCARD = '*'
-const ANY_USER = 'User:*'
+const EVERYONE = { principal: 'User:*', grants: true }
 /** No client-visible rule names it, so only wildcards and prefixes decide on a name that ends in it. */
 const UNNAMED = '\u0000'
 
@@ -50,6 +50,8 @@ export class Authorizer {
   readonly #allowsWithoutAcl: boolean
   readonly #hasHostRanges: boolean
   readonly #byType = new Map<number, Patterns>()
+  /** The number of denials of each principal. */
+  readonly #denials = new Map<string, number>()
 
   constructor({ superUsers, allowsWithoutAcl, hasHostRanges = false }: AuthorizerOptions) {
     this.#hasHostRanges = hasHostRanges
@@ -69,9 +71,15 @@ export class Authorizer {
     this.#change(acl, -1, (acls) => acls.filter(({ id }) => id !== acl.id))
   }
 
-  isSuperUser({ principal, earlier = earlierSpellingOf(principal) }: Client): boolean {
+  isSuperUser({ principal, earlier = earlierSpellingsOf(principal) }: Client): boolean {
     if (this.#superUsers.has(principal)) return true
-    return earlier?.grants === true && this.#superUsers.has(earlier.principal)
+    return earlier.some((it) => it.grants && this.#superUsers.has(it.principal))
+  }
+
+  /** Whether a denial names the client in a spelling that does not follow from the text of its principal. */
+  hasHiddenDenial({ principal, earlier = [] }: Client): boolean {
+    const known = [principal, ...earlierSpellingsOf(principal).map((it) => it.principal)]
+    return earlier.some((it) => !known.includes(it.principal) && this.#denials.has(it.principal))
   }
 
   allows(client: Client, operation: number, resourceType: number, name: string): boolean {
@@ -141,11 +149,16 @@ export class Authorizer {
     else entries.delete(principal)
     if (entries.size > 0) byName.set(name, entries)
     else byName.delete(name)
-    if (acl.patternType !== PREFIXED) return
-    const ofLength = (patterns.prefixLengths.get(name.length) ?? 0) + count
-    if (ofLength > 0) patterns.prefixLengths.set(name.length, ofLength)
-    else patterns.prefixLengths.delete(name.length)
+    if (acl.permissionType !== ALLOW) addToCount(this.#denials, principal, count)
+    if (acl.patternType === PREFIXED) addToCount(patterns.prefixLengths, name.length, count)
   }
+}
+
+/** A key whose count falls to zero is removed. */
+function addToCount<Key>(counts: Map<Key, number>, key: Key, change: number): void {
+  const count = (counts.get(key) ?? 0) + change
+  if (count > 0) counts.set(key, count)
+  else counts.delete(key)
 }
 
 /** The ACLs that decide are added to `matches`. */
@@ -157,9 +170,8 @@ function verdictOf(
 ): number {
   if (entries === undefined) return Verdict.noAcl
   let verdict: number = Verdict.notListed
-  const { principal: own, earlier = earlierSpellingOf(own) } = client
-  for (const principal of earlier ? [own, ANY_USER, earlier.principal] : [own, ANY_USER]) {
-    const grants = principal === own || principal === ANY_USER || earlier?.grants === true
+  const { principal: own, earlier = earlierSpellingsOf(own) } = client
+  for (const { principal, grants } of [{ principal: own, grants: true }, EVERYONE, ...earlier]) {
     for (const acl of entries.get(principal) ?? []) {
       if (acl.host !== WILDCARD && !hasAddress(acl, canonicalAddress(client.host))) continue
       const isNamed = acl.operation === operation || acl.operation === Operation.all

@@ -1,7 +1,7 @@
 // The quotas of one broker: which one applies to a client, and how much of it is used. Each is a token bucket that may
 // go into debt; the time to repay the debt is the time for which the client is throttled.
-import { earlierSpellingOf } from '../authentication/earlier-spelling.ts'
-import type { EarlierPrincipal } from '../authentication/principal.ts'
+import { earlierSpellingsOf } from '../authentication/earlier-spelling.ts'
+import { type EarlierPrincipal, grantingSpellings } from '../authentication/principal.ts'
 import { canonicalAddress } from '../authorization/address.ts'
 
 /** Buckets are named by client ids, which clients choose freely; beyond this the oldest is dropped. */
@@ -72,11 +72,11 @@ export class ClientQuotas {
     key: string,
     user: string,
     clientId: string,
-    earlier: EarlierPrincipal | undefined = earlierSpellingOf(`User:${user}`),
+    earlier: readonly EarlierPrincipal[] = earlierSpellingsOf(`User:${user}`),
   ): Allowance | undefined {
     const rates = this.#rates.get(key)
     if (rates === undefined) return undefined
-    const names = earlier?.grants ? [user, earlier.principal.slice('User:'.length)] : [user]
+    const names = grantingSpellings(`User:${user}`, earlier).map((it) => it.slice('User:'.length))
     for (const userPart of [...names, null, undefined]) {
       for (const clientPart of [clientId, null, undefined]) {
         const perSecond = rates.get(entityText(userPart, clientPart))
