@@ -2,13 +2,7 @@
 import { totalmem } from 'node:os'
 import { kinds } from '@actorlog/actors'
 import { type DiskMemory, limitOpenFiles, MemoryFiles } from '@actorlog/io-interfaces'
-import {
-  loadSystemCallsWithin,
-  NodeSockets,
-  NodeTokens,
-  nodeFiles,
-  sendPathOf,
-} from '@actorlog/io-node'
+import { NodeSockets, NodeTokens, nodeFiles, sendPathOf } from '@actorlog/io-node'
 import type { Doors, GivenDoors } from '@actorlog/runtime'
 import { blockingFiles } from './blocking-files.ts'
 import { type DescriptorBudget, descriptorBudget, newOpenFiles } from './descriptor-budget.ts'
@@ -46,7 +40,6 @@ export function openDoors(node: string, given: GivenDoors, options: unknown): Pa
     counts: { openFiles, place } = { openFiles: newOpenFiles(1), place: 0 },
   } = options as DoorOptions
   const { timestamp } = given.clock
-  if (given.uninterrupted !== undefined) loadSystemCallsWithin(given.uninterrupted)
   const progress = (name: string, by: number): void => addProgress(progressCounts, name, by)
   const wasRead = (sizeBytes: number): void => progress('bytesRead', sizeBytes)
   const files = disk

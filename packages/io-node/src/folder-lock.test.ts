@@ -101,7 +101,7 @@ t.test('if the user insists, it warns, and the text keeps other processes out', 
 })
 
 t.test(
-  'without the library, as on Alpine, the same lock is taken through koffi',
+  'without the library, as on Alpine, the same lock is taken through node:ffi',
   { skip: process.platform !== 'linux' && 'only on Linux' },
   async (t) => {
     const path = folder()

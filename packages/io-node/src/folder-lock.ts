@@ -20,8 +20,8 @@ const END_MS_MAX = 1000
 const LOOK_MS = 10
 
 /**
- * Loaded on first use: clusters in memory lock nothing. The library is pinned to its last release for Node-API 9: the
- * binaries of 1.6 crash Node 20. It has none for musl, as on Alpine, where the same call is made through koffi.
+ * Loaded on first use: clusters in memory lock nothing. The library has no binary for musl, as on Alpine, where the same
+ * call is made through `node:ffi`.
  */
 const systemLock: TryLock = (descriptor) => {
   library ??= loadLibrary()
@@ -49,7 +49,7 @@ export function lockFolder(folder: string, tryLock: TryLock = systemLock): Folde
   if (process.versions['deno'] !== undefined) {
     const error = new FileError('ENOLCK', 'lock', folder)
     error.message =
-      'a data directory needs Node 20.20 or later, as Deno cannot lock it; a cluster in memory (--memory) runs on Deno'
+      'a data directory needs Node, as Deno cannot lock it; a cluster in memory (--memory) runs on Deno'
     throw error
   }
   const path = `${folder}/.lock`

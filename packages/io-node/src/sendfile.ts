@@ -17,7 +17,7 @@ let nullDevice: number | undefined
 export function sendPathOf(folder: string): SendPath {
   const calls = systemCalls()
   if (typeof calls === 'string') return { path: 'copy', reason: calls }
-  if (isOnSuitableFileSystem(folder)) return { path: 'sendfile', reason: calls.binding }
+  if (isOnSuitableFileSystem(folder)) return { path: 'sendfile', reason: 'node:ffi' }
   return { path: 'copy', reason: 'the file system is not ext4, XFS or overlayfs' }
 }
 

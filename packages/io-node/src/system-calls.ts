@@ -1,13 +1,11 @@
-// The system calls of Linux that Node lacks, through `node:ffi` or else the optional package koffi. Each thread loads
-// them at their first use.
+// The system calls of Linux that Node lacks, through `node:ffi`. Each thread loads them at their first use.
+import type * as Ffi from 'node:ffi'
 import { createRequire } from 'node:module'
 import { release } from 'node:os'
 import process from 'node:process'
-import { isMainThread } from 'node:worker_threads'
 
-/** The calls, and what provides them. */
+/** The calls. */
 export interface SystemCalls {
-  readonly binding: 'node:ffi' | 'koffi'
   /** Returns the bytes sent, or -1. */
   sendfile(to: number, from: number, position: number, length: number): number
   /** Whether all these bytes are in the page cache; false before Linux 6.5, which cannot tell. */
@@ -20,23 +18,7 @@ export interface SystemCalls {
   tryLock(file: number): boolean
 }
 
-/** Runs a section during which the thread is not terminated; undefined, without running it, if that cannot be had. */
-export type Uninterrupted = <Result>(section: () => Result) => Result | undefined
-
-type NativeFunction = (...values: (number | bigint | ArrayBufferView)[]) => number | bigint
-
-/** The part of `node:ffi` that is used; Node 20's types lack it. */
-interface NodeFfi {
-  dlopen<Name extends string>(
-    path: null,
-    definitions: Record<Name, { arguments: string[]; return: string }>,
-  ): { functions: Record<Name, NativeFunction> }
-}
-
-/** The same of koffi, whose types are missing where it is not installed. */
-interface Koffi {
-  load(path: null): { func(declaration: string): NativeFunction }
-}
+type NativeFunctions = ReturnType<typeof openLibc>
 
 const IPPROTO_TCP = 6
 const TCP_CORK = 3
@@ -52,14 +34,7 @@ const PAGE_BYTES = 4096
 /** There `off_t` and `size_t` have other sizes than those declared below. */
 const ARCHITECTURES_32 = ['arm', 'ia32', 'mips', 'mipsel', 'ppc', 's390']
 
-/** A thread that is terminated while it loads koffi aborts the process. Only the main thread is safe by itself. */
-let uninterrupted: Uninterrupted = (section) => (isMainThread ? section() : undefined)
 let loaded: SystemCalls | string | undefined
-
-/** Lets this worker load koffi, within sections of `guard`. */
-export function loadSystemCallsWithin(guard: Uninterrupted): void {
-  uninterrupted = guard
-}
 
 /** Why this process does without the calls, as far as that is known without loading them. */
 export function whyNoSystemCalls(): string | undefined {
@@ -69,69 +44,48 @@ export function whyNoSystemCalls(): string | undefined {
 function whyImpossible(): string | undefined {
   if (process.platform !== 'linux' || ARCHITECTURES_32.includes(process.arch))
     return 'the platform is not 64-bit Linux'
-  return process.versions['bun'] === undefined ? undefined : 'the runtime is not Node'
+  const { bun, deno } = process.versions
+  return (bun ?? deno) === undefined ? undefined : 'the runtime is not Node'
 }
 
 /** The calls, or why there are none. */
 export function systemCalls(): SystemCalls | string {
-  loaded ??=
-    whyNoSystemCalls() ??
-    fromNode() ??
-    uninterrupted(fromKoffi) ??
-    'koffi cannot be loaded safely in a cluster that a worker thread has started'
+  loaded ??= whyNoSystemCalls() ?? loadCalls()
   return loaded
 }
 
-/** The same for a lock, which cannot be done without: it is worth the risk of a thread that has no guard. */
+/** The same for a lock, which `ACTORLOG_SENDFILE` does not turn off. */
 export function lockCalls(): Pick<SystemCalls, 'tryLock'> | string {
-  return whyImpossible() ?? fromNode() ?? uninterrupted(fromKoffi) ?? fromKoffi()
+  return whyImpossible() ?? loadCalls()
 }
 
-function fromNode(): SystemCalls | undefined {
+function loadCalls(): SystemCalls | string {
   const { emitWarning } = process
   // Node would warn of an experimental feature in every thread, although the user has not asked for it.
   process.emitWarning = () => {}
   try {
-    const { dlopen }: NodeFfi = createRequire(import.meta.url)('node:ffi')
-    const { functions } = dlopen(null, {
-      sendfile: { arguments: ['int32', 'int32', 'buffer', 'uint64'], return: 'int64' },
-      fallocate: { arguments: ['int32', 'int32', 'int64', 'int64'], return: 'int32' },
-      fcntl: { arguments: ['int32', 'int32', 'buffer'], return: 'int32' },
-      setsockopt: { arguments: ['int32', 'int32', 'int32', 'buffer', 'uint32'], return: 'int32' },
-      syscall: { arguments: ['int32', 'int32', 'buffer', 'buffer', 'uint32'], return: 'int32' },
-    })
-    return callsOf('node:ffi', functions)
-  } catch {
-    // This Node lacks the module, forbids it, or has changed it: koffi is tried next.
-    return undefined
+    return callsOf(openLibc())
+  } catch (error) {
+    // Node's permission model forbids the module, and a build of Node can leave it out.
+    const [cause] = (error instanceof Error ? error.message : String(error)).split('\n')
+    return `node:ffi cannot be used: ${cause}`
   } finally {
     process.emitWarning = emitWarning
   }
 }
 
-function fromKoffi(): SystemCalls | string {
-  try {
-    // The package `koffi` adds only an install script, which package managers refuse or warn of.
-    const koffi: Koffi = createRequire(import.meta.url)(`@koromix/koffi-linux-${process.arch}`)
-    const libc = koffi.load(null)
-    return callsOf('koffi', {
-      sendfile: libc.func('int64_t sendfile(int, int, void *, uint64_t)'),
-      fallocate: libc.func('int fallocate(int, int, int64_t, int64_t)'),
-      fcntl: libc.func('int fcntl(int, int, void *)'),
-      setsockopt: libc.func('int setsockopt(int, int, int, void *, uint32_t)'),
-      syscall: libc.func('int syscall(int, int, void *, void *, uint32_t)'),
-    })
-  } catch (error) {
-    const [cause] = (error instanceof Error ? error.message : String(error)).split('\n')
-    return `the optional package koffi cannot be loaded: ${cause}`
-  }
+function openLibc() {
+  const { dlopen }: typeof Ffi = createRequire(import.meta.url)('node:ffi')
+  return dlopen(null, {
+    sendfile: { arguments: ['int32', 'int32', 'buffer', 'uint64'], return: 'int64' },
+    fallocate: { arguments: ['int32', 'int32', 'int64', 'int64'], return: 'int32' },
+    fcntl: { arguments: ['int32', 'int32', 'buffer'], return: 'int32' },
+    setsockopt: { arguments: ['int32', 'int32', 'int32', 'buffer', 'uint32'], return: 'int32' },
+    syscall: { arguments: ['int32', 'int32', 'buffer', 'buffer', 'uint32'], return: 'int32' },
+  }).functions
 }
 
-/** Pointers are typed arrays: koffi reads those without calling into JavaScript, which a termination would fail. */
-function callsOf(
-  binding: SystemCalls['binding'],
-  functions: Record<'fallocate' | 'fcntl' | 'sendfile' | 'setsockopt' | 'syscall', NativeFunction>,
-): SystemCalls {
+function callsOf(functions: NativeFunctions): SystemCalls {
   const { fallocate, fcntl, sendfile, setsockopt, syscall } = functions
   const offset = new BigInt64Array(new ArrayBuffer(8))
   const option = new Int32Array(new ArrayBuffer(4))
@@ -140,7 +94,6 @@ function callsOf(
   const [major = 0, minor = 0] = release().split('.', 2).map(Number)
   const hasCachestat = major > 6 || (major === 6 && minor >= 5)
   return {
-    binding,
     isCached(file, position, length) {
       range[0] = BigInt(position)
       range[1] = BigInt(length)

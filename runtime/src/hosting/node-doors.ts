@@ -12,8 +12,6 @@ export interface GivenDoors {
   readonly defer: (run: () => void, afterMs?: number) => void
   /** Runs a section that may block the thread for as long as a disk takes, without failing the heartbeat check. */
   readonly block: <Result>(section: () => Result) => Result
-  /** On a worker: runs a short section that no termination interrupts, or returns undefined if one may come. */
-  readonly uninterrupted?: <Result>(section: () => Result) => Result | undefined
 }
 
 /**

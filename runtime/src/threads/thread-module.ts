@@ -5,7 +5,6 @@ import { ActorError } from '../errors.ts'
 import { doorsOf, type GivenDoors } from '../hosting/node-doors.ts'
 import type { AnyKind } from '../kinds.ts'
 import { openSharedClock } from './shared-clock.ts'
-import { uninterrupted } from './termination-guard.ts'
 import type { Vitals } from './vitals.ts'
 
 /** The exports of such a module. */
@@ -31,7 +30,6 @@ export function openDoors(
   node: string,
   options: unknown,
   vitals: Vitals,
-  guard: Int32Array,
 ): Doors {
   const given: GivenDoors = {
     clock: openSharedClock(),
@@ -41,7 +39,6 @@ export function openDoors(
       else setTimeout(run, afterMs)
     },
     block: (section) => vitals.block(section),
-    uninterrupted: (section) => uninterrupted(guard, () => vitals.block(section)),
   }
   return doorsOf(node, given, (name, doors) => module.openDoors?.(name, doors, options) ?? {})
 }

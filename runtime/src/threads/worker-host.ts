@@ -81,7 +81,7 @@ export class WorkerHost implements ThreadHost, WorkerControl {
       thread: memory.thread,
       node: memory.name,
       kinds,
-      doors: openDoors(module, memory.name, init.doors, this.#vitals, init.guard),
+      doors: openDoors(module, memory.name, init.doors, this.#vitals),
       arena: new ThreadArena(this.#arena, this.#mesh),
       randomKey: RandomKey.ofSeed(init.seed).child(memory.name, memory.thread),
       host: this,

@@ -51,13 +51,11 @@ export function checkCodecs(): Finding {
   return failed('compression', `${broken.join(', ')} cannot be loaded`, fix)
 }
 
-/** Copying is slower and no fault, so only a missing package, which can be mended, is a warning. */
+/** Copying is slower, but no fault. */
 export function checkSendfile(folder: string): Finding {
   const { path, reason } = sendPathOf(nearestExisting(folder))
   if (path === 'sendfile') return ok('fetches', `sendfile through ${reason}; TLS and --memory copy`)
-  if (!reason.includes('koffi')) return ok('fetches', `copied: ${reason}`)
-  const fix = 'install actorlog again on this machine, with its optional dependencies'
-  return warning('fetches', `copied: ${reason}`, fix)
+  return ok('fetches', `copied: ${reason}`)
 }
 
 function nearestExisting(folder: string): string {
