@@ -1,7 +1,7 @@
-// CRC-32C (Castagnoli), the checksum of record batches. Native code if it loads; otherwise plain slicing-by-8, which is
-// also used for inputs so small that the native call would cost more than the checksum.
+// CRC-32C (Castagnoli), the checksum of record batches, by Node's zlib. Plain slicing-by-8 takes the inputs that are so
+// small that the native call would cost more than the checksum, and all inputs on Bun and Deno, which lack that call.
 
-import { loadNativeCrc32c } from './native-crc32c.ts'
+type Checksum = (bytes: Uint8Array, initial: number) => number
 
 /** Below this size the plain loop is faster than the native call, which needs an extra view. */
 const TINY = 192
@@ -39,7 +39,7 @@ export function crc32cPortable(
   return ~crc >>> 0
 }
 
-let larger: typeof crc32cPortable | undefined
+let larger: Checksum | undefined
 
 /** CRC-32C of `bytes` in [start, end), unsigned; `initial` is the sum of the bytes before these. */
 export function crc32c(
@@ -49,8 +49,13 @@ export function crc32c(
   end: number = bytes.length,
 ): number {
   if (end - start < TINY) return crc32cPortable(bytes, initial, start, end)
-  larger ??= loadNativeCrc32c() ?? crc32cPortable
+  larger ??= nativeCrc32c() ?? crc32cPortable
   return larger(bytes.subarray(start, end), initial)
+}
+
+/** zlib is loaded at the first use, which spares most threads its start. `@types/node` does not have the function yet. */
+function nativeCrc32c(): Checksum | undefined {
+  return Reflect.get(process.getBuiltinModule('node:zlib'), 'crc32c')
 }
 
 function makeSums(): Int32Array {

@@ -27,7 +27,7 @@ const DESCRIPTORS = { process: 24, thread: 10 }
 const CONNECTIONS_FEW = 200
 /** Node's own in two processes, and those of the thread pool. */
 const THREADS_BESIDES = 40
-/** Each thread reserves about 1 GiB, zstd's WebAssembly 10 GiB and a state directory 4 GiB for each partition. */
+/** Each thread reserves about 1 GiB, and a state directory 4 GiB for each partition. */
 const ADDRESS_BYTES_AMPLE = 64 * GIB
 const SEGMENT_BYTES = GIB
 const FREE_BYTES_FEW = 128 * MIB

@@ -23,8 +23,3 @@ export function lazyLibrary<Library>(
     return library
   }
 }
-
-/** The path of the module's entry file. */
-export function locate(module: string): string {
-  return createRequire(import.meta.url).resolve(module)
-}

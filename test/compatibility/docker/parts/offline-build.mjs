@@ -8,7 +8,7 @@ await check('the installed package and the base image are enough', () => {
   try {
     sh('actorlog generate image --tag offline')
     assert.equal(sh('docker run --rm offline --version'), sh('actorlog --version'))
-    const load = `for (const name of ['snappy', 'lz4-napi', '@node-rs/crc32', '@lmdb/lmdb-linux-x64/node.napi.glibc.node']) require(name)`
+    const load = `for (const name of ['snappy', 'lz4-napi', '@lmdb/lmdb-linux-x64/node.napi.glibc.node']) require(name)`
     sh(`docker run --rm -w /usr/local/lib/node_modules/actorlog offline node -e "${load}"`)
     sh('docker rmi offline')
   } finally {
