@@ -1,6 +1,6 @@
 // Runs the steps of a build, and keeps a stamp of the inputs of each step that has succeeded.
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { exit } from 'node:process'
 import { ROOT } from './workspaces.mjs'
@@ -24,10 +24,6 @@ export function readStamp(/** @type {string} */ step) {
 export function writeStamp(/** @type {string} */ step, /** @type {object} */ inputs) {
   mkdirSync(join(ROOT, STAMPS), { recursive: true })
   writeFileSync(join(ROOT, stampOf(step)), JSON.stringify(inputs))
-}
-
-export function removeStamp(/** @type {string} */ step) {
-  rmSync(join(ROOT, stampOf(step)), { force: true })
 }
 
 /** The path is from the root. */

@@ -2,14 +2,23 @@
 import { existsSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
 import { dirname, isAbsolute, relative, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { nativePath } from './native-packages.mjs'
 import { packageName, ROOT } from './workspaces.mjs'
 
-/** The file of a bundle that loads its programs, compiled from packages/actorlog/src/bundle-main.ts. */
+/** The file of a bundle that loads its programs, built from packages/actorlog/src/bundle-main.ts. */
 export const LOADER = 'bundle-main.js'
 
 /** A module of this name is loaded when one of its exports is first used, and not when it is imported. */
+const ON_DEMAND_SOURCE = 'on-demand.ts'
+/** How the name of such a module's chunk ends. */
 export const ON_DEMAND = 'on-demand.js'
+
+/** As Node does when it runs the source: an import goes only if it says `import type`. */
+export const STRIP_TYPES = { typescript: { onlyRemoveTypeImports: true } }
+
+/** The module that builds the console's pages when it is imported. */
+const PAGES = /[\\/]packages[\\/]console[\\/]pages\.mjs$/
 
 /**
  * The tables of mysql2 that are never used. Our sessions speak UTF-8, show the server's message for an error instead of
@@ -24,8 +33,8 @@ const MONGODB_PEERS =
 
 /** The name in the bundle of a module that is run by its URL: `runtime-threads-worker-main`. */
 export function programName(module) {
-  const parts = relative(ROOT, module).replace(/\.js$/, '').split(/[\\/]/)
-  return parts.filter((part) => part !== 'packages' && part !== 'dist').join('-')
+  const parts = relative(ROOT, module).replace(/\.ts$/, '').split(/[\\/]/)
+  return parts.filter((part) => part !== 'packages' && part !== 'src').join('-')
 }
 
 /**
@@ -60,13 +69,17 @@ export function bundlePlugin(programs, dependencies) {
         return isInstalled ? { id, external: true, moduleSideEffects: false } : null
       },
     },
-    load: { filter: { id: UNUSED }, handler: () => 'module.exports = {}' },
+    load: {
+      filter: { id: [UNUSED, PAGES] },
+      handler: (id) => (PAGES.test(id) ? constantsOf(id) : 'module.exports = {}'),
+    },
     transform: {
       filter: {
-        id: { exclude: /node_modules/ },
-        code: /import\.meta\.url|import\(|\/on-demand\.js/,
+        id: { include: /\.ts$/, exclude: /node_modules/ },
+        code: /import\.meta\.url|import\(|\/on-demand\.ts/,
       },
-      handler(code, id) {
+      async handler(source, id) {
+        const code = await withoutTypes(source, id)
         const tree = this.parse(code)
         const edits = [
           ...editsOf(tree, id, (module) => urlOf(this, module)),
@@ -75,7 +88,8 @@ export function bundlePlugin(programs, dependencies) {
           ),
         ]
         const edit = (text, { start, end, to }) => text.slice(0, start) + to + text.slice(end)
-        return edits.toSorted((a, b) => b.start - a.start).reduce(edit, code)
+        const edited = edits.toSorted((a, b) => b.start - a.start).reduce(edit, code)
+        return { code: edited, moduleType: 'js' }
       },
     },
     // Last, as earlier output is printed again: V8 keeps ASCII text as it was read, at one byte per character.
@@ -88,6 +102,20 @@ export function bundlePlugin(programs, dependencies) {
       }
     },
   }
+}
+
+/** A module that exports the values of another one, as literals. */
+async function constantsOf(id) {
+  return Object.entries(await import(pathToFileURL(id).href))
+    .map(([name, value]) => `export const ${name} = ${JSON.stringify(value)}`)
+    .join('\n')
+}
+
+async function withoutTypes(source, id) {
+  const { transform } = await import('rolldown/utils')
+  const { code, errors } = await transform(id, source, { tsconfig: false, ...STRIP_TYPES })
+  if (errors.length > 0) throw errors[0]
+  return code
 }
 
 /**
@@ -112,8 +140,8 @@ function editsOf(node, id, urlOf) {
   if (type === 'NewExpression' && node.callee.name === 'URL' && isOwnUrl(second)) {
     if (first.value?.endsWith('/')) return []
     const module = resolve(dirname(id), String(first.value))
-    if (module.endsWith('.js') && existsSync(module)) return [{ start, end, to: urlOf(module) }]
-    throw new Error(`${id}: the bundle holds only compiled modules, named by a literal URL`)
+    if (module.endsWith('.ts') && existsSync(module)) return [{ start, end, to: urlOf(module) }]
+    throw new Error(`${id}: the bundle holds only modules of TypeScript, named by a literal URL`)
   }
   if (isOwnUrl(node)) return [{ start, end, to: `${urlOf(id)}.href` }]
   const inner = Object.values(node).flatMap((child) => editsOf(child, id, urlOf))
@@ -125,7 +153,7 @@ function editsOf(node, id, urlOf) {
 
 /** Replaces a statement that names an on-demand module by code that requires its chunk at the first use. */
 function onDemandEdits({ type, start, end, source, specifiers }, id, chunkOf) {
-  if (source?.value.endsWith(`/${ON_DEMAND}`) !== true) return []
+  if (source?.value.endsWith(`/${ON_DEMAND_SOURCE}`) !== true) return []
   const loaded = `require('./${chunkOf(resolve(dirname(id), source.value))}')`
   if (type === 'ExportNamedDeclaration') {
     const forward = ({ local, exported }) =>

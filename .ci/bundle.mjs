@@ -11,12 +11,20 @@
 import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { argv, stderr } from 'node:process'
-import { fileURLToPath, pathToFileURL } from 'node:url'
-import { bundlePlugin, LOADER, ON_DEMAND, programName } from './bundle-plugin.mjs'
-import { buildConsole, CONSOLE_FILES } from './console.mjs'
+import { stderr } from 'node:process'
+import { isDeepStrictEqual } from 'node:util'
+import { readJson } from './build-steps.mjs'
+import { bundlePlugin, LOADER, ON_DEMAND, programName, STRIP_TYPES } from './bundle-plugin.mjs'
 import { writeNativePackages } from './native-packages.mjs'
-import { exportsOf, MAIN, neededFolders, ROOT, readManifest, thirdParty } from './workspaces.mjs'
+import {
+  exportsOf,
+  filesUnder,
+  MAIN,
+  neededFolders,
+  ROOT,
+  readManifest,
+  thirdParty,
+} from './workspaces.mjs'
 
 /** An older Node would fail somewhere within, at the first method that it lacks. */
 const NODE_CHECK =
@@ -32,66 +40,74 @@ const BUNDLE_CHECK =
  */
 const THREAD_CHUNKS = Object.entries({
   basics: [
-    'assert/dist/(assert|sometimes)',
-    'client/dist/telemetry/registration',
-    'io-interfaces/dist/(abort-outcome|backoff|duration|timer-heap)',
-    'io-node/dist/(clock|plain-prototype|random)',
-    'runtime/dist/(codec/codec|core/fifo|errors|hosting/node-doors|kinds|random/keyed-random|refs|threads/end-thread)',
-    'runtime/dist/threads/output',
+    'assert/src/(assert|sometimes)',
+    'client/src/telemetry/registration',
+    'io-interfaces/src/(abort-outcome|backoff|duration|timer-heap)',
+    'io-node/src/(clock|plain-prototype|random)',
+    'runtime/src/(codec/codec|core/fifo|errors|hosting/node-doors|kinds|random/keyed-random|refs|threads/end-thread)',
+    'runtime/src/threads/output',
   ],
   rings: [
-    'sharedarraybuffer-ringbuffer/dist/(consumer|copy|layout|producer|wake)',
-    'runtime/dist/(arena/extents|threads/shared-clock)',
+    'sharedarraybuffer-ringbuffer/src/(consumer|copy|layout|producer|wake)',
+    'runtime/src/(arena/extents|threads/shared-clock)',
   ],
-  'thread-core': ['runtime/dist/(core/[\\w-]+|supervision)'],
+  'thread-core': ['runtime/src/(core/[\\w-]+|supervision)'],
   'thread-links': [
-    'runtime/dist/arena/(arena|arena-memory|foreign-arena)',
-    'runtime/dist/threads/(codec-memory|control-codec|cpu-wait|lane|link|mesh|pause-gate|record-writer)',
-    'runtime/dist/threads/(thread-module|topology|turn-loop|vitals|wire)',
+    'runtime/src/arena/(arena|arena-memory|foreign-arena)',
+    'runtime/src/threads/(codec-memory|control-codec|cpu-wait|lane|link|mesh|pause-gate|record-writer)',
+    'runtime/src/threads/(thread-module|topology|turn-loop|vitals|wire)',
   ],
   'actor-values': [
-    'runtime/dist/actors/(inference/(index|signature)|services/(service|thread-services))',
-    'runtime/dist/actors/values/[\\w-]+',
-    'runtime/dist/actors/(api/(address|options|refusal-error)|definitions/definition|thread/(handler-deadline|stray-errors))',
-    'runtime/dist/actors/(scheduling/(async-context|time-limit)|counters/counters)',
-    'runtime/dist/actors/interceptors/[\\w-]+',
+    'runtime/src/actors/(inference/(index|signature)|services/(service|thread-services))',
+    'runtime/src/actors/values/[\\w-]+',
+    'runtime/src/actors/(api/(address|options|refusal-error)|definitions/definition|thread/(handler-deadline|stray-errors))',
+    'runtime/src/actors/(scheduling/(async-context|time-limit)|counters/counters)',
+    'runtime/src/actors/interceptors/[\\w-]+',
   ],
   'actor-host': [
-    'runtime/dist/actors/transport/[\\w-]+',
-    'runtime/dist/actors/life/(cell|handler-context|handling|host|instance|last-messages|lifecycle|second-state)',
-    'runtime/dist/actors/life/(intercepted-handlers|starting|stopping|supervision|user-code)',
-    'runtime/dist/actors/(api/actor-thread|definitions/(keys|plain-module)|scheduling/(run-queue|timers))',
-    'runtime/dist/actors/delivery/(channels|dropped-messages|handler-call|mailbox|open-asks|outbox|watches)',
-    'runtime/dist/actors/delivery/pools/(job-timeout|pool-intake)',
-    'runtime/dist/actors/(imports/(importer|load-definition|source)|thread/(endpoint|local-peer))',
-    'runtime/dist/actors/view/(sums|thread-reader)',
-    'runtime/dist/actors/system/(router|closing/(activity|thread-closing))',
+    'runtime/src/actors/transport/[\\w-]+',
+    'runtime/src/actors/life/(cell|handler-context|handling|host|instance|last-messages|lifecycle|second-state)',
+    'runtime/src/actors/life/(intercepted-handlers|starting|stopping|supervision|user-code)',
+    'runtime/src/actors/(api/actor-thread|definitions/(keys|plain-module)|scheduling/(run-queue|timers))',
+    'runtime/src/actors/delivery/(channels|dropped-messages|handler-call|mailbox|open-asks|outbox|watches)',
+    'runtime/src/actors/delivery/pools/(job-timeout|pool-intake)',
+    'runtime/src/actors/(imports/(importer|load-definition|source)|thread/(endpoint|local-peer))',
+    'runtime/src/actors/view/(sums|thread-reader)',
+    'runtime/src/actors/system/(router|closing/(activity|thread-closing))',
   ],
 }).map(([name, paths]) => {
-  const pattern = new RegExp(`/(${paths.join('|')})\\.js$`)
+  const pattern = new RegExp(`/(${paths.join('|')})\\.ts$`)
   return { name, test: (id) => pattern.test(id.replaceAll('\\', '/')) }
 })
 
-/** Bundles what `tsc -b` has compiled of the main package, unless that was done. */
+/** In the bundle of a checkout: when each of its inputs was written. */
+const STAMP = 'built-from.json'
+
+/** Bundles the main package, unless the bundle is of the present source. */
 export async function bundle() {
-  await buildConsole()
-  const program = pathToFileURL(join(ROOT, 'packages/library/dist/cluster-program.js'))
-  const { isBundleCurrent, stampName } = await import(program.href)
-  if (isBundleCurrent()) return
+  const stamp = `${MAIN}/dist/bundle/${STAMP}`
+  const inputs = inputTimes()
+  if (isDeepStrictEqual(readJson(stamp), inputs)) return
   stderr.write('bundling …\n')
-  const target = await writeBundle(MAIN, ['dist/cli.js', 'dist/main.js'])
-  const inputs = [
-    ...neededFolders(MAIN).map((folder) => `${folder}/dist/.tsbuildinfo`),
-    `${MAIN}/package.json`,
-    CONSOLE_FILES,
+  await writeBundle(MAIN, ['src/cli.ts'])
+  writeFileSync(join(ROOT, stamp), JSON.stringify(inputs))
+}
+
+function inputTimes() {
+  const ofPackages = neededFolders(MAIN).flatMap((folder) => [
+    `${folder}/package.json`,
+    ...filesUnder(`${folder}/src`).filter((path) => !path.endsWith('.test.ts')),
+  ])
+  const paths = [
+    ...ofPackages,
+    ...filesUnder('packages/console/web'),
+    'packages/console/build-pages.mjs',
     'node_modules/.package-lock.json',
-    '.ci/bundle.mjs',
-    '.ci/bundle-plugin.mjs',
-    '.ci/native-packages.mjs',
-    '.ci/lmdb-entry.cjs',
-  ].map((path) => join(ROOT, path))
-  const stamp = inputs.map((path) => [relative(target, path), statSync(path).mtimeMs])
-  writeFileSync(join(target, stampName), JSON.stringify(Object.fromEntries(stamp)))
+    ...filesUnder('.ci').filter((path) => /\.[cm]js$/.test(path)),
+  ]
+  // A copy of the checkout may have lost the fractions.
+  const writtenMs = (path) => Math.floor(statSync(join(ROOT, path)).mtimeMs)
+  return Object.fromEntries(paths.map((path) => [path, writtenMs(path)]))
 }
 
 /** Bundles the package in `folder`, with `programs` of it that no module names; resolves to the bundle's folder. */
@@ -99,10 +115,10 @@ export async function writeBundle(folder, programs) {
   const { build } = await import('rolldown')
   const target = join(ROOT, folder, 'dist/bundle')
   rmSync(target, { recursive: true, force: true })
-  mkdirSync(target)
+  mkdirSync(target, { recursive: true })
   const exported = new Map(exportsOf(folder).map(({ name, module }) => [name, module]))
   const started = programs.map((path) => join(ROOT, folder, path))
-  const common = { cwd: ROOT, platform: 'node' }
+  const common = { cwd: ROOT, platform: 'node', tsconfig: false, transform: STRIP_TYPES }
   const { output } = await build({
     ...common,
     input: Object.fromEntries(exported),
@@ -126,7 +142,7 @@ export async function writeBundle(folder, programs) {
   })
   await build({
     ...common,
-    input: join(ROOT, MAIN, 'dist', LOADER),
+    input: join(ROOT, MAIN, 'src/bundle-main.ts'),
     output: { dir: target, format: 'cjs', strict: true },
   })
   const write = (name, ...lines) => writeFileSync(join(target, name), `${lines.join('\n')}\n`)
@@ -177,5 +193,3 @@ function licensesOf(chunks) {
 function reexport(name) {
   return name === 'default' ? 'export default all.default' : `export const ${name} = all.${name}`
 }
-
-if (argv[1] === fileURLToPath(import.meta.url)) await bundle()

@@ -188,10 +188,7 @@ export const TESTS = [
 ]
 
 /** Only the tests in these folders can reach the bundle. */
-export const WITH_BUNDLE = [
-  ...['actorlog', 'cli', 'console', 'container-stand-in', 'library'].map((it) => `packages/${it}/`),
-  'test/',
-]
+export const WITH_BUNDLE = ['packages/actorlog/src/thread-start.', 'test/src/docs/examples.']
 
 /**
  * What `.ci/run` runs: those that are alone in this order, then the others side by side, the longest of times.json first.

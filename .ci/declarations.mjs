@@ -18,11 +18,15 @@ export async function writeDeclarations(folder) {
   const bundle = join(ROOT, folder, 'dist/bundle')
   const ours = foldersByName()
   const copyOf = (module) =>
-    join(bundle, 'types', relative(ROOT, module).replace(/^packages.|(?<=[\\/])dist[\\/]/g, ''))
+    join(
+      bundle,
+      'types',
+      relative(ROOT, module).replace(/^packages.|(?<=[\\/])src[\\/]|\.ts$/g, ''),
+    )
   const link = (from, module) =>
-    `./${relative(from, copyOf(module)).replaceAll('\\', '/')}`.replace('./../', '../')
+    `./${relative(from, copyOf(module)).replaceAll('\\', '/')}.js`.replace('./../', '../')
   const moduleOf = (specifier, from) => {
-    if (specifier.startsWith('.')) return resolve(dirname(from), specifier.replace(/\.ts$/, '.js'))
+    if (specifier.startsWith('.')) return resolve(dirname(from), specifier)
     return ours.has(packageName(specifier)) ? createRequire(from).resolve(specifier) : undefined
   }
   rmSync(join(bundle, 'types'), { recursive: true, force: true })
@@ -35,7 +39,10 @@ export async function writeDeclarations(folder) {
   }
   let classes = 0
   const entries = exportsOf(folder).map(({ module }) => module)
-  for (const [module, reached] of await reachedDeclarations(entries, moduleOf)) {
+  // Only now, since the compiler may not have been installed before.
+  const { declarationsOf } = await import('../test/src/reference/compiler.ts')
+  const all = declarationsOf(folder)
+  for (const [module, reached] of await reachedDeclarations(all, entries, moduleOf)) {
     const copy = copyOf(module)
     const linked = (specifier) => {
       const other = moduleOf(specifier, module)
@@ -50,7 +57,7 @@ export async function writeDeclarations(folder) {
       // A user's own declarations must be able to name each type that is inferred from ours.
       .replace(/^(?=interface |declare (?:abstract )?class )/gm, 'export ')
     mkdirSync(dirname(copy), { recursive: true })
-    writeFileSync(copy.replace(/\.js$/, '.d.ts'), text)
+    writeFileSync(`${copy}.d.ts`, text)
   }
 }
 

@@ -11,16 +11,18 @@ import {
   readFileSync,
   realpathSync,
   renameSync,
+  rmSync,
   unlinkSync,
   writeFileSync,
 } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
-import { argv, cwd, env, platform } from 'node:process'
+import { argv, cwd, env, execPath, platform } from 'node:process'
+import { run } from './build-steps.mjs'
 import { writeBundle } from './bundle.mjs'
 import { programName } from './bundle-plugin.mjs'
 import { writeDeclarations } from './declarations.mjs'
 import { LEFT_BY_EXAMPLES, manualFiles } from './manual.mjs'
-import { ready, readyInClone } from './ready.mjs'
+import { ready } from './ready.mjs'
 import { CHECKOUT_MANIFEST, CHECKOUT_PAGES, restoreCheckout } from './restore.mjs'
 import { exportsOf, MAIN, neededFolders, ROOT, readManifest, thirdParty } from './workspaces.mjs'
 
@@ -32,12 +34,12 @@ if (step === 'prepare' && isGitInstall && env.npm_config_global === 'true') unli
 if (step === 'postpack') restoreCheckout(here, { wasInterrupted: false })
 
 async function prepack() {
-  await (step === 'prepare' ? readyInClone() : ready(MAIN))
+  await ready()
   // The root stands for the main package: a git URL can name no other folder.
   const folder = here === '' ? MAIN : here
   const needed = neededFolders(folder)
   const { scripts: _, devDependencies: __, ...own } = readManifest(folder)
-  const manifest = needed.length === 1 ? own : await bundled(folder, own)
+  const manifest = needed.length === 1 ? compiled(folder, own) : await bundled(folder, own)
   const notices = needed.map((each) => join(ROOT, each, 'NOTICE')).filter(existsSync)
   const notice = notices.map((path) => readFileSync(path, 'utf8')).join('\n')
   const place = (name) => join(ROOT, here, name)
@@ -61,6 +63,17 @@ function writeManual(place) {
   }
 }
 
+/** Compiles a package that needs no other; returns its package.json for users. */
+function compiled(folder, manifest) {
+  rmSync(join(ROOT, folder, 'dist'), { recursive: true, force: true })
+  run([execPath, join(ROOT, 'node_modules/typescript/bin/tsc'), '-b', folder])
+  const exports = exportsOf(folder).map(({ subpath, name }) => [
+    subpath,
+    { types: `./dist/${name}.d.ts`, default: `./dist/${name}.js` },
+  ])
+  return { ...manifest, exports: Object.fromEntries(exports) }
+}
+
 /** Bundles a package with its types; resolves to its package.json for users. */
 async function bundled(folder, manifest) {
   const from = here === folder ? '' : `${folder}/`
@@ -70,7 +83,7 @@ async function bundled(folder, manifest) {
   if (folder !== MAIN) await writeBundle(folder, programs)
   await writeDeclarations(folder)
   const binOf = (path) =>
-    path.startsWith('./dist/')
+    path.startsWith('./src/')
       ? `${bundle}/${programName(join(ROOT, folder, path))}.js`
       : `./${from}${path.slice(2)}`
   const exported = exportsOf(folder)

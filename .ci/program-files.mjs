@@ -7,7 +7,7 @@ import { MAIN, neededFolders, ROOT, readManifest, thirdParty } from './workspace
 
 /** Builds the checkout. Resolves to the relative path that each of its files and folders gets. */
 export async function programFiles() {
-  await ready(MAIN)
+  await ready()
   const files = { [join(ROOT, 'LICENSE')]: 'LICENSE' }
   // `exec --docker` takes the dependencies of its image from there.
   files[join(ROOT, 'package.json')] = 'package.json'

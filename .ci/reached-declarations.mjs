@@ -1,21 +1,17 @@
 // Cuts declaration files down to what a package's exports reach, name by name. File by file, one type from an inner
 // package's index would bring all types of that package.
-import { readFileSync } from 'node:fs'
 
 /**
  * The text of each declaration file that has something which `entries` export, or which that refers to. Files are
- * named by their modules. `resolve(specifier, module)` gives another module, or undefined for one that is not ours.
+ * named by their modules, as in `declarations`. `resolve(specifier, module)` gives another module, or undefined for one that is not ours.
  */
-export async function reachedDeclarations(entries, resolve) {
+export async function reachedDeclarations(declarations, entries, resolve) {
   const { parseAst } = await import('rolldown/parseAst')
   const files = new Map()
   const fileOf = (module) => {
     if (module === undefined) return undefined
     if (!files.has(module)) {
-      const text = readFileSync(module.replace(/\.js$/, '.d.ts'), 'utf8').replace(
-        INTERNAL_METHOD,
-        '',
-      )
+      const text = declarations.get(module).replace(INTERNAL_METHOD, '')
       const from = ({ value }) => fileOf(resolve(value, module))
       files.set(module, new DeclarationFile(text, parseAst(text, { lang: 'dts' }).body, from))
     }

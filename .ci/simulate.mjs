@@ -7,8 +7,8 @@ import { pathToFileURL } from 'node:url'
 import { ready } from './ready.mjs'
 import { ROOT } from './workspaces.mjs'
 
-await ready('packages/actorlog')
-const main = join(ROOT, 'packages/actorlog/dist/cli.js')
+await ready()
+const main = join(ROOT, 'packages/actorlog/bin/actorlog.js')
 const given = argv.slice(2)
 const isOneRun = given.some((word) => /^--(seeds?|replay)(=|$)/.test(word))
 const usual = isOneRun ? [] : ['--seeds', '1000']

@@ -7,6 +7,6 @@ import { readyToStart } from './ready.mjs'
 import { ROOT } from './workspaces.mjs'
 
 await readyToStart()
-const main = join(ROOT, 'packages/actorlog/dist/cli.js')
+const main = join(ROOT, 'packages/actorlog/bin/actorlog.js')
 argv.splice(0, argv.length, execPath, main, 'start', ...argv.slice(2))
 await import(pathToFileURL(main).href)

@@ -1,10 +1,9 @@
 // The test files of the checkout, in the rows of checks.mjs.
 import { END_TO_END, QUICK_CPU_SECONDS, TESTS } from './checks.mjs'
-import { filesUnder } from './ready.mjs'
 import { longestFirst, storedTimes } from './times.mjs'
-import { workspaceFolders } from './workspaces.mjs'
+import { filesUnder, workspaceFolders } from './workspaces.mjs'
 
-/** Only `src` is compiled. A test in one of the others is found, so that it fails. */
+/** Tests belong in `src`. A test in one of the others still runs. */
 const FOLDERS = ['src', 'test', 'tests', 'web']
 /** What a new file is expected to take. */
 const UNSTORED = { seconds: 1, cpuSeconds: 1 }

@@ -2,7 +2,7 @@
 // a process with a loader hook for each file; it is used where the hook is needed: `npm run coverage`.
 import { spawn } from 'node:child_process'
 import { randomInt } from 'node:crypto'
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import process, { env, execPath, exit, stderr, stdout } from 'node:process'
@@ -11,7 +11,7 @@ import { parseArgs } from 'node:util'
 import { seedOf } from '../test/tap/seed-of.js'
 import { changedFiles, reachedFolders } from './changed.mjs'
 import { QUICK_CPU_SECONDS, SUITES, WITH_BUNDLE } from './checks.mjs'
-import { compile, ready } from './ready.mjs'
+import { ready, readyToTest } from './ready.mjs'
 import { say, sideBySide } from './running.mjs'
 import { GROUPS, groupsOf, testFiles, testRows } from './test-files.mjs'
 import { storedTimes, storeTimes } from './times.mjs'
@@ -78,13 +78,14 @@ orUsage(() => {
   if (files.length === 0) throw new Error('no test file is chosen')
 })
 const needsBundle = files.some((file) => WITH_BUNDLE.some((folder) => file.startsWith(folder)))
-await (needsBundle ? ready : compile)('test', 'bench')
+await (needsBundle || flags.build ? ready : readyToTest)()
 if (flags.build) exit(0)
 
 // No test connects to a public host, and reading extra CA certificates takes every process 50 ms.
 // With a filter of tap's, the tests that it leaves out would not be reported.
 const { NODE_EXTRA_CA_CERTS: _, TAP_GREP: __, ...testEnv } = env
 dropProductVariables(testEnv)
+testEnv.NODE_COMPILE_CACHE ??= join(ROOT, 'node_modules/.cache/node')
 testEnv.TAP_TIMEOUT = `${TIMEOUT_MS / 1000}`
 testEnv.TEST_SEED = String(seed)
 if (isFull) testEnv.FULL_TESTS = '1'
@@ -149,13 +150,9 @@ function isChosen(/** @type {string} */ path) {
   )
 }
 
-function compiled(/** @type {string} */ source) {
-  return source.replace('/src/', '/dist/').replace(/\.ts$/, '.js')
-}
-
 async function runRows(rows, /** @type {number} */ processes) {
-  const groups = groupsOf(rows, storedTimes().files, processes === 1 ? 1 : GROUPS).map((group) =>
-    group.files.filter(isCompiled),
+  const groups = groupsOf(rows, storedTimes().files, processes === 1 ? 1 : GROUPS).map(
+    (group) => group.files,
   )
   const queue = flags.isolate || flags.long ? groups.flat().map((file) => [file]) : groups
   await sideBySide(queue, processes, async (group) => {
@@ -163,26 +160,13 @@ async function runRows(rows, /** @type {number} */ processes) {
   })
 }
 
-/** A file that the compiler has left out fails. */
-function isCompiled(/** @type {string} */ file) {
-  if (file.includes('/src/') && existsSync(join(ROOT, compiled(file)))) return true
-  const why =
-    'it was not compiled: it must be under src, its tsconfig.json must include it, and test/tsconfig.json refer to its package\n'
-  report(file, { isOk: false, ms: 0, cpuMs: 0 }, why)
-  return false
-}
-
 /** Runs files in one process, which ends at the first that fails; resolves to those that it did not reach. */
 async function runGroup(group) {
-  const child = spawn(
-    execPath,
-    ['--enable-source-maps', '.ci/test-process.mjs', ...group.map(compiled)],
-    {
-      cwd: ROOT,
-      env: testEnv,
-      stdio: ['ignore', 'pipe', 'pipe'],
-    },
-  )
+  const child = spawn(execPath, ['.ci/test-process.mjs', ...group], {
+    cwd: ROOT,
+    env: testEnv,
+    stdio: ['ignore', 'pipe', 'pipe'],
+  })
   const timer = setTimeout(() => child.kill('SIGKILL'), KILL_AFTER_MS)
   let done = 0
   let isOk = true

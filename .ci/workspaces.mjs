@@ -69,11 +69,23 @@ export function thirdParty(folder, field = 'dependencies') {
   return Object.fromEntries([...versions].sort(([a], [b]) => a.localeCompare(b, 'en')))
 }
 
-/** A package's exports: the subpath, a name for its files (`index`, `sim`), and the compiled module. */
+/** A package's exports: the subpath, a name for its files (`index`, `sim`), and the module. */
 export function exportsOf(folder) {
   return Object.entries(readManifest(folder).exports).map(([subpath, target]) => ({
     subpath,
     name: subpath === '.' ? 'index' : subpath.slice(2).replaceAll('/', '-'),
-    module: join(ROOT, folder, target.default),
+    module: join(ROOT, folder, target),
   }))
+}
+
+/** Files under a folder of the repository, from the root; none if it is not there. */
+export function* filesUnder(/** @type {string} */ folder) {
+  if (!existsSync(join(ROOT, folder))) return
+  for (const entry of readdirSync(join(ROOT, folder), { withFileTypes: true })) {
+    // Such as the `._NAME` that macOS puts beside each file on some disks.
+    if (entry.name.startsWith('.')) continue
+    const path = `${folder}/${entry.name}`
+    if (entry.isDirectory()) yield* filesUnder(path)
+    else yield path
+  }
 }

@@ -2,7 +2,7 @@
 import { createRequire } from 'node:module'
 import { pathToFileURL } from 'node:url'
 
-/** The URL of the module `name`, such as `actorlog/actors`. `library` is the URL of the package's `dist`. */
+/** The URL of the module `name`, such as `actorlog/actors`. `library` is the URL of the package's folder. */
 export function exportUrl(library: string, name: string): string {
   return pathToFileURL(createRequire(`${library}/`).resolve(name)).href
 }

@@ -4,7 +4,7 @@ import type * as Actors from 'actorlog/actors'
 import type * as Jobs from './actor-api-jobs.ts'
 
 const THREADS = 2
-const JOBS = new URL('./actor-api-jobs.js', import.meta.url)
+const JOBS = new URL('./actor-api-jobs.ts', import.meta.url)
 
 /** Resident bytes: after the first results, and the peak by the end of each load. */
 export type PoolMemory = Readonly<Record<'started' | 'tiny' | 'bytes-1MiB', number>>

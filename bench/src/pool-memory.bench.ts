@@ -1,7 +1,7 @@
 // The resident memory of a process with a pool of two threads, beside piscina. It runs on Node.js 20 and 26, whose
 // young generations differ in size. Each round of each side is a new process.
 //
-//   node bench/dist/pool-memory.bench.js [--rounds 3]
+//   node bench/src/pool-memory.bench.ts [--rounds 3]
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { arch } from 'node:process'
@@ -15,7 +15,7 @@ import { skip } from './skipped.ts'
 const NODE = `node-linux-${arch}`
 const NODES = { 'Node 20': `${NODE}@20.20.2`, 'Node 26': `${NODE}@26.15.1` }
 const MOMENTS = ['started', 'tiny', 'bytes-1MiB'] as const
-const CHILD = fileURLToPath(new URL('./pool-memory-child.js', import.meta.url))
+const CHILD = fileURLToPath(new URL('./pool-memory-child.ts', import.meta.url))
 const RUN_MS_MAX = 120_000
 
 const { values } = parseArgs({ options: { rounds: { type: 'string', default: '3' } } })

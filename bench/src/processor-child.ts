@@ -7,7 +7,7 @@ import type { Job } from './processor-loads.ts'
 import type { Order, ProcessOptions } from './processor-process.ts'
 
 const { servers, library, isFloor }: ProcessOptions = JSON.parse(process.argv[2] ?? '')
-const { Cluster }: typeof import('actorlog') = await import(`${library}/index.js`)
+const { Cluster }: typeof import('actorlog') = await import(exportUrl(library, 'actorlog'))
 const { System }: typeof import('actorlog/actors') = await import(
   exportUrl(library, 'actorlog/actors')
 )

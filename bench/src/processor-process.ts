@@ -26,14 +26,14 @@ export class ProcessorProcess implements Application, Disposable {
     servers: string,
     { checkout = OWN_CHECKOUT, isFloor = false }: { checkout?: string; isFloor?: boolean } = {},
   ): Promise<ProcessorProcess> {
-    const library = pathToFileURL(join(checkout, 'packages/actorlog/dist')).href
+    const library = pathToFileURL(join(checkout, 'packages/actorlog')).href
     const started = new ProcessorProcess({ servers, library, isFloor })
     await started.#answer()
     return started
   }
 
   private constructor(options: ProcessOptions) {
-    this.#child = fork(new URL('processor-child.js', import.meta.url), [JSON.stringify(options)])
+    this.#child = fork(new URL('processor-child.ts', import.meta.url), [JSON.stringify(options)])
     this.#exited = once(this.#child, 'exit')
     this.pid = this.#child.pid ?? Number.NaN
   }

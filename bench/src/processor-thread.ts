@@ -7,7 +7,7 @@ import { JOIN_MS, type Job, WINDOW_MS } from './processor-loads.ts'
 const query = new URL(import.meta.url).searchParams
 const { load, name, inputs, output }: Job = JSON.parse(query.get('job') ?? '')
 const library = query.get('library') ?? ''
-const { codec, topic }: typeof import('actorlog') = await import(`${library}/index.js`)
+const { codec, topic }: typeof import('actorlog') = await import(exportUrl(library, 'actorlog'))
 const { processor }: typeof import('actorlog/actors') = await import(
   exportUrl(library, 'actorlog/actors')
 )

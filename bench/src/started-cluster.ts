@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { cpuSeconds, isRunning, residentMib, signalAll } from './processes.ts'
 
-const PROGRAM = fileURLToPath(new URL('../../packages/actorlog/dist/cli.js', import.meta.url))
+const PROGRAM = fileURLToPath(new URL('../../packages/actorlog/bin/actorlog.js', import.meta.url))
 
 /** A cluster that serves. */
 export class StartedCluster {

@@ -22,7 +22,7 @@ t.test('the README shows the example, line by line', (t) => {
 })
 
 t.test('the example runs and does what it says', (t) => {
-  const main = fileURLToPath(new URL('./example/main.js', import.meta.url))
+  const main = fileURLToPath(new URL('./example/main.ts', import.meta.url))
   t.equal(execFileSync(execPath, [main], { encoding: 'utf8', timeout: 120_000 }), '{ total: 2 }\n')
   t.end()
 })

@@ -197,7 +197,7 @@ t.test('a closed system leaves no handle, an idle one lets the process end', asy
   await t.rejects(system.ask(ref, { type: 'look' }, far), { code: 'ACTOR_DEAD' })
   await system.close()
   t.ok(getActiveResourcesInfo().length <= before, String(getActiveResourcesInfo()))
-  const index = new URL('./index.js', import.meta.url).href
+  const index = new URL('./index.ts', import.meta.url).href
   const script = `import { LocalSystem } from '${index}'
     await LocalSystem.start({ kinds: [] })
     console.log('idle')`

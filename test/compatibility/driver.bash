@@ -1,18 +1,15 @@
 # For the `run` scripts whose programs use the driver of ../src/driver. It is sourced after harness.bash.
-[[ -f $root/test/dist/driver/driver.js ]] || (cd "$root" && npm test -- --build)
 
 # copy_programs PROJECT: a project with the driver and the programs that run from the installed package.
 copy_programs() {
-  mkdir -p "$1/compatibility" "$1/dist"
+  mkdir -p "$1/compatibility" "$1/src"
   echo '{ "private": true, "type": "module" }' >"$1/package.json"
   cp -r "$root"/test/compatibility/{entities,workflows,workflow-patterns,hosted-kafka} "$1/compatibility" &&
-    cp -r "$root"/test/dist/driver "$1/dist" || return
+    cp -r "$root"/test/src/driver "$1/src" || return
   # npm would remove the package from the project's own node_modules.
-  local copy
-  for copy in "$1"/{compatibility,dist}/node_modules/@actorlog/assert; do
-    mkdir -p "$copy/dist" &&
-      cp "$root/packages/assert/package.json" "$copy" &&
-      cp "$root/packages/assert/dist/eventually.js" "$copy/dist" || return
+  local scope
+  for scope in "$1"/{compatibility,src}/node_modules/@actorlog; do
+    mkdir -p "$scope" && ln -sfn "$root/packages/assert" "$scope/assert" || return
   done
 }
 

@@ -4,7 +4,6 @@ import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import zlib from 'node:zlib'
 
-const compiled = new URL('../dist/cli.js', import.meta.url)
 const bundled = '../dist/bundle/actorlog-cli.js'
 
 // The newest function of Node that every command needs.
@@ -13,8 +12,7 @@ if (zlib.crc32 === undefined) {
     `actorlog needs Node 20.20 or later (22.2 of Node 22), and this is ${process.version}\n`,
   )
   process.exitCode = 1
-} else if (existsSync(compiled)) await import(compiled.href)
-else if (existsSync(new URL(bundled, import.meta.url))) createRequire(import.meta.url)(bundled)
+} else if (existsSync(new URL(bundled, import.meta.url))) createRequire(import.meta.url)(bundled)
 else {
   process.stderr.write(
     'actorlog is not built: run `npm start` in a checkout; install from git without --ignore-scripts\n',

@@ -1,10 +1,8 @@
 #!/usr/bin/env node
 // The program `actorlog`: connects `main` to the process's streams and signals.
 
-import { createRequire } from 'node:module'
 import type { ProcessIo } from '@actorlog/cli/io'
 import { commandFirst } from '@actorlog/cli/words'
-import { commandLineProgram } from '@actorlog/library/cluster-program'
 
 const interrupt = new AbortController()
 let exitsWhenDone = false
@@ -57,7 +55,7 @@ for (const [signal, number] of [
 
 // No top-level `await`, as the bundle is CommonJS. A command that never settles has not succeeded.
 process.exitCode = 1
-void loadMain(commandWord).then(async ({ main }) => {
+void import('./main.ts').then(async ({ main }) => {
   const code = await main(words, io)
   process.exitCode = code === 0 && hasLostOutput ? 1 : code
   if (exitsWhenDone) process.stdout.write('', () => process.stderr.write('', () => process.exit()))
@@ -74,10 +72,4 @@ function warnOfLostOutput(error: Error): void {
   process.stderr.write(
     `${isJson ? JSON.stringify({ warning: { message } }) : `warning: ${message}`}\n`,
   )
-}
-
-/** In a checkout a user's scenario imports the modules, so `sim` must run from them too and not from the bundle. */
-async function loadMain(command: string | undefined): Promise<typeof import('./main.ts')> {
-  const bundled = command === 'sim' ? undefined : commandLineProgram()
-  return bundled === undefined ? await import('./main.ts') : createRequire(import.meta.url)(bundled)
 }

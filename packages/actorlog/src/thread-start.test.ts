@@ -6,7 +6,9 @@ import { fileURLToPath } from 'node:url'
 import t from 'tap'
 import type * as modules from './actors.ts'
 
-const bundled: typeof modules = await import(new URL('./bundle/actors.mjs', import.meta.url).href)
+const bundled: typeof modules = await import(
+  new URL('../dist/bundle/actors.mjs', import.meta.url).href
+)
 
 const JOB = `exports.loaded = () => [Object.keys(require.cache), process.moduleLoadList]`
 const BYTES_MAX = 381_000
@@ -47,7 +49,7 @@ t.test('a thread loads only what its first job needs', async (t) => {
 })
 
 t.test('a caller without a cluster does not load the client', async (t) => {
-  const entry = fileURLToPath(new URL('./bundle/actors.js', import.meta.url))
+  const entry = fileURLToPath(new URL('../dist/bundle/actors.js', import.meta.url))
   const program = 'require(process.argv[1]); JSON.stringify(Object.keys(require.cache))'
   const files: string[] = JSON.parse(
     execFileSync(process.execPath, ['-p', program, entry], { encoding: 'utf8' }),
@@ -58,7 +60,7 @@ t.test('a caller without a cluster does not load the client', async (t) => {
 
 t.test('the bundle exports what the modules do', async (t) => {
   for (const name of ['actors', 'index', 'test', 'sim']) {
-    const all = await import(new URL(`./bundle/${name}.mjs`, import.meta.url).href)
-    t.same(Object.keys(all), Object.keys(await import(`./${name}.js`)), name)
+    const all = await import(new URL(`../dist/bundle/${name}.mjs`, import.meta.url).href)
+    t.same(Object.keys(all), Object.keys(await import(`./${name}.ts`)), name)
   }
 })

@@ -36,8 +36,8 @@ const BETWEEN_THREADS = {
 
 /** The options of a cluster on threads. */
 export interface ThreadsOptions extends ClusterOptions {
-  /** Bundled copies of the runtime's `worker-main.js` and of `thread-module.js`, which load faster than these. */
-  readonly bundled?: { readonly entry: URL; readonly kinds: URL } | undefined
+  /** What the threads run in place of the runtime's `worker-main.ts`, such as a module that first sets hooks. */
+  readonly entry?: URL | undefined
   /** A thread that blocks for longer is killed. */
   readonly heartbeatTimeoutMs?: number
   /** Where the threads count the logs that they open and close. */
@@ -46,7 +46,7 @@ export interface ThreadsOptions extends ClusterOptions {
 
 /** Starts each broker on its own threads; resolves when all of them serve requests. */
 export async function startThreads(
-  { bundled, heartbeatTimeoutMs, progress, ...options }: ThreadsOptions,
+  { entry, heartbeatTimeoutMs, progress, ...options }: ThreadsOptions,
   spares: readonly WorkerThread[] = [],
 ): Promise<Cluster> {
   const found = findHomes(nodeFiles, options)
@@ -80,7 +80,7 @@ export async function startThreads(
       progress,
     },
   }))
-  const kinds = new URL('./thread-module.js', import.meta.url)
+  const kinds = new URL('./thread-module.ts', import.meta.url)
   const sizes = count === 1 ? {} : BETWEEN_THREADS
   const system = await ThreadSystem.start({
     kinds,
@@ -88,7 +88,7 @@ export async function startThreads(
     threads,
     spares,
     ...sizes,
-    ...bundled,
+    entry,
     ...(heartbeatTimeoutMs === undefined ? {} : { heartbeatTimeoutMs }),
   })
   system.watch(({ type, node }) => {

@@ -10,7 +10,7 @@ export type { StartOptions } from './start-cluster.ts'
 /** Starts a cluster; resolves when all brokers serve requests and the topics exist. */
 export async function startCluster(options: StartOptions): Promise<Cluster> {
   const count = options.brokers * (options.threadsPerBroker ?? 1)
-  const spares = hireWorkers(new URL('./thread-module.js', import.meta.url), count)
+  const spares = hireWorkers(new URL('./thread-module.ts', import.meta.url), count)
   try {
     return await (await import('./start-cluster.ts')).startCluster(options, spares)
   } catch (error) {

@@ -8,8 +8,8 @@ import { CommandHome } from './testing/command-line.ts'
 
 t.setTimeout(600_000)
 t.jobs = 2
-const fake = fileURLToPath(new URL('./fixtures/fake-docker.js', import.meta.url))
-const billing = `import { Cluster } from ${JSON.stringify(new URL('../../actorlog/dist/index.js', import.meta.url).href)}
+const fake = fileURLToPath(new URL('./fixtures/fake-docker.ts', import.meta.url))
+const billing = `import { Cluster } from ${JSON.stringify(new URL('../../actorlog/src/index.ts', import.meta.url).href)}
   const cluster = await Cluster.connect(process.env.KAFKA_BROKERS)
   const producer = cluster.producer()
   await cluster.consumer({ topics: 'orders', group: 'billing', from: 'earliest' })
@@ -103,7 +103,7 @@ if (process.platform !== 'win32') {
 
   t.test('a service passes behind a sidecar that it reaches over a Unix socket', async (t) => {
     const { startWith } = setUp(t)
-    const service = fileURLToPath(new URL('./fixtures/behind-sidecar.js', import.meta.url))
+    const service = fileURLToPath(new URL('./fixtures/behind-sidecar.ts', import.meta.url))
     const { stdout } = await startWith('5s', process.execPath, service).finished
     t.equal(JSON.parse(stdout).verdict, 'passed', stdout)
     t.match(stdout, /connections outlived a kill/)

@@ -13,7 +13,7 @@ writeFileSync(
   application,
   `import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
   import initSqlJs from ${JSON.stringify(import.meta.resolve('sql.js'))}
-  import { Cluster } from ${JSON.stringify(new URL('../../actorlog/dist/index.js', import.meta.url).href)}
+  import { Cluster } from ${JSON.stringify(new URL('../../actorlog/src/index.ts', import.meta.url).href)}
   const [path, insert] = process.argv.slice(2)
   const db = new (await initSqlJs()).Database(existsSync(path) ? readFileSync(path) : undefined)
   db.run('create table if not exists invoices (ref text, kind text)')

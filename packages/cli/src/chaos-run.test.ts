@@ -22,7 +22,7 @@ function file(name: string, text: string): string {
 
 const billing = file(
   'billing.mjs',
-  `import { Cluster } from ${JSON.stringify(new URL('../../actorlog/dist/index.js', import.meta.url).href)}
+  `import { Cluster } from ${JSON.stringify(new URL('../../actorlog/src/index.ts', import.meta.url).href)}
   const cluster = await Cluster.connect(process.env.KAFKA_BROKERS)
   const producer = cluster.producer()
   const consumer = cluster.consumer({ topics: 'orders', group: 'billing', from: 'earliest', commit: 'manual' })
@@ -139,7 +139,7 @@ t.test('behind TLS and SASL, a web API that answers too early is found', async (
     `import { readFileSync } from 'node:fs'
     import { createServer } from 'node:http'
     import { text } from 'node:stream/consumers'
-    import { Cluster } from ${JSON.stringify(new URL('../../actorlog/dist/index.js', import.meta.url).href)}
+    import { Cluster } from ${JSON.stringify(new URL('../../actorlog/src/index.ts', import.meta.url).href)}
     const { env, argv } = process
     const cluster = await Cluster.connect(env.SEEDS, {
       tls: { ca: readFileSync(env.KAFKA_SSL_CA_LOCATION, 'utf8') },
@@ -295,7 +295,7 @@ t.test('no process of the application stays, however the run ends', async (t) =>
 })
 
 t.test('exec passes on the exit code', async (t) => {
-  const cli = fileURLToPath(new URL('../../actorlog/dist/cli.js', import.meta.url))
+  const cli = fileURLToPath(new URL('../../actorlog/src/cli.ts', import.meta.url))
   const script = `require('node:child_process').spawnSync(process.execPath, process.argv.slice(1), { stdio: 'inherit' })
     process.exit(7)`
   const command = [node, '-e', script, cli, 'topic', 'list']

@@ -239,7 +239,7 @@ t.test('chaos run feeds each codec, and finds the ids in its output', async (t) 
       within: '5m',
     })),
   }
-  const relay = fileURLToPath(new URL('fixtures/codec-relay-main.js', import.meta.url))
+  const relay = fileURLToPath(new URL('fixtures/codec-relay-main.ts', import.meta.url))
   const { stdout } = await command(
     '',
     ...[

@@ -12,7 +12,7 @@ t.test('a relay that is killed and started again passes', async (t) => {
   const [relay, scenario] = [join(home.folder, 'relay.mjs'), join(home.folder, 'relay.yaml')]
   writeFileSync(
     relay,
-    `import { Cluster } from ${JSON.stringify(new URL('../../actorlog/dist/index.js', import.meta.url).href)}
+    `import { Cluster } from ${JSON.stringify(new URL('../../actorlog/src/index.ts', import.meta.url).href)}
     const cluster = await Cluster.connect(process.env.KAFKA_BROKERS)
     const producer = cluster.producer()
     const consumer = cluster.consumer({ topics: 'orders', group: 'relay', from: 'earliest', commit: 'manual' })

@@ -22,7 +22,7 @@ acls: [{ principal: 'User:app', operation: describe, topic: orders }]
 )
 
 t.test("exec gives its command the file's cluster, and the way in", async (t) => {
-  const cli = fileURLToPath(new URL('../../actorlog/dist/cli.js', import.meta.url))
+  const cli = fileURLToPath(new URL('../../actorlog/src/cli.ts', import.meta.url))
   const done = await home.run('exec', '--config', config, process.execPath, cli, 'topic', 'list')
   t.match(done, { code: 0, stdout: /orders/ })
   t.notMatch(done.stdout + done.stderr, /salaries|hunter2/)

@@ -13,7 +13,7 @@ import { isFree } from './start/ports.ts'
 import { CommandHome, WITH_SIGNALS } from './testing/command-line.ts'
 import { main } from './testing/whole-main.ts'
 
-const cli = fileURLToPath(new URL('../../actorlog/dist/cli.js', import.meta.url))
+const cli = fileURLToPath(new URL('../../actorlog/src/cli.ts', import.meta.url))
 const node = process.execPath
 const home = new CommandHome()
 t.teardown(() => home.end())

@@ -1,20 +1,10 @@
 // The program itself, as processes: started, found, broken, crashed, stopped.
 
 import { once } from 'node:events'
-import {
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { request } from 'node:http'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
-import { isBundleCurrent, stampName } from '@actorlog/library/cluster-program'
 import t from 'tap'
 import type { RunFile } from './control/run-file.ts'
 import { CommandHome, WITH_SIGNALS } from './testing/command-line.ts'
@@ -248,33 +238,3 @@ t.test(
     t.match(await home.run('stop'), { code: 9, stderr: /no cluster is running/ })
   },
 )
-
-t.test('a bundle counts as long as it is that of the modules', async (t) => {
-  const folder = t.testdir({
-    '.tsbuildinfo': '',
-    bundle: {},
-    other: { '.tsbuildinfo': '' },
-  })
-  const isCurrent = (): boolean => isBundleCurrent(pathToFileURL(`${folder}/`))
-  const stamp = join(folder, 'bundle', stampName)
-  const marks = ['../.tsbuildinfo', '../other/.tsbuildinfo']
-  const writeStamp = (): void => {
-    const times = marks.map((path) => [path, statSync(join(folder, 'bundle', path)).mtimeMs])
-    writeFileSync(stamp, JSON.stringify(Object.fromEntries(times)))
-  }
-  t.notOk(isCurrent(), 'there is none')
-  writeFileSync(join(folder, 'bundle/cli-start-cluster-process.js'), '')
-  t.notOk(isCurrent(), 'nobody says what it was made of')
-  writeStamp()
-  t.ok(isCurrent())
-  for (const time of [1, Date.now() / 1000 + 60]) {
-    utimesSync(join(folder, 'other/.tsbuildinfo'), time, time)
-    t.notOk(isCurrent(), 'a package it is made of has been compiled since, or is another')
-    writeStamp()
-    t.ok(isCurrent())
-  }
-  rmSync(join(folder, 'other'), { recursive: true })
-  t.notOk(isCurrent())
-  rmSync(join(folder, '.tsbuildinfo'))
-  t.ok(isCurrent(), 'a published package has no marks, and no other modules')
-})

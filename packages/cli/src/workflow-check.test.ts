@@ -38,7 +38,7 @@ function fileOf(name: string, source: string): string {
 const release = (name: string, answer: string, first = '') =>
   fileOf(
     `${name}.mjs`,
-    `import { workflow } from '${new URL('../../actorlog/dist/actors.js', import.meta.url)}'
+    `import { workflow } from '${new URL('../../actorlog/src/actors.ts', import.meta.url)}'
     export const cart = workflow('cart', { partitions: 2, async run() {
       ${first}
       this.on('add', (count) => ${answer})

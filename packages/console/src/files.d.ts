@@ -1,4 +1,4 @@
-// The built pages, which .ci/console.mjs writes to dist/files.js.
+// The built pages, which ../pages.mjs exports.
 
 /** The text of each file, by its name. */
 export declare const files: Readonly<Record<string, string>>

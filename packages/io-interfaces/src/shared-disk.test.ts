@@ -270,7 +270,7 @@ t.test('a thread that is ended while it writes leaves what it had written', asyn
   const disk: DiskMemory = newDiskMemory(64 * MIB)
   const program = `
     import { workerData, parentPort } from 'node:worker_threads'
-    import { MemoryFiles, replaceWhole } from ${JSON.stringify(new URL('./index.js', import.meta.url).href)}
+    import { MemoryFiles, replaceWhole } from ${JSON.stringify(new URL('./index.ts', import.meta.url).href)}
     const files = new MemoryFiles({ disk: workerData.disk })
     const log = files.open('/log', 'create')
     for (let n = log.size() / 1000; ; n++) {

@@ -105,7 +105,7 @@ t.test('what macOS and Windows leave in a folder is not listed', async (t) => {
 })
 
 const HOLD = `
-  import { nodeFiles } from ${JSON.stringify(new URL('./files.js', import.meta.url).href)}
+  import { nodeFiles } from ${JSON.stringify(new URL('./files.ts', import.meta.url).href)}
   nodeFiles.lock(process.argv[1])
   console.log('held')
   setInterval(() => {}, 1000)
@@ -170,7 +170,7 @@ t.test('files work in a worker, and its lock passes to its successor', async (t)
 
 const WORK = `
   import { parentPort, workerData } from 'node:worker_threads'
-  import { nodeFiles } from ${JSON.stringify(new URL('./files.js', import.meta.url).href)}
+  import { nodeFiles } from ${JSON.stringify(new URL('./files.ts', import.meta.url).href)}
   nodeFiles.lock(workerData)
   nodeFiles.open(workerData + '/a', 'create').write(new TextEncoder().encode('abc'), 0)
   parentPort.postMessage('done')

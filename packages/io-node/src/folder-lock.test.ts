@@ -12,7 +12,7 @@ t.teardown(() => fs.rmSync(root, { recursive: true, force: true }))
 const folder = () => fs.mkdtempSync(`${root}/`)
 
 const TRY = `
-  import { lockFolder } from ${JSON.stringify(new URL('./folder-lock.js', import.meta.url).href)}
+  import { lockFolder } from ${JSON.stringify(new URL('./folder-lock.ts', import.meta.url).href)}
   try { lockFolder(process.argv[1]); console.log('locked') } catch (error) { console.log(error.code) }
 `
 const UNSHARE = ['--user', '--map-root-user', '--pid', '--fork', '--mount-proc']

@@ -261,6 +261,6 @@ t.test('what cannot be is said at once; an abort ends the cluster', async (t) =>
 t.test('a program with `await using` runs, and the process ends by itself', (t) => {
   const path = (name: string) => fileURLToPath(new URL(`../${name}`, import.meta.url))
   const options = { encoding: 'utf8', timeout: 300_000 } as const
-  t.equal(execFileSync(execPath, [path('dist/fixtures/orders.js')], options), '0n 9.5\n')
+  t.equal(execFileSync(execPath, [path('src/fixtures/orders.ts')], options), '0n 9.5\n')
   t.end()
 })

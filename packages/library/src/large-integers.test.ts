@@ -39,7 +39,7 @@ t.test('the option chooses the type', async (t) => {
 
 t.test('without an option, a number that is not exact gets one warning', async (t) => {
   const warningsFor = (options: string, ...texts: string[]) => {
-    const program = `import { codec } from ${JSON.stringify(new URL('../../actorlog/dist/index.js', import.meta.url).href)}
+    const program = `import { codec } from ${JSON.stringify(new URL('../../actorlog/src/index.ts', import.meta.url).href)}
       for (const text of process.argv.slice(1)) codec.json(${options}).decode(Buffer.from(text))`
     const words = ['--input-type=module', '-e', program, ...texts]
     const { status, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' })
@@ -129,7 +129,7 @@ t.test('a handler that fails on the bigint is told of the option', async (t) => 
 
 t.test('so is a handler that has the bigint from a registry', async (t) => {
   // In a process of its own, since no other codec may have given a bigint.
-  const program = `import { Cluster, codec, topic } from '${new URL('../../actorlog/dist/index.js', import.meta.url)}'
+  const program = `import { Cluster, codec, topic } from '${new URL('../../actorlog/src/index.ts', import.meta.url)}'
     const cluster = await Cluster.start({ brokers: 1, schemaRegistry: true })
     const value = codec.json({ registry: cluster.schemaRegistryUrl, schema: { type: 'object' } })
     const events = topic('events', { value, partitions: 1 })

@@ -151,7 +151,7 @@ t.test(
       packed(plain([NOW], 'v'.repeat(500)), codec).toString('hex'),
     )
     const program = `
-    import * as records from ${JSON.stringify(new URL('./index.js', import.meta.url).href)}
+    import * as records from ${JSON.stringify(new URL('./index.ts', import.meta.url).href)}
     process.dlopen = () => { throw new Error('no binary') }
     const batches = ${JSON.stringify(batches)}.map((hex) => Buffer.from(hex, 'hex'))
     const plain = Buffer.from('${plain().toString('hex')}', 'hex')

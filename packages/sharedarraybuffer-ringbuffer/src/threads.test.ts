@@ -14,7 +14,7 @@ import {
   Waker,
 } from './index.ts'
 
-const THREAD = new URL('./fixtures/thread.js', import.meta.url)
+const THREAD = new URL('./fixtures/thread.ts', import.meta.url)
 
 function startThread(workerData: ThreadOptions): Worker {
   const { NODE_OPTIONS: _, ...env } = process.env

@@ -294,7 +294,7 @@ t.test('the command writes codecs, and says what it would write', (t) => {
   const folder = t.testdir({
     src: { room: { 'small-room.protocol.ts': 'export interface SmallRoomProtocol {}' } },
   })
-  const command = fileURLToPath(new URL('generate.js', import.meta.url))
+  const command = fileURLToPath(new URL('generate.ts', import.meta.url))
   const run = (...words: string[]): { readonly status: number | null; readonly said: string } => {
     const { status, stdout, stderr } = spawnSync(execPath, [command, ...words], {
       encoding: 'utf8',

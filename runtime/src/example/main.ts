@@ -2,7 +2,7 @@
 import { ThreadSystem } from '../index.ts'
 import { counter } from './counter.ts'
 
-const module = new URL('./counter.js', import.meta.url)
+const module = new URL('./counter.ts', import.meta.url)
 const threads = [{ name: 'left' }, { name: 'right' }]
 await using system = await ThreadSystem.start({ kinds: module, threads })
 const ref = await system.spawn(counter, undefined, { on: 'right' })

@@ -3,7 +3,7 @@ import t from 'tap'
 import { systemSuite } from '../suite/system-suite.ts'
 import { ThreadSystem } from './thread-system.ts'
 
-const KINDS = new URL('../suite/puppet.js', import.meta.url)
+const KINDS = new URL('../suite/puppet.ts', import.meta.url)
 const pass = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 
 for (const { name, run } of systemSuite) {

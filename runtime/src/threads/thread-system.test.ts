@@ -11,7 +11,7 @@ import type { EchoProtocol } from './fixtures/thread-test.protocol.ts'
 import { hireWorkers } from './hire.ts'
 import { ThreadSystem, type ThreadSystemOptions } from './thread-system.ts'
 
-const KINDS = new URL('./fixtures/kinds.js', import.meta.url)
+const KINDS = new URL('./fixtures/kinds.ts', import.meta.url)
 
 type Test = Pick<typeof t, 'teardown'>
 
@@ -368,7 +368,7 @@ t.test('workers may be hired before there is a system, and end with it', async (
   t.ok(spares[2]?.isGone, 'a spare is as good for the next life')
   await system.close()
   t.ok(spares[0]?.isGone)
-  await t.rejects(start(t, { kinds: new URL('./lane.js', import.meta.url), spares }), {
+  await t.rejects(start(t, { kinds: new URL('./lane.ts', import.meta.url), spares }), {
     message: /spare workers have loaded the module of their system/,
   })
 })
@@ -391,7 +391,7 @@ t.test('a system may do without a spare until a thread has restarted', async (t)
 
 t.test('a start that fails says why and leaves nothing', async (t) => {
   await t.rejects(
-    ThreadSystem.start({ kinds: new URL('./lane.js', import.meta.url), threads: [] }),
+    ThreadSystem.start({ kinds: new URL('./lane.ts', import.meta.url), threads: [] }),
     {
       code: 'ACTOR_UNKNOWN_KIND',
     },

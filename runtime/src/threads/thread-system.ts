@@ -46,7 +46,7 @@ export interface ThreadSystemOptions extends TopologyOptions, OutboxOptions {
   readonly threads: readonly ThreadOptions[]
   /** Workers from `hireWorkers` for the same module, which speed up the first starts. They end with the system. */
   readonly spares?: readonly WorkerThread[]
-  /** A bundled copy of `worker-main.js` for the threads to run, from the bundle that `kinds` is in. */
+  /** What the threads run in place of `worker-main.ts`, such as a bundled copy from the bundle that `kinds` is in. */
   readonly entry?: URL | undefined
   /** Node's command-line options for the threads. Default: none. */
   readonly execArgv?: readonly string[]

@@ -62,7 +62,7 @@ export class WorkerThread {
   readonly #unanswered = new Set<() => void>()
 
   constructor({ module, entry, execArgv, resourceLimits }: WorkerThreadOptions) {
-    const program = entry ?? ownFile(() => new URL('./worker-main.js', import.meta.url))
+    const program = entry ?? ownFile(() => new URL('./worker-main.ts', import.meta.url))
     this.module = module
     const { port1, port2 } = new MessageChannel()
     this.#farPort = port2

@@ -2,8 +2,8 @@
 // SASL listeners of both, before authentication and under each set of ACLs.
 import { argv, env, exit } from 'node:process'
 import { apis } from '@actorlog/protocol/apis'
-import { batch, REQUESTS, streamsJoin } from '../../../actors/dist/api/fixtures/requests.js'
-import { ORDERS } from '../../../actors/dist/api/fixtures/small-cluster.js'
+import { batch, REQUESTS, streamsJoin } from '../../../actors/src/api/fixtures/requests.ts'
+import { ORDERS } from '../../../actors/src/api/fixtures/small-cluster.ts'
 import { Broker } from '../differences/broker.mjs'
 import { api, CLIENT_HOST, handshake, Side, SUBJECTS } from './side.mjs'
 

@@ -4,7 +4,7 @@
 import { inspect } from 'node:util'
 import { eventually } from '@actorlog/assert/eventually'
 import { apis } from '@actorlog/protocol/apis'
-import { streamsJoin } from '../../../actors/dist/api/fixtures/requests.js'
+import { streamsJoin } from '../../../actors/src/api/fixtures/requests.ts'
 import { Broker } from '../differences/broker.mjs'
 
 /** The address that the client connects from, which its ACLs name. */

@@ -8,11 +8,11 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { Client } from '../../../packages/actorlog/dist/index.js'
+import { Client } from '../../../packages/actorlog/src/index.ts'
 
 const { chromium } = createRequire(join(process.env.CLIENT_FOLDER, 'x.js'))('playwright-core')
 const [folder, bootstrap] = process.argv.slice(2)
-const cli = fileURLToPath(new URL('../../../packages/actorlog/dist/cli.js', import.meta.url))
+const cli = fileURLToPath(new URL('../../../packages/actorlog/bin/actorlog.js', import.meta.url))
 const files = {
   'order.proto':
     'syntax = "proto3"; package shop; import "money.proto"; message Order { int32 id = 1; Money total = 2; }',

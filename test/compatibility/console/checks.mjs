@@ -12,7 +12,7 @@ const { chromium } = createRequire(join(process.env.CLIENT_FOLDER, 'x.js'))('pla
 const folder = process.argv[2]
 const ready = JSON.parse(readFileSync(join(folder, 'cluster.out'), 'utf8').split('\n')[0])
 const [, token] = ready.consoleUrl.split('#token=')
-const cli = fileURLToPath(new URL('../../../packages/actorlog/dist/cli.js', import.meta.url))
+const cli = fileURLToPath(new URL('../../../packages/actorlog/bin/actorlog.js', import.meta.url))
 const markup = `<img src=x onerror="document.title='hit'"><b>bold</b>`
 
 const browser = await chromium.launch({ executablePath: process.env.CHROMIUM })

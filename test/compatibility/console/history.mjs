@@ -121,7 +121,7 @@ await check('no offset leads to a record of a later topic with the same name', a
 })
 
 await check('a full history says what it has dropped, and has pages', async () => {
-  const { Client } = await import('../../../packages/client/dist/index.js')
+  const { Client } = await import('../../../packages/client/src/index.ts')
   const client = await Client.connect(JSON.parse(await run('actorlog env --json')).KAFKA_BROKERS)
   await client.admin.createTopics({ name: 'wide', partitions: 50 })
   const offsets = Array.from({ length: 50 }, (_, partition) => ({

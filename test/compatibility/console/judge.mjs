@@ -2,8 +2,8 @@
 // runs on an equal one; then the two must be equal again. What a page shows must be what its command prints.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { entity, System, workflow } from '../../../packages/actorlog/dist/actors.js'
-import { Client } from '../../../packages/actorlog/dist/index.js'
+import { entity, System, workflow } from '../../../packages/actorlog/src/actors.ts'
+import { Client } from '../../../packages/actorlog/src/index.ts'
 import {
   browser,
   cellsOf,

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
-import { processor, System } from '../../../packages/actorlog/dist/actors.js'
-import { Client, codec, topic } from '../../../packages/actorlog/dist/index.js'
-import { eventually } from '../../../packages/assert/dist/eventually.js'
+import { processor, System } from '../../../packages/actorlog/src/actors.ts'
+import { Client, codec, topic } from '../../../packages/actorlog/src/index.ts'
+import { eventually } from '../../../packages/assert/src/eventually.ts'
 
 const { chromium } = createRequire(join(process.env.CLIENT_FOLDER, 'x.js'))('playwright-core')
 const folder = process.argv[2]

@@ -1,6 +1,6 @@
 // Reading records in a browser: topics that are created again, older pages, JSON, and typing back what a page prints.
 import assert from 'node:assert/strict'
-import { Cluster } from '../../../packages/actorlog/dist/index.js'
+import { Cluster } from '../../../packages/actorlog/src/index.ts'
 import {
   browser,
   cellsOf,

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
-import { Client, codec } from '../../../packages/actorlog/dist/index.js'
+import { Client, codec } from '../../../packages/actorlog/src/index.ts'
 
 const { chromium } = createRequire(join(process.env.CLIENT_FOLDER, 'x.js'))('playwright-core')
 const folder = process.argv[2]

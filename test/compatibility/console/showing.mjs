@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { entity, System, workflow } from '../../../packages/actorlog/dist/actors.js'
-import { Client } from '../../../packages/actorlog/dist/index.js'
+import { entity, System, workflow } from '../../../packages/actorlog/src/actors.ts'
+import { Client } from '../../../packages/actorlog/src/index.ts'
 import {
   browser,
   cellsOf,

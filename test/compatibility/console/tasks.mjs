@@ -2,7 +2,7 @@
 // authorizer that lets everybody in.
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
-import { Client } from '../../../packages/actorlog/dist/index.js'
+import { Client } from '../../../packages/actorlog/src/index.ts'
 import {
   browser,
   cellsOf,

@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { System, workflow } from '../../../packages/actorlog/dist/actors.js'
-import { Client } from '../../../packages/actorlog/dist/index.js'
+import { System, workflow } from '../../../packages/actorlog/src/actors.ts'
+import { Client } from '../../../packages/actorlog/src/index.ts'
 
 const { chromium } = createRequire(join(process.env.CLIENT_FOLDER, 'x.js'))('playwright-core')
 const folder = process.argv[2]

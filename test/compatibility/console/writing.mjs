@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { Client } from '../../../packages/actorlog/dist/index.js'
+import { Client } from '../../../packages/actorlog/src/index.ts'
 import {
   browser,
   check,

@@ -1,8 +1,8 @@
 // Orders transfers without a pause, and keeps what it was told about each.
 import { setTimeout } from 'node:timers/promises'
 import { eventually } from '@actorlog/assert/eventually'
-import { repeatUntilStopped } from '../../dist/driver/driver.js'
-import { readToEnd } from '../../dist/driver/read-back.js'
+import { repeatUntilStopped } from '../../src/driver/driver.ts'
+import { readToEnd } from '../../src/driver/read-back.ts'
 import { account, LEDGER } from './bank.mjs'
 
 const CALLERS = 100

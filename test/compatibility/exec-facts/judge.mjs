@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 
 const here = (path) => fileURLToPath(new URL(path, import.meta.url))
-const cli = process.env.ACTORLOG_CLI ?? here('../../../packages/actorlog/dist/cli.js')
+const cli = process.env.ACTORLOG_CLI ?? here('../../../packages/actorlog/bin/actorlog.js')
 const kafkajs = (name) => ({ name, command: [process.execPath, here('with-kafkajs.mjs'), name] })
 const python = (name) => ({ name, command: [process.env.PYTHON, here('with_python.py'), name] })
 const own = (name) => ({ name, command: [process.execPath, here('with-actorlog.mjs'), name] })

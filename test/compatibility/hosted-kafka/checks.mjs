@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Cluster } from 'actorlog'
-import { drive, report, say } from '../../dist/driver/driver.js'
+import { drive, report, say } from '../../src/driver/driver.ts'
 import { aclsFor } from './acls.mjs'
 import { backlogUnderQuota, eachKind, ownTopics } from './kinds.mjs'
 import { Rollout } from './rollout.mjs'

@@ -1,5 +1,5 @@
 // Feeds the chain of processors with orders that are in time order in each partition, and knows their totals.
-import { repeatUntilStopped } from '../../dist/driver/driver.js'
+import { repeatUntilStopped } from '../../src/driver/driver.ts'
 import { Orders, Totals, WINDOW_MS } from './service.mjs'
 import { whileProgressing } from './while-progressing.mjs'
 

@@ -9,10 +9,10 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { eventually } from '@actorlog/assert/eventually'
 import { Client } from '@actorlog/client'
-import { drive, report } from '../../dist/driver/driver.js'
-import { readToEnd } from '../../dist/driver/read-back.js'
+import { drive, report } from '../../src/driver/driver.ts'
+import { readToEnd } from '../../src/driver/read-back.ts'
 
-const CLI = `${import.meta.dirname}/../../../packages/actorlog/dist/cli.js`
+const CLI = `${import.meta.dirname}/../../../packages/actorlog/bin/actorlog.js`
 const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 const PARTITIONS = 3
 /** A producer sends so many records at a time, and rests in between. */

@@ -93,7 +93,7 @@ async function judge(name) {
     MONGO_URL: hasOnlyPort ? undefined : url,
   }
   const words = [
-    ...[pathOf('../../../packages/actorlog/dist/cli.js'), 'chaos', 'run', '--timeout', '15m'],
+    ...[pathOf('../../../packages/actorlog/bin/actorlog.js'), 'chaos', 'run', '--timeout', '15m'],
     ...(hasOnlyPort ? ['--database', url, '--service', 'MONGO_PORT'] : ['--database', 'MONGO_URL']),
     ...flags,
     ...['--', process.execPath, pathOf('service.mjs'), way],

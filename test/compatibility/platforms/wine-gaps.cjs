@@ -19,17 +19,17 @@ threads.Worker = class extends threads.Worker {
 }
 
 /**
- * Follows the links of a checkout. The imports of compiled files by each other are resolved without the disk: Node
+ * Follows the links of a checkout. The imports of source files by each other are resolved without the disk: Node
  * calls `stat` for each import statement, and Wine asks another process for each `stat`.
  * Its text also runs in the thread of module hooks, so it uses nothing else of this file.
  */
 function resolverOf(links) {
-  const isCompiled = (url) =>
-    url.endsWith('.js') &&
+  const isSource = (url) =>
+    url.endsWith('.ts') &&
     !url.includes('/fixtures/') &&
-    links.some(([, to]) => url.startsWith(`${to}dist/`))
+    links.some(([, to]) => url.startsWith(`${to}src/`))
   const isOwnImport = ({ parentURL = '', conditions }) =>
-    isCompiled(parentURL) && [...conditions].includes('import')
+    isSource(parentURL) && [...conditions].includes('import')
   const workspaces = new Map()
   return {
     known(name, context) {
@@ -37,7 +37,9 @@ function resolverOf(links) {
       const url = name.startsWith('.')
         ? new URL(name, context.parentURL).href
         : workspaces.get(name)
-      return url && isCompiled(url) ? { url, format: 'module', shortCircuit: true } : undefined
+      return url && isSource(url)
+        ? { url, format: 'module-typescript', shortCircuit: true }
+        : undefined
     },
     followed(name, context, found) {
       const link = links.find(([from]) => found.url.startsWith(from))

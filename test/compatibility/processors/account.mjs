@@ -1,7 +1,7 @@
 // A durable actor, as the manual has it, and what else the processes of kafka.mjs run.
 import { actor } from 'actorlog/actors'
 
-export { clickCounts } from '../../dist/processors/click-counts.js'
+export { clickCounts } from '../../src/processors/click-counts.ts'
 
 export const account = actor('account', {
   module: import.meta.url,

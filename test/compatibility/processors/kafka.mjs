@@ -2,10 +2,10 @@
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { Cluster } from 'actorlog'
 import { System } from 'actorlog/actors'
-import { drive, report } from '../../dist/driver/driver.js'
-import { Members } from '../../dist/driver/members.js'
-import { clickCounts } from '../../dist/processors/click-counts.js'
-import { ClickLoad } from '../../dist/processors/click-load.js'
+import { drive, report } from '../../src/driver/driver.ts'
+import { Members } from '../../src/driver/members.ts'
+import { clickCounts } from '../../src/processors/click-counts.ts'
+import { ClickLoad } from '../../src/processors/click-load.ts'
 import { account, deposit } from './account.mjs'
 
 const [kills, bootstrap] = process.argv.slice(2)

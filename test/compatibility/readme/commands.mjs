@@ -4,8 +4,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { argv } from 'node:process'
-import { pages } from '../../dist/docs/pages.js'
-import { FILE } from '../../dist/docs/project.js'
+import { pages } from '../../src/docs/pages.ts'
+import { FILE } from '../../src/docs/project.ts'
 
 const programs = argv[2]
 

@@ -5,10 +5,10 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { Client, codec, topic } from '../../../packages/actorlog/dist/index.js'
+import { Client, codec, topic } from '../../../packages/actorlog/src/index.ts'
 
 const [bootstrap, registry, folder, action, ...topics] = process.argv.slice(2)
-const cli = fileURLToPath(new URL('../../../packages/actorlog/dist/cli.js', import.meta.url))
+const cli = fileURLToPath(new URL('../../../packages/actorlog/bin/actorlog.js', import.meta.url))
 const ORDER = { id: 'o-1', customer: { name: 'Zoë' } }
 const FORMATS = {
   avro: ['avsc', 'shop.Customer'],

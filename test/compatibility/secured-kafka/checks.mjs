@@ -6,11 +6,13 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { Cluster } from '../../../packages/actorlog/dist/index.js'
+import { Cluster } from '../../../packages/actorlog/src/index.ts'
 
 const [folder, ...ports] = process.argv.slice(2)
 const [ssl, sasl, saslSsl, plain] = ports.map((port) => `localhost:${port}`)
-const program = fileURLToPath(new URL('../../../packages/actorlog/dist/cli.js', import.meta.url))
+const program = fileURLToPath(
+  new URL('../../../packages/actorlog/bin/actorlog.js', import.meta.url),
+)
 const file = (name) => readFileSync(join(folder, name))
 const ca = file('ca.pem')
 const admin = { mechanism: 'PLAIN', username: 'admin', password: 'admin-secret' }

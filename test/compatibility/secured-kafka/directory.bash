@@ -3,7 +3,7 @@
 
 jvm=(java -Xmx256M -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$jars")
 kafka_tool() { "${jvm[@]}" "$@" --bootstrap-server "localhost:$plain_port"; }
-actorlog() { timeout 60 node "$root/packages/actorlog/dist/cli.js" "$@"; }
+actorlog() { timeout 60 node "$root/packages/actorlog/bin/actorlog.js" "$@"; }
 # as_ann PASSWORD COMMAND...
 as_ann() {
   ACTORLOG_PASSWORD=$1 actorlog "${@:2}" -b "localhost:$sasl_port" --user ann --sasl-mechanism SCRAM-SHA-512

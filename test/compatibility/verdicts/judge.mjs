@@ -9,11 +9,11 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 
 const [root, server, ...only] = process.argv.slice(2)
-const cli = join(root, 'packages/actorlog/dist/cli.js')
+const cli = join(root, 'packages/actorlog/bin/actorlog.js')
 const simulated = (name) =>
-  import(pathToFileURL(join(root, 'packages/self-checks/dist/shapes', name)))
-const { shapeOfText } = await simulated('shape.js')
-const { judgeShape } = await simulated('judge-shape.js')
+  import(pathToFileURL(join(root, 'packages/self-checks/src/shapes', name)))
+const { shapeOfText } = await simulated('shape.ts')
+const { judgeShape } = await simulated('judge-shape.ts')
 const here = import.meta.dirname
 const ROWS = 'select id from invoices'
 const QUERIES = { rows: ROWS, outbox: ROWS, total: 'select balance from account' }

@@ -5,7 +5,7 @@ import t from 'tap'
 import { ROOT } from '../style/repository.ts'
 import { pages } from './pages.ts'
 
-const tree = join(ROOT, 'packages/cli/dist/help/command-tree.js')
+const tree = join(ROOT, 'packages/cli/src/help/command-tree.ts')
 const { allCommands } = await import(pathToFileURL(tree).href)
 const commands = await allCommands({ env: {}, stdout: {}, stderr: {} })
 for (const command of commands.values()) command.action(() => {})

@@ -12,12 +12,11 @@ import { Cluster } from 'actorlog'
 import { useCluster, withCluster } from 'actorlog/test'
 import t, { type Test } from 'tap'
 import { ROOT } from '../style/repository.ts'
-import { BUNDLE } from './project.ts'
 
 /** The cells Brokers, Timing and Storage. */
 type Defaults = readonly [brokers: string, timing: string, storage: string]
 
-const CLI = join(BUNDLE, 'actorlog-cli.js')
+const CLI = join(ROOT, 'packages/actorlog/src/cli.ts')
 const JAVA = 'packages/java/src/main/java/actorlog'
 /** Each timing has its own `group.initial.rebalance.delay.ms`. */
 const TIMING_BY_DELAY: Readonly<Record<string, string>> = { 0: 'default', 5: 'fast', 3000: 'kafka' }

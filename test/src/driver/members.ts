@@ -37,7 +37,7 @@ export class Members {
   /** Starts a process in that place, by default like the one before it. */
   start(at: number, changes: Partial<MemberOptions> = {}): void {
     const options = { ...this.all[at]?.options, ...changes } as MemberOptions
-    const program = `${PROJECT}/dist/driver/member-main.js`
+    const program = `${PROJECT}/src/driver/member-main.ts`
     const member = Object.assign(new Child(program, options, options.env), { options, held: [] })
     const failures: string[] = []
     this.started.push({ options, failures })

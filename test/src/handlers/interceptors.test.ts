@@ -162,7 +162,7 @@ t.test("a system's interceptor guards actors, pools and entities on worker threa
 
   const pool = await system.pool(door, 'all')
   await t.rejects(pool.ask.enter('mallory'), refusal('actor door/all#0 refuses enter'))
-  const jobs = await system.pool<{ greet: typeof greet }>(new URL('guarded.js', import.meta.url))
+  const jobs = await system.pool<{ greet: typeof greet }>(new URL('guarded.ts', import.meta.url))
   await t.rejects(jobs.ask.greet('mallory'), refusal('actor guarded/1#0 refuses greet'))
   t.equal(await jobs.ask.greet('ada'), 'hello ada')
   await system.run(gate)

@@ -1,6 +1,6 @@
 // Runs generated programs of actors in each placement, and judges them. It prints each violation with its seed.
 //
-//   node test/dist/messages/judge-main.js --from 1 --seeds 2000     on virtual threads
+//   node test/src/messages/judge-main.ts --from 1 --seeds 2000     on virtual threads
 //   --kind NAME         only the programs of 'delivery' or of 'life'
 //   --placement NAME    only 'caller', 'worker' or 'several'
 //   --real              on real threads

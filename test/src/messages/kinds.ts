@@ -17,7 +17,7 @@ export interface Kind {
 
 export const KINDS: Readonly<Record<'delivery' | 'life', Kind>> = {
   delivery: {
-    program: new URL('./program.js', import.meta.url),
+    program: new URL('./program.ts', import.meta.url),
     subjectOf(seed, placement, options) {
       const plan = placed(planOf(seed, options), placement)
       return {
@@ -32,7 +32,7 @@ export const KINDS: Readonly<Record<'delivery' | 'life', Kind>> = {
     },
   },
   life: {
-    program: new URL('./life/program.js', import.meta.url),
+    program: new URL('./life/program.ts', import.meta.url),
     subjectOf(seed, placement, options) {
       const plan = lifePlanOf(seed, placement, options)
       return { plan, deaths: [], judge: (entries, virtual) => judgeLife(plan, entries, virtual) }

@@ -6,7 +6,7 @@ import { LONG, searchSize } from '@actorlog/assert/long-tests'
 import t from 'tap'
 import { PLANTED_BUGS } from './planted-bugs.ts'
 
-const JUDGE = fileURLToPath(new URL('./judge-main.js', import.meta.url))
+const JUDGE = fileURLToPath(new URL('./judge-main.ts', import.meta.url))
 
 function judge(...words: (string | number)[]): Promise<string> {
   return new Promise((resolve) => {

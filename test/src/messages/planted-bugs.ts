@@ -1,4 +1,4 @@
-// Bugs that the judge must find, each with the rule that finds it. They are edits of the compiled product.
+// Bugs that the judge must find, each with the rule that finds it. They are edits of the product's source.
 import type { Edit } from './product.ts'
 
 /** One bug. */
@@ -17,37 +17,38 @@ export const PLANTED_BUGS: Readonly<Record<string, PlantedBug>> = {
   'a result waits for the end of the tick': {
     kind: 'delivery',
     rule: 'finished-result',
-    find: 'this.sendNow([REPLY, window, ask, value]);\n    }',
+    find: `this.sendNow([REPLY, window, ask, value])
+  }`,
     put: 'this.send([REPLY, window, ask, value]); }',
   },
   'an obeyed abort is a failure': {
     kind: 'delivery',
     rule: 'state',
-    find: 'hasObeyed(error) {',
+    find: 'hasObeyed(error: unknown): boolean {',
     put: 'hasObeyed(error) { return false;',
   },
   'the stop of a child overtakes its messages': {
     kind: 'delivery',
     rule: 'child',
-    find: 'cell.endpoint.refs.partsOf(child.ref).outlet.stop();',
+    find: 'cell.endpoint.refs.partsOf(child.ref).outlet.stop()',
     put: 'stopAfterMailbox(child);',
   },
   'the last frames of a dead thread are not read': {
     kind: 'delivery',
     rule: 'finished-result',
-    find: 'this.receiveAllOf(index);',
+    find: 'this.receiveAllOf(index)',
     put: ';',
   },
   'a timeout does not look for answers': {
     kind: 'delivery',
     rule: 'finished-result',
-    find: 'this.#receiveAnswers();',
+    find: 'this.#receiveAnswers()',
     put: ';',
   },
   'the tells at a dead thread are not reported': {
     kind: 'delivery',
     rule: 'reported',
-    find: 'this.recordDropped(message, 0, loss);',
+    find: 'this.recordDropped(message, 0, loss)',
     put: ';',
   },
   'an error after a timeout reaches nobody': {
@@ -65,25 +66,25 @@ export const PLANTED_BUGS: Readonly<Record<string, PlantedBug>> = {
   'the queue of a stopped pool is left to the garbage collector': {
     kind: 'delivery',
     rule: 'all-free',
-    find: 'this.all.freeQueues.give(this.#shared);',
+    find: 'this.all.freeQueues.give(this.#shared)',
     put: ';',
   },
   'a full stash drops a tell': {
     kind: 'life',
     rule: 'awaited-tells',
-    find: '#keepsSurplus({ envelope: { from, ask } }) {',
+    find: '#keepsSurplus({ envelope: { from, ask } }: HandlerCall): boolean {',
     put: '#keepsSurplus({ envelope: { from, ask } }) { return false;',
   },
   'a full stash slows no sender': {
     kind: 'life',
     rule: 'stash-bound',
-    find: 'stashIsFull(stasher) {',
+    find: 'stashIsFull(stasher: Stasher): void {',
     put: 'stashIsFull(stasher) { return;',
   },
   'open work costs the hooks their time': {
     kind: 'life',
     rule: 'stop-once',
-    find: 'get owingThreads() {',
+    find: 'get owingThreads(): number[] {',
     put: 'get owingThreads() { return [];',
   },
   'the earliest definition stops first': {
@@ -95,19 +96,19 @@ export const PLANTED_BUGS: Readonly<Record<string, PlantedBug>> = {
   'a finished message gives the close no time': {
     kind: 'life',
     rule: 'close-finishes',
-    find: 'noteProgress(now) {',
+    find: 'noteProgress(now: Millis): void {',
     put: 'noteProgress(now) { return;',
   },
   'news overtakes the last tells': {
     kind: 'life',
     rule: 'news-order',
-    find: 'mayBeLeft(key) {',
+    find: 'mayBeLeft(key: string): boolean {',
     put: 'mayBeLeft(key) { return false;',
   },
   'the close counts no message of a worker': {
     kind: 'life',
     rule: 'close-reports',
-    find: 'dropped += endpoint.table.lostOf(thread);',
+    find: 'dropped += endpoint.table.lostOf(thread)',
     put: ';',
   },
   'a watcher hears of the first restart only': {

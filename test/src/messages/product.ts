@@ -1,4 +1,4 @@
-// Compiles a built checkout for virtual threads. All that the judge knows of the product's inside is here and in
+// Compiles a checkout for virtual threads. All that the judge knows of the product's inside is here and in
 // `planted-bugs.ts`. It is found by its text, in any file of the layer, and it is an error if it is not there once.
 import { readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -6,7 +6,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { GLOBAL_NAMES } from './virtual-node/globals.ts'
 import { Modules } from './virtual-node/modules.ts'
 
-/** A change of the compiled code. */
+/** A change of the source. */
 export interface Edit {
   readonly find: string
   readonly put: string
@@ -31,7 +31,7 @@ const EDITS: readonly Edit[] = [
     put: `const ${name} = judge.isSmall ? ${size} : `,
   })),
   // With its value, since the warnings have a constant of this name too.
-  { find: 'const NAMES_MAX = 4096;', put: 'const NAMES_MAX = judge.isSmall ? 8 : 4096;' },
+  { find: 'const NAMES_MAX = 4096', put: 'const NAMES_MAX = judge.isSmall ? 8 : 4096' },
   {
     find: 'new Extents(MEMORY_BYTES)',
     put: 'judge.watched(new Extents(MEMORY_BYTES), MEMORY_BYTES)',
@@ -46,10 +46,9 @@ export function compileProduct(
   programs: readonly URL[],
   bugs: readonly Edit[],
 ): Modules {
-  const dist = join(checkout, 'runtime/dist')
-  const layer = pathToFileURL(join(dist, 'actors/')).href
-  // The sources, since the compiler leaves the output of a file that has moved.
-  const sources = readdirSync(join(checkout, 'runtime/src'), { recursive: true, encoding: 'utf8' })
+  const source = join(checkout, 'runtime/src')
+  const layer = pathToFileURL(join(source, 'actors/')).href
+  const sources = readdirSync(source, { recursive: true, encoding: 'utf8' })
   const threads = THREAD_SOURCES.map((name) =>
     theOnly(
       name,
@@ -60,10 +59,10 @@ export function compileProduct(
   const modules = new Modules({
     entries: [
       ...programs.map((url) => fileURLToPath(url)),
-      ...threads.map((path) => join(dist, path.replace(/\.ts$/, '.js'))),
+      ...threads.map((path) => join(source, path)),
     ],
     globals: [...GLOBAL_NAMES, 'judge'],
-    packages: { '@actorlog/runtime/actors': join(dist, 'actors/index.js') },
+    packages: { '@actorlog/runtime/actors': join(source, 'actors/index.ts') },
     edit: (url, text) =>
       [...places].reduce((edited, [{ find, put }, urls]) => {
         if (!url.startsWith(layer) || !edited.includes(find)) return edited

@@ -8,7 +8,7 @@ t.setTimeout(120_000)
 function run(body: string) {
   const program = `
     import { System } from '${import.meta.resolve('actorlog/actors')}'
-    import { car } from '${new URL('./observed.js', import.meta.url)}'
+    import { car } from '${new URL('./observed.ts', import.meta.url)}'
     const system = await System.start({ workers: 1, blockedTimeout: '3s' })
     system.watch(() => {})
     const ref = await system.spawn(car, 'a')

@@ -111,7 +111,7 @@ function declared(
   return {
     ...commented(name, kind === 'const' ? nodes.map(({ parent }) => parent.parent) : nodes),
     kind,
-    path: file.replace('/dist/', '/src/').replace(/\.d\.ts$/, '.ts'),
+    path: file,
     bases: nodes
       .flatMap(childrenOf)
       .filter(is.isHeritageClause)

@@ -9,7 +9,7 @@ import { temporaryFolder } from '../scenarios/temporary-folder.ts'
 t.setTimeout(180_000)
 
 const DATA = fileURLToPath(new URL('../../releases/0.1.0/data.tar.gz', import.meta.url))
-const CLI = fileURLToPath(new URL('../../../packages/actorlog/dist/cli.js', import.meta.url))
+const CLI = fileURLToPath(new URL('../../../packages/actorlog/src/cli.ts', import.meta.url))
 
 t.test('feature upgrade', async (t) => {
   const env = { ...process.env, ACTORLOG_HOME: '' }

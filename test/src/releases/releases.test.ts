@@ -20,7 +20,7 @@ import { releaseFile, releasesWith } from './release-files.ts'
 
 t.setTimeout(180_000)
 
-const CLI = fileURLToPath(new URL('../../../packages/actorlog/dist/cli.js', import.meta.url))
+const CLI = fileURLToPath(new URL('../../../packages/actorlog/src/cli.ts', import.meta.url))
 const LAST_VERSION_WITH_NAMES = 12
 
 /** The data is as old as its release: nothing of it may expire. */

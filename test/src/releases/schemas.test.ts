@@ -8,7 +8,7 @@ import t from 'tap'
 
 t.setTimeout(120_000)
 
-const CLI = fileURLToPath(new URL('../../../packages/actorlog/dist/cli.js', import.meta.url))
+const CLI = fileURLToPath(new URL('../../../packages/actorlog/src/cli.ts', import.meta.url))
 const FILE = new URL('../../releases/0.2.0/schemas.json', import.meta.url)
 const { topic, versions, requests, records, values } = JSON.parse(readFileSync(FILE, 'utf8'))
 

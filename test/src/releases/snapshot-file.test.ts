@@ -10,7 +10,7 @@ import t from 'tap'
 t.setTimeout(120_000)
 
 const RELEASE = fileURLToPath(new URL('../../releases/0.1.0-b580ac59', import.meta.url))
-const CLI = fileURLToPath(new URL('../../../packages/actorlog/dist/cli.js', import.meta.url))
+const CLI = fileURLToPath(new URL('../../../packages/actorlog/src/cli.ts', import.meta.url))
 
 t.test('the snapshot file of 0.1.0-b580ac59', async (t) => {
   await using cluster = await Cluster.start({ port: 'auto' })

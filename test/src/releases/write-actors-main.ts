@@ -1,5 +1,5 @@
 // Has a built checkout of a release write the journals, snapshots and changelog that `actors.test.ts` opens:
-// `node test/dist/releases/write-actors-main.js CHECKOUT test/releases/VERSION`.
+// `node test/src/releases/write-actors-main.ts CHECKOUT test/releases/VERSION`.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,5 @@
 // Has a built checkout of a release write the topics that `chains.test.ts` opens, and then finish the chain itself:
-// `node test/dist/releases/write-chain-main.js CHECKOUT test/releases/VERSION`.
+// `node test/src/releases/write-chain-main.ts CHECKOUT test/releases/VERSION`.
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'

@@ -1,6 +1,7 @@
 // Has a built checkout of a release write the data directory that `dead-letters.test.ts` opens:
-// `node test/dist/releases/write-dead-letters-main.js CHECKOUT test/releases/VERSION`.
+// `node test/src/releases/write-dead-letters-main.ts CHECKOUT test/releases/VERSION`.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -9,7 +10,8 @@ import { writeArchive } from './archive.ts'
 
 const [checkout, target] = process.argv.slice(2).map((path) => resolve(path))
 if (checkout === undefined || target === undefined) throw new Error('usage: CHECKOUT FOLDER')
-const library = pathToFileURL(join(checkout, 'packages/actorlog/dist/index.js'))
+const { resolve: fileOf } = createRequire(join(checkout, 'packages/actorlog/package.json'))
+const library = pathToFileURL(fileOf('actorlog'))
 const release: typeof import('actorlog') = await import(library.href)
 const parent = mkdtempSync(join(tmpdir(), 'actorlog-release-'))
 

@@ -1,5 +1,5 @@
 // Has a built checkout of a release write the topics and the state directory that `entities.test.ts` opens:
-// `node test/dist/releases/write-entities-main.js CHECKOUT test/releases/VERSION`.
+// `node test/src/releases/write-entities-main.ts CHECKOUT test/releases/VERSION`.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'

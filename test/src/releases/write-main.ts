@@ -1,6 +1,7 @@
 // Has a built checkout of a release write the data directory that `releases.test.ts` opens:
-// `node test/dist/releases/write-main.js CHECKOUT test/releases/VERSION`. Only the release's own code touches the data.
+// `node test/src/releases/write-main.ts CHECKOUT test/releases/VERSION`. Only the release's own code touches the data.
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -17,7 +18,8 @@ const FUTURE = Date.UTC(2100, 0, 1)
 
 const [checkout, target] = process.argv.slice(2).map((path) => resolve(path))
 if (checkout === undefined || target === undefined) throw new Error('usage: CHECKOUT FOLDER')
-const library = pathToFileURL(join(checkout, 'packages/actorlog/dist/index.js'))
+const { resolve: fileOf } = createRequire(join(checkout, 'packages/actorlog/package.json'))
+const library = pathToFileURL(fileOf('actorlog'))
 const release: typeof import('actorlog') = await import(library.href)
 const parent = mkdtempSync(join(tmpdir(), 'actorlog-release-'))
 const dir = join(parent, 'data')

@@ -1,15 +1,17 @@
 // Has a built checkout of a release write the `_schemas` topic and the records that `schemas.test.ts` opens:
-// `node test/dist/releases/write-schemas-main.js CHECKOUT test/releases/VERSION`.
+// `node test/src/releases/write-schemas-main.ts CHECKOUT test/releases/VERSION`.
 import { execFile } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 
 const [checkout, target] = process.argv.slice(2).map((path) => resolve(path))
 if (checkout === undefined || target === undefined) throw new Error('usage: CHECKOUT FOLDER')
-const dist = join(checkout, 'packages/actorlog/dist')
-const release: typeof import('actorlog') = await import(pathToFileURL(join(dist, 'index.js')).href)
+const { resolve: fileOf } = createRequire(join(checkout, 'packages/actorlog/package.json'))
+const program = join(checkout, 'packages/actorlog/bin/actorlog.js')
+const release: typeof import('actorlog') = await import(pathToFileURL(fileOf('actorlog')).href)
 const cluster = await release.Cluster.start({ brokers: 1, port: 'auto', schemaRegistry: true })
 const url = cluster.schemaRegistryUrl
 
@@ -23,7 +25,7 @@ async function call(line: string, body?: object): Promise<unknown> {
 
 async function run(input: string, ...words: string[]): Promise<string[]> {
   const at = ['-b', cluster.bootstrapServers, '--schema-registry', url]
-  const running = promisify(execFile)(process.execPath, [join(dist, 'cli.js'), ...words, ...at])
+  const running = promisify(execFile)(process.execPath, [program, ...words, ...at])
   running.child.stdin?.end(input)
   return (await running).stdout.trim().split('\n')
 }

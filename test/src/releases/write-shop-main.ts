@@ -1,5 +1,5 @@
 // Has a built checkout of a release write the shop that `shop.test.ts` opens, and then finish the shop itself:
-// `node test/dist/releases/write-shop-main.js CHECKOUT test/releases/VERSION`.
+// `node test/src/releases/write-shop-main.ts CHECKOUT test/releases/VERSION`.
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'

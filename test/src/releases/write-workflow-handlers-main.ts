@@ -1,5 +1,5 @@
 // Has a built checkout of a release leave runs with handlers, and then finish them for the expected results:
-// `node test/dist/releases/write-workflow-handlers-main.js CHECKOUT FOLDER [OTHER]`.
+// `node test/src/releases/write-workflow-handlers-main.ts CHECKOUT FOLDER [OTHER]`.
 // With OTHER, that checkout's workflows finish them, which shows whether a release can take runs back.
 import { beginShops, finishShops, shopOf } from './workflow-handler-definitions.ts'
 import { writeRuns } from './write-runs.ts'

@@ -1,5 +1,5 @@
 // Has a built checkout of a release leave runs after an accepted removal of a `start`, and then finish them for the
-// keys that their steps would have had: `node test/dist/releases/write-workflow-keys-main.js CHECKOUT FOLDER`.
+// keys that their steps would have had: `node test/src/releases/write-workflow-keys-main.ts CHECKOUT FOLDER`.
 import { Billing } from './workflow-key-definitions.ts'
 import { writeRuns } from './write-runs.ts'
 

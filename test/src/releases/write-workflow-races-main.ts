@@ -1,5 +1,5 @@
 // Has a built checkout of a release leave runs after a race, and then finish them for the expected results:
-// `node test/dist/releases/write-workflow-races-main.js CHECKOUT test/releases/FOLDER`.
+// `node test/src/releases/write-workflow-races-main.ts CHECKOUT test/releases/FOLDER`.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'

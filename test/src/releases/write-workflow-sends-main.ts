@@ -1,5 +1,5 @@
 // Has a built checkout of a release leave runs whose handlers send, and then finish them for the expected results:
-// `node test/dist/releases/write-workflow-sends-main.js CHECKOUT FOLDER [OTHER]`.
+// `node test/src/releases/write-workflow-sends-main.ts CHECKOUT FOLDER [OTHER]`.
 // With OTHER, that checkout finishes them.
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
@@ -15,7 +15,7 @@ await writeRuns('sends', {
   },
   async finish({ system, workflow, checkout, bootstrap }) {
     const club = clubOf(workflow, { isMended: true })
-    const cli = join(checkout, 'packages/actorlog/dist/cli.js')
+    const cli = join(checkout, 'packages/actorlog/bin/actorlog.js')
     const retry = (id: string): Promise<unknown> =>
       promisify(execFile)(process.execPath, [cli, 'workflow', 'retry', 'club', id, '-b', bootstrap])
     await system.run(club)

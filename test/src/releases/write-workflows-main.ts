@@ -1,5 +1,5 @@
 // Has a built checkout of a release write the topics that `workflows.test.ts` opens:
-// `node test/dist/releases/write-workflows-main.js CHECKOUT test/releases/FOLDER`.
+// `node test/src/releases/write-workflows-main.ts CHECKOUT test/releases/FOLDER`.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'

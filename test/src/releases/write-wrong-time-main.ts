@@ -1,5 +1,5 @@
 // Has a built checkout of a release up to 0.9.0 write the topics that `wrong-time.test.ts` opens:
-// `node test/dist/releases/write-wrong-time-main.js CHECKOUT test/releases/VERSION`.
+// `node test/src/releases/write-wrong-time-main.ts CHECKOUT test/releases/VERSION`.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'

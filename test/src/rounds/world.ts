@@ -1,6 +1,6 @@
 // The cluster of the rounds: three brokers on threads of this process, or in a process that is killed as a whole.
 import type { Cluster } from '@actorlog/broker'
-import { startThreads } from '../bundled-threads.ts'
+import { startThreads } from '@actorlog/broker'
 import { Child } from '../driver/child.ts'
 
 type Fault = 'kill' | 'restart' | 'pause' | 'resume' | 'cut' | 'heal'
@@ -24,7 +24,7 @@ export async function threadWorld(folder: string, ports: number[] = [0, 0, 0]): 
 
 /** `kill` is `kill -9` of the process, and `restart` starts it again on the same folder and ports. */
 export async function processWorld(folder: string): Promise<World> {
-  const program = new URL('./cluster-main.js', import.meta.url)
+  const program = new URL('./cluster-main.ts', import.meta.url)
   let child = new Child(program, [folder])
   const bootstrapServers = await child.call<string>('address')
   const ports = bootstrapServers.split(',').map((each) => Number(each.split(':')[1]))

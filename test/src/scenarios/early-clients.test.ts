@@ -3,11 +3,11 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { eventually } from '@actorlog/assert/eventually'
+import { startThreads } from '@actorlog/broker'
 import { Reader } from '@actorlog/bytes'
 import { encodeRequest, readResponseHeader } from '@actorlog/protocol'
 import { metadataApi } from '@actorlog/protocol/client/03-metadata'
 import t from 'tap'
-import { startThreads } from '../bundled-threads.ts'
 
 const VERSION = 8
 const REQUEST = Buffer.concat(

@@ -2,9 +2,9 @@
 // asks for it is told where the topic begins now.
 
 import { eventually } from '@actorlog/assert/eventually'
+import { startThreads } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
 import t from 'tap'
-import { startThreads } from '../bundled-threads.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
 const PROPERTIES = {

@@ -53,12 +53,12 @@ t.test('without a scenario seeds bring everything', async (t) => {
   t.ok(outcome.virtualMs >= 2_000)
 })
 
-const shop = program(new URL('./fixtures/shop.js', import.meta.url), { orders: 40 })
+const shop = program(new URL('./fixtures/shop.ts', import.meta.url), { orders: 40 })
 
 t.test('a shop loses no order', simTest({ ...orders, name: 'a shop', workloads: [shop] }))
 
 t.test('node:test shows the story', async (t) => {
-  const file = fileURLToPath(new URL('./fixtures/with-node-test.js', import.meta.url))
+  const file = fileURLToPath(new URL('./fixtures/with-node-test.ts', import.meta.url))
   const { NODE_OPTIONS: _, NODE_TEST_CONTEXT: __, ...env } = process.env
   const words = ['--test', '--test-reporter=tap', file]
   const { stdout } = spawnSync(process.execPath, words, { cwd: t.testdir(), env, encoding: 'utf8' })

@@ -7,11 +7,10 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { eventually } from '@actorlog/assert/eventually'
-import { type Cluster, startLocal } from '@actorlog/broker'
+import { type Cluster, startLocal, startThreads } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
 import { MemoryFiles, readWhole } from '@actorlog/io-interfaces'
 import t from 'tap'
-import { startThreads } from '../bundled-threads.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
 const MARKER = '.kafka_cleanshutdown'
@@ -124,7 +123,7 @@ t.test('in memory too, a killed broker finds what it had written', async (t) => 
 })
 
 t.test('a process that has closed its cluster ends by itself', async (t) => {
-  const child = fork(fileURLToPath(new URL('./fixtures/start-and-close.js', import.meta.url)))
+  const child = fork(fileURLToPath(new URL('./fixtures/start-and-close.ts', import.meta.url)))
   const [code] = await once(child, 'exit')
   t.equal(code, 0)
 })

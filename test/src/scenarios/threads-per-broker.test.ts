@@ -1,12 +1,12 @@
 // One broker on several real threads: its data outlives kills, and its directory opens with any number of threads.
 import { eventually } from '@actorlog/assert/eventually'
 import type { Cluster } from '@actorlog/broker'
+import { startThreads } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
 import { nodeFiles } from '@actorlog/io-node'
 import { OFFSET_CHECKPOINTS, readOffsetCheckpoint } from '@actorlog/storage'
 import { Cluster as Library } from 'actorlog'
 import t, { seededBytes } from 'tap'
-import { startThreads } from '../bundled-threads.ts'
 import { endsOf, readBack } from '../driver/read-back.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 

@@ -9,7 +9,7 @@ const ROOT = new URL('../../../', import.meta.url)
 const edits = PLANTED_LEAKS[process.env[PLANT_VARIABLE] ?? ''] ?? []
 const made = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
 if (edits.length > 0) {
-  register('./packages/self-checks/dist/mutants/source-hooks.js', ROOT, { data: { edits, made } })
+  register('./packages/self-checks/src/mutants/source-hooks.ts', ROOT, { data: { edits, made } })
 }
 serveMemory(() => Atomics.load(made, 0) === edits.length)
-await import(new URL('runtime/dist/threads/worker-main.js', ROOT).href)
+await import(new URL('runtime/src/threads/worker-main.ts', ROOT).href)

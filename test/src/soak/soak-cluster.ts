@@ -81,10 +81,7 @@ export async function startSoakCluster(folder: string): Promise<SoakCluster> {
         },
       },
     ],
-    bundled: {
-      entry: new URL('./broker-thread-main.js', import.meta.url),
-      kinds: new URL('../../../packages/broker/dist/thread-module.js', import.meta.url),
-    },
+    entry: new URL('./broker-thread-main.ts', import.meta.url),
   })
   const secured = cluster.listeners[1]?.bootstrapServers ?? ''
   let logins = 0

@@ -12,7 +12,7 @@ import { eventually } from '@actorlog/assert/eventually'
 
 const CHANNEL = 'actorlog-soak'
 const ANSWER_MS_MAX = 120_000
-const SNAPSHOT_SIZE = fileURLToPath(new URL('./snapshot-size-main.js', import.meta.url))
+const SNAPSHOT_SIZE = fileURLToPath(new URL('./snapshot-size-main.ts', import.meta.url))
 
 /** The memory of one thread. */
 export interface ThreadMemory {

@@ -7,7 +7,7 @@ import t from 'tap'
 
 t.setTimeout(600_000)
 
-const program = fileURLToPath(new URL('fixtures/record-allocation.js', import.meta.url))
+const program = fileURLToPath(new URL('fixtures/record-allocation.ts', import.meta.url))
 // V8 pretenures only while the young generation has its full size.
 const flags = ['--min-semi-space-size=16', '--max-semi-space-size=16']
 

@@ -17,7 +17,7 @@ const BYTES_MAX = {
 }
 
 // What is optimized allocates less, and with this flag that depends on the count of calls, not on the machine.
-const program = fileURLToPath(new URL('fixtures/record-allocation.js', import.meta.url))
+const program = fileURLToPath(new URL('fixtures/record-allocation.ts', import.meta.url))
 const measured = JSON.parse(`${execFileSync(execPath, ['--no-concurrent-recompilation', program])}`)
 
 for (const [load, most] of Object.entries(BYTES_MAX))

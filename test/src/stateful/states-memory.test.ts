@@ -52,7 +52,7 @@ t.test(`${KEYS} keys in a heap of ${HEAP_MIB} MiB`, async (t) => {
   }
   await producer.sendAll(changelog, copies('all:k0'))
   await producer.sendAll(changelog, copies('all:k1'))
-  const program = fileURLToPath(new URL('fixtures/list-states.js', import.meta.url))
+  const program = fileURLToPath(new URL('fixtures/list-states.ts', import.meta.url))
   const args = [`--max-old-space-size=${HEAP_MIB}`, program, cluster.bootstrapServers]
   const { stdout } = await promisify(execFile)(execPath, args)
   t.same(JSON.parse(stdout), { keys: KEYS, sum: 2 * KEYS, isAscending: true })

@@ -1,9 +1,10 @@
 // The names that users can import, as a list that a reviewer sees change. After a change that is
-// meant: UPDATE=1 node test/dist/style/exports.test.js
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+// meant: UPDATE=1 node test/src/style/exports.test.ts
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { env } from 'node:process'
 import t from 'tap'
+import { declarationsOf } from '../reference/compiler.ts'
 import { ROOT, type Workspace, workspaces } from './repository.ts'
 
 const SNAPSHOT = join(ROOT, 'test/golden/public-names.txt')
@@ -16,7 +17,7 @@ t.test('the public names are those of the list', async (t) => {
   const text = `${names.join('\n')}\n`
   if (env['UPDATE'] === '1') writeFileSync(SNAPSHOT, text)
   const listed = new Set(readFileSync(SNAPSHOT, 'utf8').trim().split('\n'))
-  const hint = 'UPDATE=1 node test/dist/style/exports.test.js writes the list anew'
+  const hint = 'UPDATE=1 node test/src/style/exports.test.ts writes the list anew'
   t.same(
     names.filter((name) => !listed.has(name)),
     [],
@@ -30,19 +31,18 @@ t.test('the public names are those of the list', async (t) => {
 })
 
 t.test('whoever checks our types needs none of a browser', async (t) => {
-  const dist = join(ROOT, 'runtime/dist')
-  const paths = readdirSync(dist, { encoding: 'utf8', recursive: true })
-  const declarations = paths.filter((path) => path.endsWith('.d.ts'))
-  t.ok(declarations.length > 0)
-  const isOfBrowsers = (path: string) =>
-    readFileSync(join(dist, path), 'utf8').includes("from 'comlink'")
-  t.same(declarations.filter(isOfBrowsers), [])
+  const declarations = declarationsOf('runtime')
+  t.ok(declarations.size > 0)
+  t.same(
+    [...declarations.keys()].filter((path) => declarations.get(path)?.includes("from 'comlink'")),
+    [],
+  )
 })
 
 function entryPoints({ name, folder, manifest }: Workspace) {
   return Object.entries(manifest.exports ?? {}).map(([subpath, target]) => ({
     specifier: name + subpath.slice(1),
-    path: join(ROOT, folder, target.default.replace(/dist\/(.*)\.js$/, 'src/$1.ts')),
+    path: join(ROOT, folder, target),
   }))
 }
 

@@ -14,7 +14,7 @@ export type SqliteResponse = { readonly rows: readonly Cells[] } | { readonly er
 /** Resolves when the thread has loaded SQLite. The file need not exist yet. */
 export function openSqlite({ paths }: FileAddress): Promise<Session> {
   return sessionWith(
-    new Worker(new URL('./sqlite-worker.js', import.meta.url), { workerData: paths }),
+    new Worker(new URL('./sqlite-worker.ts', import.meta.url), { workerData: paths }),
     RESPONSE_MS,
   )
 }
@@ -22,7 +22,7 @@ export function openSqlite({ paths }: FileAddress): Promise<Session> {
 /** Resolves when the thread has connected. A copy takes several statements, each with its own limit. */
 export function openMongo(address: MongoAddress): Promise<Session> {
   return sessionWith(
-    new Worker(new URL('./mongodb-worker.js', import.meta.url), { workerData: address }),
+    new Worker(new URL('./mongodb-worker.ts', import.meta.url), { workerData: address }),
     3 * RESPONSE_MS,
   )
 }

@@ -12,13 +12,13 @@ const home = new CommandHome({ ACTORLOG_SPANS: outer })
 t.teardown(() => home.end())
 const exec = (...words: string[]) => home.run('exec', '-n', '1', ...words)
 const urlOf = (path: string): string =>
-  new URL(`../../../actorlog/dist/${path}`, import.meta.url).href
+  new URL(`../../../actorlog/src/${path}`, import.meta.url).href
 
 const file = join(home.folder, 'shop.test.mjs')
 writeFileSync(
   file,
   `import { test } from 'node:test'
-  import { Cluster } from '${urlOf('index.js')}'
+  import { Cluster } from '${urlOf('index.ts')}'
   process.chdir('..')
   for (let n = 1; n <= 20; n++)
     test('test ' + n, async () => {
@@ -32,7 +32,7 @@ writeFileSync(
 )
 
 t.test("the lines are those of node:test's failed test, though many tests follow", async (t) => {
-  const reporter = `--import=${urlOf('node-test.js')}`
+  const reporter = `--import=${urlOf('node-test.ts')}`
   const { code, stdout, stderr } = await exec('--', process.execPath, reporter, '--test', file)
   t.equal(code, 1)
   t.match(stdout, /pass 19/)
@@ -89,7 +89,7 @@ t.test('a stdout that cannot be written gives a warning, and keeps the exit code
     ]
     const { status, stderr } = spawnSync(
       process.execPath,
-      [fileURLToPath(urlOf('cli.js')), ...words],
+      [fileURLToPath(urlOf('cli.ts')), ...words],
       {
         env: { ...process.env, ACTORLOG_HOME: home.folder },
         stdio: ['ignore', readOnly, 'pipe'],

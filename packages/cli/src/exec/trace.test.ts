@@ -9,7 +9,7 @@ import { traceIn } from './fixtures/trace-json.ts'
 const home = new CommandHome({ SUITE_PASSWORD: 'password-secret' })
 t.teardown(() => home.end())
 const [xml, traces] = [join(home.folder, 'junit.xml'), join(home.folder, 'traces')]
-const program = fileURLToPath(new URL('./fixtures/suite-main.js', import.meta.url))
+const program = fileURLToPath(new URL('./fixtures/suite-main.ts', import.meta.url))
 const exec = (...words: string[]) => home.run('exec', '-n', '1', ...words)
 const suite = (...flags: string[]) =>
   exec(

@@ -160,6 +160,7 @@ function startAndRemove(home: CommandHome, env: NodeJS.ProcessEnv): number {
   const installed = join(project, 'node_modules/actorlog')
   for (const part of ['package.json', 'bin', 'dist/bundle'])
     cpSync(join(ownPackage, part), join(installed, part), { recursive: true })
+  rmSync(join(installed, 'dist/bundle/built-from.json'))
   const dependencies = join(home.folder, 'outer/node_modules')
   symlinkSync(join(ownPackage, '../../node_modules'), dependencies, 'junction')
   const words = [join(installed, 'bin/actorlog.js'), 'start', '-d', '--schema-registry', ...SMALL]

@@ -27,6 +27,8 @@ import { claimedNames, listed, readClaim } from './claim.ts'
 
 /** Written by the bundler. */
 const BUILD_FILE = 'build.json'
+/** Only the bundle of a checkout has this file. */
+const CHECKOUT_STAMP = 'built-from.json'
 /** Lists a copy's files with their sizes. It is executable, to show whether the disk allows native modules. */
 const SEAL = 'complete'
 const UNUSED_MS = 24 * 3_600_000
@@ -57,7 +59,7 @@ export function programIn(files: ProgramFiles | undefined, program: string): str
 /** Copies the bundle in `installed`, unless that was done. A checkout is not copied: its user wants each new build. */
 export function copyProgram(env: Io['env'], installed: string, warn: Warn): ProgramFiles {
   const isPackage =
-    existsSync(join(installed, BUILD_FILE)) && !existsSync(join(installed, '../.tsbuildinfo'))
+    existsSync(join(installed, BUILD_FILE)) && !existsSync(join(installed, CHECKOUT_STAMP))
   // These find packages in their own ways, which do not lead into a copy.
   const hasOwnResolver = ['pnp', 'deno', 'bun'].some((it) => it in process.versions)
   if (!isPackage || hasOwnResolver || env['ACTORLOG_PROGRAM_COPY'] === 'off') return { installed }

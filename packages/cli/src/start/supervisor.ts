@@ -7,7 +7,6 @@ import { fileURLToPath } from 'node:url'
 import type { ChaosVerb } from '@actorlog/http-api/control/verbs'
 import { markProcess } from '@actorlog/io-node'
 import { resolverOptions } from '@actorlog/io-node/thread-options'
-import { clusterProgram } from '@actorlog/library/cluster-program'
 import { runFolder } from '@actorlog/user-io/state-folder'
 import type { ClusterStatus } from '../control/cluster-status.ts'
 import type { OwnClaim } from '../life/claim.ts'
@@ -68,7 +67,7 @@ export class Supervisor {
     this.#options = options
     this.#own = own
     this.#events = events
-    const program = clusterProgram() ?? new URL('./cluster-process.js', import.meta.url)
+    const program = new URL('./cluster-process.ts', import.meta.url)
     this.#program = programIn(own.claim.files, fileURLToPath(program))
   }
 

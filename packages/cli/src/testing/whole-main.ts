@@ -3,7 +3,7 @@
 import type { WholeMain } from '../io.ts'
 
 const whole: { main: WholeMain } = await import(
-  new URL('../../../actorlog/dist/main.js', import.meta.url).href
+  new URL('../../../actorlog/src/main.ts', import.meta.url).href
 )
 
 /** Runs one command in this process. */

@@ -7,8 +7,11 @@ import type { FileContents } from '../index.ts'
 import { installedDependencies, manifestIn, neededBy } from './installed-dependencies.ts'
 
 const programFolder = dirname(ownProgram())
-/** In a checkout, the program may run from the modules beside the bundle. */
-const bundle = join(programFolder, existsSync(join(programFolder, 'build.json')) ? '' : 'bundle')
+/** In a checkout, the program may run from the source, and an image still needs the bundle. */
+const bundle = join(
+  programFolder,
+  existsSync(join(programFolder, 'build.json')) ? '' : '../dist/bundle',
+)
 /** V8's cached code and the stamp of a checkout belong to this machine. */
 const LOCAL = ['kept', 'built-from.json', 'types']
 

@@ -190,7 +190,7 @@ t.test("the console tools read their flags as Kafka's do", async (t) => {
   await member
 
   // --property prints a notice, which nobody reads here.
-  const program = fileURLToPath(new URL('../../../actorlog/dist/cli.js', import.meta.url))
+  const program = fileURLToPath(new URL('../../../actorlog/src/cli.ts', import.meta.url))
   const unread = spawn(process.execPath, [program, ...produce, '--property=parse.key=false'])
   unread.stdout.destroy()
   unread.stdin.end('two\n')

@@ -20,9 +20,7 @@ const fileHeaders = {
 
 /** `name` is its path in the build. */
 export async function consoleFile(name: string): Promise<Response> {
-  const { files } = await import('@actorlog/console/files').catch(() => {
-    throw new HttpError(503, 'NOT_BUILT', 'the console has not been built', 'run: npm run build')
-  })
+  const { files } = await import('@actorlog/console/files')
   const text = files[name]
   if (text === undefined) throw new HttpError(404, 'UNKNOWN_ROUTE', 'unknown file')
   const type = `${mediaTypes[name.slice(name.lastIndexOf('.') + 1)]}; charset=utf-8`

@@ -25,7 +25,6 @@ import {
 import { ExplainedError } from '@actorlog/user-io/explained-error'
 import { ConfigProviders, isProviderParameter } from '@actorlog/user-io/input/config-providers'
 import { checkedName, dataFolder } from '@actorlog/user-io/state-folder'
-import { threadPrograms } from '../cluster-program.ts'
 import { chosenKafkaVersion, chosenTiming, variableSource } from './choices.ts'
 import { areRacks, RACKS_FORM } from './racks.ts'
 
@@ -159,7 +158,6 @@ export function brokerOptions(options: ClusterOptions): ThreadsOptions {
     ports,
     folder,
     properties: propertiesOf(options, timing, brokerKeysOf(kafkaVersion)),
-    ...(hasThreads(options) && { bundled: threadPrograms() }),
   }
 }
 

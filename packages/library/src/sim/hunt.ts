@@ -18,7 +18,6 @@ import {
 } from '@actorlog/simulator/search'
 import { ownCommand } from '@actorlog/user-io/own-command'
 import { version } from '@actorlog/user-io/version'
-import { simulationProgram } from '../cluster-program.ts'
 import { CheckingPool, isRepeatable } from './checking-pool.ts'
 import { Inconclusive } from './inconclusive.ts'
 
@@ -92,12 +91,8 @@ const SHRINK_MS_MAX = 60_000
 export async function hunt(plans: Iterable<Plan>, options: HuntOptions): Promise<Hunt> {
   const { workers, bail = false, signal, keepsTimeline = false, searched, ended } = options
   const begunMs = performance.now()
-  const program = simulationProgram()
   await using pool = new CheckingPool(
-    {
-      ...(workers === undefined ? {} : { workers }),
-      ...(program === undefined ? {} : { program }),
-    },
+    workers === undefined ? {} : { workers },
     options.env ?? process.env,
   )
   const doubts = new Inconclusive()

@@ -12,7 +12,7 @@ t.setTimeout(300_000)
 
 const PROGRAMS = `
 import { readFileSync } from 'node:fs'
-import { actor, entity, processor, workflow } from '${new URL('../../../actorlog/dist/actors.js', import.meta.url)}'
+import { actor, entity, processor, workflow } from '${new URL('../../../actorlog/src/actors.ts', import.meta.url)}'
 const fault = readFileSync(new URL('./fault', import.meta.url), 'utf8')
 if (fault === 'throws') throw new Error('no database')
 if (fault === 'exits') process.exit(7)

@@ -23,7 +23,7 @@ async function definitionIn(folder: string, kind: Kind, name: string, row: numbe
   writeFileSync(
     file,
     `import { BroadcastChannel, isMainThread } from 'node:worker_threads'
-    import { define, ROWS } from ${JSON.stringify(new URL('./fixtures/mistakes.js', import.meta.url))}
+    import { define, ROWS } from ${JSON.stringify(new URL('./fixtures/mistakes.ts', import.meta.url))}
     if (!isMainThread) process.emitWarning = (text) => {
       const channel = new BroadcastChannel('mistakes')
       channel.postMessage(text)

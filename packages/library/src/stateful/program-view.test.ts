@@ -147,7 +147,7 @@ t.test('it answers while a worker is blocked', async (t) => {
 t.test('a module that cannot be imported is the reason', async (t) => {
   const source = `
     import { readFileSync } from 'node:fs'
-    import { entity } from '${new URL('../../../actorlog/dist/actors.js', import.meta.url)}'
+    import { entity } from '${new URL('../../../actorlog/src/actors.ts', import.meta.url)}'
     if (readFileSync(new URL('./fault', import.meta.url), 'utf8')) throw new Error('no database')
     export const account = entity('account', { module: import.meta.url, partitions: 1, on: { add() {} } })`
   const folder = t.testdir({ 'account.mjs': source, fault: '' })

@@ -15,7 +15,7 @@ import { warningsOf } from './fixtures/warnings.ts'
 
 t.setTimeout(300_000)
 
-const IMPORT = `import { actor, entity, processor, service, workflow } from '${new URL('../../../actorlog/dist/actors.js', import.meta.url)}'`
+const IMPORT = `import { actor, entity, processor, service, workflow } from '${new URL('../../../actorlog/src/actors.ts', import.meta.url)}'`
 const FILES = {
   log: '',
   fault: '',

@@ -18,7 +18,7 @@ t.teardown(async () => {
   await system.close()
   await cluster.close()
 })
-const file = fileURLToPath(new URL('./fixtures/fatal-workflows.js', import.meta.url))
+const file = fileURLToPath(new URL('./fixtures/fatal-workflows.ts', import.meta.url))
 const startProcess = () => fork(file, ['--run-job', cluster.bootstrapServers], { execArgv: [] })
 
 /** Resolves when it is committed that the run's step has become a long one for the `count`th time. */

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
 
-const suite = fileURLToPath(new URL('./fixtures/suite-main.js', import.meta.url))
+const suite = fileURLToPath(new URL('./fixtures/suite-main.ts', import.meta.url))
 const { stdout, stderr } = spawnSync(process.execPath, ['--test-reporter=tap', suite], {
   encoding: 'utf8',
   timeout: 120_000,

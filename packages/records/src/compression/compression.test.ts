@@ -176,7 +176,7 @@ t.test('snappy: ARMv8.0 loads no binary, and reads and refuses the same blocks',
   for (const bit of [1, 2, 0x10, 0xf0])
     blocks.push(...Array.from(raw, (byte, at) => raw.with(at, byte ^ bit)))
   const program = `import fs from 'node:fs'
-    import { codecNamed } from ${JSON.stringify(new URL('./index.js', import.meta.url).href)}
+    import { codecNamed } from ${JSON.stringify(new URL('./index.ts', import.meta.url).href)}
     const blocks = JSON.parse(fs.readFileSync(0))
     const { readFileSync } = fs
     const vector = Buffer.from(new BigUint64Array([6n, 4096n, 16n, 0x8fbn, 0n, 0n]).buffer)

@@ -61,7 +61,7 @@ export class RegistryThread {
   }
 
   #spawn(): Promise<void> {
-    const worker = new Worker(new URL('./registry-thread.js', import.meta.url), {
+    const worker = new Worker(new URL('./registry-thread.ts', import.meta.url), {
       workerData: { options: this.#options, isGated: this.#isGated } satisfies RegistryData,
       ...threadOptions(),
     })

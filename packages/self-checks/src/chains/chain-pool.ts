@@ -8,6 +8,6 @@ export function chainPool(
   threads: number,
   edits: readonly Edit[] = [],
 ): Piscina<ChainTask, JudgedChain> {
-  const filename = new URL('./chain-thread.js', import.meta.url).href
+  const filename = new URL('./chain-thread.ts', import.meta.url).href
   return new Piscina({ filename, minThreads: threads, maxThreads: threads, workerData: edits })
 }

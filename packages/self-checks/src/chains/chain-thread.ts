@@ -8,7 +8,7 @@ import type { ChainTask, JudgedChain } from './judge-chain.ts'
 const edits: readonly Edit[] = workerData ?? []
 const made = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
 const data: SourceHooksOptions = { edits, made }
-if (edits.length > 0) register('../mutants/source-hooks.js', import.meta.url, { data })
+if (edits.length > 0) register('../mutants/source-hooks.ts', import.meta.url, { data })
 
 const { judgeChain } = await import('./judge-chain.ts')
 

@@ -26,7 +26,7 @@ t.test('without a planted bug', LONG, async (t) => {
 
 for (const [mutant, checker] of Object.entries({ B01: 'W18', B02: 'W32' })) {
   t.test(`${checker} finds ${mutant}`, LONG, async (t) => {
-    const program = new URL('./mutant-thread.js', import.meta.url)
+    const program = new URL('./mutant-thread.ts', import.meta.url)
     await using pool = new SimulationPool({ workers: 1, program, programInput: mutant })
     t.match((await pool.run(plan)).verdict.findings, [{ checker }])
   })

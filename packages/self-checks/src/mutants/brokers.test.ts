@@ -402,7 +402,7 @@ const harmless: Record<string, Name> = {
   N10: 'the controller is killed on slow links',
 }
 
-const program = new URL('./mutant-thread.js', import.meta.url)
+const program = new URL('./mutant-thread.ts', import.meta.url)
 /** Shared, as a new thread spends most of a run on loading and compiling. An idle one ends with the process. */
 const unchanged = new SimulationPool({ workers: 1 })
 /** Several bugs are found by the same plan. */
@@ -453,8 +453,8 @@ for (const [mutant, name] of Object.entries(harmless)) {
 
 // No scenario is known to reach this bug: the replica fetcher has its own check for late responses.
 t.test('the tests of replication find Q02', LONG, async (t) => {
-  const file = new URL('../../../replication/dist/partition.test.js', import.meta.url)
-  const hooks = JSON.stringify(new URL('./source-hooks.js', import.meta.url))
+  const file = new URL('../../../replication/src/partition.test.ts', import.meta.url)
+  const hooks = JSON.stringify(new URL('./source-hooks.ts', import.meta.url))
   const edits = JSON.stringify(mutants.find(({ id }) => id === 'Q02')?.edits)
   const plant = `import { register } from 'node:module'
     register(${hooks}, { data: { edits: ${edits}, made: new Int32Array(1) } })`

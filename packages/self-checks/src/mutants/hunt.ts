@@ -9,7 +9,7 @@ import type { Replay } from '@actorlog/simulator/shrink/shrinking'
 import type { ControlGroup } from './control-group.ts'
 import type { Mutant } from './mutant.ts'
 
-const PROGRAM = new URL('./mutant-thread.js', import.meta.url)
+const PROGRAM = new URL('./mutant-thread.ts', import.meta.url)
 const REPLAYS = 3
 const SHRINK_REPLAYS_MAX = 2_000
 /** Longer than any run: beyond it, a bug has stopped virtual time. */

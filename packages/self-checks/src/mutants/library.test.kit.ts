@@ -58,7 +58,7 @@ export async function findingsWithout(
   mutant: string,
   [checker, scenario]: Cases[string],
 ): Promise<readonly unknown[]> {
-  const program = new URL('./mutant-thread.js', import.meta.url)
+  const program = new URL('./mutant-thread.ts', import.meta.url)
   await using ill = new SimulationPool({ workers: 1, program, programInput: mutant })
   for (let seed = 1; seed <= SEEDS_MAX; seed++) {
     const options = { seed: String(seed), catalogue: simCatalogue }

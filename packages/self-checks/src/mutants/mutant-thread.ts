@@ -10,7 +10,7 @@ if (mutant === undefined) throw new Error(`there is no mutant '${workerData}'`)
 const { id, edits } = mutant
 const made = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
 const data: SourceHooksOptions = { edits, made }
-register('./source-hooks.js', import.meta.url, { data })
+register('./source-hooks.ts', import.meta.url, { data })
 
 const { default: simulation } = await import('@actorlog/simulator/pool/simulation-thread')
 const missing = edits.length - Atomics.load(made, 0)

@@ -4,9 +4,9 @@
 /** How hard it is to find: by any kill, by two faults or a certain workload, or only by a rare chain of them. */
 export type MutantClass = 'easy' | 'medium' | 'hard' | 'canary' | 'harmless'
 
-/** One replacement in one compiled file. Any run of white space matches any other. */
+/** One replacement in one source file. Any run of white space matches any other. */
 export interface Edit {
-  /** Package and file: `storage/log` is `log.js` of the package `storage`. */
+  /** Package and file: `storage/log` is `log.ts` of the package `storage`. */
   readonly in: string
   readonly find: string
   readonly put: string
@@ -27,11 +27,11 @@ export interface Mutant {
   readonly edits: readonly Edit[]
 }
 
-/** Whether `url` is the compiled file of the edit. */
+/** Whether `url` is the file of the edit. */
 export function isIn(edit: Edit, url: string): boolean {
   const cut = edit.in.indexOf('/')
   const [room, file] = [edit.in.slice(0, cut), edit.in.slice(cut + 1)]
-  return url.endsWith(`/${room}/dist/${file}.js`)
+  return url.endsWith(`/${room}/src/${file}.ts`)
 }
 
 /** Applies the edits. Throws unless each text occurs exactly once, since the code must have changed. */
@@ -43,7 +43,7 @@ export function edited(source: string, edits: readonly Edit[]): string {
     )
     const [first] = found
     if (first === undefined || found.length > 1)
-      throw new Error(`${edit.in}.js has ${found.length} times, not once: ${edit.find}`)
+      throw new Error(`${edit.in}.ts has ${found.length} times, not once: ${edit.find}`)
     text = text.slice(0, first.index) + edit.put + text.slice(first.index + first[0].length)
   }
   return text

@@ -10,11 +10,11 @@ import { mutants } from './index.ts'
 import { type Edit, edited, isIn } from './mutant.ts'
 import { ROOT } from './operator-tests.ts'
 
-/** The compiled file of an edit, in the link that npm has made to its package. */
+/** The file of an edit, in the link that npm has made to its package. */
 function fileOf({ in: place }: Edit): string {
   const cut = place.indexOf('/')
   const folder = join(ROOT, 'node_modules/@actorlog', place.slice(0, cut))
-  return join(folder, 'dist', `${place.slice(cut + 1)}.js`)
+  return join(folder, 'src', `${place.slice(cut + 1)}.ts`)
 }
 
 t.test('the text of each edit occurs exactly once', async (t) => {
@@ -31,7 +31,7 @@ t.test('the text of each edit occurs exactly once', async (t) => {
 })
 
 t.test('every planted bug and harmless change has a test in this folder', async (t) => {
-  const folder = new URL('../../src/mutants/', import.meta.url)
+  const folder = new URL('./', import.meta.url)
   const code = readdirSync(folder)
     .filter((name) => name.endsWith('.test.ts'))
     .map((name) => readFileSync(new URL(name, folder), 'utf8'))
@@ -59,7 +59,7 @@ t.test('a planted bug is found, and the same run without it has no findings', as
     { topics: [{ name: 'orders' }], workloads: [{ kind: 'queue' }] },
     { catalogue: wholeCatalogue, timeMs: 1_000 },
   )
-  const program = new URL('./mutant-thread.js', import.meta.url)
+  const program = new URL('./mutant-thread.ts', import.meta.url)
   await using ill = new SimulationPool({ workers: 1, program, programInput: 'A01' })
   await using well = new SimulationPool({ workers: 1 })
   t.match((await ill.run(plan)).verdict.findings, [{ checker: 'W10' }])

@@ -21,7 +21,7 @@ export async function testOperators(sample: OperatorSample): Promise<number> {
   const all = PACKAGES.flatMap((name) =>
     modulesOf(name)
       .filter((module) => !module.includes('.test'))
-      .flatMap((module) => operatorChangesIn(module, join(ROOT, compiled(module)))),
+      .flatMap((module) => operatorChangesIn(module, join(ROOT, pathOf(module)))),
   )
   const drawn = drawOperators(all, sample)
   if (drawn.length === 0)
@@ -35,11 +35,11 @@ export async function testOperators(sample: OperatorSample): Promise<number> {
     if (tests === undefined) return refuse(`the tests of ${name} fail without a change`)
     testsByPackage.set(name, tests)
     // After a new build the edit may not apply. That must throw here: in the tests it would count as caught.
-    edited(readFileSync(join(ROOT, compiled(edit.in)), 'utf8'), [edit])
-    const files = nearestFirst(tests, compiled(edit.in))
+    edited(readFileSync(join(ROOT, pathOf(edit.in)), 'utf8'), [edit])
+    const files = nearestFirst(tests, pathOf(edit.in))
     const { outcome, cpuMs } = await runTests(files, [edit], cpuSecondsMaxOf(tests))
     counts[outcome]++
-    const last = basename(files[cpuMs.length] ?? 'the process', '.js')
+    const last = basename(files[cpuMs.length] ?? 'the process', '.ts')
     if (outcome === 'passed') print(`SURVIVED ${place}  ${summary}`)
     else print(`caught   ${place}  ${summary}  (${last} ${outcome})`)
   }
@@ -48,7 +48,6 @@ export async function testOperators(sample: OperatorSample): Promise<number> {
   return 0
 }
 
-/** From the sources, since `dist` keeps the files of deleted ones. */
 function modulesOf(name: string): string[] {
   return readdirSync(join(ROOT, 'packages', name, 'src'), { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.ts'))
@@ -56,14 +55,14 @@ function modulesOf(name: string): string[] {
     .sort()
 }
 
-function compiled(module: string): string {
-  return `packages/${module.replace('/', '/dist/')}.js`
+function pathOf(module: string): string {
+  return `packages/${module.replace('/', '/src/')}.ts`
 }
 
 async function passingTestsOf(name: string): Promise<TestFile[] | undefined> {
   const files = modulesOf(name)
     .filter((module) => module.endsWith('.test'))
-    .map(compiled)
+    .map(pathOf)
   const { outcome, cpuMs } = await runTests(files, [], UNCHANGED_CPU_SECONDS_MAX)
   if (outcome !== 'passed') return undefined
   return files.map((path, index) => ({ path, cpuMs: cpuMs[index] ?? 0 }))
@@ -78,7 +77,7 @@ function cpuSecondsMaxOf(tests: readonly TestFile[]): number {
 /** The test of the same name, then those of the same folder, then the others; within each, the quickest first. */
 function nearestFirst(tests: readonly TestFile[], changed: string): string[] {
   const distance = ({ path }: TestFile): number =>
-    Number(path !== changed.replace(/js$/, 'test.js')) + Number(dirname(path) !== dirname(changed))
+    Number(path !== changed.replace(/ts$/, 'test.ts')) + Number(dirname(path) !== dirname(changed))
   return tests
     .toSorted((a, b) => distance(a) - distance(b) || a.cpuMs - b.cpuMs)
     .map(({ path }) => path)

@@ -8,7 +8,7 @@ import type { Edit } from './mutant.ts'
 /** The repository. */
 export const ROOT: string = fileURLToPath(new URL('../../../../', import.meta.url))
 
-const HOOKS = new URL('./operator-import-child.js', import.meta.url).href
+const HOOKS = new URL('./operator-import-child.ts', import.meta.url).href
 const RESULT = '# result '
 /** The system counts the CPU time and sends SIGXCPU, so a busy machine does not make a mutant look caught. */
 const WITH_CPU_LIMIT = 'ulimit -c 0 && ulimit -t $(($0 + 5)) && ulimit -S -t "$0" && exec "$@"'

@@ -7,8 +7,8 @@ import { ROOT, runTests } from './operator-tests.ts'
 import { drawOperators, operatorChangesIn } from './operators.ts'
 
 const skip = process.platform === 'win32' && 'Windows has no ulimit'
-const FOLDER = 'packages/self-checks/dist/mutants/fixtures'
-const PATH = join(ROOT, FOLDER, 'count.js')
+const FOLDER = 'packages/self-checks/src/mutants/fixtures'
+const PATH = join(ROOT, FOLDER, 'count.ts')
 const changes = operatorChangesIn('self-checks/mutants/fixtures/count', PATH)
 
 // The runs are bounded in CPU time, which takes long on a busy machine.
@@ -40,7 +40,7 @@ t.test(
   async (t) => {
     const outcomeOf = async (index: number, cpuSecondsMax: number) => {
       const edits = changes.slice(index, index + 1).map(({ edit }) => edit)
-      return (await runTests([`${FOLDER}/count.test.js`], edits, cpuSecondsMax)).outcome
+      return (await runTests([`${FOLDER}/count.test.ts`], edits, cpuSecondsMax)).outcome
     }
     t.equal(await outcomeOf(0, 60), 'failed')
     t.equal(await outcomeOf(1, 1), 'hung')
@@ -51,5 +51,5 @@ t.test(
 t.test('a mutant that waits without using CPU hangs too', { skip }, async (t) => {
   const put = 'let last = Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)'
   const edit = { in: 'self-checks/mutants/fixtures/count', find: 'let last = 0', put }
-  t.equal((await runTests([`${FOLDER}/count.test.js`], [edit], 60, 3)).outcome, 'hung')
+  t.equal((await runTests([`${FOLDER}/count.test.ts`], [edit], 60, 3)).outcome, 'hung')
 })

@@ -1,7 +1,6 @@
-// Finds the operators in compiled code that a slip could turn into another, and draws a sample of them.
+// Finds the operators in a source file that a slip could turn into another, and draws a sample of them.
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { SourceMap } from 'node:module'
 import { type ESTree, parseSync, Visitor } from 'rolldown/utils'
 import type { Edit } from './mutant.ts'
 
@@ -32,10 +31,9 @@ export interface OperatorSample {
 
 type Operation = ESTree.BinaryExpression | ESTree.LogicalExpression | ESTree.AssignmentExpression
 
-/** Every change of one operator in `module` (`raft/votes`), which is compiled to `path`. */
+/** Every change of one operator in `module` (`raft/votes`), whose file is `path`. */
 export function operatorChangesIn(module: string, path: string): OperatorChange[] {
   const code = readFileSync(path, 'utf8')
-  const map = new SourceMap(JSON.parse(readFileSync(`${path}.map`, 'utf8')))
   const changes: OperatorChange[] = []
   const add = ({ operator, left, right }: Operation | ESTree.PrivateInExpression): void => {
     const put = CHANGED.get(operator)
@@ -43,12 +41,10 @@ export function operatorChangesIn(module: string, path: string): OperatorChange[
     const between = code.slice(left.end, right.start)
     const blanked = between.replace(/\/\/.*|\/\*[\s\S]*?\*\//g, (it) => ' '.repeat(it.length))
     const at = left.end + blanked.indexOf(operator)
-    const lines = code.slice(0, at).split('\n')
-    const entry = map.findEntry(lines.length - 1, lines.at(-1)?.length ?? 0)
-    if (!('originalLine' in entry)) throw new Error(`${path}.map lacks line ${lines.length}`)
+    const line = code.slice(0, at).split('\n').length
     const [before, after] = [left, right].map(({ start, end }) => shortened(code.slice(start, end)))
     changes.push({
-      place: `packages/${module.replace('/', '/src/')}.ts:${entry.originalLine + 1}`,
+      place: `packages/${module.replace('/', '/src/')}.ts:${line}`,
       summary: `${before} [${operator} to ${put}] ${after}`,
       edit: { in: module, find: operator, put, at },
     })

@@ -60,7 +60,7 @@ for (const [mutant, checker, plan] of [
   ['S05', 'C58', withDeadLetters],
 ] as const) {
   t.test(`${checker} finds ${mutant}`, LONG, async (t) => {
-    const program = new URL('./mutant-thread.js', import.meta.url)
+    const program = new URL('./mutant-thread.ts', import.meta.url)
     await using pool = new SimulationPool({ workers: 1, program, programInput: mutant })
     const { findings } = (await pool.run(plan)).verdict
     t.ok(

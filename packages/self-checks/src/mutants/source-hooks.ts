@@ -1,4 +1,4 @@
-// Node's module hooks, which run on a thread of their own: they apply the edits of one mutant to compiled files as
+// Node's module hooks, which run on a thread of their own: they apply the edits of one mutant to source files as
 // these are loaded.
 import type { InitializeHook, LoadHook } from 'node:module'
 import { type Edit, edited, isIn } from './mutant.ts'

@@ -62,7 +62,7 @@ for (const [mutant, checker, plan] of [
   ['G05', 'V01', losing],
 ] as const) {
   t.test(`${checker} finds ${mutant}`, LONG, async (t) => {
-    const program = new URL('./mutant-thread.js', import.meta.url)
+    const program = new URL('./mutant-thread.ts', import.meta.url)
     await using pool = new SimulationPool({ workers: 1, program, programInput: mutant })
     const { findings } = (await pool.run(plan)).verdict
     t.ok(

@@ -25,7 +25,7 @@ t.test('without a planted bug', LONG, async (t) => {
 const expected = { T01: 'C14', T02: 'C16', T03: 'C22', T04: 'C23', T05: 'C25', T06: 'C14' }
 for (const [mutant, checker] of Object.entries(expected)) {
   t.test(`${checker} finds ${mutant}`, LONG, async (t) => {
-    const program = new URL('./mutant-thread.js', import.meta.url)
+    const program = new URL('./mutant-thread.ts', import.meta.url)
     await using pool = new SimulationPool({ workers: 1, program, programInput: mutant })
     const { findings } = (await pool.run(plan)).verdict
     t.ok(

@@ -14,7 +14,7 @@ export interface HarnessMutant {
 }
 
 const edit = (file: string, find: string, put: string): Edit => ({
-  in: `chaos/application/${file}`,
+  in: `chaos-run/${file}`,
   find,
   put,
 })

@@ -8,6 +8,6 @@ export function shapePool(
   threads: number,
   edits: readonly Edit[] = [],
 ): Piscina<ShapeTask, JudgedShape> {
-  const filename = new URL('./shape-thread.js', import.meta.url).href
+  const filename = new URL('./shape-thread.ts', import.meta.url).href
   return new Piscina({ filename, minThreads: threads, maxThreads: threads, workerData: edits })
 }

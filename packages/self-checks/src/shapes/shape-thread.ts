@@ -8,7 +8,7 @@ import type { JudgedShape, ShapeTask } from './judge-shape.ts'
 const edits: readonly Edit[] = workerData ?? []
 const made = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
 const data: SourceHooksOptions = { edits, made }
-if (edits.length > 0) register('../mutants/source-hooks.js', import.meta.url, { data })
+if (edits.length > 0) register('../mutants/source-hooks.ts', import.meta.url, { data })
 
 const { judgeShape } = await import('./judge-shape.ts')
 const missing = edits.length - Atomics.load(made, 0)

@@ -7,7 +7,7 @@ import { simulate } from '../run/simulate.ts'
 t.setTimeout(1_200_000)
 
 function run(scenario: Scenario, script: string, ...args: string[]) {
-  const module = new URL(`../hosted/fixtures/${script}.js`, import.meta.url).href
+  const module = new URL(`../hosted/fixtures/${script}.ts`, import.meta.url).href
   const workloads = [...(scenario.workloads ?? []), { kind: 'program', params: { module, args } }]
   const cluster = {
     properties: { 'offsets.topic.num.partitions': 1, ...scenario.cluster?.properties },

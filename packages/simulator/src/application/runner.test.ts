@@ -30,14 +30,14 @@ const missing = [{ checker: 'output-missing' }]
 
 t.test('a send that is held while its commit passes is lost in the crash', async (t) => {
   const scenario: Scenario = { ...mailer, faults: [{ ...crash, at: '1s', after: 'held-send' }] }
-  const { findings } = await run(scenario, 'mailer.js', 'does-not-await')
+  const { findings } = await run(scenario, 'mailer.ts', 'does-not-await')
   t.match(findings, missing)
   t.match(findings[0]?.explanation?.join('\n'), /killed while its sends were held back/)
 })
 
 t.test('an exit because a send is held back is the crash, and no failure', async (t) => {
   const scenario: Scenario = { ...mailer, faults: [{ ...crash, at: '1s', after: 'held-send' }] }
-  const { findings, fired, application } = await run(scenario, 'mailer.js', 'exits-at-timeout')
+  const { findings, fired, application } = await run(scenario, 'mailer.ts', 'exits-at-timeout')
   t.same([findings, application?.inconclusive, fired[0]?.count], [[], [], 1])
   t.match(application?.notes[0], /^note: the application failed: .* while its sends were held back/)
 })
@@ -46,13 +46,13 @@ t.test("the member of a rebalance has the user data of the application's assigno
   const faults = [
     { at: '1s', for: '1s', kind: 'rebalance-storm', params: { gapMs: 4_000 } },
   ] as const
-  const { findings, application } = await run({ ...mailer, faults }, 'mailer.js', 'own-assignor')
+  const { findings, application } = await run({ ...mailer, faults }, 'mailer.ts', 'own-assignor')
   t.same([findings, application?.inconclusive], [[], []])
 })
 
 t.test('a partition gets its first records while the application is down', async (t) => {
   const scenario: Scenario = { ...mailer, faults: [{ ...crash, at: '2s', after: 'first-commit' }] }
-  const { findings } = await run(scenario, 'mailer.js', 'starts-at-latest')
+  const { findings } = await run(scenario, 'mailer.ts', 'starts-at-latest')
   t.match(findings, missing)
   t.match(findings[0]?.explanation?.join('\n'), /auto.offset.reset=earliest/)
 })
@@ -64,7 +64,7 @@ t.test('the search repeats a crash, and accuses no correct script', LONG, async 
     search: true,
     faults: [{ ...crash, at: '9s' }],
   }
-  const { findings, fired, application } = await run(scenario, 'mailer.js')
+  const { findings, fired, application } = await run(scenario, 'mailer.ts')
   t.same([findings, application?.inconclusive], [[], []])
   t.ok(Number(fired[0]?.count) >= 6, `${fired[0]?.count} crashes`)
 })
@@ -76,7 +76,7 @@ t.test('while one of two instances is paused, the other repeats its work', LONG,
     faults: [{ at: '3s', kind: 'pause-client', after: 'send', params: { ms: 8_000 } }],
     expect: [{ from: 'orders', to: 'mails', delivery: 'exactly-once' }],
   }
-  const { findings } = await run({ ...scenario, instances: 2 }, 'mailer.js')
+  const { findings } = await run({ ...scenario, instances: 2 }, 'mailer.ts')
   t.match(findings, [{ checker: 'output-duplicated' }])
 })
 
@@ -86,7 +86,7 @@ t.test('added partitions are fed, and found after a new start', LONG, async (t) 
     time: '14s',
     faults: [{ at: '1s', kind: 'add-partitions' }],
   }
-  const { findings } = await run(scenario, 'mailer.js', 'starts-at-latest')
+  const { findings } = await run(scenario, 'mailer.ts', 'starts-at-latest')
   t.match(findings, [{ checker: 'output-missing', topic: 'orders' }])
   t.ok(Number(findings[0]?.partition) >= 2)
 })
@@ -108,7 +108,7 @@ t.test('aborted records of a feed are in the log, and not part of the input', as
   const params = { topic: 'orders', rate: 10, count: 6, every: { aborted: 3 } }
   const { findings, application } = await run(
     { ...mailer, workloads: [{ kind: 'feed', params }] },
-    'mailer.js',
+    'mailer.ts',
   )
   t.same(findings, [])
   t.notMatch(application?.notes.join(), /SIGTERM/, 'an end by the signal is no crash')

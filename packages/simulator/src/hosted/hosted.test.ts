@@ -33,7 +33,7 @@ function planOf(program: Program, faults: readonly PlannedFault[], brokers = 3):
 }
 
 function moduleOf(name: string): string {
-  return new URL(`./fixtures/${name}.js`, import.meta.url).href
+  return new URL(`./fixtures/${name}.ts`, import.meta.url).href
 }
 
 t.test('kafkajs survives a broker crash in a consumer group, in two identical runs', async (t) => {

@@ -19,7 +19,7 @@ import {
 } from './conversation.ts'
 import type { ProgramOptions } from './inside/program-context.ts'
 
-const ENTRY = new URL('./inside/program-main.js', import.meta.url)
+const ENTRY = new URL('./inside/program-main.ts', import.meta.url)
 /** For one response, including loading. After this, the program must be in an endless loop. */
 const REAL_MS_MAX = 30_000
 const RECEIVED_BYTES_MAX = 65_536

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 import type { Plan } from '@actorlog/chaos/plan'
 import { resolverOptions } from '@actorlog/io-node/thread-options'
 
-const PROGRAM = new URL('./crash-reporter-main.js', import.meta.url)
+const PROGRAM = new URL('./crash-reporter-main.ts', import.meta.url)
 
 /** Keeps a child process told what to print if this one ends. */
 export class CrashReporter {

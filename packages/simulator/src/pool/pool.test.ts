@@ -10,7 +10,7 @@ import { type PoolOptions, runInOrder, SimulationPool } from './index.ts'
 // Threads start slowly on a busy machine.
 t.setTimeout(180_000)
 
-const program = new URL('./fixtures/pretended-thread.js', import.meta.url)
+const program = new URL('./fixtures/pretended-thread.ts', import.meta.url)
 
 function plansOf(...seeds: readonly string[]): readonly Plan[] {
   return seeds.map((seed) => pretendedPlan(seed, 1))
@@ -45,7 +45,7 @@ t.test('a run that crashes or hangs is a finding of its seed; others continue', 
 
 t.test('a run that takes the whole process with it is named', async (t) => {
   const stderrOf = (...seeds: string[]): string => {
-    const code = `import(${JSON.stringify(new URL('./index.js', import.meta.url))}).then(async (it) => {
+    const code = `import(${JSON.stringify(new URL('./index.ts', import.meta.url))}).then(async (it) => {
       const pool = new it.SimulationPool({ program: new URL(${JSON.stringify(program)}), workers: 1 })
       for (const plan of ${JSON.stringify(plansOf(...seeds))}) await pool.run(plan)
     })`

@@ -35,7 +35,7 @@ export interface PooledRunOptions {
 
 const REAL_MS_MAX = 300_000
 const MEGABYTES_MAX = 2_048
-const PROGRAM = new URL('./simulation-thread.js', import.meta.url)
+const PROGRAM = new URL('./simulation-thread.ts', import.meta.url)
 
 /** Runs plans in threads. */
 export class SimulationPool implements AsyncDisposable {

@@ -61,7 +61,7 @@ t.test('an error that ends a run is reported with its time and its callers', asy
   const plan = { ...planOf('1'), workloads: [{ id: 'w1', kind: 'unknown', params: {} }] }
   const { findings, counts } = await simulate(plan, { reportsErrors: true })
   // With source maps Node words a frame differently.
-  const sentence = /no workload 'unknown', in (simulate\.js:\d+|<anonymous> \(simulate\.ts:\d+\))$/
+  const sentence = /no workload 'unknown', in simulate\.ts:\d+$/
   t.match(findings, [{ checker: 'run', sentence }])
   t.ok(counts.virtualMs > 0)
   t.equal(findings[0]?.atUs, Math.round(counts.virtualMs * 1000))

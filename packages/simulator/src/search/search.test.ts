@@ -7,7 +7,7 @@ import { search } from './search.ts'
 t.setTimeout(180_000)
 
 t.test('every twentieth run is repeated and compared', async (t) => {
-  const program = new URL('../pool/fixtures/pretended-thread.js', import.meta.url)
+  const program = new URL('../pool/fixtures/pretended-thread.ts', import.meta.url)
   await using pool = new SimulationPool({ program, workers: 2 })
   const plans = Array.from({ length: 21 }, (_, at) => pretendedPlan(String(at + 1), 0))
   const told: string[] = []

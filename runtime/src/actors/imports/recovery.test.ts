@@ -10,7 +10,7 @@ import { type ActorEvent, codeOf, messageOf, System } from '../index.ts'
 
 t.setTimeout(300_000)
 
-const API = new URL('../index.js', import.meta.url).href
+const API = new URL('../index.ts', import.meta.url).href
 const counter = (name: string): string => `
 import { actor } from '${API}'
 export const counter = actor('${name}', { module: import.meta.url, state: () => ({ n: 0 }), on: { add: (state) => ++state.n } })`

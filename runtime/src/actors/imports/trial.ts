@@ -66,7 +66,7 @@ export async function tryImport(
           : { outcome: 'failed', error: unpackThrown(thrown) },
       ),
     )
-    const program = ownFile(() => new URL('./trial-thread.js', import.meta.url))
+    const program = ownFile(() => new URL('./trial-thread.ts', import.meta.url))
     worker = new Worker(program, {
       workerData: {
         port,

@@ -7,7 +7,7 @@ import { WITH_LINKS } from '@actorlog/assert/wine-limits'
 import t, { type Test } from 'tap'
 import { type Ref, System } from '../index.ts'
 
-const LIBRARY = new URL('../index.js', import.meta.url)
+const LIBRARY = new URL('../index.ts', import.meta.url)
 const HEAD = `import { isActorThread } from '${LIBRARY}'; import { make, later } from '../make.mjs'
 const module = new URL('../prod/till.mjs', import.meta.url)`
 const FACTORY = `const make = (module, bank) => actor('till', { module, on: { pay() { return bank + ' on ' + this.worker } } })`

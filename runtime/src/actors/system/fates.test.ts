@@ -239,7 +239,7 @@ for (const workers of [1, 0]) {
 
     await t.test('a plain module is a pool', async (t) => {
       await using it = await start({ workers })
-      const pool = await it.system.pool(new URL('../fixtures/functions.js', import.meta.url))
+      const pool = await it.system.pool(new URL('../fixtures/functions.ts', import.meta.url))
       t.same(Object.keys(pool.ask).sort(), ['add', 'default', 'refuse', 'worker'])
       t.same([await pool.ask.add(1, 2), await pool.ask.default('a')], [3, 'A'])
       t.equal(await pool.ask.worker(), workers)

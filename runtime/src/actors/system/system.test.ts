@@ -327,7 +327,7 @@ t.test(
   async (t) => {
     const program = `const resources = []
     require('node:async_hooks').createHook({ init: (_, type, __, it) => type === 'actorlog.actor' && resources.push(it) }).enable()
-    import('${new URL('../index.js', import.meta.url)}').then(async ({ System }) => {
+    import('${new URL('../index.ts', import.meta.url)}').then(async ({ System }) => {
       const system = await System.start({ workers: 1 })
       globalThis.setImmediate = () => ({})
       await system.close({ timeout: '1h' })

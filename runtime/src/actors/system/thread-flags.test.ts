@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import t from 'tap'
 
-const MODULE = new URL('../fixtures/thread-view.js', import.meta.url)
+const MODULE = new URL('../fixtures/thread-view.ts', import.meta.url)
 const PROGRAM = fileURLToPath(MODULE)
 const MAJOR = Number.parseInt(process.versions.node, 10)
 const PLAIN = {

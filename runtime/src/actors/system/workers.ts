@@ -165,7 +165,7 @@ export class WorkerThreads implements Workers {
     const main = { table, clock, handlerTimeoutMs, report }
     const blocked = new BlockedThreads(main, options.directory, options.blockedTimeoutMs)
     const system = await ThreadSystem.start({
-      kinds: ownFile(() => new URL('./actors-thread.js', import.meta.url)),
+      kinds: ownFile(() => new URL('./actors-thread.ts', import.meta.url)),
       outlines: kinds,
       threads: Array.from({ length: options.count }, (_, i) => ({
         name: `${i + 1}`,

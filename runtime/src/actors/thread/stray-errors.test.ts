@@ -10,7 +10,7 @@ import { fatal } from '../fixtures/fatal-actor.ts'
 import { careless } from '../fixtures/refusing.ts'
 import { type ActorEvent, messageOf, type Ref, System } from '../index.ts'
 
-const PROGRAM = fileURLToPath(new URL('../fixtures/stray-program.js', import.meta.url))
+const PROGRAM = fileURLToPath(new URL('../fixtures/stray-program.ts', import.meta.url))
 const TRACED = 'a: awaited late\nrejected: thrown\nc: after the end\nd: not awaited\n'
 
 const run = (flags: string[], ...words: string[]) =>

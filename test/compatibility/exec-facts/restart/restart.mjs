@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 
 const here = (path) => fileURLToPath(new URL(path, import.meta.url))
-const cli = process.env.ACTORLOG_CLI ?? here('../../../../packages/actorlog/dist/cli.js')
+const cli = process.env.ACTORLOG_CLI ?? here('../../../../packages/actorlog/bin/actorlog.js')
 const { CLIENT_FOLDER, PYTHON, JARS } = process.env
 const [tier, word = ''] = process.argv.slice(2)
 const node = (name, program = process.execPath) => [program, here('with-node.mjs'), name]

@@ -5,7 +5,7 @@ import { promisify } from 'node:util'
 import t from 'tap'
 
 async function outputOf(program: string, ...args: (string | number)[]): Promise<string> {
-  const path = fileURLToPath(new URL(`./fixtures/${program}.js`, import.meta.url))
+  const path = fileURLToPath(new URL(`./fixtures/${program}.ts`, import.meta.url))
   const { stdout } = await promisify(execFile)(process.execPath, [path, ...args.map(String)], {
     timeout: 60_000,
     env: { ...process.env, FORCE_COLOR: '0' },

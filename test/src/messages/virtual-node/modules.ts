@@ -1,7 +1,7 @@
-// Compiled modules as functions, so that each virtual thread can have its own instances of them, with its own globals.
+// Modules as functions, so that each virtual thread can have its own instances of them, with its own globals.
 // Node's loader cannot do that: it keeps one instance of a module, and loads it asynchronously.
 import { readFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
+import { createRequire, stripTypeScriptTypes } from 'node:module'
 import { pathToFileURL } from 'node:url'
 import { type Context, createContext, Script } from 'node:vm'
 
@@ -83,7 +83,9 @@ export class Modules {
         : this.#add(packages[specifier] ?? createRequire(path).resolve(specifier))
       return `__load(${JSON.stringify(found)})`
     }
-    this.#bodies.set(url, functionBodyOf(edit(url, readFileSync(path, 'utf8')), load))
+    const source = edit(url, readFileSync(path, 'utf8'))
+    const code = path.endsWith('.ts') ? stripTypeScriptTypes(source) : source
+    this.#bodies.set(url, functionBodyOf(code, load))
     return url
   }
 }
@@ -113,7 +115,7 @@ export function loaderOf(
   return load
 }
 
-/** Knows the forms that the compiler writes. Any other form stays, and is a syntax error. */
+/** Knows the forms of our source, with spaces in place of its types. Any other form stays, and is a syntax error. */
 function functionBodyOf(text: string, load: (specifier: string) => string): string {
   if (!/^(import|export) /m.test(text))
     return `const exports = __exports, module = { exports };\n${text}`
@@ -126,7 +128,7 @@ function functionBodyOf(text: string, load: (specifier: string) => string): stri
       )
       .join(' ')
   const body = text
-    .replace(/^import \{(.*?)\} from '(.*?)';?$/gm, (_, list: string, from: string) => {
+    .replace(/^import \{([^}]*)\} from '(.*?)';?$/gm, (_, list: string, from: string) => {
       const fields = namesIn(list).map(([inner, outer]) => `${inner}: ${outer}`)
       return `const { ${fields.join(', ')} } = ${load(from)};`
     })
@@ -137,11 +139,11 @@ function functionBodyOf(text: string, load: (specifier: string) => string): stri
         `const ${name} = ${load(from)}${!star && from.endsWith('.mjs') ? '.default' : ''};`,
     )
     // An index loads only what is used.
-    .replace(/^export \{(.*?)\}(?: from '(.*?)')?;?$/gm, (_, list: string, from?: string) =>
+    .replace(/^export \{([^}]*)\}(?: from '(.*?)')?;?$/gm, (_, list: string, from?: string) =>
       getters(list, from === undefined ? '' : `${load(from)}.`),
     )
     .replace(
-      /^export ((?:async )?(?:function\*?|class|const|let) (\w+))/gm,
+      /^export +((?:async )?(?:function\*?|class|const|let) (\w+))/gm,
       (_, declaration: string, name: string) => {
         declared.push(name)
         return declaration

@@ -8,8 +8,7 @@ export const reorderedLines: Mutant = {
   edits: [
     {
       in: 'replication/partition-leader',
-      find: `remote.brokerEpoch = fetch.brokerEpoch;
-remote.logStartOffset = fetch.logStartOffset;`,
+      find: 'remote.brokerEpoch = fetch.brokerEpoch remote.logStartOffset = fetch.logStartOffset',
       put: `remote.logStartOffset = fetch.logStartOffset;
 remote.brokerEpoch = fetch.brokerEpoch;`,
     },

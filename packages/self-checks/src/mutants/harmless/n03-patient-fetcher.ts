@@ -8,7 +8,7 @@ export const patientFetcher: Mutant = {
   edits: [
     {
       in: 'actors/peers/replica-fetcher',
-      find: "const BACKOFF_MS = OWN_DEFAULTS['replica.fetch.backoff.ms'];",
+      find: "const BACKOFF_MS = OWN_DEFAULTS['replica.fetch.backoff.ms']",
       put: 'const BACKOFF_MS = 80;',
     },
   ],

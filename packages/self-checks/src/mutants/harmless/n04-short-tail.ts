@@ -8,7 +8,7 @@ export const shortTail: Mutant = {
   edits: [
     {
       in: 'actors/partition/tail',
-      find: 'const TAIL_BYTES_MAX = 16 * 1024 * 1024;',
+      find: 'const TAIL_BYTES_MAX = 16 * 1024 * 1024',
       put: 'const TAIL_BYTES_MAX = 4 * 1024;',
     },
   ],

@@ -8,7 +8,7 @@ export const fewShortcuts: Mutant = {
   edits: [
     {
       in: 'storage/recent-batches',
-      find: 'const BATCHES = 64;',
+      find: 'const BATCHES = 64',
       put: 'const BATCHES = 2;',
     },
   ],

@@ -8,7 +8,7 @@ export const briefPatience: Mutant = {
   edits: [
     {
       in: 'actors/peers/replica-fetcher',
-      find: "const waitMs = settings.number('replica.fetch.wait.max.ms');",
+      find: "const waitMs = settings.number('replica.fetch.wait.max.ms')",
       put: 'const waitMs = 300;',
     },
   ],

@@ -8,7 +8,7 @@ export const frequentLook: Mutant = {
   edits: [
     {
       in: 'actors/partition/isr-keeper',
-      find: 'const DUE_AFTER_MS_MAX = 250;',
+      find: 'const DUE_AFTER_MS_MAX = 250',
       put: 'const DUE_AFTER_MS_MAX = 100;',
     },
   ],

@@ -8,7 +8,7 @@ export const smallQueue: Mutant = {
   edits: [
     {
       in: 'replication/waiting-appends',
-      find: 'const TAKEN_MAX = 1024;',
+      find: 'const TAKEN_MAX = 1024',
       put: 'const TAKEN_MAX = 2;',
     },
   ],

@@ -8,7 +8,7 @@ export const moreHeartbeats: Mutant = {
   edits: [
     {
       in: 'raft/roles',
-      find: `replica.deadlines.set('beginQuorumEpoch', now + timeouts.fetchTimeoutMs / 2);`,
+      find: "replica.deadlines.set('beginQuorumEpoch', now + timeouts.fetchTimeoutMs / 2)",
       put: `replica.deadlines.set('beginQuorumEpoch', now + timeouts.fetchTimeoutMs / 3);`,
     },
   ],

@@ -8,7 +8,7 @@ export const noComparison: Mutant = {
   edits: [
     {
       in: 'replication/divergence',
-      find: 'if (lastFetchedEpoch < 0) return SAME;',
+      find: 'if (lastFetchedEpoch < 0) return SAME',
       put: 'if (lastFetchedEpoch < 0 || ownEnd.endOffset >= -1) return SAME;',
     },
   ],

@@ -8,7 +8,7 @@ export const loyalLeader: Mutant = {
   edits: [
     {
       in: 'replication/partition-leader',
-      find: 'const inSync = this.isr.filter((id) => !this.#isLagging(id, now));',
+      find: 'const inSync = this.isr.filter((id) => !this.#isLagging(id, now))',
       put: 'const inSync = this.isr;',
     },
   ],

@@ -8,7 +8,7 @@ export const tornTail: Mutant = {
   edits: [
     {
       in: 'storage/recovery',
-      find: 'if (!RecordBatch.crcMatches(bytes, at)) break;',
+      find: 'if (!RecordBatch.crcMatches(bytes, at)) break',
       put: '',
     },
   ],

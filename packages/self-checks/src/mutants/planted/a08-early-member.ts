@@ -9,7 +9,7 @@ export const earlyMember: Mutant = {
   edits: [
     {
       in: 'replication/partition-leader',
-      find: 'return endOffset >= this.#highWatermark && endOffset >= this.#options.epochStartOffset;',
+      find: 'return endOffset >= this.#highWatermark && endOffset >= this.#options.epochStartOffset',
       put: 'return endOffset >= this.#highWatermark;',
     },
   ],

@@ -10,12 +10,12 @@ export const rebornMember: Mutant = {
   edits: [
     {
       in: 'metadata/controller/partitions',
-      find: 'return canLead(image, partition, member.brokerId) && isPresent;',
+      find: 'return canLead(image, partition, member.brokerId) && isPresent',
       put: 'return canLead(image, partition, member.brokerId);',
     },
     {
       in: 'replication/partition-leader',
-      find: 'broker.isEligible && remote.brokerEpoch === broker.brokerEpoch;',
+      find: 'broker.isEligible && remote.brokerEpoch === broker.brokerEpoch',
       put: 'broker.isEligible;',
     },
   ],

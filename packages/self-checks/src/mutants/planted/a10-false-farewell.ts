@@ -8,7 +8,7 @@ export const falseFarewell: Mutant = {
   edits: [
     {
       in: 'replication/partition-leader',
-      find: 'return this.#waiting.takeAll().map((waiter) => answer(waiter, errorCode));',
+      find: 'return this.#waiting.takeAll().map((waiter) => answer(waiter, errorCode))',
       put: 'return this.#waiting.takeAll().map((waiter) => answer(waiter, errorCodes.NONE));',
     },
   ],

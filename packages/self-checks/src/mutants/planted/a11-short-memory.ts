@@ -8,7 +8,7 @@ export const shortMemory: Mutant = {
   edits: [
     {
       in: 'storage/producer-entry',
-      find: 'const BATCHES_MAX = 5;',
+      find: 'const BATCHES_MAX = 5',
       put: 'const BATCHES_MAX = 1;',
     },
   ],

@@ -8,7 +8,7 @@ export const eagerReader: Mutant = {
   edits: [
     {
       in: 'replication/read-bounds',
-      find: 'return reader.readCommitted ? offsets.lastStableOffset : offsets.highWatermark;',
+      find: 'return reader.readCommitted ? offsets.lastStableOffset : offsets.highWatermark',
       put: 'return reader.readCommitted ? offsets.lastStableOffset : offsets.endOffset;',
     },
   ],

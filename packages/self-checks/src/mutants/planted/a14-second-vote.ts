@@ -8,11 +8,7 @@ export const secondVote: Mutant = {
   edits: [
     {
       in: 'raft/roles',
-      find: `replica.votedId = candidate;
-replica.votedDirectoryId = directoryId;
-enter(replica, epoch, undefined, { name: 'unattached' });
-replica.deadlines.set('election', electionTimeoutAt(replica));
-replica.persist();`,
+      find: "replica.votedId = candidate replica.votedDirectoryId = directoryId enter(replica, epoch, undefined, { name: 'unattached' }) replica.deadlines.set('election', electionTimeoutAt(replica)) replica.persist()",
       put: `replica.votedId = candidate;
 replica.votedDirectoryId = directoryId;
 enter(replica, epoch, undefined, { name: 'unattached' });

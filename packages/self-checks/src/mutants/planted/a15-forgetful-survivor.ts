@@ -9,7 +9,7 @@ export const forgetfulSurvivor: Mutant = {
   edits: [
     {
       in: 'metadata/controller/brokers',
-      find: 'const isClean = existing !== undefined && existing.epoch === request.previousBrokerEpoch;',
+      find: 'const isClean = existing !== undefined && existing.epoch === request.previousBrokerEpoch',
       put: 'const isClean = existing !== undefined;',
     },
   ],

@@ -9,7 +9,7 @@ export const truncatedRegion: Mutant = {
   edits: [
     {
       in: 'storage/segment',
-      find: 'this.#detachRegions(); this.#open().truncate(position);',
+      find: 'this.#detachRegions() this.#open().truncate(position)',
       put: 'this.#open().truncate(position);',
     },
   ],

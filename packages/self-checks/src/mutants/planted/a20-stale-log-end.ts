@@ -8,7 +8,7 @@ export const staleLogEnd: Mutant = {
   edits: [
     {
       in: 'replication/fetch-session',
-      find: 'entry.hasChanged = true;\n        entry.caughtUpOffset = -1;',
+      find: 'entry.hasChanged = true entry.caughtUpOffset = -1',
       put: 'entry.hasChanged = true;',
     },
   ],

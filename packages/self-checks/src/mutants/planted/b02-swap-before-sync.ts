@@ -8,7 +8,7 @@ export const swapBeforeSync: Mutant = {
   edits: [
     {
       in: 'actors/cleaner/log-compactor',
-      find: `(error) => void synced({ error, order }));`,
+      find: '(error) => void synced({ error, order }), )',
       put: `() => {});
 synced({ error: undefined, order });`,
     },

@@ -5,5 +5,5 @@ export const answerBeforeSync: Mutant = {
   id: 'B04',
   class: 'medium',
   summary: 'an append that must be synced is answered when its sync has only begun',
-  edits: [{ in: 'actors/partition/flushing', find: 'this.#owedTo = endOffset;', put: '' }],
+  edits: [{ in: 'actors/partition/flushing', find: 'this.#owedTo = endOffset', put: '' }],
 }

@@ -5,5 +5,5 @@ export const syncAgain: Mutant = {
   id: 'B05',
   class: 'medium',
   summary: 'after a failed sync and a restart, records are only synced again, and acknowledged',
-  edits: [{ in: 'storage/rewrite', find: 'segment.overwrite(batches, start);', put: '' }],
+  edits: [{ in: 'storage/rewrite', find: 'segment.overwrite(batches, start)', put: '' }],
 }

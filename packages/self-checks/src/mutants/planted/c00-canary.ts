@@ -8,7 +8,7 @@ export const canary: Mutant = {
   edits: [
     {
       in: 'actors/partition/leading',
-      find: 'const answers = data.append(appends, this.#moment(context));',
+      find: 'const answers = data.append(appends, this.#moment(context))',
       put: `const answers = data.append(appends, this.#moment(context));
 for (const answer of answers) if (answer.errorCode === 0 && /^Q[A-T]/.test(this.#options.props.topicId)) answer.baseOffset += 1;`,
     },

@@ -8,7 +8,7 @@ export const uncancelledGrace: Mutant = {
   edits: [
     {
       in: 'groups/member-connections',
-      find: "if (member.state === 'leaving') this.#shard.cancelTimer(key);",
+      find: "if (member.state === 'leaving') this.#shard.cancelTimer(key)",
       put: '',
     },
   ],

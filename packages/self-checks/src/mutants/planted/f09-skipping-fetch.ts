@@ -15,7 +15,7 @@ export const skippingFetch: Mutant = {
     },
     {
       in: 'actors/api/01-fetch',
-      find: 'return { answer: forListener(reply.response, view) };',
+      find: 'return { answer: forListener(reply.response, view) }',
       put: `{
         const [found] = reply.response.responses[0]?.partitions ?? [];
         if (emptyFetches && first && found && emptyFetches.lost === undefined) {

@@ -13,11 +13,11 @@ export const staleRecovery: Mutant = {
       put: 'this.#preparing ??= (this.#layout ? Promise.resolve(this.#layout) : this.#prepare())',
     },
     // Nor does it write anything before it has the end offsets, which would tell it of the new leader.
-    { in: 'stateful-engine/cluster/recovery', find: 'await beforeFencing?.();', put: '' },
+    { in: 'stateful-engine/cluster/recovery', find: 'await beforeFencing?.()', put: '' },
     { in: 'durable-actors/journal-recovery', find: 'ownership.isForeign(claim)', put: 'false' },
     {
       in: 'stateful-engine/cluster/recovery',
-      find: 'const markers = await fenceAndMark(producer, Object.values(partitions), options);',
+      find: 'const markers = await fenceAndMark(producer, Object.values(partitions), options)',
       put: `await producer.initTransactions({ signal });
 const markers = await client.admin.listOffsets(Object.values(partitions), 'latest', { signal });
 await beforeFencing?.();`,

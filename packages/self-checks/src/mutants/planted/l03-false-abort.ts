@@ -8,7 +8,7 @@ export const falseAbort: Mutant = {
   edits: [
     {
       in: 'client/transactions/kafka-transaction',
-      find: 'return this.#commits.unanswered > 0 || this.#commits.hasDoubtfulAnswer;',
+      find: 'return this.#commits.unanswered > 0 || this.#commits.hasDoubtfulAnswer',
       put: 'return false;',
     },
   ],

@@ -8,7 +8,7 @@ export const forgottenKey: Mutant = {
   edits: [
     {
       in: 'entities/partition/results',
-      find: 'idempotency.remember(keyed, outcome, task.client.doors.clock.timestamp(), mail.sequence);',
+      find: 'idempotency.remember(keyed, outcome, task.client.doors.clock.timestamp(), mail.sequence)',
       put: ';',
     },
   ],

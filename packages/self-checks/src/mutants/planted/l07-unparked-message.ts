@@ -8,7 +8,7 @@ export const unparkedMessage: Mutant = {
   edits: [
     {
       in: 'entities/partition/entity-logic',
-      find: 'mailboxes.park(); takenBatches.flush();',
+      find: 'mailboxes.park() takenBatches.flush()',
       put: 'takenBatches.flush();',
     },
   ],

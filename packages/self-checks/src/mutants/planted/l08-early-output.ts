@@ -8,7 +8,7 @@ export const earlyOutput: Mutant = {
   edits: [
     {
       in: 'entities/partition/results',
-      find: 'task.send(topic, record);',
+      find: 'task.send(topic, record)',
       put: 'void (this.plain ??= task.client.producer()).send(topic, record);',
     },
   ],

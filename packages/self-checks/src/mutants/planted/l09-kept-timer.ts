@@ -8,7 +8,7 @@ export const keptTimer: Mutant = {
   edits: [
     {
       in: 'entities/store/timers',
-      find: 'this.#remove(timerKey(id, name));',
+      find: 'this.#remove(timerKey(id, name))',
       put: 'if (this.#get(timerKey(id, name))?.intervalMs !== null) this.#remove(timerKey(id, name));',
     },
   ],

@@ -8,7 +8,7 @@ export const sharedState: Mutant = {
   edits: [
     {
       in: 'entities/store/states',
-      find: 'prepare(loaded, isReadOnly, isGuarded = false) {',
+      find: 'prepare(loaded: LoadedState, isReadOnly: boolean, isGuarded = false): void {',
       put: 'prepare(loaded, isReadOnly, isGuarded = false) { const kept = (this.kept ??= new Map()); if (kept.has(loaded.id)) loaded.state = kept.get(loaded.id); else { this.fresh(loaded, true); kept.set(loaded.id, loaded.state); } } fresh(loaded, isReadOnly, isGuarded) {',
     },
   ],

@@ -5,5 +5,5 @@ export const missedRetry: Mutant = {
   id: 'L13',
   class: 'easy',
   summary: 'an entity never retries a failed tell',
-  edits: [{ in: 'entities/partition/failures', find: 'mailboxes.resume(due);', put: ';' }],
+  edits: [{ in: 'entities/partition/failures', find: 'mailboxes.resume(due)', put: ';' }],
 }

@@ -8,7 +8,7 @@ export const fastestSource: Mutant = {
   edits: [
     {
       in: 'processors/records/watermark',
-      find: 'source.time = time;',
+      find: 'source.time = time',
       put: 'source.time = time; this.time = Math.max(this.time, time);',
     },
   ],

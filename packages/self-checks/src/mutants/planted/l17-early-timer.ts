@@ -8,7 +8,7 @@ export const earlyTimer: Mutant = {
   edits: [
     {
       in: 'entities/partition/intake',
-      find: 'if (time !== undefined && nextAt <= time) dueTimers.fire(time);',
+      find: 'if (time !== undefined && nextAt <= time) dueTimers.fire(time)',
       put: 'if (nextAt <= now) dueTimers.fire(nextAt);',
     },
   ],

@@ -8,7 +8,7 @@ export const failedPartition: Mutant = {
   edits: [
     {
       in: 'entities/partition/failures',
-      find: 'mail.heldSince = since;',
+      find: 'mail.heldSince = since',
       put: 'task.fail(cause);',
     },
   ],

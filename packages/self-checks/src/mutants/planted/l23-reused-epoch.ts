@@ -5,5 +5,5 @@ export const reusedEpoch: Mutant = {
   id: 'L23',
   class: 'medium',
   summary: 'a transaction of entities reuses the sequence numbers of appends',
-  edits: [{ in: 'client/transactions/fenced-appender', find: 'this.isUsed = true;', put: '' }],
+  edits: [{ in: 'client/transactions/fenced-appender', find: 'this.isUsed = true', put: '' }],
 }

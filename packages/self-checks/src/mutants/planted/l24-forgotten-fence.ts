@@ -8,7 +8,7 @@ export const forgottenFence: Mutant = {
   edits: [
     {
       in: 'stateful-engine/engine/commit/producer-expiry',
-      find: 'const EXPIRY_MS_MIN = 3_600_000;',
+      find: 'const EXPIRY_MS_MIN = 3_600_000',
       put: 'const EXPIRY_MS_MIN = 0;',
     },
   ],

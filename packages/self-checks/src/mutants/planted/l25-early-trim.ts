@@ -8,7 +8,7 @@ export const earlyTrim: Mutant = {
   edits: [
     {
       in: 'entities/store/taken-batches',
-      find: 'if (taken.runs.some(hasIt)) return true;',
+      find: 'if (taken.runs.some(hasIt)) return true',
       put: '',
     },
   ],

@@ -9,12 +9,12 @@ export const unchangedLeader: Mutant = {
   edits: [
     {
       in: 'actors/node/replicas',
-      find: 'const isNewEpoch = change.before?.leaderEpoch !== partition.leaderEpoch;',
+      find: 'const isNewEpoch = change.before?.leaderEpoch !== partition.leaderEpoch',
       put: 'const isNewEpoch = change.before === undefined;',
     },
     {
       in: 'actors/peers/replica-fetcher',
-      find: 'this.#plan.want(key, followed, wanted(index, position, this.#options.partitionBytes));',
+      find: 'this.#plan.want(key, followed, wanted(index, position, this.#options.partitionBytes))',
       put: `const isFirst = followed.isCompared !== true;
 followed.isCompared = true;
 const asked = isFirst ? position : { ...position, lastFetchedEpoch: -1 };

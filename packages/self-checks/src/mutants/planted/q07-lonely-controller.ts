@@ -9,7 +9,7 @@ export const lonelyController: Mutant = {
   edits: [
     {
       in: 'raft/quorum-epochs',
-      find: `if (deadline > now) return replica.deadlines.set('checkQuorum', deadline);`,
+      find: "if (deadline > now) return replica.deadlines.set('checkQuorum', deadline)",
       put: `if (deadline > -1) return replica.deadlines.set('checkQuorum', Math.max(deadline, now + timeouts.fetchTimeoutMs));`,
     },
   ],

@@ -9,13 +9,13 @@ export const stuckRebalance: Mutant = {
   edits: [
     {
       in: 'groups/rebalance',
-      find: 'removeMember(shard, group, member); afterDepartures(shard, group);',
+      find: 'removeMember(shard, group, member) afterDepartures(shard, group)',
       put: `removeMember(shard, group, member);
 if (group.state !== 'PreparingRebalance') afterDepartures(shard, group);`,
     },
     {
       in: 'groups/rebalance',
-      find: 'shard.startTimer(joinKey(group), group.rebalanceTimeoutMs, () => completeJoin(shard, group));',
+      find: 'shard.startTimer(joinKey(group), group.rebalanceTimeoutMs, () => completeJoin(shard, group))',
       put: '',
     },
   ],

@@ -9,7 +9,7 @@ export const earlyTruncation: Mutant = {
   edits: [
     {
       in: 'storage/log-cuts',
-      find: 'epochs.truncateFromEnd(end); epochs.save(end); return end;',
+      find: 'epochs.truncateFromEnd(end) epochs.save(end) return end',
       put: 'if (offset < this.#writer.endOffset) epochs.truncateFromEnd(end); epochs.save(end); return end;',
     },
   ],

@@ -9,7 +9,7 @@ export const earlyLatest: Mutant = {
   edits: [
     {
       in: 'replication/list-offsets',
-      find: 'return replicaId === CONSUMER_ID && replica.highWatermark < replica.epochStartOffset;',
+      find: 'return replicaId === CONSUMER_ID && replica.highWatermark < replica.epochStartOffset',
       put: 'return false;',
     },
   ],

@@ -8,7 +8,7 @@ export const archivedRelease: Mutant = {
   edits: [
     {
       in: 'share-groups/share-partition',
-      find: 'range.deliveryCount >= settings.deliveryCountLimit;',
+      find: 'range.deliveryCount >= settings.deliveryCountLimit',
       put: 'range.deliveryCount >= 1;',
     },
   ],

@@ -8,7 +8,7 @@ export const skippedMarker: Mutant = {
   edits: [
     {
       in: 'transactions/coordinator',
-      find: 'end }); this.#writeMarkers(id, transaction.topics);',
+      find: 'end }) this.#writeMarkers(id, transaction.topics)',
       put: 'end }); this.#writeMarkers(id, transaction.topics.map((it) => ({ ...it, partitions: it.partitions.filter((index) => index !== 2) })));',
     },
   ],

@@ -9,7 +9,7 @@ export const unverifiedWrite: Mutant = {
   edits: [
     {
       in: 'actors/coordinators/transaction-settings',
-      find: "return !verifyOnly || settings.flag('transaction.partition.verification.enable');",
+      find: "return !verifyOnly || settings.flag('transaction.partition.verification.enable')",
       put: 'return !verifyOnly;',
     },
   ],

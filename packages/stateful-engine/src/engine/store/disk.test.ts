@@ -122,7 +122,7 @@ t.test("an application's lmdb as an ES module leaves our reads right", WITH_LMDB
   for (const first of ['ours', 'theirs']) {
     const program = `Object.defineProperty(process.versions, 'modules', { value: '0' })
       const lmdb = await import('${import.meta.resolve('lmdb')}')
-      const { LmdbDisk } = await import('${import.meta.resolve('./disk.js')}')
+      const { LmdbDisk } = await import('${import.meta.resolve('./disk.ts')}')
       const open = () => lmdb.open(process.argv[1] + '-theirs', { encoding: 'binary', noSync: true })
       const early = ${first === 'theirs'} && open()
       const disk = new LmdbDisk(process.argv[1], 'token')
