@@ -214,7 +214,7 @@ export const SUITES = [
   compatibility('ci', 'console', 'chromium'),
   compatibility('ci', 'package', 'kcat', { changesCheckout: true }),
   compatibility('ci', 'platforms', 'debian namespaces python wine'),
-  compatibility('ci', 'python-wheel', 'python', { changesCheckout: true }),
+  compatibility('ci', 'python-wheel', 'namespaces python', { changesCheckout: true }),
   compatibility('ci', 'readme', '', { changesCheckout: true }),
   compatibility('ci', 'gallery', 'go java python'),
   compatibility('ci', 'threads', 'kcat'),

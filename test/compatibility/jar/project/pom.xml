@@ -8,7 +8,7 @@
     <maven.compiler.target>11</maven.compiler.target>
     <release>2.0.5</release>
     <module>testcontainers-kafka</module>
-    <junit>1.13.4</junit>
+    <junit>6.1.3</junit>
   </properties>
   <dependencies>
     <dependency>
@@ -24,7 +24,7 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
-      <version>3.9.1</version>
+      <version>4.4.0</version>
     </dependency>
     <dependency>
       <groupId>org.junit.platform</groupId>
