@@ -15,7 +15,7 @@ const UNSEEDED = [
 
 /** They test what the product does with a program that draws. */
 const ABOUT_CHANCE = [
-  'packages/library/src/stateful/workflow-mistakes.test.ts',
+  'packages/library/src/stateful/workflows/workflow-mistakes.test.ts',
   'packages/simulator/src/hosted/fixtures/curious.ts',
   'packages/simulator/src/hosted/fixtures/orders-app.ts',
   'packages/workflows/src/function/globals.test.ts',
