@@ -77,21 +77,12 @@ export const NEEDS = {
   },
 }
 
-/** A file of the tier `test` whose CPU time in times.json is longer runs in the tier `ci`. */
-export const QUICK_CPU_SECONDS = 2
-
-/** The three uses, each once from end to end. `npm test` runs them whatever they take. */
-export const END_TO_END = [
-  'packages/cli/src/produce-consume.test.ts',
-  'packages/library/src/stateful/processor.test.ts',
-  'packages/cli/src/first-chaos-run.test.ts',
-]
-
 /**
- * The earliest tier of each test file. A file belongs to the longest beginning of its path that a row has; a file without a
- * row is an error. Files of different rows never share a process.
+ * The tier of each test file. A file belongs to the longest beginning of its path that a row has; a file without a row is an
+ * error. In a row of the tier `test`, a file named `NAME.slow.test.ts` is left to `.ci/run`. Files of different rows never
+ * share a process. The files of a row that `needsBundle` test the bundle, and all others run from the source alone.
  *
- * @type {readonly { tier: Tier, paths: readonly string[], isAlone?: boolean }[]}
+ * @type {readonly { tier: Tier, paths: readonly string[], isAlone?: boolean, needsBundle?: boolean }[]}
  */
 export const TESTS = [
   // The packages' own tests.
@@ -113,8 +104,11 @@ export const TESTS = [
       'packages/cli/src/start.',
       'packages/cli/src/start/',
       'packages/cli/src/windows.',
-      'packages/library/src/stateful/entity-repeats.',
-      'packages/library/src/stateful/processor.',
+      'packages/library/src/stateful/durable-actors/durable.',
+      'packages/library/src/stateful/entities/entities.',
+      'packages/library/src/stateful/entities/entity-repeats.',
+      'packages/library/src/stateful/processors/processor.',
+      'packages/library/src/stateful/workflows/workflows.',
       'packages/self-checks/src/shapes/shapes.',
       'runtime/',
       'test/src/docs/',
@@ -125,6 +119,8 @@ export const TESTS = [
   },
   // V8 counts calls exactly only in a process that has not optimized them yet.
   { tier: 'test', paths: ['packages/client/src/growth.'] },
+  { tier: 'test', paths: ['packages/actorlog/src/thread-start.'], needsBundle: true },
+  { tier: 'ci', paths: ['test/src/docs/examples.'], needsBundle: true },
   // Whole clusters, live and simulated.
   {
     tier: 'ci',
@@ -156,7 +152,6 @@ export const TESTS = [
       'runtime/src/actors/imports/',
       'test/',
       'test/src/docs/commands.',
-      'test/src/docs/examples.',
       'test/src/docs/pasted.',
       'test/src/docs/started-twice.',
       'test/src/style/generated.',
@@ -187,9 +182,6 @@ export const TESTS = [
   },
 ]
 
-/** Only the tests in these folders can reach the bundle. */
-export const WITH_BUNDLE = ['packages/actorlog/src/thread-start.', 'test/src/docs/examples.']
-
 /**
  * What `.ci/run` runs: those that are alone in this order, then the others side by side, the longest of times.json first.
  *
@@ -198,7 +190,7 @@ export const WITH_BUNDLE = ['packages/actorlog/src/thread-start.', 'test/src/doc
 export const SUITES = [
   // With its slow files, so that they too run as a user who is not root.
   command('test', 'npm test', {
-    command: ['bash', '.ci/test-without-root', '--verbose', '--cpu-max', 'Infinity'],
+    command: ['bash', '.ci/test-without-root', '--verbose', '--slow'],
     isAlone: true,
   }),
   command('ci', 'npm test -- --tier ci', { testTier: 'ci', needs: ['shells'] }),

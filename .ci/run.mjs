@@ -18,7 +18,7 @@ import { parseArgs } from 'node:util'
 import { NEEDS, SUITES } from './checks.mjs'
 import { missing, reasonOf } from './missing.mjs'
 import { failedLines, fileTimes, outcomeOf } from './outcome.mjs'
-import { say, sideBySide } from './running.mjs'
+import { COMPILE_CACHE, say, sideBySide } from './running.mjs'
 import { AT_ONCE, readShard, shardsOf } from './shards.mjs'
 import { testFiles, testRows } from './test-files.mjs'
 import { longestFirst, storedTimes, storeTimes } from './times.mjs'
@@ -70,14 +70,13 @@ const shared = join(scratch, 'shared')
 mkdirSync(shared)
 dropProductVariables(env)
 Object.assign(env, { ACTORLOG_CI_SHARED: shared, npm_config_prefer_offline: 'true' })
+env.NODE_COMPILE_CACHE ??= COMPILE_CACHE
 moveCertificatesToNpm()
 
 const needs = [...new Set(chosen.flatMap((suite) => suite.needs))]
 const lacking = await installPackages(missing(needs))
 const prepared = execute('prepare', ['nice', '.ci/prepare', ...needs])
-// `npm test` builds the checkout; in a part without it, this does.
-if (!chosen.some(({ tier }) => tier === 'test'))
-  await run({ name: 'build', command: ['node', '.ci/test.mjs', '--build'], isOneCheck: true })
+await run({ name: 'build', command: ['npm', 'run', 'build'], isOneCheck: true })
 for (const suite of chosen.filter(({ tier }) => tier === 'test')) await run(suite)
 await prepared
 if (chosen.some(({ folder }) => folder !== undefined)) {
@@ -119,7 +118,9 @@ function chosenWork() {
     ({ name }) => (words.length === 0 || hasOneOf(name, words)) && !hasOneOf(name, except),
   )
   const { number, count } = readShard(flags.shard ?? '1/1')
-  const work = shardsOf(workOf(suites, testRows(Infinity), storedTimes()), count)[number - 1]
+  const work = shardsOf(workOf(suites, testRows({ withSlow: true }), storedTimes()), count)[
+    number - 1
+  ]
   if (work.length === 0) throw new Error('These arguments leave nothing to run')
   return work
 }

@@ -1,5 +1,10 @@
 // What run.mjs and test.mjs share.
+import { join } from 'node:path'
 import { stdout } from 'node:process'
+import { ROOT } from './workspaces.mjs'
+
+/** Where Node keeps each module without its types, for as long as its text is the same. That halves a cluster's start. */
+export const COMPILE_CACHE = join(ROOT, 'node_modules/.cache/node')
 
 export function say(/** @type {string} */ line) {
   stdout.write(`${line}\n`)

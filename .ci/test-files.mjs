@@ -1,16 +1,14 @@
 // The test files of the checkout, in the rows of checks.mjs.
-import { END_TO_END, QUICK_CPU_SECONDS, TESTS } from './checks.mjs'
-import { longestFirst, storedTimes } from './times.mjs'
+import { TESTS } from './checks.mjs'
+import { longestFirst } from './times.mjs'
 import { filesUnder, workspaceFolders } from './workspaces.mjs'
 
 /** Tests belong in `src`. A test in one of the others still runs. */
 const FOLDERS = ['src', 'test', 'tests', 'web']
 /** What a new file is expected to take. */
 const UNSTORED = { seconds: 1, cpuSeconds: 1 }
-/** A shorter group is not worth the start of a process. */
-const GROUP_SECONDS_MIN = 20
-/** The same on every machine, so that the same files meet in a process. */
-export const GROUPS = 16
+/** How many files of a tier share a process: the quicker they are, the more its start counts. */
+const GROUP_FILES = { test: 36, ci: 8, all: 1 }
 
 /** @returns {string[]} Their sources, from the root. */
 export function testFiles() {
@@ -20,26 +18,14 @@ export function testFiles() {
 }
 
 /** The rows of the checkout, each with its files and the tier that runs them. */
-export function testRows(cpuSecondsMax = QUICK_CPU_SECONDS) {
+export function testRows({ withSlow = false } = {}) {
   const rows = withFiles(TESTS, testFiles())
-  return withoutSlowFiles(rows, storedTimes().files, cpuSecondsMax, END_TO_END)
+  return withSlow ? rows : withoutSlowFiles(rows)
 }
 
-/**
- * Moves the files of the tier `test` that took more CPU time to the tier `ci`. A file without a time stays, so that a new
- * test runs at once.
- *
- * @param {ReturnType<typeof withFiles>} rows
- * @param {import('./times.mjs').Times['files']} times
- * @param {number} cpuSecondsMax
- * @param {readonly string[]} kept files that stay, whatever they take
- */
-export function withoutSlowFiles(rows, times, cpuSecondsMax, kept) {
-  const inTier = rows.filter(({ tier }) => tier === 'test').flatMap(({ files }) => files)
-  const absent = kept.find((file) => !inTier.includes(file))
-  if (absent !== undefined)
-    throw new Error(`in END_TO_END of .ci/checks.mjs: ${absent} is no file of the tier test`)
-  const isSlow = (file) => times[file]?.cpuSeconds > cpuSecondsMax && !kept.includes(file)
+/** Moves the files named `NAME.slow.test.ts` from the tier `test` to the tier `ci`. */
+export function withoutSlowFiles(/** @type {ReturnType<typeof withFiles>} */ rows) {
+  const isSlow = (file) => file.endsWith('.slow.test.ts')
   return rows.flatMap((row) => {
     if (row.tier !== 'test') return [row]
     return [
@@ -72,31 +58,20 @@ export function withFiles(rows, files) {
 }
 
 /**
- * Cuts the rows into about `count` groups of the same time, the longest first. The files of a group share a process.
- * They are neighbors, which load the same modules.
+ * Cuts the rows into groups, the longest first. The files of a group share a process. They are neighbors,
+ * which load the same modules. The times decide only the order, since a file's neighbors might change its result.
  *
  * @param {ReturnType<typeof withFiles>} rows
  * @param {import('./times.mjs').Times['files']} times
- * @param {number} count
  */
-export function groupsOf(rows, times, count) {
-  const timeOf = (file) => times[file] ?? UNSTORED
-  const total = rows
-    .flatMap(({ files }) => files)
-    .reduce((sum, file) => sum + timeOf(file).seconds, 0)
-  const limit = Math.max(total / count, GROUP_SECONDS_MIN)
-  const groups = []
-  for (const { files, isAlone = false } of rows) {
-    let group
-    for (const file of files) {
-      if (group === undefined || group.seconds >= limit) {
-        group = { files: [], seconds: 0, cpuSeconds: 0, isAlone }
-        groups.push(group)
-      }
-      group.files.push(file)
-      group.seconds += timeOf(file).seconds
-      group.cpuSeconds += timeOf(file).cpuSeconds
-    }
-  }
+export function groupsOf(rows, times) {
+  const groups = rows.flatMap(({ tier, files: all, isAlone = false, needsBundle = false }) => {
+    const size = GROUP_FILES[tier]
+    return Array.from({ length: Math.ceil(all.length / size) }, (_, at) => {
+      const files = all.slice(at * size, (at + 1) * size)
+      const sum = (field) => files.reduce((sum, file) => sum + (times[file] ?? UNSTORED)[field], 0)
+      return { files, seconds: sum('seconds'), cpuSeconds: sum('cpuSeconds'), isAlone, needsBundle }
+    })
+  })
   return longestFirst(groups)
 }

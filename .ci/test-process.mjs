@@ -4,6 +4,7 @@
 //
 //   node .ci/test-process.mjs FILE...
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { flushCompileCache } from 'node:module'
 import { join, resolve } from 'node:path'
 import process, { argv, cpuUsage, env, exit, getActiveResourcesInfo, stdout } from 'node:process'
 import { pathToFileURL } from 'node:url'
@@ -64,6 +65,8 @@ for (const file of argv.splice(2)) {
   ]
   const result = { pass, fail, skipped, isOk, ms: Date.now() - startedMs, cpuMs: cpuMs() - usedMs }
   usedMs += result.cpuMs
+  // The other processes, and the threads and children of the next files, need not strip these modules again.
+  flushCompileCache()
   const line = JSON.stringify({ ...result, ...takeDraws() })
   await new Promise((written) => stdout.write(`\n# result ${line}\n`, written))
   if (!isOk) exit(1)

@@ -1,19 +1,19 @@
-// npm test: compiles, then runs test files in a few processes side by side (test-process.mjs). Tap's own runner starts
+// npm test: runs test files from their source, in a few processes side by side (test-process.mjs). Tap's own runner starts
 // a process with a loader hook for each file; it is used where the hook is needed: `npm run coverage`.
-import { spawn } from 'node:child_process'
+import { execFile, spawn } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import process, { env, execPath, exit, stderr, stdout } from 'node:process'
 import { createInterface } from 'node:readline'
-import { parseArgs } from 'node:util'
+import { parseArgs, promisify } from 'node:util'
 import { seedOf } from '../test/tap/seed-of.js'
 import { changedFiles, reachedFolders } from './changed.mjs'
-import { QUICK_CPU_SECONDS, SUITES, WITH_BUNDLE } from './checks.mjs'
-import { ready, readyToTest } from './ready.mjs'
-import { say, sideBySide } from './running.mjs'
-import { GROUPS, groupsOf, testFiles, testRows } from './test-files.mjs'
+import { SUITES } from './checks.mjs'
+import { readyToTest } from './ready.mjs'
+import { COMPILE_CACHE, say, sideBySide } from './running.mjs'
+import { groupsOf, testFiles, testRows } from './test-files.mjs'
 import { storedTimes, storeTimes } from './times.mjs'
 import { dropProductVariables } from './variables.mjs'
 import { ROOT } from './workspaces.mjs'
@@ -22,7 +22,7 @@ const USAGE = `
 npm test                    the quick files of the tier \`test\` in .ci/checks.mjs
 npm test -- --changed       only those of the packages that your change can reach
 npm test -- --since HEAD~3  the same, for the changes since that commit in place of main
-npm test -- --cpu-max 60    also the files that took up to that many seconds of CPU time, in place of ${QUICK_CPU_SECONDS}
+npm test -- --slow          also its files named NAME.slow.test.ts
 npm test -- --tier ci       those of the tier \`ci\`
 npm test -- records raft    the files of all tiers whose path contains one of the words
 npm test -- --except raft   not the files whose path contains the word
@@ -31,7 +31,6 @@ npm test -- --long          only the files with long searches or properties, in 
 npm test -- --verbose       a line for each file, with its time
 npm test -- --isolate       each file in a process of its own
 npm test -- --processes 2   that many processes at once
-npm test -- --build         only installs and compiles
 npm test -- --store-times   writes the files' times to .ci/times.json
 TEST_SEED=7 npm test        that seed for all properties, also with --long
 `
@@ -46,11 +45,8 @@ const OF_TIER_ALL = ['long', 'only on Windows']
 const { values: flags, positionals: words } = orUsage(() =>
   parseArgs({
     options: Object.fromEntries([
-      ...['tier', 'except', 'processes', 'since', 'cpu-max'].map((name) => [
-        name,
-        { type: 'string' },
-      ]),
-      ...['full', 'long', 'verbose', 'isolate', 'build', 'store-times', 'changed'].map((name) => [
+      ...['tier', 'except', 'processes', 'since'].map((name) => [name, { type: 'string' }]),
+      ...['full', 'long', 'verbose', 'isolate', 'slow', 'store-times', 'changed'].map((name) => [
         name,
         { type: 'boolean' },
       ]),
@@ -65,7 +61,7 @@ const TIMEOUT_MS = (isFull ? 60 : 20) * 60_000
 /** Lets tap report a timeout, with the test that hangs, before the process is killed. */
 const KILL_AFTER_MS = TIMEOUT_MS + 30_000
 const tier = flags.tier ?? (isFull || words.length > 0 ? undefined : 'test')
-const rows = orUsage(() => testRows(cpuSecondsMax()))
+const rows = orUsage(() => testRows({ withSlow: flags.slow }))
 const reached = flags.changed || flags.since !== undefined ? orUsage(reachedByChange) : undefined
 const chosen = rows
   .filter((row) => tier === undefined || row.tier === tier)
@@ -77,15 +73,13 @@ orUsage(() => {
     throw new Error(`no test file of this run has '${unknown}' in its path`)
   if (files.length === 0) throw new Error('no test file is chosen')
 })
-const needsBundle = files.some((file) => WITH_BUNDLE.some((folder) => file.startsWith(folder)))
-await (needsBundle || flags.build ? ready : readyToTest)()
-if (flags.build) exit(0)
+readyToTest()
 
 // No test connects to a public host, and reading extra CA certificates takes every process 50 ms.
 // With a filter of tap's, the tests that it leaves out would not be reported.
 const { NODE_EXTRA_CA_CERTS: _, TAP_GREP: __, ...testEnv } = env
 dropProductVariables(testEnv)
-testEnv.NODE_COMPILE_CACHE ??= join(ROOT, 'node_modules/.cache/node')
+testEnv.NODE_COMPILE_CACHE ??= COMPILE_CACHE
 testEnv.TAP_TIMEOUT = `${TIMEOUT_MS / 1000}`
 testEnv.TEST_SEED = String(seed)
 if (isFull) testEnv.FULL_TESTS = '1'
@@ -94,6 +88,8 @@ const sum = { files: 0, pass: 0, fail: 0, later: 0, cpuMs: 0, draws: 0, checksum
 const skips = []
 const failed = []
 const measured = {}
+/** The one build of the bundle, which begins when the first of its tests is due. */
+let bundling
 
 say(`running ${files.length} test files with TEST_SEED=${seed} …`)
 await runRows(
@@ -125,12 +121,6 @@ for (const file of failed) say(`failed: ${file}`)
 say(`${sum.pass} passed, ${sum.fail} failed${skips.length > 0 ? `, ${skips.length} skipped` : ''}`)
 process.exitCode = sum.fail === 0 && sum.pass > 0 ? 0 : 1
 
-function cpuSecondsMax() {
-  const limit = Number(flags['cpu-max'] ?? QUICK_CPU_SECONDS)
-  if (!(limit > 0)) throw new Error(`--cpu-max takes seconds, and not '${flags['cpu-max']}'`)
-  return limit
-}
-
 function reachedByChange() {
   const { base, files } = changedFiles(flags.since)
   if (files.length === 0)
@@ -151,13 +141,25 @@ function isChosen(/** @type {string} */ path) {
 }
 
 async function runRows(rows, /** @type {number} */ processes) {
-  const groups = groupsOf(rows, storedTimes().files, processes === 1 ? 1 : GROUPS).map(
-    (group) => group.files,
-  )
-  const queue = flags.isolate || flags.long ? groups.flat().map((file) => [file]) : groups
-  await sideBySide(queue, processes, async (group) => {
-    for (let left = group; left.length > 0;) left = await runGroup(left)
+  const groups = groupsOf(rows, storedTimes().files)
+  const alone = (group) => group.files.map((file) => ({ ...group, files: [file] }))
+  const queue = flags.isolate || flags.long ? groups.flatMap(alone) : groups
+  await sideBySide(queue, processes, async ({ files, needsBundle }) => {
+    if (needsBundle && !(await hasBundleFor(files))) return
+    for (let left = files; left.length > 0;) left = await runGroup(left)
   })
+}
+
+/** If the bundle cannot be built, its tests fail, and all others still run. */
+async function hasBundleFor(/** @type {string[]} */ files) {
+  bundling ??= promisify(execFile)(execPath, ['.ci/ready.mjs'], { cwd: ROOT })
+  try {
+    await bundling
+    return true
+  } catch (error) {
+    for (const file of files) report(file, { isOk: false, ms: 0, cpuMs: 0 }, error.message)
+    return false
+  }
 }
 
 /** Runs files in one process, which ends at the first that fails; resolves to those that it did not reach. */

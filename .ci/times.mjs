@@ -1,5 +1,5 @@
-// What suites and test files have taken, and the commit on which each suite last passed. The times decide the files of
-// `npm test`, the order of the work, the shards, and which files share a process.
+// What suites and test files have taken, and the commit on which each suite last passed. The times only order the work
+// and balance the shards.
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { pid } from 'node:process'
 

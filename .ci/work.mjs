@@ -1,5 +1,5 @@
 // The pieces of work of `.ci/run`: a suite, or one group of the test files that a suite stands for.
-import { GROUPS, groupsOf } from './test-files.mjs'
+import { groupsOf } from './test-files.mjs'
 
 /** A suite without a stored time may be long, so it begins early. */
 const UNSTORED = { seconds: 900, cpuSeconds: 450 }
@@ -17,7 +17,7 @@ export function workOf(suites, rows, times) {
     if (suite.testTier === undefined)
       return [{ ...suite, ...(times.suites[suite.name] ?? UNSTORED), suite: suite.name, pieces: 1 }]
     const inTier = rows.filter(({ tier }) => tier === suite.testTier)
-    return groupsOf(inTier, times.files, GROUPS).map((group, at, { length }) => ({
+    return groupsOf(inTier, times.files).map((group, at, { length }) => ({
       ...suite,
       ...group,
       suite: suite.name,

@@ -76,7 +76,7 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      - run: npm test -- --cpu-max Infinity
+      - run: npm test -- --slow
         shell: bash
       - name: Smoke test of the installed package
         if: ${{ !cancelled() }}

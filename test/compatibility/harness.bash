@@ -24,7 +24,6 @@
 # and archives of Apache Kafka's classes.
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
-node "$root/.ci/ready.mjs" || exit
 folder=$(mktemp -d "${TMPDIR:-/tmp}/actorlog-compat.XXXXXX")
 export ACTORLOG_HOME=$folder/home
 kafka_release=${KAFKA_RELEASE:-4.3.1}
@@ -51,6 +50,7 @@ start_cluster() {
   mkdir -p "$ACTORLOG_HOME"
   # A cluster before this one has left its word there.
   rm -f "$ready"
+  node "$root/.ci/ready.mjs" || return
   node "$root/packages/actorlog/bin/actorlog.js" start --brokers 3 --port auto --name "compat-$$" --json "$@" \
     >"$ready" 2>"$folder/cluster.err" &
   cluster_pid=$!

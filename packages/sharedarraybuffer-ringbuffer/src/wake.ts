@@ -1,6 +1,6 @@
 // Sleep and wake-up over one 32-bit state word per consumer thread, shared by all its producers: one bit per source,
 // and a SLEEP bit. No wake-up is lost, because the producer publishes before it reads the word, and the consumer
-// clears the word before it reads the rings; `interleaving.test.ts` tries every order.
+// clears the word before it reads the rings; `interleaving.slow.test.ts` tries every order.
 //
 //   producer:  store TAIL → bit already set? done : or(word, bit) === SLEEP ? notify : done
 //   consumer:  exchange(word, 0) → poll the rings named → … → compareExchange(word, 0, SLEEP) → wait

@@ -44,28 +44,54 @@ t.test('a test file belongs to one row', async (t) => {
   t.throws(() => withFiles([...rows, { paths: ['b/'] }], files), /b\/ has two rows/)
 })
 
-t.test('groups have every file once, keep rows apart, and begin with the longest', async (t) => {
-  const rows = [{ files: ['a', 'b', 'c', 'new'] }, { files: ['d'], isAlone: true }]
-  t.match(groupsOf(rows, { a: took(30), b: took(40, 2), c: took(100), d: took(5) }, 3), [
-    { files: ['c'], isAlone: false },
-    { files: ['a', 'b'], seconds: 70, cpuSeconds: 32 },
-    { files: ['d'], isAlone: true },
-    { files: ['new'] },
+t.test('groups keep rows apart, and the times decide only their order', async (t) => {
+  const many = Array.from({ length: 14 }, (_, at) => `file-${at}`)
+  const [first, second] = [many.slice(0, 8), many.slice(8)]
+  const rows = [
+    { tier: 'ci', files: many },
+    { tier: 'ci', files: ['d'], isAlone: true, needsBundle: true },
+  ]
+  t.match(groupsOf(rows, { 'file-13': took(40, 2), d: took(20) }), [
+    { files: second, seconds: 45, cpuSeconds: 7, isAlone: false, needsBundle: false },
+    { files: ['d'], isAlone: true, needsBundle: true },
+    { files: first },
+  ])
+  t.match(groupsOf(rows, { 'file-0': took(900) }), [
+    { files: first },
+    { files: second },
+    { files: ['d'] },
   ])
 })
 
-t.test('the CPU time of a file moves it out of npm test, but not out of the checks', async (t) => {
-  const rows = [
-    { tier: 'test', files: ['quick', 'waits', 'slow', 'use', 'new'] },
-    { tier: 'all', files: ['search'] },
+t.test('npm test has the three uses, the stored kinds and the dependency law', async (t) => {
+  const quick = testRows()
+    .filter(({ tier }: { tier: string }) => tier === 'test')
+    .flatMap(({ files }: { files: string[] }) => files)
+  const wanted = [
+    'packages/cli/src/produce-consume',
+    'packages/cli/src/first-chaos-run',
+    'packages/library/src/stateful/durable-actors/durable',
+    'packages/library/src/stateful/entities/entities',
+    'packages/library/src/stateful/processors/processor',
+    'packages/library/src/stateful/workflows/workflows',
+    'test/src/style/layers',
   ]
-  const times = { quick: took(2), waits: took(9, 1), slow: took(3), use: took(9), search: took(99) }
-  t.same(withoutSlowFiles(rows, times, 2, ['use']), [
-    { tier: 'test', files: ['quick', 'waits', 'use', 'new'] },
-    { tier: 'ci', files: ['slow'] },
-    { tier: 'all', files: ['search'] },
+  t.same(
+    wanted.filter((path) => !quick.includes(`${path}.test.ts`)),
+    [],
+  )
+})
+
+t.test('its name moves a slow file out of npm test, but not out of the checks', async (t) => {
+  const rows = [
+    { tier: 'test', files: ['slow.test.ts', 'a.slow.test.ts'] },
+    { tier: 'all', files: ['b.slow.test.ts'] },
+  ]
+  t.same(withoutSlowFiles(rows), [
+    { tier: 'test', files: ['slow.test.ts'] },
+    { tier: 'ci', files: ['a.slow.test.ts'] },
+    { tier: 'all', files: ['b.slow.test.ts'] },
   ])
-  t.throws(() => withoutSlowFiles(rows, times, 2, ['search']), /search is no file of the tier test/)
   t.same(
     testRows()
       .flatMap(({ files }: { files: string[] }) => files)
