@@ -21,7 +21,6 @@ threads.Worker = class extends threads.Worker {
 /**
  * Follows the links of a checkout. The imports of source files by each other are resolved without the disk: Node
  * calls `stat` for each import statement, and Wine asks another process for each `stat`.
- * Its text also runs in the thread of module hooks, so it uses nothing else of this file.
  */
 function resolverOf(links) {
   const isSource = (url) =>
@@ -62,20 +61,10 @@ if (process.env.WINE_CHECKOUT !== undefined && !threads.isInternalThread) {
     .filter(([, { link }]) => link)
     .map(([path, { resolved }]) => [urlOf(path), urlOf(resolved)])
   const { known, followed } = resolverOf(links)
-  const hooks = modules.registerHooks({
+  modules.registerHooks({
     resolve: (name, context, next) =>
       known(name, context) ?? followed(name, context, next(name, context)),
   })
-  // Node 22 cannot combine that hook with those of `register`, so it then becomes one of them.
-  const { register } = modules
-  modules.register = (...given) => {
-    const source = `const { known, followed } = (${resolverOf})(${JSON.stringify(links)})
-      export const resolve = async (name, context, next) =>
-        known(name, context) ?? followed(name, context, await next(name, context))`
-    hooks.deregister()
-    register(`data:text/javascript,${encodeURIComponent(source)}`)
-    return register(...given)
-  }
 }
 
 // A test checks that a thread does not load this module.

@@ -456,8 +456,7 @@ t.test('the tests of replication find Q02', LONG, async (t) => {
   const file = new URL('../../../replication/src/partition.test.ts', import.meta.url)
   const hooks = JSON.stringify(new URL('./source-hooks.ts', import.meta.url))
   const edits = JSON.stringify(mutants.find(({ id }) => id === 'Q02')?.edits)
-  const plant = `import { register } from 'node:module'
-    register(${hooks}, { data: { edits: ${edits}, made: new Int32Array(1) } })`
+  const plant = `import { plant } from ${hooks}; plant(${edits})`
   const run = (...flags: string[]) =>
     spawnSync(process.execPath, [...flags, fileURLToPath(file)], { encoding: 'utf8', env: {} })
   t.equal(run().status, 0)

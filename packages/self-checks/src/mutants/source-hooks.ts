@@ -1,28 +1,22 @@
-// Node's module hooks, which run on a thread of their own: they apply the edits of one mutant to source files as
-// these are loaded.
-import type { InitializeHook, LoadHook } from 'node:module'
+// Node's module hooks, which apply the edits of one mutant to source files as these are loaded.
+import { registerHooks } from 'node:module'
 import { type Edit, edited, isIn } from './mutant.ts'
 
-/** The hooks' options. */
-export interface SourceHooksOptions {
-  readonly edits: readonly Edit[]
-  /** Counts the applied edits, for the thread that waits for them. */
-  readonly made: Int32Array
-}
-
-let given: SourceHooksOptions | undefined
-
-export const initialize: InitializeHook<SourceHooksOptions> = (options) => {
-  given = options
-}
-
-export const load: LoadHook = async (url, context, nextLoad) => {
-  const loaded = await nextLoad(url, context)
-  const own = given?.edits.filter((edit) => isIn(edit, url)) ?? []
-  if (own.length === 0 || given === undefined) return loaded
-  const source = edited(textOf(loaded.source), own)
-  Atomics.add(given.made, 0, own.length)
-  return { ...loaded, source }
+/** Applies the edits to what this thread loads from now on. Returns a function that counts those not yet applied. */
+export function plant(edits: readonly Edit[]): () => number {
+  let missing = edits.length
+  if (edits.length > 0)
+    registerHooks({
+      load(url, context, nextLoad) {
+        const loaded = nextLoad(url, context)
+        const own = edits.filter((edit) => isIn(edit, url))
+        if (own.length === 0) return loaded
+        const source = edited(textOf(loaded.source), own)
+        missing -= own.length
+        return { ...loaded, source }
+      },
+    })
+  return () => missing
 }
 
 function textOf(source: unknown): string {
