@@ -38,15 +38,9 @@ export function parseJsonExactly(
 
 /** The JSON of a value that has bigints, with all their digits. */
 export function stringifyBigints(value: unknown): string {
-  // Each string gets a first letter that says what it was, so that no text can pass for a bigint.
-  const tagged = JSON.stringify(value, (_, it: unknown) => {
-    if (typeof it === 'bigint') return `n${it}`
-    return typeof it === 'string' || it instanceof String ? `s${it}` : it
-  })
-  return tagged.replace(STRING_OR_NUMBER, (token, at: number) => {
-    if (token[0] !== '"' || tagged[at + token.length] === ':') return token
-    return token[1] === 'n' ? token.slice(2, -1) : `"${token.slice(2)}`
-  })
+  return JSON.stringify(value, (_, it: unknown) =>
+    typeof it === 'bigint' ? JSON.rawJSON(String(it)) : it,
+  )
 }
 
 /** Whether the text is an integer whose digits a number would change. */

@@ -6,7 +6,6 @@ import type { TopicPartition } from '../consumer/consumer.ts'
 import { Deadline } from '../deadline.ts'
 import type { CallOptions } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
-import { groupBy } from '../group-by.ts'
 import { backoffMs, isRetriable, retrying } from '../retry.ts'
 import { callOptionNames, refuseUnknownOptions } from '../unknown-options.ts'
 import type { BrokerLink } from '../wire/broker-link.ts'
@@ -120,7 +119,7 @@ export class Calls {
   /** Waits until these partitions are in the view; those that do not appear soon do not exist. */
   async find(partitions: readonly TopicPartition[]): Promise<void> {
     const { cluster, deadline } = this
-    const byTopic = groupBy(partitions, (each) => each.topic)
+    const byTopic = Map.groupBy(partitions, (each) => each.topic)
     if (byTopic.size > 1) await deadline.race(() => cluster.lookUpAll([...byTopic.keys()]))
     const soon = new Deadline(cluster.doors, {}, Math.min(findMs, deadline.remainingMs))
     for (const [topic, its] of byTopic) {

@@ -5,7 +5,6 @@ import { errorCodes } from '@actorlog/protocol'
 import { findCoordinatorApi } from '@actorlog/protocol/client/10-find-coordinator'
 import type { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
-import { groupBy } from '../group-by.ts'
 import { isRetriable, retrying } from '../retry.ts'
 import type { BrokerLink } from '../wire/broker-link.ts'
 import type { Cluster } from '../wire/cluster.ts'
@@ -52,7 +51,7 @@ export async function askCoordinators<Found>(
       if (typeof result === 'number') located.push([group, result])
       else results.set(group, result)
     }
-    const byBroker = [...groupBy(located, ([, broker]) => broker)]
+    const byBroker = [...Map.groupBy(located, ([, broker]) => broker)]
     await Promise.all(
       byBroker.map(([broker, its]) =>
         askBroker(

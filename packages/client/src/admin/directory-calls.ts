@@ -1,7 +1,6 @@
 // Admin calls for the data directories of one broker; only that broker can answer them.
 import { alterReplicaLogDirsApi } from '@actorlog/protocol/client/34-alter-replica-log-dirs'
 import { describeLogDirsApi } from '@actorlog/protocol/client/35-describe-log-dirs'
-import { groupBy } from '../group-by.ts'
 import { expectNone } from '../wire/refused.ts'
 import type { LogDirectory, ReplicaMove } from './admin.ts'
 import type { Calls } from './calls.ts'
@@ -31,11 +30,11 @@ export async function moveReplicas(
   moves: readonly ReplicaMove[],
 ): Promise<void> {
   const dirs = Array.from(
-    groupBy(moves, ({ path }) => path),
+    Map.groupBy(moves, ({ path }) => path),
     ([path, there]) => ({
       path,
       topics: Array.from(
-        groupBy(there, ({ topic }) => topic),
+        Map.groupBy(there, ({ topic }) => topic),
         ([name, its]) => {
           return { name, partitions: its.map(({ partition }) => partition) }
         },

@@ -9,7 +9,6 @@ import { streamsGroupHeartbeatApi } from '@actorlog/protocol/client/88-streams-g
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { GroupOffsets } from '../consumer/group-offsets.ts'
 import { ActorlogError } from '../errors.ts'
-import { groupBy } from '../group-by.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { expectNone, refused } from '../wire/refused.ts'
 import type { GroupListing, GroupPosition } from './admin.ts'
@@ -126,7 +125,7 @@ export async function deleteGroupOffsets(
 ): Promise<void> {
   await calls.find(partitions)
   const topics = Array.from(
-    groupBy(partitions, ({ topic }) => topic),
+    Map.groupBy(partitions, ({ topic }) => topic),
     ([name, its]) => ({
       name,
       partitions: its.map(({ partition }) => ({ partitionIndex: partition })),

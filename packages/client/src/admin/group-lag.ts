@@ -4,7 +4,6 @@ import { placeOf } from '../consumer/assigned.ts'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import type { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
-import { groupBy } from '../group-by.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import type { DescribeGroupsOptions, GroupDescription, GroupOffset } from './admin.ts'
 import { type Calls, isSilence } from './calls.ts'
@@ -159,7 +158,7 @@ export async function logsOf(
     const found = await fromLeaders(calls, partitions, (its, step) => logRanges(cluster, its, step))
     return new Map(found.map((log) => [placeOf(log), log]))
   }
-  const byLeader = groupBy(partitions, ({ topic, partition }) => {
+  const byLeader = Map.groupBy(partitions, ({ topic, partition }) => {
     return cluster.view.topic(topic)?.partitions[partition]?.leader ?? -1
   })
   await Promise.all(

@@ -6,7 +6,6 @@ import { placeOf } from '../consumer/assigned.ts'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import type { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
-import { groupBy } from '../group-by.ts'
 import { retrying } from '../retry.ts'
 import { refused } from '../wire/refused.ts'
 import type { Calls } from './calls.ts'
@@ -28,7 +27,7 @@ export async function fromLeaders<Found extends TopicPartition>(
   const leaderOf = ({ topic, partition }: TopicPartition): number | undefined =>
     cluster.view.topic(topic)?.partitions[partition]?.leader
   const noLeader = refused(errorCodes.LEADER_NOT_AVAILABLE, {})
-  const parts = [...groupBy(partitions, leaderOf)].map(async ([leader, its]) => {
+  const parts = [...Map.groupBy(partitions, leaderOf)].map(async ([leader, its]) => {
     // Their topic was deleted.
     if (leader === undefined) return []
     const result = leader < 0 ? [] : await calls.stepAt(leader, (deadline) => ask(its, deadline))

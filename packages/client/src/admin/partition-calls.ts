@@ -1,7 +1,6 @@
 // Admin calls for the placement of partitions.
 import { alterPartitionReassignmentsApi } from '@actorlog/protocol/client/45-alter-partition-reassignments'
 import { listPartitionReassignmentsApi } from '@actorlog/protocol/client/46-list-partition-reassignments'
-import { groupBy } from '../group-by.ts'
 import { expectNone } from '../wire/refused.ts'
 import type { PartitionReassignment, PartitionTarget } from './admin.ts'
 import type { Calls } from './calls.ts'
@@ -14,7 +13,7 @@ export async function reassignPartitions(
   calls: Calls,
   targets: readonly PartitionTarget[],
 ): Promise<void> {
-  const topics = [...groupBy(targets, ({ topic }) => topic)].map(([name, its]) => {
+  const topics = [...Map.groupBy(targets, ({ topic }) => topic)].map(([name, its]) => {
     const partitions = its.map(({ partition, replicas }) => {
       return { partitionIndex: partition, replicas }
     })

@@ -8,7 +8,6 @@ import {
 } from '@actorlog/protocol/client/55-describe-quorum'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import type { ActorlogError } from '../errors.ts'
-import { groupBy } from '../group-by.ts'
 import { expectNone, refused } from '../wire/refused.ts'
 import type { ElectedPartition, QuorumDescription, QuorumReplica } from './admin.ts'
 import type { Calls } from './calls.ts'
@@ -67,7 +66,7 @@ export async function electLeaders(
   kind: 'preferred' | 'unclean',
   partitions: readonly TopicPartition[] | undefined,
 ): Promise<ElectedPartition[]> {
-  const byTopic = partitions && groupBy(partitions, ({ topic }) => topic)
+  const byTopic = partitions && Map.groupBy(partitions, ({ topic }) => topic)
   const request = () => ({
     electionType: electionTypes[kind],
     topicPartitions:

@@ -1,7 +1,6 @@
 // Admin calls for records: deleting old ones.
 
 import { deleteRecordsApi } from '@actorlog/protocol/client/21-delete-records'
-import { groupBy } from '../group-by.ts'
 import { askLeaders } from '../wire/leader-calls.ts'
 import type { LogStart, RecordDeletion } from './admin.ts'
 import type { Calls } from './calls.ts'
@@ -22,7 +21,7 @@ export async function deleteRecords(
   const options = { deadline, lane: 'delete-records' }
   const found = await askLeaders(cluster, deletions, options, async (link, asked) => {
     const answer = await link.call(deleteRecordsApi, () => ({
-      topics: [...groupBy(asked, (each) => each.topic)].map(([name, its]) => ({
+      topics: [...Map.groupBy(asked, (each) => each.topic)].map(([name, its]) => ({
         name,
         partitions: its.map(({ partition, before = everything }) => {
           return { partitionIndex: partition, offset: Number(before) }

@@ -6,7 +6,6 @@ import { placeOf } from '../consumer/assigned.ts'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import type { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
-import { groupBy } from '../group-by.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import {
   type OffsetRun,
@@ -117,7 +116,7 @@ export async function countRecords(
   counts: readonly RecordCount[],
   deadline: Deadline,
 ): Promise<void> {
-  const byLeader = groupBy(counts, ({ topic, partition }) => {
+  const byLeader = Map.groupBy(counts, ({ topic, partition }) => {
     return cluster.view.topic(topic)?.partitions[partition]?.leader ?? -1
   })
   await Promise.all(

@@ -7,7 +7,6 @@ import { placeOf } from '../consumer/assigned.ts'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { lastVersionWithNames } from '../consumer/fetch-exchange.ts'
 import { type AbortedTransaction, FetchedChunk } from '../consumer/fetched-chunk.ts'
-import { groupBy } from '../group-by.ts'
 import type { BrokerLink } from '../wire/broker-link.ts'
 import type { LeaderAnswer } from '../wire/leader-calls.ts'
 
@@ -67,7 +66,7 @@ export async function fetchSpans(
     minBytes: 0,
     maxBytes: responseBytesMax,
     isolationLevel: isCommitted ? 1 : 0,
-    topics: [...groupBy(reads, ({ topic }) => topic)].map(([topic, its]) => ({
+    topics: [...Map.groupBy(reads, ({ topic }) => topic)].map(([topic, its]) => ({
       topic,
       partitions: its.map(({ partition, from, bytesMax }) => {
         return { partition, fetchOffset: from, partitionMaxBytes: bytesMax }

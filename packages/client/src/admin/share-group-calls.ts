@@ -3,7 +3,6 @@
 import { alterShareGroupOffsetsApi } from '@actorlog/protocol/client/91-alter-share-group-offsets'
 import { deleteShareGroupOffsetsApi } from '@actorlog/protocol/client/92-delete-share-group-offsets'
 import { ActorlogError } from '../errors.ts'
-import { groupBy } from '../group-by.ts'
 import { expectNone } from '../wire/refused.ts'
 import type { GroupPosition } from './admin.ts'
 import type { Calls } from './calls.ts'
@@ -19,7 +18,7 @@ export async function alterShareGroupOffsets(
     throw new ActorlogError('INVALID_ARGUMENT', `invalid offset ${negative.offset}`)
   await calls.find(offsets)
   const topics = Array.from(
-    groupBy(offsets, (it) => it.topic),
+    Map.groupBy(offsets, (it) => it.topic),
     ([topicName, its]) => ({
       topicName,
       partitions: its.map((it) => ({

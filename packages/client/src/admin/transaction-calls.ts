@@ -8,7 +8,6 @@ import { listTransactionsApi } from '@actorlog/protocol/client/66-list-transacti
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { durationMs } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
-import { groupBy } from '../group-by.ts'
 import { retrying } from '../retry.ts'
 import { refusedTransaction, TransactionSession } from '../transactions/session.ts'
 import type { Cluster } from '../wire/cluster.ts'
@@ -105,7 +104,7 @@ export async function describeProducers(
   await calls.find(partitions)
   const found = await askLeaders(cluster, partitions, { deadline }, async (link, asked) => {
     const response = await link.call(describeProducersApi, () => ({
-      topics: [...groupBy(asked, (each) => each.topic)].map(([name, its]) => {
+      topics: [...Map.groupBy(asked, (each) => each.topic)].map(([name, its]) => {
         return { name, partitionIndexes: its.map((each) => each.partition) }
       }),
     }))

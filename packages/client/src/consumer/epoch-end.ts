@@ -1,7 +1,6 @@
 // Where an epoch ends in the current leader's log: anything read beyond that offset was never committed.
 
 import { offsetForLeaderEpochApi } from '@actorlog/protocol/client/23-offset-for-leader-epoch'
-import { groupBy } from '../group-by.ts'
 import type { BrokerLink } from '../wire/broker-link.ts'
 import { placeOf } from './assigned.ts'
 import type { TopicPartition } from './consumer.ts'
@@ -25,7 +24,7 @@ export async function endsOfEpochs(
 ): Promise<Map<string, EpochEnd>> {
   const answer = await link.call(offsetForLeaderEpochApi, (version) => ({
     ...(version >= 3 ? { replicaId: -1 } : {}),
-    topics: [...groupBy(queries, ({ topic }) => topic)].map(([topic, its]) => ({
+    topics: [...Map.groupBy(queries, ({ topic }) => topic)].map(([topic, its]) => ({
       topic,
       partitions: its.map(({ partition, currentLeaderEpoch, leaderEpoch }) => {
         return { partition, currentLeaderEpoch, leaderEpoch }

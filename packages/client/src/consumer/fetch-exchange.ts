@@ -7,7 +7,6 @@ import type {
   FetchResponse,
   FetchResponsePartitionData,
 } from '@actorlog/protocol/client/01-fetch'
-import { groupBy } from '../group-by.ts'
 import type { ClusterView } from '../wire/cluster-view.ts'
 import { placeOf } from './assigned.ts'
 import type { PartitionFlow } from './partition-flow.ts'
@@ -56,7 +55,7 @@ export function fetchRequest(
 ): FetchRequestInput {
   const { version } = options
   const byTopic = <Item>(all: readonly Asked[], itemOf: (each: Asked) => Item) =>
-    [...groupBy(all, (each) => each.flow.topic)].map(([topic, its]) => ({
+    [...Map.groupBy(all, (each) => each.flow.topic)].map(([topic, its]) => ({
       ...(version < firstVersionWithIds ? { topic } : { topicId: (its[0] as Asked).topicId }),
       partitions: its.map(itemOf),
     }))

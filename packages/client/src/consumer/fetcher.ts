@@ -12,7 +12,6 @@ import {
 } from '@actorlog/protocol/client/01-fetch'
 import { Deadline } from '../deadline.ts'
 import { type ActorlogError, bugOf } from '../errors.ts'
-import { groupBy } from '../group-by.ts'
 import { backoffMs } from '../retry.ts'
 import { StableOffsetWatch } from '../transactions/stable-offset-watch.ts'
 import type { BrokerLink } from '../wire/broker-link.ts'
@@ -242,7 +241,7 @@ export class Fetcher {
       if (leader.lookups > 0) leader.waiting.add(flow)
       else lookups.push({ flow, leader })
     }
-    for (const [leader, its] of groupBy(lookups, (it) => it.leader))
+    for (const [leader, its] of Map.groupBy(lookups, (it) => it.leader))
       this.#lookUp(
         leader,
         its.map((it) => it.flow),
@@ -615,7 +614,7 @@ export class Fetcher {
   #lookUp(leader: Leader, flows: readonly PartitionFlow[]): void {
     const link = this.#cluster.link(leader.id)
     if (link === undefined) return
-    const byTime = groupBy(flows, (flow) =>
+    const byTime = Map.groupBy(flows, (flow) =>
       flow.fetchOffset === undefined ? timestampOf(flow.reset as Reset) : undefined,
     )
     // Each time has its own request for offsets. One request for topic ids goes before them all.

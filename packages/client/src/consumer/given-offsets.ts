@@ -1,7 +1,6 @@
 // Starts flows at the offsets of `from` and `seek`. Such an offset belongs to the topic that has the name at that time,
 // so its id is looked up at once, also while the consumer is paused. Fetches do not wait for that.
 
-import { groupBy } from '../group-by.ts'
 import { backoffMs } from '../retry.ts'
 import type { AnyTopic } from '../topic.ts'
 import type { Cluster } from '../wire/cluster.ts'
@@ -65,7 +64,7 @@ export class GivenOffsets {
     }
     const cluster = this.#cluster
     const { view, doors } = cluster
-    const byLeader = groupBy(due, ({ flow }) => view.leader(flow.topic, flow.partition))
+    const byLeader = Map.groupBy(due, ({ flow }) => view.leader(flow.topic, flow.partition))
     const results = await Promise.allSettled(
       Array.from(byLeader, ([id, its]) => this.#ask(id, its)),
     )

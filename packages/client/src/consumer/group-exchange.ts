@@ -7,7 +7,6 @@ import {
   encodeAssignment,
   encodeSubscription,
 } from '@actorlog/protocol/consumer-protocol'
-import { groupBy } from '../group-by.ts'
 import type { Subscriber } from './assignors.ts'
 import type { TopicPartition } from './consumer.ts'
 
@@ -30,7 +29,7 @@ export function cooperativeBytes(
   generationId: number,
   userData: Uint8Array | null = null,
 ): Uint8Array {
-  const ownedPartitions = [...groupBy(owned, ({ topic }) => topic)].map(([topic, its]) => ({
+  const ownedPartitions = [...Map.groupBy(owned, ({ topic }) => topic)].map(([topic, its]) => ({
     topic,
     partitions: its.map(({ partition }) => partition),
   }))

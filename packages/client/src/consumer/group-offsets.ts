@@ -11,7 +11,6 @@ import {
   offsetFetchApi,
 } from '@actorlog/protocol/client/09-offset-fetch'
 import type { Deadline } from '../deadline.ts'
-import { groupBy } from '../group-by.ts'
 import { withOutcome } from '../outcome.ts'
 import { retrying } from '../retry.ts'
 import type { Cluster, Lane } from '../wire/cluster.ts'
@@ -61,7 +60,7 @@ export class GroupOffsets {
    * the previous owner may just have made its last one.
    */
   fetch(partitions: readonly TopicPartition[], deadline: Deadline): Promise<CommittedOffset[]> {
-    const topics = [...groupBy(partitions, (each) => each.topic)].map(([name, its]) => ({
+    const topics = [...Map.groupBy(partitions, (each) => each.topic)].map(([name, its]) => ({
       name,
       partitionIndexes: its.map((each) => each.partition),
     }))
@@ -101,7 +100,7 @@ export class GroupOffsets {
     deadline: Deadline,
   ): Promise<void> {
     const { view } = this.#cluster
-    const byTopic = groupBy(offsets, (each) => each.topic)
+    const byTopic = Map.groupBy(offsets, (each) => each.topic)
     const topics = Array.from(byTopic, ([name, its]) => {
       const topicId = its.find((each) => each.topicId)?.topicId ?? view.topic(name)?.id ?? ZERO_UUID
       return { name, topicId, offsets: its }

@@ -8,7 +8,6 @@ import {
   consumerGroupHeartbeatApi,
 } from '@actorlog/protocol/client/68-consumer-group-heartbeat'
 import { ActorlogError } from '../errors.ts'
-import { groupBy } from '../group-by.ts'
 import { backoffMs, isRetriable } from '../retry.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { type Coordinators, movesCoordinator } from '../wire/coordinators.ts'
@@ -307,7 +306,7 @@ function keyOf({ topicId, partition }: Place): string {
 
 function byTopic(places: readonly Place[]): { topicId: string; partitions: number[] }[] {
   return Array.from(
-    groupBy(places, ({ topicId }) => topicId),
+    Map.groupBy(places, ({ topicId }) => topicId),
     ([topicId, its]) => {
       return { topicId, partitions: its.map(({ partition }) => partition) }
     },

@@ -1,7 +1,6 @@
 // A consumer's lag as a metric. The leaders are asked for the ends: one that is paused or stuck fetches no new ones.
 
 import { Deadline } from '../deadline.ts'
-import { groupBy } from '../group-by.ts'
 import { GAUGE_TIMEOUT_MS, type PartitionGauges } from '../telemetry/metrics.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { latestTimestamp, leaderOffsets, type OffsetQuery } from '../wire/leader-offsets.ts'
@@ -17,7 +16,7 @@ export async function lagGauges(
   const deadline = new Deadline(cluster.doors, {}, GAUGE_TIMEOUT_MS)
   const query = { timestamp: latestTimestamp, isolation, deadline }
   // By leader, so that one that is away hides no other's partitions.
-  const byLeader = groupBy(flows, (it) => cluster.view.leader(it.topic, it.partition))
+  const byLeader = Map.groupBy(flows, (it) => cluster.view.leader(it.topic, it.partition))
   const answers = await Promise.all(
     [...byLeader.values()].map((its) => leaderOffsets(cluster, its, query).catch(() => [])),
   )

@@ -3,7 +3,6 @@
 import type { Millis } from '@actorlog/io-interfaces'
 import { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
-import { groupBy } from '../group-by.ts'
 import type { TransactionOffsets } from '../transactions/transaction.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import type { Assigned } from './assigned.ts'
@@ -65,7 +64,7 @@ export function alone(cluster: Cluster, hooks: SourceHooks): Source {
   let isStopped = false
   let unsubscribe: (() => void) | undefined
   const flowsNow = (isFirst: boolean): PartitionFlow[] => {
-    const byTopic = groupBy(hooks.assigned.flows, (flow) => flow.topic)
+    const byTopic = Map.groupBy(hooks.assigned.flows, (flow) => flow.topic)
     return subscription.names.flatMap((topic) => {
       // A topic missing from one view may be back in the next: keep its partitions.
       const read = byTopic.get(topic) ?? []

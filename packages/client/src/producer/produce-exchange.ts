@@ -6,7 +6,6 @@ import { errorCodes } from '@actorlog/protocol'
 import type { ProduceRequestInput, ProduceResponse } from '@actorlog/protocol/client/00-produce'
 import { placeOf } from '../consumer/assigned.ts'
 import { ActorlogError } from '../errors.ts'
-import { groupBy } from '../group-by.ts'
 import type { ClusterView, LeaderHint } from '../wire/cluster-view.ts'
 import type { OutgoingBatch } from './outgoing-batch.ts'
 
@@ -51,7 +50,7 @@ export function produceRequest(
     readonly transactionalId?: string | null
   },
 ): ProduceRequestInput {
-  const byTopic = groupBy(batches, (batch) => batch.topic)
+  const byTopic = Map.groupBy(batches, (batch) => batch.topic)
   return {
     transactionalId: options.transactionalId ?? null,
     acks: options.acks,

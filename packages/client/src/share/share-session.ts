@@ -5,7 +5,6 @@ import { errorCodes } from '@actorlog/protocol'
 import { type ShareFetchResponse, shareFetchApi } from '@actorlog/protocol/client/78-share-fetch'
 import { shareAcknowledgeApi } from '@actorlog/protocol/client/79-share-acknowledge'
 import { ActorlogError } from '../errors.ts'
-import { groupBy } from '../group-by.ts'
 import type { BrokerLink } from '../wire/broker-link.ts'
 import { expectNone, refused } from '../wire/refused.ts'
 import {
@@ -87,7 +86,7 @@ export class ShareSession {
       shareAcquireMode: isStrict ? 1 : 0,
       topics: topicsOf([...listed.values()], queue),
       forgottenTopicsData: Array.from(
-        groupBy(forgotten, (it) => it.topicId),
+        Map.groupBy(forgotten, (it) => it.topicId),
         ([topicId, its]) => ({ topicId, partitions: its.map((it) => it.partition) }),
       ),
     }
@@ -252,7 +251,7 @@ const unanswered: Result = {
 
 function topicsOf(partitions: readonly SharePartition[], queue: AcknowledgementQueue) {
   return Array.from(
-    groupBy(partitions, (it) => it.topicId),
+    Map.groupBy(partitions, (it) => it.topicId),
     ([topicId, its]) => ({
       topicId,
       partitions: its.map(({ id, partition }) => ({

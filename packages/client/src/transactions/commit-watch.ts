@@ -7,7 +7,6 @@ import { placeOf } from '../consumer/assigned.ts'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { GroupOffsets } from '../consumer/group-offsets.ts'
 import { ActorlogError } from '../errors.ts'
-import { groupBy } from '../group-by.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { latestTimestamp, offsetsFrom } from '../wire/leader-offsets.ts'
 import { lookMs, StableOffsetWatch } from './stable-offset-watch.ts'
@@ -106,7 +105,7 @@ export class CommitWatch {
     const places = [...this.#unconfirmed.values()]
     // Those of a deleted topic.
     for (const place of places) if (!cluster.view.topic(place.topic)) this.#confirm(place)
-    const byLeader = groupBy(places, (it) => cluster.view.leader(it.topic, it.partition))
+    const byLeader = Map.groupBy(places, (it) => cluster.view.leader(it.topic, it.partition))
     await Promise.allSettled([...byLeader].map(([leader, its]) => this.#askLeader(leader, its)))
   }
 

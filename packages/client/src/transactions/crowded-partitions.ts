@@ -8,7 +8,6 @@ import { isOpen, type OpenTransaction } from '../admin/hanging-transactions.ts'
 import { describeProducers } from '../admin/transaction-calls.ts'
 import { placeOf } from '../consumer/assigned.ts'
 import type { TopicPartition } from '../consumer/consumer.ts'
-import { groupBy } from '../group-by.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { type LeaderOffset, latestTimestamp, leaderOffsets } from '../wire/leader-offsets.ts'
 
@@ -33,7 +32,7 @@ export async function lastingTransactions(
   const listed = places.filter((it) => stable?.has(placeOf(it)) !== true)
   if (listed.length === 0) return []
   const producers = await describeProducers(calls, listed)
-  const byPlace = groupBy(producers, placeOf)
+  const byPlace = Map.groupBy(producers, placeOf)
   for (const place of listed.map(placeOf)) {
     if ((byPlace.get(place)?.length ?? 0) >= crowdedProducers) crowded.add(place)
     else crowded.delete(place)

@@ -10,7 +10,6 @@ import { BatchBuilder, RecordBatch } from '@actorlog/records'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
-import { groupBy } from '../group-by.ts'
 import type { ProducerIdentity } from '../producer/outgoing-batch.ts'
 import {
   produceRequest,
@@ -131,7 +130,7 @@ function sendSoon(cluster: Cluster, batch: Waiting): void {
   waiting.set(cluster, first)
   cluster.doors.timer(0, () => {
     waiting.delete(cluster)
-    for (const [leader, its] of groupBy(first, (each) => each.leader)) {
+    for (const [leader, its] of Map.groupBy(first, (each) => each.leader)) {
       const request: Waiting[] = []
       for (const each of its) {
         // A response could not tell two batches of one partition apart.

@@ -16,7 +16,6 @@ import { describeTransaction, writeMarker } from '../admin/transaction-calls.ts'
 import { placeOf } from '../consumer/assigned.ts'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { ActorlogError } from '../errors.ts'
-import { groupBy } from '../group-by.ts'
 import type { ProducerIdentity } from '../producer/outgoing-batch.ts'
 import { backoffMs } from '../retry.ts'
 import { isRefusedForGood } from '../wire/refused.ts'
@@ -189,7 +188,7 @@ async function visibleTransactions(
 ): Promise<OpenTransaction[]> {
   const open = await lastingTransactions(calls, places).catch(unlessRefused)
   if (open !== undefined) return open
-  const byTopic = [...groupBy(places, (it) => it.topic).values()]
+  const byTopic = [...Map.groupBy(places, (it) => it.topic).values()]
   if (byTopic.length === 1) return []
   return (await Promise.all(byTopic.map((its) => visibleTransactions(calls, its)))).flat()
 }

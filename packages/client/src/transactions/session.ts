@@ -16,7 +16,6 @@ import {
 import type { TopicPartition } from '../consumer/consumer.ts'
 import type { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
-import { groupBy } from '../group-by.ts'
 import type { ProducerIdentity } from '../producer/outgoing-batch.ts'
 import { retrying } from '../retry.ts'
 import type { BrokerLink } from '../wire/broker-link.ts'
@@ -129,7 +128,7 @@ export class TransactionSession {
       v3AndBelowTransactionalId: this.transactionalId,
       v3AndBelowProducerId: this.identity.producerId,
       v3AndBelowProducerEpoch: this.identity.producerEpoch,
-      v3AndBelowTopics: [...groupBy(partitions, (each) => each.topic)].map(([name, its]) => {
+      v3AndBelowTopics: [...Map.groupBy(partitions, (each) => each.topic)].map(([name, its]) => {
         return { name, partitions: its.map((each) => each.partition) }
       }),
     }
@@ -160,7 +159,7 @@ export class TransactionSession {
         (version) => ({
           ...whose,
           ...(version >= firstCommitWithMember ? member : {}),
-          topics: [...groupBy(offsets, (each) => each.topic)].map(([name, its]) => ({
+          topics: [...Map.groupBy(offsets, (each) => each.topic)].map(([name, its]) => ({
             name,
             partitions: its.map(({ partition, offset, leaderEpoch = -1, metadata = '' }) => ({
               partitionIndex: partition,

@@ -6,7 +6,6 @@ import { placeOf } from '../consumer/assigned.ts'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import type { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
-import { groupBy } from '../group-by.ts'
 import { backoffMs } from '../retry.ts'
 import type { BrokerLink } from './broker-link.ts'
 import type { Cluster, Lane } from './cluster.ts'
@@ -49,7 +48,7 @@ export async function askLeaders<Asked extends TopicPartition, Found extends Top
     const failed: Asked[] = []
     let failure: ActorlogError | undefined
     for (const { topic } of left) cluster.use(topic)
-    const byLeader = groupBy(left, (each) => leaderOf(cluster, each))
+    const byLeader = Map.groupBy(left, (each) => leaderOf(cluster, each))
     const homeless = byLeader.get(-1) ?? []
     byLeader.delete(-1)
     if (options.skipLeaderless !== true && homeless.length > 0) {

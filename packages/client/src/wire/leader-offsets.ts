@@ -2,7 +2,6 @@
 
 import { listOffsetsApi } from '@actorlog/protocol/client/02-list-offsets'
 import type { TopicPartition } from '../consumer/consumer.ts'
-import { groupBy } from '../group-by.ts'
 import type { BrokerLink } from './broker-link.ts'
 import type { Cluster } from './cluster.ts'
 import { askLeaders, type LeaderAnswer, type LeaderOptions } from './leader-calls.ts'
@@ -50,7 +49,7 @@ export async function offsetsFrom(
   const answer = await link.call(listOffsetsApi, (version) => ({
     replicaId: isolation === 'unreplicated' ? debuggingReplicaId : consumerReplicaId,
     ...(version >= 2 ? { isolationLevel } : {}),
-    topics: [...groupBy(partitions, (each) => each.topic)].map(([name, its]) => ({
+    topics: [...Map.groupBy(partitions, (each) => each.topic)].map(([name, its]) => ({
       name,
       partitions: its.map(({ partition }) => ({ partitionIndex: partition, timestamp })),
     })),

@@ -4,7 +4,7 @@ import { type CommandOptions, commandOptions } from '../decisions/command-option
 import { LimitError, Refusal } from '../decisions/errors.ts'
 import { OUTPUT_BYTES_MAX } from '../decisions/limits.ts'
 import { durationMs } from '../shell/builtins.ts'
-import { type Process, pathIn, withChildSignal } from '../shell/process.ts'
+import { childOf, type Process, pathIn } from '../shell/process.ts'
 import type { Container } from './container.ts'
 
 /** No service here redirects or has HTTPS, and a connection opens at once, so some of these change nothing. */
@@ -126,33 +126,32 @@ async function ask(
     return 'connection refused'
   }
   const headers = Object.fromEntries(options.all('header').map((it) => it.split(/:\s*(.*)/s, 2)))
-  return await withChildSignal(process.signal, async (child) => {
-    const { signal } = child
-    const end = (): void => child.abort()
-    const sent = request({
-      host: '127.0.0.1',
-      port,
-      path: url.pathname + url.search,
-      method,
-      headers,
-      signal,
-      agent: false,
-    })
-    process.machine.sleep(ms, signal, false).then(end, end)
-    try {
-      return await answerOf(
-        await new Promise((resolve, reject) =>
-          sent.on('response', resolve).on('error', reject).end(),
-        ),
-      )
-    } catch (error) {
-      process.signal.throwIfAborted()
-      if (error instanceof LimitError) throw error
-      return signal.aborted ? 'timed out' : 'empty reply'
-    } finally {
-      end()
-    }
+  const child = childOf(process.signal)
+  const { signal } = child
+  const end = (): void => child.abort()
+  const sent = request({
+    host: '127.0.0.1',
+    port,
+    path: url.pathname + url.search,
+    method,
+    headers,
+    signal,
+    agent: false,
   })
+  process.machine.sleep(ms, signal, false).then(end, end)
+  try {
+    return await answerOf(
+      await new Promise((resolve, reject) =>
+        sent.on('response', resolve).on('error', reject).end(),
+      ),
+    )
+  } catch (error) {
+    process.signal.throwIfAborted()
+    if (error instanceof LimitError) throw error
+    return signal.aborted ? 'timed out' : 'empty reply'
+  } finally {
+    end()
+  }
 }
 
 async function answerOf(response: IncomingMessage): Promise<Answer> {

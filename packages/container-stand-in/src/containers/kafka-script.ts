@@ -2,13 +2,7 @@
 import { Readable } from 'node:stream'
 import { Refusal } from '../decisions/errors.ts'
 import { endpointsOf } from '../decisions/listeners.ts'
-import {
-  environmentOf,
-  type Process,
-  pathIn,
-  type Write,
-  withChildSignal,
-} from '../shell/process.ts'
+import { childOf, environmentOf, type Process, pathIn, type Write } from '../shell/process.ts'
 import type { Container } from './container.ts'
 
 /** The call with which the modules set `advertised.listeners` after the start. */
@@ -48,42 +42,41 @@ export async function runKafkaScript(
     process.stdout(`Completed updating config for broker ${broker.id}.\n`)
     return 0
   }
-  return await withChildSignal(process.signal, async (run) => {
-    // The script would turn a refusal or a limit into a failure of its own, which the report would miss.
-    const guarded =
-      (write: Write): Write =>
-      (data) => {
-        try {
-          if (!run.signal.aborted) write(data)
-        } catch (error) {
-          run.abort(error)
-        }
+  const run = childOf(process.signal)
+  // The script would turn a refusal or a limit into a failure of its own, which the report would miss.
+  const guarded =
+    (write: Write): Write =>
+    (data) => {
+      try {
+        if (!run.signal.aborted) write(data)
+      } catch (error) {
+        run.abort(error)
       }
-    const code = await engine.services.runScript({
-      name,
-      args,
-      isBeforeKafka4: container.spec.image.isBeforeKafka4,
-      kafkaRelease: container.spec.image.kafkaRelease,
-      env: environmentOf(process),
-      stdin: process.stdin ?? Readable.from([]),
-      signal: run.signal,
-      stdout: guarded(process.stdout),
-      stderr: guarded((data) =>
-        process.stderr(typeof data === 'string' ? files.withOwnPaths(data) : data),
-      ),
-      hostPath: (path) => files.hostPath(pathIn(process, path)),
-      unsupported: (flag) => run.abort(new Refusal(`${name} ${flag}`)),
-      async route(servers) {
-        try {
-          const { owner, broker, port } = await service.findBroker(endpointsOf(servers), run.signal)
-          return owner.routeTo(broker, port)
-        } catch (error) {
-          run.abort(error)
-          throw error
-        }
-      },
-    })
-    run.signal.throwIfAborted()
-    return code
+    }
+  const code = await engine.services.runScript({
+    name,
+    args,
+    isBeforeKafka4: container.spec.image.isBeforeKafka4,
+    kafkaRelease: container.spec.image.kafkaRelease,
+    env: environmentOf(process),
+    stdin: process.stdin ?? Readable.from([]),
+    signal: run.signal,
+    stdout: guarded(process.stdout),
+    stderr: guarded((data) =>
+      process.stderr(typeof data === 'string' ? files.withOwnPaths(data) : data),
+    ),
+    hostPath: (path) => files.hostPath(pathIn(process, path)),
+    unsupported: (flag) => run.abort(new Refusal(`${name} ${flag}`)),
+    async route(servers) {
+      try {
+        const { owner, broker, port } = await service.findBroker(endpointsOf(servers), run.signal)
+        return owner.routeTo(broker, port)
+      } catch (error) {
+        run.abort(error)
+        throw error
+      }
+    },
   })
+  run.signal.throwIfAborted()
+  return code
 }

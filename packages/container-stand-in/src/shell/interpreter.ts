@@ -15,6 +15,7 @@ import { EXEC_DOCKER, LimitError, Refusal } from '../decisions/errors.ts'
 import { JOBS_MAX, OUTPUT_BYTES_MAX, SCRIPT_DEPTH_MAX } from '../decisions/limits.ts'
 import { BUILTINS, durationMs, setOptions } from './builtins.ts'
 import {
+  childOf,
   copyOf,
   Exit,
   environmentOf,
@@ -25,7 +26,6 @@ import {
   pathIn,
   setVariable,
   type Write,
-  withChildSignal,
 } from './process.ts'
 import { redirected } from './redirections.ts'
 import { TEXT_TOOLS } from './text-tools.ts'
@@ -80,13 +80,16 @@ function shebangFlags(script: string): string[] {
   return flags
 }
 
-export function runWithin(ms: number, words: readonly string[], process: Process): Promise<number> {
-  return withChildSignal(process.signal, async (child) => {
-    const { signal } = child
-    const end = (): void => child.abort(new Exit(TIMED_OUT))
-    process.machine.sleep(ms, signal, false).then(end, end)
-    return await subshell({ ...process, signal }, (inner) => runWords(words, inner)).finally(end)
-  })
+export async function runWithin(
+  ms: number,
+  words: readonly string[],
+  process: Process,
+): Promise<number> {
+  const child = childOf(process.signal)
+  const { signal } = child
+  const end = (): void => child.abort(new Exit(TIMED_OUT))
+  process.machine.sleep(ms, signal, false).then(end, end)
+  return await subshell({ ...process, signal }, (inner) => runWords(words, inner)).finally(end)
 }
 
 function shell(words: readonly string[], process: Process): Promise<number> {
@@ -257,14 +260,13 @@ async function runPipeline(
       throw new LimitError(OUTPUT_BYTES_MAX, 'bytes in a pipe')
     if (pipe.writable) pipe.write(data)
   }
-  const [written, read] = await withChildSignal(process.signal, (writer) =>
-    Promise.all([
-      runPipeline([first], { ...process, stdout, signal: writer.signal }).finally(() => pipe.end()),
-      runPipeline(rest, { ...process, stdin: pipe }).finally(() =>
-        writer.abort(new Exit(BROKEN_PIPE)),
-      ),
-    ]),
-  )
+  const writer = childOf(process.signal)
+  const [written, read] = await Promise.all([
+    runPipeline([first], { ...process, stdout, signal: writer.signal }).finally(() => pipe.end()),
+    runPipeline(rest, { ...process, stdin: pipe }).finally(() =>
+      writer.abort(new Exit(BROKEN_PIPE)),
+    ),
+  ])
   return read || (process.scope.options.has('pipefail') ? written : 0)
 }
 

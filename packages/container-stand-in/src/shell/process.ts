@@ -136,18 +136,9 @@ export function pathIn({ scope }: Process, path: string): string {
   return posix.resolve('/', scope.workingDir, path)
 }
 
-/** Runs `run` with a signal that also aborts with `parent`. On Node 20, `AbortSignal.any` keeps what it has made. */
-export async function withChildSignal<T>(
-  parent: AbortSignal,
-  run: (child: AbortController) => Promise<T>,
-): Promise<T> {
+/** A signal that aborts with `parent`, or by its own `abort`. Throws if `parent` has aborted. */
+export function childOf(parent: AbortSignal): Pick<AbortController, 'abort' | 'signal'> {
   parent.throwIfAborted()
-  const child = new AbortController()
-  const abort = (): void => child.abort(parent.reason)
-  parent.addEventListener('abort', abort)
-  try {
-    return await run(child)
-  } finally {
-    parent.removeEventListener('abort', abort)
-  }
+  const own = new AbortController()
+  return { signal: AbortSignal.any([parent, own.signal]), abort: (reason) => own.abort(reason) }
 }

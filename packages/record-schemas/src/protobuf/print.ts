@@ -75,7 +75,7 @@ class Printer {
       const first = members.map((it) => inline.get(it)).find((it) => it !== undefined) ?? -1
       return { text: head ? `${head} ${texts.join('\n')} }` : texts.join(), first }
     }
-    const oneofs = groupBy(fields, (it) => (isInOneof(it) ? it.oneofIndex : it))
+    const oneofs = Map.groupBy(fields, (it) => (isInOneof(it) ? it.oneofIndex : it))
     const statements = [...oneofs].map(([at, members]) => {
       if (typeof at !== 'number') return block('', members)
       const oneof = oneofDecl[at]
@@ -195,16 +195,6 @@ export function isInOneof({ oneofIndex, proto3Optional }: FieldDescriptor): bool
   return oneofIndex !== undefined && !proto3Optional
 }
 
-function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>()
-  for (const it of items) {
-    const group = groups.get(keyOf(it)) ?? []
-    groups.set(keyOf(it), group)
-    group.push(it)
-  }
-  return groups
-}
-
 /** Neighbours that extend the same message. A group stands alone, as a message may come before it. */
 function runsOf(extensions: readonly FieldDescriptor[]): FieldDescriptor[][] {
   const runs: FieldDescriptor[][] = []
@@ -265,7 +255,7 @@ function valueText(value: OptionValue): string {
   // Java's parser stops at the plus sign of an exponent.
   if (!isOptionList(value))
     return typeof value === 'string' ? value.replace('+', '') : quoted(value)
-  const fields = [...groupBy<Option, string>(value, ({ name }) => name.join())].map(
+  const fields = [...Map.groupBy<string, Option>(value, ({ name }) => name.join())].map(
     ([name, items]) => {
       const texts = items.map((it) => valueText(it.value))
       const isList = items.length > 1 || items[0]?.isListed
