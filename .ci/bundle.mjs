@@ -16,6 +16,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { readJson } from './build-steps.mjs'
 import { bundlePlugin, LOADER, ON_DEMAND, programName, STRIP_TYPES } from './bundle-plugin.mjs'
 import { writeNativePackages } from './native-packages.mjs'
+import { LIBRARY_CHECK, PROGRAM_CHECK } from './node-floor.mjs'
 import {
   exportsOf,
   filesUnder,
@@ -25,10 +26,6 @@ import {
   readManifest,
   thirdParty,
 } from './workspaces.mjs'
-
-/** An older Node would fail somewhere within, at the first method that it lacks. */
-const NODE_CHECK =
-  "if (parseInt(process.versions.node) < 20) throw new Error('actorlog needs Node 20.20 or later, and this is ' + process.version)"
 
 /** In a user's bundle in the format of ES modules, the chunks would fail at their first `require` or `__filename`. */
 const BUNDLE_CHECK =
@@ -160,7 +157,7 @@ export async function writeBundle(folder, programs) {
       const cached = `globalThis[Symbol.for('actorlog.load ' + __dirname)]?.('${name}')`
       write(
         fileName,
-        NODE_CHECK,
+        LIBRARY_CHECK,
         BUNDLE_CHECK,
         cached,
         `module.exports = require('./code/${fileName}')`,
@@ -171,7 +168,8 @@ export async function writeBundle(folder, programs) {
     const loaded = `require('./${LOADER}').load('${programName(facadeModuleId)}')`
     // `import` takes the whole of `module.exports` for the default export.
     const value = exports.join() === 'default' ? `${loaded}.default` : loaded
-    write(fileName, '#!/usr/bin/env node', `module.exports = ${value}`)
+    const isBin = started.some((path) => programName(path) === programName(facadeModuleId))
+    write(fileName, '#!/usr/bin/env node', isBin ? PROGRAM_CHECK : '', `module.exports = ${value}`)
   }
   return target
 }

@@ -196,16 +196,13 @@ export const SUITES = [
   command('ci', 'npm test -- --tier ci', { testTier: 'ci', needs: ['shells'] }),
   command('all', 'npm test -- --tier all', { testTier: 'all' }),
   command('ci', 'npm run generate -- --check', { isOneCheck: true }),
-  compatibility('all', 'node-versions 20 quick', 'debian'),
-  ...[20, 22, 24, 26].map((major) =>
-    compatibility('all', `node-versions ${major}`, 'debian', { isAlone: true }),
-  ),
+  compatibility('all', 'node-versions', 'debian', { changesCheckout: true }),
   command('all', 'npm test -- --long --except mutants/', { isAlone: true, minutesMax: 180 }),
   command('all', 'npm test -- --long mutants/', { isAlone: true, minutesMax: 180 }),
 
   compatibility('ci', 'console', 'chromium'),
   compatibility('ci', 'package', 'kcat', { changesCheckout: true }),
-  compatibility('ci', 'platforms', 'debian namespaces python wine'),
+  compatibility('ci', 'platforms', 'debian namespaces wine'),
   compatibility('ci', 'python-wheel', 'namespaces python', { changesCheckout: true }),
   compatibility('ci', 'readme', '', { changesCheckout: true }),
   compatibility('ci', 'gallery', 'go java python'),

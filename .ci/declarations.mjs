@@ -9,7 +9,7 @@ import { exportsOf, foldersByName, packageName, ROOT } from './workspaces.mjs'
 const SPECIFIER = /((?:^(?:import|export|\})[^'"\n]*\bfrom |^import |\bimport\())(['"])(.+?)\2/gm
 
 /** What the declarations use, whatever `lib` and `types` the user's tsconfig.json has. */
-const REFERENCES = ['lib="es2022"', 'lib="esnext.disposable"', 'types="node"']
+const REFERENCES = ['lib="esnext"', 'types="node"']
   .map((reference) => `/// <reference ${reference} />\n`)
   .join('')
 

@@ -4,7 +4,11 @@ import { createHash } from 'node:crypto'
 import { argv, env, execPath, stderr } from 'node:process'
 import { fileURLToPath } from 'node:url'
 import { readJson, readStamp, run, succeeds, writeStamp } from './build-steps.mjs'
+import { expectNode } from './node-floor.mjs'
 import { MAIN, neededFolders, ROOT } from './workspaces.mjs'
+
+// Each script of the checkout installs first, so it gets here.
+expectNode()
 
 const WANTED = 'package-lock.json'
 /** npm leaves a copy of the lock file where it installed. */

@@ -15,8 +15,6 @@ if (writer !== undefined) follow(writer)
 
 function follow(writer: SpanWriter): void {
   const { env, version } = process
-  if (version.startsWith('v21.'))
-    return writer.giveUp(`Node ${version} has no event for their ends`)
   const isFile = env['NODE_TEST_CONTEXT'] && env[IN_FILE_VARIABLE] !== env[SPANS_VARIABLE]
   if (isFile) env[IN_FILE_VARIABLE] = env[SPANS_VARIABLE]
   const spans = new NodeTestSpans(writer, process.cwd(), isFile ? process.argv[1] : undefined)

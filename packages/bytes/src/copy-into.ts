@@ -3,7 +3,7 @@ const NATIVE_BYTES_MIN = 512
 
 /**
  * Copies `source` to `target` at `offset`; the two must not overlap. Where either is shared memory and they are not
- * aligned alike, Node 20's `set` copies byte by byte, eight times slower than `fill`.
+ * aligned alike, `set` copies byte by byte, about ten times slower than `fill`.
  */
 export function copyInto(target: Uint8Array, offset: number, source: Uint8Array): void {
   if (source.length < NATIVE_BYTES_MIN) target.set(source, offset)

@@ -53,7 +53,7 @@ export function crc32c(
   return larger(bytes.subarray(start, end), initial)
 }
 
-/** zlib is loaded at the first use, which spares most threads its start. `@types/node` does not have the function yet. */
+/** zlib is loaded at the first use, which spares most threads its start. `@types/node` lacks the function. */
 function nativeCrc32c(): Checksum | undefined {
   return Reflect.get(process.getBuiltinModule('node:zlib'), 'crc32c')
 }

@@ -20,8 +20,8 @@ const END_MS_MAX = 1000
 const LOOK_MS = 10
 
 /**
- * Loaded on first use: clusters in memory lock nothing. The library has no binary for musl, as on Alpine, where the same
- * call is made through `node:ffi`.
+ * Loaded on first use: clusters in memory lock nothing. The library has no binary for musl, as on Alpine, where the
+ * same call is made through `node:ffi`.
  */
 const systemLock: TryLock = (descriptor) => {
   library ??= loadLibrary()

@@ -33,7 +33,7 @@ export function machineLimits(): MachineLimits {
     // The system does not hold root to it.
     userThreads: process.getuid?.() === 0 ? Number.POSITIVE_INFINITY : soft('processes'),
     groupThreads: groupThreads(),
-    memoryBytes: process.constrainedMemory?.() || Number.POSITIVE_INFINITY,
+    memoryBytes: process.constrainedMemory() || Number.POSITIVE_INFINITY,
   }
 }
 

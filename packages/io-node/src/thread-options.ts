@@ -34,8 +34,8 @@ const IS_DEBUGGED = 'actorlog.isDebugged'
 const BREAKPOINT_MS = 300_000
 
 /**
- * The young generation of Node 20. Node gives a thread with a full heap 16 MiB more to end in. With Node 24's 192 MiB,
- * more than that survives one collection, and V8 aborts the process.
+ * The size of a thread's young generation. Node gives a thread with a full heap 16 MiB more to end in. With Node's
+ * default of 192 MiB, more than that survives one collection, and V8 aborts the process.
  */
 const YOUNG_MB = 48
 

@@ -1,5 +1,5 @@
-// Copying bytes to and from shared memory. V8 copies shared memory word by word when source and target are
-// congruent modulo 8, else byte by byte (Node 20: 2 GB/s instead of 17); newer Nodes copy natively either way.
+// Copying bytes to and from shared memory. V8's `set` copies shared memory byte by byte unless source and target are
+// congruent modulo 8. Buffer's `copy` is native either way.
 
 // Below this size a loop is cheaper than the call.
 const LOOP_BYTES_MAX = 24

@@ -61,7 +61,7 @@ async function runSeeds(
   checkKeys(options, KEYS, 'withSystem()')
   if (process.versions['bun'] !== undefined)
     throw invalid(
-      'withSystem() needs Node 20.20 or later, as Bun does not show what is pending in its event loop. Use useCluster() and System.start() here.',
+      'withSystem() needs Node, as Bun does not show what is pending in its event loop. Use useCluster() and System.start() here.',
     )
   const kinds = kindsOf(options)
   const { first, count } = seedsOf(options)

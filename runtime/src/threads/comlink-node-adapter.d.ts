@@ -4,7 +4,7 @@ declare module 'comlink/dist/esm/node-adapter.mjs' {
   import type { Endpoint } from 'comlink'
 
   /**
-   * Makes comlink listen with `port.on`. With a bare port it calls `addEventListener`, and newer versions of Node load
+   * Makes comlink listen with `port.on`. With a bare port it calls `addEventListener`, and Node loads
    * all of undici to build the first `MessageEvent`, in each thread.
    */
   export default function nodeEndpoint(port: MessagePort): Endpoint

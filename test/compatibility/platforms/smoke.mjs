@@ -8,8 +8,8 @@ import { join, resolve } from 'node:path'
 import { Cluster } from 'actorlog'
 
 const isWindows = process.platform === 'win32'
-const isAlpine = fs.existsSync('/etc/alpine-release')
-const system = `${process.platform}-${process.arch}${isAlpine ? '-musl' : ''}`
+const hasContainers = process.env.SMOKE_CONTAINERS !== undefined
+const system = `${process.platform}-${process.arch}`
 const cli = resolve('node_modules/actorlog/bin/actorlog.js')
 const env = { ...process.env, ACTORLOG_HOME: resolve('home') }
 const PATIENT = ['--timeout', '3m']
@@ -86,7 +86,7 @@ if (process.env.UNDER_WINE === undefined) {
   })
 }
 
-if (isAlpine) {
+if (hasContainers) {
   await check('a second container on the same volume is refused', async () => {
     const words = [process.execPath, cli, 'start', '--json', '-n1', '-pauto', '--dir', 'volume']
     // Resolves to all that it has said when it is ready, or has ended.
@@ -207,4 +207,4 @@ if (process.platform === 'darwin') {
 }
 
 // The containers end with the namespace in which this program runs.
-if (isAlpine) process.exit()
+if (hasContainers) process.exit()

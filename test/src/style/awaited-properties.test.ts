@@ -1,4 +1,5 @@
-// A property that nothing awaits fails the linter or its test: see awaited-properties.grit and test/tap/synchronous-calls.js.
+// A property that nothing awaits fails the linter or its test: see awaited-properties.grit and
+// test/tap/synchronous-calls.js.
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import t from 'tap'
+import t, { containing } from 'tap'
 import { FILES, ROOT, readSource, workspaces } from './repository.ts'
 
 const { MAIN, readManifest, thirdParty, VERSIONED_FILES, workspaceFolders } = await import(
@@ -29,6 +29,20 @@ t.test('everything has the number of the release', async (t) => {
   for (const file of VERSIONED_FILES) {
     t.ok(readFileSync(join(ROOT, file), 'utf8').includes(main.version), `${file}: ${hint}`)
   }
+})
+
+t.test('each manifest, page and workflow names the same oldest Node', async (t) => {
+  const manifests =
+    /^(package|((packages|examples)\/[^/]+|runtime|actors|bench|test|test\/tap)\/package)\.json$/
+  for (const path of FILES.filter((it) => manifests.test(it)))
+    t.equal(JSON.parse(readSource(path).text).engines?.node, main.engines.node, path)
+  const pages = FILES.filter((path) => path.endsWith('.md') && path !== 'CHANGELOG.md')
+  const named = pages.flatMap(
+    (path) => readSource(path).text.match(/(?<=Node(\.js)? )[\d.]+(?= or later)/g) ?? [],
+  )
+  const floor = main.engines.node.replace('>=', '')
+  t.same([...new Set(named)], [floor])
+  t.match(readSource('.github/workflows/test.yml').text, containing(`node: ['${floor}', `))
 })
 
 t.test('Git changes no line ends, and the image has a numeric user', async (t) => {

@@ -51,7 +51,7 @@ export function doctorCommand(io: Io, exit: (code: number) => void): Command {
       const folder =
         options.dir ?? running?.folder ?? (address === undefined ? named : dirname(named))
       const findings = [
-        checkNode(process.versions.node),
+        checkNode(),
         checkDescriptors(),
         checkCodecs(),
         ...checkDisk(folder),

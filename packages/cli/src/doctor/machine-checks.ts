@@ -16,12 +16,9 @@ const FREE_BYTES_AMPLE = 2 ** 30
 const SYNC_MS_SLOW = 50
 const SYNCS = 5
 
-export function checkNode(version: string): Finding {
-  const [major = 0, minor = 0] = version.split('.').map(Number)
-  const isSupported = major > 20 || (major === 20 && minor >= 20)
-  return isSupported
-    ? ok('node', version)
-    : failed('node', `${version} is too old`, 'install Node 20.20 or later')
+/** The bin has already refused a Node that is too old. */
+export function checkNode(): Finding {
+  return ok('node', process.versions.node)
 }
 
 export function checkDescriptors(): Finding {

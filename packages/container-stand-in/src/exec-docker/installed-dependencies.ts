@@ -11,6 +11,7 @@ export interface Manifest {
   readonly name?: string
   readonly version?: string
   readonly license?: string
+  readonly engines?: { readonly node: string }
   readonly dependencies?: Readonly<Record<string, string>>
   readonly optionalDependencies?: Readonly<Record<string, string>>
 }

@@ -24,14 +24,20 @@ export function buildId(): string {
 export function packageFiles(processor: string): { files: FileContents; isWhole: boolean } {
   const root = packageRoot(dirname(bundle))
   const own = manifestIn(root)
-  const { license, dependencies, optionalDependencies } = own
+  const { license, engines, dependencies, optionalDependencies } = own
   const installed = installedDependencies(root, processor)
   const versions = neededBy(own, processor).flatMap((name) => {
     const folder = installed?.get(`node_modules/${name}`)
     return folder === undefined ? [] : [[name, manifestIn(folder).version]]
   })
   const manifest = {
-    ...{ name: 'actorlog', version, license, bin: { actorlog: 'dist/bundle/actorlog-cli.js' } },
+    ...{
+      name: 'actorlog',
+      version,
+      license,
+      engines,
+      bin: { actorlog: 'dist/bundle/actorlog-cli.js' },
+    },
     ...(installed
       ? { dependencies: Object.fromEntries(versions), bundleDependencies: true }
       : { dependencies, optionalDependencies }),

@@ -15,7 +15,7 @@ export function zlib(): typeof Zlib {
   return loaded
 }
 
-/** Calls `inflate` with zlib's options for these sizes, and turns its errors into faults. `expectedBytes` is only a hint. */
+/** Calls `inflate` with the options for these sizes, and turns its errors into faults. `expectedBytes` is a hint. */
 export function inflateWithin(
   codec: CodecName,
   maxBytes: number,

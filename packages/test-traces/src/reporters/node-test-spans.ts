@@ -74,7 +74,7 @@ export class NodeTestSpans {
     this.#writer.end((begun ?? this.#begin(test, time)).id, { time, result, suite })
   }
 
-  /** A top-level `after` has no other event than this one. From Node 22 on, it does not even change the exit code. */
+  /** A top-level `after` has no other event than this one. It does not even change the exit code. */
   failed({ name, file, details }: NodeTest): void {
     if (name === file && details?.error?.failureType === 'hookFailed')
       this.#fileOfFailedHook = fileName(this.#folder, file)

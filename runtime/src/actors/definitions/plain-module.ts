@@ -34,7 +34,7 @@ export function nameOfModule(url: string): string {
 
 /** The definition of the members. In a function, `this` is the actor's context. */
 export function definitionOfModule(url: string, exports: Exports): AnyDefinition {
-  // The exports of a CommonJS module are the fields of its default export. Node 23 and later repeat that export.
+  // The exports of a CommonJS module are the fields of its default export. Node repeats that export.
   const { 'module.exports': _, ...named } = exports
   // An ES module that was compiled to CommonJS has its own default among those fields.
   const all = [...Object.entries(Object(exports['default'])), ...Object.entries(named)]

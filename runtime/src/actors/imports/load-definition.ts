@@ -26,7 +26,7 @@ const NEEDS_LOADER: readonly unknown[] = [
 ]
 const TYPESCRIPT = /\.[cm]?tsx?$/
 const TYPESCRIPT_HINT =
-  'To run TypeScript on worker threads, install tsx (npm install -D tsx), use Node 22.18 or later with types that it can strip, or compile first.'
+  'To run TypeScript on worker threads, install tsx (npm install -D tsx), use only types that Node can strip, or compile first.'
 
 /** The `module` of a definition as a URL; throws if a worker could not import it. */
 export function moduleUrlOf({ name, module }: AnyDefinition): string {

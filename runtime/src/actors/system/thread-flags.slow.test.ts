@@ -6,7 +6,6 @@ import t from 'tap'
 
 const MODULE = new URL('../fixtures/thread-view.ts', import.meta.url)
 const PROGRAM = fileURLToPath(MODULE)
-const MAJOR = Number.parseInt(process.versions.node, 10)
 const PLAIN = {
   dnsOrder: 'verbatim',
   headerBytes: 16_384,
@@ -70,16 +69,18 @@ t.test("Node's test runner, and a file of variables with NODE_OPTIONS", async (t
 })
 
 t.test('the permission model holds in a handler', async (t) => {
-  const flag = MAJOR === 20 ? '--experimental-permission' : '--permission'
-  const { bare, handler } = await views([flag, '--allow-worker', '--allow-fs-read=*', PROGRAM])
+  const { bare, handler } = await views([
+    '--permission',
+    '--allow-worker',
+    '--allow-fs-read=*',
+    PROGRAM,
+  ])
   t.same(handler, { ...PLAIN, mayWrite: false })
   t.same(handler, bare)
 })
 
 t.test("Node's configuration file applies, or a warning says why not", async (t) => {
   const flag = '--experimental-config-file=node.config.json'
-  // Node 20 has no such file, and must say so itself.
-  if (MAJOR === 20) return void (await t.rejects(views([flag, PROGRAM]), { code: 9 }))
   t.same((await views([flag, PROGRAM])).handler, { ...PLAIN, headerBytes: 555 })
   const { handler, stderr } = await views([flag, '-r', './once.cjs', PROGRAM])
   t.same(handler, PLAIN)

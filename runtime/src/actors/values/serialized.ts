@@ -25,7 +25,7 @@ export function checkSerializer(what: string): void {
   try {
     if (!hasSerializer) hasSerializer = Boolean(new DefaultSerializer())
   } catch {
-    const text = `${what} needs Node 20.20 or later: this runtime lacks the serializer of node:v8.`
+    const text = `${what} needs Node: this runtime lacks the serializer of node:v8.`
     throw new ActorError('ACTOR_NOT_ENCODABLE', text)
   }
 }

@@ -248,13 +248,11 @@ function pools(run: StoredRun, shape = 'pool', loads = POOL_LOADS): string {
 }
 
 function poolMemory(run: StoredRun): string {
-  const columns = ['Node 20', 'Node 26'].flatMap((node) =>
-    ['actorlog', 'piscina'].map((side) => ({ node, side })),
-  )
+  const sides = ['actorlog', 'piscina']
   const rows = rowsOf(POOL_MOMENTS, (moment) =>
-    columns.map(({ node, side }) => run.figure(`${node} ${moment} ${side}`)),
+    sides.map((side) => run.figure(`${moment} ${side}`)),
   )
-  return table(['Resident memory', ...columns.map(({ node, side }) => `${side}, ${node}`)], rows)
+  return table(['Resident memory', ...sides], rows)
 }
 
 function originOf({ result, machine }: StoredRun): string {

@@ -38,7 +38,7 @@ class Missing extends Error {
   }
 }
 
-/** As a `DOMException`, which is a native error since Node 22. */
+/** As a `DOMException`, which is a native error. */
 class Late extends Error {
   override get message() {
     return 'too late'
@@ -86,7 +86,7 @@ t.test('an argument that would lose data is refused', async (t) => {
   const refs: any[] = [system.entity(account, 'a'), await system.spawn(durable, 'a')]
   const refused = { code: 'ACTOR_NOT_ENCODABLE', outcome: 'not-written' }
   t.capture(process, 'emitWarning')
-  // Since Node 22 no actor can be sent this, and that refusal has no outcome.
+  // No actor can be sent this, and that refusal has no outcome.
   const search = { cents: 5, query: new URLSearchParams('a=1') }
   for (const ref of refs)
     await t.rejects(async () => ref.ask.credit([search]), { code: refused.code })

@@ -10,10 +10,8 @@ const KEPT = 'FileHandleReadWrap'
 /** A thread's output goes through one of these. */
 const PRINTING = 'MessagePort'
 
-/** Node 26 reads or writes a whole file in one job, which it does not list among the active resources. */
+/** Node reads or writes a whole file in one job, which it does not list among the active resources. */
 const fileJobs = new Set<number>()
-/** A hook slows each promise of a Node that does not know `trackPromises`. */
-const MAY_HIDE_JOBS = Number.parseInt(process.versions.node, 10) >= 24
 const fileJobHooks = {
   trackPromises: false,
   init(id: number, type: string, _: number, resource: object): void {
@@ -30,7 +28,7 @@ export class RealHandles {
   readonly #known = countsOf(process.getActiveResourcesInfo())
 
   constructor() {
-    if (MAY_HIDE_JOBS) fileJobHook.enable()
+    fileJobHook.enable()
   }
 
   /** True while a file is being read or written. */
