@@ -3,6 +3,7 @@
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
+import { createRequire } from 'node:module'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { writeArchive } from './archive.ts'
@@ -19,7 +20,8 @@ const UTF8_MASK = CERTIFICATES.utf8.mask
 
 const [checkout, target] = process.argv.slice(2).map((path) => resolve(path))
 if (checkout === undefined || target === undefined) throw new Error('usage: CHECKOUT FOLDER')
-const library = pathToFileURL(join(checkout, 'packages/actorlog/dist/index.js'))
+const { resolve: fileOf } = createRequire(join(checkout, 'packages/actorlog/package.json'))
+const library = pathToFileURL(fileOf('actorlog'))
 const { Cluster }: typeof import('actorlog') = await import(library.href)
 const parent = mkdtempSync(join(tmpdir(), 'actorlog-release-'))
 const certificates = join(parent, 'certificates')
