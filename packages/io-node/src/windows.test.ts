@@ -4,6 +4,7 @@ import os from 'node:os'
 import { filesSuite, replaceInBackground } from '@actorlog/io-interfaces'
 import t, { type Test } from 'tap'
 import { nodeFiles } from './index.ts'
+import { type SyncCallback, SyncThreads } from './sync-threads.ts'
 
 const root = fs.mkdtempSync(`${os.tmpdir()}/actorlog-windows-`)
 t.teardown(() => fs.rmSync(root, { recursive: true, force: true }))
@@ -36,9 +37,10 @@ function restrict(t: Test, code = 'EPERM'): string[] {
       done(error, descriptor)
     }),
   )
-  t.capture(fs, 'fsync', (descriptor: number, done: (error: unknown) => void) =>
-    done(sync(descriptor)),
-  )
+  // A sync that has to wait goes to a thread, whose `fs` is not replaced.
+  t.capture(SyncThreads.prototype, 'sync', (descriptor: number, done: SyncCallback) => {
+    setImmediate(done, sync(descriptor))
+  })
   t.capture(fs, 'fsyncSync', syncNow)
   t.capture(fs, 'fdatasyncSync', syncNow)
   t.capture(fs, 'linkSync', () => {
