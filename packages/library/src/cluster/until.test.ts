@@ -1,7 +1,7 @@
 // What waits for a cluster shares a signal with all else.
 
 import { getEventListeners } from 'node:events'
-import type { Client } from '@actorlog/client'
+import { type Client, nodeDoors } from '@actorlog/client'
 import t from 'tap'
 import { EventStreams } from './event-stream.ts'
 import { AdminUntil } from './until.ts'
@@ -9,7 +9,8 @@ import { AdminUntil } from './until.ts'
 t.test('many waits and loops over events leave one listener on their signal', async (t) => {
   const stop = new AbortController()
   const { signal } = stop
-  const client = { admin: { describeTopics: () => Promise.resolve([]) } } as unknown as Client
+  const admin = { describeTopics: () => Promise.resolve([]) }
+  const client = { admin, doors: nodeDoors() } as unknown as Client
   const until = new AdminUntil({ client, brokers: 1, onChange: () => () => {} })
   const waits = Array.from({ length: 20 }, () => until.leader('orders', 0, { signal }))
   const streams = new EventStreams()

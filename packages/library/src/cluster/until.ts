@@ -178,12 +178,13 @@ export class AdminUntil implements Until {
     refuseUnknownOptions('until', options, callOptionNames)
     const { signal } = options
     const timeoutMs = durationMs(options.timeout ?? defaultTimeoutMs)
-    const overAt = performance.now() + timeoutMs
+    const { clock } = this.#sources.client.doors
+    const overAt = clock.now() + timeoutMs
     const changes = new Changes(this.#sources, signal)
     let cause: unknown
     let lookMs = firstLookMs
     try {
-      for (let leftMs = timeoutMs; leftMs > 0; leftMs = overAt - performance.now()) {
+      for (let leftMs = timeoutMs; leftMs > 0; leftMs = overAt - clock.now()) {
         signal?.throwIfAborted()
         changes.forget()
         try {
@@ -208,12 +209,14 @@ export class AdminUntil implements Until {
 
 /** Tracks whether anything has changed since a check began. */
 class Changes {
+  readonly #doors: Client['doors']
   readonly #unlisten: () => void
   readonly #endAbort: () => void
   #hasChanged = false
   #wake: (() => void) | undefined
 
   constructor(sources: UntilSources, signal: AbortSignal | undefined) {
+    this.#doors = sources.client.doors
     this.#unlisten = sources.onChange(this.#changed)
     this.#endAbort = onAbort(signal, this.#changed)
   }
@@ -225,12 +228,12 @@ class Changes {
   /** Resolves at the first change since `forget`, or after `waitMs`. */
   async next(waitMs: number): Promise<void> {
     if (this.#hasChanged) return
-    let timer: NodeJS.Timeout | undefined
+    let cancel = (): void => {}
     await new Promise<void>((resolve) => {
       this.#wake = resolve
-      timer = setTimeout(resolve, waitMs)
+      cancel = this.#doors.timer(waitMs, resolve)
     })
-    clearTimeout(timer)
+    cancel()
   }
 
   stop(): void {
