@@ -63,6 +63,7 @@ const THREAD_CHUNKS = Object.entries({
   ],
   'actor-host': [
     'runtime/src/actors/transport/[\\w-]+',
+    'runtime/src/threads/(node-actor-doors|poll-loop|wakefulness)',
     'runtime/src/actors/life/(cell|handler-context|handling|host|instance|last-messages|lifecycle|second-state)',
     'runtime/src/actors/life/(intercepted-handlers|starting|stopping|supervision|user-code)',
     'runtime/src/actors/(api/actor-thread|definitions/(keys|plain-module)|scheduling/(run-queue|timers))',

@@ -13,6 +13,8 @@ export interface ClientDoors {
   readonly sockets: Pick<Sockets, 'connect'>
   /** Runs `due` once after `afterMs` (0: after the current turn); the returned function cancels it. */
   timer(afterMs: number, due: () => void): () => void
+  /** The time of a system's actors, if it is not the client's: a test's skips move only theirs. @internal */
+  readonly actorTime?: Pick<ClientDoors, 'clock' | 'timer'>
   /** Reports a setting without effect, or an event that no hook takes. Default: an ActorlogWarning of the process. */
   readonly warn?: (message: string, code?: string) => void
 }

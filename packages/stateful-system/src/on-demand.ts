@@ -12,6 +12,7 @@ export {
   clientOf,
   connectMainThread,
   doorsOfThread,
+  simulatedTimeOf,
 } from '@actorlog/stateful-engine/cluster/thread-client'
 export { Member } from '@actorlog/stateful-engine/engine/group/member'
 export { loadLmdb } from '@actorlog/stateful-engine/engine/store/disk'

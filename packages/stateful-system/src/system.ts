@@ -98,10 +98,15 @@ export class System extends ActorSystem {
     const access = connection && onDemand.accessOf(connection, options.workers !== 0, stateDir)
     // Each thread needs an SDK of its own, and `node --import` is the usual way to start one.
     const inheritsPreloads = access?.isTraced === true && onDemand.openTelemetry()?.hasSdk === true
-    // The id comes from the connection's random numbers, so a simulation decides the back-offs too.
-    const system = make(
-      await startParts(options, access, access?.systemId, inheritsPreloads, access?.breakpointMs),
-    )
+    const parts = await startParts(options, {
+      data: access,
+      // The id comes from the connection's random numbers, so a simulation decides the back-offs too.
+      seed: access?.systemId,
+      inheritsPreloads,
+      breakpointMs: access?.breakpointMs,
+      time: connection && onDemand.simulatedTimeOf(connection.options),
+    })
+    const system = make(parts)
     system.thread.onClose(async () => {
       system.#isReleased = true
     })

@@ -70,7 +70,7 @@ export class SkippingClock {
     for (const waiting of this.#waiting) waiting.arm()
   }
 
-  /** The doors behind the global clocks and timers of a process. */
+  /** The doors of a process's actors, and behind its global clocks and timers. */
   doorsOf(client: number, doors: ClientDoors, isTest: boolean): ClientDoors {
     const running = (): number => this.#world.nowMs + this.#skippedMs
     const held = (): number => running() - this.#allHeldMs(this.#world.nowMs)

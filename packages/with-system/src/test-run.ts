@@ -3,7 +3,7 @@ import { mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
 import { type PlannedFault, pick } from '@actorlog/chaos/plan'
 import { compileScenario } from '@actorlog/chaos/scenario'
-import { ActorlogError, type Client } from '@actorlog/client'
+import { ActorlogError, type Client, type ClientDoors } from '@actorlog/client'
 import { apiKeyOf } from '@actorlog/protocol'
 import { type ActorEvent, codeOf, isAboutSpeed, messageOf } from '@actorlog/runtime/actors'
 import { unexpectedError } from '@actorlog/simulator/library/checkers/c87-own-errors'
@@ -287,16 +287,12 @@ export class TestRun implements RunState {
       openClient: () => {
         const parts = world.clients.open()
         this.#showSkips(`client-${parts.client}`)
-        const own = parts.doors.clock
-        // Whatever uses the library soon asks for the time.
-        const now = (): number => {
-          if (!this.#turns.isInTurn) this.#fail(resumedOutside())
-          return own.now()
-        }
-        return { ...parts, doors: { ...parts.doors, clock: { ...own, now } } }
+        this.#own ??= parts.client
+        return { ...parts, doors: this.#onlyInTurns(parts.doors) }
       },
+      actorTime: (client, doors) =>
+        this.#onlyInTurns(clock.doorsOf(client, doors, client === this.#own)),
       turns: (client, doors) => {
-        this.#own ??= client
         const queue = this.#turns.of(clock.doorsOf(client, doors, client === this.#own), warn)
         return (work) => {
           world.system.interrupt()
@@ -315,6 +311,15 @@ export class TestRun implements RunState {
       // The world ends with the run, and its processes with it.
       onClose() {},
     }
+  }
+
+  /** Notices code that the real world has resumed, since whatever uses the library soon asks for the time. */
+  #onlyInTurns<Doors extends Pick<ClientDoors, 'clock'>>(doors: Doors): Doors {
+    const now = (): number => {
+      if (!this.#turns.isInTurn) this.#fail(resumedOutside())
+      return doors.clock.now()
+    }
+    return { ...doors, clock: { ...doors.clock, now } }
   }
 
   #scheduleFaults(): void {

@@ -1,5 +1,4 @@
 // Transactions whose markers the coordinator skips, as Apache Kafka's can. In virtual time.
-import { eventually } from '@actorlog/assert/eventually'
 import { Cluster } from '@actorlog/broker'
 import { Client, type ClientEvent, codec, topic } from '@actorlog/client'
 import { actor, entity, System } from '@actorlog/stateful-system'
@@ -238,9 +237,7 @@ for (const mayAlter of [true, false])
       cutAtCommit(network, 'before')
       await run(ref('a').tell.pay())
       await pass(mayAlter ? 3000 : 20_000)
-      // A partition that has failed with its broker restarts after a pause in real time.
-      const isCut = async () => network.isCut || (await pass(100).then(() => network.isCut))
-      await eventually(isCut, { what: 'the connection is cut at the commit' })
+      t.ok(network.isCut)
       const next = await process()
       t.match(await run(next.ref('a').ask.read()), { paid: 2 })
       await pass(1000)

@@ -1,5 +1,4 @@
 // The warnings about late records add up to their true number, whatever becomes of a transaction. In virtual time.
-import { setImmediate } from 'node:timers/promises'
 import { Cluster } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
 import { type ProcessorDefinition, processor, System } from '@actorlog/stateful-system'
@@ -50,14 +49,7 @@ async function stage(t: Test, definition: ProcessorDefinition = totals) {
     const actors = await run(System.start({ workers: 0, cluster: { connection } }))
     actors.watch(() => {})
     const job = await run(actors.run(definition))
-    // A partition's back-off is real time, which no span of virtual time is sure to cover.
-    const restarted = async () => {
-      while (network.counts['InitProducerId'] === 1) {
-        system.run(system.nowMs + 1)
-        await setImmediate()
-      }
-    }
-    return { network, job, restarted, close: () => run(actors.close()) }
+    return { network, job, close: () => run(actors.close()) }
   }
   const sell = async (count: number, ageMs: number) => {
     const record = { key: 'tea', value: '1', timestamp: doors.clock.timestamp() - ageMs }
@@ -87,14 +79,13 @@ for (const [fate, fault] of [
 ] as const)
   t.test(`a transaction of unknown outcome counts once if it is ${fate}`, async (t) => {
     const { pass, start, sell, counts } = await stage(t)
-    const { network, restarted, close } = await start()
+    const { network, close } = await start()
     await sell(1, 0)
     network[fault] = isEndTxn
     await sell(7, HOUR)
     await pass(70_000)
     t.same(counts, [])
     network.heal()
-    await restarted()
     await pass(40_000)
     await close()
     t.equal(sum(counts), 7)

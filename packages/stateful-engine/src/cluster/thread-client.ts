@@ -18,6 +18,7 @@ import {
   type TopicPartition,
 } from '@actorlog/client'
 import { LIBRARY_SOFTWARE } from '@actorlog/client/library-topics'
+import { nodeClock } from '@actorlog/io-node'
 import { emitRedactedWarning } from '@actorlog/io-node/credentials'
 import {
   ActorError,
@@ -56,6 +57,8 @@ interface ClusterAccess extends ClusterConnection {
   readonly isTraced: boolean
   /** How long a thread may stand at a breakpoint; 0 without a debugger. */
   readonly breakpointMs: number
+  /** When the system began, if its clock is simulated. */
+  readonly simulatedStartAt: number | undefined
   /** The main thread has an SDK for metrics, which gets those of the workers too. */
   readonly relaysMetrics: boolean
 }
@@ -105,8 +108,17 @@ export function accessOf(
     isTraced: isTraced(options),
     // Simulated time stands still at a breakpoint, and a seed must give the same run with a debugger.
     breakpointMs: doors?.clock === undefined ? breakpointAllowanceMs() : 0,
+    simulatedStartAt: hasWorkers ? undefined : simulatedTimeOf(options)?.clock.timestamp(),
     relaysMetrics: hasWorkers && isTraced(options) && openTelemetry()?.metrics !== undefined,
   }
+}
+
+/** The clock and timers for the actors beside a client. Undefined if it has Node's clock. */
+export function simulatedTimeOf(
+  options: ClientOptions,
+): Pick<ClientDoors, 'clock' | 'timer'> | undefined {
+  const doors = doorsOf(options)
+  return doors.clock === nodeClock ? undefined : (doors.actorTime ?? doors)
 }
 
 /** Gives the main thread a client with the connection's own doors, and has it serve the clients of the others. */
@@ -138,6 +150,10 @@ export async function clientOf(thread: Thread): Promise<Client> {
 
 export function systemIdOf(thread: Thread): string {
   return accessIn(thread).systemId
+}
+
+export function simulatedStartOf(thread: Thread): number | undefined {
+  return accessIn(thread).simulatedStartAt
 }
 
 export function isKilledByTest(thread: Thread): boolean {

@@ -3,6 +3,7 @@
 import type { ExtensionHost } from '@actorlog/entities/handler/extension'
 import { stateKey } from '@actorlog/entities/store/records'
 import { ActorError } from '@actorlog/runtime/actors'
+import { simulatedStartOf } from '@actorlog/stateful-engine/cluster/thread-client'
 import { type Acceptance, labelOf } from '@actorlog/stateful-engine/messages/envelopes'
 import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'
 import type { RunInput } from '../decisions/changes.ts'
@@ -21,7 +22,8 @@ export class Acceptances {
   constructor(host: ExtensionHost, settings: WorkflowSettings) {
     this.#host = host
     this.#name = settings.name
-    this.#codeSince = settings.definedAt
+    // A simulated clock has not seen the definition, which outlives its processes.
+    this.#codeSince = simulatedStartOf(host.task.thread) ?? settings.definedAt
   }
 
   add(id: string, { ownKeys, laterKeys, ofCodeAt, ids }: Acceptance): void {

@@ -3,9 +3,11 @@
 //
 // After a death, the next thread notes in shared memory which call it is running. A call that two threads have died in
 // is not made again for a while: it throws, and takes the way of any failure.
+
 import { createHook, executionAsyncResource } from 'node:async_hooks'
 import { createHash } from 'node:crypto'
 import type { Millis } from '@actorlog/io-interfaces'
+import type { ActorDoors } from '../../actor-doors.ts'
 import { ActorError } from '../../errors.ts'
 
 /** One call of a user's function. The fields are read only after something has gone wrong, so they may be getters. */
@@ -60,7 +62,7 @@ export class DeathRecord {
 export class FatalCalls {
   #deaths: EarlierDeaths | undefined
 
-  constructor(deaths: EarlierDeaths) {
+  constructor(doors: ActorDoors, deaths: EarlierDeaths) {
     this.#deaths = deaths
     const { running } = deaths
     // A handler may also die after an `await`, or in a callback.
@@ -78,11 +80,12 @@ export class FatalCalls {
         running[0] = outer.pop() ?? 0
       },
     }).enable()
-    setTimeout(() => {
+    const forget = (): void => {
       hook.disable()
       running[0] = 0
       this.#deaths = undefined
-    }, REMEMBER_MS).unref()
+    }
+    doors.timer(REMEMBER_MS, forget).unref()
   }
 
   /** Calls `work`, unless threads have died in this call. */

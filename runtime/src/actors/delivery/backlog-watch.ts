@@ -1,4 +1,5 @@
 // Reports the messages that pile up at a sender, each time their number has doubled.
+import type { DoorTimer } from '../../actor-doors.ts'
 import type { Address } from '../api/address.ts'
 import type { ChannelOwner } from './channels.ts'
 
@@ -16,17 +17,21 @@ interface Backlog {
 
 /** One for each backlog that has become long. */
 export class BacklogWatch {
-  readonly #thread: Pick<ChannelOwner, 'report'>
+  readonly #thread: Pick<ChannelOwner, 'doors' | 'report'>
   readonly #receiver: Address
   readonly #read: () => Backlog
   #limit = REPORTED_MIN
-  #timer: NodeJS.Timeout | undefined
+  #timer: DoorTimer | undefined
 
   static isNeededAt(count: number): boolean {
     return count >= REPORTED_MIN
   }
 
-  constructor(thread: Pick<ChannelOwner, 'report'>, receiver: Address, read: () => Backlog) {
+  constructor(
+    thread: Pick<ChannelOwner, 'doors' | 'report'>,
+    receiver: Address,
+    read: () => Backlog,
+  ) {
     this.#thread = thread
     this.#receiver = receiver
     this.#read = read
@@ -34,12 +39,13 @@ export class BacklogWatch {
 
   /** A message has joined the backlog. */
   grew(atSender: number): void {
-    if (atSender >= this.#limit) this.#timer ??= setTimeout(() => this.#look(), PATIENCE_MS).unref()
+    if (atSender >= this.#limit)
+      this.#timer ??= this.#thread.doors.timer(PATIENCE_MS, () => this.#look()).unref()
   }
 
   /** The backlog has ended. */
   close(): void {
-    clearTimeout(this.#timer)
+    this.#timer?.cancel()
   }
 
   #look(): void {

@@ -44,7 +44,7 @@ export abstract class Channel<Args extends Packed = Packed> implements Outlet {
   }
 
   protected openPace(): SenderPace {
-    this.pace ??= new SenderPace(this.all.owner.clock)
+    this.pace ??= new SenderPace(this.all.owner.doors)
     return this.pace
   }
 

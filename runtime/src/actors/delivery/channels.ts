@@ -1,5 +1,7 @@
 // The channels of one thread, one for each address that it sends to, and what they share.
+
 import type { Clock, Millis } from '@actorlog/io-interfaces'
+import type { ActorDoors } from '../../actor-doors.ts'
 import type { Target } from '../api/address.ts'
 import type { SelfAsker } from '../inference/index.ts'
 import { type Loss, STOP } from '../transport/frames.ts'
@@ -20,6 +22,7 @@ export interface ChannelOwner extends DropRecipients {
   readonly peers: Peers
   readonly watches: Watches
   readonly refs: RefTable
+  readonly doors: ActorDoors
   readonly clock: Clock
   readonly table: ThreadTable
   readonly askTimeoutMs: Millis

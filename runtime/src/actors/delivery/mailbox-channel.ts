@@ -67,7 +67,7 @@ export class MailboxChannel extends Channel implements AskRoute, Window {
     given: unknown[],
     limits: AskSettings,
   ): Promise<unknown> {
-    return askUnlessAwaited(actor, (opened) =>
+    return askUnlessAwaited(this.all.owner.doors, actor, (opened) =>
       super.ask(message, given, {
         ...limits,
         onOpen: (ask, { asks }) =>

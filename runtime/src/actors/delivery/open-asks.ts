@@ -1,5 +1,6 @@
 // The asks of one thread that wait for an answer: each ends with its reply, its deadline, its signal, or the death of
 // the thread that it was sent to.
+
 import {
   addOutcome,
   type Clock,
@@ -8,6 +9,7 @@ import {
   noteMayHaveRun,
   TimerHeap,
 } from '@actorlog/io-interfaces'
+import type { ActorDoors, DoorTimer } from '../../actor-doors.ts'
 import { ActorError, type ActorOutcome } from '../../errors.ts'
 import { type Address, labelOf } from '../api/address.ts'
 import { TIMER_MS_MAX } from '../scheduling/time-limit.ts'
@@ -86,6 +88,7 @@ export class OpenAsk {
 
 /** The open asks of a thread, with one timer for all their deadlines. */
 export class OpenAsks {
+  readonly #doors: ActorDoors
   readonly #clock: Clock
   readonly #receiveAnswers: () => void
   // An array rather than a Map, whose rehashing causes much garbage collection.
@@ -94,15 +97,16 @@ export class OpenAsks {
   readonly #deadlines = new TimerHeap<number>()
   // One listener per signal, as Node warns from the eleventh on.
   readonly #bySignal = new Map<AbortSignal, { asks: Set<number>; abort: () => void }>()
-  #timer: NodeJS.Timeout | undefined
+  #timer: DoorTimer | undefined
   #timerAt: Millis = Number.POSITIVE_INFINITY
   #last = 0
   /** How many open asks have a default timeout. */
   #defaults = 0
 
   /** `receiveAnswers` takes the answers that are ready, which a busy thread may not have seen when its timer fires. */
-  constructor(clock: Clock, receiveAnswers: () => void) {
-    this.#clock = clock
+  constructor(doors: ActorDoors, receiveAnswers: () => void) {
+    this.#doors = doors
+    this.#clock = doors.clock
     this.#receiveAnswers = receiveAnswers
   }
 
@@ -189,7 +193,7 @@ export class OpenAsks {
       if (ask === undefined) continue
       this.take(ask.number)?.reject(ask.route?.withdraw(ask) === true ? withdrawn : unknown)
     }
-    clearTimeout(this.#timer)
+    this.#timer?.cancel()
   }
 
   #listenTo(signal: AbortSignal): { asks: Set<number>; abort: () => void } {
@@ -209,7 +213,7 @@ export class OpenAsks {
   }
 
   #setTimer(): void {
-    clearTimeout(this.#timer)
+    this.#timer?.cancel()
     const now = this.#clock.now()
     const longestMs = this.#defaults > 0 ? WATCH_MS : TIMER_MS_MAX
     const { nextDueAt } = this.#deadlines
@@ -217,7 +221,7 @@ export class OpenAsks {
     this.#timerAt = isNeeded ? Math.min(nextDueAt, now + longestMs) : Number.POSITIVE_INFINITY
     if (!isNeeded) return
     const delayMs = Math.min(Math.ceil(this.#timerAt - now), longestMs)
-    this.#timer = setTimeout(() => this.#expire(), Math.max(1, delayMs))
+    this.#timer = this.#doors.timer(Math.max(1, delayMs), () => this.#expire())
   }
 
   #expire(): void {

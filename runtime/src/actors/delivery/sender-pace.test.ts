@@ -1,21 +1,25 @@
 // The pace of awaited tells of 1 MiB, in a time that the test moves.
 import { setImmediate } from 'node:timers/promises'
-import t, { type Test } from 'tap'
+import t from 'tap'
+import { simulatedDoors } from '../scheduling/simulated-doors.ts'
 import { SenderPace } from './sender-pace.ts'
 
 const MIB = 1024 * 1024
 
 /** The most messages in flight within a minute, if the receiver finishes one every `everyMs`. */
-async function mostInFlight(t: Test, everyMs: number): Promise<number> {
+async function mostInFlight(everyMs: number): Promise<number> {
   let now = 0
   let timer: { at: number; due: () => void } | undefined
-  const set = t.capture(globalThis, 'setTimeout', ((due: () => void, ms: number) => {
-    timer = { at: now + ms, due }
-  }) as never)
-  const clear = t.capture(globalThis, 'clearTimeout', () => {
-    timer = undefined
+  const doors = simulatedDoors({
+    clock: { now: () => now, timestamp: () => now },
+    timer(ms, due) {
+      timer = { at: now + ms, due }
+      return () => {
+        timer = undefined
+      }
+    },
   })
-  const bytes = new SenderPace({ now: () => now, timestamp: () => now })
+  const bytes = new SenderPace(doors)
   let [inFlight, most] = [0, 0]
   const send = async () => {
     while (now < 60_000) {
@@ -36,19 +40,17 @@ async function mostInFlight(t: Test, everyMs: number): Promise<number> {
   }
   bytes.release()
   await setImmediate()
-  set.restore()
-  clear.restore()
   return most
 }
 
 t.test('a quick receiver has 32 MiB and one message', async (t) => {
-  t.equal(await mostInFlight(t, 100), 33)
+  t.equal(await mostInFlight(100), 33)
 })
 
 t.test('a slow receiver gets more only until it has shown its pace', async (t) => {
-  t.equal(await mostInFlight(t, 2300), 34)
+  t.equal(await mostInFlight(2300), 34)
 })
 
 t.test('a receiver that waits for the sender does not stop it', async (t) => {
-  t.equal(await mostInFlight(t, Number.POSITIVE_INFINITY), 33 + (29 * 30) / 2)
+  t.equal(await mostInFlight(Number.POSITIVE_INFINITY), 33 + (29 * 30) / 2)
 })

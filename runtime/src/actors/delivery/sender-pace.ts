@@ -3,8 +3,11 @@
 //
 // The receiver may itself be waiting for the sender, which must not become a deadlock. So each time that it finishes
 // nothing for a while, a few more tells get through: one the first time, two the second, and so on.
-import type { Clock, Millis } from '@actorlog/io-interfaces'
+
+import type { Millis } from '@actorlog/io-interfaces'
+import type { ActorDoors, DoorTimer } from '../../actor-doors.ts'
 import { STASH_SURPLUS_MAX } from '../api/options.ts'
+import { timerDelayOf } from '../scheduling/time-limit.ts'
 
 const LIMIT_BYTES = 32 * 1024 * 1024
 const STALL_MS_MIN = 2000
@@ -17,7 +20,7 @@ const SURPLUS_PASSES_MAX = STASH_SURPLUS_MAX / 2
 interface Pause {
   readonly promise: Promise<void>
   readonly resolve: () => void
-  timer: NodeJS.Timeout
+  timer: DoorTimer
 }
 
 /** An actor with a full stash. */
@@ -29,7 +32,7 @@ export interface Stasher {
 
 /** The pace of one channel. */
 export class SenderPace {
-  readonly #clock: Clock
+  readonly #doors: ActorDoors
   #bytes = 0
   #count = 0
   #pause: Pause | undefined
@@ -44,12 +47,12 @@ export class SenderPace {
   #stasher: Stasher | undefined
   #hasWarned = false
 
-  constructor(clock: Clock) {
-    this.#clock = clock
+  constructor(doors: ActorDoors) {
+    this.#doors = doors
   }
 
   add(sizeBytes: number): void {
-    if (this.#count++ === 0) this.#progressAt = this.#clock.now()
+    if (this.#count++ === 0) this.#progressAt = this.#doors.clock.now()
     this.#bytes += sizeBytes
   }
 
@@ -61,7 +64,7 @@ export class SenderPace {
 
   /** The actor keeps a tell beyond the capacity of its stash. */
   stashIsFull(stasher: Stasher): void {
-    if (this.#surplus++ === 0) this.#progressAt = this.#clock.now()
+    if (this.#surplus++ === 0) this.#progressAt = this.#doors.clock.now()
     this.#stasher = stasher
   }
 
@@ -73,15 +76,13 @@ export class SenderPace {
 
   /** The receiver has finished a message. */
   progressed(): void {
-    const now = this.#clock.now()
+    const now = this.#doors.clock.now()
     this.#stallMs = Math.max(STALL_MS_MIN, 2 * (now - this.#progressAt))
     this.#progressAt = now
     this.#stalls = 0
     this.#passes = 0
-    if (!this.#isOver()) return this.release()
-    if (this.#pause === undefined) return
-    clearTimeout(this.#pause.timer)
-    this.#pause.timer = this.#watchForStall()
+    if (this.#isOver()) this.#watchAnew()
+    else this.release()
   }
 
   /** Resolves after `accepted`, once the receiver is within its limits. */
@@ -97,7 +98,7 @@ export class SenderPace {
 
   /** Lets the waiting senders go on. */
   release(): void {
-    clearTimeout(this.#pause?.timer)
+    this.#pause?.timer.cancel()
     this.#pause?.resolve()
     this.#pause = undefined
   }
@@ -117,17 +118,23 @@ export class SenderPace {
     return promise
   }
 
-  #watchForStall(): NodeJS.Timeout {
-    return setTimeout(() => {
+  #watchAnew(): void {
+    if (this.#pause === undefined) return
+    this.#pause.timer.cancel()
+    this.#pause.timer = this.#watchForStall()
+  }
+
+  #watchForStall(): DoorTimer {
+    return this.#doors.timer(timerDelayOf(this.#stallMs), () => {
       this.#passes = this.#stalls++
       if (this.#surplus > 0) {
         this.#warn()
         // They double, since the sender itself may end the stashing, after thousands of further tells.
         this.#passes = Math.min(2 ** this.#passes, SURPLUS_PASSES_MAX - this.#surplus) - 1
-        if (this.#passes < 0 && !this.#stasher?.isBehind()) return void this.#pause?.timer.refresh()
+        if (this.#passes < 0 && !this.#stasher?.isBehind()) return this.#watchAnew()
       }
       this.release()
-    }, this.#stallMs)
+    })
   }
 
   #warn(): void {

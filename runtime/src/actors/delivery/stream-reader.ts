@@ -1,7 +1,8 @@
 // The caller's side of an `async *` handler: an ask whose items arrive before its answer.
 
-import type { Clock, Millis } from '@actorlog/io-interfaces'
+import type { Millis } from '@actorlog/io-interfaces'
 import { emitRedactedWarning } from '@actorlog/io-node/credentials'
+import type { ActorDoors } from '../../actor-doors.ts'
 import { Fifo } from '../../core/fifo.ts'
 import { DEMAND, STREAM_WINDOW } from '../transport/frames.ts'
 import type { Peer } from '../transport/peer.ts'
@@ -27,7 +28,7 @@ export class StreamReader implements AsyncIterableIterator<unknown> {
   #ending: (() => Promise<Result>) | undefined
   #withdraw: (() => void) | undefined
   #demand: (() => void) | undefined
-  #clock: Clock | undefined
+  #doors: ActorDoors | undefined
   #waitsSince: Millis = 0
   #taken = 0
   #label: string
@@ -42,9 +43,9 @@ export class StreamReader implements AsyncIterableIterator<unknown> {
       receive: (value, from, key, ask) => this.#receive(value, from, key, ask),
       waitsSince: () => (this.#waiting.count > 0 ? this.#waitsSince : this.#now),
     }
-    const onOpen: AskSettings['onOpen'] = (ask, { asks, clock }) => {
+    const onOpen: AskSettings['onOpen'] = (ask, { asks, doors }) => {
       this.#label += ` of ${ask.label}`
-      this.#clock = clock
+      this.#doors = doors
       this.#withdraw = () => asks.withdraw(ask)
     }
     outlet.ask(message, args, { ...limits, items, onOpen }).then(
@@ -83,7 +84,7 @@ export class StreamReader implements AsyncIterableIterator<unknown> {
   }
 
   get #now(): Millis {
-    return this.#clock?.now() ?? 0
+    return this.#doors?.clock.now() ?? 0
   }
 
   #receive(value: unknown, from: Peer, key: string, ask: number): void {
@@ -91,10 +92,12 @@ export class StreamReader implements AsyncIterableIterator<unknown> {
     this.#items.push({ done: false, value })
     this.#deliver()
     if (!this.#isRead && this.#items.count === STREAM_WINDOW)
-      setTimeout(() => {
-        if (!this.#isRead && this.#ending === undefined)
-          this.#warn('waits for a reader. Read it with "for await", or send it with tell.')
-      }, UNREAD_MS).unref()
+      this.#doors
+        ?.timer(UNREAD_MS, () => {
+          if (!this.#isRead && this.#ending === undefined)
+            this.#warn('waits for a reader. Read it with "for await", or send it with tell.')
+        })
+        .unref()
   }
 
   /** A promise that nobody awaits would be an unhandled rejection. A stream has only its reader. */

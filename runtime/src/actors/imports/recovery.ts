@@ -10,7 +10,9 @@
 //   failed, on a thread with only other actors ──a spawn──▶ importing, on the same thread
 //
 // Trials are made on threads of their own, with growing pauses, for as long as an actor or a watcher needs the module.
+
 import { exponentialBackoffMs, type Millis } from '@actorlog/io-interfaces'
+import type { ActorDoors, DoorTimer } from '../../actor-doors.ts'
 import { ActorError } from '../../errors.ts'
 import type { ActorEvent } from '../api/events.ts'
 import { codeOf, messageOf } from '../values/thrown.ts'
@@ -19,7 +21,7 @@ import { fatalImportError, overdueError, type Trial } from './trial.ts'
 
 /** What the recovery uses of the worker threads. */
 export interface RecoveryHost {
-  now(): Millis
+  readonly doors: ActorDoors
   /** After this time an import is overdue. It is also the first limit of a trial. */
   readonly patienceMs: Millis
   /** The limit of a trial doubles each time that it is reached, up to this. */
@@ -58,7 +60,7 @@ interface Import {
   readonly source: Source
   state: State
   /** Set while it is 'importing'. */
-  timer?: NodeJS.Timeout
+  timer?: DoorTimer
   /** How many threads in a row have died just after it had loaded. */
   earlyDeaths: number
   overdueTrials: number
@@ -97,7 +99,7 @@ export class ImportRecovery {
   loaded(worker: number, source: Source): void {
     const it = this.#importOf(worker, source)
     it.overdueTrials = 0
-    this.#set(it, { is: 'loaded', at: this.#host.now() })
+    this.#set(it, { is: 'loaded', at: this.#host.doors.clock.now() })
   }
 
   failed(worker: number, source: Source, error: unknown): void {
@@ -110,7 +112,7 @@ export class ImportRecovery {
       if (it.worker !== worker) continue
       const { state, source } = it
       if (state.is === 'loaded') {
-        const isEarly = cause !== undefined && this.#host.now() - state.at < SETTLE_MS
+        const isEarly = cause !== undefined && this.#host.doors.clock.now() - state.at < SETTLE_MS
         it.earlyDeaths = isEarly ? it.earlyDeaths + 1 : 0
       }
       if ('error' in state) this.#set(it, { is: 'withheld', error: state.error })
@@ -121,7 +123,7 @@ export class ImportRecovery {
         this.#set(it, { is: 'withheld', error: fatalImportError(source.module, cause) })
       else if (this.#host.idsOn(worker, source).length > 0) this.#set(it, { is: 'importing' })
       else {
-        clearTimeout(it.timer)
+        it.timer?.cancel()
         this.#imports.delete(key)
         // A watcher may now need a thread on which the import has failed.
         queueMicrotask(() => void this.#recover(source.module))
@@ -208,7 +210,7 @@ export class ImportRecovery {
   /** Resolves when the threads of the trials have ended. */
   async close(): Promise<void> {
     this.#closed.abort()
-    for (const { timer } of this.#imports.values()) clearTimeout(timer)
+    for (const { timer } of this.#imports.values()) timer?.cancel()
     this.#endWaits()
     await Promise.allSettled(this.#trials)
   }
@@ -223,10 +225,10 @@ export class ImportRecovery {
 
   #set(it: Import, state: State): void {
     if (this.#closed.signal.aborted) return
-    clearTimeout(it.timer)
+    it.timer?.cancel()
     it.state = state
-    const { patienceMs } = this.#host
-    if (state.is === 'importing') it.timer = setTimeout(() => this.#late(it), patienceMs).unref()
+    const { doors, patienceMs } = this.#host
+    if (state.is === 'importing') it.timer = doors.timer(patienceMs, () => this.#late(it)).unref()
     // The thread of a withheld module may have died of something else, which a trial will show.
     if (state.is === 'failed' || state.is === 'overdue') this.#tellWatchers(it)
     if ('error' in state) queueMicrotask(() => void this.#recover(it.source.module))
@@ -365,12 +367,12 @@ export class ImportRecovery {
   #until(isMet: () => boolean, limitMs?: Millis): Promise<void> {
     return new Promise((resolve) => {
       const end = (): void => {
-        clearTimeout(timer)
+        timer?.cancel()
         this.#waits.delete(check)
         resolve()
       }
       const check = (): void => (this.#closed.signal.aborted || isMet() ? end() : undefined)
-      const timer = limitMs === undefined ? undefined : setTimeout(end, limitMs)
+      const timer = limitMs === undefined ? undefined : this.#host.doors.timer(limitMs, end)
       this.#waits.add(check)
       check()
     })

@@ -3,6 +3,8 @@
 import nodeModule from 'node:module'
 import workerThreads from 'node:worker_threads'
 import { emitRedactedWarning } from '@actorlog/io-node/credentials'
+// biome-ignore lint/style/noRestrictedImports: the thread of a trial opens its doors here.
+import { nodeActorDoors } from '../../threads/node-actor-doors.ts'
 import { markActorThread } from '../api/actor-thread.ts'
 import { ThreadServices } from '../services/thread-services.ts'
 import { messageOf, packThrown, type Thrown } from '../values/thrown.ts'
@@ -22,7 +24,8 @@ markActorThread()
 // An import that waits for nothing would otherwise end the thread, and its error would not say that it hangs.
 port.on('message', () => {})
 
-const services = new ThreadServices(serviceSettings, (name, error, handler) =>
+const doors = nodeActorDoors()
+const services = new ThreadServices(doors, serviceSettings, (name, error, handler) =>
   emitRedactedWarning(
     `The service '${name}' failed in '${handler}': ${messageOf(error)}`,
     'ActorWarning',
@@ -30,13 +33,13 @@ const services = new ThreadServices(serviceSettings, (name, error, handler) =>
 )
 const loader = new DefinitionLoader(tsx, services, interceptorSources)
 Promise.all(sources.map((source) => loader.load(source))).then(
-  () => setTimeout(answer, SETTLE_MS, null),
+  () => doors.timer(SETTLE_MS, () => answer(null)),
   (error: unknown) => answer(packThrown(error)),
 )
 
 /** The answer ends this thread, so its services are closed first. A `close` that hangs says nothing of the import. */
 function answer(thrown: Thrown | null): void {
   const send = (): void => port.postMessage(thrown)
-  setTimeout(send, CLOSE_MS_MAX)
+  doors.timer(CLOSE_MS_MAX, send)
   void services.close().then(send)
 }

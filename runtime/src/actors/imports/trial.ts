@@ -4,6 +4,7 @@
 import { MessageChannel, type MessagePort, type ResourceLimits, Worker } from 'node:worker_threads'
 import type { Millis } from '@actorlog/io-interfaces'
 import { threadLimits } from '@actorlog/io-node/thread-options'
+import type { ActorDoors, DoorTimer } from '../../actor-doors.ts'
 import { ActorError } from '../../errors.ts'
 import { inheritingOptions } from '../../threads/inheriting-options.ts'
 import { ownFile } from '../../threads/own-files.ts'
@@ -41,6 +42,7 @@ export type Trial =
 
 /** The sources are of one module. The thread ends when `signal` aborts. Never rejects. */
 export async function tryImport(
+  doors: ActorDoors,
   { execArgv, resourceLimits, tsx, serviceSettings, interceptorSources }: TrialOptions,
   sources: readonly Source[],
   limitMs: Millis,
@@ -49,7 +51,7 @@ export async function tryImport(
   const module = sources[0]?.module ?? ''
   const { port1: answers, port2: port } = new MessageChannel()
   let worker: Worker | undefined
-  let timer: NodeJS.Timeout | undefined
+  let timer: DoorTimer | undefined
   let abort = (): void => {}
   const trial = await new Promise<Trial>((resolve) => {
     const ended = (cause: unknown): void =>
@@ -58,7 +60,7 @@ export async function tryImport(
     signal.addEventListener('abort', abort)
     const overdue = (): void =>
       resolve({ outcome: 'overdue', error: overdueError(module, limitMs) })
-    timer = setTimeout(overdue, limitMs)
+    timer = doors.timer(limitMs, overdue)
     answers.on('message', (thrown: Thrown | null) =>
       resolve(
         thrown === null
@@ -82,16 +84,16 @@ export async function tryImport(
     })
     worker.on('error', ended).on('exit', (code) => ended(`the thread exited with code ${code}`))
   }).catch((error: unknown): Trial => ({ outcome: 'failed', error }))
-  clearTimeout(timer)
+  timer?.cancel()
   signal.removeEventListener('abort', abort)
   answers.close()
   // What the module has opened, such as a port, must be free for the worker. A hung thread may not end at all.
   const terminated = worker?.terminate()
   await new Promise<unknown>((resolve) => {
-    if (trial.outcome !== 'loaded') timer = setTimeout(resolve, END_MS_MAX)
+    if (trial.outcome !== 'loaded') timer = doors.timer(END_MS_MAX, () => resolve(undefined))
     void Promise.resolve(terminated).then(resolve, resolve)
   })
-  clearTimeout(timer)
+  timer?.cancel()
   return trial
 }
 

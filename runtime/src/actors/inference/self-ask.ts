@@ -1,6 +1,8 @@
 // Fails an ask to an actor whose own running handler awaits it. An ask to oneself that is not awaited is answered after
 // the handler, so the mere ask proves nothing. V8's async stack trace shows who waits for a promise.
+
 import { types } from 'node:util'
+import type { ActorDoors } from '../../actor-doors.ts'
 import { ActorError } from '../../errors.ts'
 import { callSites } from './call-sites.ts'
 
@@ -44,9 +46,13 @@ interface Wait {
   mayBeRaced: boolean
 }
 
-export function askUnlessAwaited(actor: SelfAsker, send: Send): Promise<unknown> {
+export function askUnlessAwaited(
+  doors: ActorDoors,
+  actor: SelfAsker,
+  send: Send,
+): Promise<unknown> {
   const wait: Wait = { mayBeRaced: false }
-  return notingRaces(askAndCheck(actor, send, wait), wait)
+  return notingRaces(askAndCheck(doors, actor, send, wait), wait)
 }
 
 /**
@@ -75,7 +81,12 @@ function isFinally(sites: readonly NodeJS.CallSite[]): boolean {
   return sites[0]?.getFunctionName() === 'finally'
 }
 
-async function askAndCheck(actor: SelfAsker, send: Send, wait: Wait): Promise<unknown> {
+async function askAndCheck(
+  doors: ActorDoors,
+  actor: SelfAsker,
+  send: Send,
+  wait: Wait,
+): Promise<unknown> {
   const sent: { ask?: SentAsk } = {}
   const answer = send((ask) => {
     sent.ask = ask
@@ -99,9 +110,9 @@ async function askAndCheck(actor: SelfAsker, send: Send, wait: Wait): Promise<un
       ask.withdraw()
       throw new ActorError('ACTOR_DEADLOCK', text, { outcome: 'not-written' })
     }
-    await new Promise((resolve) => {
-      const timer = setTimeout(resolve, pauseMs)
-      void settled.then(() => resolve(clearTimeout(timer)))
+    await new Promise<void>((resolve) => {
+      const timer = doors.timer(pauseMs, resolve)
+      void settled.then(() => resolve(timer.cancel()))
     })
   }
   return await answer

@@ -1,13 +1,20 @@
 // Orders and shares that programs rely on when their actors have one thread.
 import t from 'tap'
+import { nodeActorDoors } from '../../threads/node-actor-doors.ts'
 import { actor, System } from '../index.ts'
 import { RunQueue } from './run-queue.ts'
+
+const doorsWith = (now: () => number) => ({
+  ...nodeActorDoors(),
+  clock: { now, timestamp: () => 0 },
+})
 
 t.test('frames leave after each round, and before the tasks that it has queued', async (t) => {
   const log: string[] = []
   let now = 0
-  const queue = new RunQueue({ now: () => ++now / 100, timestamp: () => 0 }, () =>
-    log.push('flush'),
+  const queue = new RunQueue(
+    doorsWith(() => ++now / 100),
+    () => log.push('flush'),
   )
   const run = () => {
     queue.add({ run: () => log.push('second') })
@@ -19,7 +26,10 @@ t.test('frames leave after each round, and before the tasks that it has queued',
 
 t.test('a turn that has waited for an answer gets no time of the new slice', async (t) => {
   let now = 300
-  const queue = new RunQueue({ now: () => (now += 0.01), timestamp: () => 0 }, () => {})
+  const queue = new RunQueue(
+    doorsWith(() => (now += 0.01)),
+    () => {},
+  )
   queue.runAfter(() => {})
   t.same([queue.hasSpareTimeFor(300), queue.hasSpareTimeFor(0)], [true, false])
 })

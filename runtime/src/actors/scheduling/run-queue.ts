@@ -2,7 +2,9 @@
 //
 //   slice:  due timers ─▶ round ─▶ round ─▶ … ─▶ the event loop
 //   round:  each task that was queued at its start, with the pending callbacks before and after each
+
 import type { Clock, Millis } from '@actorlog/io-interfaces'
+import type { ActorDoors } from '../../actor-doors.ts'
 import { Fifo } from '../../core/fifo.ts'
 import { inEmptyContext } from './async-context.ts'
 import { Timers } from './timers.ts'
@@ -19,8 +21,8 @@ const ROUNDS_MS = 0.25
 /** Ends a turn under a clock that stands still. A pool or a stash may never run out of messages. */
 const SLICE_READINGS_MAX = 8192
 const RESOLVED = Promise.resolve()
-/** A test's fake timers and a simulation replace these. They then decide when actors run. */
-const LOADED = { setImmediate, nextTick: process.nextTick }
+/** Taken now, before a test's fake timers can replace it. */
+const { nextTick } = process
 
 /** The run queue of one thread. Each task is in it at most once, which bounds it. */
 export class RunQueue {
@@ -38,6 +40,7 @@ export class RunQueue {
   isTurnOpen = false
   /** Shows the supervisor of a worker that the thread is not blocked. */
   beat: (() => void) | undefined
+  readonly #doors: ActorDoors
   readonly #clock: Clock
   readonly #flush: () => void
   readonly #tasks = new Fifo<Task>()
@@ -54,10 +57,11 @@ export class RunQueue {
   #isTickWatched = false
 
   /** `flush` lets the frames leave between rounds, as the next handler may block the thread or end it. */
-  constructor(clock: Clock, flush: () => void) {
-    this.#clock = clock
+  constructor(doors: ActorDoors, flush: () => void) {
+    this.#doors = doors
+    this.#clock = doors.clock
     this.#flush = flush
-    this.timers = new Timers(clock, this)
+    this.timers = new Timers(doors, this)
   }
 
   get hasCallbacks(): boolean {
@@ -138,11 +142,11 @@ export class RunQueue {
 
   #wake(): void {
     this.#isAwake = true
-    const isReal = setImmediate === LOADED.setImmediate && process.nextTick === LOADED.nextTick
-    if (!isReal || this.now >= this.#roundsEndAt) return void setImmediate(this.#runSlice)
+    if (this.now >= this.#roundsEndAt || !this.#doors.allowsTicks())
+      return this.#doors.nextTurn(this.#runSlice)
     this.#isTickDue = true
     void RESOLVED.then(this.#continueInTick)
-    if (!this.#isTickWatched) setImmediate(this.#replaceMissedTick)
+    if (!this.#isTickWatched) this.#doors.nextTurn(this.#replaceMissedTick)
     this.#isTickWatched = true
   }
 
@@ -152,7 +156,7 @@ export class RunQueue {
   }
 
   /** A tick from within a microtask follows all microtasks. So a sender runs until it really waits. */
-  readonly #continueInTick = (): void => LOADED.nextTick(this.#continueSlice)
+  readonly #continueInTick = (): void => nextTick(this.#continueSlice)
 
   /** A real tick comes before any immediate. A test may have faked `nextTick` before this module was loaded. */
   readonly #replaceMissedTick = (): void => {
@@ -169,7 +173,7 @@ export class RunQueue {
     this.#flush()
     this.readClock()
     if (this.#hasTime()) inEmptyContext(this.#runRounds)
-    else setImmediate(this.#runSlice)
+    else this.#doors.nextTurn(this.#runSlice)
   }
 
   readonly #runSlice = (): void => {

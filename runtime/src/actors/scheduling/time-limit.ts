@@ -1,5 +1,7 @@
 // How long a stop or a close waits.
+
 import type { Millis } from '@actorlog/io-interfaces'
+import type { ActorDoors, DoorTimer } from '../../actor-doors.ts'
 
 /** The longest delay of a Node timer, about 25 days. */
 export const TIMER_MS_MAX: Millis = 2 ** 31 - 1
@@ -10,12 +12,19 @@ export function storableLimit(limitMs: Millis): Millis {
 }
 
 /** Waits for `work`, and gives false if that takes too long. The wait keeps no process alive. */
-export function settlesWithin(timeoutMs: Millis, work: Promise<unknown>): Promise<boolean> {
+export function settlesWithin(
+  doors: ActorDoors,
+  timeoutMs: Millis,
+  work: Promise<unknown>,
+): Promise<boolean> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => resolve(false), timerDelayOf(timeoutMs))
-    timer.unref()
-    work.finally(() => clearTimeout(timer)).then(() => resolve(true), reject)
+    const timer = doors.timer(timerDelayOf(timeoutMs), () => resolve(false)).unref()
+    work.finally(() => timer.cancel()).then(() => resolve(true), reject)
   })
+}
+
+export function sleep(doors: ActorDoors, ms: Millis): Promise<void> {
+  return new Promise((resolve) => doors.timer(ms, resolve))
 }
 
 export function timerDelayOf(delayMs: Millis): Millis {
@@ -26,12 +35,14 @@ export function timerDelayOf(delayMs: Millis): Millis {
 export class TimeLimit {
   readonly reached: Promise<void>
   hasPassed = false
-  readonly #timers = new Set<NodeJS.Timeout>()
+  readonly #doors: ActorDoors
+  readonly #timers = new Set<DoorTimer>()
   #reach = (): void => {}
   #isOver = false
 
   /** Each time that the limit is due, `extension` may give it further time. */
-  constructor(timeoutMs: Millis, extension?: () => Millis | Promise<Millis>) {
+  constructor(doors: ActorDoors, timeoutMs: Millis, extension?: () => Millis | Promise<Millis>) {
+    this.#doors = doors
     this.reached = new Promise((resolve) => {
       this.#reach = resolve
     })
@@ -55,11 +66,11 @@ export class TimeLimit {
 
   end(): void {
     this.#isOver = true
-    for (const timer of this.#timers) clearTimeout(timer)
+    for (const timer of this.#timers) timer.cancel()
   }
 
   #after(delayMs: Millis, due: () => unknown): void {
-    if (!this.#isOver) this.#timers.add(setTimeout(due, timerDelayOf(delayMs)))
+    if (!this.#isOver) this.#timers.add(this.#doors.timer(timerDelayOf(delayMs), due))
   }
 
   #pass(): void {

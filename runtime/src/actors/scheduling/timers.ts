@@ -1,5 +1,7 @@
-// The timers and back-offs of a thread's actors, behind one timer of Node. It keeps the process alive while any is set.
-import { type Clock, Due, type Millis, TimerHeap } from '@actorlog/io-interfaces'
+// The timers and back-offs of a thread's actors, behind one timer of its doors. It keeps the process alive while any is set.
+
+import { Due, type Millis, TimerHeap } from '@actorlog/io-interfaces'
+import type { ActorDoors, DoorTimer } from '../../actor-doors.ts'
 import type { RunQueue, Task } from './run-queue.ts'
 import { timerDelayOf } from './time-limit.ts'
 
@@ -10,24 +12,24 @@ type Queue = Pick<RunQueue, 'add' | 'readClock' | 'runAfter'>
 
 /** The timers of one thread. */
 export class Timers implements Task {
-  readonly #clock: Clock
+  readonly #doors: ActorDoors
   readonly #queue: Queue
   readonly #heap = new TimerHeap<() => void>()
-  #timeout: NodeJS.Timeout | undefined
+  #timeout: DoorTimer | undefined
   #timeoutAt: Millis = Number.POSITIVE_INFINITY
   #isQueued = false
 
-  constructor(clock: Clock, queue: Queue) {
-    this.#clock = clock
+  constructor(doors: ActorDoors, queue: Queue) {
+    this.#doors = doors
     this.#queue = queue
   }
 
   start(delayMs: Millis, due: () => void): PendingTimer {
-    const timer = new Due(this.#clock.now() + delayMs, due)
+    const timer = new Due(this.#doors.clock.now() + delayMs, due)
     this.#heap.add(timer)
     if (delayMs > 0) this.#setTimeout()
     else if (!this.#isQueued) {
-      // A timer of Node would take a millisecond. A callback would overtake the messages that are sent meanwhile.
+      // A timer of the doors would take a millisecond. A callback would overtake the messages that are sent meanwhile.
       this.#isQueued = true
       this.#queue.add(this)
     }
@@ -54,10 +56,10 @@ export class Timers implements Task {
     this.#setTimeout()
   }
 
-  readonly #fireNow = (): void => this.fire(this.#clock.now())
+  readonly #fireNow = (): void => this.fire(this.#doors.clock.now())
 
   #clearTimeout(): void {
-    clearTimeout(this.#timeout)
+    this.#timeout?.cancel()
     this.#timeout = undefined
     this.#timeoutAt = Number.POSITIVE_INFINITY
   }
@@ -65,14 +67,11 @@ export class Timers implements Task {
   #setTimeout(): void {
     const { nextDueAt } = this.#heap
     if (nextDueAt >= this.#timeoutAt) return
-    clearTimeout(this.#timeout)
+    this.#timeout?.cancel()
     this.#timeoutAt = nextDueAt
-    this.#timeout = setTimeout(
-      () => {
-        this.#clearTimeout()
-        this.#queue.runAfter(this.#fireNow)
-      },
-      timerDelayOf(nextDueAt - this.#clock.now()),
-    )
+    this.#timeout = this.#doors.timer(timerDelayOf(nextDueAt - this.#doors.clock.now()), () => {
+      this.#clearTimeout()
+      this.#queue.runAfter(this.#fireNow)
+    })
   }
 }

@@ -1,5 +1,7 @@
 // Closes a service that has reported that it is broken, and opens it again with a backoff.
+
 import { exponentialBackoffMs } from '@actorlog/io-interfaces'
+import type { ActorDoors, DoorTimer } from '../../actor-doors.ts'
 import { ActorError } from '../../errors.ts'
 import { inEmptyContext } from '../scheduling/async-context.ts'
 import { settlesWithin } from '../scheduling/time-limit.ts'
@@ -18,6 +20,7 @@ const PATIENCE_MS = 5000
 
 /** What a recovery uses of its thread. */
 export interface RecoveryParts {
+  readonly doors: ActorDoors
   open(): Promise<unknown>
   /** Never rejects. */
   close(value: unknown): Promise<void>
@@ -37,7 +40,7 @@ export class ServiceRecovery {
   #attempts = 0
   #isEnded = false
   /** The backoff, or the time until a value counts as stable. */
-  #timer: NodeJS.Timeout | undefined
+  #timer: DoorTimer | undefined
 
   constructor(service: AnyService, parts: RecoveryParts) {
     this.#service = service
@@ -71,31 +74,33 @@ export class ServiceRecovery {
 
   end(): void {
     this.#isEnded = true
-    clearTimeout(this.#timer)
+    this.#timer?.cancel()
   }
 
   #broke(value: unknown, error: unknown): void {
-    clearTimeout(this.#timer)
+    this.#timer?.cancel()
     this.#cause = error
     this.#parts.broke()
     this.#parts.failed('watch', error)
     const ended = new Promise<void>((resolve) => {
       this.#endWait = resolve
     })
-    const wait = settlesWithin(PATIENCE_MS, Promise.race([this.#replace(value), ended])).then(
-      () => {
-        if (this.briefWait === wait) this.briefWait = undefined
-      },
-    )
+    const wait = settlesWithin(
+      this.#parts.doors,
+      PATIENCE_MS,
+      Promise.race([this.#replace(value), ended]),
+    ).then(() => {
+      if (this.briefWait === wait) this.briefWait = undefined
+    })
     this.briefWait = wait
   }
 
   async #replace(old: unknown): Promise<void> {
-    await settlesWithin(CLOSE_MS_MAX, this.#parts.close(old))
+    await settlesWithin(this.#parts.doors, CLOSE_MS_MAX, this.#parts.close(old))
     for (let failures = 1; !this.#isEnded; failures++) {
       const delayMs = exponentialBackoffMs(BACKOFF_MS_MIN, this.#attempts++, BACKOFF_MS_MAX)
-      await new Promise((resolve) => {
-        this.#timer = setTimeout(resolve, delayMs)
+      await new Promise<void>((resolve) => {
+        this.#timer = this.#parts.doors.timer(delayMs, resolve)
       })
       try {
         return this.#adopt(await this.#open())
@@ -109,16 +114,16 @@ export class ServiceRecovery {
 
   async #open(): Promise<unknown> {
     const opening = this.#parts.open()
-    if (await settlesWithin(OPEN_MS_MAX, opening)) return opening
+    if (await settlesWithin(this.#parts.doors, OPEN_MS_MAX, opening)) return opening
     opening.then(this.#parts.close, (error: unknown) => this.#parts.failed('open', error))
     throw new Error(`Its 'open' did not settle within ${OPEN_MS_MAX} ms.`)
   }
 
   #adopt(value: unknown): void {
     if (this.#isEnded) return void this.#parts.close(value)
-    this.#timer = setTimeout(() => {
+    this.#timer = this.#parts.doors.timer(STABLE_MS, () => {
       this.#attempts = 0
-    }, STABLE_MS)
+    })
     this.#timer.unref()
     this.#parts.recovered(value)
     this.watch(value)

@@ -1,4 +1,5 @@
 // The services of one thread: it opens them, gives them to handlers, and closes them.
+import type { ActorDoors } from '../../actor-doors.ts'
 import { ActorError } from '../../errors.ts'
 import { invalid } from '../api/options.ts'
 import { inEmptyContext } from '../scheduling/async-context.ts'
@@ -37,6 +38,7 @@ export function serviceSettingsOf(providers: readonly ServiceProvider[]): Servic
 export class ThreadServices {
   /** False while all is well, so that a message costs only this test. */
   isDisturbed = false
+  readonly #doors: ActorDoors
   readonly #settings: ServiceSettings
   readonly #failed: ServiceFailed
   readonly #values = new Map<string, unknown>()
@@ -51,7 +53,8 @@ export class ThreadServices {
   readonly #waiters = new Set<{ wake(): void }>()
   #isClosed = false
 
-  constructor(settings: ServiceSettings, failed: ServiceFailed) {
+  constructor(doors: ActorDoors, settings: ServiceSettings, failed: ServiceFailed) {
+    this.#doors = doors
     this.#settings = settings
     this.#failed = failed
   }
@@ -144,7 +147,7 @@ export class ThreadServices {
         () => void this.#closings.delete(closing),
       )
       this.#closings.set(closing, next.name)
-      await (patienceMs === undefined ? closing : settlesWithin(patienceMs, closing))
+      await (patienceMs === undefined ? closing : settlesWithin(this.#doors, patienceMs, closing))
     }
   }
 
@@ -152,6 +155,7 @@ export class ThreadServices {
   async closeInHaste(): Promise<string[]> {
     const called = this.close(HASTY_CLOSE_MS / (this.#opened.length + 1))
     await settlesWithin(
+      this.#doors,
       HASTY_CLOSE_MS,
       called.then(() => Promise.all(this.#closings.keys())),
     )
@@ -186,6 +190,7 @@ export class ThreadServices {
   #recoveryOf(service: AnyService): ServiceRecovery {
     const { name } = service
     const recovery: ServiceRecovery = new onDemand.ServiceRecovery(service, {
+      doors: this.#doors,
       open: () => this.#make(service),
       close: (value) => this.#close(service, value),
       failed: (handler, error) => this.#failed(name, error, handler),

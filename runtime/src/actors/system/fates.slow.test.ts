@@ -114,6 +114,10 @@ for (const kind of ['spawn', 'pool'] as const) {
       const ref = await it.spawn(kind)
       void ref.with({ timeout: NEVER }).ask.work()
       await it.reached(DONE, 1)
+      // The actors use the global timers only beside a replaced clock.
+      const now = performance.now.bind(performance)
+      let skippedMs = 0
+      t.capture(performance, 'now', () => now() + skippedMs)
       const timers = t.capture(globalThis, 'setTimeout', () => ({ ref() {}, unref() {} }) as never)
       const asks = range(50).map((n) => ref.with({ timeout: '1h' }).ask.work(n))
       void ref
@@ -121,9 +125,10 @@ for (const kind of ['spawn', 'pool'] as const) {
         .ask.block()
         .catch(() => {})
       Atomics.wait(it.words, BEGUN, 0)
-      const later = performance.now() + 2 * 3_600_000
-      t.capture(performance, 'now', () => later)
-      for (const [due] of timers.args()) due()
+      skippedMs = 2 * 3_600_000
+      const set = timers.args()
+      t.ok(set.length > 0)
+      for (const [due] of set) due()
       t.same(await Promise.all(asks), range(50))
       it.open()
       timers.restore()
@@ -210,9 +215,11 @@ for (const workers of [1, 0]) {
       const pool = await it.spawn('pool')
       const hanging = [errorOf(pool.ask.hang()), errorOf(pool.ask.work())]
       await it.reached(BEGUN, 1)
+      // The actors use the global timers only beside a replaced clock.
+      t.capture(performance, 'now', performance.now)
       const timers = t.capture(globalThis, 'setTimeout', setTimeout)
       const closes = [it.system.close({ timeout: NEVER }), it.system.close()]
-      t.notOk(timers.args().some(([, delayMs]) => delayMs === 5000))
+      t.same([...new Set(timers.args().map(([, delayMs]) => delayMs))], [2 ** 31 - 1])
       await Promise.all([...closes, it.system.close({ timeout: 1 })])
       t.match(await Promise.all(hanging), [
         { code: 'ACTOR_SYSTEM_CLOSED', outcome: 'unknown' },

@@ -1,7 +1,9 @@
 // A member of a pool times its own jobs, but its timer cannot fire while a job keeps the event loop from running. So
 // the main thread watches the limits too, has the asks of overdue jobs rejected, and ends a thread that only such a job
 // can be blocking.
-import type { Clock, Millis } from '@actorlog/io-interfaces'
+
+import type { Millis } from '@actorlog/io-interfaces'
+import type { ActorDoors, DoorTimer } from '../../actor-doors.ts'
 import { GRACE_MS } from '../delivery/pools/job-timeout.ts'
 import type { ThreadTable } from '../transport/thread-table.ts'
 
@@ -10,7 +12,7 @@ const LOOK_MS = 100
 /** The parts of a `JobWatchdog`. */
 export interface JobWatchdogParts {
   readonly table: ThreadTable
-  readonly clock: Clock
+  readonly doors: ActorDoors
   readonly workers: readonly number[]
   overdue(worker: number, now: Millis): void
   kill(worker: number, reason: string): void
@@ -21,7 +23,7 @@ export class JobWatchdog {
   readonly #parts: JobWatchdogParts
   /** The threads that it has told to end, until they have. */
   readonly #ending = new Set<number>()
-  #timer: NodeJS.Timeout | undefined
+  #timer: DoorTimer | undefined
 
   constructor(parts: JobWatchdogParts) {
     this.#parts = parts
@@ -29,7 +31,7 @@ export class JobWatchdog {
 
   /** Called for each pool that has a limit. */
   start(): void {
-    this.#timer ??= setInterval(() => this.#look(), LOOK_MS).unref()
+    this.#timer ??= this.#parts.doors.timer(LOOK_MS, () => this.#look()).unref()
   }
 
   died(worker: number): void {
@@ -37,12 +39,14 @@ export class JobWatchdog {
   }
 
   close(): void {
-    clearInterval(this.#timer)
+    this.#timer?.cancel()
   }
 
   #look(): void {
-    const { table, clock, workers, overdue, kill } = this.#parts
-    const now = clock.now()
+    this.#timer = undefined
+    this.start()
+    const { table, doors, workers, overdue, kill } = this.#parts
+    const now = doors.clock.now()
     for (const worker of workers) {
       if (this.#ending.has(worker)) continue
       const jobs = table.blockingJobsOf(worker)

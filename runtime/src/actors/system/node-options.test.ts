@@ -47,7 +47,7 @@ t.test('workers start without a preload that only the main thread can run', asyn
   const folder = t.testdir({ 'main-only.cjs': 'process.chdir(".")' })
   t.intercept(process, 'execArgv', { value: ['-r', join(folder, 'main-only.cjs')] })
   const warned = once(process, 'warning')
-  const { workers } = await startParts({ workers: 1 }, undefined, undefined, true)
+  const { workers } = await startParts({ workers: 1 }, { inheritsPreloads: true })
   t.teardown(() => workers.close())
   t.same(workers.indexes, [1])
   t.match((await warned)[0].message, /run without the modules of --import.*chdir/s)

@@ -4,18 +4,21 @@ import { assert } from '@actorlog/assert'
 import type { Actor, Signal } from '../../actor.ts'
 import type { Context } from '../../context.ts'
 import { type ActorKind, type AnyKind, actorKind } from '../../kinds.ts'
+// biome-ignore lint/style/noRestrictedImports: a worker thread opens its doors here.
+import { nodeActorDoors } from '../../threads/node-actor-doors.ts'
 import { releaseOutput } from '../../threads/output.ts'
+import { PollLoop } from '../../threads/poll-loop.ts'
 import type { EarlierDeaths } from '../definitions/fatal-calls.ts'
 import { contentsOf } from '../definitions/plain-module.ts'
 import { Importer } from '../imports/importer.ts'
 import { DefinitionLoader } from '../imports/load-definition.ts'
 import { plainSourceOf, type Source } from '../imports/source.ts'
 import { Host, type SpawnOrder } from '../life/host.ts'
+import { sleep } from '../scheduling/time-limit.ts'
 import { Endpoint, type EndpointOptions } from '../thread/endpoint.ts'
 import * as onDemand from '../thread/on-demand.ts'
 import { reportUntracedErrors } from '../thread/stray-errors.ts'
 import type { Route } from '../transport/frame-link.ts'
-import { PollLoop } from '../transport/poll-loop.ts'
 import type { Packed } from '../values/packed.ts'
 import { serveReadings } from '../view/thread-reader.ts'
 import { serveClosing } from './closing/thread-closing.ts'
@@ -43,8 +46,9 @@ class Router implements Actor<object> {
 
   constructor(props: RouterProps) {
     this.#props = props
-    this.#endpoint = new Endpoint(props.index, props)
-    this.#endpoint.fatalCalls = props.deaths && new onDemand.FatalCalls(props.deaths)
+    this.#endpoint = new Endpoint(props.index, props, nodeActorDoors())
+    this.#endpoint.fatalCalls =
+      props.deaths && new onDemand.FatalCalls(this.#endpoint.doors, props.deaths)
   }
 
   receive(): void {}
@@ -100,7 +104,7 @@ function serveSpawns(host: Host, importer: Importer): void {
 /** Ends the thread when its actors have nothing left to do. The main thread limits that time. */
 async function retire(host: Host): Promise<void> {
   host.leavePools()
-  do await new Promise((resolve) => setTimeout(resolve, IDLE_POLL_MS))
+  do await sleep(host.endpoint.doors, IDLE_POLL_MS)
   while (!host.isIdle)
   await host.endpoint.userServices.close()
   process.exit()

@@ -4,11 +4,11 @@ import { deepStrictEqual, rejects, throws } from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
+import { PollLoop } from '../../threads/poll-loop.ts'
 import { isAboutSpeed } from '../api/events.ts'
 import { broken, counter, family, gate, hidden, oneShot } from '../fixtures/actors.ts'
 import { slow } from '../fixtures/slow-import.ts'
 import { type ActorError, type ActorEvent, actor, type Ref, System } from '../index.ts'
-import { PollLoop } from '../transport/poll-loop.ts'
 
 function failureOf(promise: Promise<unknown>): Promise<ActorError> {
   return promise.then(

@@ -6,6 +6,8 @@ import { assert } from '@actorlog/assert'
 import type { Duration, Millis } from '@actorlog/io-interfaces'
 import { breakpointAllowanceMs } from '@actorlog/io-node/thread-options'
 import { ActorError } from '../../errors.ts'
+// biome-ignore lint/style/noRestrictedImports: the main thread opens its doors here.
+import { nodeActorDoors } from '../../threads/node-actor-doors.ts'
 import { THREADS_MAX } from '../../threads/topology.ts'
 import { isActorThread } from '../api/actor-thread.ts'
 import { type Address, keyOf, labelOf } from '../api/address.ts'
@@ -54,6 +56,7 @@ import {
 import type { SpawnOrder } from '../life/host.ts'
 import * as attachments from '../life/on-demand.ts'
 import { inEmptyContext } from '../scheduling/async-context.ts'
+import { type SimulatedTime, simulatedDoors } from '../scheduling/simulated-doors.ts'
 import { settlesWithin, TIMER_MS_MAX, TimeLimit } from '../scheduling/time-limit.ts'
 import { checkProviders, type ServiceProvider } from '../services/service.ts'
 import { serviceSettingsOf } from '../services/thread-services.ts'
@@ -69,6 +72,7 @@ import type { Directory } from './directory.ts'
 import * as onDemand from './on-demand.ts'
 import * as view from './view/on-demand.ts'
 import type { SystemReader } from './view/system-reader.ts'
+import type { Warnings } from './warnings.ts'
 import type { Workers } from './workers.ts'
 
 /** Options of `System.start`. */
@@ -193,7 +197,7 @@ export class System implements AsyncDisposable {
   /** The least of the default timeouts, so that a thread may stand at a breakpoint. */
   protected readonly breakpointMs: Millis
   readonly #listeners = new Set<(event: ActorEvent) => void>()
-  readonly #warnings = new hosting.Warnings()
+  readonly #warnings: Warnings
   readonly #failures = new hosting.RecentFailures()
   #reader: SystemReader | undefined
   readonly #stopOrder: SystemParts['stopOrder']
@@ -205,7 +209,7 @@ export class System implements AsyncDisposable {
   /** Resolves when all worker threads are running. */
   static async start(options: SystemOptions = {}): Promise<System> {
     checkKeys(options, SYSTEM_OPTIONS, 'System.start()')
-    return new System(await startParts(options, undefined))
+    return new System(await startParts(options))
   }
 
   protected constructor({
@@ -219,6 +223,7 @@ export class System implements AsyncDisposable {
   }: SystemParts) {
     this.breakpointMs = breakpointMs
     this.#endpoint = endpoint
+    this.#warnings = new hosting.Warnings(endpoint.doors)
     this.#workers = workers
     this.#inline = inline
     this.#rules = rules
@@ -411,6 +416,7 @@ export class System implements AsyncDisposable {
     // Not held for the commit of a durable handler that awaits this call.
     inEmptyContext(() => outlet.stop())
     const limit = new TimeLimit(
+      endpoint.doors,
       timeoutMs,
       options.timeout === undefined ? () => this.#leftForMessage(address, timeoutMs) : undefined,
     )
@@ -436,7 +442,7 @@ export class System implements AsyncDisposable {
       const takenAt = await endpoint.call<Millis>(worker, 'the system', 'lastTakenAt', key)
       latest = Math.max(latest, takenAt)
     })
-    await settlesWithin(timeoutMs, Promise.allSettled(asked))
+    await settlesWithin(endpoint.doors, timeoutMs, Promise.allSettled(asked))
     return latest + timeoutMs - endpoint.clock.now()
   }
 
@@ -740,13 +746,28 @@ function closeTimeoutOf(timeout: Duration): Millis {
   return Math.min(TIMER_MS_MAX, limitOf(timeout, 'timeout'))
 }
 
-/** Starts the threads of a system; each gets `data` as `Thread.data`. `seed` decides the back-offs without workers. */
+/** What a package above the runtime gives its system. */
+interface Surroundings {
+  /** Each thread gets it as `Thread.data`. */
+  readonly data?: unknown
+  /** Decides the back-offs without workers. */
+  readonly seed?: string | undefined
+  readonly inheritsPreloads?: boolean
+  readonly breakpointMs?: Millis | undefined
+  /** The time of a system without workers. Threads compare their deadlines, and can share only the real clock. */
+  readonly time?: SimulatedTime | undefined
+}
+
+/** Starts the threads of a system. */
 export async function startParts(
   options: SystemOptions,
-  data: unknown,
-  seed?: string,
-  inheritsPreloads = false,
-  breakpointMs: Millis = breakpointAllowanceMs(),
+  {
+    data,
+    seed,
+    inheritsPreloads = false,
+    breakpointMs = breakpointAllowanceMs(),
+    time,
+  }: Surroundings = {},
 ): Promise<SystemParts> {
   const { workers: count = Math.min(availableParallelism(), DEFAULT_WORKERS_MAX) } = options
   if (isActorThread()) {
@@ -774,7 +795,7 @@ export async function startParts(
   checkInterceptors(options, 'system')
   const rules = new hosting.CallerThreadRules(services, options.sameAsExport ?? [])
   if (resourceLimits !== undefined) checkResourceLimits(resourceLimits)
-  const endpoint = new Endpoint(MAIN, {
+  const shared = {
     askTimeoutMs,
     isAskTimeoutSet: options.askTimeout !== undefined,
     handlerTimeoutMs,
@@ -782,7 +803,9 @@ export async function startParts(
     serviceSettings: serviceSettingsOf(services),
     interceptorSources: count === 0 ? [] : interceptors.map((each) => rules.sourceOf(each)),
     table: ThreadTable.allocate(),
-  })
+  }
+  const doors = time === undefined || count > 0 ? nodeActorDoors() : simulatedDoors(time)
+  const endpoint = new Endpoint(MAIN, shared, doors)
   const directory = new hosting.Directory()
   endpoint.userServices.takeValues(services)
   if (interceptors.length > 0) endpoint.interceptors = [...interceptors]

@@ -3,6 +3,7 @@
 
 import { plural } from '@actorlog/io-interfaces/wording'
 import { emitRedactedWarning } from '@actorlog/io-node/credentials'
+import type { ActorDoors } from '../../actor-doors.ts'
 import { describeError } from '../../errors.ts'
 import { labelOf } from '../api/address.ts'
 import type { ActorEvent } from '../api/events.ts'
@@ -33,9 +34,14 @@ const WHY_DROPPED: Readonly<Record<string, string>> = {
 
 /** The warnings of one system. */
 export class Warnings {
+  readonly #doors: ActorDoors
   readonly #tallies = new Map<string, Tally>()
   /** Set while a flush is due. */
   #cancel: (() => void) | undefined
+
+  constructor(doors: ActorDoors) {
+    this.#doors = doors
+  }
 
   add(event: ActorEvent): void {
     const single = warningOf(event)
@@ -77,16 +83,21 @@ export class Warnings {
     tally.count += by
     tally.hasOthers ||= label !== tally.label
     if (this.#cancel !== undefined) return
-    const immediate = setImmediate(() => this.#flushAndPause())
-    this.#cancel = () => clearImmediate(immediate)
+    let isCancelled = false
+    this.#doors.nextTurn(() => {
+      if (!isCancelled) this.#flushAndPause()
+    })
+    this.#cancel = () => {
+      isCancelled = true
+    }
   }
 
   #flushAndPause(): void {
     const hadAny = this.#tallies.size > 0
     this.flush()
     if (!hadAny) return
-    const timer = setTimeout(() => this.#flushAndPause(), INTERVAL_MS)
-    this.#cancel = () => clearTimeout(timer)
+    const timer = this.#doors.timer(INTERVAL_MS, () => this.#flushAndPause())
+    this.#cancel = () => timer.cancel()
   }
 }
 

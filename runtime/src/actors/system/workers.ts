@@ -3,9 +3,11 @@
 import type { ResourceLimits } from 'node:worker_threads'
 import type { Millis } from '@actorlog/io-interfaces'
 import { createStateWord } from 'sharedarraybuffer-ringbuffer'
+import type { DoorTimer } from '../../actor-doors.ts'
 import { RandomKey } from '../../random/keyed-random.ts'
 import type { SystemEvent } from '../../system.ts'
 import { ownFile } from '../../threads/own-files.ts'
+import { PollLoop } from '../../threads/poll-loop.ts'
 import { ThreadSystem } from '../../threads/thread-system.ts'
 import type { AnyDefinition } from '../definitions/definition.ts'
 import { DeathRecord } from '../definitions/fatal-calls.ts'
@@ -28,7 +30,6 @@ import { type Endpoint, MAIN } from '../thread/endpoint.ts'
 import { withDeadline } from '../thread/handler-deadline.ts'
 import { type Route, routesBetween, type ThreadStart } from '../transport/frame-link.ts'
 import { WATCH } from '../transport/frames.ts'
-import { PollLoop } from '../transport/poll-loop.ts'
 import { packThrown, unpackThrown } from '../values/thrown.ts'
 import { transfer } from '../values/transfer.ts'
 import { BLOCKED_MS, type BlockedEvent, BlockedThreads } from './blocked-threads.ts'
@@ -213,12 +214,12 @@ export class WorkerThreads implements Workers {
     this.#options = options
     this.#tsx = trials.tsx
     this.#orders = new SpawnOrders(endpoint)
-    const { peers, table, clock } = endpoint
+    const { peers, table, doors } = endpoint
     this.#loop = new PollLoop(this.#main.word, endpoint.poll)
     peers.loop = this.#loop
     this.#watchdog = new JobWatchdog({
       table,
-      clock,
+      doors,
       workers: this.indexes,
       overdue: (worker, now) => {
         for (const other of this.#starts.keys())
@@ -286,7 +287,7 @@ export class WorkerThreads implements Workers {
     const endpoint = this.#endpoint
     const { directory, isDebugged } = this.#options
     const imports = new ImportRecovery({
-      now: () => endpoint.clock.now(),
+      doors: endpoint.doors,
       patienceMs: IMPORT_PATIENCE_MS,
       limitMs: Math.min(TIMER_MS_MAX, Math.max(IMPORT_PATIENCE_MS, importLimitOf(endpoint))),
       idsOn: (worker, source) =>
@@ -300,7 +301,7 @@ export class WorkerThreads implements Workers {
         endpoint.receiveAll()
         return isDebugged || !this.#starts.has(worker) || endpoint.table.isInCall(worker)
       },
-      tryImport: (...args) => tryImport(trials, ...args),
+      tryImport: (...args) => tryImport(endpoint.doors, trials, ...args),
       import: (worker, source) => endpoint.notify(worker, 'import', source),
       refuse: (worker, source, error) =>
         endpoint.notify(worker, 'refuse', source, packThrown(error, endpoint.refs)),
@@ -321,11 +322,16 @@ export class WorkerThreads implements Workers {
     if (known !== undefined) return known.ended
     // An order to a thread that has not started would go to the next one too.
     if (this.#starts.has(worker)) this.#endpoint.notify(worker, 'retire')
-    const timer = setInterval(() => void this.kill(worker), RETIRE_MS)
+    const killLater = (): DoorTimer =>
+      this.#endpoint.doors.timer(RETIRE_MS, () => {
+        timer = killLater()
+        void this.kill(worker)
+      })
+    let timer = killLater()
     let end = (): void => {}
     const ended = new Promise<void>((resolve) => {
       end = () => {
-        clearInterval(timer)
+        timer.cancel()
         this.#retiring.delete(worker)
         resolve()
       }

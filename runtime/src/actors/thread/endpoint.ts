@@ -1,7 +1,7 @@
 // One thread's end of a system: it sends messages, calls and watches, and dispatches the frames that arrive.
 
 import type { Clock, Millis } from '@actorlog/io-interfaces'
-import { openSharedClock } from '../../threads/shared-clock.ts'
+import type { ActorDoors } from '../../actor-doors.ts'
 import type { ActorEvent } from '../api/events.ts'
 import { Counters } from '../counters/counters.ts'
 import type { Service, Thread } from '../definitions/extension.ts'
@@ -88,10 +88,11 @@ export class Endpoint implements Thread, ChannelOwner {
   readonly askTimeoutMs: Millis
   readonly isAskTimeoutSet: boolean
   readonly handlerTimeoutMs: Millis
-  readonly clock: Clock = openSharedClock()
+  readonly doors: ActorDoors
+  readonly clock: Clock
   readonly peers: Peers
-  readonly runQueue: RunQueue = new RunQueue(this.clock, () => this.peers.flush())
-  readonly asks: OpenAsks = new OpenAsks(this.clock, () => this.receiveAll())
+  readonly runQueue: RunQueue
+  readonly asks: OpenAsks
   readonly table: ThreadTable
   readonly channels: Channels
   readonly watches: Watches
@@ -111,7 +112,11 @@ export class Endpoint implements Thread, ChannelOwner {
   readonly #closers: (() => Promise<void>)[] = []
   isClosed = false
 
-  constructor(index: number, options: EndpointOptions) {
+  constructor(index: number, options: EndpointOptions, doors: ActorDoors) {
+    this.doors = doors
+    this.clock = doors.clock
+    this.runQueue = new RunQueue(doors, () => this.peers.flush())
+    this.asks = new OpenAsks(doors, () => this.receiveAll())
     this.index = index
     this.options = options
     this.data = options.data
@@ -120,7 +125,7 @@ export class Endpoint implements Thread, ChannelOwner {
     this.channels = new Channels(this)
     this.askTimeoutMs = options.askTimeoutMs
     this.handlerTimeoutMs = options.handlerTimeoutMs
-    this.userServices = new ThreadServices(options.serviceSettings, (name, error, handler) =>
+    this.userServices = new ThreadServices(doors, options.serviceSettings, (name, error, handler) =>
       this.report({
         type: 'actorFailed',
         name,

@@ -1,6 +1,5 @@
 // Reads one thread for a view of its system. The inspector may call this in the middle of any other code of the thread
 // (`interrupt.ts`). So it changes nothing that the actors use, and is loaded with the thread.
-import { performance } from 'node:perf_hooks'
 import { inspect } from 'node:util'
 import { getHeapStatistics } from 'node:v8'
 import { threadId } from 'node:worker_threads'
@@ -117,7 +116,7 @@ export function runningOn(
 /** One for each thread. */
 export class ThreadReader {
   readonly #host: Host
-  #loadSince = { idle: 0, active: 0, utilization: 0 }
+  #loadSince = { idle: 0, active: 0 }
   #load: number | undefined
 
   constructor(host: Host) {
@@ -157,8 +156,9 @@ export class ThreadReader {
   }
 
   #vitals(): Answers['vitals'] {
-    const now = performance.eventLoopUtilization()
-    const { idle, active } = performance.eventLoopUtilization(now, this.#loadSince)
+    const now = this.#host.endpoint.doors.loopTimes()
+    const idle = now.idle - this.#loadSince.idle
+    const active = now.active - this.#loadSince.active
     if (this.#load === undefined || idle + active >= LOAD_MS_MIN) {
       this.#load = active / (idle + active) || 0
       this.#loadSince = now

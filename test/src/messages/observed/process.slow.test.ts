@@ -32,6 +32,18 @@ for (const [ending, workers, worker, handled, outcome] of [
   })
 }
 
+for (const workers of [0, 1])
+  t.test(`timers ignore fake ones, with ${workers} workers`, async (t) => {
+    t.equal(
+      await outputOf('ignored-fakes-main', workers),
+      'after a fake day 0, rang, ACTOR_ASK_DEADLINE, stopped, closeTimedOut',
+    )
+  })
+
+t.test('a fake setImmediate holds up the actors until it fires', async (t) => {
+  t.equal(await outputOf('fake-immediate-main'), 'held 0, released 1')
+})
+
 for (const [fakes, moment, workers, worker] of [
   ['timeouts', 'import', 1, 1],
   ['timeouts', 'start', 0, 0],

@@ -222,6 +222,8 @@ t.test('a shortened close leaves no timer of the patient one', async (t) => {
   await inline.run(busy)
   await inline.entity(busy, 'a').tell.hang()
   await begun
+  // The actors use the global timers only beside a replaced clock.
+  t.capture(performance, 'now', performance.now)
   const made = t.capture(globalThis, 'setTimeout', setTimeout)
   const cleared = t.capture(globalThis, 'clearTimeout', clearTimeout)
   const patient = inline.close({ timeout: Number.POSITIVE_INFINITY })

@@ -24,6 +24,8 @@ export type ProcessStage = Pick<
 > & {
   /** Gets the warnings of each process's client, to show them to the user. */
   readonly warn?: ClientDoors['warn']
+  /** Gives the time of a process's actors, if it is not that of its doors. */
+  readonly actorTime?: (client: number, doors: ClientDoors) => Pick<ClientDoors, 'clock' | 'timer'>
 }
 
 /** What a process reports to whoever started it. */
@@ -58,7 +60,7 @@ export class SimProcess {
       this.tell(`warning: ${messageOf(warning)}`)
       this.#warned?.(messageOf(warning))
     }
-    this.#doors = {
+    const own: ClientDoors = {
       clock: doors.clock,
       random: doors.random,
       sockets: socketsInTurns(doors.sockets, (work) => this.#inTurn(work)),
@@ -75,7 +77,8 @@ export class SimProcess {
         stage.warn?.(message, code)
       },
     }
-    this.#turn = stage.turns(client, this.#doors, warn)
+    this.#turn = stage.turns(client, own, warn)
+    this.#doors = stage.actorTime ? { ...own, actorTime: stage.actorTime(client, own) } : own
     onCrash((forMs) => {
       this.#isAlive = false
       this.#ended?.()

@@ -5,6 +5,7 @@ import { cpSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } 
 import { join } from 'node:path'
 import { searchSize } from '@actorlog/assert/long-tests'
 import { WITH_LMDB } from '@actorlog/assert/wine-limits'
+import { nodeClock } from '@actorlog/io-node'
 import t from 'tap'
 import { hashOf } from '../../state/byte-strings.ts'
 import { damageIn, LmdbDisk, loadLmdb } from './disk.ts'
@@ -14,7 +15,7 @@ import { checkRoom } from './state-files.ts'
 const HEADERS = [undefined, { version: '2' }, { version: '3' }]
 const root = t.testdir()
 const whole = join(root, 'whole')
-const damage = (path: string) => damageIn(path, async () => {})
+const damage = (path: string) => damageIn(path, nodeClock, async () => {})
 let draws = 0
 const below = (limit: number) => (hashOf(`${draws++} draws`) >>> 4) % limit
 

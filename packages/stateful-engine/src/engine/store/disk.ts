@@ -6,7 +6,7 @@ import { closeSync, openSync, statSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { endianness } from 'node:os'
 import { join } from 'node:path'
-import type { Client } from '@actorlog/client'
+import type { Client, ClientDoors } from '@actorlog/client'
 import { invalid, messageOf, type Thread, withoutTermination } from '@actorlog/runtime/actors'
 import type * as Lmdb from 'lmdb'
 import { randomId, sleep, stateDirOf, warn } from '../../cluster/thread-client.ts'
@@ -43,7 +43,7 @@ const IS_64_BIT = process.arch.includes('64')
 const MAP_BYTES = process.platform === 'win32' || !IS_64_BIT ? 2 ** 24 : 2 ** 32
 /** The event loop runs after so much of a check. */
 const CHECK_SLICE_MS = 10
-/** Reads look at the files' sizes and times at most this often. */
+/** Reads look at the files' sizes and times at most this often. In real time, as other processes change them. */
 const WATCH_MS = 1
 
 /** Undefined without a state directory. Files that are damaged are replaced by empty ones. */
@@ -62,7 +62,7 @@ export async function openDisk(
     signal.throwIfAborted()
   }
   try {
-    const damage = await damageIn(path, pause)
+    const damage = await damageIn(path, doors.clock, pause)
     if (damage !== undefined) {
       warn(`The state in ${path} is damaged (${damage}), so it is read again from the changelog.`)
       removeFiles(path)
@@ -76,6 +76,7 @@ export async function openDisk(
 /** What is wrong with the files in a directory, if anything. */
 export async function damageIn(
   path: string,
+  clock: ClientDoors['clock'],
   pause: () => Promise<void>,
 ): Promise<string | undefined> {
   if (!prepareDirectory(path)) return 'it holds a directory in place of a file'
@@ -84,11 +85,11 @@ export async function damageIn(
   if (!IS_64_BIT || endianness() !== 'LE') return 'or may be: it cannot be checked on this machine'
   const fd = openSync(file, 'r')
   try {
-    let pausedAt = performance.now()
+    let pausedAt = clock.now()
     for (const _ of checkDataFile(fd)) {
-      if (performance.now() - pausedAt < CHECK_SLICE_MS) continue
+      if (clock.now() - pausedAt < CHECK_SLICE_MS) continue
       await pause()
-      pausedAt = performance.now()
+      pausedAt = clock.now()
     }
     return undefined
   } catch (error) {

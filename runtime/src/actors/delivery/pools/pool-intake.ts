@@ -3,7 +3,9 @@
 // A job that waits for a file and then computes would hold up another job on its thread. So a thread that has jobs
 // takes no further one while another thread is idle, and leaves as many in the queue as threads with fewer jobs can
 // take.
+
 import type { Millis } from '@actorlog/io-interfaces'
+import type { ActorDoors, DoorTimer } from '../../../actor-doors.ts'
 import type { RunQueue, Task } from '../../scheduling/run-queue.ts'
 import { ANSWERED, CLAIM } from '../../transport/frames.ts'
 import {
@@ -57,6 +59,7 @@ interface Source {
 export class PoolIntake implements Task {
   readonly members: Set<Member> = new Set()
   readonly #thread: number
+  readonly #doors: ActorDoors
   readonly #table: ThreadTable
   readonly #runQueue: RunQueue
   readonly #idle = new Set<Member>()
@@ -67,15 +70,17 @@ export class PoolIntake implements Task {
   #sources: Source[] = []
   #turn = 0
   #isWaking = false
-  #poll: NodeJS.Timeout | undefined
+  #poll: DoorTimer | undefined
 
   constructor(thread: {
     readonly index: number
+    readonly doors: ActorDoors
     readonly table: ThreadTable
     readonly runQueue: RunQueue
   }) {
     this.#runQueue = thread.runQueue
     this.#thread = thread.index
+    this.#doors = thread.doors
     this.#table = thread.table
   }
 
@@ -101,7 +106,7 @@ export class PoolIntake implements Task {
     if (this.members.size > 0) return
     // The senders will give these queues to other pools.
     this.#sources = []
-    clearTimeout(this.#poll)
+    this.#poll?.cancel()
   }
 
   /** The thread is about to end, so the queued jobs are left to other threads, and to its next start. */
@@ -226,7 +231,7 @@ export class PoolIntake implements Task {
     source.pushes = pushes
     queue.setFree(this.#thread, true)
     const isEmpty = queue.sleep(this.#thread, polls)
-    if (polls) this.#poll ??= setTimeout(this.#look, leftSince === undefined ? POLL_MS : 1)
+    if (polls) this.#poll ??= this.#doors.timer(leftSince === undefined ? POLL_MS : 1, this.#look)
     return isEmpty || leftSince !== undefined
   }
 

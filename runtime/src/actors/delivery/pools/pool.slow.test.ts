@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises'
 import { eventually } from '@actorlog/assert/eventually'
 import * as fc from 'fast-check'
 import t from 'tap'
+import type { DoorTimer } from '../../../actor-doors.ts'
 import { isAboutSpeed } from '../../api/events.ts'
 import { jobs } from '../../fixtures/jobs.ts'
 import {
@@ -234,15 +235,16 @@ t.test('each member of a large pool gets a job', async (t) => {
 
 t.test('the default timeout does not count the queue while the pool makes progress', async (t) => {
   let now = 0
-  const parts = await startParts({ workers: 0 }, undefined)
+  const parts = await startParts({ workers: 0 })
   // The clock stands still, and each timer of the asks is due when the test says so.
   t.capture(parts.endpoint.clock, 'now', () => now)
-  const timers = t.capture(globalThis, 'setTimeout', () => ({ ref() {}, unref() {} }) as never)
+  const idle: DoorTimer = { cancel() {}, ref: () => idle, unref: () => idle }
+  const timers = t.capture(parts.endpoint.doors, 'timer', () => idle)
   const advance = async (ms: number) => {
     // In steps, as a longer gap would be taken for a blocked thread.
     for (let left = ms; left > 0; left -= 500) {
       now += 500
-      timers.args().at(-1)?.[0]()
+      timers.args().at(-1)?.[1]()
     }
     await setImmediate()
   }

@@ -74,7 +74,7 @@ export class ClosingThreads {
       before = isIdle ? sent : -1
       if (isIdle) continue
       this.#endUnloadablePools()
-      await pause(looks)
+      await pause(endpoint.doors, looks)
     }
   }
 
@@ -122,7 +122,8 @@ export class ClosingThreads {
   /** What is put aside may end only with its actor, and so is not waited for by default. */
   async drain(limit?: Limit, count: Count = 'underWayOf'): Promise<void> {
     const isOver = (): boolean => this.#parts.endpoint.isClosed || limit?.hasPassed === true
-    for (let looks = 0; !isOver() && this.#hasAny(count); looks++) await pause(looks)
+    for (let looks = 0; !isOver() && this.#hasAny(count); looks++)
+      await pause(this.#parts.endpoint.doors, looks)
   }
 
   #hasAny(count: Count): boolean {

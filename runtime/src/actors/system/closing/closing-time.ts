@@ -50,7 +50,11 @@ export class ClosingTime {
     const leftMs = this.#endsAt - this.#endpoint.clock.now()
     const timeMs = Math.min(this.stepMs && Math.max(this.stepMs, leastMs), leftMs)
     this.end()
-    this.#step = new TimeLimit(timeMs, this.#isGiven ? undefined : () => this.#leftAfterProgress())
+    this.#step = new TimeLimit(
+      this.#endpoint.doors,
+      timeMs,
+      this.#isGiven ? undefined : () => this.#leftAfterProgress(),
+    )
     return this.#step.allows(step(this.#step))
   }
 

@@ -28,11 +28,11 @@ export class Closing {
   /** Resolves with the event that says what was cut short, if anything was. */
   async run(): Promise<ActorEvent | undefined> {
     // The short waits below keep no process alive, since some of them are never ended.
-    const alive = setTimeout(() => {}, TIMER_MS_MAX)
+    const alive = this.#parts.endpoint.doors.timer(TIMER_MS_MAX, () => {})
     try {
       return await this.#end()
     } finally {
-      clearTimeout(alive)
+      alive.cancel()
     }
   }
 
@@ -120,7 +120,7 @@ export class Closing {
         endpoint.call(thread, 'the system', 'flushOutput'),
       ]
     })
-    await settlesWithin(ANSWER_MS, Promise.allSettled(answers))
+    await settlesWithin(endpoint.doors, ANSWER_MS, Promise.allSettled(answers))
     return left
   }
 
@@ -130,7 +130,11 @@ export class Closing {
     const actors = [...(inline.host?.actors.values() ?? [])]
     await inline.close()
     if (endpoint.userServices.unclosed.length > 0)
-      await settlesWithin(ANSWER_MS, Promise.all(actors.map(({ cleanup }) => cleanup)))
+      await settlesWithin(
+        endpoint.doors,
+        ANSWER_MS,
+        Promise.all(actors.map(({ cleanup }) => cleanup)),
+      )
     return await endpoint.userServices.closeInHaste()
   }
 
@@ -149,7 +153,7 @@ export class Closing {
       }),
     )
     for (const thread of due.keys()) endpoint.notify(thread, 'closeServices')
-    await settlesWithin(HASTY_CLOSE_MS + ANSWER_MS, answered)
+    await settlesWithin(endpoint.doors, HASTY_CLOSE_MS + ANSWER_MS, answered)
     return [...unclosed, ...[...due.values()].flatMap(({ services }) => services)]
   }
 }

@@ -44,20 +44,20 @@ export class StopHooks {
 
   /** The time of the messages has run out, so those that still wait are dropped first. */
   async runAfterTimeout(): Promise<void> {
+    const { doors, table } = this.#parts.endpoint
     const threads = this.#threads
     const ended = threads.hostThreads.map(async (thread) => {
       const busy = await threads.call<string[]>(thread, 'endWaiting')
       this.busy = this.busy.concat(busy ?? [])
     })
     // A thread that still computes must not hold up the others. Its hooks get their turns when it answers.
-    await settlesWithin(HANDLER_GRACE_MS + ANSWER_MS, Promise.all(ended))
+    await settlesWithin(doors, HANDLER_GRACE_MS + ANSWER_MS, Promise.all(ended))
     threads.timedOut()
     const begun = threads.hostThreads.map((thread, at) =>
       ended[at]?.then(() => this.#begin(thread)),
     )
-    await settlesWithin(ANSWER_MS, Promise.all(begun))
+    await settlesWithin(doors, ANSWER_MS, Promise.all(begun))
     await this.#takeTurns()
-    const { table } = this.#parts.endpoint
     const late = threads.hostThreads.map((thread, at) => table.hasHooks(thread) && begun[at])
     await this.#time.allows(() => Promise.all(late))
     if (this.#waiting.length > 0) await this.#takeTurns()
@@ -72,7 +72,7 @@ export class StopHooks {
     })
     if (calls.length === 0) return
     const finished = Promise.allSettled(calls).then(() => this.#threads.drain())
-    await settlesWithin(HASTY_CLOSE_MS, finished)
+    await settlesWithin(endpoint.doors, HASTY_CLOSE_MS, finished)
   }
 
   async #begin(thread: number): Promise<void> {

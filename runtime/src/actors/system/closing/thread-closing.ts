@@ -1,12 +1,14 @@
 // A thread's part in the end of its system. The main thread says when each step is due (`closing.ts`).
+
 import type { Millis } from '@actorlog/io-interfaces'
+import type { ActorDoors } from '../../../actor-doors.ts'
 import { labelOf, type Target } from '../../api/address.ts'
 import { CLOSED } from '../../delivery/dropped-messages.ts'
 import { drop } from '../../delivery/handler-call.ts'
 import type { Cell } from '../../life/cell.ts'
 import type { Host } from '../../life/host.ts'
 import { finish, stopAfterMailbox, whenGone } from '../../life/stopping.ts'
-import { settlesWithin } from '../../scheduling/time-limit.ts'
+import { settlesWithin, sleep } from '../../scheduling/time-limit.ts'
 import { HASTY_CLOSE_MS } from '../../services/thread-services.ts'
 import { MAIN, SERVICES_CLOSED } from '../../thread/endpoint.ts'
 import { STOP } from '../../transport/frames.ts'
@@ -59,7 +61,7 @@ export function serveClosing(host: Host): void {
     // meanwhile is refused, which ends an actor that keeps telling itself.
     let running = [...actors.values()].filter(isInUserCode)
     while (running.length > 0 && endpoint.clock.now() < cutOffAt + HANDLER_GRACE_MS) {
-      await pause()
+      await pause(endpoint.doors)
       running = running.filter(isInUserCode)
     }
     return busy
@@ -133,9 +135,9 @@ async function cleanupsOf(actors: Iterable<Cell>): Promise<void> {
 }
 
 /** Such a hook may wait for the very handler that its stop has given up on, so it gets only a moment. */
-async function awaitEarlierHooks({ earlierCleaning }: Host): Promise<void> {
+async function awaitEarlierHooks({ earlierCleaning, endpoint }: Host): Promise<void> {
   if (earlierCleaning.size === 0) return
-  await settlesWithin(HASTY_CLOSE_MS, cleanupsOf(earlierCleaning))
+  await settlesWithin(endpoint.doors, HASTY_CLOSE_MS, cleanupsOf(earlierCleaning))
   const [first] = earlierCleaning
   if (first !== undefined)
     process.emitWarning(
@@ -178,7 +180,7 @@ function hasHooks(actor: Cell): boolean {
 }
 
 /** Between two looks at the threads. Each look reads all actors, so a long wait looks less often. */
-export function pause(looks = 0): Promise<void> {
+export function pause(doors: ActorDoors, looks = 0): Promise<void> {
   const delayMs = Math.min(POLL_MS_MIN + Math.floor(looks / LOOKS_PER_MS_OF_POLL), POLL_MS_MAX)
-  return new Promise((resolve) => setTimeout(resolve, delayMs))
+  return sleep(doors, delayMs)
 }

@@ -12,12 +12,17 @@ export async function readBlocked(
   main: Endpoint,
   worker: number,
 ): Promise<Outcome<Answers['vitals']> & { readonly blocker: Blocker }> {
-  const outcome = await interrupt(main.table.threadIdOf(worker), { part: 'vitals' }, INTERRUPT_MS)
+  const outcome = await interrupt(
+    main.doors,
+    main.table.threadIdOf(worker),
+    { part: 'vitals' },
+    INTERRUPT_MS,
+  )
   const running = runningOn(main, worker)
   return { ...outcome, blocker: outcome.answer?.blocker ?? (running ? { running } : {}) }
 }
 
 /** Has a blocked thread send the output that it has kept. */
 export async function saveOutput(main: Endpoint, worker: number): Promise<void> {
-  await interrupt(main.table.threadIdOf(worker), { part: 'output' }, INTERRUPT_MS)
+  await interrupt(main.doors, main.table.threadIdOf(worker), { part: 'output' }, INTERRUPT_MS)
 }

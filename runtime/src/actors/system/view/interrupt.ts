@@ -1,6 +1,8 @@
 // Reads a worker thread whose event loop is blocked. Node's inspector runs an expression between two steps of any
 // JavaScript, and opens no port for that.
+
 import type { Session } from 'node:inspector'
+import type { ActorDoors } from '../../../actor-doors.ts'
 import { settlesWithin } from '../../scheduling/time-limit.ts'
 import { messageOf } from '../../values/thrown.ts'
 import { type Answers, READ, type Reading } from '../../view/thread-reader.ts'
@@ -12,6 +14,7 @@ export type Outcome<Answer> =
 
 /** There is no inspector in a build without one, under the permission model, or in a system that a worker started. */
 export async function interrupt<Given extends Reading>(
+  doors: ActorDoors,
   threadId: number,
   reading: Given,
   timeoutMs: number,
@@ -21,7 +24,7 @@ export async function interrupt<Given extends Reading>(
     session = new (await import('node:inspector')).Session()
     session.connect()
     const answer = evaluate(session, threadId, reading)
-    if (await settlesWithin(timeoutMs, answer)) return { answer: await answer }
+    if (await settlesWithin(doors, timeoutMs, answer)) return { answer: await answer }
     return { whyUnread: `It has not answered for ${timeoutMs} ms. It may be in native code.` }
   } catch (error) {
     return { whyUnread: `Node's inspector is not available: ${messageOf(error)}` }

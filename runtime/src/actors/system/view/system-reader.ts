@@ -191,9 +191,10 @@ export class SystemReader {
 
   /** It may be this thread that was blocked, so that its timer is due before it has read the answer. */
   async #arrives(answer: Promise<unknown>, timeoutMs: Millis): Promise<boolean> {
-    if (await settlesWithin(timeoutMs, answer)) return true
-    this.#system.host.endpoint.receiveAll()
-    return await settlesWithin(0, answer)
+    const { endpoint } = this.#system.host
+    if (await settlesWithin(endpoint.doors, timeoutMs, answer)) return true
+    endpoint.receiveAll()
+    return await settlesWithin(endpoint.doors, 0, answer)
   }
 
   /** Undefined for a thread that the first round could not read. */
@@ -210,11 +211,8 @@ export class SystemReader {
       )
       if (await this.#arrives(outcome, ACTORS_MS)) return await outcome
     }
-    return await interrupt(
-      this.#system.host.endpoint.table.threadIdOf(view.worker),
-      reading,
-      ACTORS_MS,
-    )
+    const { doors, table } = this.#system.host.endpoint
+    return await interrupt(doors, table.threadIdOf(view.worker), reading, ACTORS_MS)
   }
 
   #call<Given extends Reading>(worker: number, reading: Given): Promise<Answers[Given['part']]> {

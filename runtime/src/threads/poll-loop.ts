@@ -4,7 +4,6 @@ import { availableParallelism } from 'node:os'
 import { performance } from 'node:perf_hooks'
 import timers from 'node:timers'
 import { Sleeper } from 'sharedarraybuffer-ringbuffer'
-import type { PeerLoop } from './peers.ts'
 import { Wakefulness } from './wakefulness.ts'
 
 const HAS_SEVERAL_CORES = availableParallelism() > 1
@@ -12,7 +11,7 @@ const HAS_SEVERAL_CORES = availableParallelism() > 1
 const nextTurn = timers.setImmediate
 
 /** The loop of one thread. It does not keep the event loop alive. */
-export class PollLoop implements PeerLoop {
+export class PollLoop {
   readonly #sleeper: Sleeper
   readonly #poll: () => void
   readonly #wakefulness = new Wakefulness()

@@ -1,0 +1,32 @@
+// The timers and time limits of actors run in real time under the runner's fake timers.
+import { actor, System } from 'actorlog/actors'
+import { afterEach, expect, test, vi } from 'vitest'
+
+afterEach(() => {
+  vi.useRealTimers()
+})
+
+test('the timers of actors ignore fake ones', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'] })
+  const system = await System.start({ workers: 0 })
+  const rung = Promise.withResolvers()
+  const alarm = actor('alarm', {
+    on: {
+      set(_, delay) {
+        this.after(delay, 'ring', delay)
+      },
+      ring: (_, delay) => rung.resolve(delay),
+      hang: () => new Promise(() => {}),
+    },
+  })
+  const ref = await system.spawn(alarm, 'a')
+  await ref.ask.set('1h')
+  vi.advanceTimersByTime(86_400_000)
+  await ref.ask.set('5ms')
+  expect(await rung.promise).toBe('5ms')
+  await expect(ref.with({ timeout: '5ms' }).ask.hang()).rejects.toMatchObject({
+    code: 'ACTOR_ASK_DEADLINE',
+  })
+  system.watch(() => {})
+  await system.close({ timeout: '5ms' })
+}, 60_000)
