@@ -27,7 +27,9 @@ const counted = (read: () => number) => () => {
   return read()
 }
 const clock = { now: counted(doors.clock.now), timestamp: counted(doors.clock.timestamp) }
-const connection = { bootstrap: cluster.bootstrapServers, options: { doors: { ...doors, clock } } }
+// The readings of the processor and its client, without those of the runtime that times each call.
+const options = { doors: { ...doors, clock, actorTime: doors } }
+const connection = { bootstrap: cluster.bootstrapServers, options }
 const actors = await run(System.start({ workers: 0, cluster: { connection } }))
 actors.watch(() => {})
 t.teardown(async () => {
