@@ -43,7 +43,7 @@ const loads = new Map<string, Load>()
 
 /** For a definition that is being made. */
 export function nextOrigin(name: string, module: string): Origin {
-  const sites = sitesUpToTopLevel()
+  const sites = sitesUpToTopLevel(module)
   const calls = sites.map((site) => `${site.getLineNumber()}:${site.getColumnNumber()}`).join()
   const top = sites.at(-1)
   const load = top && loadOf(fileNameOf(top), [name, module], calls)
@@ -59,11 +59,13 @@ export function forgetLoads(): void {
 }
 
 /** Empty if the call comes from no file's top level, neither directly nor through an `await`. */
-function sitesUpToTopLevel(): NodeJS.CallSite[] {
+function sitesUpToTopLevel(module: string): NodeJS.CallSite[] {
   const sites = callSites(nextOrigin, Number.POSITIVE_INFINITY).filter((site) => {
     const file = fileNameOf(site)
     return LOADER.test(file) || (file !== '' && !file.startsWith('node:'))
   })
+  if (sites.some((site) => site.getEnclosingLineNumber === undefined))
+    return sites.slice(0, sites.findLastIndex((site) => isNamelessIn(module, site)) + 1)
   const isTopLevel = (site: NodeJS.CallSite, at: number): boolean => {
     const caller = sites[at + 1]
     return beginsFile(site) || (caller !== undefined && LOADER.test(fileNameOf(caller)))
@@ -75,6 +77,17 @@ function sitesUpToTopLevel(): NodeJS.CallSite[] {
 function beginsFile(site: NodeJS.CallSite): boolean {
   const isAtStart = site.getEnclosingLineNumber() === 1 && site.getEnclosingColumnNumber() === 1
   return isAtStart && !site.getFunctionName()
+}
+
+/**
+ * Bun and Deno do not say where a function begins, so a top level looks like a callback. There only the definition's
+ * own module counts: it has made its export on this thread too, and a callback's definition has other calls or counts.
+ */
+function isNamelessIn(module: string, site: NodeJS.CallSite): boolean {
+  const [own, its] = [module, fileNameOf(site)].map((name) =>
+    name.startsWith('file:') ? fileURLToPath(name) : name,
+  )
+  return own === its && !site.getFunctionName()
 }
 
 function loadOf(fileName: string, identity: readonly string[], calls: string): Load | undefined {
