@@ -120,7 +120,15 @@ export const TESTS = [
   // V8 counts calls exactly only in a process that has not optimized them yet.
   { tier: 'test', paths: ['packages/client/src/growth.'] },
   { tier: 'test', paths: ['packages/actorlog/src/thread-start.'], needsBundle: true },
-  { tier: 'ci', paths: ['test/src/docs/examples.'], needsBundle: true },
+  {
+    tier: 'ci',
+    paths: [
+      'packages/cli/src/life/removed-package.',
+      'test/src/docs/examples.',
+      'test/src/docs/started-twice.',
+    ],
+    needsBundle: true,
+  },
   // Whole clusters, live and simulated.
   {
     tier: 'ci',
@@ -153,7 +161,6 @@ export const TESTS = [
       'test/',
       'test/src/docs/commands.',
       'test/src/docs/pasted.',
-      'test/src/docs/started-twice.',
       'test/src/style/generated.',
     ],
   },
