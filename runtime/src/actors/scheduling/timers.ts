@@ -1,4 +1,4 @@
-// The timers and back-offs of a thread's actors, behind one timer of its doors. It keeps the process alive while any is set.
+// The timers and back-offs of a thread's actors, behind one timer of its doors, which keeps the process alive.
 
 import { Due, type Millis, TimerHeap } from '@actorlog/io-interfaces'
 import type { ActorDoors, DoorTimer } from '../../actor-doors.ts'
