@@ -11,6 +11,8 @@ export interface ConnectionState {
   closedBy?: 'client' | 'broker'
   /** The broker does not read it at the moment. */
   isPaused?: boolean
+  /** How many requests the client has sent on it. */
+  requests: number
 }
 
 /** The same socket, observed. */

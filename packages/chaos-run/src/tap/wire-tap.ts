@@ -136,7 +136,7 @@ export class WireTap {
       topicNames: this.#topicNames,
       emit,
     }
-    const state: ConnectionState & { isCut: boolean } = { isCut: false }
+    const state: ConnectionState & { isCut: boolean } = { isCut: false, requests: 0 }
     let isOfHarness = false
     /** After version 0 of SaslHandshake, the client's tokens are frames without a header. */
     let bareTokens = 0
@@ -147,6 +147,7 @@ export class WireTap {
       const { apiKey, apiVersion: version, correlationId, clientId } = readRequestHeader(reader)
       isOfHarness = clientId === HARNESS_CLIENT_ID
       if (isOfHarness) return
+      state.requests++
       if (state.closedBy === undefined) this.#open.set(state, originOf)
       if (apiKey === saslHandshakeApi.key && version === 0) bareTokens = tokenCountOf(reader)
       if (!isKnown(apiKey, version, this.kafkaVersion)) {

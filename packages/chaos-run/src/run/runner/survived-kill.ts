@@ -8,7 +8,7 @@ import type { RunnerContext } from './context.ts'
 
 /** A worker outside the process group may end only when it misses its parent. */
 const CLOSE_MS = 10_000
-/** Without any work in this time, the restart is not delayed further. */
+/** Without any work in this time after a request, the restart is not delayed further. */
 const QUIET_MS = 1_000
 const REASON =
   "the kill closed none of the application's connections, so the application is still running outside its command; stop it, and if it is in a container, add --container NAME"
@@ -33,9 +33,14 @@ export async function expectKilled(
     connections.every(({ closedBy, isPaused }) => closedBy !== undefined || isPaused)
   const work = (): number => history.counts.commits + history.sends.counts.sent
   const [killedMs, workBefore] = [world.nowMs, work()]
+  const requests = (): number => connections.reduce((sum, each) => sum + each.requests, 0)
+  const requestsBefore = requests()
+  // A client that sends nothing may only lack CPU time, so its silence does not show that it has no work.
+  await waits.until(() => hasEnded() || requests() > requestsBefore, CLOSE_MS - QUIET_MS)
   if (await waits.until(hasEnded, QUIET_MS)) return
+  const leftMs = killedMs + CLOSE_MS - world.nowMs
   const isSuspected = hitEngineClient || (isAlone() && work() > workBefore)
-  if ((isSuspected && (await waits.until(hasEnded, CLOSE_MS - QUIET_MS))) || waits.isOver) return
+  if ((isSuspected && (await waits.until(hasEnded, Math.max(0, leftMs)))) || waits.isOver) return
   if (hitEngineClient || (isSuspected && isAlone() && hasWorkedSince(history, killedMs)))
     world.giveUp?.(REASON)
   else history.hasUnkilledClient = true
