@@ -65,7 +65,6 @@ export const NEEDS = {
     probe: 'hash ip ss && unshare -nmC --pid --fork --mount-proc true && apt-cache show docker.io',
     debian: 'iproute2',
   },
-  wine: { what: 'Wine', probe: 'hash wine ld', debian: 'wine wine64 binutils' },
   qemu: {
     what: 'QEMU for arm64',
     probe: 'hash qemu-aarch64 && [[ -e /usr/aarch64-linux-gnu/lib/libstdc++.so.6 ]]',
@@ -209,7 +208,7 @@ export const SUITES = [
 
   compatibility('ci', 'console', 'chromium'),
   compatibility('ci', 'package', 'kcat', { changesCheckout: true }),
-  compatibility('ci', 'platforms', 'debian namespaces wine'),
+  compatibility('ci', 'platforms', 'debian namespaces'),
   compatibility('ci', 'python-wheel', 'namespaces python', { changesCheckout: true }),
   compatibility('ci', 'readme', '', { changesCheckout: true }),
   compatibility('ci', 'gallery', 'go java python'),
@@ -267,7 +266,7 @@ export const SUITES = [
     compatibility(
       'all',
       `platforms windows-tests --tier ${tier}`,
-      'debian history namespaces wine',
+      'debian history namespaces',
       {
         maySkip: 'Windows has no signals, and Wine lacks some of its calls',
         minutesMax: 150,

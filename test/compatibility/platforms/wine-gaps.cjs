@@ -1,4 +1,4 @@
-// Loaded into every Node process and thread under Wine 8, for what that lacks and Windows has.
+// Loaded into every Node process and thread under Wine, for what that lacks and Windows has.
 const modules = require('node:module')
 const net = require('node:net')
 const threads = require('node:worker_threads')

@@ -1,4 +1,4 @@
-// What fails under Wine 8 without any code of ours. Tests are skipped under Wine only for these; wine-gaps.cjs works
+// What fails under Wine without any code of ours. Tests are skipped under Wine only for these; wine-gaps.cjs works
 // around the last.
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
