@@ -33,7 +33,7 @@ jobs:
           cache: npm
       - uses: actions/setup-python@v5
         with:
-          # The last one is the default. The suite `kafka-python` needs the other.
+          # The last one is the default. The suites `kafka-python` and `libraries` need the other.
           python-version: |
             3.14
             3.15

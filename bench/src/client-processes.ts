@@ -17,7 +17,7 @@ const RUN_MS_MAX = 60_000
 /** What each JavaScript client needs from npm. */
 export const PACKAGES = {
   kafkajs: ['kafkajs@2.2.4'],
-  platformatic: ['@platformatic/kafka@2.15.0'],
+  platformatic: ['@platformatic/kafka@2.20.0'],
 } as const
 
 export type ClientName = 'actorlog' | 'librdkafka' | keyof typeof PACKAGES

@@ -19,7 +19,7 @@ import { wholeNumber } from './whole-number.ts'
 
 const SIDE = fileURLToPath(new URL('../clients/features/side.mjs', import.meta.url))
 const PACKAGES = [
-  '@kafkajs/confluent-schema-registry@3.9.0',
+  '@kafkajs/confluent-schema-registry@4.1.0',
   'avsc@5.7.9',
   'protobufjs@8.8.1',
   'ajv@8.21.0',

@@ -18,7 +18,7 @@ const START_MS_MAX = 120_000
 /** The server, and the SDK of its service. */
 export const RESTATE_PACKAGES: readonly string[] = [
   '@restatedev/restate-server@1.8.1',
-  '@restatedev/restate-sdk@1.17.2',
+  '@restatedev/restate-sdk@1.18.4',
 ]
 
 /** The server, and the process of its service. */

@@ -26,7 +26,7 @@ export interface TestClient {
 
 export const CLIENTS: readonly TestClient[] = [
   { name: 'kafkajs', protocol: 'classic', prepare: kafkajs },
-  ...withBothProtocols('librdkafka', () => python('with_librdkafka.py', 'confluent-kafka==2.16.2')),
+  ...withBothProtocols('librdkafka', () => python('with_librdkafka.py', 'confluent-kafka==2.17.0')),
   ...withBothProtocols('java', java),
   {
     name: 'aiokafka',

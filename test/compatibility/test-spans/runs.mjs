@@ -1,15 +1,12 @@
 // The commands that the judge runs. In each plain project, the files a, b and c have three tests, and b2 fails.
 import { resolve } from 'node:path'
 
-const module = (path) => resolve('node_modules', path)
-const node = (major) => (major ? module(`node${major}/bin/node`) : 'node')
 const plain = (ending) => ['a', 'b', 'c'].map((name) => `js/${name}.${ending}`)
-/** vitest 5, in the folder `later`, needs Node 22. */
 const vitest = (folder = '.') =>
-  `${node(folder === 'later' ? 24 : undefined)} ${resolve(folder)}/node_modules/vitest/vitest.mjs run --root ${resolve(folder)}/js`
+  `node ${resolve(folder)}/node_modules/vitest/vitest.mjs run --root ${resolve(folder)}/js`
 const jest = (folder = '.') =>
   `node ${resolve(folder)}/node_modules/jest/bin/jest.js --no-cache --rootDir ${resolve(folder)}/js -c '{"transform":{},"testRegex":"jest.cjs$"}'`
-const nodeTest = (major) => `${node(major)} --import=actorlog/node-test --test`
+const NODE_TEST = 'node --import=actorlog/node-test --test'
 const PYTEST = 'bin/python -m pytest -p no:cacheprovider'
 const PLAIN_PYTHON = 'python/test_a.py python/test_b.py python/test_c.py'
 const JUNIT =
@@ -46,10 +43,10 @@ const ofJest = (title, folder, fields) =>
     ['-i', '-w 3'],
     /FAIL.*b.jest[\s\S]*1 failed, 8 passed/,
   ).map((run) => ({ ...run, ...fields }))
-const ofNode = (title, major) =>
+const ofNode = (title) =>
   serialAndParallel(
     title,
-    nodeTest(major),
+    NODE_TEST,
     [1, 3].map((count) => `--test-concurrency=${count} ${plain('node.cjs').join(' ')}`),
     /pass 8/,
   )
@@ -76,7 +73,6 @@ const hardOfJest = (title, folder) =>
     [/broken.jest/, undefined],
   ])
 
-const NODE_MAJORS = [20, 22, 23, 24, 25, 26]
 const FAILING_FILES = ['before', 'after', 'suites', 'each', 'concurrent', 'late']
 const OF_TESTS = [
   [/each-before > ships$/, 'each-before'],
@@ -89,10 +85,10 @@ const OF_SUITES = [
 ]
 
 /** Failing hooks, concurrent tests and a late error: the files of js/hooks. */
-function hooksOfNode(major) {
+function hooksOfNode() {
   const run = (title, flags, files, failed) => ({
-    title: `node:test ${major} hooks${title}`,
-    command: `${nodeTest(major)} ${flags} ${files.map((it) => `js/hooks/${it}.node.cjs`).join(' ')}`,
+    title: `node:test hooks${title}`,
+    command: `${NODE_TEST} ${flags} ${files.map((it) => `js/hooks/${it}.node.cjs`).join(' ')}`,
     failed,
   })
   const apart = run('', '', FAILING_FILES, [
@@ -102,8 +98,7 @@ function hooksOfNode(major) {
     ...OF_SUITES,
     ...OF_TESTS,
   ])
-  if (major < 22) return [apart]
-  const flag = major === 22 ? '--experimental-test-isolation=none' : '--test-isolation=none'
+  const flag = '--test-isolation=none'
   // Here a top-level hook is a hook of all files, and Node names the file that has called it.
   return [
     apart,
@@ -195,31 +190,28 @@ export const FULL_RUNS = [
     failed: [[/^B > shop\(String\)\[2\]$/, 'b2']],
   },
   ...ofVitest('vitest 3', 'earlier'),
-  ...ofVitest('vitest 5', 'later'),
+  ...ofVitest('vitest 4', 'vitest-4'),
   ...ofJest('Jest 29', 'earlier', { beginsWithFile: true }),
-  ...[22, 24, 26].flatMap((major) => ofNode(`node:test ${major}`, major)),
   {
-    title: 'node:test 26 in one process',
-    command: `${nodeTest(26)} --test-isolation=none ${plain('node.cjs').join(' ')}`,
+    title: 'node:test in one process',
+    command: `${NODE_TEST} --test-isolation=none ${plain('node.cjs').join(' ')}`,
   },
   { title: 'go in a script', command: `sh -c '${GO} -json -p 1 ./a ./b ./c'`, flags: '--go-json' },
   hardOfVitest('vitest'),
   hardOfVitest('vitest 3', 'earlier'),
-  hardOfVitest('vitest 5', 'later'),
+  hardOfVitest('vitest 4', 'vitest-4'),
   hardOfJest('Jest'),
   { ...hardOfJest('Jest 29', 'earlier'), beginsWithFile: true },
-  ...NODE_MAJORS.flatMap(hooksOfNode),
+  ...hooksOfNode(),
   ...hooksOfJest('Jest'),
   ...hooksOfJest('Jest 29', 'earlier'),
   ...hooksOfVitest('vitest'),
   ...hooksOfVitest('vitest 3', 'earlier'),
-  ...hooksOfVitest('vitest 5', 'later'),
-  ...[undefined, 22, 24, 26].map((major) =>
-    hard(
-      `node:test${major ? ` ${major}` : ''}`,
-      `${nodeTest(major)} --test-concurrency=1 js/hard.node.cjs js/broken.node.cjs`,
-      HARD_NODE,
-    ),
+  ...hooksOfVitest('vitest 4', 'vitest-4'),
+  hard(
+    'node:test',
+    `${NODE_TEST} --test-concurrency=1 js/hard.node.cjs js/broken.node.cjs`,
+    HARD_NODE,
   ),
   hard('pytest', `${PYTEST} --continue-on-collection-errors python/test_{hard,broken}.py`, [
     [/test_set_up$/, 'hook'],

@@ -9,7 +9,7 @@ const here = (path) => fileURLToPath(new URL(path, import.meta.url))
 const cli = process.env.ACTORLOG_CLI ?? here('../../../../packages/actorlog/bin/actorlog.js')
 const { CLIENT_FOLDER, PYTHON, JARS } = process.env
 const [tier, word = ''] = process.argv.slice(2)
-const node = (name, program = process.execPath) => [program, here('with-node.mjs'), name]
+const node = (name) => [process.execPath, here('with-node.mjs'), name]
 const python = (name) => [PYTHON, here('with_python.py'), name]
 const go = (name) => [`${CLIENT_FOLDER}/restart`, name]
 const java = (protocol) => [
@@ -26,7 +26,7 @@ const CLIENTS = {
   'confluent-kafka': python('confluent'),
   ...(tier === 'full' && {
     actorlog: node('actorlog'),
-    platformatic: node('platformatic', `${CLIENT_FOLDER}/node_modules/.bin/node`),
+    platformatic: node('platformatic'),
     'confluent-kafka, new protocol': python('confluent_new_protocol'),
     'kafka-python': python('kafka_python'),
     aiokafka: python('aiokafka'),

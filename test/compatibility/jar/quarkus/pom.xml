@@ -12,7 +12,7 @@
       <dependency>
         <groupId>io.quarkus</groupId>
         <artifactId>quarkus-bom</artifactId>
-        <version>4.0.2</version>
+        <version>3.38.1</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
