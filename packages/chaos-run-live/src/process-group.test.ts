@@ -169,7 +169,7 @@ t.test('a job takes in what its process has started before', WINDOWS, async (t) 
 
 t.test('Windows has no SIGTERM, and no pause without jobs', async (t) => {
   t.same(Object.keys(windowsProcesses(() => undefined).missingSignals), ['SIGTERM'])
-  t.match(windowsProcesses('no koffi').missingSignals, { SIGSTOP: /no koffi/ })
+  t.match(windowsProcesses('no ffi').missingSignals, { SIGSTOP: /no ffi/ })
 })
 
 t.test('a process that cannot join a job says that it cannot be paused', async (t) => {

@@ -2,6 +2,7 @@ export { nodeClock, PROCESS_DATE, wallClockMs } from './clock.ts'
 export { descriptorLimit, descriptorRemedy } from './descriptors.ts'
 export { nodeFiles } from './files.ts'
 export { type MachineLimits, machineLimits } from './machine-limits.ts'
+export { withFfi } from './native-functions.ts'
 export { makePrivateFolder } from './private-folder.ts'
 export {
   describeProcess,

@@ -1,8 +1,8 @@
 // The system calls of Linux that Node lacks, through `node:ffi`. Each thread loads them at their first use.
 import type * as Ffi from 'node:ffi'
-import { createRequire } from 'node:module'
 import { release } from 'node:os'
 import process from 'node:process'
+import { withFfi } from './native-functions.ts'
 
 /** The calls. */
 export interface SystemCalls {
@@ -60,22 +60,10 @@ export function lockCalls(): Pick<SystemCalls, 'tryLock'> | string {
 }
 
 function loadCalls(): SystemCalls | string {
-  const { emitWarning } = process
-  // Node would warn of an experimental feature in every thread, although the user has not asked for it.
-  process.emitWarning = () => {}
-  try {
-    return callsOf(openLibc())
-  } catch (error) {
-    // Node's permission model forbids the module, and a build of Node can leave it out.
-    const [cause] = (error instanceof Error ? error.message : String(error)).split('\n')
-    return `node:ffi cannot be used: ${cause}`
-  } finally {
-    process.emitWarning = emitWarning
-  }
+  return withFfi((ffi) => callsOf(openLibc(ffi)))
 }
 
-function openLibc() {
-  const { dlopen }: typeof Ffi = createRequire(import.meta.url)('node:ffi')
+function openLibc({ dlopen }: typeof Ffi) {
   return dlopen(null, {
     sendfile: { arguments: ['int32', 'int32', 'buffer', 'uint64'], return: 'int64' },
     fallocate: { arguments: ['int32', 'int32', 'int64', 'int64'], return: 'int32' },
