@@ -13,6 +13,8 @@ function judge(...words: (string | number)[]): Promise<string> {
     // A full stash may rightly warn. The warnings of programs about life are judged on virtual threads.
     const args = [
       ...(words.includes('life') ? ['--no-warnings'] : []),
+      // Node warns of `stripTypeScriptTypes`, which only virtual threads need.
+      ...(words.includes('--real') ? [] : ['--disable-warning=ExperimentalWarning']),
       JUDGE,
       '--from',
       '1',

@@ -20,7 +20,7 @@ const SMALL_SIZES: Readonly<Record<string, number>> = {
   WARM_BYTES: 2048,
   SENDS_PER_LOOK: 2,
   LIMIT_BYTES: 30_000,
-  LARGE_BYTES: 1024,
+  'LARGE_BYTES: number': 1024,
   RING_BYTES: 1024,
   BATCH_BYTES: 200,
 }

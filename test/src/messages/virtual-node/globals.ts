@@ -42,6 +42,7 @@ const OWN_GLOBALS = [
   'clearImmediate',
   'clearInterval',
   'clearTimeout',
+  'crypto',
   'performance',
   'process',
   'queueMicrotask',
@@ -84,6 +85,7 @@ export function globalsOf(thread: VirtualThread, process: VirtualProcess): Globa
         return new SharedArrayBuffer(sizeBytes)
       },
     }),
+    crypto: { getRandomValues: (view: ArrayBufferView) => process.fillRandomly(view) },
     performance: {
       now: () => process.readClock(),
       eventLoopUtilization: () => ({ idle: process.now }),
@@ -110,7 +112,7 @@ export function builtInsOf(
   }
   const replaced: Record<string, object> = {
     'node:async_hooks': { createHook: () => ({ enable: () => ({ disable() {} }) }) },
-    'node:crypto': { randomFillSync: fill, webcrypto: { getRandomValues: fill } },
+    'node:crypto': { randomFillSync: fill },
     'node:module': { syncBuiltinESMExports() {} },
     'node:os': { availableParallelism: () => process.cores },
     'node:perf_hooks': { performance: globals.performance },
