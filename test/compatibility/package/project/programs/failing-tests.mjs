@@ -1,17 +1,19 @@
 // In each runner, the report of a failed test has the facts of that test, and of no other.
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 
 const FAILING = ['shared-fails', 'reset-fails', 'own-fails', 'alone-fails']
 
 function run(...words) {
   const { status, stdout, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' })
   assert.equal(status, 1, stderr)
-  return JSON.parse(stdout)
+  return stdout
 }
 
 /** Jest and vitest have the same JSON. */
-function failuresOf({ testResults: [{ assertionResults }] }) {
+function failuresOf(json) {
+  const [{ assertionResults }] = JSON.parse(json).testResults
   const failed = assertionResults.filter(({ status }) => status === 'failed')
   return failed.map(({ title, failureMessages }) => [title, failureMessages.join('\n')])
 }
@@ -29,8 +31,9 @@ const jest = ['node_modules/jest/bin/jest.js', '--json']
 for (const file of ['failing/jest.test.js', 'failing/jest-mocks.test.js'])
   expectOwnFacts(failuresOf(run(...jest, file)), FAILING)
 const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--reporter=json', 'failing/vitest']
-expectOwnFacts(failuresOf(run(...vitest)), FAILING)
-const ofNode = run('--test-reporter=./failing/node-reporter.mjs', 'failing/node.mjs')
+run(...vitest, '--outputFile=vitest.json')
+expectOwnFacts(failuresOf(readFileSync('vitest.json', 'utf8')), FAILING)
+const ofNode = JSON.parse(run('--test-reporter=./failing/node-reporter.mjs', 'failing/node.mjs'))
 expectOwnFacts(ofNode, [...FAILING, 'subtest-fails', 'overlaps'])
 assert.match(ofNode.at(-1)[1], /other tests used its cluster meanwhile/)
 
