@@ -263,15 +263,10 @@ export const SUITES = [
   compatibility('all', 'mongodb', 'micromamba'),
   compatibility('all', 'databases', 'databases mysql go java python', { minutesMax: 90 }),
   ...['test', 'ci'].map((tier) =>
-    compatibility(
-      'all',
-      `platforms windows-tests --tier ${tier}`,
-      'debian history namespaces',
-      {
-        maySkip: 'Windows has no signals, and Wine lacks some of its calls',
-        minutesMax: 150,
-      },
-    ),
+    compatibility('all', `platforms windows-tests --tier ${tier}`, 'debian history namespaces', {
+      maySkip: 'Windows has no signals, and Wine lacks some of its calls',
+      minutesMax: 150,
+    }),
   ),
   compatibility('all', 'platforms macos', 'cc lsof namespaces', {
     maySkip: 'some tests are of /proc and of system calls that only Linux has',

@@ -2,8 +2,8 @@
 // `node test/src/releases/write-certificates-main.ts CHECKOUT test/releases/VERSION`.
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { createRequire } from 'node:module'
+import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { writeArchive } from './archive.ts'

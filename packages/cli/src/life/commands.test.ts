@@ -9,7 +9,7 @@ import { version } from '@actorlog/user-io/version'
 import t, { containing, type Test } from 'tap'
 import { WITH_SIGNALS } from '../testing/command-line.ts'
 import { OwnClaim } from './claim.ts'
-import { homeFor, SMALL } from './fixtures/home.ts'
+import { homeFor, SMALL } from './home.test.kit.ts'
 
 t.setTimeout(300_000)
 

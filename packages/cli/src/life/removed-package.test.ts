@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { isProcessAlive } from '@actorlog/io-node'
 import t from 'tap'
-import { CommandHome, WITH_SIGNALS } from '../testing/command-line.ts'
-import { homeFor, SMALL } from './fixtures/home.ts'
+import { type CommandHome, WITH_SIGNALS } from '../testing/command-line.ts'
+import { homeFor, SMALL } from './home.test.kit.ts'
 
 t.setTimeout(300_000)
 
