@@ -11,7 +11,7 @@ import type {
 } from '@actorlog/access'
 import { nanoid } from 'nanoid'
 import type { BrokerView } from '../view/broker-view.ts'
-import { storedScramSecret, storedToken } from './stored-credentials.ts'
+import { ownerSpellings, storedScramSecret, storedToken } from './stored-credentials.ts'
 
 const HASHES = {
   'SCRAM-SHA-256': { name: 'sha256', bytes: 32 },
@@ -70,9 +70,10 @@ export class Credentials implements SaslEnvironment {
     const token = storedToken(this.#view, tokenId)
     if (token === undefined || token.expiresAtMs <= this.#view.timestamp) return undefined
     const { owner, password, expiresAtMs } = token
+    const earlier = ownerSpellings(this.#view, owner)
     return {
       secret: this.#derive(mechanism, tokenId, password),
-      identity: { principal: owner, expiresAtMs, isDelegationToken: true },
+      identity: { principal: owner, earlier, expiresAtMs, isDelegationToken: true },
     }
   }
 

@@ -1,5 +1,6 @@
 // Who a client is, and what it may do.
 
+export { isGarbled, ownerSpellingsOf } from './authentication/garbled-names.ts'
 export {
   ADMIN_LISTENER,
   type ListenerOptions,

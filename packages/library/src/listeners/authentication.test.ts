@@ -177,3 +177,43 @@ t.test('a setting that would admit other clients in Kafka stops the start by nam
     await t.rejects(start({ ...base, [name]: value }), { message: new RegExp(name) }, name)
   }
 })
+
+t.test(
+  'a delegation token keeps a garbled denial, and a garbled owner has no rights',
+  async (t) => {
+    const mechanism = 'SCRAM-SHA-256'
+    await using cluster = await start({
+      listeners: 'SASL_PLAINTEXT://:0',
+      'sasl.enabled.mechanisms': mechanism,
+      'delegation.token.secret.key': 'key',
+    })
+    await cluster.admin.createTopics([{ name: 'open' }, { name: 'denied' }])
+    const write = { operation: 'write', resourceType: 'topic' } as const
+    // What Java 17 makes of a T61String and of BMPStrings.
+    const garbled = ['M\ufffdller', '\\00Z\\00o\\00\ufffd', '\x04/\x04\\=']
+    await cluster.admin.createAcls([
+      { ...write, principal: 'User:*', resourceName: '*' },
+      ...garbled.map((name) => ({
+        ...write,
+        principal: `User:${name}`,
+        resourceName: 'denied',
+        permission: 'deny' as const,
+      })),
+    ])
+    /** A token has only the text of its owner, so a password gives the token that a certificate once did. */
+    const writesOf = async (user: string) => {
+      await cluster.admin.setUserPassword({ user, password: 'secret', mechanism })
+      await using owner = await enter(cluster, {
+        sasl: { mechanism, username: user, password: 'secret' },
+      })
+      const { id, hmac } = await owner.admin.createDelegationToken()
+      const sasl = { mechanism, username: id, password: hmac, tokenAuth: true } as const
+      await using client = await enter(cluster, { sasl })
+      const topics = await client.admin.describeTopicAccess(['open', 'denied'])
+      return topics.filter((it) => it.operations.includes('write')).map((it) => it.name)
+    }
+    for (const user of ['Müller', 'Zoë', 'Ян']) t.same(await writesOf(user), ['open'], user)
+    t.same(await writesOf('Miller'), ['open', 'denied'])
+    await t.rejects(writesOf('M\ufffdller'), { code: 'SASL_AUTHENTICATION_FAILED' })
+  },
+)
