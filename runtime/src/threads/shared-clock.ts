@@ -5,9 +5,11 @@ import { performance } from 'node:perf_hooks'
 import type { Clock } from '@actorlog/io-interfaces'
 import { wallClockMs } from '@actorlog/io-node'
 
+/** Read at the import, since the fake timers of Jest and Vitest replace `process.hrtime`. */
+const origin = Number(process.hrtime.bigint()) / 1e6 - performance.now()
+
 /** Opens this thread's view of the process-wide clock. */
 export function openSharedClock(): Clock {
-  const origin = Number(process.hrtime.bigint()) / 1e6 - performance.now()
   return {
     now: () => origin + performance.now(),
     timestamp: wallClockMs,

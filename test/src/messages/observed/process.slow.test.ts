@@ -40,6 +40,10 @@ for (const workers of [0, 1])
     )
   })
 
+t.test('a deadline reaches a worker under a fake process.hrtime', async (t) => {
+  t.equal(await outputOf('fake-hrtime-main'), 'answered')
+})
+
 t.test('a fake setImmediate holds up the actors until it fires', async (t) => {
   t.equal(await outputOf('fake-immediate-main'), 'held 0, released 1')
 })
