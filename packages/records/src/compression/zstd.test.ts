@@ -1,5 +1,6 @@
 // zstd reads what release 0.10.0 and other compressors have written, and refuses hostile frames before they cost much.
 import { execFileSync } from 'node:child_process'
+import { constants, zstdCompressSync } from 'node:zlib'
 import * as fc from 'fast-check'
 import t, { seededBytes } from 'tap'
 import { readRecords } from '../index.ts'
@@ -136,5 +137,16 @@ t.test('8 MiB of hostile frames take little memory', async (t) => {
     )
     t.equal(result, wanted, name)
     t.ok(grownKib < 64 * 1024, `${name}: ${grownKib} KiB`)
+  }
+})
+
+t.test('a result holds at most twice its memory, also without a content size', async (t) => {
+  const params = { [constants.ZSTD_c_contentSizeFlag]: 0 }
+  for (const length of [100_000, 900_000]) {
+    const bytes = seededBytes(length)
+    const result = zstd.decompress(zstdCompressSync(bytes, { params }), MIB)
+    if (result instanceof CodecFault) throw new Error(result.message)
+    t.ok(Buffer.from(bytes).equals(result))
+    t.ok(result.buffer.byteLength <= 2 * length, `${result.buffer.byteLength} bytes`)
   }
 })

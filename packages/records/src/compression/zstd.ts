@@ -21,7 +21,11 @@ export const zstd: Codec = {
     const { constants, zstdCompressSync } = zlib()
     return zstdCompressSync(bytes, { params: { [constants.ZSTD_c_compressionLevel]: level } })
   },
-  decompress(bytes, maxBytes, { isStrict = false } = {}): Uint8Array | CodecFault {
+  decompress(
+    bytes,
+    maxBytes,
+    { isStrict = false, isBorrowed = false } = {},
+  ): Uint8Array | CodecFault {
     const frames = readFrames(bytes)
     if (typeof frames === 'string') return corrupt('zstd', frames)
     if (frames.claimedBytes > maxBytes) return tooLarge('zstd', maxBytes)
@@ -36,8 +40,11 @@ export const zstd: Codec = {
     const { constants, zstdDecompressSync } = zlib()
     const params = { [constants.ZSTD_d_windowLogMax]: WINDOW_LOG_MAX }
     const expectedBytes = frames.claimedBytes || bytes.length * GUESSED_RATIO
-    return inflateWithin('zstd', maxBytes, expectedBytes, (limits) =>
+    const result = inflateWithin('zstd', maxBytes, expectedBytes, (limits) =>
       zstdDecompressSync(bytes, { ...limits, params, rejectGarbageAfterEnd: true }),
     )
+    if (isBorrowed || result instanceof CodecFault) return result
+    // The result is a view of a chunk of the guessed size, which each record that a program keeps would hold in memory.
+    return expectedBytes > 2 * result.length ? Buffer.from(result) : result
   },
 }
