@@ -46,7 +46,7 @@ export function parseJunit(bytes: Buffer, encoding: BufferEncoding, casesMax: nu
   const parser = new SAXParser(true, { maxBufferLength: UNFINISHED_LENGTH_MAX })
   const open: (JunitSuite | JunitCase | undefined)[] = []
   const cases: JunitCase[] = []
-  let title: string | undefined
+  let root: Pick<JunitReport, 'title'> | undefined
   parser.onerror = ({ message }) => {
     if (message.startsWith('Max buffer length exceeded'))
       throw new Error(`a value has more than ${count(UNFINISHED_LENGTH_MAX)} characters`)
@@ -59,7 +59,7 @@ export function parseJunit(bytes: Buffer, encoding: BufferEncoding, casesMax: nu
     const isSuite = tag === 'testsuite' || tag === 'testsuites'
     if (open.length === 0) {
       if (!isSuite) throw new Error('it is not JUnit XML')
-      if (tag === 'testsuites') title = shortName(attributes['name'] ?? '')
+      root = { title: tag === 'testsuites' ? shortName(attributes['name'] ?? '') : undefined }
     }
     if (open.length >= DEPTH_MAX) throw new Error(`it has more than ${DEPTH_MAX} levels`)
     if (parent !== undefined && 'result' in parent) noteResult(parent, tag, attributes)
@@ -76,7 +76,8 @@ export function parseJunit(bytes: Buffer, encoding: BufferEncoding, casesMax: nu
   for (let at = 0; at < bytes.length; at += PIECE_BYTES)
     parser.write(decoder.write(bytes.subarray(at, at + PIECE_BYTES)))
   parser.write(decoder.end()).close()
-  return { title, cases }
+  if (root === undefined) throw new Error('it is empty')
+  return { ...root, cases }
 }
 
 /** sax keeps the attributes of each open element, so they are counted and cut as they arrive. */

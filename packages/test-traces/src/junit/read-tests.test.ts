@@ -182,6 +182,7 @@ t.test('each file that is left out is named, and the others count', async (t) =>
   const { tests, warnings } = read(
     [
       ['cut.xml', suite(THREE).slice(0, -20)],
+      ['declaration.xml', '<?xml version="1.0"?>\n'],
       ['empty.xml', ''],
       ['good.xml', suite(THREE)],
       ['old.xml', suite(THREE), START - 1_000],
@@ -194,6 +195,7 @@ t.test('each file that is left out is named, and the others count', async (t) =>
   t.match(warnings, [
     /found no XML file at .*none.xml/,
     /cut.xml: line 1 is not valid XML/,
+    /declaration.xml: it is empty/,
     /empty.xml: line 1 is not valid XML \(Empty document/,
     /old.xml: an earlier run wrote it/,
     /pom.xml: it is not JUnit XML/,
