@@ -100,6 +100,7 @@ function inputTimes() {
     ...ofPackages,
     ...filesUnder('packages/console/web'),
     'packages/console/build-pages.mjs',
+    'packages/console/pages.mjs',
     'node_modules/.package-lock.json',
     ...filesUnder('.ci').filter((path) => /\.[cm]js$/.test(path)),
   ]

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { execPath } from 'node:process'
+import { env, execPath } from 'node:process'
 
 const here = (path) => join(import.meta.dirname, path)
 const BUILT = here('dist/pages.json')
@@ -23,7 +23,8 @@ function readCurrent() {
 }
 
 function build() {
-  // The importer's variables, such as NODE_ENV and NODE_OPTIONS, must not change the pages.
-  execFileSync(execPath, [here('build-pages.mjs'), BUILT, sourcesHash], { env: {} })
+  // These variables of the importer would change the pages, or load its hooks into Vite.
+  const { NODE_ENV: _, NODE_OPTIONS: __, ...others } = env
+  execFileSync(execPath, [here('build-pages.mjs'), BUILT, sourcesHash], { env: others })
   return JSON.parse(readFileSync(BUILT, 'utf8'))
 }
