@@ -7,7 +7,6 @@ import { systemCodeOf } from './system-code.ts'
 
 const WITH_QUOTAS = { skip: process.platform === 'win32' && 'Windows has no such number' }
 
-// The first is what a synchronous write gives on Node 20.
 for (const code of ['UNKNOWN', 'Unknown system error -122'])
   t.test(`a write beyond a quota fails with EDQUOT, not ${code}`, WITH_QUOTAS, async (t) => {
     const file = nodeFiles.open(`${t.testdir()}/file`, 'create')

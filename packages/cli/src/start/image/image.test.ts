@@ -194,7 +194,7 @@ t.test(
       KAFKA_SSL_TRUSTSTORE_FILENAME: join(folder, 'trust.pem'),
     }
     const started = start({ ...env, ...mutual })
-    // OpenSSL 3.0 refuses this certificate at its usual level, and the 3.5 of Node 22.24 serves it.
+    // Whether OpenSSL refuses this certificate at its usual level depends on its version.
     if (String(tls?.ciphers).includes('SECLEVEL=0'))
       await t.rejects(started, { message: /weak signature/ })
     else t.notMatch(String((await started).listeners?.[0]?.tls?.ciphers), 'SECLEVEL')
