@@ -54,5 +54,5 @@ export function filesNotes({ claim }: FoundLife): string[] {
 
 /** V8's cached code may have been written while the folder was being removed. */
 function hasCode(folder: string): boolean {
-  return listed(folder).some((entry) => entry.endsWith('.js'))
+  return listed(folder).some((entry) => /\.[jt]s$/.test(entry))
 }
