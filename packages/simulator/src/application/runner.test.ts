@@ -98,7 +98,7 @@ t.test('a deployment sends SIGTERM to each instance of a CommonJS script', async
     topics: [{ name: 'events' }, { name: 'farewells' }],
     faults: [{ at: '1s', kind: 'deployment' }],
   }
-  const { findings, fired, application } = await run(scenario, 'gateway.cjs')
+  const { findings, fired, application } = await run(scenario, 'gateway.cts')
   t.same(findings, [])
   t.match(fired, [{ count: 2, places: [{ where: 'instance 1' }, { where: 'instance 2' }] }])
   t.equal(application?.traffic.acknowledged, application?.traffic.sent, 'held sends are released')
