@@ -26,11 +26,14 @@ const billing = file(
   const cluster = await Cluster.connect(process.env.KAFKA_BROKERS)
   const producer = cluster.producer()
   const consumer = cluster.consumer({ topics: 'orders', group: 'billing', from: 'earliest', commit: 'manual' })
+  let held
   for await (const { key, value } of consumer) {
     const invoice = () => producer.send('invoices', { key, value })
     if (process.argv[2] === 'early') setTimeout(invoice, 1500)
-    else await invoice()
+    else if (process.argv[2] !== 'behind') await invoice()
     await consumer.commit()
+    await held?.()
+    if (process.argv[2] === 'behind') held = invoice
   }`,
 )
 file('orders.txt', 'first {{n}}\r\nsecond {{n}}\r\n')
@@ -98,12 +101,14 @@ t.test("a finding of a file's own faults has a command that repeats them", async
 })
 
 t.test('a loss takes --within, Ctrl-C keeps its story, and the plan is drawn once', async (t) => {
-  const start = (within: string) =>
+  const start = (within: string, mode: string, ...scenario: string[]) =>
     home.start(
-      ...['chaos', 'run', '--step', 'crash-after-commit', '--within', within],
-      ...['--', node, billing, 'early'],
+      ...['chaos', 'run', ...scenario, '--step', 'crash-after-commit', '--within', within],
+      ...['--', node, billing, mode],
     )
-  const [short, long] = [start('5s'), start('10m')]
+  // At its first suspicion, a run may have too few outputs to prove a loss by itself, and late ones would blur the cause.
+  const declared = file('declared.yaml', 'expect: [{ from: orders, to: invoices }]')
+  const [short, long] = [start('5s', 'early'), start('10m', 'behind', declared)]
   let progress = ''
   long.child.stderr?.on('data', (text) => {
     const wasTold = progress.includes('lost on the way')
