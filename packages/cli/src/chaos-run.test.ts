@@ -106,7 +106,7 @@ t.test('a loss takes --within, Ctrl-C keeps its story, and the plan is drawn onc
       ...['chaos', 'run', ...scenario, '--step', 'crash-after-commit', '--within', within],
       ...['--', node, billing, mode],
     )
-  // At its first suspicion, a run may have too few outputs to prove a loss by itself, and late ones would blur the cause.
+  // At its first suspicion, a run may have too few outputs to prove a loss. Late outputs would blur the cause.
   const declared = file('declared.yaml', 'expect: [{ from: orders, to: invoices }]')
   const [short, long] = [start('5s', 'early'), start('10m', 'behind', declared)]
   let progress = ''

@@ -1,5 +1,6 @@
 // The common part of LocalSystem and SimulatedSystem: several nodes on one thread, each with its own core and doors,
 // and the outside. The subclasses decide what time is, and when a node gets a turn.
+
 import type { Clock, Random } from '@actorlog/io-interfaces'
 import type { ActorRef, AnyRef, AskOf, ReplyOf, ReplyTo, Sent, TellOf } from '../actor.ts'
 import { CodecRoundTrip } from '../codec/round-trip.ts'
@@ -14,6 +15,7 @@ import type { TraceLine } from '../core/counts.ts'
 import type { DeadLetter } from '../core/dead-letters.ts'
 import type { ThreadCoreOptions } from '../core/options.ts'
 import { ThreadCore } from '../core/thread-core.ts'
+import { queueMicrotask } from '../core/ticks.ts'
 import { ActorError, describeError } from '../errors.ts'
 import { HeapArena } from '../heap-arena.ts'
 import { remoteInspector } from '../inspection/remote-inspector.ts'

@@ -13,6 +13,7 @@
 
 import { exponentialBackoffMs, type Millis } from '@actorlog/io-interfaces'
 import type { ActorDoors, DoorTimer } from '../../actor-doors.ts'
+import { queueMicrotask } from '../../core/ticks.ts'
 import { ActorError } from '../../errors.ts'
 import type { ActorEvent } from '../api/events.ts'
 import { codeOf, messageOf } from '../values/thrown.ts'

@@ -6,6 +6,7 @@
 import type { Clock, Millis } from '@actorlog/io-interfaces'
 import type { ActorDoors } from '../../actor-doors.ts'
 import { Fifo } from '../../core/fifo.ts'
+import { nextTick } from '../../core/ticks.ts'
 import { inEmptyContext } from './async-context.ts'
 import { Timers } from './timers.ts'
 
@@ -21,8 +22,6 @@ const ROUNDS_MS = 0.25
 /** Ends a turn under a clock that stands still. A pool or a stash may never run out of messages. */
 const SLICE_READINGS_MAX = 8192
 const RESOLVED = Promise.resolve()
-/** Taken now, before a test's fake timers can replace it. */
-const { nextTick } = process
 
 /** The run queue of one thread. Each task is in it at most once, which bounds it. */
 export class RunQueue {

@@ -1,5 +1,7 @@
 // The services of one thread: it opens them, gives them to handlers, and closes them.
+
 import type { ActorDoors } from '../../actor-doors.ts'
+import { queueMicrotask } from '../../core/ticks.ts'
 import { ActorError } from '../../errors.ts'
 import { invalid } from '../api/options.ts'
 import { inEmptyContext } from '../scheduling/async-context.ts'

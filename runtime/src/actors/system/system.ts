@@ -5,6 +5,7 @@ import type { ResourceLimits } from 'node:worker_threads'
 import { assert } from '@actorlog/assert'
 import type { Duration, Millis } from '@actorlog/io-interfaces'
 import { breakpointAllowanceMs } from '@actorlog/io-node/thread-options'
+import { nextTick, queueMicrotask } from '../../core/ticks.ts'
 import { ActorError } from '../../errors.ts'
 // biome-ignore lint/style/noRestrictedImports: the main thread opens its doors here.
 import { nodeActorDoors } from '../../threads/node-actor-doors.ts'
@@ -705,7 +706,7 @@ export class System implements AsyncDisposable {
     if (cutShort !== undefined) this.emit(cutShort)
     this.#warnings.flush()
     // Node prints a warning in the next tick, and the caller may end the process at once.
-    await new Promise((resolve) => process.nextTick(resolve))
+    await new Promise<void>((resolve) => nextTick(resolve))
   }
 
   /** Tells the listeners. */

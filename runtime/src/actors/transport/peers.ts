@@ -1,8 +1,10 @@
 // The other threads as one thread sees them: frames go to each in order, and without loss while both ends live. Frames
 // wait for the end of the tick, so that many share a batch, unless somebody waits for them.
+
 import { assert } from '@actorlog/assert'
 import type { Millis } from '@actorlog/io-interfaces'
 import { Fifo } from '../../core/fifo.ts'
+import { nextTick } from '../../core/ticks.ts'
 import { discard, isParcel, type Packed } from '../values/packed.ts'
 import { FrameLink, type Route } from './frame-link.ts'
 import { ABORT, ANSWERED, CREDIT, type Frame, MESSAGE, REPLY, type STOP } from './frames.ts'
@@ -197,7 +199,7 @@ export class Peers {
     this.#unflushed.push(peer)
     if (this.#isFlushDue) return
     this.#isFlushDue = true
-    process.nextTick(() => {
+    nextTick(() => {
       this.#isFlushDue = false
       this.flush()
     })

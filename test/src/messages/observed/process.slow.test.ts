@@ -40,6 +40,11 @@ for (const workers of [0, 1])
     )
   })
 
+for (const workers of [0, 1])
+  t.test(`fake ticks hold up nothing, with ${workers} workers`, async (t) => {
+    t.equal(await outputOf('fake-ticks-main', workers), 'actor pool')
+  })
+
 t.test('a deadline reaches a worker under a fake process.hrtime', async (t) => {
   t.equal(await outputOf('fake-hrtime-main'), 'answered')
 })

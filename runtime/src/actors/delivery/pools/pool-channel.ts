@@ -1,8 +1,10 @@
 // The sending side of a pool. A job goes into the shared queue, or waits here while that is full. The pool's capacity
 // does not limit the queue: it decides when a tell resolves, and when `overflow: 'reject'` refuses.
+
 import { assert } from '@actorlog/assert'
 import type { Millis } from '@actorlog/io-interfaces'
 import { Fifo } from '../../../core/fifo.ts'
+import { nextTick, queueMicrotask } from '../../../core/ticks.ts'
 import { type Address, keyOf, type Target } from '../../api/address.ts'
 import type { PoolStats } from '../../api/pool-ref.ts'
 import { inEmptyContext } from '../../scheduling/async-context.ts'
@@ -380,7 +382,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
       place,
     })
     // A member is quicker than a loop that sends small jobs, and waking it for each would take most of the loop's time.
-    if (this.#burst++ === this.#threads.size) process.nextTick(() => this.#endBurst())
+    if (this.#burst++ === this.#threads.size) nextTick(() => this.#endBurst())
     const mayWait =
       place === IN_SLOT && this.#burst > this.#threads.size && this.#burst % SENDS_PER_LOOK !== 0
     this.#wake(sleeping || (mayWait ? 0 : queue.takePolling(this.#loadOf)))

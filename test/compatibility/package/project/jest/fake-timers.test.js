@@ -6,7 +6,7 @@ afterEach(() => {
 })
 
 test('the timers of actors ignore fake ones', async () => {
-  jest.useFakeTimers({ doNotFake: ['setImmediate', 'nextTick'] })
+  jest.useFakeTimers({ doNotFake: ['setImmediate'] })
   const system = await System.start({ workers: 0 })
   const rung = Promise.withResolvers()
   const alarm = actor('alarm', {
