@@ -234,9 +234,10 @@ const SOUND = [
     ...kafkajs('sound: topics are deleted under a consumer and after it'),
     flags: '--brokers 3',
     // The consumer of kafkajs brings its topic back if it asks for metadata before it has closed.
-    // If it then fetches once more, its position lies beyond the end of the new, empty topic.
+    // If it then fetches once more, its position lies beyond the end of the new topic, or in a partition that this lacks.
     allowed: [
       /"reader" auto-created topic "second" again/,
+      /"reader" asked for partition [12] of topic "second", which has only 1 partition/,
       /Fetch of client "reader" for topic "second" was refused (.* )?with OFFSET_OUT_OF_RANGE/,
     ],
   },
