@@ -3,29 +3,49 @@
 import { earlierSpellingsOf } from './earlier-spelling.ts'
 import type { EarlierPrincipal } from './principal.ts'
 
-/** An escaped zero byte, another control character, or the replacement for a byte that is no UTF-8. */
-const GARBLED = /\\00|[\p{Cc}\ufffd]/u
+/** A value that begins with an escaped zero byte, a control character, or the replacement for a byte that is no UTF-8. */
+const GARBLED = /[:=]\\00|[\p{Cc}\ufffd]/u
+/** One attribute of a subject, or the whole of a name that a mapping rule has made. */
+const ATTRIBUTE = /([\w.]+=)?((?:\\.|[^,+\\])+)/gs
 
-/** Several names share one such spelling, so it identifies nobody. */
+/** Several names share one such spelling, so it identifies nobody. A spelling in plain ASCII cannot be recognized. */
 export function isGarbled(principal: string): boolean {
   return GARBLED.test(principal)
 }
 
 /** The earlier spellings of a token's owner, with those of `principals` that may be garbled ones. These only deny. */
 export function ownerSpellingsOf(owner: string, principals: readonly string[]): EarlierPrincipal[] {
-  const own = readablePartOf(owner)
-  const garbled = [...new Set(principals)]
-    .filter((principal) => isGarbled(principal) && readablePartOf(principal) === own)
-    .map((principal) => ({ principal, grants: false }))
-  return [...earlierSpellingsOf(owner), ...garbled]
+  const own = attributesOf(owner)
+  const garbled = [...new Set(principals)].filter((principal) => {
+    const stored = attributesOf(principal)
+    const isSame = ({ key, value }: Attribute, at: number): boolean =>
+      key === own[at]?.key && value === own[at].value
+    const mayBeOwn = (it: Attribute, at: number): boolean =>
+      isSame(it, at) || (it.key === own[at]?.key && isGarblingOf(own[at].value, it.value))
+    return stored.length === own.length && stored.every(mayBeOwn) && !stored.every(isSame)
+  })
+  return [...earlierSpellingsOf(owner), ...garbled.map((it) => ({ principal: it, grants: false }))]
 }
 
-/** What the garbling leaves of a name: its bytes in ASCII without escapes, and one mark for each run of other bytes. */
-function readablePartOf(name: string): string {
-  const bytesOf = (char: string): string =>
-    String.fromCharCode(char.charCodeAt(0) >> 8, char.charCodeAt(0) & 0xff)
-  return name
-    .replace(/[^\0-\xff]/g, bytesOf)
-    .replace(/\\00|\\|\0/g, '')
-    .replace(/[\x80-\xff]+/g, '\ufffd')
+interface Attribute {
+  readonly key: string
+  /** Without escapes. */
+  readonly value: string
+}
+
+function attributesOf(principal: string): Attribute[] {
+  const name = principal.slice(principal.indexOf(':') + 1)
+  return Array.from(name.matchAll(ATTRIBUTE), ([, key = '', escaped = '']) => ({
+    key,
+    value: escaped.replace(/\\(00|.)/gs, (_, char: string) => (char === '00' ? '\0' : char)),
+  }))
+}
+
+/** A mapping rule may have changed the case after the garbling. */
+function isGarblingOf(value: string, stored: string): boolean {
+  const codes = value.split('').map((char) => char.charCodeAt(0))
+  const bmpString = codes.flatMap((code) => [code >> 8, code & 0xff])
+  return [bmpString, ...(codes.every((code) => code <= 0xff) ? [codes] : [])]
+    .map((bytes) => new TextDecoder().decode(Uint8Array.from(bytes)))
+    .some((text) => text !== value && text.toLowerCase() === stored.toLowerCase())
 }
