@@ -5,13 +5,18 @@ import { performance } from 'node:perf_hooks'
 import type { Clock } from '@actorlog/io-interfaces'
 import { wallClockMs } from '@actorlog/io-node'
 
-/** Read at the import, since the fake timers of Jest and Vitest replace `process.hrtime`. */
-const origin = Number(process.hrtime.bigint()) / 1e6 - performance.now()
+/** The fake timers of Jest and Vitest replace `process.hrtime`, before this import or after it. */
+const LOADED_ORIGIN = process.hrtime.bigint.name === 'hrtimeBigInt' ? readOrigin() : undefined
 
 /** Opens this thread's view of the process-wide clock. */
 export function openSharedClock(): Clock {
+  const origin = LOADED_ORIGIN ?? readOrigin()
   return {
     now: () => origin + performance.now(),
     timestamp: wallClockMs,
   }
+}
+
+function readOrigin(): number {
+  return Number(process.hrtime.bigint()) / 1e6 - performance.now()
 }

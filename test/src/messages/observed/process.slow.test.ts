@@ -45,9 +45,10 @@ for (const workers of [0, 1])
     t.equal(await outputOf('fake-ticks-main', workers), 'actor pool')
   })
 
-t.test('a deadline reaches a worker under a fake process.hrtime', async (t) => {
-  t.equal(await outputOf('fake-hrtime-main'), 'answered')
-})
+for (const moment of ['import', 'start'])
+  t.test(`a deadline reaches a worker, with a fake hrtime at the ${moment}`, async (t) => {
+    t.equal(await outputOf('fake-hrtime-main', moment), 'answered')
+  })
 
 t.test('a fake setImmediate holds up the actors until it fires', async (t) => {
   t.equal(await outputOf('fake-immediate-main'), 'held 0, released 1')
