@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { exit } from 'node:process'
+import { execPath, exit } from 'node:process'
 import { ROOT } from './workspaces.mjs'
 
 const STAMPS = 'node_modules/.cache/actorlog'
@@ -10,6 +10,11 @@ const STAMPS = 'node_modules/.cache/actorlog'
 /** Ends this process if the command fails. */
 export function run(/** @type {string[]} */ command) {
   if (!succeeds(command)) exit(1)
+}
+
+/** Runs the compiler on the package in a folder from the root. Ends this process if that fails. */
+export function compile(/** @type {string} */ folder) {
+  run([execPath, join(ROOT, 'node_modules/typescript/bin/tsc'), '-b', folder])
 }
 
 /** Runs a command in the root. Its output goes to stderr. */

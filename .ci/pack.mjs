@@ -16,8 +16,8 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
-import { argv, cwd, env, execPath, platform } from 'node:process'
-import { run } from './build-steps.mjs'
+import { argv, cwd, env, platform } from 'node:process'
+import { compile } from './build-steps.mjs'
 import { writeBundle } from './bundle.mjs'
 import { programName } from './bundle-plugin.mjs'
 import { writeDeclarations } from './declarations.mjs'
@@ -66,7 +66,7 @@ function writeManual(place) {
 /** Compiles a package that needs no other; returns its package.json for users. */
 function compiled(folder, manifest) {
   rmSync(join(ROOT, folder, 'dist'), { recursive: true, force: true })
-  run([execPath, join(ROOT, 'node_modules/typescript/bin/tsc'), '-b', folder])
+  compile(folder)
   const exports = exportsOf(folder).map(({ subpath, name }) => [
     subpath,
     { types: `./dist/${name}.d.ts`, default: `./dist/${name}.js` },

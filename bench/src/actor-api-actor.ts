@@ -4,7 +4,7 @@ import type * as Actors from 'actorlog/actors'
 import * as jobs from './actor-api-jobs.ts'
 
 export const actors: typeof Actors = await import(
-  new URL('bundle/actors.mjs', import.meta.resolve('actorlog')).href
+  new URL('../dist/bundle/actors.mjs', import.meta.resolve('actorlog')).href
 )
 
 export const worker: Actors.ActorDefinition<typeof jobs> = actors.actor('worker', {

@@ -47,14 +47,14 @@ async function sideOf({ actors, worker }: typeof own, threads: number): Promise<
 const other: typeof own | undefined =
   typeof values.beside !== 'string'
     ? undefined
-    : await import(pathToFileURL(join(values.beside, 'bench/src/actor-api-actor.ts')).href)
+    : await import(pathToFileURL(join(values.beside, 'bench/dist/actor-api-actor.js')).href)
 
 type Sides = Readonly<Record<string, (threads: number) => Promise<Side>>>
 
 const PEERS: Sides = {
   async piscina(threads) {
     const pool = new Piscina({
-      filename: new URL('./actor-api-jobs.ts', import.meta.url).href,
+      filename: new URL('./actor-api-jobs.js', import.meta.url).href,
       minThreads: threads,
       maxThreads: threads,
       // One thread is given many tasks at a time, as a mailbox is. A pool has the default, as ours has.
@@ -72,7 +72,7 @@ const PEERS: Sides = {
   async comlink(threads) {
     const all = Array.from({ length: threads }, () => {
       const { port1, port2 } = new MessageChannel()
-      const module = new URL('./actor-api-thread.ts', import.meta.url)
+      const module = new URL('./actor-api-thread.js', import.meta.url)
       const thread = new Worker(module, { workerData: port2, transferList: [port2] })
       return { thread, proxy: wrap<typeof Jobs>(port1) }
     })
@@ -177,7 +177,7 @@ async function onNewThreads(open: (threads: number) => Promise<Side>, load: Load
 
 async function openModule(threads: number): Promise<Pick<Side, 'run' | 'close'>> {
   const system = await actors.System.start({ workers: threads })
-  const { ask } = await system.pool<typeof Jobs>(new URL('./actor-api-jobs.ts', import.meta.url))
+  const { ask } = await system.pool<typeof Jobs>(new URL('./actor-api-jobs.js', import.meta.url))
   return { run: (job) => ask.run(job), close: () => system.close() }
 }
 

@@ -21,7 +21,7 @@ export class AllocationMeter implements Disposable {
   static async listen(path: string): Promise<AllocationMeter> {
     const meter = new AllocationMeter()
     await once(meter.#server.listen(path), 'listening')
-    const preload = new URL('allocation-thread.ts', import.meta.url)
+    const preload = new URL('allocation-thread.js', import.meta.url)
     env['NODE_OPTIONS'] = `${env['NODE_OPTIONS'] ?? ''} --import ${preload}`
     env['ALLOCATION_METER'] = path
     return meter

@@ -2,7 +2,7 @@
 // keys, six partitions, three replicas, idempotent producers with acks=all, consumers in a group. The clients take
 // turns, and the CPU figures are those of the client's process alone, for a gigabyte of values.
 //
-//   node bench/src/clients.bench.ts [--quick] [--only REGEX] [--gate]
+//   node bench/dist/clients.bench.js [--quick] [--only REGEX] [--gate]
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

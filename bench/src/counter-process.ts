@@ -31,7 +31,7 @@ export class CounterProcess implements AsyncDisposable {
 
   static async start(
     options: CounterOptions,
-    program: string | URL = new URL('counter-child.ts', import.meta.url),
+    program: string | URL = new URL('counter-child.js', import.meta.url),
   ): Promise<CounterProcess> {
     const child = fork(program, [JSON.stringify(options)], { serialization: 'advanced' })
     const exited = once(child, 'exit')

@@ -2,7 +2,7 @@
 // before its answer. Each side is one server and one Node.js process with the counter's code, under the same load.
 // Entities run twice: with their default number of partitions, and with one.
 //
-//   node bench/src/entities-http.bench.ts [--concurrency 1,50,500] [--seconds 3] [--rounds 5] [--sync-ms 0]
+//   node bench/dist/entities-http.bench.js [--concurrency 1,50,500] [--seconds 3] [--rounds 5] [--sync-ms 0]
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -2,7 +2,7 @@
 // and beside a peer or a floor. Each side of each round is a new process, whose programs are in bench/clients/features.
 // The figures are operations for a second of its CPU time, without that of the brokers.
 //
-//   node bench/src/features.bench.ts [--only GROUP_OR_LOAD,…] [--rounds 3]
+//   node bench/dist/features.bench.js [--only GROUP_OR_LOAD,…] [--rounds 3]
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

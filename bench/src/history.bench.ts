@@ -1,7 +1,7 @@
 // The time that the facts take with 200 and with 2,000 topics and groups, and the heap of a cluster with a history
 // under many records and many clients. `small --only writes --beside CHECKOUT` has the cost of a write.
 //
-//   node bench/src/history.bench.ts
+//   node bench/dist/history.bench.js
 import { memoryUsage } from 'node:process'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'

@@ -5,7 +5,7 @@
 //   paced    the same at a fixed rate, for the tail's latency: at full speed that would only restate the throughput
 //   replay   a consumer reads everything from the disk, beside a producer at that rate
 //
-//   node bench/src/kept.bench.ts [--gigabytes 20] [--rate MB_PER_SECOND] [--rounds 1] [--warm-up SECONDS]
+//   node bench/dist/kept.bench.js [--gigabytes 20] [--rate MB_PER_SECOND] [--rounds 1] [--warm-up SECONDS]
 //                                 [--against HOST:PORT --pids 4711,4712,4713 [--stop-idle]]
 import { statfsSync } from 'node:fs'
 import { parseArgs } from 'node:util'

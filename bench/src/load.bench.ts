@@ -1,7 +1,7 @@
 // How much three brokers take and give, and what a gigabyte costs them in CPU seconds. With another cluster in the
 // same run, each load goes to one and then to the other, and the figures that matter are the ratios:
 //
-//   node bench/src/load.bench.ts --against 127.0.0.1:29092 --pids 4711,4712,4713 [--stop-idle]
+//   node bench/dist/load.bench.js --against 127.0.0.1:29092 --pids 4711,4712,4713 [--stop-idle]
 //
 // With --hooks the other cluster is ours without fault hooks, which shows what they cost while none is armed.
 // big and small keep several requests in flight on one connection to each broker; connectionsBig and connectionsSmall

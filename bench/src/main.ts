@@ -20,7 +20,7 @@ import { type Planned, planOf } from './quoted/plan.ts'
 import { readResult, whyPartial, writeResult } from './quoted/results.ts'
 import { tableOf } from './table.ts'
 
-const SUFFIX = '.bench.ts'
+const SUFFIX = '.bench.js'
 /** These stop the side that is idle. */
 const ALTERNATING = ['load', 'kept']
 const BESIDE_KAFKA = [...ALTERNATING, 'transactions', 'share-group']

@@ -2,7 +2,7 @@
 // `close`. Each round has a new process, which first spawns, asks and stops 10,000 actors. With workers, `close` also
 // ends the threads.
 //
-//   node bench/src/many-actors.bench.ts [--few 20000] [--many 200000] [--workers 0,2] [--rounds 3]
+//   node bench/dist/many-actors.bench.js [--few 20000] [--many 200000] [--workers 0,2] [--rounds 3]
 import { parseArgs } from 'node:util'
 import { bench, type Figure } from './bench.ts'
 import type { Measured } from './savina/loads.ts'

@@ -1,7 +1,7 @@
 // What ten thousand partitions cost: made, left by a third of their leaders, kept in memory. And how soon a cluster
 // serves after a clean stop with a thousand of them, and after a crash with a gigabyte of logs.
 //
-//   node bench/src/many-partitions.bench.ts --partitions 10000
+//   node bench/dist/many-partitions.bench.js --partitions 10000
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

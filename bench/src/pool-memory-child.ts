@@ -4,7 +4,7 @@ import type * as Actors from 'actorlog/actors'
 import type * as Jobs from './actor-api-jobs.ts'
 
 const THREADS = 2
-const JOBS = new URL('./actor-api-jobs.ts', import.meta.url)
+const JOBS = new URL('./actor-api-jobs.js', import.meta.url)
 
 /** Resident bytes: after the first results, and the peak by the end of each load. */
 export type PoolMemory = Readonly<Record<'started' | 'tiny' | 'bytes-1MiB', number>>
@@ -15,7 +15,7 @@ interface Pool {
 }
 
 async function openOurs(): Promise<Pool> {
-  const bundle = new URL('bundle/actors.mjs', import.meta.resolve('actorlog'))
+  const bundle = new URL('../dist/bundle/actors.mjs', import.meta.resolve('actorlog'))
   const { System }: typeof Actors = await import(bundle.href)
   const system = await System.start({ workers: THREADS })
   const { ask } = await system.pool<typeof Jobs>(JOBS)

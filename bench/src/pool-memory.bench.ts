@@ -1,7 +1,7 @@
 // The resident memory of a process with a pool of two threads, beside piscina. Each round of each side is a new
 // process.
 //
-//   node bench/src/pool-memory.bench.ts [--rounds 3]
+//   node bench/dist/pool-memory.bench.js [--rounds 3]
 import { execFileSync } from 'node:child_process'
 import { execPath } from 'node:process'
 import { fileURLToPath } from 'node:url'
@@ -10,7 +10,7 @@ import { bench, type Figure } from './bench.ts'
 import type { PoolMemory } from './pool-memory-child.ts'
 
 const MOMENTS = ['started', 'tiny', 'bytes-1MiB'] as const
-const CHILD = fileURLToPath(new URL('./pool-memory-child.ts', import.meta.url))
+const CHILD = fileURLToPath(new URL('./pool-memory-child.js', import.meta.url))
 const RUN_MS_MAX = 120_000
 
 const { values } = parseArgs({ options: { rounds: { type: 'string', default: '3' } } })

@@ -33,7 +33,7 @@ export class ProcessorProcess implements Application, Disposable {
   }
 
   private constructor(options: ProcessOptions) {
-    this.#child = fork(new URL('processor-child.ts', import.meta.url), [JSON.stringify(options)])
+    this.#child = fork(new URL('processor-child.js', import.meta.url), [JSON.stringify(options)])
     this.#exited = once(this.#child, 'exit')
     this.pid = this.#child.pid ?? Number.NaN
   }

@@ -17,7 +17,7 @@ const sleeper = new Sleeper(toUs)
 
 function startThread(via: RingThreadOptions['via'], perRound: number): Worker {
   const workerData: RingThreadOptions = { via, ring, ownWord: toThread, peerWord: toUs, perRound }
-  return new Worker(new URL('./ring-thread.ts', import.meta.url), { workerData })
+  return new Worker(new URL('./ring-thread.js', import.meta.url), { workerData })
 }
 
 function sendByRing(): void {

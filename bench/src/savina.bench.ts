@@ -1,7 +1,7 @@
 // Plain actors beside Erlang's processes and nact: four loads of the Savina suite (Imam and Sarkar, 2014), awaited
 // asks, spawning, an idle actor's memory, and Skynet. `actorlog` and Erlang have two threads, and nact has one.
 //
-//   node bench/src/savina.bench.ts [--only ping-pong,skynet] [--rounds 5] [--peers erlang,nact] [--beside CHECKOUT]
+//   node bench/dist/savina.bench.js [--only ping-pong,skynet] [--rounds 5] [--peers erlang,nact] [--beside CHECKOUT]
 //     [--actors 20000] [--leaves 100000]
 //
 // `--beside` adds the library of another built checkout, on one thread and on two. `--peers=` leaves out both peers.

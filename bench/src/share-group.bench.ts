@@ -3,7 +3,7 @@
 // `protocol` has two members per broker that do not decode the records; `client` has three of our share consumers.
 // With another cluster of three brokers in the same run, the figures that matter are the ratios:
 //
-//   node bench/src/share-group.bench.ts --against 127.0.0.1:29092
+//   node bench/dist/share-group.bench.js --against 127.0.0.1:29092
 import { randomUUID } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -54,7 +54,7 @@ async function hoursPerMinute(): Promise<number> {
       secondsEach: SHORT_SECONDS,
       realMs: SHORT_REAL_MS,
     }
-    const thread = new Worker(new URL('./simulation-thread.ts', import.meta.url), { workerData })
+    const thread = new Worker(new URL('./simulation-thread.js', import.meta.url), { workerData })
     const [pace] = await once(thread, 'message')
     return pace as number
   })

@@ -40,7 +40,7 @@ export interface SmallLoads extends AsyncDisposable {
 
 /** Three bare threads, which get the same requests from the same client as the brokers. */
 export async function floorLoad(folder: string): Promise<SmallLoad & Disposable> {
-  const child = fork(new URL('floor-child.ts', import.meta.url), [folder])
+  const child = fork(new URL('floor-child.js', import.meta.url), [folder])
   const [{ port }] = await once(child, 'message')
   const topic = LoadedTopic.ledBy('floor', { host: '127.0.0.1', port })
   return {
@@ -95,7 +95,7 @@ export async function idleLoads(side: Side): Promise<SmallLoads> {
 /** Counters with the default number of partitions, called from the process that runs them. Each answer is checked. */
 export async function entityLoads(side: Side): Promise<SmallLoads> {
   const { pid, bootstrapServers: servers } = side.cluster
-  const program = join(side.checkout, 'bench/src/counter-child.ts')
+  const program = join(side.checkout, 'bench/dist/counter-child.js')
   const counters = await CounterProcess.start({ servers, name: 'small' }, program)
   const counts = new Uint32Array(COUNTERS)
   await counters.load({ counts, concurrency: 50 })

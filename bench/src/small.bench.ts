@@ -2,7 +2,7 @@
 // And what one record costs a processor. Counts hardly move with the machine's noise, so tune by them. CPU time is
 // taken in other rounds, in turn with the floor.
 //
-//   node bench/src/small.bench.ts [--only writes,idle,entities,processors] [--rounds 5] [--beside CHECKOUT]
+//   node bench/dist/small.bench.js [--only writes,idle,entities,processors] [--rounds 5] [--beside CHECKOUT]
 //     [--loads by-key,by-new-key,map,lookup,join] [--records 1000000] [--brief]
 //
 // `--beside` names another built checkout, whose loads then alternate with this one's. `--brief` takes no counts, and

@@ -2,7 +2,7 @@
 // replicas, and commits. One producer shows the latency of the protocol, sixteen the cost. With another cluster in the
 // same run, the figures that matter are the ratios:
 //
-//   node bench/src/transactions.bench.ts --against 127.0.0.1:29092
+//   node bench/dist/transactions.bench.js --against 127.0.0.1:29092
 import { randomUUID } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -3,7 +3,7 @@
 // a join, and maps of text that is not ASCII and of JSON. Each side is one process, and repeats each load until
 // its rate is level. `backlog.ts` says what is timed.
 //
-//   node bench/src/windowed-count.bench.ts [--loads by-key,by-new-key,map,lookup,join,not-ascii,json]
+//   node bench/dist/windowed-count.bench.js [--loads by-key,by-new-key,map,lookup,join,not-ascii,json]
 //     [--records 1000000] [--rounds 3] [--warm-up 600] [--processes 1] [--against HOST:PORT]
 //
 // --warm-up is the most seconds for one load on one side. --processes runs that many processes of ours in turn, each

@@ -3,7 +3,7 @@
 // workflow. Temporal's steps are activities, on its development server, which does not show its speed in production.
 // Then a new process of ours takes runs into a sleep of 30 days, and is left idle; its memory is all that is resident.
 //
-//   node bench/src/workflows.bench.ts [--open 1,100] [--seconds 3] [--rounds 3] [--sleeping 100000]
+//   node bench/dist/workflows.bench.js [--open 1,100] [--seconds 3] [--rounds 3] [--sleeping 100000]
 //                                      [--starting-seconds 600] [--idle-seconds 15] [--peers DBOS,Temporal]
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'

@@ -31,7 +31,7 @@ atExit(() => {
 })
 
 export function startActorlog(workers: number, checkout: string = pathOf('../../..')): SideProcess {
-  const words = ['--expose-gc', pathOf('actorlog-child.ts'), `${workers}`]
+  const words = ['--expose-gc', pathOf('actorlog-child.js'), `${workers}`]
   return startProcess(execPath, words, { SAVINA_CHECKOUT: resolve(checkout) })
 }
 
@@ -40,7 +40,7 @@ export function nact(): Peer | undefined {
   if (folder === undefined) return skip('nact', 'npm could not install it')
   return {
     version: NACT,
-    start: () => startProcess(execPath, ['--expose-gc', pathOf('nact-child.ts'), folder]),
+    start: () => startProcess(execPath, ['--expose-gc', pathOf('nact-child.js'), folder]),
   }
 }
 
