@@ -18,6 +18,8 @@ const kafka = await (mode === 'kraft' ? container.withKraft() : container).start
 const reader = await new GenericContainer('actorlog:latest')
   .withNetwork(network)
   .withCommand(['/bin/sleep', 'infinity'])
+  // By default the start would wait for the image's health check, which needs a broker in this container.
+  .withWaitStrategy(Wait.forSuccessfulCommand('true'))
   .start()
 
 const brokers = [`${kafka.getHost()}:${kafka.getMappedPort(9093)}`]
