@@ -3,7 +3,7 @@
 import { earlierSpellingsOf } from './earlier-spelling.ts'
 import type { EarlierPrincipal } from './principal.ts'
 
-/** A value that begins with an escaped zero byte, a control character, or the replacement for a byte that is no UTF-8. */
+/** An escaped zero byte that begins a value, a control character, or the replacement for a byte that is no UTF-8. */
 const GARBLED = /[:=]\\00|[\p{Cc}\ufffd]/u
 /** One attribute of a subject, or the whole of a name that a mapping rule has made. */
 const ATTRIBUTE = /([\w.]+=)?((?:\\.|[^,+\\])+)/gs
