@@ -1,6 +1,6 @@
 // A debugger, as an editor has one: it attaches to every thread, and stands at the first breakpoint for some time.
 //
-//   node --experimental-websocket debug.mjs SECONDS WORD...    runs `node --inspect WORD...`
+//   node debug.mjs SECONDS WORD...    runs `node --inspect WORD...`
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'

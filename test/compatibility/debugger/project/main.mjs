@@ -1,11 +1,13 @@
-// Stops once, at the place that the argument names, and prints what came of it. All timeouts are the defaults.
+// Stops once, at the place that the argument names, and prints what came of it. A stop has the default timeouts.
 import { Cluster } from 'actorlog'
 import { System } from 'actorlog/actors'
 import { cart, clerk, order, stopHere } from './shop.mjs'
 
 const [place, workers = '1', threads] = process.argv.slice(2)
 const cluster = await Cluster.start({ threads: threads === 'threads' })
-const system = await System.start({ workers: Number(workers), cluster })
+// By default, a plain actor may block its thread for as long as its `handlerTimeout`.
+const limits = place === 'loop' ? { blockedTimeout: '10s' } : {}
+const system = await System.start({ workers: Number(workers), cluster, ...limits })
 const problems = []
 system.watch(({ type }) => {
   if (/died|failed|timedOut/i.test(type)) problems.push(type)

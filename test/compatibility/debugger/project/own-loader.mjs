@@ -1,4 +1,5 @@
 // A loader that actorlog does not know, for `node --import`.
-import { register } from 'node:module'
+import { registerHooks } from 'node:module'
+import { load } from './own-hooks.mjs'
 
-register('./own-hooks.mjs', import.meta.url)
+registerHooks({ load })
