@@ -114,20 +114,39 @@ final class BrokerMethods {
   }
 
   public Map<String, Exception> addTopicsWithResults(String... names) {
-    topics.addAll(List.of(names));
-    return create(withDefaults(names));
+    if (listsFailedTopics()) {
+      topics.addAll(List.of(names));
+    }
+    return createAndList(withDefaults(names));
   }
 
   public Map<String, Exception> addTopicsWithResults(NewTopic... added) {
+    Set<String> names = listsFailedTopics() ? topics : new HashSet<>(topics);
     for (NewTopic topic : added) {
-      if (!topics.add(topic.name())) {
+      if (!names.add(topic.name())) {
         throw new IllegalArgumentException("topic already exists: " + topic.name());
       }
       if (topic.replicationFactor() > cluster.attributes.count()) {
         throw new IllegalArgumentException(topic.name() + " has more replicas than brokers");
       }
     }
-    return create(added);
+    return createAndList(added);
+  }
+
+  /** Before 4.2.1, Spring's broker also lists a topic that it could not create. */
+  private static boolean listsFailedTopics() {
+    return isBefore(4, 2, 1);
+  }
+
+  private Map<String, Exception> createAndList(NewTopic... added) {
+    Map<String, Exception> results = create(added);
+    results.forEach(
+        (name, failure) -> {
+          if (failure == null) {
+            topics.add(name);
+          }
+        });
+    return results;
   }
 
   public void consumeFromAllEmbeddedTopics(Consumer<?, ?> consumer) {

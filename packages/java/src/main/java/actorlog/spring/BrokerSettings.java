@@ -56,6 +56,11 @@ final class BrokerSettings {
     settings.put("default.replication.factor", "" + (isUnreplicated ? 1 : count));
     settings.put("offsets.topic.replication.factor", "" + (isKraft ? count : 1));
     settings.put("offsets.topic.num.partitions", isKraft ? "50" : "5");
+    if (!SpringKafkaTypes.isBefore(4, 2, 1)) {
+      settings.put("offsets.topic.num.partitions", "1");
+      settings.put("transaction.state.log.num.partitions", "1");
+      settings.put("share.coordinator.state.topic.num.partitions", "1");
+    }
     settings.put("log.segment.delete.delay.ms", isKraft ? "60000" : "1000");
     settings.put("min.insync.replicas", "1");
     settings.put("transaction.state.log.replication.factor", "" + Math.min(3, count));
