@@ -150,3 +150,17 @@ t.test('a result holds at most twice its memory, also without a content size', a
     t.ok(result.buffer.byteLength <= 2 * length, `${result.buffer.byteLength} bytes`)
   }
 })
+
+t.test('the next borrowed result frees the previous one, and no other memory', async (t) => {
+  const read = (bytes: Uint8Array, isBorrowed: boolean) => {
+    const result = zstd.decompress(zstd.compress(bytes), MIB, { isBorrowed })
+    if (result instanceof CodecFault) throw new Error(result.message)
+    return result
+  }
+  const small = ORDERS.subarray(0, 600)
+  const results = [read(ORDERS, false), read(small, true), read(ORDERS, true), read(ORDERS, true)]
+  t.same(
+    results.map(({ length }) => length),
+    [ORDERS.length, small.length, 0, ORDERS.length],
+  )
+})

@@ -13,6 +13,9 @@ const WINDOW_LOG_MAX = 31
 /** For frames without a content size, such as Java's. */
 const GUESSED_RATIO = 8
 
+/** The memory of the last borrowed result, if it has memory of its own. */
+let borrowed: ArrayBuffer | undefined
+
 export const zstd: Codec = {
   id: 4,
   name: 'zstd',
@@ -43,8 +46,19 @@ export const zstd: Codec = {
     const result = inflateWithin('zstd', maxBytes, expectedBytes, (limits) =>
       zstdDecompressSync(bytes, { ...limits, params, rejectGarbageAfterEnd: true }),
     )
-    if (isBorrowed || result instanceof CodecFault) return result
+    if (result instanceof CodecFault) return result
+    if (isBorrowed) return lend(result)
     // The result is a view of a chunk of the guessed size, which each record that a program keeps would hold in memory.
     return expectedBytes > 2 * result.length ? Buffer.from(result) : result
   },
+}
+
+/** Frees the previous borrowed result now. Left to V8, the buffers of a busy broker would cause full collections. */
+function lend(result: Uint8Array): Uint8Array {
+  borrowed?.transfer(0)
+  const { buffer } = result
+  // A smaller buffer may be Node's pool, which other code shares.
+  borrowed =
+    buffer instanceof ArrayBuffer && buffer.byteLength > Buffer.poolSize ? buffer : undefined
+  return result
 }

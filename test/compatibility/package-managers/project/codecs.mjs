@@ -5,7 +5,8 @@ const cluster = await Cluster.start({ brokers: 1 })
 const value = Array.from({ length: 50_000 }, (_, at) => at).join()
 const whole = []
 for (const compression of ['gzip', 'snappy', 'lz4', 'zstd']) {
-  await cluster.producer({ compression }).send(compression, { value })
+  // The check of the second batch frees the memory of the first.
+  for (const _ of [1, 2]) await cluster.producer({ compression }).send(compression, { value })
   for await (const record of cluster.consumer({ topics: compression, group: compression })) {
     if (String(record.value) === value) whole.push(compression)
     break
