@@ -161,6 +161,6 @@ t.test('the next borrowed result frees the previous one, and no other memory', a
   const results = [read(ORDERS, false), read(small, true), read(ORDERS, true), read(ORDERS, true)]
   t.same(
     results.map(({ length }) => length),
-    [ORDERS.length, small.length, 0, ORDERS.length],
+    [ORDERS.length, 0, 0, ORDERS.length],
   )
 })

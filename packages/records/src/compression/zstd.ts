@@ -13,6 +13,9 @@ const WINDOW_LOG_MAX = 31
 /** For frames without a content size, such as Java's. */
 const GUESSED_RATIO = 8
 
+/** A larger buffer is no part of Node's pool, which other code shares. */
+const ownBytesMin = (): number => 2 * Buffer.poolSize
+
 /** The memory of the last borrowed result, if it has memory of its own. */
 let borrowed: ArrayBuffer | undefined
 
@@ -43,7 +46,8 @@ export const zstd: Codec = {
     const { constants, zstdDecompressSync } = zlib()
     const params = { [constants.ZSTD_d_windowLogMax]: WINDOW_LOG_MAX }
     const expectedBytes = frames.claimedBytes || bytes.length * GUESSED_RATIO
-    const result = inflateWithin('zstd', maxBytes, expectedBytes, (limits) =>
+    const chunkBytes = isBorrowed ? Math.max(expectedBytes, ownBytesMin()) : expectedBytes
+    const result = inflateWithin('zstd', maxBytes, chunkBytes, (limits) =>
       zstdDecompressSync(bytes, { ...limits, params, rejectGarbageAfterEnd: true }),
     )
     if (result instanceof CodecFault) return result
@@ -57,8 +61,6 @@ export const zstd: Codec = {
 function lend(result: Uint8Array): Uint8Array {
   borrowed?.transfer(0)
   const { buffer } = result
-  // A smaller buffer may be Node's pool, which other code shares.
-  borrowed =
-    buffer instanceof ArrayBuffer && buffer.byteLength > Buffer.poolSize ? buffer : undefined
+  borrowed = buffer instanceof ArrayBuffer && buffer.byteLength > ownBytesMin() ? buffer : undefined
   return result
 }
