@@ -15,6 +15,10 @@ t.test('each garbling of each attribute denies', async (t) => {
     ['CN=田中', 'CN=u0N-'],
     ['CN=김철수', 'CN=\ufffd@\u0320\ufffd\x18'],
     ['田中', 'U0N-'],
+    // A mapping rule has added text.
+    ['app@Shop', '\\00a\\00p\\00p@Shop'],
+    ['svc-app', 'svc-\\00a\\00p\\00p'],
+    ['zoë@corp', '\\00z\\00o\\00\ufffd@corp'],
   ] as const)
     t.same(spellingsAmong(owner, stored), [{ principal: `User:${stored}`, grants: false }], owner)
 })
@@ -37,4 +41,9 @@ t.test('a backslash in a user name is no garbling', async (t) => {
     names.map((name) => isGarbled(`User:${name}`)),
     [false, false, true, true, true],
   )
+})
+
+t.test('a zero byte within a value is a garbling', async (t) => {
+  for (const name of ['svc-\\00a\\00p\\00p', 'CN=u0\\00a,O=Shop', 'svc-\\001\\002'])
+    t.ok(isGarbled(`User:${name}`), name)
 })

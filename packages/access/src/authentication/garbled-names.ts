@@ -3,8 +3,11 @@
 import { earlierSpellingsOf } from './earlier-spelling.ts'
 import type { EarlierPrincipal } from './principal.ts'
 
-/** An escaped zero byte that begins a value, a control character, or the replacement for a byte that is no UTF-8. */
-const GARBLED = /[:=]\\00|[\p{Cc}\ufffd]/u
+/**
+ * An escaped zero byte, a control character, or the replacement for a byte that is no UTF-8. In a user name such as
+ * `CORP\00123`, further digits follow the zeros.
+ */
+const GARBLED = /[:=]\\00|\\00(?!\d)|\\00\d\\00|[\p{Cc}\ufffd]/u
 /** One attribute of a subject, or the whole of a name that a mapping rule has made. */
 const ATTRIBUTE = /([\w.]+=)?((?:\\.|[^,+\\])+)/gs
 
@@ -15,13 +18,17 @@ export function isGarbled(principal: string): boolean {
 
 /** The earlier spellings of a token's owner, with those of `principals` that may be garbled ones. These only deny. */
 export function ownerSpellingsOf(owner: string, principals: readonly string[]): EarlierPrincipal[] {
-  const own = attributesOf(owner)
+  const own = attributesOf(owner).map((it) => ({ ...it, garblings: garblingsOf(it.value) }))
+  const isSame = ({ key, value }: Attribute, at: number): boolean =>
+    key === own[at]?.key && value === own[at].value
+  const mayBeOwn = (it: Attribute, at: number): boolean =>
+    isSame(it, at) ||
+    (it.key === own[at]?.key && own[at].garblings.includes(it.value.toLowerCase()))
+  const readable = readablePartOf(owner)
   const garbled = [...new Set(principals)].filter((principal) => {
+    // Text that a mapping rule has added is not garbled, so the attributes of such a name do not match.
+    if (isGarbled(principal) && readablePartOf(principal) === readable) return true
     const stored = attributesOf(principal)
-    const isSame = ({ key, value }: Attribute, at: number): boolean =>
-      key === own[at]?.key && value === own[at].value
-    const mayBeOwn = (it: Attribute, at: number): boolean =>
-      isSame(it, at) || (it.key === own[at]?.key && isGarblingOf(own[at].value, it.value))
     return stored.length === own.length && stored.every(mayBeOwn) && !stored.every(isSame)
   })
   return [...earlierSpellingsOf(owner), ...garbled.map((it) => ({ principal: it, grants: false }))]
@@ -41,11 +48,22 @@ function attributesOf(principal: string): Attribute[] {
   }))
 }
 
-/** A mapping rule may have changed the case after the garbling. */
-function isGarblingOf(value: string, stored: string): boolean {
+/** In lower case, as a mapping rule may have changed the case after the garbling. */
+function garblingsOf(value: string): string[] {
   const codes = value.split('').map((char) => char.charCodeAt(0))
   const bmpString = codes.flatMap((code) => [code >> 8, code & 0xff])
   return [bmpString, ...(codes.every((code) => code <= 0xff) ? [codes] : [])]
     .map((bytes) => new TextDecoder().decode(Uint8Array.from(bytes)))
-    .some((text) => text !== value && text.toLowerCase() === stored.toLowerCase())
+    .filter((text) => text !== value)
+    .map((text) => text.toLowerCase())
+}
+
+/** What the garbling leaves of a name: its bytes in ASCII without escapes, and one mark for each run of other bytes. */
+function readablePartOf(name: string): string {
+  const bytesOf = (char: string): string =>
+    String.fromCharCode(char.charCodeAt(0) >> 8, char.charCodeAt(0) & 0xff)
+  return name
+    .replace(/[^\0-\xff]/g, bytesOf)
+    .replace(/\\00|\\|\0/g, '')
+    .replace(/[\x80-\xff]+/g, '\ufffd')
 }
