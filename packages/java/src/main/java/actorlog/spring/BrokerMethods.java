@@ -105,7 +105,8 @@ final class BrokerMethods {
   }
 
   public void addTopics(String... names) {
-    throwFirstOf(create(withDefaults(names)));
+    NewTopic[] added = withDefaults(names);
+    throwFirstOf(isBefore(4, 2, 1) ? create(added) : createAndList(added));
     topics.addAll(List.of(names));
   }
 
