@@ -78,7 +78,9 @@ public class Checks {
         long offset = producer.send(ORDER).get().offset();
         for (var outage : outages) {
           outage[0].run();
-          var sent = producer.send(ORDER);
+          // A producer that has lost all its brokers forgets its topics, and then blocks in `send` itself.
+          var sent = new FutureTask<>(() -> producer.send(ORDER).get());
+          Thread.ofPlatform().daemon().start(sent);
           contains("TimeoutException", failureOf(() -> sent.get(300, TimeUnit.MILLISECONDS)));
           outage[1].run();
           same(++offset, sent.get().offset());
