@@ -2,10 +2,9 @@
 // several times as long to load.
 import type * as Actors from 'actorlog/actors'
 import * as jobs from './actor-api-jobs.ts'
+import { exportUrl, OWN_LIBRARY } from './checkout-export.ts'
 
-export const actors: typeof Actors = await import(
-  new URL('../dist/bundle/actors.mjs', import.meta.resolve('actorlog')).href
-)
+export const actors: typeof Actors = await import(exportUrl(OWN_LIBRARY, 'actorlog/actors'))
 
 export const worker: Actors.ActorDefinition<typeof jobs> = actors.actor('worker', {
   module: import.meta.url,

@@ -2,7 +2,12 @@
 import { createRequire } from 'node:module'
 import { pathToFileURL } from 'node:url'
 
+/** The URL of the package's folder in this checkout. */
+export const OWN_LIBRARY: string = new URL('..', import.meta.resolve('actorlog')).href
+
 /** The URL of the module `name`, such as `actorlog/actors`. `library` is the URL of the package's folder. */
 export function exportUrl(library: string, name: string): string {
-  return pathToFileURL(createRequire(`${library}/`).resolve(name)).href
+  const { href } = pathToFileURL(createRequire(`${library}/`).resolve(name))
+  // A checkout exports its source, but stripping types would cost the measured process time and memory.
+  return href.replace(/\/src\/([\w-]+)\.ts$/, '/dist/bundle/$1.mjs')
 }

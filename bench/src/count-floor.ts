@@ -1,8 +1,10 @@
 // The least that a program on our client must do to count by key and minute, exactly once: changed counts, results and
 // offsets share a transaction every 100 ms. It has no retries, timers or recovery.
-import { type ConnectedCluster, codec, topic } from 'actorlog'
+import type { ConnectedCluster } from 'actorlog'
+import { exportUrl, OWN_LIBRARY } from './checkout-export.ts'
 import { type Job, PARTITIONS, WINDOW_MS } from './processor-loads.ts'
 
+const { codec, topic }: typeof import('actorlog') = await import(exportUrl(OWN_LIBRARY, 'actorlog'))
 const COMMIT_MS = 100
 const text = { key: codec.string, value: codec.string, partitions: PARTITIONS }
 

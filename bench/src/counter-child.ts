@@ -2,11 +2,14 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import process from 'node:process'
-import { Cluster } from 'actorlog'
-import { System } from 'actorlog/actors'
+import { exportUrl, OWN_LIBRARY } from './checkout-export.ts'
 import { callCounters, counterEntity } from './counter-load.ts'
 import type { CounterOptions, Loaded, LoadOrder } from './counter-process.ts'
 
+const { Cluster }: typeof import('actorlog') = await import(exportUrl(OWN_LIBRARY, 'actorlog'))
+const { System }: typeof import('actorlog/actors') = await import(
+  exportUrl(OWN_LIBRARY, 'actorlog/actors')
+)
 const { servers, name, partitions }: CounterOptions = JSON.parse(process.argv[2] ?? '')
 const counter = counterEntity(name, partitions)
 const cluster = await Cluster.connect(servers)

@@ -1,6 +1,10 @@
 // The load of the entity benchmarks: calls that add one to a stored counter. Each answer is checked.
 import type { EntityDefinition } from 'actorlog/actors'
-import { entity } from 'actorlog/actors'
+import { exportUrl, OWN_LIBRARY } from './checkout-export.ts'
+
+const { entity }: typeof import('actorlog/actors') = await import(
+  exportUrl(OWN_LIBRARY, 'actorlog/actors')
+)
 
 /** Adds one to a counter, and resolves with its new value. `caller` is a number below the concurrency. */
 export type Add = (id: string, caller: number) => Promise<number>

@@ -2,6 +2,7 @@
 import { argv, memoryUsage, resourceUsage, stdout } from 'node:process'
 import type * as Actors from 'actorlog/actors'
 import type * as Jobs from './actor-api-jobs.ts'
+import { exportUrl, OWN_LIBRARY } from './checkout-export.ts'
 
 const THREADS = 2
 const JOBS = new URL('./actor-api-jobs.js', import.meta.url)
@@ -15,8 +16,7 @@ interface Pool {
 }
 
 async function openOurs(): Promise<Pool> {
-  const bundle = new URL('../dist/bundle/actors.mjs', import.meta.resolve('actorlog'))
-  const { System }: typeof Actors = await import(bundle.href)
+  const { System }: typeof Actors = await import(exportUrl(OWN_LIBRARY, 'actorlog/actors'))
   const system = await System.start({ workers: THREADS })
   const { ask } = await system.pool<typeof Jobs>(JOBS)
   return { run: (job) => ask.run(job), close: () => system.close() }
