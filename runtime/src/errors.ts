@@ -1,4 +1,5 @@
 // The errors this library throws; their codes are never reused.
+import { isError, stackOf, textOf } from '@actorlog/io-node/errors'
 
 /** Stable error codes. */
 export type ActorErrorCode =
@@ -84,5 +85,5 @@ export class ActorError extends Error {
 
 /** An error with its stack as a string, so that it can cross threads. */
 export function describeError(error: unknown): string {
-  return error instanceof Error ? (error.stack ?? String(error)) : String(error)
+  return (isError(error) ? stackOf(error) : undefined) ?? textOf(error)
 }

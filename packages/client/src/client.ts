@@ -2,6 +2,7 @@
 
 import type { Address } from '@actorlog/io-interfaces'
 import { tlsClientSockets } from '@actorlog/io-node'
+import { messageOf } from '@actorlog/io-node/errors'
 import type { Api } from '@actorlog/protocol'
 import type { Admin } from './admin/admin.ts'
 import { expectFields } from './admin/arguments.ts'
@@ -263,7 +264,7 @@ function tlsSockets(
   try {
     return { sockets: tlsClientSockets(options) }
   } catch (cause) {
-    const why = cause instanceof Error ? cause.message : String(cause)
+    const why = messageOf(cause)
     throw new ActorlogError('INVALID_ARGUMENT', `a certificate or key cannot be used: ${why}`, {
       cause,
       hint: 'check that key and certificate belong together, and the passphrase',

@@ -9,6 +9,7 @@ import {
   shortLivedCopy,
   stringifyBigints,
 } from '@actorlog/bytes'
+import { textOf } from '@actorlog/io-node/errors'
 import type { RecordPart } from '@actorlog/records'
 import { ActorlogError } from './errors.ts'
 import { pathOf, withExpectedNumbers } from './expected-numbers.ts'
@@ -248,7 +249,7 @@ function encodedJson(
   try {
     return JSON.stringify(value)
   } catch (error) {
-    if (!/BigInt/.test(String(error))) throw error
+    if (!/BigInt/.test(textOf(error))) throw error
   }
   const written = stringifyBigints(value)
   try {

@@ -1,5 +1,6 @@
 // The client's only error class: a stable code (Kafka's name where there is one) and a hint on what to do. The
 // client's own codes come first in `hints`; a code is never reused with another meaning.
+import { isInstance } from '@actorlog/io-node/errors'
 
 /**
  * What became of the records of a call that failed. 'not-written': they are not in the log, and never will be.
@@ -98,7 +99,7 @@ export function detailOf(error: ActorlogError): ErrorDetail {
 
 /** Wraps a broken invariant, so that callers are rejected rather than left waiting forever. */
 export function bugOf(whom: 'producer' | 'consumer', cause: unknown): ActorlogError {
-  if (cause instanceof ActorlogError) return cause
+  if (isInstance(cause, ActorlogError)) return cause
   return new ActorlogError('INTERNAL', `internal error in the ${whom}`, { cause })
 }
 

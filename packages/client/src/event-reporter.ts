@@ -3,6 +3,7 @@
 
 import type { Millis } from '@actorlog/io-interfaces'
 import { textWithoutCredentials } from '@actorlog/io-node/credentials'
+import { isError, messageOf } from '@actorlog/io-node/errors'
 import type { ClientDoors } from './doors.ts'
 import { invalidArgument } from './errors.ts'
 import type { ClientEvent, CommitFailedEvent, RetryEvent } from './events.ts'
@@ -65,7 +66,7 @@ export class EventReporter {
     Promise.resolve({ ...event, message: textWithoutCredentials(event.message) })
       .then(hook)
       .catch((error: unknown) => {
-        const why = error instanceof Error ? error.message : typeof error
+        const why = isError(error) ? messageOf(error) : typeof error
         this.#warn('ACTORLOG_ON_EVENT_FAILED', `onEvent failed (${why}) for: ${event.message}`)
       })
   }

@@ -1,6 +1,7 @@
 // What `codec.json` makes of an integer beyond 2^53: the type that its option or its schema asks for, or else a bigint.
 
 import { isRoundedInteger } from '@actorlog/bytes'
+import { isError, messageOf, setMessage } from '@actorlog/io-node/errors'
 import { ActorlogError } from './errors.ts'
 
 /** The options of `codec.json`. */
@@ -66,16 +67,10 @@ export function noteBigintGiven(): void {
 
 /** Adds the option to the message of an error that such a bigint may have caused. */
 export function explainBigint(error: unknown): void {
-  if (!hasGivenBigint || !(error instanceof Error)) return
-  const { message, stack } = error
-  if (!/bigint/i.test(message) || String(message).includes(ADVICE)) return
-  // An error may be frozen.
-  Reflect.set(error, 'message', `${message} (${ADVICE})`)
-  Reflect.set(
-    error,
-    'stack',
-    stack?.replace(message, () => error.message),
-  )
+  if (!hasGivenBigint || !isError(error)) return
+  const message = messageOf(error)
+  if (/bigint/i.test(message) && !message.includes(ADVICE))
+    setMessage(error, `${message} (${ADVICE})`)
 }
 
 /** A bigint within a value. */

@@ -1,12 +1,13 @@
 // Marks errors with what became of the records of their call.
 
+import { isInstance } from '@actorlog/io-node/errors'
 import { ActorlogError, type Outcome } from './errors.ts'
 
 /** The error with this outcome. Errors of the application, such as the reason of its signal, stay as they are. */
 export function withOutcome(error: ActorlogError, outcome: Outcome): ActorlogError
 export function withOutcome(error: unknown, outcome: Outcome): unknown
 export function withOutcome(error: unknown, outcome: Outcome): unknown {
-  const isSettled = !(error instanceof ActorlogError) || error.outcome === outcome
+  const isSettled = !isInstance(error, ActorlogError) || error.outcome === outcome
   return isSettled ? error : error.with({ outcome })
 }
 

@@ -2,6 +2,7 @@
 // not reconnect in step.
 
 import { exponentialBackoffMs, type Random } from '@actorlog/io-interfaces'
+import { isInstance } from '@actorlog/io-node/errors'
 import type { Deadline } from './deadline.ts'
 import { ActorlogError } from './errors.ts'
 import type { EventReporter } from './event-reporter.ts'
@@ -19,7 +20,7 @@ export function backoffMs(attempt: number, random: Random): number {
 
 /** Whether the same call may succeed later. */
 export function isRetriable(error: unknown): error is ActorlogError {
-  return error instanceof ActorlogError && error.retriable
+  return isInstance(error, ActorlogError) && error.retriable
 }
 
 /**
@@ -51,5 +52,5 @@ export async function retrying<T>(
 }
 
 function isTimeOver(error: unknown): boolean {
-  return error instanceof ActorlogError && error.code === 'TIMED_OUT'
+  return isInstance(error, ActorlogError) && error.code === 'TIMED_OUT'
 }

@@ -1,5 +1,16 @@
 // Redacts the errors that we store or print. A database names its URL in them, and an HTTP client its whole request.
+
 import { types } from 'node:util'
+import {
+  entriesOf,
+  fieldOf,
+  fieldsOf,
+  isError,
+  messageOf,
+  nameOf,
+  stackOf,
+  textOf,
+} from './errors.ts'
 import { isPlainPrototype } from './plain-prototype.ts'
 
 const HIDDEN = '[redacted]'
@@ -14,6 +25,7 @@ const LONG_SECRET_KEY = /^(?!.*(?:page|next|continuation)).*(?:token|signature)$
 const LONG = 12
 /** Where clients keep what they have sent. Any header or parameter in it may be a key. */
 const REQUEST_KEY = /^_?(?:config|options|req|request|requestOptions)$/
+const REQUEST_FIELDS = ['headers', 'getHeaders', 'method', 'url', 'path']
 /** JSON within JSON has backslashes before its quotes. */
 const QUOTE = String.raw`\\{0,7}["']`
 const PARAMETER = '(?<![a-z]|(?:page|next|continuation)[-_])(?:token|pwd)'
@@ -78,35 +90,41 @@ function copyOf(value: unknown, outer: readonly unknown[], left: { objects: numb
   if (typeof value === 'function') return '[Function]'
   if (typeof value !== 'object' || value === null) return value
   if (outer.length === DEPTH_MAX || outer.includes(value) || --left.objects < 0) return '[Object]'
-  if (types.isDate(value) || types.isRegExp(value) || ArrayBuffer.isView(value)) return value
-  if (types.isArrayBuffer(value)) return value
+  if (hasNoFields(value)) return value
   const path = [...outer, value]
   const field = (key: unknown, item: unknown): unknown => {
+    const name = textOf(key)
     const isLong =
-      typeof item === 'string' &&
-      item.length >= LONG &&
-      LONG_SECRET_KEY.test(String(key).slice(0, 100))
-    if (isLong || SECRET_KEY.test(String(key))) return hidden(copyOf(item, path, left))
-    return copyOf(REQUEST_KEY.test(String(key)) ? addressOf(item) : item, path, left)
+      typeof item === 'string' && item.length >= LONG && LONG_SECRET_KEY.test(name.slice(0, 100))
+    if (isLong || SECRET_KEY.test(name)) return hidden(copyOf(item, path, left))
+    return copyOf(REQUEST_KEY.test(name) ? addressOf(item) : item, path, left)
   }
   try {
     if (Array.isArray(value)) return value.map((it, at) => field(nameBefore(value, at), it))
     if (types.isSet(value)) return new Set([...value].map((item) => copyOf(item, path, left)))
     if (types.isMap(value)) return new Map([...value].map(([key, it]) => [key, field(key, it)]))
-    if (value instanceof Error || types.isNativeError(value)) return errorCopy(value, field)
+    if (isError(value)) return errorCopy(value, field)
     // A socket or an agent leads to the whole client.
     if ('emit' in value && !isPlainObject(value)) return responseOf(value, field)
     // A command of a database's client, such as AUTH.
     if ('args' in value && /^(?:auth|hello)$/i.test(String(Object(value).name)))
       return { name: Object(value).name, args: hidden(copyOf(value.args, path, left)) }
-    const fields = Object.entries(value).map(([key, item]) => [key, field(key, item)])
+    const fields = entriesOf(value).map(([key, item]) => [key, field(key, item)])
     return fields.length === 0 && 'status' in value
       ? responseOf(value, field)
       : Object.fromEntries(fields)
   } catch {
-    // A getter has thrown.
+    // A getter or a Proxy has thrown.
     return '[Object]'
   }
+}
+
+/** Such a value stays as it is. The tag of a Temporal value also tells one of another realm. */
+function hasNoFields(value: object): boolean {
+  if (types.isDate(value) || types.isRegExp(value)) return true
+  if (ArrayBuffer.isView(value) || types.isArrayBuffer(value)) return true
+  const tag = fieldOf(value, Symbol.toStringTag)
+  return typeof tag === 'string' && tag.startsWith('Temporal.')
 }
 
 /** Headers also come as pairs, and as a flat list of names and values. The arguments of a command have flags. */
@@ -129,24 +147,29 @@ type Field = (key: string, item: unknown) => unknown
 
 function errorCopy(error: Error, field: Field): Error {
   const copy = new Error()
-  for (const key of new Set(['name', 'message', 'stack', ...Object.getOwnPropertyNames(error)])) {
-    const enumerable = Object.prototype.propertyIsEnumerable.call(error, key)
-    const value = field(key, Reflect.get(error, key))
-    Object.defineProperty(copy, key, { value, enumerable, configurable: true })
+  const message = fieldOf(error, 'message')
+  // The names of its fields tell the secrets of a message that is an object.
+  const texts = { name: nameOf(error), message: message ?? messageOf(error), stack: stackOf(error) }
+  const enumerable = new Set(Object.keys(error))
+  for (const [key, item] of [...Object.entries(texts), ...fieldsOf(error)]) {
+    const value = field(key, item)
+    Object.defineProperty(copy, key, { value, enumerable: enumerable.has(key), configurable: true })
   }
   return copy
 }
 
 function responseOf(response: object, field: Field): unknown {
   const keys = ['status', 'statusCode', 'statusText', 'body'].filter((key) => key in response)
-  return Object.fromEntries(keys.map((key) => [key, field(key, Reflect.get(response, key))]))
+  return Object.fromEntries(keys.map((key) => [key, field(key, fieldOf(response, key))]))
 }
 
 function addressOf(request: unknown): unknown {
   if (typeof request !== 'object' || request === null) return request
-  if (!('headers' in request || 'getHeaders' in request)) return request
-  const { method, url, path } = Object(request)
-  return { method, url: `${url ?? path ?? ''}`.replace(/\?.*/s, '') }
+  const [headers, getHeaders, method, url, path] = REQUEST_FIELDS.map((key) =>
+    fieldOf(request, key),
+  )
+  if (headers === undefined && getHeaders === undefined) return request
+  return { method, url: textOf(url ?? path ?? '').replace(/\?.*/s, '') }
 }
 
 function isPlainObject(value: unknown): value is Record<string, unknown> {

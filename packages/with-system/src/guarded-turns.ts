@@ -4,7 +4,7 @@ import { syncBuiltinESMExports } from 'node:module'
 import { setImmediate } from 'node:timers'
 import timersPromises from 'node:timers/promises'
 import type { ClientDoors } from '@actorlog/client'
-import { ActorError, codeOf } from '@actorlog/runtime/actors'
+import { ActorError, codeOf, isError, messageOf, setMessage } from '@actorlog/runtime/actors'
 import { RealHandles } from '@actorlog/simulator/hosted/inside/real-handles'
 import { virtualDate } from '@actorlog/simulator/hosted/inside/virtual-clock'
 import {
@@ -79,13 +79,12 @@ export class GuardedTurns {
 
   /** Virtual time may have run out before the real world could answer, and then nothing else shows the cause. */
   explained(error: unknown): unknown {
-    if (!(error instanceof Error) || !TIMEOUTS.includes(codeOf(error))) return error
+    if (!isError(error) || !TIMEOUTS.includes(codeOf(error))) return error
     const seen =
       this.#started.size > 0 ? ` (this run has started: ${[...this.#started].join(', ')})` : ''
     const note = `Virtual time does not wait for real timers, connections, or asynchronous crypto and zlib${seen}.`
-    const message = `${error.message}\n${note}`
-    const stack = error.stack?.replace(error.message, () => message)
-    return Object.assign(error, { message, stack })
+    setMessage(error, `${messageOf(error)}\n${note}`)
+    return error
   }
 
   close(): void {

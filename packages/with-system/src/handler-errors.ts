@@ -1,7 +1,13 @@
 // Adds the errors of handlers to that of a failed test. No caller gets the error of a tell, a processor or a step, so
 // the test itself may have seen only that an output is missing.
-import { types } from 'node:util'
-import { type ActorEvent, type HandlerOrigin, messageOf } from '@actorlog/runtime/actors'
+import {
+  type ActorEvent,
+  type HandlerOrigin,
+  isError,
+  messageOf,
+  setMessage,
+  stackOf,
+} from '@actorlog/runtime/actors'
 
 type Place = Pick<HandlerOrigin, 'name' | 'id' | 'handler'>
 
@@ -24,7 +30,7 @@ export class HandlerErrors {
   add({ name, id, handler }: Place, error: unknown): void {
     const message = messageOf(error)
     if (this.#noted.some((it) => it.place.name === name && message.includes(it.message))) return
-    const site = /^\s+(at .*)$/m.exec(String(Object(error).stack))?.[1]
+    const site = /^\s+(at .*)$/m.exec(stackOf(error) ?? '')?.[1]
     if (this.#noted.length === NOTED_MAX) this.#hasMore = true
     else this.#noted.push({ place: { name, id, handler }, message, site })
   }
@@ -47,10 +53,7 @@ export class HandlerErrors {
       ...untold.flatMap(linesOf),
       ...(this.#hasMore ? ['  and further errors'] : []),
     ].join('\n')
-    if (!types.isNativeError(error)) return new Error(message, { cause: error })
-    // Before the message changes, as V8 may build the stack at its first use.
-    const stack = error.stack?.replace(error.message, () => message)
-    const isChanged = Reflect.set(error, 'message', message) && Reflect.set(error, 'stack', stack)
+    const isChanged = isError(error) && setMessage(error, message)
     return isChanged ? error : new Error(message, { cause: error })
   }
 }

@@ -3,7 +3,9 @@
 //   spawn ──▶ starting ──▶ running ──▶ stopped
 //                ▲            │ throws
 //                └── pause ◀──┘ or its parent fails, up to the node
+
 import { assert, sometimes } from '@actorlog/assert'
+import { isInstance } from '@actorlog/io-node/errors'
 import type { ActorRef, AnyRef } from '../actor.ts'
 import { ActorError, describeError } from '../errors.ts'
 import type { ActorKind } from '../kinds.ts'
@@ -106,7 +108,7 @@ export class Lifecycle {
       this.stop(cell)
     } else if (decision === 'escalate') {
       // From here on the parent's supervision decides.
-      const reason = error instanceof Escalation ? error.cause : error
+      const reason = isInstance(error, Escalation) ? error.cause : error
       if (cell.parts.parent === undefined) this.#core.failThread(reason)
       else this.fail(cell.parts.parent, reason)
     } else {
@@ -133,7 +135,7 @@ export class Lifecycle {
 
   #decide(cell: Cell, error: unknown): Supervision['onFailure'] {
     const { supervision } = cell.parts
-    if (error instanceof Escalation) return 'escalate'
+    if (isInstance(error, Escalation)) return 'escalate'
     if (supervision.onFailure !== 'restart') return supervision.onFailure
     cell.failures.failed(supervision, this.#core.now)
     return cell.failures.isEnough(supervision) ? 'escalate' : 'restart'

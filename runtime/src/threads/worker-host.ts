@@ -1,6 +1,8 @@
 // Connects the parts of a worker: the actors' core, its wire and mesh, its arena, its loop. To the core this is the
 // `ThreadHost`, to the supervisor the `WorkerControl`.
+
 import { getHeapStatistics } from 'node:v8'
+import { isError, textOf } from '@actorlog/io-node/errors'
 import { Sleeper } from 'sharedarraybuffer-ringbuffer'
 import type { AnyRef, ReplyTo } from '../actor.ts'
 import { Arena } from '../arena/arena.ts'
@@ -134,7 +136,7 @@ export class WorkerHost implements ThreadHost, WorkerControl {
 
   failed(error: unknown): void {
     this.#loop.close()
-    setImmediate(() => endThread(error instanceof Error ? error : new Error(String(error))))
+    setImmediate(() => endThread(isError(error) ? error : new Error(textOf(error))))
   }
 
   progressed(): void {

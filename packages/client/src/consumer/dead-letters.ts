@@ -1,7 +1,7 @@
 // The dead-letter topic of a run: records that could not be handled are copied there, with their origin and the error.
 
-import { inspect } from 'node:util'
 import { textWithoutCredentials, withoutCredentials } from '@actorlog/io-node/credentials'
+import { inspected, isError, stackOf, textOf } from '@actorlog/io-node/errors'
 import { KafkaAdmin } from '../admin/kafka-admin.ts'
 import { ActorlogError } from '../errors.ts'
 import { KafkaProducer } from '../producer/kafka-producer.ts'
@@ -89,6 +89,6 @@ export class DeadLetters {
 }
 
 function errorText(error: unknown): string {
-  const isError = typeof error === 'object' && error !== null && 'stack' in error
-  return isError ? String(error) : inspect(withoutCredentials(error))
+  const isErrorLike = isError(error) || stackOf(error) !== undefined
+  return isErrorLike ? textOf(error) : inspected(withoutCredentials(error))
 }

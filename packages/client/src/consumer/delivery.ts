@@ -2,6 +2,7 @@
 // when the next one is asked for.
 
 import type { Millis } from '@actorlog/io-interfaces'
+import { messageOf } from '@actorlog/io-node/errors'
 import { errorCodes } from '@actorlog/protocol'
 import type { RecordHeader } from '@actorlog/records'
 import { bytesToDecode, type Codec } from '../codec.ts'
@@ -438,7 +439,7 @@ function decoded(
   try {
     return part === 'key' ? decodeKey(codec, at) : decodeValue(codec, at, isCopied)
   } catch (cause) {
-    const why = cause instanceof Error ? cause.message : String(cause)
+    const why = messageOf(cause)
     const { topic, partition, offset } = at
     throw new ActorlogError(
       'INVALID_RECORD',

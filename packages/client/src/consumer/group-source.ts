@@ -3,6 +3,7 @@
 // and only then does the member rejoin.
 
 import type { Millis } from '@actorlog/io-interfaces'
+import { isInstance } from '@actorlog/io-node/errors'
 import { errorCodes } from '@actorlog/protocol'
 import { Deadline } from '../deadline.ts'
 import { ActorlogError, bugOf } from '../errors.ts'
@@ -212,7 +213,7 @@ export class GroupSource implements Source {
   }
 
   #failed(error: unknown): void {
-    const isCallback = error instanceof CallbackFailure
+    const isCallback = isInstance(error, CallbackFailure)
     // After close there is no loop left to report to: `stop` throws it.
     if (isCallback && this.#isStopped) this.#callbackFailure = error
     else this.#hooks.failed(isCallback ? error.cause : error)

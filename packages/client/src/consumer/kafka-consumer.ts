@@ -1,6 +1,7 @@
 // Implements the Consumer interface: connects the loop, the fetcher, the group and the commits.
 
 import type { Millis } from '@actorlog/io-interfaces'
+import { isInstance } from '@actorlog/io-node/errors'
 import { expectGiven } from '../admin/arguments.ts'
 import { Deadline } from '../deadline.ts'
 import type { CallOptions } from '../duration.ts'
@@ -242,7 +243,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
       this.#check(this.#isClosed)
       await this.#source.commit(new Deadline(this.#cluster.doors, options, '30s'))
     } catch (error) {
-      const hasOutcome = error instanceof ActorlogError && error.outcome !== undefined
+      const hasOutcome = isInstance(error, ActorlogError) && error.outcome !== undefined
       throw hasOutcome ? error : withOutcome(error, 'not-written')
     }
   }

@@ -1,6 +1,7 @@
 // The source of a consumer's partitions: all partitions of its topics, or those its group assigns.
 
 import type { Millis } from '@actorlog/io-interfaces'
+import { isInstance } from '@actorlog/io-node/errors'
 import { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
 import type { TransactionOffsets } from '../transactions/transaction.ts'
@@ -104,7 +105,7 @@ export function alone(cluster: Cluster, hooks: SourceHooks): Source {
   return {
     start: () => {
       begin().catch((error: unknown) => {
-        hooks.failed(error instanceof CallbackFailure ? error.cause : error)
+        hooks.failed(isInstance(error, CallbackFailure) ? error.cause : error)
       })
     },
     resubscribe: () => cluster.refreshSoon(),

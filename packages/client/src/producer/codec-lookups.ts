@@ -1,6 +1,7 @@
 // Encodes records once their codecs have looked up what they need, such as the id of a schema. Meanwhile the records
 // keep their places in their topic's lane.
 
+import { isInstance, textOf } from '@actorlog/io-node/errors'
 import { sizeOfPart } from '@actorlog/records'
 import { type Codec, copyForEncoding } from '../codec.ts'
 import { Deadline } from '../deadline.ts'
@@ -103,10 +104,9 @@ export async function encodeAfter(
       }
     }
   } catch (cause) {
-    const error =
-      cause instanceof ActorlogError
-        ? cause
-        : new ActorlogError('INVALID_RECORD', `${topic}: ${String(cause)}`, { cause })
+    const error = isInstance(cause, ActorlogError)
+      ? cause
+      : new ActorlogError('INVALID_RECORD', `${topic}: ${textOf(cause)}`, { cause })
     const result = error.with({ outcome: 'not-written', topic })
     for (const { deferred } of records) deferred.result = result
   }

@@ -1,5 +1,6 @@
 // Checks what a caller gives to the producer, and says what is wrong with it.
 
+import { isInstance } from '@actorlog/io-node/errors'
 import { errorCodes } from '@actorlog/protocol'
 import type { HeaderPart } from '@actorlog/records'
 import { HALF_A_PAIR } from '../codec.ts'
@@ -25,7 +26,7 @@ const manyRecords = 'use sendBatch(topic, records) or sendAll(topic, records) fo
 
 /** The error of one record of a `sendBatch`, which names that record. */
 export function invalidAt(index: number, error: unknown): unknown {
-  if (!(error instanceof ActorlogError)) return error
+  if (!isInstance(error, ActorlogError)) return error
   return new ActorlogError(error.code, `records[${index}]: ${error.message}`, detailOf(error))
 }
 

@@ -2,6 +2,7 @@
 // is unknown or the buffer is full.
 
 import type { Millis } from '@actorlog/io-interfaces'
+import { isInstance } from '@actorlog/io-node/errors'
 import { errorCodes } from '@actorlog/protocol'
 import { Deadline } from '../deadline.ts'
 import { type CallOptions, durationMs } from '../duration.ts'
@@ -167,7 +168,7 @@ export class KafkaProducer implements Producer {
         return begin()
       })
     } catch (error) {
-      if (error instanceof ActorlogError && error.outcome !== undefined) throw error
+      if (isInstance(error, ActorlogError) && error.outcome !== undefined) throw error
       // The timeout ends only the wait.
       throw withOutcome(error, hasBegun ? 'unknown' : 'not-written')
     }

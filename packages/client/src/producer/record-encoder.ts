@@ -3,6 +3,7 @@
 
 import { Buffer } from 'node:buffer'
 import type { Millis } from '@actorlog/io-interfaces'
+import { messageOf } from '@actorlog/io-node/errors'
 import {
   encodeHeaders,
   type HeaderPart,
@@ -167,7 +168,7 @@ export function encodePart(topic: AnyTopic, part: 'key' | 'value', given: unknow
   try {
     encoded = encodeToText(codec, given ?? null)
   } catch (cause) {
-    throw refused(topic, part, cause instanceof Error ? cause.message : String(cause), cause)
+    throw refused(topic, part, messageOf(cause), cause)
   }
   if ((typeof encoded === 'string' && givesText(codec)) || encoded === null) return encoded
   return expectBytes(topic, part, encoded)

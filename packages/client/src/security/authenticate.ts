@@ -1,5 +1,6 @@
 // Authenticates a connection with SASL, at its start or again before its session ends (KIP-368).
 
+import { isInstance, messageOf } from '@actorlog/io-node/errors'
 import { errorCodes } from '@actorlog/protocol'
 import { saslHandshakeApi } from '@actorlog/protocol/client/17-sasl-handshake'
 import { saslAuthenticateApi } from '@actorlog/protocol/client/36-sasl-authenticate'
@@ -81,8 +82,8 @@ async function tokenOf(token: OAuthSasl['token'], deadline: Deadline): Promise<s
       noToken('the token function did not finish within requestTimeout'),
     )
   } catch (cause) {
-    if (cause instanceof ActorlogError) throw cause
-    throw noToken(cause instanceof Error ? cause.message : String(cause), cause)
+    if (isInstance(cause, ActorlogError)) throw cause
+    throw noToken(messageOf(cause), cause)
   }
 }
 

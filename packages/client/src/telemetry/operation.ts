@@ -3,6 +3,7 @@
 import type { Address } from '@actorlog/io-interfaces'
 import { nodeClock } from '@actorlog/io-node'
 import { textWithoutCredentials, withoutCredentials } from '@actorlog/io-node/credentials'
+import { fieldOf, isError, isInstance } from '@actorlog/io-node/errors'
 import { SendBatchError } from '../producer/send-batch-error.ts'
 import type { Api, Attributes, Context, Span, Tracer } from './api.ts'
 import type { MetricSink } from './metrics.ts'
@@ -149,13 +150,15 @@ export class Operation {
 
   fail(error: unknown, end: OperationEnd = {}): void {
     if (this.#isEnded) return
-    const { code, name, message } = Object(error)
-    const shown = this.#span && error instanceof Error && withoutCredentials(error)
+    const [code, name, message] = ['code', 'name', 'message'].map((key) => fieldOf(error, key))
+    const shown = this.#span && isError(error) && withoutCredentials(error)
     if (shown instanceof Error) this.#span?.recordException(shown)
-    const type = [code, name].find((it) => typeof it === 'string' && ERROR_TYPE.test(it))
+    const type = [code, name]
+      .filter((it) => typeof it === 'string')
+      .find((it) => ERROR_TYPE.test(it))
     const text = [message, error].find((it) => typeof it === 'string')
     this.#span?.setStatus({ code: STATUS_ERROR, message: textWithoutCredentials(text ?? '') })
-    const results = error instanceof SendBatchError ? error.results : []
+    const results = isInstance(error, SendBatchError) ? error.results : []
     const written = results.filter((it) => !(it instanceof Error)).length
     this.#end({ written, ...end }, type ?? '_OTHER')
   }

@@ -7,6 +7,7 @@
 // that is refused goes on to abort. If an earlier attempt may have committed and that abort is refused too, nobody can
 // tell the outcome any more: the last state is then `unknown`.
 
+import { isInstance } from '@actorlog/io-node/errors'
 import { errorCodes } from '@actorlog/protocol'
 import type { Consumer, TopicPartition } from '../consumer/consumer.ts'
 import { Deadline } from '../deadline.ts'
@@ -287,7 +288,7 @@ export class KafkaTransaction implements Transaction {
     this.#state = 'aborting'
     this.#error = error
     const reason =
-      this.#errorForOthers ?? (error instanceof ActorlogError ? error : abortedError(error))
+      this.#errorForOthers ?? (isInstance(error, ActorlogError) ? error : abortedError(error))
     // Only the old protocol keeps the epoch, and with it the gaps that unsent batches leave in the sequence numbers.
     this.needsNewEpoch = !this.#session.hasEpochPerTransaction && this.#pendingCalls > 0
     this.#extending?.abort(reason)
@@ -313,7 +314,7 @@ export class KafkaTransaction implements Transaction {
       this.#state = committed ? 'committed' : 'aborted'
       if (committed) for (const tell of this.#whenCommitted) tell()
     } catch (error) {
-      const isRefusal = error instanceof ActorlogError && error.errno !== undefined
+      const isRefusal = isInstance(error, ActorlogError) && error.errno !== undefined
       if (!isRefusal || error.retriable || error.errno === errorCodes.UNKNOWN_SERVER_ERROR) {
         throw unconfirmed(error, this.outcome === 'unknown' ? 'commit' : 'abort')
       }
@@ -330,7 +331,7 @@ export class KafkaTransaction implements Transaction {
 
   /** A partition only knows that the epoch is old. Whether the producer may go on shows when it aborts. */
   async #explained(error: unknown, deadline: Deadline): Promise<unknown> {
-    if (!(error instanceof ActorlogError)) return error
+    if (!isInstance(error, ActorlogError)) return error
     const isOfEpoch = isStaleEpoch(error.errno)
     if (isOfEpoch) {
       await this.finish(deadline).catch(() => {
@@ -360,7 +361,7 @@ const runAgain = 'the transaction is aborted; run it again from its beginning'
 
 /** The error of the call that has failed a transaction, marked as another's and without its `results`. */
 function forOtherCalls(error: unknown): ActorlogError {
-  if (!(error instanceof ActorlogError)) return abortedError(error)
+  if (!isInstance(error, ActorlogError)) return abortedError(error)
   const message = `another call has failed the transaction: ${error.message}`
   return new ActorlogError(error.code, message, {
     ...detailOf(error),
@@ -402,7 +403,7 @@ function timedOutError(cause: ActorlogError): ActorlogError {
 }
 
 function unconfirmed(error: unknown, verb: 'commit' | 'abort'): unknown {
-  if (!(error instanceof ActorlogError) || error.code === 'CLOSED') return error
+  if (!isInstance(error, ActorlogError) || error.code === 'CLOSED') return error
   return new ActorlogError(error.code, `the ${verb} was not confirmed: ${error.message}`, {
     retriable: true,
     hint: `call ${verb}() again to learn the outcome`,

@@ -1,5 +1,6 @@
 // `producer.transaction(work)`: commits when the function returns, and aborts when it throws.
 
+import { isInstance } from '@actorlog/io-node/errors'
 import type { Deadline } from '../deadline.ts'
 import type { CallOptions } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
@@ -23,7 +24,7 @@ export async function runTransaction<T>(
   } catch (error) {
     await tx[Symbol.asyncDispose]()
     // The function may have called `commit` itself.
-    const isOverdue = error instanceof ActorlogError && error.code === 'TRANSACTION_ABORTED'
+    const isOverdue = isInstance(error, ActorlogError) && error.code === 'TRANSACTION_ABORTED'
     throw isOverdue && tx.outcome === 'unknown' ? mayBeCommitted(error) : error
   }
   try {
@@ -31,7 +32,7 @@ export async function runTransaction<T>(
     return result
   } catch (error) {
     await tx[Symbol.asyncDispose]()
-    if (!(error instanceof ActorlogError) || error.code === 'OUTCOME_UNKNOWN') throw error
+    if (!isInstance(error, ActorlogError) || error.code === 'OUTCOME_UNKNOWN') throw error
     // The caller has no transaction on which to repeat the commit, and must not take the call for retriable.
     throw tx.outcome === 'unknown' ? mayBeCommitted(error) : withOutcome(error, 'aborted')
   }

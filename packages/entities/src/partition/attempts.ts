@@ -6,6 +6,7 @@ import {
   inEmptyContext,
   intercept,
   interceptorsOf,
+  isInstance,
   isThenable,
   traceHandler,
 } from '@actorlog/runtime/actors'
@@ -241,5 +242,7 @@ export class Attempts {
 /** Also that of an ask within the ask. */
 function isAskDeadline(error: unknown): boolean {
   if (codeOf(error) === 'ACTOR_ASK_DEADLINE') return true
-  return error instanceof ActorError && error.code === 'ACTOR_FAILED' && isAskDeadline(error.cause)
+  return (
+    isInstance(error, ActorError) && error.code === 'ACTOR_FAILED' && isAskDeadline(error.cause)
+  )
 }

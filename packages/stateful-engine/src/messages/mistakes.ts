@@ -1,5 +1,5 @@
 // The errors that no outage causes, and no waiting cures.
-import { codeOf } from '@actorlog/runtime/actors'
+import { codeOf, fieldOf, isError } from '@actorlog/runtime/actors'
 
 const CODES: readonly unknown[] = [
   'ACTOR_DEADLOCK',
@@ -14,13 +14,13 @@ const marked = new WeakSet<Error>()
 
 /** For an error whose code does not tell, such as that of a codec, which may have any code or none. */
 export function asMistake(error: unknown): unknown {
-  if (error instanceof Error) marked.add(error)
+  if (isError(error)) marked.add(error)
   return error
 }
 
 /** Also for an error that has a mistake among its causes. */
 export function isMistake(error: unknown, depth = 0): boolean {
   if (CODES.includes(codeOf(error))) return true
-  if (!(error instanceof Error) || depth === CAUSES_MAX) return false
-  return marked.has(error) || isMistake(error.cause, depth + 1)
+  if (!isError(error) || depth === CAUSES_MAX) return false
+  return marked.has(error) || isMistake(fieldOf(error, 'cause'), depth + 1)
 }

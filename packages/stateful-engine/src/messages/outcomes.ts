@@ -5,6 +5,8 @@ import { textWithoutCredentials, withoutCredentials } from '@actorlog/io-node/cr
 import {
   ActorError,
   codeOf,
+  fieldOf,
+  isError,
   messageOf,
   packThrown,
   RefusalError,
@@ -68,10 +70,10 @@ export function summaryOf(error: unknown): string {
 export function summaryWithCauses(error: unknown): string {
   let text = summaryOf(error)
   let link = error
-  for (let depth = 0; depth < CAUSES_MAX && link instanceof Error; depth++) {
-    link = link.cause
+  for (let depth = 0; depth < CAUSES_MAX && isError(link); depth++) {
+    link = fieldOf(link, 'cause')
     // Any other value may be a whole request or response.
-    if (!(link instanceof Error) && typeof link !== 'string') break
+    if (!isError(link) && typeof link !== 'string') break
     const isNew = !text.includes(summaryOf(messageOf(link) || link))
     if (isNew) text += `, caused by: ${summaryOf(link)}`
   }

@@ -1,4 +1,5 @@
 // Reads a value in the format of `value-format.ts`, also as any V8 has written it. The bytes may be anybody's. Pure.
+import { hasField } from '@actorlog/io-node/errors'
 import { ActorError, deserialize, messageOf } from '@actorlog/runtime/actors'
 import {
   ERROR_CLASSES,
@@ -26,7 +27,7 @@ const names: string[] = Array(NAME_SLOTS).fill('')
  * Whether `deserializeValue` has thrown this for a value that a later release or a later Node.js may be able to read.
  */
 export function isFromNewerCode(error: unknown): boolean {
-  return typeof error === 'object' && error !== null && NEWER in error
+  return hasField(error, NEWER)
 }
 
 /** The type is the caller's claim, as that of `JSON.parse`. Throws ACTOR_NOT_ENCODABLE. */

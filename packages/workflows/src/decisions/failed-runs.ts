@@ -1,4 +1,5 @@
 // Tells the failed runs whose work is not done, as after an outage, from those that have come to an answer. Pure.
+import { fieldOf, itemsOf } from '@actorlog/io-node/errors'
 import { codeOf, isRefusal, messageOf, unpackThrown } from '@actorlog/runtime/actors'
 import type { Entry, Outcome } from '../store/records.ts'
 import type { Changes } from './changes.ts'
@@ -26,9 +27,10 @@ export function awaitsRetry(changes: Changes): boolean {
 export function causesOf(...errors: unknown[]): unknown[] {
   const all = new Set(errors)
   for (const error of all) {
-    const { cause, errors: members = error } = isRefusal(error) ? {} : Object(error)
+    if (isRefusal(error)) continue
+    const cause = fieldOf(error, 'cause')
     if (cause !== undefined) all.add(cause)
-    if (Array.isArray(members)) for (const member of members) all.add(member)
+    for (const member of itemsOf(fieldOf(error, 'errors') ?? error) ?? []) all.add(member)
   }
   return [...all]
 }

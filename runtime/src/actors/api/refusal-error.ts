@@ -1,4 +1,5 @@
 // The error by which a handler refuses a message without failing.
+import { hasField } from '@actorlog/io-node/errors'
 import type { ActorErrorCode } from '../../errors.ts'
 
 /** An own field, since a class does not survive the way to another thread, a topic, or a second bundle. */
@@ -35,5 +36,5 @@ export class RefusalError extends Error {
 
 /** Whether an error is a `RefusalError`, or the copy of one. */
 export function isRefusal(error: unknown): error is RefusalError {
-  return typeof error === 'object' && error !== null && Object.hasOwn(error, REFUSAL_MARK)
+  return hasField(error, REFUSAL_MARK)
 }

@@ -5,6 +5,7 @@
 // with 'unknown' although its handler has finished.
 import { assert } from '@actorlog/assert'
 import type { Clock, Millis } from '@actorlog/io-interfaces'
+import { fieldOf, itemsOf, messageOf } from '@actorlog/io-node/errors'
 import { ActorError } from '../../errors.ts'
 import { type Address, labelOf } from '../api/address.ts'
 import type { ActorEvent } from '../api/events.ts'
@@ -15,7 +16,7 @@ import { DROPPED, type FailedHandler, type Frame, type Loss, STOP } from '../tra
 import type { Peer } from '../transport/peer.ts'
 import type { Peers } from '../transport/peers.ts'
 import { discard, type Packed } from '../values/packed.ts'
-import { codeOf, messageOf } from '../values/thrown.ts'
+import { codeOf } from '../values/thrown.ts'
 import type { Envelope } from './mailbox.ts'
 import type { Outbox } from './outbox.ts'
 
@@ -85,10 +86,11 @@ export function isCausedByAbort(
   depth = 0,
 ): boolean {
   if (error === undefined || depth === CAUSES_MAX) return false
-  const { name, cause, errors } = Object(error)
+  const name = fieldOf(error, 'name')
   if (isReason(error) || name === 'AbortError' || ABORT_CODES.includes(codeOf(error))) return true
   const isCaused = (inner: unknown): boolean => isCausedByAbort(inner, isReason, depth + 1)
-  return isCaused(cause) || (Array.isArray(errors) && errors.length > 0 && errors.every(isCaused))
+  const errors = itemsOf(fieldOf(error, 'errors')) ?? []
+  return isCaused(fieldOf(error, 'cause')) || (errors.length > 0 && errors.every(isCaused))
 }
 
 /** Whether an error only says that an instance or the system has ended. */

@@ -1,8 +1,8 @@
 // Holds the tells of a durable actor's handler until its changes are committed. All actors of a thread share their
 // refs, so only the asynchronous context shows which handler is sending.
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { fieldOf, isError } from '@actorlog/io-node/errors'
 import type { DropReason } from '../api/events.ts'
-import { isError } from '../values/thrown.ts'
 
 /** A message that waits for a commit. */
 export interface HeldMessage {
@@ -56,6 +56,6 @@ export class Outbox {
 
 export function dropReasonOf(error: unknown): DropReason {
   // Not `instanceof`: the journal may come from another copy of this library.
-  const outcome = isError(error) && 'outcome' in error ? error.outcome : undefined
+  const outcome = isError(error) ? fieldOf(error, 'outcome') : undefined
   return outcome === 'unknown' ? 'commit-unknown' : 'not-committed'
 }

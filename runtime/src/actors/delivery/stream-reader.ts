@@ -2,12 +2,13 @@
 
 import type { Millis } from '@actorlog/io-interfaces'
 import { emitRedactedWarning } from '@actorlog/io-node/credentials'
+import { messageOf } from '@actorlog/io-node/errors'
 import type { ActorDoors } from '../../actor-doors.ts'
 import { Fifo } from '../../core/fifo.ts'
 import { DEMAND, STREAM_WINDOW } from '../transport/frames.ts'
 import type { Peer } from '../transport/peer.ts'
 import type { AskLimits } from '../values/thread-ref.ts'
-import { codeOf, messageOf } from '../values/thrown.ts'
+import { codeOf } from '../values/thrown.ts'
 import type { AskSettings, Channel } from './channel.ts'
 import type { ItemReceiver } from './open-asks.ts'
 

@@ -1,5 +1,7 @@
 // The imports of one worker thread. It tells the main thread how each goes, which decides what follows a failure
 // (`recovery.ts`), and keeps the actors of the thread's previous start until their definitions are there.
+
+import { isInstance, messageOf } from '@actorlog/io-node/errors'
 import { ActorError } from '../../errors.ts'
 import type { AnyDefinition } from '../definitions/definition.ts'
 import { isExport, type Signature, signatureOf } from '../inference/index.ts'
@@ -7,7 +9,7 @@ import type { Cell } from '../life/cell.ts'
 import type { Host, SpawnOrder } from '../life/host.ts'
 import { type Endpoint, MAIN } from '../thread/endpoint.ts'
 import { HandlerTimeout, withDeadline } from '../thread/handler-deadline.ts'
-import { messageOf, packThrown, type Thrown, unpackThrown } from '../values/thrown.ts'
+import { packThrown, type Thrown, unpackThrown } from '../values/thrown.ts'
 import type { DefinitionLoader } from './load-definition.ts'
 import { type ImportReport, OTHER_DEFINITION, type Source, sourceKey, sourceOf } from './source.ts'
 
@@ -80,7 +82,7 @@ export class Importer {
     try {
       return await withDeadline(limit, `import ${source.module}`, this.load(source))
     } catch (error) {
-      if (error instanceof HandlerTimeout) this.#failed(source, error)
+      if (isInstance(error, HandlerTimeout)) this.#failed(source, error)
       throw error
     }
   }

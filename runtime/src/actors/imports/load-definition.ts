@@ -3,6 +3,7 @@
 
 import { isAbsolute } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { isInstance, messageOf } from '@actorlog/io-node/errors'
 import { ActorError } from '../../errors.ts'
 import { whileImporting } from '../../threads/vitals.ts'
 import { type AnyDefinition, isDefinition } from '../definitions/definition.ts'
@@ -11,7 +12,7 @@ import { forgetLoads } from '../inference/index.ts'
 import type { Interceptor } from '../interceptors/interceptor.ts'
 import { type InterceptorSource, interceptorAmong } from '../interceptors/sources.ts'
 import type { ThreadServices } from '../services/thread-services.ts'
-import { codeOf, messageOf } from '../values/thrown.ts'
+import { codeOf } from '../values/thrown.ts'
 import * as onDemand from './on-demand.ts'
 import type { Source } from './source.ts'
 import type { Exports, Import } from './typescript-loaders.ts'
@@ -148,7 +149,7 @@ export class DefinitionLoader {
     } catch (cause) {
       forgetLoads()
       this.#failures.set(module, { cause, count: count + 1 })
-      if (cause instanceof Object && earlier.includes(cause)) this.#remembered.add(module)
+      if (isInstance(cause, Object) && earlier.includes(cause)) this.#remembered.add(module)
       else this.#repeatable.add(module)
       throw cause
     }
@@ -183,7 +184,7 @@ function valuesOf(exports: Exports): unknown[] {
  */
 function mayNeedLoader(url: string, error: unknown): boolean {
   if (NEEDS_LOADER.includes(codeOf(error))) return true
-  const mayBeOfStripping = error instanceof SyntaxError || error instanceof ReferenceError
+  const mayBeOfStripping = isInstance(error, SyntaxError) || isInstance(error, ReferenceError)
   return mayBeOfStripping && TYPESCRIPT.test(new URL(url).pathname)
 }
 

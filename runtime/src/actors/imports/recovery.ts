@@ -12,11 +12,12 @@
 // Trials are made on threads of their own, with growing pauses, for as long as an actor or a watcher needs the module.
 
 import { exponentialBackoffMs, type Millis } from '@actorlog/io-interfaces'
+import { messageOf } from '@actorlog/io-node/errors'
 import type { ActorDoors, DoorTimer } from '../../actor-doors.ts'
 import { queueMicrotask } from '../../core/ticks.ts'
 import { ActorError } from '../../errors.ts'
 import type { ActorEvent } from '../api/events.ts'
-import { codeOf, messageOf } from '../values/thrown.ts'
+import { codeOf } from '../values/thrown.ts'
 import { SETTLE_MS, type Source, sourceKey } from './source.ts'
 import { fatalImportError, overdueError, type Trial } from './trial.ts'
 

@@ -3,11 +3,12 @@
 import nodeModule from 'node:module'
 import workerThreads from 'node:worker_threads'
 import { emitRedactedWarning } from '@actorlog/io-node/credentials'
+import { messageOf } from '@actorlog/io-node/errors'
 // biome-ignore lint/style/noRestrictedImports: the thread of a trial opens its doors here.
 import { nodeActorDoors } from '../../threads/node-actor-doors.ts'
 import { markActorThread } from '../api/actor-thread.ts'
 import { ThreadServices } from '../services/thread-services.ts'
-import { messageOf, packThrown, type Thrown } from '../values/thrown.ts'
+import { packThrown, type Thrown } from '../values/thrown.ts'
 import { DefinitionLoader } from './load-definition.ts'
 import { SETTLE_MS } from './source.ts'
 import type { TrialSeed } from './trial.ts'

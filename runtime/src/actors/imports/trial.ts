@@ -3,6 +3,7 @@
 
 import { MessageChannel, type MessagePort, type ResourceLimits, Worker } from 'node:worker_threads'
 import type { Millis } from '@actorlog/io-interfaces'
+import { messageOf } from '@actorlog/io-node/errors'
 import { threadLimits } from '@actorlog/io-node/thread-options'
 import type { ActorDoors, DoorTimer } from '../../actor-doors.ts'
 import { ActorError } from '../../errors.ts'
@@ -10,7 +11,7 @@ import { inheritingOptions } from '../../threads/inheriting-options.ts'
 import { ownFile } from '../../threads/own-files.ts'
 import type { InterceptorSource } from '../interceptors/sources.ts'
 import type { ServiceSettings } from '../services/thread-services.ts'
-import { messageOf, type Thrown, unpackThrown } from '../values/thrown.ts'
+import { type Thrown, unpackThrown } from '../values/thrown.ts'
 import type { Source } from './source.ts'
 
 /** How long the thread of a failed trial gets to end. */

@@ -1,11 +1,11 @@
 // Closes a service that has reported that it is broken, and opens it again with a backoff.
 
 import { exponentialBackoffMs } from '@actorlog/io-interfaces'
+import { messageOf } from '@actorlog/io-node/errors'
 import type { ActorDoors, DoorTimer } from '../../actor-doors.ts'
 import { ActorError } from '../../errors.ts'
 import { inEmptyContext } from '../scheduling/async-context.ts'
 import { settlesWithin } from '../scheduling/time-limit.ts'
-import { messageOf } from '../values/thrown.ts'
 import type { AnyService } from './service.ts'
 
 const BACKOFF_MS_MIN = 10

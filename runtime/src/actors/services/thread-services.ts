@@ -1,5 +1,6 @@
 // The services of one thread: it opens them, gives them to handlers, and closes them.
 
+import { messageOf } from '@actorlog/io-node/errors'
 import type { ActorDoors } from '../../actor-doors.ts'
 import { queueMicrotask } from '../../core/ticks.ts'
 import { ActorError } from '../../errors.ts'
@@ -7,7 +8,6 @@ import { invalid } from '../api/options.ts'
 import { inEmptyContext } from '../scheduling/async-context.ts'
 import { settlesWithin } from '../scheduling/time-limit.ts'
 import { type Packed, pack, unpack } from '../values/packed.ts'
-import { messageOf } from '../values/thrown.ts'
 import * as onDemand from './on-demand.ts'
 import type { ServiceRecovery } from './recovery.ts'
 import {

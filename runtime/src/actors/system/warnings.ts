@@ -3,12 +3,12 @@
 
 import { plural } from '@actorlog/io-interfaces/wording'
 import { emitRedactedWarning } from '@actorlog/io-node/credentials'
+import { messageOf } from '@actorlog/io-node/errors'
 import type { ActorDoors } from '../../actor-doors.ts'
 import { describeError } from '../../errors.ts'
 import { labelOf } from '../api/address.ts'
 import type { ActorEvent } from '../api/events.ts'
 import type { Blocker } from '../api/view.ts'
-import { messageOf } from '../values/thrown.ts'
 
 /** Events of one kind, of the actors of one definition. */
 interface Tally {
@@ -113,7 +113,7 @@ function warningOf(event: ActorEvent): string | undefined {
   if (event.type === 'deadLetter' && event.reason === 'failed')
     return `'${event.message}' to ${labelOf(event)} is a dead letter: ${describeError(event.error)}`
   if (event.type === 'workflowFailed' || event.type === 'workflowWarning')
-    return event.error instanceof Error ? event.error.message : describeError(event.error)
+    return messageOf(event.error)
   if (event.type === 'workerBlocked') {
     const { worker, blockedMs, limitMs } = event
     const end = Number.isFinite(limitMs) ? ` It is ended after ${limitMs} ms in all.` : ''

@@ -2,6 +2,7 @@
 
 import type { ResourceLimits } from 'node:worker_threads'
 import type { Millis } from '@actorlog/io-interfaces'
+import { messageOf } from '@actorlog/io-node/errors'
 import { createStateWord } from 'sharedarraybuffer-ringbuffer'
 import type { DoorTimer } from '../../actor-doors.ts'
 import { RandomKey } from '../../random/keyed-random.ts'
@@ -144,7 +145,7 @@ export class WorkerThreads implements Workers {
       if (inherited.preloads.length === 0) throw error
       // A preload may do what only the main thread can, such as `process.chdir`.
       const workers = await WorkerThreads.#start(endpoint, options, { ...inherited, preloads: [] })
-      const cause = error instanceof Error ? error.message : String(error)
+      const cause = messageOf(error)
       process.emitWarning(
         `The worker threads run without the modules of --import and --require, as they could not start with them: ${cause}`,
         'ActorWarning',

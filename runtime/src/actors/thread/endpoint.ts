@@ -1,6 +1,7 @@
 // One thread's end of a system: it sends messages, calls and watches, and dispatches the frames that arrive.
 
 import type { Clock, Millis } from '@actorlog/io-interfaces'
+import { isError } from '@actorlog/io-node/errors'
 import type { ActorDoors } from '../../actor-doors.ts'
 import type { ActorEvent } from '../api/events.ts'
 import { Counters } from '../counters/counters.ts'
@@ -42,7 +43,7 @@ import { discardIn, Peers } from '../transport/peers.ts'
 import { ThreadTable } from '../transport/thread-table.ts'
 import { discard, type Packed, pack, unpack } from '../values/packed.ts'
 import { isRef, RefTable } from '../values/thread-ref.ts'
-import { isError, packThrown, type Thrown, unpackThrown } from '../values/thrown.ts'
+import { packThrown, type Thrown, unpackThrown } from '../values/thrown.ts'
 import { withDeadline } from './handler-deadline.ts'
 import { LocalPeer } from './local-peer.ts'
 import * as onDemand from './on-demand.ts'

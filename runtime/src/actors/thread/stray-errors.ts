@@ -1,9 +1,11 @@
 // Keeps an unhandled rejection or an uncaught exception from ending a thread, and with it the work of all other actors.
 // Only the asynchronous context shows whose error it is. Following that context slows down every promise of the thread,
 // so the handlers of plain actors are not traced.
+
 import { AsyncLocalStorage, triggerAsyncId } from 'node:async_hooks'
 import { AssertionError } from '@actorlog/assert'
 import type { Millis } from '@actorlog/io-interfaces'
+import { isInstance } from '@actorlog/io-node/errors'
 import { endThread } from '../../threads/end-thread.ts'
 import { isRefusal } from '../api/refusal-error.ts'
 import type { HandlerName } from '../api/view.ts'
@@ -122,7 +124,7 @@ export function reportUntracedErrors(
 ): void {
   const report = (handler: string, error: unknown): void => {
     // A bug of the library may have left any actor of the thread in disorder.
-    if (error instanceof AssertionError) endThread(error)
+    if (isInstance(error, AssertionError)) endThread(error)
     // A callback that has thrown may have been the one to settle its handler's promise.
     if (handler === 'uncaughtException' && actors.interrupt(triggerAsyncId(), error)) return
     if (actors.expects(error)) return

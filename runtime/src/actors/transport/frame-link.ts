@@ -6,10 +6,10 @@
 // ahead through the port, with an id.
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads'
 import { assert } from '@actorlog/assert'
+import { messageOf } from '@actorlog/io-node/errors'
 import { Consumer, createRing, Producer, Waker } from 'sharedarraybuffer-ringbuffer'
 import type { Parcel } from '../values/format.ts'
 import { discard, lostParcel, transferListOf } from '../values/packed.ts'
-import { messageOf } from '../values/thrown.ts'
 import { type BatchMemory, BatchReader, BatchWriter } from './batch.ts'
 import type { Frame } from './frames.ts'
 

@@ -1,5 +1,7 @@
 // Copies the values of messages when they are sent. A large buffer is copied once, and that copy is then transferred.
+
 import type { Transferable } from 'node:worker_threads'
+import { isInstance, messageOf } from '@actorlog/io-node/errors'
 import { ActorError } from '../../errors.ts'
 import { LARGE_BYTES, ownCopy, type Parcel } from './format.ts'
 import { NOT_PLAIN, plainCopy } from './plain-copy.ts'
@@ -83,7 +85,7 @@ export function draftOf(value: unknown, refs: RefTable | undefined, root: string
   try {
     return writeValue(value, refs, root === ARGUMENTS)
   } catch (cause) {
-    if (cause instanceof Refusal) throw cause.toError(root)
+    if (isInstance(cause, Refusal)) throw cause.toError(root)
     // A getter has thrown, or the value is nested more deeply than the stack allows.
     throw notEncodable(`Reading the ${root} has failed`, cause)
   }
@@ -186,6 +188,6 @@ function isShortPrimitive(value: unknown): value is Primitive {
 }
 
 function notEncodable(what: string, cause: unknown): ActorError {
-  const reason = String(Reflect.get(Object(cause), 'message') ?? cause).slice(0, 200)
+  const reason = messageOf(cause).slice(0, 200)
   return new ActorError('ACTOR_NOT_ENCODABLE', `${what}: ${reason}`, { cause })
 }

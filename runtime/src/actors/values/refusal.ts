@@ -1,4 +1,5 @@
 // Why a value cannot be sent, and where in a message it is.
+import { isInstance } from '@actorlog/io-node/errors'
 import { ActorError } from '../../errors.ts'
 
 /** Thrown while a value is written. Each container on the way out adds its key. */
@@ -15,7 +16,7 @@ export class Refusal {
 
   /** Adds a key to the path of a refusal, and returns any error as it is. */
   static at(error: unknown, key: string | number): unknown {
-    if (error instanceof Refusal)
+    if (isInstance(error, Refusal))
       error.#path = (typeof key === 'string' ? `.${key}` : `[${key}]`) + error.#path
     return error
   }

@@ -1,6 +1,16 @@
 // Carries a thrown value to another thread. Structured clone alone would drop an error's name and its own fields,
 // such as `code`, and would refuse the whole error for one field that holds a function.
-import { inspect, types } from 'node:util'
+import {
+  entriesOf,
+  fieldOf,
+  fieldsOf,
+  inspected,
+  isError,
+  itemsOf,
+  messageOf,
+  nameOf,
+  stackOf,
+} from '@actorlog/io-node/errors'
 import { ActorError, type ActorErrorCode } from '../../errors.ts'
 import { REFUSAL_MARK, RefusalError } from '../api/refusal-error.ts'
 import { packReusable, unpack } from './packed.ts'
@@ -19,38 +29,33 @@ export type Thrown =
     }
 
 const DEPTH_MAX = 8
+/** Errors that refer to each other are reached by many ways. */
+const ERRORS_MAX = 20_000
 const CLASSES = [EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError]
 
-/** Whether a value is an error, of this realm or another. */
-export function isError(value: unknown): value is Error {
-  return value instanceof Error || types.isNativeError(value)
-}
-
-/** The message of an error, or the text of any other thrown value. */
-export function messageOf(thrown: unknown): string {
-  if (isError(thrown)) return String(thrown.message)
-  return typeof thrown === 'string' ? thrown : inspect(thrown)
-}
-
 /** Never throws: what cannot be cloned is replaced by its description. Without `refs`, the result can be stored. */
-export function packThrown(
-  thrown: unknown,
-  refs?: RefTable,
-  outer: readonly unknown[] = [],
-): Thrown {
+export function packThrown(thrown: unknown, refs?: RefTable): Thrown {
+  let errorsLeft = ERRORS_MAX
+  const packed = (value: unknown, outer: readonly unknown[]): Thrown => {
+    if (outer.length === DEPTH_MAX || outer.includes(value)) return { value: messageOf(value) }
+    const inner = (part: unknown): Thrown => packed(part, [...outer, value])
+    const items = itemsOf(value)
+    if (items?.some(isError)) return { errors: items.map(inner) }
+    if (!isError(value)) return { value: carriedOrDescribed(value, refs, outer.length > 0) }
+    if (--errorsLeft < 0) return { value: messageOf(value) }
+    const fields = fieldsOf(value).map(
+      ([key, it, enumerable]) => [key, inner(it), enumerable] as const,
+    )
+    return { name: nameOf(value), message: messageOf(value), stack: stackOf(value), fields }
+  }
+  return packed(thrown, [])
+}
+
+function carriedOrDescribed(value: unknown, refs: RefTable | undefined, isField: boolean): unknown {
   try {
-    if (outer.length === DEPTH_MAX || outer.includes(thrown)) return { value: messageOf(thrown) }
-    const inner = (value: unknown): Thrown => packThrown(value, refs, [...outer, thrown])
-    if (Array.isArray(thrown) && thrown.some(isError)) return { errors: thrown.map(inner) }
-    if (!isError(thrown)) return { value: carried(thrown, refs) }
-    const enumerable = Object.keys(thrown)
-    const fields = Object.getOwnPropertyNames(thrown)
-      .filter((key) => key !== 'stack' && key !== 'message' && key !== 'name')
-      .map((key) => [key, inner(Reflect.get(thrown, key)), enumerable.includes(key)] as const)
-    const stack = typeof thrown.stack === 'string' ? thrown.stack : undefined
-    return { name: String(thrown.name), message: messageOf(thrown), stack, fields }
+    return carried(value, refs)
   } catch {
-    return { value: (outer.length > 0 && packMembers(thrown, refs)) || inspect(thrown) }
+    return (isField && packMembers(value, refs)) || inspected(value)
   }
 }
 
@@ -65,12 +70,12 @@ function packMembers(field: unknown, refs: RefTable | undefined): unknown {
       carried(member, refs)
       return member
     } catch {
-      return inspect(member, { depth: 0 })
+      return inspected(member, 0)
     }
   }
   try {
     if (Object.getPrototypeOf(field) !== Object.prototype) return undefined
-    const members = Object.entries(field ?? {}).map(([key, member]) => [key, cloneable(member)])
+    const members = entriesOf(Object(field)).map(([key, member]) => [key, cloneable(member)])
     return carried(Object.fromEntries(members), refs)
   } catch {
     return undefined
@@ -98,9 +103,8 @@ export function unpackThrown(thrown: Thrown, refs?: RefTable): unknown {
 
 /** The `code` of an error, if it has one. */
 export function codeOf(error: unknown): ActorErrorCode | (string & {}) | undefined {
-  return isError(error) && 'code' in error && typeof error.code === 'string'
-    ? error.code
-    : undefined
+  const code = isError(error) ? fieldOf(error, 'code') : undefined
+  return typeof code === 'string' ? code : undefined
 }
 
 /** A value that a worker could write may be too deep for the smaller stack of the main thread. */

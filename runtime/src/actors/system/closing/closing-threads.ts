@@ -1,5 +1,7 @@
 // The threads of a closing system, as the main thread gives them its steps and waits for their messages.
+
 import type { Millis } from '@actorlog/io-interfaces'
+import { textOf } from '@actorlog/io-node/errors'
 import type { Target } from '../../api/address.ts'
 import { sourceOf } from '../../imports/source.ts'
 import type { TimeLimit } from '../../scheduling/time-limit.ts'
@@ -152,7 +154,7 @@ export class ClosingThreads {
       // The later steps must still run, or the threads would keep the process alive.
       if (codeOf(error) !== 'ACTOR_DEAD' && codeOf(error) !== 'ACTOR_SYSTEM_CLOSED')
         process.emitWarning(
-          `The step '${step}' of close() failed on thread ${thread}: ${error}`,
+          `The step '${step}' of close() failed on thread ${thread}: ${textOf(error)}`,
           'ActorWarning',
         )
       return undefined

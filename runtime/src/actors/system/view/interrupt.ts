@@ -2,9 +2,9 @@
 // JavaScript, and opens no port for that.
 
 import type { Session } from 'node:inspector'
+import { messageOf } from '@actorlog/io-node/errors'
 import type { ActorDoors } from '../../../actor-doors.ts'
 import { settlesWithin } from '../../scheduling/time-limit.ts'
-import { messageOf } from '../../values/thrown.ts'
 import { type Answers, READ, type Reading } from '../../view/thread-reader.ts'
 
 /** What a thread has answered, or why it has not. */

@@ -1,7 +1,7 @@
 // The last failures of a system, and of each actor. The main thread keeps them, so that they outlast a dead worker.
 import { textWithoutCredentials } from '@actorlog/io-node/credentials'
+import { isError, messageOf, stackOf } from '@actorlog/io-node/errors'
 import type { FailureView } from '../../api/view.ts'
-import { isError, messageOf } from '../../values/thrown.ts'
 
 const OF_SYSTEM = 20
 const OF_ACTOR = 5
@@ -16,7 +16,7 @@ export class RecentFailures {
 
   /** Only text is kept, since an error may hold on to any amount of data. */
   add({ error, ...rest }: Omit<FailureView, 'error'> & { readonly error: unknown }): void {
-    const text = isError(error) && typeof error.stack === 'string' ? error.stack : messageOf(error)
+    const text = (isError(error) ? stackOf(error) : undefined) ?? messageOf(error)
     // With room, since a credential that is cut in half would not be recognized.
     const failure = { ...rest, error: text.slice(0, 2 * ERROR_CHARS_MAX) }
     const key = keyOf(failure)

@@ -1,6 +1,7 @@
 // Makes the view of a system from two rounds of questions to its threads. The first finds the blocked threads, and the
 // messages that wait at senders. The second needs those messages to choose the top actors.
 import type { Millis } from '@actorlog/io-interfaces'
+import { messageOf } from '@actorlog/io-node/errors'
 import { keyOf, labelOf } from '../../api/address.ts'
 import { checkInteger, checkKeys, invalid } from '../../api/options.ts'
 import type {
@@ -15,7 +16,6 @@ import { joinSlow } from '../../counters/counters.ts'
 import type { Host } from '../../life/host.ts'
 import { settlesWithin } from '../../scheduling/time-limit.ts'
 import { MAIN } from '../../thread/endpoint.ts'
-import { messageOf } from '../../values/thrown.ts'
 import { type Sum, sumAt, topOf } from '../../view/sums.ts'
 import {
   type Answers,
