@@ -1,5 +1,4 @@
 // For tests: what a user's code may throw, and what throws in turn when it is read or turned into text.
-import { inspect } from 'node:util'
 
 function refuse(): never {
   throw new Error('cannot be read')
@@ -17,7 +16,10 @@ const ODD_VALUES: Readonly<Record<string, () => unknown>> = {
   'a symbol': () => Symbol('odd'),
   'a revoked Proxy': revokedProxy,
   'a Proxy whose traps throw': () => new Proxy({}, new Proxy({}, { get: () => refuse })),
-  'an object whose inspect throws': () => ({ [inspect.custom]: refuse, method: refuse }),
+  'an object whose inspect throws': () => ({
+    [Symbol.for('nodejs.util.inspect.custom')]: refuse,
+    method: refuse,
+  }),
 }
 
 function errorWith(describe: (error: Error) => PropertyDescriptor): Error {

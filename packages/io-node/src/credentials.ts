@@ -11,6 +11,7 @@ import {
   stackOf,
   textOf,
 } from './errors.ts'
+import { replaceErrors } from './object-parts.ts'
 import { isPlainPrototype } from './plain-prototype.ts'
 
 const HIDDEN = '[redacted]'
@@ -83,6 +84,24 @@ export function emitRedactedWarning(text: string, type: string, code?: string): 
 /** A copy of what was thrown. Of a request it has only the method and the address. */
 export function withoutCredentials(thrown: unknown): unknown {
   return copyOf(thrown, [], { objects: OBJECTS_MAX })
+}
+
+/**
+ * A copy of an error that is a handler's answer. Its message and fields stay as they are. Its `cause` and the errors in
+ * its fields come from elsewhere, so they are redacted.
+ */
+export function withoutCredentialsInCauses(answer: Error): Error {
+  const left = { objects: OBJECTS_MAX }
+  const redacted = (value: unknown): unknown => copyOf(value, [answer], left)
+  const message = messageOf(answer)
+  return errorCopy(answer, (key, item) => {
+    if (key === 'message') return message
+    if (key === 'cause') return redacted(item)
+    if (key !== 'stack' || typeof item !== 'string') return replaceErrors(item, redacted)
+    // Some libraries append the stack of the cause.
+    const parts = message === '' ? [item] : item.split(message)
+    return parts.map((part) => textWithoutCredentials(part)).join(message)
+  })
 }
 
 function copyOf(value: unknown, outer: readonly unknown[], left: { objects: number }): unknown {

@@ -4,7 +4,11 @@ import { plainTopic } from '@actorlog/stateful-engine/cluster/plain-bytes'
 import { randomId } from '@actorlog/stateful-engine/cluster/thread-client'
 import { DELETION, type Invocation } from '@actorlog/stateful-engine/messages/envelopes'
 import { checkName, checkSize, ID_BYTES_MAX } from '@actorlog/stateful-engine/messages/limits'
-import { decodeOutcome, isFailure } from '@actorlog/stateful-engine/messages/outcomes'
+import {
+  decodeOutcome,
+  isFailure,
+  redactedError,
+} from '@actorlog/stateful-engine/messages/outcomes'
 import { namesOf, partitionOf } from '@actorlog/stateful-engine/messages/topics'
 import { latin1, recordPartOf } from '@actorlog/stateful-engine/state/byte-strings'
 import { encodeValue } from '@actorlog/stateful-engine/state/values'
@@ -88,7 +92,7 @@ export async function askEntities(
       const id = key === null ? undefined : open.get(latin1(key))
       if (id === undefined || value === null) continue
       const result = decodeOutcome(latin1(value))
-      if (isFailure(latin1(value))) throw result
+      if (isFailure(latin1(value))) throw redactedError(result)
       if (results.set(id, result).size === open.size) break
       cancelTimer()
       cancelTimer = wait()

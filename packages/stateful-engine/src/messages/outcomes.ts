@@ -1,15 +1,20 @@
 // The records of a kind's replies. The key is the call's `reply`, and the value an outcome: 'R' and a result, or 'E'
 // and an error. Pure.
 
-import { textWithoutCredentials, withoutCredentials } from '@actorlog/io-node/credentials'
+import {
+  textWithoutCredentials,
+  withoutCredentials,
+  withoutCredentialsInCauses,
+} from '@actorlog/io-node/credentials'
 import {
   ActorError,
   codeOf,
   fieldOf,
   isError,
+  isRefusal,
   messageOf,
   packThrown,
-  RefusalError,
+  type RefusalError,
   type Thrown,
   unpackThrown,
 } from '@actorlog/runtime/actors'
@@ -20,6 +25,8 @@ import { asMistake, isMistake } from './mistakes.ts'
 
 const ERROR_CHARACTERS_MAX = 1000
 const CAUSES_MAX = 4
+const SMALL_FIELD_BYTES = 1000
+const SMALL_FIELDS_MAX = 100
 
 export function resultOutcome(result: unknown): string {
   return `R${encodeValue(result)}`
@@ -27,19 +34,40 @@ export function resultOutcome(result: unknown): string {
 
 /** `askLog` has the asks of the handler that has failed, for when its asker makes it run again. */
 export function errorOutcome(error: ActorError | RefusalError, askLog?: AskLog): string {
-  const encoded = encodeValue({
-    ...packThrown(withoutCredentials(error)),
-    ...(askLog && { askLog }),
-    // A packed error keeps only its first causes, and the deadlock of a long cycle is the last.
-    ...(isMistake(error) && { isMistake: true }),
-  })
-  if (encoded.length <= VALUE_BYTES_MAX) return `E${encoded}`
-  const short =
-    error instanceof ActorError
-      ? new ActorError(error.code, summaryOf(error), { outcome: 'not-written' })
-      : new RefusalError(summaryOf(messageOf(error)))
-  if (isMistake(error)) asMistake(short)
-  return errorOutcome(short, askLog)
+  const outcomeOf = (thrown: Thrown): string =>
+    `E${encodeValue({
+      ...thrown,
+      ...(askLog && { askLog }),
+      // A packed error keeps only its first causes, and the deadlock of a long cycle is the last.
+      ...(isMistake(error) && { isMistake: true }),
+    })}`
+  const thrown = storedThrown(error)
+  const outcome = outcomeOf(thrown)
+  if (outcome.length <= VALUE_BYTES_MAX + 1) return outcome
+  if (!(error instanceof ActorError)) return outcomeOf(shortened(thrown))
+  return outcomeOf(
+    storedThrown(new ActorError(error.code, summaryOf(error), { outcome: 'not-written' })),
+  )
+}
+
+/** What is stored of a thrown value. A refusal is an answer, so its own message and fields are not redacted. */
+export function storedThrown(thrown: unknown): Thrown {
+  const isAnswer = isRefusal(thrown) && isError(thrown)
+  return packThrown(isAnswer ? withoutCredentialsInCauses(thrown) : withoutCredentials(thrown))
+}
+
+/** A stored error for anyone but its asker, since it may be a refusal, or have one as its cause. */
+export function redactedError(error: unknown): unknown {
+  return unpackThrown(packThrown(withoutCredentials(error)))
+}
+
+/** A stored error that is too large keeps its name, the beginning of its message, and its small fields. */
+export function shortened(error: Thrown): Thrown {
+  if (!('fields' in error)) return packThrown(new Error(summaryOf(unpackThrown(error))))
+  const cut = (text: string): string => text.slice(0, ERROR_CHARACTERS_MAX).toWellFormed()
+  const isSmall = (part: unknown): boolean => encodeValue(part).length <= SMALL_FIELD_BYTES
+  const fields = error.fields.filter(isSmall).slice(0, SMALL_FIELDS_MAX)
+  return { name: cut(error.name), message: cut(error.message), stack: undefined, fields }
 }
 
 export function askLogIn(failure: string): AskLog | undefined {

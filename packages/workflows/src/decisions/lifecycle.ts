@@ -6,7 +6,7 @@
 //                          └───────────────retry───────────────┘ (only failed)
 //
 // With `startOn`, a signal also leads from `notStarted` and from each end to a new run, unless the run `awaitsRetry`.
-import { ActorError, codeOf, invalid, messageOf, unpackThrown } from '@actorlog/runtime/actors'
+import { codeOf, invalid, messageOf, unpackThrown } from '@actorlog/runtime/actors'
 import { summaryOf, summaryWithCauses } from '@actorlog/stateful-engine/messages/outcomes'
 import { keyOf } from '../function/calls.ts'
 import type { End } from '../function/execution.ts'
@@ -14,6 +14,7 @@ import type { RunMessage } from '../store/kind.ts'
 import {
   type BufferedSignal,
   type Entry,
+  failedOutcome,
   type Outcome,
   type Parent,
   RULES,
@@ -135,7 +136,7 @@ export function finish(changes: Changes, end: End, open: Iterable<Entry>): void 
     const text = `${changes.label} has failed: ${summaryOf(messageOf(cause))}`
     state.status = isCancelled ? 'cancelled' : 'failed'
     state.error = isCancelled ? null : summaryWithCauses(cause)
-    result = isCancelled ? end : thrownOutcome(new ActorError('ACTOR_FAILED', text, { cause }))
+    result = isCancelled ? end : failedOutcome(text, end.error)
   }
   // Only a retry needs it.
   if (state.status !== 'failed') delete state.endedAfter

@@ -5,6 +5,7 @@ import type { ExtensionHost } from '@actorlog/entities/handler/extension'
 import { type Thrown, unpackThrown } from '@actorlog/runtime/actors'
 import { isKilledByTest } from '@actorlog/stateful-engine/cluster/thread-client'
 import { wakeAt } from '@actorlog/stateful-engine/handlers/timers'
+import { redactedError } from '@actorlog/stateful-engine/messages/outcomes'
 
 const CONFIRMED_WITHIN_MS = 10_000
 
@@ -56,7 +57,7 @@ export class AwaitedFailures {
         type: 'workflowFailed',
         name: kind.name,
         id,
-        error: unpackThrown(error),
+        error: redactedError(unpackThrown(error)),
       })
     }
   }

@@ -3,6 +3,7 @@
 import type { ExtensionHost } from '@actorlog/entities/handler/extension'
 import { ActorError, unpackThrown } from '@actorlog/runtime/actors'
 import { isKilledByTest, warn } from '@actorlog/stateful-engine/cluster/thread-client'
+import { redactedError } from '@actorlog/stateful-engine/messages/outcomes'
 import type { Turn } from './turn.ts'
 
 /** `isAwaited`: a caller waits for the run's result, so `AwaitedFailures` has its failure. */
@@ -26,7 +27,7 @@ export function reportTurn(host: ExtensionHost, turn: Turn, isAwaited: boolean):
     }
     if (failure !== undefined) count(host, 'runsFailed')
     if (failure !== undefined && !isAwaited)
-      emit('workflowFailed', Object(unpackThrown(failure.error)))
+      emit('workflowFailed', Object(redactedError(unpackThrown(failure.error))))
     if (unreceived === undefined) return
     count(host, 'signalsUnreceived', unreceived[0])
     emit('workflowWarning', new ActorError('ACTOR_SIGNAL_LOST', `${label}: ${unreceived[1]}`))

@@ -1,7 +1,7 @@
 // Compares what a replay does with what has left the run: its calls with their targets and values, the ends of its
 // handlers, and its draws. Pure.
-import { unpackThrown } from '@actorlog/runtime/actors'
-import { summaryOf } from '@actorlog/stateful-engine/messages/outcomes'
+import { isRefusal, unpackThrown } from '@actorlog/runtime/actors'
+import { redactedError, summaryOf } from '@actorlog/stateful-engine/messages/outcomes'
 import { canonicalHash } from '@actorlog/stateful-engine/state/fingerprint'
 import { isPlainObject } from '@actorlog/stateful-engine/state/storable'
 import { decodeValue } from '@actorlog/stateful-engine/state/values'
@@ -122,7 +122,9 @@ export function sentValueOf({ type, args }: Extract<Call, { args: string }>): un
 
 /** What callers tell errors apart by. A message is left out, as it may be reworded, also by Node or a library. */
 function errorDigestOf(outcome: Extract<Outcome, { error: unknown }>): Digest {
-  const fields = Object(unpackThrown(outcome.error))
+  const error = unpackThrown(outcome.error)
+  // A hold shows the digest. Other errors are redacted already.
+  const fields = Object(isRefusal(error) ? redactedError(error) : error)
   const fieldOf = (it: unknown): string =>
     ['string', 'number'].includes(typeof it) ? `${it}`.slice(0, ERROR_FIELD_MAX) : 'none'
   return { name: fieldOf(fields.name), code: fieldOf(fields.code) }
@@ -271,7 +273,7 @@ export function throwing(
   text: string,
   outcome: Outcome,
 ): Difference {
-  const error = 'error' in outcome ? unpackThrown(outcome.error) : undefined
+  const error = 'error' in outcome ? redactedError(unpackThrown(outcome.error)) : undefined
   const name = error instanceof Error ? `${error.name}: ` : ''
   return { kind, entry, found: 'throws', cause: `${text}: ${name}${summaryOf(error)}`, error }
 }

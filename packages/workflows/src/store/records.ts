@@ -20,9 +20,8 @@
 //   a:                      the LaterKeys of the partition
 
 import { numberedKey } from '@actorlog/entities/store/records'
-import { withoutCredentials } from '@actorlog/io-node/credentials'
-import { messageOf, packThrown, type Thrown, unpackThrown } from '@actorlog/runtime/actors'
-import { summaryOf } from '@actorlog/stateful-engine/messages/outcomes'
+import { ActorError, type Thrown, unpackThrown } from '@actorlog/runtime/actors'
+import { shortened, storedThrown } from '@actorlog/stateful-engine/messages/outcomes'
 import { RESULT_BYTES_MAX } from '@actorlog/stateful-engine/messages/workflow-tells'
 import { utf8Of } from '@actorlog/stateful-engine/state/byte-strings'
 import { encodeValue } from '@actorlog/stateful-engine/state/values'
@@ -345,19 +344,19 @@ export class RunKeys {
   }
 }
 
-const SMALL_FIELD_BYTES = 1000
-const SMALL_FIELDS_MAX = 100
-
-/** An error that is too large keeps its name, the beginning of its message, and its small fields. */
 export function thrownOutcome(thrown: unknown): Outcome {
-  const outcome = { error: packThrown(withoutCredentials(thrown)) }
-  if (encodeValue(outcome).length <= RESULT_BYTES_MAX) return outcome
-  const { error } = outcome
-  const message = summaryOf(messageOf(thrown))
-  if (!('fields' in error)) return { error: packThrown(new Error(message)) }
-  const isSmall = (part: unknown): boolean => encodeValue(part).length <= SMALL_FIELD_BYTES
-  const fields = error.fields.filter(isSmall).slice(0, SMALL_FIELDS_MAX)
-  return { error: { name: summaryOf(error.name), message, stack: undefined, fields } }
+  return withinLimit(storedThrown(thrown))
+}
+
+/** The result of a run whose function has thrown `cause`, which is stored already. A refusal stays as it is. */
+export function failedOutcome(text: string, cause: Thrown): Outcome {
+  const error = storedThrown(new ActorError('ACTOR_FAILED', text))
+  const fields = 'fields' in error ? error.fields : []
+  return withinLimit({ ...error, fields: [['cause', cause, false], ...fields] })
+}
+
+function withinLimit(error: Thrown): Outcome {
+  return { error: encodeValue({ error }).length <= RESULT_BYTES_MAX ? error : shortened(error) }
 }
 
 /** Returns the value, or throws the error. */
