@@ -1,10 +1,12 @@
 // What sending to one actor and sending to a pool have in common: the checks, the asks, and the tells that a durable
 // handler holds back.
+
 import { addOutcome } from '@actorlog/io-interfaces'
 import { ActorError } from '../../errors.ts'
 import { type Address, labelOf, type Target } from '../api/address.ts'
 import type { Ref } from '../api/ref.ts'
 import type { Loss } from '../transport/frames.ts'
+import { discardUnlessResent, discardUnsent } from '../values/handles.ts'
 import { discard, type Packed } from '../values/packed.ts'
 import type { AskLimits, Outlet } from '../values/thread-ref.ts'
 import type { ChannelOwner, Channels } from './channels.ts'
@@ -73,12 +75,16 @@ export abstract class Channel<Args extends Packed = Packed> implements Outlet {
 
   tell(message: string, given: unknown[]): Promise<void> {
     const { owner } = this.all
+    if (owner.isClosed) discardUnsent(given)
     owner.checkOpen()
     const outbox = Outbox.current()
-    // The checks come first, so that a refused message leaves its sender what was to be transferred.
+    // The checks come first, so that a refused message leaves its sender the buffers that were to be transferred.
     if (outbox !== undefined) return this.#hold(outbox, message, given)
     if (this.isFull) {
-      if (this.address.overflow === 'reject') return this.#refuseTell(message)
+      if (this.address.overflow === 'reject') {
+        discardUnlessResent(given, owner.doors)
+        return this.#refuseTell(message)
+      }
       this.#checkBound()
     }
     const accepted = this.send(message, this.prepare(given))
@@ -88,6 +94,8 @@ export abstract class Channel<Args extends Packed = Packed> implements Outlet {
   ask(message: string, given: unknown[], limits: AskSettings): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const { owner } = this.all
+      // Unlike a full mailbox, these allow no further attempt.
+      if (owner.isClosed || limits.signal?.aborted === true) discardUnsent(given)
       owner.checkOpen()
       if (this.address.isPool && limits.signal?.aborted === true) addOutcome(limits.signal.reason)
       limits.signal?.throwIfAborted()
@@ -131,6 +139,7 @@ export abstract class Channel<Args extends Packed = Packed> implements Outlet {
     const args = this.keep(this.prepare(given))
     outbox.hold({
       send: () => this.#sendHeld(message, args),
+      args,
       drop: (reason) => {
         discard(args)
         this.recordDropped(message, 0, { reason, outcome: 'not-written' })

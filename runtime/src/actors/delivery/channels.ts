@@ -29,6 +29,7 @@ export interface ChannelOwner extends DropRecipients {
   readonly isAskTimeoutSet: boolean
   readonly receiver: { selfAskerOf(key: string): SelfAsker | undefined } | undefined
   /** Throws if the thread no longer sends. */
+  readonly isClosed: boolean
   checkOpen(): void
   notify(thread: number, name: string, ...args: unknown[]): void
   /** Settles an ask with its result. */

@@ -14,6 +14,7 @@ import { ActorError, type ActorOutcome } from '../../errors.ts'
 import { type Address, labelOf } from '../api/address.ts'
 import { TIMER_MS_MAX } from '../scheduling/time-limit.ts'
 import type { Peer } from '../transport/peer.ts'
+import type { Packed } from '../values/packed.ts'
 
 /** While a default timeout runs, the timer fires this often. If it is this late, the thread was blocked. */
 const WATCH_MS = 1000
@@ -36,7 +37,9 @@ export interface AskRoute {
 /** Takes the items of an ask to an `async *` handler. */
 export interface ItemReceiver {
   /** `key` is that of the actor which has yielded the item. */
-  receive(item: unknown, from: Peer, key: string, ask: number): void
+  receive(item: unknown, packed: Packed, from: Peer, key: string, ask: number): void
+  /** The ask is about to resolve with this value. */
+  willEndWith(packed: Packed): void
   /** A default timeout counts only while the reader waits for an item. */
   waitsSince(): Millis
 }

@@ -1,11 +1,14 @@
 // Holds the tells of a durable actor's handler until its changes are committed. All actors of a thread share their
 // refs, so only the asynchronous context shows which handler is sending.
+
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { fieldOf, isError } from '@actorlog/io-node/errors'
 import type { DropReason } from '../api/events.ts'
+import { discard, type Packed } from '../values/packed.ts'
 
 /** A message that waits for a commit. */
 export interface HeldMessage {
+  readonly args?: Packed
   send(): void
   drop(reason: DropReason): void
 }
@@ -45,7 +48,7 @@ export class Outbox {
 
   /** For a call whose messages were never meant to leave. They are no dead letters. */
   discard(): void {
-    this.#close()
+    for (const { args } of this.#close()) discard(args)
   }
 
   #close(): HeldMessage[] {

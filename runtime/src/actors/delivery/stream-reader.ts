@@ -7,10 +7,12 @@ import type { ActorDoors } from '../../actor-doors.ts'
 import { Fifo } from '../../core/fifo.ts'
 import { DEMAND, STREAM_WINDOW } from '../transport/frames.ts'
 import type { Peer } from '../transport/peer.ts'
+import { needsDiscard, type Packed } from '../values/packed.ts'
 import type { AskLimits } from '../values/thread-ref.ts'
 import { codeOf } from '../values/thrown.ts'
 import type { AskSettings, Channel } from './channel.ts'
 import type { ItemReceiver } from './open-asks.ts'
+import { UnreadHandles } from './unread-handles.ts'
 
 type Result = IteratorResult<unknown>
 
@@ -18,6 +20,8 @@ type Result = IteratorResult<unknown>
 const DEMAND_ITEMS = STREAM_WINDOW / 2
 /** A caller may well open a stream some time before its loop. */
 const UNREAD_MS = 1000
+/** Stands for the generator's return value. */
+const LAST = {}
 const done = async (value?: unknown): Promise<Result> => ({ done: true, value })
 
 /** No generator, since the `return` of a generator would wait behind a `next` that may never end. */
@@ -36,12 +40,14 @@ export class StreamReader implements AsyncIterableIterator<unknown> {
   #isRead = false
   /** What the generator has thrown, until the reader gets it. */
   #failure: unknown
+  #unread: UnreadHandles | undefined
 
   constructor(outlet: Pick<Channel, 'ask'>, message: string, args: unknown[], limits: AskLimits) {
     this.#signal = limits.signal
     this.#label = `The stream '${message}'`
     const items: ItemReceiver = {
-      receive: (value, from, key, ask) => this.#receive(value, from, key, ask),
+      receive: (value, packed, from, key, ask) => this.#receive(value, packed, from, key, ask),
+      willEndWith: (packed) => this.#holdHandles(LAST, packed),
       waitsSince: () => (this.#waiting.count > 0 ? this.#waitsSince : this.#now),
     }
     const onOpen: AskSettings['onOpen'] = (ask, { asks, doors }) => {
@@ -50,7 +56,7 @@ export class StreamReader implements AsyncIterableIterator<unknown> {
       this.#withdraw = () => asks.withdraw(ask)
     }
     outlet.ask(message, args, { ...limits, items, onOpen }).then(
-      (value) => this.#end(() => done(value)),
+      (value) => this.#finish(value),
       (error: unknown) => this.#fail(error),
     )
   }
@@ -59,7 +65,7 @@ export class StreamReader implements AsyncIterableIterator<unknown> {
     this.#isRead = true
     const signal = this.#signal
     if (signal?.aborted === true && this.#items.count > 0) {
-      this.#items.clear()
+      this.#dropItems()
       this.#ending = () => Promise.reject(signal.reason)
     }
     return new Promise((resolve) => {
@@ -74,7 +80,7 @@ export class StreamReader implements AsyncIterableIterator<unknown> {
     if (this.#failure !== undefined)
       this.#warn(`was left before its error: ${messageOf(this.#failure)}`)
     this.#failure = undefined
-    this.#items.clear()
+    this.#dropItems()
     this.#ending = done
     this.#deliver()
     return done(value)
@@ -88,9 +94,11 @@ export class StreamReader implements AsyncIterableIterator<unknown> {
     return this.#doors?.clock.now() ?? 0
   }
 
-  #receive(value: unknown, from: Peer, key: string, ask: number): void {
+  #receive(value: unknown, packed: Packed, from: Peer, key: string, ask: number): void {
     this.#demand ??= () => from.sendNow([DEMAND, key, ask, DEMAND_ITEMS])
-    this.#items.push({ done: false, value })
+    const item: Result = { done: false, value }
+    this.#holdHandles(item, packed)
+    this.#items.push(item)
     this.#deliver()
     if (!this.#isRead && this.#items.count === STREAM_WINDOW)
       this.#doors
@@ -101,8 +109,28 @@ export class StreamReader implements AsyncIterableIterator<unknown> {
         .unref()
   }
 
+  #holdHandles(item: object, packed: Packed): void {
+    if (!needsDiscard(packed)) return
+    this.#unread ??= new UnreadHandles(this)
+    this.#unread.add(item, packed)
+  }
+
+  #dropItems(): void {
+    this.#items.clear()
+    this.#unread?.close()
+  }
+
+  #finish(value: unknown): void {
+    this.#end(() => {
+      this.#unread?.taken(LAST)
+      return done(value)
+    })
+  }
+
   /** A promise that nobody awaits would be an unhandled rejection. A stream has only its reader. */
   #fail(error: unknown): void {
+    // The items that have arrived are not given out any more.
+    if (this.#signal?.aborted === true) this.#unread?.close()
     if (!this.#isRead && this.#signal?.aborted !== true)
       this.#warn(`has failed before anybody read it: ${messageOf(error)}`)
     else if (codeOf(error) === 'ACTOR_FAILED') this.#failure = error
@@ -126,6 +154,7 @@ export class StreamReader implements AsyncIterableIterator<unknown> {
       const item = this.#items.shift()
       if (item !== undefined) {
         if (++this.#taken % DEMAND_ITEMS === 0 && this.#ending === undefined) this.#demand?.()
+        this.#unread?.taken(item)
         this.#waiting.shift()?.(item)
       } else if (this.#ending !== undefined) {
         this.#waiting.shift()?.(this.#ending())

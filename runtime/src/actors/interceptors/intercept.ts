@@ -12,11 +12,15 @@ export function interceptorsOf(
   return ofSystem === undefined ? own : [...ofSystem, ...own]
 }
 
-/** Settles only when the handler has ended, also if an interceptor does not await it. */
+/**
+ * Settles only when the handler has ended, also if an interceptor does not await it. `onFailure` is called for each
+ * interceptor that fails the call.
+ */
 export async function intercept(
   [first, ...inner]: readonly Interceptor[],
   call: InterceptedCall,
   handle: () => unknown,
+  onFailure?: () => void,
 ): Promise<unknown> {
   if (first === undefined) return handle()
   let handled: Promise<unknown> | undefined
@@ -25,17 +29,22 @@ export async function intercept(
   const next = (): Promise<unknown> => {
     if (handled !== undefined || isOver)
       throw invalid(`The interceptor '${first.name}' may call next() only once, before it returns.`)
-    handled = intercept(inner, call, handle)
+    handled = intercept(inner, call, handle, onFailure)
     ended = Promise.allSettled([handled])
     return handled
   }
   try {
     await first.options.around(call, next)
-  } finally {
+  } catch (error) {
     isOver = true
     await ended
+    onFailure?.()
+    throw error
   }
+  isOver = true
+  await ended
   if (handled !== undefined) return handled
+  onFailure?.()
   throw invalid(
     `The interceptor '${first.name}' has returned without calling next(). To refuse a message, throw a RefusalError.`,
   )

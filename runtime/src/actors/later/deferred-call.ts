@@ -1,8 +1,10 @@
 // `this.defer()`: an answer that a later handler, or any other code of the thread, gives.
+
 import { isRefusal } from '../api/refusal-error.ts'
 import type { Deferred } from '../definitions/definition.ts'
 import { failureIn, type HandlerCall, refusedResult } from '../delivery/handler-call.ts'
-import { pack } from '../values/packed.ts'
+import { discardUnlessResent, discardUnsent } from '../values/handles.ts'
+import { discard, type Packed, pack } from '../values/packed.ts'
 import type { OpenCall, OpenCalls } from './open-call.ts'
 
 /** The actor's side of a deferred answer. */
@@ -13,6 +15,7 @@ export class DeferredCall implements OpenCall {
   #phase: 'inTurn' | 'aside' | 'closed' = 'inTurn'
   /** An answer from within the handler waits for its end, since the handler may still throw. */
   #early: (() => void) | undefined
+  #earlyResult: Packed
 
   constructor(call: HandlerCall, all: OpenCalls) {
     this.call = call
@@ -32,20 +35,25 @@ export class DeferredCall implements OpenCall {
   }
 
   cancel(): void {
+    if (this.#phase === 'inTurn') discard(this.#earlyResult)
     this.#phase = 'closed'
     this.#all.closed(this)
     this.call.abortSignal()
   }
 
   resolve(value: unknown): boolean {
-    if (!this.#isOpen) return false
     const { call } = this
     const { endpoint, parts } = this.#all.owner
+    const isOpen = this.#isOpen
+    if (!isOpen || !call.isAsk) discardUnlessResent(value, endpoint.doors)
+    if (!isOpen) return false
     try {
       const packed = call.isAsk ? pack(value, endpoint.refs, 'result') : undefined
+      if (this.#phase === 'inTurn') this.#earlyResult = packed
       this.#answer(() => call.reply(packed))
       return true
     } catch (cause) {
+      discardUnsent(value)
       this.#answer(() => call.reject(refusedResult(parts.address, call.message, cause)))
       return false
     }

@@ -1,4 +1,5 @@
 // The messages that one actor has taken from its mailbox and not yet answered: stashed, deferred or streaming.
+
 import { AsyncResource } from 'node:async_hooks'
 import { types } from 'node:util'
 import type { Millis } from '@actorlog/io-interfaces'
@@ -20,6 +21,7 @@ import type { Envelope } from '../delivery/mailbox.ts'
 import { isThenable } from '../thread/handler-deadline.ts'
 import { ASIDE, type Loss, ROOM } from '../transport/frames.ts'
 import type { Peer } from '../transport/peer.ts'
+import { discard, needsDiscard } from '../values/packed.ts'
 import { DeferredAnswer, DeferredCall } from './deferred-call.ts'
 import { DeferredWork } from './deferred-work.ts'
 import type { CallOwner, OpenCall, OpenCalls } from './open-call.ts'
@@ -83,7 +85,10 @@ export class MessagesAside implements OpenCalls {
         this.#keep(call)
         release()
       },
-      cancel: release,
+      cancel: () => {
+        discard(call.envelope.args)
+        release()
+      },
     }
   }
 
@@ -262,12 +267,15 @@ export class MessagesAside implements OpenCalls {
   }
 
   #keep({ envelope, args, isOverdue, isAbandoned }: HandlerCall): void {
-    if (isOverdue) return
+    if (isOverdue) return discard(envelope.args)
     if (isAbandoned) return drop(envelope, GIVEN_UP)
     envelope.values = args
     this.#stash.add(envelope, envelope.isAside === true)
     this.#index(envelope)
+    const { args: packed } = envelope
     this.putAside(envelope)
+    // No handler has taken what was transferred, so a drop must still close it.
+    if (needsDiscard(packed)) envelope.args = packed
   }
 
   #add(open: OpenCall): void {
@@ -362,6 +370,7 @@ export class MessagesAside implements OpenCalls {
   #refusal(call: HandlerCall, outcome: Loss['outcome']): Error {
     const error = this.#fullError(call, outcome)
     return call.refuse(error, () => {
+      if (outcome === 'not-written') discard(call.envelope.args)
       if (call.envelope.from === undefined) this.owner.report(call.message, error)
       else if (call.isAsk) call.reject(error)
       else call.drop('full', outcome)

@@ -3,10 +3,12 @@
 // A turn of the actor ends at a `yield` if anything else waits, or if the reader has no room. The next turn is at the
 // end of the mailbox. So a slow reader holds up no other message, and may ask the same actor within its loop. The job
 // of a pool keeps its member instead.
+
 import { type HandlerCall, refusedResult } from '../delivery/handler-call.ts'
 import { Envelope, type Handler } from '../delivery/mailbox.ts'
 import { ITEM, STREAM_WINDOW } from '../transport/frames.ts'
-import { pack } from '../values/packed.ts'
+import { discardUnsent } from '../values/handles.ts'
+import { discard, pack } from '../values/packed.ts'
 import type { OpenCall, OpenCalls } from './open-call.ts'
 
 /** The actor's side of a stream. */
@@ -17,6 +19,7 @@ export class StreamWriter implements OpenCall {
   readonly #generator: AsyncGenerator<unknown, unknown>
   #credit = STREAM_WINDOW
   #isClosed = false
+  #hasBegun = false
   /** Set while the reader has no room. */
   #resume: (() => void) | undefined
 
@@ -35,6 +38,7 @@ export class StreamWriter implements OpenCall {
       try {
         this.#send(value)
       } catch (cause) {
+        discardUnsent(value)
         await this.#finish()
         const error = refusedResult(this.#all.owner.parts.address, call.message, cause)
         throw call.refuse(error, () => call.reject(error))
@@ -92,12 +96,14 @@ export class StreamWriter implements OpenCall {
 
   /** Runs the generator's `finally` blocks. */
   #finish(): Promise<IteratorResult<unknown>> {
+    if (!this.#hasBegun) discard(this.call.envelope.args)
     return this.#generator.return(undefined)
   }
 
   /** Shows the handler's name to other threads while the generator runs, as it may block this one. */
   #next(): Promise<IteratorResult<unknown>> {
     const { endpoint, parts } = this.#all.owner
+    this.#hasBegun = true
     try {
       endpoint.table.enterCall(parts.address, this.call, endpoint.clock.now())
       return this.#generator.next()
@@ -115,7 +121,10 @@ export class StreamWriter implements OpenCall {
   #end(result: unknown): unknown {
     this.#leaveCall()
     // The generator may have returned only because `callerSignal` showed the time limit.
-    if (this.call.hasPassedLimit) this.call.signal.throwIfAborted()
+    if (this.call.hasPassedLimit) {
+      discardUnsent(result)
+      this.call.signal.throwIfAborted()
+    }
     return result
   }
 
@@ -128,7 +137,7 @@ export class StreamWriter implements OpenCall {
     const { call } = this
     const { endpoint, parts } = this.#all.owner
     // The items of a tell have no reader.
-    if (!call.isAsk || this.#isClosed) return
+    if (!call.isAsk || this.#isClosed) return discardUnsent(item)
     const { from, ask } = call.envelope
     from?.sendNow([ITEM, ask, parts.key, pack(item, endpoint.refs, 'result')])
     this.#credit--

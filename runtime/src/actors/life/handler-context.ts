@@ -31,7 +31,7 @@ import type { PendingTimer } from '../scheduling/timers.ts'
 import type { ServiceDefinition } from '../services/service.ts'
 import { MAIN } from '../thread/endpoint.ts'
 import { isThenable } from '../thread/handler-deadline.ts'
-import { pack, packReusable, unpack } from '../values/packed.ts'
+import { type Packed, pack, packReusable, unpack } from '../values/packed.ts'
 import type { Instance } from './instance.ts'
 import * as onDemand from './on-demand.ts'
 import { stopAfterMailbox } from './stopping.ts'
@@ -44,6 +44,11 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
 
   constructor(instance: Instance) {
     this.#instance = instance
+  }
+
+  /** The packed arguments of the handler that is running. */
+  static packedArgumentsOf(context: object): Packed {
+    return #instance in context ? context.#instance.call?.envelope.args : undefined
   }
 
   /** For the actors that packages above the runtime define. */

@@ -1,5 +1,6 @@
 // The handlers of an actor's definition as one thread calls them. They are wrapped once, so that a message costs
 // nothing more where there is no interceptor.
+
 import {
   type ActorContext,
   type AnyDefinition,
@@ -9,6 +10,9 @@ import {
 import { intercept, interceptorsOf } from '../interceptors/intercept.ts'
 import type { InterceptedCall, Interceptor } from '../interceptors/interceptor.ts'
 import type { Endpoint } from '../thread/endpoint.ts'
+import { discardUnsent } from '../values/handles.ts'
+import { discard } from '../values/packed.ts'
+import { HandlerContext } from './handler-context.ts'
 
 type On = Behavior['on']
 
@@ -42,9 +46,19 @@ function wrap(
   function handle(this: ActorContext, state: unknown, ...args: unknown[]): Promise<unknown> {
     const service: InterceptedCall['service'] = (definition) => this.service(definition)
     const call = { kind: 'actor', name, id: this.id, message, args, state, service } as const
-    return intercept(interceptors, call, () =>
-      table.calls.during(call, clock.now(), () => handler.call(this, state, ...args)),
-    )
+    const packed = HandlerContext.packedArgumentsOf(this)
+    let hasBegun = false
+    let result: unknown
+    const begin = (): unknown => {
+      hasBegun = true
+      result = table.calls.during(call, clock.now(), () => handler.call(this, state, ...args))
+      return result
+    }
+    // An interceptor may refuse the message, or throw after the handler has returned.
+    return intercept(interceptors, call, begin, () => {
+      if (hasBegun) Promise.resolve(result).then(discardUnsent, () => {})
+      else discard(packed)
+    })
   }
   if (!isStream(handler)) return handle
   return async function* (this: ActorContext, state, ...args) {

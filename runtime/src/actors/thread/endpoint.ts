@@ -290,8 +290,11 @@ export class Endpoint implements Thread, ChannelOwner {
     if (ask === undefined) return discard(value)
     this.runQueue.hasMicrotasks = true
     try {
-      ask.resolve(unpack(value, this.refs))
+      const result = unpack(value, this.refs)
+      ask.items?.willEndWith(value)
+      ask.resolve(result)
     } catch (error) {
+      discard(value)
       ask.reject(error)
     }
   }
@@ -300,8 +303,9 @@ export class Endpoint implements Thread, ChannelOwner {
     const ask = this.asks.find(number)
     if (ask?.items === undefined) return discard(value)
     try {
-      ask.items.receive(unpack(value, this.refs), from, key, number)
+      ask.items.receive(unpack(value, this.refs), value, from, key, number)
     } catch (error) {
+      discard(value)
       this.asks.withdraw(ask)
       ask.reject(error)
     }

@@ -1,5 +1,7 @@
 // The limit on the wait for an async handler or hook.
+
 import { ActorError } from '../../errors.ts'
+import { discardUnsent } from '../values/handles.ts'
 import { codeOf } from '../values/thrown.ts'
 import type { Endpoint } from './endpoint.ts'
 
@@ -29,8 +31,13 @@ export function withDeadline<Result>(
   settledLate: SettledLate = () => {},
   awaiter?: Awaiter,
 ): Promise<Result> {
-  return new Promise((resolve, reject) => {
+  return new Promise((resolve, rejectWait) => {
     let isLate = false
+    let isRejected = false
+    const reject = (error: unknown): void => {
+      isRejected = true
+      rejectWait(error)
+    }
     // As an ask, so that all waits of the thread share one timer, which ends with the system. Nobody replies.
     const { number } = asks.open('', handler, handlerTimeoutMs, reject, (error) => {
       isLate = codeOf(error) === 'ACTOR_ASK_DEADLINE'
@@ -39,6 +46,7 @@ export function withDeadline<Result>(
     const awaited = Promise.resolve(result).then(
       (value) => {
         asks.take(number)
+        if (isRejected) discardUnsent(value)
         if (isLate) settledLate(undefined)
         else resolve(value)
       },

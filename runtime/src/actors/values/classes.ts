@@ -2,6 +2,8 @@
 // as a Blob or a key. Nothing but `structuredClone` knows which is which, so it is asked once for each class.
 
 import { types } from 'node:util'
+import type { Transferable } from 'node:worker_threads'
+import { messageOf } from '@actorlog/io-node/errors'
 import { isPlainPrototype } from '@actorlog/io-node/plain-prototype'
 import { classNameOf, Refusal } from './refusal.ts'
 
@@ -10,8 +12,6 @@ import { classNameOf, Refusal } from './refusal.ts'
  * 'transfer' can only be moved.
  */
 export type CloneKind = 'fields' | 'empty' | 'handle' | 'transfer'
-
-const TRANSFER_ONLY = /^(MessagePort|FileHandle|(Readable|Writable|Transform)Stream)$/
 
 const kinds = new WeakMap<object, CloneKind>()
 const warned = new WeakSet<object>()
@@ -22,11 +22,11 @@ export function cloneKindOf(object: object): CloneKind {
   const prototype: object = Object.getPrototypeOf(object)
   const known = kinds.get(prototype)
   if (known !== undefined) return known
-  if (TRANSFER_ONLY.test(platformNameOf(object))) return 'transfer'
   let clone: object
   try {
     clone = structuredClone(object)
-  } catch {
+  } catch (error) {
+    if (/transfer/i.test(messageOf(error)) && isTransferable(object)) return 'transfer'
     if (hasHiddenSlots(object) || Object.keys(object).length === 0)
       throw new Refusal(instanceName(object), types.isPromise(object) ? 'Await it first.' : '')
     // One of its fields is the cause, and is named when its turn comes. It may also be transferred.
@@ -34,7 +34,8 @@ export function cloneKindOf(object: object): CloneKind {
   }
   const isPlain = isPlainPrototype(Object.getPrototypeOf(clone))
   const kind = !isPlain ? 'handle' : losesData(object) ? 'empty' : 'fields'
-  kinds.set(prototype, kind)
+  // Some signals are transferable, and others are not.
+  if (!(object instanceof AbortSignal)) kinds.set(prototype, kind)
   return kind
 }
 
@@ -66,12 +67,20 @@ export function warnIfEmptied(object: object): void {
   if (cloneKindOf(object) === 'empty') warnOfEmpty(object)
 }
 
-/** A user's class may have the name of one of Node's, but is not registered with its workers. */
-function platformNameOf(object: object): string {
-  const name = classNameOf(object)
-  if (name === 'FileHandle') return 'getAsyncId' in object ? name : ''
-  const platformClass: unknown = Reflect.get(globalThis, name)
-  return typeof platformClass === 'function' && object instanceof platformClass ? name : ''
+/** Node checks the list before it reads the value, and moves nothing if it then cannot read the value. */
+function isTransferable(object: object): boolean {
+  const accepted = new Error('the list is accepted')
+  const probe = {
+    get stop(): never {
+      throw accepted
+    },
+  }
+  try {
+    structuredClone(probe, { transfer: [object as Transferable] })
+  } catch (error) {
+    return error === accepted
+  }
+  return false
 }
 
 function hasHiddenSlots(object: object): boolean {

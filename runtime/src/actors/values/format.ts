@@ -93,6 +93,8 @@ export interface Parcel {
   readonly handles: readonly unknown[]
   /** What the sender has given away. */
   readonly transferred: readonly object[]
+  /** The handles wait in the one port of `transferred`: see `parked-handles.ts`. */
+  readonly isParked?: boolean
   /** Set in place of all the rest if the parcel could not cross to its receiver's thread: the cause. */
   readonly lost?: string
 }

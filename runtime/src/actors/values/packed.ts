@@ -4,6 +4,8 @@ import type { Transferable } from 'node:worker_threads'
 import { isInstance, messageOf } from '@actorlog/io-node/errors'
 import { ActorError } from '../../errors.ts'
 import { LARGE_BYTES, ownCopy, type Parcel } from './format.ts'
+import { closeHandles, needsClosing } from './handles.ts'
+import { isServer, park, unpark } from './parked-handles.ts'
 import { NOT_PLAIN, plainCopy } from './plain-copy.ts'
 import { readValue } from './reader.ts'
 import { Refusal } from './refusal.ts'
@@ -68,6 +70,7 @@ export function packReusable(value: unknown, refs: RefTable, root: string): Pack
 export function unpack(packed: Packed, refs: RefTable | undefined): unknown {
   if (isParcel(packed)) {
     if (packed.lost !== undefined) throw new ActorError('ACTOR_NOT_ENCODABLE', packed.lost)
+    if (packed.isParked === true) Object.assign(packed, unpark(packed.transferred))
     return readValue(packed, refs)
   }
   // Not `instanceof`, which fails across the realms of a test runner.
@@ -119,7 +122,9 @@ function parcelOf(draft: Draft): Parcel {
   const { handles, transferred } = draft
   try {
     const transfer = transferred as Transferable[]
-    const cloned = structuredClone({ handles, transferred }, { transfer })
+    const cloned = transferred.some(isServer)
+      ? park(handles, transfer)
+      : structuredClone({ handles, transferred }, { transfer })
     for (const value of draft.marked) removeMark(value)
     return { bytes, blocks, ...cloned }
   } catch (cause) {
@@ -158,20 +163,14 @@ export function sizeOf({ bytes, blocks, transferred }: Parcel): number {
   return size
 }
 
-/** Closes the ports, files and streams of a value that nobody will unpack, so that nothing waits for them for ever. */
+/** Closes the transferred handles of a value that no handler or asker will use. It may have been unpacked. */
 export function discard(packed: Packed): void {
-  if (!isParcel(packed)) return
-  // Each may be closed or detached already, which is as good.
-  for (const item of packed.transferred) close(item).catch(() => {})
+  if (isParcel(packed)) closeHandles(packed.transferred)
 }
 
-async function close(item: object): Promise<void> {
-  const { readable, writable } = Object(item)
-  if (readable !== undefined) return void (await Promise.all([close(readable), close(writable)]))
-  // A stream that is written to is aborted: closing it would say that the data is complete.
-  const end: unknown =
-    Reflect.get(item, 'abort') ?? Reflect.get(item, 'cancel') ?? Reflect.get(item, 'close')
-  if (typeof end === 'function') await end.call(item)
+/** Whether `discard` has anything to close. */
+export function needsDiscard(packed: Packed): packed is Parcel {
+  return isParcel(packed) && packed.transferred.some(needsClosing)
 }
 
 function smallCopy({ buffer, length }: Draft): Uint8Array {

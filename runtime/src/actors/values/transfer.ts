@@ -16,7 +16,8 @@ let marks: TransferMarks | undefined
 
 /**
  * Marks an argument or a result, so that it is moved to the other thread instead of being copied. The sender cannot use
- * it afterwards. Without `list`, the value itself is moved: an ArrayBuffer, a typed array, a MessagePort or a stream.
+ * it afterwards. Without `list`, the value itself is moved: a typed array, or whatever Node can transfer, such as an
+ * ArrayBuffer, a MessagePort, a FileHandle or a socket.
  *
  * @example
  * ```ts
