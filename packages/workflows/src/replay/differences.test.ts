@@ -1,3 +1,4 @@
+// What a replay compares of the errors of handlers.
 import { RefusalError } from '@actorlog/runtime/actors'
 import t from 'tap'
 import { type Entry, thrownOutcome } from '../store/records.ts'
