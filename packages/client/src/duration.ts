@@ -1,6 +1,6 @@
 // Durations in readable form, and the options that every call accepts: a signal and a timeout.
 
-import { type Duration, parseDuration } from '@actorlog/io-interfaces'
+import { DURATION_FORMS, type Duration, parseDuration } from '@actorlog/io-interfaces'
 import { ActorlogError } from './errors.ts'
 
 export type { Duration }
@@ -17,7 +17,12 @@ export interface CallOptions {
 export function durationMs(duration: Duration | string): number {
   const ms = parseDuration(duration)
   if (ms !== undefined) return ms
+  // A text may be a word of a command, which has no Temporal.
+  const forms =
+    typeof duration === 'string'
+      ? 'milliseconds, or text such as 500ms, 10s, 2m, 1h'
+      : DURATION_FORMS
   throw new ActorlogError('INVALID_ARGUMENT', `'${duration}' is not a duration`, {
-    hint: 'use milliseconds, or text such as 500ms, 10s, 2m, 1h',
+    hint: `use ${forms}`,
   })
 }

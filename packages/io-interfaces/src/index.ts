@@ -1,7 +1,16 @@
 export { addOutcome, noteMayHaveRun } from './abort-outcome.ts'
 export { exponentialBackoffMs } from './backoff.ts'
 export type { Clock, Millis } from './clock.ts'
-export { type Duration, parseDuration } from './duration.ts'
+export { DATE_OR_INSTANT, type DateOrInstant, epochMsOf } from './date-or-instant.ts'
+export {
+  DURATION_FORMS,
+  type Duration,
+  isTemporalDuration,
+  parseDuration,
+  parseSignedDuration,
+  type TemporalDuration,
+  withPlainDurations,
+} from './duration.ts'
 export { type FileCall, type FileFault, type FileOperation, faultyFiles } from './faulty-files.ts'
 export type { DiskSpace, File, Files, FolderLock, Listing, OpenMode, SendPath } from './files.ts'
 export { FileError } from './files.ts'

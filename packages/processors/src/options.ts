@@ -1,4 +1,5 @@
 // The types of a processor's options, and what they infer.
+
 import type {
   AnyTopic,
   ConsumedRecord,
@@ -9,6 +10,7 @@ import type {
   Topic,
   ValueOf,
 } from '@actorlog/client'
+import type { DateOrInstant } from '@actorlog/io-interfaces'
 import type { Handlers, ServiceContext } from '@actorlog/runtime/actors'
 import type { ProgramOptions } from '@actorlog/stateful-engine/engine/program/program-options'
 import type { EntityRetryOptions } from '@actorlog/stateful-engine/handlers/retry'
@@ -74,7 +76,7 @@ export type TableOptions<T> =
       /** The topic that holds the values. */
       readonly topic: T
       /** Returns the time from which a value holds. The default, and `'carried'`, are as for the processor's input. */
-      readonly timestamp?: ((record: RecordOf<T>) => number | bigint | Date) | 'carried'
+      readonly timestamp?: ((record: RecordOf<T>) => number | bigint | DateOrInstant) | 'carried'
       /**
        * Makes a lookup go by its record's own event time, even if the record is out of order by up to this long. By
        * default a lookup goes by the highest event time that the record's partition has had.
@@ -232,7 +234,9 @@ interface OtherOptions<
    * The event time of a record. Default: the event time that an earlier processor has given it, or else its timestamp.
    * `'carried'` gives that default also in a chain that a release before 0.5.0 has begun.
    */
-  readonly timestamp?: ((record: RecordOf<TopicsOf<Input>>) => number | bigint | Date) | 'carried'
+  readonly timestamp?:
+    | ((record: RecordOf<TopicsOf<Input>>) => number | bigint | DateOrInstant)
+    | 'carried'
   /** Creates the state of a key, in each window: an object that structuredClone copies without loss. */
   readonly state?: () => State
   /** The handlers of timers. Each takes the state of its key, and then the arguments that the timer was set with. */

@@ -1,5 +1,7 @@
 // A processor's options after validation, as its tasks use them.
+
 import type { AnyTopic } from '@actorlog/client'
+import type { DateOrInstant } from '@actorlog/io-interfaces'
 import type { TopicOptions } from '@actorlog/stateful-engine/cluster/topic-options'
 import type { Retry } from '@actorlog/stateful-engine/handlers/retry'
 import type { Versioning } from '@actorlog/stateful-engine/state/versions'
@@ -9,7 +11,7 @@ import type { TopicWriters } from './records/writers.ts'
 
 /** The user's functions. Methods rather than functions, so that those of any types fit. */
 export interface Steps {
-  timestamp?(record: unknown): number | bigint | Date
+  timestamp?(record: unknown): number | bigint | DateOrInstant
   keyBy?(record: unknown): unknown
   state?(): unknown
   process?(state: unknown, record: unknown): unknown
@@ -26,7 +28,7 @@ export interface TableSettings {
   /** Its name in `this.tables`. */
   readonly name: string
   readonly topic: AnyTopic
-  timestamp?(record: unknown): number | bigint | Date
+  timestamp?(record: unknown): number | bigint | DateOrInstant
   /** Whether its option `timestamp` is `'carried'`. */
   readonly takesAnyCarriedTime: boolean
   /** How far back lookups go by their record's own time; undefined if they go by the stream time. */

@@ -1,7 +1,9 @@
 // Runs a test without faults and then for each seed, and says how to repeat the run that fails.
+
 import { mkdirSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { ActorlogError } from '@actorlog/client'
+import { DATE_OR_INSTANT, type DateOrInstant, epochMsOf } from '@actorlog/io-interfaces'
 import {
   checkKeys,
   checkProviders,
@@ -143,10 +145,10 @@ function seedsOf(options: SystemTestOptions): { first: number; count: number } {
   }
 }
 
-function timeOf(now: Date | number): number {
-  const ms = typeof now === 'object' ? Number(now) : now
+function timeOf(now: DateOrInstant | number): number {
+  const ms = typeof now === 'number' ? now : (epochMsOf(now) ?? Number.NaN)
   if (Number.isInteger(ms) && ms > 0 && ms <= DATE_MS_MAX) return ms
-  throw invalid("'now' takes a Date after 1970, or its milliseconds.")
+  throw invalid(`'now' takes a time after 1970: its milliseconds, ${DATE_OR_INSTANT}.`)
 }
 
 function timeoutOf(

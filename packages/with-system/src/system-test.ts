@@ -1,4 +1,5 @@
 // What a test of entities and processors is given, and what it can choose.
+
 import type {
   AnyTopic,
   Client,
@@ -8,6 +9,7 @@ import type {
   NewTopic,
   ValueOf,
 } from '@actorlog/client'
+import type { DateOrInstant } from '@actorlog/io-interfaces'
 import type { ActorEvent, Interceptor, ServiceProvider } from '@actorlog/runtime/actors'
 import type {
   EntityDefinition,
@@ -43,7 +45,7 @@ export interface SystemTestOptions {
   /** The first seed. Default 1; `ACTORLOG_SEED` replaces it, and runs only that one. */
   readonly seed?: number
   /** When the clock of each run begins. Default: 1 January 2020. */
-  readonly now?: Date | number
+  readonly now?: DateOrInstant | number
   /** The number of simulated processes that run the definitions. The default is 1, or 2 with faults. */
   readonly processes?: number
   /** The number of brokers. The default is 1, or 3 with faults. */

@@ -1,6 +1,7 @@
 // The types that the code of a workflow sees.
 
 import type { Duration } from '@actorlog/client'
+import type { DateOrInstant } from '@actorlog/io-interfaces'
 import type { ServiceContext } from '@actorlog/runtime/actors'
 import type { EntityRetryOptions } from '@actorlog/stateful-engine/handlers/retry'
 import type { EntityDefinition, EntityRef } from '@actorlog/stateful-engine/messages/ref'
@@ -71,7 +72,7 @@ export interface ReceiveTyped<Signals> {
 /** Options of `this.receive` and `this.condition`. */
 export interface ReceiveOptions {
   /** After this time, or at this date, a receive resolves with undefined and a condition with false. */
-  readonly timeout?: Duration | Date
+  readonly timeout?: Duration | DateOrInstant
 }
 
 /** What a handler returns, and `ask` resolves with. */
@@ -143,7 +144,7 @@ export interface WorkflowContext<
     options?: WorkflowStepOptions,
   ): Promise<Awaited<Result>>
   /** Waits for a time, or until a date. */
-  sleep(name: string, duration: Duration | Date): Promise<void>
+  sleep(name: string, duration: Duration | DateOrInstant): Promise<void>
   /** Takes the oldest signal of this name, or waits for one. With a list of names, it gives `{ name, value }`. */
   readonly receive: string extends keyof Signals ? ReceiveAny : ReceiveTyped<Signals>
   /** Has `handler` called for each signal and each `ask` of this name. Its result is the answer of the `ask`. */

@@ -1,6 +1,6 @@
 // User input, with the path to each value: reading one either returns the expected type, or reports its path and what
 // belongs there.
-import { durationMs } from '@actorlog/client/duration'
+import { parseDuration } from '@actorlog/io-interfaces'
 import type { Json, JsonFields } from '../plan/json.ts'
 import { ScenarioError } from './scenario-error.ts'
 
@@ -98,15 +98,13 @@ export class Field {
     throw this.wrong(`one of ${of.join(', ')}`)
   }
 
-  /** Milliseconds: a number, or a text such as 500ms, 10s, 2m. */
+  /** Milliseconds: a number, a text such as 500ms, 10s, 2m, or a Temporal.Duration. */
   ms(absent?: number): number {
     if (this.isAbsent && absent !== undefined) return absent
     if (typeof this.value === 'number') return this.number({ min: 0 })
-    try {
-      return durationMs(this.text())
-    } catch {
-      throw this.wrong('a duration such as 500ms, 10s or 2m')
-    }
+    const ms = parseDuration(this.value)
+    if (ms === undefined) throw this.wrong('a duration such as 500ms, 10s or 2m')
+    return ms
   }
 
   list(): readonly Field[] {

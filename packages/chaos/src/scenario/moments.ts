@@ -1,6 +1,6 @@
 // The times at which faults begin: recurring ones are expanded into single occurrences, drawn from the fault's own
 // random stream.
-import type { Random } from '@actorlog/io-interfaces'
+import { isTemporalDuration, type Random } from '@actorlog/io-interfaces'
 import type { When } from '../plan/plan.ts'
 import { Field } from './field.ts'
 import { whenAt } from './parse-plan.ts'
@@ -48,8 +48,9 @@ function recurring(
   return moments
 }
 
-/** `8s`, `8s±4s`, or ms. */
+/** `8s`, `8s±4s`, ms, or a Temporal.Duration. */
 function periodAt(field: Field): { readonly periodMs: number; readonly spreadMs: number } {
+  if (isTemporalDuration(field.value)) return periodAt(new Field(field.ms(), field.path))
   if (!field.isText) return { periodMs: field.number({ min: PERIOD_MS_MIN }), spreadMs: 0 }
   const [period, spread, ...more] = field.text().split(/\s*(?:±|\+-)\s*/)
   const periodMs = new Field(period, field.path).ms()

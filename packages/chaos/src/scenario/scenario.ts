@@ -1,8 +1,9 @@
 // The form in which people write plans: usual values are left out, durations are texts, targets are words, and faults
 // may recur. Plain data, so that YAML, JSON and TypeScript are equivalent.
 import type { Duration } from '@actorlog/client/duration'
+import type { TemporalDuration } from '@actorlog/io-interfaces'
 import type { Aim, DeliveryExpectation, Where } from '../plan/application.ts'
-import type { JsonFields } from '../plan/json.ts'
+import type { Json } from '../plan/json.ts'
 import type { Target } from '../plan/target.ts'
 
 /** The description of one or more runs; `compileScenario` makes the plan for one seed. */
@@ -241,8 +242,11 @@ export interface ScenarioWorkload {
   /** A name that tells this workload from others of its kind. */
   readonly id?: string
   /** The parameters of the kind. */
-  readonly params?: JsonFields
+  readonly params?: ScenarioParams
 }
+
+/** The parameters of a workload or a fault, by their names. */
+export type ScenarioParams = Readonly<Record<string, Json | TemporalDuration>>
 
 /** A fault without its time. Parameters left out are drawn from the seed. */
 export interface FaultWords {
@@ -251,7 +255,7 @@ export interface FaultWords {
   /** A target as in plans, or words: `leader of orders-0`, `broker-2`, `controller`, `minority`. */
   readonly target?: Target | string
   /** The parameters of the kind. Those that are left out are drawn from the seed. */
-  readonly params?: JsonFields
+  readonly params?: ScenarioParams
 }
 
 /** An event that triggers a fault. */
@@ -278,7 +282,7 @@ export interface ScenarioMoment {
   /** The time at which the fault begins, such as `5s`. */
   readonly at?: Duration
   /** Recurs every `8s`, or at random intervals of `8s±4s`. */
-  readonly every?: string | number
+  readonly every?: string | Duration
   /** With `every`, the time from which the fault recurs. */
   readonly from?: Duration
   /** With `every`, the time after which the fault no longer recurs. */

@@ -1,6 +1,5 @@
 // Scenarios in TypeScript: every function returns the same plain data as YAML, so that both are equally capable.
 import type { Duration } from '@actorlog/client/duration'
-import type { JsonFields } from '../plan/json.ts'
 import type {
   BrokersTarget,
   BrokerTarget,
@@ -14,6 +13,7 @@ import type {
   Scenario,
   ScenarioFault,
   ScenarioMoment,
+  ScenarioParams,
   ScenarioTrigger,
   ScenarioWorkload,
 } from './scenario.ts'
@@ -22,7 +22,7 @@ import type {
 export function fault(
   kind: string,
   target?: FaultWords['target'],
-  params?: JsonFields,
+  params?: ScenarioParams,
 ): FaultWords {
   return {
     kind,
@@ -32,7 +32,7 @@ export function fault(
 }
 
 /** A workload by name: `workload('queue', { rate: 20 })`. */
-export function workload(kind: string, params?: JsonFields): ScenarioWorkload {
+export function workload(kind: string, params?: ScenarioParams): ScenarioWorkload {
   return params === undefined ? { kind } : { kind, params }
 }
 
@@ -131,7 +131,7 @@ export class FaultList {
 
   /** Recurs every `'8s'`, or at random intervals of `'8s±4s'`; with several faults, one is drawn each time. */
   every(
-    every: string | number,
+    every: string | Duration,
     what: FaultWords | readonly FaultWords[],
     options: Every = {},
   ): FaultList {

@@ -1,6 +1,7 @@
 // The admin interface: topics, groups, the cluster. Calls go to any broker; those that a particular broker must answer
 // (groups, quorum) are routed to it.
 
+import type { DateOrInstant } from '@actorlog/io-interfaces'
 import type { PartitionPosition, TopicPartition } from '../consumer/consumer.ts'
 import type { CallOptions } from '../duration.ts'
 import type { ActorlogError } from '../errors.ts'
@@ -579,7 +580,7 @@ export interface Admin extends SecurityAdmin, TransactionAdmin {
     at:
       | 'earliest'
       | 'latest'
-      | Date
+      | DateOrInstant
       | {
           /** Asks for the offset from which this many last records follow. They are read to find it. */
           readonly last: number

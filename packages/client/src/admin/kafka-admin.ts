@@ -1,5 +1,6 @@
 // Implements the Admin interface: gives each call its deadline; the calls themselves are in the files beside this one.
 
+import type { DateOrInstant } from '@actorlog/io-interfaces'
 import { apiKeyOf, errorCodes } from '@actorlog/protocol'
 import type { PartitionPosition, TopicPartition } from '../consumer/consumer.ts'
 import type { CallOptions } from '../duration.ts'
@@ -312,7 +313,7 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
 
   async listOffsets(
     partitions: readonly TopicPartition[],
-    at: 'earliest' | 'latest' | Date | { readonly last: number },
+    at: 'earliest' | 'latest' | DateOrInstant | { readonly last: number },
     options: NonNullable<Parameters<Admin['listOffsets']>[2]> = {},
   ): Promise<ListedOffset[]> {
     expectEntries('listOffsets', partitions, ['topic', 'partition'])

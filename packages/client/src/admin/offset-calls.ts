@@ -1,5 +1,6 @@
 // The admin call that looks up offsets.
 
+import { DATE_OR_INSTANT, type DateOrInstant, epochMsOf } from '@actorlog/io-interfaces'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { isRetriable } from '../retry.ts'
 import type { Cluster } from '../wire/cluster.ts'
@@ -69,11 +70,11 @@ function leadersOf({ view }: Cluster, partitions: readonly TopicPartition[]): st
   return leaders.join()
 }
 
-function timestampFor(at: 'earliest' | 'latest' | Date): number {
+function timestampFor(at: 'earliest' | 'latest' | DateOrInstant): number {
   if (at === 'earliest') return earliestTimestamp
   if (at === 'latest') return latestTimestamp
-  const timestamp = at?.getTime?.()
+  const timestamp = epochMsOf(at) ?? Number.NaN
   // Kafka would take a time before 1970 for an end of the log.
   if (Number.isFinite(timestamp)) return Math.max(0, timestamp)
-  throw invalid("listOffsets: expected 'earliest', 'latest', a Date or { last }", at)
+  throw invalid(`listOffsets: expected 'earliest', 'latest', { last }, ${DATE_OR_INSTANT}`, at)
 }

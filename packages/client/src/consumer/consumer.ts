@@ -4,6 +4,7 @@
 // cover only done records and happen in the background, before partitions are revoked, and on close: at-least-once
 // delivery.
 
+import type { DateOrInstant } from '@actorlog/io-interfaces'
 import type { CallOptions, Duration } from '../duration.ts'
 import type { RecordHeaders } from '../record-headers.ts'
 import type { AnyTopic } from '../topic.ts'
@@ -68,7 +69,7 @@ export interface ConsumedBatch<K, V> {
  * Where to start reading: an end of the log, an offset, or the first record at or after a date. 'committed' is the
  * group's committed offset, or the earliest record if there is none.
  */
-export type StartOffset = 'earliest' | 'latest' | 'committed' | Date | bigint
+export type StartOffset = 'earliest' | 'latest' | 'committed' | DateOrInstant | bigint
 
 /** How the leader of a classic group divides the partitions. */
 export type AssignorName = 'range' | 'roundrobin' | 'cooperative-sticky'
@@ -178,7 +179,7 @@ export interface Consumer<K, V> extends AsyncIterable<ConsumedRecord<K, V>>, Asy
    * Continues from `offset` in that partition and drops records fetched ahead. INVALID_ARGUMENT if the partition is
    * not assigned; in a group, seek from `onAssigned` on.
    */
-  seek(partition: TopicPartition, offset: bigint | 'earliest' | 'latest' | Date): void
+  seek(partition: TopicPartition, offset: bigint | 'earliest' | 'latest' | DateOrInstant): void
   /** Stops delivering records; heartbeats continue. */
   pause(): void
   /** Continues to deliver records after `pause`. */

@@ -1,6 +1,6 @@
 // Implements the Consumer interface: connects the loop, the fetcher, the group and the commits.
 
-import type { Millis } from '@actorlog/io-interfaces'
+import type { DateOrInstant, Millis } from '@actorlog/io-interfaces'
 import { isInstance } from '@actorlog/io-node/errors'
 import { expectGiven } from '../admin/arguments.ts'
 import { Deadline } from '../deadline.ts'
@@ -258,7 +258,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
     return this.#source.transactionOffsets(beganAt)
   }
 
-  seek(partition: TopicPartition, offset: bigint | 'earliest' | 'latest' | Date): void {
+  seek(partition: TopicPartition, offset: bigint | 'earliest' | 'latest' | DateOrInstant): void {
     expectGiven('seek', { partition })
     const flow = this.#assigned.find(partition)
     const { topic, partition: index } = partition

@@ -1,6 +1,7 @@
 // Consumer options with their defaults, validated once.
 
 import { isRegExp } from 'node:util/types'
+import { DATE_OR_INSTANT, epochMsOf } from '@actorlog/io-interfaces'
 import { durationMs } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
 import { type OptionNames, refuseUnknownOptions } from '../unknown-options.ts'
@@ -156,12 +157,12 @@ function filled(options: AnyConsumerOptions, from: Reset | number): Settings {
 /** Converts a caller's start position to an offset, or to a way of looking it up. */
 export function placeOf(place: Exclude<StartOffset, 'committed'>): Reset | number {
   if (place === 'earliest' || place === 'latest') return place
-  const isTime = place instanceof Date
-  const number = isTime ? place.getTime() : Number(place)
-  if (typeof place === 'string' || !(number >= 0 && number <= Number.MAX_SAFE_INTEGER)) {
-    throw invalid(`invalid offset ${place}`, "use 'earliest', 'latest', 5n or a Date")
-  }
-  return isTime ? { timestamp: number } : number
+  const timestamp = epochMsOf(place)
+  const isOffset = typeof place === 'bigint' || typeof place === 'number'
+  const number = timestamp ?? (isOffset ? Number(place) : Number.NaN)
+  if (!(number >= 0 && number <= Number.MAX_SAFE_INTEGER))
+    throw invalid(`invalid offset ${place}`, `use 'earliest', 'latest', 5n, ${DATE_OR_INSTANT}`)
+  return timestamp === undefined ? number : { timestamp }
 }
 
 /** Any other word would be taken for the default, which is the opposite of what was asked for. */

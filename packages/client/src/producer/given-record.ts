@@ -1,5 +1,6 @@
 // Checks what a caller gives to the producer, and says what is wrong with it.
 
+import { DATE_OR_INSTANT, type DateOrInstant, epochMsOf } from '@actorlog/io-interfaces'
 import { isInstance } from '@actorlog/io-node/errors'
 import { errorCodes } from '@actorlog/protocol'
 import type { HeaderPart } from '@actorlog/records'
@@ -145,10 +146,14 @@ function headerOf(topic: AnyTopic, key: unknown, value: unknown): HeaderPart {
   throw refused(topic, `header ${key}`, `expected a string or bytes, received ${received}`)
 }
 
-export function timestampOf(given: Date | number | bigint | null | undefined): number | undefined {
-  if (given === null) return undefined
-  const timestamp = typeof given === 'object' ? given.getTime() : given
-  if (timestamp === undefined) return undefined
+export function timestampOf(
+  given: DateOrInstant | number | bigint | null | undefined,
+): number | undefined {
+  if (given === undefined || given === null) return undefined
+  const timestamp =
+    typeof given === 'number' || typeof given === 'bigint' ? given : epochMsOf(given)
+  if (timestamp === undefined)
+    throw invalid(`invalid record timestamp ${given}: expected ms since 1970, ${DATE_OR_INSTANT}`)
   if (timestamp >= 0 && timestamp <= Number.MAX_SAFE_INTEGER)
     return typeof timestamp === 'bigint' ? Number(timestamp) : timestamp
   throw invalid(`invalid record timestamp ${timestamp}`)

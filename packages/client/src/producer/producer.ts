@@ -1,6 +1,7 @@
 // The producer interface. Concurrent sends to a partition share batches, and batches for one broker share requests,
 // whether the records come from `send`, `sendBatch` or `sendAll`.
 
+import type { DateOrInstant } from '@actorlog/io-interfaces'
 import type { CallOptions, Duration } from '../duration.ts'
 import type { HeadersInput } from '../record-headers.ts'
 import type { Topic } from '../topic.ts'
@@ -86,8 +87,8 @@ export type ProducerRecord<K, V> = Optional<'key', K> &
     readonly partition?: number
     /** The headers of the record. By default it has none. */
     readonly headers?: HeadersInput
-    /** The time of the record, as a Date or in ms since 1970. The default is now. */
-    readonly timestamp?: Date | number | bigint
+    /** The time of the record, as a point in time or in ms since 1970. The default is now. */
+    readonly timestamp?: DateOrInstant | number | bigint
   }
 
 /**

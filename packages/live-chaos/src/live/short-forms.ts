@@ -2,6 +2,7 @@
 
 import type { Duration } from '@actorlog/client'
 import { durationMs } from '@actorlog/client/duration'
+import { parseSignedDuration } from '@actorlog/io-interfaces'
 import type { FaultLimits, FaultSpec } from './fault.ts'
 
 /** One end of a link: a broker's id, the active controller, or all clients. */
@@ -111,8 +112,10 @@ export function diskFaults<Result>(broker: number, inject: Inject<Result>): Disk
 export function clockFaults<Result>(broker: number, inject: Inject<Result>): ClockFaults<Result> {
   return {
     skew: (by, limits) => {
-      const isBehind = typeof by === 'number' ? by < 0 : by.startsWith('-')
-      const ms = durationMs(typeof by === 'number' ? Math.abs(by) : by.replace(/^[+-]/, ''))
+      const size = typeof by === 'string' ? by.replace(/^[+-]/, '') : by
+      const signedMs = parseSignedDuration(size) ?? durationMs(size)
+      const isBehind = typeof by === 'string' ? by.startsWith('-') : signedMs < 0
+      const ms = Math.abs(signedMs)
       return inject({ ...limits, kind: 'skew', target: { broker }, params: { ms, isBehind } })
     },
   }

@@ -1,4 +1,5 @@
 // From the bytes of a record to what a processor's functions get.
+
 import {
   ActorlogError,
   type AnyTopic,
@@ -9,6 +10,7 @@ import {
   decodeValue,
   type FetchedRecord,
 } from '@actorlog/client'
+import { DATE_OR_INSTANT, type DateOrInstant, epochMsOf } from '@actorlog/io-interfaces'
 import { isThenable, messageOf } from '@actorlog/runtime/actors'
 import type { RawRecord } from '@actorlog/stateful-engine/cluster/plain-bytes'
 
@@ -69,11 +71,12 @@ export function rekeyed(
 }
 
 /** Throws unless it is a time that a Date can hold. */
-export function eventTimeOf(given: number | bigint | Date): number {
-  const time: unknown = typeof given === 'bigint' ? Number(given) : given?.valueOf()
-  if (typeof time === 'number' && Math.abs(time) <= DATE_MS_MAX) return time
+export function eventTimeOf(given: number | bigint | DateOrInstant): number {
+  const isNumber = typeof given === 'number' || typeof given === 'bigint'
+  const time = isNumber ? Number(given) : epochMsOf(given)
+  if (time !== undefined && Math.abs(time) <= DATE_MS_MAX) return time
   const shown = isThenable(given) ? 'a promise' : given
-  throw new RangeError(`its event time is ${shown}, not a Date or a number of ms`)
+  throw new RangeError(`its event time is ${shown}, not a number of ms, ${DATE_OR_INSTANT}`)
 }
 
 export function invalidRecord(raw: FetchedRecord, cause: unknown, hint: string): ActorlogError {

@@ -18,6 +18,7 @@ import {
   type TopicPartition,
 } from '@actorlog/client'
 import { LIBRARY_SOFTWARE } from '@actorlog/client/library-topics'
+import { withPlainDurations } from '@actorlog/io-interfaces'
 import { nodeClock } from '@actorlog/io-node'
 import { emitRedactedWarning } from '@actorlog/io-node/credentials'
 import {
@@ -86,7 +87,7 @@ export function accessOf(
   hasWorkers: boolean,
   stateDir: string | undefined,
 ): ClusterAccess {
-  const { doors, signal: _signal, onEvent: _onEvent, ...plain } = options
+  const { doors, signal: _signal, onEvent: _onEvent, ...plain } = withPlainDurations(options)
   try {
     if (hasWorkers) structuredClone(plain)
   } catch (cause) {

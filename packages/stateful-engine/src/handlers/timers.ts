@@ -1,6 +1,8 @@
 // The timers of entities and processors: how a handler sets one, and when it is due. Each keeps them in its own stored
 // format. Pure.
+
 import type { Duration } from '@actorlog/client'
+import { isTemporalDuration } from '@actorlog/io-interfaces'
 import { delayOf, invalid, millisOf } from '@actorlog/runtime/actors'
 import type { Task } from '../engine/program/program.ts'
 import { checkName, NAME_BYTES_MAX } from '../messages/limits.ts'
@@ -115,7 +117,7 @@ export abstract class TimerContext
     args: unknown[],
   ): EntityTimer {
     const host = this.timerHost()
-    if (typeof interval !== 'object' || interval === null) {
+    if (typeof interval !== 'object' || interval === null || isTemporalDuration(interval)) {
       const intervalMs = intervalOf(interval)
       return this.#timerOf(host.setTimer({ name, delayMs: intervalMs, intervalMs, message, args }))
     }

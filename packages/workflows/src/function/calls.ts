@@ -1,7 +1,8 @@
 // The methods of `this` in a workflow's function. They check their arguments, and describe the call. Pure.
+
 import { createHash } from 'node:crypto'
-import { types } from 'node:util'
 import type { Duration } from '@actorlog/client'
+import { DATE_OR_INSTANT, type DateOrInstant, epochMsOf } from '@actorlog/io-interfaces'
 import { delayOf, invalid, millisOf } from '@actorlog/runtime/actors'
 import { checkObject, type Retry, retryOf } from '@actorlog/stateful-engine/handlers/retry'
 import { checkName, ID_BYTES_MAX, NAME_BYTES_MAX } from '@actorlog/stateful-engine/messages/limits'
@@ -213,7 +214,7 @@ export function contextOf(
       const timeoutMs = millisOf(timeout, 'timeout')
       return call(name, { type: 'step', work, retry, timeoutMs, isCancellable })
     },
-    sleep: (name: string, duration: Duration | Date) => {
+    sleep: (name: string, duration: Duration | DateOrInstant) => {
       if (duration === undefined)
         throw invalid("sleep() takes a name and a duration: this.sleep('pause', '1h').")
       return call(name, { type: 'sleep', dueAt: dueAtOf(duration, 'duration') })
@@ -278,12 +279,12 @@ function timeoutOf(options: ReceiveOptions, method: string): ((now: number) => n
   return options.timeout === undefined ? undefined : dueAtOf(options.timeout, 'timeout')
 }
 
-function dueAtOf(time: Duration | Date, option: string): (now: number) => number {
-  if (!types.isDate(time)) {
-    const delayMs = delayOf(time, option)
+function dueAtOf(time: Duration | DateOrInstant, option: string): (now: number) => number {
+  const at = epochMsOf(time)
+  if (at === undefined) {
+    const delayMs = delayOf(time, option, `${DATE_OR_INSTANT}; or `)
     return (now) => Math.ceil(now + delayMs)
   }
-  const at = time.getTime()
   if (Number.isNaN(at)) throw invalid(`'${option}' is an invalid date.`)
   return () => at
 }

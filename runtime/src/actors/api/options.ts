@@ -1,6 +1,13 @@
 // The options of one actor, their validation, and their translation into the runtime's supervision.
 import type { ResourceLimits } from 'node:worker_threads'
-import { type Duration, type Millis, parseDuration } from '@actorlog/io-interfaces'
+import {
+  DURATION_FORMS,
+  type Duration,
+  type Millis,
+  parseDuration,
+  parseSignedDuration,
+  withPlainDurations,
+} from '@actorlog/io-interfaces'
 import { ActorError } from '../../errors.ts'
 import type { RestartSupervision } from '../../system.ts'
 
@@ -100,13 +107,11 @@ export function invalid(message: string): ActorError {
   return new ActorError('ACTOR_INVALID_ARGUMENT', message)
 }
 
-/** A duration in ms; throws if it is malformed. */
-export function millisOf(duration: Duration, option: string): Millis {
+/** A duration in ms; throws if it is malformed. `others` names further forms that the option takes. */
+export function millisOf(duration: unknown, option: string, others = ''): Millis {
   const ms = parseDuration(duration)
   if (ms !== undefined) return ms
-  throw invalid(
-    `'${option}' takes milliseconds or text such as '500ms' or '10s', not '${duration}'.`,
-  )
+  throw invalid(`'${option}' takes ${others}${DURATION_FORMS}, not '${duration}'.`)
 }
 
 /** A time limit in ms, which may be `Infinity`. */
@@ -115,8 +120,9 @@ export function limitOf(limit: Duration, option: string): Millis {
 }
 
 /** The delay of a timer. One that was computed from a deadline is negative once that has passed, and is due at once. */
-export function delayOf(delay: Duration, option: string): Millis {
-  return typeof delay === 'number' && delay < 0 ? 0 : millisOf(delay, option)
+export function delayOf(delay: unknown, option: string, others?: string): Millis {
+  const ms = typeof delay === 'number' ? delay : parseSignedDuration(delay)
+  return ms !== undefined && ms < 0 ? 0 : millisOf(delay, option, others)
 }
 
 /** Throws unless `value` is an integer within the bounds. */
@@ -174,7 +180,7 @@ export function settingsOf(
     return DEFAULT_SETTINGS
   checkSpawnSettings(options)
   return {
-    supervise: withoutDecider(options.supervise ?? definition.supervise ?? 'restart'),
+    supervise: plainSupervise(options.supervise ?? definition.supervise ?? 'restart'),
     isDefaultSupervise: options.supervise === undefined,
     stashCapacity:
       options.mailbox?.stashCapacity ?? definition.mailbox?.stashCapacity ?? STASH_CAPACITY,
@@ -187,10 +193,11 @@ function hasNoSettings({ supervise, mailbox }: SpawnSettings): boolean {
   return supervise === undefined && mailbox === undefined
 }
 
-function withoutDecider(supervise: Supervise): Supervise {
+/** As data that `postMessage` can carry. */
+function plainSupervise(supervise: Supervise): Supervise {
   if (typeof supervise !== 'object') return supervise
   const { decide: _, ...rest } = supervise
-  return rest
+  return withPlainDurations(rest)
 }
 
 export function deciderOf({ supervise }: SpawnSettings): RestartOptions['decide'] {
