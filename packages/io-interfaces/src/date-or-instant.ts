@@ -3,7 +3,7 @@
 
 /** A `Temporal.Instant` or a `Temporal.ZonedDateTime`. Digits below a millisecond are dropped. */
 export interface TemporalInstant {
-  /** @internal */
+  /** The name of its class. */
   readonly [Symbol.toStringTag]: 'Temporal.Instant' | 'Temporal.ZonedDateTime'
   /** The time in ms since 1970. */
   readonly epochMilliseconds: number

@@ -15,13 +15,10 @@ export type Duration =
 
 // Not the global type, which a program lacks unless its `lib` has Temporal.
 /** A `Temporal.Duration` without months or years. A day has 24 hours, and digits below a millisecond are dropped. */
-export type TemporalDuration = Readonly<Record<TemporalUnit, number>> & {
+export interface TemporalDuration {
+  /** The name of its class. */
   readonly [Symbol.toStringTag]: 'Temporal.Duration'
 }
-
-/** The fields of a `Temporal.Duration`. */
-type TemporalUnit =
-  `${'year' | 'month' | 'week' | 'day' | 'hour' | 'minute' | `${'' | 'milli' | 'micro' | 'nano'}second`}s`
 
 /** How an error names what `parseDuration` reads. */
 export const DURATION_FORMS =
@@ -48,7 +45,7 @@ export function parseDuration(duration: unknown): Millis | undefined {
 export function parseSignedDuration(duration: unknown): Millis | undefined {
   if (typeof duration === 'number') return Number.isFinite(duration) ? duration : undefined
   if (typeof duration === 'string') return textMs(duration)
-  return isTemporalDuration(duration) ? temporalMs(duration) : undefined
+  return isTemporalDuration(duration) ? temporalMs(duration as Temporal.Duration) : undefined
 }
 
 /** Also one of another realm, as test runners have them. */
@@ -74,7 +71,7 @@ function textMs(text: string): Millis | undefined {
 }
 
 /** `total` would refuse weeks. */
-function temporalMs(duration: TemporalDuration): Millis | undefined {
+function temporalMs(duration: Temporal.Duration): Millis | undefined {
   if (duration.years !== 0 || duration.months !== 0) return undefined
   const { weeks, days, hours, minutes, seconds, milliseconds, microseconds, nanoseconds } = duration
   const allHours = (weeks * 7 + days) * 24 + hours
