@@ -1,6 +1,7 @@
 // Refuses options that nothing reads. Plain JavaScript has no compiler to catch `{ ssl: true }` or `{ groupId }`.
 
 import { closestName } from '@actorlog/config/did-you-mean'
+import { isFieldOfHandlerContext } from '@actorlog/io-interfaces/handler-context'
 import type { CallOptions } from './duration.ts'
 import { ActorlogError } from './errors.ts'
 
@@ -52,7 +53,8 @@ export function unknownName(
   known: Readonly<Record<string, true>>,
 ): string | undefined {
   return Object.entries(given).find(
-    ([name, value]) => value !== undefined && !Object.hasOwn(known, name),
+    ([name, value]) =>
+      value !== undefined && !Object.hasOwn(known, name) && !isFieldOfHandlerContext(given, name),
   )?.[0]
 }
 

@@ -2,6 +2,7 @@
 // record to the dead-letter topic.
 
 import { exponentialBackoffMs, type Millis } from '@actorlog/io-interfaces'
+import { markHandlerSignal } from '@actorlog/io-interfaces/handler-context'
 import type { ClientDoors } from '../doors.ts'
 import { explainBigint } from '../large-integers.ts'
 import { onAbort } from '../on-abort.ts'
@@ -35,6 +36,7 @@ export class Attempts {
   constructor(handling: Handling, lost: AbortSignal, interrupted: AbortSignal) {
     this.#handling = handling
     this.#lost = lost
+    markHandlerSignal(lost)
     this.#interrupted = interrupted
   }
 

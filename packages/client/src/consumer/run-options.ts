@@ -6,7 +6,7 @@ import type { AnyTopic } from '../topic.ts'
 import { type OptionNames, refuseUnknownOptions } from '../unknown-options.ts'
 import type { ConsumedRecord } from './consumer.ts'
 
-/** What a handler gets beside its record. */
+/** What a handler gets beside its record. It may be passed on as the options of a call that takes a `signal`. */
 export interface HandlerContext {
   /** Aborts when the outcome no longer counts: the partition was lost, or the consumer closed. */
   readonly signal: AbortSignal

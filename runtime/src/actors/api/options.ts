@@ -8,6 +8,7 @@ import {
   parseSignedDuration,
   withPlainDurations,
 } from '@actorlog/io-interfaces'
+import { isFieldOfHandlerContext } from '@actorlog/io-interfaces/handler-context'
 import { ActorError } from '../../errors.ts'
 import type { RestartSupervision } from '../../system.ts'
 
@@ -135,7 +136,9 @@ export function checkInteger(value: number, option: string, min: number, max?: n
 /** Throws if an option is not among the known ones, so that a misspelled one is not ignored. */
 export function checkKeys(options: object, known: readonly string[], owner: string): void {
   if (options instanceof Promise) throw invalid(`${owner} was given a promise. Await it first.`)
-  const unknown = Object.keys(options).find((key) => !known.includes(key))
+  const unknown = Object.keys(options).find(
+    (key) => !known.includes(key) && !isFieldOfHandlerContext(options, key),
+  )
   if (unknown !== undefined)
     throw invalid(`${owner} has no option '${unknown}'. It has: ${known.join(', ')}.`)
 }
