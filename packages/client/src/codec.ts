@@ -151,7 +151,10 @@ export function withoutPrefixHeaders(
 export function copyForEncoding(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value
   if (Array.isArray(value)) return value.map(copyForEncoding)
-  if (value instanceof Uint8Array) return Buffer.from(value)
+  // JSON has another form for a Buffer than for other bytes.
+  if (value instanceof Uint8Array)
+    return Buffer.isBuffer(value) ? Buffer.from(value) : value.slice()
+  if (JSON.isRawJSON(value)) return value
   if (value instanceof Date) return new Date(value)
   if (value instanceof Map)
     return new Map([...value].map(([key, it]) => [key, copyForEncoding(it)]))

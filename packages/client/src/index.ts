@@ -98,6 +98,7 @@ export { type CallOptions, type Duration, durationMs } from './duration.ts'
 export { ActorlogError, type ErrorDetail, type Outcome } from './errors.ts'
 export { EventReporter } from './event-reporter.ts'
 export type { ClientEvent } from './events.ts'
+export { inheritedDataOf, jsonLossIn } from './json-losses.ts'
 export {
   bigintsIn,
   conversionOf,

@@ -9,12 +9,11 @@ import {
   type Duration,
   durationMs,
   type JsonCodecOptions,
+  jsonLossIn,
   noteBigintGiven,
   type StandardSchemaV1,
 } from '@actorlog/client'
-import { hiddenDataOf } from '@actorlog/io-node/hidden-data'
-import { isPlainPrototype } from '@actorlog/io-node/plain-prototype'
-import type { ParsedSchema, SchemaId, SchemaType } from '@actorlog/record-schemas'
+import type { EncodeHooks, ParsedSchema, SchemaId, SchemaType } from '@actorlog/record-schemas'
 import type {
   Exchange,
   NewSchema,
@@ -23,6 +22,7 @@ import type {
   SchemaCache,
   SchemaReference,
 } from '@actorlog/schema-registry/client'
+import { lossOfInstance } from './instance-losses.ts'
 import { LookupWaiters } from './lookup-waiters.ts'
 import { contentOf, type RegistryContent } from './registry-content.ts'
 import {
@@ -204,6 +204,11 @@ function registryCodec<T>(
     if (!hasWarned) process.emitWarning(`codec.${name}: ${text}`, 'ActorlogWarning')
     hasWarned = true
   }
+  const hooks: EncodeHooks = {
+    warn,
+    lossOfInstance,
+    lossOfJson: (value) => jsonLossIn(value, 'written'),
+  }
   const loaded = new Lookup(async (): Promise<Loaded> => {
     const reached = await reach(name, options.registry)
     const patience = {
@@ -267,9 +272,7 @@ function registryCodec<T>(
         const { formats } = loaded.now()
         if (value === null && !takesNull(formats, schema))
           throw new Error('the schema has no place for null: wrap the codec in codec.nullable')
-        const bytes = formats.encodeFramed(schema, id, value, message, warn)
-        // Avro reads the fields of a record by their names, and so also through getters.
-        if (schemaType !== 'AVRO') refuseHiddenData(value, schemaType === 'JSON')
+        const bytes = formats.encodeFramed(schema, id, value, message, hooks)
         return value === null ? null : bytes
       },
       prepareDecode: (bytes, signal) => waiters.add(signal, () => prepareDecode(bytes, subject)),
@@ -291,27 +294,6 @@ function takesNull(formats: Loaded['formats'], schema: ParsedSchema): boolean {
     if (error instanceof formats.InvalidValueError) return false
     throw error
   }
-}
-
-/** For a value that has been encoded, and so has no cycle. Only the own fields of an instance were written. */
-function refuseHiddenData(given: unknown, usesToJson: boolean): void {
-  if (typeof given !== 'object' || given === null) return
-  if (given instanceof Date || ArrayBuffer.isView(given)) return
-  const converts = usesToJson && 'toJSON' in given && typeof given.toJSON === 'function'
-  const value: object = converts ? Object(Object(given).toJSON()) : given
-  const isList = Array.isArray(value) || value instanceof Map
-  const isInstance = !converts && !isList && !isPlainPrototype(Object.getPrototypeOf(value))
-  const reason = isInstance ? hiddenDataOf(value) : undefined
-  if (reason !== undefined) {
-    const name: string = value.constructor?.name || 'a class'
-    throw new Error(`an instance of ${name} would lose data, as ${reason}; write plain data`)
-  }
-  if (isList) for (const part of value.values()) refuseHiddenData(part, usesToJson)
-  else
-    for (const name in value) {
-      const part: unknown = (value as Record<string, unknown>)[name]
-      if (typeof part === 'object' && Object.hasOwn(value, name)) refuseHiddenData(part, usesToJson)
-    }
 }
 
 function invalid(message: string): ActorlogError {

@@ -1,9 +1,11 @@
 // Avro's logical types as people write them: times in ISO 8601, and decimals and UUIDs as text.
 
 import type { AvroType } from '../avro/parse.ts'
+import { durationBytes } from './avro-duration.ts'
 import { hasIsoForm, type Instant, instantOf, instantText } from './instants.ts'
 import { mismatch } from './json-value.ts'
 import { decimalText, digitsOf, unscaledOf, type ValueForm } from './scalars.ts'
+import { epochNanosOf, isTemporal, type TemporalName, temporalNameOf } from './temporal.ts'
 import type { Walk } from './walk.ts'
 
 const DIGITS = { millis: 3, micros: 6, nanos: 9 }
@@ -15,6 +17,13 @@ const UNITS = new Map([
 ])
 const DAY_SECONDS = 86_400
 const DECIMAL_DIGITS_MAX = 1_000
+/** By the code of a character: 1 for a hexadecimal digit, and 2 for a hyphen. */
+const UUID_CHARACTERS = Uint8Array.from({ length: 128 }, (_, code) =>
+  /[\da-f]/i.test(String.fromCharCode(code)) ? 1 : code === 45 ? 2 : 0,
+)
+const UUID_FORM = Uint8Array.from('xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx', (it) =>
+  it === 'x' ? 1 : 2,
+)
 
 /** A time is the text between `before` and `after` of an instant in UTC. */
 interface TimeType {
@@ -24,15 +33,39 @@ interface TimeType {
   readonly unit: number
   readonly before: string
   readonly after: string
+  /** The classes of Temporal that it takes. */
+  readonly takes: readonly TemporalName[]
 }
 
 const TIMES = new Map<string | undefined, TimeType>([
-  ['date', { kind: 'int', digits: 0, unit: DAY_SECONDS, before: '', after: 'T00:00:00Z' }],
-  ['time-millis', { kind: 'int', digits: 3, unit: 1, before: '1970-01-01T', after: 'Z' }],
-  ['time-micros', { kind: 'long', digits: 6, unit: 1, before: '1970-01-01T', after: 'Z' }],
+  [
+    'date',
+    {
+      kind: 'int',
+      digits: 0,
+      unit: DAY_SECONDS,
+      before: '',
+      after: 'T00:00:00Z',
+      takes: ['PlainDate'],
+    },
+  ],
+  [
+    'time-millis',
+    { kind: 'int', digits: 3, unit: 1, before: '1970-01-01T', after: 'Z', takes: ['PlainTime'] },
+  ],
+  [
+    'time-micros',
+    { kind: 'long', digits: 6, unit: 1, before: '1970-01-01T', after: 'Z', takes: ['PlainTime'] },
+  ],
   ...Object.entries(DIGITS).flatMap(([name, digits]): [string, TimeType][] => [
-    [`timestamp-${name}`, { kind: 'long', digits, unit: 1, before: '', after: '' }],
-    [`local-timestamp-${name}`, { kind: 'long', digits, unit: 1, before: '', after: 'Z' }],
+    [
+      `timestamp-${name}`,
+      { kind: 'long', digits, unit: 1, before: '', after: '', takes: ['Instant', 'ZonedDateTime'] },
+    ],
+    [
+      `local-timestamp-${name}`,
+      { kind: 'long', digits, unit: 1, before: '', after: 'Z', takes: ['PlainDateTime'] },
+    ],
   ]),
 ])
 
@@ -96,6 +129,8 @@ export function storedTime(type: AvroType, value: unknown, walk: Walk): unknown 
   if (time === undefined) return value
   const isText = typeof value === 'string' && !/^-?\d+$/.test(value)
   if (!(isText || value instanceof Date)) {
+    const name = temporalNameOf(value)
+    if (name !== undefined) return temporalNumber(type, time, value, name, walk)
     warnOfOtherUnit(type, time, value, walk)
     return value
   }
@@ -105,10 +140,28 @@ export function storedTime(type: AvroType, value: unknown, walk: Walk): unknown 
   return mismatch(walk, `a ${type.logical?.name} such as "${timeValue(type, 0, 'json')}"`, value)
 }
 
+/** Digits that the type cannot hold are dropped, which gives the earlier time also before 1970. */
+function temporalNumber(
+  type: AvroType,
+  time: TimeType,
+  value: unknown,
+  name: TemporalName,
+  walk: Walk,
+): bigint {
+  if (!time.takes.includes(name))
+    mismatch(walk, `a Temporal.${time.takes.join(' or ')} for a ${type.logical?.name}`, value)
+  const nanos = epochNanosOf(value)
+  const tick = BigInt(time.unit) * 10n ** BigInt(9 - time.digits)
+  const ticks = nanos / tick - (nanos % tick < 0n ? 1n : 0n)
+  if (BigInt.asIntN(64, ticks) === ticks) return ticks
+  return walk.fail(`${value} is outside the range of a ${type.logical?.name}`)
+}
+
 /** A time of our days has ten digits as seconds, and three more in each finer unit. It is stored as it is given. */
 function warnOfOtherUnit(type: AvroType, time: TimeType, value: unknown, walk: Walk): void {
   const name = type.logical?.name
-  if (!name?.includes('timestamp')) return
+  const seconds = typeof value === 'number' ? value / ticksPerSecond(time.digits) : 0
+  if ((seconds >= 1e9 && seconds < 1e10) || !name?.includes('timestamp')) return
   const digits = /^[1-3]\d{9}(\d*)$/.exec(String(digitsOf(value)))?.[1]?.length ?? time.digits
   const unit = UNITS.get(digits)
   if (unit === undefined || digits === time.digits) return
@@ -141,14 +194,28 @@ export function bytesText(type: AvroType, bytes: Buffer, walk: Walk): string | u
   return decimalText(BigInt.asIntN(8 * bytes.length, BigInt(`0x0${bytes.toString('hex')}`)), scale)
 }
 
-/** The bytes for a decimal or a UUID; anything else stays as it is. */
+export function expectUuid(value: unknown, walk: Walk): asserts value is string {
+  if (typeof value !== 'string' || !hasUuidForm(value)) mismatch(walk, 'a UUID', value)
+}
+
+/** A RegExp takes several times as long. */
+function hasUuidForm(text: string): boolean {
+  if (text.length !== UUID_FORM.length) return false
+  let differences = 0
+  for (let at = 0; at < UUID_FORM.length; at++)
+    differences |= (UUID_CHARACTERS[text.charCodeAt(at)] ?? 0) ^ (UUID_FORM[at] ?? 0)
+  return differences === 0
+}
+
+/** The bytes for a decimal, a UUID or a duration; anything else stays as it is. */
 export function storedBytes(type: AvroType, value: unknown, walk: Walk): unknown {
   if (ArrayBuffer.isView(value) || type.logical === undefined) return value
   if (isUuid(type)) {
-    if (typeof value === 'string' && /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(value))
-      return Buffer.from(value.replaceAll('-', ''), 'hex')
-    return mismatch(walk, 'a UUID', value)
+    expectUuid(value, walk)
+    return Buffer.from(value.replaceAll('-', ''), 'hex')
   }
+  if (type.logical.name === 'duration' && type.kind === 'fixed' && type.size === 12)
+    return isTemporal(value, 'Duration') ? durationBytes(value, walk) : value
   if (!isDecimal(type)) return value
   const { precision, scale } = type.logical
   const unscaled = unscaledOf(digitsOf(value), scale)

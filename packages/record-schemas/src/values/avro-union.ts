@@ -3,7 +3,7 @@
 import { type AvroType, fits } from '../avro/parse.ts'
 import { type ExactJson, ExactNumber } from '../exact-json.ts'
 import { CheckBudget } from '../limits.ts'
-import { fieldOf, isFields, mismatch } from './json-value.ts'
+import { fieldOf, isFields, isLong, mismatch } from './json-value.ts'
 import type { InvalidValueError, Walk } from './walk.ts'
 import type { Write } from './wire.ts'
 
@@ -120,6 +120,7 @@ class Candidates {
       return /^-?\d+$/.test(value.text) ? this.#ofLong : this.#ofNumber
     if (value instanceof UnionDefault) return this.#ofDefault(value.json)
     if (!isFields(value)) return this.#ofOther
+    if (isLong(value)) return this.#ofLong
     const keys = Object.keys(value)
     const named = keys.length === 1 ? this.#named.get(keys[0] ?? '') : undefined
     if (named === undefined) return this.#ofObject

@@ -13,7 +13,7 @@ import { type Message, messageNamed, messagesOf, messageWith } from './protobuf-
 import { readMessage } from './protobuf-read.ts'
 import { messageWriter } from './protobuf-write.ts'
 import type { ValueForm } from './scalars.ts'
-import { VALUE_LIMITS, Walk } from './walk.ts'
+import { type EncodeHooks, VALUE_LIMITS, Walk } from './walk.ts'
 import { WireReader, type WireWriter, type Write, writtenBy } from './wire.ts'
 
 const HEADER_BYTES = 5
@@ -80,20 +80,29 @@ export function encodeFramed(
   id: number,
   value: unknown,
   message?: string,
-  warn?: (message: string) => void,
+  hooks?: EncodeHooks,
 ): Buffer {
   const write: Write = (_, out, walk) => {
     out.byte(0)
     for (let shift = 24; shift >= 0; shift -= 8) out.byte((id >> shift) & 255)
-    if (schema.schemaType === 'JSON') writeJson(schema, value, out, walk)
+    if (schema.schemaType === 'JSON') writeJson(schema, value, out, walk, hooks)
     else if (schema.schemaType === 'AVRO') writeAvro(schema.type, value, out, walk)
     else writeProtobuf(messageNamed(schema, message), value, out, walk)
   }
-  return writtenBy(write, value, new Walk(undefined, warn))
+  return writtenBy(write, value, new Walk(undefined, hooks))
 }
 
-function writeJson(schema: JsonSchema, value: unknown, out: WireWriter, walk: Walk): void {
+function writeJson(
+  schema: JsonSchema,
+  value: unknown,
+  out: WireWriter,
+  walk: Walk,
+  hooks: EncodeHooks | undefined,
+): void {
   const json = new PlainJson(value, walk)
+  // After the copy, which refuses a cycle, and before the schema, which would name only the effect of a loss.
+  const loss = hooks?.lossOfJson?.(value)
+  if (loss !== undefined) walk.fail(loss)
   validateJson(schema, json, walk)
   out.text(json.text, walk)
 }

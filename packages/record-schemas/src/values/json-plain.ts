@@ -1,13 +1,24 @@
 // A program's value as the data of JSON, with every digit of its numbers.
 
 import { ExactNumber } from '../exact-json.ts'
-import { entriesOf, type Fields, isFields, isOwn, mismatch, setField } from './json-value.ts'
+import {
+  entriesOf,
+  type Fields,
+  isFields,
+  isMap,
+  isOwn,
+  mismatch,
+  parseJsonValue,
+  setField,
+} from './json-value.ts'
 import type { Walk } from './walk.ts'
 
 /** The names of each object that was a Map, in the Map's order. An object has those first that are integers. */
 type Orders = ReadonlyMap<unknown, readonly string[]>
 
-/** A copy, so that what is checked is what is written. It refuses what JSON has no form for. */
+const BOXES = [Number, String, Boolean, BigInt]
+
+/** A copy, so that what is checked is what is written. It converts as `JSON.stringify` does, but keeps a Map. */
 export class PlainJson {
   readonly value: unknown
   /** Whether `value` has an ExactNumber. */
@@ -15,7 +26,8 @@ export class PlainJson {
   #orders: Map<unknown, readonly string[]> | undefined
 
   constructor(given: unknown, walk: Walk) {
-    this.value = this.#plain(given, walk)
+    const value = this.#plain(given, '', walk)
+    this.value = value === undefined ? mismatch(walk, 'a value of JSON', given) : value
   }
 
   get text(): string {
@@ -23,17 +35,34 @@ export class PlainJson {
     return isOrdinary ? JSON.stringify(this.value) : exactText(this.value, this.#orders)
   }
 
-  #plain(given: unknown, walk: Walk): unknown {
-    const value = isConverted(given) ? given.toJSON() : given
+  /** Undefined for what JSON leaves out. */
+  #plain(given: unknown, key: string | number, walk: Walk): unknown {
+    if (typeof given === 'string' || Number.isFinite(given)) return given
+    const value = jsonOf(given, key)
+    if (typeof value === 'object' && value !== null) return this.#ofObject(value, walk)
+    return this.#ofPrimitive(value, walk)
+  }
+
+  #ofPrimitive(value: unknown, walk: Walk): unknown {
     if (typeof value === 'string' || typeof value === 'boolean' || value === null) return value
     if (Number.isFinite(value)) return value
+    if (value === undefined || typeof value === 'function') return undefined
+    if (typeof value !== 'bigint') return mismatch(walk, 'a value of JSON', value)
+    if (Number.isSafeInteger(Number(value))) return Number(value)
+    this.hasExactNumber = true
+    return new ExactNumber(String(value))
+  }
+
+  #ofObject(value: object, walk: Walk): unknown {
     if (Array.isArray(value)) return this.#list(value, walk)
-    if (typeof value === 'bigint' && Number.isSafeInteger(Number(value))) return Number(value)
-    if (typeof value === 'bigint' || value instanceof ExactNumber) {
+    if (Object.getPrototypeOf(value) === Object.prototype) return this.#object({ ...value }, walk)
+    if (value instanceof ExactNumber) {
       this.hasExactNumber = true
-      return typeof value === 'bigint' ? new ExactNumber(String(value)) : value
+      return value
     }
-    if (isFields(value)) return this.#object({ ...value }, walk)
+    if (JSON.isRawJSON(value)) return this.#plain(parseJsonValue(value.rawJSON), '', walk)
+    if (BOXES.some((it) => value instanceof it)) return this.#ofPrimitive(value.valueOf(), walk)
+    if (!isMap(value)) return this.#object({ ...value }, walk)
     return this.#map(entriesOf(value) ?? mismatch(walk, 'a value of JSON', value), walk)
   }
 
@@ -41,7 +70,7 @@ export class PlainJson {
     const copy: unknown[] = []
     for (let at = 0; at < items.length; at++) {
       walk.enter(at)
-      copy.push(this.#plain(items[at], walk))
+      copy.push(this.#plain(items[at], at, walk) ?? null)
       walk.leave()
     }
     return copy
@@ -52,7 +81,7 @@ export class PlainJson {
       if (!isOwn.call(copy, name)) continue
       const given = copy[name]
       walk.enter(name)
-      const plain = given === undefined ? given : this.#plain(given, walk)
+      const plain = this.#plain(given, name, walk)
       walk.leave()
       if (plain === undefined) delete copy[name]
       else if (plain !== given) setField(copy, name, plain)
@@ -62,7 +91,8 @@ export class PlainJson {
 
   #map(entries: readonly (readonly [string, unknown])[], walk: Walk): Fields {
     const fields = this.#object(Object.fromEntries(entries), walk)
-    const [given, kept] = [entries.map(([name]) => name), Object.keys(fields)]
+    const given = entries.map(([name]) => name).filter((name) => Object.hasOwn(fields, name))
+    const kept = Object.keys(fields)
     if (kept.length < given.length) walk.fail('has two keys with the same text')
     if (kept.some((name, at) => name !== given[at]))
       this.#orders = (this.#orders ?? new Map()).set(fields, given)
@@ -81,10 +111,15 @@ export function exactText(value: unknown, orders?: Orders): string {
   return `{${entries.join(',')}}`
 }
 
-function isConverted(value: unknown): value is { toJSON(): unknown } {
-  return (
-    typeof value === 'object' &&
-    value !== null &&
-    typeof Reflect.get(value, 'toJSON') === 'function'
+/** The result of `toJSON`, which `JSON.stringify` looks for on objects, functions and bigints. */
+function jsonOf(value: unknown, key: string | number): unknown {
+  if (
+    typeof value === 'number' ||
+    typeof value === 'boolean' ||
+    value === null ||
+    value === undefined
   )
+    return value
+  const { toJSON }: { toJSON?: unknown } = value
+  return typeof toJSON === 'function' ? toJSON.call(value, String(key)) : value
 }

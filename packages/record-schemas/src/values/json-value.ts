@@ -1,7 +1,13 @@
 // JSON text with numbers that a double cannot hold, and the plain objects that values are made of.
 
 import { ExactNumber, tagScalars } from '../exact-json.ts'
-import { InvalidValueError, VALUE_LIMITS, ValueLimitError, type Walk } from './walk.ts'
+import {
+  type InstanceTarget,
+  InvalidValueError,
+  VALUE_LIMITS,
+  ValueLimitError,
+  type Walk,
+} from './walk.ts'
 
 const MAY_BE_INEXACT = /[\d.]{16}|\d[eE][+-]?\d{3}/
 /** Each number that may be inexact, and what looks like one within a string. */
@@ -66,22 +72,46 @@ export function isFields(value: unknown): value is Fields {
   )
 }
 
+/** Also one of another realm, as a test runner has. */
+export function isMap(value: unknown): value is ReadonlyMap<unknown, unknown> {
+  return value instanceof Map || Object(value)[Symbol.toStringTag] === 'Map'
+}
+
+/** An integer of the package `long`, as protobuf.js gives for 64 bits. Its `toString` has the digits. */
+export function isLong(value: unknown): boolean {
+  return typeof value === 'object' && value !== null && '__isLong__' in value
+}
+
 /** The entries of an object or a Map, without those that are undefined. */
 export function entriesOf(value: unknown): (readonly [string, unknown])[] | undefined {
-  const entries: (readonly [string, unknown])[] = []
-  const add = (value: unknown, key: unknown): void => {
-    if (value !== undefined) entries.push([String(key), value])
-  }
+  if (isFields(value)) return definedEntriesOf(value)
   // Such keys would all become '[object Object]'.
-  if (hasObjectKey(value)) return undefined
-  if (value instanceof Map) value.forEach(add)
-  else if (isFields(value)) for (const key of Object.keys(value)) add(value[key], key)
-  else return undefined
+  if (!isMap(value) || hasObjectKey(value)) return undefined
+  const entries: (readonly [string, unknown])[] = []
+  for (const [key, it] of value) if (it !== undefined) entries.push([String(key), it])
+  return entries
+}
+
+const MAP: InstanceTarget = { kind: 'map', names: [] }
+
+/** The entries of a value that is written as a map of Avro or Protobuf. */
+export function mapEntriesOf(value: unknown, walk: Walk): (readonly [string, unknown])[] {
+  if (!isFields(value)) return entriesOf(value) ?? mismatch(walk, 'an object', value)
+  walk.expectWhole(value, MAP)
+  return definedEntriesOf(value)
+}
+
+function definedEntriesOf(fields: Fields): (readonly [string, unknown])[] {
+  const entries: (readonly [string, unknown])[] = []
+  for (const key in fields) {
+    const value = isOwn.call(fields, key) ? fields[key] : undefined
+    if (value !== undefined) entries.push([key, value])
+  }
   return entries
 }
 
 function hasObjectKey(value: unknown): boolean {
-  return value instanceof Map && [...value.keys()].some((key) => typeof key === 'object')
+  return isMap(value) && [...value.keys()].some((key) => typeof key === 'object')
 }
 
 /** A field may have the name of one of Object's methods. */
@@ -110,6 +140,8 @@ function described(value: unknown): string {
   if (typeof value === 'function') return 'a function'
   if (typeof value !== 'object' || value === null) return String(value)
   if (Array.isArray(value)) return 'a list'
+  if (isLong(value)) return String(value).slice(0, 50)
+  if (value instanceof Date && Number.isNaN(value.getTime())) return 'an invalid Date'
   if (hasObjectKey(value)) return 'a Map with an object as a key'
   const tag = Object.prototype.toString.call(value).slice(8, -1)
   return tag === 'Object' ? 'an object' : `${/^[AEIO]/.test(tag) ? 'an' : 'a'} ${tag}`

@@ -5,6 +5,7 @@ import { instantOf, instantText } from './instants.ts'
 import { type Fields, isFields, mismatch } from './json-value.ts'
 import { snakeCase } from './protobuf-types.ts'
 import { decimalText, floatOf, unscaledOf } from './scalars.ts'
+import { temporalNameOf } from './temporal.ts'
 import type { Walk } from './walk.ts'
 
 const NANOS = 1_000_000_000n
@@ -14,7 +15,7 @@ export type ByNumber = Readonly<Record<number, unknown>>
 
 type Kind = 'Value' | 'FieldMask' | 'Timestamp' | 'Duration'
 
-/** Undefined for a time or a mask that is given as the message that it is. */
+/** Undefined for a time or a mask that is given as the message that it is, or as a Temporal value. */
 export function wellKnownFields(kind: Kind, value: unknown, walk: Walk): ByNumber | undefined {
   if (kind === 'Value') {
     if (typeof value === 'bigint' && BigInt(floatOf(value, 64, walk)) !== value)
@@ -23,7 +24,7 @@ export function wellKnownFields(kind: Kind, value: unknown, walk: Walk): ByNumbe
       value === null ? 1 : typeof value === 'string' ? 3 : typeof value === 'boolean' ? 4 : 2
     return { [Array.isArray(value) ? 6 : isFields(value) ? 5 : scalar]: value }
   }
-  if (isFields(value)) return undefined
+  if (isFields(value) || temporalNameOf(value) !== undefined) return undefined
   if (kind === 'FieldMask') {
     if (typeof value !== 'string' || value.includes('_'))
       mismatch(walk, 'a FieldMask such as "name,unitPrice"', value)

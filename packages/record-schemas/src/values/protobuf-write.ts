@@ -7,9 +7,12 @@ import {
   mapOf,
   type ValueType,
 } from '../protobuf/model.ts'
-import { FieldPositions } from './field-positions.ts'
-import { entriesOf, type Fields, isFields, mismatch } from './json-value.ts'
+import { entriesOf, type Fields, isFields, mapEntriesOf, mismatch } from './json-value.ts'
+import { checkOf } from './protobuf-checks.ts'
+import { fieldReader } from './protobuf-fields.ts'
+import { isGivenAsMessage } from './protobuf-generated.ts'
 import { scalarWriter } from './protobuf-scalars.ts'
+import { temporalFields } from './protobuf-temporal.ts'
 import { heldType, isNullValue, WIRE, wellKnownOf, wireTypeOf } from './protobuf-types.ts'
 import { type ByNumber, wellKnownFields } from './protobuf-well-known.ts'
 import type { Walk } from './walk.ts'
@@ -24,7 +27,10 @@ interface FieldWriter {
   readonly write: Write
 }
 
+type ValueReader = (value: unknown, walk: Walk) => unknown[]
+
 const writers = new WeakMap<MessageType, Write>()
+const readers = new WeakMap<MessageType, ValueReader>()
 
 export function messageWriter(type: MessageType): Write {
   const known = writers.get(type)
@@ -57,6 +63,7 @@ export function listWriter<Item>(field: Field, write: Write<Item>): Write<readon
 
 function prepare(type: MessageType): Write {
   const valuesOf = valueReader(type)
+  const check = checkOf(type, (inner, value, walk) => valueReader(inner)(value, walk))
   // In the order of their numbers, so that equal keys have equal bytes whichever client wrote them.
   const fields = type.fields.map(fieldWriter).sort((a, b) => a.field.number - b.field.number)
   return (value, out, walk) => {
@@ -77,30 +84,37 @@ function prepare(type: MessageType): Write {
       write(given, out, walk)
       walk.leave()
     }
+    check?.(values, walk)
   }
 }
 
-/** Returns the values of the fields in the file's order. A field goes by its name there, or by that in JSON. */
-function valueReader(type: MessageType): (value: unknown, walk: Walk) => unknown[] {
-  const places = new Map(type.fields.map((field, at) => [field, at]))
-  const positions = new FieldPositions(
-    type.name,
-    type.fields.map(({ name }) => name),
-    new Map([...type.byName].map(([name, field]) => [name, places.get(field) ?? 0])),
-  )
+/** Returns the values of the fields in the file's order. */
+function valueReader(type: MessageType): ValueReader {
+  const reader = readers.get(type) ?? prepareValueReader(type)
+  readers.set(type, reader)
+  return reader
+}
+
+function prepareValueReader(type: MessageType): ValueReader {
+  const valuesOf = fieldReader(type)
   const named = (value: unknown, walk: Walk): unknown[] =>
-    positions.valuesOf(isFields(value) ? value : fieldsOfMap(type, value, walk), walk)
+    valuesOf(isFields(value) ? value : fieldsOfOther(type, value, walk), walk)
   const kind = wellKnownOf(type)
   if (kind === undefined) return named
   return (value, walk) => {
+    if (isGivenAsMessage(type, value)) return named(value, walk)
     if (kind === 'only') return [value]
     const given = kind === 'Any' ? anyFields(type, value, walk) : wellKnownFields(kind, value, walk)
     return given === undefined ? named(value, walk) : type.fields.map((it) => given[it.number])
   }
 }
 
-function fieldsOfMap({ name }: MessageType, value: unknown, walk: Walk): Fields {
-  return Object.fromEntries(entriesOf(value) ?? mismatch(walk, `an object (${name})`, value))
+/** For a Map or a Temporal value. */
+function fieldsOfOther(type: MessageType, value: unknown, walk: Walk): Fields {
+  return (
+    temporalFields(type, value, walk) ??
+    Object.fromEntries(entriesOf(value) ?? mismatch(walk, `an object (${type.name})`, value))
+  )
 }
 
 /** Undefined for an Any that is given as the message that it is. */
@@ -108,6 +122,7 @@ function anyFields(type: MessageType, value: unknown, walk: Walk): ByNumber | un
   const fields = new Map(entriesOf(value))
   const url = fields.get('@type')
   if (!fields.delete('@type')) return undefined
+  if (isFields(value)) walk.expectWhole(value, { kind: 'map', names: [] })
   const held =
     heldType(type, String(url)) ??
     mismatch(
@@ -157,7 +172,7 @@ function repeatedWriter(field: Field): Write {
     // A map is a list of entries, and may be given as one.
     if (Array.isArray(value)) return writeList(value, out, walk)
     if (writeEntry === undefined) return mismatch(walk, 'a list', value)
-    for (const entry of entriesOf(value) ?? mismatch(walk, 'an object', value)) {
+    for (const entry of mapEntriesOf(value, walk)) {
       walk.enter(entry[0])
       writeEntry(entry, out, walk)
       walk.leave()

@@ -16,6 +16,22 @@ import { Walk } from './walk.ts'
 /** Below this depth, whatever is optional is left out: a type may contain itself. */
 const FILLED_DEPTH = 4
 
+/** The well-known messages whose fields do not take every number and string. */
+const RESTRICTED_MESSAGES = new Map<string, (n: number) => object>([
+  ['google.protobuf.FieldMask', (n) => ({ paths: [`field${n}`] })],
+  ['google.type.Color', (n) => ({ red: (n % 256) / 256 })],
+  ['google.type.Date', (n) => ({ year: 2000, month: 1, day: 1 + (n % 31) })],
+  ['google.type.DateTime', (n) => ({ year: 2000, month: 1, day: 1, seconds: n % 60 })],
+  ['google.type.Decimal', (n) => ({ value: String(n) })],
+  ['google.type.Fraction', (n) => ({ numerator: n, denominator: 100 })],
+  ['google.type.LatLng', (n) => ({ latitude: n % 90, longitude: n % 180 })],
+  ['google.type.Money', (n) => ({ currency_code: 'EUR', units: n })],
+  ['google.type.PhoneNumber', (n) => ({ e164_number: `+1555555${1000 + (n % 9000)}` })],
+  ['google.type.PostalAddress', (n) => ({ region_code: 'CH', postal_code: String(n) })],
+  ['google.type.TimeOfDay', (n) => ({ minutes: n % 60 })],
+  ['confluent.type.Decimal', (n) => ({ value: Buffer.of(n % 128) })],
+])
+
 /** What a made-up value is made of. */
 export interface SampleSeed {
   /** Every number; it also chooses among symbols and branches. */
@@ -78,7 +94,8 @@ class Sampler {
       case 'bytes':
       case 'fixed': {
         if (isDecimal(type)) return decimalText(BigInt(n) % 10n ** BigInt(precision), scale)
-        if (type.kind !== 'fixed') return Buffer.from(text)
+        if (type.kind !== 'fixed')
+          return name === 'big-decimal' ? Buffer.of(2, n % 128, 0) : Buffer.from(text)
         this.#walk.spend(type.size)
         return Buffer.from(String(n).padStart(type.size, '0').slice(-type.size)).subarray(
           0,
@@ -107,6 +124,7 @@ class Sampler {
       }
       default:
         if (type.kind === 'long' && name.includes('timestamp-')) return new Date(timestamp)
+        if (name.startsWith('time-')) return n % 86_400_000
         return name === 'date' ? Math.floor(timestamp / 86_400_000) : n
     }
   }
@@ -117,6 +135,8 @@ class Sampler {
     if (kind === 'Timestamp') return new Date(timestamp)
     if (kind === 'Duration' || kind === 'Value') return `${n}s`
     if (kind === 'Any') return {}
+    const restricted = RESTRICTED_MESSAGES.get(type.fullName)
+    if (restricted !== undefined) return restricted(n)
     const scalar = (name: string): unknown =>
       name === 'string'
         ? text

@@ -1,7 +1,7 @@
 // Numbers, bytes and times in the forms that people and programs give and get, for Avro and Protobuf alike.
 
 import { ExactNumber } from '../exact-json.ts'
-import { mismatch } from './json-value.ts'
+import { isLong, mismatch } from './json-value.ts'
 import { shortFloat } from './short-float.ts'
 import type { Walk } from './walk.ts'
 
@@ -28,7 +28,7 @@ export function bytesValue(bytes: Buffer, form: ValueForm): Buffer | string {
 /** The text of a number, however it is given. */
 export function digitsOf(value: unknown): string {
   if (value instanceof ExactNumber) return value.text
-  return ['string', 'number', 'bigint'].includes(typeof value) ? String(value) : ''
+  return ['string', 'number', 'bigint'].includes(typeof value) || isLong(value) ? String(value) : ''
 }
 
 /** A number stays a number. */
@@ -105,4 +105,13 @@ export function unscaledOf(text: string, scale: number): bigint | undefined {
   if (shift >= 0) return BigInt(whole + fraction + '0'.repeat(shift))
   const [digits, unit] = [BigInt(whole + fraction), 10n ** BigInt(-shift)]
   return digits % unit === 0n ? digits / unit : undefined
+}
+
+/** Whether the bytes are an integer in two's complement, big-endian, of at most that many decimal digits. */
+export function hasAtMostDigits(bytes: Uint8Array, digits: number): boolean {
+  if (bytes.length === 0) return false
+  // A decimal digit holds more than 3.32 bits.
+  if (8 * bytes.length - 1 <= 3.32 * digits) return true
+  const integer = BigInt.asIntN(8 * bytes.length, BigInt(`0x${Buffer.from(bytes).toString('hex')}`))
+  return (integer < 0n ? -integer : integer) < 10n ** BigInt(digits)
 }

@@ -217,8 +217,18 @@ t.test('hostile and damaged bytes are refused, or read back the same', async (t)
           })
         )
           continue
-        const again = decodeFramed(schema, encodeFramed(schema, 1, parseJsonValue(text)), 'json')
-        if (JSON.stringify(again.value) !== text) differing.push(text)
+        try {
+          const again = decodeFramed(schema, encodeFramed(schema, 1, parseJsonValue(text)), 'json')
+          if (JSON.stringify(again.value) !== text) differing.push(text)
+        } catch (error) {
+          // What the specification does not allow is read, but not written.
+          if (
+            !/time-millis from|a decimal of|of a Timestamp|Value has no kind|to be finite/.test(
+              String(error),
+            )
+          )
+            throw error
+        }
       }
     }
     t.same(differing, [])
@@ -274,7 +284,7 @@ t.test('a timestamp in another unit is stored as it is, with a warning', async (
   const said = (name: string, at: unknown) => {
     const warnings: string[] = []
     const schema = avro(record({ at: ['null', logical('long', name)] }))
-    encodeFramed(schema, 1, { at }, undefined, (it) => warnings.push(it))
+    encodeFramed(schema, 1, { at }, undefined, { warn: (it) => warnings.push(it) })
     return warnings.join()
   }
   t.match(

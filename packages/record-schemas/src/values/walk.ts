@@ -18,18 +18,37 @@ export class InvalidValueError extends Error {
 /** Ends the whole work, where another InvalidValueError may end only one branch of a union. */
 export class ValueLimitError extends InvalidValueError {}
 
+/** The type that an instance of a class is written as. */
+export interface InstanceTarget {
+  readonly kind: 'record' | 'message' | 'map'
+  /** Every name under which the type takes a field; none for a map. */
+  readonly names: readonly string[]
+}
+
+/** What a program adds to the encoding of its values. Values that were parsed from JSON need only `warn`. */
+export interface EncodeHooks {
+  /** For a value that fits, but is hardly what was meant. */
+  readonly warn?: ((message: string) => void) | undefined
+  /** Why Avro or Protobuf would lack data of an object whose prototype is not `Object.prototype`. */
+  readonly lossOfInstance?: (instance: object, target: InstanceTarget) => string | undefined
+  /** Why JSON would lack data of a value. */
+  readonly lossOfJson?: (value: unknown) => string | undefined
+}
+
 /** One pass over a value. */
 export class Walk {
+  readonly isDecoding: boolean
   /** Its first `#depth` steps count. */
   readonly #path: (string | number)[] = ['', '', '', '']
   readonly #budget: number
-  readonly #warn: ((message: string) => void) | undefined
+  readonly #hooks: EncodeHooks | undefined
   #depth = 0
   #spent = 0
 
   /** `bytes` is the size of the record that is decoded. */
-  constructor(bytes: number = Number.POSITIVE_INFINITY, warn?: (message: string) => void) {
-    this.#warn = warn
+  constructor(bytes: number = Number.POSITIVE_INFINITY, hooks?: EncodeHooks) {
+    this.isDecoding = bytes !== Number.POSITIVE_INFINITY
+    this.#hooks = hooks
     const { characters, charactersAtLeast, charactersPerByte } = VALUE_LIMITS
     this.#budget = Math.min(characters, charactersAtLeast + charactersPerByte * bytes)
   }
@@ -70,7 +89,14 @@ export class Walk {
 
   /** For a value that fits, but is hardly what was meant. The text is the same for all items of a list. */
   warn(message: string): void {
-    this.#warn?.(this.#placed(message).replace(/\[\d+\]/g, '[]'))
+    this.#hooks?.warn?.(this.#placed(message).replace(/\[\d+\]/g, '[]'))
+  }
+
+  /** Fails if `value` is an instance that has data which `target` would not get. */
+  expectWhole(value: object, target: InstanceTarget): void {
+    if (Object.getPrototypeOf(value) === Object.prototype) return
+    const loss = this.#hooks?.lossOfInstance?.(value, target)
+    if (loss !== undefined) this.fail(loss)
   }
 
   #placed(message: string): string {

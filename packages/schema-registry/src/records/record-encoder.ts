@@ -40,7 +40,7 @@ export class RecordEncoder {
   encode(value: unknown, message?: string): Uint8Array {
     const { schema, id } = this.registered
     return refusing(this.#part, id, () =>
-      encodeFramed(schema, id, value, this.#message ?? message, this.#warn),
+      encodeFramed(schema, id, value, this.#message ?? message, { warn: this.#warn }),
     )
   }
 
