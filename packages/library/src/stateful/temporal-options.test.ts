@@ -138,6 +138,33 @@ t.test('the times of a processor', async (t) => {
   ])
 })
 
+t.test('the timestamp of an output', async (t) => {
+  const copies = topic('copies', { key: codec.string, value: codec.json<number>(), partitions: 1 })
+  const copier = processor('copier', {
+    input: times,
+    process(_, { key, value }) {
+      this.send(copies, { key, value, timestamp: instant(START + value) })
+    },
+  })
+  const lot = entity('lot', {
+    partitions: 1,
+    on: {
+      copy(_, value: number) {
+        this.send(copies, { key: 'a', value, timestamp: zoned(START + value) })
+      },
+    },
+  })
+  await withSystem({ run: [copier, lot], topics: [times, copies] }, async (test) => {
+    await test.system.entity(lot, 'a').ask.copy(1)
+    await test.cluster.producer().send(times, { key: 'a', value: 2 })
+    await test.advance(seconds(2))
+    t.same(
+      (await test.records(copies)).map(({ timestamp }) => +timestamp - START),
+      [1, 2],
+    )
+  })()
+})
+
 t.test('the times of the client', async (t) => {
   await withSystem({ topics: [times] }, async ({ cluster }) => {
     const producer = cluster.producer({ linger: seconds(0), deliveryTimeout: seconds(60) })

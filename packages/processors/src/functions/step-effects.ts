@@ -166,8 +166,8 @@ export class StepEffects {
     cause: Cause,
   ): void {
     this.#outputs.add(topic, record, timestamp, trace)
-    const own = record.timestamp ?? undefined
-    const isReplaced = own !== undefined && Number(own) !== timestamp
+    const [, added] = this.#outputs.records.at(-1) ?? []
+    const isReplaced = added?.timestamp !== timestamp
     this.#times[this.#outputs.records.length - 1] = { time: cause.time, isReplaced }
   }
 
