@@ -9,6 +9,7 @@ import {
   shortLivedCopy,
   stringifyBigints,
 } from '@actorlog/bytes'
+import { withText } from '@actorlog/io-node/text-bytes'
 import { textOf } from '@actorlog/io-node/errors'
 import type { RecordPart } from '@actorlog/records'
 import { ActorlogError } from './errors.ts'
@@ -22,7 +23,6 @@ import {
 } from './large-integers.ts'
 import { type AnyHeaders, type HeadersInput, lastHeader } from './record-headers.ts'
 import type { SchemaIssue, SchemaResult, StandardSchemaV1 } from './standard-schema.ts'
-import { withText } from './text-bytes.ts'
 
 /** Converts values of one type to bytes and back. Both functions throw if the value does not fit. */
 export interface Codec<In, Out = In> {

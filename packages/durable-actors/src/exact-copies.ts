@@ -1,7 +1,11 @@
 // Whether a snapshot is known to keep a state exactly, so that `apply` cannot tell the copy from it. Any other state
 // needs frequent snapshots, since only the comparison at the next one shows a difference. Pure.
+
 import { isDeepStrictEqual, types } from 'node:util'
+import { kindOf, type ValueKind } from '@actorlog/io-node/value-kinds'
 import type { ObjectCheck } from '@actorlog/stateful-engine/state/storable'
+
+const EXACT_KINDS: readonly ValueKind[] = ['map', 'set', 'date', 'temporal']
 
 /** Sees the objects of a state, and those of the same state from another replay. Only a constant is in both. */
 export class ExactCopies {
@@ -32,8 +36,7 @@ function isOfExactKind(object: object): boolean {
   if (prototype === Object.prototype || prototype === null) return true
   if (Array.isArray(object)) return !hasHiddenField(object)
   if (types.isTypedArray(object)) return isExactView(object)
-  const isKnown = types.isMap(object) || types.isSet(object) || types.isDate(object)
-  return isKnown && Reflect.ownKeys(object).length === 0
+  return EXACT_KINDS.includes(kindOf(object)) && Reflect.ownKeys(object).length === 0
 }
 
 /** Other than its `length`. */

@@ -1,5 +1,6 @@
 // The journal of one actor in a Kafka topic. Handlers do not wait for it: while one transaction commits, the entries of
 // later messages collect for the next, and only the replies and tells wait.
+import { isImmutable } from '@actorlog/io-node/value-kinds'
 import {
   ActorError,
   type ActorOutcome,
@@ -476,7 +477,8 @@ export class LogJournal implements Journal {
 
 /** Whether a state holds an object that `apply` could tell from its copy in a snapshot. */
 function holdsFrozen(state: object): boolean {
-  for (const { object } of partsOf(state)) if (Object.isFrozen(object)) return true
+  for (const { object } of partsOf(state))
+    if (Object.isFrozen(object) || isImmutable(object)) return true
   return false
 }
 

@@ -3,7 +3,7 @@
 //
 // A large state is not checked after every handler. So `apply` may put a value into it that cannot be stored, and the
 // ask still succeeds. The actor then runs on without snapshots, with a warning.
-import { isDeepStrictEqual } from 'node:util'
+import { areEqualValues } from '@actorlog/io-node/inspect-values'
 import { ActorError, messageOf } from '@actorlog/runtime/actors'
 import { warn } from '@actorlog/stateful-engine/cluster/thread-client'
 import { deserializeValue } from '@actorlog/stateful-engine/state/deserialize-value'
@@ -216,6 +216,6 @@ function areEqual(one: Uint8Array | undefined, other: Uint8Array | undefined): b
   if (one === undefined || other === undefined) return false
   return (
     Buffer.compare(one, other) === 0 ||
-    isDeepStrictEqual(deserializeValue(one), deserializeValue(other))
+    areEqualValues(deserializeValue(one), deserializeValue(other))
   )
 }

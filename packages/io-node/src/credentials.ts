@@ -13,6 +13,8 @@ import {
 } from './errors.ts'
 import { replaceErrors } from './object-parts.ts'
 import { isPlainPrototype } from './plain-prototype.ts'
+import { type HeaderPairs, headersOfPairs, isRecordHeaders, pairsOf } from './record-headers.ts'
+import { isTemporal } from './temporal-values.ts'
 
 const HIDDEN = '[redacted]'
 const DEPTH_MAX = 8
@@ -81,9 +83,9 @@ export function emitRedactedWarning(text: string, type: string, code?: string): 
   process.emitWarning(textWithoutCredentials(text), { type, ...(code !== undefined && { code }) })
 }
 
-/** A copy of what was thrown. Of a request it has only the method and the address. */
-export function withoutCredentials(thrown: unknown): unknown {
-  return copyOf(thrown, [], { objects: OBJECTS_MAX })
+/** A copy of what was thrown. Of a request it has only the method and the address. `copyError` makes each error. */
+export function withoutCredentials(thrown: unknown, copyError?: CopyError): unknown {
+  return copyOf(thrown, [], { objects: OBJECTS_MAX, copyError })
 }
 
 /**
@@ -104,7 +106,7 @@ export function withoutCredentialsInCauses(answer: Error): Error {
   })
 }
 
-function copyOf(value: unknown, outer: readonly unknown[], left: { objects: number }): unknown {
+function copyOf(value: unknown, outer: readonly unknown[], left: Copying): unknown {
   if (typeof value === 'string') return textWithoutCredentials(value)
   if (typeof value === 'function') return '[Function]'
   if (typeof value !== 'object' || value === null) return value
@@ -118,11 +120,16 @@ function copyOf(value: unknown, outer: readonly unknown[], left: { objects: numb
     if (isLong || SECRET_KEY.test(name)) return hidden(copyOf(item, path, left))
     return copyOf(REQUEST_KEY.test(name) ? addressOf(item) : item, path, left)
   }
+  const keyCopy = (key: unknown): unknown =>
+    typeof key === 'object' ? copyOf(key, path, left) : key
   try {
+    if (isTemporal(value)) return value
+    if (isRecordHeaders(value)) return headersOfPairs(pairsCopy(pairsOf(value), field))
     if (Array.isArray(value)) return value.map((it, at) => field(nameBefore(value, at), it))
     if (types.isSet(value)) return new Set([...value].map((item) => copyOf(item, path, left)))
-    if (types.isMap(value)) return new Map([...value].map(([key, it]) => [key, field(key, it)]))
-    if (isError(value)) return errorCopy(value, field)
+    if (types.isMap(value))
+      return new Map([...value].map(([key, it]) => [keyCopy(key), field(key, it)]))
+    if (isError(value)) return (left.copyError ?? errorCopy)(value, field)
     // A socket or an agent leads to the whole client.
     if ('emit' in value && !isPlainObject(value)) return responseOf(value, field)
     // A command of a database's client, such as AUTH.
@@ -138,12 +145,20 @@ function copyOf(value: unknown, outer: readonly unknown[], left: { objects: numb
   }
 }
 
-/** Such a value stays as it is. The tag of a Temporal value also tells one of another realm. */
+/** Such a value stays as it is. */
 function hasNoFields(value: object): boolean {
   if (types.isDate(value) || types.isRegExp(value)) return true
-  if (ArrayBuffer.isView(value) || types.isArrayBuffer(value)) return true
-  const tag = fieldOf(value, Symbol.toStringTag)
-  return typeof tag === 'string' && tag.startsWith('Temporal.')
+  return ArrayBuffer.isView(value) || types.isArrayBuffer(value)
+}
+
+/** The value of a header is redacted as its text is. It keeps its bytes if that text has no credential. */
+function pairsCopy(pairs: HeaderPairs, field: Field): HeaderPairs {
+  return pairs.map(([name, bytes]) => {
+    if (bytes === null) return [name, null]
+    const text = Buffer.from(bytes).toString()
+    const redacted = field(name, text)
+    return [name, redacted === text ? bytes : new TextEncoder().encode(String(redacted))]
+  })
 }
 
 /** Headers also come as pairs, and as a flat list of names and values. The arguments of a command have flags. */
@@ -163,6 +178,15 @@ function hidden(copy: unknown): unknown {
 }
 
 type Field = (key: string, item: unknown) => unknown
+
+/** `field` gives the redacted copy of a field. */
+type CopyError = (error: Error, field: Field) => Error
+
+interface Copying {
+  /** How many more are copied. */
+  objects: number
+  readonly copyError?: CopyError | undefined
+}
 
 function errorCopy(error: Error, field: Field): Error {
   const copy = new Error()

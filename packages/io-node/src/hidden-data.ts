@@ -9,11 +9,6 @@ const CONVERSIONS: readonly PropertyKey[] = ['toJSON', 'toString', 'valueOf']
 /** How V8's error begins for a private method. It has another text for a private field. */
 const NO_PRIVATE_METHOD = 'Receiver must be an instance of class'
 
-/** The names that a stored error gets back from its class. */
-const KEPT_NAME = /^(?:Eval|Range|Reference|Syntax|Type|URI)?Error$/
-
-const ERROR_FIELDS: readonly string[] = ['name', 'message', 'stack', 'cause']
-
 interface Member {
   readonly name: string
   readonly read: unknown
@@ -38,19 +33,6 @@ export function hiddenDataOf(object: object): string | undefined {
   // Another instance may have a value where this one has none.
   if (reason !== undefined || suspects.length === 0) hidingClasses.set(prototype, reason)
   return reason
-}
-
-/** The name of a field that a stored error, Map or Set would lack, as it keeps only what its built-in class has. */
-export function droppedFieldOf(object: object): string | undefined {
-  if (types.isMap(object) || types.isSet(object)) return Object.keys(object)[0]
-  if (!types.isNativeError(object)) return undefined
-  const field = Object.getOwnPropertyNames(object).find(
-    (name) => !ERROR_FIELDS.includes(name) && Reflect.get(object, name) !== undefined,
-  )
-  if (field !== undefined) return field
-  // A `DOMException` has both in its prototype.
-  if (!KEPT_NAME.test(object.name)) return 'name'
-  return object.message && !Object.hasOwn(object, 'message') ? 'message' : undefined
 }
 
 function hasMembers(object: object): boolean {

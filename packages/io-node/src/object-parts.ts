@@ -1,6 +1,7 @@
 // Finds objects within a user's value, by the ways that a copy of it would follow. Nothing here throws.
 import { types } from 'node:util'
 import { entriesOf, isError } from './errors.ts'
+import { isRecordHeaders } from './record-headers.ts'
 
 const FIELD = { enumerable: true, writable: true, configurable: true }
 
@@ -36,7 +37,7 @@ export function replaceErrors(value: unknown, replace: (error: object) => unknow
 }
 
 function partsOf(object: object): unknown[] {
-  if (ArrayBuffer.isView(object)) return []
+  if (ArrayBuffer.isView(object) || isRecordHeaders(object)) return []
   if (types.isMap(object)) return [...Map.prototype.entries.call(object)].flat()
   if (types.isSet(object)) return [...Set.prototype.values.call(object)]
   return entriesOf(object).map(([, item]) => item)

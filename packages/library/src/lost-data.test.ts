@@ -188,7 +188,8 @@ t.test('the headers of a record are kept in JSON, and a spread throws', async (t
       raw,
       none: null,
     })
-    t.throws(() => ({ ...record.headers, extra: '1' }), /write \[\.\.\.record.headers/)
+    const spread = { value: 'book', headers: { ...record.headers, extra: '1' } }
+    await t.rejects(async () => cluster.producer().send('orders', spread), /write \[\.\.\.record.headers/)
     t.equal(structuredClone({ ...record }).topic, 'orders')
     break
   }

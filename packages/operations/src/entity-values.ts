@@ -1,6 +1,9 @@
 // Entities and processors as the command line and the console show them. A state may hold what JSON has no form for.
 
-import { inspect } from 'node:util'
+import { fieldsOf } from '@actorlog/io-node/errors'
+import { inspectValue } from '@actorlog/io-node/inspect-values'
+import type { RecordHeaders } from '@actorlog/io-node/record-headers'
+import { isBareError, kindOf } from '@actorlog/io-node/value-kinds'
 import type { EntityDescription, PartitionOwner, TimerDescription } from '@actorlog/stateful-system'
 
 /** Whether anything is stored for it. */
@@ -24,24 +27,57 @@ export function valueText(
   { isOneLine = false }: { readonly isOneLine?: boolean } = {},
 ): string {
   const layout = isOneLine ? { compact: true, breakLength: Number.POSITIVE_INFINITY } : {}
-  return inspect(value, { depth: null, maxArrayLength: null, maxStringLength: null, ...layout })
+  return inspectValue(value, {
+    depth: null,
+    maxArrayLength: null,
+    maxStringLength: null,
+    ...layout,
+  })
 }
 
-/** For JSON: a Map becomes its entries, a Set its values, bytes `{ base64 }`, and what JSON would drop its text. */
+/**
+ * For JSON: a Map becomes its entries, a Set its values, bytes `{ base64 }`, and what JSON would drop its text. An error
+ * with a cause or with fields becomes an object.
+ */
 export function plainOf(value: unknown, parents: readonly object[] = []): unknown {
   if (typeof value === 'number' && !Number.isFinite(value)) return String(value)
-  if (typeof value !== 'object' || value === null || value instanceof Date) return value
+  if (typeof value !== 'object' || value === null) return value
   if (parents.includes(value)) return '[Circular]'
-  if (value instanceof RegExp || value instanceof Error) return String(value)
-  if (value instanceof ArrayBuffer) return { base64: Buffer.from(value).toString('base64') }
-  if (ArrayBuffer.isView(value))
-    return {
-      base64: Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString('base64'),
+  const inner = (part: unknown): unknown => plainOf(part, [...parents, value])
+  const fields = (object: object): object =>
+    Object.fromEntries(Object.entries(object).map(([key, each]) => [key, inner(each)]))
+  switch (kindOf(value)) {
+    case 'date':
+      return value
+    case 'regexp':
+    case 'temporal':
+      return String(value)
+    case 'boxed':
+      return inner(value.valueOf())
+    case 'buffer':
+      return { base64: Buffer.from(value as ArrayBuffer).toString('base64') }
+    case 'view': {
+      const { buffer, byteOffset, byteLength } = value as ArrayBufferView
+      return { base64: Buffer.from(buffer, byteOffset, byteLength).toString('base64') }
     }
-  const path = [...parents, value]
-  if (Array.isArray(value) || value instanceof Map || value instanceof Set)
-    return [...value].map((each) => plainOf(each, path))
-  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, plainOf(each, path)]))
+    case 'array':
+    case 'map':
+    case 'set':
+      return [...(value as Iterable<unknown>)].map(inner)
+    case 'headers':
+      return fields((value as RecordHeaders).toJSON())
+    case 'error':
+      return isBareError(value as Error) && !('cause' in value)
+        ? String(value)
+        : fields(shownError(value as Error))
+    case 'object':
+    case 'instance':
+      return fields(value)
+  }
+}
+
+function shownError(error: Error): object {
+  return { name: error.name, message: error.message, ...Object.fromEntries(fieldsOf(error)) }
 }
 
 /** A message with its arguments, cut off after `lengthMax` characters. Without them, its name and its `place`. */

@@ -1,6 +1,7 @@
 // Hands fetched records to the loop, one record or one batch at a time, and tracks which are done. A record is done
 // when the next one is asked for.
 
+import { withText } from '@actorlog/io-node/text-bytes'
 import type { Millis } from '@actorlog/io-interfaces'
 import { messageOf } from '@actorlog/io-node/errors'
 import { errorCodes } from '@actorlog/protocol'
@@ -8,7 +9,6 @@ import type { RecordHeader } from '@actorlog/records'
 import { bytesToDecode, type Codec } from '../codec.ts'
 import { ActorlogError } from '../errors.ts'
 import { RecordHeaders } from '../record-headers.ts'
-import { withText } from '../text-bytes.ts'
 import type { AnyTopic } from '../topic.ts'
 import type { ConsumedBatch, ConsumedRecord } from './consumer.ts'
 import { copiedHeaders, decodeKey, decodeValue, transferred } from './encoded-record.ts'

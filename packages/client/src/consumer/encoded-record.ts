@@ -1,6 +1,7 @@
 // A record whose key and value are still ranges in the bytes of its batch. Text is decoded straight from those: an
 // array for the range would cost as much as the text.
 
+import { withText } from '@actorlog/io-node/text-bytes'
 import { errorCodes } from '@actorlog/protocol'
 import { readHeaders } from '@actorlog/records'
 import { bytesToDecode, type Codec, textAt, textDecoderOf } from '../codec.ts'
@@ -11,7 +12,6 @@ import {
   type UnreadHeaders,
   unreadHeaders,
 } from '../record-headers.ts'
-import { withText } from '../text-bytes.ts'
 import type { TopicPartition } from './consumer.ts'
 
 /** A size is -1 for null. */

@@ -2,6 +2,7 @@
 
 import { DATE_OR_INSTANT, type DateOrInstant, epochMsOf } from '@actorlog/io-interfaces'
 import { isInstance } from '@actorlog/io-node/errors'
+import { PAIRS_FIELD } from '@actorlog/io-node/record-headers'
 import { errorCodes } from '@actorlog/protocol'
 import type { HeaderPart } from '@actorlog/records'
 import { HALF_A_PAIR } from '../codec.ts'
@@ -22,6 +23,8 @@ const fieldNames = {
 /** A consumed record may be sent on as it is. */
 const consumedNames = new Set(['topic', 'offset', 'leaderEpoch', 'rawTimestamp', 'deliveryCount'])
 const headersExpected = 'expected { name: value } or [name, value] pairs'
+const spreadHeaders =
+  "record.headers is no plain object: write [...record.headers, ['name', 'value']], or Object.fromEntries(record.headers)"
 const oneRecord = "pass { value: 'text' }, and a key if there is one"
 const manyRecords = 'use sendBatch(topic, records) or sendAll(topic, records) for several records'
 
@@ -142,6 +145,7 @@ function headerOf(topic: AnyTopic, key: unknown, value: unknown): HeaderPart {
     throw refused(topic, `header ${key}`, HALF_A_PAIR)
   if (typeof value === 'string' || value === null) return { key, value }
   if (!Array.isArray(value)) return { key, value: expectBytes(topic, `header ${key}`, value) }
+  if (key === PAIRS_FIELD) throw refused(topic, 'headers', spreadHeaders)
   const received = 'a list; to repeat a name, pass [name, value] pairs'
   throw refused(topic, `header ${key}`, `expected a string or bytes, received ${received}`)
 }

@@ -1,7 +1,8 @@
 // The rule for constants in a stored state: `state` returns new objects, or deeply frozen ones. Two of its results
 // show whether it does. To copy a shared object in silence would be no cure, since a program may compare it with ===.
 // Pure.
-import { isDeepStrictEqual } from 'node:util'
+import { areEqualValues } from '@actorlog/io-node/inspect-values'
+import { isImmutable } from '@actorlog/io-node/value-kinds'
 import {
   dataTypeOf,
   invalid,
@@ -29,11 +30,11 @@ export function ownState(created: object, constants: Constants): object {
 export function checkUnshared(first: object, second: unknown, owner: string): void {
   const others = new Set<object>()
   const views: ArrayBufferView[] = []
-  for (const { object } of partsOf(second, isDeeplyFrozen)) {
+  for (const { object } of partsOf(second, isConstant)) {
     others.add(object)
     if (ArrayBuffer.isView(object)) views.push(object)
   }
-  for (const part of partsOf(first, isDeeplyFrozen)) {
+  for (const part of partsOf(first, isConstant)) {
     const { object } = part
     const isShared =
       others.has(object) ||
@@ -49,6 +50,10 @@ export function checkEqual(first: object, second: unknown, owner: string): void 
   throw invalid(
     `'state' of ${owner} gives another ${differenceOf(first, second)} each time, so a replay of its events would begin from another state. Use no time, random number or counter in 'state'. Persist such a value in an event, as in the hook 'start'.`,
   )
+}
+
+function isConstant(object: object): boolean {
+  return isDeeplyFrozen(object) || isImmutable(object)
 }
 
 function sharedError({ object, path }: Part, owner: string): Error {
@@ -73,7 +78,7 @@ function overlap(one: ArrayBufferView, other: ArrayBufferView): boolean {
 
 /** Some versions of Node.js take two invalid dates for different. */
 function areEqual(one: unknown, other: unknown): boolean {
-  return isDeepStrictEqual(one, other) || canonicalHash(one) === canonicalHash(other)
+  return areEqualValues(one, other) || canonicalHash(one) === canonicalHash(other)
 }
 
 /** The path of the innermost field of plain objects that differs. */

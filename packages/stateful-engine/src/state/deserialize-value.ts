@@ -1,7 +1,18 @@
 // Reads a value in the format of `value-format.ts`, also as any V8 has written it. The bytes may be anybody's. Pure.
+
 import { hasField } from '@actorlog/io-node/errors'
-import { ActorError, deserialize, messageOf } from '@actorlog/runtime/actors'
+import { headersOfPairs } from '@actorlog/io-node/record-headers'
+import { temporalOf } from '@actorlog/io-node/temporal-values'
 import {
+  ActorError,
+  blankError,
+  defineFields,
+  deserialize,
+  type ErrorParts,
+  messageOf,
+} from '@actorlog/runtime/actors'
+import {
+  ADDITION,
   ERROR_CLASSES,
   ERROR_TAG,
   HEADER,
@@ -19,6 +30,13 @@ const SHORT_CHARACTERS = 12
 const NAME_CHARACTERS_MAX = 32
 const NAME_SLOTS = 1024
 const NEWER = Symbol.for('actorlog.fromNewerCode')
+
+/** Each makes a value from its parts, and throws if this runtime or this code does not know one of them. */
+const ADDITIONS = new Map<number, (parts: never) => object>([
+  [ADDITION.TEMPORAL, temporalOf],
+  [ADDITION.HEADERS, headersOfPairs],
+  [ADDITION.ERROR, ([head, fields]: ErrorParts) => defineFields(blankError(head), fields)],
+])
 
 /** Recent names of fields, by a hash of their bytes. V8 finds a field faster by a string that it has seen before. */
 const names: string[] = Array(NAME_SLOTS).fill('')
@@ -94,6 +112,8 @@ class Reader {
         return this.#set()
       case TAG.ERROR:
         return this.#error()
+      case TAG.VIEW:
+        return this.#viewOrAddition()
       default:
         return this.#numbered(this.#leaf(tag))
     }
@@ -104,8 +124,6 @@ class Reader {
     switch (tag) {
       case TAG.DATE:
         return new Date(this.#double())
-      case TAG.VIEW:
-        return this.#view()
       case TAG.TRUE_OBJECT:
       case TAG.FALSE_OBJECT:
         return Object(tag === TAG.TRUE_OBJECT)
@@ -222,12 +240,28 @@ class Reader {
     }
   }
 
-  #view(): ArrayBufferView {
-    const name = VIEW_CLASSES[this.#varint()]
+  #viewOrAddition(): object {
+    const type = this.#varint()
     const { buffer } = this.#copy(this.#varint())
+    const make = ADDITIONS.get(type)
+    if (make === undefined) return this.#numbered(this.#view(VIEW_CLASSES[type], buffer))
+    // It gets its number before its parts do, although it is made after them.
+    const number = this.#objects.push(undefined) - 1
+    const parts = this.value()
+    if (!Array.isArray(parts)) fail('a value lacks its parts')
+    try {
+      const made = make(parts as never)
+      this.#objects[number] = made
+      return made
+    } catch (error) {
+      throw newer(`a part of it (${messageOf(error)})`)
+    }
+  }
+
+  #view(name: string | undefined, buffer: ArrayBuffer): ArrayBufferView {
     if (name === 'Buffer') return Buffer.from(buffer)
     const Class = name && Reflect.get(globalThis, name)
-    if (Class === undefined) throw newer(name ?? 'a kind of typed array')
+    if (Class === undefined) throw newer(name ?? 'a kind of value in it')
     return new Class(buffer)
   }
 
@@ -309,6 +343,6 @@ function damaged(reason: string): ActorError {
 }
 
 function newer(what: string): ActorError {
-  const text = `A stored value needs a newer Node.js than ${process.version}, which does not know ${what}.`
+  const text = `A stored value needs a newer release of actorlog, or a newer Node.js than ${process.version}: this process does not know ${what}.`
   return Object.defineProperty(new ActorError('ACTOR_NOT_ENCODABLE', text), NEWER, { value: true })
 }

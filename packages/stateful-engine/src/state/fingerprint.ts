@@ -1,7 +1,11 @@
 // A hash that is the same for equal values: whatever the order of their fields or of the entries of a Map or Set, and
 // whether they share a part or hold copies of it. Its results are stored, so it cannot change. Pure.
-import { types } from 'node:util'
+import { pairsOf, type RecordHeaders } from '@actorlog/io-node/record-headers'
+import { partsOfTemporal } from '@actorlog/io-node/temporal-values'
+import { isBareError, kindOf } from '@actorlog/io-node/value-kinds'
+import { partsOfError } from '@actorlog/runtime/actors'
 import { hashOf, latin1 } from './byte-strings.ts'
+import { storedErrorOf } from './serialize-value.ts'
 
 /** What is nested deeper is left out, so that the result does not depend on the size of the stack. */
 const DEPTH_MAX = 500
@@ -23,22 +27,55 @@ function hash(value: unknown, known: Map<object, number>, depth: number): number
   return result
 }
 
-function contentsOf(object: object, inner: (part: unknown) => number): string {
-  if (types.isDate(object)) return `Date ${object.getTime()}`
-  if (types.isMap(object))
-    return `Map ${[...object].map(([key, item]) => `${inner(key)}:${inner(item)}`).sort()}`
-  if (types.isSet(object)) return `Set ${[...object].map((item) => `${inner(item)}`).sort()}`
-  if (types.isRegExp(object)) return `RegExp ${object.flags} ${object.source}`
-  if (types.isBoxedPrimitive(object)) return `Object ${inner(object.valueOf())}`
-  // Not its stack, which tells where the call was made.
-  if (types.isNativeError(object)) return `Error ${inner(object.message)} ${inner(object.cause)}`
-  if (types.isArrayBuffer(object)) return `ArrayBuffer ${latin1(new Uint8Array(object))}`
-  if (ArrayBuffer.isView(object)) {
-    const bytes = new Uint8Array(object.buffer, object.byteOffset, object.byteLength)
-    return `${Reflect.get(object, Symbol.toStringTag)} ${latin1(bytes)}`
+type Inner = (part: unknown) => number
+
+function contentsOf(object: object, inner: Inner): string {
+  const kind = kindOf(object)
+  switch (kind) {
+    case 'object':
+    case 'instance':
+      return `Fields ${fieldsText(object, inner)}`
+    case 'array':
+      return `Array ${(object as unknown[]).length} ${fieldsText(object, inner)}`
+    case 'date':
+      return `Date ${(object as Date).getTime()}`
+    case 'map': {
+      const entries = [...(object as Map<unknown, unknown>)]
+      return `Map ${entries.map(([key, item]) => `${inner(key)}:${inner(item)}`).sort()}`
+    }
+    case 'set':
+      return `Set ${[...(object as Set<unknown>)].map((item) => `${inner(item)}`).sort()}`
+    case 'regexp':
+      return `RegExp ${(object as RegExp).flags} ${(object as RegExp).source}`
+    case 'boxed':
+      return `Object ${inner(object.valueOf())}`
+    case 'buffer':
+      return `ArrayBuffer ${latin1(new Uint8Array(object as ArrayBuffer))}`
+    case 'view': {
+      const { buffer, byteOffset, byteLength } = object as ArrayBufferView
+      const bytes = new Uint8Array(buffer, byteOffset, byteLength)
+      return `${Reflect.get(object, Symbol.toStringTag)} ${latin1(bytes)}`
+    }
+    case 'error':
+      return errorText(storedErrorOf(object as Error), inner)
+    case 'temporal':
+      return `Temporal ${partsOfTemporal(object)}`
+    case 'headers':
+      return `Headers ${inner(pairsOf(object as RecordHeaders))}`
   }
-  const fields = Object.keys(object)
+}
+
+function fieldsText(object: object, inner: Inner): string {
+  return Object.keys(object)
     .sort()
     .map((key) => `${hashOf(key)}:${inner(Reflect.get(object, key))}`)
-  return `${Array.isArray(object) ? `Array ${object.length}` : 'Fields'} ${fields}`
+    .join()
+}
+
+/** Without its stack, which tells where the call was made. */
+function errorText(error: Error, inner: Inner): string {
+  if (isBareError(error)) return `Error ${inner(error.message)} ${inner(error.cause)}`
+  const [head, fields] = partsOfError(error)
+  const others = Object.fromEntries(fields.filter(([key]) => key !== 'stack'))
+  return `Error with fields ${inner(head)} ${fieldsText(others, inner)}`
 }

@@ -1,8 +1,9 @@
 // Tells whether a state has changed, at a fraction of the cost of encoding it. Pure.
+
 import { types } from 'node:util'
+import { kindOf } from '@actorlog/io-node/value-kinds'
 import { latin1 } from './byte-strings.ts'
 import { serializeValue } from './serialize-value.ts'
-import { isPlainObject } from './storable.ts'
 
 /** No state holds a symbol, so no part of one is taken for a mark. */
 const MARK = {
@@ -52,10 +53,12 @@ export class Outline {
     const place = this.#places.get(value)
     if (place !== undefined) return this.#marked(MARK.REPEATED, place)
     this.#places.set(value, this.#at)
-    if (Array.isArray(value)) this.#array(value)
-    else if (isPlainObject(value)) this.#fields(value)
-    else if (types.isDate(value)) this.#marked(MARK.DATE, value.getTime())
-    else if (types.isMap(value) || types.isSet(value)) this.#entries(value)
+    const kind = kindOf(value)
+    if (kind === 'object') this.#fields(value as Record<string, unknown>)
+    else if (kind === 'array') this.#array(value as unknown[])
+    else if (kind === 'date') this.#marked(MARK.DATE, (value as Date).getTime())
+    else if (kind === 'map' || kind === 'set')
+      this.#entries(value as Map<unknown, unknown> | Set<unknown>)
     else this.#marked(MARK.SERIALIZED, latin1(serializeValue(value)))
     this.#item(MARK.END)
   }

@@ -1,10 +1,15 @@
 // Writes a value in the format of `value-format.ts`. The bytes depend on the value alone.
 
 import { types } from 'node:util'
-import { droppedFieldOf, hiddenDataOf } from '@actorlog/io-node/hidden-data'
-import { ActorError, isHandle, messageOf, serialize, warnIfEmptied } from '@actorlog/runtime/actors'
-import { encodeStorable, isPlainObject, type ObjectCheck, placeOf } from './storable.ts'
+import { pairsOf, type RecordHeaders } from '@actorlog/io-node/record-headers'
+import { storedLossOf } from '@actorlog/io-node/stored-losses'
+import { partsOfTemporal } from '@actorlog/io-node/temporal-values'
+import { isBareError, kindOf, type ValueKind } from '@actorlog/io-node/value-kinds'
+import { ActorError, isRef, messageOf, partsOfError, serialize } from '@actorlog/runtime/actors'
+import { isRedacted, redactedError } from './redacted-errors.ts'
+import { encodeStorable, type ObjectCheck, placeOf } from './storable.ts'
 import {
+  ADDITION,
   ERROR_CLASSES,
   ERROR_TAG,
   HEADER,
@@ -16,6 +21,7 @@ import {
 
 const NOT_LATIN1 = /[\u0100-\uffff]/
 const SHORT_CHARACTERS = 24
+const MESSAGE_CHARACTERS_MAX = 400
 const FIRST_BYTES = 4096
 const SPARE_BYTES_MAX = 1024 * 1024
 /** Any reader's stack has room for this depth. */
@@ -24,7 +30,7 @@ const SAFE_DEPTH = 500
 /** The buffer of the last writer. A writer takes it while it runs, since a getter may start another. */
 let spare: Buffer | undefined
 
-/** Throws ACTOR_NOT_ENCODABLE for what `structuredClone` refuses, a ref, shared memory, a handle or hidden data. */
+/** Throws ACTOR_NOT_ENCODABLE for a function, a symbol, a ref, shared memory, a handle or data that would be lost. */
 export function serializeValue(value: unknown): Buffer {
   return serializeChecking(value, undefined)
 }
@@ -40,20 +46,36 @@ export function serializeChecking(value: unknown, check: ObjectCheck | undefined
     return new Writer(value, check).write()
   } catch (cause) {
     if (cause instanceof ActorError) throw cause
-    const text = `A value cannot be stored: ${messageOf(cause).slice(0, 200)}`
+    const text = `A value cannot be stored: ${messageOf(cause).slice(0, MESSAGE_CHARACTERS_MAX)}`
     throw new ActorError('ACTOR_NOT_ENCODABLE', text, { cause })
   }
+}
+
+/**
+ * The error that is stored for an error. One that needs no addition is stored as it is, since its bytes and its hash
+ * must stay those of earlier releases. Any other is redacted, as a thrown one is.
+ */
+export function storedErrorOf(error: Error): Error {
+  if (isRedacted(error)) return error
+  try {
+    if (isBareError(error) && new Writer(error, undefined, false).write()) return error
+  } catch {
+    // Its cause needs an addition, or cannot be stored.
+  }
+  return redactedError(error, serializeValue)
 }
 
 class Writer {
   readonly #root: unknown
   readonly #numbers = new Map<object, number>()
-  readonly #check: ObjectCheck | undefined
+  readonly #takesAdditions: boolean
+  #check: ObjectCheck | undefined
   #bytes: Buffer
   #length = 0
-  #isChecked = false
+  #depthMax = 0
 
-  constructor(root: unknown, check: ObjectCheck | undefined) {
+  constructor(root: unknown, check: ObjectCheck | undefined, takesAdditions = true) {
+    this.#takesAdditions = takesAdditions
     this.#root = root
     this.#check = check
     this.#bytes = spare ?? Buffer.allocUnsafeSlow(FIRST_BYTES)
@@ -65,16 +87,11 @@ class Writer {
     this.#byte(VERSION)
     this.#value(this.#root, 0)
     this.#byte(0)
+    if (this.#depthMax >= SAFE_DEPTH) checkDepth(this.#depthMax)
     const written = this.#bytes.subarray(0, this.#length)
     if (this.#bytes.length > SPARE_BYTES_MAX) return written
     spare = this.#bytes
     return Buffer.from(written)
-  }
-
-  /** Only V8 can tell an instance of a class from an object with hidden contents, such as a WeakMap. */
-  #checkCloneable(): void {
-    if (!this.#isChecked) serialize(this.#root)
-    this.#isChecked = true
   }
 
   #value(value: unknown, depth: number): void {
@@ -84,47 +101,33 @@ class Writer {
     if (typeof value === 'bigint') return this.#bigint(TAG.BIGINT, value)
     if (value === undefined) return this.#byte(TAG.UNDEFINED)
     if (value === null) return this.#byte(TAG.NULL)
-    if (typeof value === 'function')
-      throw new TypeError(
-        `${placeOf(value, this.#root)} is a function, which structuredClone refuses. Pass on plain data instead.`,
+    if (typeof value !== 'object')
+      return this.#refuse(
+        value,
+        `a ${typeof value}, which structuredClone refuses. Pass on plain data instead`,
       )
-    if (typeof value !== 'object') {
-      this.#checkCloneable()
-      throw new TypeError(`it holds a ${typeof value}`)
-    }
     const number = this.#numbers.get(value)
     if (number !== undefined) return this.#tagged(TAG.REFERENCE, number)
     this.#numbers.set(value, this.#numbers.size)
     this.#check?.(value)
-    if (depth === SAFE_DEPTH || types.isProxy(value)) this.#checkCloneable()
-    if (Array.isArray(value)) return this.#array(value, depth + 1)
-    if (!isPlainObject(value)) {
-      const field = droppedFieldOf(value)
-      if (field !== undefined) throw new TypeError(this.#fieldLossOf(value, field))
-      if (this.#builtIn(value, depth + 1)) return
-      if (isHandle(value)) {
-        const place = placeOf(value, this.#root)
-        const cure = types.isPromise(value) ? '. Await it first.' : ''
-        throw new TypeError(`${place} is an instance of ${value.constructor?.name}${cure}`)
-      }
-      this.#checkCloneable()
-      if (hiddenDataOf(value) !== undefined) throw new TypeError(this.#lossOf(value))
-      // A getter that computes from the fields loses no data, but its reader will miss it.
-      warnIfEmptied(value)
-    } else if (Object.getPrototypeOf(value) === null) this.#byte(TAG.PADDING)
-    this.#byte(TAG.OBJECT)
-    this.#fields(value, Object.keys(value), TAG.OBJECT_END, depth + 1)
+    if (depth > this.#depthMax) this.#depthMax = depth
+    if (types.isProxy(value)) this.#refuse(value, 'a Proxy. Pass on plain data instead')
+    const kind = kindOf(value)
+    if (kind !== 'object') this.#checkWhole(value, kind)
+    this.#object(value, kind, depth + 1)
   }
 
-  #lossOf(object: object): string {
-    const name: string = object.constructor?.name || 'a class'
-    const how = Object.keys(object).length === 0 ? 'as {}' : 'without its private data'
-    return `${placeOf(object, this.#root)} is an instance of ${name}, which would come back ${how}. Pass on plain data instead, such as response.json() or url.href.`
+  #checkWhole(object: object, kind: ValueKind): void {
+    const loss = storedLossOf(object, kind)
+    if (loss === undefined) return
+    // It throws the error that names the ref.
+    if (isRef(object)) serialize(object)
+    const why = types.isPromise(object) ? '. Await it first' : `, which would come back ${loss}`
+    this.#refuse(object, `an instance of ${object.constructor?.name || 'a class'}${why}`)
   }
 
-  #fieldLossOf(object: object, field: string): string {
-    const name: string = object.constructor?.name || 'a class'
-    return `${placeOf(object, this.#root)} is an instance of ${name}, which would come back without its field '${field}'. Pass on plain data instead.`
+  #refuse(part: unknown, what: string): never {
+    throw new TypeError(`${placeOf(part, this.#root)} is ${what}.`)
   }
 
   #fields(object: object, keys: readonly string[], end: number, depth: number): void {
@@ -150,24 +153,59 @@ class Writer {
     this.#varint(length)
   }
 
-  /** False if the object is of no class that the format knows. */
-  #builtIn(object: object, depth: number): boolean {
-    if (types.isDate(object)) this.#double(TAG.DATE, Date.prototype.getTime.call(object))
-    else if (types.isMap(object)) {
-      const items: unknown[] = []
-      Map.prototype.forEach.call(object, (item, key) => items.push(key, item))
-      this.#items(TAG.MAP, items, TAG.MAP_END, depth)
-    } else if (types.isSet(object))
-      this.#items(TAG.SET, [...Set.prototype.values.call(object)], TAG.SET_END, depth)
-    else if (ArrayBuffer.isView(object)) this.#view(object)
-    else if (types.isArrayBuffer(object)) this.#arrayBuffer(object)
-    else if (types.isNativeError(object)) this.#error(object, depth)
-    else if (types.isRegExp(object)) {
-      this.#byte(TAG.REGEXP)
-      this.#string(object.source)
-      this.#varint([...object.flags].reduce((all, it) => all | (1 << REGEXP_FLAGS.indexOf(it)), 0))
-    } else return types.isBoxedPrimitive(object) && this.#boxed(object.valueOf())
-    return true
+  #object(object: object, kind: ValueKind, depth: number): void {
+    switch (kind) {
+      case 'object':
+      case 'instance':
+        if (Object.getPrototypeOf(object) === null) this.#byte(TAG.PADDING)
+        this.#byte(TAG.OBJECT)
+        return this.#fields(object, Object.keys(object), TAG.OBJECT_END, depth)
+      case 'array':
+        return this.#array(object as unknown[], depth)
+      case 'date':
+        return this.#double(TAG.DATE, Date.prototype.getTime.call(object))
+      case 'map': {
+        const items: unknown[] = []
+        Map.prototype.forEach.call(object, (item, key) => items.push(key, item))
+        return this.#items(TAG.MAP, items, TAG.MAP_END, depth)
+      }
+      case 'set':
+        return this.#items(TAG.SET, [...Set.prototype.values.call(object)], TAG.SET_END, depth)
+      case 'view':
+        return this.#view(object as ArrayBufferView)
+      case 'buffer':
+        if (types.isArrayBuffer(object)) return this.#arrayBuffer(object)
+        return this.#refuse(object, 'an instance of SharedArrayBuffer. Store a copy of it')
+      case 'regexp':
+        return this.#regExp(object as RegExp)
+      case 'boxed':
+        return this.#boxed(object)
+      case 'error':
+        return this.#error(object as Error, depth)
+      case 'temporal':
+        return this.#addition(ADDITION.TEMPORAL, partsOfTemporal(object), depth)
+      case 'headers':
+        return this.#addition(ADDITION.HEADERS, pairsOf(object as RecordHeaders), depth)
+      default:
+        return kind satisfies never
+    }
+  }
+
+  #addition(type: number, parts: readonly unknown[], depth: number): void {
+    if (!this.#takesAdditions) throw new TypeError('it needs an addition')
+    this.#tagged(TAG.VIEW, type)
+    this.#varint(0)
+    // The parts are ours, and no objects of the state.
+    const check = this.#check
+    this.#check = undefined
+    this.#value(parts, depth)
+    this.#check = check
+  }
+
+  #regExp({ source, flags }: RegExp): void {
+    this.#byte(TAG.REGEXP)
+    this.#string(source)
+    this.#varint([...flags].reduce((all, it) => all | (1 << REGEXP_FLAGS.indexOf(it)), 0))
   }
 
   #items(begin: number, items: readonly unknown[], end: number, depth: number): void {
@@ -176,15 +214,15 @@ class Writer {
     this.#tagged(end, items.length)
   }
 
-  #boxed(value: unknown): boolean {
+  #boxed(object: object): void {
+    const value: unknown = object.valueOf()
     if (typeof value === 'boolean') this.#byte(value ? TAG.TRUE_OBJECT : TAG.FALSE_OBJECT)
     else if (typeof value === 'number') this.#double(TAG.NUMBER_OBJECT, value)
     else if (typeof value === 'bigint') this.#bigint(TAG.BIGINT_OBJECT, value)
     else if (typeof value === 'string') {
       this.#byte(TAG.STRING_OBJECT)
       this.#string(value)
-    } else return false
-    return true
+    } else this.#refuse(object, 'an instance of Symbol')
   }
 
   #view(view: ArrayBufferView): void {
@@ -205,8 +243,14 @@ class Writer {
     this.#raw(new Uint8Array(buffer))
   }
 
+  #error(given: Error, depth: number): void {
+    const error = this.#takesAdditions ? storedErrorOf(given) : given
+    if (isBareError(error)) this.#bareError(error, depth)
+    else this.#addition(ADDITION.ERROR, partsOfError(error), depth)
+  }
+
   /** In the one order that every V8 reads. */
-  #error(error: Error, depth: number): void {
+  #bareError(error: Error, depth: number): void {
     this.#byte(TAG.ERROR)
     for (const [tag, { name }] of ERROR_CLASSES) if (error.name === name) this.#byte(tag)
     const message = Object.getOwnPropertyDescriptor(error, 'message')
@@ -304,4 +348,11 @@ class Writer {
     this.#bytes.copy(larger, 0, 0, this.#length)
     this.#bytes = larger
   }
+}
+
+/** Throws for a depth that overflows V8's serializer, which needs more of the stack than any reader of ours. */
+function checkDepth(depth: number): void {
+  let nested: unknown[] = []
+  for (let level = 0; level < depth; level++) nested = [nested]
+  serialize(nested)
 }

@@ -1,11 +1,11 @@
 // Finds what a stored state would lose. V8's serializer refuses functions, but silently turns an instance of a class
 // into a plain object and a getter into its value, so the loss would show only after a restart. Pure.
+
 import { types } from 'node:util'
+import { isOwnClass, isPlainObject, kindOf, type ValueKind } from '@actorlog/io-node/value-kinds'
 import { ActorError } from '@actorlog/runtime/actors'
 
-// By name, as a test runner's realm has classes of its own.
-const BUILT_IN =
-  /^(?:Array|Map|Set|Date|RegExp|Number|String|Boolean|BigInt|ArrayBuffer|DataView|Buffer|(?:Big)?(?:Int|Uint|Float)\d+(?:Clamped)?Array|(?:Eval|Range|Reference|Syntax|Type|URI)?Error)$/
+export { isPlainObject }
 
 /** An object, and how it is reached. */
 interface Visit {
@@ -82,8 +82,8 @@ export function checkStorable(state: unknown, owner: string): number {
   return count
 }
 
-/** Where an object is in a value, as in `value.links[0]`. */
-export function placeOf(part: object, root: unknown): string {
+/** Where an object or a function is in a value, as in `value.links[0]`. */
+export function placeOf(part: unknown, root: unknown): string {
   for (const { object, path } of partsOf(root)) if (object === part) return path('value')
   // No field leads to the cause of an error.
   return 'a part of the value'
@@ -122,18 +122,11 @@ export function* partsOf(root: unknown, skips?: (part: object) => boolean): Gene
   }
 }
 
-/** Whether a value is an object literal, or an object without a prototype. */
-export function isPlainObject(value: unknown): value is Record<string, unknown> {
-  if (typeof value !== 'object' || value === null) return false
-  const prototype: object | null = Object.getPrototypeOf(value)
-  if (prototype === Object.prototype || prototype === null) return true
-  return Object.getPrototypeOf(prototype) === null
-}
-
 function flawOf(object: object): Flaw | undefined {
   if (types.isProxy(object)) return { what: 'is a Proxy' }
-  if (isPlainObject(object)) return flawOfFields(object)
-  const what = flawOfInstance(object)
+  const kind = kindOf(object)
+  if (kind === 'object') return flawOfFields(object)
+  const what = flawOfClass(object, kind)
   return what === undefined ? undefined : { what }
 }
 
@@ -148,14 +141,17 @@ function flawOfFields(object: object): Flaw | undefined {
   return key === undefined ? undefined : { key, what: 'is a hidden property' }
 }
 
-function flawOfInstance(object: object): string | undefined {
-  const name: string = Object.getPrototypeOf(object).constructor?.name ?? ''
-  if (types.isPromise(object)) return 'is an instance of Promise. Await it first'
-  if (!BUILT_IN.test(name)) return `is an instance of ${name || 'a class'}`
+/** A state holds only the classes that come back as they are. */
+function flawOfClass(object: object, kind: ValueKind): string | undefined {
+  const prototype: object | null = Object.getPrototypeOf(object)
+  if (prototype === Array.prototype) return undefined
+  if (!isOwnClass(prototype, kind)) {
+    const cure = types.isPromise(object) ? '. Await it first' : ''
+    return `is an instance of ${prototype?.constructor?.name || 'a class'}${cure}`
+  }
+  if (types.isSharedArrayBuffer(object)) return 'is an instance of SharedArrayBuffer'
   if (ArrayBuffer.isView(object) && types.isSharedArrayBuffer(object.buffer))
     return 'is a view of a SharedArrayBuffer'
-  if (types.isNativeError(object) && Object.keys(object).length > 0)
-    return 'is an error with fields of its own'
   return undefined
 }
 

@@ -6,6 +6,10 @@
 //
 // Objects are numbered in the order in which they begin; REFERENCE repeats one by its number.
 // PADDING before OBJECT marks an object without a prototype. V8 skips it, and itself pads only before UTF16.
+//
+// A kind that V8's format lacks is an addition: VIEW, a number of ADDITION, 0, and its parts as one value. To code that
+// does not know the number, that is a typed array of a later Node.js, so it waits for newer code. Any other new byte
+// would be damage to it, and it would give the value up. So each later addition needs a new number too.
 
 export const HEADER = 0xff
 export const VERSION = 15
@@ -48,6 +52,9 @@ export const TAG = {
   VIEW: 0x5c,
   ERROR: 0x72,
 } as const
+
+/** These numbers leave room for more classes of views. An error has one only if TAG.ERROR cannot hold it. */
+export const ADDITION = { TEMPORAL: 64, HEADERS: 65, ERROR: 66 } as const
 
 /** The parts of an error. */
 export const ERROR_TAG = { MESSAGE: 0x6d, STACK: 0x73, CAUSE: 0x63, END: 0x2e } as const

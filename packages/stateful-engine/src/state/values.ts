@@ -1,5 +1,6 @@
 // Arguments, results and states as byte strings: JSON where that loses nothing, since it is several times faster and
 // any consumer can read it; otherwise the format of `state/value-format.ts`. Pure.
+import { storedLossOf } from '@actorlog/io-node/stored-losses'
 import { deserialize, serialize } from '@actorlog/runtime/actors'
 import { bytesOf, hashOf, latin1, textIn, utf8Of } from './byte-strings.ts'
 import { deserializeValue } from './deserialize-value.ts'
@@ -24,7 +25,7 @@ export const NO_LEGACY = 0
 
 const JSON_DEPTH_MAX = 32
 
-/** Throws ACTOR_NOT_ENCODABLE for what `structuredClone` refuses. */
+/** Throws ACTOR_NOT_ENCODABLE as `serializeValue` does. */
 export function encodeValue(value: unknown): string {
   return encodeChecking(value, undefined)
 }
@@ -49,7 +50,15 @@ export function decodeValue(encoded: string): unknown {
 
 /** Of a value that a handler has made, and that can be encoded. */
 export function fingerprintOf(value: unknown): Fingerprint {
-  return { canonical: canonicalHash(value), legacy: () => legacyHashOf(packed(value)) }
+  const legacy = (): number => {
+    try {
+      return legacyHashOf(packed(value))
+    } catch {
+      // That release could not store what V8 refuses, such as a Temporal value.
+      return NO_LEGACY
+    }
+  }
+  return { canonical: canonicalHash(value), legacy }
 }
 
 /** V8 writes a list that it takes for holey in another way, and optimized code makes such lists of arguments. */
@@ -96,14 +105,15 @@ function isJson(value: unknown, seen: Set<object>, depth: number, check?: Object
   if (typeof value !== 'object' || depth === JSON_DEPTH_MAX || seen.has(value)) return false
   seen.add(value)
   check?.(value)
-  const items = Object.values(value)
   if (Array.isArray(value)) {
     // A hole is undefined here, and a named field makes the counts differ.
-    if (items.length !== value.length || 'toJSON' in value) return false
+    if (Object.values(value).length !== value.length || 'toJSON' in value) return false
+    const isSubclass = Object.getPrototypeOf(value) !== Array.prototype
+    if (isSubclass && storedLossOf(value, 'array') !== undefined) return false
     for (const item of value) if (!isJson(item, seen, depth + 1, check)) return false
     return true
   }
   if (Object.getPrototypeOf(value) !== Object.prototype) return false
-  for (const item of items) if (!isJson(item, seen, depth + 1, check)) return false
+  for (const item of Object.values(value)) if (!isJson(item, seen, depth + 1, check)) return false
   return true
 }

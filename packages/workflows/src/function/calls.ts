@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto'
 import type { Duration } from '@actorlog/client'
 import { DATE_OR_INSTANT, type DateOrInstant, epochMsOf } from '@actorlog/io-interfaces'
+import { printable } from '@actorlog/io-node/inspect-values'
 import { delayOf, invalid, millisOf } from '@actorlog/runtime/actors'
 import { checkObject, type Retry, retryOf } from '@actorlog/stateful-engine/handlers/retry'
 import { checkName, ID_BYTES_MAX, NAME_BYTES_MAX } from '@actorlog/stateful-engine/messages/limits'
@@ -241,7 +242,7 @@ export function contextOf(
     log: (...values: unknown[]) => {
       const [write] = values
       const isOwn = values.length === 1 && typeof write === 'function'
-      to.log(() => (isOwn ? write() : console.log(...values)))
+      to.log(() => (isOwn ? write() : console.log(...values.map((it) => printable(it)))))
     },
     setProgress: (value: unknown) =>
       to.setProgress(copyOf(storedValue(value, 'The progress', PROGRESS_BYTES_MAX))),

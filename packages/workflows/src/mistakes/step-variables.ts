@@ -4,7 +4,7 @@
 // Its scopes have each variable that any closure uses, and nothing tells which of them the step reads. So they are
 // narrowed to the words of the step's source. That chooses only what a test is told, and never a run's way or result.
 import type { Runtime, Session } from 'node:inspector'
-import { inspect } from 'node:util'
+import { inspectValue } from '@actorlog/io-node/inspect-values'
 
 /** Bun and Deno have only a part of it, and Node's permission model forbids it. */
 const HAS_INSPECTOR =
@@ -22,7 +22,7 @@ export function variablesOf(work: object): Map<string, string> {
 
 export function textOf(value: unknown): string {
   // Node marks each promise with ids of its own.
-  return inspect(value, SHOWN).replace(/.*\[Symbol\(.*/g, '')
+  return inspectValue(value, SHOWN).replace(/.*\[Symbol\(.*/g, '')
 }
 
 /** As `variablesOf`, with the values themselves. */

@@ -1,6 +1,8 @@
 // Finds a removal that the journal cannot place. Calls of one name are told apart by their order, so the last entry is
 // left over whichever call was removed, and each call behind the removed one takes the entry of another. Pure.
+
 import { isDeepStrictEqual } from 'node:util'
+import { areEqualValues } from '@actorlog/io-node/inspect-values'
 import type { Entry } from '../store/records.ts'
 import { type Difference, isOfValue, nameOf } from './differences.ts'
 import type { Replayed } from './replay.ts'
@@ -52,6 +54,6 @@ function mayBeConfused(
     return false
   // Calls that have all ended in the same way can stand for each other.
   return [...kept, ...left].some(
-    (it) => it.end === undefined || !isDeepStrictEqual(outcomeOf(it), outcomeOf(first)),
+    (it) => it.end === undefined || !areEqualValues(outcomeOf(it), outcomeOf(first)),
   )
 }

@@ -1,7 +1,8 @@
 // The text of a value that has left a run, so that a difference can show both values. Only digests decide whether
 // values differ. Pure.
-import { inspect } from 'node:util'
+
 import { textWithoutCredentials } from '@actorlog/io-node/credentials'
+import { inspectValue } from '@actorlog/io-node/inspect-values'
 import { textIn } from '@actorlog/stateful-engine/state/byte-strings'
 import { canonicalHash } from '@actorlog/stateful-engine/state/fingerprint'
 import { HEADER } from '@actorlog/stateful-engine/state/value-format'
@@ -38,7 +39,7 @@ export function textOf(value: unknown): string {
 }
 
 function readableOf(value: unknown): string {
-  return isSmall(value) ? inspect(value, WHOLE) : TOO_LARGE
+  return isSmall(value) ? inspectValue(value, WHOLE) : TOO_LARGE
 }
 
 function wholeOf(value: unknown): string | { encoded: string } {

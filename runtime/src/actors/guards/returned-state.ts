@@ -1,5 +1,5 @@
 // Tells whether a function has returned a new state, as a reducer of Redux does. Only the shape can show that. Pure.
-import { isDeepStrictEqual } from 'node:util'
+import { areEqualValues } from '@actorlog/io-node/inspect-values'
 import { STATE_VALUES_MAX } from './budget.ts'
 import { type Contents, dataTypeOf, hasChanged, isObject, readContents } from './state-contents.ts'
 
@@ -32,7 +32,7 @@ export function isNewState(
     dataTypeOf(state) === 'object'
       ? Object.assign(Object.create(Object.getPrototypeOf(state)), state, result)
       : result
-  return !isDeepStrictEqual(next, state)
+  return !areEqualValues(next, state)
 }
 
 /**

@@ -29,8 +29,9 @@ export function cloneKindOf(object: object): CloneKind {
     if (/transfer/i.test(messageOf(error)) && isTransferable(object)) return 'transfer'
     if (hasHiddenSlots(object) || Object.keys(object).length === 0)
       throw new Refusal(instanceName(object), types.isPromise(object) ? 'Await it first.' : '')
-    // One of its fields is the cause, and is named when its turn comes. It may also be transferred.
-    return 'fields'
+    // One of its fields is the cause, and is named when its turn comes. It may also be transferred, or be of a kind
+    // that only we can copy.
+    return losesData(object) ? 'empty' : 'fields'
   }
   const isPlain = isPlainPrototype(Object.getPrototypeOf(clone))
   const kind = !isPlain ? 'handle' : losesData(object) ? 'empty' : 'fields'
@@ -60,11 +61,6 @@ export function warnOfEmpty(object: object): void {
       ? `An instance of ${classNameOf(object)} in a message arrives without its ${lost}, as with structuredClone. Send its data instead, in a plain object.`
       : `An instance of ${classNameOf(object)} in a message arrives as {}, as with structuredClone. Send its data instead, such as url.href.`
   process.emitWarning(text, 'ActorWarning')
-}
-
-/** For an instance that is no handle. */
-export function warnIfEmptied(object: object): void {
-  if (cloneKindOf(object) === 'empty') warnOfEmpty(object)
 }
 
 /** Node checks the list before it reads the value, and moves nothing if it then cannot read the value. */

@@ -35,7 +35,7 @@ export const BOXED = 15
 export const MAP = 16
 /** A count, and the items. */
 export const SET = 17
-/** An index of ERROR_CLASSES, then fields. */
+/** Its `ErrorHead` as three strings, a count, and for each field its key, whether it is enumerable, and its value. */
 export const ERROR = 18
 /** Its address. */
 export const REF = 19
@@ -51,20 +51,13 @@ export const BYTES_BLOCK = 23
 export const HANDLE = 24
 /** An object without a prototype: fields. */
 export const DICTIONARY = 25
+/** A Temporal value: its parts, as an array. */
+export const TEMPORAL = 26
+/** The headers of a record: their pairs, as an array. */
+export const HEADERS = 27
 
 /** From this size, a string or a buffer is a block, and the bytes of a value no longer cross the rings. */
 export const LARGE_BYTES: number = 16 * 1024
-
-/** The classes that structured clone keeps. Any other error becomes an Error. */
-export const ERROR_CLASSES: readonly ErrorConstructor[] = [
-  Error,
-  EvalError,
-  RangeError,
-  ReferenceError,
-  SyntaxError,
-  TypeError,
-  URIError,
-]
 
 /** By name, as not every version of Node has all of them. */
 export const VIEW_NAMES: readonly string[] = [

@@ -57,7 +57,7 @@ export function packArguments(args: unknown[], refs: RefTable, isLocal = false):
 }
 
 /** Like `pack`, for a value that is unpacked more than once, by way of `copy`. */
-export function packReusable(value: unknown, refs: RefTable, root: string): Packed {
+export function packReusable(value: unknown, refs: RefTable | undefined, root: string): Packed {
   const copied = plainCopyOf(value)
   if (copied !== NOT_PLAIN) return copied
   const draft = draftOf(value, refs, root)

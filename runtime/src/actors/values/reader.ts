@@ -1,5 +1,8 @@
 // Reads a value in the format of format.ts.
+import { type HeaderPairs, headersOfPairs } from '@actorlog/io-node/record-headers'
+import { type TemporalParts, temporalOf } from '@actorlog/io-node/temporal-values'
 import type { Address } from '../api/address.ts'
+import { blankError, defineFields } from './error-parts.ts'
 import * as format from './format.ts'
 import type { RefTable } from './thread-ref.ts'
 
@@ -105,6 +108,10 @@ class Reader {
       }
       case format.ERROR:
         return this.#error()
+      case format.TEMPORAL:
+        return this.#madeOfParts(() => temporalOf(this.value() as TemporalParts))
+      case format.HEADERS:
+        return this.#madeOfParts(() => headersOfPairs(this.value() as HeaderPairs))
       case format.REF:
         return this.#madeOfParts(() => this.#refs?.refOf(this.value() as Address))
       case format.BYTES: {
@@ -148,7 +155,7 @@ class Reader {
     const keys = this.#keyLists[this.#count()] ?? this.#newKeys()
     for (const key of keys) {
       const value = this.value()
-      if (key === '__proto__') define(object, key, value, true)
+      if (key === '__proto__') define(object, key, value)
       else (object as Record<string, unknown>)[key] = value
     }
     return object
@@ -162,8 +169,11 @@ class Reader {
   }
 
   #error(): Error {
-    const error = this.#add(new (format.ERROR_CLASSES[this.#count()] ?? Error)())
-    for (const [key, value] of Object.entries(this.#fields({}))) define(error, key, value, false)
+    const error = this.#add(blankError([this.#string(), this.#string(), this.#string()]))
+    for (let left = this.#count(); left > 0; left--) {
+      const [key, isEnumerable] = [this.#string(), this.value() === true]
+      defineFields(error, [[key, this.value(), isEnumerable]])
+    }
     return error
   }
 
@@ -216,6 +226,11 @@ class Reader {
   }
 }
 
-function define(object: object, key: string, value: unknown, enumerable: boolean): void {
-  Object.defineProperty(object, key, { value, enumerable, writable: true, configurable: true })
+function define(object: object, key: string, value: unknown): void {
+  Object.defineProperty(object, key, {
+    value,
+    enumerable: true,
+    writable: true,
+    configurable: true,
+  })
 }

@@ -1,16 +1,40 @@
 // Values as V8's serializer writes them, for what is stored: the fields of errors, and the hashes of earlier releases.
 import { types } from 'node:util'
 import { DefaultDeserializer, DefaultSerializer } from 'node:v8'
+import { isBareError, kindOf, valuesIn } from '@actorlog/io-node/value-kinds'
 import { ActorError } from '../../errors.ts'
+import { hasHandles, isParcel, packReusable, unpack } from './packed.ts'
 import { NOT_PLAIN, plainCopy } from './plain-copy.ts'
 import { refsMetBy, type ThreadRef } from './thread-ref.ts'
 
 const PLAIN_CHARACTERS_MAX = 16 * 1024
 
-/** A copy of small, plain data, which can be stored as JSON; the bytes of any other value. Throws as `serialize`. */
+/**
+ * A copy of small, plain data, which can be stored as JSON; the bytes of other values. Throws as `serialize`.
+ *
+ * A value with a part that V8 would refuse or reduce is copied too, for the writer of stored values. Code that cannot
+ * read that part then waits. In bytes of its own, it would get an error in place of the field, and go on.
+ */
 export function toStored(value: unknown): unknown {
   const copied = plainCopy(value, PLAIN_CHARACTERS_MAX)
-  return copied === NOT_PLAIN ? serialize(value) : copied
+  if (copied !== NOT_PLAIN) return copied
+  if (isKeptByV8(value)) return serialize(value)
+  const packed = packReusable(value, undefined, 'value')
+  if (isParcel(packed) && hasHandles(packed))
+    throw new ActorError('ACTOR_NOT_ENCODABLE', 'Shared memory and handles cannot be stored.')
+  return unpack(packed, undefined)
+}
+
+function isKeptByV8(value: unknown): boolean {
+  const parts = new Set([value])
+  for (const part of parts) {
+    if (typeof part !== 'object' || part === null) continue
+    const kind = kindOf(part)
+    if (kind === 'temporal' || kind === 'headers') return false
+    if (kind === 'error' && !isBareError(part as Error)) return false
+    for (const inner of valuesIn(part, kind)) parts.add(inner)
+  }
+  return true
 }
 
 /** Reads what `toStored` returned. */

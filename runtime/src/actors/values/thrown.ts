@@ -1,7 +1,6 @@
 // Carries a thrown value to another thread. Structured clone alone would drop an error's name and its own fields,
 // such as `code`, and would refuse the whole error for one field that holds a function.
 import {
-  entriesOf,
   fieldOf,
   fieldsOf,
   inspected,
@@ -11,8 +10,9 @@ import {
   nameOf,
   stackOf,
 } from '@actorlog/io-node/errors'
-import { ActorError, type ActorErrorCode } from '../../errors.ts'
-import { REFUSAL_MARK, RefusalError } from '../api/refusal-error.ts'
+import type { ActorErrorCode } from '../../errors.ts'
+import { REFUSAL_MARK } from '../api/refusal-error.ts'
+import { classNamed, copiedOrDescribed, defineFields, newError } from './error-parts.ts'
 import { packReusable, unpack } from './packed.ts'
 import { fromStored, toStored } from './serialized.ts'
 import type { RefTable } from './thread-ref.ts'
@@ -31,7 +31,6 @@ export type Thrown =
 const DEPTH_MAX = 8
 /** Errors that refer to each other are reached by many ways. */
 const ERRORS_MAX = 20_000
-const CLASSES = [EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError]
 
 /** Never throws: what cannot be cloned is replaced by its description. Without `refs`, the result can be stored. */
 export function packThrown(thrown: unknown, refs?: RefTable): Thrown {
@@ -52,34 +51,16 @@ export function packThrown(thrown: unknown, refs?: RefTable): Thrown {
 }
 
 function carriedOrDescribed(value: unknown, refs: RefTable | undefined, isField: boolean): unknown {
+  if (isField) return copiedOrDescribed(value, (part) => carried(part, refs))
   try {
     return carried(value, refs)
   } catch {
-    return (isField && packMembers(value, refs)) || inspected(value)
+    return inspected(value)
   }
 }
 
 function carried(value: unknown, refs: RefTable | undefined): unknown {
   return refs === undefined ? toStored(value) : unpack(packReusable(value, refs, 'error'), refs)
-}
-
-/** A field such as an HTTP client's `response` keeps its `status`, though other members have functions in them. */
-function packMembers(field: unknown, refs: RefTable | undefined): unknown {
-  const cloneable = (member: unknown): unknown => {
-    try {
-      carried(member, refs)
-      return member
-    } catch {
-      return inspected(member, 0)
-    }
-  }
-  try {
-    if (Object.getPrototypeOf(field) !== Object.prototype) return undefined
-    const members = entriesOf(Object(field)).map(([key, member]) => [key, cloneable(member)])
-    return carried(Object.fromEntries(members), refs)
-  } catch {
-    return undefined
-  }
 }
 
 /**
@@ -89,16 +70,14 @@ function packMembers(field: unknown, refs: RefTable | undefined): unknown {
 export function unpackThrown(thrown: Thrown, refs?: RefTable): unknown {
   if ('value' in thrown) return unpackOrError(thrown.value, refs)
   if ('errors' in thrown) return thrown.errors.map((each) => unpackThrown(each, refs))
-  const error = thrown.fields.some(([key]) => key === REFUSAL_MARK)
-    ? new RefusalError(thrown.message)
-    : errorOf(thrown.name, thrown.message)
-  const define = (key: string, value: unknown, enumerable: boolean): unknown =>
-    Object.defineProperty(error, key, { value, enumerable, writable: true, configurable: true })
-  if (error.name !== thrown.name) define('name', thrown.name, false)
-  define('stack', thrown.stack, false)
-  for (const [key, value, enumerable] of thrown.fields)
-    define(key, unpackThrown(value, refs), enumerable)
-  return error
+  const { name, message, stack, fields } = thrown
+  const isRefused = fields.some(([key]) => key === REFUSAL_MARK)
+  const error = newError([classNamed(name, isRefused), name, message])
+  if (error.name !== name) defineFields(error, [['name', name, false]])
+  return defineFields(error, [
+    ['stack', stack, false],
+    ...fields.map(([key, it, enumerable]) => [key, unpackThrown(it, refs), enumerable] as const),
+  ])
 }
 
 /** The `code` of an error, if it has one. */
@@ -114,11 +93,4 @@ function unpackOrError(value: unknown, refs: RefTable | undefined): unknown {
   } catch (error) {
     return error
   }
-}
-
-function errorOf(name: string, message: string): Error {
-  // Its own `code` is among the fields.
-  if (name === 'ActorError') return new ActorError('ACTOR_FAILED', message)
-  if (name === 'AggregateError') return new AggregateError([], message)
-  return new (CLASSES.find((each) => each.name === name) ?? Error)(message)
 }

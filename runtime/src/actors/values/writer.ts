@@ -2,11 +2,15 @@
 // has no way for shared memory, drops a WebAssembly.Module without an error, and copies each buffer into its output.
 //
 // Unlike structured clone, a message may read a getter twice, and a field that a getter deletes arrives as undefined. A
-// Proxy of a plain object or an array is read through its traps. An `arguments` object arrives as a plain object.
+// Proxy of a plain object or an array is read through its traps. An `arguments` object arrives as a plain object. An
+// error keeps its name and fields, and each kind of `value-kinds.ts` keeps its class.
 
 import { types } from 'node:util'
-import { isPlainPrototype } from '@actorlog/io-node/plain-prototype'
+import { pairsOf, type RecordHeaders } from '@actorlog/io-node/record-headers'
+import { partsOfTemporal } from '@actorlog/io-node/temporal-values'
+import { kindByContentsOf, kindOf } from '@actorlog/io-node/value-kinds'
 import { cloneKindOf, instanceName, warnOfEmpty } from './classes.ts'
+import { copiedOrDescribed, partsOfError } from './error-parts.ts'
 import * as format from './format.ts'
 import { Refusal } from './refusal.ts'
 import { type RefTable, ThreadRef } from './thread-ref.ts'
@@ -48,16 +52,20 @@ export class Draft implements format.Parcel {
   }
 }
 
-/** Throws a Refusal for what cannot be sent, or what a getter throws. */
+/**
+ * Throws a Refusal for what cannot be sent, or what a getter throws. `skipsErrors` is for a trial of a field of an
+ * error: another error refuses nothing, and may lead back to that field.
+ */
 export function writeValue(
   value: unknown,
   refs: RefTable | undefined,
   isArguments: boolean,
+  skipsErrors = false,
 ): Draft {
   const draft = new Draft(spareBytes ?? Buffer.allocUnsafeSlow(FIRST_BYTES))
   spareBytes = undefined
   try {
-    new Writer(draft, refs).write(value, isArguments)
+    new Writer(draft, refs, skipsErrors).write(value, isArguments)
     return draft
   } finally {
     if (draft.buffer.length <= KEPT_BYTES_MAX) spareBytes = draft.buffer
@@ -76,6 +84,7 @@ interface Lookahead {
 class Writer {
   readonly #draft: Draft
   readonly #refs: RefTable | undefined
+  readonly #skipsErrors: boolean
   readonly #marks = transferMarks()
   #bytes: Buffer
   #at = 0
@@ -93,7 +102,13 @@ class Writer {
   #cutBuffers: object[] | undefined
   readonly #lookahead: Lookahead | undefined
 
-  constructor(draft: Draft, refs: RefTable | undefined, lookahead?: Lookahead) {
+  constructor(
+    draft: Draft,
+    refs: RefTable | undefined,
+    skipsErrors: boolean,
+    lookahead?: Lookahead,
+  ) {
+    this.#skipsErrors = skipsErrors
     this.#lookahead = lookahead
     this.#transferred = lookahead?.transferred
     this.#draft = draft
@@ -106,7 +121,10 @@ class Writer {
     this.#value(value)
     const lookahead = this.#lookahead === undefined ? this.#lookAhead() : undefined
     if (lookahead !== undefined)
-      return new Writer(this.#draft, this.#refs, lookahead).write(value, isArguments)
+      return new Writer(this.#draft, this.#refs, this.#skipsErrors, lookahead).write(
+        value,
+        isArguments,
+      )
     const draft = this.#draft
     draft.buffer = this.#bytes
     draft.length = this.#at
@@ -150,7 +168,7 @@ class Writer {
     if (Array.isArray(object)) return this.#array(object)
     if (ArrayBuffer.isView(object)) return this.#view(object)
     const prototype: object | null = Object.getPrototypeOf(object)
-    if (prototype !== Object.prototype && this.#instance(object, prototype)) return
+    if (prototype !== Object.prototype && this.#ofKind(object, prototype)) return
     this.#tag(prototype === null ? format.DICTIONARY : format.OBJECT)
     this.#fields(object, Object.keys(object))
   }
@@ -214,36 +232,66 @@ class Writer {
     for (const key of keys) this.#string(key)
   }
 
-  /** False for an instance that arrives as a plain object. */
-  #instance(object: object, prototype: object | null): boolean {
-    if (object instanceof ThreadRef) this.#ref(object)
-    else if (types.isDate(object)) {
-      this.#tag(format.DATE)
-      this.#number(Date.prototype.getTime.call(object))
-    } else if (types.isMap(object)) {
-      const items: unknown[] = []
-      Map.prototype.forEach.call(object, (item, key) => items.push(key, item))
-      this.#items(format.MAP, items, 2)
-    } else if (types.isSet(object))
-      this.#items(format.SET, [...Set.prototype.values.call(object)], 1)
-    else if (types.isAnyArrayBuffer(object)) this.#buffer(object)
-    else if (types.isNativeError(object)) this.#error(object)
-    else if (types.isRegExp(object)) {
-      this.#tag(format.REGEXP)
-      this.#string(object.source)
-      this.#string(object.flags)
-    } else if (types.isBoxedPrimitive(object)) {
-      this.#tag(format.BOXED)
-      this.#value(object.valueOf())
-    } else if (isPlainPrototype(prototype)) return false
-    else {
-      const kind = cloneKindOf(object)
-      if (kind === 'transfer') return this.#unmarked(object)
-      if (kind === 'empty') warnOfEmpty(object)
-      if (kind !== 'handle') return false
-      this.#handle(object)
+  /** False for an object that arrives as a plain one. */
+  #ofKind(object: object, prototype: object | null): boolean {
+    if (object instanceof ThreadRef) {
+      this.#ref(object)
+      return true
     }
+    switch (prototype === null ? (kindByContentsOf(object) ?? 'object') : kindOf(object)) {
+      case 'date':
+        this.#tag(format.DATE)
+        this.#number(Date.prototype.getTime.call(object))
+        return true
+      case 'map': {
+        const items: unknown[] = []
+        Map.prototype.forEach.call(object, (item, key) => items.push(key, item))
+        this.#items(format.MAP, items, 2)
+        return true
+      }
+      case 'set':
+        this.#items(format.SET, [...Set.prototype.values.call(object)], 1)
+        return true
+      case 'buffer':
+        this.#buffer(object as ArrayBufferLike)
+        return true
+      case 'error':
+        this.#error(object as Error)
+        return true
+      case 'regexp':
+        this.#tag(format.REGEXP)
+        this.#string((object as RegExp).source)
+        this.#string((object as RegExp).flags)
+        return true
+      case 'boxed':
+        return this.#madeOf(format.BOXED, object.valueOf())
+      case 'temporal':
+        return this.#madeOf(format.TEMPORAL, partsOfTemporal(object))
+      case 'headers':
+        return this.#madeOf(format.HEADERS, pairsOf(object as RecordHeaders))
+      case 'instance':
+        return this.#instance(object)
+      // `#object` has written arrays and views.
+      case 'array':
+      case 'view':
+      case 'object':
+        return false
+    }
+  }
+
+  #madeOf(tag: number, parts: unknown): true {
+    this.#tag(tag)
+    this.#value(parts)
     return true
+  }
+
+  /** False for an instance that arrives as a plain object. */
+  #instance(object: object): boolean {
+    const kind = cloneKindOf(object)
+    if (kind === 'transfer') return this.#unmarked(object)
+    if (kind === 'empty') warnOfEmpty(object)
+    if (kind === 'handle') this.#handle(object)
+    return kind === 'handle'
   }
 
   /** An object that can only be transferred, and whose mark may be on a later part of the value. */
@@ -278,16 +326,20 @@ class Writer {
   }
 
   #error(error: Error): void {
-    const { name, stack } = error
-    const index = format.ERROR_CLASSES.findIndex((each) => each.name === name)
-    const fields: Record<string, unknown> = { stack: typeof stack === 'string' ? stack : undefined }
-    for (const key of ['message', 'cause']) {
-      const field = Object.getOwnPropertyDescriptor(error, key)
-      if (field !== undefined && 'value' in field)
-        fields[key] = key === 'message' ? `${field.value}` : field.value
+    if (this.#skipsErrors) return
+    const [head, fields] = partsOfError(error)
+    const checked = (field: unknown): unknown => {
+      if (typeof field !== 'string') writeValue(field, this.#refs, false, true)
+      return field
     }
-    this.#counted(format.ERROR, Math.max(0, index))
-    this.#fields(fields, Object.keys(fields))
+    this.#tag(format.ERROR)
+    for (const text of head) this.#string(text)
+    this.#count(fields.length)
+    for (const [key, field, isEnumerable] of fields) {
+      this.#string(key)
+      this.#value(isEnumerable)
+      this.#value(copiedOrDescribed(field, checked))
+    }
   }
 
   #buffer(buffer: ArrayBufferLike): void {

@@ -1,9 +1,10 @@
 // Reads one thread for a view of its system. The inspector may call this in the middle of any other code of the thread
 // (`interrupt.ts`). So it changes nothing that the actors use, and is loaded with the thread.
-import { inspect } from 'node:util'
+
 import { getHeapStatistics } from 'node:v8'
 import { threadId } from 'node:worker_threads'
 import type { Clock, Millis } from '@actorlog/io-interfaces'
+import { inspectValue } from '@actorlog/io-node/inspect-values'
 import { releaseOutput } from '../../threads/output.ts'
 import type {
   ActorColumn,
@@ -289,7 +290,7 @@ function runningOf({ name, id, message }: HandlerName, at: Millis, clock: Clock)
 
 /** No getter or `inspect` method of the user runs. */
 function textOf(state: unknown): string {
-  const text = inspect(state, { depth: 6, maxStringLength: 1000, customInspect: false })
+  const text = inspectValue(state, { depth: 6, maxStringLength: 1000, customInspect: false })
   return text.length > STATE_CHARS_MAX ? `${text.slice(0, STATE_CHARS_MAX)}…` : text
 }
 

@@ -2,7 +2,7 @@
 // Buffers: a Buffer's `slice()` does not copy, and neither it nor any subclass is strictly equal to a Uint8Array.
 
 import { Buffer } from 'node:buffer'
-import { readUtf8 } from '@actorlog/bytes'
+import { readUtf8 } from '@actorlog/bytes/text'
 
 function text(this: Uint8Array, encoding?: BufferEncoding, start?: number, end?: number): string {
   // To ask a short copy for its `buffer` makes V8 allocate one.
