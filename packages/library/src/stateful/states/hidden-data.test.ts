@@ -32,27 +32,17 @@ class Cache extends Map {
   limit = 5
 }
 
-class Missing extends Error {
-  override get name() {
-    return 'Missing'
-  }
+class Lot {
+  cents = 5
+  add() {}
 }
 
-/** As a `DOMException`, which is a native error. */
-class Late extends Error {
-  override get message() {
-    return 'too late'
-  }
-}
-
-const coded = () => Object.assign(new Error('refused'), { code: 7 })
-const withFields = (): [value: object, field: string][] => [
-  [coded(), 'code'],
-  [new Error('outer', { cause: coded() }), 'code'],
-  [new AggregateError([new Error('a')]), 'errors'],
-  [new Missing('no such order'), 'name'],
-  [new Late(), 'message'],
-  [new Cache(), 'limit'],
+const inheriting = () => Object.assign(Object.create({ cents: 5 }), { id: 1 })
+const withLosses = (): [value: object, loss: string][] => [
+  [new Cache(), "its field 'limit'"],
+  [new Computed(), "its getter 'euros'"],
+  [new (class extends Computed {})(), "its getter 'euros'"],
+  [inheriting(), "the field 'cents' of its prototype"],
 ]
 
 const state = () => ({ cents: 100 })
@@ -67,7 +57,7 @@ const on = {
   later(this: any) {
     this.after('1h', 'credit', [new Money()])
   },
-  withField: (_: unknown, at: number) => withFields()[at],
+  withLoss: (_: unknown, at: number) => withLosses()[at],
   quote: () => new Deposit(),
   optional: (_: unknown, price: unknown = null) => price,
   persist(this: any) {
@@ -90,8 +80,7 @@ t.test('an argument that would lose data is refused', async (t) => {
   const search = { cents: 5, query: new URLSearchParams('a=1') }
   for (const ref of refs)
     await t.rejects(async () => ref.ask.credit([search]), { code: refused.code })
-  const partly = [new Deposit(), ...withFields().map(([value]) => value)]
-  partly.push(new DOMException('too late'), new DOMException('', 'TimeoutError'))
+  const partly = [new Deposit(), ...withLosses().map(([value]) => value)]
   for (const money of [new Money(), { price: new Money() }, new Set([new Money()]), ...partly]) {
     for (const ref of refs) await t.rejects(async () => ref.ask.credit([money]), refused)
     for (const ref of refs) await t.rejects(async () => ref.tell.credit([money]), refused)
@@ -102,13 +91,13 @@ t.test('an argument that would lose data is refused', async (t) => {
   await t.rejects(events.ask.persist(), /The event holds an instance of Money/)
   for (const ref of refs) {
     await t.rejects(ref.ask.later(), /The timer 'credit' holds an instance of Money/)
-    t.equal(await ref.ask.credit([new Computed()]), 105)
-    t.equal(await ref.ask.credit([Object.freeze(new (class extends Computed {})())]), 110)
+    t.equal(await ref.ask.credit([new Lot()]), 105)
+    t.equal(await ref.ask.credit([Object.freeze(new (class extends Lot {})())]), 110)
     await t.rejects(async () => ref.ask.optional(new Deposit()), refused)
     t.match(await ref.ask.optional(new RangeError('late')), { message: 'late' })
   }
-  for (const [at, [, field]] of withFields().entries())
-    await t.rejects(refs[0].ask.withField(at), new RegExp(`without its field '${field}'`))
+  for (const [at, [, loss]] of withLosses().entries())
+    await t.rejects(refs[0].ask.withLoss(at), new RegExp(`without ${loss}`))
   await t.rejects(refs[0].ask.quote(), /Deposit, which would come back without its private data/)
 })
 
