@@ -9,8 +9,8 @@ import {
   shortLivedCopy,
   stringifyBigints,
 } from '@actorlog/bytes'
-import { withText } from '@actorlog/io-node/text-bytes'
 import { textOf } from '@actorlog/io-node/errors'
+import { withText } from '@actorlog/io-node/text-bytes'
 import type { RecordPart } from '@actorlog/records'
 import { ActorlogError } from './errors.ts'
 import { pathOf, withExpectedNumbers } from './expected-numbers.ts'

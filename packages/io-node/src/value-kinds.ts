@@ -17,7 +17,18 @@ interface Row {
 /** An 'object' is a plain one. An 'instance' is of any other class, be it the user's or the platform's. */
 export type ValueKind = BuiltInKind | 'object' | 'instance'
 
-type BuiltInKind = 'array' | 'view' | 'date' | 'map' | 'set' | 'buffer' | 'error' | 'regexp' | 'boxed' | 'temporal' | 'headers'
+type BuiltInKind =
+  | 'array'
+  | 'view'
+  | 'date'
+  | 'map'
+  | 'set'
+  | 'buffer'
+  | 'error'
+  | 'regexp'
+  | 'boxed'
+  | 'temporal'
+  | 'headers'
 
 const KINDS: Readonly<Record<BuiltInKind, Row>> = {
   date: { is: types.isDate, classes: /^Date$/ },

@@ -189,7 +189,10 @@ t.test('the headers of a record are kept in JSON, and a spread throws', async (t
       none: null,
     })
     const spread = { value: 'book', headers: { ...record.headers, extra: '1' } }
-    await t.rejects(async () => cluster.producer().send('orders', spread), /write \[\.\.\.record.headers/)
+    await t.rejects(
+      async () => cluster.producer().send('orders', spread),
+      /write \[\.\.\.record.headers/,
+    )
     t.equal(structuredClone({ ...record }).topic, 'orders')
     break
   }

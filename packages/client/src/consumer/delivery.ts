@@ -1,9 +1,9 @@
 // Hands fetched records to the loop, one record or one batch at a time, and tracks which are done. A record is done
 // when the next one is asked for.
 
-import { withText } from '@actorlog/io-node/text-bytes'
 import type { Millis } from '@actorlog/io-interfaces'
 import { messageOf } from '@actorlog/io-node/errors'
+import { withText } from '@actorlog/io-node/text-bytes'
 import { errorCodes } from '@actorlog/protocol'
 import type { RecordHeader } from '@actorlog/records'
 import { bytesToDecode, type Codec } from '../codec.ts'

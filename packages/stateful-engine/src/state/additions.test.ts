@@ -15,7 +15,9 @@ import { decodeValue, encodeState, encodeValue } from './values.ts'
 const copyOf = <Value>(value: Value) => decodeValue<Value>(encodeValue(value))
 const base64Of = (value: unknown) => Buffer.from(encodeValue(value), 'latin1').toString('base64')
 const headersOf = (...pairs: [string, string | null][]) =>
-  new RecordHeaders(pairs.map(([name, it]) => [name, it === null ? null : new TextEncoder().encode(it)]))
+  new RecordHeaders(
+    pairs.map(([name, it]) => [name, it === null ? null : new TextEncoder().encode(it)]),
+  )
 const coded = (code: unknown) => Object.assign(new Error('refused'), { code })
 
 function thrownBy(encoded: string): unknown {
@@ -105,8 +107,15 @@ t.test('each addition comes back equal, with its bytes and a hash of its own', a
 })
 
 t.test('the bytes and hashes of additions are fixed', async (t) => {
-  const value = [new Temporal.Instant(1n), headersOf(['a', '1']), Object.assign(coded(7), { stack: '' })]
-  t.equal(base64Of(value), '/w9BA1xAAEECIgdJbnN0YW50WhABAAAAAAAAACQAAlxBAEEBQQIiAWFcAQExJAACJAABXEIAQQJBAyIFRXJyb3IiBUVycm9yIgdyZWZ1c2VkJAADQQNBAyIFc3RhY2siAEYkAANBAyIHbWVzc2FnZSIHcmVmdXNlZEYkAANBAyIEY29kZUkOVCQAAyQAAyQAAiQAAwA=')
+  const value = [
+    new Temporal.Instant(1n),
+    headersOf(['a', '1']),
+    Object.assign(coded(7), { stack: '' }),
+  ]
+  t.equal(
+    base64Of(value),
+    '/w9BA1xAAEECIgdJbnN0YW50WhABAAAAAAAAACQAAlxBAEEBQQIiAWFcAQExJAACJAABXEIAQQJBAyIFRXJyb3IiBUVycm9yIgdyZWZ1c2VkJAADQQNBAyIFc3RhY2siAEYkAANBAyIHbWVzc2FnZSIHcmVmdXNlZEYkAANBAyIEY29kZUkOVCQAAyQAAyQAAiQAAwA=',
+  )
   t.equal(canonicalHash(value), 63950835)
 })
 
@@ -140,13 +149,16 @@ t.test('the fields of a thrown error keep their additions', async (t) => {
   t.equal(details.inner.code, 7)
 })
 
-t.test('an error of a subclass keeps its name, its base class and what its getters give', async (t) => {
-  const copy = copyOf(new HttpError('down'))
-  t.same([copy.name, copy.message, copy.status], ['HttpError', 'down', 503])
-  t.ok(copy instanceof RangeError)
-  t.equal(copyOf(new DOMException('late', 'TimeoutError')).code, 23)
-  t.equal(copyOf(new ActorError('ACTOR_OVERLOADED', 'full')).retriable, true)
-})
+t.test(
+  'an error of a subclass keeps its name, its base class and what its getters give',
+  async (t) => {
+    const copy = copyOf(new HttpError('down'))
+    t.same([copy.name, copy.message, copy.status], ['HttpError', 'down', 503])
+    t.ok(copy instanceof RangeError)
+    t.equal(copyOf(new DOMException('late', 'TimeoutError')).code, 23)
+    t.equal(copyOf(new ActorError('ACTOR_OVERLOADED', 'full')).retriable, true)
+  },
+)
 
 t.test('a stored error is redacted, and no field refuses it', async (t) => {
   const error = Object.assign(new Error('postgres://ada:hunter2@db', { cause: () => {} }), {
@@ -168,41 +180,67 @@ t.test('a stored error is redacted, and no field refuses it', async (t) => {
   t.equal(copyOf(new Error('e', { cause: () => {} })).cause, '[Function]')
 })
 
-t.test('an instance is refused if its class has a getter or its prototype holds data', async (t) => {
-  class Row {
-    values = { total: 1 }
-    get total() {
-      return this.values.total
-    }
-    toJSON() {
-      return this.values
-    }
-  }
-  const withGetter = (Base: new () => object) =>
-    new (class Own extends Base {
+t.test(
+  'an instance is refused if its class has a getter or its prototype holds data',
+  async (t) => {
+    class Row {
+      values = { total: 1 }
       get total() {
-        return 1
+        return this.values.total
       }
+      toJSON() {
+        return this.values
+      }
+    }
+    const withGetter = (Base: new () => object) =>
+      new (class Own extends Base {
+        get total() {
+          return 1
+        }
+      })()
+    for (const [value, message] of [
+      [
+        new Row(),
+        "Row, which would come back without its getter 'total'. Pass on plain data instead, such as the result of its toJSON().",
+      ],
+      [
+        new (class Order extends Row {})(),
+        "Order, which would come back without its getter 'total'",
+      ],
+      [
+        Object.assign(Object.create({ total: 1 }), { id: 1 }),
+        "without the field 'total' of its prototype",
+      ],
+      [
+        Object.create(Object.assign(Object.create(null), { total: 1 })),
+        'value.value is an instance of',
+      ],
+      ...[Array, Map, Set, Date, Uint8Array].map((it) => [
+        withGetter(it),
+        "without its getter 'total'",
+      ]),
+      [Object.assign(new WeakRef({}), { id: 1 }), 'an instance of WeakRef'],
+      [Object.assign(new Temporal.Instant(1n), { id: 1 }), "without its field 'id'"],
+    ] as [object, string][])
+      t.throws(() => encodeValue({ value }), {
+        code: 'ACTOR_NOT_ENCODABLE',
+        message: containing(message),
+      })
+    const lot = new (class Lot {
+      closes = new Temporal.Instant(1n)
     })()
-  for (const [value, message] of [
-    [new Row(), "Row, which would come back without its getter 'total'. Pass on plain data instead, such as the result of its toJSON()."],
-    [new (class Order extends Row {})(), "Order, which would come back without its getter 'total'"],
-    [Object.assign(Object.create({ total: 1 }), { id: 1 }), "without the field 'total' of its prototype"],
-    [Object.create(Object.assign(Object.create(null), { total: 1 })), 'value.value is an instance of'],
-    ...[Array, Map, Set, Date, Uint8Array].map((it) => [withGetter(it), "without its getter 'total'"]),
-    [Object.assign(new WeakRef({}), { id: 1 }), 'an instance of WeakRef'],
-    [Object.assign(new Temporal.Instant(1n), { id: 1 }), "without its field 'id'"],
-  ] as [object, string][])
-    t.throws(() => encodeValue({ value }), { code: 'ACTOR_NOT_ENCODABLE', message: containing(message) })
-  const lot = new (class Lot {
-    closes = new Temporal.Instant(1n)
-  })()
-  t.ok(areEqualValues(copyOf(lot), { ...lot }))
-  t.throws(() => encodeState({ lot }, 'a'), { message: containing('state.lot is an instance of Lot') })
-})
+    t.ok(areEqualValues(copyOf(lot), { ...lot }))
+    t.throws(() => encodeState({ lot }, 'a'), {
+      message: containing('state.lot is an instance of Lot'),
+    })
+  },
+)
 
 t.test('headers are compared by their pairs', async (t) => {
   for (const [at, one] of headers().entries())
-    t.same(headers().map((other) => isDeepStrictEqual(one, other)), headers().map((_, its) => its === at))
+    t.same(
+      headers().map((other) => isDeepStrictEqual(one, other)),
+      headers().map((_, its) => its === at),
+    )
   t.equal(`${copyOf(headersOf(['a', 'text'])).getAll('a')[0]}`, 'text')
 })

@@ -24,7 +24,10 @@ t.test('what would come back changed is named with its place', async (t) => {
     [new Set([Promise.resolve()]), 'state.x[…] is an instance of Promise'],
     [Object.defineProperty({}, 'y', { get: () => 1 }), 'state.x.y is a getter'],
     [{ [Symbol('y')]: 1 }, 'state.x[Symbol(y)] is a hidden property'],
-    [Object.create(Object.assign(Object.create(null), { y: 1 })), 'state.x is an instance of a class'],
+    [
+      Object.create(Object.assign(Object.create(null), { y: 1 })),
+      'state.x is an instance of a class',
+    ],
     [new Proxy({}, {}), 'state.x is a Proxy'],
   ] as const) {
     const refusal = { code: 'ACTOR_NOT_ENCODABLE', message: containing(message) }

@@ -11,7 +11,10 @@ import { withSystem } from '../../test/with-system.ts'
 import { flow, lot, plain, plainPlaces, storedPlaces } from '../fixtures/value-places.ts'
 import { verdictOf } from '../fixtures/value-samples.ts'
 
-const TIMES = 'Instant ZonedDateTime PlainDate PlainDateTime PlainTime PlainYearMonth PlainMonthDay Duration'.split(' ')
+const TIMES =
+  'Instant ZonedDateTime PlainDate PlainDateTime PlainTime PlainYearMonth PlainMonthDay Duration'.split(
+    ' ',
+  )
 const NAMES = [...TIMES, 'Map', 'RecordHeaders', 'TypeError', 'RefusalError']
 const closes = Temporal.Instant.from('2027-01-08T12:00:00.123456789Z')
 
@@ -23,7 +26,8 @@ t.test('on worker threads', async (t) => {
   const allEqual = NAMES.map(() => 'equal')
 
   await t.test('each place keeps them', async (t) => {
-    for (const [name, place] of Object.entries(places)) t.same(await Promise.all(NAMES.map(place)), allEqual, name)
+    for (const [name, place] of Object.entries(places))
+      t.same(await Promise.all(NAMES.map(place)), allEqual, name)
   })
 
   await t.test('so does the field of a thrown error', async (t) => {
@@ -100,16 +104,24 @@ t.test('a workflow tolerates a failure with Promise.allSettled', async (t) => {
   })()
 })
 
-t.test('states may share a Temporal value, and each gets its own error with its fields', async (t) => {
-  const failure = Object.assign(new Error('none yet'), { code: 7 })
-  const on = { read: (it: any) => [`${it.closes}`, it.failure?.code] }
-  const shared = entity('shared', { partitions: 1, state: () => ({ closes }), on })
-  const copied = actor('copied', { journal: 'j', constants: 'copy', state: () => ({ closes, failure }), on })
-  await withSystem({ run: [shared] }, async ({ system }) => {
-    t.same(await system.entity(shared, 'a').ask.read(), [`${closes}`, undefined])
-    t.same(await (await system.spawn(copied, 'a')).ask.read(), [`${closes}`, 7])
-  })()
-})
+t.test(
+  'states may share a Temporal value, and each gets its own error with its fields',
+  async (t) => {
+    const failure = Object.assign(new Error('none yet'), { code: 7 })
+    const on = { read: (it: any) => [`${it.closes}`, it.failure?.code] }
+    const shared = entity('shared', { partitions: 1, state: () => ({ closes }), on })
+    const copied = actor('copied', {
+      journal: 'j',
+      constants: 'copy',
+      state: () => ({ closes, failure }),
+      on,
+    })
+    await withSystem({ run: [shared] }, async ({ system }) => {
+      t.same(await system.entity(shared, 'a').ask.read(), [`${closes}`, undefined])
+      t.same(await (await system.spawn(copied, 'a')).ask.read(), [`${closes}`, 7])
+    })()
+  },
+)
 
 t.test('a durable actor notices a Temporal value that apply has not set', async (t) => {
   const stray: any = actor('stray', {
