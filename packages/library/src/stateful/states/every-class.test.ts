@@ -122,7 +122,9 @@ function jsonFormOf(value: any, takesMaps: boolean): unknown {
     Array.isArray(value)
   if (takesMaps && types.isMap(value)) return JSON.parse(JSON.stringify(Object.fromEntries(value)))
   const isBig = (it: unknown) => typeof it === 'bigint' || types.isBigIntObject(it)
-  return hasForm ? JSON.parse(JSON.stringify(value, (_, it) => (isBig(it) ? Number(it) : it))) : value
+  return hasForm
+    ? JSON.parse(JSON.stringify(value, (_, it) => (isBig(it) ? Number(it) : it)))
+    : value
 }
 
 t.test('a JSON codec writes a value in its form of JSON, or refuses it', async (t) => {
@@ -141,10 +143,14 @@ t.test('a JSON codec writes a value in its form of JSON, or refuses it', async (
         return isNamed ? 'right' : error.message
       }
       // Its `toJSON` gives other times at each call.
-      if (name === 'Performance') return 'timeOrigin' in Object(json.decode(written))[0] ? 'right' : 'changed'
+      if (name === 'Performance')
+        return 'timeOrigin' in Object(json.decode(written))[0] ? 'right' : 'changed'
       const form = jsonFormOf(value, json === withSchema)
       return isDeepStrictEqual(json.decode(written), [form]) ? 'right' : 'changed'
     }
-    t.same(NAMES.map((name) => `${name}: ${verdictOf(name)}`).filter((it) => !it.endsWith(': right')), [])
+    t.same(
+      NAMES.map((name) => `${name}: ${verdictOf(name)}`).filter((it) => !it.endsWith(': right')),
+      [],
+    )
   }
 })

@@ -36,7 +36,7 @@ t.test('on worker threads', async (t) => {
       t.same(await Promise.all(NAMES.map(verdict)), allEqual)
     }
     for (const name of NAMES) {
-      await system.workflow<any>(flow, name).start({ way: 'thrown', name })
+      await system.workflow(flow, name).start({ way: 'thrown', name })
       t.equal(await system.workflow(flow, name).result(), 'equal', name)
     }
   })
