@@ -51,6 +51,7 @@ export function accept(changes: Changes, message: RunMessage): boolean {
       if (state.status !== 'notStarted') return false
       Object.assign(state, { status: 'running', token, version: settings.version, startedAt: now })
       state.rules = RULES
+      state.hasStrictRules = true
       state.bytes += changes.write(changes.keys.input, input)
       changes.timers.set(EXPIRY, null)
       changes.hasStarted = true
@@ -219,6 +220,7 @@ function beginAgain(changes: Changes, input: Outcome): void {
   const token = keyOf(state.token, 'continued')
   Object.assign(state, { status: 'running', token, version: settings.version, continuedAt: now })
   state.rules = RULES
+  state.hasStrictRules = true
   if (state.cancellation === 'thrown') state.cancellation = 'none'
   delete state.endedAfter
 }

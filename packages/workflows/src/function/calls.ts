@@ -81,6 +81,7 @@ export interface Origin {
   readonly startedAt: number
   readonly input: Outcome
   readonly rules?: RunState['rules']
+  readonly hasStrictRules?: RunState['hasStrictRules']
 }
 
 /** Where the calls go. */

@@ -216,3 +216,18 @@ t.test('a run of 0.9.0 keeps the real values, until it continues as new', async 
   await run.signal('go')
   t.same([Number(times[0]) >= began, times[1]], [true, 3])
 })
+
+t.test('a run has the strict rules from its start, or once it continues as new', async (t) => {
+  const run = storedRun(async function () {
+    await this.receive('first')
+    await this.receive('second')
+    return this.continueAsNew('again')
+  })
+  await run.start()
+  t.equal(run.state.hasStrictRules, true)
+  delete run.state.hasStrictRules
+  await run.signal('first')
+  t.equal(run.state.hasStrictRules, undefined)
+  await run.signal('second')
+  t.equal(run.state.hasStrictRules, true)
+})

@@ -175,9 +175,17 @@ export async function replayCalls(
 
 export function storedRunOf(changes: Changes): StoredRun {
   const { id, state } = changes.run
-  const { token, version, rules, continuedAt, startedAt } = state
+  const { token, version, rules, hasStrictRules, continuedAt, startedAt } = state
   return {
-    ...{ id, token, version, rules, state, startedAt: continuedAt ?? startedAt ?? 0 },
+    ...{
+      id,
+      token,
+      version,
+      rules,
+      hasStrictRules,
+      state,
+      startedAt: continuedAt ?? startedAt ?? 0,
+    },
     input: changes.read(changes.keys.input),
     entries: changes.readEntries(),
     requestOf: (request) => changes.read(changes.keys.request(request)),

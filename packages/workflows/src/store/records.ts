@@ -216,6 +216,11 @@ export interface RunState {
    * Absent if 0.9.0 or an earlier release has begun the journal, which would then be read in another way.
    */
   rules?: typeof RULES | undefined
+  /**
+   * The run has the rules that came after 0.10.0. Absent if that release or an earlier one has begun the journal, so
+   * that the run goes on as it did. Those releases ignore this field.
+   */
+  hasStrictRules?: true | undefined
   startedAt: number | null
   endedAt: number | null
   error: string | null
