@@ -27,6 +27,8 @@ export interface ClientOptions extends CallOptions {
   readonly onEvent?: ((event: ClientEvent) => void) | undefined
   /** False for actorlog's own clients, which make no spans or metrics. @internal */
   readonly isTraced?: boolean
+  /** The default of its producers' option of this name. @internal */
+  readonly allowExpiredTimestamps?: boolean
   /** What its connections call their software in ApiVersions. @internal */
   readonly softwareName?: string
   /** Hears the name of each request that is sent. @internal */
@@ -47,6 +49,7 @@ export const clientOptionNames: OptionNames<ClientOptions> = {
   sasl: true,
   onEvent: true,
   isTraced: true,
+  allowExpiredTimestamps: true,
   softwareName: true,
   onRequest: true,
 }

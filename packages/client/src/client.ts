@@ -161,7 +161,9 @@ export class Client implements AsyncDisposable {
   producer(options: ProducerOptions = {}): Producer {
     this.#check()
     const Kind = options?.transactionalId === undefined ? KafkaProducer : TransactionalProducer
-    return this.#keep((closed) => new Kind(this.#cluster, options, closed))
+    const { allowExpiredTimestamps } = this.#connection.options
+    const filled = allowExpiredTimestamps ? { allowExpiredTimestamps, ...options } : options
+    return this.#keep((closed) => new Kind(this.#cluster, filled, closed))
   }
 
   /**

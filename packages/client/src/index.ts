@@ -126,6 +126,7 @@ export type {
 } from './producer/record-writer.ts'
 export { SendBatchError } from './producer/send-batch-error.ts'
 export { type AnyHeaders, type HeadersInput, lastHeader, RecordHeaders } from './record-headers.ts'
+export { isUndescribable, RECENT_MS, retentionMsOf } from './retention.ts'
 export { retrying } from './retry.ts'
 export type { SaslOptions, ScramMechanism } from './security/sasl-options.ts'
 export type {

@@ -218,6 +218,7 @@ export function processor<
     windowing,
     idleMs: wholeMs(idleTimeout, 'idleTimeout'),
     clockSkewMs: millisOf(maxClockSkew, 'maxClockSkew'),
+    leadMsMax: options.maxClockSkew === undefined ? 0 : Number.POSITIVE_INFINITY,
     versioning: versioningOf(options, subject),
     steps,
     takesAnyCarriedTime,

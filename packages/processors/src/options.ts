@@ -282,7 +282,10 @@ interface OtherOptions<
   ) => unknown
   /** A partition without new records stops holding windows open after this time. Default 5 s. */
   readonly idleTimeout?: Duration
-  /** A jump of event time to further than this ahead of the clock closes no window. The default is 1 h. */
+  /**
+   * Lets records in the future close windows, except by a jump to further than this ahead of the clock. By default no
+   * record moves stream time past the clock.
+   */
   readonly maxClockSkew?: Duration
 }
 

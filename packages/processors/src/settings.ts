@@ -67,7 +67,10 @@ export interface ProcessorSettings {
   readonly repartition: string | undefined
   readonly windowing: Windowing | undefined
   readonly idleMs: number
+  /** A jump to further ahead of the clock does not count. */
   readonly clockSkewMs: number
+  /** How far a record may move stream time past the clock: not at all, or with `maxClockSkew` without a limit. */
+  readonly leadMsMax: number
   readonly versioning: Versioning
   readonly steps: Steps
   /** Whether the option `timestamp` is `'carried'`. */

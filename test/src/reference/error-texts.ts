@@ -224,6 +224,10 @@ export const KAFKA_ERRORS: Explanations = {
     'Correct the record; nothing was written.',
   ],
   INVALID_REPLICATION_FACTOR: ['The brokers cannot hold that number of replicas.'],
+  INVALID_TIMESTAMP: [
+    "The record's timestamp is too far from now, or [its topic's retention has passed it](client.md#old-timestamps).",
+    'Give the timestamp in milliseconds, or leave it out; nothing was written.',
+  ],
   INVALID_TOPIC_EXCEPTION: ['The name of the topic is not allowed.'],
   INVALID_TRANSACTION_TIMEOUT: ['The timeout of the transaction is not allowed.'],
   LEADER_NOT_AVAILABLE: [

@@ -140,6 +140,8 @@ export function produceCommand(io: Io): Command {
           acks,
           compression,
           deliveryTimeout: globals.timeoutMs,
+          // `retentionCheck` names the line, and refuses before the topic is created.
+          allowExpiredTimestamps: true,
           ...transactional,
         })
         const call = { signal: cutoff.signal, timeout: globals.timeoutMs }

@@ -1,16 +1,19 @@
 // Refuses a record whose timestamp is older than its topic's retention. The brokers would acknowledge such a record,
 // and delete it at their next check.
 
-import { ActorlogError, type Admin, type CallOptions } from '@actorlog/client'
-import { limitOf } from '@actorlog/library/stored-data/retention'
+import {
+  ActorlogError,
+  type Admin,
+  type CallOptions,
+  isUndescribable,
+  RECENT_MS,
+  retentionMsOf,
+} from '@actorlog/client'
 import { shellWord } from '@actorlog/user-io/text/printable'
 import { CommandError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { AddressedRecord, Sending } from './send-records.ts'
 import { topicDefaults } from './topic-defaults.ts'
-
-/** For a younger record, the topic's settings are not asked for. */
-const OLD_MS = 60_000
 
 interface Retention {
   /** Infinity if the topic deletes nothing by a record's own timestamp, or the brokers do not tell. */
@@ -25,7 +28,7 @@ export function retentionCheck(admin: Admin, call: CallOptions): NonNullable<Sen
     const { topic, timestamp = -1 } = record
     if (timestamp < 0) return undefined
     const ageMs = Date.now() - timestamp
-    if (ageMs < OLD_MS) return undefined
+    if (ageMs < RECENT_MS) return undefined
     const retention = known.get(topic)
     if (retention === undefined)
       return retentionOf(admin, topic, call).then((found) => {
@@ -42,23 +45,14 @@ async function retentionOf(admin: Admin, topic: string, call: CallOptions): Prom
   try {
     const described = await admin.describeConfigs({ type: 'topic', name: topic }, call)
     const settings = Object.fromEntries(described.map(({ name, value }) => [name, value]))
-    return { ms: retentionMs(settings), isNewTopic: false }
+    return { ms: retentionMsOf(settings), isNewTopic: false }
   } catch (error) {
     if (!(error instanceof ActorlogError)) throw error
     if (error.code === 'UNKNOWN_TOPIC_OR_PARTITION')
-      return { ms: retentionMs(await topicDefaults(admin, topic)), isNewTopic: true }
-    // The right to write does not include the right to read the settings.
-    if (/AUTHORIZATION_FAILED$|^UNSUPPORTED_VERSION$/.test(error.code))
-      return { ms: Infinity, isNewTopic: false }
+      return { ms: retentionMsOf(await topicDefaults(admin, topic)), isNewTopic: true }
+    if (isUndescribable(error)) return { ms: Infinity, isNewTopic: false }
     throw error
   }
-}
-
-function retentionMs(settings: Readonly<Record<string, string | null | undefined>>): number {
-  const expires =
-    settings['cleanup.policy']?.includes('delete') &&
-    settings['message.timestamp.type'] !== 'LogAppendTime'
-  return expires ? limitOf(settings['retention.ms'] ?? '-1') : Infinity
 }
 
 function expired(

@@ -218,9 +218,10 @@ async function sendRecords(
   signal: AbortSignal,
 ): Promise<void> {
   const largest = targets.reduce((most, { topic }) => Math.max(most, topic.recordBytesMax), 0)
-  await using usual = client.producer()
+  await using usual = client.producer({ allowExpiredTimestamps: true })
   // A large record may fit a request only when it is compressed, as it was when it was first sent.
   await using large = client.producer({
+    allowExpiredTimestamps: true,
     compression: 'gzip',
     requestBytes: largest + 2 * MIB,
     bufferBytes: largest + 4 * CHUNK.bytes,

@@ -18,6 +18,7 @@ import {
   RepeatedHeaders,
   type SendCall,
 } from './record-encoder.ts'
+import type { RetentionCheck } from './retention-check.ts'
 
 /** A record whose codecs are not ready. */
 export interface DeferredRecord extends OutgoingRecord {
@@ -58,12 +59,16 @@ export class CodecLookups {
   }
 }
 
-/** Checks and encodes the record, but a key or value whose codec looks something up is only copied. */
+/**
+ * Checks and encodes the record, but a key or value whose codec looks something up is only copied. `retention` has
+ * the last word on its timestamp.
+ */
 export function deferredOf(
   topic: AnyTopic,
   call: SendCall,
   given: ProducerRecord<unknown, unknown> | undefined,
   index: number,
+  retention: RetentionCheck | undefined,
 ): DeferredRecord {
   const copies = new Map<'key' | 'value', unknown>()
   const copying = (part: 'key' | 'value'): Codec<unknown, unknown> => {
@@ -78,6 +83,7 @@ export function deferredOf(
   const encoder = new RecordEncoder({ ...topic, ...codecs }, call, new RepeatedHeaders())
   const record = copyOfRecord(encoder.encode(given, index), true)
   const encode = (): OutgoingRecord => {
+    retention?.expectKept(record.timestamp, call.timestamp)
     const [key = null, value = null] = (['key', 'value'] as const).map((part) =>
       copies.has(part) ? encodePart(topic, part, copies.get(part)) : record[part],
     )

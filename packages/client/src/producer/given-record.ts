@@ -154,13 +154,16 @@ export function timestampOf(
   given: DateOrInstant | number | bigint | null | undefined,
 ): number | undefined {
   if (given === undefined || given === null) return undefined
-  const timestamp =
-    typeof given === 'number' || typeof given === 'bigint' ? given : epochMsOf(given)
+  const timestamp = msOf(given)
   if (timestamp === undefined)
     throw invalid(`invalid record timestamp ${given}: expected ms since 1970, ${DATE_OR_INSTANT}`)
-  if (timestamp >= 0 && timestamp <= Number.MAX_SAFE_INTEGER)
-    return typeof timestamp === 'bigint' ? Number(timestamp) : timestamp
-  throw invalid(`invalid record timestamp ${timestamp}`)
+  if (timestamp >= 0 && timestamp <= Number.MAX_SAFE_INTEGER) return timestamp
+  throw invalid(`invalid record timestamp ${typeof given === 'bigint' ? given : timestamp}`)
+}
+
+/** A timestamp that is not checked yet. Undefined for a value that is none. */
+export function msOf(given: unknown): number | undefined {
+  return typeof given === 'number' || typeof given === 'bigint' ? Number(given) : epochMsOf(given)
 }
 
 /** Undefined: the producer chooses the partition. */

@@ -8,6 +8,7 @@ import { Deadline } from '../deadline.ts'
 import { type CallOptions, durationMs } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
 import { withOutcome } from '../outcome.ts'
+import { RECENT_MS } from '../retention.ts'
 import type { OperationStart } from '../telemetry/operation.ts'
 import type { TraceHeaders } from '../telemetry/trace-headers.ts'
 import type { AnyTopic } from '../topic.ts'
@@ -18,7 +19,7 @@ import { wireBytes } from '../wire-number.ts'
 import { CodecLookups, type DeferredRecord, deferredOf, encodeAfter } from './codec-lookups.ts'
 import { createIfMissing, isDeclared } from './declared-topics.ts'
 import { BatchDelivery, SendDelivery, Tally } from './deliveries.ts'
-import { expectArray, expectRecords, expectTopic, invalidAt } from './given-record.ts'
+import { expectArray, expectRecords, expectTopic, invalidAt, msOf } from './given-record.ts'
 import type { Delivery, OutgoingRecord } from './outgoing-batch.ts'
 import type {
   BatchMetadata,
@@ -31,6 +32,7 @@ import type {
 import { producerOptionNames } from './producer.ts'
 import { copyOfRecord, RecordEncoder, type SendCall } from './record-encoder.ts'
 import { RecordWriter } from './record-writer.ts'
+import { RetentionCheck } from './retention-check.ts'
 import { Sender, type SenderOptions, type TransactionalWrites } from './sender.ts'
 import { TopicLane } from './topic-lane.ts'
 
@@ -68,6 +70,7 @@ export class KafkaProducer implements Producer {
   readonly #onMissing = (topic: string): void => this.#forgetMissingTopic(topic)
   readonly #deliveryTimeoutMs: number
   readonly #createsTopics: boolean
+  readonly #checksRetention: boolean
   readonly #lookups: CodecLookups
   readonly #lanes = new Map<string, TopicLane>()
   /** The lane of the previous call, which is usually that of the next. */
@@ -104,6 +107,7 @@ export class KafkaProducer implements Producer {
     }
     this.#requestBytes = options.requestBytes
     this.#createsTopics = options.allowAutoTopicCreation !== false
+    this.#checksRetention = options.allowExpiredTimestamps !== true
     this.#stickyBytes = senderOptions.batchBytes
     this.#deliveryTimeoutMs = senderOptions.deliveryTimeoutMs
     this.#lookups = new CodecLookups(cluster, this.#deliveryTimeoutMs)
@@ -201,11 +205,12 @@ export class KafkaProducer implements Producer {
       const delivery = new BatchDelivery(lane.name, records.length, resolve, reject)
       const typed = typeof topic === 'string' ? lane.raw : topic
       const call = this.#callOf(delivery, trace)
-      const lookup = this.#lookups.of(typed)
+      const isOld = records.some((given) => this.#mayHaveExpired(lane, given, call))
+      const lookup = this.#lookUp(lane, typed, isOld)
       if (lookup === undefined) return this.#writeAll(lane, typed, call, records)
       const deferred = Array.from(records, (given, index) => {
         try {
-          return deferredOf(typed, call, given, index)
+          return deferredOf(typed, call, given, index, isOld ? lane.retention : undefined)
         } catch (error) {
           throw invalidAt(index, error)
         }
@@ -427,9 +432,10 @@ export class KafkaProducer implements Producer {
   ): number {
     const lane = this.#openLane(topic)
     const typed = typeof topic === 'string' ? lane.raw : topic
-    const lookup = this.#lookups.of(typed)
+    const isOld = this.#mayHaveExpired(lane, given, call)
+    const lookup = this.#lookUp(lane, typed, isOld)
     if (lookup) {
-      const deferred = deferredOf(typed, call, given, index)
+      const deferred = deferredOf(typed, call, given, index, isOld ? lane.retention : undefined)
       this.#defer(lane, lookup, [deferred])
       return deferred.sizeBytes
     }
@@ -437,6 +443,24 @@ export class KafkaProducer implements Producer {
     const { sizeBytes } = record
     this.#admit(lane, record, isCopied)
     return sizeBytes
+  }
+
+  /** Whether the record must wait until its topic's retention is known. */
+  #mayHaveExpired(lane: TopicLane, given: AnyRecord | undefined, call: SendCall): boolean {
+    if (given?.timestamp === undefined || !this.#checksRetention) return false
+    const ageMs = call.timestamp - (msOf(given.timestamp) ?? call.timestamp)
+    return ageMs > RECENT_MS && lane.retention?.isKept(ageMs, call.sentAt) !== true
+  }
+
+  /** Undefined if the records can be encoded at once. */
+  #lookUp(lane: TopicLane, topic: AnyTopic, needsRetention: boolean): Promise<unknown> | undefined {
+    const ofCodecs = this.#lookups.of(topic)
+    if (!needsRetention) return ofCodecs
+    lane.retention ??= new RetentionCheck(this.#cluster, lane.name, this.#deliveryTimeoutMs)
+    const both = Promise.all([ofCodecs, lane.retention.lookUp(() => this.#findOrCreate(lane))])
+    // The call may be refused before it waits; one that waits reports the failure.
+    both.catch(() => {})
+    return both
   }
 
   #defer(lane: TopicLane, lookup: Promise<unknown>, records: readonly DeferredRecord[]): void {

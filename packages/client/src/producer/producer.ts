@@ -49,6 +49,11 @@ export interface ProducerOptions {
    */
   readonly allowAutoTopicCreation?: boolean
   /**
+   * Whether a record may have a timestamp that its topic's retention has already passed. The brokers soon delete such
+   * a record. By default its send fails with INVALID_TIMESTAMP.
+   */
+  readonly allowExpiredTimestamps?: boolean
+  /**
    * Makes the producer transactional: it sends only within `transaction()`. A new producer with the same id fences
    * this one, and aborts its open transaction.
    */
@@ -68,6 +73,7 @@ export const producerOptionNames: OptionNames<ProducerOptions> = {
   deliveryTimeout: true,
   inFlight: true,
   allowAutoTopicCreation: true,
+  allowExpiredTimestamps: true,
   transactionalId: true,
   transactionTimeout: true,
 }

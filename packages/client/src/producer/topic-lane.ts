@@ -7,6 +7,7 @@ import type { TopicView } from '../wire/cluster-view.ts'
 import type { OutgoingRecord } from './outgoing-batch.ts'
 import { Partitioner } from './partitioner.ts'
 import { RepeatedHeaders } from './record-encoder.ts'
+import type { RetentionCheck } from './retention-check.ts'
 
 /** The records of one topic before they join a batch. */
 export class TopicLane {
@@ -19,6 +20,8 @@ export class TopicLane {
   readonly recordBytesMax: number
   /** What a send has said of the topic's partitions and settings. */
   declared: AnyTopic | undefined
+  /** Undefined until a record has an old timestamp. */
+  retention: RetentionCheck | undefined
   /** Whether a lookup of the topic is in flight. */
   isLookingUp = false
   /** Partitions with a lookup in flight. */

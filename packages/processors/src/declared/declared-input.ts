@@ -91,10 +91,11 @@ export class DeclaredInput {
   /** Returns whether anything that is stored or passed on has changed. */
   step(streamTime: number, sources: SourceTimes): boolean {
     const { times, isWaiting, limit } = this
-    const { idleMs, clockSkewMs } = this.#settings
+    const { idleMs, clockSkewMs, leadMsMax } = this.#settings
     const before = times.time
     const reached = Math.max(sources.reached, this.#elsewhere.reached)
-    this.#known = { reached, believable: this.#task.client.doors.clock.timestamp() + clockSkewMs }
+    const now = this.#task.client.doors.clock.timestamp()
+    this.#known = { reached, believable: now + Math.min(clockSkewMs, leadMsMax) }
     const commits = this.#promises.take()
     if (commits !== undefined) this.#promised(commits)
     times.followPromises(streamTime, this.#known)

@@ -1,9 +1,10 @@
 // Writes to `<name>-dead-letters`: for a step that is given up, and for a record that is late.
+
 import type { FetchedRecord, RawRecord as RawOutput } from '@actorlog/client'
 import type { Task } from '@actorlog/stateful-engine/engine/program/program'
 import { REASON } from '@actorlog/stateful-engine/handlers/dead-letters'
 import type { Destinations } from '@actorlog/stateful-engine/handlers/destinations'
-import { ORIGIN } from '../records/origin.ts'
+import { isTimeHeader } from '../records/original-timestamp.ts'
 import type { TimeWindow } from '../records/windows.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import { deadLettersOf, prepareDeadLetters } from '../store/internal-topics.ts'
@@ -22,7 +23,7 @@ export function prepareForDeadLetter(
 /** A copy of an input's record, with its place and these headers. */
 export function letterOf(raw: FetchedRecord, headers: readonly [string, string][]): RawOutput {
   const { topic, partition, offset, timestampMs, key, value } = raw
-  const own = [...raw.headers].filter(([it]) => it !== ORIGIN && !it.startsWith('dead-letter.'))
+  const own = [...raw.headers].filter(([it]) => !isTimeHeader(it) && !it.startsWith('dead-letter.'))
   const place: [string, string][] = [
     ['dead-letter.topic', topic],
     ['dead-letter.partition', `${partition}`],

@@ -1,5 +1,12 @@
 // Calls a processor's functions with the states of a key: in each window of a record, when one closes, and for a timer.
-import { ActorError, invalid, isThenable, messageOf } from '@actorlog/runtime/actors'
+import {
+  ActorError,
+  type Contents,
+  invalid,
+  isThenable,
+  messageOf,
+  UnreceivedStates,
+} from '@actorlog/runtime/actors'
 import { holdError } from '@actorlog/stateful-engine/handlers/holds'
 import { bytesOf } from '@actorlog/stateful-engine/state/byte-strings'
 import { guarded } from '@actorlog/stateful-engine/state/guarded-call'
@@ -21,6 +28,9 @@ import { lateHeaders, prepareForDeadLetter } from './dead-letters.ts'
 import { closeJoined, firstUnmatched, joinRecord } from './join.ts'
 import type { ContextHost, StepContext } from './step-context.ts'
 
+/** Thrown to have a step taken back and run again at once. That is no failure. */
+export class StepRepetition extends Error {}
+
 /** A record that is decoded. A class, so that V8 does not pretenure it. */
 export class Handled {
   readonly step: RecordStep
@@ -40,6 +50,7 @@ export class KeyedSteps {
   readonly state: KeyedState
   readonly host: ContextHost
   readonly #windows = new WindowFinder()
+  readonly #unreceived = new UnreceivedStates()
 
   constructor(settings: ProcessorSettings, state: KeyedState, host: ContextHost) {
     this.settings = settings
@@ -218,10 +229,27 @@ export class KeyedSteps {
     const { guard } = this.state.shape
     const state = steps.state && this.state.touch(slot)
     const before = guard.before(state)
+    const contents = this.#unreceived.before(state, before)
     const returned = steps.process?.call(context, state, record)
+    if (typeof returned === 'object' && !isThenable(returned) && !context.isDeleted)
+      this.#checkReturned(returned, state, contents, [record, ...(context.found ?? [])])
     const holder = this.state.holderOf(slot)
     const result = guarded(guard, 'process', holder, state, before, returned, record)
     return context.nextWith(result, this.#processed, slot)
+  }
+
+  #checkReturned(
+    result: object | null,
+    state: unknown,
+    before: Contents | undefined,
+    given: unknown[],
+  ): void {
+    if (result === null || typeof state !== 'object' || state === null) return
+    const verdict = this.#unreceived.verdictOn({ result, state, before, given })
+    if (verdict === 'repeat') throw new StepRepetition('The step runs again, to check its state.')
+    if (verdict === 'sound') return
+    const text = `'process' of ${this.settings.owner} has returned a new state, which nobody receives. Change the state in place, as with Object.assign(state, next). If that object is no state, do not return it.`
+    throw new ActorError('ACTOR_INVALID_STATE', text)
   }
 
   readonly #processed = (context: StepContext, slot: Slot): void => {

@@ -66,6 +66,8 @@ export class StepContext extends TimerContext implements Cause {
   isTraced = false
   isDeleted = false
   hasFailed = false
+  /** The objects that its lookups have given. */
+  found: unknown[] | undefined
   readonly #host: ContextHost
   #now: number | undefined
   #tables: Tables | undefined
@@ -88,14 +90,7 @@ export class StepContext extends TimerContext implements Cause {
     for (const table of this.#host.tables)
       tables[table.settings.name] = {
         ...TABLE_TEMPLATE,
-        get: (key) =>
-          table.get(
-            key,
-            this.#timeIn(table),
-            this.lookupTime,
-            this.raw?.timestampMs ?? -1,
-            this.#host.effects,
-          ),
+        get: (key) => this.#lookUp(table, key),
       }
     this.#tables = tables
     return tables
@@ -185,6 +180,15 @@ export class StepContext extends TimerContext implements Cause {
   service<Value, Settings>(definition: ServiceDefinition<Value, Settings>): Value {
     const { thread, program } = this.#host.task
     return thread.userServices.get(program, definition)
+  }
+
+  #lookUp(table: TableReader, key: unknown): unknown {
+    const [time, timestampMs] = [this.#timeIn(table), this.raw?.timestampMs ?? -1]
+    const value = table.get(key, time, this.lookupTime, timestampMs, this.#host.effects)
+    if (typeof value !== 'object' || value === null) return value
+    this.found ??= []
+    this.found.push(value)
+    return value
   }
 
   /** Reports a lookup that the table's history does not reach. A timer has no event time of its own. */

@@ -1,5 +1,6 @@
 // What steps send. The usual record is written into the next commit at once; any other waits until its step has
 // succeeded and its topic would take it. Both can be taken back until the state of their key is in the store.
+
 import {
   type AnyTopic,
   checkedRecord,
@@ -22,6 +23,7 @@ import type { Lineage } from '@actorlog/stateful-engine/messages/lineage'
 import type { Told } from '@actorlog/stateful-engine/messages/tells'
 import { hashOf } from '@actorlog/stateful-engine/state/byte-strings'
 import { CLOSED, encodeOrigin, ORIGIN, type Origin } from '../records/origin.ts'
+import { expiresSoon, isTimeHeader, ORIGINAL_TIMESTAMP } from '../records/original-timestamp.ts'
 import type { Queue, Step } from '../records/steps.ts'
 import type { ProcessorSettings, TableSettings } from '../settings.ts'
 import { deadLettersOf } from '../store/internal-topics.ts'
@@ -33,13 +35,15 @@ import { LateReports } from './late-reports.ts'
 
 type Header = readonly [name: string, value: Uint8Array | null]
 
-/** The header that carries event time, for the outputs of one source and time. */
+/** The headers that carry event time, for the outputs of one source and time. */
 interface OriginHeader {
   readonly raw: FetchedRecord | undefined
   readonly from: Origin | undefined
   readonly origin: Origin
-  readonly value: Uint8Array
-  /** As a record's only header. */
+  /** The timestamp that the present has replaced. */
+  readonly original: number | undefined
+  readonly headers: readonly Header[]
+  /** As a record's only headers. */
   readonly encoded: Uint8Array
 }
 
@@ -47,6 +51,8 @@ interface OriginHeader {
 interface OutputTime {
   readonly time: number
   readonly isReplaced: boolean
+  /** Whether the sender has given the output any timestamp. */
+  readonly isGiven: boolean
 }
 
 /** Where the outputs of a step come from. */
@@ -147,13 +153,22 @@ export class StepEffects {
     if (!isPart(key) || !isPart(value)) return false
     const keySize = sizeOfPart(key)
     const valueSize = sizeOfPart(value)
-    const { encoded } = this.#originOf(cause, cause.time, timestamp, limits.hasAppendTime, false)
+    const original = expiresSoon(this.now - timestamp, limits.retentionMs) ? timestamp : undefined
+    const stamp = original === undefined ? timestamp : Math.floor(this.readClock())
+    const { encoded } = this.#originOf(
+      cause,
+      cause.time,
+      stamp,
+      limits.hasAppendTime,
+      false,
+      original,
+    )
     const sizeBytes = OVERHEAD_BYTES + encoded.length + keySize + valueSize
     if (sizeBytes + BATCH_HEADER_BYTES > limits.bytesMax) return false
     if ((key === null && limits.needsKey) || timestamp - this.now > limits.afterMsMax) return false
     const writer = this.#task.outputs.topic(name)
     writer.batchBytes = Math.min(limits.bytesMax, BATCH_BYTES_MAX)
-    this.#add(writer.write(timestamp, key, value, encoded, undefined, keySize, valueSize))
+    this.#add(writer.write(stamp, key, value, encoded, undefined, keySize, valueSize))
     this.#sentTo(name, cause)
     return true
   }
@@ -168,7 +183,8 @@ export class StepEffects {
     this.#outputs.add(topic, record, timestamp, trace)
     const [, added] = this.#outputs.records.at(-1) ?? []
     const isReplaced = added?.timestamp !== timestamp
-    this.#times[this.#outputs.records.length - 1] = { time: cause.time, isReplaced }
+    const isGiven = (record.timestamp ?? undefined) !== undefined
+    this.#times[this.#outputs.records.length - 1] = { time: cause.time, isReplaced, isGiven }
   }
 
   /** For a tell. A record without an event time gives its tells the time of the clock, as it does its outputs. */
@@ -276,10 +292,13 @@ export class StepEffects {
   }
 
   #handOver(cause: Cause): void {
-    for (const [at, [topic, record]] of this.#outputs.records.splice(0).entries()) {
-      const { time = cause.time, isReplaced = false } = this.#times[at] ?? {}
+    for (const [at, [topic, sent]] of this.#outputs.records.splice(0).entries()) {
+      const { time = cause.time, isReplaced = false, isGiven = false } = this.#times[at] ?? {}
+      const original = isGiven ? undefined : this.#expiringTimestampOf(topic, sent)
+      const record =
+        original === undefined ? sent : { ...sent, timestamp: Math.floor(this.readClock()) }
       const mayChange = !isReplaced && this.destinations.mayReplaceTimestamps(topic)
-      const origin = this.#originOf(cause, time, record.timestamp, mayChange, isReplaced)
+      const origin = this.#originOf(cause, time, record.timestamp, mayChange, isReplaced, original)
       this.#add(this.#task.send(topic, this.#checked(topic, record, origin)))
       this.#sentTo(topic, cause)
     }
@@ -287,13 +306,20 @@ export class StepEffects {
       this.#add(this.#task.send(inbox, record))
   }
 
-  /** With the header that carries event time. */
-  #checked(topic: string, given: RawOutput, { value, encoded }: OriginHeader): RawOutput {
+  /** Undefined unless the topic would soon delete the record. */
+  #expiringTimestampOf(topic: string, { timestamp }: RawOutput): number | undefined {
+    if (typeof timestamp !== 'number') return undefined
+    const isExpiring = expiresSoon(this.now - timestamp, this.destinations.retentionMsOf(topic))
+    return isExpiring ? timestamp : undefined
+  }
+
+  /** With the headers that carry event time. */
+  #checked(topic: string, given: RawOutput, { headers, encoded }: OriginHeader): RawOutput {
     const { record, sizeBytes } = checkedRecord(topic, given)
     this.destinations.check({ topic, record, sizeBytes: encoded.length + HEADER_BYTES + sizeBytes })
     // Headers that are passed on have the origin of the input.
     const own: Header[] = Array.isArray(record.headers) ? record.headers : []
-    return { ...record, headers: [...own.filter(([name]) => name !== ORIGIN), [ORIGIN, value]] }
+    return { ...record, headers: [...own.filter(([name]) => !isTimeHeader(name)), ...headers] }
   }
 
   /** `mayChange`: the broker may replace the timestamp, which then cannot stand for the time. */
@@ -303,6 +329,7 @@ export class StepEffects {
     timestamp: unknown,
     mayChange: boolean,
     isReplaced: boolean,
+    original?: number,
   ): OriginHeader {
     const { marksOutputs } = this.#eventTimes
     const isTimestamp = Number(timestamp) === given && !(mayChange && marksOutputs)
@@ -317,7 +344,8 @@ export class StepEffects {
       last.raw?.partition === raw?.partition &&
       last.raw?.topic === raw?.topic &&
       last.from === from
-    if (isSamePath && last.origin.time === time && last.origin.mark === mark) return last
+    const isSameTime = last?.origin.time === time && last?.original === original
+    if (isSamePath && isSameTime && last.origin.mark === mark) return last
     const origin = {
       processor: this.#settings.name,
       partition: this.#task.partition,
@@ -327,8 +355,10 @@ export class StepEffects {
       time,
       mark,
     }
-    const value = Buffer.from(encodeOrigin(origin))
-    this.#last = { raw, from, origin, value, encoded: encodeHeaders([{ key: ORIGIN, value }]) }
+    const headers: Header[] = [[ORIGIN, Buffer.from(encodeOrigin(origin))]]
+    if (original !== undefined) headers.push([ORIGINAL_TIMESTAMP, Buffer.from(`${original}`)])
+    const encoded = encodeHeaders(headers.map(([key, value]) => ({ key, value })))
+    this.#last = { raw, from, origin, original, headers, encoded }
     return this.#last
   }
 }

@@ -101,12 +101,12 @@ t.test('sessions in any order of arrival are the runs of sorted times', async (t
 t.test('one wrong time moves the stream time nowhere, and a real jump counts', async (t) => {
   const CLOCK = 100 * JUMP_MS
   const after = (...times: number[]) => {
-    const stream = new StreamTime()
+    const stream = new StreamTime(Number.NEGATIVE_INFINITY, undefined, Infinity)
     for (const time of times) {
       // Seen twice, as after a restart between the two.
-      stream.see(time, CLOCK)
-      stream.see(time, CLOCK)
-      stream.took(time)
+      stream.see(time, CLOCK, Infinity)
+      stream.see(time, CLOCK, Infinity)
+      stream.took(time, Infinity)
     }
     return stream.time
   }
@@ -123,7 +123,7 @@ t.test('one wrong time moves the stream time nowhere, and a real jump counts', a
   t.equal(after(9 * JUMP_MS, 1, 2), 2, 'as the first record')
   t.equal(after(1, 2, 9 * JUMP_MS, 9 * JUMP_MS - 1), 9 * JUMP_MS)
   t.equal(after(1, 2, 2 * CLOCK, 2 * CLOCK + 1, 2 * CLOCK + 2), 2, 'ahead of the clock')
-  t.equal(after(2 * CLOCK, 2 * CLOCK + 1), 2 * CLOCK + 1, 'a stream that begins there')
+  t.equal(after(2 * CLOCK, 2 * CLOCK + 1, 1, 2), 2, 'as the first two records')
 })
 
 t.test('the watermark passes no record that was written before the last check', async (t) => {

@@ -4,13 +4,14 @@
 // rolled back to the store, with all that it has sent since, and its records since then are blocked. A
 // blocked key settles
 // after each step, which finds the step that fails, and repeats only that one from then on.
+import { isInstance } from '@actorlog/runtime/actors'
 import { warn } from '@actorlog/stateful-engine/cluster/thread-client'
 import type { BlockedKey, FetchedPlace } from '@actorlog/stateful-engine/engine/program/program'
 import { holdReasonOf } from '@actorlog/stateful-engine/handlers/holds'
 import { isRetried } from '@actorlog/stateful-engine/handlers/retry'
 import { RetryPauses } from '@actorlog/stateful-engine/handlers/retry-pauses'
 import type { Attempts } from '../functions/attempts.ts'
-import type { KeyedSteps } from '../functions/keyed-steps.ts'
+import { type KeyedSteps, StepRepetition } from '../functions/keyed-steps.ts'
 import { carriedRecord } from '../records/repartition-record.ts'
 import {
   inputQueue,
@@ -334,6 +335,7 @@ export class KeyQueues implements OrderListener {
     const blocked = this.#block(step)
     if (before === undefined && 'raw' in step) this.#records.add(step)
     this.settle()
+    if (isInstance(error, StepRepetition)) return true
     const place = placeOf(step)
     const byPair = blocked.failure?.place === place ? blocked.failure.byPair : new Map()
     const attempts: number = (byPair.get(pair) ?? 0) + 1

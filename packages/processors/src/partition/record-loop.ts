@@ -115,18 +115,18 @@ export class RecordLoop {
 
   #handleHead(source: Source, head: Head, now: number): Stepped {
     const { watermark, clock, readAhead, queues, closedAhead } = this.#parts
-    const { clockSkewMs, isStateful } = this.#settings
+    const { clockSkewMs, leadMsMax, isStateful } = this.#settings
     const { raw, time } = head
     const { input, streamTime } = source
-    const latest = now + clockSkewMs
+    const ceiling = now + leadMsMax
     const isJump = streamTime.isJump(time)
     const lookupTime = Math.max(time, source.time)
     if ((isJump || this.#readsAhead) && !readAhead.covers(input, raw.offsetNumber, lookupTime))
       return false
     if (head.decoded !== undefined) {
-      streamTime.see(time, latest)
+      streamTime.see(time, now + clockSkewMs, ceiling)
       if (isJump && raw.offset + 1n >= readAhead.endOf(input))
-        streamTime.settle(time, now + Math.min(JUMP_MS, clockSkewMs))
+        streamTime.settle(time, now + Math.min(JUMP_MS, clockSkewMs), ceiling)
       source.see(raw, time)
     }
     if (head.kind === 'record') {
@@ -137,7 +137,7 @@ export class RecordLoop {
       if (before !== false) return before
     }
     const place = isStateful && head.kind === 'record' ? input.place : undefined
-    source.take(head, latest)
+    source.take(head, now)
     head.lookupTime = lookupTime
     head.closedUpTo = closedAhead.length === 0 ? queues.closedUpTo : this.#closedUpToAt(time)
     return queues.handle(head, place)

@@ -1,4 +1,5 @@
 // A task's copy of a table: takes the records of all partitions of its topic, so that any key can be looked up.
+
 import { bytesToDecode, encodeToText, FetchedRecord, textDecoderOf } from '@actorlog/client'
 import { invalid, messageOf } from '@actorlog/runtime/actors'
 import { describeSettings } from '@actorlog/stateful-engine/cluster/own-topics'
@@ -9,6 +10,7 @@ import { TableCheck } from '../keys/table-check.ts'
 import { CarriedTimes, warnOfEntities, warnOfIgnoredTime } from '../records/carried-time.ts'
 import { eventTimeOf, prepareDecode } from '../records/decoding.ts'
 import { CLOSED, type Origin, OriginReader } from '../records/origin.ts'
+import { originalTimestampIn } from '../records/original-timestamp.ts'
 import { unnamedWriterError } from '../records/writers.ts'
 import type { ProcessorSettings, TableSettings } from '../settings.ts'
 import { FillOrder } from './fill-order.ts'
@@ -392,7 +394,8 @@ export class TableReader {
       const lookup = raw.value && prepareDecode(settings.topic, raw, signal)
       if (lookup) await lookup
       const stored = latin1(key)
-      const ownTime = this.#timeOf(raw, origin)
+      const timestampMs = originalTimestampIn(raw.headers) ?? raw.timestamp.getTime()
+      const ownTime = this.#timeOf(raw, timestampMs, origin)
       // Without `filledBy`, the record that was written last counts, whoever has written it.
       const filled = settings.fillers.length > 0 ? origin : undefined
       const time = ownTime ?? this.#timeAfter(partition, stored, filled)
@@ -403,7 +406,7 @@ export class TableReader {
       extent.see(partition, time, VERSION_BYTES + key.length + (raw.value?.length ?? 0))
       if (mayGoByTime && completeBefore < LATER) this.#checkOrder(raw, time)
       this.#earliest = Math.min(this.#earliest, time)
-      this.#hasOwnTimes ||= time !== raw.timestamp.getTime()
+      this.#hasOwnTimes ||= time !== timestampMs
       this.hasWindowResults ||= origin?.path === CLOSED
       const value = bytesToDecode(settings.topic.value, raw.value, raw)
       this.#check.read(key, value)
@@ -449,15 +452,21 @@ export class TableReader {
   }
 
   /** Undefined for a record without a valid time. If it cannot be decoded either, only the lookups of its key fail. */
-  #timeOf(raw: TableBatch['records'][number], origin: Origin | undefined): number | undefined {
+  #timeOf(
+    raw: TableBatch['records'][number],
+    timestampMs: number,
+    origin: Origin | undefined,
+  ): number | undefined {
     const { settings } = this
     const isTombstone = raw.value === null
     try {
       if (settings.timestamp === undefined)
-        return eventTimeOf(this.#carriedIn(origin) ?? raw.timestamp)
+        return eventTimeOf(this.#carriedIn(origin) ?? timestampMs)
       // Released programs have functions that were never given a tombstone.
       if (isTombstone && settings.historyMs === undefined) return undefined
-      const record = FetchedRecord.of(raw, raw.headers).decoded(settings.topic)
+      const record = Object.assign(FetchedRecord.of(raw, raw.headers), { timestampMs }).decoded(
+        settings.topic,
+      )
       return eventTimeOf(settings.timestamp(record))
     } catch (cause) {
       // It has no value to take a time from.

@@ -1,10 +1,12 @@
 // Where the event times of a task come from: its `timestamp` option, an earlier processor, or the record timestamps.
+
 import type { AnyTopic, Client, FetchedRecord } from '@actorlog/client'
 import { messageOf } from '@actorlog/runtime/actors'
 import { warnOnce } from '@actorlog/stateful-engine/cluster/thread-client'
 import { CarriedTimes, warnOfEntities, warnOfIgnoredTime } from '../records/carried-time.ts'
 import { type DecodedRecord, eventTimeOf } from '../records/decoding.ts'
 import { type Origin, OriginReader } from '../records/origin.ts'
+import { originalTimestampIn } from '../records/original-timestamp.ts'
 import { placeOfRecord } from '../records/steps.ts'
 import type { Writer } from '../records/writers.ts'
 import type { ProcessorSettings } from '../settings.ts'
@@ -64,8 +66,13 @@ export class EventTimes {
     return this.#origins.unnamedWriterOf(raw, this.#settings.name)
   }
 
-  /** Gives the record of a named entity the timestamp of the processor before it, since timers go by timestamps. */
+  /**
+   * Gives a record the timestamp that it had in the processor before, since timers go by timestamps. Retention or a
+   * named entity has given it another.
+   */
   restamp(raw: FetchedRecord): void {
+    const original = originalTimestampIn(raw.headers)
+    if (original !== undefined) Object.assign(raw, { timestampMs: original })
     if (this.#settings.declaration.entities.length === 0) return
     const lineage = this.originOf(raw)?.lineage
     if (lineage && !lineage.isReplaced) Object.assign(raw, { timestampMs: lineage.timestamp })

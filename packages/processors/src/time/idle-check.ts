@@ -87,7 +87,7 @@ export class IdleCheck {
       const isQuiet = input.position === source.checkedPosition
       source.checkedPosition = input.position
       if (jump !== undefined && isQuiet && input.hasReached(readAhead.endOf(input))) {
-        streamTime.settle(jump, latest)
+        streamTime.settleJump(latest)
         hasSettled ||= streamTime.jump === undefined
       }
       source.update()

@@ -18,6 +18,8 @@ import { StreamTime } from './stream-time.ts'
 export type Head = FetchedStep
 
 const NEVER = Number.NEGATIVE_INFINITY
+/** The clocks of sound machines may differ by so much, which is worth no warning. */
+const LEAD_MS_UNNOTICED = 1000
 
 /** The ends of a task's sources by their names, with open transactions. With `keyBy` every partition is a source. */
 export async function listSourceEnds(
@@ -75,7 +77,12 @@ export class Source {
     const writers = settings.writers.get(place.topic.name)
     // Where guessed writers have held the windows open, their slower partitions may still have records to come.
     const wasHeld = writers === undefined && Object.keys(guessed).length > 0
-    this.streamTime = new StreamTime((wasHeld ? streamTime : time) ?? NEVER, jump ?? undefined)
+    const ceiling = place.task.client.doors.clock.timestamp() + settings.leadMsMax
+    this.streamTime = new StreamTime(
+      (wasHeld ? streamTime : time) ?? NEVER,
+      jump ?? undefined,
+      ceiling,
+    )
     if (unnamed?.topic === place.topic.name && !isNamed(unnamed, settings.name, writers))
       this.unnamed = unnamed
     // Where the declaration is new, the windows have closed up to the watermark.
@@ -158,16 +165,25 @@ export class Source {
     if (time > this.time) this.time = time
   }
 
-  /** The head counts as processed from now on. `latest` is the latest believable time. */
-  take({ raw, time }: Head, latest: number): void {
+  /** The head counts as processed from now on. */
+  take({ raw, time }: Head, now: number): void {
     this.input.take()
     this.head = undefined
-    this.streamTime.took(time)
-    if (time <= latest || this.#hasWarned || !this.#settings.usesTime) return
-    if (this.streamTime.jump === undefined || this.streamTime.time === NEVER) return
+    this.streamTime.took(time, now + this.#settings.leadMsMax)
+    if (time > now + LEAD_MS_UNNOTICED && !this.#hasWarned) this.#warnIfUncounted(raw, time, now)
+  }
+
+  #warnIfUncounted(raw: FetchedRecord, time: number, now: number): void {
+    const { usesTime, windowing, clockSkewMs, leadMsMax, owner } = this.#settings
+    const isIgnored = usesTime && time > now + clockSkewMs && this.streamTime.jump !== undefined
+    const isCut = windowing !== undefined && time > now + leadMsMax && time > this.streamTime.time
+    if (!isIgnored && !isCut) return
     this.#hasWarned = true
+    const effect = isIgnored
+      ? `That is too far ahead of the clock, so it closes no window of ${owner}.`
+      : `That is ahead of the clock, so it closes only those windows of ${owner} that the clock has passed.`
     warn(
-      `${raw.topic}-${raw.partition} has the event time ${new Date(time).toISOString()} at offset ${raw.offset}. That is more than 'maxClockSkew' ahead of the clock, so it closes no window of ${this.#settings.owner}.`,
+      `${raw.topic}-${raw.partition} has the event time ${new Date(time).toISOString()} at offset ${raw.offset}. ${effect} If such times are right, give the processor a 'maxClockSkew' that covers them. In a test, set the option 'now' of withSystem() after them.`,
     )
   }
 

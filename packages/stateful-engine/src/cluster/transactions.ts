@@ -37,6 +37,8 @@ export function transactionalProducer(
     transactionalId,
     // A broker would give a deleted topic of ours its defaults.
     allowAutoTopicCreation: false,
+    // A refused record would abort each transaction of its partition.
+    allowExpiredTimestamps: true,
     transactionTimeout: timeoutMs,
     deliveryTimeout: Math.max(DELIVERY_TIMEOUT_MS, timeoutMs),
   })

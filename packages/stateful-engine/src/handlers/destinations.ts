@@ -5,6 +5,7 @@ import {
   type AnyTopic,
   type Client,
   type RawRecord as RawOutput,
+  retentionMsOf,
 } from '@actorlog/client'
 import { codeOf, invalid } from '@actorlog/runtime/actors'
 import { describeSettings } from '../cluster/own-topics.ts'
@@ -28,6 +29,8 @@ export interface TopicLimits {
   readonly afterMsMax: number
   /** Whether the broker replaces the timestamps of its records. */
   readonly hasAppendTime: boolean
+  /** How long it keeps a record after the record's own timestamp. */
+  readonly retentionMs: number
 }
 
 interface TopicRules extends TopicLimits {
@@ -80,6 +83,11 @@ export class Destinations {
   mayReplaceTimestamps(topic: string): boolean {
     const rules = this.#topics.get(topic)
     return rules?.isDescribed !== true || rules.hasAppendTime
+  }
+
+  /** The topic must be prepared. Infinity without the right to read its settings. */
+  retentionMsOf(topic: string): number {
+    return this.#topics.get(topic)?.retentionMs ?? Number.POSITIVE_INFINITY
   }
 
   /** The kind must be prepared. */
@@ -157,6 +165,7 @@ async function rulesOf(client: Client, given: AnyTopic | string): Promise<TopicR
     bytesMax: limit('max.message.bytes'),
     needsKey: setting('cleanup.policy')?.includes('compact') === true,
     hasAppendTime: setting('message.timestamp.type') === 'LogAppendTime',
+    retentionMs: retentionMsOf(Object.fromEntries(settings.map((it) => [it.name, it.value]))),
     beforeMsMax: limit('message.timestamp.before.max.ms'),
     afterMsMax: limit('message.timestamp.after.max.ms'),
   }

@@ -148,7 +148,10 @@ export async function settleDeadLetters(
   const ends = await endsOf(client, topic)
   let count = 0
   for (let fencings = 0; ; fencings++) {
-    const producer = client.producer({ transactionalId: `${group}/dead-letters` })
+    const producer = client.producer({
+      transactionalId: `${group}/dead-letters`,
+      allowExpiredTimestamps: true,
+    })
     try {
       // Before reading: what another call has begun is then committed or aborted, and it can begin no more.
       await producer.initTransactions({ signal: source.signal })

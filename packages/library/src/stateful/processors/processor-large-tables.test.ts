@@ -18,7 +18,7 @@ const Prices = topic('prices', { key: codec.string, value: codec.string, partiti
 const cluster = await Cluster.start({ brokers: 1, port: 'auto' })
 t.teardown(() => cluster.close())
 await cluster.admin.createTopics([Prices])
-const producer = cluster.producer({ compression: 'lz4' })
+const producer = cluster.producer({ compression: 'lz4', allowExpiredTimestamps: true })
 for (let at = 0; at < COUNT; at++) {
   const timestamp = BEGIN + at * STEP_MS
   await producer.send(Prices, { key: 'tea', value: `${at} ${PADDING}`, timestamp })

@@ -98,7 +98,12 @@ export class SimProcess {
       if (event.type !== 'retry') this.tell(`${event.type}: ${event.message}`)
     }
     const options = { doors: this.#doors, requestTimeout: REQUEST_TIMEOUT_MS, onEvent }
-    return Client.connect(this.#stage.bootstrap, { ...options, clientId })
+    // Tests and workloads count time from any origin.
+    return Client.connect(this.#stage.bootstrap, {
+      ...options,
+      clientId,
+      allowExpiredTimestamps: true,
+    })
   }
 
   onEnd(listener: () => void): void {
