@@ -16,6 +16,8 @@ t.test('each garbling of each attribute denies', async (t) => {
     ['CN=김철수', 'CN=\ufffd@\u0320\ufffd\x18'],
     ['田中', 'U0N-'],
     // A mapping rule has added text.
+    ['田中@corp', 'u0N-@corp'],
+    ['svc-김철수', 'svc-\ufffd@\u0320\ufffd\x18'],
     ['app@Shop', '\\00a\\00p\\00p@Shop'],
     ['svc-app', 'svc-\\00a\\00p\\00p'],
     ['zoë@corp', '\\00z\\00o\\00\ufffd@corp'],

@@ -23,7 +23,9 @@ export function ownerSpellingsOf(owner: string, principals: readonly string[]): 
     key === own[at]?.key && value === own[at].value
   const mayBeOwn = (it: Attribute, at: number): boolean =>
     isSame(it, at) ||
-    (it.key === own[at]?.key && own[at].garblings.includes(it.value.toLowerCase()))
+    (it.key === own[at]?.key &&
+      (own[at].garblings.includes(it.value.toLowerCase()) ||
+        hasGarbledPart(own[at].value, it.value)))
   const readable = readablePartOf(owner)
   const garbled = [...new Set(principals)].filter((principal) => {
     // Text that a mapping rule has added is not garbled, so the attributes of such a name do not match.
@@ -56,6 +58,16 @@ function garblingsOf(value: string): string[] {
     .map((bytes) => new TextDecoder().decode(Uint8Array.from(bytes)))
     .filter((text) => text !== value)
     .map((text) => text.toLowerCase())
+}
+
+/** Whether the two differ only in a part that `stored` has garbled. A mapping rule has added the text around it. */
+function hasGarbledPart(value: string, stored: string): boolean {
+  const [, before = '', part, after = ''] =
+    /^([\0-\x7f]*)([^\0-\x7f](?:.*[^\0-\x7f])?)([\0-\x7f]*)$/s.exec(value) ?? []
+  if (part === undefined || !stored.startsWith(before) || !stored.endsWith(after)) return false
+  return garblingsOf(part).includes(
+    stored.slice(before.length, stored.length - after.length).toLowerCase(),
+  )
 }
 
 /** What the garbling leaves of a name: its bytes in ASCII without escapes, and one mark for each run of other bytes. */
