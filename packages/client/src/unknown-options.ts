@@ -1,6 +1,7 @@
 // Refuses options that nothing reads. Plain JavaScript has no compiler to catch `{ ssl: true }` or `{ groupId }`.
 
 import { closestName } from '@actorlog/config/did-you-mean'
+import { builtInClassOf } from '@actorlog/io-interfaces'
 import { isFieldOfHandlerContext } from '@actorlog/io-interfaces/handler-context'
 import type { CallOptions } from './duration.ts'
 import { ActorlogError } from './errors.ts'
@@ -38,8 +39,10 @@ export function refuseUnknownOptions(
   known: Readonly<Record<string, true>>,
 ): void {
   if (options === undefined || options === null) return
-  if (typeof options !== 'object' || Array.isArray(options)) {
-    const kind = Array.isArray(options) ? 'an array' : `a ${typeof options}`
+  const other = builtInClassOf(options)
+  if (typeof options !== 'object' || other !== undefined) {
+    let kind = other === undefined ? `a ${typeof options}` : `an instance of ${other}`
+    if (Array.isArray(options)) kind = 'an array'
     const message = `${call}: the options must be an object, not ${kind}`
     throw new ActorlogError('INVALID_ARGUMENT', message, { outcome: 'not-written' })
   }

@@ -3,6 +3,7 @@
 import { inspect } from 'node:util'
 import type { Cluster } from '@actorlog/broker'
 import { ActorlogError } from '@actorlog/client'
+import { builtInClassOf } from '@actorlog/io-interfaces'
 import type { Fault, FaultLimits, FaultSpec } from '@actorlog/live-chaos/live/fault'
 import { type FaultOptions, type Faults, faultsOf } from '@actorlog/live-chaos/live/faults'
 import {
@@ -168,7 +169,8 @@ function knownLimits(method: string, given: FaultLimits | undefined): FaultLimit
   // `ids.map(kill)` passes an index.
   if (given === undefined || given === null || (typeof given === 'number' && given < INDEX_MAX))
     return {}
-  const { for: duration, ...others } = typeof given === 'object' ? given : { for: undefined, given }
+  const isOptions = typeof given === 'object' && builtInClassOf(given) === undefined
+  const { for: duration, ...others } = isOptions ? given : { for: undefined, given }
   if (Object.keys(others).length > 0)
     throw invalid(
       `chaos.${method}() does not take ${inspect(duration === undefined ? given : others, { depth: 0 })}. To limit the fault, pass an object such as { for: '5s' }.`,

@@ -236,6 +236,17 @@ t.test(
   },
 )
 
+t.test('a duration in the place of an options object is refused', async (t) => {
+  await using cluster = await Cluster.start()
+  await using system = await System.start({ workers: 0 })
+  const ref = await system.spawn(failing, 'a')
+  for (const wrong of [seconds(5), new Date(), AbortSignal.abort()] as never[]) {
+    t.throws(() => ref.with(wrong), { code: 'ACTOR_INVALID_ARGUMENT' })
+    await t.rejects(cluster.admin.listTopics(wrong), { code: 'INVALID_ARGUMENT' })
+    await t.rejects(cluster.chaos.pause(1, wrong), { code: 'INVALID_ARGUMENT' })
+  }
+})
+
 t.test('durations reach worker threads', async (t) => {
   await using started = await Cluster.start({ brokers: 1, port: 'auto' })
   const options = { requestTimeout: seconds(60), timeout: seconds(60) }

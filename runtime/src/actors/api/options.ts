@@ -1,6 +1,7 @@
 // The options of one actor, their validation, and their translation into the runtime's supervision.
 import type { ResourceLimits } from 'node:worker_threads'
 import {
+  builtInClassOf,
   DURATION_FORMS,
   type Duration,
   type Millis,
@@ -136,6 +137,9 @@ export function checkInteger(value: number, option: string, min: number, max?: n
 /** Throws if an option is not among the known ones, so that a misspelled one is not ignored. */
 export function checkKeys(options: object, known: readonly string[], owner: string): void {
   if (options instanceof Promise) throw invalid(`${owner} was given a promise. Await it first.`)
+  const other = Array.isArray(options) ? undefined : builtInClassOf(options)
+  if (other !== undefined)
+    throw invalid(`${owner} takes an object with ${known.join(', ')}, and no ${other}.`)
   const unknown = Object.keys(options).find(
     (key) => !known.includes(key) && !isFieldOfHandlerContext(options, key),
   )

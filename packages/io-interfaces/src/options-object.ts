@@ -1,0 +1,11 @@
+// Tells an object of options from a value that was passed in its place.
+
+/**
+ * The name of the built-in class that makes `given` no object of options, such as a Temporal.Duration or an AbortSignal.
+ * Such a value has no fields, so it would pass for the defaults.
+ */
+export function builtInClassOf(given: unknown): string | undefined {
+  if (typeof given !== 'object' || given === null) return undefined
+  const name = Object.prototype.toString.call(given).slice('[object '.length, -1)
+  return name === 'Object' || name === 'Module' ? undefined : name
+}
