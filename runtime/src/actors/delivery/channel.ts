@@ -94,8 +94,9 @@ export abstract class Channel<Args extends Packed = Packed> implements Outlet {
   ask(message: string, given: unknown[], limits: AskSettings): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const { owner } = this.all
-      // Unlike a full mailbox, these allow no further attempt.
-      if (owner.isClosed || limits.signal?.aborted === true) discardUnsent(given)
+      // Unlike a full mailbox, these are not worth a later attempt.
+      if (owner.isClosed) discardUnsent(given)
+      else if (limits.signal?.aborted === true) discardUnlessResent(given, owner.doors)
       owner.checkOpen()
       if (this.address.isPool && limits.signal?.aborted === true) addOutcome(limits.signal.reason)
       limits.signal?.throwIfAborted()

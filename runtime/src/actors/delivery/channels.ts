@@ -28,8 +28,8 @@ export interface ChannelOwner extends DropRecipients {
   readonly askTimeoutMs: Millis
   readonly isAskTimeoutSet: boolean
   readonly receiver: { selfAskerOf(key: string): SelfAsker | undefined } | undefined
-  /** Throws if the thread no longer sends. */
   readonly isClosed: boolean
+  /** Throws if the thread no longer sends. */
   checkOpen(): void
   notify(thread: number, name: string, ...args: unknown[]): void
   /** Settles an ask with its result. */

@@ -85,10 +85,7 @@ export class MessagesAside implements OpenCalls {
         this.#keep(call)
         release()
       },
-      cancel: () => {
-        discard(call.envelope.args)
-        release()
-      },
+      cancel: release,
     }
   }
 

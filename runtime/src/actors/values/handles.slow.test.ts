@@ -245,6 +245,25 @@ for (const workers of [0, 1]) {
       t.equal(await read, 'hello')
     })
 
+    await t.test('a handle that its handler or its sender still has stays open', async (t) => {
+      await using it = await start()
+      const { ask, tell } = it.ref
+      const aborted = it.ref.with({ signal: AbortSignal.abort() })
+      const ways: Record<string, (socket: Socket) => Promise<unknown>> = {
+        'in the state': (socket) => tell.keepMarked(socket).then(ask.take).then(greet),
+        'in a collection': (socket) =>
+          tell.registerMarked(socket).then(ask.takeRegistered).then(greet),
+        'stashed by a handler that throws': (socket) => ask.stashAndThrow(socket).catch(codeOf),
+        'after an aborted ask': (socket) => aborted.ask.keep(socket).catch(() => ask.greet(socket)),
+      }
+      const greet = (socket: Socket) => ask.greet(transfer(socket))
+      for (const [name, way] of Object.entries(ways)) {
+        const [socket, read] = await connection()
+        await way(socket).catch(codeOf)
+        t.equal(await read, 'hello', name)
+      }
+    })
+
     for (const [name, drop] of Object.entries(DROPS))
       await t.test(`closed: ${name}`, async (t) => {
         await using it = await start()

@@ -19,7 +19,20 @@ export function discardUnsent(value: unknown): void {
   if (transferMarks().count > 0) closeMarked(markedIn(value))
 }
 
-/** The same where its sender learns of that, and may pass the value to another receiver at once. */
+/**
+ * For what a told handler returns. An arrow function may return by accident what the actor keeps: a part of its state,
+ * or a collection to which it has added.
+ */
+export function discardUnreceived(result: unknown, state: unknown): void {
+  const { count, lists } = transferMarks()
+  if (count === 0 || types.isMap(result) || types.isSet(result)) return
+  const marked = markedIn(result)
+  if (marked.length === 0) return
+  const kept = objectsIn(state, (object) => lists.get(object)?.[0] === object)
+  closeMarked(marked.filter((object) => !kept.has(object)))
+}
+
+/** As `discardUnsent`, where its sender learns of that, and may pass the value to another receiver at once. */
 export function discardUnlessResent(value: unknown, doors: Pick<ActorDoors, 'nextTurn'>): void {
   if (transferMarks().count === 0) return
   const marked = markedIn(value)
