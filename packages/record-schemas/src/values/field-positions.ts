@@ -1,6 +1,6 @@
 // Sorts the properties of a value by the fields of an Avro record or a Protobuf message.
 
-import { type Fields, isOwn } from './json-value.ts'
+import type { Fields } from './json-value.ts'
 import type { Walk } from './walk.ts'
 
 /** The fields of one type. */
@@ -21,7 +21,8 @@ export class FieldPositions {
     const values: unknown[] = new Array(this.#names.length)
     let next = 0
     for (const name in value) {
-      if (!isOwn.call(value, name)) continue
+      // biome-ignore lint/suspicious/noPrototypeBuiltins: V8 removes only this form of the call within `for…in`.
+      if (!Object.prototype.hasOwnProperty.call(value, name)) continue
       const given = value[name]
       if (given === undefined) continue
       const at = this.#names[next] === name ? next : this.#positions.get(name)

@@ -6,7 +6,6 @@ import {
   type Fields,
   isFields,
   isMap,
-  isOwn,
   mismatch,
   parseJsonValue,
   setField,
@@ -78,7 +77,8 @@ export class PlainJson {
 
   #object(copy: Fields, walk: Walk): Fields {
     for (const name in copy) {
-      if (!isOwn.call(copy, name)) continue
+      // biome-ignore lint/suspicious/noPrototypeBuiltins: V8 removes only this form of the call within `for…in`.
+      if (!Object.prototype.hasOwnProperty.call(copy, name)) continue
       const given = copy[name]
       walk.enter(name)
       const plain = this.#plain(given, name, walk)

@@ -15,9 +15,6 @@ const LONG_NUMBER = /(?:^|[:,[\s])(-?(?:[\d.]{16}|[\d.]{1,15}[eE][+-]?\d{3})[\d.
 /** A union or a map of Protobuf adds a level of JSON to one of its schema. */
 const DEPTH_MAX = 2 * VALUE_LIMITS.depth + 1
 
-/** Unlike `Object.hasOwn`, V8 removes a call of this within `for…in`. */
-export const isOwn: (name: string) => boolean = Object.prototype.hasOwnProperty
-
 export type Fields = Record<string, unknown>
 
 /** Parses JSON. `inexact` gets the text of each number that a double would change; by default it is kept. */
@@ -104,7 +101,8 @@ export function mapEntriesOf(value: unknown, walk: Walk): (readonly [string, unk
 function definedEntriesOf(fields: Fields): (readonly [string, unknown])[] {
   const entries: (readonly [string, unknown])[] = []
   for (const key in fields) {
-    const value = isOwn.call(fields, key) ? fields[key] : undefined
+    // biome-ignore lint/suspicious/noPrototypeBuiltins: V8 removes only this form of the call within `for…in`.
+    const value = Object.prototype.hasOwnProperty.call(fields, key) ? fields[key] : undefined
     if (value !== undefined) entries.push([key, value])
   }
   return entries
