@@ -61,8 +61,8 @@ const BUILT_IN_ERROR = /^(?:Eval|Range|Reference|Syntax|Type|URI)?Error$/
 export function kindOf(object: object): ValueKind {
   // The usual kinds need no search.
   if (Array.isArray(object)) return 'array'
-  if (ArrayBuffer.isView(object)) return 'view'
   if (isPlainObject(object)) return 'object'
+  if (ArrayBuffer.isView(object)) return 'view'
   return kindByContentsOf(object) ?? 'instance'
 }
 
@@ -76,7 +76,7 @@ export function kindByContentsOf(object: object): ValueKind | undefined {
 export function isPlainObject(value: unknown): value is Record<string, unknown> {
   if (typeof value !== 'object' || value === null) return false
   const prototype: object | null = Object.getPrototypeOf(value)
-  if (prototype === null || isPlainPrototype(prototype)) return true
+  if (isPlainPrototype(prototype)) return true
   return (
     Object.getPrototypeOf(prototype) === null &&
     Reflect.ownKeys(prototype).every((key) => key === 'constructor')
