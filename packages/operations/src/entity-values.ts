@@ -36,8 +36,8 @@ export function valueText(
 }
 
 /**
- * For JSON: a Map becomes its entries, a Set its values, bytes `{ base64 }`, and what JSON would drop its text. An error
- * with a cause or with fields becomes an object.
+ * For JSON: a Map becomes its entries, a Set its values, bytes `{ base64 }`, and what JSON would drop its text. An
+ * error with a cause or with fields becomes an object.
  */
 export function plainOf(value: unknown, parents: readonly object[] = []): unknown {
   if (typeof value === 'number' && !Number.isFinite(value)) return String(value)

@@ -7,7 +7,7 @@ const SECTIONS: readonly (readonly [title: string, paths: RegExp])[] = [
   ['Clusters', /./],
   ['Clients', /^packages\/(client|io-node|io-interfaces)\//],
   ['Topics and codecs', /client\/src\/(topic|codec|standard-schema)|schemas\/|schema-registry\//],
-  ['Producing', /client\/src\/(producer|transactions|record-headers)/],
+  ['Producing', /client\/src\/(producer|transactions)|src\/record-headers/],
   ['Consuming', /client\/src\/(consumer|share)\//],
   ['Administration', /client\/src\/admin\//],
   ['Errors and events of the client', /client\/src\/(errors|events)/],
