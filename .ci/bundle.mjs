@@ -39,7 +39,7 @@ const THREAD_CHUNKS = Object.entries({
   basics: [
     'assert/src/(assert|sometimes)',
     'client/src/telemetry/registration',
-    'io-interfaces/src/(abort-outcome|backoff|duration|timer-heap)',
+    'io-interfaces/src/(abort-outcome|backoff|duration|handler-context|options-object|timer-heap)',
     'bytes/src/text',
     'io-node/src/(clock|errors|object-parts|plain-prototype|random)',
     'io-node/src/(inspect-values|record-headers|temporal-values|text-bytes|value-kinds)',
