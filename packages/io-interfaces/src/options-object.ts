@@ -1,7 +1,7 @@
 // Tells an object of options from a value that was passed in its place.
 
 /**
- * The name of the built-in class that makes `given` no object of options, such as a Temporal.Duration or an AbortSignal.
+ * The name of the built-in class that makes `given` no object of options, such as a Temporal.Duration.
  * Such a value has no fields, so it would pass for the defaults.
  */
 export function builtInClassOf(given: unknown): string | undefined {

@@ -47,6 +47,8 @@ export interface WorkerControl extends Inspector {
   pause(durationMs: number, gate: Int32Array): void
   /** Stops all actors, children first. */
   close(): void
+  /** Ends the thread as `process.exit` does, so that its listeners of 'exit' run. It never answers. */
+  exit(): void
 }
 
 /** The same interface with asynchronous answers. Comlink's own type would require users to include the DOM types. */

@@ -168,11 +168,16 @@ export class Supervisor {
     clearInterval(this.#heartbeats)
     await Promise.all(this.#spares.map((spare) => spare.terminate()))
     const children = [...this.#children.values()].reverse()
+    const exits: Promise<void>[] = []
     for (const { restartTimer, life } of children) {
       clearTimeout(restartTimer)
       if (life?.isReady === true) await life.worker.stopWithin(this.#options.heartbeatTimeoutMs)
-      await life?.worker.terminate()
+      // Only a thread for users' code has such options, and so listeners to run.
+      if (life?.isReady === true && this.#options.execArgv !== undefined)
+        exits.push(life.worker.exit().then(() => life.worker.terminate()))
+      else await life?.worker.terminate()
     }
+    await Promise.all(exits)
   }
 
   terminateAll(): void {

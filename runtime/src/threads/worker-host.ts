@@ -259,6 +259,10 @@ export class WorkerHost implements ThreadHost, WorkerControl {
     this.#vitals.block(() => waitAtGate(gate, durationMs))
   }
 
+  exit(): void {
+    process.exit()
+  }
+
   close(): void {
     this.core.stopAll()
     this.#mesh.publish()

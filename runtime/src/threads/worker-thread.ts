@@ -25,6 +25,7 @@ import { ownFile } from './own-files.ts'
 import { TerminationGuard } from './termination-guard.ts'
 
 const TERMINATE_AGAIN_MS = 100
+const EXIT_MS = 3000
 
 /** The options of a worker before it is assigned to a node. */
 export interface WorkerThreadOptions {
@@ -130,11 +131,23 @@ export class WorkerThread {
   /** Stops the actors, waiting at most `timeoutMs` for a thread that does not respond. */
   async stopWithin(timeoutMs: number): Promise<void> {
     this.#isEnding = true
+    await this.#within(timeoutMs, this.control.close())
+  }
+
+  /** Lets the thread end by itself. A termination would skip its listeners of 'exit', where a logger flushes. */
+  async exit(): Promise<void> {
+    await this.#within(EXIT_MS, this.control.exit())
+    if (this.#isGone || this.#ending !== undefined) return
+    const text = `The listeners of 'exit' on the thread '${this.#name}' did not end within ${EXIT_MS} ms, and are cut short.`
+    process.emitWarning(text, 'ActorWarning')
+  }
+
+  async #within(timeoutMs: number, call: Promise<void>): Promise<void> {
     let timer: NodeJS.Timeout | undefined
     const enough = new Promise<void>((resolve) => {
       timer = setTimeout(resolve, timeoutMs)
     })
-    await Promise.race([this.control.close(), this.#exit, enough])
+    await Promise.race([call, this.#exit, enough])
     clearTimeout(timer)
   }
 

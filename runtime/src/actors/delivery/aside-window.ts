@@ -2,18 +2,20 @@
 // the asks that wait for a lock would fill the window, and keep its release out.
 import type { Address, Target } from '../api/address.ts'
 import type { Loss } from '../transport/frames.ts'
-import type { Channels, Window } from './channels.ts'
+import type { Channels, Unfinished, Window } from './channels.ts'
 import { recordDropped } from './dropped-messages.ts'
 
 /** A window for just this message, so that the usual frames end it. */
-export class AsideWindow implements Window {
+export class AsideWindow implements Window, Unfinished {
   readonly target: Target
+  readonly isAside = true
   readonly #address: Address
   readonly #end: () => void
   readonly #all: Channels
   /** The name of a tell. Undefined for an ask. */
   readonly #tell: string | undefined
   #isMarked = false
+  #hasEnded = false
 
   constructor(all: Channels, number: number, address: Address, target: Target, tell?: string) {
     this.target = target
@@ -22,11 +24,20 @@ export class AsideWindow implements Window {
     this.#tell = tell
     all.owner.table.countAside(1)
     this.#end = () => {
+      this.#hasEnded = true
       if (this.#isMarked) all.progressed()
       all.aside.delete(number)
       all.slowed.get(target.key)?.pace?.progressed()
       all.owner.table.countAside(-1)
     }
+  }
+
+  get definition(): string {
+    return this.#address.name
+  }
+
+  get counts(): Unfinished['counts'] {
+    return { unfinished: Number(!this.#hasEnded), ended: Number(this.#hasEnded) }
   }
 
   markAccepted(): void {

@@ -10,6 +10,7 @@ import { discardUnlessResent, discardUnsent } from '../values/handles.ts'
 import { discard, type Packed } from '../values/packed.ts'
 import type { AskLimits, Outlet } from '../values/thread-ref.ts'
 import type { ChannelOwner, Channels } from './channels.ts'
+import { closedTell } from './closed-tells.ts'
 import { recordDropped } from './dropped-messages.ts'
 import type { ItemReceiver, OpenAsk } from './open-asks.ts'
 import { Outbox } from './outbox.ts'
@@ -45,9 +46,21 @@ export abstract class Channel<Args extends Packed = Packed> implements Outlet {
     return this.address.targets
   }
 
+  get definition(): string {
+    return this.address.name
+  }
+
+  get isAside(): boolean {
+    return false
+  }
+
   protected openPace(): SenderPace {
     this.pace ??= new SenderPace(this.all.owner.doors)
     return this.pace
+  }
+
+  get isClosed(): boolean {
+    return this.all.owner.isClosed
   }
 
   /** Whether it has a message in flight. */
@@ -75,8 +88,11 @@ export abstract class Channel<Args extends Packed = Packed> implements Outlet {
 
   tell(message: string, given: unknown[]): Promise<void> {
     const { owner } = this.all
-    if (owner.isClosed) discardUnsent(given)
-    owner.checkOpen()
+    if (owner.isClosed) {
+      discardUnsent(given)
+      return closedTell(owner, this.address, message)
+    }
+    this.all.observer?.sent(this.address.name)
     const outbox = Outbox.current()
     // The checks come first, so that a refused message leaves its sender the buffers that were to be transferred.
     if (outbox !== undefined) return this.#hold(outbox, message, given)
@@ -98,6 +114,7 @@ export abstract class Channel<Args extends Packed = Packed> implements Outlet {
       if (owner.isClosed) discardUnsent(given)
       else if (limits.signal?.aborted === true) discardUnlessResent(given, owner.doors)
       owner.checkOpen()
+      this.all.observer?.sent(this.address.name)
       if (this.address.isPool && limits.signal?.aborted === true) addOutcome(limits.signal.reason)
       limits.signal?.throwIfAborted()
       if (this.isFull) {

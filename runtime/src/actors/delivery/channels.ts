@@ -43,15 +43,31 @@ export interface Window {
   handled(tells: number): void
   dropped(message: string, ask: number, loss: Loss): void
   threadDied(reason: string): void
-  markAccepted(): void
   putAside?(ask: number, newWindow: number, isSurplus: boolean): void
+}
+
+/** Messages of this thread to one definition, which `close` may wait for. */
+export interface Unfinished {
+  readonly definition: string
+  readonly counts: { readonly unfinished: number; readonly ended: number }
+  /** Whether it is one message that its actor has put aside. */
+  readonly isAside: boolean
+  /** Each message so far is progress when it finishes. Later messages are no such progress. */
+  markAccepted(): void
+}
+
+/** Learns which definition sends to which. */
+export interface SendObserver {
+  /** Runs a handler or a hook of that definition. */
+  within(definition: string, work: () => unknown): unknown
+  sent(definition: string): void
 }
 
 /** The channels of one thread. */
 export class Channels {
   readonly owner: ChannelOwner
   /** The messages that their actors have put aside, by the number that the actor has chosen. */
-  readonly aside: Map<number, Window> = new Map()
+  readonly aside: Map<number, Window & Unfinished> = new Map()
   /** The channels to pools, by the number of their queue. Members know the queue, so it lasts as long as the pool. */
   readonly pools: Map<number, PoolChannel> = new Map()
   /** The channels to actors with a full stash, by key. */
@@ -61,6 +77,8 @@ export class Channels {
   /** The promises of tells that `close` has dropped. Their loops would send more, so they go on waiting. */
   readonly parked: (() => void)[] = []
   readonly freeQueues: FreeQueues = new FreeQueues()
+  /** Undefined until the system closes. */
+  observer: SendObserver | undefined
   lastQueue = 0
   /** How many channels have messages in flight. */
   busy = 0
@@ -141,10 +159,9 @@ export class Channels {
     for (const pool of [...this.pools.values()]) pool.threadDied(worker, reason)
   }
 
-  /** `close` waits for the messages so far as long as they keep finishing. Later messages are no such progress. */
-  markAccepted(): void {
-    for (const channel of [...this.#windows, ...this.aside.values(), ...this.pools.values()])
-      channel?.markAccepted()
+  get unfinished(): Unfinished[] {
+    const pools = [...this.pools.values()].filter(({ isBusy }) => isBusy)
+    return [...this.busyMailboxes, ...this.aside.values(), ...pools]
   }
 
   /** A message from before `markAccepted` has finished. */

@@ -81,7 +81,6 @@ export class MailboxChannel extends Channel implements AskRoute, Window {
     )
   }
 
-  /** For the counts of a pool. */
   get counts(): { readonly unfinished: number; readonly ended: number } {
     const unfinished = this.#sent - this.#credited + (this.#waiting?.count ?? 0)
     return { unfinished, ended: this.#credited + this.#skipped }

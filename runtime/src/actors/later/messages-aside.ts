@@ -55,6 +55,11 @@ export class MessagesAside implements OpenCalls {
     this.work = new DeferredWork(owner.endpoint.table)
   }
 
+  /** The messages that are deferred or streaming. */
+  get open(): ReadonlyMap<Envelope, OpenCall> {
+    return this.#open
+  }
+
   get isAtWork(): boolean {
     const isOpenAtWork = [...this.#open.values()].some(({ isAtWork }) => isAtWork)
     return isOpenAtWork || this.#stash.firstReleased !== undefined

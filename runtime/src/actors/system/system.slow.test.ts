@@ -251,7 +251,7 @@ for (const workers of [2, 0]) {
       t.equal(await total, 5000n)
       t.notOk(events.some(({ type }) => type === 'closeTimedOut'))
       await rejects(a.ask.get(), { code: 'ACTOR_SYSTEM_CLOSED' })
-      throws(() => a.tell.add(1n), { code: 'ACTOR_SYSTEM_CLOSED' })
+      await rejects(a.tell.add(1n), { code: 'ACTOR_SYSTEM_CLOSED' })
       await rejects(spawn(), { code: 'ACTOR_SYSTEM_CLOSED' })
     })
   })

@@ -537,8 +537,9 @@ export class System implements AsyncDisposable {
   }
 
   /**
-   * Lets the actors finish the messages they have, as long as one finishes every 5 s. Then it runs their hooks `stop`
-   * in turns, and ends the threads. What is unfinished is dropped, and counted in the event `closeTimedOut`.
+   * Lets the actors finish the messages they have, and those that these pass on, as long as one finishes every 5 s.
+   * Then it runs their hooks `stop` in turns, and ends the threads.
+   * What is unfinished is dropped, and counted in the event `closeTimedOut`.
    * A second call waits for the first; if it has a `timeout`, it shortens the wait to that.
    */
   async close(

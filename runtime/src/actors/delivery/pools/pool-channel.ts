@@ -129,6 +129,11 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
     return { queued: unfinished - running, running, completed }
   }
 
+  /** Of the jobs that any member may take. */
+  get counts(): { readonly unfinished: number; readonly ended: number } {
+    return { unfinished: this.#sent - this.#ended, ended: this.#ended }
+  }
+
   /** How many jobs no member has taken. */
   get backlog(): number {
     return this.#sent - this.#ended - this.#taken

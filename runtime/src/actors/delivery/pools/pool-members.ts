@@ -37,6 +37,9 @@ export class PoolMembers implements Outlet {
   }
 
   tell(message: string, args: unknown[]): Promise<void> {
+    const [first] = this.channels
+    // Its own promise, which knows whether it is awaited.
+    if (first?.isClosed === true) return first.tell(message, args)
     this.#checkReusable(args)
     const accepted = Promise.all(this.channels.map((it) => it.tell(message, args))).then(() => {})
     // Most tells are not awaited; for those the dead letter is the report.

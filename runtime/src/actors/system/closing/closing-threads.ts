@@ -9,6 +9,7 @@ import { MAIN } from '../../thread/endpoint.ts'
 import { codeOf } from '../../values/thrown.ts'
 import type { SystemParts } from '../system.ts'
 import { type Activity, activityOf, areIdle } from './activity.ts'
+import { markAccepted } from './passed-on.ts'
 import { pause } from './thread-closing.ts'
 
 type Limit = Pick<TimeLimit, 'hasPassed'>
@@ -48,11 +49,12 @@ export class ClosingThreads {
     return this.#parts.hasSpawnedInline() ? this.#allThreads : this.#parts.workers.indexes
   }
 
-  /** From now on, each message that is unfinished so far is progress when it finishes. */
+  /** From now on, each message that is unfinished so far is progress when it finishes, as is what it passes on. */
   markAccepted(): void {
-    const { endpoint } = this.#parts
-    endpoint.channels.markAccepted()
-    for (const thread of this.workerThreads) endpoint.notify(thread, 'markAccepted')
+    const { endpoint, inline } = this.#parts
+    const threads = this.#allThreads
+    markAccepted(endpoint, inline.host?.actors.values() ?? [], threads)
+    for (const thread of this.workerThreads) endpoint.notify(thread, 'markAccepted', threads)
     endpoint.peers.flush()
   }
 
