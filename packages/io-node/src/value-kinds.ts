@@ -76,7 +76,7 @@ export function kindByContentsOf(object: object): ValueKind | undefined {
 export function isPlainObject(value: unknown): value is Record<string, unknown> {
   if (typeof value !== 'object' || value === null) return false
   const prototype: object | null = Object.getPrototypeOf(value)
-  if (isPlainPrototype(prototype)) return true
+  if (prototype === null || isPlainPrototype(prototype)) return true
   return (
     Object.getPrototypeOf(prototype) === null &&
     Reflect.ownKeys(prototype).every((key) => key === 'constructor')
