@@ -31,9 +31,12 @@ export class ClosingThreads {
   #timedOutAt: Millis | undefined
   /** The threads that have not answered since then. */
   readonly #blocked = new Set<number>()
+  /** Within a given timeout, progress counts for nothing. */
+  readonly #needsProgress: boolean
 
-  constructor(parts: ClosingParts) {
+  constructor(parts: ClosingParts, needsProgress: boolean) {
     this.#parts = parts
+    this.#needsProgress = needsProgress
   }
 
   get workerThreads(): number[] {
@@ -51,6 +54,7 @@ export class ClosingThreads {
 
   /** From now on, each message that is unfinished so far is progress when it finishes, as is what it passes on. */
   markAccepted(): void {
+    if (!this.#needsProgress) return
     const { endpoint, inline } = this.#parts
     const threads = this.#allThreads
     markAccepted(endpoint, inline.host?.actors.values() ?? [], threads)

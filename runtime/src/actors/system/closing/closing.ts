@@ -21,7 +21,7 @@ export class Closing {
   constructor(parts: ClosingParts, defaultMs: Millis, givenMs: Millis | undefined) {
     this.time = new ClosingTime(parts.endpoint, defaultMs, givenMs)
     this.#parts = parts
-    this.#threads = new ClosingThreads(parts)
+    this.#threads = new ClosingThreads(parts, givenMs === undefined)
     this.#hooks = new StopHooks(parts, this.#threads, this.time)
   }
 
