@@ -58,6 +58,11 @@ export class EntrySpans {
     return { topicId: this.#topicId, since: this.#since, steps }
   }
 
+  /** The transaction of the last `written` may not be committed, so the next one must store the spans. */
+  notStored(): void {
+    this.#storedTo = 0
+  }
+
   /** A snapshot is committed, so no recovery needs the entries before its offset. */
   dropBefore(offset: bigint): void {
     const since = Math.max(this.#since, Number(offset))

@@ -3,7 +3,11 @@ import { partitionOfKey } from '@actorlog/bytes'
 import type { Client, Producer } from '@actorlog/client'
 import { ActorError, type ActorOutcome } from '@actorlog/runtime/actors'
 import type { RawRecord } from '@actorlog/stateful-engine/cluster/plain-bytes'
-import { type TakeOver, takeOver } from '@actorlog/stateful-engine/cluster/recovery'
+import {
+  type RecoveredPartition,
+  type TakeOver,
+  takeOver,
+} from '@actorlog/stateful-engine/cluster/recovery'
 import { warn } from '@actorlog/stateful-engine/cluster/thread-client'
 import { discard } from '@actorlog/stateful-engine/cluster/transactions'
 import { deserializeValue } from '@actorlog/stateful-engine/state/deserialize-value'
@@ -23,6 +27,7 @@ export interface JournalActor {
   readonly settings: JournalSettings
   readonly keys: ActorKeys
   readonly ownership: Ownership
+  /** Aborts when the actor has ended. */
   readonly signal: AbortSignal
   readonly hasInput: boolean
 }
@@ -46,29 +51,36 @@ interface Recovered {
   readonly hadOtherOwner: boolean
 }
 
+/** What one take-over gives. */
+export interface JournalAccess {
+  readonly producer: Producer
+  readonly lease: Lease
+  /** With all that earlier producers have committed. */
+  readonly journal: RecoveredPartition
+}
+
 /** A journal that an instance has taken over. */
 export interface OpenedJournal extends Recovered {
   readonly client: Client
-  readonly producer: Producer
+  readonly access: JournalAccess
   readonly events: string
   readonly snapshots: string
   readonly partition: number
   /** Whether the journal's retention is limited. */
   readonly expires: boolean
   readonly watch: JournalWatch
-  readonly lease: Lease
-  /** Whether no newer instance has started. */
-  isOwner(): Promise<boolean>
+  /** Takes the journal over again, without a replay. Rejects as `recoverJournal` does. */
+  reopen(renewsId: boolean): Promise<JournalAccess>
 }
 
 /**
  * Rejects with ACTOR_FENCED if a newer instance has started since this actor first did, and with TIMED_OUT after one
- * to two minutes without progress.
+ * to two minutes without progress. `initial` is called when the replay begins.
  */
 export async function recoverJournal(
   client: Client,
   actor: JournalActor,
-  initial: object,
+  initial: () => object,
   renewsId: boolean,
 ): Promise<OpenedJournal> {
   const { label, settings, keys, ownership, signal } = actor
@@ -83,8 +95,10 @@ export async function recoverJournal(
   const { transactionTimeoutMs } = settings
   const transactionalId = `${events}/${keys.snapshot}`
   const { clock } = client.doors
-  const beganAt = clock.now()
-  const taken = await takeOver(client, {
+  const checkOwner = async (): Promise<void> => {
+    if (!(await isOwner())) throw fencedError(label, 'not-written')
+  }
+  const order = {
     transactionalId,
     transactionTimeoutMs,
     partitions: {
@@ -92,41 +106,46 @@ export async function recoverJournal(
       snapshots: { topic: snapshots, partition },
     },
     signal,
-    renewsId,
-    beforeFencing: async () => {
-      if (!(await isOwner())) throw fencedError(label, 'not-written')
-    },
-  })
-  const { producer } = taken
-  const fencing = { beganAt, endedAt: clock.now() }
-  try {
-    const recovered = await topics.limited(() => read(client, actor, layout.reader, taken, initial))
-    taken.recovered()
-    const { hadOtherOwner } = recovered
-    return {
-      ...recovered,
-      client,
-      producer,
-      events,
-      snapshots,
-      partition,
-      expires: layout.expires,
-      watch: new JournalWatch(client, { name: events, id: recovered.topicId }, layout.snapshots),
-      lease: new Lease({
-        client,
-        producer,
-        transactionalId,
-        transactionTimeoutMs,
-        fencing,
-        hadOtherOwner,
-        isOwner,
-      }),
-      isOwner,
-    }
-  } catch (error) {
-    discard(producer)
-    throw error
   }
+  /** `check` runs before each fencing, and `use` after the last. */
+  const open = async <Used extends { readonly hadOtherOwner: boolean }>(
+    renewsId: boolean,
+    check: () => Promise<void>,
+    use: (taken: TakeOver<'events' | 'snapshots'>, journal: RecoveredPartition) => Promise<Used>,
+  ): Promise<Used & { readonly access: JournalAccess }> => {
+    const beganAt = clock.now()
+    const taken = await takeOver(client, { ...order, renewsId, beforeFencing: check })
+    const { producer } = taken
+    const fencing = { beganAt, endedAt: clock.now() }
+    try {
+      const journal = await taken.partition('events')
+      const used = await use(taken, journal)
+      taken.recovered()
+      const { hadOtherOwner } = used
+      const parts = { client, producer, transactionalId, transactionTimeoutMs, isOwner }
+      const lease = new Lease({ ...parts, fencing, hadOtherOwner })
+      return { ...used, access: { producer, lease, journal } }
+    } catch (error) {
+      discard(producer)
+      throw error
+    }
+  }
+  const recovered = await open(renewsId, checkOwner, (taken, journal) =>
+    topics.limited(() => read(client, actor, layout.reader, taken, journal, initial())),
+  )
+  const watch = new JournalWatch(client, { name: events, id: recovered.topicId }, layout.snapshots)
+  const checkAgain = async (): Promise<void> => {
+    // A claim in a deleted topic would be waited for without end.
+    await watch.checkTopics()
+    await checkOwner()
+  }
+  const reopen = async (renewsId: boolean): Promise<JournalAccess> => {
+    // Another instance may have started, and written, between the first check and the fencing.
+    const checked = () => checkAgain().then(() => ({ hadOtherOwner: false }))
+    return (await open(renewsId, checkAgain, checked)).access
+  }
+  const { expires } = layout
+  return { ...recovered, client, events, snapshots, partition, expires, watch, reopen }
 }
 
 export function fencedError(label: string, outcome: ActorOutcome, cause?: unknown): ActorError {
@@ -144,13 +163,11 @@ async function read(
   actor: JournalActor,
   reader: SnapshotReader,
   taken: TakeOver<'events' | 'snapshots'>,
+  events: RecoveredPartition,
   initial: object,
 ): Promise<Recovered> {
   const { label, settings, keys, ownership, signal, hasInput } = actor
-  const [events, snapshots] = await Promise.all([
-    taken.partition('events'),
-    taken.partition('snapshots'),
-  ])
+  const snapshots = await taken.partition('snapshots')
   const values = await reader.read(snapshots, actor)
   const { hadOtherOwner } = values
   const firstSnapshot = values.get(keys.snapshot)

@@ -7,6 +7,7 @@ import {
   unlessDeleted,
   type WrittenTopic,
 } from '@actorlog/stateful-engine/cluster/deleted-topics'
+import { findTopic } from '@actorlog/stateful-engine/cluster/topics'
 
 /** After a shorter pause the offsets tell, which costs no request. */
 const IDLE_MS = 1000
@@ -21,7 +22,7 @@ export class JournalWatch {
   readonly #topics: readonly WrittenTopic[]
   #writtenAt: number
 
-  constructor(client: Client, events: Required<WrittenTopic>, snapshots: WrittenTopic) {
+  constructor(client: Client, events: Required<WrittenTopic>, snapshots: Required<WrittenTopic>) {
     this.#client = client
     this.#name = events.name
     this.#topicId = events.id
@@ -41,6 +42,12 @@ export class JournalWatch {
         (error) => (codeOf(error) === 'UNKNOWN_TOPIC_OR_PARTITION' ? undefined : this.#topicId),
       )
     if (id !== this.#topicId) throw this.#deleted()
+  }
+
+  /** Before a write is repeated. */
+  async checkTopics(): Promise<void> {
+    for (const { name, id } of this.#topics)
+      if ((await findTopic(this.#client, name))?.id !== id) throw deletedError(name, 'the actor')
   }
 
   /** Settles as the write does, unless it waits for a topic that is gone. */

@@ -15,22 +15,24 @@ import { isExpiredId } from '@actorlog/stateful-engine/cluster/recovery'
 import {
   allowingBreakpoints,
   clientOf,
-  doorsOfThread,
   systemIdOf,
   warn,
 } from '@actorlog/stateful-engine/cluster/thread-client'
 import { TransactionSize } from '@actorlog/stateful-engine/cluster/transaction-size'
-import { discard, transact } from '@actorlog/stateful-engine/cluster/transactions'
 import { checkEqual, checkUnshared, ownState } from '@actorlog/stateful-engine/state/constants'
+import { deserializeValue } from '@actorlog/stateful-engine/state/deserialize-value'
 import { serializeState, serializeValue } from '@actorlog/stateful-engine/state/serialize-value'
 import { checkStorable, partsOf } from '@actorlog/stateful-engine/state/storable'
+import { type Entries, EntryWrite } from './entry-write.ts'
 import { applyNew } from './guarded-apply.ts'
+import { inPlaceOf } from './in-place.ts'
 import {
   fencedError,
   type JournalActor,
   type OpenedJournal,
   recoverJournal,
 } from './journal-recovery.ts'
+import { JournalWriter } from './journal-writer.ts'
 import { OutsideChanges } from './outside-changes.ts'
 import { Ownership } from './ownership.ts'
 import {
@@ -38,23 +40,27 @@ import {
   type Encoded,
   type Entry,
   encodeEvent,
-  headersOf,
   keysOf,
   sizeOfEntries,
 } from './records.ts'
+import { Repeats } from './repeats.ts'
 import type { JournalSettings } from './replay.ts'
 import { ReplayedState } from './replayed-state.ts'
 import { SnapshotSchedule } from './snapshot-schedule.ts'
 import { SnapshotWriter, type TakenState } from './snapshot-writer.ts'
 
-/** The entries of one transaction. */
-interface Batch {
+/** The entries of one transaction, while they collect. */
+interface Batch extends Entries {
   readonly entries: Entry[]
   sizeBytes: number
   snapshot: TakenState | undefined
-  /** Whether the snapshot topic gets the sequence of the last entry, in place of a snapshot that waits. */
   isMarked: boolean
   readonly committed: Promise<void>
+}
+
+/** A journal after its recovery. */
+interface RunningJournal extends OpenedJournal {
+  readonly writer: JournalWriter
 }
 
 /** Why the instance can write no more. */
@@ -69,9 +75,10 @@ export class LogJournal implements Journal {
   readonly #thread: Thread
   readonly #settings: JournalSettings
   readonly #actor: JournalActor
-  readonly #closed = new AbortController()
+  readonly #ended = new AbortController()
+  #isClosed = false
   readonly #size: TransactionSize
-  #opened: OpenedJournal | undefined
+  #opened: RunningJournal | undefined
   #snapshots: SnapshotWriter | undefined
   #hasTakenSnapshot = false
   /** The events of the current handler. */
@@ -82,6 +89,7 @@ export class LogJournal implements Journal {
   #open: Batch | undefined
   #pending: Batch | undefined
   #writing: Promise<void> = Promise.resolve()
+  #recovering: Promise<unknown> = Promise.resolve()
   /** The confirmation that has not begun yet. */
   #confirming: Promise<void> | undefined
   /** Once a write has failed, the state is ahead of the journal: nothing is written until the next recovery. */
@@ -112,7 +120,7 @@ export class LogJournal implements Journal {
       },
       keys: keysOf(settings.name, id),
       ownership: new Ownership(systemIdOf(thread), key, hasRun),
-      signal: this.#closed.signal,
+      signal: this.#ended.signal,
       hasInput: owner.hasInput,
     }
   }
@@ -130,23 +138,45 @@ export class LogJournal implements Journal {
     if (apply !== undefined) checkEqual(state, second, `the actor '${name}'`)
   }
 
-  async recover(created: unknown): Promise<unknown> {
+  recover(created: unknown, waits: boolean): Promise<unknown> {
+    return this.#inTurn(() => this.#recover(created, waits))
+  }
+
+  async undo(live: unknown, create: () => Promise<unknown>): Promise<unknown> {
+    if (this.#replayed === undefined) return inPlaceOf(live, deserializeValue(this.#lastState))
+    // Only a recovery gives the constants that `apply` may compare with ===.
+    return this.#inTurn(async () => {
+      const created = await create()
+      await this.#writing
+      // The answers that wait for the failed write restart the actor.
+      if (this.#failure !== undefined) throw this.#errorOf(this.#failure, 'not-written')
+      return this.#recover(created, true, live)
+    })
+  }
+
+  /** The recovery of an instance that has ended may still wait for an outage to end. */
+  #inTurn(recover: () => Promise<unknown>): Promise<unknown> {
+    const recovering = this.#recovering.then(recover)
+    this.#recovering = recovering.catch(() => {})
+    return recovering
+  }
+
+  async #recover(created: unknown, waits: boolean, live?: unknown): Promise<unknown> {
     const { apply, topic, constants } = this.#settings
     const { label } = this.#actor
-    const initial = ownState(this.#storable(created), constants)
-    const hasConstant = constants === 'share' || holdsFrozen(initial)
+    const storable = this.#storable(created)
+    const hasConstant = constants === 'share' || holdsFrozen(ownState(storable, constants))
     await this.#writing
     if (this.#failure?.isFenced === true) throw this.#errorOf(this.#failure, 'not-written')
     this.#release()
-    const client = await clientOf(this.#thread)
-    const hasExpired = isExpiredId(this.#failure?.cause)
-    const opened = await recoverJournal(client, this.#actor, initial, hasExpired)
-    const { state, replay } = opened
-    this.#release()
-    this.#opened = opened
-    this.#snapshots = new SnapshotWriter(this.#actor, opened)
+    const opened = await this.#openJournal(storable, waits)
+    const { replay } = opened
+    const state = inPlaceOf(live, opened.state)
+    const writer = new JournalWriter(this.#thread, this.#actor, opened)
+    this.#opened = { ...opened, writer }
+    this.#snapshots = new SnapshotWriter(this.#actor, opened, writer)
     this.#hasTakenSnapshot = false
-    if (this.#closed.signal.aborted) this.#release()
+    if (this.#isClosed) this.#release()
     if (replay.sequence < this.#committedSequence) {
       throw invalid(
         `The changes ${replay.sequence + 1} to ${this.#committedSequence} of ${label} were deleted from '${topic.name}' while it ran. To go on without them, stop the actor and spawn it again.`,
@@ -241,13 +271,17 @@ export class LogJournal implements Journal {
     return this.#failure !== undefined
   }
 
+  get stall(): Promise<void> | undefined {
+    return this.#opened?.writer.stall
+  }
+
   confirm(): Promise<void> | undefined {
-    const opened = this.#opened
+    const writer = this.#opened?.writer
     // The answer waits for the open batch, whose write is a confirmation too.
     if (this.#open !== undefined || this.#failure !== undefined) return undefined
-    if (opened === undefined || opened.lease.isValid) return undefined
+    if (writer === undefined || writer.lease.isValid) return undefined
     if (this.#confirming !== undefined) return this.#confirming
-    const confirming = this.#writing.then(() => this.#renew(opened))
+    const confirming = this.#writing.then(() => this.#renew(writer))
     this.#confirming = confirming
     // Those who wait for the confirmation report its failure.
     this.#writing = confirming.catch(() => {})
@@ -275,9 +309,34 @@ export class LogJournal implements Journal {
       } catch (error) {
         warn(messageOf(error))
       }
-    this.#closed.abort()
+    this.#isClosed = true
     await this.#writing
     this.#release()
+  }
+
+  abandon(): void {
+    this.#ended.abort()
+    void this.close()
+  }
+
+  async #openJournal(created: object, waits: boolean): Promise<OpenedJournal> {
+    const { constants } = this.#settings
+    const repeats = new Repeats(this.#thread, this.#ended.signal)
+    repeats.hasExpiredId = isExpiredId(this.#failure?.cause)
+    let canRepeat = waits
+    const initial = (): object => {
+      // A state that shares its objects is not copied, so a replay that has begun has changed it.
+      if (constants === 'share') canRepeat = false
+      return ownState(created, constants)
+    }
+    for (;;) {
+      try {
+        const client = await clientOf(this.#thread)
+        return await recoverJournal(client, this.#actor, initial, repeats.hasExpiredId)
+      } catch (error) {
+        if (!canRepeat || !repeats.allows(error) || !(await repeats.pause())) throw error
+      }
+    }
   }
 
   #scheduleFor({ state, replay, expires }: OpenedJournal, hasConstant: boolean): SnapshotSchedule {
@@ -323,12 +382,12 @@ export class LogJournal implements Journal {
     return state
   }
 
-  async #renew({ lease }: OpenedJournal): Promise<void> {
+  async #renew(writer: JournalWriter): Promise<void> {
     const { label } = this.#actor
     this.#confirming = undefined
     if (this.#failure !== undefined) throw this.#errorOf(this.#failure, 'not-written')
-    if (lease.isValid) return
-    const isOwner = await lease.renew().catch((cause: unknown) => {
+    if (writer.lease.isValid) return
+    const isOwner = await writer.confirm().catch((cause: unknown) => {
       const text = `It is unknown whether a newer instance has replaced ${label}, so its answer may be out of date: ${messageOf(cause)}`
       throw new ActorError('ACTOR_FAILED', text, { cause, outcome: 'not-written' })
     })
@@ -337,13 +396,13 @@ export class LogJournal implements Journal {
     throw fencedError(label, 'not-written')
   }
 
-  #current(): OpenedJournal {
-    if (this.#opened !== undefined && !this.#closed.signal.aborted) return this.#opened
+  #current(): RunningJournal {
+    if (this.#opened !== undefined && !this.#isClosed) return this.#opened
     throw new ActorError('ACTOR_DEAD', `The journal of ${this.#actor.label} is not open.`)
   }
 
   #release(): void {
-    discard(this.#opened?.producer)
+    this.#opened?.writer.close()
     this.#opened = undefined
   }
 
@@ -372,7 +431,7 @@ export class LogJournal implements Journal {
     if (batch.sizeBytes >= this.#size.limitBytes) this.#open = undefined
   }
 
-  #openBatch(opened: OpenedJournal): Batch {
+  #openBatch(opened: RunningJournal): Batch {
     let offsetBefore = 0n
     const committed = this.#writing.then(() => {
       offsetBefore = this.#offset
@@ -397,62 +456,26 @@ export class LogJournal implements Journal {
     return batch
   }
 
-  async #write(opened: OpenedJournal, batch: Batch): Promise<void> {
-    const { producer, events, snapshots, partition, topicId, expires, spans, lease } = opened
-    const earlierOwners = lease.earlierOwners()
+  async #write(opened: RunningJournal, batch: Batch): Promise<void> {
+    const { writer } = opened
+    const earlierOwners = writer.lease.earlierOwners()
     if (earlierOwners !== undefined) await earlierOwners
-    const { keys } = this.#actor
-    const { clock } = doorsOfThread(this.#thread)
-    const beganAt = clock.now()
     if (this.#open === batch) this.#open = undefined
     try {
       if (this.#failure !== undefined) throw this.#errorOf(this.#failure, 'not-written')
       if (batch.entries.length === 0) return
-      const records = batch.entries.map((entry) => ({
-        partition,
-        key: keys.entry,
-        value: entry.value,
-        headers: headersOf(this.#settings.name, entry),
-      }))
-      const sequence = `${this.#committedSequence + records.length}`
-      const written = await transact(producer, async (transaction) => {
-        await opened.watch.beforeWrite()
-        const writes = Promise.all([
-          transaction.send(events, records[0] ?? {}),
-          transaction.sendAll(events, records.slice(1)),
-          this.#isRecorded ||
-            transaction.send(snapshots, { partition, key: keys.topic, value: topicId }),
-          // Nothing else would show that the entries after a snapshot were deleted.
-          (expires || batch.isMarked) &&
-            transaction.send(snapshots, { partition, key: keys.last, value: sequence }),
-        ])
-        const [first, { last = first }] = await opened.watch.during(writes)
-        opened.watch.afterWrite(last.offset, this.#offset)
-        const stored = spans.written(
-          first.offset < 0n ? this.#offset : first.offset,
-          last.offset < 0n ? undefined : last.offset,
-        )
-        if (stored !== undefined)
-          await transaction.send(snapshots, {
-            partition,
-            key: keys.spans,
-            value: JSON.stringify(stored),
-          })
-        return last
-      })
-      const now = clock.now()
-      const [tookMs, throttledUntil] = [now - beganAt, opened.client.writesThrottledUntil]
-      this.#size.ended({ bytes: batch.sizeBytes, tookMs, throttledUntil, ...written }, now)
+      const before = { offset: this.#offset, isRecorded: this.#isRecorded }
+      const write = new EntryWrite(this.#actor, opened, this.#size, batch, before)
+      const written = await writer.write(write)
       if (written.outcome !== 'committed') {
-        this.#failure = { cause: written.error, isFenced: await isReplaced(opened, written.error) }
+        const isFenced = codeOf(written.error) === 'ACTOR_FENCED'
+        this.#failure = { cause: isFenced ? undefined : written.error, isFenced }
         throw this.#errorOf(this.#failure, written.outcome)
       }
-      lease.extend(beganAt)
       this.#isRecorded = true
       this.#committedSequence += batch.entries.length
-      const last = written.result
       // A retried send may be acknowledged without its offset.
-      if (last.offset > this.#offset) this.#offset = last.offset
+      if (write.lastOffset > this.#offset) this.#offset = write.lastOffset
     } finally {
       if (this.#pending === batch) this.#pending = undefined
     }
@@ -480,12 +503,4 @@ function holdsFrozen(state: object): boolean {
   for (const { object } of partsOf(state))
     if (Object.isFrozen(object) || isImmutable(object)) return true
   return false
-}
-
-/** Whether a write has failed because a newer instance has started, rather than because it took too long. */
-async function isReplaced(opened: OpenedJournal, error: unknown): Promise<boolean> {
-  const cause = error instanceof Error ? error.cause : undefined
-  if (codeOf(error) !== 'PRODUCER_FENCED' && codeOf(cause) !== 'PRODUCER_FENCED') return false
-  // If the cluster cannot say now, the recovery that follows asks again before it fences.
-  return !(await opened.isOwner().catch(() => true))
 }

@@ -2,9 +2,9 @@
 // keep the events from being written.
 import { codeOf, messageOf } from '@actorlog/runtime/actors'
 import { warn } from '@actorlog/stateful-engine/cluster/thread-client'
-import { transact } from '@actorlog/stateful-engine/cluster/transactions'
 import { serializeValue } from '@actorlog/stateful-engine/state/serialize-value'
 import type { JournalActor, OpenedJournal } from './journal-recovery.ts'
+import type { JournalWriter } from './journal-writer.ts'
 import type { Snapshot } from './records.ts'
 
 /** The state after an entry. */
@@ -22,8 +22,10 @@ export class SnapshotWriter {
   #hasReplaced: boolean
   readonly #actor: JournalActor
   readonly #opened: OpenedJournal
+  readonly #writer: JournalWriter
 
-  constructor(actor: JournalActor, opened: OpenedJournal) {
+  constructor(actor: JournalActor, opened: OpenedJournal, writer: JournalWriter) {
+    this.#writer = writer
     this.#actor = actor
     this.#opened = opened
     this.#hasReplaced = opened.mustKeep === true
@@ -31,7 +33,7 @@ export class SnapshotWriter {
 
   /** No later entry lies before `offset`. Never rejects. */
   async write({ sequence, state, differs }: TakenState, offset: bigint): Promise<void> {
-    const { producer, snapshots, partition, topicId, replay, watch, spans } = this.#opened
+    const { snapshots, partition, topicId, replay, watch, spans } = this.#opened
     const { label, keys, settings } = this.#actor
     const records: { partition: number; key: Buffer; value: Uint8Array | null }[] = []
     if (state !== undefined) {
@@ -52,16 +54,16 @@ export class SnapshotWriter {
       records.push({ partition, key: keys.snapshot, value: this.#opened.firstSnapshot })
     if (records.length === 0) return
     this.#hasReplaced ||= !differs
-    const written = await transact(producer, (transaction) =>
-      watch.during(transaction.sendAll(snapshots, records)),
-    )
+    const written = await this.#writer.write({
+      send: (transaction) => watch.during(transaction.sendAll(snapshots, records)),
+    })
     if (written.outcome === 'committed') {
       if (differs) this.#hasReplaced = false
       else spans.dropBefore(offset)
       return
     }
-    // The next write reports a fenced producer.
-    if (codeOf(written.error) === 'PRODUCER_FENCED') return
+    // The next write reports the newer instance.
+    if (codeOf(written.error) === 'ACTOR_FENCED') return
     warn(
       `The snapshot of ${label} was not confirmed, so its recovery may replay more events: ${messageOf(written.error)}`,
     )

@@ -52,9 +52,17 @@ export class ActorWatches {
   }
 
   remove(ref: Ref): void {
-    for (const cancels of [this.#cancels, this.#restartCancels]) {
-      cancels.get(ref)?.()
-      cancels.delete(ref)
+    removeFrom(this.#cancels, ref)
+    removeFrom(this.#restartCancels, ref)
+  }
+
+  /** Returns what makes the watches of this actor as they are now. */
+  restorerOf(ref: Ref): () => void {
+    const [watchesEnd, watchesRestarts] = [this.#cancels.has(ref), this.#restartCancels.has(ref)]
+    return () => {
+      if (!watchesEnd) return this.remove(ref)
+      if (!watchesRestarts) removeFrom(this.#restartCancels, ref)
+      this.add(ref, watchesRestarts)
     }
   }
 
@@ -107,4 +115,9 @@ export class ActorWatches {
       (wasStashed ? !instance.isOver : isNews()) ? handler : undefined
     instance.cell.enqueue(Envelope.own(hook, { take }))
   }
+}
+
+function removeFrom(cancels: Map<Ref, () => void>, ref: Ref): void {
+  cancels.get(ref)?.()
+  cancels.delete(ref)
 }

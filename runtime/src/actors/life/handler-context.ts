@@ -26,15 +26,15 @@ import {
 import type { Thread } from '../definitions/extension.ts'
 import { actorKey, addressOf, checkStoredValues, outlineOf } from '../definitions/keys.ts'
 import type { HandlerCall } from '../delivery/handler-call.ts'
-import { Envelope, type Handler } from '../delivery/mailbox.ts'
-import type { PendingTimer } from '../scheduling/timers.ts'
+import { Envelope } from '../delivery/mailbox.ts'
 import type { ServiceDefinition } from '../services/service.ts'
 import { MAIN } from '../thread/endpoint.ts'
 import { isThenable } from '../thread/handler-deadline.ts'
-import { type Packed, pack, packReusable, unpack } from '../values/packed.ts'
+import { type Packed, packReusable, unpack } from '../values/packed.ts'
 import type { Instance } from './instance.ts'
+import { MessageTimer } from './message-timer.ts'
 import * as onDemand from './on-demand.ts'
-import { stopAfterMailbox } from './stopping.ts'
+import { finish, stopAfterMailbox } from './stopping.ts'
 
 type Defer = (work: PromiseLike<unknown> | ((reply: Deferred<unknown>) => unknown)) => void
 
@@ -167,6 +167,7 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
       { parent },
     )
     child.start(definition)
+    this.#instance.undoLog?.add(() => finish(child))
     return child.ref
   }
 
@@ -199,11 +200,15 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
     const restarts = (isOptions && 'restarts' in given ? given.restarts : undefined) ?? false
     if (typeof restarts !== 'boolean') throw invalid("'restarts' takes true or false.")
     this.#instance.watches ??= new onDemand.ActorWatches(this.#instance)
+    this.#instance.undoLog?.add(this.#instance.watches.restorerOf(ref))
     this.#instance.watches.add(ref, restarts)
   }
 
   unwatch(ref: Ref): void {
-    this.#instance.watches?.remove(ref)
+    const { watches, undoLog } = this.#instance
+    if (watches === undefined) return
+    undoLog?.add(watches.restorerOf(ref))
+    watches.remove(ref)
   }
 
   after(delay: Duration, message: string, ...args: unknown[]): Timer {
@@ -222,6 +227,11 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
       throw invalid(
         `To persist events, the actor '${this.#instance.definition.name}' needs 'journal' and 'apply'.`,
       )
+    // From a callback, while the state is read back: the event must wait for that state.
+    if (cell.commits?.isUndoing === true) {
+      const persist = (): void => this.persist(event)
+      return cell.enqueue(Envelope.own('persist', { take: () => persist }))
+    }
     journal.persist(state, event)
     // From a callback that a handler has left behind: an empty message commits the event.
     if (cell.currentCall === undefined)
@@ -238,27 +248,8 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
     if (this.#instance.cell.commits !== undefined)
       checkStoredValues(given, `The timer '${message}'`)
     const args = unpack(packReusable(given, refs, 'arguments of a timer'), refs)
-    const instance = this.#instance
-    let timer: PendingTimer | undefined
-    let isCanceled = false
-    const take = (wasStashed: boolean): Handler | undefined => {
-      if (isCanceled || this.#instance.isOver || instance.cell.host.isClosing) return undefined
-      if (repeats && !wasStashed) start()
-      return handler
-    }
-    const start = (): void => {
-      timer = instance.startTimer(afterMs, () => {
-        if (instance.cell.host.isClosing) instance.cell.missTimer()
-        else instance.cell.enqueue(Envelope.own(message, { take, isTimer: true }, pack(args, refs)))
-      })
-    }
-    start()
-    return {
-      cancel: () => {
-        isCanceled = true
-        instance.cancelTimer(timer)
-      },
-    }
+    const timer = new MessageTimer(this.#instance, { message, handler, args, afterMs, repeats })
+    return { cancel: () => timer.cancel() }
   }
 
   #callFor(method: string): HandlerCall {

@@ -11,6 +11,7 @@ import type { ActorWatches } from './actor-watches.ts'
 import type { Cell } from './cell.ts'
 import { HandlerContext } from './handler-context.ts'
 import { handlersOn } from './intercepted-handlers.ts'
+import type { UndoLog } from './undo-log.ts'
 
 const TIMERS_MAX = 65_536
 
@@ -48,9 +49,9 @@ export class Instance {
     return this.cell.instance !== this
   }
 
-  /** Whether its end would cancel a timer or a watch. */
-  get expectsMessages(): boolean {
-    return (this.#timers?.size ?? 0) > 0 || this.watches !== undefined
+  /** Defined only for the code of a durable actor's running handler. */
+  get undoLog(): UndoLog | undefined {
+    return this.isOver ? undefined : this.cell.commits?.undoLogOf(this.cell.currentCall)
   }
 
   /** The call that the running code belongs to. */

@@ -1,12 +1,16 @@
-// The second call of a durable actor's `state`, whose result the journal compares with the first. What the call starts
-// through its context, and its tells, have no effect: the first call has done the same.
+// The further calls of a durable actor's `state`: the second, whose result the journal compares with the first, and
+// those after a refusal. What they start through their context, and their tells, have no effect: the first call has
+// done the same.
 import type { Ref } from '../api/ref.ts'
 import type { AnyDefinition, Timer } from '../definitions/definition.ts'
 import type { Journal } from '../definitions/extension.ts'
 import { Outbox } from '../delivery/outbox.ts'
 import type { Endpoint } from '../thread/endpoint.ts'
+import { copy, unpack } from '../values/packed.ts'
+import type { Cell } from './cell.ts'
 import { HandlerContext } from './handler-context.ts'
 import type { Instance } from './instance.ts'
+import { finish } from './stopping.ts'
 import { callHook } from './user-code.ts'
 
 /** Long enough for `Date.now()` to change. */
@@ -17,6 +21,8 @@ const IDLE_TIMER: Timer = { cancel() {} }
 const timeless = new WeakMap<Endpoint, WeakSet<AnyDefinition>>()
 
 class SecondContext extends HandlerContext {
+  /** The children that this call had to spawn, as those of the first have stopped. */
+  readonly spawned = new Set<Ref>()
   /** Those that the first call has spawned, in order. */
   readonly #children: Ref[]
 
@@ -26,8 +32,14 @@ class SecondContext extends HandlerContext {
   }
 
   override spawn(...args: Parameters<HandlerContext['spawn']>): Ref {
-    return this.child(args[0], args[1]) ?? this.#children.shift() ?? super.spawn(...args)
+    const known = this.child(args[0], args[1]) ?? this.#children.shift()
+    if (known !== undefined) return known
+    const ref = super.spawn(...args)
+    this.spawned.add(ref)
+    return ref
   }
+
+  override watch(): void {}
 
   override after(): Timer {
     return IDLE_TIMER
@@ -38,12 +50,13 @@ class SecondContext extends HandlerContext {
   }
 }
 
-/** Throws if the journal refuses the two results. `input` is a copy of its own. */
-export async function checkState(
-  instance: Instance,
-  journal: Journal,
-  input: unknown,
-): Promise<void> {
+/** Copied again, so that no call of `state` sees what an earlier one did to its input. */
+export function inputOf({ parts, endpoint }: Cell): unknown {
+  return copy(unpack(parts.input, endpoint.refs), endpoint.refs)
+}
+
+/** Throws if the journal refuses the two results. */
+export async function checkState(instance: Instance, journal: Journal): Promise<void> {
   const { cell, definition } = instance
   const { compares } = journal
   if (compares === 'nothing') return
@@ -51,13 +64,20 @@ export async function checkState(
   timeless.set(cell.endpoint, known)
   // Otherwise a `state` that reads the clock would be refused only by chance.
   if (compares === 'values' && !known.has(definition)) await instance.pause(CLOCK_TICK_MS)
+  journal.checkInitial(instance.state, await stateAgain(instance))
+  known.add(definition)
+}
+
+/** Another result of `state`. */
+export async function stateAgain(instance: Instance): Promise<unknown> {
+  const { cell, definition } = instance
   const context = new SecondContext(instance)
   const outbox = new Outbox()
   try {
-    const again = (): unknown => definition.behavior.state?.call(context, input, context)
-    journal.checkInitial(instance.state, await callHook(cell, 'state', outbox, again))
+    const again = (): unknown => definition.behavior.state?.call(context, inputOf(cell), context)
+    return await callHook(cell, 'state', outbox, again)
   } finally {
     outbox.discard()
+    for (const child of cell.children ?? []) if (context.spawned.has(child.ref)) finish(child)
   }
-  known.add(definition)
 }

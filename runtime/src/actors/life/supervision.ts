@@ -55,22 +55,6 @@ export function fail(
   for (const sibling of siblings) sibling.cell.start(sibling.definition)
 }
 
-/**
- * A durable actor's handler has changed the state, and then refused its message. Only a restart from the journal takes
- * the change back. That is no failure, so `supervise` has no say, and the siblings stay.
- */
-export function undoChanges(instance: Instance, handler: string, refusal: Error): void {
-  const { cell } = instance
-  const lostStates = statesOf(cell)
-  if (instance.expectsMessages || (cell.children?.size ?? 0) > 0) {
-    const text = `${labelOf(cell.parts.address)} restarts, because '${handler}' had changed the state before it refused. That ends its timers, watches and children, so refuse first.`
-    cell.report(handler, new ActorError('ACTOR_FAILED', text), false, lostStates)
-  }
-  instance.reason = { type: 'failed', error: refusal }
-  if (cell.isStopRequested) finish(cell)
-  else restart(instance, 0)
-}
-
 function hasStateInMemory({ definition, commits, isStarted }: Cell): boolean {
   const isStored = commits !== undefined || definition?.isPartition === true
   return isStarted && definition?.behavior.state !== undefined && !isStored

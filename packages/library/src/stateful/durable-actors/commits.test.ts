@@ -77,18 +77,27 @@ for (const message of ['transfer', 'transferSlowly']) {
   })
 }
 
-t.test(
-  'a commit in doubt is called unknown, and its tells follow what recovery finds',
-  async (t) => {
-    const [ada, bob] = (await spawn('cy', 'dee')) as [Ref, Ref]
-    await cluster.chaos.respond('EndTxn', { error: 'UNKNOWN_SERVER_ERROR', times: 1 })
-    await rejects(ada.ask.transfer(bob, 30), { outcome: 'unknown', message: /unknown whether/ })
-    // The producer repeats the commit as it closes, long before the next one fences it.
-    t.same([await ada.ask.get(), await bob.ask.get(), deadLetters()], [70, 130, []])
+t.test('a commit in doubt is found or written again, and its tells leave once', async (t) => {
+  const [ada, bob] = (await spawn('cy', 'dee')) as [Ref, Ref]
+  // The producer repeats the commit as it closes, so only the second error keeps it from being committed.
+  for (const times of [1, 2]) {
+    await cluster.chaos.respond('EndTxn', { error: 'UNKNOWN_SERVER_ERROR', times })
+    await ada.ask.transfer(bob, 30)
+  }
+  await system.stop(ada)
+  const again = await system.spawn(account, 'cy')
+  t.same([await again.ask.get(), await bob.ask.get(), deadLetters()], [40, 160, []])
+})
 
+t.test(
+  'a commit that stays in doubt is called unknown, and its tells follow recovery',
+  async (t) => {
+    const [ada, bob] = (await spawn('cyd', 'del')) as [Ref, Ref]
     await cluster.chaos.respond('EndTxn', { error: 'UNKNOWN_SERVER_ERROR', times: 2 })
-    await rejects(ada.ask.transfer(bob, 30), { outcome: 'unknown' })
-    t.same([await ada.ask.get(), await bob.ask.get(), deadLetters()], [70, 130, ['not-committed']])
+    const error = 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED'
+    await cluster.chaos.respond('InitProducerId', { error, times: 1 })
+    await rejects(ada.ask.transfer(bob, 30), { outcome: 'unknown', message: /unknown whether/ })
+    t.same([await ada.ask.get(), await bob.ask.get(), deadLetters()], [100, 100, ['not-committed']])
   },
 )
 

@@ -120,8 +120,8 @@ t.test(
     await ref.ask.add(1)
     // What a coordinator of Kafka 3 answers after the transaction's timeout.
     await cluster.chaos.respond('EndTxn', { error: 'PRODUCER_FENCED', times: 1 })
-    await rejects(ref.ask.add(10), { code: 'ACTOR_FAILED' })
-    t.equal(await ref.ask.add(100), 101)
+    t.equal(await ref.ask.add(10), 11)
+    t.same(await run(counter('timed-out'), 0), [11])
   },
 )
 

@@ -119,23 +119,3 @@ t.test("a step's refusal reaches its function at once, and a handler's its asker
     t.equal(await run.result(), true)
   })()
 })
-
-t.test('a refusal after a change reports that it ends the timers of a durable actor', async (t) => {
-  const stock = actor('stock', {
-    journal: 'stock',
-    state: () => ({ left: 0 }),
-    on: {
-      plan() {
-        this.after('1h', 'plan')
-      },
-      take: (state) => (--state.left < 0 ? refuse() : state.left),
-    },
-  })
-  await withSystem({}, async ({ system, events }) => {
-    const ref = await system.spawn(stock, 'a')
-    await ref.ask.plan()
-    await t.rejects(ref.ask.take(), REFUSAL)
-    await ref.ask.plan()
-    t.match(events, [{ type: 'actorFailed', error: { message: /ends its timers/ } }])
-  })()
-})
