@@ -41,6 +41,8 @@ export interface LibraryStage extends Pick<Stage, 'openClient' | 'later' | 'rand
     warn: (warning: unknown) => void,
   ): (work: () => void) => void
   kill(client: number, forMs: number): void
+  /** The process reaches no broker for so long. */
+  cutOff(client: number, forMs: number): void
   tell(client: number, what: string): void
   /** A call has ended; `records` were acknowledged or read by it. */
   ended(f: 'send' | 'poll' | 'commit', outcome: 'ok' | 'fail' | 'info', records?: number): void

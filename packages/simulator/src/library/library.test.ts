@@ -128,6 +128,19 @@ t.test('a recovery that outlasts the transactional id is not repeated for ever',
   t.same(findings, [])
 })
 
+t.test('the tells of a durable actor outlast an outage of minutes', async (t) => {
+  const properties = { 'transaction.state.log.num.partitions': 1 }
+  const workloads = [{ kind: 'durable-actors', params: { rate: 5, outage: 'long' } }]
+  const plan = compileScenario(
+    { cluster: { brokers: 1, properties }, workloads },
+    { seed: '1', timeMs: 8_000, catalogue: simCatalogue },
+  )
+  const lines: string[] = []
+  const { findings } = await simulate(plan, { told: ({ what }) => lines.push(what) })
+  t.same(findings, [])
+  t.match(lines.join('\n'), /reaches no broker for \d{6} ms.*told waits for its journal/s)
+})
+
 t.test("a chain's outgrown state is refused, whatever size the brokers allow", async (t) => {
   const properties = {
     'offsets.topic.num.partitions': 1,

@@ -18,6 +18,7 @@ import type {
 } from './library-workload.ts'
 import { LogRecorder } from './logs/log-recorder.ts'
 import { Operator } from './operator.ts'
+import { cutOff } from './process/cut-off.ts'
 import { type Override, overridesOf, scheduleTurn } from './process/turns.ts'
 import { libraryKind } from './workloads/index.ts'
 
@@ -175,6 +176,7 @@ export class Library {
         }
       },
       kill: (client, forMs) => world.clients.crash(client, forMs),
+      cutOff: (client, forMs) => cutOff(world, client, forMs),
       tell: (client, what) => told?.({ atUs: world.kernel.nowUs, lane: `client-${client}`, what }),
       ended: (f, outcome, records = 0) => {
         counts[outcome]++

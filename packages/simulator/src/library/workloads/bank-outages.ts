@@ -8,6 +8,7 @@ import type { LibraryStage } from '../library-workload.ts'
 import type { Service } from '../process/service.ts'
 import { type Bank, THROWN } from './bank.ts'
 import type { Caller } from './bank-probe.ts'
+import { OUTAGE_MS_MAX } from './choices.ts'
 
 /** The parameters of a bank that concern its service. */
 export type OutageParams = {
@@ -17,7 +18,6 @@ export type OutageParams = {
   readonly skips: boolean
 }
 
-const OUTAGE_MS_MAX: Readonly<Record<string, number>> = { short: 20_000, long: 600_000 }
 const TELL_RATE = 0.1
 const TELLS_MAX = 12
 const CALL_MS = 8_000

@@ -14,6 +14,9 @@ export function choice(mild: string, ...others: readonly string[]): ParamRange {
   return { type: 'choice', of: [mild, ...others], mild }
 }
 
+/** The longest outage, by the parameter `outage`. */
+export const OUTAGE_MS_MAX: Readonly<Record<string, number>> = { short: 20_000, long: 600_000 }
+
 export const KILLED_PROCESS: AimedFault = {
   kind: 'U01',
   target: { client: 'any' },

@@ -1,8 +1,8 @@
 // Durable actors that move between processes while they are asked. The state of each is the list of its events.
 import { pick } from '@actorlog/chaos/plan'
-import { type Client, codec, topic } from '@actorlog/client'
-import { codeOf, messageOf, type RefOf } from '@actorlog/runtime/actors'
-import { actor, type System } from '@actorlog/stateful-system'
+import type { Client } from '@actorlog/client'
+import { codeOf, messageOf } from '@actorlog/runtime/actors'
+import type { System } from '@actorlog/stateful-system'
 import { type Ask, checkActor } from '../checkers/c85-durable-state.ts'
 import { causesOf } from '../checkers/c87-own-errors.ts'
 import { checkKeys } from '../checkers/c97-other-keys.ts'
@@ -28,27 +28,24 @@ import {
   TRANSACTIONS_TOPIC,
 } from './choices.ts'
 import { DEPLOYMENT, Deployment, type DeploymentParams, NEW, OLD } from './deployment.ts'
+import { DurableTells, type TellParams, toldName } from './durable-tells.ts'
+import { type ListDefinition, type ListRef, listActor } from './list-actor.ts'
 import { CHANGE, type ChangeParams, TopicChanges } from './topic-changes.ts'
 
 type DurableParams = ChangeParams &
-  DeploymentParams & {
+  DeploymentParams &
+  TellParams & {
     readonly actors: number
-    readonly partitions: number
-    /** What the journal holds. */
-    readonly writes: string
-    readonly snapshotEvery: number
     /** When an actor moves to the next host: at random, or as a health check would move it, after a slow reply. */
     readonly moves: string
   }
-
-type Definition = ReturnType<typeof listActor>
 
 /** The actors of one process. */
 interface Host {
   readonly system: System
   readonly version: number
-  readonly definition: Definition
-  readonly refs: Map<string, Promise<RefOf<Definition> | undefined>>
+  readonly definition: ListDefinition
+  readonly refs: Map<string, Promise<ListRef | undefined>>
 }
 
 const HOSTS = 6
@@ -57,11 +54,11 @@ const ASK_MS = 10_000
 const RETRY_MS = 500
 /** Of all operations. */
 const RATES = { move: 0.12, stop: 0.04, throw: 0.05 }
-const THROWN = 'the handler refuses'
 
 export const durableActors: LibraryKind<DurableParams> = {
   name: 'durable-actors',
-  summary: 'durable actors that are asked, stopped and taken over by another process',
+  summary:
+    'durable actors that are asked, told through outages, stopped and taken over by another process',
   params: {
     rate: RATE,
     actors: { type: 'number', min: 1, max: 4, mild: 1 },
@@ -71,15 +68,19 @@ export const durableActors: LibraryKind<DurableParams> = {
     change: CHANGE,
     moves: choice('at-random', 'when-slow', 'when-slow'),
     ...DEPLOYMENT,
+    outage: choice('none', 'short', 'long'),
   },
   calls: {
     often: ['Produce', 'EndTxn', 'Fetch'],
     seldom: ['InitProducerId', 'FindCoordinator', 'ListOffsets', 'AddPartitionsToTxn'],
   },
   stateTopics: [TRANSACTIONS_TOPIC],
-  topics: (id, { partitions }) => [
-    { name: `${id}-journal`, partitions, config: { 'retention.ms': '-1' } },
-  ],
+  topics: (id, { partitions, outage }) =>
+    (outage === 'none' ? [id] : [id, toldName(id)]).map((name) => ({
+      name: `${name}-journal`,
+      partitions,
+      config: { 'retention.ms': '-1' },
+    })),
   aimedFaults: (id) => [
     deposedLeader(`${id}-journal`),
     lostAnswers('EndTxn'),
@@ -89,41 +90,13 @@ export const durableActors: LibraryKind<DurableParams> = {
   start: (stage, params) => new Asking(stage, params),
 }
 
-function listActor(
-  name: string,
-  { writes, snapshotEvery, partitions }: DurableParams,
-  version: number,
-) {
-  const hasEvents = writes === 'events'
-  const apply = (state: { events: string[] }, event: string): void => {
-    state.events.push(event)
-  }
-  return actor(name, {
-    journal: topic(`${name}-journal`, { key: codec.string, value: codec.string, partitions }),
-    state: (): { events: string[] } => ({ events: [] }),
-    ...(hasEvents ? { apply } : {}),
-    ...(version === NEW && { version, migrate: (state: { events: string[] }) => state }),
-    snapshotEvery,
-    on: {
-      add(state, events: readonly string[], throws: boolean): string[] {
-        for (const event of events) {
-          if (hasEvents) this.persist(event)
-          else apply(state, event)
-        }
-        if (throws) throw new Error(THROWN)
-        return state.events
-      },
-      get: (state): string[] => state.events,
-    },
-  })
-}
-
 class Asking implements RunningLibraryWorkload {
   readonly #stage: LibraryStage
   readonly #params: DurableParams
   readonly #journal: string
   readonly #changes: TopicChanges
   readonly #deployment: Deployment<Host>
+  readonly #tells: DurableTells | undefined
   readonly #actors: readonly string[]
   /** The host that each actor was last moved to. */
   readonly #owners = new Map<string, number>()
@@ -153,6 +126,11 @@ class Asking implements RunningLibraryWorkload {
         return host
       },
     })
+    this.#tells = params.outage === 'none' ? undefined : new DurableTells(stage, params)
+  }
+
+  get progressAtUs(): number | undefined {
+    return this.#tells?.progressAtUs
   }
 
   operate(ordinal: number, isCalm: boolean): void {
@@ -160,6 +138,7 @@ class Asking implements RunningLibraryWorkload {
     if (!isCalm) this.#changes.operate(ordinal)
     this.#deployment.operate(ordinal, isCalm)
     if (isSilent(this.#stage, ordinal, rate)) return
+    this.#tells?.operate(ordinal, isCalm)
     const random = this.#stage.random(`op/${ordinal}`)
     const id = pick(this.#actors, random)
     const isMoved =
@@ -184,6 +163,7 @@ class Asking implements RunningLibraryWorkload {
 
   /** A process that knows nothing recovers every actor. */
   hold(): void {
+    this.#tells?.hold()
     for (const host of this.#deployment.members) host.close()
     const version = this.#params.deploys === 'versions' ? NEW : OLD
     new Service(this.#stage, async (client, process) => {
@@ -205,6 +185,7 @@ class Asking implements RunningLibraryWorkload {
     return this.#actors
       .filter((id) => !this.#finals.has(id))
       .map((id) => `actor ${this.#stage.id}/${id} does not recover`)
+      .concat(this.#tells?.unsettled() ?? [])
   }
 
   check(): readonly Violation[] {
@@ -223,7 +204,7 @@ class Asking implements RunningLibraryWorkload {
         faultSpans: this.#stage.faultSpans,
       }),
     )
-    return [...ofActors, ...ofKeys]
+    return [...ofActors, ...ofKeys, ...(this.#tells?.check() ?? [])]
   }
 
   get #isRecreated(): boolean {
@@ -245,7 +226,7 @@ class Asking implements RunningLibraryWorkload {
     { system, version, definition, refs }: Host,
     id: string,
     process: SimProcess,
-  ): Promise<RefOf<Definition> | undefined> {
+  ): Promise<ListRef | undefined> {
     await refs.get(id)
     if (version === NEW) this.#upgraded.add(id)
     try {
@@ -270,7 +251,7 @@ class Asking implements RunningLibraryWorkload {
     }
   }
 
-  async #add(ref: RefOf<Definition>, message: Add, process: SimProcess): Promise<AddResult> {
+  async #add(ref: ListRef, message: Add, process: SimProcess): Promise<AddResult> {
     const { id, events, throws } = message
     const ask: Ask = { actor: id, events, calledAtUs: this.#stage.nowUs, isRefused: throws }
     this.#asks.push(ask)
