@@ -1,4 +1,9 @@
 // `actorlog/actors`: actors, pools, entities, workflows and processors.
+import { wrapSources } from '@actorlog/io-node/sources/wrapped'
+
+// At the import, since a module that follows may copy a function: `const { randomUUID } = require('node:crypto')`.
+wrapSources()
+
 export { System, type SystemOptions } from '@actorlog/library/actors/system'
 export {
   type ActorColumn,

@@ -11,6 +11,7 @@ import {
   StateGuard,
   unsharedState,
 } from '@actorlog/runtime/actors'
+import { EventSources } from './event-sources.ts'
 import type { JournalSettings } from './replay.ts'
 
 /** An `apply` whose results have passed trials on so many values returns such likenesses on purpose. */
@@ -25,11 +26,16 @@ export function guardOf({ topic, name, constants }: JournalSettings): StateGuard
 }
 
 /** In a replay. */
-export function applyStored(settings: JournalSettings, state: unknown, event: unknown): void {
+export function applyStored(
+  settings: JournalSettings,
+  state: unknown,
+  event: unknown,
+  time: number | undefined,
+): void {
   const { apply } = settings
   const guard = guardOf(settings)
   const before = guard.before(state)
-  const result: unknown = apply?.(state, event)
+  const result = new EventSources(time).call(apply, state, event)
   guard.after({ handler: 'apply', state, before, result, resultIs: 'tolerated', holder: state })
 }
 
@@ -41,25 +47,34 @@ export function applyNew(
   settings: JournalSettings,
   state: object,
   decode: () => unknown,
+  sources: EventSources,
   refuseLater: (error: unknown) => void,
 ): void {
   const { apply, name, topic } = settings
   // On a copy, which it may go on changing after it is refused.
   if (types.isAsyncFunction(apply))
-    checkFinished(tryOnCopy(settings, state, decode(), refuseLater), name)
+    checkFinished(tryOnCopy(settings, state, decode(), sources, refuseLater), name)
   const event = decode()
-  const result: unknown = apply?.(state, event)
+  const result = sources.call(apply, state, event)
   checkFinished(result, name)
+  checkNoDraw(sources, name)
   if (result === event || !looksLikeState(result, state)) return
   // Only the contents from before a call tell a new state from a removed part, and few calls can afford to read them.
   if ((triedValues.get(topic) ?? 0) > TRIED_VALUES_MAX) return
   let mistake: unknown
   try {
-    tryOnCopy(settings, state, decode(), (error) => (mistake = error))
+    tryOnCopy(settings, state, decode(), sources, (error) => (mistake = error))
   } catch {
     // The event has changed the state in place, so that it does not fit a second time.
   }
   if (mistake !== undefined) throw mistake
+}
+
+/** After the call, so `apply` cannot catch the error, and a library's pool of bytes stays whole. */
+function checkNoDraw({ draw }: EventSources, name: string): void {
+  if (draw === undefined) return
+  const text = `'apply' of the actor '${name}' has called ${draw}, so a restart would give another state. Draw the value in the handler, and put it into the event.`
+  throw new ActorError('ACTOR_INVALID_STATE', text)
 }
 
 /** Calls `refuse` if `apply` returns a new state. Returns what `apply` returns. */
@@ -67,6 +82,7 @@ function tryOnCopy(
   { apply, name, topic }: JournalSettings,
   state: object,
   event: unknown,
+  sources: EventSources,
   refuse: (error: unknown) => void,
 ): unknown {
   const copy = unsharedState(state)
@@ -77,7 +93,7 @@ function tryOnCopy(
     const text = `'apply' of the actor '${name}' has returned a new state, which does not replace the state. Change the state in place, as with Object.assign(state, next), and return nothing.`
     refuse(new ActorError('ACTOR_INVALID_STATE', text))
   }
-  const result: unknown = apply?.(copy, event)
+  const result = sources.call(apply, copy, event)
   // `checkFinished` refuses an `apply` that has rejected.
   if (isThenable(result)) result.then(judge, () => {})
   else judge(result)

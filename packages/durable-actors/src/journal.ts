@@ -1,5 +1,7 @@
 // The journal of one actor in a Kafka topic. Handlers do not wait for it: while one transaction commits, the entries of
 // later messages collect for the next, and only the replies and tells wait.
+
+import { wrapSources } from '@actorlog/io-node/sources/wrapped'
 import { isImmutable } from '@actorlog/io-node/value-kinds'
 import {
   ActorError,
@@ -24,6 +26,7 @@ import { deserializeValue } from '@actorlog/stateful-engine/state/deserialize-va
 import { serializeState, serializeValue } from '@actorlog/stateful-engine/state/serialize-value'
 import { checkStorable, partsOf } from '@actorlog/stateful-engine/state/storable'
 import { type Entries, EntryWrite } from './entry-write.ts'
+import { EventSources } from './event-sources.ts'
 import { applyNew } from './guarded-apply.ts'
 import { inPlaceOf } from './in-place.ts'
 import {
@@ -169,6 +172,7 @@ export class LogJournal implements Journal {
     await this.#writing
     if (this.#failure?.isFenced === true) throw this.#errorOf(this.#failure, 'not-written')
     this.#release()
+    if (apply !== undefined) wrapSources()
     const opened = await this.#openJournal(storable, waits)
     const { replay } = opened
     const state = inPlaceOf(live, opened.state)
@@ -211,10 +215,11 @@ export class LogJournal implements Journal {
       this.#failure ??= { cause, isFenced: false }
     }
     const decode = (): unknown => decodeEntry(encoded, topic.value)
+    const sources = new EventSources(undefined, clock)
     try {
       const run = (): void => {
         const beganAt = clock.now()
-        applyNew(this.#settings, Object(state), decode, refuseLater)
+        applyNew(this.#settings, Object(state), decode, sources, refuseLater)
         this.#schedule.applied(clock.now() - beganAt)
       }
       if (this.#outside === undefined) run()
@@ -223,7 +228,7 @@ export class LogJournal implements Journal {
       this.#failedApply = { cause }
       throw cause
     }
-    this.#staged.push(encoded)
+    this.#staged.push(sources.time === undefined ? encoded : { ...encoded, time: sources.time })
   }
 
   commit(state: unknown): Promise<void> | undefined {

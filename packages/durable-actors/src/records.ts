@@ -1,6 +1,7 @@
 // The records of durable actors.
 //
 //   journal     key: the actor's id      headers: actor (its name), sequence (from 1), encoding      value: the event
+//                                        and time (ms since 1970), if `apply` has read a clock for the event
 //   snapshots   key [name, id]           value: a Snapshot, serialized
 //               key [name, id, "fallback"]  value: a Snapshot of an actor whose state differs from what a snapshot and
 //                                        later events give; used only if the journal no longer gives the state
@@ -29,6 +30,8 @@ export type Encoding = 'codec' | 'json' | 'v8' | 'state'
 export interface Encoded {
   readonly encoding: Encoding
   readonly value: Uint8Array | null
+  /** What the clocks show in `apply`. For a stored event without that header, it is the record's timestamp. */
+  readonly time?: number | undefined
 }
 
 /** One record of a journal. */
@@ -130,9 +133,10 @@ export function sizeOfEntries(entries: readonly Encoded[]): number {
 
 export function headersOf(
   name: string,
-  { sequence, encoding, shape }: Entry,
+  { sequence, encoding, shape, time }: Entry,
 ): Record<string, string> {
-  return { actor: name, sequence: `${sequence}`, encoding, ...shapeHeaders(shape) }
+  const headers = { actor: name, sequence: `${sequence}`, encoding, ...shapeHeaders(shape) }
+  return time === undefined ? headers : { ...headers, time: `${time}` }
 }
 
 /** The entry in a record; undefined if the record belongs to another actor, or to none. */
@@ -141,7 +145,8 @@ export function entryIn(record: RawRecord, name: string, key: Buffer): Entry | u
   if (!hasKey(record, key) || headers.get('actor') !== name) return undefined
   const encoding = ENCODINGS.find((each) => each === headers.get('encoding'))
   const sequence = Number(headers.get('sequence'))
-  return encoding && { sequence, encoding, value, shape: shapeIn(headers) }
+  const time = Number(headers.get('time') ?? record.timestamp)
+  return encoding && { sequence, encoding, value, time, shape: shapeIn(headers) }
 }
 
 function exactJson(value: unknown): string | undefined {

@@ -22,9 +22,9 @@ export class RecoveredEvents {
     this.#bytesLeft = SPARE_BYTES + 2 * (this.#before?.length ?? 0)
   }
 
-  add({ encoding, value }: Encoded): void {
+  add({ encoding, value, time }: Encoded): void {
     if (this.#events === undefined) return
-    const event = { encoding, value: value && Buffer.from(value) }
+    const event = { encoding, value: value && Buffer.from(value), time }
     this.#events.push(event)
     this.#bytesLeft -= sizeOfEntries([event])
     if (this.#bytesLeft < 0) this.#events = undefined

@@ -141,15 +141,15 @@ export class Replay {
     return state
   }
 
-  #addEvent({ encoding, value }: Entry): void {
+  #addEvent({ encoding, value, time }: Entry): void {
     const { label, comparesSnapshots } = this.#start
     const state = this.#current()
     if (comparesSnapshots) this.#withSnapshots ??= new ReplayedState(label, state, this.#settings)
-    this.#withSnapshots?.addStored({ encoding, value: value && Buffer.from(value) })
+    this.#withSnapshots?.addStored({ encoding, value: value && Buffer.from(value), time })
     if (this.#settings.spacesSnapshots) this.events ??= new RecoveredEvents(state)
-    this.events?.add({ encoding, value })
+    this.events?.add({ encoding, value, time })
     const event = decodeEntry({ encoding, value }, this.#settings.topic.value)
-    applyStored(this.#settings, state, event)
+    applyStored(this.#settings, state, event, time)
   }
 
   #current(): unknown {

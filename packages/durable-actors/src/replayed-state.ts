@@ -1,5 +1,5 @@
 // The state of an actor with `apply` as a recovery from a snapshot would find it. It can differ from the state that
-// handlers see: a handler may change that state itself, and `apply` may read a clock, or compare a part with ===.
+// handlers see: a handler may change that state itself, and `apply` may read a variable, or compare a part with ===.
 //
 // A large state is not checked after every handler. So `apply` may put a value into it that cannot be stored, and the
 // ask still succeeds. The actor then runs on without snapshots, with a warning.
@@ -13,6 +13,7 @@ import {
   encodeStorable,
   type ObjectCheck,
 } from '@actorlog/stateful-engine/state/storable'
+import { EventSources } from './event-sources.ts'
 import { ExactCopies } from './exact-copies.ts'
 import { guardOf } from './guarded-apply.ts'
 import { decodeEntry, ENTRY_BYTES, type Encoded } from './records.ts'
@@ -170,7 +171,7 @@ export class ReplayedState {
   }
 
   #notRepeatable(): Error {
-    const text = `'apply' of ${this.#label} gives another state each time for the same event, so a restart would give another too. Put times and random values into the event. Give each state its own copy of a constant, as with structuredClone(EMPTY).`
+    const text = `'apply' of ${this.#label} gives another state each time for the same event, so a restart would give another too. Put each value that it needs into the event. Give each state its own copy of a constant, as with structuredClone(EMPTY).`
     return new ActorError('ACTOR_INVALID_STATE', text)
   }
 
@@ -198,7 +199,8 @@ export function replayOn(
   { apply, topic }: ReplaySettings,
 ): unknown {
   const state = deserializeValue(bytes)
-  for (const event of events) apply?.(state, decodeEntry(event, topic.value))
+  for (const event of events)
+    new EventSources(event.time).call(apply, state, decodeEntry(event, topic.value))
   return state
 }
 

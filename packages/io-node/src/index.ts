@@ -1,4 +1,4 @@
-export { nodeClock, PROCESS_DATE, wallClockMs } from './clock.ts'
+export { monotonicMs, nodeClock, wallClockMs } from './clock.ts'
 export { descriptorLimit, descriptorRemedy } from './descriptors.ts'
 export { nodeFiles } from './files.ts'
 export { type MachineLimits, machineLimits } from './machine-limits.ts'

@@ -4,6 +4,7 @@ import { syncBuiltinESMExports } from 'node:module'
 import { setImmediate } from 'node:timers'
 import timersPromises from 'node:timers/promises'
 import type { ClientDoors } from '@actorlog/client'
+import { unwrapped } from '@actorlog/io-node/sources/wrapped'
 import { ActorError, codeOf, isError, messageOf, setMessage } from '@actorlog/runtime/actors'
 import { RealHandles } from '@actorlog/simulator/hosted/inside/real-handles'
 import { virtualDate } from '@actorlog/simulator/hosted/inside/virtual-clock'
@@ -94,13 +95,14 @@ export class GuardedTurns {
   /** Between two adjacent immediates, as `scheduleTurn`. Resolves with what the turn must not have done. */
   #turn(overrides: readonly Override[], work: () => void): Promise<string | undefined> {
     return new Promise((resolve) => {
-      const endsAt = process.uptime() + READING_MS_MAX / 1000
+      const realUptime = unwrapped(process.uptime)
+      const endsAt = realUptime() + READING_MS_MAX / 1000
       let handles: RealHandles
       let restore: () => void
       const end = (refusal: string | undefined): void => {
         if (refusal === undefined && handles.areReading) {
           const late = `A file has been read for ${READING_MS_MAX / 1000} s of real time.`
-          setImmediate(end, process.uptime() > endsAt ? late : undefined)
+          setImmediate(end, realUptime() > endsAt ? late : undefined)
           return
         }
         restore()

@@ -19,7 +19,6 @@ import { checkName, NAME_BYTES_MAX, WAITING_MAX } from '@actorlog/stateful-engin
 import type { WorkflowDefinition } from '@actorlog/stateful-engine/messages/workflow-tells'
 import type { WorkflowContext } from './context.ts'
 import { scheduleOf, type WorkflowSchedule } from './decisions/schedule.ts'
-import { replaceRandomUuid } from './function/globals.ts'
 import { isPermanent, Runs } from './partition/runs.ts'
 import { PROBE } from './replay/findings.ts'
 import { SETTINGS, type WorkflowSettings } from './settings.ts'
@@ -117,8 +116,6 @@ export function workflow(
     startOn: [...startOn],
     schedule: schedule === undefined ? undefined : scheduleOf(schedule),
   }
-  // Now, since that also updates the named imports of other modules, which a test may be faking later.
-  replaceRandomUuid()
   const definition = defineKind(
     kindOfWorkflow(name),
     { ...ofKind, ...KIND },

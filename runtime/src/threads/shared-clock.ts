@@ -3,7 +3,7 @@
 // The global of this name is a getter, which every reading would call.
 import { performance } from 'node:perf_hooks'
 import type { Clock } from '@actorlog/io-interfaces'
-import { wallClockMs } from '@actorlog/io-node'
+import { monotonicMs, wallClockMs } from '@actorlog/io-node'
 
 /** The fake timers of Jest and Vitest replace `process.hrtime`, before this import or after it. */
 const LOADED_ORIGIN = process.hrtime.bigint.name === 'hrtimeBigInt' ? readOrigin() : undefined
@@ -12,7 +12,7 @@ const LOADED_ORIGIN = process.hrtime.bigint.name === 'hrtimeBigInt' ? readOrigin
 export function openSharedClock(): Clock {
   const origin = LOADED_ORIGIN ?? readOrigin()
   return {
-    now: () => origin + performance.now(),
+    now: () => origin + monotonicMs(),
     timestamp: wallClockMs,
   }
 }

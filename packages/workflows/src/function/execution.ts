@@ -1,5 +1,7 @@
 // One call of a workflow's function. It goes on only when it is given an outcome, and then as far as it can, so the
 // same outcomes in the same order lead it the same way. Nothing is stored or performed here.
+import { timedUuid } from '@actorlog/io-node/sources/chance'
+import { wrapSources } from '@actorlog/io-node/sources/wrapped'
 import { ActorError, invalid, isThenable } from '@actorlog/runtime/actors'
 import { storedValue } from '@actorlog/stateful-engine/messages/workflow-tells'
 import type { WorkflowSettings } from '../settings.ts'
@@ -18,8 +20,9 @@ import {
   usesVariables,
   uuidOf,
 } from './calls.ts'
-import { replaceDateAndRandom, replaceRandomUuid } from './globals.ts'
+import { replaceSources } from './globals.ts'
 import { type Mistake, Unread } from './unread.ts'
+import { earlierDraw, holdForDraw } from './unrepeatable-draws.ts'
 import {
   CallPromise,
   currentRaces,
@@ -130,6 +133,11 @@ export class Execution implements CallTaker {
   readonly #marked: Call[] = []
   /** Undefined in a run without `rules`. */
   #globals: ReplayedGlobals | undefined
+  /** The clocks among those. */
+  #clocks: ReplayedGlobals | undefined
+  /** The first call whose random result no replay would get again. */
+  #unrepeatable: string | undefined
+  #token = ''
   /** The calls of `Math.random` since the last outcome. */
   #randoms = 0
   /** The `losses` of the call that has got the last outcome, if a loser may have made that. */
@@ -163,13 +171,10 @@ export class Execution implements CallTaker {
       else this.#stray('has ended')
     }
     this.#now = origin.startedAt
-    if (origin.rules !== undefined)
-      this.#globals = {
-        clock: () => this.readNow(),
-        // Anew after each outcome, and not compared: a logger that draws more or less often moves no later number.
-        random: () => fractionOf(keyOf(origin.token, `math ${this.#position} ${++this.#randoms}`)),
-        uuid: () => uuidOf(keyOf(origin.token, `randomUUID ${this.draw('randomUUID')}`)),
-      }
+    this.#token = origin.token
+    this.#unrepeatable = earlierDraw(settings, origin.token)
+    if (origin.rules !== undefined) this.#setGlobals(origin)
+    wrapSources()
     return this.#advance(() => run().then(ended, (error: unknown) => ended(thrownOutcome(error))))
   }
 
@@ -393,13 +398,37 @@ export class Execution implements CallTaker {
     return this.#now
   }
 
+  /** Throws the error of a hold if the function has drawn a value that no replay would get again. */
+  checkDraws(): void {
+    if (this.#unrepeatable !== undefined)
+      throw holdForDraw(this.#settings, this.#token, this.#unrepeatable)
+  }
+
+  #setGlobals({ token, hasStrictRules }: Origin): void {
+    const now = (): number => this.readNow()
+    const uuidKey = (): string => keyOf(token, `randomUUID ${this.draw('randomUUID')}`)
+    const drawn = (call: string): void => {
+      this.#unrepeatable ??= call
+    }
+    this.#clocks = hasStrictRules ? { date: now, wall: now, uptime: now } : { date: now }
+    this.#globals = {
+      ...this.#clocks,
+      // Anew after each outcome, and not compared: a logger that draws more or less often moves no later number.
+      random: () => fractionOf(keyOf(token, `math ${this.#position} ${++this.#randoms}`)),
+      uuid(version) {
+        if (version === 4) return uuidOf(uuidKey())
+        return hasStrictRules && timedUuid(uuidOf(uuidKey()), now())
+      },
+      ...(hasStrictRules && { drawn }),
+    }
+  }
+
   get #isAdvancing(): boolean {
     return this.#phase !== 'suspended'
   }
 
   async #advance(resume: () => unknown): Promise<void> {
-    replaceRandomUuid()
-    const restores = [watchCombinators(), replaceDateAndRandom()]
+    const restores = [watchCombinators(), replaceSources()]
     const hadEnded = this.end !== undefined
     for (const call of this.#marked.splice(0))
       this.#changed.push(Object.assign(call, { hasLost: false }))
@@ -459,8 +488,8 @@ export class Execution implements CallTaker {
 
   /** The tests get the function's time. They get real chance, since a replay skips them. */
   #testConditions(): [Call, Outcome] | undefined {
-    const restore = replaceDateAndRandom()
-    this.races.replayed = this.#globals && { clock: () => this.readNow() }
+    const restore = replaceSources()
+    this.races.replayed = this.#clocks
     const met = currentRaces.run(this.races, () => this.#metCondition())
     this.races.replayed = undefined
     restore()

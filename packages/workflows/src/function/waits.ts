@@ -3,7 +3,8 @@
 // The promises of its calls settle in the same order as native ones, and report each `await` and `then`. While the
 // function runs, `Promise.race` and its three siblings report their arguments, and wait for them until they settle.
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { overriding } from './overrides.ts'
+import type { Reading } from '@actorlog/io-node/sources/current'
+import { overriding } from '@actorlog/io-node/sources/overrides'
 
 type Callback<Value, Result> = ((value: Value) => Result | PromiseLike<Result>) | null | undefined
 type Combinator = (this: unknown, inputs: Iterable<unknown>) => Promise<unknown>
@@ -29,14 +30,14 @@ export class Races {
   /** Whether the function has read a real clock, or the real `Math.random`. */
   hasReadChance = false
   /** In a trial: the value that the function gets in place of the real one. */
-  distort: ((source: ChanceSource, real: number) => number) | undefined
+  distort: ((source: Reading, real: number) => number) | undefined
 }
 
-/** What differs between replays. 'uptime' stands for the monotonic clocks. */
-export type ChanceSource = 'clock' | 'uptime' | 'random'
-
-/** The values that are the same in each replay. */
-export type ReplayedGlobals = Partial<Record<ChanceSource, () => number>> & { uuid?: () => string }
+/** The values that are the same in each replay. `drawn` is told of a draw that is not. */
+export type ReplayedGlobals = Partial<Record<Reading, () => number>> & {
+  uuid?: (version: 4 | 7) => string | undefined
+  drawn?: (call: string) => void
+}
 
 /** Those of the function whose code is running. */
 export const currentRaces: AsyncLocalStorage<Races> = new AsyncLocalStorage()

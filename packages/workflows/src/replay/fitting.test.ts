@@ -202,20 +202,26 @@ t.test(
   },
 )
 
-t.test('an answer that is made of a monotonic clock holds nothing', async (t) => {
-  for (const read of [() => performance.now() / 1000, () => process.uptime()]) {
-    let waited = 3600
-    const code: Code = (run) => {
-      const since = read() - waited
-      run.on('add', () => ({ minutes: Math.floor((read() - since + 1) / 60) }))
+t.test(
+  'in a run of 0.10.0, an answer that is made of a monotonic clock holds nothing',
+  async (t) => {
+    for (const read of [() => performance.now() / 1000, () => process.uptime()]) {
+      let waited = 3600
+      const code: Code = (run) => {
+        const since = read() - waited
+        run.on('add', () => ({ minutes: Math.floor((read() - since + 1) / 60) }))
+      }
+      const run = await released(code, code, (stored) => {
+        delete stored.state.hasStrictRules
+        return asked(stored)
+      })
+      // A replay takes no time.
+      waited = 0
+      t.equal(await run.hold(), undefined)
+      t.match(run.state.warnings, [/another answer to the ask 'add' in each replay/])
     }
-    const run = await released(code, code, asked)
-    // A replay takes no time.
-    waited = 0
-    t.equal(await run.hold(), undefined)
-    t.match(run.state.warnings, [/another answer to the ask 'add' in each replay/])
-  }
-})
+  },
+)
 
 t.test('the hold for a variable of the process names the cause and the cure', async (t) => {
   let host = 'a'

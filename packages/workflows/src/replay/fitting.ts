@@ -5,7 +5,7 @@ import { hashOf } from '@actorlog/stateful-engine/state/byte-strings'
 import type { Changes } from '../decisions/changes.ts'
 import { abandon } from '../decisions/lifecycle.ts'
 import { handlerAbandoned, isUnanswered } from '../decisions/signals.ts'
-import { DISTORTIONS, type Distortion, watchUptime } from '../function/chance.ts'
+import { DISTORTIONS, type Distortion } from '../function/chance.ts'
 import type { Observer } from '../function/execution.ts'
 import { DRAW_METHODS, type Draws, type Entry, type RunState } from '../store/records.ts'
 import { acceptedAhead, differenceIdOf, removeOwnKeys } from './acceptance.ts'
@@ -58,6 +58,8 @@ export async function fit(
     isFirstCall,
   })
   const { execution, entries, skipped, uncalled, differences: all } = replayed
+  // First, since such a draw also causes differences, which do not name it.
+  execution.checkDraws()
   const { end } = execution
   const mayVary = (it: Difference): boolean =>
     isOfValue(it) || (uncalled.length === 0 && it.kind === 'pastSend')
@@ -267,17 +269,13 @@ async function ofChance(
   const varying = new Set<Difference>()
   // The clock as it was, for a send that depends on the weekday or the like.
   const times = values.flatMap(({ at }) => at ?? []).slice(0, FORMER_TIMES_MAX)
-  const former = times.map((at): Distortion => ['clock', () => at])
+  const former = times.map((at): Distortion => ['date', () => at])
   for (const [source, distorted] of [...DISTORTIONS, ...former]) {
     if (varying.size === values.length) break
     let reads = 0
     const distort = (its: string, real: number): number =>
       its === source && reads < DISTORTED_MAX ? distorted(real, reads++) : real
-    const restore = watchUptime()
-    const again = await replay(changes.run.settings, storedRunOf(changes), {
-      distort,
-      past,
-    }).finally(restore)
+    const again = await replay(changes.run.settings, storedRunOf(changes), { distort, past })
     const others = new Map(again.differences.map((it) => [placeOf(it), it.found]))
     // A replay that has gone another way may not have come to the value.
     const isWhole = !again.differences.some(({ kind }) => kind === 'call' || kind === 'refusal')

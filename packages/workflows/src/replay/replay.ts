@@ -196,6 +196,7 @@ export function storedRunOf(changes: Changes): StoredRun {
 /** Throws the error of a hold if the function depends on anything but its outcomes. */
 export function checkReplayable({ execution, open }: LiveRun): void {
   const { strayed, end, calls, handlers } = execution
+  execution.checkDraws()
   if (strayed !== undefined) throw holdError('journal', `The function ${strayed} after ${FOREIGN}`)
   if (end === undefined && open.all.size + calls.size + handlers.size === 0)
     throw holdError('journal', `The function is ${FOREIGN}`)

@@ -3,8 +3,8 @@
 // only counted,
 // and a step with a few of them is watched for the calls that end a process.
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { type Override, overriding } from '@actorlog/io-node/sources/overrides'
 import { ActorError } from '@actorlog/runtime/actors'
-import { type Override, overriding } from '../function/overrides.ts'
 
 export const WATCHED_FROM = 3
 /** For what leaves no trace, such as a lack of memory. A step with unlimited attempts has no such limit. */

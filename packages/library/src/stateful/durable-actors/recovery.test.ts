@@ -154,7 +154,7 @@ t.test('nor does an idle one, when the new journal has passed its offset', async
   await run(counter('passed'), 5, ['b'])
   const now = performance.now.bind(performance)
   // Not undone, since this clock must never go back.
-  performance.now = () => now() + 1000
+  Object.getPrototypeOf(performance).now = () => now() + 1000
   await rejects(ref.ask.add(1), { outcome: 'not-written', message: /was deleted/ })
   await system.stop(ref, { timeout: 0 })
 })

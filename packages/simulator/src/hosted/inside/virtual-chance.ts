@@ -2,6 +2,7 @@
 // seed of the run.
 import crypto from 'node:crypto'
 import type { Random } from '@actorlog/io-interfaces'
+import { timedUuid } from '@actorlog/io-node/sources/chance'
 
 const UUID_VERSION = 0x40
 const UUID_VARIANT = 0x80
@@ -37,6 +38,7 @@ export function installChance(random: Random): void {
       return later(from + random.below(to - from), drawn)
     },
     randomUUID,
+    randomUUIDv7: () => timedUuid(randomUUID(), Date.now()),
   }
   Object.assign(crypto, functions)
   // `crypto.getRandomValues` is also looked up here.

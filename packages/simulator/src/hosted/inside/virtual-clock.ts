@@ -1,20 +1,15 @@
-// Makes a program's clocks virtual: `Date`, `performance` and `process.hrtime` show the simulation's time.
+// Makes all of a program's clocks show the simulation's time.
 import { performance } from 'node:perf_hooks'
+import { dateWith } from '@actorlog/io-node/sources/clocks'
+import { current } from '@actorlog/io-node/sources/current'
+import { wrapSources } from '@actorlog/io-node/sources/wrapped'
 import type { OutsideWorld } from './outside-world.ts'
-
-const NS_PER_MS = 1_000_000
-const MS_PER_SECOND = 1000
 
 const RealDate = Date
 
 /** `Date` with another wall clock. */
 export function virtualDate(now: () => number): DateConstructor {
-  return new Proxy(RealDate, {
-    construct: (target, parameters, newTarget) =>
-      Reflect.construct(target, parameters.length === 0 ? [now()] : parameters, newTarget),
-    apply: () => new RealDate(now()).toString(),
-    get: (target, name, receiver) => (name === 'now' ? now : Reflect.get(target, name, receiver)),
-  })
+  return dateWith(RealDate, now)
 }
 
 /** Replaces Node's clocks. */
@@ -26,14 +21,7 @@ export function installClock(world: OutsideWorld): void {
 
   const beganAtMs = world.nowMs
   const elapsedMs = (): number => world.nowMs - beganAtMs
-  const timeOrigin = world.timestamp
-  Object.defineProperty(performance, 'now', { value: elapsedMs })
-  Object.defineProperty(performance, 'timeOrigin', { value: timeOrigin })
-  const hrtime = (since: readonly [number, number] = [0, 0]): [number, number] => {
-    const ns = Math.round(world.nowMs * NS_PER_MS) - (since[0] * 1e9 + since[1])
-    return [Math.floor(ns / 1e9), ((ns % 1e9) + 1e9) % 1e9]
-  }
-  const bigint = (): bigint => BigInt(Math.round(world.nowMs * NS_PER_MS))
-  process.hrtime = Object.assign(hrtime, { bigint })
-  process.uptime = () => elapsedMs() / MS_PER_SECOND
+  Object.getPrototypeOf(performance).now = elapsedMs
+  current.virtualClock = { now: elapsedMs, timestamp: () => world.timestamp }
+  wrapSources()
 }

@@ -2,9 +2,10 @@
 // follow from it have run; meanwhile the global timers and clocks are those of the process whose turn it is.
 import { setImmediate } from 'node:timers'
 import type { ClientDoors } from '@actorlog/client'
+import { current } from '@actorlog/io-node/sources/current'
+import { wrapSources } from '@actorlog/io-node/sources/wrapped'
 import { type TimerFunctions, timerFunctions } from '../../hosted/inside/virtual-timers.ts'
 
-const NS_PER_MS = 1_000_000
 /** A process may begin in a turn, where `Date` is a proxy whose `now` would be taken for the original. */
 const RealDate = Date
 
@@ -40,11 +41,12 @@ export function overridesOf(
   warn: (warning: unknown) => void,
 ): readonly Override[] {
   const { clock, random } = doors
+  wrapSources()
   return [
     ...Object.entries(timersOf(doors)).map(([name, value]): Override => [globalThis, name, value]),
     [Object.getPrototypeOf(performance), 'now', () => clock.now()],
     [RealDate, 'now', () => Math.floor(clock.timestamp())],
-    [process.hrtime, 'bigint', () => BigInt(Math.round(clock.now() * NS_PER_MS))],
+    [current, 'virtualClock', clock],
     [Math, 'random', () => random.next()],
     [process, 'emitWarning', warn],
   ]
