@@ -87,6 +87,8 @@ for (const kind of ['spawn', 'pool'] as const) {
     it.open()
     const error = { code: 'ACTOR_NOT_ENCODABLE', outcome: 'not-written', message: /other end/ }
     t.match(await Promise.all(sent), [0, error, undefined, 3])
+    // An event takes a turn of its own, so an answer from the same batch may come before it.
+    await eventually(() => it.events.length > 0)
     t.match(it.events, [{ type: 'deadLetter', reason: 'not-encodable', error }])
     t.same(await ref.ask.items(), ['kept'])
   })
