@@ -1,4 +1,4 @@
-import { type WorkflowContext, workflow } from 'actorlog/actors'
+import { RefusalError, type WorkflowContext, workflow } from 'actorlog/actors'
 import { type Cart, shop } from './shop.ts'
 
 export const order = workflow('order', {
@@ -11,7 +11,8 @@ export const order = workflow('order', {
       await this.step('reserve', ({ key }) => shop.reserve(cart, key))
       undo.unshift('refund')
       await this.step('charge', ({ key, signal }) => shop.charge(cart, key, signal))
-      if (!(await this.receive('review', { timeout: '3d' }))) throw new Error('not approved')
+      const isApproved = await this.receive('review', { timeout: '3d' })
+      if (!isApproved) throw new RefusalError('not approved')
       await this.sleep('regret', cart.regretMs)
       return await this.step('ship', ({ key }) => shop.ship(cart, key), { cancellable: false })
     } catch (error) {

@@ -31,7 +31,7 @@ import {
 import { REASON } from '@actorlog/stateful-engine/handlers/dead-letters'
 import { latin1, textIn, utf8Of } from '@actorlog/stateful-engine/state/byte-strings'
 import { decodeValue } from '@actorlog/stateful-engine/state/values'
-import { causesOf } from '@actorlog/workflows/decisions/failed-runs'
+import { causesOf, isFinal } from '@actorlog/workflows/store/final-errors'
 import { workflowOfKind } from '@actorlog/workflows/store/kind'
 import { type Outcome, RunKeys, type RunState } from '@actorlog/workflows/store/records'
 
@@ -156,7 +156,8 @@ function runIn({ key, value, isDeleted, first, last }: Entry, store: Store): Wor
   if (status === 'failed') {
     const result = store.get(keys.result)
     const outcome = decodeValue<Outcome | undefined>(result?.value ?? '') ?? {}
-    const isRefused = 'error' in outcome && causesOf(unpackThrown(outcome.error)).some(isRefusal)
+    const failure = 'error' in outcome ? unpackThrown(outcome.error) : undefined
+    const isRefused = isFinal(failure) && causesOf(failure).some(isRefusal)
     const since = result?.last ?? last
     return [{ ...run, state: isRefused ? 'refused' : 'failed', error: error ?? undefined, since }]
   }

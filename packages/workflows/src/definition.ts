@@ -38,7 +38,7 @@ export interface WorkflowOptions<Input, Result, Signals = Record<string, unknown
   readonly stepTimeout?: Duration
   /**
    * How long after its end a run is deleted, which frees its id. `Infinity` keeps it. Default 7 days, but a run that
-   * has failed in a step stays until you retry or delete it.
+   * has failed without a refusal or a cancellation stays until you retry or delete it.
    */
   readonly keep?: Duration
   /** New runs keep it as `this.version`. Code with a lower version holds them. Default 1. */
@@ -52,7 +52,7 @@ export interface WorkflowOptions<Input, Result, Signals = Record<string, unknown
     (undefined extends NoInfer<Input> ? unknown : { readonly input: unknown })
   /**
    * The signals that start a run, without an input, if their id has none that is open. It replaces one that has ended,
-   * unless that has failed in a step.
+   * unless that has failed without a refusal or a cancellation.
    */
   readonly startOn?: undefined extends NoInfer<Input>
     ? readonly NoInfer<keyof Signals & string>[]

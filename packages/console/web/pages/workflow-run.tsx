@@ -40,7 +40,7 @@ const DECISIONS = {
   ],
   retry: [
     'Retry',
-    'A held run is replayed, and a step in its pause is attempted now. A failed run goes on, if its last step has caused the failure.',
+    'A held run is replayed, and a step in its pause is attempted now. A failed run is tried again with the code that runs now.',
   ],
 } as const
 

@@ -1,8 +1,8 @@
-// A run that has failed in a step stays, with its signals. Without a cluster.
-import { RefusalError } from '@actorlog/runtime/actors'
+// A run that has failed without a refusal stays, with its signals. Without a cluster.
+import { ActorError, RefusalError } from '@actorlog/runtime/actors'
 import t from 'tap'
 import { type Run, storedRun } from '../fixtures/stored-run.ts'
-import { thrownOutcome } from '../store/records.ts'
+import { thrownOutcome, unwrap } from '../store/records.ts'
 import { EXPIRY } from './changes.ts'
 
 const nothing = (): void => {}
@@ -23,37 +23,105 @@ async function failedDigest(keepMs?: number) {
   return run
 }
 
-t.test('the default keep deletes only a run that has come to an answer', async (t) => {
-  const wrapped = (cause: unknown) => Promise.reject(new TypeError('no mail', { cause }))
-  const refusing = (message: string) => Promise.reject(new RefusalError(message))
-  const refused = () => refusing('no such user')
-  const bug = () => Promise.reject(new Error('a bug'))
-  const reworded = (error: unknown) =>
-    Promise.reject(Object.assign(Object(error), { message: 'no mail' }))
+const refusal = new RefusalError('no funds')
+const wrapped = (cause: unknown, depth = 1): unknown =>
+  depth === 0 ? cause : wrapped(new Error('no mail', { cause }), depth - 1)
+
+async function failedWith(error: unknown, keepMs?: number) {
+  const run = storedRun(() => Promise.reject(error), { keepMs })
+  await run.start()
+  return run
+}
+
+t.test(
+  'the default keep deletes a failed run only after a refusal or a cancellation',
+  async (t) => {
+    const cancelled = new ActorError('ACTOR_CANCELLED', 'parcel/1 was cancelled.')
+    const bug = new TypeError('a bug')
+    const cycle = new Error('a cycle')
+    cycle.cause = wrapped(cycle)
+    const final = {
+      refusal,
+      cancelled,
+      'a refusal of an outage': new RefusalError('no mail', { cause: bug }),
+      'a wrapped refusal': wrapped(refusal),
+      'a wrapped cancellation': wrapped(cancelled, 2),
+      'a refusal below what is stored': wrapped(refusal, 30),
+      'a refusal in an error that is too large': Object.assign(Object(wrapped(refusal, 4)), {
+        body: 'x'.repeat(2 ** 21),
+      }),
+      'only final members': new AggregateError([refusal, wrapped(refusal), cancelled]),
+      'a refusal that suppresses one': new SuppressedError(refusal, cancelled),
+    }
+    const unfinished = {
+      bug,
+      cycle,
+      text: 'no funds',
+      nothing: undefined,
+      'a quoted refusal': new Error(`${refusal}`),
+      'no members': new AggregateError([]),
+      'an outage among refusals': new AggregateError([refusal, bug]),
+      'a failed disposal after a refusal': new SuppressedError(bug, refusal),
+      'a bug that a refusal suppresses': new SuppressedError(refusal, bug),
+    }
+    for (const [name, error] of Object.entries({ ...final, ...unfinished })) {
+      const changes = await (await failedWith(error)).send('expire')
+      t.same(
+        [changes.isDeleted, changes.timers.has(EXPIRY)],
+        [name in final, !(name in final)],
+        name,
+      )
+      t.ok((await (await failedWith(error, 1)).send('expire')).isDeleted, `${name}, with keep`)
+    }
+  },
+)
+
+t.test("a child's failure is as final for each of its ancestors", async (t) => {
+  for (const error of [refusal, new TypeError('a bug')]) {
+    let outcome = thrownOutcome(error)
+    for (let depth = 0; depth < 12; depth++) {
+      const run = storedRun(() => unwrap(outcome), { keepMs: undefined })
+      const parent = { workflow: 'up', id: 'p', partitions: 1, partition: 0, token: 'p', number: 1 }
+      outcome = Object((await run.send('start', 't', {}, parent)).tells[0]?.args[2])
+      t.same(
+        ['awaitsRetry' in outcome, (await run.send('expire')).isDeleted],
+        [error !== refusal, error === refusal],
+      )
+    }
+  }
+})
+
+t.test('a run that has failed in an earlier release stays only after a failed step', async (t) => {
   const cases = [
-    ['passed on', down, (error: unknown) => Promise.reject(error), false],
-    ['wrapped', down, wrapped, false],
-    ['refused by the step', thrownOutcome(new RefusalError('no funds')), wrapped, true],
-    ['refused by the function', down, refused, true],
-    ['quoted by a refusal', down, (error: unknown) => refusing(`no mail: ${error}`), true],
-    ['its own error', {}, wrapped, true],
-    ['its own error after a catch', down, bug, true],
-    ['its own error after a short one', thrownOutcome(new Error('failed')), bug, true],
-    ['among several', down, (error: unknown) => Promise.any([Promise.reject(error)]), false],
-    ['reworded', down, reworded, false],
-    ['quoted', down, (error: unknown) => Promise.reject(new Error(`no mail: ${error}`)), false],
-    ['completed', down, nothing, true],
+    ['passed on', down, (error: unknown) => error, false],
+    ['quoted', down, (error: unknown) => new Error(`no mail: ${error}`), false],
+    ['refused by the function', down, () => refusal, true],
+    ['refused by the step', thrownOutcome(refusal), () => new Error('no mail'), true],
+    ['its own error', {}, () => new TypeError('a bug'), true],
   ] as const
-  for (const [name, outcome, onEnd, isDeleted] of cases) {
-    const body: Run = function () {
-      return this.step('mail', nothing).then(onEnd, onEnd)
+  for (const [name, outcome, errorOf, isDeleted] of cases) {
+    const body: Run = async function () {
+      throw errorOf(await this.step('mail', nothing).catch((error) => error))
     }
     const run = storedRun(body, { keepMs: undefined })
     await run.start()
     await run.finish(1, outcome)
-    const changes = await run.send('expire')
-    t.same([changes.isDeleted, changes.timers.has(EXPIRY)], [isDeleted, !isDeleted], name)
+    delete run.state.awaitsRetry
+    delete run.state.hasStrictRules
+    t.equal((await run.send('expire')).isDeleted, isDeleted, name)
   }
+})
+
+t.test('an open run of an earlier release stays if it fails now', async (t) => {
+  const body: Run = async function () {
+    await this.receive('go')
+    throw new TypeError('a bug')
+  }
+  const run = storedRun(body, { keepMs: undefined })
+  await run.start()
+  delete run.state.hasStrictRules
+  await run.signal('go')
+  t.equal((await run.send('expire')).isDeleted, false)
 })
 
 t.test('no signal erases it, and those that wait are handled after a retry', async (t) => {
@@ -104,16 +172,22 @@ t.test('a retry takes back all errors since the last call', async (t) => {
   t.same((await run.finish(1, { value: 'a' })).result, { value: ['a', 'b', 'c'] })
 })
 
-t.test('an error of its own after a loser has failed leaves startOn free', async (t) => {
-  const body: Run = async function () {
-    await this.receive('event')
-    await Promise.race([this.step('slow', nothing), this.receive('limit')])
-    await this.receive('end')
-    throw new Error('a bug')
+t.test('a signal replaces a refused run, and waits for the mend of any other', async (t) => {
+  for (const thrown of [refusal, new TypeError('a bug')]) {
+    let error: Error | undefined = thrown
+    const body: Run = async function () {
+      const event = await this.receive('event')
+      if (error !== undefined) throw error
+      return event
+    }
+    const run = storedRun(body, { startOn: ['event'] })
+    await run.signal('event', 'like')
+    error = undefined
+    const { result } = await run.signal('event', 'share')
+    if (thrown === refusal) t.same(result, { value: 'share' })
+    else {
+      t.same((await run.send('retry')).result, { value: 'like' })
+      t.same((await run.send('resume')).result, { value: 'share' })
+    }
   }
-  const run = storedRun(body, { startOn: ['event'] })
-  for (const name of ['event', 'limit']) await run.signal(name)
-  await run.finish(2, down)
-  for (const name of ['end', 'event']) await run.signal(name)
-  t.equal(run.state.status, 'running')
 })

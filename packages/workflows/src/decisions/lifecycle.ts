@@ -6,6 +6,7 @@
 //                          └───────────────retry───────────────┘ (only failed)
 //
 // With `startOn`, a signal also leads from `notStarted` and from each end to a new run, unless the run `awaitsRetry`.
+import { isFinal } from '../store/final-errors.ts'
 import { codeOf, invalid, messageOf, unpackThrown } from '@actorlog/runtime/actors'
 import { summaryOf, summaryWithCauses } from '@actorlog/stateful-engine/messages/outcomes'
 import { keyOf } from '../function/calls.ts'
@@ -131,12 +132,14 @@ export function finish(changes: Changes, end: End, open: Iterable<Entry>): void 
   if ('next' in end) return continueAsNew(changes, end.next)
   let result = end
   state.status = 'completed'
+  delete state.awaitsRetry
   if ('error' in end) {
     const cause = unpackThrown(end.error)
     const isCancelled = state.cancellation === 'thrown' && codeOf(cause) === 'ACTOR_CANCELLED'
     const text = `${changes.label} has failed: ${summaryOf(messageOf(cause))}`
     state.status = isCancelled ? 'cancelled' : 'failed'
     state.error = isCancelled ? null : summaryWithCauses(cause)
+    if (!isCancelled) state.awaitsRetry = !isFinal(cause)
     result = isCancelled ? end : failedOutcome(text, end.error)
   }
   // Only a retry needs it.
@@ -144,7 +147,6 @@ export function finish(changes: Changes, end: End, open: Iterable<Entry>): void 
   changes.write(changes.keys.result, result)
   changes.result = result
   state.endedAt = now
-  delete state.awaitsRetry
   for (const parent of state.parents.splice(0)) answerParent(changes, parent, result)
   refuseRequests(changes)
   expireLater(changes)

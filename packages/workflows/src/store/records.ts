@@ -19,6 +19,7 @@
 //   r:<id>                  the run has a step to attempt, so a new owner must replay it
 //   a:                      the LaterKeys of the partition
 
+import { keptFinal } from './final-errors.ts'
 import { numberedKey } from '@actorlog/entities/store/records'
 import { ActorError, type Thrown, unpackThrown } from '@actorlog/runtime/actors'
 import { shortened, storedThrown } from '@actorlog/stateful-engine/messages/outcomes'
@@ -33,7 +34,7 @@ export const RULES = 2
 export const RUNNABLE = 'r:'
 export const LATER_KEYS = 'a:'
 
-/** A value, or what was thrown. `awaitsRetry` tells a parent that its child has failed in a step. */
+/** A value, or what was thrown. `awaitsRetry` tells a parent that its child has failed without a final answer. */
 export type Outcome =
   { readonly value?: unknown } | { readonly error: Thrown; readonly awaitsRetry?: true }
 
@@ -260,7 +261,7 @@ export interface RunState {
    * of a new series, or they would repeat earlier values.
    */
   redrawn?: { readonly token: string; readonly after: readonly number[] }
-  /** Of a failed run: what `awaitsRetry` has found. */
+  /** Of a failed run: it has no final answer. Read it with `awaitsRetry`, as 0.10.0 has not always stored it. */
   awaitsRetry?: boolean
   /** The serial of the signal that has started the run, with `startOn`. */
   startedBy?: number
@@ -350,18 +351,19 @@ export class RunKeys {
 }
 
 export function thrownOutcome(thrown: unknown): Outcome {
-  return withinLimit(storedThrown(thrown))
+  return { error: keptFinal(withinLimit(storedThrown(thrown)), thrown) }
 }
 
 /** The result of a run whose function has thrown `cause`, which is stored already. A refusal stays as it is. */
 export function failedOutcome(text: string, cause: Thrown): Outcome {
   const error = storedThrown(new ActorError('ACTOR_FAILED', text))
   const fields = 'fields' in error ? error.fields : []
-  return withinLimit({ ...error, fields: [['cause', cause, false], ...fields] })
+  const stored = withinLimit({ ...error, fields: [['cause', cause, false], ...fields] })
+  return { error: keptFinal(stored, unpackThrown(cause)) }
 }
 
-function withinLimit(error: Thrown): Outcome {
-  return { error: encodeValue({ error }).length <= RESULT_BYTES_MAX ? error : shortened(error) }
+function withinLimit(error: Thrown): Thrown {
+  return encodeValue({ error }).length <= RESULT_BYTES_MAX ? error : shortened(error)
 }
 
 /** Returns the value, or throws the error. */
