@@ -9,7 +9,7 @@
 //      └──the function ends, and nothing goes on beside it──▶ ending ──no uncancellable step is left──▶ over
 import { ActorError, unpackThrown } from '@actorlog/runtime/actors'
 import { summaryWithCauses } from '@actorlog/stateful-engine/messages/outcomes'
-import { type Call, callId, describeCall, type StepWork, signalsOf } from '../function/calls.ts'
+import { type Call, callId, describeCall, type StepWork, signalsOf, isWaitedFor } from '../function/calls.ts'
 import type { Delivery, End, Report } from '../function/execution.ts'
 import { OpenEntries, type OpenEntry } from '../replay/open-entries.ts'
 import type { EndedAttempt, RunMessage } from '../store/kind.ts'
@@ -191,8 +191,9 @@ export class RunMachine {
 
   #retry(open: OpenEntry, { end }: Report): void {
     const { entry } = open
+    const isLeft = end !== undefined && ('error' in end || !isWaitedFor(open.call, this.#state))
     if (entry.type === 'step') this.changes.setDue(entry, undefined)
-    else if (!this.#hadFailed || end !== undefined) return
+    else if (!this.#hadFailed || isLeft) return
     else if (entry.child === undefined || !this.#goesOn(open)) this.#begin(open)
     else if (entry.type === 'child' && entry.cancellation === undefined)
       retryChild(this.changes, entry)
@@ -200,6 +201,8 @@ export class RunMachine {
       // To start it again could repeat its finished steps.
       const text = `When ${this.changes.label} failed, it gave up ${describeCall(entry)}, which a retry cannot bring back. Start a new id instead.`
       this.#due.push([open, thrownOutcome(new ActorError('ACTOR_CANCELLED', text))])
+      // Nothing may await the child, and the run would then complete without it.
+      if (this.#state.hasStrictRules && !open.call.hasLost) this.changes.warn(text, 'warning')
     }
   }
 
@@ -211,6 +214,8 @@ export class RunMachine {
     else if (!this.#goesOn(open)) {
       if (call.type === 'child') entry.cancellation = 'done'
     } else if ('args' in call) {
+      // A retry starts a child that the function's failure has kept from starting.
+      delete entry.cancellation
       callRun(changes, entry, call)
       if (call.type === 'send') this.#due.push([open, {}])
     } else {
@@ -249,15 +254,14 @@ export class RunMachine {
   }
 
   /**
-   * After the function's end, the steps that have not lost a race finish. So does a handler that has begun, for as long
-   * as that depends on no further signal or time.
+   * After the function's end, the steps and children that have not lost a race finish. So does a handler that has
+   * begun, for as long as that depends on no further signal or time.
    */
   #workGoesOn({ end = {}, runningHandlers, calls, met }: Report): boolean {
     if ('error' in end) return false
     const all = [...calls, ...[...this.#open.active].map(({ call }) => call)]
     const has = (type: Call['type']): boolean => all.some((it) => it.type === type && !it.hasLost)
-    // A step may lie behind a send.
-    if (this.#phase === 'working' && (has('step') || has('send'))) return true
+    if (this.#phase === 'working' && all.some((it) => isWaitedFor(it, this.#state))) return true
     return (
       runningHandlers.size > 0 && (met !== undefined || has('step') || has('child') || has('send'))
     )
@@ -295,11 +299,11 @@ export class RunMachine {
         `The signal '${missed.name}' was not handled, as its receive had lost a race, and no callback of that receive has run. To set a flag whenever it comes, use this.on().`,
       )
     for (const entry of runningHandlers) handlerAbandoned(changes, entry)
-    // A run whose steps a cancellation has stopped has not done its work, whatever the function has returned.
+    // A run whose steps or children a cancellation has stopped has not done its work, whatever the function has returned.
     const isStopped =
       this.#state.cancellation === 'requested' &&
       !('error' in end || 'next' in end) &&
-      left.some(({ call }) => call.type === 'step')
+      left.some(({ call }) => call.type !== 'send' && isWaitedFor(call, this.#state))
     if (isStopped) this.#state.cancellation = 'thrown'
     for (const entry of unhandled) changes.amend(entry, { isUnhandled: true })
     finish(

@@ -146,6 +146,14 @@ export function targetOf(
   return Buffer.byteLength(readable) > ID_BYTES_MAX ? own : readable
 }
 
+/** Whether a run waits for the call after its function has returned. A step may lie behind a send. */
+export function isWaitedFor(
+  { type, hasLost }: Call,
+  { hasStrictRules }: Pick<Origin, 'hasStrictRules'>,
+): boolean {
+  return !hasLost && (type === 'step' || type === 'send' || (type === 'child' && !!hasStrictRules))
+}
+
 /** Whether the call may depend on a variable without a replay showing it. */
 export function usesVariables({ type }: Pick<Entry, 'type'>): boolean {
   return type !== 'receive' && type !== 'condition' && type !== 'handler'

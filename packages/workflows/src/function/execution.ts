@@ -64,7 +64,7 @@ export interface Report {
   readonly hasLosers: boolean
   readonly hasReadNow: boolean
   readonly drawn: Draws | undefined
-  /** Once only the run's end is left: the failed steps whose errors nothing has handled. */
+  /** Once only the run's end is left: the failed steps and children whose errors nothing has handled. */
   unhandled?: readonly Entry[]
 }
 
@@ -98,7 +98,7 @@ export class Execution implements CallTaker {
   readonly calls: Map<string, Call> = new Map()
   readonly handlers: Map<string, { handle(value: unknown): unknown; count: number }> = new Map()
   readonly races: Races = new Races()
-  /** With the errors that the function has got from them. */
+  /** With the errors that the function has got from them. Children are among them. */
   readonly failedSteps: Map<Entry, unknown> = new Map()
   end: End | undefined
   /** Its calls so far, and those of its handlers. */
@@ -208,7 +208,8 @@ export class Execution implements CallTaker {
     await this.#advance(() => {
       if (first === undefined) void this.#handle(entry, outcome)
       for (const call of calls) this.#settle(call, outcome)
-      if (promise === undefined || entry.type !== 'step' || !('error' in outcome)) return
+      if (promise === undefined || !('error' in outcome)) return
+      if (entry.type !== 'step' && entry.type !== 'child') return
       void observe(promise, undefined, (error) => {
         this.failedSteps.set(entry, error)
         this.races.errors.set(waitsOf(promise), error)

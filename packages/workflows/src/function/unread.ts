@@ -57,9 +57,14 @@ export class Unread {
     const isPassed = this.#passed.has(entry.after)
     if (hasActed && call.type !== 'send') this.#passed.add(entry.after)
     for (const [its, error] of this.#races.rejected.splice(0))
-      this.#failed('a Promise.all, race or any', error, its)
-    if ('error' in outcome)
-      return this.#failed(describeCall(entry), unpackThrown(outcome.error), waits)
+      if (!isCancellation(error)) this.#failed('a Promise.all, race or any', error, its)
+    if ('error' in outcome) {
+      const error = unpackThrown(outcome.error)
+      // A child that this run has not cancelled was cancelled by somebody else.
+      const isForeign = entry.type === 'child' && entry.cancellation === undefined
+      if (isForeign || !isCancellation(error)) this.#failed(describeCall(entry), error, waits)
+      return
+    }
     // A receive that gets its signal loses its `dueAt`.
     if (call.type !== 'receive' || entry.dueAt !== undefined) return
     const name: string = call.names ? Object(outcome.value).name : call.name
@@ -111,8 +116,12 @@ export class Unread {
   }
 
   #failed(what: string, error: unknown, waits: Waits): void {
-    if (waits.total > 0 || waits.isCaught || codeOf(error) === 'ACTOR_CANCELLED') return
+    if (waits.total > 0 || waits.isCaught) return
     const text = `The function has never awaited ${what}, which has failed: ${summaryOf(error)}`
     this.#suspect({ text, level: 'event' }, waits)
   }
+}
+
+function isCancellation(error: unknown): boolean {
+  return codeOf(error) === 'ACTOR_CANCELLED'
 }

@@ -55,7 +55,7 @@ export async function takeTurn(
     if (test !== undefined) await test.advanced(changes, live)
     if (execution.races.losers.size > 0) await markLosers(changes, live)
     const { end } = execution
-    const isOver = end !== undefined && unawaitedWork(live).length === 0
+    const isOver = end !== undefined && unawaitedWork(changes, live).length === 0
     if (isOver) {
       await checkDroppedSignals(changes, execution)
       checkLateEvents(changes, execution)

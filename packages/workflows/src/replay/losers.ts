@@ -3,7 +3,7 @@
 import { traceHandler } from '@actorlog/runtime/actors'
 import type { Changes } from '../decisions/changes.ts'
 import { cancelledOutcome } from '../decisions/children.ts'
-import { type Call, callId, signalsOf } from '../function/calls.ts'
+import { type Call, callId, signalsOf, isWaitedFor } from '../function/calls.ts'
 import type { Execution } from '../function/execution.ts'
 import type { Outcome } from '../store/records.ts'
 import { type LiveRun, replayCalls, storedRunOf } from './replay.ts'
@@ -17,18 +17,18 @@ type Verdict = 'lost' | 'joined' | 'awaited'
 /** What the last trial of a function has found, with its numbers of calls and of races by then. */
 const lastTrials = new WeakMap<Execution, { lost: Set<Call>; calls: number; races: number }>()
 
-/** The steps and sends that must finish before the run ends, although the function has ended. */
-export function unawaitedWork(live: LiveRun): Call[] {
+/** The steps, sends and children that must finish before the run ends, although the function has ended. */
+export function unawaitedWork({ run }: Changes, live: LiveRun): Call[] {
   const { end } = live.execution
   if (end === undefined || 'error' in end) return []
-  return awaitedCalls(live).filter(({ type }) => type === 'step' || type === 'send')
+  return openCalls(live).filter((call) => isWaitedFor(call, run.state))
 }
 
-/** Marks them where that matters now: steps that would delay the run's end, and receives that would take a signal. */
+/** Marks them where that matters now: calls that would delay the run's end, and receives that would take a signal. */
 export async function markLosers(changes: Changes, live: LiveRun): Promise<void> {
   const { execution } = live
   const calls =
-    execution.end === undefined ? takers(changes, live) : unawaitedWork(live).filter(isStep)
+    execution.end === undefined ? takers(changes, live) : unawaitedWork(changes, live).filter(isWork)
   const clear = calls.findIndex((call) => !execution.mayHaveLost(call))
   const suspects = clear === -1 ? calls : calls.slice(0, clear)
   if (suspects.length === 0) return
@@ -59,6 +59,10 @@ function isStep({ type }: Call): boolean {
   return type === 'step'
 }
 
+function isWork({ type }: Call): boolean {
+  return type === 'step' || type === 'child'
+}
+
 function openCalls({ open, execution }: LiveRun): Call[] {
   return [...[...open.all.values()].map(({ call }) => call), ...execution.calls.values()]
 }
@@ -85,7 +89,7 @@ async function countLosers(changes: Changes, suspects: readonly Call[]): Promise
     const call = calls.get(callId(suspect))
     const verdict = call && (await verdictOf(trial.execution, call, cancelledOutcome(changes)))
     if (verdict === 'lost') count = at + 1
-    else if (verdict !== 'joined' || suspect.type !== 'step') break
+    else if (verdict !== 'joined' || !isWork(suspect)) break
   }
   return count
 }
@@ -99,7 +103,7 @@ async function verdictOf(execution: Execution, call: Call, error: Outcome): Prom
     calls = await execution.reject(calls, error)
   if (execution.end !== end) return 'awaited'
   // A loop that never ends may still need its signals, but it must not keep the run from ending.
-  if (calls.length > 0) return call.type === 'step' ? 'lost' : 'awaited'
+  if (calls.length > 0) return isWork(call) ? 'lost' : 'awaited'
   if (races.settled.some(({ wasLoser }) => wasLoser)) return 'lost'
   return races.settled.some(({ hasLost }) => !hasLost) ? 'joined' : 'awaited'
 }

@@ -1,5 +1,6 @@
-// Finds the steps whose errors nothing has handled. Only Node knows that of an async function's promise, and the live
-// function may handle a rejection after Node has announced it. So a trial replay shows which are left at the end.
+// Finds the steps and children whose errors nothing has handled. Only Node knows that of an async function's promise,
+// and the live function may handle a rejection after Node has announced it. So a trial replay shows which are left at
+// the end.
 import { causesOf } from '../store/final-errors.ts'
 import { traceHandler } from '@actorlog/runtime/actors'
 import type { Changes } from '../decisions/changes.ts'
@@ -13,8 +14,10 @@ export async function unhandledSteps(
   { execution }: LiveRun,
   pause: () => Promise<void>,
 ): Promise<Entry[]> {
-  if (![...execution.failedSteps.keys()].some(hasGivenUp)) return []
-  const { settings, id } = changes.run
+  const { settings, id, state } = changes.run
+  const failsRun = (entry: Entry): boolean =>
+    hasGivenUp(entry) && (entry.type === 'step' || state.hasStrictRules === true)
+  if (![...execution.failedSteps.keys()].some(failsRun)) return []
   const errors: unknown[] = []
   const origin = { name: settings.name, id, handler: 'trial', input: '' }
   const report = (event: object): void => void errors.push(Object(event).error)
@@ -27,6 +30,6 @@ export async function unhandledSteps(
     if (total === 0 && !isCaught) errors.push(error)
   const causes = new Set(causesOf(...errors))
   return [...failedSteps].flatMap(([entry, error]) =>
-    causes.has(error) && hasGivenUp(entry) ? entry : [],
+    causes.has(error) && failsRun(entry) ? entry : [],
   )
 }

@@ -156,7 +156,7 @@ export interface Entry {
   texts?: ValueTexts
   /** Of a lost receive whose timeout has passed: the serial of the last signal that came before it. */
   lastSerial?: number
-  /** Nothing has handled the step's error, which has failed the run. */
+  /** Nothing has handled the error of the step or child, which has failed the run. */
   isUnhandled?: true
   /** The child was told to cancel, or has ended since. */
   cancellation?: 'sent' | 'done'
@@ -245,7 +245,7 @@ export interface RunState {
   parents: Parent[]
   /** Once the function has ended: the number of outcomes that it had got by then. */
   endedAfter?: number
-  /** The function has ended, and the run still waits for steps or handlers. */
+  /** The function has ended, and the run still waits for steps, children or handlers. */
   isFinishing?: true
   /** When the function was last begun again with a new input. */
   continuedAt?: number

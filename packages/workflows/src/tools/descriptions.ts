@@ -87,9 +87,6 @@ export interface WorkflowStep {
   readonly child: { readonly workflow: string; readonly id: string } | undefined
 }
 
-const FINISHING =
-  'The function has ended, and the run waits for steps or handlers that the function has not awaited.'
-
 export function describeRun(
   workflow: string,
   id: string,
@@ -111,10 +108,16 @@ export function describeRun(
     warnings: [
       ...(state.warnings ?? []),
       ...leftSignalWarnings(workflow, id, state),
-      ...(state.isFinishing ? [FINISHING] : []),
+      ...(state.isFinishing ? [finishingText(state)] : []),
     ],
     signals: state.signals.map(({ name, at }) => ({ name, at })),
   }
+}
+
+function finishingText({ open }: RunState): string {
+  const child = open.find(({ type }) => type === 'child')
+  const what = child ? `the child '${child.name}' and any other work` : 'steps or handlers'
+  return `The function has ended, and the run waits for ${what} that the function has not awaited.`
 }
 
 /** They last for as long as the signal waits, since the function may yet ask for it again. */
