@@ -89,10 +89,11 @@ t.test("a child's refusal or cancellation is a warning, unless it is caught", as
     const run = storedRun(function () {
       void ship(this, 'a')
       ship(this, 'b').catch(() => {})
+      void Promise.all([ship(this, 'c')])
     })
     await run.start()
-    for (const number of [1, 2]) await ended(run, number, thrownOutcome(error))
-    t.match(run.state, { status: 'completed', warnings: [/never awaited the child 'a'.*: no$/] })
+    for (const number of [1, 2, 3]) await ended(run, number, thrownOutcome(error))
+    t.match(run.state, { status: 'completed', warnings: [/never awaited the child 'a'.*: no$/, /never awaited a Promise.all.*: no$/] })
   }
 })
 

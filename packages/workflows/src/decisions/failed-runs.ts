@@ -1,5 +1,6 @@
 // Tells the failed runs whose work is not done, as after an outage, from those that have come to an answer. Pure.
 import { codeOf, isRefusal, unpackThrown } from '@actorlog/runtime/actors'
+import type { End, Report } from '../function/execution.ts'
 import { isFinal } from '../store/final-errors.ts'
 import type { Entry, Outcome } from '../store/records.ts'
 import type { Changes } from './changes.ts'
@@ -13,6 +14,20 @@ export function awaitsRetry(changes: Changes): boolean {
   state.awaitsRetry ??=
     !isFinal(errorOf(changes.read(changes.keys.result))) && changes.readEntries().some(hasGivenUp)
   return state.awaitsRetry
+}
+
+/**
+ * How the run ends, if its function has ended with `end`. Marks the entries that a retry takes back. The function's own
+ * error stays the result, but it is not final after a failed handler: it may follow from the work that is missing.
+ */
+export function withUnhandled(changes: Changes, end: End, report: Report): End {
+  const { unhandled = [], failedHandlers } = report
+  const handlers = changes.run.state.hasStrictRules ? [...failedHandlers] : []
+  const failed = handlers.filter(([, outcome]) => !isFinal(errorOf(outcome)))
+  for (const entry of [...unhandled, ...failed.map(([it]) => it)])
+    changes.amend(entry, { isUnhandled: true })
+  const last = unhandled[0]?.end?.outcome ?? ('error' in end ? end : failed[0]?.[1]) ?? end
+  return failed.length > 0 && 'error' in last ? { ...last, awaitsRetry: true } : last
 }
 
 /** For an event, and for the run's status. */

@@ -90,7 +90,7 @@ export function fullError({ label }: Changes, effect = ''): ActorError {
 
 /**
  * Takes back the errors of steps and children on which the function has not acted: those since its last call, and those
- * that nothing has handled.
+ * that nothing has handled. A handler that has failed the run may end in another way now.
  */
 export function reopenFailedSteps(changes: Changes): void {
   const { state } = changes.run
@@ -107,6 +107,7 @@ export function reopenFailedSteps(changes: Changes): void {
     // An unhandled error may have met that condition, as by ending a handler, whose work the result would then lack.
     const isMet = entry.type === 'condition' && end !== undefined && 'value' in end.outcome
     if (isMet && end.position > Math.max(firstUnhandled, lastCall)) changes.save(entry)
+    if (entry.type === 'handler' && isUnhandled) changes.save(withoutFailure(stored))
     if (entry.isRefused || end === undefined || !('error' in end.outcome)) continue
     if (entry.type !== 'step' && !hasGivenUp(stored)) continue
     if (isUnhandled ? actedOn.has(end.position) : end.position <= lastCall) continue
@@ -114,6 +115,10 @@ export function reopenFailedSteps(changes: Changes): void {
     // The end of a handler may be stored with that position, so no other outcome gets it.
     if (end.position === outcomes && !isUnhandled) state.outcomes--
   }
+}
+
+function withoutFailure({ handled, isUnhandled: _, ...entry }: Entry): Entry {
+  return handled?.after === undefined ? entry : { ...entry, failedAfter: handled.after }
 }
 
 /** Deletes the entries with all that their steps have stored. */

@@ -139,8 +139,8 @@ export function finish(changes: Changes, end: End, open: Iterable<Entry>): void 
     const text = `${changes.label} has failed: ${summaryOf(messageOf(cause))}`
     state.status = isCancelled ? 'cancelled' : 'failed'
     state.error = isCancelled ? null : summaryWithCauses(cause)
-    if (!isCancelled) state.awaitsRetry = !isFinal(cause)
-    result = isCancelled ? end : failedOutcome(text, end.error)
+    if (!isCancelled) state.awaitsRetry = end.awaitsRetry ?? !isFinal(cause)
+    result = isCancelled ? { error: end.error } : failedOutcome(text, end.error)
   }
   // Only a retry needs it.
   if (state.status !== 'failed') delete state.endedAfter

@@ -7,6 +7,7 @@
 //
 //   working ──cancel──▶ cancelling ──nothing runs: the error is thrown──▶ working
 //      └──the function ends, and nothing goes on beside it──▶ ending ──no uncancellable step is left──▶ over
+import { withUnhandled } from './failed-runs.ts'
 import { ActorError, unpackThrown } from '@actorlog/runtime/actors'
 import { summaryWithCauses } from '@actorlog/stateful-engine/messages/outcomes'
 import { type Call, callId, describeCall, type StepWork, signalsOf, isWaitedFor } from '../function/calls.ts'
@@ -149,7 +150,7 @@ export class RunMachine {
       token === this.#state.token ? this.#open.all.get(number) : undefined
     if (type === 'signal' || type === 'request') checkRoom(changes, this.#open, report)
     else if (type === 'cancel') this.#reviewSteps()
-    else if (type === 'retry') for (const open of this.#open.all.values()) this.#retry(open, report)
+    else if (type === 'retry') this.#retryAll(report)
     else if (type === 'attempted') {
       const open = find(args[0].number, args[0].token)
       if (open !== undefined) this.#attempted(open, args[0])
@@ -187,6 +188,15 @@ export class RunMachine {
     if (!this.#goesOn(open)) changes.save(entry)
     else if (pauseMs === null) this.#due.push([open, outcome])
     else changes.setDue(entry, run.now + pauseMs)
+  }
+
+  #retryAll(report: Report): void {
+    for (const open of this.#open.all.values()) this.#retry(open, report)
+    const { end, runningHandlers } = report
+    const [running] = runningHandlers
+    if (!this.#hadFailed || running === undefined || end === undefined || 'error' in end) return
+    const text = `The function had ended before the retry, so its result or next input lacks what its handler '${running.name}' does from now on.`
+    this.changes.warn(text, 'warning')
   }
 
   #retry(open: OpenEntry, { end }: Report): void {
@@ -274,7 +284,8 @@ export class RunMachine {
       if (!this.#goesOn(open)) abandon(this.changes, open.entry)
   }
 
-  #finish(end: End, { runningHandlers, hasLosers, unhandled = [] }: Report): undefined {
+  #finish(end: End, report: Report): undefined {
+    const { runningHandlers, hasLosers } = report
     const { changes } = this
     const open = [...this.#open.all.values()]
     const { endedAfter = 0 } = this.#state
@@ -305,10 +316,9 @@ export class RunMachine {
       !('error' in end || 'next' in end) &&
       left.some(({ call }) => call.type !== 'send' && isWaitedFor(call, this.#state))
     if (isStopped) this.#state.cancellation = 'thrown'
-    for (const entry of unhandled) changes.amend(entry, { isUnhandled: true })
     finish(
       changes,
-      isStopped ? cancelledOutcome(changes) : (unhandled[0]?.end?.outcome ?? end),
+      isStopped ? cancelledOutcome(changes) : withUnhandled(changes, end, report),
       open.map(({ entry }) => entry),
     )
     return undefined

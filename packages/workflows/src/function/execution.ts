@@ -60,6 +60,8 @@ export interface Report {
   /** By name, with the number of calls of each so far. */
   readonly handlers: ReadonlyMap<string, { readonly count: number }>
   readonly runningHandlers: ReadonlySet<Entry>
+  /** All handlers of signals that have thrown so far. */
+  readonly failedHandlers: ReadonlyMap<Entry, Outcome>
   /** An async function of the user's has lost a race and still runs, so any open call may be its. */
   readonly hasLosers: boolean
   readonly hasReadNow: boolean
@@ -126,6 +128,7 @@ export class Execution implements CallTaker {
   /** Those that are open and have not lost. */
   readonly #conditions = new Set<Call>()
   readonly #runningHandlers = new Set<Entry>()
+  readonly #failedHandlers = new Map<Entry, Outcome>()
   readonly #unread = new Unread(this.races)
   /** The sends since the last report or `takeSends`. */
   readonly #sends: Call[] = []
@@ -293,6 +296,7 @@ export class Execution implements CallTaker {
       end: this.end,
       handlers: this.handlers,
       runningHandlers: this.#runningHandlers,
+      failedHandlers: this.#failedHandlers,
       hasLosers: this.races.losers.size > 0,
       hasReadNow: this.#hasReadNow,
       drawn: this.drawn,
@@ -485,6 +489,7 @@ export class Execution implements CallTaker {
     if (!this.#isAdvancing) return this.#stray(`has ended the handler '${entry.name}'`)
     this.#runningHandlers.delete(entry)
     this.#answers.push([entry, answer])
+    if ('error' in answer && entry.request === undefined) this.#failedHandlers.set(entry, answer)
   }
 
   /** The tests get the function's time. They get real chance, since a replay skips them. */

@@ -56,15 +56,14 @@ export class Unread {
     const { settled } = this.#races
     const isPassed = this.#passed.has(entry.after)
     if (hasActed && call.type !== 'send') this.#passed.add(entry.after)
-    for (const [its, error] of this.#races.rejected.splice(0))
-      if (!isCancellation(error)) this.#failed('a Promise.all, race or any', error, its)
-    if ('error' in outcome) {
-      const error = unpackThrown(outcome.error)
-      // A child that this run has not cancelled was cancelled by somebody else.
-      const isForeign = entry.type === 'child' && entry.cancellation === undefined
-      if (isForeign || !isCancellation(error)) this.#failed(describeCall(entry), error, waits)
-      return
+    // The run's own cancellation is no mistake. A child that this run has not cancelled was cancelled by somebody else.
+    const isForeign = entry.type === 'child' && entry.cancellation === undefined
+    const failed = (what: string, error: unknown, its: Waits): void => {
+      if (isForeign || codeOf(error) !== 'ACTOR_CANCELLED') this.#failed(what, error, its)
     }
+    for (const [its, error] of this.#races.rejected.splice(0))
+      failed('a Promise.all, race or any', error, its)
+    if ('error' in outcome) return failed(describeCall(entry), unpackThrown(outcome.error), waits)
     // A receive that gets its signal loses its `dueAt`.
     if (call.type !== 'receive' || entry.dueAt !== undefined) return
     const name: string = call.names ? Object(outcome.value).name : call.name
@@ -120,8 +119,4 @@ export class Unread {
     const text = `The function has never awaited ${what}, which has failed: ${summaryOf(error)}`
     this.#suspect({ text, level: 'event' }, waits)
   }
-}
-
-function isCancellation(error: unknown): boolean {
-  return codeOf(error) === 'ACTOR_CANCELLED'
 }

@@ -283,7 +283,7 @@ export class Runs implements Extension {
     const strays: string[] = []
     this.#strays.set(id, strays)
     const origin = { name: this.#host.kind.name, id, handler: message.type, input: '' }
-    const report = (event: ActorEvent): void => this.#strayError(id, event)
+    const report = (event: ActorEvent): void => this.#strayError(id, state, event)
     const pause = (): Promise<void> => sleep(task.client.doors, 0)
     let turn: Turn
     try {
@@ -318,13 +318,14 @@ export class Runs implements Extension {
   }
 
   /** A promise of the function's own has been rejected, and nothing waits for it. Each replay does that again. */
-  #strayError(id: string, event: ActorEvent): void {
+  #strayError(id: string, state: RunState, event: ActorEvent): void {
     const { task } = this.#host
     const { error } = Object(event)
     if (error === CONTINUED) return
     task.thread.report(event)
     const text = `An async function of its own has failed while nothing awaited it: ${summaryOf(withoutCredentials(error))}. Await it, as in Promise.all(items.map(…)) in place of forEach().`
-    if (codeOf(error) !== 'ACTOR_CANCELLED') this.#strays.get(id)?.push(text)
+    const isOwnCancellation = codeOf(error) === 'ACTOR_CANCELLED' && state.cancellation !== 'none'
+    if (!isOwnCancellation) this.#strays.get(id)?.push(text)
   }
 
   #inputOf(

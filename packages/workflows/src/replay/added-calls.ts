@@ -16,6 +16,8 @@ import type { StoredRun } from './replay.ts'
 export interface Past {
   /** A call is in the past if the function makes it with fewer outcomes than this. */
   readonly outcomes: number
+  /** In a retry: the numbers of outcomes at which handlers have failed. The run has not passed what they call there. */
+  readonly handlerFailures: ReadonlySet<number>
   /** 'unclear': the replay does not skip them, and cannot tell whether they should go out. */
   readonly sends: 'skipped' | 'made' | 'unclear'
   /** What a send must have in common with the next entry of its name. Otherwise it is an added one. */
@@ -96,12 +98,16 @@ export class AddedSends {
 
   /** Returns whether the send is skipped. The bound ends a loop of awaited sends, and fits the keys in a record. */
   #note(call: Call, key: number, accepted: number): boolean {
-    if (this.#past?.sends !== 'skipped' || call.after >= this.#past.outcomes) return false
+    if (this.#past?.sends !== 'skipped' || !isPassed(this.#past, call.after)) return false
     if (this.found.length + accepted >= CALLS_MAX) return false
     this.found.push(call)
     this.#foundKeys.push(key)
     return true
   }
+}
+
+function isPassed({ outcomes, handlerFailures }: Past, after: number): boolean {
+  return after < outcomes && !handlerFailures.has(after)
 }
 
 function journalOf({ token, skippedSends }: StoredRun, entries: readonly Entry[]) {
@@ -135,7 +141,7 @@ export function comparePastCalls(
   /** From these positions on, the code takes a way that the run has not passed. */
   const forks = new Set(uncalled.map(({ after }) => after))
   const kindOf = ({ type, after, hasLost }: Call): Difference['kind'] | undefined => {
-    if (after >= past.outcomes) return undefined
+    if (!isPassed(past, after)) return undefined
     const isMade = forks.has(after) || (past.sends === 'made' && !ofHandlers.has(after))
     if (type === 'send') return isMade ? 'pastCall' : 'unclearSend'
     // A wait has no effect of its own, but the code behind it may have. That is so for the past, unless the wait has

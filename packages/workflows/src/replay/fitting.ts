@@ -111,11 +111,13 @@ async function replayPast(
   isRetried: boolean,
   options: Pick<Trial, 'observer' | 'isFirstCall'>,
 ): Promise<{ past: Past; replayed: Replayed }> {
+  const entries = isRetried ? changes.readEntries() : []
+  const handlerFailures = new Set(entries.flatMap(({ failedAfter }) => failedAfter ?? []))
   const replayWith = async (
     sends: Past['sends'],
     likeness: Likeness = 'number',
   ): Promise<{ past: Past; replayed: Replayed }> => {
-    const past = { outcomes, sends, likeness }
+    const past = { outcomes, handlerFailures, sends, likeness }
     const replayed = await replay(changes.run.settings, storedRunOf(changes), { ...options, past })
     return { past, replayed }
   }

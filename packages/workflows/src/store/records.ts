@@ -156,8 +156,10 @@ export interface Entry {
   texts?: ValueTexts
   /** Of a lost receive whose timeout has passed: the serial of the last signal that came before it. */
   lastSerial?: number
-  /** Nothing has handled the error of the step or child, which has failed the run. */
+  /** Nothing has handled the error of the step, child or handler, which has failed the run. */
   isUnhandled?: true
+  /** Of a handler whose failure a retry has taken back: the number of outcomes at that failure. */
+  failedAfter?: number
   /** The child was told to cancel, or has ended since. */
   cancellation?: 'sent' | 'done'
   /** Once it has ended. `position` counts the outcomes in the order in which the function has got them, from 1. */

@@ -1,4 +1,5 @@
 // Draws a function with an edit of it, and runs either as a user's function would.
+import { RefusalError } from '@actorlog/runtime/actors'
 import { pick } from '@actorlog/chaos/plan'
 import type { Random } from '@actorlog/io-interfaces'
 import type {
@@ -248,7 +249,9 @@ export async function runCode(run: WorkflowContext, code: Code, host: CodeHost):
     beliefs[tag] = amount > most ? refusal : 'taken'
     if (!isAsk) progress[tag] = beliefs[tag]
     run.setProgress({ ...progress, handled: ++handled })
-    if (amount > most) throw Object.assign(new RangeError('too much'), { code: refusal })
+    // Any other error of a signal's handler would fail the run at its end.
+    const Refusal = isAsk ? RangeError : RefusalError
+    if (amount > most) throw Object.assign(new Refusal('too much'), { code: refusal })
     total += weight * amount
     if (isAsk) beliefs[tag] = `${total}`
     return total
