@@ -39,11 +39,15 @@ t.test('the run completes after its children, and its status names the wait', as
 })
 
 t.test('a child is cancelled after a lost race or a throw, and by an earlier run', async (t) => {
+  const beside = (run: WorkflowContext) => {
+    void ship(run)
+    return run.receive('go')
+  }
   const ways: Record<string, (run: WorkflowContext) => unknown> = {
     lost: (run) => Promise.race([ship(run), run.receive('go')]),
     lostInFunction: (run) => Promise.race([shipAsync(run), run.receive('go')]),
-    thrown: (run) => ship(run) && run.receive('go').then(() => Promise.reject(new Error('a bug'))),
-    earlier: (run) => ship(run) && run.receive('go'),
+    thrown: (run) => beside(run).then(() => Promise.reject(new Error('a bug'))),
+    earlier: beside,
   }
   for (const [name, way] of Object.entries(ways)) {
     const run = storedRun(function () {
@@ -56,33 +60,36 @@ t.test('a child is cancelled after a lost race or a throw, and by an earlier run
   }
 })
 
-t.test("a child's failure that nothing catches fails the run, and is retried with it", async (t) => {
-  const ways: Record<string, (run: WorkflowContext) => unknown> = {
-    bare: ship,
-    inFunction: shipAsync,
-    inAll: (run) => Promise.all([ship(run)]),
-    inHandler: (run) => run.on('ship', () => ship(run)),
-    besideHandler: (run) => run.on('ship', () => void ship(run)),
-  }
-  for (const [name, way] of Object.entries(ways))
-    for (const isEarly of [true, false])
-      await traced(async () => {
-        const body: Run = async function () {
-          way(this)
-          return await this.receive('go')
-        }
-        const run = storedRun(body, { keepMs: undefined })
-        const child = /Handler/.test(name) ? 3 : 1
-        await run.start()
-        await run.signal('ship')
-        if (isEarly) await ended(run, child, down)
-        await run.signal('go', 'done')
-        if (!isEarly) await ended(run, child, down)
-        t.match(run.state, { status: 'failed', error: 'down', awaitsRetry: true }, name)
-        t.same(told(await run.send('retry')), ['retry'], name)
-        t.same((await ended(run, child)).result, { value: 'done' }, name)
-      })
-})
+t.test(
+  "a child's failure that nothing catches fails the run, and is retried with it",
+  async (t) => {
+    const ways: Record<string, (run: WorkflowContext) => unknown> = {
+      bare: ship,
+      inFunction: shipAsync,
+      inAll: (run) => Promise.all([ship(run)]),
+      inHandler: (run) => run.on('ship', () => ship(run)),
+      besideHandler: (run) => run.on('ship', () => void ship(run)),
+    }
+    for (const [name, way] of Object.entries(ways))
+      for (const isEarly of [true, false])
+        await traced(async () => {
+          const body: Run = async function () {
+            way(this)
+            return await this.receive('go')
+          }
+          const run = storedRun(body, { keepMs: undefined })
+          const child = /Handler/.test(name) ? 3 : 1
+          await run.start()
+          await run.signal('ship')
+          if (isEarly) await ended(run, child, down)
+          await run.signal('go', 'done')
+          if (!isEarly) await ended(run, child, down)
+          t.match(run.state, { status: 'failed', error: 'down', awaitsRetry: true }, name)
+          t.same(told(await run.send('retry')), ['retry'], name)
+          t.same((await ended(run, child)).result, { value: 'done' }, name)
+        })
+  },
+)
 
 t.test("a child's refusal or cancellation is a warning, unless it is caught", async (t) => {
   for (const error of [new RefusalError('no'), new ActorError('ACTOR_CANCELLED', 'no')]) {
@@ -93,7 +100,10 @@ t.test("a child's refusal or cancellation is a warning, unless it is caught", as
     })
     await run.start()
     for (const number of [1, 2, 3]) await ended(run, number, thrownOutcome(error))
-    t.match(run.state, { status: 'completed', warnings: [/never awaited the child 'a'.*: no$/, /never awaited a Promise.all.*: no$/] })
+    t.match(run.state, {
+      status: 'completed',
+      warnings: [/never awaited the child 'a'.*: no$/, /never awaited a Promise.all.*: no$/],
+    })
   }
 })
 

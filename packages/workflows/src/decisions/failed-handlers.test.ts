@@ -56,7 +56,11 @@ t.test('the run goes on, fails at its end, and is whole after a mend', async (t)
 
 t.test('a refusal, a cancellation, an ask and an earlier run fail nothing', async (t) => {
   const refusal = new RefusalError('too much')
-  const final = [refusal, new Error('no', { cause: refusal }), new ActorError('ACTOR_CANCELLED', '')]
+  const final = [
+    refusal,
+    new Error('no', { cause: refusal }),
+    new ActorError('ACTOR_CANCELLED', ''),
+  ]
   const runs = []
   for (const error of final) runs.push(await billOf({ error }))
   const asked = await billOf({ error: new TypeError('a bug') }, [5])

@@ -6,11 +6,12 @@
 //                          └───────────────retry───────────────┘ (only failed)
 //
 // With `startOn`, a signal also leads from `notStarted` and from each end to a new run, unless the run `awaitsRetry`.
-import { isFinal } from '../store/final-errors.ts'
+
 import { codeOf, invalid, messageOf, unpackThrown } from '@actorlog/runtime/actors'
 import { summaryOf, summaryWithCauses } from '@actorlog/stateful-engine/messages/outcomes'
 import { keyOf } from '../function/calls.ts'
 import type { End } from '../function/execution.ts'
+import { isFinal } from '../store/final-errors.ts'
 import type { RunMessage } from '../store/kind.ts'
 import {
   type BufferedSignal,

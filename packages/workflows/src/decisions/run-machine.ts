@@ -7,16 +7,24 @@
 //
 //   working ──cancel──▶ cancelling ──nothing runs: the error is thrown──▶ working
 //      └──the function ends, and nothing goes on beside it──▶ ending ──no uncancellable step is left──▶ over
-import { withUnhandled } from './failed-runs.ts'
+
 import { ActorError, unpackThrown } from '@actorlog/runtime/actors'
 import { summaryWithCauses } from '@actorlog/stateful-engine/messages/outcomes'
-import { type Call, callId, describeCall, type StepWork, signalsOf, isWaitedFor } from '../function/calls.ts'
+import {
+  type Call,
+  callId,
+  describeCall,
+  isWaitedFor,
+  type StepWork,
+  signalsOf,
+} from '../function/calls.ts'
 import type { Delivery, End, Report } from '../function/execution.ts'
 import { OpenEntries, type OpenEntry } from '../replay/open-entries.ts'
 import type { EndedAttempt, RunMessage } from '../store/kind.ts'
 import { type Entry, type Outcome, type RunState, thrownOutcome } from '../store/records.ts'
 import { Changes, type RunInput } from './changes.ts'
 import { callRun, cancelChild, cancelledOutcome, retryChild } from './children.ts'
+import { withUnhandled } from './failed-runs.ts'
 import { addEntries, endEntry, fullError, isReserveUsed } from './journal.ts'
 import { abandon, accept, finish, startsRun } from './lifecycle.ts'
 import {

@@ -1,4 +1,5 @@
 // A signal is handled, still stored, or reported, however a race is written. Without a cluster.
+import { RefusalError } from '@actorlog/runtime/actors'
 import t from 'tap'
 import type { WorkflowContext } from '../context.ts'
 import { storedRun } from '../fixtures/stored-run.ts'
@@ -92,6 +93,7 @@ t.test('a handler takes the stored signals in order, and answers asks', async (t
     const items: unknown[] = []
     await this.step('first', () => {})
     this.on('add', (item) => {
+      if (item === 'sold') throw new RefusalError('sold out')
       if (item === 'bad') throw new RangeError('unknown item')
       return items.push(item)
     })
@@ -100,10 +102,10 @@ t.test('a handler takes the stored signals in order, and answers asks', async (t
   })
   await run.start()
   await run.signal('add', 'tea')
-  await run.signal('add', 'bad')
+  await run.signal('add', 'sold')
   t.same((await run.send('request', 'add', { value: 'rum' }, 'key')).replies, [])
   t.same((await run.finish(1)).replies, [['reply 4', { value: 2 }]])
-  t.match(run.state.warnings, [/handler of the signal 'add' has failed: unknown item/])
+  t.match(run.state.warnings, [/handler of the signal 'add' has failed: .*sold out/])
   const answerTo = async (name: string, value: string, key: string | null) =>
     unwrap((await run.send('request', name, { value }, key)).replies[0]?.[1] ?? {})
   t.equal(await answerTo('add', 'rum', 'key'), 2, 'a key gets the same answer')

@@ -1,5 +1,6 @@
 // New code keeps all that has left a run, or the run is held. Without a cluster.
 
+import { RefusalError } from '@actorlog/runtime/actors'
 import { holdFingerprintOf } from '@actorlog/stateful-engine/handlers/holds'
 import type { WorkflowDefinition } from '@actorlog/stateful-engine/messages/workflow-tells'
 import t from 'tap'
@@ -37,7 +38,7 @@ const cart =
   (run) => {
     const got = { count: 0 }
     run.on('add', (count) => {
-      if (count > most) throw new RangeError('too many')
+      if (count > most) throw new RefusalError('too many')
       got.count += weight * count
       return got.count
     })
@@ -47,7 +48,7 @@ const refusing =
   (error: () => unknown): Code =>
   (run) =>
     run.on('add', () => Promise.reject(error()))
-const coded = (code: string) => refusing(() => Object.assign(new Error('no'), { code }))
+const coded = (code: string) => refusing(() => Object.assign(new RefusalError('no'), { code }))
 const asked = async (run: StoredRun) => {
   for (const value of [50, 2]) await run.send('request', 'add', { value }, null)
 }
@@ -81,7 +82,7 @@ t.test('each difference holds the run, is named, and is gone after a rollback', 
       void run.child('c', other, input, { id })
   const late: Code = (run) => void run.on('add', () => run.step('price', nothing))
   const cases: Record<string, [Code, Code, RegExp, ((run: StoredRun) => Promise<void>)?]> = {
-    stricter: [cart(100), cart(10), /has not refused the ask 'add'.*RangeError: too many/, asked],
+    stricter: [cart(100), cart(10), /has not refused the ask 'add'.*RefusalError.*too many/, asked],
     looser: [cart(10), cart(100), /has refused the ask 'add', but in this code it takes it/, asked],
     answer: [
       cart(100),

@@ -3,7 +3,7 @@
 import { traceHandler } from '@actorlog/runtime/actors'
 import type { Changes } from '../decisions/changes.ts'
 import { cancelledOutcome } from '../decisions/children.ts'
-import { type Call, callId, signalsOf, isWaitedFor } from '../function/calls.ts'
+import { type Call, callId, isWaitedFor, signalsOf } from '../function/calls.ts'
 import type { Execution } from '../function/execution.ts'
 import type { Outcome } from '../store/records.ts'
 import { type LiveRun, replayCalls, storedRunOf } from './replay.ts'
@@ -28,7 +28,9 @@ export function unawaitedWork({ run }: Changes, live: LiveRun): Call[] {
 export async function markLosers(changes: Changes, live: LiveRun): Promise<void> {
   const { execution } = live
   const calls =
-    execution.end === undefined ? takers(changes, live) : unawaitedWork(changes, live).filter(isWork)
+    execution.end === undefined
+      ? takers(changes, live)
+      : unawaitedWork(changes, live).filter(isWork)
   const clear = calls.findIndex((call) => !execution.mayHaveLost(call))
   const suspects = clear === -1 ? calls : calls.slice(0, clear)
   if (suspects.length === 0) return

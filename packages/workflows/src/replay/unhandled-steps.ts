@@ -1,10 +1,11 @@
 // Finds the steps and children whose errors nothing has handled. Only Node knows that of an async function's promise,
 // and the live function may handle a rejection after Node has announced it. So a trial replay shows which are left at
 // the end.
-import { causesOf } from '../store/final-errors.ts'
+
 import { traceHandler } from '@actorlog/runtime/actors'
 import type { Changes } from '../decisions/changes.ts'
 import { hasGivenUp } from '../decisions/failed-runs.ts'
+import { causesOf } from '../store/final-errors.ts'
 import type { Entry } from '../store/records.ts'
 import { type LiveRun, replay, storedRunOf } from './replay.ts'
 

@@ -19,13 +19,13 @@
 //   r:<id>                  the run has a step to attempt, so a new owner must replay it
 //   a:                      the LaterKeys of the partition
 
-import { keptFinal } from './final-errors.ts'
 import { numberedKey } from '@actorlog/entities/store/records'
 import { ActorError, type Thrown, unpackThrown } from '@actorlog/runtime/actors'
 import { shortened, storedThrown } from '@actorlog/stateful-engine/messages/outcomes'
 import { RESULT_BYTES_MAX } from '@actorlog/stateful-engine/messages/workflow-tells'
 import { utf8Of } from '@actorlog/stateful-engine/state/byte-strings'
 import { encodeValue } from '@actorlog/stateful-engine/state/values'
+import { keptFinal } from './final-errors.ts'
 
 /** A release holds the runs that are stored in a later format than its own. */
 export const FORMAT_VERSION = 1

@@ -1,6 +1,8 @@
 // Somebody hears of a failed run, of a signal that nothing receives, and of a release that does not fit.
+
 import assert from 'node:assert/strict'
 import type { ActorEvent } from '@actorlog/runtime/actors'
+import { RefusalError } from '@actorlog/runtime/actors'
 import {
   deleteEntity,
   entity,
@@ -141,14 +143,15 @@ t.test(
 )
 
 t.test(
-  "a parent that has failed in its child's step stays, and its retry reaches the child",
+  'a parent that has failed in its child stays, and its retry reaches the child',
   async (t) => {
     const mailed: string[] = []
     let isDown = true
     const mail = workflow('mail', {
       partitions: 1,
       async run(text: string) {
-        if (text === 'buggy 1') throw new Error('a bug')
+        if (text === 'refused 1') throw new RefusalError('no such user')
+        if (text === 'buggy 1' && isDown) throw new TypeError('a bug')
         await this.step('mail', () =>
           isDown ? Promise.reject(new Error('down')) : mailed.push(text),
         )
@@ -163,15 +166,16 @@ t.test(
       },
     })
     await withSystem({ run: [digest, mail] }, async ({ system, cluster, advance, restart }) => {
-      const ids = ['parent', 'child first', 'child deleted']
+      const ids = ['parent', 'child first', 'child deleted', 'buggy']
       for (const event of [1, 2]) {
-        for (const id of [...ids, 'buggy']) await system.workflow(digest, id).signal('event', event)
+        for (const id of [...ids, 'refused'])
+          await system.workflow(digest, id).signal('event', event)
         await advance('1m')
         isDown = false
       }
       await restart({ downFor: '30d' })
       await advance('1m')
-      t.same(mailed.splice(0), ['buggy 2'])
+      t.same(mailed.splice(0), ['refused 2'])
       await retryWorkflowRun(cluster, 'mail', 'child first 1')
       await deleteEntity(cluster, 'workflow.mail', 'child deleted 1')
       for (const id of ids) {
@@ -179,7 +183,11 @@ t.test(
         await retryWorkflowRun(cluster, 'digest', id)
       }
       await advance('1m')
-      t.same(mailed, ['child first 1', 'parent 1', 'parent 2', 'child first 2', 'child deleted 2'])
+      const retried = ['child first 1', 'parent 1', 'parent 2', 'child first 2']
+      t.same(mailed.splice(0), [...retried, 'buggy 1', 'buggy 2'])
+      await deleteEntity(cluster, 'workflow.digest', 'child deleted')
+      await advance('1m')
+      t.same(mailed, ['child deleted 2'], 'a parent without its child stays until it is deleted')
     })()
   },
 )

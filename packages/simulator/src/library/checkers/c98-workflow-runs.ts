@@ -177,7 +177,7 @@ class Judge {
       if (position < model.position) this.#found(id, `has ended without calling ${leaf.name}`)
     const result = endingOf(JSON.parse(stored))
     const hasLeftSteps = this.#checkEnd(run, result)
-    // A cancellation has stopped the steps that went on after the function had returned.
+    // A cancellation has stopped the steps and children that went on after the function had returned.
     const isStopped =
       run.isCancelled && hasLeftSteps && !model.isError && CANCELLED.test(result.text)
     const expected = isStopped ? result : model
@@ -192,8 +192,8 @@ class Judge {
   }
 
   /**
-   * Each signal is received or still stored, and each step is finished or a loser. Only a run with an error may
-   * report a step instead. Returns whether a step has not finished.
+   * Each signal is received or still stored, and each step and child is finished or a loser. Only a run with an error
+   * may report one instead. Returns whether one has not finished.
    */
   #checkEnd({ id, program, signals }: StartedRun, { isError }: Ending): boolean {
     const { stored, isSettled } = this.#evidence
@@ -206,7 +206,9 @@ class Judge {
     }
     const mayLose = leavesThatMayLose(program).map(({ name }) => name)
     const isReported = state.warnings?.some((it) => it.includes('without waiting for')) === true
-    const left = [...(journal?.values() ?? [])].filter(({ type, end }) => type === 'step' && !end)
+    const left = [...(journal?.values() ?? [])].filter(
+      ({ type, end }) => (type === 'step' || type === 'child') && !end,
+    )
     for (const { name } of left)
       if (!mayLose.includes(name) && !(isError && isReported))
         this.#found(

@@ -1,7 +1,8 @@
 // Draws a function with an edit of it, and runs either as a user's function would.
-import { RefusalError } from '@actorlog/runtime/actors'
+
 import { pick } from '@actorlog/chaos/plan'
 import type { Random } from '@actorlog/io-interfaces'
+import { RefusalError } from '@actorlog/runtime/actors'
 import type {
   WorkflowContext,
   WorkflowDefinition,
