@@ -143,7 +143,8 @@ export function headersOf(
 export function entryIn(record: RawRecord, name: string, key: Buffer): Entry | undefined {
   const { headers, value } = record
   if (!hasKey(record, key) || headers.get('actor') !== name) return undefined
-  const encoding = ENCODINGS.find((each) => each === headers.get('encoding'))
+  const named = headers.get('encoding')
+  const encoding = ENCODINGS.find((each) => each === named)
   const sequence = Number(headers.get('sequence'))
   const time = Number(headers.get('time') ?? record.timestamp)
   return encoding && { sequence, encoding, value, time, shape: shapeIn(headers) }
