@@ -15,10 +15,14 @@ const UNSEEDED = [
 
 /** They test what the product does with a program that draws. */
 const ABOUT_CHANCE = [
+  'packages/actorlog/src/copied-sources.slow.test.ts',
+  'packages/io-node/src/sources/sources.slow.test.ts',
+  'packages/library/src/stateful/time-and-chance.test.ts',
   'packages/library/src/stateful/workflows/workflow-mistakes.test.ts',
   'packages/simulator/src/hosted/fixtures/curious.ts',
   'packages/simulator/src/hosted/fixtures/orders-app.ts',
   'packages/workflows/src/function/globals.test.ts',
+  'packages/workflows/src/function/sources.test.ts',
   'packages/workflows/src/replay/fitting.test.ts',
   'runtime/src/simulated/simulated-system.test.ts',
   'test/src/handlers/workflow-log.test.ts',
