@@ -318,7 +318,7 @@ export class RunMachine {
         `The signal '${missed.name}' was not handled, as its receive had lost a race, and no callback of that receive has run. To set a flag whenever it comes, use this.on().`,
       )
     for (const entry of runningHandlers) handlerAbandoned(changes, entry)
-    // A run whose steps or children a cancellation has stopped has not done its work, whatever the function has returned.
+    // A run whose steps or children a cancellation has stopped has not done its work, whatever the function returned.
     const isStopped =
       this.#state.cancellation === 'requested' &&
       !('error' in end || 'next' in end) &&
