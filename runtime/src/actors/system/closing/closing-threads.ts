@@ -9,7 +9,7 @@ import { MAIN } from '../../thread/endpoint.ts'
 import { codeOf } from '../../values/thrown.ts'
 import type { SystemParts } from '../system.ts'
 import { type Activity, activityOf, areIdle } from './activity.ts'
-import { markAccepted } from './passed-on.ts'
+import * as onDemand from './on-demand.ts'
 import { pause } from './thread-closing.ts'
 
 type Limit = Pick<TimeLimit, 'hasPassed'>
@@ -54,10 +54,10 @@ export class ClosingThreads {
 
   /** From now on, each message that is unfinished so far is progress when it finishes, as is what it passes on. */
   markAccepted(): void {
-    if (!this.#needsProgress) return
+    if (!this.#needsProgress || !this.#hasAny('unfinishedOf')) return
     const { endpoint, inline } = this.#parts
     const threads = this.#allThreads
-    markAccepted(endpoint, inline.host?.actors.values() ?? [], threads)
+    onDemand.markAccepted(endpoint, inline.host?.actors.values() ?? [], threads)
     for (const thread of this.workerThreads) endpoint.notify(thread, 'markAccepted', threads)
     endpoint.peers.flush()
   }

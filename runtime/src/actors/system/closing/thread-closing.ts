@@ -13,7 +13,7 @@ import { HASTY_CLOSE_MS } from '../../services/thread-services.ts'
 import { MAIN, SERVICES_CLOSED } from '../../thread/endpoint.ts'
 import { STOP } from '../../transport/frames.ts'
 import { type Activity, activityOf } from './activity.ts'
-import { markAccepted } from './passed-on.ts'
+import * as onDemand from './on-demand.ts'
 
 /** How long a handler that has outlasted the timeout may still hold up the hooks. */
 export const HANDLER_GRACE_MS = 500
@@ -41,7 +41,7 @@ export function serveClosing(host: Host): void {
   /** When the time of the messages ran out. */
   let cutOffAt: Millis | undefined
   endpoint.serve('markAccepted', (_, threads: number[]) =>
-    markAccepted(endpoint, actors.values(), threads),
+    onDemand.markAccepted(endpoint, actors.values(), threads),
   )
   endpoint.serve('activity', (_, timedOutAt?: Millis): Activity => {
     // Timers no longer fire, so none may count as work while it waits for a broken service.
