@@ -67,7 +67,7 @@ function textMs(text: string): Millis | undefined {
     ms += Number(number) * (unitsMs[unit] ?? Number.NaN)
   }
   // In binary fractions, 4.1 minutes are 245999.99999999997 ms.
-  return Number(ms.toPrecision(15))
+  return Number.isInteger(ms) ? ms : Number(ms.toPrecision(15))
 }
 
 /** `total` would refuse weeks. */
