@@ -11,6 +11,7 @@ import { type Address, labelOf } from '../api/address.ts'
 import type { ActorEvent } from '../api/events.ts'
 import type { RefusalError } from '../api/refusal-error.ts'
 import type { Contents } from '../guards/state-contents.ts'
+import type { UndoLog } from '../life/undo-log.ts'
 import { inEmptyContext } from '../scheduling/async-context.ts'
 import { DROPPED, type FailedHandler, type Frame, type Loss, STOP } from '../transport/frames.ts'
 import type { Peer } from '../transport/peer.ts'
@@ -107,6 +108,8 @@ export class HandlerCall {
   sequel: Sequel | undefined
   /** Only the call of a durable actor has it. */
   outbox: Outbox | undefined
+  /** Likewise, from its first change to a timer, a watch or a child. */
+  undoLog: UndoLog | undefined
   /** The state before the handler, if the guard compares this call. */
   before: Contents | undefined
   /**

@@ -167,7 +167,7 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
       { parent },
     )
     child.start(definition)
-    this.#instance.undoLog?.add(() => finish(child))
+    this.#instance.undoLog?.undos.push(() => finish(child))
     return child.ref
   }
 
@@ -200,14 +200,14 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
     const restarts = (isOptions && 'restarts' in given ? given.restarts : undefined) ?? false
     if (typeof restarts !== 'boolean') throw invalid("'restarts' takes true or false.")
     this.#instance.watches ??= new onDemand.ActorWatches(this.#instance)
-    this.#instance.undoLog?.add(this.#instance.watches.restorerOf(ref))
+    this.#instance.undoLog?.undos.push(this.#instance.watches.restorerOf(ref))
     this.#instance.watches.add(ref, restarts)
   }
 
   unwatch(ref: Ref): void {
     const { watches, undoLog } = this.#instance
     if (watches === undefined) return
-    undoLog?.add(watches.restorerOf(ref))
+    undoLog?.undos.push(watches.restorerOf(ref))
     watches.remove(ref)
   }
 

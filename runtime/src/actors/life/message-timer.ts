@@ -29,7 +29,7 @@ export class MessageTimer {
     this.#instance = instance
     this.#order = order
     this.#start(order.afterMs)
-    instance.undoLog?.timerSet(this)
+    instance.undoLog?.setTimers.push(this)
   }
 
   get isCanceled(): boolean {
@@ -38,7 +38,7 @@ export class MessageTimer {
 
   cancel(): void {
     if (this.standsFor !== undefined) return this.standsFor.cancel()
-    this.#instance.undoLog?.timerCanceled(this)
+    this.#instance.undoLog?.canceledTimers.push(this)
     this.stop()
   }
 
