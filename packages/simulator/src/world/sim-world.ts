@@ -1,4 +1,5 @@
 // A simulated world: the actor system, the parts around it, and the cluster that runs in it.
+
 import { kinds } from '@actorlog/actors'
 import { Cluster, type ClusterEvent } from '@actorlog/broker'
 import { uuidFromBytes } from '@actorlog/bytes'
@@ -11,6 +12,7 @@ import {
   type World,
 } from '@actorlog/chaos/world'
 import type { Address, Clock, Random } from '@actorlog/io-interfaces'
+import { wrapSources } from '@actorlog/io-node/sources/wrapped'
 import { type Delivery, SimulatedSystem } from '@actorlog/runtime'
 import type { Finding } from '@actorlog/simulator-checkers/checkers'
 import { invariants } from '@actorlog/simulator-checkers/invariants'
@@ -79,6 +81,8 @@ export class SimWorld implements World, WorldParts {
 
   /** Creates a world in which nothing is running yet. */
   static async open(plan: Plan, observe?: (delivery: Delivery) => void): Promise<SimWorld> {
+    // For the turns of processes. Within a run, it would wrap the functions that refuse real time, and keep them.
+    wrapSources()
     const kernel = new SystemKernel()
     const activeFaults: ActiveFaults = { acting: () => 'nobody' }
     const disks = openDisks(kernel, nodesOf(plan).length, {

@@ -3,7 +3,6 @@
 import { setImmediate } from 'node:timers'
 import type { ClientDoors } from '@actorlog/client'
 import { current } from '@actorlog/io-node/sources/current'
-import { wrapSources } from '@actorlog/io-node/sources/wrapped'
 import { type TimerFunctions, timerFunctions } from '../../hosted/inside/virtual-timers.ts'
 
 /** A process may begin in a turn, where `Date` is a proxy whose `now` would be taken for the original. */
@@ -41,7 +40,6 @@ export function overridesOf(
   warn: (warning: unknown) => void,
 ): readonly Override[] {
   const { clock, random } = doors
-  wrapSources()
   return [
     ...Object.entries(timersOf(doors)).map(([name, value]): Override => [globalThis, name, value]),
     [Object.getPrototypeOf(performance), 'now', () => clock.now()],
