@@ -11,7 +11,6 @@ import { type Address, labelOf } from '../api/address.ts'
 import type { ActorEvent } from '../api/events.ts'
 import type { RefusalError } from '../api/refusal-error.ts'
 import type { Contents } from '../guards/state-contents.ts'
-import type { UndoLog } from '../life/undo-log.ts'
 import { inEmptyContext } from '../scheduling/async-context.ts'
 import { DROPPED, type FailedHandler, type Frame, type Loss, STOP } from '../transport/frames.ts'
 import type { Peer } from '../transport/peer.ts'
@@ -20,6 +19,7 @@ import { discard, type Packed } from '../values/packed.ts'
 import { codeOf } from '../values/thrown.ts'
 import type { Envelope } from './mailbox.ts'
 import type { Outbox } from './outbox.ts'
+import type { UndoLog } from './undo-log.ts'
 
 /** What a call uses of its thread. */
 export interface AnsweringThread {

@@ -5,13 +5,13 @@ import { labelOf } from '../api/address.ts'
 import type { StopReason } from '../api/stop-reason.ts'
 import type { AnyDefinition, Behavior } from '../definitions/definition.ts'
 import type { HandlerCall } from '../delivery/handler-call.ts'
+import type { UndoLog } from '../delivery/undo-log.ts'
 import type { StateGuard } from '../guards/state-guard.ts'
 import type { PendingTimer } from '../scheduling/timers.ts'
 import type { ActorWatches } from './actor-watches.ts'
 import type { Cell } from './cell.ts'
 import { HandlerContext } from './handler-context.ts'
 import { handlersOn } from './intercepted-handlers.ts'
-import type { UndoLog } from './undo-log.ts'
 
 const TIMERS_MAX = 65_536
 

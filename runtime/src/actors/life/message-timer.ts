@@ -1,7 +1,7 @@
 // A timer of `this.after` or `this.every`, whose message goes to the actor's own mailbox.
-import { isDeepStrictEqual } from 'node:util'
 import type { Millis } from '@actorlog/io-interfaces'
 import { Envelope, type Handler } from '../delivery/mailbox.ts'
+import type { LoggedTimer } from '../delivery/undo-log.ts'
 import type { PendingTimer } from '../scheduling/timers.ts'
 import { pack } from '../values/packed.ts'
 import type { Instance } from './instance.ts'
@@ -16,18 +16,17 @@ export interface TimerOrder {
 }
 
 /** It runs from its construction. */
-export class MessageTimer {
-  /** If a refused call has set this timer in place of another, its handle cancels that other timer. */
-  standsFor: MessageTimer | undefined
+export class MessageTimer implements LoggedTimer {
+  readonly order: TimerOrder
+  standsFor: LoggedTimer | undefined
   readonly #instance: Instance
-  readonly #order: TimerOrder
   #pending: PendingTimer | undefined
   /** Counted, since a refusal takes back only the cancels of its own call. */
   #cancels = 0
 
   constructor(instance: Instance, order: TimerOrder) {
     this.#instance = instance
-    this.#order = order
+    this.order = order
     this.#start(order.afterMs)
     instance.undoLog?.setTimers.push(this)
   }
@@ -54,18 +53,13 @@ export class MessageTimer {
     this.#start(Math.max(0, this.#pending.dueAt - this.#instance.cell.endpoint.clock.now()))
   }
 
-  hasSameMessage(other: MessageTimer): boolean {
-    const [own, its] = [this.#order, other.#order]
-    return own.message === its.message && isDeepStrictEqual(own.args, its.args)
-  }
-
   #start(delayMs: Millis): void {
     this.#pending = this.#instance.startTimer(delayMs, () => this.#due())
   }
 
   #due(): void {
     const { cell } = this.#instance
-    const { message, args } = this.#order
+    const { message, args } = this.order
     const take = (wasStashed: boolean): Handler | undefined => this.#take(wasStashed)
     this.#pending = undefined
     if (cell.host.isClosing) cell.missTimer()
@@ -74,7 +68,7 @@ export class MessageTimer {
   }
 
   #take(wasStashed: boolean): Handler | undefined {
-    const { handler, afterMs, repeats } = this.#order
+    const { handler, afterMs, repeats } = this.order
     if (this.isCanceled || this.#instance.isOver || this.#instance.cell.host.isClosing)
       return undefined
     if (repeats && !wasStashed) this.#start(afterMs)

@@ -1,12 +1,24 @@
 // What one call of a durable actor has done to its timers, children and watches, so that a refusal can take it back.
-import type { MessageTimer } from './message-timer.ts'
+import { isDeepStrictEqual } from 'node:util'
+
+/** What the log uses of a timer. */
+export interface LoggedTimer {
+  /** What it sends. */
+  readonly order: { readonly message: string; readonly args: unknown }
+  readonly isCanceled: boolean
+  /** If a refused call has set this timer in place of another, its handle cancels that other timer. */
+  standsFor: LoggedTimer | undefined
+  cancel(): void
+  stop(): void
+  resume(): void
+}
 
 /** The changes of one call. Few calls are refused, so it only lists them until then. */
 export class UndoLog {
   readonly undos: (() => void)[] = []
-  readonly setTimers: MessageTimer[] = []
+  readonly setTimers: LoggedTimer[] = []
   /** An entry for each cancel. */
-  readonly canceledTimers: MessageTimer[] = []
+  readonly canceledTimers: LoggedTimer[] = []
 
   undo(): void {
     for (const timer of this.setTimers) timer.stop()
@@ -14,9 +26,13 @@ export class UndoLog {
     const staying = new Set(this.canceledTimers.filter(({ isCanceled }) => !isCanceled))
     // A program that sets a timer anew has overwritten its handle of the timer that now stays.
     for (const timer of this.setTimers.toReversed()) {
-      timer.standsFor = staying.values().find((it) => it.hasSameMessage(timer))
+      timer.standsFor = staying.values().find((it) => haveSameMessage(it, timer))
       if (timer.standsFor !== undefined) staying.delete(timer.standsFor)
     }
     for (const undo of this.undos.toReversed()) undo()
   }
+}
+
+function haveSameMessage({ order: one }: LoggedTimer, { order: other }: LoggedTimer): boolean {
+  return one.message === other.message && isDeepStrictEqual(one.args, other.args)
 }
