@@ -8,6 +8,7 @@ import {
   receiveMessageOnPort,
   Worker,
 } from 'node:worker_threads'
+import { emitRedactedWarning } from '@actorlog/io-node/credentials'
 import { threadLimits, threadOptions } from '@actorlog/io-node/thread-options'
 import { wrap } from 'comlink'
 import nodeEndpoint from 'comlink/dist/esm/node-adapter.mjs'
@@ -136,10 +137,13 @@ export class WorkerThread {
 
   /** Lets the thread end by itself. A termination would skip its listeners of 'exit', where a logger flushes. */
   async exit(): Promise<void> {
-    await this.#within(EXIT_MS, this.control.exit())
+    let problem = `did not end within ${EXIT_MS} ms`
+    await this.#within(EXIT_MS, this.control.exit()).catch((error: unknown) => {
+      problem = `have thrown ${describeError(error)}`
+    })
     if (this.#isGone || this.#ending !== undefined) return
-    const text = `The listeners of 'exit' on the thread '${this.#name}' did not end within ${EXIT_MS} ms, and are cut short.`
-    process.emitWarning(text, 'ActorWarning')
+    const text = `The thread '${this.#name}' is ended, as its listeners of 'exit' ${problem}`
+    emitRedactedWarning(text, 'ActorWarning')
   }
 
   async #within(timeoutMs: number, call: Promise<void>): Promise<void> {

@@ -22,13 +22,19 @@ t.test('the exit listeners of each worker run', async (t) => {
   t.same([readFileSync(path, 'utf8'), events], ['exit\nexit\n', []])
 })
 
-t.test('a listener that never ends is cut short, with a warning', async (t) => {
-  const system = await System.start({ workers: 1 })
-  const ref: Ref = await system.spawn(first, 'a')
-  await ref.ask.logAtExit(join(t.testdir(), 'lines'), true)
-  const [[warning]] = await Promise.all([once(process, 'warning'), system.close()])
-  t.match(warning.message, /listeners of 'exit'/)
-})
+for (const [then, text] of [
+  ['spin', /did not end within/],
+  ['throw', /the log is gone/],
+] as const)
+  t.test(`a listener that does not return gives a warning: ${then}`, async (t) => {
+    const system = await System.start({ workers: 1 })
+    const events: unknown[] = []
+    system.watch((event) => events.push(event))
+    const ref: Ref = await system.spawn(first, 'a')
+    await ref.ask.logAtExit(join(t.testdir(), 'lines'), then)
+    const [[warning]] = await Promise.all([once(process, 'warning'), system.close()])
+    t.match([warning.message, events], [text, []])
+  })
 
 t.test('a tell to a closed system rejects, and unawaited ones give one warning', async (t) => {
   const system = await System.start({ workers: 0 })

@@ -52,6 +52,14 @@ const FINISHED: Record<string, (it: Stages) => Promise<unknown>> = {
     await a.tell.work({ takesMs: 300, to: b, copies: COUNT, next: { to: c, next: mail } })
     await b.ask.work({ takesMs: 50 })
   },
+  async 'a handler that waits for many answers'({ a, b, mail }) {
+    await a.tell.work({ takesMs: 100 })
+    await a.tell.work({ takesMs: 200, asks: true, to: b, copies: COUNT, next: mail })
+  },
+  async 'a handler that runs already, and then waits for many answers'({ a, b, mail }) {
+    await a.tell.work({ takesMs: 300, asks: true, to: b, copies: COUNT, next: mail })
+    await b.ask.work({ takesMs: 50 })
+  },
   'deferred work': ({ a, b, mail }) =>
     tellAll(a, { isDeferred: true, takesMs: 300, to: b, next: mail }),
   'a pool': async ({ system, a, mail }) =>

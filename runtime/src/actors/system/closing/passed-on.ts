@@ -46,6 +46,13 @@ class PassedOnWork implements SendObserver {
   readonly #receivers = new Map<string | undefined, Set<string>>()
   readonly #marks = new Map<Unfinished, Map<string, Mark>>()
   readonly #known = new Set<string>()
+  /**
+   * By sender: the routes that its next send extends once more. A handler may wait for what it has sent, and then its
+   * own message does not finish first.
+   */
+  readonly #awaitingSend = new Map<string | undefined, Map<string, Route>>()
+  /** Those whose sender has sent since the last look. */
+  readonly #afterSend: (readonly [sender: string | undefined, routes: Iterable<Route>])[] = []
   /** The calls that were open at the beginning. */
   #earlierCalls: (readonly [Cell, Envelope])[] = []
   /** The routes whose progress the next look passes on. */
@@ -61,7 +68,12 @@ class PassedOnWork implements SendObserver {
   }
 
   begin(): void {
-    for (const each of this.#endpoint.channels.unfinished) this.#mark(each, [each.definition])
+    for (const each of this.#endpoint.channels.unfinished) {
+      const route = [each.definition]
+      this.#mark(each, route)
+      this.#due.set(keyOf(route), route)
+    }
+    for (const [{ parts }] of this.#earlierCalls) this.#awaitSend(undefined, [parts.address.name])
     this.#lookLater()
   }
 
@@ -70,13 +82,26 @@ class PassedOnWork implements SendObserver {
   }
 
   sent(definition: string): void {
-    this.#receivers.getOrInsertComputed(senders.getStore(), () => new Set()).add(definition)
+    const sender = senders.getStore()
+    this.#receivers.getOrInsertComputed(sender, () => new Set()).add(definition)
+    const routes = this.#awaitingSend.get(sender)
+    if (routes === undefined) return
+    this.#awaitingSend.delete(sender)
+    this.#afterSend.push([sender, routes.values()])
+    this.#lookLater()
   }
 
   /** Messages of these routes have finished, on any thread. */
   progressed(routes: readonly Route[]): void {
-    for (const route of routes) this.#extend(route, this.#receivers.get(route.at(-1)))
+    for (const route of routes) {
+      this.#extend(route, this.#receivers.get(route.at(-1)))
+      this.#awaitSend(route.at(-1), route)
+    }
     this.#lookLater()
+  }
+
+  #awaitSend(sender: string | undefined, route: Route): void {
+    this.#awaitingSend.getOrInsertComputed(sender, () => new Map()).set(keyOf(route), route)
   }
 
   #extend(route: Route, receivers: ReadonlySet<string> | undefined): void {
@@ -102,8 +127,8 @@ class PassedOnWork implements SendObserver {
   }
 
   #lookLater(): void {
-    if (this.#isLookDue || this.#marks.size + this.#due.size + this.#earlierCalls.length === 0)
-      return
+    const open = this.#marks.size + this.#earlierCalls.length
+    if (this.#isLookDue || open + this.#due.size + this.#afterSend.length === 0) return
     this.#isLookDue = true
     this.#endpoint.doors.timer(LOOK_MS, () => this.#look()).unref()
   }
@@ -112,6 +137,8 @@ class PassedOnWork implements SendObserver {
     const endpoint = this.#endpoint
     this.#isLookDue = false
     if (endpoint.isClosed || endpoint.channels.observer !== this) return
+    for (const [sender, routes] of this.#afterSend.splice(0))
+      for (const route of routes) this.#extend(route, this.#receivers.get(sender))
     this.#lookAtEarlierCalls()
     this.#lookAtMarks()
     const routes = [...this.#due.values()]
