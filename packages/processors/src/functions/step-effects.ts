@@ -51,8 +51,6 @@ interface OriginHeader {
 interface OutputTime {
   readonly time: number
   readonly isReplaced: boolean
-  /** Whether the sender has given the output any timestamp. */
-  readonly isGiven: boolean
 }
 
 /** Where the outputs of a step come from. */
@@ -183,8 +181,7 @@ export class StepEffects {
     this.#outputs.add(topic, record, timestamp, trace)
     const [, added] = this.#outputs.records.at(-1) ?? []
     const isReplaced = added?.timestamp !== timestamp
-    const isGiven = (record.timestamp ?? undefined) !== undefined
-    this.#times[this.#outputs.records.length - 1] = { time: cause.time, isReplaced, isGiven }
+    this.#times[this.#outputs.records.length - 1] = { time: cause.time, isReplaced }
   }
 
   /** For a tell. A record without an event time gives its tells the time of the clock, as it does its outputs. */
@@ -293,8 +290,8 @@ export class StepEffects {
 
   #handOver(cause: Cause): void {
     for (const [at, [topic, sent]] of this.#outputs.records.splice(0).entries()) {
-      const { time = cause.time, isReplaced = false, isGiven = false } = this.#times[at] ?? {}
-      const original = isGiven ? undefined : this.#expiringTimestampOf(topic, sent)
+      const { time = cause.time, isReplaced = false } = this.#times[at] ?? {}
+      const original = isReplaced ? undefined : this.#expiringTimestampOf(topic, sent)
       const record =
         original === undefined ? sent : { ...sent, timestamp: Math.floor(this.readClock()) }
       const mayChange = !isReplaced && this.destinations.mayReplaceTimestamps(topic)

@@ -181,7 +181,7 @@ export class Source {
     this.#hasWarned = true
     const effect = isIgnored
       ? `That is too far ahead of the clock, so it closes no window of ${owner}.`
-      : `That is ahead of the clock, so it closes only those windows of ${owner} that the clock has passed.`
+      : `That is ahead of the clock, so it closes only those windows of ${owner} that the clock had passed. The others wait for a further record.`
     warn(
       `${raw.topic}-${raw.partition} has the event time ${new Date(time).toISOString()} at offset ${raw.offset}. ${effect} If such times are right, give the processor a 'maxClockSkew' that covers them. In a test, set the option 'now' of withSystem() after them.`,
     )

@@ -75,15 +75,17 @@ t.test('the clock alone closes no window, and the test is told why', async (t) =
 
 const copier = processor('copier', {
   input: views,
-  process(_, { key, value, timestamp, headers }) {
-    if (key === 'given') this.send(copies, { key, value, timestamp })
+  process(_, record) {
+    const { key, value, headers } = record
+    if (key === 'given') this.send(copies, { key, value, timestamp: START - value * DAY + 1 })
+    else if (key === 'whole') this.send(copies, record)
     else this.send(copies, key === 'headers' ? { key, value, headers } : { key, value })
   },
 })
 
 t.test('an output gets the present only if its topic would soon delete it', async (t) => {
   await withSystem({ run: [copier], topics: [views, copies] }, async (test) => {
-    for (const key of ['first', 'plain', 'headers', 'given'])
+    for (const key of ['first', 'plain', 'headers', 'whole', 'given'])
       for (const days of [30, 6.5, 6, 0])
         await test.cluster
           .producer()
@@ -92,7 +94,7 @@ t.test('an output gets the present only if its topic would soon delete it', asyn
     const ages = (await test.records(copies)).map(({ timestamp }) =>
       Math.round((START - +timestamp) / DAY + 0.1),
     )
-    t.same(ages, [0, 0, 6, 0, 0, 0, 6, 0, 0, 0, 6, 0, 30, 7, 6, 0])
+    t.same(ages, [0, 0, 6, 0, 0, 0, 6, 0, 0, 0, 6, 0, 0, 0, 6, 0, 30, 7, 6, 0])
   })()
 })
 
