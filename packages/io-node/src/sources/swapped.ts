@@ -8,6 +8,8 @@ import { current, type ReplayedSources } from './current.ts'
 import { overriding } from './overrides.ts'
 
 const PERFORMANCE: { now(): number } = Object.getPrototypeOf(performance)
+/** As with `--frozen-intrinsics`. */
+const IS_FROZEN = Object.isFrozen(Math)
 
 const uptimeFor = rememberingLast(replayedUptime)
 const randomFor = rememberingLast(replayedRandom)
@@ -52,8 +54,8 @@ export function callWithSources<First, Second, Result>(
   const { prototype } = RealDate
   const ownConstructor = prototype.constructor
   const date = dateFor(RealDate)
-  // Otherwise the globals are replaced already.
-  const swaps = date !== RealDate
+  // Otherwise the globals are replaced already, or cannot be.
+  const swaps = date !== RealDate && !IS_FROZEN
   if (swaps) {
     globalThis.Date = date
     prototype.constructor = date

@@ -7,16 +7,18 @@ import { CLOCKS } from './clocks.ts'
 import { current } from './current.ts'
 import type { AnyFunction, Source } from './source.ts'
 
+let isSynced = false
+
 /** Wraps each source that is not wrapped. A test's mocks may have taken a wrapper away since the last call. */
 export function wrapSources(): void {
   // A mock that was restored may have left a copy, which would hide each replacement on the prototype.
   if (performance.now === Object.getPrototypeOf(performance).now)
     Reflect.deleteProperty(performance, 'now')
-  let hasChanged = false
-  for (const source of CLOCKS) hasChanged = wrap(source) || hasChanged
-  for (const source of CHANCE) hasChanged = wrap(source) || hasChanged
-  // Not every runtime has that function.
-  if (hasChanged) nodeModule.syncBuiltinESMExports?.()
+  for (const source of CLOCKS) wrap(source)
+  for (const source of CHANCE) wrap(source)
+  // Only once, as it would also give named imports a test's mocks for good. Not every runtime has that function.
+  if (!isSynced) nodeModule.syncBuiltinESMExports?.()
+  isSynced = true
 }
 
 /** The function of Node that a wrapper stands for. */
@@ -24,20 +26,19 @@ export function unwrapped<Wrapper extends object>(wrapper: Wrapper): Wrapper {
   return (current.originals.get(wrapper) ?? wrapper) as Wrapper
 }
 
-/** Returns whether it has changed anything. */
-function wrap(source: Source): boolean {
+function wrap(source: Source): void {
   const { key, isGetter } = source
   const owner = source.owner()
-  if (owner === undefined) return false
+  if (owner === undefined) return
   const real: AnyFunction | undefined = isGetter
     ? Reflect.getOwnPropertyDescriptor(owner, key)?.get
     : Reflect.get(owner, key)
-  if (typeof real !== 'function' || current.originals.has(real)) return false
+  if (typeof real !== 'function' || current.originals.has(real)) return
   // The wrapper inherits the function's members, such as those of a mock, and its name and length.
   const wrapper: AnyFunction = Object.setPrototypeOf(source.wrap(real), real)
   Reflect.deleteProperty(wrapper, 'name')
   Reflect.deleteProperty(wrapper, 'length')
   current.originals.set(wrapper, real)
-  if (isGetter) return Reflect.defineProperty(owner, key, { get: wrapper })
-  return Reflect.defineProperty(owner, key, { value: wrapper, writable: true, configurable: true })
+  if (isGetter) Reflect.defineProperty(owner, key, { get: wrapper })
+  else Reflect.defineProperty(owner, key, { value: wrapper, writable: true, configurable: true })
 }
