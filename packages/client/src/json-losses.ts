@@ -1,9 +1,11 @@
 // Says which values the JSON codecs write, with a schema and without: JSON's own data, what `toJSON` turns into such
 // data, and instances whose data is all in their own fields. It runs for each value, so plain data costs one pass
 // without allocations, and the path is put together only on the way back from a loss.
+
 import { types } from 'node:util'
 import { hiddenDataOf } from '@actorlog/io-node/hidden-data'
 import { isPlainPrototype } from '@actorlog/io-node/plain-prototype'
+import { PAIRS_FIELD } from '@actorlog/io-node/record-headers'
 
 interface Loss {
   readonly what: string
@@ -61,6 +63,11 @@ function lossOfObject(object: object, maps: Maps): Loss | undefined {
   for (const key in object) {
     const field: unknown = (object as Record<string, unknown>)[key]
     if (typeof field === 'string') continue
+    if (key === PAIRS_FIELD)
+      return lost(
+        "a spread of a record's headers",
+        'write Object.fromEntries(record.headers) in its place',
+      )
     const loss = lossIn(field, key, maps)
     if (loss !== undefined && Object.hasOwn(object, key)) return within(key, loss)
   }

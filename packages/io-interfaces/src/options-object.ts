@@ -5,7 +5,8 @@
  * Such a value has no fields, so it would pass for the defaults.
  */
 export function builtInClassOf(given: unknown): string | undefined {
-  if (typeof given !== 'object' || given === null) return undefined
+  // An AbortController or a Request serves as options that have a signal.
+  if (typeof given !== 'object' || given === null || 'signal' in given) return undefined
   const name = Object.prototype.toString.call(given).slice('[object '.length, -1)
   return name === 'Object' || name === 'Module' ? undefined : name
 }

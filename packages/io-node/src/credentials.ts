@@ -5,6 +5,7 @@ import {
   entriesOf,
   fieldOf,
   fieldsOf,
+  inheritedFieldsOf,
   isError,
   messageOf,
   nameOf,
@@ -136,9 +137,10 @@ function copyOf(value: unknown, outer: readonly unknown[], left: Copying): unkno
     if ('args' in value && /^(?:auth|hello)$/i.test(String(Object(value).name)))
       return { name: Object(value).name, args: hidden(copyOf(value.args, path, left)) }
     const fields = entriesOf(value).map(([key, item]) => [key, field(key, item)])
-    return fields.length === 0 && 'status' in value
-      ? responseOf(value, field)
-      : Object.fromEntries(fields)
+    if (fields.length > 0) return Object.fromEntries(fields)
+    if ('status' in value) return responseOf(value, field)
+    // The data of a URL or of Headers is hidden, and their description might show a credential.
+    return isPlainObject(value) ? {} : `[${Object(value).constructor.name}]`
   } catch {
     // A getter or a Proxy has thrown.
     return '[Object]'
@@ -194,7 +196,11 @@ function errorCopy(error: Error, field: Field): Error {
   // The names of its fields tell the secrets of a message that is an object.
   const texts = { name: nameOf(error), message: message ?? messageOf(error), stack: stackOf(error) }
   const enumerable = new Set(Object.keys(error))
-  for (const [key, item] of [...Object.entries(texts), ...fieldsOf(error)]) {
+  for (const [key, item] of [
+    ...Object.entries(texts),
+    ...inheritedFieldsOf(error),
+    ...fieldsOf(error),
+  ]) {
     const value = field(key, item)
     Object.defineProperty(copy, key, { value, enumerable: enumerable.has(key), configurable: true })
   }

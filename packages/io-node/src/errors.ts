@@ -115,3 +115,26 @@ function attempt<Result>(read: () => Result): Result | undefined {
     return undefined
   }
 }
+
+const NOT_INHERITED: readonly string[] = ['constructor', 'name', 'message', 'stack']
+
+/** The getters and the data of an error's classes that have a value for it, other than its name, message and stack. */
+export function inheritedFieldsOf(
+  error: Error,
+  classes: () => readonly object[] = () => prototypesOf(error),
+): Field[] {
+  const keys = new Set(attempt(() => classes().flatMap((each) => Object.getOwnPropertyNames(each))))
+  return [...keys].flatMap((key): Field[] => {
+    const isInherited = !NOT_INHERITED.includes(key) && !hasField(error, key)
+    const value = isInherited ? fieldOf(error, key) : undefined
+    return value === undefined || typeof value === 'function' ? [] : [[key, value, false]]
+  })
+}
+
+/** Without that of `Object`, and that of a `DOMException`, which holds the names of all its codes. */
+function prototypesOf(object: object): object[] {
+  const prototype: object | null = Object.getPrototypeOf(object)
+  if (prototype === null || Object.getPrototypeOf(prototype) === null) return []
+  if (Object.hasOwn(prototype, 'ABORT_ERR')) return []
+  return [prototype, ...prototypesOf(prototype)]
+}

@@ -17,9 +17,10 @@ export interface UnreadHeaders {
 
 /**
  * The one own field of headers, with all their pairs. So whatever reads fields sees them: a comparison, a spread and
- * `structuredClone`. The producer refuses an object that a spread has given this field.
+ * `structuredClone`. The producer and the JSON codecs refuse an object that a spread has given this field. So does an
+ * HTTP client, as no header may have this name.
  */
-export const PAIRS_FIELD = '$actorlog.headers'
+export const PAIRS_FIELD = '[...headers]'
 
 /** A getter, as most headers are never read. */
 const pairsField: PropertyDescriptor = {

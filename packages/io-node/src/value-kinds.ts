@@ -1,7 +1,7 @@
 // The one table of the kinds of value. Messages, stored values, their hashes and the texts that show them all ask it
 // what an object is. An object that no row allows is an 'instance'.
 import { types } from 'node:util'
-import { fieldsOf, isError, nameOf } from './errors.ts'
+import { fieldsOf, inheritedFieldsOf, isError, nameOf } from './errors.ts'
 import { isPlainPrototype } from './plain-prototype.ts'
 import { isRecordHeaders } from './record-headers.ts'
 import { isTemporal } from './temporal-values.ts'
@@ -99,7 +99,8 @@ export function isBareError(error: Error): boolean {
     types.isNativeError(error) &&
     BUILT_IN_ERROR.test(nameOf(error)) &&
     fieldsOf(error).every(([key, value]) => key === 'cause' || value === undefined) &&
-    (Object.hasOwn(error, 'message') || !error.message)
+    (Object.hasOwn(error, 'message') || !error.message) &&
+    inheritedFieldsOf(error).length === 0
   )
 }
 

@@ -240,6 +240,7 @@ t.test('a duration in the place of an options object is refused', async (t) => {
   await using cluster = await Cluster.start()
   await using system = await System.start({ workers: 0 })
   const ref = await system.spawn(failing, 'a')
+  t.same(await cluster.admin.listTopics(new AbortController()), [])
   for (const wrong of [seconds(5), new Date(), AbortSignal.abort()] as never[]) {
     t.throws(() => ref.with(wrong), { code: 'ACTOR_INVALID_ARGUMENT' })
     await t.rejects(cluster.admin.listTopics(wrong), { code: 'INVALID_ARGUMENT' })

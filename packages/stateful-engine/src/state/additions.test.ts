@@ -1,7 +1,7 @@
 // The kinds that V8's format lacks: Temporal values, the headers of records, and errors with fields.
 import { readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
-import { RecordHeaders } from '@actorlog/client'
+import { codec, RecordHeaders } from '@actorlog/client'
 import { withoutCredentials } from '@actorlog/io-node/credentials'
 import { areEqualValues } from '@actorlog/io-node/inspect-values'
 import { ActorError, packThrown, RefusalError, unpackThrown } from '@actorlog/runtime/actors'
@@ -243,4 +243,41 @@ t.test('headers are compared by their pairs', async (t) => {
       headers().map((_, its) => its === at),
     )
   t.equal(`${copyOf(headersOf(['a', 'text'])).getAll('a')[0]}`, 'text')
+})
+
+t.test('an error keeps what only its class holds, and names what it cannot keep', async (t) => {
+  class Missing extends Error {
+    readonly #status = 404
+    get status() {
+      return this.#status
+    }
+  }
+  class Declined extends Error {}
+  Object.assign(Declined.prototype, { code: 'DECLINED' })
+  t.equal(copyOf(new Missing('no')).status, 404)
+  t.match(decodeValue(encodeState({ error: new Declined('no') }, 'a')), {
+    error: { code: 'DECLINED' },
+  })
+  t.match(copyOf(Object.assign(new Error('no'), { url: new URL('http://localhost/') })), {
+    url: '[URL]',
+  })
+})
+
+t.test('an addition with holes is damaged, however long it claims to be', async (t) => {
+  const length = [0xfe, 0xff, 0xff, 0xff, 0x0f]
+  const holes = [0x61, ...length, 0x40, 0, ...length]
+  for (const [type, parts] of [
+    [64, holes],
+    [65, holes],
+    [66, [0x41, 2, ...holes, ...holes, 0x24, 0, 2]],
+  ] as const) {
+    const error = thrownBy(String.fromCharCode(0xff, 15, 0x5c, type, 0, ...parts, 0))
+    t.same([Object(error).code, isFromNewerCode(error)], ['ACTOR_NOT_ENCODABLE', false])
+  }
+})
+
+t.test('a spread of headers is refused where its names would be lost', async (t) => {
+  const spread: object = { ...headersOf(['tenant', 'north']) }
+  t.throws(() => new Headers(Object(spread)), { message: containing('[...headers]') })
+  t.throws(() => codec.json().encode({ spread }), { message: containing('Object.fromEntries') })
 })

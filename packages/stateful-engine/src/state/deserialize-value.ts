@@ -248,7 +248,9 @@ class Reader {
     // It gets its number before its parts do, although it is made after them.
     const number = this.#objects.push(undefined) - 1
     const parts = this.value()
-    if (!Array.isArray(parts)) fail('a value lacks its parts')
+    // A few bytes can claim billions of holes, which the maker would visit.
+    if (!isDense(parts) || parts.some((it) => Array.isArray(it) && !isDense(it)))
+      fail('a value lacks its parts')
     try {
       const made = make(parts as never)
       this.#objects[number] = made
@@ -328,6 +330,10 @@ class Reader {
     this.#at += length
     return this.#at - length
   }
+}
+
+function isDense(value: unknown): value is unknown[] {
+  return Array.isArray(value) && Object.keys(value).length === value.length
 }
 
 function define(object: object, key: string | number, value: unknown, enumerable: boolean): void {

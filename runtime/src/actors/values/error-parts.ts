@@ -6,6 +6,7 @@ import {
   fieldOf,
   fieldsOf,
   hasField,
+  inheritedFieldsOf,
   inspected,
   isError,
   itemsOf,
@@ -50,7 +51,6 @@ const CLASSES: ReadonlyMap<string, Make> = new Map<string, Make>([
 const DOM_CLASSES: readonly string[] = ['DOMException', 'QuotaExceededError']
 /** An error that merely has such a name does not get the class. */
 const NOT_BY_NAME: readonly string[] = [...DOM_CLASSES, 'RefusalError']
-const NOT_INHERITED: readonly string[] = ['constructor', 'name', 'message', 'stack']
 
 /** The class for an error of which only the name is known, and whether it is a refusal. */
 export function classNamed(name: string, isRefused: boolean): string {
@@ -92,14 +92,9 @@ export function partsOfError(error: Error): ErrorParts {
   if (hasField(error, 'name') || (!isDom && name !== className)) add('name', name)
   // A new error has the members of its class, except for a `quota`, which its constructor is not given.
   const lost = className === 'QuotaExceededError' ? prototypes : prototypes.slice(0, -1)
-  for (const key of new Set(lost.flatMap((each) => Object.getOwnPropertyNames(each)))) {
-    const isInherited = !NOT_INHERITED.includes(key) && !hasField(error, key)
-    const value = isInherited ? fieldOf(error, key) : undefined
-    if (value !== undefined && typeof value !== 'function') add(key, value)
-  }
   return [
     [className, name, message],
-    [...fields, ...fieldsOf(error)],
+    [...fields, ...inheritedFieldsOf(error, () => lost), ...fieldsOf(error)],
   ]
 }
 

@@ -2,10 +2,12 @@
 
 import { eventually } from '@actorlog/assert/eventually'
 import { ODD_ERRORS, throwOdd } from '@actorlog/assert/odd-errors'
+import { withoutCredentials } from '@actorlog/io-node/credentials'
 import t from 'tap'
 import { isAboutSpeed } from '../api/events.ts'
 import { oddThrower } from '../fixtures/odd-thrower.ts'
 import { type ActorEvent, actor, codeOf, type Ref, System } from '../index.ts'
+import { packThrown, unpackThrown } from './thrown.ts'
 
 const NAMES = Object.keys(ODD_ERRORS)
 const outcomeOf = (asked: Promise<unknown>) => asked.catch(codeOf)
@@ -87,4 +89,14 @@ await t.test('a decider may throw one too', async (t) => {
     t.equal(await outcomeOf(ref.ask.now(name)), 'ACTOR_FAILED')
     t.equal(await ref.ask.ping(), 'answers')
   }
+})
+
+t.test('a thrown error keeps what only its class holds', async (t) => {
+  class Missing extends Error {
+    get status() {
+      return 404
+    }
+  }
+  for (const error of [new Missing('no'), withoutCredentials(new Missing('no'))])
+    t.equal(Object(unpackThrown(packThrown(error))).status, 404)
 })

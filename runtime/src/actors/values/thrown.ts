@@ -3,6 +3,7 @@
 import {
   fieldOf,
   fieldsOf,
+  inheritedFieldsOf,
   inspected,
   isError,
   itemsOf,
@@ -42,7 +43,7 @@ export function packThrown(thrown: unknown, refs?: RefTable): Thrown {
     if (items?.some(isError)) return { errors: items.map(inner) }
     if (!isError(value)) return { value: carriedOrDescribed(value, refs, outer.length > 0) }
     if (--errorsLeft < 0) return { value: messageOf(value) }
-    const fields = fieldsOf(value).map(
+    const fields = [...inheritedFieldsOf(value), ...fieldsOf(value)].map(
       ([key, it, enumerable]) => [key, inner(it), enumerable] as const,
     )
     return { name: nameOf(value), message: messageOf(value), stack: stackOf(value), fields }
