@@ -1,5 +1,6 @@
 // After a refusal, a durable actor is as it was before that call. In virtual time.
 
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Duration } from '@actorlog/client'
 import {
   type ActorContext,
@@ -92,6 +93,20 @@ for (const kind of ['states', 'events', 'no change'] as const) {
     await Promise.all([accept(), refuse(), t.rejects(ref.ask.refuse(), REFUSAL), accept()])
     t.same(await ref.ask.items(), [1, 1])
     t.same(seen, [{ items: [1, 1] }])
+  })
+
+  test('a handle that has replaced another cancels the timer that stays', async (t, parts) => {
+    const { accept, refuse, advance, heard } = parts
+    let timer: Timer | undefined
+    const renew = (revision: string) => (self: ActorContext) => {
+      timer?.cancel()
+      timer = self.after('60s', 'ring', revision)
+    }
+    await accept(renew('first'))
+    await refuse(renew('second'))
+    await accept(() => timer?.cancel())
+    await advance('2m')
+    t.same(heard, [])
   })
 
   test('timers keep their times, and those of the refused call never fire', async (t, parts) => {
@@ -197,7 +212,7 @@ t.test('a refusal keeps the constants and the input that events were applied to'
   })()
 })
 
-t.test("a callback's event is written, also while a refusal is undone", async (t) => {
+t.test("a callback's event is written once, before, during and after a refusal", async (t) => {
   let later = (_: number): void => {}
   const meter = actor('meter', {
     journal: 'meters',
@@ -213,6 +228,10 @@ t.test("a callback's event is written, also while a refusal is undone", async (t
         this.persist(100)
         throw new RefusalError('no')
       },
+      async refuseLater() {
+        await sleep(500)
+        throw new RefusalError('no')
+      },
       get: (state) => state.n,
     },
   })
@@ -221,7 +240,15 @@ t.test("a callback's event is written, also while a refusal is undone", async (t
     await t.rejects(ref.ask.refuse(), REFUSAL)
     later(1)
     await advance('1s')
+    await Promise.all([t.rejects(ref.ask.refuse(), REFUSAL), later(2)])
+    await advance('1s')
+    const refused = t.rejects(ref.ask.refuseLater(), REFUSAL)
+    await advance('100ms')
+    later(4)
+    await Promise.all([refused, advance('1s')])
+    await t.rejects(ref.ask.refuse(), REFUSAL)
+    await advance('1s')
     await system.stop(ref)
-    t.equal(await (await system.spawn(meter, 'a')).ask.get(), 1)
+    t.equal(await (await system.spawn(meter, 'a')).ask.get(), 7)
   })()
 })
