@@ -138,8 +138,11 @@ t.test('a retry starts the children that a throw has left out, and names the oth
   await run.start()
   await run.signal('go')
   isMended = true
-  t.same(told(await run.send('retry')), ['start'])
-  t.match(run.state.warnings?.at(-1), /gave up the child 'cancelled'/)
+  t.same(told(await run.send('retry')), ['retry', 'start'])
+  await traced(async () => {
+    await ended(run, 1, thrownOutcome(new ActorError('ACTOR_CANCELLED', 'no')))
+  })
+  t.match(run.state.warnings?.join(), /gave up the child 'cancelled'/)
   t.match(run.state, { status: 'waiting', open: [{ name: 'left out' }] })
   t.same(told(await run.send('cancel', null)), ['cancel'])
 })

@@ -1,12 +1,20 @@
 // The messages between a run and its children, its parents, and the other runs that it calls. Pure.
-import { ActorError } from '@actorlog/runtime/actors'
+import { ActorError, codeOf, unpackThrown } from '@actorlog/runtime/actors'
 import { decodeValue } from '@actorlog/stateful-engine/state/values'
-import { type Call, keyOf, targetOf } from '../function/calls.ts'
+import { type Call, describeCall, keyOf, targetOf } from '../function/calls.ts'
+import type { End } from '../function/execution.ts'
 import { recordOf, sentValueOf } from '../replay/differences.ts'
 import { PARENTS_MAX } from '../store/limits.ts'
-import { type Entry, type Outcome, type Parent, thrownOutcome } from '../store/records.ts'
+import {
+  type ChildOutcome,
+  type Entry,
+  type Outcome,
+  type Parent,
+  thrownOutcome,
+  unfinishedOutcome,
+} from '../store/records.ts'
 import type { Changes } from './changes.ts'
-import { awaitsRetry } from './failed-runs.ts'
+import { awaitsRetry, isUnfinished } from './failed-runs.ts'
 
 /** Starts a child, or makes a send. */
 export function callRun(
@@ -40,9 +48,45 @@ export function cancelChild(changes: Changes, entry: Entry): void {
   changes.save(Object.assign(entry, { cancellation: 'sent' }))
 }
 
-/** The parent takes back the child's error, so the child is retried too. */
+/** The child is retried with its parent. One that was told to cancel may have ended before that, so it is asked too. */
 export function retryChild(changes: Changes, entry: Entry): void {
-  if (entry.child !== undefined) changes.tell(entry.child, 'retry', [asParent(changes, entry)])
+  if (entry.child === undefined) return
+  changes.tell(entry.child, 'retry', [asParent(changes, entry)])
+  if (entry.cancellation !== undefined) entry.retriedAfter = 'cancellation'
+  entry.retriedAfter ??= 'failure'
+  delete entry.cancellation
+  changes.save(entry)
+}
+
+/** A retried child goes on if the run awaits a retry again, or each retry could cancel more of the work. */
+export function outlivesFailure({ retriedAfter }: Entry, end: End): boolean {
+  return retriedAfter !== undefined && isUnfinished(end)
+}
+
+/** What the function gets for the outcome of a child. */
+export function childOutcome(
+  changes: Changes,
+  entry: Entry,
+  { wasCancelled, ...outcome }: ChildOutcome,
+): Outcome {
+  if (entry.retriedAfter !== 'cancellation') return outcome
+  const isCancelled =
+    wasCancelled ||
+    ('error' in outcome && codeOf(unpackThrown(outcome.error)) === 'ACTOR_CANCELLED')
+  if (!isCancelled) return outcome
+  // The function may catch the error, and the run would then complete without the child.
+  changes.warn(givenUpText(changes, entry), 'warning')
+  return givenUpOutcome(changes, entry)
+}
+
+/** Of a child that the run's failure has cancelled. To start it again could repeat its finished steps. */
+export function givenUpOutcome(changes: Changes, entry: Entry): Outcome {
+  const error = new ActorError('ACTOR_CANCELLED', givenUpText(changes, entry))
+  return unfinishedOutcome(thrownOutcome(error))
+}
+
+function givenUpText({ label }: Changes, entry: Entry): string {
+  return `When ${label} failed, it gave up ${describeCall(entry)}, which a retry cannot bring back. Start a new id instead.`
 }
 
 export function addParent(changes: Changes, parent: Parent, isStarter: boolean): void {
@@ -66,7 +110,8 @@ export function mayCancel(changes: Changes, parent: Parent): boolean {
 }
 
 export function answerParent(changes: Changes, parent: Parent, result: Outcome): void {
-  const outcome: Outcome = awaitsRetry(changes) ? { ...result, awaitsRetry: true } : result
+  let outcome: ChildOutcome = awaitsRetry(changes) ? unfinishedOutcome(result) : result
+  if (changes.run.state.cancellation === 'thrown') outcome = { ...outcome, wasCancelled: true }
   changes.tell(parent, 'childEnded', [parent.token, parent.number, outcome])
 }
 

@@ -71,6 +71,17 @@ t.test('a refusal, a cancellation, an ask and an earlier run fail nothing', asyn
     t.same((await run.signal('close')).result, { value: 5 })
 })
 
+t.test('the warning says whether the run will fail, and how to turn a signal down', async (t) => {
+  const failing = await billOf({ error: new TypeError('a bug') })
+  t.match(failing.state.warnings, [/a bug.*will fail at its end.*RefusalError/])
+  const refusing = await billOf({ error: new RefusalError('too much') })
+  const earlier = await billOf({ error: new TypeError('a bug') }, [])
+  delete earlier.state.hasStrictRules
+  await earlier.signal('add', 7)
+  for (const { state } of [refusing, earlier])
+    t.match(state.warnings, [/^The handler of the signal 'add' has failed: [^.]*$/])
+})
+
 t.test('a cancellation ends the run, and neither a refusal nor continueAsNew does', async (t) => {
   const error = new TypeError('a bug')
   const cancelled = await billOf({ error })

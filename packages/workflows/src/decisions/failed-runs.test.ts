@@ -95,6 +95,8 @@ t.test('a run that has failed in an earlier release stays only after a failed st
   const cases = [
     ['passed on', down, (error: unknown) => error, false],
     ['quoted', down, (error: unknown) => new Error(`no mail: ${error}`), false],
+    ['a refusal as its cause', down, () => wrapped(refusal), false],
+    ["a refusal as the step's cause", thrownOutcome(wrapped(refusal)), (it: unknown) => it, false],
     ['refused by the function', down, () => refusal, true],
     ['refused by the step', thrownOutcome(refusal), () => new Error('no mail'), true],
     ['its own error', {}, () => new TypeError('a bug'), true],
@@ -109,6 +111,20 @@ t.test('a run that has failed in an earlier release stays only after a failed st
     delete run.state.awaitsRetry
     delete run.state.hasStrictRules
     t.equal((await run.send('expire')).isDeleted, isDeleted, name)
+  }
+})
+
+t.test("an unawaited step's wrapped refusal is a warning, and hides no outage", async (t) => {
+  for (const outcome of [{}, down]) {
+    const body: Run = function () {
+      for (const name of ['card', 'mail']) void this.step(name, nothing)
+    }
+    const run = storedRun(body, { keepMs: undefined })
+    await run.start()
+    await run.finish(1, thrownOutcome(wrapped(refusal)))
+    await run.finish(2, outcome)
+    if (outcome === down) t.match(run.state, { status: 'failed', error: 'down', awaitsRetry: true })
+    else t.match(run.state, { status: 'completed', warnings: [/never awaited the step 'card'/] })
   }
 })
 

@@ -11,7 +11,6 @@ import { codeOf, invalid, messageOf, unpackThrown } from '@actorlog/runtime/acto
 import { summaryOf, summaryWithCauses } from '@actorlog/stateful-engine/messages/outcomes'
 import { keyOf } from '../function/calls.ts'
 import type { End } from '../function/execution.ts'
-import { isFinal } from '../store/final-errors.ts'
 import type { RunMessage } from '../store/kind.ts'
 import {
   type BufferedSignal,
@@ -24,8 +23,8 @@ import {
   thrownOutcome,
 } from '../store/records.ts'
 import { type Changes, CONTINUATION, EXPIRY } from './changes.ts'
-import { addParent, answerParent, cancelChild, mayCancel } from './children.ts'
-import { awaitsRetry, waitingSignalText } from './failed-runs.ts'
+import { addParent, answerParent, cancelChild, mayCancel, outlivesFailure } from './children.ts'
+import { awaitsRetry, isUnfinished, waitingSignalText } from './failed-runs.ts'
 import { clearJournal, reopenFailedSteps } from './journal.ts'
 import {
   carrySignalsOver,
@@ -126,7 +125,7 @@ function reportWaiting({ mistakes, label, run }: Changes, signal: string): void 
 /** The function is over. `open` has the entries that it leaves. */
 export function finish(changes: Changes, end: End, open: Iterable<Entry>): void {
   const { state, now } = changes.run
-  for (const entry of open) abandon(changes, entry)
+  for (const entry of open) abandon(changes, entry, end)
   changes.isFunctionOver = true
   state.open = []
   delete state.isFinishing
@@ -140,7 +139,7 @@ export function finish(changes: Changes, end: End, open: Iterable<Entry>): void 
     const text = `${changes.label} has failed: ${summaryOf(messageOf(cause))}`
     state.status = isCancelled ? 'cancelled' : 'failed'
     state.error = isCancelled ? null : summaryWithCauses(cause)
-    if (!isCancelled) state.awaitsRetry = end.awaitsRetry ?? !isFinal(cause)
+    if (!isCancelled) state.awaitsRetry = end.awaitsRetry ?? isUnfinished(end)
     result = isCancelled ? { error: end.error } : failedOutcome(text, end.error)
   }
   // Only a retry needs it.
@@ -199,10 +198,10 @@ function startBySignal(changes: Changes): void {
   changes.timers.set(EXPIRY, null)
 }
 
-/** The function will not get this entry's outcome. */
-export function abandon(changes: Changes, entry: Entry): void {
+/** The function will not get this entry's outcome. `end` is given if the function has ended. */
+export function abandon(changes: Changes, entry: Entry, end: End = {}): void {
   if (entry.dueAt !== undefined) changes.timers.set(entry.number, null)
-  cancelChild(changes, entry)
+  if (!outlivesFailure(entry, end)) cancelChild(changes, entry)
 }
 
 function isActive({ status }: RunState): boolean {
@@ -230,9 +229,11 @@ function beginAgain(changes: Changes, input: Outcome): void {
 
 function retry(changes: Changes, parent: Parent | undefined): void {
   const { status } = changes.run.state
-  if (status === 'failed') reopen(changes)
+  // A parent takes a final answer as it is. Only a person retries a run that has refused.
+  const isReopened = parent === undefined ? status === 'failed' : awaitsRetry(changes)
+  if (isReopened) reopen(changes)
   if (parent === undefined) return
-  if (status !== 'notStarted') return addParent(changes, parent, status === 'failed')
+  if (status !== 'notStarted') return addParent(changes, parent, isReopened)
   // To start it again would repeat its finished steps.
   const deleted = invalid(`${changes.label} has been deleted, so it cannot be retried.`)
   answerParent(changes, parent, thrownOutcome(deleted))

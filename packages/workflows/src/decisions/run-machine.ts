@@ -8,7 +8,7 @@
 //   working ──cancel──▶ cancelling ──nothing runs: the error is thrown──▶ working
 //      └──the function ends, and nothing goes on beside it──▶ ending ──no uncancellable step is left──▶ over
 
-import { ActorError, unpackThrown } from '@actorlog/runtime/actors'
+import { unpackThrown } from '@actorlog/runtime/actors'
 import { summaryWithCauses } from '@actorlog/stateful-engine/messages/outcomes'
 import {
   type Call,
@@ -23,7 +23,15 @@ import { OpenEntries, type OpenEntry } from '../replay/open-entries.ts'
 import type { EndedAttempt, RunMessage } from '../store/kind.ts'
 import { type Entry, type Outcome, type RunState, thrownOutcome } from '../store/records.ts'
 import { Changes, type RunInput } from './changes.ts'
-import { callRun, cancelChild, cancelledOutcome, retryChild } from './children.ts'
+import {
+  callRun,
+  cancelChild,
+  cancelledOutcome,
+  childOutcome,
+  givenUpOutcome,
+  outlivesFailure,
+  retryChild,
+} from './children.ts'
 import { withUnhandled } from './failed-runs.ts'
 import { addEntries, endEntry, fullError, isReserveUsed } from './journal.ts'
 import { abandon, accept, finish, startsRun } from './lifecycle.ts'
@@ -114,7 +122,7 @@ export class RunMachine {
     const { end } = report
     this.#note(report)
     if (message !== undefined) this.#apply(message, report)
-    if (end !== undefined && this.#phase !== 'ending' && !this.#workGoesOn(report)) this.#end()
+    if (end !== undefined && this.#phase !== 'ending' && !this.#workGoesOn(report)) this.#end(end)
     const refusal = addEntries(changes, report.calls, (entry, call) => {
       const repeats = this.#open.leftOut.get(callId(entry))
       if (repeats !== undefined) entry.repeats = repeats
@@ -164,7 +172,8 @@ export class RunMachine {
       if (open !== undefined) this.#attempted(open, args[0])
     } else if (type === 'childEnded') {
       const open = find(args[1], args[0])
-      if (open !== undefined && this.#goesOn(open)) this.#due.push([open, args[2]])
+      if (open !== undefined && this.#goesOn(open))
+        this.#due.push([open, childOutcome(changes, open.entry, args[2])])
       else if (open !== undefined) changes.save(Object.assign(open.entry, { cancellation: 'done' }))
     } else if (type === 'due') {
       const open = find(args[0], this.#state.token)
@@ -213,15 +222,9 @@ export class RunMachine {
     if (entry.type === 'step') this.changes.setDue(entry, undefined)
     else if (!this.#hadFailed || isLeft) return
     else if (entry.child === undefined || !this.#goesOn(open)) this.#begin(open)
-    else if (entry.type === 'child' && entry.cancellation === undefined)
+    else if (entry.type === 'child' && (entry.cancellation === undefined || !open.call.hasLost))
       retryChild(this.changes, entry)
-    else {
-      // To start it again could repeat its finished steps.
-      const text = `When ${this.changes.label} failed, it gave up ${describeCall(entry)}, which a retry cannot bring back. Start a new id instead.`
-      this.#due.push([open, thrownOutcome(new ActorError('ACTOR_CANCELLED', text))])
-      // Nothing may await the child, and the run would then complete without it.
-      if (this.#state.hasStrictRules && !open.call.hasLost) this.changes.warn(text, 'warning')
-    }
+    else this.#due.push([open, givenUpOutcome(this.changes, entry)])
   }
 
   #begin(open: OpenEntry): void {
@@ -285,11 +288,11 @@ export class RunMachine {
     )
   }
 
-  #end(): void {
+  #end(end: End): void {
     this.#state.endedAfter = this.#state.outcomes
     this.#reviewSteps()
     for (const open of this.#open.all.values())
-      if (!this.#goesOn(open)) abandon(this.changes, open.entry)
+      if (!this.#goesOn(open)) abandon(this.changes, open.entry, end)
   }
 
   #finish(end: End, report: Report): undefined {
@@ -297,7 +300,10 @@ export class RunMachine {
     const { changes } = this
     const open = [...this.#open.all.values()]
     const { endedAfter = 0 } = this.#state
-    const left = open.filter(({ call }) => !call.hasLost && signalsOf(call).length === 0)
+    const left = open.filter(
+      ({ call, entry }) =>
+        !call.hasLost && signalsOf(call).length === 0 && !outlivesFailure(entry, end),
+    )
     // A sleep or a condition in the background is left on purpose, unless it was called only just now.
     const isWork = ({ type, after }: Entry): boolean =>
       type === 'step' || type === 'child' || after >= endedAfter

@@ -16,6 +16,7 @@ import {
   thrownOutcome,
 } from '../store/records.ts'
 import type { Changes } from './changes.ts'
+import { failsRun } from './failed-runs.ts'
 import { endEntry, newEntry } from './journal.ts'
 
 /** Begins the id of an ask with an idempotency key. */
@@ -24,6 +25,7 @@ const KEYED = 'k'
 const REPLIES_MAX = 100
 const DROP_EVERY_MS = 3_600_000
 const KEYS_KEPT_MS = 24 * 3_600_000
+const FAILS_AT_END = ' (The run will fail at its end. To turn a signal down, throw a RefusalError.)'
 
 export function storeSignal(
   changes: Changes,
@@ -124,8 +126,9 @@ export function handlerEnded(changes: Changes, entry: Entry, outcome: Outcome): 
   changes.amend(entry, { handled: handledOf(entry, outcome, state.outcomes, state) })
   const cause = 'error' in outcome ? unpackThrown(outcome.error) : undefined
   if (request === undefined) {
+    const effect = failsRun(changes, outcome) ? FAILS_AT_END : ''
     if ('error' in outcome)
-      changes.warn(`The handler of the signal '${name}' has failed: ${summaryOf(cause)}`)
+      changes.warn(`The handler of the signal '${name}' has failed: ${summaryOf(cause)}${effect}`)
     return
   }
   const text = `${changes.label} failed in '${name}': ${summaryOf(messageOf(cause))}`

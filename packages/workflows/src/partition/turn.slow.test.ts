@@ -1,5 +1,7 @@
 // The decisions about a run, without a cluster.
+
 import { EventEmitter } from 'node:events'
+import { ActorError } from '@actorlog/runtime/actors'
 import { encodeValue } from '@actorlog/stateful-engine/state/values'
 import t from 'tap'
 import type { WorkflowContext } from '../context.ts'
@@ -126,15 +128,22 @@ t.test('a parent cancels only a run that it has started and awaits alone', async
 })
 
 t.test('a retry starts no child again, and says so if the run needs it', async (t) => {
-  for (const isNeeded of [true, false]) {
+  for (const isCaught of [false, true]) {
     const run = storedRun(function () {
       const [part, pay] = [this.child('part', child, ''), this.step('pay', () => {})]
-      return isNeeded ? Promise.all([part, pay]) : pay
+      if (isCaught) part.catch(() => {})
+      return isCaught ? pay : Promise.all([part, pay])
     })
     await run.start()
     await run.finish(2, thrownOutcome(new Error('down')))
-    t.same((await run.send('retry')).tells, [])
-    if (isNeeded)
+    const { tells } = await run.send('retry')
+    t.same(
+      tells.map(({ message }) => message),
+      ['retry'],
+    )
+    const cancelled = thrownOutcome(new ActorError('ACTOR_CANCELLED', 'cancelled'))
+    await run.send('childEnded', run.state.token, 1, cancelled)
+    if (!isCaught)
       t.match(run.state, { status: 'failed', error: /gave up the child 'part'.*new id/ })
     else t.same((await run.finish(2, { value: 'paid' })).result, { value: 'paid' })
   }

@@ -2,7 +2,7 @@
 import { fieldOf, hasField, itemsOf } from '@actorlog/io-node/errors'
 import { codeOf, isRefusal, type Thrown, unpackThrown } from '@actorlog/runtime/actors'
 
-/** A field of a stored error that was final by a cause for which the stored copy has no room. */
+/** A field that says whether a stored error is final, where its stored causes would give the other answer. */
 const FINAL_MARK = 'isActorFinal'
 /** A getter could make new causes without end. */
 const CAUSES_MAX = 100_000
@@ -15,7 +15,8 @@ export function isFinal(error: unknown): boolean {
   const innermostFirst = causesOf(error).reverse()
   const final = new Set<unknown>()
   const follows = (it: unknown): boolean => {
-    if (isRefusal(it) || codeOf(it) === 'ACTOR_CANCELLED' || hasField(it, FINAL_MARK)) return true
+    if (hasField(it, FINAL_MARK)) return fieldOf(it, FINAL_MARK) === true
+    if (isRefusalOrCancellation(it)) return true
     const members = membersOf(it)
     const areMembersFinal = members.length > 0 && members.every((member) => final.has(member))
     return areMembersFinal || final.has(fieldOf(it, 'cause'))
@@ -28,10 +29,15 @@ export function isFinal(error: unknown): boolean {
   return final.has(error)
 }
 
-/** `stored` is the copy of `original`, which may lack deep causes and large fields. */
-export function keptFinal(stored: Thrown, original: unknown): Thrown {
-  if (!('fields' in stored) || !isFinal(original) || isFinal(unpackThrown(stored))) return stored
-  return { ...stored, fields: [...stored.fields, [FINAL_MARK, { value: true }, false]] }
+export function isRefusalOrCancellation(error: unknown): boolean {
+  return isRefusal(error) || codeOf(error) === 'ACTOR_CANCELLED'
+}
+
+/** Makes `isFinal` give `value` for the stored error, whatever its code and its causes are. */
+export function withFinality(stored: Thrown, value: boolean): Thrown {
+  if (!('fields' in stored) || isFinal(unpackThrown(stored)) === value) return stored
+  const others = stored.fields.filter(([key]) => key !== FINAL_MARK)
+  return { ...stored, fields: [...others, [FINAL_MARK, { value }, false]] }
 }
 
 /** The errors, with their causes and members. A refusal ends the search. */

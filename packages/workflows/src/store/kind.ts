@@ -1,7 +1,7 @@
 // A workflow is a kind of entity, and each of its runs an entity with these messages. Pure.
 import type { TopicOptions } from '@actorlog/stateful-engine/cluster/topic-options'
 import { type Kind, WORKFLOW_PREFIX } from '@actorlog/stateful-engine/messages/topics'
-import type { Outcome, Parent } from './records.ts'
+import type { ChildOutcome, Outcome, Parent } from './records.ts'
 
 /** An attempt at a step, when it has ended. */
 export interface EndedAttempt {
@@ -23,7 +23,7 @@ export interface RunMessages {
   cancel: [parent: Parent | null]
   /** `parent` is being retried, and waits for this run again. */
   retry: [parent?: Parent]
-  childEnded: [token: string, number: number, outcome: Outcome]
+  childEnded: [token: string, number: number, outcome: ChildOutcome]
   /** The following come from the run's own partition. */
   attempted: [attempt: EndedAttempt]
   due: [number: number]

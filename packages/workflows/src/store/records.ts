@@ -25,7 +25,7 @@ import { shortened, storedThrown } from '@actorlog/stateful-engine/messages/outc
 import { RESULT_BYTES_MAX } from '@actorlog/stateful-engine/messages/workflow-tells'
 import { utf8Of } from '@actorlog/stateful-engine/state/byte-strings'
 import { encodeValue } from '@actorlog/stateful-engine/state/values'
-import { keptFinal } from './final-errors.ts'
+import { isFinal, withFinality } from './final-errors.ts'
 
 /** A release holds the runs that are stored in a later format than its own. */
 export const FORMAT_VERSION = 1
@@ -37,6 +37,9 @@ export const LATER_KEYS = 'a:'
 /** A value, or what was thrown. `awaitsRetry` tells a parent that its child has failed without a final answer. */
 export type Outcome =
   { readonly value?: unknown } | { readonly error: Thrown; readonly awaitsRetry?: true }
+
+/** What a child tells its parent. `wasCancelled`: its function has got a cancellation, and may have caught it. */
+export type ChildOutcome = Outcome & { readonly wasCancelled?: true }
 
 /** What a journal has. A 'send' starts, signals or cancels another run, and a 'handler' is one call of `this.on`'s. */
 export type WorkflowStepType =
@@ -162,6 +165,8 @@ export interface Entry {
   failedAfter?: number
   /** The child was told to cancel, or has ended since. */
   cancellation?: 'sent' | 'done'
+  /** A retry has taken the child up again. 'cancellation': the run's failure had told it to cancel. */
+  retriedAfter?: 'failure' | 'cancellation'
   /** Once it has ended. `position` counts the outcomes in the order in which the function has got them, from 1. */
   end?: { readonly position: number; readonly at: number; readonly outcome: Outcome }
 }
@@ -352,8 +357,9 @@ export class RunKeys {
   }
 }
 
+/** The stored copy is as final as `thrown`, although it may lack deep causes and large fields. */
 export function thrownOutcome(thrown: unknown): Outcome {
-  return { error: keptFinal(withinLimit(storedThrown(thrown)), thrown) }
+  return { error: withFinality(withinLimit(storedThrown(thrown)), isFinal(thrown)) }
 }
 
 /** The result of a run whose function has thrown `cause`, which is stored already. A refusal stays as it is. */
@@ -361,11 +367,17 @@ export function failedOutcome(text: string, cause: Thrown): Outcome {
   const error = storedThrown(new ActorError('ACTOR_FAILED', text))
   const fields = 'fields' in error ? error.fields : []
   const stored = withinLimit({ ...error, fields: [['cause', cause, false], ...fields] })
-  return { error: keptFinal(stored, unpackThrown(cause)) }
+  return { error: withFinality(stored, isFinal(unpackThrown(cause))) }
 }
 
 function withinLimit(error: Thrown): Thrown {
   return encodeValue({ error }).length <= RESULT_BYTES_MAX ? error : shortened(error)
+}
+
+/** Of a child whose work is not done. Its error is not final for the function that gets it. */
+export function unfinishedOutcome(outcome: Outcome): Outcome {
+  if (!('error' in outcome)) return outcome
+  return { error: withFinality(outcome.error, false), awaitsRetry: true }
 }
 
 /** Returns the value, or throws the error. */
