@@ -4,13 +4,12 @@ import { types } from 'node:util'
 import {
   entriesOf,
   fieldOf,
-  fieldsOf,
-  inheritedFieldsOf,
   isError,
   messageOf,
   nameOf,
   stackOf,
   textOf,
+  thrownFieldsOf,
 } from './errors.ts'
 import { replaceErrors } from './object-parts.ts'
 import { isPlainPrototype } from './plain-prototype.ts'
@@ -196,11 +195,7 @@ function errorCopy(error: Error, field: Field): Error {
   // The names of its fields tell the secrets of a message that is an object.
   const texts = { name: nameOf(error), message: message ?? messageOf(error), stack: stackOf(error) }
   const enumerable = new Set(Object.keys(error))
-  for (const [key, item] of [
-    ...Object.entries(texts),
-    ...inheritedFieldsOf(error),
-    ...fieldsOf(error),
-  ]) {
+  for (const [key, item] of [...Object.entries(texts), ...thrownFieldsOf(error)]) {
     const value = field(key, item)
     Object.defineProperty(copy, key, { value, enumerable: enumerable.has(key), configurable: true })
   }

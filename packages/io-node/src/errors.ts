@@ -117,17 +117,38 @@ function attempt<Result>(read: () => Result): Result | undefined {
 }
 
 const NOT_INHERITED: readonly string[] = ['constructor', 'name', 'message', 'stack']
+/** Nobody has chosen to send a thrown error, and another getter may show a private secret or read a whole response. */
+const THROWN_GETTERS: readonly string[] = ['code', 'status', 'statusCode', 'cause', 'errors']
 
 /** The getters and the data of an error's classes that have a value for it, other than its name, message and stack. */
 export function inheritedFieldsOf(
   error: Error,
   classes: () => readonly object[] = () => prototypesOf(error),
 ): Field[] {
-  const keys = new Set(attempt(() => classes().flatMap((each) => Object.getOwnPropertyNames(each))))
-  return [...keys].flatMap((key): Field[] => {
+  return valuesOf(error, attempt(() => classes().flatMap(Object.getOwnPropertyNames)) ?? [])
+}
+
+/** The fields of a thrown error, with the data of its classes and their usual getters. */
+export function thrownFieldsOf(error: Error): Field[] {
+  const descriptors = attempt(() =>
+    prototypesOf(error).flatMap((each) => Object.entries(Object.getOwnPropertyDescriptors(each))),
+  )
+  // The nearest class decides.
+  const keys = [...new Map(descriptors?.toReversed())]
+    .filter(([key, descriptor]) => 'value' in descriptor || THROWN_GETTERS.includes(key))
+    .map(([key]) => key)
+  return [...valuesOf(error, keys), ...fieldsOf(error)]
+}
+
+function valuesOf(error: Error, inheritedKeys: readonly string[]): Field[] {
+  return [...new Set(inheritedKeys)].flatMap((key): Field[] => {
     const isInherited = !NOT_INHERITED.includes(key) && !hasField(error, key)
     const value = isInherited ? fieldOf(error, key) : undefined
-    return value === undefined || typeof value === 'function' ? [] : [[key, value, false]]
+    if (!types.isPromise(value))
+      return value === undefined || typeof value === 'function' ? [] : [[key, value, false]]
+    // Our read has made the promise, so its rejection must not end the process.
+    attempt(() => value.catch(() => {}))
+    return []
   })
 }
 

@@ -25,19 +25,14 @@ export class UndoLog {
     for (const timer of this.canceledTimers) timer.resume()
     const staying = new Set(this.canceledTimers.filter(({ isCanceled }) => !isCanceled))
     // A program that sets a timer anew has overwritten its handle of the timer that now stays.
-    for (const matches of [haveSameArguments, haveSameMessage])
-      for (const timer of this.setTimers.toReversed()) {
-        timer.standsFor ??= staying.values().find((it) => matches(it, timer))
-        if (timer.standsFor !== undefined) staying.delete(timer.standsFor)
-      }
+    for (const timer of this.setTimers.toReversed()) {
+      timer.standsFor = staying.values().find((it) => haveSameMessage(it, timer))
+      if (timer.standsFor !== undefined) staying.delete(timer.standsFor)
+    }
     for (const undo of this.undos.toReversed()) undo()
   }
 }
 
-function haveSameMessage(one: LoggedTimer, other: LoggedTimer): boolean {
-  return one.order.message === other.order.message
-}
-
-function haveSameArguments(one: LoggedTimer, other: LoggedTimer): boolean {
-  return haveSameMessage(one, other) && isDeepStrictEqual(one.order.args, other.order.args)
+function haveSameMessage({ order: one }: LoggedTimer, { order: other }: LoggedTimer): boolean {
+  return one.message === other.message && isDeepStrictEqual(one.args, other.args)
 }

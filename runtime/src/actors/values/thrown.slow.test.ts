@@ -7,6 +7,7 @@ import t from 'tap'
 import { isAboutSpeed } from '../api/events.ts'
 import { oddThrower } from '../fixtures/odd-thrower.ts'
 import { type ActorEvent, actor, codeOf, type Ref, System } from '../index.ts'
+import { partsOfError } from './error-parts.ts'
 import { packThrown, unpackThrown } from './thrown.ts'
 
 const NAMES = Object.keys(ODD_ERRORS)
@@ -99,4 +100,26 @@ t.test('a thrown error keeps what only its class holds', async (t) => {
   }
   for (const error of [new Missing('no'), withoutCredentials(new Missing('no'))])
     t.equal(Object(unpackThrown(packThrown(error))).status, 404)
+})
+
+t.test('no other getter of a thrown error is called', async (t) => {
+  const called: string[] = []
+  class Failed extends Error {
+    get body() {
+      return called.push('body')
+    }
+  }
+  for (const error of [new Failed('no'), withoutCredentials(new Failed('no'))])
+    t.notOk('body' in Object(unpackThrown(packThrown(error))))
+  t.same(called, [])
+})
+
+t.test("a getter's promise is left out, and its rejection is handled", async (t) => {
+  class Failed extends Error {
+    get status() {
+      return Promise.reject(new Error('no JSON'))
+    }
+  }
+  t.notOk('status' in Object(unpackThrown(packThrown(new Failed('no')))))
+  t.notOk(partsOfError(new Failed('no'))[1].some(([key]) => key === 'status'))
 })

@@ -2,14 +2,13 @@
 // such as `code`, and would refuse the whole error for one field that holds a function.
 import {
   fieldOf,
-  fieldsOf,
-  inheritedFieldsOf,
   inspected,
   isError,
   itemsOf,
   messageOf,
   nameOf,
   stackOf,
+  thrownFieldsOf,
 } from '@actorlog/io-node/errors'
 import type { ActorErrorCode } from '../../errors.ts'
 import { REFUSAL_MARK } from '../api/refusal-error.ts'
@@ -43,7 +42,7 @@ export function packThrown(thrown: unknown, refs?: RefTable): Thrown {
     if (items?.some(isError)) return { errors: items.map(inner) }
     if (!isError(value)) return { value: carriedOrDescribed(value, refs, outer.length > 0) }
     if (--errorsLeft < 0) return { value: messageOf(value) }
-    const fields = [...inheritedFieldsOf(value), ...fieldsOf(value)].map(
+    const fields = thrownFieldsOf(value).map(
       ([key, it, enumerable]) => [key, inner(it), enumerable] as const,
     )
     return { name: nameOf(value), message: messageOf(value), stack: stackOf(value), fields }
