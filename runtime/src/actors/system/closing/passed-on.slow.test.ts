@@ -60,6 +60,11 @@ const FINISHED: Record<string, (it: Stages) => Promise<unknown>> = {
     await a.tell.work({ takesMs: 300, asks: true, to: b, copies: COUNT, next: mail })
     await b.ask.work({ takesMs: 50 })
   },
+  async 'a handler that asks one actor, and then waits for many answers of another'(it) {
+    const { a, b, c, mail } = it
+    await a.tell.work({ takesMs: 100 })
+    await a.tell.work({ takesMs: 200, asksFirst: c, asks: true, to: b, copies: COUNT, next: mail })
+  },
   'deferred work': ({ a, b, mail }) =>
     tellAll(a, { isDeferred: true, takesMs: 300, to: b, next: mail }),
   'a pool': async ({ system, a, mail }) =>
@@ -90,6 +95,18 @@ for (const workers of [0, 2]) {
     await system.close()
     t.equal(count(), COUNT)
     t.match(events, [{ type: 'closeTimedOut', timeoutMs: STEP_MS }])
+  })
+
+  t.test(`a waiting handler adds no backlog of a crawler, with ${workers} workers`, async (t) => {
+    const { system, events, a, loop, path, count } = await start(t, workers)
+    const page = { takesMs: 100, path, to: loop, copies: COUNT }
+    await loop.tell.work(page)
+    await a.tell.work({ takesMs: 1 })
+    await a.tell.work({ takesMs: 1000, asks: true, to: loop, next: page })
+    await system.close()
+    // The time of one step holds 15 pages. When the handler asks, a backlog of over 60 waits.
+    t.ok(count() < 50, `${count()} pages`)
+    t.match(events, [{ type: 'closeTimedOut' }])
   })
 
   t.test(`a loop through two definitions ends, with ${workers} workers`, async (t) => {

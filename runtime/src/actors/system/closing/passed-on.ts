@@ -19,6 +19,13 @@ interface Mark {
   readonly last: number
 }
 
+/** A handler may wait for what it has sent, and then its own message does not finish first. */
+interface Awaited {
+  /** Its first send to each receiver extends these once more. */
+  readonly routes: Map<string, Route>
+  readonly reached: Set<string>
+}
+
 const LOOK_MS = 20
 /** Among many definitions that all send to each other, there would be a route for each subset. */
 const ROUTES_MAX = 1000
@@ -46,13 +53,10 @@ class PassedOnWork implements SendObserver {
   readonly #receivers = new Map<string | undefined, Set<string>>()
   readonly #marks = new Map<Unfinished, Map<string, Mark>>()
   readonly #known = new Set<string>()
-  /**
-   * By sender: the routes that its next send extends once more. A handler may wait for what it has sent, and then its
-   * own message does not finish first.
-   */
-  readonly #awaitingSend = new Map<string | undefined, Map<string, Route>>()
-  /** Those whose sender has sent since the last look. */
-  readonly #afterSend: (readonly [sender: string | undefined, routes: Iterable<Route>])[] = []
+  /** By sender. */
+  readonly #awaitingSend = new Map<string | undefined, Awaited>()
+  /** The first sends since the last look. */
+  readonly #afterSend: (readonly [receiver: string, routes: readonly Route[]])[] = []
   /** The calls that were open at the beginning. */
   #earlierCalls: (readonly [Cell, Envelope])[] = []
   /** The routes whose progress the next look passes on. */
@@ -84,10 +88,10 @@ class PassedOnWork implements SendObserver {
   sent(definition: string): void {
     const sender = senders.getStore()
     this.#receivers.getOrInsertComputed(sender, () => new Set()).add(definition)
-    const routes = this.#awaitingSend.get(sender)
-    if (routes === undefined) return
-    this.#awaitingSend.delete(sender)
-    this.#afterSend.push([sender, routes.values()])
+    const awaited = this.#awaitingSend.get(sender)
+    if (awaited === undefined || awaited.reached.has(definition)) return
+    awaited.reached.add(definition)
+    this.#afterSend.push([definition, [...awaited.routes.values()]])
     this.#lookLater()
   }
 
@@ -101,10 +105,22 @@ class PassedOnWork implements SendObserver {
   }
 
   #awaitSend(sender: string | undefined, route: Route): void {
-    this.#awaitingSend.getOrInsertComputed(sender, () => new Map()).set(keyOf(route), route)
+    const awaited = this.#awaitingSend.getOrInsertComputed(sender, () => ({
+      routes: new Map(),
+      reached: new Set(),
+    }))
+    awaited.routes.set(keyOf(route), route)
+    awaited.reached.clear()
   }
 
-  #extend(route: Route, receivers: ReadonlySet<string> | undefined): void {
+  #isInLoop(definition: string): boolean {
+    const reached = new Set(this.#receivers.get(definition))
+    for (const each of reached)
+      for (const next of this.#receivers.get(each) ?? []) reached.add(next)
+    return reached.has(definition)
+  }
+
+  #extend(route: Route, receivers: Iterable<string> | undefined): void {
     for (const receiver of receivers ?? []) {
       if (route.includes(receiver)) continue
       const next = [...route.toSorted(), receiver]
@@ -137,8 +153,9 @@ class PassedOnWork implements SendObserver {
     const endpoint = this.#endpoint
     this.#isLookDue = false
     if (endpoint.isClosed || endpoint.channels.observer !== this) return
-    for (const [sender, routes] of this.#afterSend.splice(0))
-      for (const route of routes) this.#extend(route, this.#receivers.get(sender))
+    // Most of what waits in a loop has returned there, and a poller may send to it long after `close` has begun.
+    for (const [receiver, routes] of this.#afterSend.splice(0))
+      if (!this.#isInLoop(receiver)) for (const route of routes) this.#extend(route, [receiver])
     this.#lookAtEarlierCalls()
     this.#lookAtMarks()
     const routes = [...this.#due.values()]
