@@ -206,11 +206,16 @@ export class LogJournal implements Journal {
     return state
   }
 
-  persist(state: unknown, event: unknown): void {
+  prepare(event: unknown): (state: unknown) => void {
     const { apply, topic, name } = this.#settings
     if (apply === undefined) throw invalid(`To persist events, the actor '${name}' needs 'apply'.`)
-    const { clock } = this.#current().client.doors
     const encoded = encodeEvent(event, topic.value)
+    return (state) => this.#persist(state, encoded)
+  }
+
+  #persist(state: unknown, encoded: Encoded): void {
+    const { topic } = this.#settings
+    const { clock } = this.#current().client.doors
     const refuseLater = (cause: unknown): void => {
       this.#failure ??= { cause, isFenced: false }
     }

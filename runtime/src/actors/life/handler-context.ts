@@ -26,8 +26,6 @@ import {
 import type { Thread } from '../definitions/extension.ts'
 import { actorKey, addressOf, checkStoredValues, outlineOf } from '../definitions/keys.ts'
 import type { HandlerCall } from '../delivery/handler-call.ts'
-import { Envelope } from '../delivery/mailbox.ts'
-import { Outbox } from '../delivery/outbox.ts'
 import type { ServiceDefinition } from '../services/service.ts'
 import { MAIN } from '../thread/endpoint.ts'
 import { isThenable } from '../thread/handler-deadline.ts'
@@ -221,27 +219,13 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
   }
 
   persist(event: unknown): void {
-    const { cell, state } = this.#instance
-    const journal = cell.commits?.journal
+    const { commits } = this.#instance.cell
     if (this.#instance.isOver) throw this.#instance.endedError()
-    if (journal === undefined)
+    if (commits === undefined)
       throw invalid(
         `To persist events, the actor '${this.#instance.definition.name}' needs 'journal' and 'apply'.`,
       )
-    // From a callback, while the state is read back: the event must wait for that state.
-    if (cell.commits?.isUndoing === true) return this.#persistLater(event)
-    journal.persist(state, event)
-    const isOfCall =
-      cell.phase === 'starting' || (cell.currentCall?.outbox ?? null) === Outbox.current()
-    if (!isOfCall) cell.commits?.persistedBeside.push(this.#persistLater.bind(this, event))
-    // From a callback that a handler has left behind: an empty message commits the event.
-    if (cell.currentCall === undefined)
-      cell.enqueue(Envelope.own('persist', { take: () => () => {} }))
-  }
-
-  #persistLater(event: unknown): void {
-    const persist = (): void => this.persist(event)
-    this.#instance.cell.enqueue(Envelope.own('persist', { take: () => persist }))
+    commits.persist(this.#instance, event)
   }
 
   #startTimer(afterMs: Millis, message: string, given: unknown[], repeats: boolean): Timer {

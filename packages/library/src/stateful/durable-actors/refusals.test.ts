@@ -95,18 +95,19 @@ for (const kind of ['states', 'events', 'no change'] as const) {
     t.same(seen, [{ items: [1, 1] }])
   })
 
-  test('a handle that has replaced another cancels the timer that stays', async (t, parts) => {
+  test('a handle cancels no timer with other arguments', async (t, parts) => {
     const { accept, refuse, advance, heard } = parts
-    let timer: Timer | undefined
-    const renew = (revision: string) => (self: ActorContext) => {
-      timer?.cancel()
-      timer = self.after('60s', 'ring', revision)
-    }
-    await accept(renew('first'))
-    await refuse(renew('second'))
-    await accept(() => timer?.cancel())
+    const timers: { a?: Timer; b?: Timer } = {}
+    await accept((self) => {
+      timers.a = self.after('60s', 'ring', 'a')
+    })
+    await refuse((self) => {
+      timers.a?.cancel()
+      timers.b = self.after('60s', 'ring', 'b')
+    })
+    await accept(() => timers.b?.cancel())
     await advance('2m')
-    t.same(heard, [])
+    t.same(heard, ['a'])
   })
 
   test('timers keep their times, and those of the refused call never fire', async (t, parts) => {
@@ -212,43 +213,56 @@ t.test('a refusal keeps the constants and the input that events were applied to'
   })()
 })
 
-t.test("a callback's event is written once, before, during and after a refusal", async (t) => {
-  let later = (_: number): void => {}
+t.test("a callback's event is written once, in its place and as it was given", async (t) => {
+  let later = (_: unknown): void => {}
   const meter = actor('meter', {
     journal: 'meters',
-    state: () => ({ n: 0 }),
-    apply(state, n: number) {
-      state.n += n
+    state: () => ({ events: [] as unknown[] }),
+    apply(state, event: unknown) {
+      state.events.push(event)
     },
     start() {
-      later = (n) => this.persist(n)
+      later = (event) => this.persist(event)
     },
     on: {
-      refuse() {
-        this.persist(100)
-        throw new RefusalError('no')
+      add(_, event: unknown) {
+        this.persist(event)
       },
-      async refuseLater() {
+      async refuse() {
+        this.persist('refused')
         await sleep(500)
         throw new RefusalError('no')
       },
-      get: (state) => state.n,
+      get: (state) => state.events,
     },
   })
   await withSystem({}, async ({ system, advance }) => {
     const ref = await system.spawn(meter, 'a')
-    await t.rejects(ref.ask.refuse(), REFUSAL)
-    later(1)
-    await advance('1s')
-    await Promise.all([t.rejects(ref.ask.refuse(), REFUSAL), later(2)])
-    await advance('1s')
-    const refused = t.rejects(ref.ask.refuseLater(), REFUSAL)
-    await advance('100ms')
-    later(4)
-    await Promise.all([refused, advance('1s')])
-    await t.rejects(ref.ask.refuse(), REFUSAL)
-    await advance('1s')
-    await system.stop(ref)
-    t.equal(await (await system.spawn(meter, 'a')).ask.get(), 7)
+    const refusing = async (during: () => unknown, afterAnswer?: () => void) => {
+      const refused = t.rejects(ref.ask.refuse(), REFUSAL).then(afterAnswer)
+      await advance('100ms')
+      await Promise.all([refused, during(), advance('3s')])
+    }
+    await refusing(
+      () => later('in the call'),
+      () => later('in the read-back'),
+    )
+    await refusing(() => {
+      const batch = [1, 2]
+      later(batch)
+      batch.length = 0
+      return ref.ask.add('asked')
+    })
+    await refusing(() => {
+      later('before the stop')
+      return system.stop(ref)
+    })
+    t.same(await (await system.spawn(meter, 'a')).ask.get(), [
+      'in the call',
+      'in the read-back',
+      [1, 2],
+      'asked',
+      'before the stop',
+    ])
   })()
 })
