@@ -65,6 +65,12 @@ const FINISHED: Record<string, (it: Stages) => Promise<unknown>> = {
     await a.tell.work({ takesMs: 100 })
     await a.tell.work({ takesMs: 200, asksFirst: c, asks: true, to: b, copies: COUNT, next: mail })
   },
+  async 'a handler that waits for many answers of an actor that reports back'({ a, b, mail }) {
+    const report = { to: a, next: {} }
+    const asking = { takesMs: 200, asks: true, to: b }
+    await a.tell.work({ ...asking, next: report })
+    await a.tell.work({ ...asking, copies: COUNT, next: { ...mail, ...report } })
+  },
   'deferred work': ({ a, b, mail }) =>
     tellAll(a, { isDeferred: true, takesMs: 300, to: b, next: mail }),
   'a pool': async ({ system, a, mail }) =>
@@ -95,18 +101,6 @@ for (const workers of [0, 2]) {
     await system.close()
     t.equal(count(), COUNT)
     t.match(events, [{ type: 'closeTimedOut', timeoutMs: STEP_MS }])
-  })
-
-  t.test(`a waiting handler adds no backlog of a crawler, with ${workers} workers`, async (t) => {
-    const { system, events, a, loop, path, count } = await start(t, workers)
-    const page = { takesMs: 100, path, to: loop, copies: COUNT }
-    await loop.tell.work(page)
-    await a.tell.work({ takesMs: 1 })
-    await a.tell.work({ takesMs: 1000, asks: true, to: loop, next: page })
-    await system.close()
-    // The time of one step holds 15 pages. When the handler asks, a backlog of over 60 waits.
-    t.ok(count() < 50, `${count()} pages`)
-    t.match(events, [{ type: 'closeTimedOut' }])
   })
 
   t.test(`a loop through two definitions ends, with ${workers} workers`, async (t) => {

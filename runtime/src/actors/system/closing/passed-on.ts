@@ -113,13 +113,6 @@ class PassedOnWork implements SendObserver {
     awaited.reached.clear()
   }
 
-  #isInLoop(definition: string): boolean {
-    const reached = new Set(this.#receivers.get(definition))
-    for (const each of reached)
-      for (const next of this.#receivers.get(each) ?? []) reached.add(next)
-    return reached.has(definition)
-  }
-
   #extend(route: Route, receivers: Iterable<string> | undefined): void {
     for (const receiver of receivers ?? []) {
       if (route.includes(receiver)) continue
@@ -153,9 +146,9 @@ class PassedOnWork implements SendObserver {
     const endpoint = this.#endpoint
     this.#isLookDue = false
     if (endpoint.isClosed || endpoint.channels.observer !== this) return
-    // Most of what waits in a loop has returned there, and a poller may send to it long after `close` has begun.
+    // Also a crawler's backlog counts then, since the accepted handler's message waits behind it.
     for (const [receiver, routes] of this.#afterSend.splice(0))
-      if (!this.#isInLoop(receiver)) for (const route of routes) this.#extend(route, [receiver])
+      for (const route of routes) this.#extend(route, [receiver])
     this.#lookAtEarlierCalls()
     this.#lookAtMarks()
     const routes = [...this.#due.values()]
