@@ -219,6 +219,7 @@ t.test("a callback's event is written once, in its place and as it was given", a
     journal: 'meters',
     state: () => ({ events: [] as unknown[] }),
     apply(state, event: unknown) {
+      if (event === 'bad') throw new RangeError('bad event')
       state.events.push(event)
     },
     start() {
@@ -236,7 +237,7 @@ t.test("a callback's event is written once, in its place and as it was given", a
       get: (state) => state.events,
     },
   })
-  await withSystem({}, async ({ system, advance }) => {
+  await withSystem({}, async ({ system, advance, events }) => {
     const ref = await system.spawn(meter, 'a')
     const refusing = async (during: () => unknown, afterAnswer?: () => void) => {
       const refused = t.rejects(ref.ask.refuse(), REFUSAL).then(afterAnswer)
@@ -245,7 +246,7 @@ t.test("a callback's event is written once, in its place and as it was given", a
     }
     await refusing(
       () => later('in the call'),
-      () => later('in the read-back'),
+      () => ['bad', 'in the read-back'].forEach(later),
     )
     await refusing(() => {
       const batch = [1, 2]
@@ -264,5 +265,9 @@ t.test("a callback's event is written once, in its place and as it was given", a
       'asked',
       'before the stop',
     ])
+    t.match(
+      events.filter(({ type }) => type === 'actorFailed'),
+      [{ error: { message: 'bad event' } }],
+    )
   })()
 })
