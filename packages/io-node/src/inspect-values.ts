@@ -18,7 +18,8 @@ class TemporalText {
     this.text = `${Reflect.get(value, Symbol.toStringTag)} ${value}`
   }
 
-  [inspect.custom](): string {
+  // Not `inspect.custom`, as a user's test may have mocked 'node:util' when this loads.
+  [Symbol.for('nodejs.util.inspect.custom')](): string {
     return this.text
   }
 }

@@ -1,6 +1,8 @@
 // The one table of the kinds of value. Messages, stored values, their hashes and the texts that show them all ask it
 // what an object is. An object that no row allows is an 'instance'.
-import { types } from 'node:util'
+
+// The table is filled at the import, when a user's test may have mocked 'node:util'.
+import * as types from 'node:util/types'
 import { fieldsOf, inheritedFieldsOf, isError, nameOf } from './errors.ts'
 import { isPlainPrototype } from './plain-prototype.ts'
 import { isRecordHeaders } from './record-headers.ts'
