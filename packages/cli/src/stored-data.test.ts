@@ -174,7 +174,8 @@ t.test('a restore keeps its records', async (t) => {
     await using source = await Cluster.start({ port: 'auto', config: row.from ?? {} })
     await source.admin.createTopics({ name: 'orders', config: row.own ?? {} })
     const timestamp = Date.now() - (row.ageMs ?? 0)
-    await source.producer().send('orders', { key: 'a', value: 'x'.repeat(200), timestamp })
+    const producer = source.producer({ allowExpiredTimestamps: true })
+    await producer.send('orders', { key: 'a', value: 'x'.repeat(200), timestamp })
     await runCommand('snapshot', 'save', file, '-b', source.bootstrapServers)
     if (row.isOfOldRelease) {
       const text = gunzipSync(readFileSync(file)).toString()

@@ -91,7 +91,8 @@ t.test('produce refuses a record that is older than the retention', async (t) =>
     await cluster.admin.createTopics({ name, config: { [name]: value } })
     t.match(await run(`produce ${name} --ndjson`, line(30)), { code: 0 }, name)
   }
-  await cluster.producer().send('resent', { value: 'old', timestamp: 5 })
+  const importer = cluster.producer({ allowExpiredTimestamps: true })
+  await importer.send('resent', { value: 'old', timestamp: 5 })
   t.match(await run('produce --resend resent:0:0'), { code: 0 })
 })
 
