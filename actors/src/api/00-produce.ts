@@ -11,7 +11,8 @@ import {
   type ProduceResponsePartitionProduceResponseInput,
   produceApi,
 } from '@actorlog/protocol/client/00-produce'
-import { RecordBatch } from '@actorlog/records'
+import { BATCH_BYTES_MAX, RecordBatch } from '@actorlog/records'
+import { BEYOND_ANY_SETTING } from '../partition/append-answers.ts'
 import type { AppendAnswer, AppendRequest } from '../protocols/partition-protocol.ts'
 import { type BrokerView, INTERNAL_TOPICS } from '../view/broker-view.ts'
 import { endpointById } from '../view/endpoints.ts'
@@ -78,7 +79,7 @@ export const produceHandler: ApiHandler = handler({
       const refusal = (!isUnknownId && wholeError) || refusalOf(topic, caller)
       for (const { index, records } of data.partitionData) {
         const found = replicaOf(view, topic, index)
-        const errorCode = refusal || found.errorCode
+        const errorCode = refusal || found.errorCode || sizeError(records)
         if (errorCode !== errorCodes.NONE || found.replica === undefined) {
           slots.push({
             topic: t,
@@ -112,6 +113,12 @@ export const produceHandler: ApiHandler = handler({
     return askAll(asks, (replies) => outcomeOf(request, slots, replies, view, caller))
   },
 })
+
+/** Such a batch might not even reach a replica on another thread. */
+function sizeError(records: Uint8Array | null): number {
+  const isTooLarge = records !== null && records.length > BATCH_BYTES_MAX
+  return isTooLarge ? errorCodes.MESSAGE_TOO_LARGE : errorCodes.NONE
+}
 
 function isOfTransaction(records: Uint8Array | null): boolean {
   const hasHeader = records !== null && records.length >= RecordBatch.HEADER_BYTES
@@ -231,6 +238,7 @@ function partitionAnswer(
   reply: AppendAnswer | undefined,
   currentLeader: Leader,
 ): ProduceResponsePartitionProduceResponseInput {
+  const isOfSizeError = reply === undefined && errorCode === errorCodes.MESSAGE_TOO_LARGE
   const recordErrors = []
   for (const { batchIndex, message } of reply?.recordErrors ?? [])
     recordErrors.push({ batchIndex, batchIndexErrorMessage: message })
@@ -241,7 +249,7 @@ function partitionAnswer(
     logAppendTimeMs: reply?.logAppendTimeMs ?? -1,
     logStartOffset: reply?.logStartOffset ?? -1,
     recordErrors,
-    errorMessage: reply?.errorMessage,
+    errorMessage: isOfSizeError ? BEYOND_ANY_SETTING : reply?.errorMessage,
     currentLeader,
   }
 }

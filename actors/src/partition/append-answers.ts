@@ -1,7 +1,10 @@
 // What a partition says about an append.
 import { errorCodes } from '@actorlog/protocol'
-import type { BatchVerdict } from '@actorlog/records'
+import { BATCH_BYTES_MAX, type BatchVerdict } from '@actorlog/records'
 import type { AppendAnswer } from '../protocols/partition-protocol.ts'
+
+/** The message for a batch beyond `BATCH_BYTES_MAX`. */
+export const BEYOND_ANY_SETTING: string = `a batch has at most ${BATCH_BYTES_MAX / 2 ** 20} MiB, whatever max.message.bytes allows`
 
 /** Nothing was appended. */
 export function refused(

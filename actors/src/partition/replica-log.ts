@@ -4,6 +4,7 @@ import { firstBytes } from '@actorlog/bytes'
 import type { TopicConfig } from '@actorlog/config'
 import { errorCodes } from '@actorlog/protocol'
 import {
+  BATCH_BYTES_MAX,
   type BatchRules,
   type BatchVerdict,
   type CodecName,
@@ -21,7 +22,7 @@ import type {
   AppendRequest,
   PartitionFetch,
 } from '../protocols/partition-protocol.ts'
-import { appended, refused, rejected } from './append-answers.ts'
+import { appended, BEYOND_ANY_SETTING, refused, rejected } from './append-answers.ts'
 import type { CheckedAppend } from './append-group.ts'
 import { Flushing } from './flushing.ts'
 import type { SyncQueue } from './sync-queue.ts'
@@ -141,7 +142,9 @@ export class ReplicaLog {
    * not check CRCs again, so it only gets intact batches; undefined when there is none.
    */
   read(fetch: PartitionFetch, upTo: number, events?: RegionEvents): LogRead | undefined {
-    const { fetchOffset, maxBytes, minOneBatch, borrows = false, replicaId } = fetch
+    const { fetchOffset, minOneBatch, borrows = false, replicaId } = fetch
+    // More could not pass to a reader on another thread.
+    const maxBytes = Math.min(fetch.maxBytes, BATCH_BYTES_MAX)
     if (fetchOffset >= upTo) return NOTHING_READ
     const recent = borrows ? this.#tail.from(fetchOffset, upTo, maxBytes) : undefined
     if (recent !== undefined && (minOneBatch || recent.sizeBytes <= maxBytes)) return recent
@@ -216,6 +219,8 @@ export class ReplicaLog {
     const mustRewrite = wanted !== undefined || verdict.needsRewrite
     const batch = mustRewrite ? this.#rewritten(records, wanted) : records
     if (!(batch instanceof Uint8Array)) return batch
+    if (batch.length > BATCH_BYTES_MAX)
+      return refusal(errorCodes.MESSAGE_TOO_LARGE, BEYOND_ANY_SETTING)
     if (config.isLogAppendTime) RecordBatch.setLogAppendTime(batch, 0, timestamp)
     else if (verdict.maxTimestamp >= 0 && !mustRewrite) {
       RecordBatch.setMaxTimestamp(batch, 0, verdict.maxTimestamp)

@@ -11,6 +11,7 @@ import type { Uuid } from '@actorlog/bytes'
 import { type TopicImage, topicByName } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import { fetchApi } from '@actorlog/protocol/client/01-fetch'
+import { BATCH_BYTES_MAX } from '@actorlog/records'
 import {
   CONSUMER_ID,
   DelayedFetches,
@@ -284,7 +285,7 @@ export class FetchActor implements Actor<Own> {
   }
 
   #limited(maxBytes: number): number {
-    return Math.min(maxBytes, this.#view.settings.number('fetch.max.bytes'))
+    return Math.min(maxBytes, this.#view.settings.number('fetch.max.bytes'), BATCH_BYTES_MAX)
   }
 
   #begin(

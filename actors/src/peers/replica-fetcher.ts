@@ -39,6 +39,8 @@ const GRACE_MS = OWN_DEFAULTS['replica.socket.timeout.ms']
  */
 const BACKOFF_MS = OWN_DEFAULTS['replica.fetch.backoff.ms']
 const BACKOFF_MS_MIN = 3
+/** An answer must fit the leader's arena, beside those to other followers. A single batch may be larger. */
+const ANSWER_BYTES_MAX = 16 * 1024 * 1024
 /** The settings of every Fetch. */
 interface FetchOptions {
   readonly waitMs: number
@@ -134,7 +136,7 @@ export class ReplicaFetcherActor implements Actor<Own> {
       timeoutMs: waitMs + (settings.given('replica.socket.timeout.ms') ?? GRACE_MS),
       minBytes: settings.number('replica.fetch.min.bytes'),
       partitionBytes: settings.number('replica.fetch.max.bytes'),
-      answerBytes: settings.number('replica.fetch.response.max.bytes'),
+      answerBytes: Math.min(settings.number('replica.fetch.response.max.bytes'), ANSWER_BYTES_MAX),
       backoffMs: settings.given('replica.fetch.backoff.ms') ?? BACKOFF_MS,
     }
   }

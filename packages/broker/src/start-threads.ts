@@ -17,6 +17,7 @@ import { findHomes } from './homes.ts'
 import { ClusterHooks } from './hooks/cluster-hooks.ts'
 import { type NodeChanges, processTime } from './host.ts'
 import { nodeName } from './member.ts'
+import { BATCH_BYTES_MAX } from '@actorlog/records'
 import { OperationError } from './operation-error.ts'
 import { threadNames, threadsPerBroker } from './thread-count.ts'
 import type { DoorOptions } from './thread-module.ts'
@@ -88,6 +89,8 @@ export async function startThreads(
     threads,
     spares,
     ...sizes,
+    // The largest batch must reach a follower, however full or fragmented the rest of the arena is.
+    arenaReserveBytes: BATCH_BYTES_MAX,
     entry,
     ...(heartbeatTimeoutMs === undefined ? {} : { heartbeatTimeoutMs }),
   })

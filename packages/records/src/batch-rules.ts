@@ -1,5 +1,8 @@
 // The rules for validating a batch, from the topic's settings, the request's version and the clock.
 
+/** The largest batch that brokers can pass to each other, whatever `max.message.bytes` allows. */
+export const BATCH_BYTES_MAX: number = 128 * 1024 * 1024
+
 /** Rules for the batches of one topic, created once per turn of the actor. */
 export interface BatchRules {
   /** Wall clock, milliseconds. */

@@ -9,7 +9,7 @@ export {
   type RecordPart,
   sizeOfPart,
 } from './batch-builder.ts'
-export type { BatchRules } from './batch-rules.ts'
+export { BATCH_BYTES_MAX, type BatchRules } from './batch-rules.ts'
 export {
   type BatchFault,
   type BatchStep,

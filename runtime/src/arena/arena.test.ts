@@ -19,6 +19,19 @@ function lendTo(arena: Arena, reader: ForeignArena, index: number, view: Uint8Ar
   return reader.accept(slot, view.byteOffset, view.length)
 }
 
+t.test('only a large block that must be had goes to the reserve', async (t) => {
+  const arena = new Arena(createArenaMemory({ sizeBytes: 16 * KIB, reserveBytes: 32 * KIB }))
+  t.equal(arena.allocate(16 * KIB)?.bytes.byteOffset, 0)
+  t.equal(arena.allocate(KIB / 2), undefined)
+  t.equal(arena.allocate(8 * KIB, 0.9), undefined)
+  const large = arena.allocate(32 * KIB)
+  t.equal(large?.bytes.byteOffset, 16 * KIB)
+  t.equal(arena.allocate(8 * KIB), undefined)
+  large?.release()
+  t.equal(arena.freeBytes, 0)
+  t.equal(arena.allocate(32 * KIB)?.bytes.byteOffset, 16 * KIB)
+})
+
 t.test('the lowest free stretch is used again; a full arena says so', async (t) => {
   const { arena } = make(4 * KIB)
   const first = arena.allocate(KIB)

@@ -9,11 +9,16 @@ import { EXTENT_ALIGN_BYTES, Extents, firstAtLeast } from './extents.ts'
 
 // Lent blocks checked per allocation, so that reclaiming never causes a long pause.
 const SWEEP_PER_ALLOCATION = 16
+// A smaller block, as a share of the usual part, never goes to the reserve: one that stayed there would split it.
+const RESERVE_SHARE_MIN = 1 / 16
 
 /** One thread's own arena. */
 export class Arena {
   readonly memory: ArenaMemory
+  /** The size of the usual part, which `#extents` hands out. */
+  readonly #usualBytes: number
   readonly #extents: Extents
+  readonly #reserve: Extents
   // Live blocks by address, for `blockOf`.
   readonly #starts: number[] = []
   readonly #blocks: OwnBlock[] = []
@@ -25,13 +30,15 @@ export class Arena {
 
   constructor(memory: ArenaMemory) {
     this.memory = memory
-    this.#extents = new Extents(memory.bytes.byteLength)
+    this.#usualBytes = memory.bytes.byteLength - memory.reserveBytes
+    this.#extents = new Extents(this.#usualBytes)
+    this.#reserve = new Extents(memory.reserveBytes, this.#usualBytes)
     this.#freeSlots = Array.from({ length: memory.blocksMax }, (_, i) => memory.blocksMax - 1 - i)
     // Starts at 0 like `ended`, since this memory is new.
     this.#given = new Int32Array(memory.ended.length)
   }
 
-  /** Bytes neither held nor lent. */
+  /** Bytes neither held nor lent, without the reserve. */
   get freeBytes(): number {
     return this.#extents.freeBytes
   }
@@ -48,20 +55,18 @@ export class Arena {
 
   /**
    * A block held by the caller, or undefined if the arena is full: then apply backpressure. With `shareMax` below 1 it
-   * also fails if more than that share of the arena would be in use.
+   * also fails if more than that share of the arena would be in use, and it leaves the reserve alone.
    */
   allocate(sizeBytes: number, shareMax = 1): Block | undefined {
     assert(sizeBytes > 0, 'a block has at least one byte', { sizeBytes })
     this.#sweep(SWEEP_PER_ALLOCATION)
     const reservedBytes = align(sizeBytes)
-    const keptBytes = this.memory.bytes.byteLength * (1 - shareMax)
-    if (this.freeBytes - reservedBytes < keptBytes) this.#sweep(this.#lent.length)
-    if (this.freeBytes - reservedBytes < keptBytes) return undefined
-    let start = this.#freeSlots.length > 0 ? this.#extents.take(reservedBytes) : -1
+    let start = this.#take(reservedBytes, shareMax)
     if (start < 0) {
       this.#sweep(this.#lent.length)
-      if (this.#freeSlots.length > 0) start = this.#extents.take(reservedBytes)
+      start = this.#take(reservedBytes, shareMax)
     }
+    if (start < 0 && shareMax === 1) start = this.#takeFromReserve(reservedBytes)
     if (start < 0) return undefined
     const slot = this.#freeSlots.pop() as number
     const bytes = Buffer.from(this.memory.bytes, start, sizeBytes)
@@ -117,7 +122,20 @@ export class Arena {
     this.#starts.splice(at, 1)
     this.#blocks.splice(at, 1)
     this.#freeSlots.push(block.slot)
-    this.#extents.give(block.start, block.reservedBytes)
+    const extents = block.start < this.#usualBytes ? this.#extents : this.#reserve
+    extents.give(block.start, block.reservedBytes)
+  }
+
+  /** The start of a range in the usual part; -1 if there is none, or no slot. */
+  #take(sizeBytes: number, shareMax: number): number {
+    const keptBytes = this.#usualBytes * (1 - shareMax)
+    const hasRoom = this.#freeSlots.length > 0 && this.freeBytes - sizeBytes >= keptBytes
+    return hasRoom ? this.#extents.take(sizeBytes) : -1
+  }
+
+  #takeFromReserve(sizeBytes: number): number {
+    const isLarge = sizeBytes >= this.#usualBytes * RESERVE_SHARE_MIN
+    return isLarge && this.#freeSlots.length > 0 ? this.#reserve.take(sizeBytes) : -1
   }
 
   #find(view: Uint8Array): OwnBlock | undefined {

@@ -4,14 +4,15 @@
 /** Ranges start and end at multiples of a cache line. */
 export const EXTENT_ALIGN_BYTES = 64
 
-/** The free ranges of `[0, capacityBytes)`, in address order and never adjacent. */
+/** The free ranges of `capacityBytes` from `start` on, in address order and never adjacent. */
 export class Extents {
-  readonly #starts: number[] = [0]
+  readonly #starts: number[]
   readonly #ends: number[]
   #freeBytes: number
 
-  constructor(capacityBytes: number) {
-    this.#ends = [capacityBytes]
+  constructor(capacityBytes: number, start = 0) {
+    this.#starts = [start]
+    this.#ends = [start + capacityBytes]
     this.#freeBytes = capacityBytes
   }
 

@@ -40,7 +40,8 @@ export class CodecRoundTrip implements RoundTrip {
   #through(codec: BodyCodec, body: object): object {
     // Called first, as it rejects a wrong shape.
     let sizeBytes = codec.sizeBytesMax(body)
-    sizeBytes += (codec.bytesOf?.(body).length ?? 0) * FIELD_BYTES
+    // The content of a `Uint8Array` is not written to the scratch memory.
+    for (const field of codec.bytesOf?.(body) ?? []) sizeBytes += FIELD_BYTES - field.length
     if (sizeBytes > MESSAGE_BYTES_MAX)
       throw new ActorError('ACTOR_NOT_ENCODABLE', 'A message is 64 MiB long at most.')
     if (sizeBytes > this.#memory.bytes.length) this.#memory = new ScratchMemory(sizeBytes * 2)

@@ -52,6 +52,8 @@ export interface TopologyOptions {
   readonly controlRingBytes?: number
   /** The arena of each worker; the main thread's has 1 MiB. Default 64 MiB, allocated on first access. */
   readonly arenaBytes?: number
+  /** Added to each worker's arena, for large blocks that find no room in it. Default 0. */
+  readonly arenaReserveBytes?: number
 }
 
 interface Incarnation {
@@ -98,6 +100,7 @@ export class Topology {
       word: createStateWord(),
       arena: createArenaMemory({
         readersMax: THREADS_MAX,
+        reserveBytes: index === 0 ? 0 : (this.#options.arenaReserveBytes ?? 0),
         ...(sizeBytes === undefined ? {} : { sizeBytes }),
       }),
       vitals: createStateWord(),

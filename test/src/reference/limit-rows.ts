@@ -68,6 +68,21 @@ export function limitSections(): Section[] {
           '`MESSAGE_TOO_LARGE`',
         ],
         [
+          'A batch, whatever `max.message.bytes` allows',
+          size('packages/records/src/batch-rules.ts', 'BATCH_BYTES_MAX'),
+          '`MESSAGE_TOO_LARGE`. If a directory of Apache Kafka has such a batch, followers cannot copy it',
+        ],
+        [
+          'The records in the response to a consumer, whatever `fetch.max.bytes` allows',
+          size('packages/records/src/batch-rules.ts', 'BATCH_BYTES_MAX'),
+          'The next fetch gets the rest',
+        ],
+        [
+          'The records in the response to a follower, whatever `replica.fetch.response.max.bytes` allows',
+          `${size('actors/src/peers/replica-fetcher.ts', 'ANSWER_BYTES_MAX')}, or one batch`,
+          'The same',
+        ],
+        [
           'A batch, if its topic has smaller segments',
           setting('segment.bytes', asSize),
           '`RECORD_LIST_TOO_LARGE`',
