@@ -15,6 +15,8 @@ const UNITS = new Map([
   [6, 'microseconds'],
   [9, 'nanoseconds'],
 ])
+/** A day, or a day and a time, in the basic form of ISO 8601. */
+const WITHOUT_SEPARATORS = /^(19|20)\d\d(0[1-9]|1[0-2])[0-3]\d(\d{6})?$/
 const DAY_SECONDS = 86_400
 const DECIMAL_DIGITS_MAX = 1_000
 /** By the code of a character: 1 for a hexadecimal digit, and 2 for a hyphen. */
@@ -127,7 +129,7 @@ export function inUnitOf(
 export function storedTime(type: AvroType, value: unknown, walk: Walk): unknown {
   const time = timeTypeOf(type)
   if (time === undefined) return value
-  const isText = typeof value === 'string' && !/^-?\d+$/.test(value)
+  const isText = typeof value === 'string' && !isCount(time, value, walk)
   if (!(isText || value instanceof Date)) {
     const name = temporalNameOf(value)
     if (name !== undefined) return temporalNumber(type, time, value, name, walk)
@@ -138,6 +140,13 @@ export function storedTime(type: AvroType, value: unknown, walk: Walk): unknown 
   const number = instant && numberAt(time, instant)
   if (number !== undefined) return number
   return mismatch(walk, `a ${type.logical?.name} such as "${timeValue(type, 0, 'json')}"`, value)
+}
+
+/** Whether the text is a number of ticks. In JSON, digits in quotes may instead be a time such as "20260131". */
+function isCount(time: TimeType, text: string, walk: Walk): boolean {
+  if (!/^-?\d+$/.test(text)) return false
+  const isTimeOfDay = time.before !== '' && /^\d{4}(\d\d)?$/.test(text)
+  return !(walk.isFromJson && (isTimeOfDay || WITHOUT_SEPARATORS.test(text)))
 }
 
 /** Digits that the type cannot hold are dropped, which gives the earlier time also before 1970. */

@@ -93,7 +93,10 @@ class Candidates {
     this.#isWrapped = isWrapped(branches.map(({ type }) => type))
     for (const { type, write, index } of this.#all.toReversed()) {
       const name = branchName(type)
-      const unwrap: Write = (value, out, walk) => write(Object(value)[name], out, walk)
+      const unwrap: Write = (value, out, walk) => {
+        write(Object(value)[name], out, walk)
+        if (!this.#isWrapped) walk.hasAvroWrapper = true
+      }
       this.#named.set(name, { type, write: unwrap, index })
     }
     const others = this.#all.filter(({ type }) => type.kind !== 'null')

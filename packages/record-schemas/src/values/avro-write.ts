@@ -3,6 +3,7 @@
 import type { AvroField, AvroType } from '../avro/parse.ts'
 import { expectUuid, isUuid, storedBytes, storedTime } from './avro-logical.ts'
 import { expectLogicalBytes, expectTimeOfDay } from './avro-logical-checks.ts'
+import { expectOneMeaning } from './avro-notation.ts'
 import { defaultValue, unionWriter } from './avro-union.ts'
 import { FieldPositions } from './field-positions.ts'
 import { fieldOf, isFields, mapEntriesOf, mismatch } from './json-value.ts'
@@ -75,6 +76,7 @@ function prepare(type: AvroType): Write {
         if (type.kind !== 'fixed') out.zigzag(bytes.length)
         else if (bytes.length !== type.size)
           walk.fail(`expected ${type.size} bytes, not ${bytes.length}`)
+        if (typeof value === 'string') expectOneMeaning(type, value, bytes, walk)
         out.bytes(bytes)
       }
     case 'enum':

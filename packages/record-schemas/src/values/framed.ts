@@ -108,9 +108,14 @@ function writeJson(
 }
 
 function writeAvro(type: AvroType, value: unknown, out: WireWriter, walk: Walk): void {
-  if (type.kind !== 'bytes') return avroWriter(type)(value, out, walk)
-  const wire = new WireReader(writtenBy(avroWriter(type), value, walk), walk)
-  out.bytes(wire.slice(wire.zigzag()))
+  const write = avroWriter(type)
+  if (type.kind === 'bytes') {
+    const wire = new WireReader(writtenBy(write, value, walk), walk)
+    return out.bytes(wire.slice(wire.zigzag()))
+  }
+  write(value, out, walk)
+  // The wrapper may have come after a text, which only a second pass can then refuse.
+  if (walk.hasAvroWrapper && walk.hasBytesAsText) writtenBy(write, value, walk)
 }
 
 function writeProtobuf(
@@ -134,8 +139,8 @@ export function withOtherValue(schema: ParsedSchema, bytes: Uint8Array, json: st
     const written = writtenBy(messageWriter(messageAt(schema, wire, walk).type), value, walk)
     return Buffer.concat([bytes.subarray(0, wire.at), written])
   }
-  const checked = encodeFramed(schema, 0, value).subarray(HEADER_BYTES)
-  const payload = schema.schemaType === 'JSON' ? Buffer.from(json) : checked
+  const checked = encodeFramed(schema, 0, value, undefined, { isFromJson: true })
+  const payload = schema.schemaType === 'JSON' ? Buffer.from(json) : checked.subarray(HEADER_BYTES)
   return Buffer.concat([bytes.subarray(0, HEADER_BYTES), payload])
 }
 

@@ -5,9 +5,13 @@ import type { MessageType } from '../protobuf/model.ts'
 import { FieldPositions } from './field-positions.ts'
 import type { Fields } from './json-value.ts'
 import { fieldsOfProtobufEs, fromProtobufJs, refuseUnknownFields } from './protobuf-generated.ts'
+import { UNKNOWN } from './protobuf-unknown.ts'
 import type { InstanceTarget, Walk } from './walk.ts'
 
-/** Returns the values in the file's order. A field goes by its name there, by that in JSON, or in camel case. */
+/**
+ * Returns the values in the file's order, and then the list of unknown fields if there is one. A field goes by its name
+ * in the file, by that in JSON, or in camel case.
+ */
 export function fieldReader(type: MessageType): (value: Fields, walk: Walk) => unknown[] {
   const places = new Map(type.fields.map((field, at) => [field, at]))
   const byName = new Map([
@@ -17,7 +21,7 @@ export function fieldReader(type: MessageType): (value: Fields, walk: Walk) => u
   const positions = new FieldPositions(
     type.name,
     type.fields.map(({ name }) => name),
-    byName,
+    new Map([[UNKNOWN, type.fields.length], ...byName]),
   )
   const target: InstanceTarget = { kind: 'message', names: [...byName.keys()] }
   return (value, walk) => {

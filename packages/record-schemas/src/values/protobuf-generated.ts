@@ -10,15 +10,13 @@ import {
   type ValueType,
 } from '../protobuf/model.ts'
 import { type Fields, isFields, isLong, mismatch } from './json-value.ts'
+import { takesAnyObject } from './protobuf-types.ts'
 import type { Walk } from './walk.ts'
-
-/** The messages whose form in JSON may be any object, so that `{ fields }` alone is not taken for the message. */
-const ANY_OBJECT = new Set(['google.protobuf.Struct', 'google.protobuf.Value'])
 
 /** Whether a well-known type is given as the message that it is, and not in its form in JSON. */
 export function isGivenAsMessage(type: MessageType, value: unknown): boolean {
   if (typeof value !== 'object' || !isFields(value) || isLong(value)) return false
-  if (!ANY_OBJECT.has(type.fullName)) return !('@type' in value)
+  if (!takesAnyObject(type)) return !('@type' in value)
   if (value['$typeName'] === type.fullName) return true
   const prototype: object | null = Object.getPrototypeOf(value)
   return (
@@ -77,7 +75,7 @@ export function fromProtobufJs(field: Field, value: unknown): unknown {
 function asMessage(type: ValueType, value: unknown): unknown {
   if (!isMessage(type) || !isPlain(value)) return value
   const names = Object.keys(value)
-  const isOfJson = ANY_OBJECT.has(type.fullName)
+  const isOfJson = takesAnyObject(type)
   if (isOfJson && !(names.length === 1 && isPart(type, names[0] ?? '', value))) return value
   const entries = names.map((name) => {
     const field = type.byName.get(name)

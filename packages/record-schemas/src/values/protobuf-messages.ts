@@ -58,7 +58,7 @@ export function messagesOf(schema: ProtobufSchema): Messages {
   return messages
 }
 
-/** Where the ways of counting give two messages, protoc's counts unless the bytes fit only the other. */
+/** Where the ways of counting give two messages, protoc's counts unless the bytes fit the other better. */
 export function messageWith(
   schema: ProtobufSchema,
   indexes: string,
@@ -68,10 +68,14 @@ export function messageWith(
   const [first, second] = [withEntries.get(indexes), withoutEntries.get(indexes)]
   if (first === undefined || second === undefined || first.type === second.type)
     return first ?? second
-  const walk = new Walk(wire.left)
-  const fits = ({ type }: Message): boolean =>
-    walk.attempt(() => readMessage(type, new WireReader(wire.rest, walk), 'json')) === undefined
-  return fits(first) || !fits(second) ? first : second
+  return fitOf(first, wire.rest) >= fitOf(second, wire.rest) ? first : second
+}
+
+/** 2 if the bytes are such a message, 1 if they are one with unknown fields, and otherwise 0. */
+function fitOf({ type }: Message, bytes: Buffer): number {
+  const walk = new Walk(bytes.length)
+  if (walk.attempt(() => readMessage(type, new WireReader(bytes, walk), 'json'))) return 0
+  return walk.hasUnknownFields ? 1 : 2
 }
 
 /** By its name, with or without the package; the file's first message if none is named. */

@@ -10,7 +10,8 @@ import {
 } from '../protobuf/model.ts'
 import { type Fields, setField } from './json-value.ts'
 import { scalarReader } from './protobuf-scalars.ts'
-import { heldType, isNullValue, WIRE, wellKnownOf, wireTypeOf } from './protobuf-types.ts'
+import { heldType, isNullValue, takesAnyObject, WIRE, wellKnownOf, wireTypeOf } from './protobuf-types.ts'
+import { isFieldNumber, readUnknown, skipField, skipGroup, UNKNOWN } from './protobuf-unknown.ts'
 import { wellKnownValue } from './protobuf-well-known.ts'
 import type { ValueForm } from './scalars.ts'
 import type { Walk } from './walk.ts'
@@ -82,7 +83,8 @@ class MessageReader {
   readonly #type: MessageType
   /** With holes. */
   readonly #byNumber: FieldReader[] = []
-  readonly #places: number
+  /** Where the first pass keeps the unknown fields: in its last place. */
+  readonly #unknownAt: number
   readonly #kind: ReturnType<typeof wellKnownOf>
 
   constructor(type: MessageType) {
@@ -90,7 +92,7 @@ class MessageReader {
     this.#kind = wellKnownOf(type)
     const oneofs = new Set(type.fields.flatMap(({ oneof }) => oneof ?? []))
     const choices = new Map([...oneofs].map((it, at) => [it, type.fields.length + at]))
-    this.#places = type.fields.length + oneofs.size
+    this.#unknownAt = type.fields.length + oneofs.size
     this.fields = type.fields.map((field, at) => {
       const map = mapOf(field)
       const entries = map && {
@@ -126,6 +128,8 @@ class MessageReader {
       setField(fields, field.name, value)
       walk.leave()
     }
+    const unknown = found[this.#unknownAt]
+    if (unknown !== undefined) return { ...fields, [UNKNOWN]: unknown }
     const kind = this.#kind
     if (kind === undefined) return fields
     if (kind === 'only') return Object.values(fields)[0] ?? null
@@ -137,16 +141,16 @@ class MessageReader {
   stored(wire: WireReader, form: ValueForm): unknown[] {
     const walk: Walk = wire.walk
     walk.spend(4 * this.fields.length)
-    const found: unknown[] = new Array(this.#places)
+    const found: unknown[] = new Array(this.#unknownAt + 1)
     while (wire.left > 0) {
       const tag = Number(wire.varint())
       const number = Math.floor(tag / 8)
       const reader = this.#byNumber[number]
       if (reader === undefined) {
-        // A program skips unknown fields, as Protobuf's readers do. As JSON they would be left out in silence.
-        if (form === 'json' || tag < 8)
-          walk.fail(`${this.#type.name} has no field number ${number}`)
-        skip(wire, tag)
+        if (!isFieldNumber(number)) walk.fail(`${number} is no number of a field`)
+        // A program skips unknown fields, as Protobuf's readers do.
+        if (form === 'native') skipField(wire, tag)
+        else this.#keepUnknown(found, wire, tag)
         continue
       }
       const { field, at, choiceAt, values } = reader
@@ -163,6 +167,19 @@ class MessageReader {
       walk.leave()
     }
     return found
+  }
+
+  #keepUnknown(found: unknown[], wire: WireReader, tag: number): void {
+    const walk: Walk = wire.walk
+    // The list could not be told from the data of such a message.
+    if (takesAnyObject(this.#type))
+      walk.fail(`${this.#type.name} has no field number ${Math.floor(tag / 8)}`)
+    walk.hasUnknownFields = true
+    walk.spend(50)
+    const earlier = found[this.#unknownAt]
+    const list: unknown[] = Array.isArray(earlier) ? earlier : []
+    list.push(readUnknown(wire, tag))
+    found[this.#unknownAt] = list
   }
 }
 
@@ -257,28 +274,7 @@ function mapValue(
   return map
 }
 
-function skip(wire: WireReader, tag: number): void {
-  const kind = tag % 8
-  if (kind === WIRE.varint) wire.varint()
-  else if (kind === WIRE.sized) wire.skip(wire.varint())
-  else if (kind === WIRE.fixed32 || kind === WIRE.fixed64) wire.skip(kind === WIRE.fixed32 ? 4 : 8)
-  else if (kind === WIRE.group) skipGroup(wire, tag)
-  else wire.walk.fail(`${kind} is no wire type here`)
-}
-
-/** Returns a reader of its contents. */
-function skipGroup(wire: WireReader, tag: number): WireReader {
-  for (const start = wire.at; ;) {
-    const end = wire.at
-    const inner = Number(wire.varint())
-    if (inner === tag + 1) return new WireReader(wire.bytes, wire.walk, start, end)
-    wire.walk.enter(0)
-    skip(wire, inner)
-    wire.walk.leave()
-  }
-}
-
-/** Undefined if the schema lacks the message, or has another version of it. */
+/** Undefined if the schema lacks the message, or the bytes do not fit it. */
 function anyValue(
   type: MessageType,
   fields: Fields,

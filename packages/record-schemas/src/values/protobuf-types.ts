@@ -32,6 +32,11 @@ function isOwnForm(name: string): name is keyof typeof FIELD_COUNTS {
   return Object.hasOwn(FIELD_COUNTS, name)
 }
 
+/** Whether its form in JSON may be any object, so that `{ fields }` alone is not taken for the message. */
+export function takesAnyObject({ fullName }: MessageType): boolean {
+  return fullName === 'google.protobuf.Struct' || fullName === 'google.protobuf.Value'
+}
+
 /** The enum whose only value is JSON's null. */
 export function isNullValue(type: ValueType): boolean {
   return isEnum(type) && type.fullName === 'google.protobuf.NullValue'

@@ -14,6 +14,7 @@ import { isGivenAsMessage } from './protobuf-generated.ts'
 import { scalarWriter } from './protobuf-scalars.ts'
 import { temporalFields } from './protobuf-temporal.ts'
 import { heldType, isNullValue, WIRE, wellKnownOf, wireTypeOf } from './protobuf-types.ts'
+import { writeUnknown } from './protobuf-unknown.ts'
 import { type ByNumber, wellKnownFields } from './protobuf-well-known.ts'
 import type { Walk } from './walk.ts'
 import { type Write, writtenBy } from './wire.ts'
@@ -84,6 +85,7 @@ function prepare(type: MessageType): Write {
       write(given, out, walk)
       walk.leave()
     }
+    if (values.length > fields.length) writeUnknown(type, values[fields.length], out, walk)
     check?.(values, walk)
   }
 }

@@ -144,7 +144,7 @@ t.test('Protobuf keeps every value', async (t) => {
   t.same(encodeFramed(proto, 1, { raw: '' }, 'M.N'), framed(4, 0, 2))
   t.strictSame(decodeFramed(proto, framed(4, 0, 2), 'json'), { value: { raw: '' }, message: 'M.N' })
   t.match(decodeFramed(proto, framed(8, 3), 'json').value, { big: 3 }, 'without indexes')
-  t.throws(() => decodeFramed(proto, framed(0, 120, 1), 'json'), /no field number 15/)
+  t.match(decodeFramed(proto, framed(0, 120, 1), 'json').value, { $unknown: [{ field: 15 }] })
   t.throws(() => encodeFramed(proto, 1, { a: 'x', b: 1 }), /^b: cannot be set together with a/)
 })
 

@@ -16,7 +16,10 @@ export class InvalidValueError extends Error {
 }
 
 /** Ends the whole work, where another InvalidValueError may end only one branch of a union. */
-export class ValueLimitError extends InvalidValueError {}
+export class FinalValueError extends InvalidValueError {}
+
+/** A value beyond `VALUE_LIMITS`. */
+export class ValueLimitError extends FinalValueError {}
 
 /** The type that an instance of a class is written as. */
 export interface InstanceTarget {
@@ -25,8 +28,10 @@ export interface InstanceTarget {
   readonly names: readonly string[]
 }
 
-/** What a program adds to the encoding of its values. Values that were parsed from JSON need only `warn`. */
+/** What the source of a value adds to its encoding. Only a program's values need the functions about losses. */
 export interface EncodeHooks {
+  /** The value was parsed from JSON, which another tool may have written in its own notation. */
+  readonly isFromJson?: boolean
   /** For a value that fits, but is hardly what was meant. */
   readonly warn?: ((message: string) => void) | undefined
   /** Why Avro or Protobuf would lack data of an object whose prototype is not `Object.prototype`. */
@@ -38,6 +43,12 @@ export interface EncodeHooks {
 /** One pass over a value. */
 export class Walk {
   readonly isDecoding: boolean
+  /** An optional field has named its type, as only Avro's own JSON does. */
+  hasAvroWrapper = false
+  /** Text was given for Avro's bytes or a fixed. */
+  hasBytesAsText = false
+  /** A Protobuf message was decoded with fields that its schema lacks. */
+  hasUnknownFields = false
   /** Its first `#depth` steps count. */
   readonly #path: (string | number)[] = ['', '', '', '']
   readonly #budget: number
@@ -51,6 +62,10 @@ export class Walk {
     this.#hooks = hooks
     const { characters, charactersAtLeast, charactersPerByte } = VALUE_LIMITS
     this.#budget = Math.min(characters, charactersAtLeast + charactersPerByte * bytes)
+  }
+
+  get isFromJson(): boolean {
+    return this.#hooks?.isFromJson === true
   }
 
   enter(step: string | number): void {
@@ -75,7 +90,7 @@ export class Walk {
       work()
       return undefined
     } catch (error) {
-      if (!(error instanceof InvalidValueError) || error instanceof ValueLimitError) throw error
+      if (!(error instanceof InvalidValueError) || error instanceof FinalValueError) throw error
       this.#depth = depth
       this.spend(500)
       return error
@@ -85,6 +100,11 @@ export class Walk {
   /** Names the field, as in `lines[2].price: …`. */
   fail(message: string): never {
     throw new InvalidValueError(this.#placed(message))
+  }
+
+  /** As `fail`, but no other branch of a union is tried. */
+  end(message: string): never {
+    throw new FinalValueError(this.#placed(message))
   }
 
   /** For a value that fits, but is hardly what was meant. The text is the same for all items of a list. */

@@ -3,6 +3,7 @@
 import { ActorlogError } from '@actorlog/client'
 import {
   encodeFramed,
+  FinalValueError,
   InvalidValueError,
   type PlainProtobuf,
   parseJsonValue,
@@ -40,7 +41,7 @@ export class RecordEncoder {
   encode(value: unknown, message?: string): Uint8Array {
     const { schema, id } = this.registered
     return refusing(this.#part, id, () =>
-      encodeFramed(schema, id, value, this.#message ?? message, { warn: this.#warn }),
+      encodeFramed(schema, id, value, this.#message ?? message, { warn: this.#warn, isFromJson: true }),
     )
   }
 
@@ -56,7 +57,8 @@ function orAsString(part: Part, text: string, encode: (json: string) => Uint8Arr
   try {
     return encode(text)
   } catch (error) {
-    if (part === 'value') throw error
+    const isFinal = error instanceof Error && error.cause instanceof FinalValueError
+    if (part === 'value' || isFinal) throw error
     try {
       return encode(JSON.stringify(text))
     } catch {
