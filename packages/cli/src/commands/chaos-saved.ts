@@ -4,13 +4,12 @@ import { writeFileSync } from 'node:fs'
 import { ROLES } from '@actorlog/chaos/plan'
 import { readScenario, type Scenario, ScenarioError } from '@actorlog/chaos/scenario'
 import { type ApplicationReport, qualifiedName } from '@actorlog/chaos-run'
-import { withoutJsonComments } from '@actorlog/user-io/input/json-comments'
 import type { Warn } from '@actorlog/user-io/warn'
 import type { Option } from 'commander'
 import { Document, isMap, isScalar } from 'yaml'
 import { usageError } from '../command-error.ts'
 import type { Io } from '../io.ts'
-import { readText } from '../sim/scenario-file.ts'
+import { readScenarioText } from '../sim/scenario-file.ts'
 import { maskedWords, secretVariables } from './chaos-repeat.ts'
 
 /** They are about one call, and not about the application. The roles have a field of their own. */
@@ -130,7 +129,7 @@ export function saveRun(path: string, run: SavedRun, env: Io['env'], warn: Warn)
 
 function contentOf(path: string): Scenario {
   try {
-    return readScenario(withoutJsonComments(readText(path)))
+    return readScenario(readScenarioText(path))
   } catch (error) {
     // The reader of ordinary scenarios takes more forms, and reports the mistakes.
     if (error instanceof ScenarioError) return {}

@@ -14,6 +14,7 @@ import {
   SchemaRegistryClient,
   type SubjectVersion,
 } from '@actorlog/schema-registry/client'
+import { withoutSlashComments } from '@actorlog/user-io/input/comments'
 import { readTextOrStdin } from '@actorlog/user-io/input/text-file'
 import { jsonLine } from '@actorlog/user-io/text/json'
 import { printable, printableLines } from '@actorlog/user-io/text/printable'
@@ -267,7 +268,7 @@ async function remove(
 }
 
 async function schemaOf({ io, flags, registry, call }: Session, file: string): Promise<NewSchema> {
-  const text = await readTextOrStdin(file, io.stdin)
+  const text = await readTextOrStdin(file, io.stdin, withoutSlashComments)
   const references = [flags['reference']].flat().map(String).map(referenceOf)
   return await withVersions(registry, schemaIn(file, text, textOf(flags['type']), references), call)
 }

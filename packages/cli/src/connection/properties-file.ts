@@ -5,6 +5,7 @@ import { parseProperties } from '@actorlog/config'
 import { ConfigProviders, isProviderParameter } from '@actorlog/user-io/input/config-providers'
 import type { HostPath } from '@actorlog/user-io/input/host-path'
 import { warnOfLiteral } from '@actorlog/user-io/input/literal-value'
+import { withoutHashComments } from '@actorlog/user-io/input/comments'
 import { faultIn, readTextFile } from '@actorlog/user-io/input/text-file'
 import { Environment } from '@actorlog/user-io/input/variables'
 import type { Warn } from '@actorlog/user-io/warn'
@@ -29,7 +30,7 @@ export function readClientProperties(
   warn: Warn,
   { env, hostPath }: Surroundings = OWN,
 ): [string, string][] {
-  const lines = readTextFile(hostPath(path)).split('\n')
+  const lines = readTextFile(hostPath(path), withoutHashComments).split('\n')
   const has = (names: RegExp): boolean => lines.some((line) => names.test(line))
   const isOfLibrdkafka = has(OF_LIBRDKAFKA) && !has(OF_JAVA)
   const isLiteral = (line: string): boolean =>
@@ -53,7 +54,7 @@ export function readJavaProperties(
   warn: Warn,
   { env, hostPath }: Surroundings = OWN,
 ): [string, string][] {
-  const given = parseProperties(readTextFile(hostPath(path)), faultIn(path))
+  const given = parseProperties(readTextFile(hostPath(path), withoutHashComments), faultIn(path))
   return withVariables([...given], path, warn, env)
 }
 

@@ -4,6 +4,7 @@
 import type { TopicPartition } from '@actorlog/client'
 import { closestName } from '@actorlog/config'
 import { withoutJsonComments } from '@actorlog/user-io/input/json-comments'
+import { withoutSlashComments } from '@actorlog/user-io/input/comments'
 import { readTextFile } from '@actorlog/user-io/input/text-file'
 import type { Warn } from '@actorlog/user-io/warn'
 import { usageError } from '../command-error.ts'
@@ -26,7 +27,7 @@ export function readPartitionFile(
   more: readonly string[],
   warn: Warn,
 ): PartitionEntry[] {
-  const document = parsedJson(readTextFile(path), path)
+  const document = parsedJson(readTextFile(path, withoutSlashComments), path)
   return partitionEntries(listIn(document, 'partitions', path), { path, more, warn })
 }
 

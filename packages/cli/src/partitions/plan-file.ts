@@ -3,6 +3,7 @@
 
 import type { TopicPartition } from '@actorlog/client'
 import { withoutJsonComments } from '@actorlog/user-io/input/json-comments'
+import { withoutSlashComments } from '@actorlog/user-io/input/comments'
 import { readTextFile } from '@actorlog/user-io/input/text-file'
 import { jsonLine } from '@actorlog/user-io/text/json'
 import type { Warn } from '@actorlog/user-io/warn'
@@ -34,7 +35,7 @@ export interface Plan {
 
 /** Reads a plan in any of the forms. */
 export function readPlan(path: string, warn: Warn): Plan {
-  const values = valuesIn(readTextFile(path), path)
+  const values = valuesIn(readTextFile(path, withoutSlashComments), path)
   const [first] = values
   if (values.length === 0) warn(`${path} is empty`)
   const isDocument = values.length === 1 && isFields(first) && !('topic' in first)

@@ -2,6 +2,7 @@
 
 import { propertiesInVariables } from '@actorlog/listeners/client-variables'
 import type { RegistryConnection } from '@actorlog/schema-registry/client'
+import { withoutPemComments } from '@actorlog/user-io/input/comments'
 import { readTextFile } from '@actorlog/user-io/input/text-file'
 import { usageError } from '../command-error.ts'
 import { expectRunning, findRunning } from '../control/find-running.ts'
@@ -29,7 +30,7 @@ export async function findRegistry(
     properties: Readonly<Record<string, string | undefined>>,
   ): RegistryConnection => {
     const caFile = properties['ssl.ca.location']
-    const ca = caFile === undefined ? undefined : readTextFile(caFile)
+    const ca = caFile === undefined ? undefined : readTextFile(caFile, withoutPemComments)
     return { url, ca, username: properties['sasl.username'], password: properties['sasl.password'] }
   }
   if (url !== undefined) {

@@ -9,6 +9,7 @@ import {
   plainProtobuf,
 } from '@actorlog/record-schemas'
 import type { PlainParts } from '@actorlog/schema-registry/record-decoder'
+import { withoutSlashComments } from '@actorlog/user-io/input/comments'
 import { readTextFile } from '@actorlog/user-io/input/text-file'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
@@ -44,10 +45,10 @@ export function plainPartsOf(flags: ProtoFlags): PlainParts | undefined {
   const folders = [...protoPath, ...foldersAround(resolve(proto))]
   const read = (name: string): string | undefined => {
     const path = folders.map((folder) => join(folder, name)).find((it) => existsSync(it))
-    return path && readTextFile(path)
+    return path && readTextFile(path, withoutSlashComments)
   }
   try {
-    const schema = parseProtobufFile(readTextFile(proto), read)
+    const schema = parseProtobufFile(readTextFile(proto, withoutSlashComments), read)
     return {
       key: protoKeyMessage === undefined ? undefined : plainProtobuf(schema, protoKeyMessage),
       value: plainProtobuf(schema, protoMessage),

@@ -7,7 +7,7 @@ import { readScenario, type Scenario, type ScenarioWorkload } from '@actorlog/ch
 import type { Subject } from '@actorlog/library/sim/subject'
 import { withoutJsonComments } from '@actorlog/user-io/input/json-comments'
 import { readTextFile } from '@actorlog/user-io/input/text-file'
-import { refusePasted, withMaskedPlaceholders } from '@actorlog/user-io/input/yaml-as-meant'
+import { refusePasted, withMaskedPlaceholders, withoutYamlComments } from '@actorlog/user-io/input/yaml-as-meant'
 import type { Warn } from '@actorlog/user-io/warn'
 import { CommandError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
@@ -17,7 +17,7 @@ import { scenarioFiller } from './scenario-variables.ts'
 /** The subject defined in a file. */
 export async function readSubject(path: string, warn: Warn): Promise<Subject> {
   if (!/\.[cm]?[jt]s$/.test(path)) {
-    const text = withMaskedPlaceholders(withoutJsonComments(readText(path)))
+    const text = withMaskedPlaceholders(readScenarioText(path))
     refusePasted(path, text)
     const fill = scenarioFiller(path, process.env, warn)
     const scenario = readScenario(text, fill)
@@ -62,7 +62,13 @@ function withFeedValues(scenario: Scenario, path: string, warn: Warn): Scenario 
   return { ...scenario, workloads }
 }
 
-/** The text of a scenario or a repro file. */
+/** The text of a scenario in YAML or JSON, without the comments of JSON. */
+export function readScenarioText(path: string): string {
+  expectFile(path)
+  return withoutJsonComments(readTextFile(path, withoutYamlComments))
+}
+
+/** The text of a feed or a repro file. */
 export function readText(path: string): string {
   expectFile(path)
   return readTextFile(path)

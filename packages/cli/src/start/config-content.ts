@@ -4,6 +4,7 @@ import { statSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import { NEWEST_BROKER_KEYS, NEWEST_TOPIC_KEYS } from '@actorlog/config'
 import { withoutJsonComments } from '@actorlog/user-io/input/json-comments'
+import { type WithoutComments, withoutSlashComments } from '@actorlog/user-io/input/comments'
 import { readTextFile } from '@actorlog/user-io/input/text-file'
 import { Environment, namesVariable } from '@actorlog/user-io/input/variables'
 import type { Warn } from '@actorlog/user-io/warn'
@@ -20,6 +21,12 @@ const DEPTH_MAX = 4
 /** A start reads its file for the name, and again for the rest. A pipe gives its text only once. */
 const pipedTexts = new Map<string, string>()
 
+function sourceOf(path: string, withoutComments: WithoutComments): string {
+  const source = pipedTexts.get(path) ?? readTextFile(path, withoutComments)
+  if (!statSync(path).isFile()) pipedTexts.set(path, source)
+  return source
+}
+
 /** Null for an empty file. With `onlyKey`, variables are filled in only below that key. */
 export async function contentOf(
   path: string,
@@ -27,9 +34,9 @@ export async function contentOf(
   warn: Warn,
   onlyKey?: string,
 ): Promise<unknown> {
-  const source = pipedTexts.get(path) ?? readTextFile(path)
-  if (!statSync(path).isFile()) pipedTexts.set(path, source)
   if (isModule(path)) {
+    // Node would replace the bytes that are not UTF-8, also in a password.
+    sourceOf(path, withoutSlashComments)
     const module = await import(pathToFileURL(path).href).catch((error: unknown) => {
       throw usageError(`${path}: ${error instanceof Error ? error.message : String(error)}`)
     })
@@ -48,9 +55,10 @@ export async function contentOf(
   }
   // JSON is YAML too, and this parser tells the line without quoting it.
   const { LineCounter, parseDocument, visit } = await import('yaml')
-  const { fillValues, joinLists, refusePasted, withMaskedPlaceholders } = await import(
+  const { fillValues, joinLists, refusePasted, withMaskedPlaceholders, withoutYamlComments } = await import(
     '@actorlog/user-io/input/yaml-as-meant'
   )
+  const source = sourceOf(path, withoutYamlComments)
   refusePasted(path, source)
   const lineCounter = new LineCounter()
   const lineAt = (offset: number): string => `line ${lineCounter.linePos(offset).line}`

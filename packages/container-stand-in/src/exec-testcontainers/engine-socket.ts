@@ -18,6 +18,7 @@ import { usageError } from '@actorlog/cli/command-error'
 import type { Io } from '@actorlog/cli/io'
 import { parseProperties } from '@actorlog/config'
 import { isProcessAlive, makePrivateFolder } from '@actorlog/io-node'
+import { withoutHashComments } from '@actorlog/user-io/input/comments'
 import { faultIn, readTextFile } from '@actorlog/user-io/input/text-file'
 import { makeRunFolder } from '@actorlog/user-io/state-folder'
 import type { Warn } from '@actorlog/user-io/warn'
@@ -76,7 +77,7 @@ export function checkedImages(words: readonly string[]): ReturnType<typeof decla
 
 function libraryProperties(warn: Warn): ReadonlyMap<string, string> {
   const file = join(homedir(), '.testcontainers.properties')
-  const properties = parseProperties(existsSync(file) ? readTextFile(file) : '', faultIn(file))
+  const properties = parseProperties(existsSync(file) ? readTextFile(file, withoutHashComments) : '', faultIn(file))
   // Testcontainers Desktop writes `tc.host`, which no variable overrides.
   if (properties.get('tc.host'))
     warn(

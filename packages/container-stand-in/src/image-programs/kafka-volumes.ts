@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseProperties } from '@actorlog/config'
+import { withoutHashComments } from '@actorlog/user-io/input/comments'
 import { faultIn, readTextFile } from '@actorlog/user-io/input/text-file'
 import { kafkaDataFolders } from '../image/index.ts'
 
@@ -12,7 +13,7 @@ export interface KafkaVolume {
 }
 
 export function settingsIn(file: string | undefined): ReadonlyMap<string, string> {
-  return file === undefined ? new Map() : parseProperties(readTextFile(file), faultIn(file))
+  return file === undefined ? new Map() : parseProperties(readTextFile(file, withoutHashComments), faultIn(file))
 }
 
 export function kafkaVolumes(

@@ -5,6 +5,7 @@ import { ActorlogError } from '@actorlog/client'
 import type { CompatibilityLevel } from '@actorlog/record-schemas'
 import { type RegistryConnection, SchemaRegistryClient } from '@actorlog/schema-registry/client'
 import { ExplainedError, usageError } from '@actorlog/user-io/explained-error'
+import { withoutSlashComments } from '@actorlog/user-io/input/comments'
 import { readTextFile } from '@actorlog/user-io/input/text-file'
 import { compatibilityOf, type GivenSchema, schemaIn, withVersions } from './schema-file.ts'
 
@@ -30,7 +31,7 @@ export function readProvidedSchemas(
       return {
         subject,
         file,
-        ...schemaIn(file, readTextFile(file), entry.type, references),
+        ...schemaIn(file, readTextFile(file, withoutSlashComments), entry.type, references),
         compatibility: compatibilityOf(entry.compatibility),
       }
     } catch (error) {

@@ -4,23 +4,26 @@ import { isUtf8 } from 'node:buffer'
 import { closeSync, openSync, readSync } from 'node:fs'
 import { ExplainedError, usageError } from '../explained-error.ts'
 import { systemReason } from '../text/system-error.ts'
-import { wholeAsUtf8 } from './encoding.ts'
+import type { WithoutComments } from './comments.ts'
+import { markedEncoding, wholeAsUtf8 } from './encoding.ts'
 
 /** Enough for a plan that moves 100,000 partitions. */
 const FILE_MIB_MAX = 16
 const CHUNK_BYTES = 64 * 1024
+const UTF8_MARK_BYTES = 3
 
-/** The text of a file, with `\n` as its only line end. */
-export function readTextFile(path: string): string {
-  return textOf(readBounded(path), path)
+/** The text of a file, with `\n` as its only line end. What `withoutComments` removes may have any bytes. */
+export function readTextFile(path: string, withoutComments?: WithoutComments): string {
+  return textOf(readBounded(path), path, withoutComments)
 }
 
 /** The same, where `-` stands for `stdin`. Windows has no `/dev/stdin`, and Linux cannot open it if it is a socket. */
 export async function readTextOrStdin(
   path: string,
   stdin: AsyncIterable<Uint8Array | string>,
+  withoutComments?: WithoutComments,
 ): Promise<string> {
-  if (path !== '-') return readTextFile(path)
+  if (path !== '-') return readTextFile(path, withoutComments)
   const chunks: Buffer[] = []
   let total = 0
   for await (const chunk of stdin) {
@@ -28,19 +31,31 @@ export async function readTextOrStdin(
     total += chunk.length
     if (total > FILE_MIB_MAX * 1024 * 1024) throw tooLarge('the input')
   }
-  return textOf(Buffer.concat(chunks), 'the input')
+  return textOf(Buffer.concat(chunks), 'the input', withoutComments)
 }
 
-function textOf(content: Buffer, path: string): string {
-  const bytes = wholeAsUtf8(content, path)
-  if (bytes.includes(0))
+function textOf(content: Buffer, path: string, withoutComments?: WithoutComments): string {
+  const isMarkedUtf8 = markedEncoding(content) === 'UTF-8'
+  const bytes = isMarkedUtf8 ? content.subarray(UTF8_MARK_BYTES) : wholeAsUtf8(content, path)
+  if (bytes.includes(0) || !isUtf8(bytes)) {
+    const byByte = withNewlines(bytes.toString('latin1'))
+    expectUtf8(withoutComments?.(byByte) ?? byByte, path)
+  }
+  return withNewlines(bytes.toString())
+}
+
+function withNewlines(text: string): string {
+  return text.replace(/\r\n?/g, '\n')
+}
+
+/** Each character of `byByte` stands for one byte. */
+function expectUtf8(byByte: string, path: string): void {
+  if (byByte.includes('\0'))
     throw usageError(
       `${path} is not a text file: it contains a zero byte; if it is UTF-16 without a byte order mark, save it as UTF-8`,
     )
-  if (isUtf8(bytes)) return bytes.toString().replace(/\r\n?/g, '\n')
-  const lines = bytes.toString('latin1').split(/\r\n?|\n/)
-  const number = lines.findIndex((line) => !isUtf8(Buffer.from(line, 'latin1'))) + 1
-  throw usageError(`${path}: line ${number} is not UTF-8; save the file as UTF-8`)
+  const at = byByte.split('\n').findIndex((line) => !isUtf8(Buffer.from(line, 'latin1')))
+  if (at >= 0) throw usageError(`${path}: line ${at + 1} is not UTF-8; save the file as UTF-8`)
 }
 
 /** Reads in chunks, since a pipe or a device has no size to check beforehand. */

@@ -2,8 +2,9 @@
 // be a syntax error, and a list with commas, whose items would become keys.
 
 import { NEWEST_BROKER_KEYS, NEWEST_TOPIC_KEYS } from '@actorlog/config'
-import { type Document, isPair, isScalar, type Pair, type Scalar, visit } from 'yaml'
+import { CST, type Document, isPair, isScalar, Lexer, type Pair, type Scalar, visit } from 'yaml'
 import { usageError } from '../explained-error.ts'
+import { withoutJsonComments } from './json-comments.ts'
 
 const PLACEHOLDER = /\$\{\w+(?:[:?+-](?:[^{}\n"']|\{[^{}\n"']{0,200}\}){0,1000})?\}/g
 const PASTED = [
@@ -17,6 +18,13 @@ const MASKS = '\ufdd0\ufdd1\ufdd2\ufdd3\ufdd4'
 /** Hides the punctuation of placeholders from the parser. `fillValues` puts it back. */
 export function withMaskedPlaceholders(text: string): string {
   return text.replace(PLACEHOLDER, (it) => translated(it, SIGNS, MASKS))
+}
+
+/** The tokens other than comments, for `readTextFile`. The text may also be JSON with comments. */
+export function withoutYamlComments(text: string): string {
+  const tokens = [...new Lexer().lex(withoutJsonComments(text))]
+  // The lexer announces the text of a scalar, which may begin with # too.
+  return tokens.filter((it, at) => !it.startsWith('#') || tokens[at - 1] === CST.SCALAR).join('')
 }
 
 /** Refuses what comes with text from a web page or a chat. The parser's own error would not name it. */

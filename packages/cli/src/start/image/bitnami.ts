@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs'
 import { posix } from 'node:path'
 import type { StaticUser } from '@actorlog/access'
+import { withoutPemComments } from '@actorlog/user-io/input/comments'
 import { readTextFile } from '@actorlog/user-io/input/text-file'
 import { usageError } from '../../command-error.ts'
 import type { Block } from './block.ts'
@@ -49,7 +50,7 @@ export function applyBitnamiTls(block: Block): void {
   }
   const isOwn = keyStore !== undefined && !block.hasListenerSetting(/^ssl\.keystore\.(loc|key)/)
   if (isOwn && isPem) {
-    const read = (path: string): string => readTextFile(block.hostPath(path))
+    const read = (path: string): string => readTextFile(block.hostPath(path), withoutPemComments)
     derive('ssl.keystore.certificate.chain', undefined, read(keyStore))
     derive('ssl.keystore.key', undefined, read(keyStore.replace(/pem$/, 'key')))
   } else if (isOwn) derive('ssl.keystore.location', undefined, keyStore)

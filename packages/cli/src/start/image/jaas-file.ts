@@ -2,6 +2,7 @@
 
 import type { StaticUser } from '@actorlog/access'
 import { formatJaas, type JaasEntry, parseJaasFile } from '@actorlog/config'
+import { withoutSlashComments } from '@actorlog/user-io/input/comments'
 import { readTextFile } from '@actorlog/user-io/input/text-file'
 import { usageError } from '../../command-error.ts'
 import type { Block } from './block.ts'
@@ -69,7 +70,7 @@ export function plainJaas(users: readonly Pick<StaticUser, 'name' | 'password'>[
 }
 
 function sectionsIn(path: string, block: Block): Map<string, JaasEntry[]> {
-  const sections = parseJaasFile(readTextFile(block.hostPath(path)))
+  const sections = parseJaasFile(readTextFile(block.hostPath(path), withoutSlashComments))
   if ('fault' in sections) throw usageError(`${path}: ${sections.fault}`)
   return sections
 }
