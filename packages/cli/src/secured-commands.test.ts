@@ -71,7 +71,7 @@ t.test('an unknown client property is refused, and a known one may have no effec
   t.match(await withFile('securty.protocol=ssl'), misspelled)
   const idle = { code: 0, stderr: /has no effect/ }
   t.match(await topics('-X', 'client.dns.lookup=x', '-X', 'topic.partitioner=random'), idle)
-  t.match(await withFile('schema.registry.url=x'), idle, "a file may be an application's too")
+  t.match(await withFile('rack=north'), idle, "a file may be an application's too")
   t.match(await withFile('commit.interval.ms=100\nclient.name=shop'), idle, 'of Kafka Streams')
   t.match(await topics('-X', 'log_level=3', '-X', 'config.providers=env'), idle)
   writeFileSync(file, 'securty.protocol=ssl')

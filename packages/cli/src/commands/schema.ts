@@ -52,6 +52,7 @@ export function schemaCommand(io: Io, exit: (code: number) => void): Command {
     run: (session: Session, ...words: string[]) => Promise<void>,
   ): Command =>
     withGlobals(command(name, summary), { talks: false })
+      .option('-F, --command-config <file>', 'client properties that have schema.registry.url')
       .addOption(registryUrlOption())
       .addOption(new Option('--user <name>', 'authenticate with a password').env('ACTORLOG_USER'))
       .addOption(
@@ -125,7 +126,8 @@ async function withRegistry(
   use: (session: Session) => Promise<void>,
 ): Promise<void> {
   const globals = globalsOf(flags)
-  const connection = await findRegistry(io, globals, textOf(flags['schemaRegistry']))
+  const url = textOf(flags['schemaRegistry'])
+  const connection = await findRegistry(io, globals, url, { hasBrokers: false })
   if (connection === undefined) {
     throw new CommandError('no schema registry is known', {
       code: 'SCHEMA_REGISTRY_UNREACHABLE',

@@ -1,31 +1,33 @@
-// The client properties of Kafka 4.3 and librdkafka 2.16, apart from most of those that a command reads.
+// The client properties of Kafka 4.4 and librdkafka 2.16, apart from most of those that a command reads.
 
 const NAMES = `
   allow.auto.create.topics api.version.fallback.ms api.version.request api.version.request.timeout.ms auto.commit.enable
-  auto.include.jmx.reporter auto.offset.reset batch.num.messages bootstrap.controllers broker.address.family
-  broker.address.ttl broker.version.fallback builtin.features check.crcs client.dns.lookup client.rack
-  compression.gzip.level compression.level compression.lz4.level compression.zstd.level config.providers
-  connections.max.idle.ms consume.callback.max.messages coordinator.query.interval.ms debug default.api.timeout.ms
-  delivery.report.only.error enable.auto.commit enable.auto.offset.store enable.gapless.guarantee enable.metrics.push
-  enable.partition.eof enable.random.seed enabled_events exclude.internal.topics fetch.error.backoff.ms fetch.max.bytes
-  fetch.queue.backoff.ms group.id group.protocol group.protocol.type group.remote.assignor https.ca.location
-  https.ca.pem interceptor.classes internal.leave.group.on.close internal.termination.signal
-  internal.throw.on.fetch.stable.offset.unsupported key.deserializer key.serializer log.connection.close log.queue
-  log.thread.name log_level max.block.ms max.poll.records message.copy.max.bytes message.send.max.retries
-  metadata.max.age.ms metadata.max.idle.ms metadata.recovery.rebootstrap.trigger.ms metadata.recovery.strategy
-  metric.reporters metrics.num.samples metrics.recording.level metrics.sample.window.ms offset.store.method
-  offset.store.path offset.store.sync.interval.ms partition.assignment.strategy partitioner
-  partitioner.adaptive.partitioning.enable partitioner.availability.timeout.ms partitioner.class partitioner.ignore.keys
-  plugin.library.paths produce.offset.report queue.buffering.backpressure.threshold queue.buffering.max.kbytes
-  queue.buffering.max.messages queued.max.messages.kbytes queued.min.messages queuing.strategy receive.buffer.bytes
-  receive.message.max.bytes reconnect.backoff.jitter.ms reconnect.backoff.max.ms reconnect.backoff.ms retries
-  retry.backoff.max.ms retry.backoff.ms sasl.client.callback.handler.class sasl.kerberos.keytab sasl.kerberos.kinit.cmd
+  auto.include.jmx.reporter auto.offset.reset batch.num.messages bootstrap.controllers bootstrap.resolve.timeout.ms
+  broker.address.family broker.address.ttl broker.version.fallback buffer.memory.allocation.strategy builtin.features
+  check.crcs client.dns.lookup client.rack compression.gzip.level compression.level compression.lz4.level
+  compression.zstd.level config.providers connections.max.idle.ms consume.callback.max.messages
+  coordinator.query.interval.ms debug default.api.timeout.ms delivery.report.only.error enable.auto.commit
+  enable.auto.offset.store enable.gapless.guarantee enable.metrics.push enable.partition.eof enable.random.seed
+  enabled_events exclude.internal.topics fetch.error.backoff.ms fetch.max.bytes fetch.queue.backoff.ms group.id
+  group.protocol group.protocol.type group.remote.assignor https.ca.location https.ca.pem interceptor.classes
+  internal.leave.group.on.close internal.termination.signal internal.throw.on.fetch.stable.offset.unsupported
+  key.deserializer key.serializer log.connection.close log.queue log.thread.name log_level max.block.ms max.poll.records
+  message.copy.max.bytes message.send.max.retries metadata.cluster.check.enable metadata.max.age.ms metadata.max.idle.ms
+  metadata.recovery.rebootstrap.trigger.ms metadata.recovery.strategy metric.reporters metrics.num.samples
+  metrics.recording.level metrics.sample.window.ms offset.store.method offset.store.path offset.store.sync.interval.ms
+  partition.assignment.strategy partitioner partitioner.adaptive.partitioning.enable partitioner.availability.timeout.ms
+  partitioner.class partitioner.ignore.keys partitioner.rack.aware plugin.library.paths produce.offset.report
+  queue.buffering.backpressure.threshold queue.buffering.max.kbytes queue.buffering.max.messages
+  queued.max.messages.kbytes queued.min.messages queuing.strategy receive.buffer.bytes receive.message.max.bytes
+  reconnect.backoff.jitter.ms reconnect.backoff.max.ms reconnect.backoff.ms retries retry.backoff.max.ms
+  retry.backoff.ms sasl.client.callback.handler.class sasl.kerberos.keytab sasl.kerberos.kinit.cmd
   sasl.kerberos.min.time.before.relogin sasl.kerberos.principal sasl.kerberos.service.name
   sasl.kerberos.ticket.renew.jitter sasl.kerberos.ticket.renew.window.factor sasl.login.class
   sasl.login.connect.timeout.ms sasl.login.read.timeout.ms sasl.login.refresh.buffer.seconds
   sasl.login.refresh.min.period.seconds sasl.login.refresh.window.factor sasl.login.refresh.window.jitter
-  sasl.login.retry.backoff.max.ms sasl.login.retry.backoff.ms sasl.oauthbearer.assertion.algorithm
-  sasl.oauthbearer.assertion.claim.aud sasl.oauthbearer.assertion.claim.exp.seconds sasl.oauthbearer.assertion.claim.iss
+  sasl.login.retry.backoff.max.ms sasl.login.retry.backoff.ms sasl.oauthbearer.allow.unverified.audience
+  sasl.oauthbearer.allow.unverified.issuer sasl.oauthbearer.assertion.algorithm sasl.oauthbearer.assertion.claim.aud
+  sasl.oauthbearer.assertion.claim.exp.seconds sasl.oauthbearer.assertion.claim.iss
   sasl.oauthbearer.assertion.claim.jti.include sasl.oauthbearer.assertion.claim.nbf.seconds
   sasl.oauthbearer.assertion.claim.sub sasl.oauthbearer.assertion.file sasl.oauthbearer.assertion.jwt.template.file
   sasl.oauthbearer.assertion.private.key.file sasl.oauthbearer.assertion.private.key.passphrase
@@ -49,5 +51,13 @@ const NAMES = `
   transaction.two.phase.commit.enable transactional.id value.deserializer value.serializer
 `
 
-/** A command accepts these, even if they have no effect on it. */
-export const KNOWN_PROPERTIES: ReadonlySet<string> = new Set(NAMES.trim().split(/\s+/))
+const KNOWN: ReadonlySet<string> = new Set(NAMES.trim().split(/\s+/))
+
+/** The names that Java's config providers and Confluent's serializers take from the same properties. */
+const OF_PLUGINS =
+  /^(config\.providers|schema\.registry|bearer\.auth|use\.latest)\.|^(auto\.register|normalize)\.schemas$|\.subject\.name\.strategy$|^specific\.(avro|protobuf)\./
+
+/** A command accepts such a name, even if it has no effect on it. */
+export function isKnownProperty(name: string): boolean {
+  return KNOWN.has(name) || OF_PLUGINS.test(name)
+}

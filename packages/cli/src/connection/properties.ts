@@ -1,4 +1,4 @@
-// Client properties as given: reads values by any of their spellings, and remembers which names nobody has read.
+// Client properties as given: reads values by any of their spellings, and remembers which names were asked for.
 
 import { usageError } from '../command-error.ts'
 
@@ -26,7 +26,7 @@ export class Properties {
 
   number(...names: readonly string[]): number | undefined {
     const text = this.text(...names)
-    if (text === undefined || /^\d{1,15}(\.\d+)?$/.test(text))
+    if (text === undefined || /^\+?\d{1,19}(\.\d+)?$/.test(text))
       return text === undefined ? undefined : Number(text)
     throw usageError(`the client property ${names[0]} must be a number`)
   }
@@ -36,19 +36,16 @@ export class Properties {
     const word = this.text(...names)?.toLowerCase()
     if (word === undefined) return undefined
     if (Object.hasOwn(meanings, word)) return meanings[word]
-    const words = Object.keys(meanings).join(', ')
+    const words = Object.keys(meanings).filter(Boolean).join(', ')
     throw usageError(`the client property ${names[0]} must be one of ${words}`)
   }
 
+  /** The short words are librdkafka's. */
   flag(...names: readonly string[]): boolean | undefined {
-    return this.choice({ true: true, false: false }, ...names)
+    return this.choice({ true: true, false: false, t: true, f: false, 1: true, 0: false }, ...names)
   }
 
-  /** The names that were given and never asked for. */
-  get unread(): string[] {
-    return [...this.#values.keys()].filter((name) => !this.#asked.has(name))
-  }
-
+  /** The names that were asked for, whether or not they were given. */
   get known(): ReadonlySet<string> {
     return this.#asked
   }

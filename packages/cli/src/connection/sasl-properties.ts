@@ -26,12 +26,11 @@ export function saslOf(properties: Properties): SaslOptions | undefined {
       const extension = /^(?:unsecuredLoginE|e)xtension_(.+)/.exec(name)?.[1]
       return extension === undefined ? [] : [[extension, value]]
     }),
-    ...(properties.text('sasl.oauthbearer.extensions')?.split(',') ?? []).map((it) =>
-      it.split('=', 2),
+    ...(properties.text('sasl.oauthbearer.extensions')?.match(/[^,]+/g) ?? []).map((it) =>
+      it.split(/=(.*)/s, 2),
     ),
   ])
-  const username = properties.text('sasl.username') ?? options.get('username')
-  const password = properties.text('sasl.password') ?? options.get('password')
+  const { username, password } = loginOf(properties)
   const usual = module.includes('Scram') ? 'SCRAM-SHA-256' : 'PLAIN'
   const mechanism = properties.choice(mechanisms, ...names)
 
@@ -51,11 +50,20 @@ export function saslOf(properties: Properties): SaslOptions | undefined {
   return { mechanism: mechanism ?? usual, username, password, tokenAuth }
 }
 
+/** The user and the password, in either client's spelling. */
+export function loginOf(properties: Properties): Record<'username' | 'password', string | undefined> {
+  const { options } = jaasOf(properties.text('sasl.jaas.config'))
+  return {
+    username: properties.text('sasl.username') ?? options.get('username'),
+    password: properties.text('sasl.password') ?? options.get('password'),
+  }
+}
+
 function jaasOf(text: string | undefined): {
   module: string
   options: ReadonlyMap<string, string>
 } {
-  if (text === undefined) return { module: '', options: new Map() }
+  if (!text) return { module: '', options: new Map() }
   const parsed = parseJaas(text)
   if ('fault' in parsed) throw usageError(`sasl.jaas.config: ${parsed.fault}`)
   return parsed

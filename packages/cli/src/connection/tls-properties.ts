@@ -21,7 +21,7 @@ export async function tlsOf(properties: Properties): Promise<TlsOptions> {
   const keyFile = properties.text('ssl.key.location')
   const keyPassword = properties.text('ssl.key.password')
   const storePassword = properties.text('ssl.keystore.password')
-  const hostCheck = properties.text('ssl.endpoint.identification.algorithm')
+  const hostCheck = properties.text('ssl.endpoint.identification.algorithm')?.toLowerCase()
   const given: TlsOptions = defined({
     ca: inlinePem(properties.text('ssl.truststore.certificates', 'ssl.ca.pem')),
     cert: inlinePem(properties.text('ssl.keystore.certificate.chain', 'ssl.certificate.pem')),
@@ -32,26 +32,39 @@ export async function tlsOf(properties: Properties): Promise<TlsOptions> {
   })
   if (!(trustStore || keyStore || certificateFile || keyFile)) return given
 
-  const { KeyStoreError, readKeyStore, readTrustStore } = await import(
-    '@actorlog/io-node/key-stores'
-  )
-  const pemIn = (path: string): string => {
-    const store = readKeyStore(path)
-    if ('key' in store) return store.key
-    throw usageError(`${path} is not PEM; a PKCS#12 file belongs in ssl.keystore.location`)
-  }
-  try {
+  const ca = trustStore ? await authoritiesIn(trustStore, trustPassword) : undefined
+  return await withKeyStores(({ readKeyStore }) => {
+    const pemIn = (path: string): string => {
+      const store = readKeyStore(path)
+      if ('key' in store) return store.key
+      throw usageError(`${path} is not PEM; a PKCS#12 file belongs in ssl.keystore.location`)
+    }
     return {
       ...given,
-      ...(trustStore
-        ? { ca: trustFiles(trustStore).flatMap((it) => readTrustStore(it, trustPassword)) }
-        : {}),
+      ...defined({ ca }),
       ...(keyStore ? readKeyStore(keyStore, { storePassword, keyPassword }) : {}),
       ...(certificateFile ? { cert: pemIn(certificateFile) } : {}),
       ...(keyFile ? { key: pemIn(keyFile) } : {}),
     }
+  })
+}
+
+/** The certificates of a trust store or a folder, as PEM. */
+export function authoritiesIn(path: string, password: string | undefined): Promise<string[]> {
+  return withKeyStores(({ readTrustStore }) =>
+    trustFiles(path).flatMap((it) => readTrustStore(it, password)),
+  )
+}
+
+/** Loads the readers of stores, and turns their errors into those of a command. */
+async function withKeyStores<T>(
+  read: (stores: typeof import('@actorlog/io-node/key-stores')) => T,
+): Promise<T> {
+  const stores = await import('@actorlog/io-node/key-stores')
+  try {
+    return read(stores)
   } catch (error) {
-    if (!(error instanceof KeyStoreError)) throw error
+    if (!(error instanceof stores.KeyStoreError)) throw error
     throw usageError(error.message, ...(error.fix ? [error.fix.map(shellWord).join(' ')] : []))
   }
 }

@@ -1,28 +1,36 @@
 // Finds the schema registry that a command means, and the credentials for it.
 
+import { assert } from '@actorlog/assert'
 import { propertiesInVariables } from '@actorlog/listeners/client-variables'
 import type { RegistryConnection } from '@actorlog/schema-registry/client'
 import { withoutPemComments } from '@actorlog/user-io/input/comments'
 import { readTextFile } from '@actorlog/user-io/input/text-file'
 import { usageError } from '../command-error.ts'
+import type { NamedRegistry } from '../connection/registry-properties.ts'
 import { expectRunning, findRunning } from '../control/find-running.ts'
 import { type RunFile, runningClusters } from '../control/run-file.ts'
 import type { Globals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { sameCommand } from '../output/suggestion.ts'
+import { warner } from '../output/warning.ts'
 import { announceDeletion } from '../project/deletion-target.ts'
 import { expectOwnInVariables } from '../project/inherited-variables.ts'
 import { brokersInVariables, brokersVariable, mayNameOtherBrokers } from '../session.ts'
 import { clustersAt } from '../start/port-owner.ts'
 
+/** How long a server may take before the next one of its registry is tried. */
+const PROBE_MS = 5_000
+
 /**
- * The registry at `url`; or else that of the cluster that `--name` names, of SCHEMA_REGISTRY_URL, or of the running
- * cluster. With `-b`, the running cluster is not the one that is meant. Undefined if there is none.
+ * The registry at `url`; or else that of the client properties, of the cluster that `--name` names, of
+ * SCHEMA_REGISTRY_URL, or of the running cluster. With `-b`, the running cluster is not the one that is meant.
+ * Undefined if there is none.
  */
 export async function findRegistry(
   io: Io,
   globals: Globals,
   url: string | undefined,
+  { hasBrokers = true } = {},
 ): Promise<RegistryConnection | undefined> {
   const typed = Object.fromEntries(globals.client.properties.map((it) => it.split(/=(.*)/s, 2)))
   const at = (
@@ -36,6 +44,14 @@ export async function findRegistry(
   if (url !== undefined) {
     await announceDeletion(io, { address: url })
     return at(url, typed)
+  }
+  const named = await namedInProperties(io, globals)
+  if (named !== undefined) {
+    // Flags that may be meant for the brokers do not go to a registry that only a file names.
+    const own = hasBrokers && !hasTypedUrl(globals) ? {} : typed
+    const found = await firstReachable(named.urls.map((it) => ({ ...at(it, own), ...named.access })))
+    await announceDeletion(io, { address: found.url })
+    return found
   }
   const variable = io.env['SCHEMA_REGISTRY_URL']
   // Credentials in the environment go only to the address in it.
@@ -61,6 +77,34 @@ export async function findRegistry(
   return { ...own, ...at(own.url, typed), token: undefined }
 }
 
+function hasTypedUrl({ client }: Globals): boolean {
+  return client.properties.some((it) => /^\s*schema\.registry\.url\s*=/.test(it))
+}
+
+/** `--name` overrides the brokers of a file, and so its registry too, if the named cluster has one. */
+async function namedInProperties(io: Io, globals: Globals): Promise<NamedRegistry | undefined> {
+  const { client, name, brokers } = globals
+  const isTyped = hasTypedUrl(globals)
+  if (client.file === undefined && !isTyped) return undefined
+  const isOverridden = !isTyped && name !== undefined && brokers === undefined
+  if (isOverridden && (await expectRunning(io, name)).schemaRegistry !== undefined) return undefined
+  const { registryInProperties } = await import('../connection/registry-properties.ts')
+  return await registryInProperties(client, warner(io, globals))
+}
+
+/** Of the servers of one registry. The last is not tried, so that the command's own request tells what is wrong. */
+async function firstReachable(servers: readonly RegistryConnection[]): Promise<RegistryConnection> {
+  const [first, ...others] = servers
+  assert(first !== undefined, 'a registry has a server')
+  if (others.length === 0) return first
+  const { SchemaRegistryClient } = await import('@actorlog/schema-registry/client')
+  const isDown = await new SchemaRegistryClient(first).subjects({ timeout: PROBE_MS }).then(
+    () => false,
+    (error: unknown) => Object(error).retriable === true,
+  )
+  return isDown ? await firstReachable(others) : first
+}
+
 /** The running cluster; if the environment names brokers, as after `chaos env`, only the one that has them. */
 async function findUnnamed(io: Io): Promise<RunFile | undefined> {
   const brokers = brokersInVariables(io.env)
@@ -80,6 +124,7 @@ export async function expectRegistryOfBrokers(
 ): Promise<void> {
   const variable = io.env['SCHEMA_REGISTRY_URL']
   if (!variable || url !== undefined || globals.name !== undefined) return
+  if ((await namedInProperties(io, globals)) !== undefined) return
   const [written] = await clustersAt(io.env, bootstrap?.split(',') ?? [])
   const own = written?.run?.schemaRegistry
   if (written === undefined || own === undefined || !URL.canParse(variable)) return

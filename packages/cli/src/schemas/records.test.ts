@@ -2,6 +2,7 @@
 
 import { once } from 'node:events'
 import { createServer } from 'node:http'
+import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { RunSchemas } from '@actorlog/chaos-run-live/run-schemas'
 import { topic } from '@actorlog/client'
@@ -9,7 +10,7 @@ import { Cluster } from '@actorlog/library/cluster/cluster'
 import { codec } from '@actorlog/library/schemas/codec'
 import { SchemaRegistryClient } from '@actorlog/schema-registry/client'
 import t from 'tap'
-import { runAttended } from '../testing/command-in-process.ts'
+import { runAttended, runCommand } from '../testing/command-in-process.ts'
 
 t.setTimeout(200_000)
 const cluster = await Cluster.start({ port: 'auto', schemaRegistry: true })
@@ -35,6 +36,31 @@ await client.register('orders-key', { schemaType: 'AVRO', schema: '"string"' })
 await client.register('plain', { schemaType: 'JSON', schema: '{}' })
 for (const name of ['orders', 'copy', 'of-kcat', 'json', 'typed'])
   await cluster.admin.createTopics({ name, partitions: 1 })
+
+t.test('client properties name the registry, and its first server that answers is used', async (t) => {
+  const logins = new Set<string | undefined>()
+  const gone = createServer(({ headers, socket }) => {
+    logins.add(headers.authorization)
+    socket.destroy()
+  }).listen(0, '127.0.0.1')
+  t.teardown(() => gone.close())
+  await once(gone, 'listening')
+  const urls = `schema.registry.url=http://127.0.0.1:${Object(gone.address()).port},${registry}`
+  const file = ['-F', join(t.testdir({ properties: urls }), 'properties')]
+  const typed = ['-X', `schema.registry.url=${registry}`]
+  await cluster.admin.createTopics({ name: 'by-properties', partitions: 1 })
+  const produce = ['produce', 'by-properties', '--schema', 'orders-value', '-q']
+  t.match(await run('{"total":7}', ...produce, ...file), { code: 0, stderr: '' })
+  const ofBrokers = ['security.protocol=PLAINTEXT', 'sasl.username=a', 'sasl.password=b']
+  await consume('by-properties', '--decode', ...file, ...ofBrokers.flatMap((it) => ['-X', it]))
+  t.strictSame([...logins], [undefined], "the brokers' password stays with them")
+  for (const words of [file, typed])
+    t.match(await consume('by-properties', '--decode', '-f', '%v', ...words), {
+      stdout: '{"total":7}',
+      stderr: '',
+    })
+  t.match(await runCommand('schema', 'list', ...file), { stdout: /orders-value/ })
+})
 
 t.test('produce reads back what consume prints', async (t) => {
   const schemas = [...at, '--schema', 'orders-value', '--key-schema', 'orders-key']
