@@ -38,4 +38,9 @@ export {
 export { parseJsonValue } from './values/json-value.ts'
 export { type PlainProtobuf, plainProtobuf } from './values/protobuf-messages.ts'
 export { sampleValue } from './values/sample.ts'
-export { type EncodeHooks, FinalValueError, type InstanceTarget, InvalidValueError } from './values/walk.ts'
+export {
+  type EncodeHooks,
+  FinalValueError,
+  type InstanceTarget,
+  InvalidValueError,
+} from './values/walk.ts'

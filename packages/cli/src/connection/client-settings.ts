@@ -58,7 +58,9 @@ export async function clientSettings(
   const mayUseSasl = flags.sasl || protocol?.sasl !== false
   // As in their clients, the values of a layer that is off do not matter.
   const properties = new Properties(
-    all.filter(([name]) => (mayUseTls || !OF_TLS.test(name)) && (mayUseSasl || !OF_SASL.test(name))),
+    all.filter(
+      ([name]) => (mayUseTls || !OF_TLS.test(name)) && (mayUseSasl || !OF_SASL.test(name)),
+    ),
   )
   // Others act on these.
   properties.text('security.protocol', ...REGISTRY_PROPERTIES)
@@ -97,9 +99,7 @@ export async function clientSettings(
 
 /** librdkafka also takes the properties of topics with the prefix `topic.`. */
 function isKnown(name: string, { known }: Properties): boolean {
-  return [name, name.replace(/^topic\./, '')].some(
-    (it) => isKnownProperty(it) || known.has(it),
-  )
+  return [name, name.replace(/^topic\./, '')].some((it) => isKnownProperty(it) || known.has(it))
 }
 
 /** The names, and those that librdkafka has for the same property of a topic. */

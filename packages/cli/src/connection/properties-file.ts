@@ -2,10 +2,10 @@
 // ordinary character.
 
 import { parseProperties } from '@actorlog/config'
+import { withoutHashComments } from '@actorlog/user-io/input/comments'
 import { ConfigProviders, isProviderParameter } from '@actorlog/user-io/input/config-providers'
 import type { HostPath } from '@actorlog/user-io/input/host-path'
 import { warnOfLiteral } from '@actorlog/user-io/input/literal-value'
-import { withoutHashComments } from '@actorlog/user-io/input/comments'
 import { faultIn, readTextFile } from '@actorlog/user-io/input/text-file'
 import { Environment } from '@actorlog/user-io/input/variables'
 import type { Warn } from '@actorlog/user-io/warn'

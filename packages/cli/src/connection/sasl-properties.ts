@@ -51,7 +51,9 @@ export function saslOf(properties: Properties): SaslOptions | undefined {
 }
 
 /** The user and the password, in either client's spelling. */
-export function loginOf(properties: Properties): Record<'username' | 'password', string | undefined> {
+export function loginOf(
+  properties: Properties,
+): Record<'username' | 'password', string | undefined> {
   const { options } = jaasOf(properties.text('sasl.jaas.config'))
   return {
     username: properties.text('sasl.username') ?? options.get('username'),

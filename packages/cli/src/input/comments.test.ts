@@ -60,7 +60,10 @@ t.test('so it is in Protobuf, in a plan and in PEM', async (t) => {
   const plan = written('// f\xfcr\n{"topics":[{"topic":"a"}]}', 'json')
   t.same(readPlan(plan, t.fail).topics, ['a'])
   const pem = (content: string) =>
-    readTextFile(written(`Z\xfcrich\n-----BEGIN A-----\n${content}\n-----END A-----\n`), withoutPemComments)
+    readTextFile(
+      written(`Z\xfcrich\n-----BEGIN A-----\n${content}\n-----END A-----\n`),
+      withoutPemComments,
+    )
   t.match(pem('AA=='), /\nAA==\n/)
   t.throws(() => pem('\xfc'), /line 3 is not UTF-8/)
 })

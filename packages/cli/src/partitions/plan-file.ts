@@ -2,8 +2,8 @@
 // JSON of kafka-reassign-partitions.
 
 import type { TopicPartition } from '@actorlog/client'
-import { withoutJsonComments } from '@actorlog/user-io/input/json-comments'
 import { withoutSlashComments } from '@actorlog/user-io/input/comments'
+import { withoutJsonComments } from '@actorlog/user-io/input/json-comments'
 import { readTextFile } from '@actorlog/user-io/input/text-file'
 import { jsonLine } from '@actorlog/user-io/text/json'
 import type { Warn } from '@actorlog/user-io/warn'

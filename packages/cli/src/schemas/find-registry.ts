@@ -30,7 +30,7 @@ export async function findRegistry(
   io: Io,
   globals: Globals,
   url: string | undefined,
-  { hasBrokers = true } = {},
+  { hasBrokers = true }: { readonly hasBrokers?: boolean } = {},
 ): Promise<RegistryConnection | undefined> {
   const typed = Object.fromEntries(globals.client.properties.map((it) => it.split(/=(.*)/s, 2)))
   const at = (
@@ -49,7 +49,9 @@ export async function findRegistry(
   if (named !== undefined) {
     // Flags that may be meant for the brokers do not go to a registry that only a file names.
     const own = hasBrokers && !hasTypedUrl(globals) ? {} : typed
-    const found = await firstReachable(named.urls.map((it) => ({ ...at(it, own), ...named.access })))
+    const found = await firstReachable(
+      named.urls.map((it) => ({ ...at(it, own), ...named.access })),
+    )
     await announceDeletion(io, { address: found.url })
     return found
   }

@@ -37,30 +37,33 @@ await client.register('plain', { schemaType: 'JSON', schema: '{}' })
 for (const name of ['orders', 'copy', 'of-kcat', 'json', 'typed'])
   await cluster.admin.createTopics({ name, partitions: 1 })
 
-t.test('client properties name the registry, and its first server that answers is used', async (t) => {
-  const logins = new Set<string | undefined>()
-  const gone = createServer(({ headers, socket }) => {
-    logins.add(headers.authorization)
-    socket.destroy()
-  }).listen(0, '127.0.0.1')
-  t.teardown(() => gone.close())
-  await once(gone, 'listening')
-  const urls = `schema.registry.url=http://127.0.0.1:${Object(gone.address()).port},${registry}`
-  const file = ['-F', join(t.testdir({ properties: urls }), 'properties')]
-  const typed = ['-X', `schema.registry.url=${registry}`]
-  await cluster.admin.createTopics({ name: 'by-properties', partitions: 1 })
-  const produce = ['produce', 'by-properties', '--schema', 'orders-value', '-q']
-  t.match(await run('{"total":7}', ...produce, ...file), { code: 0, stderr: '' })
-  const ofBrokers = ['security.protocol=PLAINTEXT', 'sasl.username=a', 'sasl.password=b']
-  await consume('by-properties', '--decode', ...file, ...ofBrokers.flatMap((it) => ['-X', it]))
-  t.strictSame([...logins], [undefined], "the brokers' password stays with them")
-  for (const words of [file, typed])
-    t.match(await consume('by-properties', '--decode', '-f', '%v', ...words), {
-      stdout: '{"total":7}',
-      stderr: '',
-    })
-  t.match(await runCommand('schema', 'list', ...file), { stdout: /orders-value/ })
-})
+t.test(
+  'client properties name the registry, and its first server that answers is used',
+  async (t) => {
+    const logins = new Set<string | undefined>()
+    const gone = createServer(({ headers, socket }) => {
+      logins.add(headers.authorization)
+      socket.destroy()
+    }).listen(0, '127.0.0.1')
+    t.teardown(() => gone.close())
+    await once(gone, 'listening')
+    const urls = `schema.registry.url=http://127.0.0.1:${Object(gone.address()).port},${registry}`
+    const file = ['-F', join(t.testdir({ properties: urls }), 'properties')]
+    const typed = ['-X', `schema.registry.url=${registry}`]
+    await cluster.admin.createTopics({ name: 'by-properties', partitions: 1 })
+    const produce = ['produce', 'by-properties', '--schema', 'orders-value', '-q']
+    t.match(await run('{"total":7}', ...produce, ...file), { code: 0, stderr: '' })
+    const ofBrokers = ['security.protocol=PLAINTEXT', 'sasl.username=a', 'sasl.password=b']
+    await consume('by-properties', '--decode', ...file, ...ofBrokers.flatMap((it) => ['-X', it]))
+    t.strictSame([...logins], [undefined], "the brokers' password stays with them")
+    for (const words of [file, typed])
+      t.match(await consume('by-properties', '--decode', '-f', '%v', ...words), {
+        stdout: '{"total":7}',
+        stderr: '',
+      })
+    t.match(await runCommand('schema', 'list', ...file), { stdout: /orders-value/ })
+  },
+)
 
 t.test('produce reads back what consume prints', async (t) => {
   const schemas = [...at, '--schema', 'orders-value', '--key-schema', 'orders-key']

@@ -7,7 +7,11 @@ import { readScenario, type Scenario, type ScenarioWorkload } from '@actorlog/ch
 import type { Subject } from '@actorlog/library/sim/subject'
 import { withoutJsonComments } from '@actorlog/user-io/input/json-comments'
 import { readTextFile } from '@actorlog/user-io/input/text-file'
-import { refusePasted, withMaskedPlaceholders, withoutYamlComments } from '@actorlog/user-io/input/yaml-as-meant'
+import {
+  refusePasted,
+  withMaskedPlaceholders,
+  withoutYamlComments,
+} from '@actorlog/user-io/input/yaml-as-meant'
 import type { Warn } from '@actorlog/user-io/warn'
 import { CommandError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'

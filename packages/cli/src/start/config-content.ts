@@ -3,8 +3,8 @@
 import { statSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import { NEWEST_BROKER_KEYS, NEWEST_TOPIC_KEYS } from '@actorlog/config'
-import { withoutJsonComments } from '@actorlog/user-io/input/json-comments'
 import { type WithoutComments, withoutSlashComments } from '@actorlog/user-io/input/comments'
+import { withoutJsonComments } from '@actorlog/user-io/input/json-comments'
 import { readTextFile } from '@actorlog/user-io/input/text-file'
 import { Environment, namesVariable } from '@actorlog/user-io/input/variables'
 import type { Warn } from '@actorlog/user-io/warn'
@@ -55,9 +55,8 @@ export async function contentOf(
   }
   // JSON is YAML too, and this parser tells the line without quoting it.
   const { LineCounter, parseDocument, visit } = await import('yaml')
-  const { fillValues, joinLists, refusePasted, withMaskedPlaceholders, withoutYamlComments } = await import(
-    '@actorlog/user-io/input/yaml-as-meant'
-  )
+  const { fillValues, joinLists, refusePasted, withMaskedPlaceholders, withoutYamlComments } =
+    await import('@actorlog/user-io/input/yaml-as-meant')
   const source = sourceOf(path, withoutYamlComments)
   refusePasted(path, source)
   const lineCounter = new LineCounter()

@@ -11,9 +11,9 @@ import {
   propertyEntries,
   settingOfVariable,
 } from '@actorlog/config'
+import { withoutHashComments } from '@actorlog/user-io/input/comments'
 import { isProviderParameter } from '@actorlog/user-io/input/config-providers'
 import { warnOfLiteral } from '@actorlog/user-io/input/literal-value'
-import { withoutHashComments } from '@actorlog/user-io/input/comments'
 import { faultIn, readTextFile } from '@actorlog/user-io/input/text-file'
 import { Environment } from '@actorlog/user-io/input/variables'
 import { plural } from '@actorlog/user-io/text/plural'
@@ -49,7 +49,10 @@ export function readServerProperties(
   const settings = new Map<string, string>()
   const variables = new Map<string, string>()
   // As lines of a shell script, or of a Compose file's list.
-  const lines = readTextFile(path, withoutHashComments).replace(/^[ \t]*(?:export|-)[ \t]+(?=KAFKA_)/gm, '')
+  const lines = readTextFile(path, withoutHashComments).replace(
+    /^[ \t]*(?:export|-)[ \t]+(?=KAFKA_)/gm,
+    '',
+  )
   for (const [written, writtenValue] of propertyEntries(lines, faultIn(path))) {
     // Also removes a no-break space, and the byte order mark of an appended file.
     const trimmed = written.trim()

@@ -77,7 +77,10 @@ export function checkedImages(words: readonly string[]): ReturnType<typeof decla
 
 function libraryProperties(warn: Warn): ReadonlyMap<string, string> {
   const file = join(homedir(), '.testcontainers.properties')
-  const properties = parseProperties(existsSync(file) ? readTextFile(file, withoutHashComments) : '', faultIn(file))
+  const properties = parseProperties(
+    existsSync(file) ? readTextFile(file, withoutHashComments) : '',
+    faultIn(file),
+  )
   // Testcontainers Desktop writes `tc.host`, which no variable overrides.
   if (properties.get('tc.host'))
     warn(

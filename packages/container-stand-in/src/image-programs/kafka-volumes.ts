@@ -13,7 +13,9 @@ export interface KafkaVolume {
 }
 
 export function settingsIn(file: string | undefined): ReadonlyMap<string, string> {
-  return file === undefined ? new Map() : parseProperties(readTextFile(file, withoutHashComments), faultIn(file))
+  return file === undefined
+    ? new Map()
+    : parseProperties(readTextFile(file, withoutHashComments), faultIn(file))
 }
 
 export function kafkaVolumes(

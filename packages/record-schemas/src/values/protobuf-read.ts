@@ -10,7 +10,14 @@ import {
 } from '../protobuf/model.ts'
 import { type Fields, setField } from './json-value.ts'
 import { scalarReader } from './protobuf-scalars.ts'
-import { heldType, isNullValue, takesAnyObject, WIRE, wellKnownOf, wireTypeOf } from './protobuf-types.ts'
+import {
+  heldType,
+  isNullValue,
+  takesAnyObject,
+  WIRE,
+  wellKnownOf,
+  wireTypeOf,
+} from './protobuf-types.ts'
 import { isFieldNumber, readUnknown, skipField, skipGroup, UNKNOWN } from './protobuf-unknown.ts'
 import { wellKnownValue } from './protobuf-well-known.ts'
 import type { ValueForm } from './scalars.ts'

@@ -41,7 +41,10 @@ export class RecordEncoder {
   encode(value: unknown, message?: string): Uint8Array {
     const { schema, id } = this.registered
     return refusing(this.#part, id, () =>
-      encodeFramed(schema, id, value, this.#message ?? message, { warn: this.#warn, isFromJson: true }),
+      encodeFramed(schema, id, value, this.#message ?? message, {
+        warn: this.#warn,
+        isFromJson: true,
+      }),
     )
   }
 

@@ -6,12 +6,18 @@ export type WithoutComments = (text: string) => string
 
 /** A comment, or an entry with the lines that its backslashes continue. */
 const PROPERTIES_LINE = /^[ \t\f]*[#!].*|^((?:\\[\s\S]?|[^\\\n])+)/gm
-const QUOTED = ['"', "'", '`'].map((it) => String.raw`${it}[^${it}\\]*(?:\\[\s\S][^${it}\\]*)*${it}?`)
-const QUOTED_OR_SLASHES = new RegExp(String.raw`(${QUOTED.join('|')})|//.*|/\*[\s\S]*?(?:\*/|$)`, 'g')
+const QUOTED = ['"', "'", '`'].map(
+  (it) => String.raw`${it}[^${it}\\]*(?:\\[\s\S][^${it}\\]*)*${it}?`,
+)
+const QUOTED_OR_SLASHES = new RegExp(
+  String.raw`(${QUOTED.join('|')})|//.*|/\*[\s\S]*?(?:\*/|$)`,
+  'g',
+)
 const PEM_BLOCK_OR_LINE = /(^-----BEGIN [\s\S]*?(?:^-----END |$(?![\s\S])))|.+/gm
 
 /** For Java's properties. */
-export const withoutHashComments: WithoutComments = (text) => keepingFirstGroup(text, PROPERTIES_LINE)
+export const withoutHashComments: WithoutComments = (text) =>
+  keepingFirstGroup(text, PROPERTIES_LINE)
 
 /** For `//` and `/*` outside quotes, as in Protobuf, JAAS, JavaScript, and JSON with comments. */
 export const withoutSlashComments: WithoutComments = (text) =>

@@ -4,8 +4,8 @@
 import { isAbsolute, relative } from 'node:path'
 import { parseProperties } from '@actorlog/config'
 import { ExplainedError, usageError } from '../explained-error.ts'
-import type { HostPath } from './host-path.ts'
 import { withoutHashComments } from './comments.ts'
+import type { HostPath } from './host-path.ts'
 import { faultIn, readTextFile } from './text-file.ts'
 
 const PACKAGE = 'org.apache.kafka.common.config.provider'
@@ -116,7 +116,10 @@ export class ConfigProviders {
   }
 
   #property(path: string, key: string): string {
-    const value = parseProperties(readTextFile(this.#hostPath(path), withoutHashComments), faultIn(path)).get(key)
+    const value = parseProperties(
+      readTextFile(this.#hostPath(path), withoutHashComments),
+      faultIn(path),
+    ).get(key)
     if (value === undefined) throw usageError(`${path} has no ${key}`)
     return value
   }
