@@ -1,7 +1,6 @@
 // The fields of a message that its schema lacks, as a newer writer has added them. JSON lists them in the message, each
 // with its number and its value under the name of its form: `"$unknown":[{"field":2,"varint":5}]`.
 
-import { isUtf8 } from 'node:buffer'
 import { FIELD_NUMBER_MAX } from '../protobuf/descriptor.ts'
 import type { MessageType } from '../protobuf/model.ts'
 import { type Fields, isFields, mismatch } from './json-value.ts'
@@ -13,6 +12,9 @@ import { WireReader, type WireWriter } from './wire.ts'
 
 /** No field of a `.proto` file can have this name. */
 export const UNKNOWN = '$unknown'
+
+/** A control character, or what stands for bytes that are not UTF-8. */
+const NO_TEXT = /[\p{Cc}\ufffd]/u
 
 /** The forms other than `group`, with the types that read and write them. */
 const FORMS = new Map([
@@ -30,8 +32,8 @@ export function readUnknown(wire: WireReader, tag: number): Fields {
   if (wireType === WIRE.group) return { field, group: skipGroup(wire, tag).rest.toString('base64') }
   if (wireType === WIRE.sized) {
     const bytes = wire.slice(wire.varint())
-    const isText = isUtf8(bytes) && !/\p{Cc}/u.test(bytes.toString())
-    return isText ? { field, text: bytes.toString() } : { field, bytes: bytes.toString('base64') }
+    const text = bytes.toString()
+    return NO_TEXT.test(text) ? { field, bytes: bytes.toString('base64') } : { field, text }
   }
   for (const [name, form] of FORMS)
     if (form.wireType === wireType) return { field, [name]: scalarReader(form.type)(wire, 'json') }
