@@ -1,6 +1,7 @@
 // Sums up what the brokers say about themselves and the cluster, for `status` and the metrics.
 
 import type { KafkaVersion } from '@actorlog/config'
+import { activeControllerOf } from '@actorlog/protocol'
 import type { Cluster } from './cluster.ts'
 import type { Counters } from './counters.ts'
 import type { BrokerState } from './member.ts'
@@ -60,9 +61,15 @@ export async function summaryOf(
   })
   const isDown = ({ state }: { readonly state: BrokerState }): boolean =>
     state !== 'running' && state !== 'starting'
-  // A voter that cannot win an election goes on naming the last leader.
-  const named = newest?.controllerId ?? -1
-  const controllerId = brokers.some((it) => it.id === named && isDown(it)) ? -1 : named
+  const down = [...brokers, ...cluster.controllers].filter(isDown)
+  const controllerId = activeControllerOf([
+    ...statuses.map(({ brokerId: nodeId, controllerId, metadataOffset }) => ({
+      nodeId,
+      controllerId,
+      metadataOffset,
+    })),
+    ...down.map(({ id }) => ({ nodeId: id, controllerId: -1, metadataOffset: -1 })),
+  ])
   const stranded = brokers.filter((it) => controllerId < 0 && isDown(it))
   return {
     clusterId: cluster.clusterId,

@@ -1,5 +1,6 @@
 // The common parts of the protocol: codecs, headers, frames, errors. The messages themselves are in the subpaths
 // /client, /metadata, /group, /transaction, /share and /raft.
+export { activeControllerOf } from './active-controller.ts'
 export { API_KEYS, type ApiKey, apiKeyOf, apiName } from './api-keys.ts'
 export type { AnyApi, Api, MessageCodec } from './codec.ts'
 export {

@@ -1,6 +1,6 @@
 // Finds out what is unavailable, to explain why a call has timed out.
 
-import { errorCodes } from '@actorlog/protocol'
+import { activeControllerOf, errorCodes } from '@actorlog/protocol'
 import { metadataApi } from '@actorlog/protocol/client/03-metadata'
 import { describeQuorumApi } from '@actorlog/protocol/client/55-describe-quorum'
 import { ActorlogError } from '../errors.ts'
@@ -31,19 +31,33 @@ export async function findOutages({ cluster, deadline }: Calls): Promise<Actorlo
       .race(() => link.call(metadataApi, () => request))
       .catch(() => undefined)
     if (metadata === undefined) return { id }
-    const hasController = await deadline
+    const report = (controllerId: number, metadataOffset = -1) => ({
+      nodeId: id,
+      controllerId,
+      metadataOffset,
+    })
+    // Undefined if the cluster does not know the request or refuses it, since it says nothing by that.
+    const quorum = await deadline
       .race(() => link.call(describeQuorumApi, () => quorumRequest))
       .then(
-        (it) =>
-          !noController.includes(it.errorCode || (it.topics[0]?.partitions[0]?.errorCode ?? 0)),
-        // A cluster that does not know the request says nothing by that.
-        (error: unknown) => !(error instanceof ActorlogError && error.retriable),
+        (it) => {
+          const partition = it.topics[0]?.partitions[0]
+          const code = it.errorCode || (partition?.errorCode ?? 0)
+          if (noController.includes(code)) return report(-1)
+          return code === 0 && partition
+            ? report(partition.leaderId, Number(partition.highWatermark))
+            : undefined
+        },
+        (error: unknown) =>
+          error instanceof ActorlogError && error.retriable ? report(-1) : undefined,
       )
-    return { id, metadata, hasController }
+    return { id, metadata, quorum }
   })
   const results = await Promise.all(probes).finally(() => cluster.closeLane(lane))
   const answered = results.filter(({ metadata }) => metadata !== undefined)
   const [{ topics = [] } = {}] = answered.map(({ metadata }) => metadata)
+  const reports = answered.flatMap(({ quorum }) => quorum ?? [])
+  const isKnown = reports.length > 0 && reports.length === answered.length
   const error = (code: string, message: string): ActorlogError =>
     new ActorlogError(code, message, { retriable: true })
   return [
@@ -59,7 +73,7 @@ export async function findOutages({ cluster, deadline }: Calls): Promise<Actorlo
       .map(({ id }) =>
         Object.assign(error('BROKER_UNREACHABLE', `broker ${id} does not respond`), { broker: id }),
       ),
-    ...(answered.length > 0 && !answered.some(({ hasController }) => hasController)
+    ...(isKnown && activeControllerOf(reports) < 0
       ? [error('NOT_CONTROLLER', 'no controller responds')]
       : []),
   ]

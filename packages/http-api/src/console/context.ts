@@ -3,6 +3,7 @@
 
 import type { Cluster } from '@actorlog/broker'
 import type { OwnClient } from '@actorlog/listeners/own-client'
+import { ControllerWatch } from './controller-watch.ts'
 import { EventHistory } from './event-history.ts'
 import { type ExternalCluster, isExternal } from './external-cluster.ts'
 import type { BrowserStore, KnownBrowsers } from './known-browsers.ts'
@@ -25,6 +26,8 @@ export class ConsoleContext {
   readonly cluster: Cluster | ExternalCluster
   readonly options: ConsoleOptions
   readonly history: EventHistory = new EventHistory()
+  /** Undefined for an external cluster. */
+  readonly controllerWatch: ControllerWatch | undefined
   readonly #unlisten: () => void
   #session: Promise<ConsoleSession> | undefined
   #browsers: Promise<KnownBrowsers> | undefined
@@ -32,9 +35,15 @@ export class ConsoleContext {
   constructor(cluster: Cluster | ExternalCluster, options: ConsoleOptions = {}) {
     this.cluster = cluster
     this.options = options
+    this.controllerWatch = isExternal(cluster)
+      ? undefined
+      : new ControllerWatch(cluster, this.history)
     this.#unlisten = isExternal(cluster)
       ? () => {}
-      : cluster.onDescribedEvent((event) => this.history.add(event))
+      : cluster.onDescribedEvent((event) => {
+          this.history.add(event)
+          this.controllerWatch?.note(event)
+        })
   }
 
   session(): Promise<ConsoleSession> {
@@ -52,6 +61,7 @@ export class ConsoleContext {
 
   async close(): Promise<void> {
     this.#unlisten()
+    this.controllerWatch?.close()
     await (await this.#session)?.close()
   }
 }
