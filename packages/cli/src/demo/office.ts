@@ -53,7 +53,6 @@ export async function runOffice(
     { ...rule, operation: 'write', resourceName: 'payments' },
     { ...rule, operation: 'delete', resourceName: '*', permission: 'deny' },
   ])
-  await admin.setUserPassword({ user: 'billing', password: nanoid(), mechanism: 'SCRAM-SHA-512' })
   await admin.alterQuotas({ user: 'billing' }, { producer_byte_rate: 1_048_576 })
   const versionWith = (fields: readonly object[]) =>
     codec.avro({
