@@ -134,8 +134,14 @@ export interface SystemView {
   readonly pools: readonly PoolView[]
   /** The top actors. */
   readonly actors: readonly ActorView[]
-  /** The longest first. The jobs of pools are not among them. */
-  readonly slowHandlers: readonly SlowHandler[]
+  /**
+   * One for each actor and handler with a slow call in the last minute, the longest first. `lastAt` is when the latest
+   * such call ended, and `lastMs` is its time. Each thread gives its latest 100. The jobs of pools are not among them.
+   */
+  readonly slowHandlers: readonly (SlowHandler & {
+    readonly lastAt: number
+    readonly lastMs: number
+  })[]
   /** The last 20 failures, the latest first. */
   readonly failures: readonly FailureView[]
 }

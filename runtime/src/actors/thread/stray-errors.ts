@@ -51,7 +51,7 @@ class TracedCall {
     totals.handled++
     totals.handlerMs += tookMs
     if (hasFailed) totals.failures++
-    if (tookMs > SLOW_MS) counters.countSlow(origin.name, origin.id, origin.handler, tookMs, now)
+    if (tookMs > SLOW_MS) counters.countSlow(origin.name, origin.id, origin.handler, tookMs, clock)
   }
 }
 

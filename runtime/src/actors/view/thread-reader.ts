@@ -13,7 +13,7 @@ import type {
   HandlerName,
   InspectOptions,
   RunningHandler,
-  SlowHandler,
+  SystemView,
   ThreadView,
 } from '../api/view.ts'
 import type { Envelope } from '../delivery/mailbox.ts'
@@ -88,7 +88,7 @@ export interface Answers {
     readonly definitions: readonly (readonly [name: string, sum: SumOfCounts])[]
     readonly pools: readonly (readonly [key: string, sum: SumOfCounts])[]
     readonly top: readonly ActorView[]
-    readonly slowHandlers: readonly SlowHandler[]
+    readonly slowHandlers: SystemView['slowHandlers']
   }
   readonly actor: { readonly actor?: ActorView; readonly state?: string }
 }
@@ -200,7 +200,7 @@ export class ThreadReader {
       definitions: [...definitions].map(([name, sum]) => [name, { ...sum }]),
       pools: [...pools].map(([key, sum]) => [key, { ...sum }]),
       top: topOf(top, query.by, query.top),
-      slowHandlers: endpoint.counters.slowHandlers,
+      slowHandlers: endpoint.counters.slowHandlers(now),
     }
   }
 }

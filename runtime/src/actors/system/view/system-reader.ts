@@ -8,11 +8,9 @@ import type {
   ActorColumn,
   ActorDetails,
   InspectOptions,
-  SlowHandler,
   SystemView,
   ThreadView,
 } from '../../api/view.ts'
-import { joinSlow } from '../../counters/counters.ts'
 import type { Host } from '../../life/host.ts'
 import { settlesWithin } from '../../scheduling/time-limit.ts'
 import { MAIN } from '../../thread/endpoint.ts'
@@ -88,14 +86,9 @@ export class SystemReader {
     const known = outcomes.flatMap((outcome) => outcome?.answer ?? [])
     const definitions = new Map<string, Sum>()
     const members = new Map<string, Sum>()
-    const slow = new Map<string, SlowHandler>()
     for (const answer of known) {
       for (const [name, sum] of answer.definitions) sumAt(definitions, name).add(sum)
       for (const [key, sum] of answer.pools) sumAt(members, key).add(sum)
-      for (const calls of answer.slowHandlers) {
-        const key = JSON.stringify([calls.name, calls.message])
-        slow.set(key, joinSlow(slow.get(key), calls))
-      }
     }
     const pools = [...directory.pools.keys()].map((address) => {
       const waiting = backlogs.get(keyOf(address))?.atSenders ?? 0
@@ -122,7 +115,9 @@ export class SystemReader {
         query.by,
         query.top,
       ),
-      slowHandlers: [...slow.values()].sort((a, b) => b.longestMs - a.longestMs),
+      slowHandlers: known
+        .flatMap(({ slowHandlers }) => slowHandlers)
+        .sort((a, b) => b.longestMs - a.longestMs),
       failures: failures.all,
     }
   }
