@@ -1,4 +1,5 @@
 // Calls a processor's functions with the states of a key: in each window of a record, when one closes, and for a timer.
+
 import {
   ActorError,
   type Contents,
@@ -13,6 +14,7 @@ import { guarded } from '@actorlog/stateful-engine/state/guarded-call'
 import { isPlainObject } from '@actorlog/stateful-engine/state/storable'
 import { type DecodedRecord, inputNamed, rekeyed } from '../records/decoding.ts'
 import { keyIn } from '../records/repartition-record.ts'
+import { keyHeaders } from '../records/shown-keys.ts'
 import type { CloseStep, RecordStep, TimerStep } from '../records/steps.ts'
 import {
   limitOf,
@@ -112,7 +114,10 @@ export class KeyedSteps {
       },
     )
     return context.next(prepared, () =>
-      effects.keepLate(step.raw, lateHeaders(join !== undefined, time, missed)),
+      effects.keepLate(step.raw, [
+        ...lateHeaders(join !== undefined, time, missed),
+        ...keyHeaders(step, this.settings),
+      ]),
     )
   }
 

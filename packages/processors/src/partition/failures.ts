@@ -16,7 +16,7 @@ import { letterOf, prepareForDeadLetter } from '../functions/dead-letters.ts'
 import { extendFirst } from '../functions/join.ts'
 import type { KeyedSteps } from '../functions/keyed-steps.ts'
 import { keyIn } from '../records/repartition-record.ts'
-import { decodedKeyOf, keyShown, labelOf } from '../records/shown-keys.ts'
+import { decodedKeyOf, keyHeaders, keyShown, labelOf } from '../records/shown-keys.ts'
 import { handlerOf, placeOf, type Step } from '../records/steps.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import type { FailingStep, FailingSteps } from '../store/failing-steps.ts'
@@ -107,7 +107,7 @@ function deadLetterOf({ settings, host }: KeyedSteps, step: Step, failure: Failu
   const headers = deadLetterHeaders(failedAttemptOf(settings, step, failure))
   if (failure.pair !== undefined) headers.push(['dead-letter.of', `the pair with ${failure.pair}`])
   const raw = step.kind === 'timer' ? undefined : step.kind === 'closed' ? step.unmatched : step.raw
-  if (raw !== undefined) return letterOf(raw, headers)
+  if (raw !== undefined) return letterOf(raw, [...headers, ...keyHeaders(step, settings)])
   const isNew = settings.repartition !== undefined
   const key = step.key === null ? null : isNew ? `${keyIn(step.key)}` : bytesOf(step.key)
   headers.push(['dead-letter.of', placeOf(step)])

@@ -3,6 +3,9 @@ import { isUtf8 } from 'node:buffer'
 import { bytesOf, hashOf, textIn } from '@actorlog/stateful-engine/state/byte-strings'
 import { keyIn } from './repartition-record.ts'
 
+/** In a dead letter: the label of its key from `keyBy`. */
+export const KEY_HEADER = 'dead-letter.key'
+
 const NO_KEY = 'null'
 const LENGTH_MAX = 1000
 const CONTROL = /\p{Cc}/u
@@ -19,4 +22,11 @@ export function keyLabel(key: string | null, isNew: boolean): string {
 export function textOf(key: string): string | undefined {
   const text = textIn(key)
   return text !== NO_KEY && !CONTROL.test(text) && isUtf8(bytesOf(key)) ? text : undefined
+}
+
+/** The label of the key whose bytes are typed as `0x2A`, or as the console shows them: `00 2a`. `0x` is the empty key. */
+export function labelOfHex(typed: string): string | undefined {
+  if (!/^(0x([\da-f]{2})*|[\da-f]{2}( [\da-f]{2})+)$/i.test(typed)) return undefined
+  const bytes = Buffer.from(typed.replace(/^0x| /gi, ''), 'hex')
+  return keyLabel(bytes.toString('latin1'), false)
 }

@@ -3,7 +3,7 @@ import { inspect } from 'node:util'
 import { type AnyTopic, decodeKey } from '@actorlog/client'
 import { bytesOf } from '@actorlog/stateful-engine/state/byte-strings'
 import { inputNamed } from './decoding.ts'
-import { keyLabel, textOf } from './key-labels.ts'
+import { KEY_HEADER, keyLabel, textOf } from './key-labels.ts'
 import type { Step } from './steps.ts'
 
 /** The settings that say what a processor's keys are. */
@@ -21,6 +21,11 @@ export function keyShown(step: Step, settings: KeySettings): string {
 /** The name that tools take for the key. */
 export function labelOf(step: Step, settings: KeySettings): string {
   return keyLabel(step.key, isFromKeyBy(step, settings))
+}
+
+/** The dead letter of a record has the record's own key. So a header names the key from `keyBy` that it failed under. */
+export function keyHeaders(step: Step, settings: KeySettings): [string, string][] {
+  return isFromKeyBy(step, settings) ? [[KEY_HEADER, labelOf(step, settings).toWellFormed()]] : []
 }
 
 /** For bytes that are no text: what the codec of their input reads. Undefined if that is bytes again, or fails. */

@@ -13,7 +13,7 @@ import { latin1 } from '@actorlog/stateful-engine/state/byte-strings'
 import { availablePartitions } from '@actorlog/stateful-engine/tools/availability'
 import { type BlockedMessage, FailureTools } from '@actorlog/stateful-engine/tools/failures'
 import { readProgresses } from '@actorlog/stateful-engine/tools/stored-progress'
-import { keyLabel } from '../records/key-labels.ts'
+import { KEY_HEADER, keyLabel } from '../records/key-labels.ts'
 import { FAILING } from '../records/windows.ts'
 import { decodeFailingStep, type FailingStep } from '../store/failing-steps.ts'
 import { deadLettersOf } from '../store/internal-topics.ts'
@@ -35,7 +35,7 @@ export const processorFailures: FailureTools = new FailureTools(async (client, n
     group: name,
     topic: deadLettersOf({ name }),
     partitions: 1,
-    idOf: ({ key }) => keyLabel(key && latin1(key), false),
+    idOf: ({ key, headers }) => headers.get(KEY_HEADER) ?? keyLabel(key && latin1(key), false),
     partitionOf: () => 0,
     detailsOf: (letter) => ({ args: undefined, place: placeIn(letter) }),
     retryOf,

@@ -18,7 +18,7 @@ import { decodeValue } from '@actorlog/stateful-engine/state/values'
 import { storedShape } from '@actorlog/stateful-engine/state/versions'
 import { withinLimits } from '@actorlog/stateful-engine/tools/limits'
 import type { TimerDescription } from '@actorlog/stateful-engine/tools/timers'
-import { keyLabel } from '../records/key-labels.ts'
+import { keyLabel, labelOfHex } from '../records/key-labels.ts'
 import { FAILING, OWN, parseSlot, TIMERS } from '../records/windows.ts'
 import { decodeFailingStep } from '../store/failing-steps.ts'
 import type { StoredTimers } from '../store/key-timers.ts'
@@ -43,7 +43,7 @@ type Found = Omit<ProcessorKeyDescription, 'name' | 'key'>
 
 /**
  * Reads the whole changelog, or that `partition` of it, as only the input's producer knows where a key belongs. `key`
- * is a `keyLabel`. Undefined if nothing is stored for it.
+ * is a `keyLabel`, or else the key's bytes in hex. Undefined if nothing is stored for it.
  */
 export function readProcessorKey(
   client: Client,
@@ -56,9 +56,12 @@ export function readProcessorKey(
     const { partition: only } = options
     if (only !== undefined) checkInteger(only, 'partition', 0, changelog.partitions - 1)
     const numbers = only === undefined ? partitionsOf(changelog).map((it) => it.partition) : [only]
-    const read = (each: PartitionRead) => readKey(client, changelog.name, key, each)
     const all: Found[] = []
-    for await (const found of readPartitions(numbers, signal, read)) if (found) all.push(found)
+    for (const label of new Set([key, labelOfHex(key) ?? key])) {
+      const read = (each: PartitionRead) => readKey(client, changelog.name, label, each)
+      for await (const found of readPartitions(numbers, signal, read)) if (found) all.push(found)
+      if (all.length > 0) break
+    }
     if (all.length <= 1) return all[0] && { name, key, ...all[0] }
     const partitions = all.map(({ partition }) => partition).join(', ')
     throw invalid(`The key is in the partitions ${partitions}. Name one with --partition.`)
