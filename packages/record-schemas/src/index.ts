@@ -25,6 +25,7 @@ export {
   type SchemaSource,
   type SchemaType,
 } from './schema.ts'
+export { plainAvro } from './values/avro-plain.ts'
 export { type Frame, frameOf, type SchemaId } from './values/frame.ts'
 export {
   type DecodedValue,
@@ -36,7 +37,8 @@ export {
   withOtherValue,
 } from './values/framed.ts'
 export { parseJsonValue } from './values/json-value.ts'
-export { type PlainProtobuf, plainProtobuf } from './values/protobuf-messages.ts'
+export { jsonInKeyOrder } from './values/key-order.ts'
+export { messagesOf, type PlainProtobuf, plainProtobuf } from './values/protobuf-messages.ts'
 export { sampleValue } from './values/sample.ts'
 export {
   type EncodeHooks,

@@ -7,6 +7,7 @@ import {
   decodedText,
   PARTS,
   type Part,
+  plainValueOf,
 } from '@actorlog/schema-registry/record-decoder'
 import { usageError } from '@actorlog/user-io/explained-error'
 import { plural } from '@actorlog/user-io/text/plural'
@@ -163,11 +164,8 @@ function fieldFilter(word: string, unparsed: Unparsed): RecordFilter {
   return (record, decoded) => {
     const own = decoded?.value
     const notJson = (): void => unparsed.add(record, 'the value is not JSON')
-    return hasField(
-      own && 'value' in own ? own.value : parsed(record.value, notJson),
-      path,
-      isMatch,
-    )
+    const value = own && 'value' in own ? own.value : parsed(record.value, notJson)
+    return hasField(value, path, isMatch) || hasField(plainValueOf(own), path, isMatch)
   }
 }
 

@@ -7,6 +7,7 @@ import { bytesText, inUnitOf, timeValue } from './avro-logical.ts'
 import { branchName, isWrapped } from './avro-union.ts'
 import { absentBytes } from './avro-write.ts'
 import { type Fields, setField } from './json-value.ts'
+import { noteKey } from './key-order.ts'
 import { bytesValue, floatValue, longValue } from './scalars.ts'
 import { type Read, WireReader } from './wire.ts'
 
@@ -155,6 +156,7 @@ function mapReader(read: Read): Read {
     for (let left = blockCount(wire); left > 0; left = left - 1 || blockCount(wire)) {
       const key = readString(wire)
       wire.walk.enter(key)
+      if (form === 'json') noteKey(map, key)
       setField(map, key, read(wire, form))
       wire.walk.leave()
     }

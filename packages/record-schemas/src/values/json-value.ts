@@ -1,6 +1,7 @@
 // JSON text with numbers that a double cannot hold, and the plain objects that values are made of.
 
 import { ExactNumber, tagScalars } from '../exact-json.ts'
+import { inKeyOrder, mayMove, noteKey } from './key-order.ts'
 import {
   type InstanceTarget,
   InvalidValueError,
@@ -12,16 +13,17 @@ import {
 const MAY_BE_INEXACT = /[\d.]{16}|\d[eE][+-]?\d{3}/
 /** Each number that may be inexact, and what looks like one within a string. */
 const LONG_NUMBER = /(?:^|[:,[\s])(-?(?:[\d.]{16}|[\d.]{1,15}[eE][+-]?\d{3})[\d.eE+-]*)/g
+const NUMERIC_KEY = /"\d+"\s*:/
 /** A union or a map of Protobuf adds a level of JSON to one of its schema. */
 const DEPTH_MAX = 2 * VALUE_LIMITS.depth + 1
 
 export type Fields = Record<string, unknown>
 
-/** Parses JSON. `inexact` gets the text of each number that a double would change; by default it is kept. */
-export function parseJsonValue(
-  text: string,
-  inexact: (digits: string) => unknown = (digits) => new ExactNumber(digits),
-): unknown {
+/**
+ * Parses JSON. `inexact` gets the text of each number that a double would change. Without it, that text is kept, and so
+ * is the order of numeric keys.
+ */
+export function parseJsonValue(text: string, inexact?: (digits: string) => unknown): unknown {
   let value: unknown
   try {
     value = JSON.parse(text)
@@ -29,7 +31,8 @@ export function parseJsonValue(
     throw new InvalidValueError(`not JSON: ${cause instanceof Error ? cause.message : cause}`)
   }
   if (text.length > 2 * DEPTH_MAX) expectShallow(value, 0)
-  return mayHaveInexactNumber(text) ? untagged(JSON.parse(tagScalars(text)), inexact) : value
+  if (!mayHaveInexactNumber(text) && (inexact || !NUMERIC_KEY.test(text))) return value
+  return untagged(JSON.parse(tagScalars(text)), inexact ?? ((digits) => new ExactNumber(digits)))
 }
 
 /** A computed double such as 0.30000000000000004 is exact, and so are the digits of an id in a string. */
@@ -53,10 +56,14 @@ function expectShallow(value: unknown, depth: number): void {
 
 function untagged(value: unknown, inexact: (digits: string) => unknown): unknown {
   if (Array.isArray(value)) return value.map((it) => untagged(it, inexact))
-  if (isFields(value))
-    return Object.fromEntries(
-      Object.entries(value).map(([key, it]) => [key.slice(1), untagged(it, inexact)]),
-    )
+  if (isFields(value)) {
+    const fields: Fields = {}
+    for (const [key, it] of Object.entries(value)) {
+      noteKey(fields, key.slice(1))
+      setField(fields, key.slice(1), untagged(it, inexact))
+    }
+    return fields
+  }
   if (typeof value !== 'string') return value
   const text = value.slice(1)
   if (value[0] === 's') return text
@@ -95,7 +102,9 @@ const MAP: InstanceTarget = { kind: 'map', names: [] }
 export function mapEntriesOf(value: unknown, walk: Walk): (readonly [string, unknown])[] {
   if (!isFields(value)) return entriesOf(value) ?? mismatch(walk, 'an object', value)
   walk.expectWhole(value, MAP)
-  return definedEntriesOf(value)
+  const entries = definedEntriesOf(value)
+  const ordered = mayMove(entries[0]?.[0] ?? '') ? inKeyOrder(value) : value
+  return ordered === value ? entries : definedEntriesOf(ordered)
 }
 
 function definedEntriesOf(fields: Fields): (readonly [string, unknown])[] {

@@ -9,6 +9,7 @@ import {
   type ValueType,
 } from '../protobuf/model.ts'
 import { type Fields, setField } from './json-value.ts'
+import { noteKey } from './key-order.ts'
 import { scalarReader } from './protobuf-scalars.ts'
 import {
   heldType,
@@ -275,6 +276,7 @@ function mapValue(
     }
     const name = String(keys.value(key, walk, form))
     walk.enter(name)
+    if (form === 'json') noteKey(map, name)
     setField(map, name, values.value(stored, walk, form))
     walk.leave()
   }

@@ -2,6 +2,7 @@
 
 import { type AnyHeaders, lastHeader } from '@actorlog/client'
 import {
+  type AvroType,
   type DecodedValue,
   decodeFramed,
   decodeFramedJson,
@@ -9,7 +10,9 @@ import {
   framedText,
   frameOf,
   InvalidValueError,
+  jsonInKeyOrder,
   type PlainProtobuf,
+  plainAvro,
   type SchemaId,
   schemaIdOf,
 } from '@actorlog/record-schemas'
@@ -22,7 +25,9 @@ export const PARTS = ['key', 'value'] as const
 export type Part = (typeof PARTS)[number]
 
 /** Bytes that look framed, or whose schema a header names; or plain Protobuf, which has no `id`. */
-export type Decoded = (DecodedValue & { readonly id?: SchemaId }) | { readonly error: string }
+export type Decoded =
+  | (DecodedValue & { readonly id?: SchemaId; readonly avroType?: AvroType })
+  | { readonly error: string }
 
 /** A part that is not framed is undefined. */
 export type DecodedParts = { readonly [Name in Part]?: Decoded | undefined }
@@ -123,6 +128,8 @@ export class RecordDecoder {
       isKnown = schema !== undefined
       if (schema?.schemaType === 'JSON' && this.#options.keepsJsonText)
         return { id, ...decodeFramedJson(bytes, 'json'), exactText: framedText(bytes) }
+      if (schema?.schemaType === 'AVRO')
+        return { id, avroType: schema.type, ...decodeFramed(schema, bytes, 'json') }
       if (schema !== undefined) return { id, ...decodeFramed(schema, bytes, 'json') }
       // A short value of Avro can look like a number or a string of JSON.
       const json = decodeFramedJson(bytes, 'json')
@@ -163,8 +170,20 @@ export function frameIn(
   return id === undefined ? undefined : { id, bytes }
 }
 
+/** As `decodedJson`, with the keys of each map in their stored order. That takes longer. */
+export function storedJson({ value, exactText }: DecodedValue): string {
+  return exactText ?? jsonInKeyOrder(value)
+}
+
 export function decodedJson({ value, exactText }: DecodedValue): string {
   return exactText ?? JSON.stringify(value)
+}
+
+/** The value as plain JSON would have it, where Avro's differs: in its unions and decimals. */
+export function plainValueOf(decoded: Decoded | undefined): unknown {
+  return (
+    decoded && 'value' in decoded && decoded.avroType && plainAvro(decoded.avroType, decoded.value)
+  )
 }
 
 /** What globs and `expect` compare: a string without its quotes, and anything else as JSON. */
