@@ -39,3 +39,13 @@ t.test('a new line ends as all others do, and an undone edit leaves nothing', as
   t.equal(after('a\r\nb\rc', 'x\nb\ny'), 'x\r\nb\ry')
   t.equal(after('a\r\nb\rc', '', 'a\nb\nc'), 'a\r\nb\rc')
 })
+
+t.test('an unchanged line keeps its end through a cut, an undo and a paste', async (t) => {
+  const original = editedTextOf('a\r\nb\nc\r\nd')
+  const after = (...inputs: string[]): string =>
+    exactText(inputs.reduce((text, it) => afterInput(original, text, it, it.length), original))
+  t.equal(after('x\nb\nc\nd', '', 'x\nb\nc\nd'), 'x\r\nb\nc\r\nd')
+  t.equal(after('new\na\nb\nc\ne'), 'new\na\r\nb\nc\r\ne')
+  t.equal(after('b\nc\na\ne'), 'b\nc\r\na\r\ne')
+  t.equal(after('', 'c\nb\n'), 'c\r\nb\n')
+})

@@ -10,6 +10,8 @@ const ESCAPE = /\\ud[89ab][\da-f]{2}\\ud[c-f][\da-f]{2}|\\u[\da-f]{4}|\\./gi
  */
 const STAYS_ESCAPED = /(?![\u200c\u200d])["\\\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u
 
+const INDENTS_MAX = 20
+
 /** A piece of JSON text. `literal` is `true`, `false` or `null`, and `plain` is punctuation or space. */
 export interface JsonToken {
   readonly kind: 'name' | 'string' | 'number' | 'literal' | 'plain'
@@ -64,7 +66,38 @@ function decoded(written: string): string {
 
 /** One member on each line. An empty object or array stays on its line. */
 export function jsonLines(json: string): JsonLine[] {
-  const tokens = jsonTokens(json).filter(({ text }) => text.trim() !== '')
+  return linesOf(jsonTokens(json))
+}
+
+/** What follows each `:` and `,` of JSON that a program has written on one line. */
+export type JsonGap = '' | ' '
+
+/** Undefined if `onOneLine` could not restore this text. */
+export function gapOf(json: string): JsonGap | undefined {
+  return (['', ' '] as const).find((gap) => onOneLine(json, gap) === json)
+}
+
+/** Changes only the space between the tokens. */
+export function onOneLine(json: string, gap: JsonGap): string {
+  return json.replace(TOKEN, (it) =>
+    it === ':' || it === ',' ? it + gap : /^\s/.test(it) ? '' : it,
+  )
+}
+
+/** As `jsonLines`, for an editor: the escapes stay. */
+export function indentedJson(json: string): string {
+  const tokens = (json.match(TOKEN) ?? []).map((text): JsonToken => ({ kind: 'plain', text }))
+  return linesOf(tokens)
+    .map(({ depth, tokens }) => indentOf(depth) + tokens.map(({ text }) => text).join(''))
+    .join('\n')
+}
+
+export function indentOf(depth: number): string {
+  return '  '.repeat(Math.min(depth, INDENTS_MAX))
+}
+
+function linesOf(all: readonly JsonToken[]): JsonLine[] {
+  const tokens = all.filter(({ text }) => text.trim() !== '')
   const lines: JsonLine[] = []
   const open: { readonly line: JsonLine; members: number }[] = []
   let line: JsonLine | undefined

@@ -1,7 +1,7 @@
 // Which topics a regular expression deletes. The page and `topic delete --regex` decide with these functions.
 
 /** Without the registry's schemas, the records of the other topics, and those of later ones, cannot be read. */
-const SCHEMAS_TOPIC = '_schemas'
+export const SCHEMAS_TOPIC = '_schemas'
 
 /** Throws a SyntaxError. A match within a name would let `test` delete `latest-prices`. */
 export function wholeName(pattern: string): RegExp {

@@ -426,6 +426,13 @@ export interface EntityKindView {
   >
 }
 
+/** Where a record is. */
+export interface RecordAddress {
+  readonly topic: string
+  readonly partition: number
+  readonly offset: Offset
+}
+
 /** A dead letter, which has an `offset`, or the message that holds up an entity or a key, which has a `sequence`. */
 export interface FailureView {
   readonly id: string
@@ -438,6 +445,9 @@ export interface FailureView {
   readonly attempts: number | undefined
   /** The message with its arguments, cut off if they are long. */
   readonly call: string
+  /** Of a processor: the record of its input, and a record that has the failed value. */
+  readonly record?: RecordAddress | undefined
+  readonly valueAt?: RecordAddress | undefined
   /** What was ordered for it, and no process has carried out yet. */
   readonly pending?: 'retry' | 'skip' | undefined
   readonly error: string

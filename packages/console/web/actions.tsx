@@ -2,7 +2,7 @@
 
 import { type ComponentChildren, createContext, type VNode } from 'preact'
 import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { type ApiError, apiErrorOf } from './api.ts'
+import { ApiError, apiErrorOf, UnknownOutcome } from './api.ts'
 import { Command, Problem, problemText } from './parts.tsx'
 import { refreshAll } from './polling.ts'
 import { clearResults, showResult } from './results.tsx'
@@ -33,13 +33,20 @@ function useAction(name: string, run: Run, onDone?: () => void) {
       setState({})
       onDone?.()
     } catch (cause) {
-      const error = apiErrorOf(cause)
+      const isUnknown = cause instanceof UnknownOutcome
+      const error = isUnknown ? calledUnknown(cause) : apiErrorOf(cause)
       setState(form.current ? { error } : {})
-      if (!form.current) showResult('bad', `${name} has failed: ${problemText(error)}`)
+      if (!form.current)
+        showResult('bad', `${name}${isUnknown ? '' : ' has failed'}: ${problemText(error)}`)
     }
     refreshAll()
   }
   return { ...state, form, submit }
+}
+
+function calledUnknown({ status, message, hint }: ApiError): ApiError {
+  const text = `The outcome is unknown, so check whether this has taken effect before you repeat it. ${message}`
+  return new ApiError(status, text, hint)
 }
 
 /**
@@ -92,9 +99,14 @@ export function ActionButton(props: { label: string; run: Run; isDisabled?: bool
   )
 }
 
-/** Asks for values or a confirmation first. */
+/** Asks for values or a confirmation first. With `needsClick`, Enter in a field does not send the form. */
 export function ActionDialog(
-  props: ActionProps & { title: string; isDisabled?: boolean; onClose: () => void },
+  props: ActionProps & {
+    title: string
+    isDisabled?: boolean
+    needsClick?: boolean
+    onClose: () => void
+  },
 ): VNode {
   const dialog = useRef<HTMLDialogElement>(null)
   const close = (): void => dialog.current?.close()
@@ -108,9 +120,14 @@ export function ActionDialog(
   useLayoutEffect(() => {
     if (error) dialog.current?.scrollTo({ top: dialog.current.scrollHeight })
   }, [error])
+  const onKeyDown = (event: KeyboardEvent): void => {
+    const isInField =
+      event.target instanceof HTMLInputElement || event.target instanceof HTMLSelectElement
+    if (props.needsClick && event.key === 'Enter' && isInField) event.preventDefault()
+  }
   return (
     <dialog ref={dialog} onClose={props.onClose} aria-label={props.title}>
-      <form ref={form} onSubmit={submit}>
+      <form ref={form} onSubmit={submit} onKeyDown={onKeyDown}>
         <h2>{props.title}</h2>
         {props.children}
         {shown(props.command)}

@@ -3,6 +3,7 @@
 import { registerBrowser, signIn } from './sign-in.ts'
 
 const TIMEOUT_MS = 70_000
+const UNANSWERED_CODES = ['OUTCOME_UNKNOWN', 'TIMED_OUT', 'REQUEST_TIMED_OUT']
 
 /** The token of the link that this page was opened with, until the browser has registered with it. */
 let linkToken: string | undefined
@@ -20,6 +21,9 @@ export class ApiError extends Error {
     super(message)
   }
 }
+
+/** A request that may have changed something has got no answer, from the server or from the brokers. */
+export class UnknownOutcome extends ApiError {}
 
 /** Moves the token out of the address, so that it appears in no screenshot or copied link. */
 export function takeToken(): void {
@@ -77,7 +81,7 @@ async function respond(
   if (response.status === 401 && method === 'GET' && (await renewToken(token)))
     response = await send()
   if (response.ok) return response
-  const { error, hint, code } = await response.json()
+  const { error, hint, code } = await response.json().catch(lost)
   throw new ApiError(response.status, error, hint, code)
 }
 
@@ -91,7 +95,14 @@ export async function request<Result>(
   path: string,
   body?: object | string,
 ): Promise<Result> {
-  return await (await respond(method, path, body, AbortSignal.timeout(TIMEOUT_MS))).json()
+  try {
+    const response = await respond(method, path, body, AbortSignal.timeout(TIMEOUT_MS))
+    return await response.json().catch(lost)
+  } catch (cause) {
+    const { status, message, hint, code } = apiErrorOf(cause)
+    const isUnanswered = status === 0 || UNANSWERED_CODES.includes(code ?? '')
+    throw method !== 'GET' && isUnanswered ? new UnknownOutcome(status, message, hint, code) : cause
+  }
 }
 
 /** Posts `body`, and yields the lines of the response as they arrive. */

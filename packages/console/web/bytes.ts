@@ -3,8 +3,7 @@
 import type { Bytes } from '@actorlog/console'
 import { linesWithEscapes, withEscapes } from '../src/escapes.ts'
 import { exactBytes } from '../src/exact-bytes.ts'
-
-const BYTES_PER_LINE = 16
+import { hexOf } from '../src/hex-text.ts'
 
 /** At most `max` characters of the bytes; `isWide` allows several lines. */
 export function bytesText(bytes: Bytes, view: string, max: number, isWide: boolean): string {
@@ -20,9 +19,5 @@ function hexText(bytes: NonNullable<Bytes>, max: number, isWide: boolean): strin
     typeof bytes === 'string' ? bytes.slice(0, max) : { base64: bytes.base64.slice(0, max * 4) },
   )
   const shown = all.subarray(0, max / 3)
-  const digits = [...shown].map((byte, at) => {
-    const separator = isWide && at % BYTES_PER_LINE === BYTES_PER_LINE - 1 ? '\n' : ' '
-    return byte.toString(16).padStart(2, '0') + separator
-  })
-  return digits.join('').trimEnd() + (shown.length < all.length ? '…' : '')
+  return hexOf(shown, isWide) + (shown.length < all.length ? '…' : '')
 }

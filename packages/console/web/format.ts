@@ -1,6 +1,6 @@
 // Text for numbers, times, links and shell commands.
 
-import type { Offset } from '@actorlog/console'
+import type { Offset, RecordAddress } from '@actorlog/console'
 import { count } from '../src/printed-values.ts'
 import { ApiError } from './api.ts'
 
@@ -17,6 +17,15 @@ export function plural(amount: number | null, noun: string): string {
 
 export function link(page: string, name?: string): string {
   return name === undefined ? `#/${page}` : `#/${page}/${encodeURIComponent(name)}`
+}
+
+export function recordLink({ topic, partition, offset }: RecordAddress): string {
+  return `${link('records', topic)}?record=${partition}:${offset}`
+}
+
+/** An address holds no empty text, so a processor's empty key is written in hex. */
+export function keyWord(key: string): string {
+  return key === '' ? '0x' : key
 }
 
 export function shellWord(word: string): string {
@@ -42,13 +51,18 @@ export function commandLine(
   return ['actorlog', verb, ...words.map(shellWord)].join(' ')
 }
 
-/** Lines of `name=value`; a line without `=` has an empty value. */
-export function pairsOf(text: string): [string, string][] {
+/** Lines of `name=value`. A value keeps its spaces, and a line without `=` has an empty one. */
+export function headersOf(text: string): [string, string][] {
   const lines = text.split('\n').filter((line) => line.trim() !== '')
   return lines.map((line) => {
     const [name = '', ...value] = line.split('=')
-    return [name.trim(), value.join('=').trim()]
+    return [name.trim(), value.join('=')]
   })
+}
+
+/** Lines of `name=value`, without the spaces around either. */
+export function pairsOf(text: string): [string, string][] {
+  return headersOf(text).map(([name, value]) => [name, value.trim()])
 }
 
 /** Throws for a line that is no header, such as one of a formatted JSON document. */

@@ -4,11 +4,9 @@ import type { Bytes } from '@actorlog/console'
 import type { ComponentChildren, VNode } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
 import { linesWithEscapes } from '../src/escapes.ts'
-import { isJson, type JsonToken, jsonLines, jsonTokens } from '../src/json-text.ts'
+import { indentOf, isJson, type JsonToken, jsonLines, jsonTokens } from '../src/json-text.ts'
 import { bytesText } from './bytes.ts'
 import { plural } from './format.ts'
-
-const INDENTS_MAX = 20
 
 /** At most `max` characters of the bytes; `isWide` allows several lines. */
 export function BytesView(props: {
@@ -60,7 +58,7 @@ function Folding({ json }: { json: string }): VNode {
     shown.push(
       <span key={at}>
         {at > 0 && '\n'}
-        {'  '.repeat(Math.min(depth, INDENTS_MAX))}
+        {indentOf(depth)}
         {fold && (
           <button
             type="button"

@@ -2,7 +2,7 @@
 
 import type { Overview } from '@actorlog/console'
 import { render, type VNode } from 'preact'
-import { useEffect, useErrorBoundary, useState } from 'preact/hooks'
+import { useEffect, useErrorBoundary } from 'preact/hooks'
 import { Dialogs } from './actions.tsx'
 import { rememberBrowser, takeToken } from './api.ts'
 import { ClusterContext } from './cluster.ts'
@@ -22,7 +22,7 @@ import { TimelinePage } from './pages/timeline.tsx'
 import { TopicsPage } from './pages/topics.tsx'
 import { WorkflowsPage } from './pages/workflows.tsx'
 import { Badge, Empty, Loaded } from './parts.tsx'
-import { refreshAll, usePolled } from './polling.ts'
+import { usePolled, useVisit } from './polling.ts'
 import { Results } from './results.tsx'
 import { followTheme } from './theme.ts'
 import './style.css'
@@ -144,19 +144,6 @@ function Health({ of }: { of: Overview }): VNode {
   if (of.offline) return <Badge tone="bad">Partitions offline</Badge>
   const isDegraded = of.underReplicated !== 0 || of.brokers.some(({ state }) => state !== 'running')
   return isDegraded ? <Badge tone="warn">Degraded</Badge> : <Badge tone="good">Healthy</Badge>
-}
-
-/** Counts the changes of the address that the page has not made itself. */
-function useVisit(): number {
-  const [visit, setVisit] = useState(0)
-  useEffect(() => {
-    addEventListener('hashchange', () => {
-      takeToken()
-      setVisit((it) => it + 1)
-      refreshAll()
-    })
-  }, [])
-  return visit
 }
 
 function decoded(name: string): string {

@@ -1,7 +1,7 @@
 // Keeps data fresh: one request at a time, and none while the tab is hidden.
 
 import { useEffect, useState } from 'preact/hooks'
-import { type ApiError, apiErrorOf, request } from './api.ts'
+import { type ApiError, apiErrorOf, request, takeToken } from './api.ts'
 
 /** The last data stays while later requests fail. */
 export interface Polled<Data> {
@@ -12,6 +12,19 @@ export interface Polled<Data> {
 /** Makes every poll repeat at once, after an action. */
 export function refreshAll(): void {
   document.dispatchEvent(new Event('refresh'))
+}
+
+/** Counts the changes of the address that the page has not made itself. */
+export function useVisit(): number {
+  const [visit, setVisit] = useState(0)
+  useEffect(() => {
+    addEventListener('hashchange', () => {
+      takeToken()
+      setVisit((it) => it + 1)
+      refreshAll()
+    })
+  }, [])
+  return visit
 }
 
 /** Starts over when `key` changes. `load` gets its previous result; an interval of Infinity loads once. */

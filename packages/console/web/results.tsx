@@ -2,13 +2,15 @@
 // button, its dialog or its page has gone.
 
 import type { ComponentChildren, VNode } from 'preact'
-import { useState } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import { time } from './format.ts'
 
 interface Result {
   readonly tone: 'info' | 'warn' | 'bad'
   readonly content: ComponentChildren
   readonly at: number
+  /** The page on which it was first shown. */
+  readonly page: string
 }
 
 const RESULTS_MAX = 5
@@ -16,7 +18,9 @@ const RESULTS_MAX = 5
 let update: ((change: (results: readonly Result[]) => readonly Result[]) => void) | undefined
 
 export function showResult(tone: Result['tone'], content: ComponentChildren): void {
-  update?.((results) => [...results, { tone, content, at: Date.now() }].slice(-RESULTS_MAX))
+  update?.((results) =>
+    [...results, { tone, content, at: Date.now(), page: currentPage() }].slice(-RESULTS_MAX),
+  )
 }
 
 /** An error stays until it is dismissed, as it may have come while a dialog covered it. */
@@ -24,9 +28,21 @@ export function clearResults(): void {
   update?.((results) => results.filter(({ tone }) => tone === 'bad'))
 }
 
+function currentPage(): string {
+  return location.hash.replace(/\?.*/s, '')
+}
+
 export function Results(): VNode {
   const [results, setResults] = useState<readonly Result[]>([])
   update = setResults
+  useEffect(() => {
+    // A confirmation would otherwise cover the bottom of each later page.
+    addEventListener('hashchange', () =>
+      setResults((all) =>
+        all.filter(({ tone, page }) => tone !== 'info' || page === currentPage()),
+      ),
+    )
+  }, [])
   return (
     <section class="results" aria-label="Results">
       {results.map((it, at) => (

@@ -2,7 +2,7 @@
 // gets a picture of each page in both themes.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { browser, check, click, page, problems, see, serve } from './browser.mjs'
+import { browser, check, click, page, problems, see, serve, shell } from './browser.mjs'
 
 const SIGHTS = {
   Map: 'Broker 3',
@@ -36,5 +36,9 @@ for (const [name, sight] of Object.entries(SIGHTS)) {
     }
   })
 }
+await check("the demo's status has no warning", async () => {
+  const { stdout } = await shell('actorlog status --name demo --json')
+  assert.deepEqual(JSON.parse(stdout).warnings, [])
+})
 await check('no script failed', () => assert.deepEqual(problems, []))
 await Promise.all([browser.close(), demo.stop()])

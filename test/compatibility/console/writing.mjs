@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:http'
+import { createServer, request } from 'node:http'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Client } from '../../../packages/actorlog/src/index.ts'
@@ -120,10 +120,10 @@ await check('typing over a word keeps each carriage return', async () => {
   await expectSent('lines', { key: 'a\rnew\r\n', value: 'one\r\ntwo\rthree\nfour\r', headers })
 })
 
-await check('binary data is edited as base64, also if it is UTF-8', async () => {
+await check('binary data is edited in hex, also if it is UTF-8', async () => {
   await resend('binary', { key: hex('00 0d'), value: hex('00 0d 0a 41 0d 00') })
-  await typeOver(editor('Value'), 'QQ0A', 'Qg0A')
-  await editor('Key').fill('AA0B')
+  await typeOver(editor('Value'), '41', '42')
+  await editor('Key').fill('000D01')
   await fill({ 'Headers to add or replace, one per line': 'ce:id=1' }, dialog)
   await expectSent('binary', {
     key: hex('00 0d 01'),
@@ -343,6 +343,176 @@ for (const [fault, answer] of Object.entries({
     registry.close().closeAllConnections()
     await other.stop()
   })
+
+await check('an unchanged line keeps its end through a cut, an undo and a paste', async () => {
+  await resend('ends', { value: 'one\r\nold\ntwo\r\nlast' })
+  await typeOver(editor('Value'), 'old', 'new')
+  for (const keys of ['Control+a', 'Control+x', 'Control+z']) await page.keyboard.press(keys)
+  await expectSent('ends', { value: 'one\r\nnew\ntwo\r\nlast' })
+  await click('Send again')
+  await editor('Value').fill('first\none\nnew\ntwo\nend')
+  await expectSent('ends', { value: 'first\none\r\nnew\ntwo\r\nend' })
+})
+
+await check('a lost answer is called unknown, and nothing is written twice', async () => {
+  let losesAnswers = true
+  const { host } = new URL(cluster.url)
+  const proxy = createServer((incoming, response) => {
+    const { method, url } = incoming
+    const headers = { ...incoming.headers, host, origin: cluster.url }
+    const forwarded = request(cluster.url + url, { method, headers }, (answer) => {
+      if (losesAnswers && /^POST .*\/(records|empty)$/.test(`${method} ${url}`)) response.destroy()
+      else answer.pipe(response.writeHead(answer.statusCode, answer.headers))
+    })
+    incoming.pipe(forwarded.on('error', () => response.destroy()))
+  })
+  await once(proxy.listen(0, '127.0.0.1'), 'listening')
+  const url = `http://127.0.0.1:${proxy.address().port}`
+  await create('lost')
+  await page.goto(cluster.consoleUrl.replace(cluster.url, url))
+  await visit('lost', url)
+  await click('Produce')
+  await editor('Value').fill('v')
+  await click('Send', dialog)
+  await dialog.getByRole('alert').getByText('The outcome is unknown').waitFor()
+  assert.deepEqual(await ends('lost'), [1n])
+  losesAnswers = false
+  await click('Send', dialog)
+  await see('partition 0, offset 0')
+  assert.deepEqual(await ends('lost'), [1n])
+  losesAnswers = true
+  await page.goto(`${url}/#/topics/lost`)
+  await click('Empty topic')
+  await click('Empty', dialog)
+  await dialog.getByRole('alert').getByText('The outcome is unknown').waitFor()
+  await page.goto('about:blank')
+  proxy.close().closeAllConnections()
+})
+
+await check('Protobuf that is not decoded is edited as bytes', async () => {
+  await resend('broken', { value: joined([10, 3], 'BAD') })
+  assert.equal(await dialog.getByLabel('Value in hex').inputValue(), '0a 03 42 41 44')
+  await editor('Value').fill('0a 04 47 4f 4f 44')
+  await dialog.getByText('6 bytes, as text: \\n\\u0004GOOD').waitFor()
+  await expectSent('broken', { value: joined([10, 4], 'GOOD') })
+  // These bytes have no control character, and only the chosen file shows that they are no text.
+  await page.evaluate(() =>
+    localStorage.setItem('proto misfit', localStorage.getItem('proto shown')),
+  )
+  await resend('misfit', { value: '\n!BAD' })
+  assert.equal(await dialog.getByLabel('Value in hex').inputValue(), '0a 21 42 41 44')
+})
+
+await check('bytes are edited as the detail shows them', async () => {
+  await resend('jpeg', { value: hex('ff d8 0d 0a') })
+  assert.equal(
+    await editor('Value').inputValue(),
+    await page.locator('.linked pre').nth(1).textContent(),
+  )
+  for (const typed of ['/9gNCg==', 'ff d 8']) {
+    await editor('Value').fill(typed)
+    await click('Send', dialog)
+    await dialog.getByRole('alert').getByText('The value is not hex').waitFor()
+  }
+  await editor('Value').fill('ff d8 0d 0b')
+  await expectSent('jpeg', { value: hex('ff d8 0d 0b') })
+})
+
+await check("a dead letter of plain JSON is encoded by its topic's subject", async () => {
+  const id = await register('typed-value', 'AVRO', avro('Typed', 'name'))
+  await create('typed')
+  const value = '{"name":"ann"}'
+  await resend('typed-letters', { key: 'k', value, headers: { 'dead-letter.topic': 'typed' } })
+  await expectSent('typed', { key: 'k', value: joined(prefix(id), [6], 'ann') })
+  await click('Send again')
+  await see('--schema typed-value')
+  await fill({ 'Subject of the value': '' }, dialog)
+  await expectSent('typed', { key: 'k', value })
+})
+
+await check('Enter in a new dialog writes nothing', async () => {
+  await create('quiet')
+  await visit('quiet')
+  await click('Produce')
+  await page.keyboard.press('Enter')
+  await editor('Key').fill('k')
+  await page.keyboard.press('Enter')
+  await editor('Value').fill('v')
+  await editor('Key').press('Enter')
+  await see('partition 0, offset 0')
+  await page.getByRole('cell', { name: 'v', exact: true }).waitFor()
+  assert.deepEqual(await ends('quiet'), [1n])
+})
+
+await check("a header's value keeps its spaces", async () => {
+  await click('Produce')
+  await fill({ Value: 'v', 'Headers, one per line': 'pad=  x ' }, dialog)
+  await expectSent('quiet', { value: 'v', headers: [['pad', '  x ']] })
+})
+
+await check('an edit keeps the order of a map, and has a line for each field', async () => {
+  const { fields, ...type } = avro('Stock', 'name')
+  const bins = { name: 'bins', type: { type: 'map', values: 'int' } }
+  const avroId = await register('stock-value', 'AVRO', { ...type, fields: [...fields, bins] })
+  const schema = 'syntax = "proto3"; message S { string name = 1; map<string, int32> bins = 2; }'
+  const protoId = await register('shelf-value', 'PROTOBUF', schema)
+  const entry = (key, n) => joined([18, key.length + 4, 10, key.length], key, [16, n])
+  for (const [topic, value] of Object.entries({
+    stock: (name) =>
+      joined(prefix(avroId), [6], name, [6, 2], 'b', [2, 4], '10', [4, 2], '2', [6, 0]),
+    shelf: (name) =>
+      joined(prefix(protoId), [0, 10, 3], name, entry('b', 1), entry('10', 2), entry('2', 3)),
+  })) {
+    await resend(topic, { value: value('ann') })
+    const lines = '{\n  "name": "ann",\n  "bins": {\n    "b": 1,\n    "10": 2,\n    "2": 3\n  }\n}'
+    assert.equal(await editor('Value').inputValue(), lines)
+    assert.equal(await editor('Value').getAttribute('rows'), '8')
+    await typeOver(editor('Value'), 'ann', 'bob')
+    await expectSent(topic, { value: value('bob') })
+  }
+})
+
+await check('indented JSON is stored with the spaces that it had', async () => {
+  const id = await register('spaced-value', 'JSON', { type: 'object' })
+  const value = (name) => joined(prefix(id), `{"name": "${name}", "and": ["\\u0026, :", 1.0]}`)
+  await resend('spaced', { value: value('ann') })
+  assert.match(await editor('Value').inputValue(), /^\{\n {2}"name"/)
+  await typeOver(editor('Value'), 'ann', 'bob')
+  await expectSent('spaced', { value: value('bob') })
+})
+
+await check('Produce writes any message of a Protobuf schema', async () => {
+  const schema = 'syntax = "proto3"; package shop; message A {} message B { int32 n = 1; }'
+  const id = await register('second-value', 'PROTOBUF', schema)
+  await create('second')
+  await visit('second')
+  await click('Produce')
+  await fill({ 'Message of the value': 'shop.B', Value: '{"n":7}' }, dialog)
+  await expectSent('second', { value: joined(prefix(id), [2, 2, 8, 7]) })
+})
+
+await check("Spring's numbers are shown as numbers, and other binary headers in hex", async () => {
+  const headers = {
+    'kafka_dlt-original-partition': hex('00000003'),
+    'kafka_dlt-original-offset': hex('00000000000000c8'),
+    other: hex('0001'),
+  }
+  await resend('spring', { value: 'v', headers })
+  assert.deepEqual((await page.locator('.linked pre').allTextContents()).slice(2), [
+    'kafka_dlt-original-partition: 3',
+    'kafka_dlt-original-offset: 200',
+    'other: 00 01',
+  ])
+})
+
+await check('the dialogs that delete or empty _schemas say what it holds', async () => {
+  await page.goto(`${cluster.url}/#/topics/_schemas`)
+  for (const button of ['Delete topic', 'Empty topic']) {
+    await click(button)
+    await dialog.getByText("holds the schema registry's schemas").waitFor()
+    await click('Cancel', dialog)
+  }
+})
 
 await check('a pattern deletes _schemas only if it names it', async () => {
   const names = async () => (await kafka.admin.listTopics()).map(({ name }) => name)

@@ -89,7 +89,7 @@ t.test('a record keeps all that was not changed', async (t) => {
         return { text, bytes: Buffer.from(text) }
       }
       const bytes = Buffer.from([...(old ?? [])].toSpliced(at, removed, ...Buffer.from(typed)))
-      return { text: bytes.toString('base64'), bytes }
+      return { text: bytes.toString('hex'), bytes }
     }
     const [key, value] = [edited('key'), edited('value')]
     const decision = decideWrite({ ...blank, texts: { key: key.text, value: value.text } })

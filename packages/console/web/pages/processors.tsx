@@ -9,16 +9,17 @@ import type {
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useAddressed } from '../address.ts'
-import { withQuery } from '../api.ts'
+import { request, withQuery } from '../api.ts'
 import { useCommand } from '../cluster.ts'
-import { count, plural, time } from '../format.ts'
+import { count, keyWord, plural, time } from '../format.ts'
 import { Badge, Card, Command, Heading, Loaded, Stats } from '../parts.tsx'
-import { usePolled } from '../polling.ts'
+import { useLoaded, usePolled } from '../polling.ts'
 import { Failures } from './program-failures.tsx'
 import { LookupForm, Stored } from './program-parts.tsx'
 import { OWNERSHIP, OwnershipCells, Partitions, ProgramList } from './program-tables.tsx'
 import { UnownedNotice } from './unowned-notice.tsx'
 
+const KEY_POLL_MS = 3000
 const FIGURES = ['#Lag', '#Blocked keys', '#Waiting', 'Next timer']
 
 export function ProcessorsPage({ name }: { name?: string }): VNode {
@@ -98,7 +99,7 @@ function KeyLookup({ name }: { name: string }): VNode {
   const [reads, setReads] = useState(0)
   const command = useCommand()
   const read = (): void => {
-    setShown(typed)
+    setShown(keyWord(typed))
     setReads(reads + 1)
   }
   return (
@@ -108,6 +109,7 @@ function KeyLookup({ name }: { name: string }): VNode {
         placeholder="text, or 0x and hex"
         value={typed}
         onValue={setTyped}
+        required={false}
         verb="Read"
         onSubmit={read}
       />
@@ -123,11 +125,19 @@ function KeyLookup({ name }: { name: string }): VNode {
   )
 }
 
-/** It is read only on request, since that scans the whole changelog. */
+/** A read scans the changelog. Once the key's partition is known, only that is read again. */
 function Key({ name, label }: { name: string; label: string }): VNode {
-  const path = withQuery('/v1/console/processor-key', { name, key: label })
+  const read = ({ partition }: Partial<ProcessorKeyView> = {}): Promise<ProcessorKeyView> =>
+    request(
+      'GET',
+      withQuery('/v1/console/processor-key', {
+        name,
+        key: label,
+        ...(partition !== undefined && { partition }),
+      }),
+    )
   return (
-    <Loaded of={usePolled<ProcessorKeyView>(path, Infinity)}>
+    <Loaded of={useLoaded<ProcessorKeyView>(label, read, KEY_POLL_MS)}>
       {(found) => (
         <>
           <Stored of={found}>No record has changed it yet, or its state has ended.</Stored>

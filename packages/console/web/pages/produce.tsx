@@ -1,6 +1,6 @@
 // The dialog that writes one record: a new one, or one that is sent again. `decideWrite` says what it writes.
 
-import type { Offset, ProtoChoice, RecordView, TopicSubjects } from '@actorlog/console'
+import type { ProtoChoice, RecordAddress, RecordView, TopicSubjects } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
 import type { ProduceCommand } from '../../src/produce-command.ts'
@@ -10,12 +10,13 @@ import {
   editorOf,
   type Part,
   type RecordDraft,
+  takesTopicSubject,
 } from '../../src/record-draft.ts'
 import { earlierPartition, originOf } from '../../src/record-origin.ts'
 import { ActionDialog } from '../actions.tsx'
 import { ApiError, apiErrorOf, request, withQuery } from '../api.ts'
 import { useCommand } from '../cluster.ts'
-import { count, expectHeaders, link, pairsOf, shellWord } from '../format.ts'
+import { count, expectHeaders, headersOf, recordLink, shellWord } from '../format.ts'
 import { Check, Field, Loaded, useFields } from '../parts.tsx'
 import { useLoaded } from '../polling.ts'
 import { PartEditor } from './part-editor.tsx'
@@ -23,13 +24,6 @@ import { storedProto } from './protobuf.tsx'
 
 const HEADERS_MAX = 100
 const PARTS = ['key', 'value'] as const
-
-/** Where a record has been written. */
-interface Sent {
-  readonly topic: string
-  readonly partition: number
-  readonly offset: Offset
-}
 
 interface Props {
   /** The topic of a new record, or the record to send again. */
@@ -41,7 +35,7 @@ interface Props {
     readonly proto?: ProtoChoice
   }
   topics: readonly string[]
-  onSent: (sent: Sent) => void
+  onSent: (sent: RecordAddress) => void
   onClose: () => void
 }
 
@@ -64,6 +58,8 @@ export function Produce({ from, decoding, topics, onSent, onClose }: Props): VNo
   })
   const [texts, setTexts] = useState<RecordDraft['texts']>({})
   const [subjects, setSubjects] = useState<RecordDraft['subjects']>({})
+  const [messages, setMessages] = useState<NonNullable<RecordDraft['messages']>>({})
+  const [dialogId] = useState(() => crypto.getRandomValues(new Uint32Array(4)).join('-'))
   const [isTombstone, setTombstone] = useState(row?.value === null)
   const [removedHeaders, setRemoved] = useState<readonly string[]>([])
   const [skipsRegistry, setSkipsRegistry] = useState(false)
@@ -79,10 +75,10 @@ export function Produce({ from, decoding, topics, onSent, onClose }: Props): VNo
   const registry = useLoaded<TopicSubjects>(form.topic, lookUp, Infinity)
   const topicProto = useMemo(() => storedProto(form.topic), [form.topic])
   const draft: RecordDraft = {
-    ...{ original, texts, subjects, isTombstone, removedHeaders },
+    ...{ original, texts, subjects, messages, isTombstone, removedHeaders },
     topic: form.topic,
     partition: form.partition ? Number(form.partition) : undefined,
-    headers: pairsOf(form.headers),
+    headers: headersOf(form.headers),
     formats: { key: decoding.keyFormat, value: decoding.valueFormat },
     // Another tab may have stored other files since the page has decoded the record.
     proto: row ? decoding.proto : topicProto,
@@ -90,13 +86,13 @@ export function Produce({ from, decoding, topics, onSent, onClose }: Props): VNo
   }
   const decision = decideWrite(draft)
   const write = 'write' in decision ? decision.write : undefined
-  // New text may be JSON that a subject of the topic has to encode.
+  // The text may be JSON that a subject of the topic has to encode.
   const waitsForRegistry =
     registry.data === undefined &&
     !skipsRegistry &&
     PARTS.some((part) => {
-      const isNew = (original?.[part] ?? null) === null && subjects[part] === undefined
-      return isNew && write?.[part] && editorOf(draft, part).form === 'text'
+      const isWritten = write?.[part] === undefined ? original?.[part] : write[part]
+      return takesTopicSubject(draft, part) && isWritten && editorOf(draft, part).form === 'text'
     })
   const run = async (): Promise<VNode> => {
     expectHeaders(form.headers)
@@ -105,7 +101,7 @@ export function Produce({ from, decoding, topics, onSent, onClose }: Props): VNo
       : decision
     if ('problem' in final) throw new ApiError(400, final.problem)
     const path = `/v1/console/records${row ? '/resend' : ''}`
-    const sent = await request<Sent>('POST', path, final.write)
+    const sent = await request<RecordAddress>('POST', path, { ...final.write, writeId: dialogId })
     onSent(sent)
     return <SentResult {...sent} />
   }
@@ -127,6 +123,7 @@ export function Produce({ from, decoding, topics, onSent, onClose }: Props): VNo
       suggestions={registry.data?.suggestions}
       onText={(text) => setTexts((old) => ({ ...old, [part]: text }))}
       onSubject={(subject) => setSubjects((old) => ({ ...old, [part]: subject }))}
+      onMessage={(chosen) => setMessages((old) => ({ ...old, [part]: chosen }))}
     />
   )
   const kept = original && write?.key === undefined && earlierPartition(original, form.topic)
@@ -166,7 +163,7 @@ export function Produce({ from, decoding, topics, onSent, onClose }: Props): VNo
       {(skipsRegistry || (waitsForRegistry && registry.error)) && (
         <Check label="Send without a schema" value={skipsRegistry} onValue={setSkipsRegistry} />
       )}
-      {row && <Changes decision={decision} />}
+      {row && !waitsForRegistry && <Changes decision={decision} />}
     </>
   )
   return (
@@ -174,6 +171,7 @@ export function Produce({ from, decoding, topics, onSent, onClose }: Props): VNo
       title={row ? 'Send this record again' : 'Produce a record'}
       label="Send"
       isDisabled={row && !original}
+      needsClick={!row && !texts.value && !isTombstone}
       onClose={onClose}
       command={command()}
       run={run}
@@ -183,11 +181,11 @@ export function Produce({ from, decoding, topics, onSent, onClose }: Props): VNo
   )
 }
 
-function SentResult({ topic, partition, offset }: Sent): VNode {
+function SentResult({ topic, partition, offset }: RecordAddress): VNode {
   return (
     <>
       Sent to <bdi>{topic}</bdi>:{' '}
-      <a href={`${link('records', topic)}?record=${partition}:${offset}`}>
+      <a href={recordLink({ topic, partition, offset })}>
         partition {partition}, offset {count(offset)}
       </a>
       .

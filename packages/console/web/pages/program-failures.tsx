@@ -1,14 +1,17 @@
 // The dead letters and the blocked ids of a kind of entity or of a processor, each with its cause, to retry or skip.
 
-import type { FailuresView, FailureView } from '@actorlog/console'
+import type { FailuresView, FailureView, RecordAddress, RecordView } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { ActionDialog, Opener } from '../actions.tsx'
-import { request, withQuery } from '../api.ts'
+import { ApiError, request, withQuery } from '../api.ts'
 import { useCommand } from '../cluster.ts'
-import { count, plural, time } from '../format.ts'
+import { count, keyWord, link, plural, recordLink, time } from '../format.ts'
+import { BytesView } from '../json-view.tsx'
 import { Badge, Card, Empty, Loaded, Pager, Table } from '../parts.tsx'
-import { usePolled } from '../polling.ts'
+import { useLoaded, usePolled } from '../polling.ts'
+import { storedProto } from './protobuf.tsx'
+import { shown } from './record-table.tsx'
 
 type Verb = 'retry' | 'skip'
 
@@ -18,6 +21,7 @@ interface Program {
   readonly kind: string
 }
 
+const VALUE_CHARACTERS = 200
 const LABELS = { retry: 'Retry', skip: 'Skip' }
 const STATUSES = { dead: 'Dead letter', held: 'Held', retrying: 'Retrying' }
 const WORDS = {
@@ -72,7 +76,18 @@ export function Failures(of: Program): VNode {
             deadLetters !== null && <Empty title="Nothing to deal with">{words.nothing}</Empty>
           ) : (
             <>
-              <Table columns={[words.id, 'Status', 'Since', '#Attempts', 'Message', 'Cause', '']}>
+              <Table
+                columns={[
+                  words.id,
+                  'Status',
+                  'Since',
+                  '#Attempts',
+                  'Message',
+                  ...(type === 'processor' ? ['Value'] : []),
+                  'Cause',
+                  '',
+                ]}
+              >
                 {failures.items.map((it) => (
                   <Row key={`${it.offset} ${it.sequence} ${it.id}`} of={of} failure={it} />
                 ))}
@@ -90,17 +105,29 @@ export function Failures(of: Program): VNode {
 }
 
 function Row({ of, failure }: { of: Program; failure: FailureView }): VNode {
-  const { id, decodedKey, status, since, attempts, call, error, pending } = failure
+  const { id, decodedKey, status, since, attempts, call, error, pending, record, valueAt } = failure
+  const address =
+    of.type === 'entity'
+      ? withQuery(link('entities', of.kind), { id })
+      : withQuery(link('processors', of.kind), { key: keyWord(id) })
   return (
     <tr>
-      <td class="text">{decodedKey === undefined ? id : `${id} (${decodedKey})`}</td>
+      <td class="text">
+        <a href={address}>{keyWord(id)}</a>
+        {decodedKey !== undefined && ` (${decodedKey})`}
+      </td>
       <td>
         <Badge tone={status === 'dead' ? 'bad' : 'warn'}>{STATUSES[status]}</Badge>{' '}
         {pending && <Badge tone="info">{LABELS[pending]} pending</Badge>}
       </td>
       <td>{since === undefined ? '–' : time(since)}</td>
       <td class="number">{count(attempts)}</td>
-      <td class="text">{call}</td>
+      <td class="text">{record ? <a href={recordLink(record)}>{call}</a> : call}</td>
+      {of.type === 'processor' && (
+        <td class="text mono">
+          {valueAt ? <FailedValue at={valueAt} topic={(record ?? valueAt).topic} /> : '–'}
+        </td>
+      )}
       <td class="text">{error}</td>
       <td>
         <div class="tools">
@@ -109,6 +136,33 @@ function Row({ of, failure }: { of: Program; failure: FailureView }): VNode {
         </div>
       </td>
     </tr>
+  )
+}
+
+/** `topic` is the one whose `.proto` files decode it. */
+function FailedValue({ at, topic }: { at: RecordAddress; topic: string }): VNode {
+  const read = (): Promise<RecordView | ApiError> =>
+    request<RecordView>('POST', '/v1/console/records/get', {
+      ...at,
+      proto: storedProto(topic),
+    }).catch((cause: unknown) => {
+      // A record that has been deleted is not asked for again.
+      if (cause instanceof ApiError && cause.status === 404) return cause
+      throw cause
+    })
+  const { data, error } = useLoaded<RecordView | ApiError>(
+    recordLink(at),
+    async (known) => known ?? (await read()),
+    Infinity,
+  )
+  if (data === undefined || data instanceof ApiError)
+    return <span class="muted">{(data ?? error)?.message ?? '…'}</span>
+  return (
+    <BytesView
+      bytes={shown(data.value, data.decodedValue, 'JSON')}
+      view="JSON"
+      max={VALUE_CHARACTERS}
+    />
   )
 }
 

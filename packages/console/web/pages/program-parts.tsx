@@ -12,6 +12,8 @@ export function LookupForm(props: {
   placeholder?: string
   value: string
   onValue: (value: string) => void
+  /** True by default. */
+  required?: boolean
   verb: string
   onSubmit: () => void
   children?: ComponentChildren
@@ -24,7 +26,7 @@ export function LookupForm(props: {
   return (
     <form class="action" onSubmit={submit}>
       <div class="row">
-        <Field {...field} required />
+        <Field required {...field} />
         <button type="submit">{verb}</button>
         {children}
       </div>

@@ -3,6 +3,7 @@
 import type { Bytes, DecodedView, RecordView } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
+import { numberInHeader } from '../../src/binary-headers.ts'
 import { exactBytes } from '../../src/exact-bytes.ts'
 import { addressed, setAddress } from '../address.ts'
 import { type ApiError, apiErrorOf, request } from '../api.ts'
@@ -92,7 +93,7 @@ export function RecordTable(props: {
   )
 }
 
-function shown(bytes: Bytes, decoded: DecodedView | undefined, view: string): Bytes {
+export function shown(bytes: Bytes, decoded: DecodedView | undefined, view: string): Bytes {
   return decoded && 'json' in decoded && (view === 'JSON' || (view === 'Text' && decoded.format))
     ? decoded.json
     : bytes
@@ -158,6 +159,20 @@ function originOf(decoded: DecodedView | undefined): string {
   return ` · ${decoded.format ?? (decoded.schemaId === undefined ? decoded.message : `schema ${decoded.schemaId}`)}`
 }
 
+function HeaderValue({
+  header,
+  view,
+}: {
+  header: RecordView['headers'][number]
+  view: string
+}): VNode {
+  const { value } = header
+  const number = view === 'Hex' ? undefined : numberInHeader(header)
+  if (number !== undefined) return <>{String(number)}</>
+  const isBinary = typeof value === 'string' && value.includes('\0')
+  return <BytesView bytes={value} view={isBinary ? 'Hex' : view} max={DETAIL_CHARACTERS} isWide />
+}
+
 export function RecordDetail({ record, showing }: { record: RecordView; showing: Showing }): VNode {
   const { topic, partition, offset, key, value, decodedKey, decodedValue, headers } = record
   const { view, decoding, onResend } = showing
@@ -188,9 +203,9 @@ export function RecordDetail({ record, showing }: { record: RecordView; showing:
             ` · the first ${HEADERS_MAX} of ${count(headers.length)}`}
         </h3>
       )}
-      {headers.slice(0, HEADERS_MAX).map(({ key, value }, at) => (
+      {headers.slice(0, HEADERS_MAX).map((header, at) => (
         <pre key={at}>
-          {key}: {whole(value)}
+          {header.key}: <HeaderValue header={header} view={view} />
         </pre>
       ))}
       <div class="row wrap">

@@ -2,10 +2,10 @@
 
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { topicsToDelete } from '../../src/topic-pattern.ts'
+import { SCHEMAS_TOPIC, topicsToDelete } from '../../src/topic-pattern.ts'
 import { ActionDialog } from '../actions.tsx'
 import { leaveAfter } from '../address.ts'
-import { ApiError, apiErrorOf, request, withQuery } from '../api.ts'
+import { ApiError, apiErrorOf, request, UnknownOutcome, withQuery } from '../api.ts'
 import { requestChange } from '../change-warnings.tsx'
 import { useCommand } from '../cluster.ts'
 import { link, plural } from '../format.ts'
@@ -33,6 +33,7 @@ export function DeleteTopic({ topic, onClose }: DialogProps): VNode {
       <p>
         All records of <bdi>{topic}</bdi> are deleted for good.
       </p>
+      <SchemasWarning topics={[topic]} />
     </ActionDialog>
   )
 }
@@ -54,6 +55,7 @@ export function EmptyTopic({ topic, onClose }: DialogProps): VNode {
         All records of <bdi>{topic}</bdi> are deleted for good. The topic and its settings stay, and
         offsets go on from where they are.
       </p>
+      <SchemasWarning topics={[topic]} />
     </ActionDialog>
   )
 }
@@ -68,7 +70,7 @@ export function DeleteMatching({ onClose }: { onClose: () => void }): VNode {
     for (const [done, topic] of names.entries()) {
       await requestChange('DELETE', withQuery(PATH, { topic })).catch((cause: unknown) => {
         const { status, message, hint } = apiErrorOf(cause)
-        throw new ApiError(
+        throw new (cause instanceof UnknownOutcome ? UnknownOutcome : ApiError)(
           status,
           `Stopped at ${topic} after ${plural(done, 'topic')}: ${message}`,
           hint,
@@ -105,12 +107,23 @@ export function DeleteMatching({ onClose }: { onClose: () => void }): VNode {
                   <li key={name}>{name}</li>
                 ))}
               </ul>
+              <SchemasWarning topics={names} />
             </>
           )
         }
       </Loaded>
       {note && <p class="muted">{note}</p>}
     </ActionDialog>
+  )
+}
+
+function SchemasWarning({ topics }: { topics: readonly string[] }): VNode | null {
+  if (!topics.includes(SCHEMAS_TOPIC)) return null
+  return (
+    <p class="notice warn">
+      {SCHEMAS_TOPIC} holds the schema registry's schemas. Without them, the records that name a
+      schema cannot be decoded, in any topic.
+    </p>
   )
 }
 

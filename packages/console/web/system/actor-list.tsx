@@ -41,12 +41,12 @@ export function ActorList({ worker, ...choice }: Choice & { worker: number | und
   const query = {
     by,
     ...(worker !== undefined && { worker }),
-    ...(id !== '' && { id }),
+    ...(id !== '' && { search: id }),
     ...(isTree && { parent: '' }),
   }
   const tools = (
     <>
-      <Search label="Find an id" value={id} onValue={setId} />
+      <Search label="Find an id or name/id" value={id} onValue={setId} />
       <select aria-label="Sort by" value={by} onInput={(it) => setBy(it.currentTarget.value)}>
         {Object.entries(ORDERS).map(([value, label]) => (
           <option key={value} value={value}>

@@ -1,15 +1,17 @@
 // The page of `System.start({ console: true })`: a program's own actors, live.
 
 import type { SystemCharts } from '@actorlog/console'
+import type { ActorView } from '@actorlog/runtime/actors'
 import type { SystemView } from '@actorlog/stateful-system'
 import { render, type VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { takeToken } from '../api.ts'
+import { useAddressed } from '../address.ts'
+import { request, takeToken, withQuery } from '../api.ts'
 import { Chart } from '../chart.tsx'
 import { count, plural, size } from '../format.ts'
 import { Frame } from '../frame.tsx'
 import { Badge, Card, Empty, Loaded } from '../parts.tsx'
-import { refreshAll, usePolled } from '../polling.ts'
+import { useLoaded, usePolled, useVisit } from '../polling.ts'
 import { followTheme } from '../theme.ts'
 import { ThreadCard } from '../thread-card.tsx'
 import '../style.css'
@@ -20,6 +22,7 @@ import { Definitions, Programs } from './totals.tsx'
 import { threadName } from './words.ts'
 
 function App(): VNode {
+  const visit = useVisit()
   const view = usePolled<SystemView>('/v1/system?top=5')
   const links = (
     <a href="#/" aria-current="page">
@@ -33,7 +36,7 @@ function App(): VNode {
           Open the whole address of system.consoleUrl.
         </Empty>
       ) : (
-        <Loaded of={view}>{(it) => <SystemPage view={it} />}</Loaded>
+        <Loaded of={view}>{(it) => <SystemPage key={visit} view={it} />}</Loaded>
       )}
     </Frame>
   )
@@ -45,7 +48,7 @@ function readiness({ isReady }: SystemView): VNode {
 
 function SystemPage({ view }: { view: SystemView }): VNode {
   const [worker, setWorker] = useState<number>()
-  const [key, setKey] = useState<string>()
+  const [key, setKey] = useChosenActor()
   return (
     <>
       <Problems view={view} />
@@ -79,6 +82,19 @@ function SystemPage({ view }: { view: SystemView }): VNode {
   )
 }
 
+/** The address has the actor's key. A link from a handler has only its name and id, which are looked up. */
+function useChosenActor(): [string | undefined, (key: string) => void] {
+  const [key, setKey] = useAddressed('actor')
+  const [search] = useAddressed('named')
+  const lookUp = async (): Promise<ActorView | undefined> => {
+    if (search === '') return undefined
+    const path = withQuery('/v1/system/actors', { search, by: 'handlerMs', top: 1 })
+    return (await request<{ actors: readonly ActorView[] }>('GET', path)).actors[0]
+  }
+  const named = useLoaded<ActorView | undefined>(search, lookUp, Infinity)
+  return [key || named.data?.key, setKey]
+}
+
 function Charts(): VNode {
   const charts = usePolled<SystemCharts>('/v1/system/charts', 2000)
   return (
@@ -98,8 +114,4 @@ function Charts(): VNode {
 
 takeToken()
 followTheme()
-addEventListener('hashchange', () => {
-  takeToken()
-  refreshAll()
-})
 render(<App />, document.body.appendChild(document.createElement('div')))

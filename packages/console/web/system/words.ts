@@ -10,6 +10,10 @@ export function actorName({ name, id }: Pick<HandlerName, 'name' | 'id'>): strin
   return `${name}/${id}`
 }
 
-export function handlerName(handler: HandlerName): string {
-  return `'${handler.message}' of ${actorName(handler)}`
+/** The address that finds and chooses an actor. */
+export function actorLink(
+  actor: Pick<HandlerName, 'name' | 'id'> & { readonly key?: string },
+): string {
+  const name = actorName(actor)
+  return `#/?${new URLSearchParams({ id: name, ...(actor.key === undefined ? { named: name } : { actor: actor.key }) })}`
 }

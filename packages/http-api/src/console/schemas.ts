@@ -5,7 +5,7 @@ import type { Page, SubjectView, TopicSubjects } from '@actorlog/console'
 import { isFound } from '@actorlog/console/name-search'
 import { pageOf } from '@actorlog/console/paging'
 import { registryOf } from '@actorlog/live-chaos/live/registry-of'
-import { readableSchema } from '@actorlog/record-schemas'
+import { messagesOf, readableSchema } from '@actorlog/record-schemas'
 import {
   type RegistryConnection,
   SchemaCache,
@@ -67,6 +67,15 @@ export async function subjectsOfTopic(
   const [key, value] = PARTS.map((part) => all.find((it) => it === `${topic}-${part}`))
   const similar = all.filter((it) => it.includes(`${topic}-`)).sort()
   return { key, value, suggestions: pageOf(similar, 0).items }
+}
+
+/** The first is the one that is written by default. */
+export async function messagesOfSubject(
+  context: ConsoleContext,
+  subject: string,
+): Promise<string[]> {
+  const { schema } = await schemasOf(context).version(subject)
+  return schema.schemaType === 'PROTOBUF' ? [...messagesOf(schema).byName.keys()] : []
 }
 
 export function schemasOf(context: ConsoleContext): SchemaCache {

@@ -10,6 +10,7 @@ import { isExternal } from './external-cluster.ts'
 import { externalSummary, type Summary } from './external-summary.ts'
 import { GroupSampler } from './group-sampler.ts'
 import { LentClients } from './lent-clients.ts'
+import { RecentWrites } from './recent-writes.ts'
 import { TrafficSampler } from './traffic-sampler.ts'
 
 /** Measuring stops this long after the last request. */
@@ -28,6 +29,7 @@ export class ConsoleSession {
   readonly traffic: TrafficSampler = new TrafficSampler()
   readonly groups: GroupSampler
   readonly ownClients: LentClients = new LentClients(() => this.#connect())
+  readonly writes: RecentWrites = new RecentWrites()
   /** The number of those that run. */
   searches = 0
   readonly #context: ConsoleContext
@@ -141,14 +143,12 @@ export class ConsoleSession {
 
   /** A status visits every replica, so a large cluster is asked less often, unless something has happened. */
   #recentStatus(): Promise<Summary> {
-    const { cluster, history } = this.#context
+    const { cluster, history, controllerWatch } = this.#context
     const known = this.#status
     if (known?.events === history.count && performance.now() < known.until) return known.value
-    const value: Promise<Summary> = isExternal(cluster)
-      ? this.use(this.#closed.signal).then(({ client, call }) =>
-          externalSummary(client.admin, call),
-        )
-      : cluster.status()
+    const value: Promise<Summary> =
+      controllerWatch?.status() ??
+      this.use(this.#closed.signal).then(({ client, call }) => externalSummary(client.admin, call))
     const next = { value, events: history.count, until: Infinity }
     this.#status = next
     next.value.then(

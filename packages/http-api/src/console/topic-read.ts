@@ -29,11 +29,11 @@ import type { RegistryConnection } from '@actorlog/schema-registry/client'
 import {
   type Decoded,
   type DecodedParts,
-  decodedJson,
   decodedText,
   type Part,
   type PlainParts,
   RecordDecoder,
+  storedJson,
 } from '@actorlog/schema-registry/record-decoder'
 import { someOf } from '@actorlog/user-io/text/plural'
 import type { NamedTopic } from './topic-id.ts'
@@ -313,7 +313,7 @@ function decodedView(
   charactersMax: number,
 ): DecodedView {
   if ('error' in decoded) return decoded
-  const json = format === undefined ? decodedJson(decoded) : decodedText(decoded)
+  const json = format === undefined ? storedJson(decoded) : decodedText(decoded)
   return {
     schemaId: decoded.id,
     message: decoded.message,

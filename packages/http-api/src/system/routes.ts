@@ -17,6 +17,9 @@ export interface SystemContext {
   readonly sampler: SystemSampler
 }
 
+/** Each reading of a search asks all threads. */
+const SLASHES_MAX = 3
+
 /** `inspect` checks the values. An empty `parent` chooses the actors without one. */
 const options = v.strictObject({
   top: v.exactOptional(numberText),
@@ -57,10 +60,15 @@ export const systemRoutes: readonly Route<SystemContext>[] = [
   route({
     method: 'GET',
     path: '/v1/system/actors',
-    summary: 'Only its top actors',
-    query: options,
-    handle: ({ inspectActors, query }) =>
-      inspectActors(query).then(({ actors }) => ({ actors }), refuse),
+    summary: 'Only its top actors; `search` is an id, a name, or NAME/ID',
+    query: v.strictObject({ ...options.entries, search: v.exactOptional(v.string()) }),
+    async handle({ inspectActors, query: { search, ...query } }) {
+      for (const choice of search === undefined ? [{}] : readingsOf(search)) {
+        const { actors } = await inspectActors({ ...query, ...choice }).catch(refuse)
+        if (actors.length > 0) return { actors }
+      }
+      return { actors: [] }
+    },
   }),
   route({
     method: 'GET',
@@ -80,6 +88,16 @@ export const systemRoutes: readonly Route<SystemContext>[] = [
     handle: ({ sampler }) => sampler.charts,
   }),
 ]
+
+/** The likeliest first. An id may have a slash itself, and so may a name. */
+function readingsOf(search: string): InspectOptions[] {
+  const slashes = [...search.matchAll(/\//g)].slice(0, SLASHES_MAX)
+  const labels = slashes.map(({ index }) => ({
+    name: search.slice(0, index),
+    id: search.slice(index + 1),
+  }))
+  return [...labels, { id: search }, { name: search }]
+}
 
 function refuse(error: unknown): never {
   throw refusalOf(error)

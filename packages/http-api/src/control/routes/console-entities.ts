@@ -8,7 +8,7 @@ import type { EntityIdPage, EntityKindDescription } from '@actorlog/stateful-sys
 import * as v from 'valibot'
 import { type ClientContext, type Route, route } from '../route.ts'
 import { failureRoutes } from './console-failures.ts'
-import { ownershipOf, storedView } from './console-programs.ts'
+import { ofProgram, ownershipOf, storedView } from './console-programs.ts'
 import { pageNumber, withConsoleClient } from './console-route.ts'
 
 const KINDS_PER_PAGE = 25
@@ -42,7 +42,10 @@ export const consoleEntityRoutes: readonly Route<ClientContext>[] = [
     query: v.object({ kind: v.string(), page: pageNumber }),
     handle: (request) =>
       withConsoleClient(request, async (client, _call, partial): Promise<EntityKindView> => {
-        const kind = await describeKind(client, request.query.kind, partial)
+        const name = request.query.kind
+        const kind = await ofProgram('entity', client, name, () =>
+          describeKind(client, name, partial),
+        )
         return { summary: summaryOf(kind), partitions: pageOf(kind.partitions, request.query.page) }
       }),
   }),

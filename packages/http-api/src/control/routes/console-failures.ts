@@ -1,6 +1,7 @@
 // The console's routes for what has failed in a kind of entity or in a processor. `kind` is the name of either.
 
-import type { FailuresView } from '@actorlog/console'
+import { processorNames } from '@actorlog/client/library-topics'
+import type { FailuresView, RecordAddress } from '@actorlog/console'
 import { callText } from '@actorlog/operations/entity-values'
 import type { FailureTools } from '@actorlog/stateful-system'
 import * as v from 'valibot'
@@ -47,12 +48,27 @@ function listRoute(type: Type): Route<ClientContext> {
         // The last page may have been dealt with.
         if (total > 0 && total <= page * limit) found = await read(Math.ceil(total / limit) - 1)
         const items = [
-          ...found.blocked.map((it) => ({ ...it, call: callText(it) })),
+          ...found.blocked.map((it) => ({
+            ...it,
+            call: callText(it),
+            record: recordIn(it.place),
+            valueAt: recordIn(it.place),
+          })),
           ...found.deadLetters.map(({ at, offset, args, ...it }) => ({
             ...it,
             status: 'dead' as const,
             offset: `${offset}`,
             since: at,
+            record: recordIn(it.place),
+            // The original may have been deleted since.
+            valueAt:
+              type === 'processor'
+                ? {
+                    topic: processorNames(kind).deadLetters,
+                    partition: it.partition,
+                    offset: `${offset}`,
+                  }
+                : undefined,
             call: callText({ ...it, args }, ARGUMENTS_LENGTH_MAX),
           })),
         ]
@@ -63,6 +79,12 @@ function listRoute(type: Type): Route<ClientContext> {
         }
       }),
   })
+}
+
+/** Reverses `placeOfRecord` of processors, whose text is stored with a blocked key. A timer or a window has no record. */
+function recordIn(place = ''): RecordAddress | undefined {
+  const [, topic, partition, offset = ''] = /^([\w.-]+)-(\d+) at offset (\d+)/.exec(place) ?? []
+  return topic === undefined ? undefined : { topic, partition: Number(partition), offset }
 }
 
 function settleRoute(type: Type, verb: 'retry' | 'skip'): Route<ClientContext> {

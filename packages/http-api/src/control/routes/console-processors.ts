@@ -6,8 +6,8 @@ import type { WholeProcessor } from '@actorlog/operations/processor-figures'
 import * as v from 'valibot'
 import { type ClientContext, type Route, route } from '../route.ts'
 import { failureRoutes } from './console-failures.ts'
-import { ownershipOf, storedView } from './console-programs.ts'
-import { pageNumber, withConsoleClient } from './console-route.ts'
+import { ofProgram, ownershipOf, storedView } from './console-programs.ts'
+import { numberText, pageNumber, withConsoleClient } from './console-route.ts'
 
 const PROCESSORS_PER_PAGE = 25
 
@@ -39,7 +39,9 @@ export const consoleProcessorRoutes: readonly Route<ClientContext>[] = [
       withConsoleClient(request, async (client, _call, partial): Promise<ProcessorView> => {
         const { describeWhole } = await import('@actorlog/operations/processor-figures')
         const { name, page } = request.query
-        const found = await describeWhole(client, name, partial)
+        const found = await ofProgram('processor', client, name, () =>
+          describeWhole(client, name, partial),
+        )
         return { summary: summaryOf(found), partitions: pageOf(found.partitions, page) }
       }),
   }),
@@ -47,12 +49,13 @@ export const consoleProcessorRoutes: readonly Route<ClientContext>[] = [
     method: 'GET',
     path: '/v1/console/processor-key',
     summary: "Console: the committed state and timers of a processor's key",
-    query: v.object({ name: v.string(), key: v.string() }),
+    query: v.object({ name: v.string(), key: v.string(), partition: v.optional(numberText) }),
     handle: (request) =>
       withConsoleClient(request, async (client, call): Promise<ProcessorKeyView> => {
         const { readProcessorKey } = await import('@actorlog/stateful-system')
         const readAt = client.doors.clock.timestamp()
-        const found = await readProcessorKey(client, request.query.name, request.query.key, call)
+        const { name, key, partition: only } = request.query
+        const found = await readProcessorKey(client, name, key, { ...call, partition: only })
         const { partition, blocked } = found ?? {}
         const stored = storedView(found ?? { state: undefined, timers: [] })
         return { ...stored, partition, blocked, readAt }

@@ -1,5 +1,6 @@
 // What the console's routes for entities and for processors show in the same way.
 
+import type { Client } from '@actorlog/client'
 import type { OwnershipView, StoredView } from '@actorlog/console'
 import { cutOff, ownersOf, scheduleText, valueText } from '@actorlog/operations/entity-values'
 import type { TimerDescription } from '@actorlog/stateful-system'
@@ -29,4 +30,15 @@ export function storedView(stored: {
       return { ...timer, schedule, args: cutOff(texts.join(', '), ARGUMENTS_LENGTH_MAX) }
     }),
   }
+}
+
+/** Says that there is no such program, where `read` would name one of its topics. */
+export async function ofProgram<Result>(
+  type: 'entity' | 'processor',
+  client: Client,
+  name: string,
+  read: () => Promise<Result>,
+): Promise<Result> {
+  const { ENTITIES, PROCESSORS, ofKnown } = await import('@actorlog/operations/program-types')
+  return await ofKnown(type === 'entity' ? ENTITIES : PROCESSORS, client, name, read())
 }

@@ -1,6 +1,7 @@
 // The console's routes for records.
 
-import type { RecordMetadata } from '@actorlog/client'
+import { stringifyBigints } from '@actorlog/bytes'
+import { ActorlogError, type RecordMetadata } from '@actorlog/client'
 import type { ProtoChoice } from '@actorlog/console'
 import { FORMATS } from '@actorlog/operations/records/deserializers'
 import * as v from 'valibot'
@@ -53,7 +54,9 @@ const edit = v.nullable(
     }),
   ]),
 )
-const writing = { topic, partition: v.optional(int32), headers, proto }
+/** A request that is repeated with the same id writes no second record. */
+const writeId = v.optional(v.pipe(v.string(), v.maxLength(100)))
+const writing = { topic, partition: v.optional(int32), headers, proto, writeId }
 
 const format = v.optional(v.picklist(FORMATS))
 const decoding = { proto, keyFormat: format, valueFormat: format }
@@ -217,7 +220,16 @@ async function withSchemas<Body extends { readonly proto?: ProtoChoice | undefin
   return { ...body, plain: plainPartsOf(body.proto), registry: registryFor(consoleOf(request)) }
 }
 
-function write(
+async function write(
+  request: ClientContext & { readonly signal: AbortSignal },
+  { writeId, ...body }: WriteRequest & { readonly writeId?: string | undefined },
+): Promise<RecordMetadata> {
+  if (writeId === undefined) return await send(request, body)
+  const { writes } = await consoleOf(request).session()
+  return await writes.once(stringifyBigints([writeId, body]), () => send(request, body))
+}
+
+function send(
   request: ClientContext & { readonly signal: AbortSignal },
   body: WriteRequest,
 ): Promise<RecordMetadata> {
@@ -225,6 +237,9 @@ function write(
     const { recordToWrite } = await import('../../console/record-to-write.ts')
     const record = await recordToWrite(consoleOf(request), client, body, request.signal)
     const producer = await producerFor(client, body.topic, call)
-    return await producer.send(body.topic, record)
+    return await producer.send(body.topic, record).catch((cause: unknown) => {
+      if (!(cause instanceof ActorlogError) || cause.outcome !== 'unknown') throw cause
+      throw new ActorlogError('OUTCOME_UNKNOWN', cause.message, { cause, retriable: true })
+    })
   })
 }

@@ -29,6 +29,17 @@ export const consoleSchemaRoutes: readonly Route<ClientContext>[] = [
   }),
   route({
     method: 'GET',
+    path: '/v1/console/subject-messages',
+    summary: "Console: the messages of a subject's latest schema, if that is Protobuf",
+    query: v.object({ subject: v.string() }),
+    handle: (request) =>
+      withConsoleClient(request, async () => {
+        const { messagesOfSubject } = await import('../../console/schemas.ts')
+        return await messagesOfSubject(consoleOf(request), request.query.subject)
+      }),
+  }),
+  route({
+    method: 'GET',
     path: '/v1/console/subject',
     summary: 'Console: a version of a subject; 0 is the latest',
     query: v.object({ subject: v.string(), version: pageNumber }),
