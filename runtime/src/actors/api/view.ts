@@ -135,11 +135,13 @@ export interface SystemView {
   /** The top actors. */
   readonly actors: readonly ActorView[]
   /**
-   * One for each actor and handler with a slow call in the last minute, the longest first. `lastAt` is when the latest
-   * such call ended, and `lastMs` is its time. Each thread gives its latest 100. The jobs of pools are not among them.
+   * One for each actor and handler with a slow call in the last minute, the longest first. Each thread gives its latest
+   * 100. The jobs of pools are not among them.
    */
   readonly slowHandlers: readonly (SlowHandler & {
+    /** When the latest slow call ended, in milliseconds since 1970. */
     readonly lastAt: number
+    /** The time of that call, in milliseconds. */
     readonly lastMs: number
   })[]
   /** The last 20 failures, the latest first. */
