@@ -215,7 +215,7 @@ t.test('a search waits for its reader, and ends with its request', async (t) => 
 })
 
 t.test('a range of time has its records, in whatever order they were written', async (t) => {
-  await admin.createTopics({ name: 'timed', partitions: 1 })
+  await admin.createTopics({ name: 'timed', partitions: 1, config: { 'retention.ms': '-1' } })
   const at = (minute: number) => Date.UTC(2020, 0, 1, 0, minute)
   const records = [10, 50, 11, 1, 20, 19].map((minute) => ({
     value: 'Jos\\u00e9',
