@@ -24,7 +24,7 @@ export function textOf(key: string): string | undefined {
   return text !== NO_KEY && !CONTROL.test(text) && isUtf8(bytesOf(key)) ? text : undefined
 }
 
-/** The label of the key whose bytes are typed as `0x2A`, or as the console shows them: `00 2a`. `0x` is the empty key. */
+/** The label of the key whose bytes are typed as `0x2A`, or as in the Hex view: `00 2a`. `0x` is the empty key. */
 export function labelOfHex(typed: string): string | undefined {
   if (!/^(0x([\da-f]{2})*|[\da-f]{2}( [\da-f]{2})+)$/i.test(typed)) return undefined
   const bytes = Buffer.from(typed.replace(/^0x| /gi, ''), 'hex')

@@ -23,7 +23,7 @@ export function labelOf(step: Step, settings: KeySettings): string {
   return keyLabel(step.key, isFromKeyBy(step, settings))
 }
 
-/** The dead letter of a record has the record's own key. So a header names the key from `keyBy` that it failed under. */
+/** A dead letter has its record's own key. So a header names the key from `keyBy` that it failed under. */
 export function keyHeaders(step: Step, settings: KeySettings): [string, string][] {
   return isFromKeyBy(step, settings) ? [[KEY_HEADER, labelOf(step, settings).toWellFormed()]] : []
 }

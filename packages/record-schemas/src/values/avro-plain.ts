@@ -5,7 +5,7 @@ import { isDecimal } from './avro-logical.ts'
 import { branchName, isWrapped } from './avro-union.ts'
 import { isFields } from './json-value.ts'
 
-/** `value` has the form `json`. In the result, a union does not say its type, and a decimal is a number if one holds it. */
+/** `value` has the form `json`. In the result, a union has no wrapper, and a decimal is a number if one holds it. */
 export function plainAvro(type: AvroType, value: unknown): unknown {
   if (value === null) return null
   if (type.kind === 'union') {

@@ -81,7 +81,7 @@ function listRoute(type: Type): Route<ClientContext> {
   })
 }
 
-/** Reverses `placeOfRecord` of processors, whose text is stored with a blocked key. A timer or a window has no record. */
+/** Reverses `placeOfRecord` of processors, whose text is stored with a blocked key. Undefined for no record. */
 function recordIn(place = ''): RecordAddress | undefined {
   const [, topic, partition, offset = ''] = /^([\w.-]+)-(\d+) at offset (\d+)/.exec(place) ?? []
   return topic === undefined ? undefined : { topic, partition: Number(partition), offset }
