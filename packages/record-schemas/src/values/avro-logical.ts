@@ -16,7 +16,7 @@ const UNITS = new Map([
   [9, 'nanoseconds'],
 ])
 /** A day, or a day and a time, in the basic form of ISO 8601. */
-const WITHOUT_SEPARATORS = /^(19|20)\d\d(0[1-9]|1[0-2])[0-3]\d(\d{6})?$/
+const WITHOUT_SEPARATORS = /^(19|20)\d\d(0[1-9]|1[0-2])[0-3]\d(\d{4}|\d{6}|\d{9})?$/
 const DAY_SECONDS = 86_400
 const DECIMAL_DIGITS_MAX = 1_000
 /** By the code of a character: 1 for a hexadecimal digit, and 2 for a hyphen. */
@@ -133,7 +133,12 @@ export function storedTime(type: AvroType, value: unknown, walk: Walk): unknown 
   if (!(isText || value instanceof Date)) {
     const name = temporalNameOf(value)
     if (name !== undefined) return temporalNumber(type, time, value, name, walk)
-    warnOfOtherUnit(type, time, value, walk)
+    // A bare number is a count in each notation, and `consume` prints some counts so.
+    if (walk.isFromJson && WITHOUT_SEPARATORS.test(String(digitsOf(value))))
+      walk.warn(
+        `the ${type.logical?.name} looks like a time without separators, but is stored as a count; give the time in ISO 8601`,
+      )
+    else warnOfOtherUnit(type, time, value, walk)
     return value
   }
   const instant = instantOf(isText ? time.before + value + time.after : value)
@@ -146,7 +151,9 @@ export function storedTime(type: AvroType, value: unknown, walk: Walk): unknown 
 function isCount(time: TimeType, text: string, walk: Walk): boolean {
   if (!/^-?\d+$/.test(text)) return false
   const isTimeOfDay = time.before !== '' && /^\d{4}(\d\d)?$/.test(text)
-  return !(walk.isFromJson && (isTimeOfDay || WITHOUT_SEPARATORS.test(text)))
+  // As a count of days, eight digits lie beyond the year 29000.
+  const isDate = time.unit === DAY_SECONDS && text.length === 8
+  return !(walk.isFromJson && (isTimeOfDay || isDate || WITHOUT_SEPARATORS.test(text)))
 }
 
 /** Digits that the type cannot hold are dropped, which gives the earlier time also before 1970. */

@@ -16,8 +16,8 @@ export function expectOneMeaning(
   bytes: Uint8Array,
   walk: Walk,
 ): void {
+  if (!walk.isFromJson || !fitsAvroJson(type, text)) return
   walk.hasBytesAsText = true
-  if (!(walk.isFromJson || walk.hasAvroWrapper) || !fitsAvroJson(type, text)) return
   const ours = bytesText(type, Buffer.from(bytes), walk) ?? Buffer.from(bytes).toString('base64')
   if (!walk.hasAvroWrapper && (text === ours || WITH_POINT.test(text))) return
   const inAvro = Buffer.from(text, 'latin1')

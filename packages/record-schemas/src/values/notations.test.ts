@@ -48,12 +48,12 @@ t.test('what consume prints is read, and so is text that has one meaning', async
   t.same(stored([note, ['null', 'long']], { string: 'a' }, { long: 7 }), ['a', 7])
 })
 
-t.test('a program may give a decimal without a point, but not in a wrapper', async (t) => {
+t.test("a program's text is a decimal's digits, also in a wrapper", async (t) => {
   const schema = parseSchema({ schemaType: 'AVRO', schema: JSON.stringify(['null', price]) })
   const through = (it: unknown) => decodeFramed(schema, encodeFramed(schema, 1, it), 'json').value
   t.equal(through('12'), '12.00')
   t.equal(through({ bytes: Buffer.from('09') }), '123.45')
-  t.throws(() => through({ bytes: '09' }), /in Avro's own JSON/)
+  t.equal(through({ bytes: '1.5' }), '1.50')
 })
 
 t.test('a date or a time without separators is no count of days or milliseconds', async (t) => {
@@ -64,9 +64,26 @@ t.test('a date or a time without separators is no count of days or milliseconds'
     [{ type: 'int', logicalType: 'time-millis' }, '120000'],
     [timestamp, '20260131'],
     [timestamp, '20260131120000'],
+    [timestamp, '202601311230'],
+    [timestamp, '20260131123000123'],
+    [date, '31012026'],
   ]
   for (const [type, text] of refused) t.throws(() => stored([type], text), /^f0: expected a/)
   t.same(stored([date, timestamp], 1, '1700000000000'), ['1970-01-02', '2023-11-14T22:13:20.000Z'])
+  const warnings: string[] = []
+  for (const [type, number] of [
+    [date, 20260131],
+    [timestamp, 20260131123000],
+    [timestamp, 1700000000000],
+  ]) {
+    const schema = parseSchema({ schemaType: 'AVRO', schema: JSON.stringify(type) })
+    encodeFramed(schema, 1, number, undefined, {
+      isFromJson: true,
+      warn: (it) => warnings.push(it),
+    })
+  }
+  t.match(warnings, [/date looks like a time without/, /millis looks like a time without/])
+  t.equal(warnings.length, 2)
 })
 
 const proto = parseSchema({

@@ -45,7 +45,7 @@ export class Walk {
   readonly isDecoding: boolean
   /** An optional field has named its type, as only Avro's own JSON does. */
   hasAvroWrapper = false
-  /** Text was given for Avro's bytes or a fixed. */
+  /** JSON has given a text that Avro's own JSON could have for bytes or a fixed. */
   hasBytesAsText = false
   /** A Protobuf message was decoded with fields that its schema lacks. */
   hasUnknownFields = false
