@@ -4,6 +4,7 @@ import { deadLetterPolicy, isDeadLetterTopic } from '@actorlog/config'
 import { ConfigResource, configOf, topicByName } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import type { CreateTopicsRequestCreatableTopic } from '@actorlog/protocol/client/19-create-topics'
+import { BATCH_BYTES_MAX } from '@actorlog/records'
 import { coordinatorKey, type ShareBroker, type SharePartitionKey } from '@actorlog/share-groups'
 import { SHARE_STATE_TOPIC } from '../protocols/share-protocols.ts'
 import type { BrokerView } from '../view/broker-view.ts'
@@ -24,7 +25,7 @@ export function shareBroker(
       return view.settings.number('group.share.max.share.sessions')
     },
     get fetchBytesMax() {
-      return view.settings.number('fetch.max.bytes')
+      return Math.min(view.settings.number('fetch.max.bytes'), BATCH_BYTES_MAX)
     },
     settings(groupId) {
       const config = groupConfigOf(groupId)
