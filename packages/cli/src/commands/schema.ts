@@ -52,7 +52,12 @@ export function schemaCommand(io: Io, exit: (code: number) => void): Command {
     run: (session: Session, ...words: string[]) => Promise<void>,
   ): Command =>
     withGlobals(command(name, summary), { talks: false })
-      .option('-F, --command-config <file>', 'client properties that have schema.registry.url')
+      .addOption(
+        new Option(
+          '-F, --command-config <file>',
+          'client properties that have schema.registry.url',
+        ).env('ACTORLOG_COMMAND_CONFIG'),
+      )
       .addOption(registryUrlOption())
       .addOption(new Option('--user <name>', 'authenticate with a password').env('ACTORLOG_USER'))
       .addOption(
@@ -60,7 +65,7 @@ export function schemaCommand(io: Io, exit: (code: number) => void): Command {
       )
       .addOption(new Option('--tls-ca <file>', 'trust this authority').env('ACTORLOG_TLS_CA'))
       .action(function (this: Command) {
-        return withRegistry(io, name, this.opts(), (session) => run(session, ...this.args))
+        return withRegistry(io, name, this, (session) => run(session, ...this.args))
       })
   const withFile = (to: Command): Command =>
     to
@@ -122,12 +127,17 @@ export function schemaCommand(io: Io, exit: (code: number) => void): Command {
 async function withRegistry(
   io: Io,
   verb: string,
-  flags: Session['flags'],
+  command: Command,
   use: (session: Session) => Promise<void>,
 ): Promise<void> {
+  const flags: Session['flags'] = command.opts()
   const globals = globalsOf(flags)
   const url = textOf(flags['schemaRegistry'])
-  const connection = await findRegistry(io, globals, url, { hasBrokers: false })
+  const isOwnLogin = command.getOptionValueSource('user') === 'cli'
+  let connection = await findRegistry(io, globals, url, { isOwnLogin })
+  // A file in the environment that names no registry is meant for the other commands.
+  if (command.getOptionValueSource('commandConfig') === 'env')
+    connection ??= await findRegistry(io, globalsOf({ ...flags, commandConfig: undefined }), url)
   if (connection === undefined) {
     throw new CommandError('no schema registry is known', {
       code: 'SCHEMA_REGISTRY_UNREACHABLE',

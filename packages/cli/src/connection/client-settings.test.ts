@@ -42,7 +42,7 @@ t.test('a name in a file is misspelled only if no application would choose it', 
   for (const name of own.split(/\s+/))
     t.match(await warningsOf(inFile(`${name}=1`)), [/has no effect/], name)
   const misspelled = `securty.protocol security_protocol bootstrap.server sasl.pasword isolation.levle
-    enable.idempotance`
+    enable.idempotance sasl.jass.config`
   for (const name of misspelled.split(/\s+/))
     await t.rejects(warningsOf(inFile(`${name}=1`)), /unknown client property .*did you mean/, name)
   t.match(await warningsOf(inFile('bootstrap.server=a', 'bootstrap.servers=b')), [/no effect/])
@@ -94,7 +94,11 @@ t.test("a registry gets only the credentials that Confluent's clients send it", 
     { urls, access: {} },
   )
   t.match(await registry(url, 'bearer.auth.token=abc'), { access: { token: 'abc' } })
-  await t.rejects(registry(url, 'bearer.auth.credentials.source=OAUTHBEARER'), /static_token/)
+  t.strictSame(await registry(url, 'schema.registry.ssl.ca.location=probe'), { urls, access: {} })
+  const warnings: string[] = []
+  const oauth = inFile(url, 'bearer.auth.credentials.source=OAUTHBEARER')
+  t.match(await registryInProperties(oauth, (it) => warnings.push(it)), { urls })
+  t.match(warnings, [/gets no token/])
   t.equal(await registry('schema.registry.url=mock://test'), undefined)
   t.same(await warningsOf(inFile(url, 'basic.auth.user.info=ann:a')), [])
 })

@@ -6,6 +6,8 @@ import { closestName } from '@actorlog/config'
 const NAME_LENGTH_MIN = 13
 /** The same holds for a shorter word: `ms` and `s`, `size` and `time`. */
 const WORD_LENGTH_MIN = 5
+/** No application names its own settings so, and a word such as `jaas` is short. */
+const SECURITY_NAME = /^(sasl|ssl)\./
 /** From this length on, two edits give no other word. */
 const LONG_WORD_LENGTH = 8
 
@@ -17,11 +19,12 @@ export function isMisspelling(name: string, meant: string): boolean {
   if (meant.length < NAME_LENGTH_MIN || words.length !== meantWords.length) return false
   const [at, ...others] = [...words.keys()].filter((it) => words[it] !== meantWords[it])
   if (at === undefined || others.length > 0) return false
-  return isSlip(words[at] ?? '', meantWords[at] ?? '')
+  const [word = '', meantWord = ''] = [words[at], meantWords[at]]
+  const lengthMin = SECURITY_NAME.test(name) ? WORD_LENGTH_MIN - 1 : WORD_LENGTH_MIN
+  return meantWord.length >= lengthMin && isSlip(word, meantWord)
 }
 
 function isSlip(word: string, meant: string): boolean {
-  if (meant.length < WORD_LENGTH_MIN) return false
   const hasSameLetters = [...word].sort().join() === [...meant].sort().join()
   const editsMax = hasSameLetters || meant.length >= LONG_WORD_LENGTH ? 2 : 1
   return closestName(word, [meant], editsMax) !== undefined

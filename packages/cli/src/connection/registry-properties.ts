@@ -7,7 +7,7 @@ import type { ClientFlags } from '../globals.ts'
 import { givenProperties } from './given-properties.ts'
 import { defined, Properties } from './properties.ts'
 import { loginOf } from './sasl-properties.ts'
-import { authoritiesIn } from './tls-properties.ts'
+import { authoritiesIn, trustStoreOf } from './tls-properties.ts'
 
 /** The serializers take most names also with the prefix of the URL. */
 const withPrefixed = (name: string): string[] => [name, `schema.registry.${name}`]
@@ -42,8 +42,10 @@ export async function registryInProperties(
   const listed = properties.text(...NAMES.url)?.split(/\s*,\s*/) ?? []
   const urls = listed.filter((url) => url !== '' && !url.startsWith('mock://'))
   if (urls.length === 0) return undefined
-  properties.choice({ static_token: true, '': true }, ...NAMES.bearerSource)
-  const trustStore = properties.text(...NAMES.trustStore)
+  // A command may never need the registry, and the registry's own refusal tells the rest.
+  if (!/^(static_token)?$/i.test(properties.text(...NAMES.bearerSource) ?? ''))
+    warn(`the registry gets no token by ${NAMES.bearerSource[0]}; give one in ${NAMES.token[0]}`)
+  const trustStore = trustStoreOf(properties, ...NAMES.trustStore)
   const ca = trustStore
     ? await authoritiesIn(trustStore, properties.text(...NAMES.trustPassword))
     : undefined

@@ -12,9 +12,7 @@ import { defined, type Properties } from './properties.ts'
 export async function tlsOf(properties: Properties): Promise<TlsOptions> {
   // A store's format is told by its content.
   properties.text('ssl.truststore.type', 'ssl.keystore.type')
-  const trusted = properties.text('ssl.truststore.location', 'ssl.ca.location')
-  // librdkafka's word for the system's authorities.
-  const trustStore = trusted === 'probe' ? undefined : trusted
+  const trustStore = trustStoreOf(properties, 'ssl.truststore.location', 'ssl.ca.location')
   const trustPassword = properties.text('ssl.truststore.password')
   const keyStore = properties.text('ssl.keystore.location')
   const certificateFile = properties.text('ssl.certificate.location')
@@ -47,6 +45,12 @@ export async function tlsOf(properties: Properties): Promise<TlsOptions> {
       ...(keyFile ? { key: pemIn(keyFile) } : {}),
     }
   })
+}
+
+/** The path that one of these properties gives. `probe` is librdkafka's word for the system's authorities. */
+export function trustStoreOf(properties: Properties, ...names: string[]): string | undefined {
+  const path = properties.text(...names)
+  return path === 'probe' ? undefined : path
 }
 
 /** The certificates of a trust store or a folder, as PEM. */

@@ -24,13 +24,13 @@ const PROBE_MS = 5_000
 /**
  * The registry at `url`; or else that of the client properties, of the cluster that `--name` names, of
  * SCHEMA_REGISTRY_URL, or of the running cluster. With `-b`, the running cluster is not the one that is meant.
- * Undefined if there is none.
+ * Undefined if there is none. `isOwnLogin` says that the login of `globals` was typed for the registry.
  */
 export async function findRegistry(
   io: Io,
   globals: Globals,
   url: string | undefined,
-  { hasBrokers = true }: { readonly hasBrokers?: boolean } = {},
+  { isOwnLogin = false }: { readonly isOwnLogin?: boolean } = {},
 ): Promise<RegistryConnection | undefined> {
   const typed = Object.fromEntries(globals.client.properties.map((it) => it.split(/=(.*)/s, 2)))
   const at = (
@@ -47,11 +47,13 @@ export async function findRegistry(
   }
   const named = await namedInProperties(io, globals)
   if (named !== undefined) {
-    // Flags that may be meant for the brokers do not go to a registry that only a file names.
-    const own = hasBrokers && !hasTypedUrl(globals) ? {} : typed
-    const found = await firstReachable(
-      named.urls.map((it) => ({ ...at(it, own), ...named.access })),
-    )
+    const { username, password, ca } = at('', typed)
+    const login = { username, password, token: undefined }
+    // A login that may be meant for the brokers does not go to a registry that only a file names.
+    const access = isOwnLogin
+      ? { ...named.access, ...login }
+      : { ...(hasTypedUrl(globals) && login), ...named.access }
+    const found = await firstReachable(named.urls.map((url) => ({ url, ca, ...access })))
     await announceDeletion(io, { address: found.url })
     return found
   }

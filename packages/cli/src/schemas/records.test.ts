@@ -65,6 +65,31 @@ t.test(
   },
 )
 
+t.test("a schema command sends a file's registry only a typed login, or the file's", async (t) => {
+  const logins: string[] = []
+  const server = createServer(({ headers }, response) => {
+    logins.push(atob(headers.authorization?.slice('Basic '.length) ?? ''))
+    response.setHeader('content-type', 'application/json').end('[]')
+  }).listen(0, '127.0.0.1')
+  t.teardown(() => server.close())
+  await once(server, 'listening')
+  const url = `schema.registry.url=http://127.0.0.1:${Object(server.address()).port}\n`
+  const folder = t.testdir({ bare: url, own: `${url}basic.auth.user.info=file:a` })
+  const variables = {
+    ACTORLOG_COMMAND_CONFIG: join(folder, 'bare'),
+    ACTORLOG_USER: 'brokers',
+    ACTORLOG_PASSWORD: 'secret',
+  }
+  Object.assign(process.env, variables)
+  t.teardown(() => {
+    for (const name of Object.keys(variables)) delete process.env[name]
+  })
+  const own = ['-F', join(folder, 'own')]
+  for (const words of [[], own, [...own, '--user', 'typed', '--password', 'b']])
+    await runCommand('schema', 'list', ...words)
+  t.same(logins, ['', 'file:a', 'typed:b'])
+})
+
 t.test('produce reads back what consume prints', async (t) => {
   const schemas = [...at, '--schema', 'orders-value', '--key-schema', 'orders-key']
   t.match(
