@@ -775,9 +775,9 @@ t.test('the battery begins with a crash at each moment, and can run one step alo
   t.same(
     standardBattery(subjects)
       .faults.filter((each) => !('kind' in each) || each.kind !== 'request-errors')
-      .slice(0, 11)
+      .slice(0, 12)
       .map((each) => each.after ?? ('kind' in each && each.kind)),
-    'first-commit held-send held-call commit processing send call call work deployment cut-service'.split(
+    'first-commit held-send held-call commit processing send call call call work deployment cut-service'.split(
       ' ',
     ),
   )
@@ -1332,7 +1332,8 @@ t.test('the battery names a producer whose sends never failed', async (t) => {
     const tallyOf = (entry: number) => ({
       fired: firedOf((battery.faults[entry] as { kind: string }).kind),
     })
-    const runner = { context: it, faults: { errors: { trials: [] }, outages: new Map() } }
+    const faults = { errors: { trials: [] }, outages: new Map() }
+    const runner = { context: it, faults, patterns: { unmetAt: () => [] } }
     return batteryTrials(battery, { tallyOf, impossible: new Set() } as never, runner as never, '')
       .filter(({ state }) => state === 'open')
       .map(({ step }) => step)

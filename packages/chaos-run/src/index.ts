@@ -68,6 +68,7 @@ export {
   feedsOf,
   hasOwnValues,
 } from './facts/feed.ts'
+export { PATTERNS } from './facts/patterns.ts'
 export { FILE_STEP, policyOf, type RunStep } from './facts/policy.ts'
 export { whyKilledAtEnd } from './facts/progress.ts'
 export type { FoundStores, RunPlan, TrialProgress } from './facts/run-plan.ts'

@@ -21,6 +21,7 @@ import { partitionName, type Step } from '../tap/events.ts'
 import type { Acknowledgement, Commit, Fetched } from '../tap/reads.ts'
 import { isAcknowledged, type Send } from '../tap/sends.ts'
 import { COMMIT_POSITION, commitsAhead } from './committed-unfetched.ts'
+import { partitionsRemedy } from './explain-commit.ts'
 import { type ApplicationFinding, type Cause, named } from './finding.ts'
 import { explainJump, sendRemedy } from './remedies.ts'
 
@@ -250,7 +251,12 @@ export function explainMissing(
     (end.event.type === 'terminated'
       ? told('not-flushed', stepsOf([end]), never)
       : (isOpen || suspects.every(isEnd) || !isPassedBy(end.fromMs)) &&
-        told(early, stepsOf([end]), never, isOvertaken ? COMMIT_OLDEST : undefined))
+        told(
+          early,
+          stepsOf([end]),
+          never,
+          isOvertaken ? COMMIT_OLDEST : partitionsRemedy(evidence, commit, end, REMEDIES[early]),
+        ))
   if (last !== undefined) {
     const acting = stepsOf(
       within(disturbancesOf(history), last.atMs, last.result?.atMs ?? last.atMs)

@@ -22,6 +22,7 @@ import type { Step } from '../tap/events.ts'
 import { fieldOf, pathsOf } from '../tap/record-fields.ts'
 import type { RecordSummary } from '../tap/record-summary.ts'
 import { isAcknowledged, type Send } from '../tap/sends.ts'
+import { partitionsRemedy } from './explain-commit.ts'
 import { COMMIT_OLDEST, type Explanation, explanation, stepsOf, traceOf } from './explain-output.ts'
 import { unstoredSteps } from './explain-unstored.ts'
 import type { Cause } from './finding.ts'
@@ -156,7 +157,11 @@ export function explainNoRow(
   const isInRepeatedBatch = again !== undefined && reads?.commitOf(first.from) === commit
   if (isAtCommit && isInRepeatedBatch && earlier.length === 0)
     return told('unknown', endAfter(evidence, again.instance, 0), end)
-  if (isAtCommit && (earlier.length === 0 || isOwnCommit)) return told(early, end)
+  if (isAtCommit && (earlier.length === 0 || isOwnCommit)) {
+    const usual = told(early, end)
+    const remedy = usual.cause === early && partitionsRemedy(evidence, commit, end, usual.remedy)
+    return remedy ? { ...usual, remedy } : usual
+  }
   // Its call was held back, and other work committed past it.
   if (
     heldMs !== undefined &&

@@ -25,6 +25,12 @@ export function tapped(socket: Socket, connection: TappedConnection): Socket {
     if (isPaused) socket.pause()
     else socket.resume()
   }
+  /** The responses that are held back. A client has only so many requests in flight. */
+  let unsent: Uint8Array[] | undefined
+  const send = (): void => {
+    if (unsent && state.closedBy === undefined) socket.write(unsent)
+    unsent = undefined
+  }
   return {
     remote: socket.remote,
     get pendingBytes() {
@@ -87,7 +93,9 @@ export function tapped(socket: Socket, connection: TappedConnection): Socket {
     },
     write: (parts) => {
       for (const part of parts) connection.response(part)
-      socket.write(parts)
+      if (unsent === undefined && !connection.isResponseHeld(send)) return socket.write(parts)
+      unsent ??= []
+      for (const part of parts) unsent.push(Uint8Array.from(part))
     },
     pause: () => setPaused(true),
     resume: () => setPaused(false),

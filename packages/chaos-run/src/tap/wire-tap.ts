@@ -13,6 +13,7 @@ import { saslHandshakeApi } from '@actorlog/protocol/client/17-sasl-handshake'
 import { apiVersionsApi } from '@actorlog/protocol/client/18-api-versions'
 import { decodeRequest, type Exchange, type ResponseDecoder } from './decode-request.ts'
 import type { Origin, WireEvent } from './events.ts'
+import { FetchGate } from './fetch-gate.ts'
 import { FrameReader } from './frame-reader.ts'
 import { Gate, type HoldEnd } from './gate.ts'
 import { type ConnectionState, tapped } from './tapped-socket.ts'
@@ -31,6 +32,8 @@ export interface TappedConnection {
   /** False if the bytes must not reach the broker. */
   request(bytes: Uint8Array): boolean
   response(bytes: Uint8Array): void
+  /** Asked after `response`: true if its bytes, and all that follow, are held back until `send` is called. */
+  isResponseHeld(send: () => void): boolean
   /** Asked before `request`: true if the bytes begin a send that is held back until `ended` is called. */
   isHeld(bytes: Uint8Array, ended: (how: HoldEnd) => void): boolean
   /** What was held back, if it is lost. */
@@ -48,6 +51,8 @@ export class WireTap {
   isRunning: (instance: number | undefined) => boolean = () => false
   /** Holds Produce requests back. What it drops does not count as sent: no broker has seen it. */
   readonly sends: Gate = new Gate()
+  /** Holds fetch responses back. Their records count as fetched when they leave. */
+  readonly fetches: FetchGate = new FetchGate()
   /** The ids of the application's clients, and the names that they give their software. */
   readonly clients: Set<string> = new Set()
   /** What stands between an observed connection and its broker. */
@@ -128,7 +133,18 @@ export class WireTap {
     let origin: Origin | undefined
     const originOf = (): Origin =>
       (origin ??= { peer, instance: peer && this.instanceOf(peer, slot) })
-    const emit = this.#emitterOf(connection, originOf)
+    const state: ConnectionState & { isCut: boolean } = { isCut: false, requests: 0 }
+    const record = this.#emitterOf(connection, originOf)
+    let isHolding = false
+    const emit = (event: WireEvent): void => {
+      isHolding ||= event.type === 'fetched' && this.fetches.holds(event.topic)
+      if (event.type !== 'fetched' || !isHolding) return record(event)
+      const { topic, partition, from, to } = event
+      this.fetches.keep({ topic, partition, from, to, instance: originOf().instance }, () => {
+        isHolding = false
+        if (state.closedBy === undefined) record(event)
+      })
+    }
     const shared = {
       broker,
       connection,
@@ -136,7 +152,6 @@ export class WireTap {
       topicNames: this.#topicNames,
       emit,
     }
-    const state: ConnectionState & { isCut: boolean } = { isCut: false, requests: 0 }
     let isOfHarness = false
     /** After version 0 of SaslHandshake, the client's tokens are frames without a header. */
     let bareTokens = 0
@@ -201,6 +216,10 @@ export class WireTap {
       request,
       response,
       isHeld,
+      isResponseHeld: (send) => {
+        if (isHolding) this.fetches.atRelease(send)
+        return isHolding
+      },
       state,
       closed,
       dropped: (chunks) => readDropped(chunks, shared),

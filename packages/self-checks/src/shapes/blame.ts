@@ -22,6 +22,7 @@ const REMEDIES: Readonly<Record<Bug, readonly Cause[]>> = {
   early: EARLY,
   'commits-buffered': EARLY,
   'commits-past': EARLY,
+  'commits-all': EARLY,
   swallows: IGNORED,
   'swallows-sql-error': IGNORED,
   'logs-id': IGNORED,

@@ -23,6 +23,8 @@ export interface ConsumerOptions {
   readonly work: Shape['work']
   /** A loop that SIGTERM breaks off commits all its records. */
   readonly dropsBatch: boolean
+  /** Each commit has the positions of all partitions of the poll. */
+  readonly commitsAll: boolean
   /** Partitions are worked on at the same time. */
   readonly isConcurrent: boolean
   readonly prefetches: boolean
@@ -46,6 +48,8 @@ interface Generation {
   readonly handled: Map<number, number>
   /** The last piece of work of each lane. */
   readonly lanes: Map<number, Promise<void>>
+  /** By partition, the records that wait for the next poll. */
+  readonly unpolled: Map<number, Fetched[]>
   isOver: boolean
   end(): void
 }
@@ -85,7 +89,8 @@ export class ModelConsumer {
       const { generationId } = joined
       const generation = await process.event<Generation>((done) => {
         const own: Generation = {
-          ...{ generationId, handled: new Map(), lanes: new Map(), isOver: this.#isClosed },
+          ...{ generationId, handled: new Map(), lanes: new Map(), unpolled: new Map() },
+          isOver: this.#isClosed,
           end: () => {
             own.isOver = true
             done(own)
@@ -106,6 +111,7 @@ export class ModelConsumer {
       generationId: -1,
       handled: new Map(),
       lanes: new Map(),
+      unpolled: new Map(),
       isOver: false,
       end: () => {},
     }
@@ -193,7 +199,10 @@ export class ModelConsumer {
         continue
       }
       const pieces = work === 'single' ? records.map((each) => [each]) : [records]
-      const working = this.#work(generation, partition, pieces)
+      const working =
+        work === 'polled'
+          ? this.#poll(generation, partition, records)
+          : this.#work(generation, partition, pieces)
       if (prefetches) working.catch((error: unknown) => this.#process.exit(1, String(error)))
       else await working
     }
@@ -228,7 +237,29 @@ export class ModelConsumer {
     return working
   }
 
-  async #loop(generation: Generation, partition: number, batch: readonly Fetched[]): Promise<void> {
+  /** Like `getmany` of aiokafka, a poll that waits returns with the first records that arrive. */
+  #poll(generation: Generation, partition: number, records: readonly Fetched[]): Promise<void> {
+    const { unpolled, lanes } = generation
+    unpolled.getOrInsert(partition, []).push(...records)
+    const poll = async (): Promise<void> => {
+      const batches = [...unpolled]
+      unpolled.clear()
+      const positions = new Map(batches.map(([at, all]) => [at, (all.at(-1)?.offset ?? 0) + 1]))
+      for (const [at, batch] of batches)
+        await this.#loop(generation, at, batch, this.#options.commitsAll ? positions : undefined)
+    }
+    const polling = Promise.resolve(lanes.get(0)).then(poll)
+    lanes.set(0, polling)
+    return polling
+  }
+
+  /** `positions` are committed in the place of the batch's own offset. */
+  async #loop(
+    generation: Generation,
+    partition: number,
+    batch: readonly Fetched[],
+    positions?: ReadonlyMap<number, number>,
+  ): Promise<void> {
     const { handle, dropsBatch } = this.#options
     let last: Fetched | undefined
     for (const record of batch) {
@@ -237,7 +268,8 @@ export class ModelConsumer {
       last = record
     }
     if (dropsBatch && this.#isClosed) last = batch.at(-1)
-    if (last !== undefined) await this.#commit(generation, new Map([[partition, last.offset + 1]]))
+    if (last === undefined) return
+    await this.#commit(generation, positions ?? new Map([[partition, last.offset + 1]]))
   }
 
   async #commitHandled(generation: Generation): Promise<void> {

@@ -393,6 +393,7 @@ export class ModelService {
         topic,
         work: shape.work,
         dropsBatch: hasBug && shape.bug === 'drops-batch',
+        commitsAll: hasBug && shape.bug === 'commits-all',
         isConcurrent: shape.connections === 'pooled',
       },
       prefetches: shape.prefetches,

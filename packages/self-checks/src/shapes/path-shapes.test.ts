@@ -13,7 +13,7 @@ t.test('seeds draw each bug, on each topic', async (t) => {
   const shapes = Array.from({ length: 400 }, (_, seed) => pathShapeOf(seed, true))
   const buggy = shapes.filter(({ bug }) => bug !== 'none')
   t.equal(buggy.length, 200)
-  t.equal(new Set(buggy.map(({ bug }) => bug)).size, 11)
+  t.equal(new Set(buggy.map(({ bug }) => bug)).size, 12)
   t.same([...new Set(buggy.map(({ bugTopic }) => bugTopic))].sort(), [0, 1, 2])
   t.same(shapes.map(shapeText).map(shapeOfText), shapes)
 })

@@ -7,6 +7,8 @@ const BUGS = [
   'repeats',
   'marks-first',
   'drops-batch',
+  'commits-all',
+  'commits-all',
   'never-reconnects',
   'rejects-topic',
   'dual-write',
@@ -51,6 +53,10 @@ export function pathShapeOf(seed: number, hasTables: boolean): Shape {
       return { ...consumer, tables: hasTables ? 'marks' : 'none' }
     case 'drops-batch':
       return { ...consumer, work: 'looped', workMs: hasTables ? pick('workMs', 0, 20) : 0 }
+    case 'commits-all': {
+      const output = hasTables ? 'rows' : pick('output', 'rows', 'topic', 'api', 'total')
+      return { ...consumer, output, work: 'polled', prefetches: true }
+    }
     case 'looks-first':
       return { ...consumer, looks: true, instances: 2 }
     case 'logs-id': {

@@ -71,7 +71,8 @@ t.test('the plan comes before any fault, and the progress counts its trials', as
   t.same(plans, [report.plan])
   t.ok(planMs < 15_000, `the plan came after ${planMs} ms`)
   const done = report.trials.filter(({ state }) => state === 'done').length
-  t.match(report.plan, { trials: done, calls: [{ count: done }], unfollowed: [] })
+  // One trial for each call, and one amid a batch.
+  t.match(report.plan, { trials: done, calls: [{ count: done - 1 }], unfollowed: [] })
   t.same([...new Set(progress.map((it) => it.trials))], [done])
   t.same([...new Set(progress.map((it) => it.done))], [...Array(done).keys()])
   t.equal(reportLines(report)[0], `no violation was found in ${done} trials`)

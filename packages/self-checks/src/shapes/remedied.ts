@@ -16,6 +16,7 @@ const CURES: readonly (readonly [advice: RegExp, bugs: readonly Bug[]])[] = [
   [/await the (send|write|call)|answer (the request, )?only after/, ['early', 'swallows']],
   [/at SIGTERM, (finish the work|commit only what)/, ['drops-batch', 'early', 'commits-buffered']],
   [/commit no further than the oldest/, ['commits-past', 'early']],
+  [/commit only the offsets of the finished/, ['commits-all', 'early', 'commits-buffered']],
   [/do not swallow the error|send the record again, or stop/, SWALLOWED],
   [/commit there only after the work is done/, SWALLOWED],
   [/await that send before the commit|repeat that send until/, ['unawaited-letter']],

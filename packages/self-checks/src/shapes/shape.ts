@@ -13,6 +13,7 @@ export const BUGS = {
   'skips-invoice': 'the last program of its pipeline ignores the error of its work',
   'reads-by-counter': 'its relay goes on from the highest counter that it has sent',
   'commits-past': 'each of its workers commits its own record, whatever the others still hold',
+  'commits-all': 'after each partition of a poll, it commits all partitions of that poll',
   throws: 'its handler always fails for some inputs',
   hangs: 'its handler never returns after an error',
   stops: 'its consumer ends when OffsetFetch gets NOT_COORDINATOR, and the process goes on',
@@ -77,8 +78,11 @@ export interface Shape {
   /** The pause of its worker or relay between two polls. */
   readonly pollMs: number
   readonly connections: 'lasting' | 'pooled' | 'each'
-  /** `looped`: it works on the records of a fetch one by one, commits after the last, and breaks off at SIGTERM. */
-  readonly work: 'single' | 'batched' | 'looped'
+  /**
+   * `looped`: it works on the records of a fetch one by one, commits after the last, and breaks off at SIGTERM.
+   * `polled`: the same for each partition of a poll, which takes all the records that have arrived by then.
+   */
+  readonly work: 'single' | 'batched' | 'looped' | 'polled'
   /** How many input topics it reads, each in a group of its own. More than one need the layout `alone`. */
   readonly topics: number
   /** The only input topic whose records meet the bug, counted from 0. */

@@ -357,6 +357,8 @@ export class FaultSchedule {
     const { sender } = applications
     const inject = (): Promise<InjectedFault> => this.#world.inject(fault, acted, broker)
     const needsSends = policy.searches && 'atMs' in when && strandsSends(sender, fault)
+    const arranging = applications.runners.filter(({ arranged }) => arranged.isWanted)
+    for (const { arranged } of arranging) await arranged.arrange(this.#closed.signal)
     const injected = await this.#whileOverdue(
       needsSends ? windows.beforeSends(sender.tap.sends, inject) : inject(),
     )
@@ -364,7 +366,7 @@ export class FaultSchedule {
     const plannedMs = 'atMs' in when ? this.#plan.troubleMs - when.atMs : 0
     const endMs = world.nowMs + Math.min(forMs ?? plannedMs, plannedMs)
     this.#lastEndMs = Math.max(this.#lastEndMs, endMs)
-    windows.widen()
+    for (const each of arranging[0] ? arranging : [this.#runner]) each.windows.widen()
     const isRenewed = (): boolean =>
       injected.hasFired?.() === false && world.nowMs < renewUntilMs && !this.#closed.signal.aborted
     if (forMs === undefined) await waits.sleep(Number.POSITIVE_INFINITY, this.#closed.signal)

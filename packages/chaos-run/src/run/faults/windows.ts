@@ -15,6 +15,7 @@ import type { ApplicationRunner } from '../runner/runner.ts'
 import type { ServiceEvent, ServiceFate } from '../services/services.ts'
 import { isToTopic } from '../steps/dangers.ts'
 import { AIM_WAIT_MS, aimClause, requestAims } from './aim.ts'
+import { partitionCommitTest } from './partition-commit.ts'
 import { committedOf } from './recovery.ts'
 import { crashAtRefusedRecord } from './refused-record.ts'
 
@@ -26,6 +27,8 @@ const TIMER_MS_MIN = 1_000
 const UNTIMED_COMMITS = 10
 /** A burst comes this long before the timer's next commit, so that the application is at work then. */
 const BURST_LEAD_MS = 250
+/** The records of that burst are arranged this much earlier. */
+const ARRANGE_MS = 700
 /** How long commits that follow their output are passed over, if others have been ahead of it. */
 const AHEAD_MS = 3_000
 /** One commit beyond the fetched records may be a seek. */
@@ -136,8 +139,8 @@ export class Windows {
 
   /** Gives the application work, so that a fault meets it busy. */
   widen(): void {
-    const { feeds, policy } = this.#runner
-    if (policy.searches && !feeds.isBehind) feeds.burst('window')
+    const { feeds, policy, arranged } = this.#runner
+    if (!arranged.release() && policy.searches && !feeds.isBehind) feeds.burst('window')
   }
 
   /**
@@ -170,7 +173,7 @@ export class Windows {
   }
 
   async #open(attempt: Attempt): Promise<boolean> {
-    const { context, feeds, services } = this.#runner
+    const { context, feeds, services, arranged } = this.#runner
     const { aim, action, act } = attempt
     if (aim === 'first-commit') return act(aim)
     if (aim === 'backlog') {
@@ -180,7 +183,14 @@ export class Windows {
     }
     if (aim === 'commit' && this.#runner.policy.searches && !this.#hasOutput)
       await this.#beforeTimerCommit(attempt)
+    if (arranged.isWanted) await arranged.arrange(attempt.signal)
     if (aim === 'call') return await this.#atResponse(attempt)
+    const isAtCommit =
+      (aim === 'commit' || aim === 'transaction') && context.history.counts.commits > 0
+    const isAmidPartitions =
+      isAtCommit && arranged.isWanted
+        ? await partitionCommitTest(this.#runner, attempt.signal)
+        : () => true
     if (attempt.input?.heldTopic === undefined) this.widen()
     if (attempt.input?.isRefused) {
       const { commitMs = AIM_WAIT_MS } = this.#pace
@@ -207,7 +217,7 @@ export class Windows {
       (await this.#at(
         aim,
         attempt,
-        (origin) => isDue() && this.#isOnPath(aim) && act(aim, origin),
+        (origin) => isAmidPartitions(origin) && isDue() && this.#isOnPath(aim) && act(aim, origin),
       )) !== undefined
     )
   }
@@ -257,7 +267,7 @@ export class Windows {
     instance: number,
     stop: (heldSinceMs?: number) => Promise<unknown>,
   ): Promise<void> {
-    const { context, applications, feeds, services, faults } = this.#runner
+    const { context, applications, feeds, services, faults, arranged } = this.#runner
     const { history, waits, world } = context
     const isOwn = (origin: Origin): boolean => (origin.instance ?? instance) === instance
     // A record that comes by the rate of its feed would be a batch of its own.
@@ -269,6 +279,7 @@ export class Windows {
         () => applications.hasFinishedInput && hasFinishedOwnInputs(history),
         OWN_INPUTS_MS,
       )
+    await arranged.arrange(faults.closed)
     let calledMs: number | undefined
     let end: ReturnType<Gate['hold']> | undefined
     const reachWork = async (isSendHeld: boolean): Promise<void> => {
@@ -366,7 +377,7 @@ export class Windows {
 
   /** Work that shows in no request cannot be held back, so the input is timed instead. */
   async #beforeTimerCommit({ signal }: Attempt): Promise<void> {
-    const { context, instances } = this.#runner
+    const { context, instances, arranged } = this.#runner
     const pace = this.#pace
     const isKnown = (): boolean =>
       pace.commitMs !== undefined &&
@@ -375,8 +386,14 @@ export class Windows {
     await context.waits.until(isKnown, 2 * AIM_WAIT_MS, signal)
     const { commitMs = 0, lastCommit } = pace
     if (commitMs < TIMER_MS_MIN || lastCommit === undefined) return
-    const sinceMs = context.world.nowMs + BURST_LEAD_MS - lastCommit.atMs
-    await context.waits.sleep(commitMs - (sinceMs % commitMs), signal)
+    const { world, waits } = context
+    const arrangeMs = arranged.isWanted ? ARRANGE_MS : 0
+    const sinceMs = world.nowMs + arrangeMs + BURST_LEAD_MS - lastCommit.atMs
+    await waits.sleep(commitMs - (sinceMs % commitMs), signal)
+    if (!arranged.isWanted) return
+    const burstMs = world.nowMs + arrangeMs
+    await arranged.arrange(signal)
+    await waits.sleep(burstMs - world.nowMs, signal)
   }
 
   /** Acts when a commit has passed what is held, or when none has come in its usual time. */
@@ -436,9 +453,12 @@ export class Windows {
   async #atResponse({ aim, action, act, waitMs, signal, input }: Attempt): Promise<boolean> {
     const { context, services, policy } = this.#runner
     const count = Math.min(CALLS_MAX, services.callsPerInput) || SEARCHED_CALLS
+    // The last call for its first record leaves a batch half done.
+    const isAmidBatch = policy.hasTrials && input === undefined
+    const call = isAmidBatch ? count - 1 : input?.call
     let hasActed = false
     const ruleOf = (): Rule<ServiceEvent, ServiceFate> => {
-      let skip = input?.call ?? (this.#tried.get(nameOf(action, aim)) ?? 0) % count
+      let skip = call ?? (this.#tried.get(nameOf(action, aim)) ?? 0) % count
       return ({ type, origin, isUncounted }) => {
         if (hasActed || type !== 'response' || isUncounted || skip-- > 0) return undefined
         hasActed = act(aim, origin())
@@ -451,9 +471,10 @@ export class Windows {
       await context.waits.until(() => hasActed, waitMs, signal)
       return remove
     }
-    const remove = policy.hasTrials
-      ? await atNextInput(this.#runner, ruleOf, () => hasActed, signal, input?.kind)
-      : await amidInput()
+    const remove =
+      policy.hasTrials && !isAmidBatch
+        ? await atNextInput(this.#runner, ruleOf, () => hasActed, signal, input?.kind)
+        : await amidInput()
     remove()
     return hasActed
   }

@@ -8,6 +8,7 @@ import { addPartitionsToTxnApi } from '@actorlog/protocol/client/24-add-partitio
 import { endTxnApi } from '@actorlog/protocol/client/26-end-txn'
 import { BatchBuilder, type RecordHeader } from '@actorlog/records'
 import { partitionName, type TopicPartition } from '../../tap/events.ts'
+import { digestOf } from '../../tap/record-summary.ts'
 import type { RunnerContext } from '../runner/context.ts'
 import { initTransactions } from '../runner/group-members.ts'
 import type { HarnessClient } from '../runner/harness-client.ts'
@@ -18,6 +19,8 @@ const REQUEST_MS = 2_000
 const RETRY_MS = 100
 /** Well below the default of `message.max.bytes`. */
 const BATCH_BYTES_MAX = 256 * 1024
+/** More than a burst that repeats a key has. */
+const RECENT_MAX = 500
 /** The versions in which a client adds its partitions to a transaction itself. */
 const TRANSACTION = { control: { apiVersion: 3 }, produce: { apiVersion: 9 } }
 const STORED: readonly number[] = [errorCodes.NONE, errorCodes.DUPLICATE_SEQUENCE_NUMBER]
@@ -50,6 +53,8 @@ export class FeedWriter {
   readonly place: TopicPartition
   /** Not acknowledged yet. */
   readonly records: QueuedRecord[] = []
+  /** The keys of the last records that are stored, by offset. */
+  readonly recentKeys: Map<number, number | undefined> = new Map()
   /** The name of the error, if a batch was refused for good. */
   refusal: string | undefined
   /** Behind the last ordinary record that is stored. */
@@ -102,8 +107,12 @@ export class FeedWriter {
       if (STORED.includes(code)) {
         this.#producer.baseSequence += count
         this.endOffset = Math.max(this.endOffset, result?.baseOffset ?? 0) + count
-        for (const [at, record] of this.records.slice(0, count).entries())
+        for (const [at, record] of this.records.slice(0, count).entries()) {
           record.offset = this.endOffset - count + at
+          this.recentKeys.set(record.offset, digestOf(record.key))
+        }
+        const excess = Math.max(0, this.recentKeys.size - RECENT_MAX)
+        for (const offset of this.recentKeys.keys().take(excess)) this.recentKeys.delete(offset)
         this.#context.history.fed(this.place, this.endOffset)
         return count
       }

@@ -2,6 +2,7 @@
 import { partitionOfKey } from '@actorlog/bytes'
 import type { FeedParams } from '@actorlog/chaos/plan/application'
 import {
+  type Feed,
   type FeedRecord,
   feedCount,
   feedRecord,
@@ -10,9 +11,10 @@ import {
 } from '../../facts/feed.ts'
 import { KINDS_MAX, kindsOf, type RecordKind } from '../../facts/record-kinds.ts'
 import { partitionName, type TopicPartition } from '../../tap/events.ts'
-import type { PartitionReads } from '../../tap/reads.ts'
+import type { OffsetRange, PartitionReads } from '../../tap/reads.ts'
 import type { RunnerContext } from '../runner/context.ts'
 import { HarnessClient } from '../runner/harness-client.ts'
+import { batchesSize, keyCycleOf } from './burst-patterns.ts'
 import { FeedWriter } from './feed-writer.ts'
 import { Unsent } from './unsent.ts'
 
@@ -25,6 +27,7 @@ const BURSTS = {
   single: { seconds: 0, min: 1, max: 1 },
   baseline: { seconds: 7, min: 5, max: 20 },
   window: { seconds: 5, min: 3, max: 20 },
+  batches: { seconds: 5, min: 3, max: 20 },
   backlog: { seconds: 20, min: 5, max: 2_000 },
 }
 /** The share of a feed with `count` that the run without faults may use. */
@@ -44,7 +47,7 @@ export interface MadeRecord extends Pick<FeedRecord, 'headers' | 'kind'> {
 
 /** A feed, and what its step `n` writes; by default its templates. */
 export interface FeedSource {
-  readonly feed: FeedParams
+  readonly feed: Feed
   readonly make?: ((n: number) => readonly MadeRecord[]) | undefined
 }
 
@@ -348,16 +351,47 @@ export class Feeds {
         baseline: Math.floor((count ?? 0) * BASELINE_SHARE),
         single: 1,
         window: 0,
+        batches: 0,
         backlog: 0,
       }[purpose]
       // Equal counts would not show which of the topics a total counts.
-      const usual = this.#sizeOf(state.feed, purpose) + (purpose === 'baseline' ? at : 0)
+      const least = this.#sizeOf(state.feed, purpose) + (purpose === 'baseline' ? at : 0)
+      const { topic } = state.feed
+      // Records that another topic's trial would keep waiting need no pattern.
+      if (purpose === 'batches' && (this.#only ?? topic) !== topic) return 0
+      const usual =
+        purpose === 'batches'
+          ? batchesSize(state.feed, state.made, this.partitionCountOf(topic), least)
+          : least
       const size = Math.min(usual, count === undefined ? Infinity : most)
       state.extra += size
       return size
     })
     this.#makeDue()
     return sizes.reduce((sum, each) => sum + each, 0)
+  }
+
+  /** After how many records a topic's feed has repeated a key; undefined if a burst repeats none. */
+  keyCycleOf(topic: string): number | undefined {
+    const state = this.#states.find(({ feed }) => feed.topic === topic)
+    return state && keyCycleOf(state.feed)
+  }
+
+  /** Writes the remaining records of the last key, so that the first record of the next burst has others of its key. */
+  finishKeys(): void {
+    if (this.#isEnded) return
+    for (const state of this.#states) {
+      const { perKey = 1 } = state.feed
+      state.extra += (perKey - (state.made % perKey)) % perKey
+    }
+    this.#makeDue()
+  }
+
+  /** Whether two of these records, which were fed lately, have the same key. */
+  repeatsKey({ from, to, ...place }: TopicPartition & OffsetRange): boolean {
+    const recent = [...(this.#writers.get(partitionName(place))?.recentKeys ?? [])]
+    const keys = recent.filter(([offset]) => from <= offset && offset < to).map(([, key]) => key)
+    return new Set(keys).size < keys.length
   }
 
   /** The last record of each feed with its topic, where the logs could show a duplicate of that record. */

@@ -23,7 +23,40 @@ export interface Target {
   isMet?(): boolean
 }
 
-/** Each is computed after the attempt before it. Undefined stands for the faults as they were planned. */
+/** One performance of a moment's faults. */
+interface Attempt {
+  readonly target: Target | undefined
+  /** Which attempt at its target it is, counted from 1. */
+  readonly tries: number
+  /** Asks for a further attempt at the same target. */
+  repeat(): void
+}
+
+/** The attempts of a moment, each computed after the one before it. */
+export function* attemptsOf(run: Run, moment: PlannedMoment): Generator<Attempt> {
+  for (const target of targetsOf(run, moment))
+    for (let [tries, last] = [1, 1]; tries <= last; tries++)
+      yield { target, tries, repeat: () => void last++ }
+}
+
+/** Has the patterns of the step arranged. The result ends the attempt, and says whether it has missed a pattern. */
+export function wantPatterns(
+  run: Run,
+  { step, input, atMs, applications }: PlannedMoment,
+  target: Target | undefined,
+  tries: number,
+): () => boolean {
+  const { patterns = [] } = STEPS.find(({ name }) => name === step) ?? {}
+  // A further attempt is for the danger of its path alone.
+  const hasPatterns = (input === undefined || input.isRefused) && target?.isMet === undefined
+  const topic = target?.isAlone ? target.path.from : undefined
+  const ends = run.applications.runners
+    .filter((each) => applications.includes(each.name) && (target?.runner ?? each) === each)
+    .map((each) => each.patterns.begin(atMs, hasPatterns ? patterns : [], topic, tries))
+  return () => ends.map((end) => end()).includes(true)
+}
+
+/** Undefined stands for the faults as they were planned. */
 export function* targetsOf(run: Run, moment: PlannedMoment): Generator<Target | undefined> {
   const step = STEPS.find(({ name }) => name === moment.step)
   // Errors of requests and faults of services go on by themselves until they have met their request or call.
@@ -44,7 +77,12 @@ export function* targetsOf(run: Run, moment: PlannedMoment): Generator<Target | 
   const inTurn = all
     .filter(({ isAlone, path }) => isAlone && step.danger.appliesTo(path))
     .filter((each, at, some) => some.findIndex((it) => it.path.from === each.path.from) === at)
-  yield* inTurn[0] ? inTurn : [undefined]
+  // Topics of one partition each give a fetch with several partitions only together.
+  const isSingle = ({ runner, path }: Target): boolean =>
+    runner.feeds.partitionCountOf(path.from) === 1
+  if (!inTurn[0] || (step.patterns?.includes('partitions') && inTurn.every(isSingle)))
+    yield undefined
+  yield* inTurn
   const last = run.battery?.moments.findLast(
     (it) => it.step === moment.step && `${it.applications}` === `${moment.applications}`,
   )

@@ -75,9 +75,15 @@ export function fileTrials(faults: readonly FaultOutcome[], ended: string): Tria
 export function batteryTrials(
   { moments, inapplicable, faults }: Battery,
   schedule: FaultSchedule,
-  { name: application, context: { history }, faults: { errors, outages } }: ApplicationRunner,
+  runner: ApplicationRunner,
   ended: string,
 ): Trial[] {
+  const {
+    name: application,
+    context: { history },
+    faults: { errors, outages },
+    patterns,
+  } = runner
   const stateOfEntry = (fault: ScenarioFault, entry: number): TrialState => {
     const tally = schedule.tallyOf(entry)
     const reason = tally.error ?? ''
@@ -100,7 +106,15 @@ export function batteryTrials(
     )[0]
     const [, outage] = [...outages].find(([it]) => input?.isLasting && it.input === input) ?? []
     const lasted = outage && { outage }
-    return state && applications.includes(application) ? [{ step, name, ...lasted, ...state }] : []
+    if (state === undefined || !applications.includes(application)) return []
+    const unmet = state.state === 'done' ? patterns.unmetAt(atMs) : []
+    const missed = unmet.find((each) => each.state === 'open')
+    const ruledOut = unmet.flatMap(({ pattern, ...its }) =>
+      its.state === 'inapplicable' ? { step, name: `${name}, at ${pattern}`, ...its } : [],
+    )
+    const own: TrialState =
+      missed?.state === 'open' ? { state: 'open', reason: missed.reason } : state
+    return [{ step, name, ...lasted, ...own }, ...ruledOut]
   })
   const left = inapplicable.filter((each) => each.application === application)
   return [...tried, ...errors.trials, ...left].map((each) => ({ ...each, application }))

@@ -14,7 +14,7 @@ import { refusedSends } from '../steps/list/refused-sends.ts'
 import { serviceOutage } from '../steps/list/service-outage.ts'
 import { restartAcceptedStalls } from './accepted-stalls.ts'
 import { awaitCommittedOutput, awaitUsualOutput, feedControlRecords } from './after-fault.ts'
-import { aimAt, type Target, targetsOf } from './attempts.ts'
+import { aimAt, attemptsOf, type Target, wantPatterns } from './attempts.ts'
 import { awaitCaughtUp } from './catch-up.ts'
 import { awaitLocks, watchLocks } from './database-locks.ts'
 import { topicsAfterFailure } from './failure-sends.ts'
@@ -103,7 +103,7 @@ async function tryMoment(
 ): Promise<number | undefined> {
   const beginMs = run.world.nowMs
   let isFirst = true
-  for (const target of targetsOf(run, moment)) {
+  for (const { target, tries, repeat } of attemptsOf(run, moment)) {
     if (!isFirst) {
       if (!schedule.hasActedAt(moment.atMs) || run.runner.feeds.isEnded) break
       const stuckMs = await recover(run, schedule, moment)
@@ -111,11 +111,13 @@ async function tryMoment(
       await run.compareTotals(() => run.watcher.wholes(run.plan))
       if (run.isDecided()) return undefined
       // Some dangers are met only by the work that follows the fault.
-      if (target?.isMet?.()) continue
+      if (tries === 1 && target?.isMet?.()) continue
     }
     isFirst = false
     const end = target && (await aimAt(target, run.decided.signal))
+    const hasMissed = wantPatterns(run, moment, target, tries)
     const stuckMs = await attempt(run, schedule, moment, target).finally(end)
+    if (hasMissed()) repeat()
     if (stuckMs !== undefined || run.isDecided() || run.world.signal.aborted) return stuckMs
   }
   const heldMs =
@@ -202,8 +204,10 @@ async function attempt(
 ): Promise<number | undefined> {
   const { world, runner, decided } = run
   const { step, atMs, applications, exhausts = [] } = moment
-  const isFirst = step !== run.last.step || moment.input?.isRefused
-  const inputs = isFirst ? await awaitCaughtUp(run) : 0
+  // A backlog of the last attempt would take the fault in the place of the arranged records.
+  const isArranged = run.applications.runners.some(({ arranged }) => arranged.isWanted)
+  const needsIdle = step !== run.last.step || moment.input?.isRefused || isArranged
+  const inputs = needsIdle ? await awaitCaughtUp(run) : 0
   if (run.isDecided()) return undefined
   if (step !== run.last.step)
     run.applications.note({ type: 'step', name: step, ...(inputs > 0 && { backlog: inputs }) })

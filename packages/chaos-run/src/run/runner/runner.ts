@@ -8,9 +8,11 @@ import { ApplicationFaults, actionOf } from '../faults/application-faults.ts'
 import { Recovery } from '../faults/recovery.ts'
 import { searchedFaults } from '../faults/search.ts'
 import { Windows } from '../faults/windows.ts'
+import { ArrangedFetch } from '../inputs/arranged-fetch.ts'
 import type { FeedSource } from '../inputs/feeds.ts'
 import { HttpRequests } from '../inputs/http-requests.ts'
 import { SharedFeeds } from '../inputs/shared-feeds.ts'
+import { PatternTrials } from '../inputs/pattern-trials.ts'
 import { Services } from '../services/services.ts'
 import type { ApplicationWorld } from './application-world.ts'
 import { Applications } from './applications.ts'
@@ -52,6 +54,8 @@ export class ApplicationRunner {
   readonly feeds: SharedFeeds
   readonly requests: HttpRequests
   readonly windows: Windows
+  readonly arranged: ArrangedFetch = new ArrangedFetch(this)
+  readonly patterns: PatternTrials = new PatternTrials(this)
   readonly recovery: Recovery
   readonly services: Services = new Services()
   readonly policy: Policy

@@ -5,6 +5,7 @@ import type { AimedInput, PlannedFault } from '@actorlog/chaos/plan/plan'
 import type { ScenarioFault } from '@actorlog/chaos/scenario/scenario'
 import type { BatteryPart } from '../../facts/battery-part.ts'
 import type { Danger, Path } from '../../facts/coverage.ts'
+import type { Pattern } from '../../facts/patterns.ts'
 import type { ApplicationHistory } from '../../tap/application-history.ts'
 
 /** One kind of failure that the battery tries. */
@@ -17,6 +18,8 @@ export interface BatteryStep {
   readonly needs: readonly Need[]
   /** It goes on until each path has met this, within a limit. */
   readonly danger: Danger
+  /** What the input must be like at each of its faults that is not aimed at one input. */
+  readonly patterns?: readonly Pattern[]
   /** It often finds a bug of an application's own code, so `--battery quick` has it. */
   readonly isQuick?: boolean
   /** How long it takes, if that is far from a few seconds. `--shard` balances by it. */

@@ -79,6 +79,7 @@ async function disturbService(
     windows.widen()
     return remove
   }
+  if (runner.arranged.isWanted) await runner.arranged.arrange(faults.closed)
   const unlisten = runner.instances.onExit(() => {
     hasExited = acted !== undefined
   })

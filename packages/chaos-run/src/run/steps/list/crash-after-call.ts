@@ -1,21 +1,28 @@
-// Finds a gap between two writes for one input.
+// Finds a gap between two writes for one input, and a batch that counts as done when its first record is.
 
 import { KINDS_MAX } from '../../../facts/record-kinds.ts'
 import { CALLS_MAX } from '../../inputs/single-inputs.ts'
 import { atCall } from '../dangers.ts'
 import { atEachCall, crash } from '../moments.ts'
-import { calls } from '../needs.ts'
+import { calls, reads } from '../needs.ts'
 import type { BatteryStep } from '../step.ts'
 
 export const crashAfterCall: BatteryStep = {
   name: 'crash-after-call',
-  summary: 'A crash after each [call for one input](chaos-run.md#the-calls-for-an-input) in turn.',
+  summary:
+    'A crash after each [call for one input](chaos-run.md#the-calls-for-an-input) in turn, and a crash when the first record of a batch is done.',
   needs: [calls],
   isQuick: true,
   usualSeconds: 9,
-  danger: atCall('a crash came between a call for an input and its response'),
-  moments: (subject) =>
-    atEachCall(subject, (call) => crash(subject, 'call', `a crash after ${call}`)),
+  patterns: ['batch'],
+  danger: {
+    ...atCall('a crash came between a call for an input and its response'),
+    isPerInput: true,
+  },
+  moments: (subject) => [
+    ...atEachCall(subject, (call) => crash(subject, 'call', `a crash after ${call}`)),
+    ...(reads(subject) ? [] : [crash(subject, 'call', 'a crash when a batch is half done')]),
+  ],
   gaps: ({ roundTrips = 0, kinds = [] }) => [
     roundTrips > CALLS_MAX && {
       reason: `the application makes ${roundTrips} calls for one input`,

@@ -10,6 +10,7 @@ export const crashAfterCommit: BatteryStep = {
   needs: [commits],
   repeatsAlone: true,
   isQuick: true,
+  patterns: ['batch', 'partitions'],
   danger: {
     text: 'a crash came just after a commit of the input',
     isPerInput: true,

@@ -9,6 +9,7 @@ export const crashAfterSend: BatteryStep = {
   summary: 'A crash just after a send.',
   needs: [sends],
   repeatsAlone: true,
+  patterns: ['batch'],
   danger: {
     text: 'a crash came just after a send to the output',
     isPerInput: true,

@@ -10,6 +10,7 @@ export const crashAfterTransaction: BatteryStep = {
   needs: [transacts],
   repeatsAlone: true,
   isQuick: true,
+  patterns: ['batch', 'partitions'],
   danger: {
     text: 'a crash came just after the transaction for an input',
     isPerInput: true,

@@ -11,6 +11,7 @@ export const crashBeforeCall: BatteryStep = {
   needs: [calls],
   repeatsAlone: true,
   isQuick: true,
+  patterns: ['batch', 'key'],
   danger: {
     text: 'a crash came while a call for an input was held back',
     isPerInput: true,

@@ -11,6 +11,7 @@ export const crashBeforeSend: BatteryStep = {
   needs: [sends],
   repeatsAlone: true,
   isQuick: true,
+  patterns: ['batch', 'key'],
   danger: {
     text: 'a crash came while a send for an input was held back',
     isPerInput: true,

@@ -22,6 +22,7 @@ export const crashDuringWork: BatteryStep = {
   needs: [(subject) => (servesOnly(subject.history) ? undefined : reads(subject))],
   repeatsAlone: true,
   isQuick: true,
+  patterns: ['batch'],
   danger: {
     text: 'a crash came while inputs were received and not yet finished',
     isPerInput: true,

@@ -9,6 +9,7 @@ export const deployment: BatteryStep = {
   needs: [],
   repeatsAlone: true,
   isQuick: true,
+  patterns: ['batch', 'partitions'],
   danger: {
     text: 'SIGTERM came while inputs were received and not yet finished',
     isPerInput: true,

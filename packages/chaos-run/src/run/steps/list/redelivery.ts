@@ -16,6 +16,7 @@ export const redelivery: BatteryStep = {
   ],
   repeatsAlone: true,
   isQuick: true,
+  patterns: ['batch'],
   danger: {
     text: 'a crash kept a commit of the input from the broker',
     isPerInput: true,

@@ -20,6 +20,7 @@ export const refusedSends: BatteryStep = {
   needs: [sends],
   isQuick: true,
   usualSeconds: 17,
+  patterns: ['batch', 'partitions', 'key'],
   danger: {
     text: 'a send to the output was refused',
     appliesTo: isToTopic,

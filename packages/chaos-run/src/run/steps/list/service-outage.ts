@@ -15,6 +15,7 @@ export const serviceOutage: BatteryStep = {
   isQuick: true,
   usualSeconds: 30,
   holdsFailureSends: true,
+  patterns: ['batch', 'partitions', 'key'],
   danger: atCall('a call for an input failed'),
   moments(subject) {
     const { services = [], receivers = [] } = subject

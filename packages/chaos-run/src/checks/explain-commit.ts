@@ -1,0 +1,25 @@
+// The remedy for a commit that has passed unfinished records together with those of other partitions.
+
+import type { ApplicationEvidence } from '../facts/evidence.ts'
+import type { Disturbance } from '../facts/exposure.ts'
+import type { Acknowledgement, Commit } from '../tap/reads.ts'
+
+/**
+ * Undefined unless the process was killed at a commit of several partitions. No request shows whether one of them was
+ * finished by then, so the remedy covers both.
+ */
+export function partitionsRemedy(
+  { history }: ApplicationEvidence,
+  commit: Commit | Acknowledgement | undefined,
+  { event }: Disturbance,
+  usual: string | undefined,
+): string | undefined {
+  const isAtCommit =
+    event.type === 'crashed' && (event.window === 'commit' || event.window === 'transaction')
+  const { length } = history.reads.filter(({ commits }) =>
+    commits.some(({ request }) => request === commit?.request),
+  )
+  return isAtCommit && length > 1
+    ? `${usual}; this commit had ${length} partitions, and a commit without offsets covers the whole poll: commit only the offsets of the finished partition`
+    : undefined
+}

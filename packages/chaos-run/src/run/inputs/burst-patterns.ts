@@ -1,0 +1,29 @@
+// How large a burst must be to hold the patterns of a trial. No record is left out or changed for them.
+
+import { partitionOfKey } from '@actorlog/bytes'
+import { type Feed, feedRecord } from '../../facts/feed.ts'
+
+/** A burst grows up to so many records for its partitions. Keys that reach only few would never give each a batch. */
+const SPREAD_MAX = 20
+/** A feed with more keys repeats none within a burst. */
+const KEYS_MAX = 200
+
+/** How many records in a row it takes to repeat a key; undefined if the feed repeats none within a burst. */
+export function keyCycleOf({ keys, perKey }: Feed): number | undefined {
+  return keys === undefined ? perKey : keys <= KEYS_MAX ? keys + 1 : undefined
+}
+
+/** The records after step `made`, at least `least`, that repeat a key if the feed does, and make several batches. */
+export function batchesSize(feed: Feed, made: number, partitions: number, least: number): number {
+  const counts = new Map<number, number>()
+  const hasBatches = (): boolean =>
+    counts.size >= Math.min(2, partitions) && counts.values().every((count) => count > 1)
+  const leastSize = Math.max(least, keyCycleOf(feed) ?? 0)
+  let size = 0
+  while (size < leastSize || (size < SPREAD_MAX && !hasBatches())) {
+    const key = Buffer.from(feedRecord(feed, made + ++size, 0).key)
+    const partition = partitionOfKey(key, Math.max(1, partitions))
+    counts.set(partition, (counts.get(partition) ?? 0) + 1)
+  }
+  return size
+}

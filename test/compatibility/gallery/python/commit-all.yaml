@@ -1,0 +1,2 @@
+name: commit-all
+expect: [{ from: orders, to: invoices }]
