@@ -648,7 +648,7 @@ t.test('acks below all are noted, and fail a quick run unless losses are allowed
   }
   t.match(report(1, {}, false), {
     verdict: 'passed',
-    findings: [{ check: 'weak-acks', severity: 'note', remedy: 'acks=1; use acks=all' }],
+    findings: [{ check: 'weak-acks', severity: 'note', remedy: 'set acks=all on the producer' }],
     unchecked: { 1: /add isolate-leader/ },
   })
   t.match(report(0, {}, true), { verdict: 'violated', findings: [{ check: 'weak-acks' }] })

@@ -94,6 +94,7 @@ export {
   withoutPassword,
   withoutSecrets,
 } from './report/secrets.ts'
+export { shortReportLines, WHOLE_REPORT_HINT } from './report/short-report.ts'
 export { type Judged, systemReport } from './report/system-report.ts'
 export { qualifiedName, tablesWithoutResults } from './roles/declared.ts'
 export type { HttpPort, HttpRequest } from './run/inputs/http-requests.ts'

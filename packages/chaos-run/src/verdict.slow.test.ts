@@ -270,7 +270,7 @@ t.test(
     }
     t.match(stated(byId, correct()).unchecked, [
       '6 records of in without value.id',
-      /^the order of a key, which was not tried .*; write ordered: key/,
+      /^the order of a key, since no key was fed twice; write ordered: key/,
       /^two instances/,
     ])
     const early: Scenario = {
@@ -408,7 +408,7 @@ t.test('a pass names the windows that were never tried', async (t) => {
   const windows = [1, 0].map((tried) => ({ name: 'crash', tried }))
   t.match(judge(evidence, { windows }).unchecked, [
     /^the order/,
-    /^1 of the windows/,
+    /^1 of the moments/,
     /^two instances/,
   ])
 })

@@ -48,7 +48,7 @@ t.test('the table is found, and its printed query finds the same bug among old r
   const found = await run('a.db', 'always', '-H', 'type=created')
   t.match(found, { code: 4, stdout: /reached table invoices \(ref\) more than once/ })
   t.match(found.stdout, /ignore this table: add --ignore-table invoices\n/)
-  const [, query = ''] = /--stored '(.*)'/.exec(found.stdout) ?? []
+  const [, query = ''] = /--stored '(.*)'/.exec(found.stderr) ?? []
   t.equal(query, 'select "ref" from "invoices"')
   const pasted = await run('a.db', 'always', '-H', 'type:created', '--stored', query)
   t.match(pasted, { code: 4, stdout: /reached the store more than once/ })
@@ -64,7 +64,7 @@ t.test('without a row, the report says where it has looked', async (t) => {
 
 t.test('an excuse that fits nothing gets a warning', async (t) => {
   t.match(await run('c.db', 'once', '-H', 'type=created', '--ignore-table', 'invoices.knid'), {
-    stdout:
+    stderr:
       /invoices.knid\W? names no table or column so far; the search has found the table invoices/,
   })
 })

@@ -10,6 +10,7 @@ import { ledgerOf } from './ledger/ledger.ts'
 export const abortedDelivered: Check = {
   name: 'aborted-delivered',
   promise: 'aborted records have no output',
+  breach: 'an aborted record has an output',
   applies: (evidence) =>
     ledgerOf(evidence).records.some(({ comparison }) => comparison.aborted.length > 0)
       ? hasSent(evidence)

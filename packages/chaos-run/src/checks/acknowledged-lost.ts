@@ -17,10 +17,12 @@ import {
   type Found,
   hasSent,
 } from './finding.ts'
+import { SET_ACKS } from './remedies.ts'
 
 export const acknowledgedLost: Check = {
   name: 'acknowledged-lost',
   promise: 'acknowledged records are kept',
+  breach: 'a record that counts as sent is missing',
   applies: hasSent,
   find: (evidence) =>
     earliestOfEach(appendedAndLost(evidence), ({ send }) => `${send.acks} ${send.topic}`).map(
@@ -80,7 +82,7 @@ function explain(
 }
 
 function blameOf(send: Send, plan: Plan): Pick<ApplicationFinding, 'blame' | 'remedy'> {
-  if (send.acks !== -1) return { blame: 'application', remedy: `acks=${send.acks}; use acks=all` }
+  if (send.acks !== -1) return { blame: 'application', remedy: SET_ACKS }
   const topic = plan.topics.find(({ name }) => name === send.topic)
   const settings = { ...plan.cluster.properties, ...topic?.config }
   if (settings['unclean.leader.election.enable'] === 'true')

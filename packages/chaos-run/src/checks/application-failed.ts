@@ -30,6 +30,7 @@ type Failure = Timed<RunEvent & { type: 'exited' }>
 export const applicationFailed: Check = {
   name: 'application-failed',
   promise: 'the application does not fail',
+  breach: 'the application fails',
   isQuick: true,
   applies: () => true,
   find: (evidence, _, harness) => [...unprovoked(evidence, harness), ...provoked(evidence)],

@@ -25,6 +25,7 @@ const REMEDY =
 export const columnDiffers: Check = {
   name: 'column-differs',
   promise: 'each row ends as it does without faults',
+  breach: 'a row ends differently under faults',
   applies: (evidence, { tables, isCutShort }) =>
     tables?.columns && !isCutShort && oddColumns(evidence, tables).length === 0,
   find: (evidence, _, { tables }) =>

@@ -47,6 +47,7 @@ export interface CommandFailure {
 export const commandFailed: Check = {
   name: 'command-failed',
   promise: 'the commands of expect succeed',
+  breach: 'a command of expect fails',
   applies: ({ plan }, { skipsCommands }) =>
     (plan.expect ?? []).some((each) => 'command' in each) ? skipsCommands !== true : undefined,
   // Only the world can run a command; it hands in what `explainCommand` has made of the failure.

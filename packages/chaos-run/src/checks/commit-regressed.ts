@@ -20,6 +20,7 @@ interface Regression {
 export const commitRegressed: Check = {
   name: 'commit-regressed',
   promise: 'commits do not go back',
+  breach: 'a commit goes back',
   applies: ({ history }) =>
     history.reads.some(({ commits }) => commits.some(isStored)) || undefined,
   find: (evidence) => {

@@ -20,6 +20,7 @@ const REJOINING: readonly number[] = [
 export const commitsRefused: Check = {
   name: 'commits-refused',
   promise: 'commits succeed',
+  breach: 'commits are refused',
   isQuick: true,
   applies: ({ history }) =>
     history.protocol.committedGroups.size > 0 ||

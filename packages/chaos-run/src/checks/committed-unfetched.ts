@@ -16,6 +16,7 @@ export const COMMIT_POSITION =
 export const committedUnfetched: Check = {
   name: 'committed-unfetched',
   promise: 'commits skip no record',
+  breach: 'a commit skips records',
   applies: ({ history }) => history.reads.some(({ commits }) => commits.length > 0),
   find,
 }

@@ -11,6 +11,7 @@ import { inputsWithoutOutput, ledgerOf } from './ledger/ledger.ts'
 export const committedUnhandled: Check = {
   name: 'committed-unhandled',
   promise: 'commits pass no record that was not handled',
+  breach: 'a commit passes records that were not handled',
   applies: (evidence) =>
     (evidence.isInferred &&
       evidence.history.counts.commits > 0 &&

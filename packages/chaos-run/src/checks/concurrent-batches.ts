@@ -14,6 +14,7 @@ import { orderRemedy } from './remedies.ts'
 export const concurrentBatches: Check = {
   name: 'concurrent-batches',
   promise: 'batches without sequence numbers are sent one at a time',
+  breach: 'batches without sequence numbers are sent at the same time',
   isQuick: true,
   applies: ({ history }) => history.sends.all.some(isUnnumbered) || undefined,
   find: (evidence, known) => {

@@ -19,6 +19,7 @@ const RECONNECT =
 export const consumerLivelocked: Check = {
   name: 'consumer-livelocked',
   promise: 'consumers get past every record',
+  breach: 'a consumer does not get past a record',
   applies: hasFetchedAll,
   find: (evidence) =>
     earliestOfEach(stuckWork(evidence, 'looping'), ({ log }) => log.topic).flatMap(([work]) =>

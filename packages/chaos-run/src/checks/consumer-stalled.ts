@@ -18,6 +18,7 @@ import { refusalText, versionRemedy } from './version-refused.ts'
 export const consumerStalled: Check = {
   name: 'consumer-stalled',
   promise: 'consumers resume',
+  breach: 'a consumer does not resume',
   applies: hasFetchedAll,
   find: (evidence) => [
     ...earliestOfEach(stuckWork(evidence, 'stalled'), ({ log }) => log.topic).flatMap(([work]) =>

@@ -445,7 +445,7 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
   const [weak] = riskySends(evidence)
   const step = policy.onlyStep
   const addStore =
-    plan.stores || plan.totals ? '' : '; add --stored or --total, or a command to expect'
+    plan.stores || plan.totals ? '' : '; for those, add --database, --stored or --total'
   const calm = [
     ...(step === undefined ? [] : [`any step of the battery but ${step}`]),
     ...httpWorkloadsOf(plan).flatMap(({ to }) =>
@@ -517,12 +517,16 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
     ...calm,
     ...skipped,
     ...(allowsCopies
-      ? ['doubled output, which at-least-once allows; say delivery: exactly-once in a file']
+      ? ['doubled output; to forbid it, write delivery: exactly-once in a scenario file']
       : []),
     ...unrepeatedKeys(evidence),
     plan.stores || plan.totals
       ? 'the content of the output'
-      : `the content of the output, and outside stores${addStore}`,
-    ...(unfed.length > 0 ? [`${unfed.join(', ')} records in the input; give the feed every`] : []),
+      : `the content of the output, and databases or other stores${addStore}`,
+    ...(unfed.length > 0
+      ? [
+          `${unfed.join(', ')} records in the input; to feed them, set the feed's field every in a scenario file`,
+        ]
+      : []),
   ]
 }

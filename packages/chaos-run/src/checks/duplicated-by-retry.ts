@@ -10,6 +10,7 @@ import { type Check, earliestOfEach, type Found, hasSent } from './finding.ts'
 export const duplicatedByRetry: Check = {
   name: 'duplicated-by-retry',
   promise: 'retries store no record twice',
+  breach: 'a retry stores a record twice',
   applies: hasSent,
   find: (evidence) =>
     earliestOfEach(plainRetries(evidence).filter(isDoubled), ({ first }) => first.send.topic).map(

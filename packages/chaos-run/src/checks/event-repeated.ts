@@ -17,6 +17,7 @@ const REMEDY = `if a producer may send an event again, remember the ids that wer
 export const eventRepeated: Check = {
   name: 'event-repeated',
   promise: 'an event at two offsets has one output',
+  breach: 'an event at two offsets is not handled just once',
   applies: () => undefined,
   find: (evidence, _, { tables }) =>
     owesDeduplication(evidence.plan, evidence.policy)

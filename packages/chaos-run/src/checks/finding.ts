@@ -15,8 +15,10 @@ export type CheckName = string
 /** One promise of an application. To add one, write a file in this folder and a line in `all.ts`. */
 export interface Check {
   readonly name: CheckName
-  /** Its line in the report. */
+  /** Its line in the report, if it has found nothing. */
   readonly promise: string
+  /** Its line in the report, if it has found something. */
+  readonly breach: string
   /** The requests show it without any fault, so `--quick` has it too. */
   readonly isQuick?: true
   /** False: the application did not get far enough to show it. Undefined: it has no line unless it finds something. */

@@ -20,6 +20,7 @@ const REMEDIES = {
 export const handlerFailed: Check = {
   name: 'handler-failed',
   promise: 'no key stays blocked, and no handler or run fails for good',
+  breach: 'a key stays blocked, or a handler or run fails for good',
   applies: ({ history }) => history.library.programs.length > 0 || undefined,
   find: (evidence) => {
     const failures = libraryWorkOf(evidence).filter((work) => isFailure(evidence, work))

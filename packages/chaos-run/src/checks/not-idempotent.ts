@@ -7,8 +7,10 @@ import { type Check, earliestOfEach, hasSent, riskSeverity } from './finding.ts'
 export const notIdempotent: Check = {
   name: 'not-idempotent',
   promise: 'the producer is idempotent',
+  breach: 'the producer is not idempotent',
   isQuick: true,
-  applies: hasSent,
+  applies: (evidence) =>
+    evidence.history.sends.all.every((it) => it.isIdempotent) ? hasSent(evidence) : undefined,
   find: (evidence) => {
     // With acks=0 there is no error at which it could retry.
     const sends = evidence.history.sends.all.filter(

@@ -55,6 +55,7 @@ export function diversionsOf(evidence: ApplicationEvidence): Diversion[] {
 export const outputDiverted: Check = {
   name: 'output-diverted',
   promise: 'after a fault, inputs reach their usual output again',
+  breach: 'after a fault, inputs go only to dead letters',
   applies: () => undefined,
   find: (evidence) =>
     diversionsOf(evidence).flatMap(({ fault, usual, deadLetters, inputs }): Found[] => {

@@ -11,6 +11,7 @@ import { inputsWith, ledgerOf, type RecordHop } from './ledger/ledger.ts'
 export const outputDuplicated: Check = {
   name: 'output-duplicated',
   promise: 'no output is doubled',
+  breach: 'an output is doubled',
   applies: (evidence) =>
     deliveriesOf(evidence).some(({ delivery }) => delivery !== 'at-least-once')
       ? hasSent(evidence) || deliveriesOf(evidence).some(isToStore)

@@ -34,6 +34,7 @@ const AWAIT_WORK =
 export const outputMissing: Check = {
   name: 'output-missing',
   promise: 'every input has its output',
+  breach: 'an input lacks its output',
   applies: (evidence) => {
     const hasFetched =
       evidence.history.counts.fetched > 0 ||

@@ -15,6 +15,7 @@ const KEEP_KEY = 'send each output with the key of its input'
 export const outputReordered: Check = {
   name: 'output-reordered',
   promise: 'output is in the order of input',
+  breach: 'output is not in the order of input',
   applies: (evidence) =>
     deliveriesOf(evidence).some(({ from, ordered }) => from !== undefined && ordered)
       ? hasSent(evidence)

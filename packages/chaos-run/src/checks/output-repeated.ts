@@ -30,6 +30,7 @@ type Cause = keyof typeof REMEDIES
 export const outputRepeated: Check = {
   name: 'output-repeated',
   promise: 'faults repeat little of the output',
+  breach: 'much of the work is repeated',
   applies: () => undefined,
   find: (evidence) => {
     const remarks = ledgerOf(evidence)

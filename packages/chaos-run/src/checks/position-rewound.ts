@@ -12,6 +12,7 @@ import { explainJump } from './remedies.ts'
 export const positionRewound: Check = {
   name: 'position-rewound',
   promise: 'consumers do not go back behind their commits',
+  breach: 'a consumer goes back behind its commit',
   applies: ({ history }) => history.counts.commits > 0 || undefined,
   find: (evidence) => {
     const rewinds = evidence.history.reads

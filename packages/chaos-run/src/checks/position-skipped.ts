@@ -13,6 +13,7 @@ import { explainJump, isRetriable } from './remedies.ts'
 export const positionSkipped: Check = {
   name: 'position-skipped',
   promise: 'consumers skip no record',
+  breach: 'a consumer skips records',
   applies: ({ history }) => history.reads.some(({ position }) => position > 0) || undefined,
   find,
 }

@@ -8,6 +8,7 @@ const CHANGELOG = /^changelog__|-changelog$/
 export const readsUncommitted: Check = {
   name: 'reads-uncommitted',
   promise: 'transactions are read with read_committed',
+  breach: 'transactions are read with read_uncommitted',
   isQuick: true,
   applies: ({ history }) => history.reads.some(commitsInTransactions) || undefined,
   find: (evidence) =>

@@ -9,6 +9,9 @@ import type { Answer, Step, Timed } from '../tap/events.ts'
 import { type Commit, isStored, type Jump, type PartitionReads } from '../tap/reads.ts'
 import type { Overlap } from './ledger/order.ts'
 
+/** The remedy for sends with acks=0 or acks=1. */
+export const SET_ACKS = 'set acks=all on the producer'
+
 /** `Fetch was answered with NOT_LEADER_OR_FOLLOWER`. */
 export function answerStep({ api, errorCode, offset, atMs }: Timed<Answer>): Step {
   const error = errorOf(errorCode).name

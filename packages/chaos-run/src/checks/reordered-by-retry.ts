@@ -19,6 +19,7 @@ type Overtaken = Retried & { readonly by: SendAttempt }
 export const reorderedByRetry: Check = {
   name: 'reordered-by-retry',
   promise: 'retries keep the order',
+  breach: 'a retry changes the order',
   applies: hasSent,
   find: (evidence) =>
     earliestOfEach(

@@ -72,6 +72,7 @@ const AFTER_COMMIT_MS = 50
 export const requestLost: Check = {
   name: 'request-lost',
   promise: 'every accepted request has its record',
+  breach: 'an accepted request lacks its record',
   applies: (evidence) => {
     const all = ledgerOf(evidence).requests.filter(({ comparison }) => comparison.targets[0])
     const isShown = ({ rows }: RequestHop): boolean =>

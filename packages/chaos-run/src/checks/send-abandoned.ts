@@ -26,6 +26,7 @@ const RETRY_MS_MAX = 10_000
 export const sendAbandoned: Check = {
   name: 'send-abandoned',
   promise: 'failed sends are repeated',
+  breach: 'a failed send is given up',
   applies: hasSent,
   find: (evidence) => {
     const lost = committedFailures(evidence).filter((each) => lossOf(evidence, each))

@@ -7,6 +7,7 @@ import { type Check, earliestOfEach } from './finding.ts'
 export const sequenceReused: Check = {
   name: 'sequence-reused',
   promise: 'each record has a sequence number of its own',
+  breach: 'different records have the same sequence number',
   isQuick: true,
   applies: ({ history }) => history.sends.all.some(({ isIdempotent }) => isIdempotent) || undefined,
   find: (evidence) =>

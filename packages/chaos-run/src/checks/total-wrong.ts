@@ -31,6 +31,7 @@ const REMEDIES = {
 export const totalWrong: Check = {
   name: 'total-wrong',
   promise: 'each total fits its inputs',
+  breach: 'a total does not fit its inputs',
   applies: (evidence, { unjudgeable, isCutShort }) => {
     const { totals } = ledgerOf(evidence)
     const isRight = totals.every(({ rows }) => rows.every(({ fate }) => fate === 'delivered'))

@@ -6,6 +6,7 @@ import type { Check } from './finding.ts'
 export const versionRefused: Check = {
   name: 'version-refused',
   promise: 'the brokers serve the API versions of the client',
+  breach: 'the brokers refuse an API version of the client',
   isQuick: true,
   // A client that finds no version in common with the brokers sends no such request at all.
   applies: ({ history }) => history.reads.length + history.sends.counts.sent > 0,

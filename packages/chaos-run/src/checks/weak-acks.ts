@@ -6,12 +6,16 @@ import { weakSends } from '../facts/fault-purpose.ts'
 import { sendSteps } from '../facts/story.ts'
 import type { Send } from '../tap/sends.ts'
 import { type Check, earliestOfEach, hasSent, riskSeverity } from './finding.ts'
+import { SET_ACKS } from './remedies.ts'
 
 export const weakAcks: Check = {
   name: 'weak-acks',
   promise: 'records are sent with acks=all',
+  breach: 'records are sent with acks=0 or acks=1',
   isQuick: true,
-  applies: hasSent,
+  // Where the scenario allows other acks, nothing is found, and yet the promise would not be true.
+  applies: (evidence) =>
+    evidence.history.sends.all.every(({ acks }) => acks === -1) ? hasSent(evidence) : undefined,
   find: (evidence) =>
     earliestOfEach(riskySends(evidence), ({ topic, acks }) => `${acks} ${topic}`).map(([send]) => ({
       severity: riskSeverity(evidence),
@@ -19,7 +23,7 @@ export const weakAcks: Check = {
       summary: `records of ${send.topic} are sent with acks=${send.acks}, and are lost if their leader fails before a follower has them`,
       count: 0,
       story: sendSteps(send, 0),
-      remedy: `acks=${send.acks}; use acks=all`,
+      remedy: SET_ACKS,
     })),
 }
 

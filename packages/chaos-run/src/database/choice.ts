@@ -127,7 +127,9 @@ export function planLinesOf(choice: Choice, shellWord: (word: string) => string)
         ]
       : []),
     ...(empty[0]
-      ? [`a table that stays empty needs an excuse: --ignore-table ${shellWord(empty.join())}`]
+      ? [
+          `a table that stays empty rules out a pass; if no input is meant to reach it, add --ignore-table ${shellWord(empty.join())}`,
+        ]
       : []),
     ...(survey.excused[0] ? [`ignored: ${survey.excused.join(', ')}`] : []),
     ...survey.skipped.map((each) => `skipped: ${each}`),

@@ -23,7 +23,7 @@ import { verdictOf } from './verdict.ts'
 export const DRAFT_MARK = '# This file does not decide the run yet:'
 const JOB_CALLS =
   'whether a fault has met each call of the slow job; for that, make it run every second'
-const ONE_INSTANCE = 'two instances at once, which were not tried; say instances: 2 in a file'
+const ONE_INSTANCE = 'two instances at once; to try that, write instances: 2 in a scenario file'
 
 /** The result of the checks. */
 export interface Judgement {
@@ -72,7 +72,7 @@ export function judge(
   if (verdict === 'passed') {
     const untried = (harness.windows ?? []).filter(({ tried }) => tried === 0).length
     const longer = `; give the faults more time${unlessGiven(evidence.policy, '--time', ' with --time')}`
-    const windows = untried === 0 ? [] : [`${untried} of the windows for a crash${longer}`]
+    const windows = untried === 0 ? [] : [`${untried} of the moments for a crash${longer}`]
     const unmet = (evidence.policy.hasTrials ? [] : (harness.errors ?? [])).flatMap(
       (it) => it.unmet,
     )

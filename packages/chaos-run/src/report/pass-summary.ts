@@ -1,9 +1,16 @@
-// What a terminal shows of a run that has passed: the roles, what was tried, the notes and the gaps.
+// What the short report says of a run that has passed: the roles, what was tried, the notes and the gaps.
 
 import { plural } from '@actorlog/io-interfaces/wording'
 import { FILE_STEP } from '../facts/policy.ts'
 import type { ApplicationReport } from './report.ts'
-import { firedText, headlineOf, roleText, subjectRows, summaryOf } from './report-text.ts'
+import {
+  firedText,
+  headlineOf,
+  roleText,
+  subjectRows,
+  summaryOf,
+  uncheckedLimits,
+} from './report-text.ts'
 
 /** More outputs are listed by their role, without the evidence. */
 const EXPLAINED_MAX = 4
@@ -16,7 +23,7 @@ export interface Section {
 
 /** Without the sections that are empty. */
 export function passSummary(report: ApplicationReport): Section[] {
-  const { findings, untried, unchecked, unfollowed, totals = [] } = report
+  const { findings, untried, unfollowed, totals = [] } = report
   const inputs = subjectRows(report).flatMap(([name, text]) => (name === 'inputs' ? text : []))
   const notes = findings.map((each) =>
     [each.isAccepted ? headlineOf(each) : summaryOf(each), each.remedy ?? []]
@@ -25,13 +32,13 @@ export function passSummary(report: ApplicationReport): Section[] {
   )
   const gaps = [
     ...unfollowed.map(({ output, reason }) => `${output}, since ${reason}`),
-    ...unchecked.filter((each) => !untried.includes(each)),
+    ...uncheckedLimits(report),
   ]
   return [
-    { label: 'roles', items: roleItems(report) },
+    { label: 'role', items: roleItems(report) },
     { label: 'checked', items: [...inputs, ...totals] },
     { label: 'tried', items: triedItems(report) },
-    { label: 'notes', items: notes },
+    { label: 'note', items: notes },
     { label: 'not tried', items: untried },
     { label: 'not checked', items: gaps },
   ].filter(({ items }) => items.length > 0)

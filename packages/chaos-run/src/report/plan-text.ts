@@ -33,7 +33,7 @@ export function planLines(plan: RunPlan): string[] {
 }
 
 /** `not checked: topic audit, since …`. */
-function unfollowedLine({ output, reason }: Unfollowed): string {
+export function unfollowedLine({ output, reason }: Unfollowed): string {
   return `not checked: ${output}, since ${reason}`
 }
 

@@ -37,7 +37,7 @@ section>:not(h2){color:CanvasText}.time{text-align:right;font-variant-numeric:ta
 
 /** One test case for each check, and one that has an error if the run was inconclusive. */
 export function reportJunit(report: ApplicationReport): string {
-  const cases = report.checks.map(({ check, title: name, status }): JunitCase => {
+  const cases = report.checks.map(({ check, title: name, status, statement }): JunitCase => {
     if (status === 'passed') return { name }
     if (status === 'skipped') return { name, outcome: { element: 'skipped' } }
     const findings = report.findings.filter((each) => each.check === check)
@@ -46,7 +46,9 @@ export function reportJunit(report: ApplicationReport): string {
         [headlineOf(each), ...findingLines(each), ...nextSteps(each, report)].join('\n'),
       )
       .join('\n\n')
-    if (status === 'noted') return { name, outcome: { element: 'system-out', text } }
+    // A CI server shows this case as passed, so the promise would read as kept.
+    if (status === 'noted')
+      return { name: `note: ${statement}`, outcome: { element: 'system-out', text } }
     const message = findings[0] === undefined ? '' : summaryOf(findings[0])
     return { name, outcome: { element: 'failure', type: check, message, text } }
   })
@@ -130,7 +132,7 @@ export function reportHtml(report: ApplicationReport): string {
     chartHtml(report),
     section(
       'Checks',
-      checks.map(({ status, title }) => [status, title, status]),
+      checks.map(({ status, statement }) => [status, statement, status]),
     ),
     coverageHtml(report.coverage),
     section('Trials', trialRows(report)),

@@ -11,9 +11,9 @@ import { firstOf } from '../facts/story.ts'
 import { outageText, type Trial } from '../facts/trials.ts'
 import { whereText } from '../facts/where.ts'
 import type { OutputRole } from '../roles/roles.ts'
-import { groupedByCause } from './finding-groups.ts'
+import { type FindingGroup, groupedByCause } from './finding-groups.ts'
 import { DRAFT_MARK } from './judge.ts'
-import { planLines } from './plan-text.ts'
+import { planLines, unfollowedLine } from './plan-text.ts'
 import type { ApplicationReport } from './report.ts'
 
 /** The `where` that one application takes over from another lists ids. */
@@ -219,27 +219,31 @@ export function recordLine(record: ApplicationFinding['record']): string[] {
   return [`${record.label}, ${record.topic}-${record.partition}${offset}`]
 }
 
-/** The plan as it stands after the run, without the tables that the reasons of an inconclusive run name already. */
+/**
+ * The plan as it stands after the run, without the tables that the reasons of an inconclusive run name already. If the
+ * plan `isShown` already, only the outputs that are not checked.
+ */
 export function finalPlanLines(
   { plan, unfollowed, inconclusive }: ApplicationReport,
-  hasPicture = true,
+  isShown = false,
 ): string[] {
   const rest = unfollowed.filter(
     ({ output, reason }) => !inconclusive.some((it) => it.includes(output) && it.includes(reason)),
   )
-  return plan ? planLines({ ...plan, unfollowed: rest, ...(!hasPicture && { edges: [] }) }) : []
+  if (plan === undefined) return []
+  return isShown ? rest.map(unfollowedLine) : planLines({ ...plan, unfollowed: rest })
 }
 
-/** The last line. */
+/** The last line. That of a pass counts the outputs that were not checked, and names what was not tried. */
 export function verdictLine(report: ApplicationReport): string {
   const violations = groupedByCause(report).filter(([{ severity }]) => severity === 'violation')
   const count = violations.length > 0 ? `, ${plural(violations.length, 'violation')}` : ''
   const { verdict, untried, unfollowed } = report
+  // The lines above have the reasons and the advice.
+  const names = new Set(untried.map((each) => each.replace(/(, since |; ).*/s, '')))
   const gaps = [
-    ...(unfollowed[0]
-      ? [`; not checked: ${unfollowed.map(({ output }) => output).join(', ')}`]
-      : []),
-    ...(untried[0] && verdict === 'passed' ? [`; not tried: ${untried.join('; ')}`] : []),
+    ...(unfollowed[0] ? [`; not checked: ${plural(unfollowed.length, 'output')}`] : []),
+    ...(untried[0] && verdict === 'passed' ? [`; not tried: ${[...names].join('; ')}`] : []),
   ]
   const limits = verdict === 'passed' || verdict === 'planned' ? gaps.join('') : ''
   const step = report.step ? `step ${report.step} of ` : ''
@@ -276,34 +280,66 @@ export function trialRows({
   return [...timed, ...(steps[0] ? [['not reached', firstOf(steps)] as const] : []), ...reasons]
 }
 
-/**
- * The findings or the doubts, then the plan and the tables, and last the verdict. With `isBrief`, without the errors of
- * requests and the battery's faults. With `hasPicture: false`, without the arrows of the plan.
- */
+/** How a report is printed. */
+export interface TextOptions {
+  /** The user has seen the plan, so the report leaves it out. */
+  readonly isPlanShown?: boolean
+  readonly commandWith?: CommandWith
+}
+
+/** A finding with those that have its cause, and what to do next. */
+export function groupLines(
+  [finding, ...others]: FindingGroup,
+  report: ApplicationReport,
+  commandWith?: CommandWith,
+): string[] {
+  const details = findingLines(finding)
+  // A note does not need its story, but the output of a process that failed may matter.
+  const shown =
+    finding.severity === 'note' && finding.remedy && !finding.output ? details.slice(-1) : details
+  return [
+    headlineOf(finding),
+    ...[...shown, ...alsoLines(finding, others), ...nextSteps(finding, report, commandWith)].map(
+      (line) => `  ${line}`,
+    ),
+  ]
+}
+
+/** An empty line follows each of the parts that has any lines. */
+export function paragraphs(parts: readonly (readonly string[])[]): string[] {
+  return parts.flatMap((lines) => (lines.length > 0 ? [...lines, ''] : []))
+}
+
+/** The whole report: the findings or the doubts, then the plan and the tables, and last the verdict. */
 export function reportLines(
   report: ApplicationReport,
-  {
-    isBrief = false,
-    hasPicture = true,
-    commandWith,
-  }: { isBrief?: boolean; hasPicture?: boolean; commandWith?: CommandWith } = {},
+  { isPlanShown = false, commandWith }: TextOptions = {},
 ): string[] {
+  const done = report.trials.filter(({ state }) => state === 'done').length
+  const passed = `no violation was found${done > 0 ? ` in ${plural(done, 'trial')}` : ''}`
+  return [
+    ...paragraphs([
+      report.verdict === 'passed' ? [passed] : report.inconclusive,
+      ...groupedByCause(report).map((each) => groupLines(each, report, commandWith)),
+      finalPlanLines(report, isPlanShown),
+      report.verdict === 'planned' ? [] : tableLines(report),
+    ]),
+    ...(report.verdict === 'passed' ? report.untried : []).map((each) => `not tried: ${each}`),
+    ...uncheckedLimits(report).map((each) => `not checked: ${each}`),
+    ...scenarioLines(report.scenario).slice(1),
+    verdictLine(report),
+  ]
+}
+
+/** What a run does not claim, besides the outputs that it has not checked and the failures that it has not tried. */
+export function uncheckedLimits({ unchecked, untried }: ApplicationReport): string[] {
+  return unchecked.filter((each) => !untried.includes(each))
+}
+
+function tableLines(report: ApplicationReport): string[] {
   const width = Math.max(0, ...[...report.faults, ...report.windows].map(({ name }) => name.length))
-  const findings = groupedByCause(report).map(([finding, ...others]) => {
-    const details = findingLines(finding)
-    // A note does not need its story, but the output of a process that failed may matter.
-    const shown =
-      finding.severity === 'note' && finding.remedy && !finding.output ? details.slice(-1) : details
-    return [
-      headlineOf(finding),
-      ...[...shown, ...alsoLines(finding, others), ...nextSteps(finding, report, commandWith)].map(
-        (line) => `  ${line}`,
-      ),
-    ]
-  })
   const trials = trialRows(report)
   const stepWidth = Math.max(0, ...trials.map(([name]) => name.length))
-  const plan = finalPlanLines(report, hasPicture)
   // The steps that an early end has left out have a row of their own.
   const unmet = report.coverage.filter(
     ({ state, step }) =>
@@ -311,7 +347,7 @@ export function reportLines(
       !report.trials.some((it) => it.step === step && it.state === 'open') &&
       report.verdict !== 'violated',
   )
-  const tables = [
+  return [
     ...(trials[0] ? [`${'step'.padEnd(stepWidth)}     time  trials done`] : []),
     ...trials.map(([name, text]) => `${name.padEnd(stepWidth)}  ${text}`),
     ...unmet.map(
@@ -319,32 +355,14 @@ export function reportLines(
         `${'not met'.padEnd(stepWidth)}  ${it.step} on ${pathText(it)}: ${it.danger}${it.backlog ? `; no fault counts${backlogText(it)}` : ''}`,
     ),
     ...(trials[0] ? [''] : []),
-    ...(isBrief && trials[0] ? [] : report.faults).map(
-      (each) => `fault     ${each.name.padEnd(width)}  ${firedText(each)}`,
-    ),
+    ...report.faults.map((each) => `fault     ${each.name.padEnd(width)}  ${firedText(each)}`),
     ...report.windows.map(
       ({ name, tried }) => `window    ${name.padEnd(width)}  ${triedText(tried)}`,
     ),
-    ...(isBrief ? [] : report.errors).map(
-      (each) => `errors    ${apiText(each).padEnd(width)}  ${metText(each)}`,
-    ),
+    ...report.errors.map((each) => `errors    ${apiText(each).padEnd(width)}  ${metText(each)}`),
     ...subjectRows(report).map(([name, text]) => `${name.padEnd(8)}  ${text}`),
     `records   ${trafficLine(report)}`,
     '',
-    ...report.checks.map(({ status, title }) => `${status.padEnd(8)}  ${title}`),
-  ]
-  const done = report.trials.filter(({ state }) => state === 'done').length
-  const passed = `no violation was found${done > 0 ? ` in ${plural(done, 'trial')}` : ''}`
-  const parts = [
-    report.verdict === 'passed' ? [passed] : report.inconclusive,
-    ...findings,
-    plan,
-    report.verdict === 'planned' ? [] : tables,
-  ]
-  return [
-    ...parts.flatMap((lines) => (lines.length > 0 ? [...lines, ''] : [])),
-    ...report.unchecked.map((each) => `not checked: ${each}`),
-    ...scenarioLines(report.scenario).slice(1),
-    verdictLine(report),
+    ...report.checks.map(({ status, statement }) => `${status.padEnd(8)}  ${statement}`),
   ]
 }

@@ -9,6 +9,7 @@ import { checksOf, findingsOf } from '../checks/all.ts'
 import { unsureColumns } from '../checks/column-differs.ts'
 import type {
   ApplicationFinding,
+  Check,
   CheckName,
   FaultOutcome,
   HarnessResults,
@@ -44,7 +45,10 @@ const NO_OUTPUT = 'what becomes of the records that are read'
 /** One line of the report card. */
 export interface CheckOutcome {
   readonly check: CheckName
+  /** What the check asks of the application. */
   readonly title: string
+  /** What the run has shown of that, as a sentence that is true without `status`. */
+  readonly statement: string
   /** `skipped`: the application did nothing that this check is about, or did not get far enough. */
   readonly status: 'passed' | 'violated' | 'noted' | 'skipped'
 }
@@ -183,18 +187,15 @@ export function reportOf(
     ...(judgement.verdict === 'inconclusive' && ignoreTables[0] && { ignoreTables }),
     times: timesOf(evidence),
     ...(totals[0] && { totals }),
-    checks: checksOf(evidence.policy).flatMap(
-      ({ name: check, promise: title, applies }): CheckOutcome[] => {
-        // A note that a violation repeats is not printed, but its promise is broken all the same.
-        const first = [...judgement.findings, ...all].find((each) => each.check === check)
-        if (first !== undefined)
-          return [{ check, title, status: first.severity === 'violation' ? 'violated' : 'noted' }]
-        const isShown = applies(evidence, harness)
-        return isShown === undefined
-          ? []
-          : [{ check, title, status: isShown && !harness.seenSoFar ? 'passed' : 'skipped' }]
-      },
-    ),
+    checks: checksOf(evidence.policy).flatMap((check) => {
+      // A note that a violation repeats is not printed, but its promise is broken all the same.
+      const first = [...judgement.findings, ...all].find((each) => each.check === check.name)
+      if (first !== undefined)
+        return checkOutcome(check, first.severity === 'violation' ? 'violated' : 'noted')
+      const isShown = check.applies(evidence, harness)
+      if (isShown === undefined) return []
+      return checkOutcome(check, isShown && !harness.seenSoFar ? 'passed' : 'skipped')
+    }),
     timeline: history.events
       .filter(({ type }) => type !== 'leader')
       .map((event) => ({ atMs: event.atMs, text: eventText(event) })),
@@ -214,9 +215,21 @@ export function withTrueDelivery(report: ApplicationReport): ApplicationReport {
   if (report.verdict === 'passed' && report.ledger.every(({ fates }) => !fates.lost)) return report
   const checks = report.checks.map((each): CheckOutcome => {
     const isClaimed = each.status === 'passed' && DELIVERY.includes(each.check)
-    return isClaimed ? { ...each, status: 'skipped' } : each
+    return isClaimed ? { ...each, status: 'skipped', statement: unshown(each.title) } : each
   })
   return { ...report, checks }
+}
+
+function checkOutcome(
+  { name, promise, breach }: Check,
+  status: CheckOutcome['status'],
+): CheckOutcome {
+  const statements = { passed: promise, violated: breach, noted: breach, skipped: unshown(promise) }
+  return { check: name, title: promise, status, statement: statements[status] }
+}
+
+function unshown(promise: string): string {
+  return `the run does not show whether ${promise}`
 }
 
 function ledgerSummary(evidence: ApplicationEvidence): ApplicationReport['ledger'] {

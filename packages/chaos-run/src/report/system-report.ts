@@ -152,11 +152,9 @@ function undisturbed(part: Part, parts: readonly Part[]): string[] {
 
 function checksOf(reports: readonly ApplicationReport[]): CheckOutcome[] {
   const all = reports.flatMap(({ checks }) => checks)
-  return [...new Map(all.map((each) => [each.check, each])).values()].map((each) => {
-    const has = (status: string): boolean =>
-      all.some((it) => it.check === each.check && it.status === status)
-    return { ...each, status: STATUSES.find(has) ?? each.status }
-  })
+  return [...Map.groupBy(all, ({ check }) => check).values()].flatMap((own) =>
+    STATUSES.flatMap((status) => own.filter((it) => it.status === status)).slice(0, 1),
+  )
 }
 
 /** In the order of time. What the cluster did is in the history of each, at times that may differ by rounding. */

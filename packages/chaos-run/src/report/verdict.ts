@@ -48,7 +48,7 @@ export function verdictOf({ ledger, trials, coverage, findings, doubts, isPlanOn
   const reasons = [
     ...[...new Set(fates)].map(
       (fate) =>
-        `the ledger has ${plural(fates.filter((it) => it === fate).length, 'row')} as ${fate}, and no check has explained why`,
+        `the run ended with ${plural(fates.filter((it) => it === fate).length, 'input')} ${fate}, and no check has explained why`,
     ),
     ...openReasons(trials),
     ...(coverage ? [...whyUntested(coverage, trials), ...onlyDeadLetters(coverage)] : []),

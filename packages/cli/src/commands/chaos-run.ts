@@ -229,7 +229,7 @@ export function chaosRunCommand(
       if (save !== undefined) expectSavable(save, isSavedFile)
       const shown = { hasPlan: false }
       const show = (report: ApplicationReport): Promise<void> =>
-        print(io, report, flags, call ?? raw, !shown.hasPlan)
+        print(io, report, flags, call ?? raw, shown.hasPlan)
       const own = words.slice(file === undefined ? 0 : 1)
       const report = await run(io, file, own, flags, show, () => {
         shown.hasPlan = true
@@ -527,9 +527,11 @@ async function print(
   report: ApplicationReport,
   flags: Flags,
   raw: readonly string[],
-  hasPicture: boolean,
+  isPlanShown: boolean,
 ): Promise<void> {
-  const { reportHtml, reportJunit, reportLines } = await import('@actorlog/chaos-run')
+  const { reportHtml, reportJunit, reportLines, shortReportLines } = await import(
+    '@actorlog/chaos-run'
+  )
   const { repeatCommand } = await import('./chaos-repeat.ts')
   if (flags.json === true) io.stdout.write(jsonLine(report))
   else {
@@ -538,16 +540,15 @@ async function print(
       report.verdict
     ]
     const { summaryLines } = await import('./chaos-summary.ts')
-    const isShort = report.verdict === 'passed' && io.stdout.isTTY === true && !flags.verbose
-    const lines = isShort
+    const isFitted = report.verdict === 'passed' && io.stdout.isTTY === true && !flags.verbose
+    const lines = isFitted
       ? summaryLines(report, io.stdout.columns || 80)
-      : reportLines(report, {
-          isBrief: flags.verbose !== true,
-          hasPicture,
+      : (flags.verbose ? reportLines : shortReportLines)(report, {
+          isPlanShown,
           commandWith: (options) => repeatCommand(raw, options, io.env),
         }).map(printable)
     const verdict = bold(color(lines.at(-1) ?? ''))
-    io.stdout.write(`${isShort ? '' : '\n'}${lines.slice(0, -1).join('\n')}\n${verdict}\n`)
+    io.stdout.write(`${isFitted ? '' : '\n'}${lines.slice(0, -1).join('\n')}\n${verdict}\n`)
   }
   if (flags.junit !== undefined) writeFileSync(flags.junit, reportJunit(report))
   if (flags.html !== undefined) writeFileSync(flags.html, reportHtml(report))

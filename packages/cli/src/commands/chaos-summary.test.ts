@@ -25,15 +25,15 @@ function passWith(length: number, words = '') {
 
 t.test('it has the roles, what was tried, the gaps and the verdict, and no stack', async (t) => {
   t.same(summaryLines(passWith(1), 80), [
-    'roles        topic n0: result, since it is declared',
-    'checked      orders to n0: 7 delivered',
-    'tried        1 trial in 1 step: n0',
-    'notes        n0 exited',
-    'not tried    failures of n0',
-    'not checked  table n0, since it has no id',
-    'the whole report: -v, or --html FILE',
+    'role:        topic n0: result, since it is declared',
+    'checked:     orders to n0: 7 delivered',
+    'tried:       1 trial in 1 step: n0',
+    'note:        n0 exited',
+    'not tried:   failures of n0',
+    'not checked: table n0, since it has no id',
+    'add -v to see the whole report',
     '',
-    'PASSED  standard battery, 9.0 s; not checked: table n0; not tried: failures of n0',
+    'PASSED  standard battery, 9.0 s; not checked: 1 output; not tried: failures of n0',
   ])
 })
 
@@ -47,6 +47,6 @@ t.test('it fits 20 rows at any size, and counts what it leaves out', async (t) =
       }
   t.match(
     summaryLines(passWith(50), 80).join('\n'),
-    /table n2, .*\n +and 47 more\n.*\n\nPASSED.*with the gaps above$/,
+    /table n2, .*\n +and 47 more\n.*\n\nPASSED.*; not checked: 50 outputs; not tried: see above$/,
   )
 })

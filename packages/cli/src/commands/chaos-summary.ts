@@ -1,20 +1,24 @@
 // Fits the report of a pass into one screen of a terminal.
 
-import { type ApplicationReport, passSummary, verdictLine } from '@actorlog/chaos-run'
+import {
+  type ApplicationReport,
+  passSummary,
+  verdictLine,
+  WHOLE_REPORT_HINT,
+} from '@actorlog/chaos-run'
 import { printable } from '@actorlog/user-io/text/printable'
 
 const ROWS_MAX = 20
 const LABEL_WIDTH = 13
 const COLUMNS_MIN = 40
-/** A longer verdict only points to its gaps. */
+/** A longer verdict only points to what was not tried. */
 const VERDICT_ROWS_MAX = 2
-const HINT = 'the whole report: -v, or --html FILE'
 
 /** The last line is the verdict. A text that is cut ends with an ellipsis, and texts that are left out are counted. */
 export function summaryLines(report: ApplicationReport, terminalColumns: number): string[] {
   const columns = Math.max(COLUMNS_MIN, terminalColumns)
   const verdict = verdictOf(report, columns)
-  const end = [HINT, '', verdict]
+  const end = [WHOLE_REPORT_HINT, '', verdict]
   const room = ROWS_MAX - (end.length - 1) - Math.ceil(verdict.length / columns)
   const sections = passSummary(report)
   const counts = shares(
@@ -23,7 +27,7 @@ export function summaryLines(report: ApplicationReport, terminalColumns: number)
   )
   const texts = sections.flatMap(({ label, items }, at) =>
     firstItems(items, counts[at] ?? 1).map((text, index) => ({
-      label: index === 0 ? label : '',
+      label: index === 0 ? `${label}:` : '',
       rows: wrapped(printable(text), columns - LABEL_WIDTH - 1),
     })),
   )
@@ -42,9 +46,8 @@ export function summaryLines(report: ApplicationReport, terminalColumns: number)
 
 function verdictOf(report: ApplicationReport, columns: number): string {
   const whole = printable(verdictLine(report))
-  const bare = printable(verdictLine({ ...report, untried: [], unfollowed: [] }))
-  const fits = whole === bare || whole.length <= VERDICT_ROWS_MAX * columns
-  return fits ? whole : `${bare}; with the gaps above`
+  if (report.untried.length === 0 || whole.length <= VERDICT_ROWS_MAX * columns) return whole
+  return printable(verdictLine({ ...report, untried: ['see above'] }))
 }
 
 /** Takes from the largest until the sum fits, and of equal sizes from the first, since the gaps come last. */

@@ -41,7 +41,7 @@ t.test('a pass with one instance says that two were not tried', async (t) => {
     const { report } = await run(shape, { step: 'deployment' })
     return [report.verdict, report.unchecked.filter((line) => line.includes('instances'))]
   }
-  const line = 'two instances at once, which were not tried; say instances: 2 in a file'
+  const line = 'two instances at once; to try that, write instances: 2 in a scenario file'
   t.same(await said('instances=1'), ['passed', [line]])
   t.same(await said('instances=2'), ['passed', []])
 })

@@ -25,7 +25,7 @@ t.test('rows that go at a restart without their outputs are lost', async (t) => 
     atRestart: 'delete from payments',
   })
   t.match(violations, [{ check: 'output-missing', table: 'payments', cause: 'deleted' }])
-  t.match(text, /^violated {2}every input has its output$/m)
+  t.match(text, /^violated {2}an input lacks its output$/m)
 })
 
 t.test('a wiped table behind another one may be a cache or the result', async (t) => {
@@ -191,7 +191,7 @@ t.test('a table that stays empty may be the output of a job that leaves no sign'
     /--job-interval \d+s$/,
     "  if a loss or a double there does not matter, add: --ignore-table 'invoices,mails'",
   ])
-  t.match(first.text, /^a table that stays empty needs an excuse: .* 'invoices,mails'$/m)
+  t.match(first.text, /^a table that stays empty rules out a pass; .* 'invoices,mails'$/m)
   const excused = await run('tables=plain', { step, schema, ignore: ['invoices', 'mails'] })
   t.equal(excused.verdict, 'passed')
 })
@@ -250,5 +250,5 @@ t.test('a report with a loss does not say that every input has its output', asyn
     step: 'crash-before-call',
   })
   t.match(violations.slice(0, 1), [{ check: 'request-lost' }])
-  t.match(text, /^skipped +every input has its output$/m)
+  t.match(text, /^skipped +the run does not show whether every input has its output$/m)
 })

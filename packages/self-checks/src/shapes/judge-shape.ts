@@ -66,7 +66,7 @@ export async function judgeShape(task: ShapeTask): Promise<JudgedShape> {
     })
     const result = await runShape(shape, seed, { step, told, changed })
     lines.push(...(ignoreTables[0] ? [`WITHOUT ${ignoreTables.join(', ')}`] : []), lineOf(result))
-    details.push(...reportLines(result.report, { isBrief: false }))
+    details.push(...reportLines(result.report))
     return result
   }
   const judged = (mistake: string | undefined, { report }: ShapeRun): JudgedShape => ({

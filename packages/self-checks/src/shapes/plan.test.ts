@@ -4,6 +4,7 @@ import {
   type RunPlan,
   type RunRequest,
   reportLines,
+  shortReportLines,
   type TrialProgress,
 } from '@actorlog/chaos-run'
 import t from 'tap'
@@ -100,7 +101,10 @@ t.test('an output that nothing follows is named in the plan and in the last line
     changed: withScenario({ expect: [] }),
   })
   t.match(report.plan?.unfollowed, [{ output: 'the calls to DATABASE_URL' }])
-  t.match(reportLines(report).at(-1), /^PASSED .*; not checked: the calls to DATABASE_URL/)
+  t.match(
+    shortReportLines(report).join('\n'),
+    /^not checked: the calls to DATABASE_URL, since .*^PASSED .*; not checked: 1 output/ms,
+  )
 })
 
 t.test('a run in which no pass is possible ends at its plan, and says what to add', async (t) => {

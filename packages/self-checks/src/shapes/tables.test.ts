@@ -238,7 +238,7 @@ t.test('without a proxy, a placeholder that was never seen does not pass in sile
         ...more,
       ],
     })
-  t.match(await runWith(), { text: /^PASSED .*not checked:.*a stuck placeholder in labels.code/m })
+  t.match(await runWith(), { text: /^not checked: a stuck placeholder in labels.code.*^PASSED /ms })
   t.match(await runWith(atRepeat(`update labels set code = 'R0' ${OWN_ROW}`)), {
     verdict: 'inconclusive',
     text: /labels.code is "R0" .* in hand at a crash .* calls could not be held without a proxy/,
@@ -259,7 +259,9 @@ t.test('a new row of sums may have a new name, but no balance that stays held', 
         ...more,
       ],
     })
-  t.match(await runWith(0), { text: /^PASSED .*not checked: wrong values in sums.name$/m })
+  t.match(await runWith(0), {
+    text: /^not checked: wrong values in sums.name, .*^PASSED .*; not checked: 1 output\b/ms,
+  })
   t.same((await runWith(5)).ignoreTables, ['sums.held'])
   const old = await runWith(0, atRepeat("update sums set name = 'west', held = 5 where shop = 0"))
   t.same([old.verdict, old.ignoreTables], ['inconclusive', ['sums.name', 'sums.held']])
@@ -368,7 +370,7 @@ t.test('each column of a table without ids is checked, or named', async (t) => {
     ],
   }
   t.match(await run('tables=status', extras), {
-    text: /^PASSED .*; not checked: doubled amounts in bills.cents.*wrong values in bills.city$/m,
+    text: /^not checked: doubled amounts in bills.cents.*^not checked: wrong values in bills.city.*^PASSED /ms,
   })
   const stuck = await run('tables=status bug=skips-unfinished', extras)
   t.same(
@@ -467,7 +469,7 @@ t.test('a sum that stays the same must do so under faults', async (t) => {
   const step = 'crash-after-call'
   t.match(await run('tables=transfer', { step }), {
     verdict: 'passed',
-    text: /^PASSED .*; not checked: wholly lost or doubled inputs in table payments/m,
+    text: /^not checked: wholly lost or doubled inputs in table payments.*^PASSED /ms,
   })
   const broken = await run('tables=transfer bug=half-transfer', { step })
   t.match(broken.violations, [{ cause: 'not-atomic', summary: /^the sum of payments.balance is/ }])
@@ -476,7 +478,7 @@ t.test('a sum that stays the same must do so under faults', async (t) => {
   t.same(alone.ignoreTables, ['payments:count'])
   t.match(await run('tables=transfer', { step, ignore: ['others', 'payments:count'] }), {
     verdict: 'passed',
-    text: /^PASSED .*; not checked: wholly lost or doubled inputs in table payments/m,
+    text: /^not checked: wholly lost or doubled inputs in table payments.*^PASSED /ms,
   })
 })
 
@@ -572,7 +574,7 @@ t.test('a check that fits does not cover the other numbers of its table', async 
   t.same([first.verdict, first.ignoreTables], ['inconclusive', ['shop.revenue']])
   t.match(await run('tables=plain', { schema, ignore: ['shop.revenue'] }), {
     verdict: 'passed',
-    text: /^PASSED .*; not checked: doubled amounts in invoices.cents$/m,
+    text: /^not checked: doubled amounts in invoices.cents, .*^PASSED .*; not checked: 1 output\b/ms,
   })
 })
 
@@ -646,7 +648,10 @@ t.test('a pass names the JSON that has fields without a rule', async (t) => {
     ),
   ]
   const { text } = await run('tables=plain', { schema })
-  t.match(text, /^PASSED .*; not checked: some fields of notes.wide, some fields of notes.rare$/m)
+  t.match(
+    text,
+    /^not checked: some fields of notes.wide, .*^not checked: some fields of notes.rare, .*^PASSED .*; not checked: 2 outputs/ms,
+  )
   t.match(text, /\(wide.k63, wide.k64\)/)
   const ignore = ['notes.wide.k63', 'notes.wide.k64', 'notes.rare']
   t.match(await run('tables=plain', { schema, ignore }), { verdict: 'passed', unfollowed: [] })
@@ -659,7 +664,7 @@ t.test('a pass names the JSON that is too long to be read whole', async (t) => {
     afterInsert('payments', `insert into notes values (new.order_id, ${doc})`),
   ]
   const { text } = await run('tables=plain', { schema })
-  t.match(text, /^PASSED .*; not checked: some fields of notes.doc$/m)
+  t.match(text, /^not checked: some fields of notes.doc, .*^PASSED .*; not checked: 1 output\b/ms)
   t.match(text, /only the first 16,000 characters of its JSON are read/)
 })
 

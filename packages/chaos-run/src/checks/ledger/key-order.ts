@@ -56,7 +56,7 @@ export function unrepeatedKeys(evidence: ApplicationEvidence): string[] {
   const how = hops.every(({ expectation }) => isToStore(expectation))
     ? 'give the feed keys, and check the result with a command in expect'
     : 'write ordered: key, and an id such as by: value.n, in an entry of expect'
-  return [`the order of a key, which was not tried since no key was fed twice; ${how}`]
+  return [`the order of a key, since no key was fed twice; ${how}`]
 }
 
 function keyOrderOf(
