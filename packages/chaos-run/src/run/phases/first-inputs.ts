@@ -18,6 +18,7 @@ import { awaitStores, markStores, withStores } from '../stores/found-stores.ts'
 import { Total } from '../stores/total.ts'
 import { drain, whyMisordered, withWriters } from '../stores/writers.ts'
 import { awaitOutput, type Shown, whyNoTraffic } from './baseline.ts'
+import { awaitOwnWrites, withNamedFeedsOnly } from './named-feeds.ts'
 import type { EarlyEnd } from './run-machine.ts'
 import type { Watcher } from './watcher.ts'
 
@@ -102,7 +103,7 @@ async function discover(parts: RunParts): Promise<Baseline> {
   const hasEnded = (): boolean => applications.exit !== undefined
   await waits.until(hasEnded, SETTLE_MS)
   const fed = planWithFeeds(world, runner)
-  await prepareFeeds(world, runner, withBattery(world, fed, batteryOf(world, runner, fed)))
+  await prepareBatteryFeeds(world, runner, fed)
   // The calls of a start, such as a migration, do not show that those for an input pass the proxy.
   for (const { services } of runners) services.forgetCalled()
   const before = runners.map(({ services }) => services.roundTrips)
@@ -110,7 +111,7 @@ async function discover(parts: RunParts): Promise<Baseline> {
   const removals = runners.map(noteUnprompted)
   const hasInput = fed.workloads.length > 0 || needsFit(fed)
   const shown: Shown = hasInput
-    ? await showOutputOfInputs(parts, fed)
+    ? await showOutputOfFeeds(parts, fed)
     : { plan: fed, unjudgeable: undefined }
   const isCommitting = ({ context }: ApplicationRunner): boolean =>
     context.history.counts.commits === 0 &&
@@ -163,6 +164,31 @@ async function discover(parts: RunParts): Promise<Baseline> {
   return { plan, battery, found: shown.found }
 }
 
+/** The feeds that the user has named go first, so that the topics which their records reach get no made-up records. */
+async function showOutputOfFeeds(parts: RunParts, all: Plan): Promise<Shown> {
+  const { world, runner, watcher, totals } = parts
+  const named = withNamedFeedsOnly(world, all)
+  if (named === undefined) return await showOutputOfInputs(parts, all)
+  const written = totals.length
+  await prepareBatteryFeeds(world, runner, named)
+  const shown = await showOutput(parts, named)
+  if (watcher.hasFinding) return shown
+  await awaitOwnWrites(runner, watcher, shown.plan, all)
+  const fed = planWithFeeds(world, runner)
+  if (fed.workloads.length === named.workloads.length || runner.applications.exit) return shown
+  totals.length = written
+  await prepareBatteryFeeds(world, runner, fed)
+  return await showOutputOfInputs(parts, fed)
+}
+
+async function prepareBatteryFeeds(
+  world: RunWorld,
+  runner: ApplicationRunner,
+  plan: Plan,
+): Promise<void> {
+  await prepareFeeds(world, runner, withBattery(world, plan, batteryOf(world, runner, plan)))
+}
+
 /** Only its first output shows that the application writes a topic that it reads. That topic is then no longer fed. */
 async function showOutputOfInputs(parts: RunParts, fed: Plan): Promise<Shown> {
   const { world, runner, watcher, totals } = parts
@@ -175,7 +201,7 @@ async function showOutputOfInputs(parts: RunParts, fed: Plan): Promise<Shown> {
     return shown
   const plan = { ...fed, workloads }
   totals.length = written
-  await prepareFeeds(world, runner, withBattery(world, plan, batteryOf(world, runner, plan)))
+  await prepareBatteryFeeds(world, runner, plan)
   return await showOutput(parts, plan)
 }
 

@@ -1,0 +1,41 @@
+// Which topics `chaos run` feeds beside those that the user has named.
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import t from 'tap'
+import { CommandHome } from './testing/command-line.ts'
+
+t.setTimeout(600_000)
+const home = new CommandHome()
+t.teardown(() => home.end())
+const [application, feed] = [join(home.folder, 'shop.mjs'), join(home.folder, 'orders.jsonl')]
+// The first records of the feed do not have its second kind.
+const order = (type: string): string => `{"id":"o-{{n}}","type":"${type}"}\n`
+writeFileSync(feed, order('usual').repeat(30) + order('gift'))
+// It fills `priced` with each order, and `gifts` seldom and late. Nothing fills `refunds`.
+writeFileSync(
+  application,
+  `import { appendFileSync } from 'node:fs'
+  import { setTimeout as sleep } from 'node:timers/promises'
+  import { Cluster } from ${JSON.stringify(new URL('../../actorlog/src/index.ts', import.meta.url).href)}
+  const cluster = await Cluster.connect(process.env.KAFKA_BROKERS)
+  const producer = cluster.producer()
+  const topics = ['orders', 'priced', 'gifts', 'refunds']
+  const consumer = cluster.consumer({ topics, group: 'shop', from: 'earliest', commit: 'manual' })
+  for await (const { topic, key, value } of consumer) {
+    const { type = 'made-up' } = JSON.parse(value)
+    appendFileSync(process.argv[2], topic + ' ' + type + '\\n')
+    if (topic === 'orders' && type === 'gift') await sleep(2000).then(() => producer.send('gifts', { key, value }))
+    if (topic !== 'gifts') await producer.send(topic === 'orders' ? 'priced' : 'invoices', { key, value })
+    await consumer.commit()
+  }`,
+)
+
+for (const mode of ['--plan', '--quick'])
+  t.test(`with ${mode}, only a topic that nothing fills gets made-up records`, async (t) => {
+    const log = join(home.folder, `${mode}.log`)
+    const words = [mode, '--feed', `orders=${feed}`, '--', process.execPath, application, log]
+    const topics = ['orders', 'priced', 'gifts', 'refunds'].flatMap((it) => ['--topic', it])
+    const { stdout } = await home.run('chaos', 'run', ...topics, ...words)
+    const madeUp = new Set(readFileSync(log, 'utf8').match(/^\w+(?= made-up$)/gm))
+    t.same([...madeUp], ['refunds'], stdout)
+  })
