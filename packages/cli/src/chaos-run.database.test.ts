@@ -47,7 +47,10 @@ function run(file: string, insert: string, ...flags: string[]) {
 t.test('the table is found, and its printed query finds the same bug among old rows', async (t) => {
   const found = await run('a.db', 'always', '-H', 'type=created')
   t.match(found, { code: 4, stdout: /reached table invoices \(ref\) more than once/ })
-  t.match(found.stdout, /ignore this table: add --ignore-table invoices\n/)
+  t.match(
+    found.stdout,
+    /check only that each input has a row: add --ignore-table '?invoices:count'?\n/,
+  )
   const [, query = ''] = /--stored '(.*)'/.exec(found.stderr) ?? []
   t.equal(query, 'select "ref" from "invoices"')
   const pasted = await run('a.db', 'always', '-H', 'type:created', '--stored', query)

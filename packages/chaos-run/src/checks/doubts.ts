@@ -473,7 +473,7 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
     ...(acted.length === 0 ? ['any fault, since none acted'] : []),
     ...(weak && !acted.some(({ kind }) => kind === 'isolate-leader')
       ? [
-          `a leader that is cut off, which loses records with acks=${weak.acks}; add isolate-leader to faults`,
+          `a leader that is cut off, which loses records with acks=${weak.acks}; ${policy.hasTrials ? 'run --step isolated-leader' : 'add isolate-leader to faults'}`,
         ]
       : []),
   ]

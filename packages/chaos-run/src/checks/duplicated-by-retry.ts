@@ -4,8 +4,9 @@ import { deliveriesOf } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { ownCopies, plainRetries, type Retried } from '../facts/retries.ts'
 import { firstOf, storyOf } from '../facts/story.ts'
-import { REMEDIES, retryStory } from './explain-output.ts'
+import { retryStory } from './explain-output.ts'
 import { type Check, earliestOfEach, type Found, hasSent } from './finding.ts'
+import { retryRemedy } from './remedies.ts'
 
 export const duplicatedByRetry: Check = {
   name: 'duplicated-by-retry',
@@ -43,6 +44,6 @@ function explainDoubled(evidence: ApplicationEvidence, retried: Retried, count: 
     count,
     ...rest,
     story: storyOf(story, `it is in the log ${places.length} times: ${firstOf(places)}`),
-    remedy: REMEDIES.retry,
+    remedy: retryRemedy(retried.first.send),
   }
 }

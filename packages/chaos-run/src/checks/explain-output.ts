@@ -23,15 +23,13 @@ import { isAcknowledged, type Send } from '../tap/sends.ts'
 import { COMMIT_POSITION, commitsAhead } from './committed-unfetched.ts'
 import { partitionsRemedy } from './explain-commit.ts'
 import { type ApplicationFinding, type Cause, named } from './finding.ts'
-import { explainJump, sendRemedy } from './remedies.ts'
+import { explainJump, retryRemedy, sendRemedy, startRemedy } from './remedies.ts'
 
 /** Explaining a record searches the history, so only the first ones are explained. */
 export const EXPLAINED_MAX = 200
 
 /** The remedies of the other causes depend on the requests, if there is one. */
-export const REMEDIES: Readonly<
-  Partial<Record<Cause, string>> & Record<'retry' | 'commit-first', string>
-> = {
+export const REMEDIES: Readonly<Partial<Record<Cause, string>> & Record<'commit-first', string>> = {
   'commit-first':
     'the offset is committed before the record is processed; commit only after the output is acknowledged',
   'acknowledge-first':
@@ -44,11 +42,8 @@ export const REMEDIES: Readonly<
     'if the application filters, say with where which records count; if its output takes longer, raise within',
   diverted: 'if that topic is a right place for it, add it to the list in to',
   'committed-ahead': COMMIT_POSITION,
-  latest:
-    'without a committed offset the consumer starts at the end; set auto.offset.reset=earliest (in kafkajs, fromBeginning: true)',
   'ignores-commit':
     'the consumer starts at the end though its group has a committed offset; start from that offset',
-  retry: 'the producer retries without idempotence; set enable.idempotence=true',
   resent:
     'the application sends a record again after an error, which an idempotent producer takes for a new one; leave the retries to the producer',
   'fed-twice':
@@ -202,12 +197,9 @@ export function explainMissing(
     const { steps, remedy } = explainJump(reads, start)
     const story = storyOf([...traced, ...more, ...steps, { atMs: start.atMs, text }], ending)
     const hasOffset = start.answer === undefined ? earlier.length > 1 : start.answer.offset >= 0
-    return explanation(
-      input,
-      remedy ? 'reset' : hasOffset ? 'ignores-commit' : 'latest',
-      story,
-      remedy,
-    )
+    if (remedy) return explanation(input, 'reset', story, remedy)
+    if (hasOffset) return explanation(input, 'ignores-commit', story)
+    return explanation(input, 'latest', story, startRemedy(evidence, reads.topic))
   }
   if (reads?.wasFetched(offset) !== true && last === undefined) {
     const crash = eventSteps(history, ['crashed'], commit?.atMs ?? 0, endMs).slice(0, 1)
@@ -384,7 +376,7 @@ export function explainDuplicated(
   }
   if (again === undefined && first.instance === last.instance) {
     if (first.isConfirmed || first === last) return told('unknown', [])
-    return told(first.isIdempotent ? 'resent' : 'retry', acting)
+    return first.isIdempotent ? told('resent', acting) : told('retry', acting, retryRemedy(first))
   }
   const input = match.inputs.at(-1)
   if (input === undefined) return told('unknown', ends)

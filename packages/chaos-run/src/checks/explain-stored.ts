@@ -27,6 +27,7 @@ import { COMMIT_OLDEST, type Explanation, explanation, stepsOf, traceOf } from '
 import { unstoredSteps } from './explain-unstored.ts'
 import type { Cause } from './finding.ts'
 import { stoppedWorkers } from './ledger/stopped-worker.ts'
+import { startRemedy } from './remedies.ts'
 
 /** A process that ends so soon after a commit may not have come to the write behind it. */
 const AFTER_COMMIT_MS = 500
@@ -80,7 +81,9 @@ export function explainNoRow(
           input,
           cause,
           storyOf(story, ending),
-          remediesOf(store, commit !== undefined)[cause],
+          cause === 'latest'
+            ? startRemedy(evidence, input.topic)
+            : remediesOf(store, commit !== undefined)[cause],
         )
       : explanation(input, 'done-first', storyOf(story, ending), inboxRemedy(inbox))
   }

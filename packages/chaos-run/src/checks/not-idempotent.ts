@@ -3,6 +3,7 @@
 import { deliveriesOf } from '../facts/compare.ts'
 import { sendSteps } from '../facts/story.ts'
 import { type Check, earliestOfEach, hasSent, riskSeverity } from './finding.ts'
+import { idempotenceRemedy } from './remedies.ts'
 
 export const notIdempotent: Check = {
   name: 'not-idempotent',
@@ -26,7 +27,7 @@ export const notIdempotent: Check = {
         summary: `records of ${send.topic} are sent without idempotence, so a retry can double or reorder them`,
         count: 0,
         story: sendSteps(send, 0),
-        remedy: 'set enable.idempotence=true',
+        remedy: idempotenceRemedy(send),
       }
     })
   },

@@ -8,7 +8,7 @@ import { isConstant } from '../facts/totals.ts'
 import { partitionName } from '../tap/events.ts'
 import { explanation } from './explain-output.ts'
 import { type Check, earliestOfEach, type Found, named } from './finding.ts'
-import { explainJump, isRetriable } from './remedies.ts'
+import { explainJump, isRetriable, startRemedy } from './remedies.ts'
 
 export const positionSkipped: Check = {
   name: 'position-skipped',
@@ -68,7 +68,7 @@ function find(evidence: ApplicationEvidence): Found[] {
       summary: (some) => `the consumer of ${topic} skipped ${some('record')} (${namesOf(own)})`,
       count,
       ...(reads.latestStarts.includes(jump)
-        ? explanation(first, 'latest', story)
+        ? explanation(first, 'latest', story, startRemedy(evidence, topic))
         : { record: named(first), story, remedy }),
     }
   })

@@ -7,10 +7,43 @@ import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { retriedRecords } from '../facts/retries.ts'
 import type { Answer, Step, Timed } from '../tap/events.ts'
 import { type Commit, isStored, type Jump, type PartitionReads } from '../tap/reads.ts'
+import type { Send } from '../tap/sends.ts'
 import type { Overlap } from './ledger/order.ts'
 
 /** The remedy for sends with acks=0 or acks=1. */
 export const SET_ACKS = 'set acks=all on the producer'
+
+const FIRST_START = 'auto.offset.reset=earliest (in kafkajs, fromBeginning: true)'
+
+/** Clients refuse idempotence together with other acks than all. */
+export function idempotenceRemedy({ acks }: Pick<Send, 'acks'>): string {
+  return `set enable.idempotence=true${acks === -1 ? '' : ', together with acks=all'}`
+}
+
+/** For a send that a retry has stored twice. */
+export function retryRemedy(send: Pick<Send, 'acks'>): string {
+  return `the producer retries without idempotence; ${idempotenceRemedy(send)}`
+}
+
+/**
+ * For a consumer that has started at the end of a topic. The earliest offset alone is a cure only where a later start
+ * finds a commit: any other consumer would repeat the whole topic at each start.
+ */
+export function startRemedy({ history }: ApplicationEvidence, topic: string): string {
+  const commits = history.reads.flatMap((it) => (it.topic === topic ? it.commits : []))
+  const first = `for its first start, set ${FIRST_START}`
+  const orStore =
+    'or store its position with its output, and begin at the earliest offset only if none is stored'
+  if (commits.length === 0 && !history.groupTopics.has(topic))
+    return `the consumer has no group and starts at the end, so it misses what arrives while it is down; give it a group.id, commit each record after its output, and ${first}; ${orStore}`
+  if (commits.length === 0)
+    return `the group commits no offsets, so each start begins at the end; commit each record after its output, and ${first}; ${orStore}`
+  const groupsOf = (some: readonly Commit[]): number => new Set(some.map((it) => it.group)).size
+  const byProcess = [...Map.groupBy(commits, ({ instance }) => instance).values()]
+  return groupsOf(commits) > 1 && byProcess.every((own) => groupsOf(own) === 1)
+    ? `a new process has another group, so it finds no committed offset and starts at the end; keep the same group.id, and ${first}`
+    : `without a committed offset the consumer starts at the end; set ${FIRST_START}`
+}
 
 /** `Fetch was answered with NOT_LEADER_OR_FOLLOWER`. */
 export function answerStep({ api, errorCode, offset, atMs }: Timed<Answer>): Step {

@@ -14,6 +14,7 @@ import { type Cause, type Check, type Found, named } from './finding.ts'
 import { ledgerOf } from './ledger/ledger.ts'
 import { allowanceOf } from './ledger/silence.ts'
 import { stoppedWorkers } from './ledger/stopped-worker.ts'
+import { startRemedy } from './remedies.ts'
 
 const REMEDIES = {
   'delivered-again':
@@ -110,6 +111,8 @@ function explain(
   const cause = isConstant(measure) ? 'not-atomic' : type === 'lost' ? loss : 'delivered-again'
   const stopped =
     cause === loss && unfetched === 0 && stoppedWorkers(evidence).find((it) => it.sinceMs <= atMs)
+  const restarted =
+    cause === 'never-fetched' && evidence.history.reads.find((it) => it.latestStarts[0])
   const { steps, commit } = traceOf(evidence, input, [], atMs)
   const story = [
     { atMs: sinceMs, text: `${total} was right` },
@@ -134,6 +137,7 @@ function explain(
     ),
     ...(type === 'lost' && { waited: allowanceOf(evidence) }),
     ...{ to: [name], cause, remedy: REMEDIES[cause] },
+    ...(restarted && { remedy: startRemedy(evidence, restarted.topic) }),
     ...(stopped && { cause: 'stopped', remedy: stopped.remedy }),
   }
 }

@@ -37,6 +37,11 @@ const DAMAGES_OF_CAUSES: Readonly<Partial<Record<Cause, Damage>>> = {
   stopped: 'stuck',
 }
 
+/** What a finding has done to the output, as far as its check or its cause tells. */
+export function damageOf({ check, cause = 'unknown' }: ApplicationFinding): Damage | undefined {
+  return DAMAGES[check] ?? DAMAGES_OF_CAUSES[cause]
+}
+
 /** In the order of the findings. Each note is a group of its own. */
 export function groupedByCause({
   findings,
@@ -66,18 +71,9 @@ export function groupedByCause({
  * fault or record counts only with the same damage.
  */
 function marksOf(finding: ApplicationFinding, spans: ApplicationReport['spans']): string[] {
-  const {
-    severity,
-    application,
-    blame,
-    knownBug,
-    check,
-    cause = 'unknown',
-    record,
-    story,
-  } = finding
+  const { severity, application, blame, knownBug, cause = 'unknown', record, story } = finding
   if (severity !== 'violation') return []
-  const damage = DAMAGES[check] ?? DAMAGES_OF_CAUSES[cause]
+  const damage = damageOf(finding)
   // A column with a wrong value may lack an update, or have had it twice.
   const damages: Damage[] = cause === 'unfinished' ? ['lost', 'doubled'] : damage ? [damage] : []
   const fault = spans.findLast(({ fromMs, text }) =>

@@ -27,12 +27,13 @@ import { FILE_STEP } from '../facts/policy.ts'
 import type { RunPlan, Unfollowed } from '../facts/run-plan.ts'
 import { type Sample, samplesOf } from '../facts/samples.ts'
 import { eventText } from '../facts/story.ts'
-import { excusesOf, tableOf } from '../facts/tables.ts'
+import { excusesOf } from '../facts/tables.ts'
 import { measureText } from '../facts/totals.ts'
 import { gapsOf, type Trial } from '../facts/trials.ts'
 import { listedRoles, type OutputRole, rolesOf } from '../roles/roles.ts'
 import type { Step } from '../tap/events.ts'
 import { type Judgement, judge } from './judge.ts'
+import { withTable } from './table-advice.ts'
 
 /** The application's output is shown from so long before a step of a story until so long after it. */
 const AROUND_MS = 1_000
@@ -296,20 +297,6 @@ function withStep(
     ...finding,
     step: current.name === undefined ? FILE_STEP : (asking?.name ?? current.name),
   }
-}
-
-/** A table may be meant to get a row for each delivery, so its finding says how to leave it out. */
-function withTable(
-  { plan }: ApplicationEvidence,
-  { tables }: HarnessResults,
-  finding: ApplicationFinding,
-): ApplicationFinding {
-  const table = tableOf(plan, finding.to?.[0])
-  if (table === undefined) return finding
-  const { ignoreTables = table.excuses ?? [] } = finding
-  const what = ignoreTables.join(', ') === table.name ? 'table' : 'column'
-  const excuse = `if that is meant, ignore this ${what}: add ${tables?.optionFor(ignoreTables)}`
-  return { ...finding, table: table.name, ...(tables && { ignoreTables, excuse }) }
 }
 
 /** Of too many lines, those are kept that are nearest to a step. */

@@ -28,7 +28,7 @@ const CURES: readonly (readonly [advice: RegExp, bugs: readonly Bug[]])[] = [
   [/outbox table|use an outbox/, ['dual-write']],
   [/only after Kafka has acknowledged/, ['marks-before-send']],
   [/mark each row as sent/, ['reads-by-counter']],
-  [/auto\.offset\.reset=earliest|start from that offset/, ['starts-at-end']],
+  [/give it a group\.id|store its position/, ['starts-at-end']],
   [/keep the table and its rows/, ['wipes']],
   [/correct the handler/, ['throws']],
   [/open a failed connection again/, ['never-reconnects']],
