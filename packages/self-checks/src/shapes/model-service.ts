@@ -15,6 +15,8 @@ import { retryTopicOf, topicsOf } from './topic-names.ts'
 
 const RETRY_MS = 1_000
 const LAST_RESPONSES_MS = 100
+const IDLE_LOOK_MS = 50
+const SHUTDOWN_MS = 600_000
 /** The key of the highest counter that the relay has sent. */
 const CURSOR = 'cursor'
 /** What the last kind of record reads before it writes. */
@@ -88,6 +90,8 @@ export class ModelService {
   readonly #pace: ModelPace
   readonly #topics: ReturnType<typeof topicsOf>
   #isDisconnected = false
+  /** How many pieces of work it has in hand, and when it last finished one. */
+  readonly #inHand = { count: 0, finishedMs: 0 }
 
   constructor(shape: Shape, around: Surroundings) {
     this.#shape = shape
@@ -114,6 +118,7 @@ export class ModelService {
     if (isBack && shape.bug === 'wipes' && this.#around.isRestart)
       await this.#retried(() => this.#tables.wipe())
     if (shape.preloadMs > 0) process.run(() => this.#preload())
+    if (shape.idleExitMs > 0) process.run(() => this.#exitWhenIdle())
     if (isFront && shape.extra === 'greeting')
       await this.#producer.send(this.#topics.extra, { id: 'started', amount: 0 })
     if (isFront && shape.extra === 'idle-consumer')
@@ -132,6 +137,18 @@ export class ModelService {
       this.#consume(this.#topics.output, async () => {}, false)
     if (shape.layout === 'pipeline' && plays('billing'))
       this.#consume(this.#topics.output, (inputs) => this.#bill(inputs), false)
+  }
+
+  async #exitWhenIdle(): Promise<void> {
+    const { process, isRestart } = this.#around
+    // A run ends if its application exits before it has done anything.
+    while (!isRestart && this.#inHand.finishedMs === 0) await process.sleep(IDLE_LOOK_MS)
+    let busyMs = process.nowMs
+    while (process.nowMs < Math.max(busyMs, this.#inHand.finishedMs) + this.#shape.idleExitMs) {
+      await process.sleep(IDLE_LOOK_MS)
+      if (process.joining + this.#inHand.count > 0) busyMs = process.nowMs
+    }
+    await process.stop(SHUTDOWN_MS)
   }
 
   async #preload(): Promise<void> {
@@ -415,13 +432,17 @@ export class ModelService {
             mark: offsets === 'stored' ? [keyOf(partition), offset + 1] : [order.id, 1],
           }),
         )
-        const handle = (): Promise<void> =>
-          this.#handle(
+        const handle = async (): Promise<void> => {
+          this.#inHand.count += 1
+          await this.#handle(
             inputs,
             work,
             { hasBug, fallback: this.#fallbackOf(topic) },
             offsets === 'committed' && !isAtFetch ? commit : () => {},
           )
+          this.#inHand.count -= 1
+          this.#inHand.finishedMs = process.nowMs
+        }
         if (!hasBug || shape.bug !== 'commits-past') return handle()
         return Promise.resolve(process.run(handle))
       },

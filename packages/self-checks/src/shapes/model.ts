@@ -85,7 +85,7 @@ export class Model {
       ...shape,
       ...(shape.bug === 'wipes' && { bug: 'none' }),
       ...{ onDuplicate: 'work', startMs: 0, workMs: 0, flushMs: 0 },
-      ...{ slowness: 1, backlogMs: 0, leaseMs: 0 },
+      ...{ slowness: 1, backlogMs: 0, leaseMs: 0, idleExitMs: 0 },
     }
     const process = this.start({ role: undefined, slot: 0, connect }, prompt)
     const client = new ModelClient(process)

@@ -123,6 +123,8 @@ export interface Shape {
   readonly startMs: number
   /** For so long after each start it also reads its database, as to fill a cache. No seed draws this. */
   readonly preloadMs: number
+  /** If not 0, it is a job that exits with 0 when it has had no record for so long. No seed draws this. */
+  readonly idleExitMs: number
   /** How many times as long its work takes. */
   readonly slowness: number
   /** For so long after each restart, it is too slow for its input, as on a busy machine. */
@@ -164,6 +166,7 @@ export const PLAIN: Shape = {
     readsOne: false,
     library: 'none',
     preloadMs: 0,
+    idleExitMs: 0,
   },
   ...{ slowness: 1, backlogMs: 0, leaseMs: 0, hidesOutbox: false, overlapMs: 0, sharesKeys: false },
 }

@@ -56,3 +56,26 @@ t.test('an error is not excused before the new process has resumed its input', a
   await injectRemainingErrors(runner as never, ['join'], compileScenario({}), signal)
   t.same({ injected: errors.count, isExcused }, { injected: 1, isExcused: false })
 })
+
+// Each process of the job is gone before it has idled for long, and one that finds no lag does not even fetch.
+t.test('a job that has finished its input and has exited with 0 has resumed', async (t) => {
+  const isComplete = (done: number, isFailure: boolean): boolean => {
+    const world = { nowMs: 0 }
+    const history = new ApplicationHistory({ now: () => world.nowMs })
+    history.observe({ type: 'fetch', request: 1, positions: [{ ...PLACE, offset: 0 }] })
+    history.observe({ type: 'fetched', request: 1, ...PLACE, from: 0, to: END })
+    const partitions = [{ reads: history.readsOf(PLACE), endOffset: END, done }]
+    const feeds = { partitions, ownPartitions: [] }
+    const recovery = new Recovery({ world, history } as never, feeds as never)
+    recovery.disturbed()
+    for (const instance of [2, 3, 4]) {
+      world.nowMs += 1_000
+      history.note({ type: 'exited', isFailure, text: 'exited' })
+      history.observe({ type: 'joining', request: instance }, { instance })
+    }
+    return recovery.isComplete
+  }
+  t.equal(isComplete(END, false), true)
+  t.equal(isComplete(END - 1, false), false, 'with input left')
+  t.equal(isComplete(END, true), false, 'after a failure')
+})

@@ -173,7 +173,14 @@ export class Recovery {
     const { history } = this.#context
     const atMs = Math.max(mark.atMs, history.joins.at(-1) ?? 0)
     if (reads.lastNewAtMs > atMs) return true
-    return reads.next >= endOffset && this.#isIdle({ atMs }) && this.#asksForRecords
+    if (reads.next < endOffset) return false
+    return (this.#isIdle({ atMs }) && this.#asksForRecords) || this.#hasEndedIdle(mark)
+  }
+
+  /** A job exits with 0 when it is idle. Each restart joins again, so no process of it may ever be seen to idle. */
+  #hasEndedIdle({ atMs }: Mark): boolean {
+    const exit = this.#context.history.events.findLast(({ type }) => type === 'exited')
+    return exit?.type === 'exited' && !exit.isFailure && exit.atMs > atMs
   }
 
   /** While the feed waits, only this tells an idle consumer from one that its start or join has stopped. */

@@ -168,6 +168,11 @@ export class Feeds {
     return this.#isEnded
   }
 
+  /** Each feed has made its `count` of records. */
+  get isUsedUp(): boolean {
+    return this.#states.every(({ feed, made }) => made >= (feed.count ?? Infinity))
+  }
+
   /** The user has asked for duplicates with `every`. */
   get hasDuplicates(): boolean {
     return this.#states.some(({ feed }) => feed.every?.duplicate !== undefined)

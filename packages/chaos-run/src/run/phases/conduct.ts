@@ -44,7 +44,10 @@ async function perform(run: Run, phase: Phase): Promise<PhaseEnd> {
   }
   const stuckMs = await atMoment(run, phase.name, phase.at)
   if (run.isDecided()) return { type: 'decided' }
-  return stuckMs === undefined ? DONE : { type: 'stuck', sinceMs: stuckMs }
+  if (stuckMs === undefined) return DONE
+  return run.applications.isOutOfInput
+    ? { type: 'out-of-input' }
+    : { type: 'stuck', sinceMs: stuckMs }
 }
 
 async function start(run: Run): Promise<PhaseEnd> {

@@ -51,6 +51,7 @@ export function whyEnded(
   policy: Policy,
   plan: Plan,
 ): string {
+  if (end?.type === 'out-of-input') return ': the feeds had no records left; raise their count'
   if (end?.type === 'stuck')
     return `: the application took too long to resume after the fault at ${seconds(end.sinceMs)}; give it more time: --within ${longerWithin({ plan })}${seeOutput(policy)}`
   return exit === undefined ? '' : `: the application ${exit}`

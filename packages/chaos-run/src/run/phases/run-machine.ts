@@ -31,6 +31,8 @@ export type EarlyEnd =
   | { readonly type: 'planned'; readonly doubts: readonly Doubt[] }
   /** No further fault can change the verdict. */
   | { readonly type: 'decided' }
+  /** The feeds have written their `count` of records, and a fault waits for more. */
+  | { readonly type: 'out-of-input' }
   /** The application has not resumed since the fault at this time. */
   | { readonly type: 'stuck'; readonly sinceMs: number }
 

@@ -78,7 +78,9 @@ export async function atMoment(
   if (run.isDecided() || world.signal.aborted) return stuckMs
   if (stuckMs !== undefined)
     world.noticed?.(
-      `the application has not resumed since ${seconds(stuckMs)}, so the faults end here`,
+      run.applications.isOutOfInput
+        ? 'the feeds have no records left, so the faults end here'
+        : `the application has not resumed since ${seconds(stuckMs)}, so the faults end here`,
     )
   else if (phase === 'recover') tellIfMissed(run, battery, moment)
   return stuckMs

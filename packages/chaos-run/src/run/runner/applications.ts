@@ -72,6 +72,15 @@ export class Applications {
     )
   }
 
+  /** They have finished all the input that the feeds are ever going to give. */
+  get isOutOfInput(): boolean {
+    const fed = this.runners.filter(({ feeds }) => feeds.topics.length > 0)
+    const isUsedUp = fed.length > 0 && fed.every(({ feeds }) => feeds.isUsedUp)
+    return (
+      isUsedUp && !this.runners.some(({ requests }) => requests.isUsed) && this.hasFinishedInput
+    )
+  }
+
   /** The kinds of records in the feeds. One input is a record of each feed, so the n-th kinds of all are one. */
   get kindNames(): readonly string[] {
     const all = this.runners.flatMap(({ feeds }) => feeds.kinds).filter((kinds) => kinds[1])
