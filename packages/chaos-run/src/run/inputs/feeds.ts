@@ -418,6 +418,12 @@ export class Feeds {
     for (const writer of this.#writers.values()) void writer.flush()
   }
 
+  /** The records for the partition that is kept empty are never written. */
+  discardHeldBack(): void {
+    for (const { place, records } of this.#writers.values())
+      if (this.#isHeldBack(place)) records.length = 0
+  }
+
   /** No further records become due. */
   end(): void {
     this.#isEnded = true

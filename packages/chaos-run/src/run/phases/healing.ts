@@ -34,6 +34,8 @@ export async function heal(run: Run): Promise<PhaseEnd> {
   const { runners } = applications
   const { earlyEnd } = run.machine
   const isAtWork = earlyEnd?.type !== 'unjudgeable' && earlyEnd?.type !== 'planned'
+  // Nothing waits for their output now, and inputs without one would change what the plan has shown.
+  if (earlyEnd?.type === 'planned') for (const { feeds } of runners) feeds.discardHeldBack()
   for (const { feeds } of runners) feeds.end()
   // What an application lost just before it finished shows only when the fault has had its effect.
   const restMs = applications.exit?.isFailure === false ? (run.last.endMs ?? 0) - world.nowMs : 0
