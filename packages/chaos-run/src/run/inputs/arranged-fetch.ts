@@ -8,7 +8,7 @@ import { committedOf } from '../faults/recovery.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
 import type { FedPartition } from './feeds.ts'
 
-/** For earlier records to be fetched, and again for the work on them, whose end a timer's commit would show too late. */
+/** For earlier records to be fetched, and again for their work, whose end a timer's commit would show too late. */
 const DRAIN_MS = 500
 /** For records to be stored and fetched: far less than the usual timeouts of a fetch. */
 const ROUND_MS = 2_000
