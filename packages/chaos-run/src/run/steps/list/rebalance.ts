@@ -8,7 +8,6 @@ export const rebalance: BatteryStep = {
   summary: 'The application is paused for 2 s, while a member joins and leaves its group.',
   needs: [],
   usualSeconds: 6,
-  patterns: ['batch'],
   danger: amidTraffic('the application was paused'),
   moments(subject) {
     const storm = { ...own(subject, 'rebalance-storm', { gapMs: 10_000 }), for: 1_000 }
