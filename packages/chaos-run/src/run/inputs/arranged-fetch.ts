@@ -142,6 +142,9 @@ export class ArrangedFetch {
     history.tap.fetches.hold(this.#topics)
     if (isFirst) await this.#store(signal)
     const { held } = history.tap.fetches
+    // An application that is blocked, as by a lease after its restart, fetches only when it goes on.
+    if (this.#isFed && this.#waiting[0])
+      await waits.until(() => held.length > 0, applications.times.patienceMs, signal)
     let last = { count: 0, atMs: world.nowMs }
     const isComplete = (): boolean => {
       if (held.length > last.count) last = { count: held.length, atMs: world.nowMs }
