@@ -64,6 +64,9 @@ export const COMMIT_OLDEST =
 const COMMIT_NEXT =
   'the committed offset is that of the last processed record, which therefore comes again; commit that offset plus 1'
 
+const RESUME_AT_COMMIT =
+  'the record was fetched again although its offset was committed; resume from the committed offset after an error or a start'
+
 const SWALLOWED_CALL =
   'the record got no output while a service failed; do not swallow the error of that call: repeat the call until it succeeds, or stop before the commit'
 
@@ -404,6 +407,15 @@ export function explainDuplicated(
     return told('offsets-outside', [...(atMs === undefined ? [] : [{ atMs, text }]), ...ends])
   }
   const joinMs = history.joins.findLast((each) => each >= (fetches[0]?.atMs ?? 0) && each <= toMs)
+  // No transaction keeps a consumer from going back behind its commit.
+  if (
+    passing &&
+    made?.errorCode === 0 &&
+    again !== undefined &&
+    passing.atMs < again.atMs &&
+    joinMs === undefined
+  )
+    return told('no-transaction', [passing, ...(ends.length > 0 ? ends : acting)], RESUME_AT_COMMIT)
   if (ends.length > 0 || joinMs === undefined)
     return told('no-transaction', ends.length > 0 ? ends : acting)
   if (tooLow) return told('no-revoke-commit', tooLow, COMMIT_NEXT)

@@ -48,3 +48,22 @@ t.test('idempotence is advised with the acks that it needs', async (t) => {
     'set enable.idempotence=true, together with acks=all',
   ])
 })
+
+t.test(
+  'output that is doubled behind a commit is not put down to a missing transaction',
+  async (t) => {
+    const expect = [{ from: 'in', to: 'out', delivery: 'exactly-once' }] as const
+    const { evidence } = modelRun({ time: '2s', expect }, (it) => {
+      it.send('out')
+      it.commit()
+      it.spend(10)
+      return it.n === 5 && it.delivery === 1 ? 'rewind' : undefined
+    })
+    for (const commit of evidence.history.reads.flatMap(({ commits }) => commits))
+      commit.errorCode = 0
+    const doubled = reportOf({ ...evidence }).findings.find(
+      (it) => it.check === 'output-duplicated',
+    )
+    t.match(doubled?.remedy, /although its offset was committed; resume from the committed offset/)
+  },
+)

@@ -153,7 +153,7 @@ export const HARNESS_MUTANTS: readonly HarnessMutant[] = [
   },
   {
     summary: 'a finding about a log of deliveries does not say how to leave it out',
-    edits: [edit('report/report', '{ ignoreTables, excuse }', '{}')],
+    edits: [edit('report/table-advice', ', ignoreTables: advice.names, excuse }', ' }')],
     shape: 'tables=log side=shop_consumerlog',
     step: 'redelivery',
     mistake: 'false violation',
