@@ -408,6 +408,8 @@ export function explainDuplicated(
   }
   const joinMs = history.joins.findLast((each) => each >= (fetches[0]?.atMs ?? 0) && each <= toMs)
   // No transaction keeps a consumer from going back behind its commit.
+  const reset = resetOf(evidence, input, again)
+  if (reset?.remedy) return told('no-transaction', reset.steps, reset.remedy)
   if (
     passing &&
     made?.errorCode === 0 &&
