@@ -5,13 +5,22 @@ import type { OffsetRange } from './reads.ts'
 /** The records of one partition in a fetch response, and the instance that gets them. */
 export interface Delivery extends TopicPartition, OffsetRange, Pick<Origin, 'instance'> {}
 
+interface Kept {
+  readonly delivery: Delivery
+  readonly isOpen: () => boolean
+  readonly record: (isOpen: boolean) => void
+}
+
 /** The hold on the fetch responses of one application. */
 export class FetchGate {
-  /** What waits in the responses that are held. */
-  readonly held: Delivery[] = []
   #topics: readonly string[] = []
-  readonly #recorders: (() => void)[] = []
+  readonly #kept: Kept[] = []
   readonly #senders: (() => void)[] = []
+
+  /** What waits in the responses that are held. A client may have given up on one, and closed its connection. */
+  get held(): Delivery[] {
+    return this.#kept.filter(({ isOpen }) => isOpen()).map(({ delivery }) => delivery)
+  }
 
   /** Holds each response with records of these topics, until `release`. */
   hold(topics: readonly string[]): void {
@@ -24,9 +33,8 @@ export class FetchGate {
   }
 
   /** `record` enters the delivery in the history, once its response leaves. */
-  keep(delivery: Delivery, record: () => void): void {
-    this.held.push(delivery)
-    this.#recorders.push(record)
+  keep(delivery: Delivery, isOpen: Kept['isOpen'], record: Kept['record']): void {
+    this.#kept.push({ delivery, isOpen, record })
   }
 
   /** `send` writes what a connection has kept. */
@@ -37,7 +45,8 @@ export class FetchGate {
   /** No work lies between two writes, or the application would poll the first response alone. */
   release(): void {
     this.#topics = []
-    this.held.length = 0
-    for (const call of [...this.#recorders.splice(0), ...this.#senders.splice(0)]) call()
+    const senders = this.#senders.splice(0)
+    for (const { record, isOpen } of this.#kept.splice(0)) record(isOpen())
+    for (const send of senders) send()
   }
 }

@@ -140,10 +140,14 @@ export class WireTap {
       isHolding ||= event.type === 'fetched' && this.fetches.holds(event.topic)
       if (event.type !== 'fetched' || !isHolding) return record(event)
       const { topic, partition, from, to } = event
-      this.fetches.keep({ topic, partition, from, to, instance: originOf().instance }, () => {
-        isHolding = false
-        if (state.closedBy === undefined) record(event)
-      })
+      this.fetches.keep(
+        { topic, partition, from, to, instance: originOf().instance },
+        () => state.closedBy === undefined,
+        (isOpen) => {
+          isHolding = false
+          if (isOpen) record(event)
+        },
+      )
     }
     const shared = {
       broker,

@@ -133,8 +133,9 @@ async function withRegistry(
   const flags: Session['flags'] = command.opts()
   const globals = globalsOf(flags)
   const url = textOf(flags['schemaRegistry'])
-  const isOwnLogin = command.getOptionValueSource('user') === 'cli'
-  let connection = await findRegistry(io, globals, url, { isOwnLogin })
+  const isTyped = (option: string): boolean => command.getOptionValueSource(option) === 'cli'
+  const own = { login: isTyped('user'), ca: isTyped('tlsCa') }
+  let connection = await findRegistry(io, globals, url, own)
   // A file in the environment that names no registry is meant for the other commands.
   if (command.getOptionValueSource('commandConfig') === 'env')
     connection ??= await findRegistry(io, globalsOf({ ...flags, commandConfig: undefined }), url)

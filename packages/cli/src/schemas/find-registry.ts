@@ -24,13 +24,13 @@ const PROBE_MS = 5_000
 /**
  * The registry at `url`; or else that of the client properties, of the cluster that `--name` names, of
  * SCHEMA_REGISTRY_URL, or of the running cluster. With `-b`, the running cluster is not the one that is meant.
- * Undefined if there is none. `isOwnLogin` says that the login of `globals` was typed for the registry.
+ * Undefined if there is none. `own` says what of `globals` was typed for the registry, and not for brokers.
  */
 export async function findRegistry(
   io: Io,
   globals: Globals,
   url: string | undefined,
-  { isOwnLogin = false }: { readonly isOwnLogin?: boolean } = {},
+  own: { readonly login?: boolean; readonly ca?: boolean } = {},
 ): Promise<RegistryConnection | undefined> {
   const typed = Object.fromEntries(globals.client.properties.map((it) => it.split(/=(.*)/s, 2)))
   const at = (
@@ -47,13 +47,16 @@ export async function findRegistry(
   }
   const named = await namedInProperties(io, globals)
   if (named !== undefined) {
-    const { username, password, ca } = at('', typed)
-    const login = { username, password, token: undefined }
-    // A login that may be meant for the brokers does not go to a registry that only a file names.
-    const access = isOwnLogin
-      ? { ...named.access, ...login }
-      : { ...(hasTypedUrl(globals) && login), ...named.access }
-    const found = await firstReachable(named.urls.map((url) => ({ url, ca, ...access })))
+    const login = { username: typed['sasl.username'], password: typed['sasl.password'] }
+    const isTyped = hasTypedUrl(globals)
+    // What may be meant for the brokers does not go to a registry that only a file names.
+    const access = {
+      ...(isTyped && at('', typed)),
+      ...named.access,
+      ...(own.login && { ...login, token: undefined }),
+      ...(own.ca && { ca: at('', typed).ca }),
+    }
+    const found = await firstReachable(named.urls.map((url) => ({ ...access, url })))
     await announceDeletion(io, { address: found.url })
     return found
   }
@@ -68,17 +71,17 @@ export async function findRegistry(
   // The ids in another cluster's records mean other schemas.
   if (globals.name === undefined && mayNameOtherBrokers(globals)) return undefined
   const run = await (globals.name === undefined ? findUnnamed(io) : expectRunning(io, globals.name))
-  const own = run?.schemaRegistry
-  if (run === undefined || own === undefined) return undefined
+  const ofRun = run?.schemaRegistry
+  if (run === undefined || ofRun === undefined) return undefined
   const brokers = globals.name === undefined ? brokersVariable(io.env) : undefined
   await announceDeletion(
     io,
     brokers === undefined
-      ? { name: run.name, address: own.url }
+      ? { name: run.name, address: ofRun.url }
       : { address: run.bootstrapServers, variable: brokers },
   )
-  if (!globals.client.sasl) return own
-  return { ...own, ...at(own.url, typed), token: undefined }
+  if (!globals.client.sasl) return ofRun
+  return { ...ofRun, ...at(ofRun.url, typed), token: undefined }
 }
 
 function hasTypedUrl({ client }: Globals): boolean {

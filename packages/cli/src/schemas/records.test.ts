@@ -56,6 +56,8 @@ t.test(
     const ofBrokers = ['security.protocol=PLAINTEXT', 'sasl.username=a', 'sasl.password=b']
     await consume('by-properties', '--decode', ...file, ...ofBrokers.flatMap((it) => ['-X', it]))
     t.strictSame([...logins], [undefined], "the brokers' password stays with them")
+    const authority = ['-X', 'security.protocol=PLAINTEXT', '-X', 'ssl.ca.location=probe']
+    t.match(await consume('by-properties', '--decode', ...file, ...authority), { code: 0 })
     for (const words of [file, typed])
       t.match(await consume('by-properties', '--decode', '-f', '%v', ...words), {
         stdout: '{"total":7}',

@@ -78,14 +78,14 @@ for (const [shape, changed, untried] of [
     t.same([report.verdict, report.untried], ['passed', untried])
   })
 
-t.test('a trial that misses its pattern has three attempts, and is no pass', async (t) => {
+/** From the step `from` on, all records go to one partition. */
+function narrowFrom(from: string): Pick<ShapeOptions, 'told' | 'shown'> {
   let isNarrow = false
   const keyInFirstPartition = (key: string): string =>
     partitionOfKey(Buffer.from(key), 3) === 0 ? key : keyInFirstPartition(`${key}x`)
-  const { report } = await run('bug=none', {
-    changed: (request) => ({ ...withFeed({ values: VALUES })(request), battery: 'quick' }),
+  return {
     told: (_, event) => {
-      if (event.type === 'step') isNarrow = event.name === 'deployment'
+      if (event.type === 'step') isNarrow = event.name === from
     },
     shown: {
       feedMaker: async (feed) => (n) =>
@@ -93,12 +93,40 @@ t.test('a trial that misses its pattern has three attempts, and is no pass', asy
           isNarrow ? { ...it, key: keyInFirstPartition(it.key) } : it,
         ),
     },
+  }
+}
+
+t.test('a trial that misses its pattern has three attempts, and is no pass', async (t) => {
+  const { report } = await run('bug=none', {
+    changed: (request) => ({ ...withFeed({ values: VALUES })(request), battery: 'quick' }),
+    ...narrowFrom('deployment'),
   })
   t.same(
     [report.verdict, report.inconclusive[0]],
     ['inconclusive', `a deployment showed nothing: it never met ${PARTITIONS}`],
   )
   t.equal(report.spans.filter(({ label }) => /SIGTERM|deployment/.test(label)).length, 3)
+})
+
+t.test('an application does not rule out a pattern that was never stored for it', async (t) => {
+  const step = 'crash-after-commit'
+  const changed = withFeed({ values: VALUES })
+  const { report } = await run('bug=commits-all', { step, changed, ...narrowFrom(step) })
+  t.equal(report.verdict, 'inconclusive')
+})
+
+t.test('topics of one partition each give several partitions together', async (t) => {
+  const topics = ['orders', 'refunds'].map((name) => ({ name, partitions: 1 }))
+  const options = { step: 'crash-after-commit', changed: having({ topics }) }
+  const { report } = await run('topics=2', options)
+  t.same([report.verdict, report.untried], ['passed', []])
+})
+
+t.test('a slow service with many keys passes', async (t) => {
+  const { report } = await run('slowness=50 work=single', {
+    changed: (request) => ({ ...withFeed({ keys: 200, values: VALUES })(request), battery: 'quick' }),
+  })
+  t.same([report.verdict, report.inconclusive], ['passed', []])
 })
 
 t.test('a batch has several records of a key, also if the feed has many keys', async (t) => {

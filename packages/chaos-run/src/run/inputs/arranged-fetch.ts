@@ -23,6 +23,8 @@ export class ArrangedFetch {
   #topic: string | undefined
   /** What has left together, for each release of the attempt. */
   #released: (readonly Batch[])[] = []
+  /** The patterns that were stored for the application while it fetched, in this attempt. */
+  readonly #offered = new Set<Pattern>()
   /** The patterns that the application has got in any attempt. */
   readonly #seen = new Set<string>()
   /** Those that it has not fetched in any attempt of a trial. Later trials do not wait for them. */
@@ -55,6 +57,7 @@ export class ArrangedFetch {
   want(patterns: readonly Pattern[], topic: string | undefined): void {
     this.#topic = topic
     this.#released = []
+    this.#offered.clear()
     const { feeds } = this.#runner
     const repeatsKeys = this.#topics.some((each) => feeds.keyCycleOf(each) !== undefined)
     this.#wanted = this.inputs[0] ? patterns.filter((it) => it !== 'key' || repeatsKeys) : []
@@ -68,7 +71,7 @@ export class ArrangedFetch {
     const outcomeOf = (pattern: Pattern): PatternOutcome => {
       if (this.#released.some((batches) => hasPattern(pattern, batches.filter(isHit))))
         return { state: 'met' }
-      if (isLast && this.#released[0] && !this.#seen.has(this.#nameOf(pattern)))
+      if (isLast && this.#offered.has(pattern) && !this.#seen.has(this.#nameOf(pattern)))
         this.#unfetched.add(this.#nameOf(pattern))
       const reason = this.#whyRuledOut(pattern)
       return reason === undefined ? { state: 'missed' } : { state: 'ruled-out', reason }
@@ -127,8 +130,12 @@ export class ArrangedFetch {
     if (this.#resumeInput === undefined) return
     const { batches } = this
     this.#released.push(batches)
-    for (const pattern of this.#wanted)
+    const stored = batches[0] ? [...batches, ...this.#waiting] : []
+    for (const pattern of this.#wanted) {
       if (hasPattern(pattern, batches)) this.#seen.add(this.#nameOf(pattern))
+      // Nobody can store a pattern in a topic that an application fills.
+      if (!this.#isFed || hasPattern(pattern, stored)) this.#offered.add(pattern)
+    }
     this.#resumeInput()
     this.#resumeInput = undefined
     this.#runner.context.history.tap.fetches.release()
@@ -141,25 +148,26 @@ export class ArrangedFetch {
     if (this.#resumeInput === undefined) return
     history.tap.fetches.hold(this.#topics)
     if (isFirst) await this.#store(signal)
-    const { held } = history.tap.fetches
+    const { fetches } = history.tap
     // An application that is blocked, as by a lease after its restart, fetches only when it goes on.
     if (this.#isFed && this.#waiting[0])
-      await waits.until(() => held.length > 0, applications.times.patienceMs, signal)
+      await waits.until(() => fetches.held.length > 0, applications.times.patienceMs, signal)
     let last = { count: 0, atMs: world.nowMs }
     const isComplete = (): boolean => {
-      if (held.length > last.count) last = { count: held.length, atMs: world.nowMs }
+      const { held } = fetches
+      if (held.length !== last.count) last = { count: held.length, atMs: world.nowMs }
       const isQuiet = world.nowMs - last.atMs >= FURTHER_MS
       if (!held[0] || !(isQuiet || this.#waiting.length === 0)) return false
       return this.#hasAll(this.batches) || (isFirst && this.#hasAll(this.#waiting))
     }
     const isSpent = (): boolean =>
-      isFirst && this.#isFed && held.length > 0 && world.nowMs - last.atMs >= FURTHER_MS
+      isFirst && this.#isFed && fetches.held.length > 0 && world.nowMs - last.atMs >= FURTHER_MS
     await waits.until(() => isComplete() || isSpent(), applications.times.workMs(ROUND_MS), signal)
   }
 
   async #store(signal: AbortSignal): Promise<void> {
     const { applications, context } = this.#runner
-    applications.giveInput('batches')
+    applications.giveInput(this.#possible.includes('key') ? 'keys' : 'batches')
     await context.waits.until(() => applications.isFed, ROUND_MS, signal)
   }
 

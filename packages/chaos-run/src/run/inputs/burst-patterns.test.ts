@@ -14,7 +14,7 @@ function feedWith(params: object): Feed {
 
 const keysAfter = (feed: Feed, made: number): string[] =>
   Array.from(
-    { length: batchesSize(feed, made, 3, 1) },
+    { length: batchesSize(feed, made, 3, keyCycleOf(feed) ?? 1) },
     (_, at) => feedRecord(feed, made + at + 1, 0).key,
   )
 

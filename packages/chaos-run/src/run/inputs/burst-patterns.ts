@@ -13,14 +13,13 @@ export function keyCycleOf({ keys, perKey }: Feed): number | undefined {
   return keys === undefined ? perKey : keys <= KEYS_MAX ? keys + 1 : undefined
 }
 
-/** The records after step `made`, at least `least`, that repeat a key if the feed does, and make several batches. */
+/** The records after step `made`, at least `least`, that make several batches. */
 export function batchesSize(feed: Feed, made: number, partitions: number, least: number): number {
   const counts = new Map<number, number>()
   const hasBatches = (): boolean =>
     counts.size >= Math.min(2, partitions) && counts.values().every((count) => count > 1)
-  const leastSize = Math.max(least, keyCycleOf(feed) ?? 0)
   let size = 0
-  while (size < leastSize || (size < SPREAD_MAX && !hasBatches())) {
+  while (size < least || (size < SPREAD_MAX && !hasBatches())) {
     const key = Buffer.from(feedRecord(feed, made + ++size, 0).key)
     const partition = partitionOfKey(key, Math.max(1, partitions))
     counts.set(partition, (counts.get(partition) ?? 0) + 1)

@@ -28,6 +28,7 @@ const BURSTS = {
   baseline: { seconds: 7, min: 5, max: 20 },
   window: { seconds: 5, min: 3, max: 20 },
   batches: { seconds: 5, min: 3, max: 20 },
+  keys: { seconds: 5, min: 3, max: 20 },
   backlog: { seconds: 20, min: 5, max: 2_000 },
 }
 /** The share of a feed with `count` that the run without faults may use. */
@@ -357,17 +358,19 @@ export class Feeds {
         single: 1,
         window: 0,
         batches: 0,
+        keys: 0,
         backlog: 0,
       }[purpose]
       // Equal counts would not show which of the topics a total counts.
       const least = this.#sizeOf(state.feed, purpose) + (purpose === 'baseline' ? at : 0)
       const { topic } = state.feed
       // Records that another topic's trial would keep waiting need no pattern.
-      if (purpose === 'batches' && (this.#only ?? topic) !== topic) return 0
-      const usual =
-        purpose === 'batches'
-          ? batchesSize(state.feed, state.made, this.partitionCountOf(topic), least)
-          : least
+      const hasPatterns = purpose === 'batches' || purpose === 'keys'
+      if (hasPatterns && (this.#only ?? topic) !== topic) return 0
+      const cycle = purpose === 'keys' ? (keyCycleOf(state.feed) ?? 0) : 0
+      const usual = hasPatterns
+        ? batchesSize(state.feed, state.made, this.partitionCountOf(topic), Math.max(least, cycle))
+        : least
       const size = Math.min(usual, count === undefined ? Infinity : most)
       state.extra += size
       return size

@@ -41,10 +41,13 @@ export class PatternTrials {
 
   /** For each pattern that the trial of this moment has not met: its text, and what that means for a pass. */
   unmetAt(atMs: number): (TrialState & { readonly pattern: string })[] {
-    const all = [...(this.#outcomes.get(atMs)?.values() ?? [])].flatMap((each) => [...each])
+    const byTopic = this.#outcomes.get(atMs)
+    const all = [...(byTopic?.values() ?? [])].flatMap((each) => [...each])
     return all.flatMap(([name, outcome]): (TrialState & { pattern: string })[] => {
       const pattern = PATTERNS[name]
       if (outcome.state === 'ruled-out') {
+        // The topics have met together what one of them rules out.
+        if (byTopic?.get(undefined)?.get(name)?.state === 'met') return []
         const { reason } = outcome
         return [{ pattern, state: 'inapplicable', reason, gap: `${pattern}, since ${reason}` }]
       }

@@ -155,7 +155,7 @@ export class Applications {
   }
 
   /** Each workload makes one input at once, or a burst of them. */
-  giveInput(size: 'single' | 'window' | 'batches'): void {
+  giveInput(size: 'single' | 'window' | 'batches' | 'keys'): void {
     const { feeds, requests } = this.runners[0] ?? {}
     feeds?.burst(size)
     requests?.burst(size === 'single' ? 1 : Math.ceil(requests.share * REQUESTS_BURST))
