@@ -124,9 +124,13 @@ t.test('topics of one partition each give several partitions together', async (t
 
 t.test('a slow service with many keys passes', async (t) => {
   const { report } = await run('slowness=50 work=single', {
-    changed: (request) => ({ ...withFeed({ keys: 200, values: VALUES })(request), battery: 'quick' }),
+    changed: (request) => ({
+      ...withFeed({ keys: 200, values: VALUES })(request),
+      battery: 'quick',
+    }),
   })
   t.same([report.verdict, report.inconclusive], ['passed', []])
+  t.match(report.untried, [/^several records of one key .* the keys of orders are too many/])
 })
 
 t.test('a batch has several records of a key, also if the feed has many keys', async (t) => {

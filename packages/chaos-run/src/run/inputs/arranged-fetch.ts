@@ -6,6 +6,7 @@ import { partitionName } from '../../tap/events.ts'
 import type { Delivery } from '../../tap/fetch-gate.ts'
 import { committedOf } from '../faults/recovery.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
+import { fitsBurst } from './burst-patterns.ts'
 import type { FedPartition } from './feeds.ts'
 
 /** For earlier records to be fetched, and again for their work, whose end a timer's commit would show too late. */
@@ -224,6 +225,9 @@ export class ArrangedFetch {
     if (pattern === 'partitions' && count <= instances.slots)
       return `each instance reads one partition of ${topics}`
     if (this.#isFed && !feeds.canBurst && !requests.isUsed) return 'the feed has a count'
+    const cycle = Math.max(...this.#topics.map((each) => feeds.keyCycleOf(each) ?? 0))
+    if (pattern === 'key' && !fitsBurst(cycle, this.#runner.applications.times.spanMs))
+      return `the keys of ${topics} are too many for the time that one record takes`
     return this.#unfetched.has(this.#nameOf(pattern))
       ? `the application never fetched such records of ${topics} at once`
       : undefined

@@ -7,6 +7,13 @@ import { type Feed, feedRecord } from '../../facts/feed.ts'
 const SPREAD_MAX = 20
 /** A feed with more keys repeats none within a burst. */
 const KEYS_MAX = 200
+/** A longer backlog would keep the application from the records of the next trial. */
+const BURST_MS_MAX = 30_000
+
+/** Whether so many records can be fed at once to an application that takes `spanMs` for one. */
+export function fitsBurst(size: number, spanMs: number): boolean {
+  return size <= SPREAD_MAX || size * spanMs <= BURST_MS_MAX
+}
 
 /** How many records in a row it takes to repeat a key; undefined if the feed repeats none within a burst. */
 export function keyCycleOf({ keys, perKey }: Feed): number | undefined {
