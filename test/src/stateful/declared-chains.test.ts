@@ -275,7 +275,9 @@ story('the timer of a writer that is down is waited for', async (t, it) => {
     },
   })
   const job = await it.system.run(a)
-  await it.start(hourly([Orders, { topic: Checks, filledBy: a }], { window: { size: '2m' } }))
+  // The order below lies ahead of the clock.
+  const options = { window: { size: '2m' }, maxClockSkew: '1h' }
+  await it.start(hourly([Orders, { topic: Checks, filledBy: a }], options))
   await it.send(Refunds, [now])
   await it.pass(1)
   await job.close()
