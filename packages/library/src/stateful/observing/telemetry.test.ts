@@ -1,6 +1,7 @@
 // Spans and metrics, of the client and of entities, processors and workflows. The SDK starts after the cluster.
 import { readFileSync } from 'node:fs'
 import { Client, topic } from '@actorlog/client'
+import { RefusalError } from '@actorlog/runtime/actors'
 import { entity, processor, workflow } from '@actorlog/stateful-system'
 import { context, propagation, trace } from '@opentelemetry/api'
 import t from 'tap'
@@ -277,7 +278,7 @@ t.test('workflows count failed and held runs, and signals that nothing receives'
   const job = workflow('job', {
     partitions: 1,
     run() {
-      return this.id === 'held' ? new Promise(() => {}) : Promise.reject(new Error('no'))
+      return this.id === 'held' ? new Promise(() => {}) : Promise.reject(new RefusalError('no'))
     },
   })
   await using system = await processing.system()
