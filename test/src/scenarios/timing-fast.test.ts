@@ -380,7 +380,9 @@ async function msUntilEmpty(it: TimedCluster, config: Record<string, string>, ag
   const name = `topic-${it.now()}`
   await it.settled(admin.createTopics({ name, partitions: 1, config }))
   const timestamp = new Date(1_577_836_800_000 + it.now() - ageMs)
-  await it.settled(it.client.producer().send(name, { value: 'a', timestamp }))
+  await it.settled(
+    it.client.producer({ allowExpiredTimestamps: true }).send(name, { value: 'a', timestamp }),
+  )
   return await it.msUntil(async () => {
     const [found] = await admin.listOffsets([{ topic: name, partition: 0 }], 'earliest')
     return found?.offset === 1n
