@@ -325,7 +325,7 @@ export function reportLines(
       report.verdict === 'planned' ? [] : tableLines(report),
     ]),
     ...(report.verdict === 'passed' ? report.untried : []).map((each) => `not tried: ${each}`),
-    ...uncheckedLimits(report).map((each) => `not checked: ${each}`),
+    ...limitLines(report),
     ...scenarioLines(report.scenario).slice(1),
     verdictLine(report),
   ]
@@ -334,6 +334,11 @@ export function reportLines(
 /** What a run does not claim, besides the outputs that it has not checked and the failures that it has not tried. */
 export function uncheckedLimits({ unchecked, untried }: ApplicationReport): string[] {
   return unchecked.filter((each) => !untried.includes(each))
+}
+
+/** One line for each of `uncheckedLimits`. */
+export function limitLines(report: ApplicationReport): string[] {
+  return uncheckedLimits(report).map((each) => `not checked: ${each}`)
 }
 
 function tableLines(report: ApplicationReport): string[] {

@@ -8,10 +8,10 @@ import {
   type CommandWith,
   finalPlanLines,
   groupLines,
+  limitLines,
   paragraphs,
   scenarioLines,
   type TextOptions,
-  uncheckedLimits,
   verdictLine,
 } from './report-text.ts'
 
@@ -105,8 +105,4 @@ function withoutMiddle<Item>(
 function bare(finding: ApplicationFinding): ApplicationFinding {
   const { record: _, output: __, waited: ___, ...rest } = finding
   return { ...rest, story: [] }
-}
-
-function limitLines(report: ApplicationReport): string[] {
-  return uncheckedLimits(report).map((each) => `not checked: ${each}`)
 }
