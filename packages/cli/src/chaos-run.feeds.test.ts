@@ -1,4 +1,4 @@
-// Which topics `chaos run` feeds beside those that the user has named.
+// When the user names a feed, `chaos run` makes up records only for topics that the application leaves unwritten.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'

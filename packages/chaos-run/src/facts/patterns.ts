@@ -1,4 +1,4 @@
-// The patterns in its input without which some bugs of an application cannot show.
+// The patterns in an application's input that some bugs need in order to show.
 
 import type { Delivery } from '../tap/fetch-gate.ts'
 
@@ -13,7 +13,7 @@ export type Pattern = keyof typeof PATTERNS
 
 /** Records that an application gets at once. */
 export interface Batch extends Delivery {
-  /** Two of them have the same key. */
+  /** Two of the records have the same key. */
   readonly repeatsKey: boolean
 }
 

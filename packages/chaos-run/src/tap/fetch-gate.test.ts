@@ -1,4 +1,4 @@
-// A held response counts only while the application can still get it.
+// A held fetch response counts only while its connection is open.
 import t from 'tap'
 import { FetchGate } from './fetch-gate.ts'
 

@@ -78,7 +78,7 @@ for (const [shape, changed, untried] of [
     t.same([report.verdict, report.untried], ['passed', untried])
   })
 
-/** From the step `from` on, all records go to one partition. */
+/** Sends all records to one partition during the step that `from` names. */
 function narrowFrom(from: string): Pick<ShapeOptions, 'told' | 'shown'> {
   let isNarrow = false
   const keyInFirstPartition = (key: string): string =>

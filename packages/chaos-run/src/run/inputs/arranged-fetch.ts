@@ -24,11 +24,11 @@ export class ArrangedFetch {
   #topic: string | undefined
   /** What has left together, for each release of the attempt. */
   #released: (readonly Batch[])[] = []
-  /** The patterns that were stored for the application while it fetched, in this attempt. */
+  /** The patterns that the topics held in this attempt, while the application was fetching. */
   readonly #offered = new Set<Pattern>()
   /** The patterns that the application has got in any attempt. */
   readonly #seen = new Set<string>()
-  /** Those that it has not fetched in any attempt of a trial. Later trials do not wait for them. */
+  /** The patterns that the application missed in all attempts of a trial. Later trials skip these patterns. */
   readonly #unfetched = new Set<string>()
   /** Defined while responses are held. */
   #resumeInput: (() => void) | undefined
@@ -37,7 +37,7 @@ export class ArrangedFetch {
     this.#runner = runner
   }
 
-  /** Whether the attempt needs a pattern that can be made. */
+  /** Whether the current attempt at a fault needs a pattern that is not ruled out. */
   get isWanted(): boolean {
     return this.#possible.length > 0
   }
@@ -93,7 +93,7 @@ export class ArrangedFetch {
     if (this.#possible.includes('key')) feeds.finishKeys()
     await waits.until(() => applications.isFed && this.inputs.every(isFetched), drainMs, signal)
     await this.#gather(signal, true)
-    // A waiting fetch returns with the first records that its broker gets. The next fetch finds all the others.
+    // A broker answers a waiting fetch at the first new record, so only the next fetch has the whole burst.
     if (!this.#hasAll(this.batches)) {
       if (!this.#hasAll(this.#waiting)) await this.#store(signal)
       history.tap.fetches.release()

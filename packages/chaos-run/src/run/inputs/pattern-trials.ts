@@ -6,7 +6,7 @@ import type { TrialState } from '../../facts/trials.ts'
 import { TRIES } from '../faults/aim.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
 
-/** The patterns of one application's trials. */
+/** Records which input patterns each trial of one application has met, missed or ruled out. */
 export class PatternTrials {
   readonly #runner: ApplicationRunner
   /** By the time of a moment, and by the topic that its attempts were aimed at. */

@@ -72,7 +72,7 @@ export class Applications {
     )
   }
 
-  /** They have finished all the input that the feeds are ever going to give. */
+  /** Whether each feed has reached its `count`, and the applications have finished all that input. */
   get isOutOfInput(): boolean {
     const fed = this.runners.filter(({ feeds }) => feeds.topics.length > 0)
     const isUsedUp = fed.length > 0 && fed.every(({ feeds }) => feeds.isUsedUp)
