@@ -12,8 +12,13 @@ export const DEFAULT_SUPERVISION: Supervision = { onFailure: 'restart' }
 
 /** The recent failures of one actor. */
 export class FailureHistory {
-  #count = 0
+  #count: number
   #startedAt: Millis = 0
+
+  /** `count` continues a history that another thread has begun. */
+  constructor(count = 0) {
+    this.#count = count
+  }
 
   /** Failures since the last quiet period. */
   get count(): number {

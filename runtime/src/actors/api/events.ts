@@ -31,9 +31,9 @@ export type ActorEvent =
   | {
       /** What happened. */
       readonly type: 'deadLetter'
-      /** The name of the actor's definition. */
+      /** The name of the actor's definition, or of a broadcast whose message was on its way to a thread that died. */
       readonly name: string
-      /** The id of the actor. */
+      /** The id of the actor, or the key of that broadcast. */
       readonly id: string
       /** The name of the message that was not handled. */
       readonly message: string
@@ -105,7 +105,7 @@ export type ActorEvent =
       readonly worker: number
       /** Why it happened. */
       readonly reason: string
-      /** How many actors and members of pools the system had spawned there. Their states in memory are lost. */
+      /** How many actors it had, without the children of its own actors. Their states in memory are lost. */
       readonly actors: number
       /** How many messages that its actors had sent were unfinished. They may be lost. */
       readonly unfinished: number

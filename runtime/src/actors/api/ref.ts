@@ -51,7 +51,7 @@ export type Tells<Messages> = {
 }
 
 /** The address of an actor or a pool. It can be sent in messages, and compared with `===`. */
-export interface Ref<Messages = AnyMessages> {
+export interface Ref<Messages = AnyMessages> extends AsyncDisposable {
   /** The name of the definition. */
   readonly name: string
   /** The id of the actor or pool. */
@@ -62,4 +62,6 @@ export interface Ref<Messages = AnyMessages> {
   readonly ask: 0 extends 1 & Messages ? AnyMessages : Asks<Messages>
   /** Asks with limits: `ref.with({ timeout: '1s', signal }).ask.get()`. */
   with(options: AskOptions): Pick<Ref<Messages>, 'ask'>
+  /** Stops a spawned actor or a pool at the end of an `await using` block. An actor by key lives on. */
+  [Symbol.asyncDispose](): Promise<void>
 }

@@ -3,11 +3,13 @@
 /** Why an actor has stopped, or why its instance ends before a restart. */
 export interface StopReason {
   /**
-   * 'stopped': it was told to stop. 'closed': the system closes. 'killed': its stop has timed out. 'failed': it has
-   * thrown, or a child has escalated. 'unknown': it had stopped before it was watched.
+   * 'stopped': it was told to stop. 'idle': its `idleTimeout` has passed. 'closed': the system closes. 'killed': its
+   * stop has timed out. 'failed': it has thrown, or a child has escalated. 'unknown': it was not running when it was
+   * watched.
    */
   readonly type:
     | 'stopped'
+    | 'idle'
     | 'closed'
     | 'killed'
     | 'failed'

@@ -88,6 +88,16 @@ export interface PoolView extends DefinitionView {
   readonly id: string
 }
 
+/** One broadcast, with all its keys. */
+export interface BroadcastView {
+  /** The name of the broadcast. */
+  readonly name: string
+  /** How many subscriptions it has. An actor has one for each key. */
+  readonly subscriptions: number
+  /** How many messages were published. The count of a thread begins anew when that thread has died. */
+  readonly published: number
+}
+
 /** One actor, or a member of a pool. */
 export interface ActorView extends Counts {
   /** Identifies it for `inspectActor()` and for the option `parent`. Children of two parents may share an id. */
@@ -102,6 +112,10 @@ export interface ActorView extends Counts {
   readonly parent?: Pick<ActorView, 'key' | 'name' | 'id'>
   /** Present if it runs a partition of entities, a processor or a workflow. Its id is then the partition's number. */
   readonly isPartition?: true
+  /** Present for an actor by key. Its id is that key. */
+  readonly isByKey?: true
+  /** How many subscriptions to broadcasts it has. Absent for none. */
+  readonly subscriptions?: number
   /** How many children it has. */
   readonly children: number
   /** 'restarting' is the pause after a failure. */
@@ -132,6 +146,8 @@ export interface SystemView {
   readonly definitions: readonly DefinitionView[]
   /** By name and id. */
   readonly pools: readonly PoolView[]
+  /** By name. */
+  readonly broadcasts: readonly BroadcastView[]
   /** The top actors. */
   readonly actors: readonly ActorView[]
   /**

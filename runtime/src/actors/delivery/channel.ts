@@ -50,6 +50,10 @@ export abstract class Channel<Args extends Packed = Packed> implements Outlet {
     return this.address.name
   }
 
+  get messages(): readonly string[] {
+    return this.address.messages
+  }
+
   get isAside(): boolean {
     return false
   }

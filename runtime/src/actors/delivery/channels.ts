@@ -63,6 +63,8 @@ export interface SendObserver {
   sent(definition: string): void
 }
 
+const WINDOWS_KEPT = 65_536
+
 /** The channels of one thread. */
 export class Channels {
   readonly owner: ChannelOwner
@@ -79,6 +81,8 @@ export class Channels {
   readonly freeQueues: FreeQueues = new FreeQueues()
   /** Undefined until the system closes. */
   observer: SendObserver | undefined
+  /** The subscribers of this thread with published messages that they have not finished. */
+  busySubscribers: (() => Unfinished[]) | undefined
   lastQueue = 0
   /** How many channels have messages in flight. */
   busy = 0
@@ -121,6 +125,10 @@ export class Channels {
     this.#windows[window] = undefined
     this.#freeWindows.push(window)
     this.busy--
+    // A burst to a million actors would otherwise leave both lists at that size.
+    if (this.busy > 0 || this.#windows.length < WINDOWS_KEPT) return
+    this.#windows.length = 1
+    this.#freeWindows.length = 0
   }
 
   windowAt(window: number): Window | undefined {
@@ -161,7 +169,8 @@ export class Channels {
 
   get unfinished(): Unfinished[] {
     const pools = [...this.pools.values()].filter(({ isBusy }) => isBusy)
-    return [...this.busyMailboxes, ...this.aside.values(), ...pools]
+    const subscribers = this.busySubscribers?.() ?? []
+    return [...this.busyMailboxes, ...this.aside.values(), ...pools, ...subscribers]
   }
 
   /** A message from before `markAccepted` has finished. */

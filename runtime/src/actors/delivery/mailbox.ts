@@ -12,8 +12,16 @@ export interface OwnMessage {
   /** Returns its handler when its turn has come, or undefined if it was canceled. */
   take(wasStashed: boolean): Handler | undefined
   readonly isTimer?: boolean
+  /** It does not keep its actor from being idle. */
+  readonly isBackground?: boolean
   /** The call of the stream. */
   readonly resumes?: HandlerCall
+}
+
+/** Published messages that follow each other in a mailbox. Each gets an envelope only at its turn. */
+export interface EnvelopeSeries {
+  readonly count: number
+  take(): Envelope
 }
 
 /** A message in a mailbox. */
@@ -36,6 +44,8 @@ export class Envelope {
   isAside = false
   /** The arguments of a stashed message. */
   values: unknown[] | undefined
+  /** If it is set, this envelope only keeps the place of those messages. */
+  series: EnvelopeSeries | undefined
   next: Envelope | undefined
 
   constructor(
@@ -81,10 +91,12 @@ export class Mailbox {
   shift(): Envelope | undefined {
     const { first } = this
     if (first === undefined) return undefined
+    const { series } = first
+    if (series !== undefined && series.count > 1) return series.take()
     this.first = first.next
     first.next = undefined
     if (this.first === undefined) this.last = undefined
-    return first
+    return series === undefined ? first : series.take()
   }
 
   findAsk(from: Peer, ask: number): Envelope | undefined {

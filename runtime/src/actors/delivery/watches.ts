@@ -62,6 +62,11 @@ export class Watches {
     }
   }
 
+  /** Whether the news of this key's end is still to come. */
+  has(key: string): boolean {
+    return this.#watches.has(key)
+  }
+
   restarted(
     key: string,
     type: StopReason['type'] | undefined,

@@ -6,7 +6,7 @@ import { ActorError } from '../../errors.ts'
 import type { AnyDefinition } from '../definitions/definition.ts'
 import { isExport, type Signature, signatureOf } from '../inference/index.ts'
 import type { Cell } from '../life/cell.ts'
-import type { Host, SpawnOrder } from '../life/host.ts'
+import type { Host, SpawnOrder, WantedDefinition } from '../life/host.ts'
 import { type Endpoint, MAIN } from '../thread/endpoint.ts'
 import { HandlerTimeout, withDeadline } from '../thread/handler-deadline.ts'
 import { packThrown, type Thrown, unpackThrown } from '../values/thrown.ts'
@@ -24,7 +24,7 @@ export class Importer {
   /** By name, the latest order whose definition was the export. */
   readonly #accepted = new Map<
     string,
-    { readonly order: SpawnOrder; readonly definition: AnyDefinition }
+    { readonly order: WantedDefinition; readonly definition: AnyDefinition }
   >()
   readonly #waiting = new Map<string, Cell[]>()
 
@@ -88,7 +88,7 @@ export class Importer {
   }
 
   /** The definition that the caller has given, and no other. */
-  loadGiven(order: SpawnOrder): AnyDefinition | Promise<AnyDefinition> {
+  loadGiven(order: WantedDefinition): AnyDefinition | Promise<AnyDefinition> {
     const known = this.#accepted.get(order.address.name)
     const isSame =
       known !== undefined &&
@@ -97,7 +97,22 @@ export class Importer {
     return isSame ? known.definition : this.#loadAndCompare(order)
   }
 
-  async #loadAndCompare(order: SpawnOrder): Promise<AnyDefinition> {
+  /**
+   * The same for an actor that the main thread has not spawned. If the import has failed, or may have ended this
+   * thread's previous start, the main thread first does what it does before a spawn.
+   */
+  loadUnlisted(wanted: WantedDefinition): AnyDefinition | Promise<AnyDefinition> {
+    const endpoint = this.#endpoint
+    const source = sourceOf(wanted)
+    const key = sourceKey(source)
+    const isSuspect = this.#loads.has(key) ? this.#rejected.has(key) : endpoint.fatalCalls
+    if (!isSuspect) return this.loadGiven(wanted)
+    return endpoint
+      .call(MAIN, source.name, 'retryImport', source)
+      .then(() => this.loadGiven(wanted))
+  }
+
+  async #loadAndCompare(order: WantedDefinition): Promise<AnyDefinition> {
     const definition = await this.loadInTime(sourceOf(order))
     const given: Signature | undefined = order.signature && JSON.parse(order.signature)
     if (isExport(given, signatureOf(definition))) {

@@ -1,6 +1,6 @@
 // What the threads of a system say to each other about the import of a definition.
 import { nameOfModule } from '../definitions/plain-module.ts'
-import type { SpawnOrder } from '../life/host.ts'
+import type { WantedDefinition } from '../life/host.ts'
 import type { Thrown } from '../values/thrown.ts'
 
 /** Where a thread finds a definition. */
@@ -21,7 +21,11 @@ export const SETTLE_MS = 500
 /** The `cause` with which a thread refuses a spawn if its module exports another definition than the given one. */
 export const OTHER_DEFINITION = 'actorlog.otherDefinition'
 
-export function sourceOf({ module = '', isPlainModule, address: { name } }: SpawnOrder): Source {
+export function sourceOf({
+  module = '',
+  isPlainModule,
+  address: { name },
+}: WantedDefinition): Source {
   return { module, name, isPlainModule }
 }
 

@@ -203,10 +203,10 @@ export class MessagesAside implements OpenCalls {
     for (const open of this.#open.values()) if (open instanceof StreamWriter) end(open)
   }
 
-  /** The actor handles no further message, and a child may wait for one of this thread's asks. */
-  endAsksOfOwnThread(): void {
-    const { peers, index } = this.owner.endpoint
-    for (const envelope of this.#asks.get(peers.at(index))?.values() ?? []) {
+  /** The actor handles no further message, and a child may wait for one of the chosen asks. */
+  endAsks(isChosen: (envelope: Envelope) => boolean): void {
+    const asks = this.#asks.values().flatMap((ofSender) => ofSender.values())
+    for (const envelope of asks.filter(isChosen)) {
       const open = this.#open.get(envelope)
       if (open === undefined) this.#dropStashed(envelope, STOPPED)
       else if (open instanceof StreamWriter || !open.isAtWork) end(open)
@@ -292,6 +292,7 @@ export class MessagesAside implements OpenCalls {
 
   #removed({ from, ask }: Envelope): void {
     this.#asks.get(from)?.delete(ask)
+    this.owner.noteActivity()
     if (this.#slowed.size > 0 && this.count < this.owner.parts.settings.stashCapacity)
       this.#releaseSenders()
   }

@@ -11,6 +11,8 @@ export interface CallOwner {
   readonly parts: { readonly key: string; readonly address: Address; readonly settings: Settings }
   readonly hasMissedTimer: boolean
   enqueue(envelope: Envelope): void
+  /** The idle time of an actor by key begins anew. */
+  noteActivity(): void
   /** Whether the running handler would get the very next turn of its thread. */
   mayKeepTurn(): boolean
   /** An error that no asker receives. */

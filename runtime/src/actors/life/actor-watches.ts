@@ -3,7 +3,7 @@ import type { Address } from '../api/address.ts'
 import { invalid } from '../api/options.ts'
 import type { Ref } from '../api/ref.ts'
 import type { StopReason } from '../api/stop-reason.ts'
-import { serialOf } from '../definitions/keys.ts'
+import { rootOf } from '../definitions/keys.ts'
 import type { HandlerCall } from '../delivery/handler-call.ts'
 import { Envelope, type Handler } from '../delivery/mailbox.ts'
 import { behindMessages, type Listener } from '../delivery/watches.ts'
@@ -37,7 +37,7 @@ export class ActorWatches {
     if (restarts && !isOver && !this.#restartCancels.has(ref)) this.#addForRestarts(ref, address)
     if (isOver || this.#cancels.has(ref)) return
     // A watcher that waits for its own turn to stop must not take the end of the system for a loss.
-    const isFamily = serialOf(address.targets[0]?.key ?? '') === serialOf(cell.parts.key)
+    const isFamily = rootOf(address.targets[0]?.key ?? '') === rootOf(cell.parts.key)
     const isNews = (): boolean => {
       if (this.#cancels.get(ref) !== cancel) return false
       this.remove(ref)

@@ -11,14 +11,16 @@ import {
   delayOf,
   invalid,
   millisOf,
-  type SpawnSettings,
   settingsOf,
 } from '../api/options.ts'
-import type { Ref } from '../api/ref.ts'
+import type { Ref, Tells } from '../api/ref.ts'
 import type { StopReason } from '../api/stop-reason.ts'
+import type { Broadcast } from '../definitions/broadcasts/broadcast.ts'
 import {
   type ActorContext,
+  type ActorDefinition,
   type AnyDefinition,
+  type ChildOptions,
   checkIdentity,
   type Deferred,
   type Timer,
@@ -30,10 +32,11 @@ import type { ServiceDefinition } from '../services/service.ts'
 import { MAIN } from '../thread/endpoint.ts'
 import { isThenable } from '../thread/handler-deadline.ts'
 import { type Packed, packReusable, unpack } from '../values/packed.ts'
+import type { ActorParts, Child } from './cell.ts'
 import type { Instance } from './instance.ts'
 import { MessageTimer } from './message-timer.ts'
 import * as onDemand from './on-demand.ts'
-import { finish, stopAfterMailbox } from './stopping.ts'
+import { killChild, stopAfterMailbox } from './stopping.ts'
 
 type Defer = (work: PromiseLike<unknown> | ((reply: Deferred<unknown>) => unknown)) => void
 
@@ -65,7 +68,8 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
   }
 
   get parent(): Ref | undefined {
-    return this.#instance.cell.parent?.ref
+    const { parent, order, endpoint } = this.#instance.cell
+    return order === undefined ? parent?.ref : endpoint.refs.refOf(order.parent)
   }
 
   get worker(): number {
@@ -134,15 +138,15 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
   spawn(
     definition: AnyDefinition,
     id: string,
-    options: SpawnSettings & { input?: unknown } = {},
+    options: ChildOptions & { input?: unknown } = {},
   ): Ref {
     checkIdentity(definition, id)
-    checkKeys(options, ['input', 'supervise', 'mailbox'], "A child's spawn()")
+    checkKeys(options, ['input', 'supervise', 'mailbox', 'worker'], "A child's spawn()")
     if (this.#instance.isOver) throw this.#instance.endedError()
     const parent = this.#instance.cell
     const { name, behavior } = definition
     const key = actorKey(parent.parts.key, name, id)
-    if (parent.host.actors.has(key)) {
+    if (parent.host.childAt(key) !== undefined) {
       const text = `${labelOf(parent.parts.address)} already has the child ${labelOf({ name, id })}.`
       throw new ActorError('ACTOR_NAME_TAKEN', text)
     }
@@ -161,13 +165,23 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
     ])
     if (address.isDurable) checkStoredValues([options.input], "'input'")
     const input = packReusable(options.input, endpoint.refs, 'input')
-    const child = parent.host.add(
-      { key, address, settings, input, decide: deciderOf(options) },
-      { parent },
-    )
-    child.start(definition)
-    this.#instance.undoLog?.undos.push(() => finish(child))
+    const parts = { key, address, settings, input, decide: deciderOf(options) }
+    const child = this.#addChild(definition, parts, options)
+    this.#instance.undoLog?.undos.push(() => killChild(child))
     return child.ref
+  }
+
+  #addChild(definition: AnyDefinition, parts: ActorParts, options: ChildOptions): Child {
+    const parent = this.#instance.cell
+    const { host, endpoint } = parent
+    if (options.worker !== undefined) {
+      const remote = host.openRemoteChildren()
+      const worker = remote.threadOf(this.#instance, definition, options)
+      if (worker !== endpoint.index) return remote.spawn(parent, definition, parts, worker)
+    }
+    const child = host.add(parts, { parent })
+    child.start(definition)
+    return child
   }
 
   child(definition: AnyDefinition, id: string): Ref | undefined {
@@ -175,7 +189,26 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
     // The children are those of a later instance by now.
     if (this.#instance.isOver) return undefined
     const { host, parts } = this.#instance.cell
-    return host.actors.get(actorKey(parts.key, definition.name, id))?.ref
+    return host.childAt(actorKey(parts.key, definition.name, id))?.ref
+  }
+
+  actor<Messages>(definition: ActorDefinition<Messages>, key: string): Ref<Messages> {
+    const { cell } = this.#instance
+    const ref = cell.host.actor(definition, key)
+    if (cell.isByKey && key === this.id && ref === cell.ref) cell.noteOwnRef()
+    return ref
+  }
+
+  publish<Messages>(broadcast: Broadcast<Messages>, key?: string): Tells<Messages> {
+    return this.#instance.cell.host.publish(broadcast, key)
+  }
+
+  subscribe(broadcast: Broadcast<unknown>, key = ''): void {
+    this.#instance.cell.host.openSubscriptions().subscribe(this.#instance, broadcast, key)
+  }
+
+  unsubscribe(broadcast: Broadcast<unknown>, key = ''): void {
+    this.#instance.cell.host.openSubscriptions().unsubscribe(this.#instance, broadcast, key)
   }
 
   async lookup(definition: AnyDefinition, id: string): Promise<Ref | undefined> {
@@ -186,7 +219,7 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
   }
 
   stop(ref?: Ref): void {
-    if (ref !== undefined) return this.#instance.cell.endpoint.refs.partsOf(ref).outlet.stop()
+    if (ref !== undefined) return this.#instance.cell.host.stop(ref)
     if (this.#instance.isOver) return
     this.#instance.cell.requestStop()
     stopAfterMailbox(this.#instance.cell)

@@ -33,7 +33,8 @@ export class Instance {
   /** Why it ends, once that is decided. */
   reason: StopReason | undefined
   watches: ActorWatches | undefined
-  #timers: Set<PendingTimer> | undefined
+  /** Each with whether it repeats. */
+  #timers: Map<PendingTimer, boolean> | undefined
   #controller: AbortController | undefined
   /** Set once `signal` has aborted for the end of the system. It serves the handlers that still run. */
   #lateController: AbortController | undefined
@@ -75,10 +76,15 @@ export class Instance {
     this.#controller?.abort(this.endedError())
   }
 
+  /** Whether it has a timer that fires once. */
+  get hasSingleTimer(): boolean {
+    return this.#timers?.values().some((repeats) => !repeats) === true
+  }
+
   /** Undefined if the instance has ended. */
-  startTimer(delayMs: Millis, due: () => void): PendingTimer | undefined {
+  startTimer(delayMs: Millis, due: () => void, repeats = false): PendingTimer | undefined {
     if (this.isOver) return undefined
-    this.#timers ??= new Set()
+    this.#timers ??= new Map()
     if (this.#timers.size === TIMERS_MAX)
       throw new ActorError(
         'ACTOR_OVERLOADED',
@@ -88,7 +94,7 @@ export class Instance {
       this.#timers?.delete(timer)
       due()
     })
-    this.#timers.add(timer)
+    this.#timers.set(timer, repeats)
     return timer
   }
 
@@ -104,7 +110,7 @@ export class Instance {
 
   /** Cancels what the instance has started. */
   end(): void {
-    for (const timer of this.#timers ?? []) this.cancelTimer(timer)
+    for (const timer of this.#timers?.keys() ?? []) this.cancelTimer(timer)
     this.watches?.end()
     this.#controller?.abort(this.endedError())
     this.#lateController?.abort(this.endedError())

@@ -35,6 +35,7 @@ export class Lifecycle {
   #instance: Instance | undefined
   #lastReason: StopReason | undefined
   #cleanup: Promise<unknown> | undefined
+  #childrenEnded: Promise<unknown> | undefined
   #isStopRequested = false
   #firstStart: FirstStart | undefined
   #onGone: (() => void)[] | undefined
@@ -63,6 +64,11 @@ export class Lifecycle {
   /** The latest call of the hook `stop`. The next instance waits for it. */
   get cleanup(): Promise<unknown> | undefined {
     return this.#cleanup
+  }
+
+  /** Resolves when the descendants on other threads have ended with its last instance. */
+  get childrenEnded(): Promise<unknown> | undefined {
+    return this.#childrenEnded
   }
 
   /** Whether it stops after the current message. */
@@ -142,6 +148,15 @@ export class Lifecycle {
   /** The hook `stop` has been called. */
   noteCleanup(cleanup: Promise<unknown> | undefined): void {
     this.#cleanup = cleanup
+  }
+
+  /** The next instance waits for this too. */
+  holdNextStart(until: Promise<unknown> | undefined): void {
+    if (until !== undefined) this.#cleanup = Promise.all([this.#cleanup, until])
+  }
+
+  noteChildrenEnding(ended: Promise<unknown> | undefined): void {
+    this.#childrenEnded = ended
   }
 
   /** The instance is over. An actor that is gone stays gone. */

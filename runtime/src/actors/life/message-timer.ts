@@ -54,17 +54,17 @@ export class MessageTimer implements LoggedTimer {
   }
 
   #start(delayMs: Millis): void {
-    this.#pending = this.#instance.startTimer(delayMs, () => this.#due())
+    this.#pending = this.#instance.startTimer(delayMs, () => this.#due(), this.order.repeats)
   }
 
   #due(): void {
     const { cell } = this.#instance
-    const { message, args } = this.order
+    const { message, args, repeats } = this.order
     const take = (wasStashed: boolean): Handler | undefined => this.#take(wasStashed)
     this.#pending = undefined
-    if (cell.host.isClosing) cell.missTimer()
-    else
-      cell.enqueue(Envelope.own(message, { take, isTimer: true }, pack(args, cell.endpoint.refs)))
+    if (cell.host.isClosing) return cell.missTimer()
+    const own = { take, isTimer: true, isBackground: repeats }
+    cell.enqueue(Envelope.own(message, own, pack(args, cell.endpoint.refs)))
   }
 
   #take(wasStashed: boolean): Handler | undefined {

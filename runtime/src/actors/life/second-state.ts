@@ -10,7 +10,7 @@ import { copy, unpack } from '../values/packed.ts'
 import type { Cell } from './cell.ts'
 import { HandlerContext } from './handler-context.ts'
 import type { Instance } from './instance.ts'
-import { finish } from './stopping.ts'
+import { killChild } from './stopping.ts'
 import { callHook } from './user-code.ts'
 
 /** Long enough for `Date.now()` to change. */
@@ -40,6 +40,8 @@ class SecondContext extends HandlerContext {
   }
 
   override watch(): void {}
+
+  override subscribe(): void {}
 
   override after(): Timer {
     return IDLE_TIMER
@@ -78,6 +80,6 @@ export async function stateAgain(instance: Instance): Promise<unknown> {
     return await callHook(cell, 'state', outbox, again)
   } finally {
     outbox.discard()
-    for (const child of cell.children ?? []) if (context.spawned.has(child.ref)) finish(child)
+    for (const child of cell.children ?? []) if (context.spawned.has(child.ref)) killChild(child)
   }
 }

@@ -6,7 +6,7 @@ import { drop } from '../delivery/handler-call.ts'
 import { Envelope } from '../delivery/mailbox.ts'
 import type { PendingTimer } from '../scheduling/timers.ts'
 import { STOP } from '../transport/frames.ts'
-import type { Cell } from './cell.ts'
+import type { Cell, Child } from './cell.ts'
 import type { Instance } from './instance.ts'
 import { runHook } from './user-code.ts'
 
@@ -32,9 +32,14 @@ export function whenGone(cells: readonly Cell[]): Promise<void> {
   })
 }
 
-/** A child that waited for its stopping parent would never stop, so the messages of this thread are refused at once. */
-export function mayHoldUpChild(parent: Cell, { from }: Envelope): boolean {
-  return hasChildren(parent) && from?.index === parent.endpoint.index
+/**
+ * A child that waited for its stopping parent would never stop, so the messages of each thread that may have a child
+ * are refused at once. An actor by key keeps all that it can for its successor.
+ */
+export function mayHoldUpChild(parent: Cell, { from, ask }: Envelope): boolean {
+  if (from === undefined || !hasChildren(parent)) return false
+  if (parent.isByKey && (ask === 0 || !hasBusyChild(parent))) return false
+  return from.index === parent.endpoint.index || parent.host.remoteChildren !== undefined
 }
 
 /** The actor has handled its last message. Its children stop, and then its hook runs. */
@@ -42,7 +47,7 @@ export async function stopInOrder(instance: Instance): Promise<void> {
   const { cell } = instance
   cell.toStopping()
   cell.endpoint.runQueue.hasMicrotasks = true
-  instance.reason = { type: cell.host.isClosing ? 'closed' : 'stopped' }
+  instance.reason ??= { type: cell.host.isClosing ? 'closed' : 'stopped' }
   if (hasChildren(cell)) await stopChildren(instance)
   if (instance.isOver) return
   const stopped = callStop(instance)
@@ -59,24 +64,26 @@ export function endInstance(cell: Cell, inherited: StopReason = KILLED): void {
   if (instance === undefined) return
   instance.reason ??= inherited
   cell.toEnded(instance.reason)
-  if (cell.children !== undefined) {
-    const { reason } = instance
-    const below: StopReason =
-      'error' in reason ? { type: 'parent-failed', error: reason.error } : KILLED
-    for (const child of [...cell.children].reverse()) endInstance(child, below)
-    for (const child of [...cell.children]) finish(child, below)
-  }
+  if (cell.children !== undefined)
+    cell.noteChildrenEnding(endChildren([...cell.children], instance.reason))
   instance.end()
   cell.leaveCall()
   currentCall?.sequel?.cancel()
   currentCall?.drop('stopped')
-  if (instance.isStarted) cell.noteCleanup(callStop(instance))
+  if (instance.isStarted) cell.noteCleanup(callStop(instance, cell.childrenEnded))
+  cell.holdNextStart(cell.childrenEnded)
   cell.aside?.endInstance()
   const { host, cleanup } = cell
   if (cleanup === undefined || !cell.isOwedStopHook) return
   const cleaning = host.isStopping ? host.cleaning : host.earlierCleaning
   cleaning.add(cell)
   void cleanup.then(() => cleaning.delete(cell))
+}
+
+/** Ends a child at once, wherever it is. */
+export function killChild(child: Child): void {
+  if (child.isRemote) void child.kill(KILLED)
+  else finish(child)
 }
 
 /** Stops an actor at once. No instance follows. */
@@ -89,9 +96,24 @@ export function finish(cell: Cell, inherited: StopReason = KILLED): void {
   cell.host.remove(cell, cell.lastReason ?? inherited)
   cell.firstStart?.reject(stoppedError(cell.parts.address))
   cell.aside?.dropAll()
+  if (cell.isByKey) cell.host.keyed?.ended(cell)
   for (let next = mailbox.shift(); next !== undefined; next = mailbox.shift()) drop(next, STOPPED)
   cell.commits?.close()
   for (const gone of listeners) gone()
+}
+
+/** Returns a promise if descendants on other threads are still to end. */
+function endChildren(children: readonly Child[], reason: StopReason): Promise<unknown> | undefined {
+  const below: StopReason =
+    'error' in reason ? { type: 'parent-failed', error: reason.error } : KILLED
+  const ends: Promise<unknown>[] = []
+  for (const child of children.toReversed()) {
+    if (!child.isRemote) endInstance(child, below)
+    const ended = child.isRemote ? child.kill(below) : child.childrenEnded
+    if (ended !== undefined) ends.push(ended)
+  }
+  for (const child of children) if (!child.isRemote) finish(child, below)
+  return ends.length === 0 ? undefined : Promise.all(ends)
 }
 
 function hasChildren({ children }: Cell): boolean {
@@ -101,7 +123,7 @@ function hasChildren({ children }: Cell): boolean {
 /** Whether a handler or hook of a descendant may wait for an answer. */
 function hasBusyChild({ children }: Cell): boolean {
   return [...(children ?? [])].some(
-    (child) => !child.isIdle || !child.isStarted || hasBusyChild(child),
+    (child) => child.isRemote || !child.isIdle || !child.isStarted || hasBusyChild(child),
   )
 }
 
@@ -110,11 +132,16 @@ async function stopChildren(instance: Instance): Promise<void> {
   for (const envelope of cell.mailbox.remove((each) => mayHoldUpChild(cell, each)))
     drop(envelope, STOPPED)
   // Otherwise the hook `stop` can still give the deferred answers.
-  if (cell.aside !== undefined && hasBusyChild(cell)) cell.aside.endAsksOfOwnThread()
+  if (cell.aside !== undefined && hasBusyChild(cell))
+    cell.aside.endAsks((each) => mayHoldUpChild(cell, each))
   // The tells of a durable handler leave only after its commit.
   if (cell.commits?.last !== undefined) await Promise.allSettled([cell.commits.last])
   for (const child of [...(cell.children ?? [])].reverse()) {
     if (instance.isOver) return
+    if (child.isRemote) {
+      await child.stop()
+      continue
+    }
     // By way of its ref, and so behind the messages that this actor and the child's siblings have sent to it.
     cell.endpoint.refs.partsOf(child.ref).outlet.stop()
     await whenGone([child])
@@ -122,20 +149,21 @@ async function stopChildren(instance: Instance): Promise<void> {
 }
 
 /** Resolves with false if the hook has failed. Undefined if there is nothing to wait for. */
-function callStop(instance: Instance): Promise<boolean> | undefined {
+function callStop(instance: Instance, after?: Promise<unknown>): Promise<boolean> | undefined {
   const { cell } = instance
   instance.isStarted = false
   cell.aside?.endStreams()
-  return cell.hasStopHook || cell.commits !== undefined ? runStopHook(instance) : undefined
+  return cell.hasStopHook || cell.commits !== undefined ? runStopHook(instance, after) : undefined
 }
 
-async function runStopHook(instance: Instance): Promise<boolean> {
+async function runStopHook(instance: Instance, after?: Promise<unknown>): Promise<boolean> {
   const { cell } = instance
   const { table, channels, runQueue, userServices } = cell.endpoint
   const owed = cell.isOwedStopHook ? 1 : 0
   let release: PendingTimer | undefined
   table.countRunningHooks(owed)
   try {
+    if (after !== undefined) await after
     const reopened = userServices.briefWait(cell.serviceUser)
     if (reopened !== undefined && cell.hasStopHook) await reopened
     table.countHooks(-owed)

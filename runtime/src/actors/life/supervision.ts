@@ -4,15 +4,21 @@ import type { Millis } from '@actorlog/io-interfaces'
 import { ActorError } from '../../errors.ts'
 import type { FailureHistory } from '../../supervision.ts'
 import { labelOf } from '../api/address.ts'
-import { type Directive, deciderOf, directiveOf, supervisionOf } from '../api/options.ts'
+import {
+  type Directive,
+  deciderOf,
+  directiveOf,
+  type Settings,
+  supervisionOf,
+} from '../api/options.ts'
 import type { PendingTimer } from '../scheduling/timers.ts'
-import type { Cell } from './cell.ts'
+import type { Cell, Child } from './cell.ts'
 import type { Instance } from './instance.ts'
 import { endInstance, finish } from './stopping.ts'
 
 /** What an actor keeps from its first failure or restart on. */
 export interface Restarts {
-  readonly failures: FailureHistory
+  failures: FailureHistory
   failedStarts: number
   failureCount: number
   restartCount: number
@@ -31,7 +37,8 @@ export function directiveFor(cell: Cell, error: unknown): Directive {
 }
 
 /** How many states in memory end with an actor's instance: its own, and those of its children. */
-export function statesOf(cell: Cell): number {
+export function statesOf(cell: Child): number {
+  if (cell.isRemote) return Number(cell.hasStateInMemory)
   let count = hasStateInMemory(cell) ? 1 : 0
   for (const child of cell.children ?? []) count += statesOf(child)
   return count
@@ -47,9 +54,33 @@ export function fail(
   instance.reason = { type: 'failed', error }
   if (cell.isStopRequested || directive === 'stop') return finish(cell)
   if (directive === 'escalate') return escalate(cell, error)
-  const backoffMs = countFailure(instance)
-  if (backoffMs === undefined && stopsAlone(cell)) return finish(cell)
-  const siblings = endSiblings(cell, error)
+  const { settings } = cell.parts
+  const backoffMs = backoffAfter(cell, settings, cell.openRestarts().failures, instance.beganAt)
+  if (backoffMs === undefined && stopsAlone(settings)) return finish(cell)
+  const siblings = cell.parent === undefined ? [] : siblingsOf(cell.parent, cell)
+  if (cell.order === undefined && siblings.every((it) => !it.isRemote))
+    return failAmong(siblings, instance, error, backoffMs)
+  if (backoffMs === undefined) return escalate(cell, error)
+  restart(instance, backoffMs)
+  const { host, order, parent } = cell
+  // Whoever gets an answer from the next instance then knows that the siblings have restarted too.
+  if (order !== undefined) cell.holdNextStart(host.remoteParents?.failed(cell, order, error))
+  if (parent !== undefined)
+    cell.holdNextStart(host.remoteChildren?.restartSiblings(parent, cell, error))
+}
+
+/** With all siblings on this thread. Without a back-off, the actor has used up its restarts. */
+function failAmong(
+  all: readonly Cell[],
+  instance: Instance,
+  error: unknown,
+  backoffMs: Millis | undefined,
+): void {
+  const { cell } = instance
+  const siblings = all
+    .toReversed()
+    .flatMap((sibling) => endForSibling(sibling, error) ?? [])
+    .reverse()
   if (backoffMs === undefined) escalate(cell, error)
   else restart(instance, backoffMs)
   for (const sibling of siblings) sibling.cell.start(sibling.definition)
@@ -60,19 +91,21 @@ function hasStateInMemory({ definition, commits, isStarted }: Cell): boolean {
   return isStarted && definition?.behavior.state !== undefined && !isStored
 }
 
-function stopsAlone({ parts: { settings } }: Cell): boolean {
+export function stopsAlone(settings: Settings): boolean {
   return typeof settings.supervise === 'object' && settings.supervise.afterMaxRestarts === 'stop'
 }
 
-/** Returns the back-off, or undefined if the actor has used up its restarts. */
-function countFailure({ cell, beganAt }: Instance): Millis | undefined {
-  const supervision = supervisionOf(cell.parts.settings.supervise)
-  const { failures } = cell.openRestarts()
+/** Counts a failure of an instance from `beganAt`. Returns the back-off, or undefined if no restart is left. */
+export function backoffAfter(
+  { host }: Cell,
+  { supervise }: Settings,
+  failures: FailureHistory,
+  beganAt: Millis,
+): Millis | undefined {
+  const supervision = supervisionOf(supervise)
   failures.started(beganAt)
-  failures.failed(supervision, cell.endpoint.clock.now())
-  return failures.isEnough(supervision)
-    ? undefined
-    : failures.backoffMs(supervision, cell.host.random)
+  failures.failed(supervision, host.endpoint.clock.now())
+  return failures.isEnough(supervision) ? undefined : failures.backoffMs(supervision, host.random)
 }
 
 function restart({ cell, definition }: Instance, backoffMs: Millis): void {
@@ -83,9 +116,15 @@ function restart({ cell, definition }: Instance, backoffMs: Millis): void {
 }
 
 function escalate(child: Cell, error: unknown): void {
-  const { parent } = child
-  // A parent that stops anyway keeps the order of that stop.
-  if (parent?.instance === undefined || parent.phase === 'stopping') return finish(child)
+  const { parent, order, host } = child
+  if (parent !== undefined) escalateTo(parent, error)
+  if (order !== undefined) host.remoteParents?.escalated(order, error)
+  finish(child)
+}
+
+/** A child has escalated its failure. A parent that stops anyway keeps the order of that stop. */
+export function escalateTo(parent: Cell, error: unknown): void {
+  if (parent.instance === undefined || parent.phase === 'stopping') return
   const hadState = hasStateInMemory(parent)
   fail(parent.instance, error)
   if (!hadState || parent.phase === 'gone') return
@@ -93,22 +132,20 @@ function escalate(child: Cell, error: unknown): void {
   parent.report('child', new ActorError('ACTOR_FAILED', text), false, 1)
 }
 
-/**
- * Ends the instances that restart with a failed child, by the parent's `strategy`, the latest spawn first. Their
- * mailboxes stay, and their restarts are not counted. Returns them in the order of their spawns.
- */
-function endSiblings(failed: Cell, error: unknown): Instance[] {
-  const strategy = failed.parent?.behavior?.strategy ?? 'one-for-one'
+/** The children that restart with a failed child, by the parent's `strategy`, in the order of their spawns. */
+export function siblingsOf({ behavior, children }: Cell, failed: Child): Child[] {
+  const strategy = behavior?.strategy ?? 'one-for-one'
   if (strategy === 'one-for-one') return []
-  const all = [...(failed.parent?.children ?? [])]
-  const running = all
-    .slice(strategy === 'rest-for-one' ? all.indexOf(failed) : 0)
-    .flatMap(({ instance }) =>
-      instance?.isStarted && instance.reason === undefined ? instance : [],
-    )
-  for (const instance of running.toReversed()) {
-    instance.reason = { type: 'sibling-failed', error }
-    endInstance(instance.cell)
-  }
-  return running
+  const all = [...(children ?? [])]
+  const chosen = strategy === 'rest-for-one' ? all.slice(all.indexOf(failed)) : all
+  return chosen.filter((child) => child !== failed)
+}
+
+/** Ends and returns the instance of a sibling, if it runs. Its mailbox stays, and its restart is not counted. */
+export function endForSibling(sibling: Cell, error: unknown): Instance | undefined {
+  const { instance } = sibling
+  if (instance?.isStarted !== true || instance.reason !== undefined) return undefined
+  instance.reason = { type: 'sibling-failed', error }
+  endInstance(sibling)
+  return instance
 }

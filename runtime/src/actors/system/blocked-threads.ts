@@ -91,6 +91,7 @@ export class BlockedThreads {
 
   /** An actor that is being stopped by force has no state left to lose. */
   #hasPlainActors(worker: number): boolean {
+    if (this.#main.table.unlistedOf(worker) > 0) return true
     const ending = new Set(this.#stopsOn(worker).map(({ address }) => keyOf(address)))
     return this.#directory
       .addressesOn(worker)

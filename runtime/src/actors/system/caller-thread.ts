@@ -7,7 +7,7 @@ import { importableUrlOf } from '../imports/load-definition.ts'
 import { signatureOf } from '../inference/index.ts'
 import { type Interceptor, isInterceptor } from '../interceptors/interceptor.ts'
 import { type InterceptorSource, sourceOfInterceptor } from '../interceptors/sources.ts'
-import type { AnyService, ServiceProvider } from '../services/service.ts'
+import { type AnyService, lackingService, type ServiceProvider } from '../services/service.ts'
 
 /** Of one system. */
 export class CallerThreadRules {
@@ -82,12 +82,9 @@ export class CallerThreadRules {
       )
   }
 
-  /** There is no default, so that a test which forgets its fake does not reach the real service. */
   #providerOf(name: string, label: string): ServiceProvider {
     const provider = this.#providers.get(name)
-    if (provider !== undefined) return provider
-    throw invalid(
-      `The ${label} needs the service '${name}'. Add its withSettings(…) or withValue(…) to 'services' of System.start() or withSystem().`,
-    )
+    if (provider === undefined) throw lackingService(label, name)
+    return provider
   }
 }

@@ -2,6 +2,7 @@
 import { ActorError } from '../../errors.ts'
 import { type Address, labelOf } from '../api/address.ts'
 import type { SpawnOrder } from '../life/host.ts'
+import type { Kept } from '../life/kept.ts'
 
 /** An actor, or a member of a pool. */
 interface Entry {
@@ -18,6 +19,8 @@ export class Directory {
   readonly #loads = new Map<number, number>()
   /** By key, in the order of the spawns. */
   readonly #entries = new Map<string, Entry>()
+  /** By worker, and then by the id of the record. */
+  readonly #kept = new Map<number, Map<string, Kept>>()
   /** Each with the number of its living members. */
   readonly pools: Map<Address, number> = new Map()
 
@@ -97,6 +100,17 @@ export class Directory {
     return [...this.#entries.values()].flatMap(({ order }) =>
       order?.address.targets[0]?.worker === worker ? order : [],
     )
+  }
+
+  /** A worker has replaced or deleted a record for its next start. */
+  keep(worker: number, id: string, record: Kept | undefined): void {
+    const records = this.#kept.getOrInsertComputed(worker, () => new Map())
+    if (record === undefined) records.delete(id)
+    else records.set(id, record)
+  }
+
+  keptOf(worker: number): Kept[] {
+    return [...(this.#kept.get(worker)?.values() ?? [])]
   }
 
   #count({ targets }: Address, by: number): void {

@@ -11,9 +11,10 @@ import { PollLoop } from '../../threads/poll-loop.ts'
 import type { EarlierDeaths } from '../definitions/fatal-calls.ts'
 import { contentsOf } from '../definitions/plain-module.ts'
 import { Importer } from '../imports/importer.ts'
-import { DefinitionLoader } from '../imports/load-definition.ts'
+import { DefinitionLoader, moduleUrlOf } from '../imports/load-definition.ts'
 import { plainSourceOf, type Source } from '../imports/source.ts'
 import { Host, type SpawnOrder } from '../life/host.ts'
+import { type Kept, restore } from '../life/kept.ts'
 import { sleep } from '../scheduling/time-limit.ts'
 import { Endpoint, type EndpointOptions } from '../thread/endpoint.ts'
 import * as onDemand from '../thread/on-demand.ts'
@@ -33,6 +34,8 @@ export interface RouterProps extends EndpointOptions {
   readonly main: Route
   /** The actors of the thread's previous start. */
   readonly actors: readonly SpawnOrder[]
+  /** What else that start has left with the main thread. */
+  readonly kept: readonly Kept[]
   /** What it imports at once. Actors with other definitions wait for the main thread's order. */
   readonly imports: readonly Source[]
   /** The URL of tsx's loader, if the main thread runs under it. */
@@ -63,12 +66,15 @@ class Router implements Actor<object> {
     peers.up(main)
     // What finished handlers have sent still leaves at `process.exit` and after an uncaught error.
     process.on('exit', () => peers.flush())
-    const host = new Host(endpoint, context.random)
+    const host = new Host(endpoint, context.random, {
+      moduleOf: moduleUrlOf,
+      load: (wanted) => importer.loadUnlisted(wanted),
+    })
     serveClosing(host)
     serveReadings(host)
     reportUntracedErrors(endpoint, host)
     const loader = new DefinitionLoader(tsx, endpoint.userServices, this.#props.interceptorSources)
-    const importer = new Importer(host, loader)
+    const importer: Importer = new Importer(host, loader)
     serveSpawns(host, importer)
     endpoint.serve('contents', async (_, module: string) =>
       contentsOf(await importer.loadInTime(plainSourceOf(module))),
@@ -84,6 +90,7 @@ class Router implements Actor<object> {
     endpoint.onClose(async () => Reflect.get(globalThis, Symbol.for('actorlog.keep'))?.())
     for (const order of actors) importer.respawn(order)
     for (const source of imports) void importer.load(source)
+    for (const record of this.#props.kept) restore(host, record)
   }
 }
 

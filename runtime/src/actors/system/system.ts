@@ -26,8 +26,9 @@ import {
   settingsOf,
 } from '../api/options.ts'
 import type { PoolRef } from '../api/pool-ref.ts'
-import type { AnyMessages, Ref } from '../api/ref.ts'
+import type { AnyMessages, Ref, Tells } from '../api/ref.ts'
 import type { ActorDetails, InspectOptions, SystemView } from '../api/view.ts'
+import type { Broadcast } from '../definitions/broadcasts/broadcast.ts'
 import {
   type ActorDefinition,
   type AnyDefinition,
@@ -54,9 +55,8 @@ import {
   type Intercepted,
   type Interceptor,
 } from '../interceptors/interceptor.ts'
-import type { SpawnOrder } from '../life/host.ts'
+import type { Host, SpawnOrder } from '../life/host.ts'
 import * as attachments from '../life/on-demand.ts'
-import { inEmptyContext } from '../scheduling/async-context.ts'
 import { type SimulatedTime, simulatedDoors } from '../scheduling/simulated-doors.ts'
 import { settlesWithin, TIMER_MS_MAX, TimeLimit } from '../scheduling/time-limit.ts'
 import { checkProviders, type ServiceProvider } from '../services/service.ts'
@@ -231,6 +231,7 @@ export class System implements AsyncDisposable {
     this.#directory = directory
     this.#stopOrder = stopOrder
     endpoint.watches.onTerminated = (key) => this.#freePlaces(directory.ended(key))
+    endpoint.refs.stop = (ref) => this.stop(ref)
     endpoint.serve('lookup', (_, name: string, id: string) => this.#find(name, id))
     endpoint.serve(REPORT, (_, event: ActorEvent) => {
       if (!('error' in event)) return this.emit(event)
@@ -386,6 +387,28 @@ export class System implements AsyncDisposable {
     }
   }
 
+  /**
+   * The actor with this key. Its first message starts it, on a thread that the key decides.
+   *
+   * @example
+   * ```ts
+   * const room = actor('room', { idleTimeout: '5m', state: () => ({ n: 0 }), on: { enter: (state) => ++state.n } })
+   * await using system = await System.start({ workers: 0 })
+   * console.log(await system.actor(room, 'lobby').ask.enter())
+   * ```
+   */
+  actor<Messages>(definition: ActorDefinition<Messages>, key: string): Ref<Messages> {
+    const ref = this.#endpoint.actor(definition, key)
+    if (this.#directory.find(definition.name, key) === undefined) return ref
+    const text = `${labelOf(ref)} was spawned, and an actor by key would be a second one. Use system.lookup(), or leave out the spawn.`
+    throw new ActorError('ACTOR_NAME_TAKEN', text)
+  }
+
+  /** Sends to each actor that has subscribed with this key: `system.publish(chat, 'lobby').said(text)`. */
+  publish<Messages>(broadcast: Broadcast<Messages>, key?: string): Tells<Messages> {
+    return this.#endpoint.publish(broadcast, key)
+  }
+
   /** The living actor or pool that was spawned with this id. It finds no child, and no pool of a plain module. */
   lookup<Messages, Input>(
     definition: ActorDefinition<Messages, Input>,
@@ -409,13 +432,11 @@ export class System implements AsyncDisposable {
     } = {},
   ): Promise<void> {
     const endpoint = this.#endpoint
-    const { address, outlet } = endpoint.refs.partsOf(ref)
+    const { address } = endpoint.refs.partsOf(ref)
     const timeoutMs = limitOf(options.timeout ?? endpoint.askTimeoutMs, 'timeout')
     if (endpoint.isClosed) return
-    const stopped = new Promise<void>((resolve) => endpoint.watches.add(address, () => resolve()))
     for (const { key } of address.targets) this.#directory.stopping(key)
-    // Not held for the commit of a durable handler that awaits this call.
-    inEmptyContext(() => outlet.stop())
+    const stopped = this.#host.stopAndWait(ref)
     const limit = new TimeLimit(
       endpoint.doors,
       timeoutMs,
@@ -480,14 +501,15 @@ export class System implements AsyncDisposable {
   }
 
   /**
-   * Calls `listener` for each event; the returned function unsubscribes. Without a listener, dropped tells, lost
+   * Calls `listener` for each event; the returned function ends that, as does the end of a `using` block. Without a listener, dropped tells, lost
    * states and failures that no asker receives become process warnings.
    */
-  watch(listener: (event: ActorEvent) => void): () => void {
+  watch(listener: (event: ActorEvent) => void): (() => void) & Disposable {
     if (typeof listener !== 'function')
       throw invalid('watch() takes a function, which gets each event.')
     this.#listeners.add(listener)
-    return () => void this.#listeners.delete(listener)
+    const end = (): void => void this.#listeners.delete(listener)
+    return Object.assign(end, { [Symbol.dispose]: end })
   }
 
   /**
@@ -520,9 +542,14 @@ export class System implements AsyncDisposable {
     return await this.#openReader().actor(key, options.state === true)
   }
 
-  #openReader(): SystemReader {
+  get #host(): Host {
     const { host } = this.#inline
     assert(host !== undefined, "the caller's thread has a host")
+    return host
+  }
+
+  #openReader(): SystemReader {
+    const host = this.#host
     const parts = { workers: this.#workers, directory: this.#directory, failures: this.#failures }
     this.#reader ??= new view.SystemReader({ host, ...parts })
     return this.#reader
@@ -640,7 +667,7 @@ export class System implements AsyncDisposable {
       this.#start(target.worker, definition, {
         key: target.key,
         address: isPool
-          ? { ...address, id: idOf(member), isPool: false, targets: [target] }
+          ? { ...address, id: idOf(member), isPool: false, isMember: true, targets: [target] }
           : address,
         settings,
         input,
@@ -697,7 +724,8 @@ export class System implements AsyncDisposable {
       directory: this.#directory,
       stopOrder: this.#stopOrder,
       flushTells: () => this.flushTells(),
-      hasSpawnedInline: () => this.#hasSpawnedInline,
+      hasSpawnedInline: () =>
+        this.#hasSpawnedInline || (this.#host.keyed ?? this.#host.remoteParents) !== undefined,
       quiesce: (timeoutMs) => this.quiesce(timeoutMs),
     }
   }
@@ -798,6 +826,10 @@ export async function startParts(
   const rules = new hosting.CallerThreadRules(services, options.sameAsExport ?? [])
   if (resourceLimits !== undefined) checkResourceLimits(resourceLimits)
   const shared = {
+    workers: count,
+    valueServices: services.flatMap(({ service, source }) =>
+      'value' in source ? service.name : [],
+    ),
     askTimeoutMs,
     isAskTimeoutSet: options.askTimeout !== undefined,
     handlerTimeoutMs,
@@ -823,7 +855,7 @@ export async function startParts(
           isDebugged: breakpointMs > 0,
           inheritsPreloads,
         })
-  const inline = hosting.startInline(endpoint, seed)
+  const inline = hosting.startInline(endpoint, rules, seed)
   const workers = (await starting) ?? inline
   return { endpoint, workers, inline, rules, directory, breakpointMs, stopOrder }
 }

@@ -24,7 +24,8 @@ import {
   sourceOf,
 } from '../imports/source.ts'
 import { type TrialOptions, tryImport } from '../imports/trial.ts'
-import { Host, type SpawnOrder } from '../life/host.ts'
+import { type Definitions, Host, type SpawnOrder } from '../life/host.ts'
+import type { Kept } from '../life/kept.ts'
 import { inEmptyContext } from '../scheduling/async-context.ts'
 import { TIMER_MS_MAX } from '../scheduling/time-limit.ts'
 import { type Endpoint, MAIN } from '../thread/endpoint.ts'
@@ -35,6 +36,7 @@ import { packThrown, unpackThrown } from '../values/thrown.ts'
 import { transfer } from '../values/transfer.ts'
 import { BLOCKED_MS, type BlockedEvent, BlockedThreads } from './blocked-threads.ts'
 import { Blockers } from './blockers.ts'
+import type { CallerThreadRules } from './caller-thread.ts'
 import { serveClosing } from './closing/thread-closing.ts'
 import type { Directory } from './directory.ts'
 import { JobWatchdog } from './job-watchdog.ts'
@@ -73,9 +75,11 @@ export interface Workers {
 }
 
 /** Runs the actors on the caller's thread. */
-export function startInline(endpoint: Endpoint, seed: string | undefined): Workers {
-  const host = new Host(endpoint, RandomKey.ofSeed(seed ?? Math.random()).stream())
-  serveClosing(host)
+export function startInline(
+  endpoint: Endpoint,
+  rules: CallerThreadRules,
+  seed: string | undefined,
+): Workers {
   const loader = new DefinitionLoader(undefined, endpoint.userServices)
   const opened = async (definition: AnyDefinition): Promise<AnyDefinition> => {
     const { name, behavior } = definition
@@ -83,18 +87,22 @@ export function startInline(endpoint: Endpoint, seed: string | undefined): Worke
     await withDeadline(limit, `open the services of ${name}`, endpoint.userServices.open(behavior))
     return definition
   }
+  const load: Definitions['load'] = (wanted, given) => {
+    if (given === undefined) return loader.load(sourceOf(wanted))
+    return given.behavior.services?.length ? opened(given) : given
+  }
+  const host = new Host(endpoint, RandomKey.ofSeed(seed ?? Math.random()).stream(), {
+    moduleOf: moduleUrlOf,
+    signatureOf: (definition) => rules.signatureOf(definition),
+    load,
+  })
+  serveClosing(host)
   return {
     indexes: [MAIN],
     host,
     moduleOf: () => undefined,
     contentsOf: async (module) => contentsOf(await loader.load(plainSourceOf(module))),
-    spawn(_, order, definition) {
-      if (definition === undefined) return host.spawn(order, loader.load(sourceOf(order)))
-      return host.spawn(
-        order,
-        definition.behavior.services?.length ? opened(definition) : definition,
-      )
-    },
+    spawn: (_, order, definition) => host.spawn(order, load(order, definition)),
     kill: async () => {},
     isUp: () => true,
     close: async () => inEmptyContext(() => host.killAll()),
@@ -232,6 +240,9 @@ export class WorkerThreads implements Workers {
     this.blocked = blocked
     this.#blockers = blockers
     this.imports = this.#recoverImports(trials)
+    endpoint.serve('keep', (worker, id: string, record?: Kept) =>
+      options.directory.keep(worker, id, record),
+    )
     this.#unwatch = system.watch((event) => this.#changed(event))
   }
 
@@ -296,7 +307,7 @@ export class WorkerThreads implements Workers {
           .actorsOf(worker)
           .filter((order) => sourceKey(sourceOf(order)) === sourceKey(source))
           .map(({ address }) => address.id),
-      isEmpty: (worker) => directory.countOn(worker) === 0,
+      isEmpty: (worker) => directory.countOn(worker) + endpoint.table.unlistedOf(worker) === 0,
       isDelayed: (worker) => {
         // It may be this thread that was blocked, so that it has not read the report, or not even started the worker.
         endpoint.receiveAll()
@@ -314,6 +325,10 @@ export class WorkerThreads implements Workers {
         imports.failed(worker, source, unpackThrown(report.error, endpoint.refs))
       else if (report.state === 'loaded') imports.loaded(worker, source)
       else imports.began(worker, source)
+    })
+    endpoint.serve('retryImport', async (worker, source: Source) => {
+      await imports.retry(source)
+      imports.checkAllowed(worker, source)
     })
     return imports
   }
@@ -375,6 +390,7 @@ export class WorkerThreads implements Workers {
       word: start.word,
       main: toMain,
       actors: this.#options.directory.actorsOf(index),
+      kept: this.#options.directory.keptOf(index),
       imports: this.imports.dueOn(index),
       tsx: this.#tsx,
       deaths: this.#deaths.get(index)?.forNextThread(endpoint.clock.now()),
@@ -414,8 +430,8 @@ export class WorkerThreads implements Workers {
       endpoint.notify(other, 'down', worker, generation, reason)
     const unfinished = endpoint.table.lostOf(worker)
     const blocker = this.#blockers.died(worker)
+    const actors = this.#options.directory.countOn(worker) + endpoint.table.unlistedOf(worker)
     endpoint.table.clear(worker)
-    const actors = this.#options.directory.countOn(worker)
     endpoint.report({ type: 'workerDied', worker, reason, actors, unfinished, ...blocker })
   }
 }

@@ -1,10 +1,15 @@
 // One thread's end of a system: it sends messages, calls and watches, and dispatches the frames that arrive.
 
+import { assert } from '@actorlog/assert'
 import type { Clock, Millis } from '@actorlog/io-interfaces'
 import { isError } from '@actorlog/io-node/errors'
 import type { ActorDoors } from '../../actor-doors.ts'
+import type { Address } from '../api/address.ts'
 import type { ActorEvent } from '../api/events.ts'
+import type { Ref, Tells } from '../api/ref.ts'
 import { Counters } from '../counters/counters.ts'
+import type { Broadcast } from '../definitions/broadcasts/broadcast.ts'
+import type { ActorDefinition, KeyContext } from '../definitions/definition.ts'
 import type { Service, Thread } from '../definitions/extension.ts'
 import type { FatalCalls } from '../definitions/fatal-calls.ts'
 import { type ChannelOwner, Channels } from '../delivery/channels.ts'
@@ -58,6 +63,10 @@ export const SERVICES_CLOSED = 'servicesClosed'
 
 /** What all threads of a system share. */
 export interface EndpointOptions {
+  /** The number of worker threads that take any actor. */
+  readonly workers: number
+  /** The names of the services of `withValue`, which only the main thread has. */
+  readonly valueServices: readonly string[]
   readonly askTimeoutMs: Millis
   /** Whether the user has chosen `askTimeoutMs`. */
   readonly isAskTimeoutSet: boolean
@@ -70,7 +79,13 @@ export interface EndpointOptions {
 }
 
 /** The actors of a thread, as its endpoint sees them. */
-export interface Receiver {
+export interface Receiver extends KeyContext {
+  /** This thread may send to that actor by key from now on. */
+  introduce(address: Address): void
+  /** Before any message is sent to the thread's next start. */
+  introduceAgain(thread: number): void
+  /** Stops an actor, and resolves when it has stopped. */
+  stopAndWait(ref: Ref): Promise<void>
   deliver(key: string, envelope: Envelope): void
   watch(from: Peer, key: string): void
   watchRestarts(from: Peer, key: string, hasDied: boolean): void
@@ -98,9 +113,13 @@ export class Endpoint implements Thread, ChannelOwner {
   readonly channels: Channels
   readonly watches: Watches
   readonly refs: RefTable = new RefTable(
-    (address) =>
-      new (address.isPool ? onDemand.PoolChannel : onDemand.MailboxChannel)(address, this.channels),
+    (address) => {
+      if (address.byKey !== undefined) this.#host.introduce(address)
+      const Channel = address.isPool ? onDemand.PoolChannel : onDemand.MailboxChannel
+      return new Channel(address, this.channels)
+    },
     (send) => checkedSend(send, isRef),
+    (ref) => this.#host.stopAndWait(ref),
   )
   readonly userServices: ThreadServices
   readonly counters: Counters = new Counters((event) => this.report(event))
@@ -109,7 +128,7 @@ export class Endpoint implements Thread, ChannelOwner {
   receiver: Receiver | undefined
   fatalCalls: FatalCalls | undefined
   readonly #services = new Map<string, Service>()
-  readonly #deathListeners: ((thread: number) => void)[] = []
+  readonly #deathListeners: ((thread: number, reason: string) => void)[] = []
   readonly #closers: (() => Promise<void>)[] = []
   isClosed = false
 
@@ -150,6 +169,19 @@ export class Endpoint implements Thread, ChannelOwner {
 
   /** Receives what other threads have written, and runs the actors that it is for. */
   readonly poll = (): void => this.runQueue.runAfter(() => this.peers.poll())
+
+  get #host(): Receiver {
+    assert(this.receiver !== undefined, 'a thread has its host before any code of the user runs')
+    return this.receiver
+  }
+
+  actor<Messages>(definition: ActorDefinition<Messages>, key: string): Ref<Messages> {
+    return this.#host.actor(definition, key)
+  }
+
+  publish<Messages>(broadcast: Broadcast<Messages>, key?: string): Tells<Messages> {
+    return this.#host.publish(broadcast, key)
+  }
 
   serve(name: string, service: Service): void {
     this.#services.set(name, service)
@@ -202,7 +234,7 @@ export class Endpoint implements Thread, ChannelOwner {
     }
   }
 
-  onThreadDied(listener: (thread: number) => void): void {
+  onThreadDied(listener: (thread: number, reason: string) => void): void {
     this.#deathListeners.push(listener)
   }
 
@@ -342,9 +374,10 @@ export class Endpoint implements Thread, ChannelOwner {
   }
 
   #died(thread: number, reason: string): void {
+    this.receiver?.introduceAgain(thread)
     this.asks.threadDied(thread, reason)
     this.channels.threadDied(thread, reason)
     this.watches.threadDied(thread)
-    for (const listener of this.#deathListeners) listener(thread)
+    for (const listener of this.#deathListeners) listener(thread, reason)
   }
 }

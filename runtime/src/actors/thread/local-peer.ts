@@ -3,6 +3,7 @@
 // Rarer news, such as a drop, an abort or an event, may call a user's listener or send further messages. That must not
 // happen inside `tell` or a handler, so the run queue passes such news on, in order and before the next handler.
 import type { Millis } from '@actorlog/io-interfaces'
+import { isByKey } from '../definitions/keys.ts'
 import { Envelope } from '../delivery/mailbox.ts'
 import {
   ANSWERED,
@@ -64,7 +65,9 @@ export class LocalPeer implements Peer {
     if (frame[0] !== ANSWERED) this.sentCount++
     if (endpoint.peers.isClosed) discardIn(frame)
     // A watch calls no listener, and must be in place before a new child's start can fail.
-    else if (frame[0] === WATCH) endpoint.received(this, frame)
+    // The watch of an actor by key must follow the message that starts it, unless that has been delivered.
+    else if (frame[0] === WATCH && !(this.#mustFollowNews() && isByKey(frame[1])))
+      endpoint.received(this, frame)
     else endpoint.runQueue.callSoon(() => endpoint.received(this, frame))
   }
 

@@ -29,6 +29,8 @@ const RUNNING_HOOKS = 9
 const PROGRESS_AT = 10
 /** Node's number of the thread. */
 const THREAD_ID = 11
+/** The actors that the main thread's directory lacks: those by key, and the children of another thread's actors. */
+const UNLISTED = 12
 /** The running hooks and the pending deferred promises of plain actors. */
 const PLAIN_WORK = 13
 /** The calls of entities, processors and workflows: those that have not returned, and those that have not settled. */
@@ -38,6 +40,8 @@ const PENDING_PARTITION_CALLS = 15
 const ROWS_BYTES = THREADS_MAX * ROW * Float64Array.BYTES_PER_ELEMENT
 
 const NO_LIMIT = -1
+/** Sets of subscribers that share a slot only cost each other a needless frame. */
+const SUBSCRIBER_SLOTS = 16_384
 
 /** Whose code may be running on a thread. */
 export interface OpenCode {
@@ -52,19 +56,22 @@ export interface OpenCode {
 /** One thread's view of the table. */
 export class ThreadTable {
   readonly calls: RunningCalls
+  /** For each slot of the sets of subscribers, a bit for each thread that may have a subscriber. */
+  readonly subscribed: Int32Array
   readonly #cells: Float64Array
   readonly #row: number
   /** The running jobs that have a time limit, by that limit. */
   readonly #limited = new Map<Millis, { count: number; dueAt: Millis }>()
 
   static allocate(): SharedArrayBuffer {
-    return new SharedArrayBuffer(ROWS_BYTES + RUNNING_CALLS_BYTES)
+    return new SharedArrayBuffer(ROWS_BYTES + RUNNING_CALLS_BYTES + 4 * SUBSCRIBER_SLOTS)
   }
 
   constructor(memory: SharedArrayBuffer, thread: number) {
     this.#cells = new Float64Array(memory)
     this.#row = thread * ROW
     this.calls = new RunningCalls(memory, ROWS_BYTES, thread)
+    this.subscribed = new Int32Array(memory, ROWS_BYTES + RUNNING_CALLS_BYTES)
   }
 
   // ---- its own row ----
@@ -118,6 +125,10 @@ export class ThreadTable {
 
   countOtherHandlers(by: number): void {
     this.#cells[this.#row + OTHER_HANDLERS] = this.#at(this.#row + OTHER_HANDLERS) + by
+  }
+
+  countUnlisted(by: number): void {
+    this.#add(UNLISTED, by)
   }
 
   countPlainWork(by: number): void {
@@ -175,6 +186,10 @@ export class ThreadTable {
 
   threadIdOf(thread: number): number {
     return this.#at(thread * ROW + THREAD_ID)
+  }
+
+  unlistedOf(thread: number): number {
+    return this.#at(thread * ROW + UNLISTED)
   }
 
   jobsOf(thread: number): number {

@@ -5,6 +5,7 @@ import { type Address, keyOf, labelOf } from '../api/address.ts'
 import { checkKeys, invalid, limitOf } from '../api/options.ts'
 import type { PoolRef, PoolStats } from '../api/pool-ref.ts'
 import type { AnyMessages, AskOptions, Ref } from '../api/ref.ts'
+import { WeakValues } from './weak-values.ts'
 
 /** Validated `AskOptions`. */
 export interface AskLimits {
@@ -115,6 +116,11 @@ export class ThreadRef implements Ref {
     return { ask: this.#asks({ timeoutMs, signal }) }
   }
 
+  async [Symbol.asyncDispose](): Promise<void> {
+    const { byKey, isMember } = this.#address
+    if (byKey === undefined && isMember !== true) await this.#table.stop(this)
+  }
+
   toString(): string {
     return labelOf(this.#address)
   }
@@ -180,29 +186,40 @@ export const isRef = (object: object): boolean => object instanceof ThreadRef
 export class RefTable {
   /** Adds the check of the arguments that a durable actor gets. */
   readonly checked: (send: Send, address: Address) => Send
-  readonly #refs = new Map<string, WeakRef<ThreadRef>>()
+  /** Stops an actor or a pool, and resolves when it has stopped. */
+  stop: (ref: Ref) => Promise<void>
+  readonly #refs = new WeakValues<ThreadRef>()
+  /** The refs of actors by key, by name and then by that key, so that a look-up makes no text. */
+  readonly #byKey = new Map<string, WeakValues<ThreadRef>>()
   readonly #methods = new Map<string, Record<'tell' | 'ask', SharedMethod>>()
   readonly #outletOf: (address: Address) => Outlet
-  readonly #collected = new FinalizationRegistry<string>((key) => {
-    if (this.#refs.get(key)?.deref() === undefined) this.#refs.delete(key)
-  })
 
-  constructor(outletOf: (address: Address) => Outlet, checked: RefTable['checked']) {
+  constructor(
+    outletOf: (address: Address) => Outlet,
+    checked: RefTable['checked'],
+    stop: RefTable['stop'],
+  ) {
     this.checked = checked
+    this.stop = stop
     this.#outletOf = outletOf
   }
 
   refOf(address: Address): Ref {
-    const key = keyOf(address)
-    let ref = this.#refs.get(key)?.deref()
+    const refs = address.byKey === undefined ? this.#refs : this.byKey(address.name)
+    const key = address.byKey === undefined ? keyOf(address) : address.id
+    let ref = refs.get(key)
     if (ref === undefined) {
       const outlet = this.#outletOf(address)
       ref = new (address.isPool ? ThreadPoolRef : ThreadRef)(address, outlet, this)
       outlet.ref = ref
-      this.#refs.set(key, new WeakRef(ref))
-      this.#collected.register(ref, key)
+      refs.set(key, ref)
     }
     return ref
+  }
+
+  /** The refs in use of the actors by key of one definition. */
+  byKey(name: string): WeakValues<ThreadRef> {
+    return this.#byKey.getOrInsertComputed(name, () => new WeakValues())
   }
 
   /** All refs share the functions that send a message of this name. */

@@ -6,10 +6,12 @@ import { threadId } from 'node:worker_threads'
 import type { Clock, Millis } from '@actorlog/io-interfaces'
 import { inspectValue } from '@actorlog/io-node/inspect-values'
 import { releaseOutput } from '../../threads/output.ts'
+import { type Address, keyOf } from '../api/address.ts'
 import type {
   ActorColumn,
   ActorView,
   Blocker,
+  BroadcastView,
   HandlerName,
   InspectOptions,
   RunningHandler,
@@ -87,6 +89,7 @@ export interface Answers {
     readonly count: number
     readonly definitions: readonly (readonly [name: string, sum: SumOfCounts])[]
     readonly pools: readonly (readonly [key: string, sum: SumOfCounts])[]
+    readonly broadcasts: readonly BroadcastView[]
     readonly top: readonly ActorView[]
     readonly slowHandlers: SystemView['slowHandlers']
   }
@@ -199,6 +202,7 @@ export class ThreadReader {
       count: actors.size,
       definitions: [...definitions].map(([name, sum]) => [name, { ...sum }]),
       pools: [...pools].map(([key, sum]) => [key, { ...sum }]),
+      broadcasts: broadcastsOf(this.#host),
       top: topOf(top, query.by, query.top),
       slowHandlers: endpoint.counters.slowHandlers(now),
     }
@@ -216,12 +220,26 @@ function backlogsOf({ channels, index }: Endpoint): Backlogs {
   return all
 }
 
-function isChosen({ parts, parent, endpoint }: Cell, query: Query): boolean {
+/** A name may come twice. */
+function broadcastsOf({ subscriptions, publishers }: Host): BroadcastView[] {
+  const none = { subscriptions: 0, published: 0 }
+  return [
+    ...[...(subscriptions?.counts ?? [])].map(([name, count]) => ({
+      ...none,
+      name,
+      subscriptions: count,
+    })),
+    ...[...(publishers?.counts ?? [])].map(([name, count]) => ({ ...none, name, ...count })),
+  ]
+}
+
+function isChosen(cell: Cell, query: Query): boolean {
+  const { parts, endpoint } = cell
   return (
     (query.name ?? parts.address.name) === parts.address.name &&
     (query.id ?? parts.address.id) === parts.address.id &&
     (query.worker ?? endpoint.index) === endpoint.index &&
-    (query.parent === undefined || query.parent === (parent?.parts.key ?? null))
+    (query.parent === undefined || query.parent === (parentOf(cell)?.key ?? null))
   )
 }
 
@@ -232,7 +250,7 @@ function readCounts(cell: Cell, backlogs: ReadonlyMap<string, Backlog>, now: Mil
   to.waiting = to.waitingAtSenders
   let arrived = cell.currentCall !== undefined && isRemote(cell.currentCall.envelope, cell) ? 1 : 0
   for (let each = cell.mailbox.first; each !== undefined; each = each.next) {
-    to.waiting++
+    to.waiting += each.series?.count ?? 1
     if (isRemote(each, cell)) arrived++
   }
   to.waiting += Math.max(0, (backlog?.inFlight ?? 0) - arrived)
@@ -258,23 +276,31 @@ function columnOfCell(cell: Cell, counts: Sum, by: ActorColumn, now: Millis): nu
 }
 
 function viewOf(cell: Cell, backlogs: ReadonlyMap<string, Backlog>): ActorView {
-  const { endpoint, parent } = cell
+  const { endpoint, subscriber } = cell
+  const parent = parentOf(cell)
   const { actors: _, ...counts } = readCounts(cell, backlogs, endpoint.clock.now(), new Sum())
   const running = callOf(cell)
   return {
-    ...identityOf(cell),
+    ...identityOf(cell.parts.address),
     worker: endpoint.index,
     status: cell.phase === 'idle' && counts.waiting > 0 ? 'running' : STATUSES[cell.phase],
     ...(cell.definition?.isPartition === true && { isPartition: true }),
+    ...(cell.isByKey && { isByKey: true }),
+    ...(subscriber?.hasSubscriptions && { subscriptions: subscriber.sets.size }),
     ...counts,
     children: cell.children?.size ?? 0,
-    ...(parent && { parent: identityOf(parent) }),
+    ...(parent && { parent }),
     ...(running && { running }),
   }
 }
 
-function identityOf({ parts }: Cell): Pick<ActorView, 'key' | 'name' | 'id'> {
-  return { key: parts.key, name: parts.address.name, id: parts.address.id }
+function parentOf({ parent, order }: Cell): ActorView['parent'] {
+  const address = parent?.parts.address ?? order?.parent
+  return address && identityOf(address)
+}
+
+function identityOf(address: Address): Pick<ActorView, 'key' | 'name' | 'id'> {
+  return { key: keyOf(address), name: address.name, id: address.id }
 }
 
 function callOf({ currentCall, parts, takenAt, endpoint }: Cell): RunningHandler | undefined {

@@ -3,6 +3,7 @@ import type { Address } from '../../api/address.ts'
 import { invalid } from '../../api/options.ts'
 import type { PoolRef } from '../../api/pool-ref.ts'
 import type { Ref } from '../../api/ref.ts'
+import { hashOf } from '../../definitions/keys.ts'
 import { discard, packReusable } from '../../values/packed.ts'
 import { type AskLimits, type Outlet, type RefTable, ThreadRef } from '../../values/thread-ref.ts'
 import type { MailboxChannel } from '../mailbox-channel.ts'
@@ -20,7 +21,13 @@ export class PoolMembers implements Outlet {
     this.#refs = refs
     this.#streams = pool.streams ?? []
     this.#members = pool.targets.map((target, member) =>
-      refs.refOf({ ...pool, id: `${pool.id}#${member}`, isPool: false, targets: [target] }),
+      refs.refOf({
+        ...pool,
+        id: `${pool.id}#${member}`,
+        isPool: false,
+        isMember: true,
+        targets: [target],
+      }),
     )
     this.channels = this.#members.map((ref) => refs.partsOf(ref).outlet as MailboxChannel)
     // Not this ref itself, which would arrive in a message as that of the pool.
@@ -69,11 +76,4 @@ export class PoolMembers implements Outlet {
   #checkReusable(args: unknown[]): void {
     discard(packReusable(args, this.#refs, 'arguments of a broadcast'))
   }
-}
-
-/** FNV-1a. Its low bits depend only on the low bits of the characters, so the high ones are folded in. */
-function hashOf(key: string): number {
-  let hash = 0x811c9dc5
-  for (let at = 0; at < key.length; at++) hash = Math.imul(hash ^ key.charCodeAt(at), 0x01000193)
-  return (hash ^ (hash >>> 16)) >>> 0
 }

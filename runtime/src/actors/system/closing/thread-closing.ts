@@ -5,7 +5,7 @@ import type { ActorDoors } from '../../../actor-doors.ts'
 import { labelOf, type Target } from '../../api/address.ts'
 import { CLOSED } from '../../delivery/dropped-messages.ts'
 import { drop } from '../../delivery/handler-call.ts'
-import type { Cell } from '../../life/cell.ts'
+import type { Cell, Child } from '../../life/cell.ts'
 import type { Host } from '../../life/host.ts'
 import { finish, stopAfterMailbox, whenGone } from '../../life/stopping.ts'
 import { settlesWithin, sleep } from '../../scheduling/time-limit.ts'
@@ -83,6 +83,7 @@ export function serveClosing(host: Host): void {
     }))
   })
   endpoint.serve('stopActors', async (_, keys?: string[]) => {
+    host.isEnding ||= keys === undefined
     const chosen = keys?.flatMap((key) => actors.get(key) ?? []) ?? host.roots.reverse()
     const earlier = new Set(host.cleaning)
     chosen.forEach(stopAfterMailbox)
@@ -92,6 +93,15 @@ export function serveClosing(host: Host): void {
     await whenGone(chosen)
     await cleanupsOf([...host.cleaning].filter((actor) => !earlier.has(actor)))
   })
+  // These two continue at a child on this thread what its parent's thread has begun.
+  endpoint.serve('abortSignals', (_, key: string) => {
+    const actor = actors.get(key)
+    if (actor !== undefined) abortSignals(actor)
+  })
+  endpoint.serve('killIfStuck', (_, key: string, at: Millis) => {
+    const actor = actors.get(key)
+    if (actor !== undefined) killIfStuck(actor, cutOffAt ?? at)
+  })
   endpoint.serve('cleanups', async () => {
     await awaitEarlierHooks(host)
     await cleanupsOf(host.cleaning)
@@ -100,7 +110,8 @@ export function serveClosing(host: Host): void {
     endWaiting(host)
     host.isRefusing = false
     endpoint.userServices.endBriefWaits()
-    const hooked = host.roots.filter(hasHooks)
+    host.isEnding = true
+    const hooked = host.tops.filter(hasHooks)
     const running = [...actors.values()].filter(({ phase }) => phase === 'stopping')
     for (const root of hooked.reverse()) finish(root)
     return cleanupsOf([...running, ...host.cleaning])
@@ -167,18 +178,21 @@ function isInUserCode({ phase }: Cell): boolean {
 }
 
 /** Its hook then runs beside the handler that has outlasted its moment. */
-function killIfStuck(actor: Cell, cutOffAt: Millis): void {
+function killIfStuck(actor: Child, cutOffAt: Millis): void {
+  if (actor.isRemote) return actor.notify('killIfStuck', actor.order.key, cutOffAt)
   const isStuck = isInUserCode(actor) && actor.lastTakenAt <= cutOffAt
   if (isStuck || actor.instance === undefined) finish(actor)
   else for (const child of actor.children ?? []) killIfStuck(child, cutOffAt)
 }
 
-function abortSignals({ instance, children }: Cell): void {
-  instance?.abortSignal()
-  children?.forEach(abortSignals)
+function abortSignals(actor: Child): void {
+  if (actor.isRemote) return actor.notify('abortSignals', actor.order.key)
+  actor.instance?.abortSignal()
+  actor.children?.forEach(abortSignals)
 }
 
-function hasHooks(actor: Cell): boolean {
+function hasHooks(actor: Child): boolean {
+  if (actor.isRemote) return actor.hasHooks
   return actor.hasStopHook || [...(actor.children ?? [])].some(hasHooks)
 }
 

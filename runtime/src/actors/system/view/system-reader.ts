@@ -7,6 +7,7 @@ import { checkInteger, checkKeys, invalid } from '../../api/options.ts'
 import type {
   ActorColumn,
   ActorDetails,
+  BroadcastView,
   InspectOptions,
   SystemView,
   ThreadView,
@@ -110,6 +111,7 @@ export class SystemReader {
         .map(([name, sum]) => ({ name, ...sum }))
         .sort((a, b) => a.name.localeCompare(b.name)),
       pools: pools.sort((a, b) => labelOf(a).localeCompare(labelOf(b))),
+      broadcasts: joinBroadcasts(known.flatMap(({ broadcasts }) => broadcasts)),
       actors: topOf(
         known.flatMap(({ top }) => top),
         query.by,
@@ -230,6 +232,15 @@ function queryOf(options: InspectOptions): Query {
   for (const [option, value] of Object.entries({ name, id, parent: parent ?? '' }))
     if (typeof value !== 'string') throw invalid(`'${option}' takes a string.`)
   return { ...options, top, by }
+}
+
+function joinBroadcasts(all: readonly BroadcastView[]): BroadcastView[] {
+  const joined = [...Map.groupBy(all, ({ name }) => name)].map(([name, parts]) => ({
+    name,
+    subscriptions: parts.reduce((sum, part) => sum + part.subscriptions, 0),
+    published: parts.reduce((sum, part) => sum + part.published, 0),
+  }))
+  return joined.sort((a, b) => a.name.localeCompare(b.name))
 }
 
 function joinBacklogs(states: readonly ThreadState[]): Map<string, Backlog> {
