@@ -1,7 +1,15 @@
 // One thread on a page of actors. A click chooses it.
 
 import type { ComponentChildren, VNode } from 'preact'
-import { Badge } from './parts.tsx'
+import { Badge, type Tone } from './parts.tsx'
+
+/** A pool's thread that waits for a job is no problem. */
+const TONES: Readonly<Record<string, Tone>> = {
+  running: 'good',
+  down: 'bad',
+  stopped: 'muted',
+  starting: 'info',
+}
 
 export function ThreadCard(props: {
   name: string
@@ -17,9 +25,7 @@ export function ThreadCard(props: {
     <button type="button" aria-pressed={props.isChosen} onClick={props.onChoose}>
       <span class="row">
         <strong class="grow">{props.name}</strong>
-        <Badge tone={status === 'running' ? 'good' : status === 'down' ? 'bad' : 'warn'}>
-          {status}
-        </Badge>
+        <Badge tone={TONES[status] ?? 'warn'}>{status}</Badge>
       </span>
       <span class="muted">{props.children}</span>
       <span class="bar">

@@ -277,7 +277,8 @@ export class Supervisor {
     }
     const { name } = child.options
     onEvent({ type: 'nodeStopped', node: name, ...(error === undefined ? {} : { error }) })
-    if (this.#isClosing) return
+    // A listener may have removed the thread.
+    if (this.#isClosing || this.#children.get(name) !== child) return
     const pauseMs = child.clock.pauseAfterDeath(performance.now())
     if (pauseMs === undefined) return
     // A failed start counts as a death and leads to the next pause.

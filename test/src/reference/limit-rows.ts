@@ -213,8 +213,13 @@ export function limitSections(): Section[] {
       rows: [
         ['Worker threads of a `System`', asCount(workersMax()), '`ACTOR_INVALID_ARGUMENT`'],
         [
+          'Those workers, together with the `threads` of all its pools',
+          asCount(workersMax()),
+          '`system.pool` rejects with `ACTOR_INVALID_ARGUMENT`',
+        ],
+        [
           'Members of a pool',
-          count('runtime/src/actors/system/system.ts', 'POOL_SIZE_MAX'),
+          count('runtime/src/actors/system/pools/pool-options.ts', 'POOL_SIZE_MAX'),
           '`ACTOR_INVALID_ARGUMENT`',
         ],
         [

@@ -1,7 +1,7 @@
 // The page of `System.start({ console: true })`: a program's own actors, live.
 
 import type { SystemCharts } from '@actorlog/console'
-import type { ActorView } from '@actorlog/runtime/actors'
+import type { ActorView, ThreadView } from '@actorlog/runtime/actors'
 import type { SystemView } from '@actorlog/stateful-system'
 import { render, type VNode } from 'preact'
 import { useState } from 'preact/hooks'
@@ -19,7 +19,7 @@ import { ActorDetail } from './actor-detail.tsx'
 import { ActorList } from './actor-list.tsx'
 import { Problems } from './problems.tsx'
 import { Definitions, Programs } from './totals.tsx'
-import { threadName } from './words.ts'
+import { actorName, threadName } from './words.ts'
 
 function App(): VNode {
   const visit = useVisit()
@@ -46,6 +46,13 @@ function readiness({ isReady }: SystemView): VNode {
   return <Badge tone={isReady ? 'good' : 'bad'}>{isReady ? 'Ready' : 'Not ready'}</Badge>
 }
 
+function threadFacts({ pool, status, actors, load, heapBytes }: ThreadView): string {
+  const owner = pool === undefined ? '' : `Pool ${actorName(pool)} · `
+  if (status === 'stopped') return `${owner}starts with the next job`
+  const heap = size({ sizeBytes: heapBytes })
+  return `${owner}${plural(actors ?? null, 'actor')} · load ${count(load && load * 100)}% · heap ${heap}`
+}
+
 function SystemPage({ view }: { view: SystemView }): VNode {
   const [worker, setWorker] = useState<number>()
   const [key, setKey] = useChosenActor()
@@ -62,8 +69,7 @@ function SystemPage({ view }: { view: SystemView }): VNode {
             isChosen={it.worker === worker}
             onChoose={() => setWorker(it.worker === worker ? undefined : it.worker)}
           >
-            {plural(it.actors ?? null, 'actor')} · load {count(it.load && it.load * 100)}% · heap{' '}
-            {size({ sizeBytes: it.heapBytes })}
+            {threadFacts(it)}
           </ThreadCard>
         ))}
       </div>

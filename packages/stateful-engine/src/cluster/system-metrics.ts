@@ -59,9 +59,12 @@ export function reportSystemMetrics(inspect: () => Promise<SystemView>): () => v
       if (value !== undefined) result.observe(instrument, value, { ...ofSystem, ...attributes })
     }
     const { threads, definitions } = await inspect()
-    for (const thread of threads)
+    for (const thread of threads) {
+      const { worker, pool } = thread
+      const ofPool = pool && { 'actorlog.pool': `${pool.name}/${pool.id}` }
       for (const { instrument, read } of ofThread)
-        observe(instrument, read(thread), { 'actorlog.worker': thread.worker })
+        observe(instrument, read(thread), { 'actorlog.worker': worker, ...ofPool })
+    }
     // Without a thread the sums would fall, and a backend would count their return as new messages.
     if (threads.some(({ actors }) => actors === undefined)) return
     const before = sums

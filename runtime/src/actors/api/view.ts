@@ -58,8 +58,13 @@ export interface Blocker {
 export interface ThreadView extends Blocker {
   /** The number of the worker thread, or 0 for your own thread. */
   readonly worker: number
-  /** 'blocked': its event loop has not turned for 250 ms. 'down': it has died, and is not running again yet. */
-  readonly status: 'running' | 'blocked' | 'down'
+  /**
+   * 'blocked': its event loop has not turned for 250 ms. 'down': it has died, and is not running again yet. Only the
+   * thread of a pool is 'stopped', until a job needs it, and then 'starting'.
+   */
+  readonly status: 'running' | 'blocked' | 'down' | 'stopped' | 'starting'
+  /** The pool that has this thread for itself. */
+  readonly pool?: Pick<PoolView, 'name' | 'id'>
   /** For how long it has been blocked at least, in milliseconds. */
   readonly blockedMs?: number
   /** The share of time in which it was not idle, from 0 to 1, since the previous view or its start. */
@@ -140,7 +145,7 @@ export interface SystemView {
   readonly isReady: boolean
   /** Why it cannot. */
   readonly reason?: string
-  /** Your own thread, and each worker. */
+  /** Your own thread, each worker, and each thread of a pool. */
   readonly threads: readonly ThreadView[]
   /** By name. */
   readonly definitions: readonly DefinitionView[]

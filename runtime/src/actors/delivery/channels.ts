@@ -32,6 +32,9 @@ export interface ChannelOwner extends DropRecipients {
   /** Throws if the thread no longer sends. */
   checkOpen(): void
   notify(thread: number, name: string, ...args: unknown[]): void
+  /** A pool has a job for this thread, which may be one of its own that is not running. */
+  requestThread(thread: number, pool: string): void
+  readonly options: { readonly workers: number }
   /** Settles an ask with its result. */
   answered(ask: number, value: Packed): void
 }
@@ -159,8 +162,8 @@ export class Channels {
   }
 
   /** The messages at a dead thread are lost; those that wait here go to its next start, or to other members. */
-  threadDied(worker: number, reason: string): void {
-    for (const channel of [...this.#windows, ...this.aside.values()])
+  threadDied(worker: number, reason: string, areMessagesKept: boolean): void {
+    for (const channel of areMessagesKept ? [] : [...this.#windows, ...this.aside.values()])
       if (channel?.target.worker === worker) channel.threadDied(reason)
     for (const channel of this.slowed.values())
       if (channel.target.worker === worker) channel.stashHasRoom()

@@ -113,6 +113,10 @@ export class OpenAsks {
     this.#receiveAnswers = receiveAnswers
   }
 
+  get count(): number {
+    return this.#slots.length - this.#freeSlots.length
+  }
+
   // Positional, because it runs once per ask.
   open(
     subject: Address | string,
@@ -183,10 +187,11 @@ export class OpenAsks {
     return ask
   }
 
-  /** Rejects the asks to a dead thread. */
-  threadDied(worker: number, reason: string): void {
+  /** Rejects the asks to a dead thread. If its messages wait for its next start, only the calls of services end. */
+  threadDied(worker: number, reason: string, areMessagesKept: boolean): void {
     for (const ask of [...this.#slots]) {
-      if (ask?.worker === worker) this.take(ask.number)?.reject(deathError(ask, reason))
+      if (ask?.worker !== worker || (areMessagesKept && ask.route !== undefined)) continue
+      this.take(ask.number)?.reject(deathError(ask, reason))
     }
   }
 

@@ -93,13 +93,14 @@ export class Watches {
     for (const listener of watch.stopped) listener(reason, watch, isEarly)
   }
 
-  /** The thread's next start knows which of its actors have come back. */
-  threadDied(thread: number): void {
+  /** The thread's next start knows which of its actors have come back. An orderly end is no restart of theirs. */
+  threadDied(thread: number, isOrderly: boolean): void {
     for (const [key, watch] of this.#watches) {
       if (watch.worker !== thread) continue
-      watch.absence = 'worker-died'
+      if (!isOrderly) watch.absence = 'worker-died'
       this.#peers.at(thread).send([WATCH, key])
-      if (watch.restarted !== undefined) this.#peers.at(thread).send([WATCH_RESTARTS, key, true])
+      if (watch.restarted !== undefined)
+        this.#peers.at(thread).send([WATCH_RESTARTS, key, !isOrderly])
     }
   }
 

@@ -42,10 +42,10 @@ export class Importer {
   }
 
   /** The actor takes messages from now on, and starts when its definition has been loaded. */
-  respawn(order: SpawnOrder): void {
+  respawn(order: SpawnOrder, hasRun: boolean): void {
     const key = sourceKey(sourceOf(order))
     const actors = this.#waiting.get(key) ?? []
-    actors.push(this.#host.respawn(order))
+    actors.push(this.#host.respawn(order, hasRun))
     this.#waiting.set(key, actors)
   }
 
@@ -112,15 +112,19 @@ export class Importer {
       .then(() => this.loadGiven(wanted))
   }
 
-  async #loadAndCompare(order: WantedDefinition): Promise<AnyDefinition> {
-    const definition = await this.loadInTime(sourceOf(order))
-    const given: Signature | undefined = order.signature && JSON.parse(order.signature)
-    if (isExport(given, signatureOf(definition))) {
-      this.#accepted.set(order.address.name, { order, definition })
-      return definition
-    }
-    const text = `${order.module} exports another '${definition.name}' than the given definition.`
+  /** Rejects unless the export is the definition that has this signature. */
+  async loadExport(source: Source, signature: string | undefined): Promise<AnyDefinition> {
+    const definition = await this.loadInTime(source)
+    const given: Signature | undefined = signature && JSON.parse(signature)
+    if (isExport(given, signatureOf(definition))) return definition
+    const text = `${source.module} exports another '${definition.name}' than the given definition.`
     throw new ActorError('ACTOR_NOT_LOADABLE', text, { cause: OTHER_DEFINITION })
+  }
+
+  async #loadAndCompare(order: WantedDefinition): Promise<AnyDefinition> {
+    const definition = await this.loadExport(sourceOf(order), order.signature)
+    this.#accepted.set(order.address.name, { order, definition })
+    return definition
   }
 
   #rememberedError(error: unknown): ActorError {

@@ -134,6 +134,16 @@ export class ImportRecovery {
     this.#endWaits()
   }
 
+  /** A pool's thread has ended, and no other follows for now. */
+  forget(worker: number): void {
+    for (const [key, it] of this.#imports) {
+      if (it.worker !== worker) continue
+      it.timer?.cancel()
+      this.#imports.delete(key)
+    }
+    this.#endWaits()
+  }
+
   /** A thread whose last actor has ended can be replaced at no cost, so a watcher's trials go on. */
   actorEnded(worker: number): void {
     if (!this.#host.isEmpty(worker)) return
@@ -178,7 +188,7 @@ export class ImportRecovery {
    * first during an attempt, and for a watcher, which moves its actors away from a failure.
    */
   suitable(workers: readonly number[], source: Source): readonly number[] {
-    const imports = this.#importsBy(source)
+    const imports = this.#importsBy(source).filter(({ worker }) => workers.includes(worker))
     const isRepeated = this.#repeats.has(sourceKey(source))
     const failed = imports
       .filter(({ state }) => 'error' in state || (isRepeated && state.is === 'importing'))

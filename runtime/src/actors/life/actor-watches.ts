@@ -26,6 +26,10 @@ export class ActorWatches {
     return this.#news?.call === this.#instance.call ? this.#news?.reason : undefined
   }
 
+  get hasAny(): boolean {
+    return this.#cancels.size > 0
+  }
+
   add(ref: Ref, restarts: boolean): void {
     const { cell, definition, isOver } = this.#instance
     const { address } = cell.endpoint.refs.partsOf(ref)

@@ -126,9 +126,10 @@ export class Host implements Receiver {
     })
   }
 
-  /** An actor of a thread that has died. It waits for `start`, and its supervision applies from then on. */
-  respawn(order: SpawnOrder): Cell {
-    return this.add(partsOf(order), { hasRun: 'yes', intake: this.#intakeOf(order) })
+  /** An actor that its thread starts with. It waits for `start`, and its supervision applies from then on. */
+  respawn(order: SpawnOrder, hasRun: boolean): Cell {
+    const intake = this.#intakeOf(order)
+    return this.add(partsOf(order), hasRun ? { hasRun: 'yes', intake } : { intake })
   }
 
   /** The actors without a parent, in the order of their spawns. */

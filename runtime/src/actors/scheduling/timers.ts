@@ -24,6 +24,10 @@ export class Timers implements Task {
     this.#queue = queue
   }
 
+  get count(): number {
+    return this.#heap.count
+  }
+
   start(delayMs: Millis, due: () => void): PendingTimer {
     const timer = new Due(this.#doors.clock.now() + delayMs, due)
     this.#heap.add(timer)

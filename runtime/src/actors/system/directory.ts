@@ -28,6 +28,11 @@ export class Directory {
     return this.#addresses.get(name)?.get(id)
   }
 
+  /** Whether an actor or a member of a pool has this key, and has not stopped. */
+  has(key: string): boolean {
+    return this.#entries.has(key)
+  }
+
   /** `count` threads, each time the one with the fewest actors; no thread twice before all have been used. */
   place(workers: readonly number[], count: number): number[] {
     if (count === 1) return [workers.reduce((a, b) => (this.countOn(b) < this.countOn(a) ? b : a))]

@@ -13,7 +13,8 @@ const LOOK_MS = 100
 export interface JobWatchdogParts {
   readonly table: ThreadTable
   readonly doors: ActorDoors
-  readonly workers: readonly number[]
+  /** The threads that are up. */
+  workers(): Iterable<number>
   overdue(worker: number, now: Millis): void
   kill(worker: number, reason: string): void
 }
@@ -47,7 +48,7 @@ export class JobWatchdog {
     this.start()
     const { table, doors, workers, overdue, kill } = this.#parts
     const now = doors.clock.now()
-    for (const worker of workers) {
+    for (const worker of workers()) {
       if (this.#ending.has(worker)) continue
       const jobs = table.blockingJobsOf(worker)
       const firstDueAt = Math.min(

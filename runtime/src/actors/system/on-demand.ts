@@ -4,6 +4,7 @@
 export { CallerThreadRules } from './caller-thread.ts'
 export { Closing } from './closing/closing.ts'
 export { Directory } from './directory.ts'
+export { Pools } from './pools/pools.ts'
 export { RecentFailures } from './view/recent-failures.ts'
 export { Warnings } from './warnings.ts'
 export { startInline, WorkerThreads } from './workers.ts'

@@ -23,6 +23,8 @@ import type { Route } from '../transport/frame-link.ts'
 import type { Packed } from '../values/packed.ts'
 import { serveReadings } from '../view/thread-reader.ts'
 import { serveClosing } from './closing/thread-closing.ts'
+import * as pools from './pools/on-demand.ts'
+import type { PoolThreadProps } from './pools/thread-end.ts'
 
 const IDLE_POLL_MS = 2
 
@@ -41,6 +43,8 @@ export interface RouterProps extends EndpointOptions {
   /** The URL of tsx's loader, if the main thread runs under it. */
   readonly tsx: string | undefined
   readonly deaths: EarlierDeaths | undefined
+  /** Undefined unless a pool has the thread for itself. */
+  readonly pool: PoolThreadProps | undefined
 }
 
 class Router implements Actor<object> {
@@ -60,7 +64,7 @@ class Router implements Actor<object> {
     if (signal.type !== 'started') return
     const endpoint = this.#endpoint
     const { peers } = endpoint
-    const { word, main, actors, imports, tsx } = this.#props
+    const { word, main, actors, imports, tsx, pool } = this.#props
     peers.loop = new PollLoop(word, endpoint.poll)
     endpoint.runQueue.beat = () => context.publish()
     peers.up(main)
@@ -79,6 +83,10 @@ class Router implements Actor<object> {
     endpoint.serve('contents', async (_, module: string) =>
       contentsOf(await importer.loadInTime(plainSourceOf(module))),
     )
+    endpoint.serve('checkExport', async (_, source: Source, signature: string | undefined) => {
+      await importer.loadExport(source, signature)
+    })
+    if (pool !== undefined) pools.servePoolThread(host, pool)
     endpoint.serve('retire', () => retire(host))
     endpoint.serve('up', (_, route: Route) => peers.up(route))
     endpoint.serve('down', (_, thread: number, generation: number, reason: string) =>
@@ -88,7 +96,7 @@ class Router implements Actor<object> {
     endpoint.onClose(async () => releaseOutput())
     // The loader of a bundle stores V8's code for later threads.
     endpoint.onClose(async () => Reflect.get(globalThis, Symbol.for('actorlog.keep'))?.())
-    for (const order of actors) importer.respawn(order)
+    for (const order of actors) importer.respawn(order, pool?.isFresh !== true)
     for (const source of imports) void importer.load(source)
     for (const record of this.#props.kept) restore(host, record)
   }

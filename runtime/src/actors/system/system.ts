@@ -20,8 +20,6 @@ import {
   checkResourceLimits,
   invalid,
   limitOf,
-  memberSupervise,
-  type Settings,
   type SpawnSettings,
   settingsOf,
 } from '../api/options.ts'
@@ -37,19 +35,12 @@ import {
   type SpawnArguments,
 } from '../definitions/definition.ts'
 import type { Thread } from '../definitions/extension.ts'
-import {
-  actorKey,
-  addressOf,
-  checkStoredValues,
-  type Outline,
-  outlineOf,
-} from '../definitions/keys.ts'
-import { type FunctionsOf, nameOfModule } from '../definitions/plain-module.ts'
+import { actorKey, addressOf, checkStoredValues, outlineOf } from '../definitions/keys.ts'
+import type { FunctionsOf } from '../definitions/plain-module.ts'
 import { closedError } from '../delivery/open-asks.ts'
 import { behindMessages } from '../delivery/watches.ts'
-import { importableUrlOf } from '../imports/load-definition.ts'
 import type { ImportListener, ImportWatch } from '../imports/recovery.ts'
-import { OTHER_DEFINITION, plainSourceOf, type Source } from '../imports/source.ts'
+import { OTHER_DEFINITION, type Source } from '../imports/source.ts'
 import {
   checkInterceptors,
   type Intercepted,
@@ -71,6 +62,9 @@ import type { Closing } from './closing/closing.ts'
 import type { ClosingParts } from './closing/closing-threads.ts'
 import type { Directory } from './directory.ts'
 import * as onDemand from './on-demand.ts'
+import type { Blueprint, Placement } from './placement.ts'
+import type { ModulePoolOptions, PoolOptions } from './pools/pool-options.ts'
+import type { Pools } from './pools/pools.ts'
 import * as view from './view/on-demand.ts'
 import type { SystemReader } from './view/system-reader.ts'
 import type { Warnings } from './warnings.ts'
@@ -120,37 +114,6 @@ export interface SpawnOptions extends SpawnSettings {
   readonly worker?: number
 }
 
-/** Options of `system.pool`. The pool has room for `mailbox.capacity` (default 1) unfinished jobs for each member. */
-export interface PoolOptions extends SpawnSettings {
-  /** The number of members. Default: one per worker thread. */
-  readonly size?: number
-  /**
-   * How long a job may run, from its start, or `Infinity`. For the pool's jobs it takes the place of `handlerTimeout`,
-   * `blockedTimeout` and the default of `askTimeout`. A job that never yields ends its thread.
-   */
-  readonly jobTimeout?: Duration
-}
-
-/** Options of `system.pool` for a plain module. */
-export interface ModulePoolOptions extends PoolOptions {
-  /** Names the pool in errors and events, after the name of its file. Default: a number. */
-  readonly id?: string
-}
-
-/** What is spawned, as the main thread knows it. */
-interface Blueprint {
-  readonly outline: Outline
-  readonly module: string | undefined
-  /** Undefined for a plain module, which only the threads of its members import. */
-  readonly definition: AnyDefinition | undefined
-}
-
-/** Where and how it is spawned. */
-interface Placement extends Pick<Address, 'id' | 'isPool' | 'jobTimeoutMs'> {
-  readonly settings: Settings
-  readonly workers: readonly number[]
-}
-
 /** The parts of a started system. */
 export interface SystemParts {
   readonly endpoint: Endpoint
@@ -171,6 +134,7 @@ const hosting: typeof onDemand = isActorThread()
       CallerThreadRules: onDemand.CallerThreadRules,
       Closing: onDemand.Closing,
       Directory: onDemand.Directory,
+      Pools: onDemand.Pools,
       RecentFailures: onDemand.RecentFailures,
       Warnings: onDemand.Warnings,
       WorkerThreads: onDemand.WorkerThreads,
@@ -183,10 +147,8 @@ if (!isActorThread()) {
 
 const DEFAULT_WORKERS_MAX = 8
 const BLOCKED_TIMEOUT_MS_MIN = 100
-const POOL_SIZE_MAX = 10_000
 const ASK_TIMEOUT_MS = 30_000
 const CLOSE_TIMEOUT_MS = 5000
-const POOL_OPTIONS = ['supervise', 'mailbox', 'size', 'jobTimeout']
 
 /** Actors and the threads they run on. Leaving an `await using` block closes it. */
 export class System implements AsyncDisposable {
@@ -204,7 +166,7 @@ export class System implements AsyncDisposable {
   readonly #stopOrder: SystemParts['stopOrder']
   #serial = 0
   #hasSpawnedInline = false
-  #modulePools = 0
+  #pools: Pools | undefined
   #closing: { readonly done: Promise<void>; readonly closing: Closing } | undefined
 
   /** Resolves when all worker threads are running. */
@@ -239,7 +201,7 @@ export class System implements AsyncDisposable {
     })
   }
 
-  /** The number of worker threads. */
+  /** The number of worker threads, without those that pools have for themselves. */
   get workers(): number {
     return this.#workers.indexes.filter((index) => index !== MAIN).length
   }
@@ -304,53 +266,26 @@ export class System implements AsyncDisposable {
     idOrOptions?: string | ModulePoolOptions,
     options: PoolOptions & { input?: unknown } = {},
   ): Promise<Ref> {
-    if (typeof source === 'string' || source instanceof URL) {
-      const given = typeof idOrOptions === 'string' ? { ...options, id: idOrOptions } : idOrOptions
-      return this.#poolOfModule(String(source), given ?? {})
-    }
-    const id = typeof idOrOptions === 'string' ? idOrOptions : ''
-    checkIdentity(source, id)
-    checkKeys(options, ['input', ...POOL_OPTIONS], 'pool()')
-    const retried = this.#retryImport(source)
-    if (retried !== undefined) await retried
-    const placement = this.#placePool(
-      this.#hostsOf(source),
-      this.#sourceOf(source),
-      id,
-      source.behavior,
-      options,
-    )
-    return this.#spawn(this.#blueprintOf(source), placement, options.input)
+    const pools = this.#openPools()
+    if (typeof source !== 'string' && !(source instanceof URL))
+      return pools.ofDefinition(source, typeof idOrOptions === 'string' ? idOrOptions : '', options)
+    const given = typeof idOrOptions === 'string' ? { ...options, id: idOrOptions } : idOrOptions
+    return pools.ofModule(String(source), given ?? {})
   }
 
-  async #poolOfModule(given: string, options: ModulePoolOptions): Promise<Ref> {
-    const module = importableUrlOf(given)
-    if (module === undefined)
-      throw invalid(
-        `pool() takes a definition, or a file's URL or absolute path, not '${given}'. Write new URL('./work.js', import.meta.url).`,
-      )
-    checkKeys(options, ['id', ...POOL_OPTIONS], 'The pool of a module')
-    const { id = `${++this.#modulePools}` } = options
-    if (typeof id !== 'string' || id === '') throw invalid("'id' takes a string that is not empty.")
-    this.checkOpen()
-    const retried = this.#workers.imports?.retry(plainSourceOf(module))
-    if (retried !== undefined) await retried
-    const { functions: messages, streams, services } = await this.#workers.contentsOf(module)
-    const hosts = this.#rules.keepsUserOf(services, `pool of ${module}`)
-      ? this.#inline
-      : this.#workers
-    // Only now, as other pools may have been placed meanwhile. The members have no state that a restart could renew.
-    const placement = this.#placePool(
-      hosts,
-      plainSourceOf(module),
-      id,
-      { supervise: 'resume' },
-      options,
-    )
-    return this.#spawn(
-      { outline: { name: nameOfModule(module), messages, streams }, module, definition: undefined },
-      placement,
-    )
+  #openPools(): Pools {
+    this.#pools ??= new hosting.Pools({
+      workers: this.#workers,
+      inline: this.#inline,
+      rules: this.#rules,
+      checkOpen: () => this.checkOpen(),
+      hostsOf: (definition) => this.#hostsOf(definition),
+      sourceOf: (definition) => this.#sourceOf(definition),
+      blueprintOf: (definition) => this.#blueprintOf(definition),
+      place: (hosts, source, count) => this.#place(hosts, source, count),
+      spawn: (blueprint, placement, input) => this.#spawn(blueprint, placement, input),
+    })
+    return this.#pools
   }
 
   #hostsOf(definition: AnyDefinition): Workers {
@@ -359,32 +294,6 @@ export class System implements AsyncDisposable {
 
   #place({ indexes, imports }: Workers, source: Source, count: number): number[] {
     return this.#directory.place(imports?.suitable(indexes, source) ?? indexes, count)
-  }
-
-  #placePool(
-    hosts: Workers,
-    source: Source,
-    id: string,
-    defaults: SpawnSettings,
-    options: PoolOptions,
-  ): Placement {
-    const { size = this.#workers.indexes.length, jobTimeout } = options
-    checkInteger(size, 'size', 1, POOL_SIZE_MAX)
-    checkNoDecider(options)
-    const settings = settingsOf(defaults, options, 1)
-    if (settings.supervise === 'stop' || settings.supervise === 'escalate')
-      throw invalid(
-        `The members of a pool restart or resume; with '${settings.supervise}' it would lose them.`,
-      )
-    const jobTimeoutMs = jobTimeout === undefined ? undefined : limitOf(jobTimeout, 'jobTimeout')
-    if (jobTimeoutMs === 0) throw invalid("'jobTimeout' must be above 0. Infinity sets no limit.")
-    return {
-      id,
-      settings: { ...settings, supervise: memberSupervise(settings.supervise) },
-      workers: this.#place(hosts, source, size),
-      isPool: true,
-      ...(jobTimeoutMs !== undefined && { jobTimeoutMs }),
-    }
   }
 
   /**
@@ -559,7 +468,8 @@ export class System implements AsyncDisposable {
   async killWorker(worker: number): Promise<void> {
     this.checkOpen()
     if (this.workers === 0) throw invalid('The system has no worker threads.')
-    checkInteger(worker, 'worker', 1, this.workers)
+    if (this.#workers.poolThreads?.poolOf(worker) === undefined)
+      checkInteger(worker, 'worker', 1, this.workers)
     await this.#workers.kill(worker)
   }
 
@@ -708,6 +618,7 @@ export class System implements AsyncDisposable {
 
   #freePlaces(ended: Address | undefined): void {
     for (const { worker } of ended?.targets ?? []) this.#workers.imports?.actorEnded(worker)
+    if (ended?.isPool === true) this.#workers.poolThreads?.poolEnded(ended)
   }
 
   #find(name: string, id: string): Ref | undefined {

@@ -9,7 +9,9 @@ import { RandomKey } from '../../random/keyed-random.ts'
 import type { SystemEvent } from '../../system.ts'
 import { ownFile } from '../../threads/own-files.ts'
 import { PollLoop } from '../../threads/poll-loop.ts'
+import type { ThreadOptions } from '../../threads/supervisor.ts'
 import { ThreadSystem } from '../../threads/thread-system.ts'
+import type { Blocker } from '../api/view.ts'
 import type { AnyDefinition } from '../definitions/definition.ts'
 import { DeathRecord } from '../definitions/fatal-calls.ts'
 import { contentsOf, type ModuleContents } from '../definitions/plain-module.ts'
@@ -32,7 +34,7 @@ import { type Endpoint, MAIN } from '../thread/endpoint.ts'
 import { withDeadline } from '../thread/handler-deadline.ts'
 import { type Route, routesBetween, type ThreadStart } from '../transport/frame-link.ts'
 import { WATCH } from '../transport/frames.ts'
-import { packThrown, unpackThrown } from '../values/thrown.ts'
+import { codeOf, packThrown, unpackThrown } from '../values/thrown.ts'
 import { transfer } from '../values/transfer.ts'
 import { BLOCKED_MS, type BlockedEvent, BlockedThreads } from './blocked-threads.ts'
 import { Blockers } from './blockers.ts'
@@ -41,6 +43,8 @@ import { serveClosing } from './closing/thread-closing.ts'
 import type { Directory } from './directory.ts'
 import { JobWatchdog } from './job-watchdog.ts'
 import { type InheritedOptions, inheritedOptions } from './node-options.ts'
+import * as pools from './pools/on-demand.ts'
+import type { PoolThreads } from './pools/pool-threads.ts'
 import { kinds, router } from './router.ts'
 import { SpawnOrders } from './spawn-orders.ts'
 
@@ -52,11 +56,20 @@ const IMPORT_PATIENCE_MS = 10_000
 /** How long the actors of a thread that is to be replaced may take to finish their messages. */
 const RETIRE_MS = 10_000
 const REPLACED = 'it was replaced, since Node lets only a new thread repeat a failed import'
+const ENDED = 'its pool no longer needed it'
 const RESTART = { onDeath: 'restart', backoffMsMin: 10, backoffMsMax: 1000, quietMs: 5000 } as const
+
+/** What the event `workerDied` says of a thread's work. */
+type Losses = Blocker & { readonly actors: number; readonly unfinished: number }
 
 /** The threads that host actors. */
 export interface Workers {
+  /** Without the threads that pools have for themselves. */
   readonly indexes: readonly number[]
+  /** Undefined until a pool has asked for threads. */
+  readonly poolThreads?: PoolThreads | undefined
+  /** Undefined without worker threads. */
+  openPoolThreads?(): PoolThreads
   /** Only the caller's thread has it. */
   readonly host?: Host
   readonly imports?: ImportRecovery
@@ -142,7 +155,8 @@ export class WorkerThreads implements Workers {
   readonly #generations = new Map<number, number>()
   /** The threads that are up. */
   readonly #starts = new Map<number, ThreadStart>()
-  readonly #deaths: ReadonlyMap<number, DeathRecord>
+  readonly #deaths: Map<number, DeathRecord>
+  poolThreads: PoolThreads | undefined
   readonly #unwatch: () => void
 
   static async start(endpoint: Endpoint, options: WorkerThreadsOptions): Promise<WorkerThreads> {
@@ -177,11 +191,7 @@ export class WorkerThreads implements Workers {
     const system = await ThreadSystem.start({
       kinds: ownFile(() => new URL('./actors-thread.ts', import.meta.url)),
       outlines: kinds,
-      threads: Array.from({ length: options.count }, (_, i) => ({
-        name: `${i + 1}`,
-        restart: RESTART,
-        ...(resourceLimits && { resourceLimits }),
-      })),
+      threads: Array.from({ length: options.count }, (_, i) => threadOf(i + 1, options)),
       execArgv,
       arenaBytes: UNUSED_BYTES,
       dataRingBytes: UNUSED_BYTES,
@@ -229,7 +239,7 @@ export class WorkerThreads implements Workers {
     this.#watchdog = new JobWatchdog({
       table,
       doors,
-      workers: this.indexes,
+      workers: () => this.#starts.keys(),
       overdue: (worker, now) => {
         for (const other of this.#starts.keys())
           if (other !== worker) endpoint.notify(other, 'overdue', worker, now)
@@ -244,6 +254,19 @@ export class WorkerThreads implements Workers {
       options.directory.keep(worker, id, record),
     )
     this.#unwatch = system.watch((event) => this.#changed(event))
+  }
+
+  openPoolThreads(): PoolThreads {
+    this.poolThreads ??= new pools.PoolThreads({
+      endpoint: this.#endpoint,
+      directory: this.#options.directory,
+      imports: this.imports,
+      connected: () => this.#starts.keys(),
+      start: (worker) => this.#startNew(worker),
+      forget: (worker) => this.#system.removeNode(`${worker}`),
+      kill: (worker, reason) => void this.kill(worker, reason),
+    })
+    return this.poolThreads
   }
 
   moduleOf(definition: AnyDefinition): string {
@@ -268,7 +291,7 @@ export class WorkerThreads implements Workers {
     if (definition?.isPartition === true) this.blocked.partitionNames.add(definition.name)
     const { jobTimeoutMs = Number.POSITIVE_INFINITY } = order.address
     if (Number.isFinite(jobTimeoutMs) && !this.#options.isDebugged) this.#watchdog.start()
-    await this.#orders.send(worker, order)
+    if (this.poolThreads?.add(worker, order) !== true) await this.#orders.send(worker, order)
   }
 
   async kill(worker: number, reason?: string): Promise<void> {
@@ -283,10 +306,20 @@ export class WorkerThreads implements Workers {
   async close(cutOff?: Promise<void>): Promise<void> {
     this.#unwatch()
     this.#watchdog.close()
+    this.poolThreads?.close()
     const trialsEnded = this.imports.close()
     for (const { end } of this.#retiring.values()) end()
     await Promise.all([this.#system.close(cutOff), trialsEnded])
     this.#loop.close()
+  }
+
+  #startNew(worker: number): void {
+    this.#deaths.set(worker, new DeathRecord())
+    this.#system.addNode(threadOf(worker, this.#options))
+    this.#system.startNode(`${worker}`).catch((error: unknown) => {
+      // A thread that ends as it starts has its event.
+      if (codeOf(error) !== 'ACTOR_NO_SUCH_NODE') throw error
+    })
   }
 
   async #endBlocked(worker: number, reason: string): Promise<void> {
@@ -356,23 +389,29 @@ export class WorkerThreads implements Workers {
     return ended
   }
 
-  #stopped(worker: number, error: string | undefined): void {
+  #stopped(worker: number, error: string | undefined, isOrderly = false): void {
     const { table, clock } = this.#endpoint
     const retiring = this.#retiring.get(worker)
     const cause = retiring === undefined ? error : undefined
     const wasInHandler = table.isInCall(worker) || table.jobsOf(worker) > 0
     if (cause !== undefined) this.#deaths.get(worker)?.died(cause, clock.now())
-    this.#disconnect(worker, retiring === undefined ? (error ?? 'it was killed') : REPLACED)
+    const reason = retiring === undefined ? (error ?? 'it was killed') : REPLACED
+    const losses = this.#disconnect(worker, isOrderly ? ENDED : reason)
+    if (!isOrderly) this.#endpoint.report({ type: 'workerDied', worker, reason, ...losses })
     this.imports.died(worker, wasInHandler ? undefined : cause)
     retiring?.end()
   }
 
   #changed(event: SystemEvent): void {
     const worker = Number(event.node)
-    if (event.type === 'nodeStopped') this.#stopped(worker, event.error)
+    if (event.type === 'nodeStopped') {
+      if (this.poolThreads === undefined) this.#stopped(worker, event.error)
+      else this.poolThreads.ended(worker, (it) => this.#stopped(worker, event.error, it))
+    }
     if (event.type !== 'nodeStarted') return
+    const isFresh = this.poolThreads?.isFresh(worker) === true
     this.#connect(worker).then(
-      () => this.#endpoint.report({ type: 'workerRestarted', worker }),
+      () => isFresh || this.#endpoint.report({ type: 'workerRestarted', worker }),
       // It has died again, which is reported, and restarts again.
       () => {},
     )
@@ -382,14 +421,21 @@ export class WorkerThreads implements Workers {
     const endpoint = this.#endpoint
     const generation = (this.#generations.get(index) ?? 0) + 1
     this.#generations.set(index, generation)
-    const start: ThreadStart = { index, generation, word: createStateWord() }
+    const ofPool = this.poolThreads?.connecting(index)
+    const start: ThreadStart = {
+      index,
+      generation,
+      word: createStateWord(),
+      gate: ofPool?.props.gate,
+    }
     const [toWorker, toMain] = routesBetween(start, this.#main)
     const props = {
       ...endpoint.options,
       index,
       word: start.word,
       main: toMain,
-      actors: this.#options.directory.actorsOf(index),
+      actors: ofPool?.actors ?? this.#options.directory.actorsOf(index),
+      pool: ofPool?.props,
       kept: this.#options.directory.keptOf(index),
       imports: this.imports.dueOn(index),
       tsx: this.#tsx,
@@ -402,6 +448,13 @@ export class WorkerThreads implements Workers {
       for (const { port } of [toWorker, toMain]) port.close()
       throw error
     }
+    if (this.poolThreads === undefined) this.#handOutRoutes(start, toWorker)
+    else this.poolThreads.whileConnecting(index, () => this.#handOutRoutes(start, toWorker))
+  }
+
+  #handOutRoutes(start: ThreadStart, toWorker: Route): void {
+    const endpoint = this.#endpoint
+    const { index } = start
     endpoint.peers.up(toWorker)
     const movable = (route: Route): Route => ({ ...route, port: transfer(route.port) })
     for (const other of this.#starts.values()) {
@@ -413,7 +466,7 @@ export class WorkerThreads implements Workers {
     endpoint.peers.flush()
   }
 
-  #disconnect(worker: number, reason: string): void {
+  #disconnect(worker: number, reason: string): Losses {
     const endpoint = this.#endpoint
     const generation = this.#generations.get(worker) ?? 0
     this.#starts.delete(worker)
@@ -432,6 +485,10 @@ export class WorkerThreads implements Workers {
     const blocker = this.#blockers.died(worker)
     const actors = this.#options.directory.countOn(worker) + endpoint.table.unlistedOf(worker)
     endpoint.table.clear(worker)
-    endpoint.report({ type: 'workerDied', worker, reason, actors, unfinished, ...blocker })
+    return { actors, unfinished, ...blocker }
   }
+}
+
+function threadOf(worker: number, { resourceLimits }: WorkerThreadsOptions): ThreadOptions {
+  return { name: `${worker}`, restart: RESTART, ...(resourceLimits && { resourceLimits }) }
 }

@@ -15,6 +15,8 @@ import type { FatalCalls } from '../definitions/fatal-calls.ts'
 import { type ChannelOwner, Channels } from '../delivery/channels.ts'
 import { Envelope } from '../delivery/mailbox.ts'
 import { closedError, OpenAsks } from '../delivery/open-asks.ts'
+import * as pools from '../delivery/pools/on-demand.ts'
+import type { ThreadRequests } from '../delivery/pools/thread-requests.ts'
 import { Watches } from '../delivery/watches.ts'
 import { checkedSend, type SelfAsker } from '../inference/index.ts'
 import type { Interceptor } from '../interceptors/interceptor.ts'
@@ -130,6 +132,7 @@ export class Endpoint implements Thread, ChannelOwner {
   readonly #services = new Map<string, Service>()
   readonly #deathListeners: ((thread: number, reason: string) => void)[] = []
   readonly #closers: (() => Promise<void>)[] = []
+  #requests: ThreadRequests | undefined
   isClosed = false
 
   constructor(index: number, options: EndpointOptions, doors: ActorDoors) {
@@ -157,7 +160,10 @@ export class Endpoint implements Thread, ChannelOwner {
     )
     this.peers = new Peers(new LocalPeer(this), {
       received: (peer, frame) => this.received(peer, frame),
-      died: (thread, reason) => this.#died(thread, reason),
+      died: (thread, reason, isOrderly) => this.#died(thread, reason, isOrderly),
+      waits: (peer, frame) => {
+        if (peer.index > options.workers) this.threadRequests.waits(peer, frame)
+      },
       progressed: () => this.runQueue.beat?.(),
     })
     this.watches = new Watches(this.peers, (thrown) => this.#errorIn(thrown))
@@ -202,6 +208,15 @@ export class Endpoint implements Thread, ChannelOwner {
       if (thread === this.index) this.runQueue.endSlice()
       this.peers.at(thread).send([CALL, ask.number, name, packed])
     }) as Promise<Result>
+  }
+
+  requestThread(thread: number, pool: string): void {
+    if (!this.peers.isUp(thread)) this.threadRequests.request(this.peers.at(thread), 'work', pool)
+  }
+
+  get threadRequests(): ThreadRequests {
+    this.#requests ??= new pools.ThreadRequests(this, MAIN)
+    return this.#requests
   }
 
   inTime<Result>(handler: string, result: PromiseLike<Result>): Promise<Result> {
@@ -373,11 +388,11 @@ export class Endpoint implements Thread, ChannelOwner {
     }
   }
 
-  #died(thread: number, reason: string): void {
+  #died(thread: number, reason: string, isOrderly: boolean): void {
     this.receiver?.introduceAgain(thread)
-    this.asks.threadDied(thread, reason)
-    this.channels.threadDied(thread, reason)
-    this.watches.threadDied(thread)
+    this.asks.threadDied(thread, reason, isOrderly)
+    this.channels.threadDied(thread, reason, isOrderly)
+    this.watches.threadDied(thread, isOrderly)
     for (const listener of this.#deathListeners) listener(thread, reason)
   }
 }

@@ -19,6 +19,8 @@ export interface ThreadStart {
   readonly generation: number
   /** The state word on which it sleeps. */
   readonly word: Int32Array
+  /** The memory of its `ThreadGate`, if a pool has the thread for itself. */
+  readonly gate?: Int32Array | undefined
 }
 
 /** One start of a thread, as one other thread reaches it. */

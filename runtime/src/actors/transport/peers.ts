@@ -8,13 +8,20 @@ import { nextTick } from '../../core/ticks.ts'
 import { discard, isParcel, type Packed } from '../values/packed.ts'
 import { FrameLink, type Route } from './frame-link.ts'
 import { ABORT, ANSWERED, CREDIT, type Frame, MESSAGE, REPLY, type STOP } from './frames.ts'
+import * as onDemand from './on-demand.ts'
 import type { Peer } from './peer.ts'
+import type { GatedWriter } from './thread-gate.ts'
 
 /** What a thread is told about its peers. */
 export interface PeerEvents {
   received(peer: Peer, frame: Frame): void
-  /** Each frame that the thread had written has been received. What it has not answered is lost. */
-  died(index: number, reason: string): void
+  /**
+   * Each frame that the thread had written has been received. What it has not answered is lost, unless it `isOrderly`:
+   * it had closed its gate, so the frames for its actors wait for its next start.
+   */
+  died(index: number, reason: string, isOrderly: boolean): void
+  /** A frame waits for the next start of a thread. */
+  waits(peer: Peer, frame: Frame): void
   /** An answer or another urgent frame leaves, which shows that this thread is not blocked. */
   progressed(): void
 }
@@ -30,6 +37,8 @@ class RemotePeer implements Peer {
   readonly index: number
   /** Undefined while the other thread has not started. */
   link: FrameLink | undefined
+  /** Writes to the link of a pool's thread. */
+  gated: GatedWriter | undefined
   isDead = false
   /** What has not been written yet. */
   outgoing: Frame[] = []
@@ -49,6 +58,7 @@ class RemotePeer implements Peer {
     if (this.isDead) return discardIn(frame)
     if (frame[0] !== ANSWERED) this.sentCount++
     if (this.outgoing.push(frame) === 1) this.#all.flushSoon(this)
+    if (this.link === undefined) this.#all.events.waits(this, frame)
   }
 
   sendNow(frame: Frame): void {
@@ -100,7 +110,8 @@ class RemotePeer implements Peer {
   /** Frees what is on its way in either direction. */
   close(): void {
     this.isDead = true
-    for (const frame of [...this.outgoing.splice(0), ...this.incoming]) discardIn(frame)
+    const kept = this.gated?.kept.splice(0) ?? []
+    for (const frame of [...kept, ...this.outgoing.splice(0), ...this.incoming]) discardIn(frame)
     this.incoming.clear()
     this.link?.close()
   }
@@ -110,7 +121,7 @@ class RemotePeer implements Peer {
 export class Peers {
   /** Undefined in a system without worker threads. */
   loop: PeerLoop | undefined
-  readonly #events: PeerEvents
+  readonly events: PeerEvents
   readonly #self: Peer
   /** By the index of the thread. */
   readonly #peers: (RemotePeer | undefined)[] = []
@@ -122,13 +133,26 @@ export class Peers {
   isClosed = false
 
   constructor(self: Peer, events: PeerEvents) {
-    this.#events = events
+    this.events = events
     this.#self = self
   }
 
   /** The current start of a thread. While the thread is down, frames wait for its next start. */
   at(index: number): Peer {
     return index === this.#self.index ? this.#self : this.#remote(index)
+  }
+
+  isUp(index: number): boolean {
+    return index === this.#self.index || this.#peers[index]?.link !== undefined
+  }
+
+  /** Removes some of the frames that wait for the next start of a thread. */
+  takeWaiting(index: number, isChosen: (frame: Frame) => boolean): Frame[] {
+    const peer = this.#peers[index]
+    if (peer === undefined || peer.link !== undefined) return []
+    const { outgoing } = peer
+    peer.outgoing = outgoing.filter((frame) => !isChosen(frame))
+    return outgoing.filter(isChosen)
   }
 
   #remote(index: number): RemotePeer {
@@ -145,6 +169,7 @@ export class Peers {
     assert(peer.link === undefined, 'a thread is down before its next start is up', { index })
     this.#generations[index] = generation
     peer.link = new FrameLink(route, this.#self.index, (frame) => peer.arrived(frame))
+    peer.gated = route.gate && new onDemand.GatedWriter(route.gate, peer.link, this.#self.index)
     this.flushSoon(peer)
     // The peer may have signaled before this thread had its ring.
     this.loop?.pollSoon()
@@ -156,9 +181,14 @@ export class Peers {
     const peer = this.#peers[index]
     if (peer?.link === undefined) return
     this.receiveAllOf(index)
+    const { gated } = peer
+    const isOrderly = gated?.gate.isClosed === true
+    if (isOrderly) peer.outgoing = gated.keep(peer.outgoing)
+    const kept = gated?.kept.splice(0) ?? []
     peer.close()
     this.#peers[index] = undefined
-    this.#events.died(index, reason)
+    for (const frame of kept) this.#remote(index).send(frame)
+    this.events.died(index, reason, isOrderly)
   }
 
   /**
@@ -207,7 +237,7 @@ export class Peers {
 
   /** Writes the waiting frames now, those of `last` after the others. */
   flush(last?: Peer): void {
-    this.#events.progressed()
+    this.events.progressed()
     const peers = this.#unflushed
     if (peers.length === 0) return
     this.#unflushed = []
@@ -217,7 +247,7 @@ export class Peers {
 
   #receive(peer: RemotePeer): void {
     for (let frame = peer.nextFrame(); frame !== undefined; frame = peer.nextFrame())
-      this.#events.received(peer, frame)
+      this.events.received(peer, frame)
   }
 }
 
@@ -225,7 +255,8 @@ function write(peer: RemotePeer): void {
   const { link, outgoing } = peer
   if (link === undefined || outgoing.length === 0) return
   peer.outgoing = []
-  link.write(outgoing)
+  if (peer.gated === undefined) link.write(outgoing)
+  else peer.gated.write(outgoing)
 }
 
 /** Closes the ports in a frame that nobody will receive. */

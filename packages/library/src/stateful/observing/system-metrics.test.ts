@@ -43,6 +43,20 @@ t.test('a system without a cluster reports what its view has, until it closes', 
   t.same(await collect(), {})
 })
 
+t.test("a pool's own thread names its pool, and has no values while it is stopped", async (t) => {
+  await using system = await System.start({ workers: 1 })
+  const pool = await system.pool(idler, 'own', { threads: 1 })
+  t.match(await collect(), {
+    'actorlog.actors': { value: 0, attributes: { 'actorlog.definition': 'idler' } },
+    'actorlog.thread.heap': { attributes: { 'actorlog.worker': 1 } },
+  })
+  await pool.ask.rest()
+  t.match(await collect(), {
+    'actorlog.actors': { value: 1 },
+    'actorlog.thread.heap': { attributes: { 'actorlog.worker': 2, 'actorlog.pool': 'idler/own' } },
+  })
+})
+
 t.test('a counter does not fall when a thread dies with its counts', async (t) => {
   await using system = await System.start({ workers: 1 })
   const restarted = new Promise((resolve) =>

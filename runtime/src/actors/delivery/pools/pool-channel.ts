@@ -77,6 +77,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
   readonly key: string
   readonly #number: number
   readonly #threads: ReadonlySet<number>
+  readonly #hasOwnThreads: boolean
   /** 'stopping': the members are stopped once they have taken the jobs so far. */
   #phase: 'open' | 'stopping' | 'stopSent' | 'stopped' = 'open'
   /** From the first job, as many refs never send, until the last job of a stopped pool has ended. */
@@ -105,6 +106,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
     this.#number = ++all.lastQueue
     this.key = keyOf(address)
     this.#threads = new Set(address.targets.map(({ worker }) => worker))
+    this.#hasOwnThreads = address.targets.some(({ worker }) => worker > all.owner.options.workers)
     all.pools.set(this.#number, this)
     all.owner.watches.add(address, () => this.#stopped())
   }
@@ -184,6 +186,8 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
       this.#waiting.push(job)
       this.all.waiting++
     }
+    if (this.#hasOwnThreads)
+      for (const thread of this.#threads) this.all.owner.requestThread(thread, this.key)
     if (BacklogWatch.isNeededAt(this.#sent - this.#ended)) this.#watchBacklog()
     const waitsFor = this.#sent - this.#capacity
     if (ask !== undefined || waitsFor <= this.#ended) return ACCEPTED
@@ -291,6 +295,8 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
       this.#drop(job, { reason: 'worker-died', outcome: 'unknown', detail })
     queue.setFree(thread, false)
     if (this.#phase !== 'stopped') this.#offer(thread)
+    // A job may have come while the thread was ending for idleness.
+    if (this.#hasOwnThreads && this.backlog > 0) this.all.owner.requestThread(thread, this.key)
     this.#advance()
   }
 

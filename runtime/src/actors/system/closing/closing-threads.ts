@@ -39,8 +39,11 @@ export class ClosingThreads {
     this.#needsProgress = needsProgress
   }
 
+  /** With the threads of pools that have been started, which a job may still do. */
   get workerThreads(): number[] {
-    return this.#parts.workers.indexes.filter((index) => index !== MAIN)
+    const { indexes, poolThreads } = this.#parts.workers
+    const ofPools = poolThreads?.indexes.filter((index) => !poolThreads.isStopped(index)) ?? []
+    return [...indexes.filter((index) => index !== MAIN), ...ofPools]
   }
 
   get #allThreads(): number[] {
@@ -49,7 +52,8 @@ export class ClosingThreads {
 
   /** A call to this thread itself needs `setImmediate`, which a test of worker threads may have faked. */
   get hostThreads(): readonly number[] {
-    return this.#parts.hasSpawnedInline() ? this.#allThreads : this.#parts.workers.indexes
+    const { hasSpawnedInline, workers, inline } = this.#parts
+    return hasSpawnedInline() || workers === inline ? this.#allThreads : this.workerThreads
   }
 
   /** From now on, each message that is unfinished so far is progress when it finishes, as is what it passes on. */
@@ -76,7 +80,8 @@ export class ClosingThreads {
     // Messages pass between threads while they are asked, so only two equal answers in a row prove that none is left.
     for (let before = -1, looks = 0; !endpoint.isClosed && !limit.hasPassed; looks++) {
       const answers = await this.#activities().catch(() => undefined)
-      const isIdle = answers !== undefined && areIdle(answers, this.#blocked)
+      const isEnding = this.#parts.workers.poolThreads?.isAnyEnding === true
+      const isIdle = answers !== undefined && !isEnding && areIdle(answers, this.#blocked)
       const sent = answers?.reduce((sum, each) => sum + each.sent, 0) ?? 0
       if (isIdle && sent === before) break
       before = isIdle ? sent : -1
@@ -153,7 +158,8 @@ export class ClosingThreads {
     step: string,
     ...args: unknown[]
   ): Promise<Result | undefined> {
-    if (this.isCutShort) return undefined
+    // A call would start such a thread.
+    if (this.isCutShort || this.#parts.workers.poolThreads?.isStopped(thread)) return undefined
     try {
       return await this.#parts.endpoint.call<Result>(thread, 'the system', step, ...args)
     } catch (error) {

@@ -46,19 +46,18 @@ export class StopHooks {
   async runAfterTimeout(): Promise<void> {
     const { doors, table } = this.#parts.endpoint
     const threads = this.#threads
-    const ended = threads.hostThreads.map(async (thread) => {
+    const { hostThreads } = threads
+    const ended = hostThreads.map(async (thread) => {
       const busy = await threads.call<string[]>(thread, 'endWaiting')
       this.busy = this.busy.concat(busy ?? [])
     })
     // A thread that still computes must not hold up the others. Its hooks get their turns when it answers.
     await settlesWithin(doors, HANDLER_GRACE_MS + ANSWER_MS, Promise.all(ended))
     threads.timedOut()
-    const begun = threads.hostThreads.map((thread, at) =>
-      ended[at]?.then(() => this.#begin(thread)),
-    )
+    const begun = hostThreads.map((thread, at) => ended[at]?.then(() => this.#begin(thread)))
     await settlesWithin(doors, ANSWER_MS, Promise.all(begun))
     await this.#takeTurns()
-    const late = threads.hostThreads.map((thread, at) => table.hasHooks(thread) && begun[at])
+    const late = hostThreads.map((thread, at) => table.hasHooks(thread) && begun[at])
     await this.#time.allows(() => Promise.all(late))
     if (this.#waiting.length > 0) await this.#takeTurns()
   }

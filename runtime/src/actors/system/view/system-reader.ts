@@ -135,8 +135,25 @@ export class SystemReader {
   }
 
   #threads(): Promise<ThreadState[]> {
-    const workers = new Set([MAIN, ...this.#system.workers.indexes])
-    return Promise.all([...workers].map((worker) => this.#thread(worker)))
+    const { indexes, poolThreads } = this.#system.workers
+    const workers = new Set([MAIN, ...indexes, ...(poolThreads?.indexes ?? [])])
+    return Promise.all(
+      [...workers].map(async (worker) => {
+        const pool = poolThreads?.poolOf(worker)
+        const { view, backlogs } = await this.#thread(worker)
+        return { view: { ...view, ...(pool && { pool }) }, backlogs }
+      }),
+    )
+  }
+
+  #notRunning(worker: number): ThreadState {
+    const { poolThreads } = this.#system.workers
+    const isStopped = poolThreads?.isStopped(worker) === true
+    const view: ThreadView =
+      isStopped || poolThreads?.isFresh(worker)
+        ? { worker, status: isStopped ? 'stopped' : 'starting', actors: 0 }
+        : { worker, status: 'down' }
+    return { view, backlogs: undefined }
   }
 
   async #thread(worker: number): Promise<ThreadState> {
@@ -145,10 +162,9 @@ export class SystemReader {
       backlogs,
     })
     if (worker === MAIN) return running(this.#own.read({ part: 'vitals' }))
-    const down: ThreadState = { view: { worker, status: 'down' }, backlogs: undefined }
-    if (!this.#system.workers.isUp(worker)) return down
+    if (!this.#system.workers.isUp(worker)) return this.#notRunning(worker)
     const { at, answer } = this.#ask(worker)
-    const answered = answer.then(running, () => down)
+    const answered = answer.then(running, () => this.#notRunning(worker))
     const leftMs = at + ANSWER_MS - this.#system.host.endpoint.clock.now()
     if (await this.#arrives(answered, leftMs)) return await answered
     // On a busy machine, a thread may be late without being blocked.
@@ -200,7 +216,9 @@ export class SystemReader {
     reading: Given,
   ): Promise<Outcome<Answers[Given['part']]> | undefined> {
     if (view.worker === MAIN) return { answer: this.#own.read(withoutInFlight(reading)) }
-    if (backlogs === undefined) return undefined
+    // A question would start a pool's thread that has ended since the first round.
+    if (backlogs === undefined || this.#system.workers.poolThreads?.isStopped(view.worker))
+      return undefined
     if (view.status === 'running') {
       const outcome = this.#call(view.worker, withoutInFlight(reading)).then(
         (answer) => ({ answer }),
