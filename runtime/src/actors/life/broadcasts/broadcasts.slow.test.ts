@@ -129,15 +129,23 @@ t.test('subscriptions outlast the death of their thread', async (t) => {
 t.test('what waits for a subscriber has a bound, and the rest is reported', async (t) => {
   await using it = await startWatched({ workers: 0 })
   const { system, events } = it
-  const door = await system.spawn(gate, 'door')
-  const ref = await subscriber(system, 'a', { mailbox: { capacity: 1 } })
-  await ref.ask.use(undefined, door)
-  const { hear } = system.publish(news, 'a')
-  for (let count = 0; count < 500_003; count++) hear(count === 0 ? 'wait' : count)
+  const opened = Promise.withResolvers<void>()
+  let heard = 0
+  const stalled = actor('stalled', {
+    mailbox: { capacity: 1 },
+    start() {
+      this.subscribe(news)
+    },
+    on: { hear: () => (heard++ === 0 ? opened.promise : undefined) },
+  })
+  await system.spawn(stalled, 'a')
+  const { hear } = system.publish(news)
+  for (let count = 0; count < 500_003; count++) hear(count)
   await eventually(() => events.length >= 2)
+  opened.resolve()
+  await system.close()
   t.match(events, [{ reason: 'full' }, { reason: 'full' }])
-  door.tell.open()
-  t.equal((await ref.ask.seen()).length, 500_001)
+  t.equal(heard, 500_001)
 })
 
 t.test('mistakes are refused', async (t) => {
