@@ -124,6 +124,8 @@ function Row({ actor, ...props }: RowsProps & { actor: ActorView }): VNode {
             </button>
           )}
           {actor.isPartition && <Badge tone="muted">partition</Badge>}
+          {actor.isByKey && <Badge tone="muted">by key</Badge>}
+          {actor.subscriptions !== undefined && <Badge tone="muted">subscriber</Badge>}
           {running && (
             <Badge tone="info">
               {running.message} for {duration(running.runningMs)}

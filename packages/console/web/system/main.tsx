@@ -18,7 +18,7 @@ import '../style.css'
 import { ActorDetail } from './actor-detail.tsx'
 import { ActorList } from './actor-list.tsx'
 import { Problems } from './problems.tsx'
-import { Definitions, Programs } from './totals.tsx'
+import { Broadcasts, Definitions, Programs } from './totals.tsx'
 import { actorName, threadName } from './words.ts'
 
 function App(): VNode {
@@ -78,6 +78,7 @@ function SystemPage({ view }: { view: SystemView }): VNode {
           <ActorList worker={worker} chosen={key} onChoose={setKey} />
           <Programs view={view} />
           <Definitions view={view} />
+          <Broadcasts view={view} />
         </div>
         <div class="sticky">
           {key !== undefined && <ActorDetail key={key} actorKey={key} onChoose={setKey} />}

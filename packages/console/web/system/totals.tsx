@@ -1,4 +1,4 @@
-// The tables of a system's definitions and pools, and of its entities, processors and workflows.
+// The tables of a system's definitions, pools and broadcasts, and of its entities, processors and workflows.
 
 import type { SystemView } from '@actorlog/stateful-system'
 import type { VNode } from 'preact'
@@ -27,6 +27,25 @@ export function Definitions({ view }: { view: SystemView }): VNode | null {
             <td class="number">{duration(it.handlerMs)}</td>
             <td class="number">{count(it.failures)}</td>
             <td class="number">{count(it.restarts)}</td>
+          </tr>
+        ))}
+      </Table>
+    </Card>
+  )
+}
+
+export function Broadcasts({ view }: { view: SystemView }): VNode | null {
+  if (view.broadcasts.length === 0) return null
+  return (
+    <Card title="Broadcasts">
+      <Table columns={['Name', '#Subscriptions', '#Published']}>
+        {view.broadcasts.map((it) => (
+          <tr key={it.name}>
+            <td class="text">
+              <bdi>{it.name}</bdi>
+            </td>
+            <td class="number">{count(it.subscriptions)}</td>
+            <td class="number">{count(it.published)}</td>
           </tr>
         ))}
       </Table>
