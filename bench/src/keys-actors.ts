@@ -9,7 +9,7 @@ export interface Listener {
   hear(value: unknown): void
   join(): void
   heard(): number
-  spawnAndStop(count: number, worker: number): Promise<void>
+  spawnAndStop(count: number, worker: number): void
 }
 
 export const news: Actors.Broadcast<Pick<Listener, 'hear'>> = actors.broadcast('news', ['hear'])

@@ -2,8 +2,9 @@
 // spawned actor, and for a child on another thread beside one on its parent's. Each round checks what was heard.
 //
 //   node bench/dist/keys.bench.js [--actors 5000] [--messages 40] [--rounds 7]
+
+import assert from 'node:assert/strict'
 import { parseArgs } from 'node:util'
-import { assert } from '@actorlog/assert'
 import type { Ref } from 'actorlog/actors'
 import { bench, type Figure } from './bench.ts'
 import { actors, type Listener, listener, news } from './keys-actors.ts'
@@ -75,7 +76,9 @@ for (const [name, value] of Object.entries(VALUES)) {
 }
 compare(
   'tell by key, with its look-up',
-  toAll(byKey, () => keys.forEach((key) => void system.actor(listener, key).tell.hear(VALUES.text))),
+  toAll(byKey, () =>
+    keys.forEach((key) => void system.actor(listener, key).tell.hear(VALUES.text)),
+  ),
   'tell to a spawned actor',
   tells(VALUES.text),
 )

@@ -31,7 +31,9 @@ using _ = system.watch((event) => {
 })
 {
   await using server = await listen(system, 0)
-  const sockets = await Promise.all(Array.from({ length: SOCKETS }, (_, at) => join(server.url, at)))
+  const sockets = await Promise.all(
+    Array.from({ length: SOCKETS }, (_, at) => join(server.url, at)),
+  )
   console.log(await sayInEachRoom(sockets, 'hello'), 'sockets have heard their room')
   const { threads } = await system.inspect()
   console.log('actors by thread:', ...threads.map(({ actors }) => actors))
@@ -40,4 +42,6 @@ using _ = system.watch((event) => {
   console.log(await sayInEachRoom(sockets, 'again'), 'sockets have heard their room again')
 }
 const { broadcasts, threads } = await system.inspect()
-console.log(`left: ${threads[0]?.actors} connections, ${broadcasts[0]?.subscriptions} subscriptions`)
+console.log(
+  `left: ${threads[0]?.actors} connections, ${broadcasts[0]?.subscriptions} subscriptions`,
+)

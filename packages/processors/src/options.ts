@@ -11,7 +11,7 @@ import type {
   ValueOf,
 } from '@actorlog/client'
 import type { DateOrInstant } from '@actorlog/io-interfaces'
-import type { Handlers, ServiceContext } from '@actorlog/runtime/actors'
+import type { Handlers, KeyContext, ServiceContext } from '@actorlog/runtime/actors'
 import type { ProgramOptions } from '@actorlog/stateful-engine/engine/program/program-options'
 import type { EntityRetryOptions } from '@actorlog/stateful-engine/handlers/retry'
 import type {
@@ -138,7 +138,7 @@ export interface WindowState<State> extends TimeWindow {
 }
 
 /** `this` in the functions of a processor. */
-export interface ProcessorContext<Tables = unknown> extends ServiceContext {
+export interface ProcessorContext<Tables = unknown> extends ServiceContext, KeyContext {
   /** The partition of the input; after `keyBy`, that of the new key. */
   readonly partition: number
   /** The window of the current record; undefined without windows. */

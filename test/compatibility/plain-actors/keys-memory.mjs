@@ -26,7 +26,9 @@ export const session = actor('session', {
 
 async function main(keys) {
   await using system = await System.start({ workers: 2 })
-  const meters = await Promise.all([1, 2].map((worker) => system.spawn(meter, `${worker}`, { worker })))
+  const meters = await Promise.all(
+    [1, 2].map((worker) => system.spawn(meter, `${worker}`, { worker })),
+  )
   let hits = 0
   async function heapAfter(prefix, count) {
     for (let from = 0; from < count; from += BATCH) {

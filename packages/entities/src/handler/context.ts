@@ -1,7 +1,15 @@
 // `this` in the handlers of an entity: the part of a call that the user's code sees.
 
 import type { AnyTopic, Duration, ProducerRecord, RawRecord, Topic } from '@actorlog/client'
-import type { ServiceContext, ServiceDefinition } from '@actorlog/runtime/actors'
+import type {
+  ActorDefinition,
+  Broadcast,
+  KeyContext,
+  Ref,
+  ServiceContext,
+  ServiceDefinition,
+  Tells,
+} from '@actorlog/runtime/actors'
 import {
   type AnyHandlers,
   type EntityTimer,
@@ -24,7 +32,8 @@ import type { HandlerCall } from './handler-call.ts'
 /** `this` in the handlers of an entity. All that it does, except for asks, takes effect with the handler's commit. */
 export interface EntityContext<On = AnyHandlers>
   extends EntityTimers<On, Duration | TimerSchedule>,
-    ServiceContext {
+    ServiceContext,
+    KeyContext {
   /** The id of this entity. */
   readonly id: string
   /** When the message was stored or the timer was due, in ms since 1970. It runs on while the handler awaits. */
@@ -89,6 +98,14 @@ export class HandlerContext extends TimerContext implements EntityContext {
       tell: (message, args) => this.#call.tell({ kind: definition.entity, id }, message, args),
       newToken: () => this.#call.newToken(),
     })
+  }
+
+  actor<Messages>(definition: ActorDefinition<Messages>, key: string): Ref<Messages> {
+    return this.#call.openActorMessages().actor(definition, key)
+  }
+
+  publish<Messages>(broadcast: Broadcast<Messages>, key?: string): Tells<Messages> {
+    return this.#call.openActorMessages().publish(broadcast, key)
   }
 
   send(topic: AnyTopic | string, record: ProducerRecord<unknown, unknown>): void {

@@ -7,7 +7,7 @@ import {
   type ProducerRecord,
   type RawRecord as RawOutput,
 } from '@actorlog/client'
-import { ActorError, checkNoHiddenData, invalid } from '@actorlog/runtime/actors'
+import { ActorError, checkNoHiddenData, type HeldMessages, invalid } from '@actorlog/runtime/actors'
 import { randomId } from '@actorlog/stateful-engine/cluster/thread-client'
 import type { TraceHeaders } from '@actorlog/stateful-engine/cluster/tracing'
 import { Outputs } from '@actorlog/stateful-engine/handlers/outputs'
@@ -64,6 +64,8 @@ export class HandlerCall implements Sender, TimerHost, Asker {
   /** By name; null cancels. They follow a deletion. */
   timers: Map<string, StoredTimer | null> | undefined
   isDeleted = false
+  /** What it has sent to plain actors. */
+  actorMessages: HeldMessages | undefined
   /** An extension's own effects, which are applied with the others. */
   applied: (() => void) | undefined
   /** An extension sends the reply later. */
@@ -197,6 +199,11 @@ export class HandlerCall implements Sender, TimerHost, Asker {
     this.#outputs ??= new Outputs(this.#host.task, this.#host.destinations)
     this.#outputs.tell({ target, envelope, trace: this.trace }, message)
     return DONE
+  }
+
+  openActorMessages(): HeldMessages {
+    this.actorMessages ??= this.#host.task.thread.holdMessages(() => this.#change(0))
+    return this.actorMessages
   }
 
   newToken(): string {

@@ -3,6 +3,7 @@
 import { messageOf } from '@actorlog/runtime/actors'
 import { checkNotRefused, hasRefusals } from '@actorlog/stateful-engine/engine/commit/refusals'
 import type { Task } from '@actorlog/stateful-engine/engine/program/program'
+import { sendAfterCommit } from '@actorlog/stateful-engine/handlers/actor-messages'
 import { labelOf } from '@actorlog/stateful-engine/messages/envelopes'
 import { checkSize } from '@actorlog/stateful-engine/messages/limits'
 import { resultOutcome } from '@actorlog/stateful-engine/messages/outcomes'
@@ -75,6 +76,7 @@ export class Results {
       for (const [inbox, record] of outputs?.tells ?? []) task.send(inbox, record)
       for (const [topic, record] of outputs?.records ?? []) task.send(topic, record)
       if (outputs?.tells.length) this.#parts.lineages.passOn(call.mail)
+      if (call.actorMessages !== undefined) sendAfterCommit(task, call.actorMessages)
       call.applied?.()
       if (!isRepeat) this.handled++
       this.finish(call, outcome, hasChanged ? undefined : loaded)

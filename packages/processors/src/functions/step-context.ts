@@ -1,9 +1,19 @@
 // `this` in a processor's functions.
 import type { AnyTopic, FetchedRecord, ProducerRecord } from '@actorlog/client'
-import { invalid, isThenable, type ServiceDefinition } from '@actorlog/runtime/actors'
+import {
+  type ActorDefinition,
+  type Broadcast,
+  type HeldMessages,
+  invalid,
+  isThenable,
+  type Ref,
+  type ServiceDefinition,
+  type Tells,
+} from '@actorlog/runtime/actors'
 import { randomId } from '@actorlog/stateful-engine/cluster/thread-client'
 import { type TraceHeaders, traceIn } from '@actorlog/stateful-engine/cluster/tracing'
 import type { Task } from '@actorlog/stateful-engine/engine/program/program'
+import { sendAfterCommit } from '@actorlog/stateful-engine/handlers/actor-messages'
 import {
   TimerContext,
   type TimerHost,
@@ -71,6 +81,7 @@ export class StepContext extends TimerContext implements Cause {
   readonly #host: ContextHost
   #now: number | undefined
   #tables: Tables | undefined
+  #actorMessages: HeldMessages | undefined
   /** When the running timer began, by the wall clock. */
   #beganAt = 0
 
@@ -177,6 +188,14 @@ export class StepContext extends TimerContext implements Cause {
     })
   }
 
+  actor<Messages>(definition: ActorDefinition<Messages>, key: string): Ref<Messages> {
+    return this.#openActorMessages().actor(definition, key)
+  }
+
+  publish<Messages>(broadcast: Broadcast<Messages>, key?: string): Tells<Messages> {
+    return this.#openActorMessages().publish(broadcast, key)
+  }
+
   service<Value, Settings>(definition: ServiceDefinition<Value, Settings>): Value {
     const { thread, program } = this.#host.task
     return thread.userServices.get(program, definition)
@@ -198,6 +217,18 @@ export class StepContext extends TimerContext implements Cause {
       return lookupTime
     if (!table.hasHistoryAt(time, lookupTime)) this.#host.effects.lookedUpLate(table.settings, this)
     return time
+  }
+
+  #openActorMessages(): HeldMessages {
+    const { task, effects } = this.#host
+    this.#actorMessages ??= task.thread.holdMessages(() => {
+      this.#check()
+      if (this.step === undefined)
+        throw invalid('The function has returned, so it can reach no actor. Await what it starts.')
+      const held = this.#actorMessages
+      if (held?.count === 0) effects.whenSettled(() => sendAfterCommit(task, held))
+    })
+    return this.#actorMessages
   }
 
   #sender(): Sender {

@@ -92,7 +92,7 @@ export class StepEffects {
   #outputs: Outputs
   /** The event time of each of its records, which in a join differs from pair to pair. */
   readonly #times: OutputTime[] = []
-  /** What the running step has found late. Each counts itself, once nothing can take the step back. */
+  /** What the running step has found late, or sent to actors. Each is called once nothing can take the step back. */
   #late: (() => void)[] = []
   /** The places of outputs that may be taken back: first those that have a queue, then the running step's. */
   readonly #places: number[] = []
@@ -221,6 +221,11 @@ export class StepEffects {
     this.#add(this.#task.send(topic, checked.record))
     const writer = this.#eventTimes.originOf(late)?.processor
     this.#late.push(() => this.#reports.countRecord(late, writer))
+  }
+
+  /** Calls `settled` once the running step has succeeded, and nothing can take it back. */
+  whenSettled(settled: () => void): void {
+    this.#late.push(settled)
   }
 
   lookedUpLate(table: TableSettings, { raw }: Cause): void {

@@ -94,11 +94,12 @@ function joinSlow(first: SlowHandler | undefined, second: SlowHandler): SlowHand
   return { ...longest, calls: first.calls + second.calls }
 }
 
-function added<Value>(
+/** Adds an entry, and forgets the oldest of a full map. */
+export function added<Value>(
   map: Map<string, Value>,
   key: string,
   value: Value,
-  max = ENTRIES_MAX,
+  max: number = ENTRIES_MAX,
 ): Value {
   if (map.size === max) map.delete(map.keys().next().value ?? '')
   map.set(key, value)

@@ -9,6 +9,7 @@ import {
   type AnyDefinition,
   isDefinition,
 } from '../definitions/definition.ts'
+import type { HeldMessages } from '../definitions/extension.ts'
 import { BROADCAST, isByKey, isPlaced } from '../definitions/keys.ts'
 import { STOPPED } from '../delivery/dropped-messages.ts'
 import { drop, isCausedByEnd } from '../delivery/handler-call.ts'
@@ -183,6 +184,10 @@ export class Host implements Receiver {
   publish<Messages>(broadcast: Broadcast<Messages>, key = ''): Tells<Messages> {
     this.publishers ??= new broadcasts.Publishers(this.endpoint)
     return this.publishers.methodsOf(broadcast, key)
+  }
+
+  holdMessages(beforeTell: () => void): HeldMessages {
+    return new byKey.AttemptMessages(this, beforeTell)
   }
 
   /** Stops an actor or a pool of any thread, after the messages that this thread has sent to it. */

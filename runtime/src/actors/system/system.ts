@@ -307,7 +307,7 @@ export class System implements AsyncDisposable {
    * ```
    */
   actor<Messages>(definition: ActorDefinition<Messages>, key: string): Ref<Messages> {
-    const ref = this.#endpoint.actor(definition, key)
+    const ref = this.#host.actor(definition, key)
     if (this.#directory.find(definition.name, key) === undefined) return ref
     const text = `${labelOf(ref)} was spawned, and an actor by key would be a second one. Use system.lookup(), or leave out the spawn.`
     throw new ActorError('ACTOR_NAME_TAKEN', text)
@@ -315,7 +315,7 @@ export class System implements AsyncDisposable {
 
   /** Sends to each actor that has subscribed with this key: `system.publish(chat, 'lobby').said(text)`. */
   publish<Messages>(broadcast: Broadcast<Messages>, key?: string): Tells<Messages> {
-    return this.#endpoint.publish(broadcast, key)
+    return this.#host.publish(broadcast, key)
   }
 
   /** The living actor or pool that was spawned with this id. It finds no child, and no pool of a plain module. */

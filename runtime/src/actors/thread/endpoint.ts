@@ -6,11 +6,9 @@ import { isError } from '@actorlog/io-node/errors'
 import type { ActorDoors } from '../../actor-doors.ts'
 import type { Address } from '../api/address.ts'
 import type { ActorEvent } from '../api/events.ts'
-import type { Ref, Tells } from '../api/ref.ts'
+import type { Ref } from '../api/ref.ts'
 import { Counters } from '../counters/counters.ts'
-import type { Broadcast } from '../definitions/broadcasts/broadcast.ts'
-import type { ActorDefinition, KeyContext } from '../definitions/definition.ts'
-import type { Service, Thread } from '../definitions/extension.ts'
+import type { HeldMessages, Service, Thread } from '../definitions/extension.ts'
 import type { FatalCalls } from '../definitions/fatal-calls.ts'
 import { type ChannelOwner, Channels } from '../delivery/channels.ts'
 import { Envelope } from '../delivery/mailbox.ts'
@@ -81,7 +79,7 @@ export interface EndpointOptions {
 }
 
 /** The actors of a thread, as its endpoint sees them. */
-export interface Receiver extends KeyContext {
+export interface Receiver extends Pick<Thread, 'holdMessages'> {
   /** This thread may send to that actor by key from now on. */
   introduce(address: Address): void
   /** Before any message is sent to the thread's next start. */
@@ -181,12 +179,8 @@ export class Endpoint implements Thread, ChannelOwner {
     return this.receiver
   }
 
-  actor<Messages>(definition: ActorDefinition<Messages>, key: string): Ref<Messages> {
-    return this.#host.actor(definition, key)
-  }
-
-  publish<Messages>(broadcast: Broadcast<Messages>, key?: string): Tells<Messages> {
-    return this.#host.publish(broadcast, key)
+  holdMessages(beforeTell: () => void): HeldMessages {
+    return this.#host.holdMessages(beforeTell)
   }
 
   serve(name: string, service: Service): void {

@@ -66,7 +66,12 @@ for (const workers of [0, 2]) {
     for (const ref of [slow, shedding]) await ref.ask.use(undefined, door)
     const values = ['wait', ...range(2999)]
     let accepted = 0
-    const all = values.map((value) => system.publish(news, 'a').hear(value).then(() => accepted++))
+    const all = values.map((value) =>
+      system
+        .publish(news, 'a')
+        .hear(value)
+        .then(() => accepted++),
+    )
     t.same(await quick.ask.seen(), values)
     await eventually(() => accepted >= 20)
     t.equal(accepted, 4 + 16)
@@ -76,22 +81,31 @@ for (const workers of [0, 2]) {
     t.same(await slow.ask.seen(), values)
     t.same(await shedding.ask.seen(), values.slice(0, 4))
     t.equal(events.length, 2996)
-    t.same(events[0], { type: 'deadLetter', name: 'room', id: 'shedding', message: 'hear', reason: 'full' })
+    t.same(events[0], {
+      type: 'deadLetter',
+      name: 'room',
+      id: 'shedding',
+      message: 'hear',
+      reason: 'full',
+    })
   })
 
-  t.test(`with ${workers} workers, a restart keeps a subscription, and a stop ends it`, async (t) => {
-    await using it = await startWatched({ workers })
-    const { system, events } = it
-    const ref = await subscriber(system, 'a')
-    ref.tell.fail()
-    system.publish(news, 'a').hear(1)
-    t.same(await ref.ask.seen(), [1])
-    const stopped = system.stop(ref)
-    system.publish(news, 'a').hear(2)
-    await stopped
-    t.match((await system.inspect()).broadcasts, [{ subscriptions: 0 }])
-    t.match(events, [{ type: 'actorFailed' }])
-  })
+  t.test(
+    `with ${workers} workers, a restart keeps a subscription, and a stop ends it`,
+    async (t) => {
+      await using it = await startWatched({ workers })
+      const { system, events } = it
+      const ref = await subscriber(system, 'a')
+      ref.tell.fail()
+      system.publish(news, 'a').hear(1)
+      t.same(await ref.ask.seen(), [1])
+      const stopped = system.stop(ref)
+      system.publish(news, 'a').hear(2)
+      await stopped
+      t.match((await system.inspect()).broadcasts, [{ subscriptions: 0 }])
+      t.match(events, [{ type: 'actorFailed' }])
+    },
+  )
 
   t.test(`with ${workers} workers, close finishes what was published, or counts it`, async (t) => {
     for (const timeout of [Number.POSITIVE_INFINITY, 0]) {

@@ -5,6 +5,7 @@
 // waits.
 import type { Address } from '../../api/address.ts'
 import type { Tells } from '../../api/ref.ts'
+import { added } from '../../counters/counters.ts'
 import type { Broadcast } from '../../definitions/broadcasts/broadcast.ts'
 import { ACCEPTED, Channel } from '../../delivery/channel.ts'
 import type { Channels } from '../../delivery/channels.ts'
@@ -39,7 +40,7 @@ export class Publishers {
 
   #open({ name }: Broadcast<unknown>, id: string, setKey: string): SetChannel {
     const address = { name, id, messages: [], capacity: WINDOW, isPool: false, targets: [] }
-    const count = this.counts.getOrInsertComputed(name, () => ({ published: 0 }))
+    const count = this.counts.get(name) ?? added(this.counts, name, { published: 0 })
     const { channels } = this.#endpoint
     const channel = new SetChannel({ ...address, overflow: 'block' }, channels, setKey, count)
     this.#channels.set(setKey, channel)

@@ -47,19 +47,22 @@ t.test('a child runs where its parent has placed it', async (t) => {
 })
 
 for (const workers of [0, 3]) {
-  t.test(`with ${workers} workers, children stop first, and the latest of them first`, async (t) => {
-    for (const how of ['stopped', 'closed']) {
-      await using it = await family(workers)
-      const a = await it.spawn('a', { worker: 2 })
-      await it.spawn('a1', { worker: 1 }, a)
-      const b = await it.spawn('b', {})
-      const c = await it.spawn('c', { worker: 3 })
-      await Promise.all([c.ask.bequeath(a), b.ask.bequeath(a)])
-      await (how === 'closed' ? it.system.close() : it.system.stop(it.parent))
-      t.same(it.lines, [`c ${how} 1`, `b ${how} 1`, `a1 ${how} 1`, `a ${how} 1,c,b`, `p ${how}`])
-      t.same(it.events, [])
-    }
-  })
+  t.test(
+    `with ${workers} workers, children stop first, and the latest of them first`,
+    async (t) => {
+      for (const how of ['stopped', 'closed']) {
+        await using it = await family(workers)
+        const a = await it.spawn('a', { worker: 2 })
+        await it.spawn('a1', { worker: 1 }, a)
+        const b = await it.spawn('b', {})
+        const c = await it.spawn('c', { worker: 3 })
+        await Promise.all([c.ask.bequeath(a), b.ask.bequeath(a)])
+        await (how === 'closed' ? it.system.close() : it.system.stop(it.parent))
+        t.same(it.lines, [`c ${how} 1`, `b ${how} 1`, `a1 ${how} 1`, `a ${how} 1,c,b`, `p ${how}`])
+        t.same(it.events, [])
+      }
+    },
+  )
 
   t.test(`with ${workers} workers, a failure ends all descendants before a restart`, async (t) => {
     await using it = await family(workers)
