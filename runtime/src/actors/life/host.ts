@@ -51,7 +51,7 @@ export interface SpawnOrder extends ActorParts, WantedDefinition {}
 export interface Definitions {
   /** Throws if another thread could not import the definition. */
   moduleOf(definition: AnyDefinition): string
-  /** Only the main thread knows which definitions are in `sameAsExport`. */
+  /** The main thread knows the very definitions in `sameAsExport`, and a worker only their names. */
   signatureOf?(definition: AnyDefinition): string | undefined
   /** With its services open. The main thread takes a definition that is `given`. */
   load(wanted: WantedDefinition, given?: AnyDefinition): AnyDefinition | Promise<AnyDefinition>

@@ -15,9 +15,14 @@ export function needsMainThread({ endpoint }: Host, { name, behavior }: AnyDefin
 }
 
 /** Throws if another thread could not import the definition. */
-export function sourceFor({ definitions }: Host, definition: AnyDefinition): DefinitionSource {
+export function sourceFor(
+  { definitions, endpoint }: Host,
+  definition: AnyDefinition,
+): DefinitionSource {
+  const isDeclared = endpoint.options.sameAsExport.includes(definition.name)
   return {
     module: definitions.moduleOf(definition),
-    signature: definitions.signatureOf?.(definition) ?? JSON.stringify(signatureOf(definition)),
+    signature:
+      definitions.signatureOf?.(definition) ?? JSON.stringify(signatureOf(definition, isDeclared)),
   }
 }

@@ -11,6 +11,8 @@ import { type AnyService, lackingService, type ServiceProvider } from '../servic
 
 /** Of one system. */
 export class CallerThreadRules {
+  /** Of the definitions in `sameAsExport`. */
+  readonly declaredNames: readonly string[]
   readonly #providers: ReadonlyMap<string, ServiceProvider>
   readonly #unexported = new WeakSet<AnyDefinition>()
   readonly #signatures = new WeakMap<Outline, string | undefined>()
@@ -25,6 +27,7 @@ export class CallerThreadRules {
     const hasOrigin = (each: unknown): boolean => isDefinition(each) || isInterceptor(each)
     if (!Array.isArray(sameAsExport) || !sameAsExport.every(hasOrigin))
       throw invalid("'sameAsExport' takes an array of definitions, such as [hasher].")
+    this.declaredNames = sameAsExport.filter(isDefinition).map(({ name }) => name)
     this.#declared = new Set(sameAsExport.map(({ origin }) => origin))
     this.#providers = new Map(providers.map((each) => [each.service.name, each]))
   }

@@ -741,6 +741,7 @@ export async function startParts(
     valueServices: services.flatMap(({ service, source }) =>
       'value' in source ? service.name : [],
     ),
+    sameAsExport: rules.declaredNames,
     askTimeoutMs,
     isAskTimeoutSet: options.askTimeout !== undefined,
     handlerTimeoutMs,

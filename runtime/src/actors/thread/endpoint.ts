@@ -67,6 +67,8 @@ export interface EndpointOptions {
   readonly workers: number
   /** The names of the services of `withValue`, which only the main thread has. */
   readonly valueServices: readonly string[]
+  /** The names of the definitions in the option `sameAsExport`. */
+  readonly sameAsExport: readonly string[]
   readonly askTimeoutMs: Millis
   /** Whether the user has chosen `askTimeoutMs`. */
   readonly isAskTimeoutSet: boolean

@@ -192,3 +192,9 @@ t.test('the end of a block stops what was spawned, and ends a watch', async (t) 
   await t.rejects(system.actor(room, 'b').ask.fail())
   t.same(seen, ['actorFailed'])
 })
+
+t.test('`sameAsExport` holds for the definitions that a worker names', async (t) => {
+  await using it = await startWatched({ workers: 2, sameAsExport: [room] })
+  const ref = await it.system.spawn(shopper, 'ada', { worker: 1 })
+  t.same(await ref.ask.useCopy(), [[], []])
+})
