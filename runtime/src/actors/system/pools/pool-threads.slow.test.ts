@@ -254,6 +254,15 @@ t.test('killWorker restarts a thread of a pool, whose members keep running', asy
   await t.rejects(it.system.killWorker(3), { code: 'ACTOR_INVALID_ARGUMENT' })
 })
 
+t.test('a thread that dies before it is up leaves the first job to its next start', async (t) => {
+  await using it = await start()
+  const pool: Ref = await it.system.pool(stateless, 'pool', { threads: 1 })
+  process.once('worker', (worker) => void worker.terminate())
+  await pool.ask.run(0)
+  t.same(it.runs(1), [1])
+  t.match(it.events, [{ type: 'workerDied', worker: 2 }, { type: 'workerRestarted' }])
+})
+
 t.test(
   'close finishes the jobs of threads that have not started, and runs the hooks',
   async (t) => {

@@ -59,6 +59,8 @@ interface Run {
   /** Of the current start. */
   gate: ThreadGate | undefined
   hasDied: boolean
+  /** One of its starts has got its members. After a death, only an import that had begun is repeated. */
+  hasConnected: boolean
   /** It has said that it has done all that it had to do. */
   isFinished: boolean
   /** It has no members, so that it does not restart. 'dismissed': it is to end as soon as it can. */
@@ -198,7 +200,8 @@ export class PoolThreads {
     run.gate.enter(CONNECTING)
     const isFresh = !run.hasDied
     const actors = isFresh ? this.#livingOf(thread) : directory.actorsOf(worker)
-    if (isFresh && actors[0] !== undefined) imports.began(worker, sourceOf(actors[0]))
+    if (!run.hasConnected && actors[0] !== undefined) imports.began(worker, sourceOf(actors[0]))
+    run.hasConnected = true
     const senders = [MAIN, ...this.#host.connected()].filter((it) => run.senders.has(it))
     const idleTimeoutMs = run.purpose === 'members' ? order.idleTimeoutMs : Number.POSITIVE_INFINITY
     return { props: { gate: run.gate.words, idleTimeoutMs, isFresh, senders }, actors }
@@ -270,6 +273,7 @@ export class PoolThreads {
       senders: new Set(),
       gate: undefined,
       hasDied: false,
+      hasConnected: false,
       isFinished: false,
       purpose: 'members',
       limit: undefined,
