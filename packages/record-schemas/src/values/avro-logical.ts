@@ -2,7 +2,14 @@
 
 import type { AvroType } from '../avro/parse.ts'
 import { durationBytes } from './avro-duration.ts'
-import { hasIsoForm, type Instant, instantOf, instantText } from './instants.ts'
+import {
+  expandedInstantOf,
+  expandedText,
+  hasIsoForm,
+  type Instant,
+  instantOf,
+  instantText,
+} from './instants.ts'
 import { mismatch } from './json-value.ts'
 import { decimalText, digitsOf, unscaledOf, type ValueForm } from './scalars.ts'
 import { epochNanosOf, isTemporal, type TemporalName, temporalNameOf } from './temporal.ts'
@@ -17,6 +24,10 @@ const UNITS = new Map([
 ])
 /** A day, or a day and a time, in the basic form of ISO 8601. */
 const WITHOUT_SEPARATORS = /^(19|20)\d\d(0[1-9]|1[0-2])[0-3]\d(\d{4}|\d{6}|\d{9})?$/
+/** Days as 260131 or 202601, and any eight digits, which as a count of days lie beyond the year 29000. */
+const DATE_DIGITS = /^(\d\d(0[1-9]|1[0-2])[0-3]\d|(19|20)\d\d(0[1-9]|1[0-2])|\d{8})$/
+/** Hours and minutes, with or without seconds. A JSON number has no leading zero. */
+const CLOCK_DIGITS = /^([01]?\d|2[0-4])([0-5]\d){1,2}$/
 const DAY_SECONDS = 86_400
 const DECIMAL_DIGITS_MAX = 1_000
 /** By the code of a character: 1 for a hexadecimal digit, and 2 for a hyphen. */
@@ -82,7 +93,13 @@ export function timeValue(type: AvroType, stored: number | bigint, form: ValueFo
   if (time === undefined) return undefined
   if (form === 'native' && type.logical?.name === 'timestamp-millis')
     return hasIsoForm(Number(stored)) ? new Date(Number(stored)) : undefined
-  const instant = instantText(instantAt(time, stored), time.digits)
+  const at = instantAt(time, stored)
+  // A count that looks like a time without separators would not be read back.
+  const instant =
+    instantText(at, time.digits) ??
+    (form === 'json' && time.before === '' && looksLikeTime(time, String(stored))
+      ? expandedText(at, time.digits)
+      : undefined)
   if (!instant?.startsWith(time.before)) return undefined
   return `${instant}Z`.slice(time.before.length, instant.length + 1 - time.after.length)
 }
@@ -133,27 +150,30 @@ export function storedTime(type: AvroType, value: unknown, walk: Walk): unknown 
   if (!(isText || value instanceof Date)) {
     const name = temporalNameOf(value)
     if (name !== undefined) return temporalNumber(type, time, value, name, walk)
-    // A bare number is a count in each notation, and `consume` prints some counts so.
-    if (walk.isFromJson && WITHOUT_SEPARATORS.test(String(digitsOf(value))))
-      walk.warn(
-        `the ${type.logical?.name} looks like a time without separators, but is stored as a count; give the time in ISO 8601`,
-      )
-    else warnOfOtherUnit(type, time, value, walk)
+    // JSON has no bigint, so that is a default of the schema.
+    if (walk.isFromJson && typeof value !== 'bigint' && looksLikeTime(time, digitsOf(value)))
+      refuseTime(type, value, walk)
+    warnOfOtherUnit(type, time, value, walk)
     return value
   }
-  const instant = instantOf(isText ? time.before + value + time.after : value)
-  const number = instant && numberAt(time, instant)
-  if (number !== undefined) return number
+  const text = isText ? time.before + value + time.after : undefined
+  const instant = text ? (instantOf(text) ?? expandedInstantOf(text)) : instantOf(value)
+  return (instant && numberAt(time, instant)) ?? refuseTime(type, value, walk)
+}
+
+function refuseTime(type: AvroType, value: unknown, walk: Walk): never {
   return mismatch(walk, `a ${type.logical?.name} such as "${timeValue(type, 0, 'json')}"`, value)
+}
+
+/** Whether digits may be a date or a time without separators, such as 20260131, as well as a count. */
+function looksLikeTime(time: TimeType, digits: string): boolean {
+  if (time.before !== '') return CLOCK_DIGITS.test(digits)
+  return (time.unit === DAY_SECONDS ? DATE_DIGITS : WITHOUT_SEPARATORS).test(digits)
 }
 
 /** Whether the text is a number of ticks. In JSON, digits in quotes may instead be a time such as "20260131". */
 function isCount(time: TimeType, text: string, walk: Walk): boolean {
-  if (!/^-?\d+$/.test(text)) return false
-  const isTimeOfDay = time.before !== '' && /^\d{4}(\d\d)?$/.test(text)
-  // As a count of days, eight digits lie beyond the year 29000.
-  const isDate = time.unit === DAY_SECONDS && text.length === 8
-  return !(walk.isFromJson && (isTimeOfDay || isDate || WITHOUT_SEPARATORS.test(text)))
+  return /^-?\d+$/.test(text) && !(walk.isFromJson && looksLikeTime(time, text))
 }
 
 /** Digits that the type cannot hold are dropped, which gives the earlier time also before 1970. */

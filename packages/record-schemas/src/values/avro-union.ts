@@ -4,6 +4,7 @@ import { type AvroType, fits } from '../avro/parse.ts'
 import { type ExactJson, ExactNumber } from '../exact-json.ts'
 import { CheckBudget } from '../limits.ts'
 import { fieldOf, isFields, isLong, mismatch } from './json-value.ts'
+import { digitsOf } from './scalars.ts'
 import type { InvalidValueError, Walk } from './walk.ts'
 import type { Write } from './wire.ts'
 
@@ -50,6 +51,11 @@ export function defaultValue(type: AvroType | undefined, json: ExactJson): unkno
     return Object.fromEntries(
       [...json].map(([key, it]) => [key, defaultValue(element ?? types.get(key), it)]),
     )
+  }
+  // A bigint tells a count from a JSON number, which may be a time without separators.
+  if (type?.logical !== undefined && (type.kind === 'int' || type.kind === 'long')) {
+    const digits = digitsOf(json)
+    if (typeof json !== 'string' && /^\d+$/.test(digits)) return BigInt(digits)
   }
   const isBytes = type?.kind === 'bytes' || type?.kind === 'fixed'
   return isBytes && typeof json === 'string' ? Buffer.from(json, 'latin1') : json

@@ -3,6 +3,8 @@
 /** The years 0 to 9999. */
 const SECONDS = { min: -62_167_219_200, max: 253_402_300_799 }
 const WITH_ZONE = /^(\d{4}-\d\d-(\d\d)T\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)$/
+/** The calendar repeats itself after 400 years. */
+const CYCLE = { years: 400, seconds: 146_097 * 86_400 }
 const TWO_DIGITS = Array.from({ length: 100 }, (_, it) => String(it).padStart(2, '0'))
 
 /** A point in time. */
@@ -41,6 +43,25 @@ export function instantOf(value: unknown): Instant | undefined {
   return Number.isNaN(ms)
     ? undefined
     : { seconds: ms / 1000, nanos: Number(fraction.padEnd(9, '0')) }
+}
+
+/** As `instantText`, for a year after 9999. ISO 8601 gives such a year a sign, and JavaScript six digits. */
+export function expandedText({ seconds, nanos }: Instant, digits: number): string | undefined {
+  const cycles = Math.floor(seconds / CYCLE.seconds)
+  return instantText({ seconds: seconds - cycles * CYCLE.seconds, nanos }, digits)?.replace(
+    /^\d{4}/,
+    (year) => `+${String(Number(year) + cycles * CYCLE.years).padStart(6, '0')}`,
+  )
+}
+
+/** The reverse, for a text with a zone. */
+export function expandedInstantOf(text: string): Instant | undefined {
+  const [, year, rest] = /^\+(\d{6})(-.*)$/.exec(text) ?? []
+  if (year === undefined) return undefined
+  const near = 2000 + (Number(year) % CYCLE.years)
+  const instant = instantOf(`${near}${rest}`)
+  const cycles = (Number(year) - near) / CYCLE.years
+  return instant && { ...instant, seconds: instant.seconds + cycles * CYCLE.seconds }
 }
 
 /** Whether milliseconds since 1970 are within the years 0 to 9999. */

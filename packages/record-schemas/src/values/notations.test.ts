@@ -5,6 +5,9 @@ import { decodeFramed, encodeFramed, parseSchema, withOtherValue } from '../inde
 const decimal = (scale: number, precision = 9) => ({ logicalType: 'decimal', precision, scale })
 const price = { type: 'bytes', ...decimal(2) }
 const fixedPrice = { type: 'fixed', name: 'P', size: 1, ...decimal(1, 2) }
+const timestamp = { type: 'long', logicalType: 'timestamp-millis' }
+const date = { type: 'int', logicalType: 'date' }
+const timeOfDay = { type: 'int', logicalType: 'time-millis' }
 const note = ['null', 'string']
 const framed = (hex: string) => Buffer.from(`0000000001${hex}`, 'hex')
 
@@ -57,11 +60,9 @@ t.test("a program's text is a decimal's digits, also in a wrapper", async (t) =>
 })
 
 t.test('a date or a time without separators is no count of days or milliseconds', async (t) => {
-  const timestamp = { type: 'long', logicalType: 'timestamp-millis' }
-  const date = { type: 'int', logicalType: 'date' }
   const refused = [
     [date, '20260131'],
-    [{ type: 'int', logicalType: 'time-millis' }, '120000'],
+    [timeOfDay, '120000'],
     [timestamp, '20260131'],
     [timestamp, '20260131120000'],
     [timestamp, '202601311230'],
@@ -70,20 +71,52 @@ t.test('a date or a time without separators is no count of days or milliseconds'
   ]
   for (const [type, text] of refused) t.throws(() => stored([type], text), /^f0: expected a/)
   t.same(stored([date, timestamp], 1, '1700000000000'), ['1970-01-02', '2023-11-14T22:13:20.000Z'])
-  const warnings: string[] = []
-  for (const [type, number] of [
-    [date, 20260131],
-    [timestamp, 20260131123000],
-    [timestamp, 1700000000000],
-  ]) {
-    const schema = parseSchema({ schemaType: 'AVRO', schema: JSON.stringify(type) })
-    encodeFramed(schema, 1, number, undefined, {
-      isFromJson: true,
-      warn: (it) => warnings.push(it),
-    })
+  for (const [type, text] of [...refused, [date, '260131'], [timeOfDay, '93000']]) {
+    const schema = parseSchema({ schemaType: 'AVRO', schema: JSON.stringify(['null', type]) })
+    t.throws(
+      () => withOtherValue(schema, framed(''), `${text}`),
+      /expected a .* such as/,
+      `${text}`,
+    )
   }
-  t.match(warnings, [/date looks like a time without/, /millis looks like a time without/])
-  t.equal(warnings.length, 2)
+  t.same(stored([date, date, timeOfDay, timestamp], 20484, 2932896, 45000000, 1700000000000), [
+    '2026-01-31',
+    '9999-12-31',
+    '12:30:00.000',
+    '2023-11-14T22:13:20.000Z',
+  ])
+})
+
+t.test(
+  'a count that looks like a calendar date is printed in a form that is read back',
+  async (t) => {
+    const counts = [
+      [date, 20260131n, '+057440-05-10'],
+      [date, 99999999n, '+275760-09-12'],
+      [date, 260131n, '2682-03-20'],
+      [timeOfDay, 120000n, '00:02:00.000'],
+      [timestamp, 20260131n, '1970-01-01T05:37:40.131Z'],
+      [timestamp, 20260131123000123n, '+643987-12-31T08:50:00.123Z'],
+    ] as const
+    for (const [type, count, text] of counts) {
+      const schema = parseSchema({ schemaType: 'AVRO', schema: JSON.stringify(type) })
+      const bytes = encodeFramed(schema, 1, count)
+      t.equal(decodeFramed(schema, bytes, 'json').value, text)
+      t.same(withOtherValue(schema, framed(''), JSON.stringify(text)), bytes)
+    }
+    t.throws(() => stored([date], '+057441-02-29'), /expected a date/)
+  },
+)
+
+t.test("a schema's default is a count, whatever it looks like", async (t) => {
+  const fields = [
+    { name: 'at', type: timeOfDay, default: 1000 },
+    { name: 'on', type: [date, 'null'], default: 260131 },
+  ]
+  const text = JSON.stringify({ type: 'record', name: 'R', fields })
+  const schema = parseSchema({ schemaType: 'AVRO', schema: text })
+  const { value } = decodeFramed(schema, withOtherValue(schema, framed(''), '{}'), 'json')
+  t.same(value, { at: '00:00:01.000', on: '2682-03-20' })
 })
 
 const proto = parseSchema({
