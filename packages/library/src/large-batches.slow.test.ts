@@ -17,7 +17,11 @@ for (const placement of [{}, { threads: true }, { threadsPerBroker: 2 }])
     const producer = cluster.producer({ deliveryTimeout: '60s' })
     const send = (size: number) => producer.send('big', { value: Buffer.alloc(size) })
     t.match(await send(70 * MIB), { offset: 0 })
-    await t.rejects(send(128 * MIB), { code: 'MESSAGE_TOO_LARGE', message: /at most 128 MiB/ })
+    await t.rejects(send(128 * MIB), {
+      code: 'MESSAGE_TOO_LARGE',
+      message: /at most 128 MiB/,
+      hint: 'send smaller records',
+    })
     t.match(await send(1), { offset: 1 })
   })
 

@@ -4,7 +4,7 @@
 import { errorCodes } from '@actorlog/protocol'
 import type { ProduceRequestInput, ProduceResponse } from '@actorlog/protocol/client/00-produce'
 import { produceApi } from '@actorlog/protocol/client/00-produce'
-import { BatchBuilder, readRecords } from '@actorlog/records'
+import { BATCH_BYTES_MAX, BatchBuilder, readRecords } from '@actorlog/records'
 import { ActorlogError, bugOf } from '../errors.ts'
 import { outcomeUnknown } from '../outcome.ts'
 import { backoffMs } from '../retry.ts'
@@ -472,7 +472,10 @@ export class Sender {
       this.#written(batch, -1, -1)
       return
     }
-    const error = refused(errorCode, { topic, partition }, verdict.errorMessage)
+    // No setting lets the brokers take such a batch.
+    const isBeyondLimit = tooLarge.has(errorCode) && batch.sizeBytes > BATCH_BYTES_MAX
+    const asked = { topic, partition, ...(isBeyondLimit && { hint: 'send smaller records' }) }
+    const error = refused(errorCode, asked, verdict.errorMessage)
     if (!provesNotWritten(errorCode)) batch.mayBeWritten = true
     if (errorCode === errorCodes.CONCURRENT_TRANSACTIONS)
       this.#options.transactional?.completion.refused(this.#cluster.doors.clock.now())
