@@ -9,6 +9,18 @@ import { Recovery } from './recovery.ts'
 
 const PLACE = { topic: 'events', partition: 0 }
 const END = 5
+const waits = { isOver: false, until: async (test: () => boolean) => test() }
+
+/** For an application that has fetched `PLACE`, and has finished so many of its records. */
+function recoveryOf(world: { nowMs: number }, history: ApplicationHistory, done: number): Recovery {
+  const partitions = history.reads.map((reads) => ({
+    reads,
+    endOffset: END,
+    done,
+    hasOutput: false,
+  }))
+  return new Recovery({ world, history, waits }, { partitions, ownPartitions: [] })
+}
 
 // The feed waits for an application that is behind with its commits, as on a busy machine.
 for (const type of ['joining', 'other'] as const)
@@ -21,9 +33,7 @@ for (const type of ['joining', 'other'] as const)
     }
     observe({ type: 'fetch', request: 1, positions: [{ ...PLACE, offset: 0 }] })
     observe({ type: 'fetched', request: 1, ...PLACE, from: 0, to: END })
-    const partitions = [{ reads: history.readsOf(PLACE), endOffset: END, done: 0 }]
-    const feeds = { partitions, ownPartitions: [] }
-    const recovery = new Recovery({ world, history } as never, feeds as never)
+    const recovery = recoveryOf(world, history, 0)
     const instance = type === 'joining' ? 1 : 2
     observe({ type, request: 2 }, instance)
     recovery.disturbed()
@@ -49,7 +59,7 @@ t.test('an error is not excused before the new process has resumed its input', a
   }
   const runner = {
     ...{ recovery, faults: { errors }, instances: { isAtWork: true } },
-    context: { world: { nowMs: 0 }, waits: { until: async (test: () => boolean) => test() } },
+    context: { world: { nowMs: 0 }, waits },
     applications: { runners: [], inTurn: async () => (isStarting = true) },
   }
   const { signal } = new AbortController()
@@ -64,9 +74,7 @@ t.test('a job that has finished its input and has exited with 0 has resumed', as
     const history = new ApplicationHistory({ now: () => world.nowMs })
     history.observe({ type: 'fetch', request: 1, positions: [{ ...PLACE, offset: 0 }] })
     history.observe({ type: 'fetched', request: 1, ...PLACE, from: 0, to: END })
-    const partitions = [{ reads: history.readsOf(PLACE), endOffset: END, done }]
-    const feeds = { partitions, ownPartitions: [] }
-    const recovery = new Recovery({ world, history } as never, feeds as never)
+    const recovery = recoveryOf(world, history, done)
     recovery.disturbed()
     for (const instance of [2, 3, 4]) {
       world.nowMs += 1_000

@@ -40,14 +40,23 @@ export function committedOf({ commits }: FedPartition['reads']): number {
   return commits.findLast(({ errorCode }) => errorCode === 0)?.offset ?? 0
 }
 
+/** What a recovery reads of its run. */
+export interface RecoveryContext {
+  readonly world: Pick<RunnerContext['world'], 'nowMs'>
+  readonly history: RunnerContext['history']
+  readonly waits: Pick<RunnerContext['waits'], 'until' | 'isOver'>
+}
+
+type Inputs = Pick<SharedFeeds, 'partitions' | 'ownPartitions'>
+
 /** Follows one application. */
 export class Recovery {
-  readonly #context: RunnerContext
-  readonly #feeds: SharedFeeds
+  readonly #context: RecoveryContext
+  readonly #feeds: Inputs
   readonly #services: Services | undefined
   #last: Mark | undefined
 
-  constructor(context: RunnerContext, feeds: SharedFeeds, services?: Services) {
+  constructor(context: RecoveryContext, feeds: Inputs, services?: Services) {
     this.#services = services
     this.#context = context
     this.#feeds = feeds
