@@ -18,7 +18,7 @@ import { awaitStores, markStores, withStores } from '../stores/found-stores.ts'
 import { Total } from '../stores/total.ts'
 import { drain, whyMisordered, withWriters } from '../stores/writers.ts'
 import { awaitOutput, type Shown, whyNoTraffic } from './baseline.ts'
-import { awaitOwnWrites, withNamedFeedsOnly } from './named-feeds.ts'
+import { runNamedFeedsFirst } from './named-feeds.ts'
 import type { EarlyEnd } from './run-machine.ts'
 import type { Watcher } from './watcher.ts'
 
@@ -167,15 +167,15 @@ async function discover(parts: RunParts): Promise<Baseline> {
 /** The feeds that the user has named go first, so that the topics which their records reach get no made-up records. */
 async function showOutputOfFeeds(parts: RunParts, all: Plan): Promise<Shown> {
   const { world, runner, watcher, totals } = parts
-  const named = withNamedFeedsOnly(world, all)
-  if (named === undefined) return await showOutputOfInputs(parts, all)
   const written = totals.length
-  await prepareBatteryFeeds(world, runner, named)
-  const shown = await showOutput(parts, named)
-  if (watcher.hasFinding) return shown
-  await awaitOwnWrites(runner, watcher, shown.plan, all)
+  const shown = await runNamedFeedsFirst(parts, all, async (named) => {
+    await prepareBatteryFeeds(world, runner, named)
+    return await showOutput(parts, named)
+  })
+  if (shown === undefined) return await showOutputOfInputs(parts, all)
   const fed = planWithFeeds(world, runner)
-  if (fed.workloads.length === named.workloads.length || runner.applications.exit) return shown
+  const hasMadeUp = fed.workloads.length > shown.plan.workloads.length
+  if (watcher.hasFinding || !hasMadeUp || runner.applications.exit) return shown
   totals.length = written
   await prepareBatteryFeeds(world, runner, fed)
   return await showOutputOfInputs(parts, fed)

@@ -6,8 +6,8 @@ import { feedsOf } from '../../facts/feed.ts'
 import { jobWaitMs } from '../../facts/job-interval.ts'
 import { KINDS_MAX } from '../../facts/record-kinds.ts'
 import { heldInputs } from '../../roles/library-work.ts'
-import type { RunWorld } from '../runner/application-world.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
+import type { RunParts } from './first-inputs.ts'
 import type { Watcher } from './watcher.ts'
 
 const LOOK_MS = 500
@@ -16,18 +16,28 @@ const QUIET_MS = 8_000
 /** For input that it has not finished. Kafka Streams writes and commits every 30 s. */
 const UNFINISHED_MS = 45_000
 
-/** Undefined unless the battery has added made-up feeds to those of the user's, which come first in its plan. */
-export function withNamedFeedsOnly({ written }: RunWorld, plan: Plan): Plan | undefined {
-  const count = written?.scenario.workloads?.length ?? 0
-  const hasBoth = count > 0 && count < plan.workloads.length
-  return hasBoth ? { ...plan, workloads: plan.workloads.slice(0, count) } : undefined
+/**
+ * If `all` has made-up feeds besides the named ones, has `feed` write the first records of the named ones, and awaits
+ * the writes that follow. Resolves to the result of `feed`, or to undefined if there is nothing to run first.
+ */
+export async function runNamedFeedsFirst<Fed extends { readonly plan: Plan }>(
+  { world, runner, watcher }: RunParts,
+  all: Plan,
+  feed: (named: Plan) => Promise<Fed>,
+): Promise<Fed | undefined> {
+  // The battery adds its feeds behind those of the user.
+  const count = world.written?.scenario.workloads?.length ?? 0
+  if (count === 0 || count >= all.workloads.length) return undefined
+  const fed = await feed({ ...all, workloads: all.workloads.slice(0, count) })
+  if (!watcher.hasFinding) await awaitOwnWrites(runner, watcher, fed.plan, all)
+  return fed
 }
 
 /**
  * Feeds each kind of record in `named`. Then waits until the application has written the other topics that `all` would
  * feed, or has come to rest.
  */
-export async function awaitOwnWrites(
+async function awaitOwnWrites(
   { applications, context, feeds }: ApplicationRunner,
   watcher: Watcher,
   named: Plan,

@@ -5,7 +5,7 @@ import { stagesOf } from '../../facts/stages.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
 import { planWithFeeds } from '../setup/battery-plan.ts'
 import { COMMIT_MS, prepareFeeds, SETTLE_MS } from './first-inputs.ts'
-import { awaitOwnWrites, withNamedFeedsOnly } from './named-feeds.ts'
+import { runNamedFeedsFirst } from './named-feeds.ts'
 import type { Run } from './run.ts'
 import { DONE, type PhaseEnd } from './run-machine.ts'
 
@@ -22,7 +22,11 @@ export async function observe(run: Run): Promise<PhaseEnd> {
   if (!run.machine.earlyEnd && (await applications.awaitTraffic(topics, world.startMs))) {
     if (runner.policy.discovers) {
       await waits.until(hasEnded, SETTLE_MS)
-      await feedNamedFirst(run)
+      await runNamedFeedsFirst(run, planWithFeeds(world, runner), async (plan) => {
+        await prepareFeeds(world, runner, { ...plan, faults: [] })
+        await run.watcher.feedFirst()
+        return { plan }
+      })
       run.plan = planWithFeeds(run.world, run.runner)
     }
     await prepareFeeds(world, runner, { ...run.plan, faults: [] })
@@ -49,13 +53,4 @@ export async function observe(run: Run): Promise<PhaseEnd> {
     harness,
   }))
   return DONE
-}
-
-async function feedNamedFirst({ world, runner, watcher }: Run): Promise<void> {
-  const all = planWithFeeds(world, runner)
-  const named = withNamedFeedsOnly(world, all)
-  if (named === undefined) return
-  await prepareFeeds(world, runner, { ...named, faults: [] })
-  await watcher.feedFirst()
-  await awaitOwnWrites(runner, watcher, named, all)
 }
