@@ -5,18 +5,18 @@ import t from 'tap'
 import { CommandHome } from './testing/command-line.ts'
 
 t.setTimeout(600_000)
+const LIBRARY = JSON.stringify(new URL('../../actorlog/src/index.ts', import.meta.url).href)
 const home = new CommandHome()
 t.teardown(() => home.end())
 const [application, feed] = [join(home.folder, 'shop.mjs'), join(home.folder, 'orders.jsonl')]
 // The first records of the feed do not have its second kind.
 const order = (type: string): string => `{"id":"o-{{n}}","type":"${type}"}\n`
 writeFileSync(feed, order('usual').repeat(30) + order('gift'))
-// It fills `priced` with each order, and `gifts` seldom and late. Nothing fills `refunds`.
+// It fills `priced` with each order, and `gifts` only with a gift that has come back from `priced`. Nothing fills `refunds`.
 writeFileSync(
   application,
   `import { appendFileSync } from 'node:fs'
-  import { setTimeout as sleep } from 'node:timers/promises'
-  import { Cluster } from ${JSON.stringify(new URL('../../actorlog/src/index.ts', import.meta.url).href)}
+  import { Cluster } from ${LIBRARY}
   const cluster = await Cluster.connect(process.env.KAFKA_BROKERS)
   const producer = cluster.producer()
   const topics = ['orders', 'priced', 'gifts', 'refunds']
@@ -24,7 +24,7 @@ writeFileSync(
   for await (const { topic, key, value } of consumer) {
     const { type = 'made-up' } = JSON.parse(value)
     appendFileSync(process.argv[2], topic + ' ' + type + '\\n')
-    if (topic === 'orders' && type === 'gift') await sleep(2000).then(() => producer.send('gifts', { key, value }))
+    if (topic === 'priced' && type === 'gift') await producer.send('gifts', { key, value })
     if (topic !== 'gifts') await producer.send(topic === 'orders' ? 'priced' : 'invoices', { key, value })
     await consumer.commit()
   }`,
@@ -40,3 +40,26 @@ for (const mode of ['--plan', '--quick'])
     t.same([...madeUp], ['refunds'], stdout)
     t.equal(code, 0, stdout)
   })
+
+t.test('the remedy keeps made-up records from a topic that only a failure fills', async (t) => {
+  const parking = join(home.folder, 'parking.mjs')
+  writeFileSync(
+    parking,
+    `import { Cluster } from ${LIBRARY}
+    const cluster = await Cluster.connect(process.env.KAFKA_BROKERS)
+    const producer = cluster.producer()
+    const consumer = cluster.consumer({ topics: ['orders', 'later'], group: 'shop', from: 'earliest', commit: 'manual' })
+    for await (const { topic, key, value } of consumer) {
+      const order = topic === 'later' ? JSON.parse(value).order.toString() : value.toString()
+      await producer.send('invoices', { key, value: order }).catch(() => producer.send('later', { key, value: JSON.stringify({ order }) }))
+      await consumer.commit()
+    }`,
+  )
+  const topics = ['orders', 'later', 'invoices'].flatMap((it) => ['--topic', it])
+  const words = [...topics, '--plan', '--feed', `orders=${feed}`, '--', process.execPath, parking]
+  const first = await home.run('chaos', 'run', ...words)
+  const [, role = ''] = /fills later itself, add --role (later=retry)/.exec(first.stdout) ?? []
+  t.ok(role, first.stdout)
+  const second = await home.run('chaos', 'run', '--role', role, ...words)
+  t.equal(second.code, 0, second.stdout)
+})

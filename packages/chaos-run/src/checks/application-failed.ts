@@ -3,7 +3,7 @@
 import { errorOf } from '@actorlog/protocol'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, firstFaultMs, within } from '../facts/exposure.ts'
-import { extrasOf, isMadeUp, replacedHints } from '../facts/feed.ts'
+import { extrasOf, isMadeUp, ownTopicHint, replacedHints } from '../facts/feed.ts'
 import { seeOutput } from '../facts/policy.ts'
 import { finalExit, healedMs } from '../facts/progress.ts'
 import { eventText, storyOf } from '../facts/story.ts'
@@ -92,8 +92,9 @@ function unprovoked(evidence: ApplicationEvidence, { failureRemedy }: HarnessRes
   const steps = inHand
     ? traceOf(evidence, inHand, [], shown.atMs).steps.slice(-2)
     : causesOf(history, shown)
+  const [own] = suspected.flatMap(({ topic }) => ownTopicHint(plan, topic) ?? [])
   const advice = isGuessed
-    ? 'the values of the feed were made up; give it some that the application accepts'
+    ? `the values of the feed were made up; give it some that the application accepts${own ? `; ${own}` : ''}`
     : (isBeforeFaults && replacedHints(plan)[0]) || SET_ASIDE
   const remedy = work?.first
     ? `this is the first record that it had not finished, and ${contentOf(evidence, work, work.first)}; ${advice}`

@@ -8,7 +8,7 @@ import { httpWorkloadsOf } from '../facts/accepted.ts'
 import { fedCount, unusedTopics } from '../facts/backlog.ts'
 import { followedTest, isToStore } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { feedsOf, isMadeUp, replacedHints } from '../facts/feed.ts'
+import { feedsOf, isMadeUp, ownTopicHint, replacedHints } from '../facts/feed.ts'
 import { finalTopics, withInferredExpectations } from '../facts/infer.ts'
 import { slowWriterHint } from '../facts/job-interval.ts'
 import { type Policy, seeOutput, unlessGiven } from '../facts/policy.ts'
@@ -227,9 +227,11 @@ function rejection(evidence: ApplicationEvidence, others: readonly string[] = []
   const [topic] = fedTopics(evidence).filter((each) => isMadeUp(plan, each))
   const line = history.lines.between(0, endMs).at(-1)
   const replaced = replacedHints(plan)
+  const own = topic && ownTopicHint(plan, topic)
   return [
     ...(replaced[0] ? replaced : others).map((hint) => `  ${hint}`),
     ...(topic ? [`  if it rejects the made-up records, add real ones: --feed ${topic}=FILE`] : []),
+    ...(own ? [`  ${own}`] : []),
     ...(line ? [`the application's last line was: ${line.text}`] : []),
   ]
 }

@@ -70,6 +70,17 @@ export function isMadeUp(plan: Pick<Plan, 'workloads'>, topic: string): boolean 
   return feeds.length > 0 && !feeds.some(hasOwnValues)
 }
 
+/**
+ * For a topic whose made-up records the application may reject, if it has further input. No request shows in advance
+ * that the application fills a topic late, or only after a failure.
+ */
+export function ownTopicHint(plan: Pick<Plan, 'workloads'>, topic: string): string | undefined {
+  const hasOther = feedsOf(plan).some((feed) => feed.topic !== topic && hasOwnValues(feed))
+  return hasOther && isMadeUp(plan, topic)
+    ? `if the application fills ${topic} itself, add --role ${topic}=retry`
+    : undefined
+}
+
 /** The fields of the user's values into which the feeds write new ids, without `value.`. */
 export function replacedFields(plan: Pick<Plan, 'workloads'>): RunPlan['replaced'] {
   return feedsOf(plan).flatMap(({ topic, unique }) =>
