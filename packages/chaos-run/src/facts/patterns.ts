@@ -6,6 +6,7 @@ import type { Delivery } from '../tap/fetch-gate.ts'
 export const PATTERNS = {
   batch: 'a batch of several records',
   partitions: 'a fetch with several partitions',
+  topics: 'a fetch with several topics',
   key: 'several records of one key in a batch',
 } as const
 
@@ -28,7 +29,8 @@ export function hasPattern(pattern: Pattern, batches: readonly Batch[]): boolean
   return batches.some((one) =>
     batches.some(
       ({ instance, topic, partition }) =>
-        instance === one.instance && (topic !== one.topic || partition !== one.partition),
+        instance === one.instance &&
+        (topic !== one.topic || (pattern === 'partitions' && partition !== one.partition)),
     ),
   )
 }

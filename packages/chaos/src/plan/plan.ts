@@ -148,10 +148,12 @@ export interface PlannedFault {
 
 /** One input that an idle application is given. @internal */
 export interface AimedInput {
-  /** The position of its kind among the kinds of records. */
-  readonly kind: number
+  /** The position of its kind among the kinds of records; absent: any. */
+  readonly kind?: number
   /** Of a crash: after which of its calls, counted from 0. */
   readonly call?: number
+  /** Of a crash: the input is the first of a batch, and the crash follows its last call. */
+  readonly isFirstOfBatch?: boolean
   /** An outage ends before its time if the application gives the input up, or exits; a pause, at a takeover. */
   readonly isLasting?: boolean
   /** Once a call has failed, the next send to this topic is held back, and lost in a crash. */

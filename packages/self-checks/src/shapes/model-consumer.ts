@@ -269,7 +269,9 @@ export class ModelConsumer {
     }
     if (dropsBatch && this.#isClosed) last = batch.at(-1)
     if (last === undefined) return
-    await this.#commit(generation, positions ?? new Map([[partition, last.offset + 1]]))
+    // To commit the rest of a batch that was broken off would be the bug `drops-batch`.
+    const all = last === batch.at(-1) ? positions : undefined
+    await this.#commit(generation, all ?? new Map([[partition, last.offset + 1]]))
   }
 
   async #commitHandled(generation: Generation): Promise<void> {

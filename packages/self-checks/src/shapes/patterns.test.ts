@@ -78,6 +78,15 @@ for (const [shape, changed, untried] of [
     t.same([report.verdict, report.untried], ['passed', untried])
   })
 
+t.test('a pass names two partitions that the application may have polled one by one', async (t) => {
+  const options = { step: 'crash-after-commit', changed: withPartitions(2) }
+  const { report, outcome } = await run('prefetches=false bug=commits-all', options)
+  t.same([report.verdict, outcome.lost], ['passed', 0])
+  t.match(report.untried, [
+    /^a fetch with several partitions, since .* two partitions .* one by one/,
+  ])
+})
+
 /** Sends all records to one partition during the step that `from` names. */
 function narrowFrom(from: string): Pick<ShapeOptions, 'told' | 'shown'> {
   let isNarrow = false

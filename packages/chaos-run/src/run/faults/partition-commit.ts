@@ -1,8 +1,9 @@
 // Chooses the commit for a crash amid a fetch with several partitions. A commit of one partition may come from a poll
 // that was too early for the others. So the crash waits for a commit of several, or for the last partition but one.
+// If the attempt needs several topics, the commit must be one of several topics.
 
-import { type Origin, partitionName } from '../../tap/events.ts'
-import type { PartitionReads } from '../../tap/reads.ts'
+import { type Origin, partitionName, type TopicPartition } from '../../tap/events.ts'
+import type { OffsetRange, PartitionReads } from '../../tap/reads.ts'
 import type { FedPartition } from '../inputs/feeds.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
 
@@ -26,12 +27,20 @@ export async function partitionCommitTest(
         return batch ? { ...batch, reads, endOffset } : []
       }),
     )
+  const unitOf = arranged.needs('topics') ? ({ topic }: TopicPartition) => topic : partitionName
+  let hasSharedPoll = false
   const isDue = ({ instance }: Origin): boolean => {
     const own = several.find(([first]) => (first?.instance ?? instance) === instance)
     // The instance with several partitions may have ended.
     if (own === undefined) return !several.flat().some(isOpen)
-    const requests = own.flatMap(({ reads, from }) => (reads.commitOf(from) ? lastOf(reads) : []))
-    return new Set(requests).size < requests.length || own.filter(isOpen).length < 2
+    const committed = own.filter(({ reads, from }) => reads.commitOf(from))
+    const isOfSeveral = Map.groupBy(committed, ({ reads }) => lastOf(reads))
+      .values()
+      .some((each) => new Set(each.map(unitOf)).size > 1)
+    hasSharedPoll ||= isOfSeveral || mustSharePoll(own)
+    if (!isOfSeveral && own.filter(isOpen).length > 1) return false
+    if (!hasSharedPoll) arranged.doubtSharedPoll()
+    return true
   }
   let hasBeenDue = false
   void pauseWhileWorking(runner, () => hasBeenDue, signal)
@@ -40,6 +49,21 @@ export async function partitionCommitTest(
     hasBeenDue ||= isNow
     return isNow
   }
+}
+
+/**
+ * Whether one poll has or gets several of these batches. The first response may be polled alone, so two batches must
+ * have come in one response, or both partitions must have records in the client at a commit.
+ */
+function mustSharePoll(batches: readonly (OffsetRange & Pick<FedPartition, 'reads'>)[]): boolean {
+  const responses = batches.map(
+    ({ reads, from }) => reads.fetches.findLast((it) => it.from === from)?.request,
+  )
+  return (
+    batches.length > 2 ||
+    responses[0] === responses[1] ||
+    batches.every(({ reads }) => isOpen({ reads, endOffset: reads.next }))
+  )
 }
 
 /** The rate of the feeds would give a slow application a backlog before that commit. */

@@ -453,9 +453,7 @@ export class Windows {
   async #atResponse({ aim, action, act, waitMs, signal, input }: Attempt): Promise<boolean> {
     const { context, services, policy } = this.#runner
     const count = Math.min(CALLS_MAX, services.callsPerInput) || SEARCHED_CALLS
-    // The last call for its first record leaves a batch half done.
-    const isAmidBatch = policy.hasTrials && input === undefined
-    const call = isAmidBatch ? count - 1 : input?.call
+    const call = input?.isFirstOfBatch ? count - 1 : input?.call
     let hasActed = false
     const ruleOf = (): Rule<ServiceEvent, ServiceFate> => {
       let skip = call ?? (this.#tried.get(nameOf(action, aim)) ?? 0) % count
@@ -472,7 +470,7 @@ export class Windows {
       return remove
     }
     const remove =
-      policy.hasTrials && !isAmidBatch
+      policy.hasTrials && !input?.isFirstOfBatch
         ? await atNextInput(this.#runner, ruleOf, () => hasActed, signal, input?.kind)
         : await amidInput()
     remove()

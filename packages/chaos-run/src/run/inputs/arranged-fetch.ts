@@ -30,6 +30,8 @@ export class ArrangedFetch {
   readonly #seen = new Set<string>()
   /** The patterns that the application missed in all attempts of a trial. Later trials skip these patterns. */
   readonly #unfetched = new Set<string>()
+  /** The patterns that left together in this attempt, but that the application may have polled one by one. */
+  readonly #doubted = new Set<Pattern>()
   /** Defined while responses are held. */
   #resumeInput: (() => void) | undefined
 
@@ -54,14 +56,40 @@ export class ArrangedFetch {
     return all.filter(({ reads }) => (this.#topic ?? reads.topic) === reads.topic)
   }
 
+  /** Whether one group has committed in several of the fed topics, so that one poll may have records of them all. */
+  get hasSharedGroup(): boolean {
+    const topics = new Map<string, Set<string>>()
+    for (const { reads } of this.#runner.feeds.partitions)
+      for (const group of reads.committedOffsets().keys())
+        topics.getOrInsert(group, new Set()).add(reads.topic)
+    return topics.values().some(({ size }) => size > 1)
+  }
+
+  /** Whether the current attempt needs this pattern, and that is not ruled out. */
+  needs(pattern: Pattern): boolean {
+    return this.#possible.includes(pattern)
+  }
+
+  /** The responses of this attempt do not show that the application had several partitions in one poll. */
+  doubtSharedPoll(): void {
+    this.#doubted.add('partitions').add('topics')
+  }
+
   /** An attempt begins. */
   want(patterns: readonly Pattern[], topic: string | undefined): void {
     this.#topic = topic
     this.#released = []
     this.#offered.clear()
+    this.#doubted.clear()
     const { feeds } = this.#runner
     const repeatsKeys = this.#topics.some((each) => feeds.keyCycleOf(each) !== undefined)
-    this.#wanted = this.inputs[0] ? patterns.filter((it) => it !== 'key' || repeatsKeys) : []
+    const applies: Record<Pattern, boolean> = {
+      batch: true,
+      partitions: true,
+      topics: topic === undefined && this.hasSharedGroup,
+      key: repeatsKeys,
+    }
+    this.#wanted = this.inputs[0] ? patterns.filter((it) => applies[it]) : []
   }
 
   /** The attempt is over. Its faults have hit these instances; undefined stands for all. */
@@ -70,8 +98,11 @@ export class ArrangedFetch {
     const isHit = ({ instance }: Batch): boolean =>
       hit.some((each) => (each ?? instance) === (instance ?? each))
     const outcomeOf = (pattern: Pattern): PatternOutcome => {
-      if (this.#released.some((batches) => hasPattern(pattern, batches.filter(isHit))))
-        return { state: 'met' }
+      if (this.#released.some((batches) => hasPattern(pattern, batches.filter(isHit)))) {
+        if (!this.#doubted.has(pattern)) return { state: 'met' }
+        const reason = `the application may have polled its two partitions of ${this.#topics.join(' and ')} one by one`
+        return isLast ? { state: 'ruled-out', reason } : { state: 'missed' }
+      }
       if (isLast && this.#offered.has(pattern) && !this.#seen.has(this.#nameOf(pattern)))
         this.#unfetched.add(this.#nameOf(pattern))
       const reason = this.#whyRuledOut(pattern)
@@ -90,7 +121,7 @@ export class ArrangedFetch {
     const drainMs = applications.times.workMs(DRAIN_MS)
     const isFetched = ({ reads, endOffset }: FedPartition): boolean => reads.next >= endOffset
     this.#resumeInput = applications.pauseInput()
-    if (this.#possible.includes('key')) feeds.finishKeys()
+    if (this.needs('key')) feeds.finishKeys()
     await waits.until(() => applications.isFed && this.inputs.every(isFetched), drainMs, signal)
     await this.#gather(signal, true)
     // A broker answers a waiting fetch at the first new record, so only the next fetch has the whole burst.
@@ -168,7 +199,7 @@ export class ArrangedFetch {
 
   async #store(signal: AbortSignal): Promise<void> {
     const { applications, context } = this.#runner
-    applications.giveInput(this.#possible.includes('key') ? 'keys' : 'batches')
+    applications.giveInput(this.needs('key') ? 'keys' : 'batches')
     await context.waits.until(() => applications.isFed, ROUND_MS, signal)
   }
 

@@ -47,8 +47,9 @@ export function wantPatterns(
   tries: number,
 ): () => boolean {
   const { patterns = [] } = STEPS.find(({ name }) => name === step) ?? {}
+  const hasBatch = input === undefined || input.isRefused || input.isFirstOfBatch
   // A further attempt is for the danger of its path alone.
-  const hasPatterns = (input === undefined || input.isRefused) && target?.isMet === undefined
+  const hasPatterns = hasBatch && target?.isMet === undefined
   const topic = target?.isAlone ? target.path.from : undefined
   const ends = run.applications.runners
     .filter((each) => applications.includes(each.name) && (target?.runner ?? each) === each)
@@ -80,8 +81,10 @@ export function* targetsOf(run: Run, moment: PlannedMoment): Generator<Target | 
   // Topics of one partition each give a fetch with several partitions only together.
   const isSingle = ({ runner, path }: Target): boolean =>
     runner.feeds.partitionCountOf(path.from) === 1
-  if (!inTurn[0] || (step.patterns?.includes('partitions') && inTurn.every(isSingle)))
-    yield undefined
+  const needsAllTopics =
+    (step.patterns?.includes('partitions') && inTurn.every(isSingle)) ||
+    (step.patterns?.includes('topics') && runners.some((it) => it.arranged.hasSharedGroup))
+  if (!inTurn[0] || needsAllTopics) yield undefined
   yield* inTurn
   const last = run.battery?.moments.findLast(
     (it) => it.step === moment.step && `${it.applications}` === `${moment.applications}`,

@@ -5,7 +5,12 @@ import { CALLS_MAX } from '../../inputs/single-inputs.ts'
 import { atCall } from '../dangers.ts'
 import { atEachCall, crash } from '../moments.ts'
 import { calls, reads } from '../needs.ts'
-import type { BatteryStep } from '../step.ts'
+import type { BatteryStep, Moment, Subject } from '../step.ts'
+
+function halfDoneBatch(subject: Subject): Moment {
+  const moment = crash(subject, 'call', 'a crash when a batch is half done')
+  return { ...moment, input: { isFirstOfBatch: true } }
+}
 
 export const crashAfterCall: BatteryStep = {
   name: 'crash-after-call',
@@ -21,7 +26,7 @@ export const crashAfterCall: BatteryStep = {
   },
   moments: (subject) => [
     ...atEachCall(subject, (call) => crash(subject, 'call', `a crash after ${call}`)),
-    ...(reads(subject) ? [] : [crash(subject, 'call', 'a crash when a batch is half done')]),
+    ...(reads(subject) ? [] : [halfDoneBatch(subject)]),
   ],
   gaps: ({ roundTrips = 0, kinds = [] }) => [
     roundTrips > CALLS_MAX && {

@@ -10,7 +10,7 @@ export const crashAfterCommit: BatteryStep = {
   needs: [commits],
   repeatsAlone: true,
   isQuick: true,
-  patterns: ['batch', 'partitions'],
+  patterns: ['batch', 'partitions', 'topics'],
   danger: {
     text: 'a crash came just after a commit of the input',
     isPerInput: true,

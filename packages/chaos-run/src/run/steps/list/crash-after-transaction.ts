@@ -10,7 +10,7 @@ export const crashAfterTransaction: BatteryStep = {
   needs: [transacts],
   repeatsAlone: true,
   isQuick: true,
-  patterns: ['batch', 'partitions'],
+  patterns: ['batch', 'partitions', 'topics'],
   danger: {
     text: 'a crash came just after the transaction for an input',
     isPerInput: true,

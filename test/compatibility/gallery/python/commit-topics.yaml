@@ -1,0 +1,2 @@
+name: commit-topics
+expect: [{ from: orders, to: bookings }, { from: refunds, to: bookings }]
