@@ -2,7 +2,7 @@
 import { accessSync, constants, mkdirSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { CallOptions, Duration } from '@actorlog/client'
+import type { CallOptions, Client, Duration } from '@actorlog/client'
 import { OPENTELEMETRY } from '@actorlog/client/telemetry-registration'
 import type { Caller } from '@actorlog/entities/calls/caller'
 import type { EntityIdOptions, EntityIdPage } from '@actorlog/entities/tools/ids'
@@ -129,6 +129,11 @@ export class System extends ActorSystem {
   /** The system ends that server when it closes. */
   protected showAt(page: SystemPage): void {
     this.#page = page
+  }
+
+  /** The client of the main thread, for the system's page. */
+  protected async client(): Promise<Client> {
+    return await onDemand.clientOf(this.thread)
   }
 
   /** The view without its programs, so that no broker is asked. */

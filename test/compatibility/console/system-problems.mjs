@@ -1,7 +1,14 @@
 // The page of a system names the actor that is slow now and the handler that never settles, and leads to each.
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { actor, System } from '../../../packages/actorlog/src/actors.ts'
+import {
+  actor,
+  entity,
+  processor,
+  System,
+  workflow,
+} from '../../../packages/actorlog/src/actors.ts'
+import { Cluster, codec, topic } from '../../../packages/actorlog/src/index.ts'
 import { browser, cellsOf, check, eventually, page, problems } from './browser.mjs'
 
 const gate = Promise.withResolvers()
@@ -65,6 +72,58 @@ await check('the search takes an id, also with its name', async () => {
   }
 })
 
+const cluster = await Cluster.start({ brokers: 1 })
+const stateful = await System.start({ workers: 0, console: true, cluster })
+const Sales = topic('sales', { key: codec.string, value: codec.json(), partitions: 1 })
+const cart = entity('cart', {
+  partitions: 1,
+  state: () => ({ items: [] }),
+  on: {
+    async add(state, item) {
+      state.items.push(item)
+      await sleep(150)
+    },
+  },
+})
+const revenue = processor('revenue', {
+  input: Sales,
+  retry: { backoff: '1h' },
+  state: () => ({ sum: 0 }),
+  process(state, { value }) {
+    if (value < 0) throw new Error('no refunds')
+    state.sum += value
+  },
+})
+const order = workflow('order', {
+  partitions: 1,
+  run(item) {
+    // Only a handler that keeps its thread busy is slow in a workflow.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 150)
+    return item
+  },
+})
+await cluster.admin.createTopics(Sales)
+await Promise.all([cart, revenue, order].map((it) => stateful.run(it)))
+
+await check('an entity, a blocked key and a run each lead to their committed state', async () => {
+  await stateful.entity(cart, 'a&b/c').ask.add('pear')
+  await stateful.workflow(order, 'o-1').start('plum')
+  const producer = cluster.producer()
+  for (const value of [41, -1]) await producer.send(Sales, { key: 'north', value })
+  await page.goto(stateful.consoleUrl)
+  for (const [name, state] of [
+    [/^cart\/a&b\/c$/, /pear/],
+    [/^revenue\/north$/, /sum: 41/],
+    [/order\/o-1$/, /plum/],
+  ]) {
+    await page.getByRole('link', { name }).first().click()
+    await card(name).getByText(state).waitFor()
+    await page.reload()
+    await card(name).getByText(state).waitFor()
+  }
+})
+
 await check('no script failed', () => assert.deepEqual(problems, []))
 gate.resolve()
-await Promise.all([browser.close(), system.close()])
+await Promise.all([browser.close(), system.close(), stateful.close()])
+await cluster.close()

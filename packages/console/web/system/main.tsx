@@ -5,7 +5,7 @@ import type { ActorView, ThreadView } from '@actorlog/runtime/actors'
 import type { SystemView } from '@actorlog/stateful-system'
 import { render, type VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { useAddressed } from '../address.ts'
+import { addressed, useAddressed } from '../address.ts'
 import { request, takeToken, withQuery } from '../api.ts'
 import { Chart } from '../chart.tsx'
 import { count, plural, size } from '../format.ts'
@@ -18,8 +18,9 @@ import '../style.css'
 import { ActorDetail } from './actor-detail.tsx'
 import { ActorList } from './actor-list.tsx'
 import { Problems } from './problems.tsx'
+import { StoredDetail } from './stored-detail.tsx'
 import { Broadcasts, Definitions, Programs } from './totals.tsx'
-import { actorName, threadName } from './words.ts'
+import { actorName, type ProgramKey, threadName } from './words.ts'
 
 function App(): VNode {
   const visit = useVisit()
@@ -56,6 +57,7 @@ function threadFacts({ pool, status, actors, load, heapBytes }: ThreadView): str
 function SystemPage({ view }: { view: SystemView }): VNode {
   const [worker, setWorker] = useState<number>()
   const [key, setKey] = useChosenActor()
+  const stored = chosenKey()
   return (
     <>
       <Problems view={view} />
@@ -82,6 +84,7 @@ function SystemPage({ view }: { view: SystemView }): VNode {
         </div>
         <div class="sticky">
           {key !== undefined && <ActorDetail key={key} actorKey={key} onChoose={setKey} />}
+          {key === undefined && stored && <StoredDetail of={stored} />}
           <Charts />
         </div>
       </div>
@@ -100,6 +103,11 @@ function useChosenActor(): [string | undefined, (key: string) => void] {
   }
   const named = useLoaded<ActorView | undefined>(search, lookUp, Infinity)
   return [key || named.data?.key, setKey]
+}
+
+function chosenKey(): ProgramKey | undefined {
+  const [kind, name, id] = ['kind', 'name', 'key'].map(addressed)
+  return kind && name && id !== undefined ? { kind, name, id } : undefined
 }
 
 function Charts(): VNode {

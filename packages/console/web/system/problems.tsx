@@ -6,7 +6,7 @@ import type { ComponentChildren, VNode } from 'preact'
 import { count, duration, plural, time } from '../format.ts'
 import { Badge, Card, Table, type Tone } from '../parts.tsx'
 import { usePolled } from '../polling.ts'
-import { actorLink, actorName, threadName } from './words.ts'
+import { actorLink, actorName, keyLink, threadName } from './words.ts'
 
 /** A shorter queue is ordinary. */
 const WAITING_MIN = 1000
@@ -56,13 +56,15 @@ export function Problems({ view }: { view: SystemView }): VNode | null {
 /** `longest` are the actors whose handlers have run longest. */
 function problemsOf(view: SystemView, longest: readonly ActorView[]): Problem[] {
   const { reason, threads, actors, slowHandlers, programs, failures } = view
-  // Entities and the keys of processors are no actors, and this page has no place for one.
-  const named = (actor: Parameters<typeof actorLink>[0]): ComponentChildren =>
-    programs.some(({ name }) => name === actor.name) ? (
-      actorName(actor)
-    ) : (
-      <a href={actorLink(actor)}>{actorName(actor)}</a>
+  // Entities and the keys of processors are no actors, so they have no `key`.
+  const named = (actor: Parameters<typeof actorLink>[0]): VNode => {
+    const program = programs.find(
+      ({ kind, name }) => actor.name === (kind === 'workflow' ? `workflow.${name}` : name),
     )
+    const href =
+      program && actor.key === undefined ? keyLink({ ...program, id: actor.id }) : actorLink(actor)
+    return <a href={href}>{actorName(actor)}</a>
+  }
   const handler = (it: HandlerName): VNode => (
     <>
       '{it.message}' of {named(it)}
@@ -82,11 +84,18 @@ function problemsOf(view: SystemView, longest: readonly ActorView[]): Problem[] 
         text: blockText(it, handler),
         stack: it.stack,
       })),
-    programs.flatMap(({ name, blockedKeys }) =>
+    programs.flatMap(({ kind, name, blockedKeys }) =>
       blockedKeys.keys.map(({ key, handler, error, since }) => ({
         kind: 'Blocked key',
         tone: 'bad',
-        text: `'${handler}' of ${name}/${key}, since ${time(since)}${error ? `: ${error}` : ''}`,
+        text: (
+          <>
+            '{handler}' of{' '}
+            <a href={keyLink({ kind, name, id: key })}>{actorName({ name, id: key })}</a>, since{' '}
+            {time(since)}
+            {error && `: ${error}`}
+          </>
+        ),
       })),
     ),
     longest.flatMap(({ running, ...it }) =>

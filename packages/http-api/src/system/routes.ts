@@ -1,11 +1,14 @@
 // The routes of a system's page. They only read.
 
+import type { Client } from '@actorlog/client'
+import type { StoredView } from '@actorlog/console'
 import type { ActorColumn, InspectOptions, SystemView } from '@actorlog/runtime/actors'
 import type { System } from '@actorlog/stateful-system'
 import * as v from 'valibot'
 import { consoleFile } from '../console/files.ts'
 import { HttpError } from '../control/http-error.ts'
 import { type Route, route } from '../control/route.ts'
+import { storedView } from '../control/routes/console-programs.ts'
 import { numberText, refusalOf } from '../control/routes/console-route.ts'
 import type { SystemSampler } from './sampler.ts'
 
@@ -14,6 +17,8 @@ export interface SystemContext {
   readonly system: System
   /** As `system.inspect()`, without the questions to the brokers. */
   readonly inspectActors: (options: InspectOptions) => Promise<SystemView>
+  /** Rejects if the system has no cluster. */
+  readonly client: () => Promise<Client>
   readonly sampler: SystemSampler
 }
 
@@ -83,11 +88,44 @@ export const systemRoutes: readonly Route<SystemContext>[] = [
   }),
   route({
     method: 'GET',
+    path: '/v1/system/stored',
+    summary: "The committed state and timers of an entity, a processor's key or a run",
+    query: v.strictObject({
+      kind: v.picklist(['entity', 'processor', 'workflow']),
+      name: v.string(),
+      id: v.string(),
+    }),
+    handle: ({ client, query, signal }) =>
+      client()
+        .then((it) => readStored(it, query, signal))
+        .catch(refuse),
+  }),
+  route({
+    method: 'GET',
     path: '/v1/system/charts',
     summary: 'The samples of the last minutes',
     handle: ({ sampler }) => sampler.charts,
   }),
 ]
+
+async function readStored(
+  client: Client,
+  { kind, name, id }: { readonly kind: string; readonly name: string; readonly id: string },
+  signal: AbortSignal,
+): Promise<StoredView> {
+  const { readEntity, readProcessorKey, readWorkflowRun } = await import(
+    '@actorlog/stateful-system'
+  )
+  if (kind === 'workflow') {
+    const { status, input, result, error } = await readWorkflowRun(client, name, id, { signal })
+    return storedView({ state: { status, input, result, error }, timers: [] })
+  }
+  const stored =
+    kind === 'processor'
+      ? await readProcessorKey(client, name, id, { signal })
+      : await readEntity(client, name, id, { signal })
+  return storedView(stored ?? { state: undefined, timers: [] })
+}
 
 /** The likeliest first. An id may have a slash itself, and so may a name. */
 function readingsOf(search: string): InspectOptions[] {

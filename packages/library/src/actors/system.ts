@@ -35,7 +35,8 @@ export class System extends StreamsSystem {
     try {
       const { serveSystem } = await import('@actorlog/http-api/system/serve')
       const inspectActors = system.inspectActors.bind(system)
-      system.showAt(await serveSystem({ system, inspectActors }, port))
+      const client = system.client.bind(system)
+      system.showAt(await serveSystem({ system, inspectActors, client }, port))
       return system
     } catch (error) {
       await system.close()
