@@ -189,6 +189,12 @@ t.test('a line that is no record is refused, and never becomes a tombstone', asy
   t.same(await stored(topic), [])
 })
 
+t.test('the end of the input ends the wait of linger.ms', async (t) => {
+  const topic = await newTopic()
+  t.match(await produce(topic, 'a\n', '-X', 'linger.ms=600000'), { code: 0 })
+  t.equal((await stored(topic)).length, 1)
+})
+
 t.test('a refused record is reported with its line, and with what was written', async (t) => {
   const topic = await newTopic()
   t.match(await produce(topic, `a\nb\n${'x'.repeat(2_000_000)}\n`, '-q'), {

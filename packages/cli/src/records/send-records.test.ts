@@ -33,7 +33,11 @@ async function sent(given: readonly Partial<AddressedRecord>[]) {
     },
   }
   const cutoff = new Cutoff({ interrupted: new AbortController().signal }, undefined)
-  const error = await sendRecords({ sendBatch } as never, sending, cutoff).catch(errorJson)
+  const error = await sendRecords(
+    { sendBatch, flush: async () => {} } as never,
+    sending,
+    cutoff,
+  ).catch(errorJson)
   return { batches, reported, error }
 }
 

@@ -47,7 +47,7 @@ interface Pending {
 
 /** Resolves once every record of the input is acknowledged. */
 export async function sendRecords(
-  producer: Pick<Producer, 'sendBatch'>,
+  producer: Pick<Producer, 'sendBatch' | 'flush'>,
   sending: Sending,
   cutoff: Cutoff,
 ): Promise<void> {
@@ -107,6 +107,11 @@ export async function sendRecords(
     lastLine = last.line
     reporting ??= report()
   }
+  /** Before a wait, since no further record would fill a batch that lingers. Each failure is in the outcomes. */
+  const flush = (): void => {
+    send()
+    producer.flush().catch(() => {})
+  }
   const add = (record: AddressedRecord): void => {
     if (record.topic !== unsent[0]?.topic) send()
     unsent.push(record)
@@ -125,7 +130,7 @@ export async function sendRecords(
         if (cutoff.isReached || failure !== undefined) break reading
         add(record)
         while (pendingRecords >= UNACKNOWLEDGED_MAX || pendingBytes > UNACKNOWLEDGED_BYTES_MAX) {
-          send()
+          flush()
           await reporting
         }
       }
@@ -138,7 +143,7 @@ export async function sendRecords(
     if (!cutoff.isReached) failure ??= { error }
   }
   // The records before a bad line.
-  send()
+  flush()
   while (reporting !== undefined) await reporting
   const done = [
     `${plural(tally.written, 'record')} written`,
