@@ -177,10 +177,15 @@ t.test('a search that had no time has not passed', async (t) => {
 })
 
 t.test('what was written wrong is told with its place', async (t) => {
-  const folder = t.testdir({ 'bad.yaml': 'faults: [{ at: 1s, kind: kil }]', 'empty.mjs': '' })
+  const folder = t.testdir({
+    'bad.yaml': 'faults: [{ at: 1s, kind: kil }]',
+    'empty.mjs': '',
+    'cut.mjs': 'export default {',
+  })
   const wrong: readonly (readonly [words: string[], code: number, told: RegExp])[] = [
     [[join(folder, 'bad.yaml')], 2, /bad.yaml: faults\[0\].kind: must be a kind of fault/],
     [[join(folder, 'empty.mjs')], 2, /exports no scenario/],
+    [[join(folder, 'cut.mjs')], 2, /cut.mjs cannot be loaded: SyntaxError/],
     [[join(folder, 'none.yaml')], 9, /none.yaml does not exist/],
     [['--replay', join(folder, 'bad.yaml')], 2, /is not a replay file/],
     [['--faults', 'gremlins'], 2, /'gremlins' is not a kind of fault; the families are process/],

@@ -125,7 +125,7 @@ export class RecordSelector {
             ? ''
             : '; pass --schema-registry URL, or --raw'
         this.#warn(
-          `${placeOf(record)} is not decoded: its ${part} ${it.error.replace(/^(?=http|schema)/, 'is framed, but ')}${hint}`,
+          `${placeOf(record)} is not decoded: its ${part} ${it.error.replace(/^(?=http|schema|the schema registry)/, 'is framed, but ')}${hint}`,
         )
       }
       break

@@ -28,7 +28,7 @@ export async function readSubject(path: string, warn: Warn): Promise<Subject> {
     return withFeedValues(withModules(scenario, path), path, warn)
   }
   expectFile(path)
-  const loaded = (await import(pathToFileURL(resolve(path)).href)) as { default?: unknown }
+  const loaded = await moduleOf(path)
   if (typeof loaded.default === 'object' && loaded.default !== null)
     return loaded.default as Subject
   throw new CommandError(`${path} exports no scenario`, {
@@ -36,6 +36,18 @@ export async function readSubject(path: string, warn: Warn): Promise<Subject> {
     exitCode: exitCodes.usage,
     why: ["it needs `export default scenario({ … })`, imported from 'actorlog/sim'"],
   })
+}
+
+async function moduleOf(path: string): Promise<{ default?: unknown }> {
+  try {
+    return await import(pathToFileURL(resolve(path)).href)
+  } catch (cause) {
+    if (!(cause instanceof SyntaxError)) throw cause
+    throw new CommandError(`${path} cannot be loaded: ${cause}`, {
+      code: 'SCENARIO_INVALID',
+      exitCode: exitCodes.usage,
+    })
+  }
 }
 
 /** Resolves the paths of programs relative to the scenario's file. */

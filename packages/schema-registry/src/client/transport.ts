@@ -48,7 +48,7 @@ export class Transport {
     if (parsed === undefined || !/^https?:$/.test(parsed.protocol)) {
       throw new ActorlogError(
         'INVALID_ARGUMENT',
-        "a schema registry's URL begins with http:// or https://",
+        'the schema registry needs a valid URL that begins with http:// or https://',
         {
           hint: 'such as http://localhost:8081',
         },
