@@ -24,8 +24,8 @@ const UNITS = new Map([
 ])
 /** A day, or a day and a time, in the basic form of ISO 8601. */
 const WITHOUT_SEPARATORS = /^(19|20)\d\d(0[1-9]|1[0-2])[0-3]\d(\d{4}|\d{6}|\d{9})?$/
-/** Days as 260131 or 202601, and any eight digits, which as a count of days lie beyond the year 29000. */
-const DATE_DIGITS = /^(\d\d(0[1-9]|1[0-2])[0-3]\d|(19|20)\d\d(0[1-9]|1[0-2])|\d{8})$/
+/** Days as 260131 or 202601; any eight digits, which as days lie beyond the year 29000; and seconds since 1970. */
+const DATE_DIGITS = /^(\d\d(0[1-9]|1[0-2])[0-3]\d|(19|20)\d\d(0[1-9]|1[0-2])|\d{8}|1\d{9})$/
 /** Hours and minutes, with or without seconds. A JSON number has no leading zero. */
 const CLOCK_DIGITS = /^([01]?\d|2[0-4])([0-5]\d){1,2}$/
 const DAY_SECONDS = 86_400
@@ -94,14 +94,19 @@ export function timeValue(type: AvroType, stored: number | bigint, form: ValueFo
   if (form === 'native' && type.logical?.name === 'timestamp-millis')
     return hasIsoForm(Number(stored)) ? new Date(Number(stored)) : undefined
   const at = instantAt(time, stored)
-  // A count that looks like a time without separators would not be read back.
   const instant =
     instantText(at, time.digits) ??
-    (form === 'json' && time.before === '' && looksLikeTime(time, String(stored))
+    (form === 'json' && isDoubtful(time, String(stored))
       ? expandedText(at, time.digits)
       : undefined)
   if (!instant?.startsWith(time.before)) return undefined
   return `${instant}Z`.slice(time.before.length, instant.length + 1 - time.after.length)
+}
+
+/** Whether `produce` would not take a count that lies beyond the year 9999 as it is. */
+function isDoubtful(time: TimeType, digits: string): boolean {
+  const isOfFinerUnit = time.digits > 0 && (unitDigitsOf(digits) ?? 0) > time.digits
+  return time.before === '' && (isOfFinerUnit || looksLikeTime(time, digits))
 }
 
 function instantAt({ digits, unit }: TimeType, stored: number | bigint): Instant {
@@ -198,13 +203,19 @@ function warnOfOtherUnit(type: AvroType, time: TimeType, value: unknown, walk: W
   const name = type.logical?.name
   const seconds = typeof value === 'number' ? value / ticksPerSecond(time.digits) : 0
   if ((seconds >= 1e9 && seconds < 1e10) || !name?.includes('timestamp')) return
-  const digits = /^[1-3]\d{9}(\d*)$/.exec(String(digitsOf(value)))?.[1]?.length ?? time.digits
+  const digits = unitDigitsOf(digitsOf(value)) ?? time.digits
   const unit = UNITS.get(digits)
   if (unit === undefined || digits === time.digits) return
   const when = digits < time.digits ? 'in 1970' : 'thousands of years ahead'
   walk.warn(
     `the ${name} looks like ${unit}, but would be a time ${when}; give ${UNITS.get(time.digits)}, or the time in ISO 8601`,
   )
+}
+
+/** The digits of a second with which a count is a time of our days, if they are those of a unit. */
+function unitDigitsOf(count: string): number | undefined {
+  const digits = /^[1-3]\d{9}(\d*)$/.exec(count)?.[1]?.length
+  return digits !== undefined && UNITS.has(digits) ? digits : undefined
 }
 
 /** Avro ignores a logical type that is not valid. */

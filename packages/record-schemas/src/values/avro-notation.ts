@@ -22,9 +22,11 @@ export function expectOneMeaning(
   if (!walk.hasAvroWrapper && (text === ours || WITH_POINT.test(text))) return
   const inAvro = Buffer.from(text, 'latin1')
   const theirs = bytesText(type, inAvro, walk) ?? inAvro.toString('base64')
-  const unwrap = walk.hasAvroWrapper ? ', and give each optional field without its {"type":…}' : ''
+  const unwrap = walk.hasAvroWrapper
+    ? 'write each optional field as its bare value, such as "a" for {"string":"a"}; then '
+    : ''
   walk.end(
-    `${quoted(text)} is another value in Avro's own JSON, where a character is a byte: write ${quoted(theirs)} for that value or ${quoted(ours)} for ours${unwrap}`,
+    `${quoted(text)} is another value in Avro's own JSON, where a character is a byte: ${unwrap}write ${quoted(ours)}, or ${quoted(theirs)} if you mean Avro's value`,
   )
 }
 

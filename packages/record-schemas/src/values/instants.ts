@@ -45,7 +45,7 @@ export function instantOf(value: unknown): Instant | undefined {
     : { seconds: ms / 1000, nanos: Number(fraction.padEnd(9, '0')) }
 }
 
-/** As `instantText`, for a year after 9999. ISO 8601 gives such a year a sign, and JavaScript six digits. */
+/** As `instantText`, for a year after 9999. ISO 8601 gives such a year a sign, and JavaScript at least six digits. */
 export function expandedText({ seconds, nanos }: Instant, digits: number): string | undefined {
   const cycles = Math.floor(seconds / CYCLE.seconds)
   return instantText({ seconds: seconds - cycles * CYCLE.seconds, nanos }, digits)?.replace(
@@ -56,7 +56,7 @@ export function expandedText({ seconds, nanos }: Instant, digits: number): strin
 
 /** The reverse, for a text with a zone. */
 export function expandedInstantOf(text: string): Instant | undefined {
-  const [, year, rest] = /^\+(\d{6})(-.*)$/.exec(text) ?? []
+  const [, year, rest] = /^\+(\d{6,9})(-.*)$/.exec(text) ?? []
   if (year === undefined) return undefined
   const near = 2000 + (Number(year) % CYCLE.years)
   const instant = instantOf(`${near}${rest}`)

@@ -59,6 +59,14 @@ t.test("a program's text is a decimal's digits, also in a wrapper", async (t) =>
   t.equal(through({ bytes: '1.5' }), '1.50')
 })
 
+t.test('a refusal begins with the likely cure', async (t) => {
+  t.throws(() => stored([price], '0'), /write "0.00", or "0.48" if you mean Avro's value$/)
+  t.throws(
+    () => stored([note, { type: 'bytes', ...decimal(2, 10) }], { string: 'a' }, '9.99'),
+    /write each optional field as its bare value, such as "a" for \{"string":"a"\}; then write "9.99", or/,
+  )
+})
+
 t.test('a date or a time without separators is no count of days or milliseconds', async (t) => {
   const refused = [
     [date, '20260131'],
@@ -71,7 +79,12 @@ t.test('a date or a time without separators is no count of days or milliseconds'
   ]
   for (const [type, text] of refused) t.throws(() => stored([type], text), /^f0: expected a/)
   t.same(stored([date, timestamp], 1, '1700000000000'), ['1970-01-02', '2023-11-14T22:13:20.000Z'])
-  for (const [type, text] of [...refused, [date, '260131'], [timeOfDay, '93000']]) {
+  for (const [type, text] of [
+    ...refused,
+    [date, '260131'],
+    [date, '1769817600'],
+    [timeOfDay, '93000'],
+  ]) {
     const schema = parseSchema({ schemaType: 'AVRO', schema: JSON.stringify(['null', type]) })
     t.throws(
       () => withOtherValue(schema, framed(''), `${text}`),
@@ -94,6 +107,9 @@ t.test(
       [date, 20260131n, '+057440-05-10'],
       [date, 99999999n, '+275760-09-12'],
       [date, 260131n, '2682-03-20'],
+      [date, 1769817600n, '+4847566-01-04'],
+      [timestamp, 1769853600000000n, '+058054-06-05T16:00:00.000Z'],
+      [timestamp, 1769853600000000000n, '+56086397-12-04T16:00:00.000Z'],
       [timeOfDay, 120000n, '00:02:00.000'],
       [timestamp, 20260131n, '1970-01-01T05:37:40.131Z'],
       [timestamp, 20260131123000123n, '+643987-12-31T08:50:00.123Z'],
