@@ -4,6 +4,9 @@ import type { ApplicationEvidence } from '../facts/evidence.ts'
 import type { Disturbance } from '../facts/exposure.ts'
 import type { Acknowledgement, Commit } from '../tap/reads.ts'
 
+/** A commit of the application's own does not stop those of its client, and no request tells the two apart. */
+export const WITHOUT_AUTO_COMMIT = 'with automatic commits off (enable.auto.commit=false)'
+
 /**
  * Undefined unless the process was killed at a commit of several partitions. No request shows whether one of them was
  * finished by then, so the remedy covers both.

@@ -21,7 +21,7 @@ import { partitionName, type Step } from '../tap/events.ts'
 import type { Acknowledgement, Commit, Fetched } from '../tap/reads.ts'
 import { isAcknowledged, type Send } from '../tap/sends.ts'
 import { COMMIT_POSITION, commitsAhead } from './committed-unfetched.ts'
-import { partitionsRemedy } from './explain-commit.ts'
+import { partitionsRemedy, WITHOUT_AUTO_COMMIT } from './explain-commit.ts'
 import { type ApplicationFinding, type Cause, named } from './finding.ts'
 import { explainJump, retryRemedy, sendRemedy, startRemedy } from './remedies.ts'
 
@@ -30,8 +30,7 @@ export const EXPLAINED_MAX = 200
 
 /** The remedies of the other causes depend on the requests, if there is one. */
 export const REMEDIES: Readonly<Partial<Record<Cause, string>> & Record<'commit-first', string>> = {
-  'commit-first':
-    'the offset is committed before the record is processed; commit only after the output is acknowledged',
+  'commit-first': `the offset is committed before the record is processed; commit only after the output is acknowledged, ${WITHOUT_AUTO_COMMIT}`,
   'acknowledge-first':
     'the record is acknowledged before it is processed; acknowledge it only after its output is stored',
   'not-flushed':

@@ -22,7 +22,7 @@ import type { Step } from '../tap/events.ts'
 import { fieldOf, pathsOf } from '../tap/record-fields.ts'
 import type { RecordSummary } from '../tap/record-summary.ts'
 import { isAcknowledged, type Send } from '../tap/sends.ts'
-import { partitionsRemedy } from './explain-commit.ts'
+import { partitionsRemedy, WITHOUT_AUTO_COMMIT } from './explain-commit.ts'
 import { COMMIT_OLDEST, type Explanation, explanation, stepsOf, traceOf } from './explain-output.ts'
 import { unstoredSteps } from './explain-unstored.ts'
 import type { Cause } from './finding.ts'
@@ -44,7 +44,7 @@ export function remediesOf(store: string, isCommitted = true): Partial<Record<Ca
     ? ['the offset was committed', 'the commit']
     : ['the consumer went on', 'the next record']
   return {
-    'commit-first': `the offset is committed before the record is processed; commit it only after the ${write} ${done}`,
+    'commit-first': `the offset is committed before the record is processed; commit it only after the ${write} ${done}, ${WITHOUT_AUTO_COMMIT}`,
     'not-flushed': `the process ended with its offset committed and its ${write} not done; at SIGTERM, finish the work before the last commit`,
     'taken-as-done': `the record or its batch came again, and was passed over; if its id is marked as processed before the ${write}, ${isReceiver(store) ? 'mark it afterwards' : `${MARK}; if a duplicate key drops a batch, ignore the conflict of each row`}`,
     'store-error': `the ${write} failed, and ${passed} all the same; do not swallow the error: repeat the ${write} until it succeeds, or stop before ${before}; if processed ids are marked, the mark must fail with the ${write}`,

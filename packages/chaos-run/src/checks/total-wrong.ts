@@ -4,11 +4,12 @@ import { plural } from '@actorlog/io-interfaces/wording'
 import { inputTopics } from '../facts/backlog.ts'
 import { deliveriesOf } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { disturbancesOf, failsCalls } from '../facts/exposure.ts'
+import { type Disturbance, disturbancesOf, failsCalls } from '../facts/exposure.ts'
 import { commitStep, storyOf } from '../facts/story.ts'
 import type { TotalHop, TotalRow, Unread } from '../facts/totals.ts'
 import { isConstant, measureText, numberText } from '../facts/totals.ts'
 import { askForRole } from '../roles/declared.ts'
+import { partitionsRemedy, WITHOUT_AUTO_COMMIT } from './explain-commit.ts'
 import { stepsOf, traceOf } from './explain-output.ts'
 import { type Cause, type Check, type Found, named } from './finding.ts'
 import { ledgerOf } from './ledger/ledger.ts'
@@ -137,7 +138,22 @@ function explain(
     ),
     ...(type === 'lost' && { waited: allowanceOf(evidence) }),
     ...{ to: [name], cause, remedy: REMEDIES[cause] },
+    ...(cause === 'done-first' && { remedy: doneFirstRemedy(evidence, faults) }),
     ...(restarted && { remedy: startRemedy(evidence, restarted.topic) }),
     ...(stopped && { cause: 'stopped', remedy: stopped.remedy }),
   }
+}
+
+/** A total names no lost record, so the commit in question is the last before a fault. */
+function doneFirstRemedy(evidence: ApplicationEvidence, faults: readonly Disturbance[]): string {
+  const commits = evidence.history.reads
+    .flatMap((each) => each.commits)
+    .sort((a, b) => a.request - b.request)
+  if (commits.length === 0) return REMEDIES['done-first']
+  const usual = `${REMEDIES['done-first']}; commit ${WITHOUT_AUTO_COMMIT}`
+  const remedies = faults.map((fault) => {
+    const commit = commits.findLast(({ atMs }) => atMs <= fault.fromMs)
+    return partitionsRemedy(evidence, commit, fault, usual)
+  })
+  return remedies.find(Boolean) ?? usual
 }
