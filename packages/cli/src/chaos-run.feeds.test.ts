@@ -9,23 +9,29 @@ const LIBRARY = JSON.stringify(new URL('../../actorlog/src/index.ts', import.met
 const home = new CommandHome()
 t.teardown(() => home.end())
 const [application, feed] = [join(home.folder, 'shop.mjs'), join(home.folder, 'orders.jsonl')]
-// The first records of the feed do not have its second kind.
-const order = (type: string): string => `{"id":"o-{{n}}","type":"${type}"}\n`
-writeFileSync(feed, order('usual').repeat(30) + order('gift'))
-// It fills `priced` with each order, and `gifts` only with a gift that has come back from `priced`. Nothing fills `refunds`.
+// The first records of the feed have neither its second kind nor its large amount.
+const order = (type: string, amount = 1): string =>
+  `{"id":"o-{{n}}","type":"${type}","amount":${amount}}\n`
+writeFileSync(
+  feed,
+  order('usual').repeat(30) + order('gift') + order('usual').repeat(30) + order('usual', 5000),
+)
+// It fills `priced` with each order, and `gifts` only with a gift that has come back from `priced`.
+// It fills `reviews` only with the large order. Nothing fills `refunds`.
 writeFileSync(
   application,
   `import { appendFileSync } from 'node:fs'
   import { Cluster } from ${LIBRARY}
   const cluster = await Cluster.connect(process.env.KAFKA_BROKERS)
   const producer = cluster.producer()
-  const topics = ['orders', 'priced', 'gifts', 'refunds']
+  const topics = ['orders', 'priced', 'gifts', 'reviews', 'refunds']
   const consumer = cluster.consumer({ topics, group: 'shop', from: 'earliest', commit: 'manual' })
   for await (const { topic, key, value } of consumer) {
-    const { type = 'made-up' } = JSON.parse(value)
+    const { type = 'made-up', amount } = JSON.parse(value)
     appendFileSync(process.argv[2], topic + ' ' + type + '\\n')
     if (topic === 'priced' && type === 'gift') await producer.send('gifts', { key, value })
-    if (topic !== 'gifts') await producer.send(topic === 'orders' ? 'priced' : 'invoices', { key, value })
+    if (topic === 'orders' && amount > 1000) await producer.send('reviews', { key, value })
+    if (topic !== 'gifts' && topic !== 'reviews') await producer.send(topic === 'orders' ? 'priced' : 'invoices', { key, value })
     await consumer.commit()
   }`,
 )
@@ -34,7 +40,10 @@ for (const mode of ['--plan', '--quick'])
   t.test(`with ${mode}, only a topic that nothing fills gets made-up records`, async (t) => {
     const log = join(home.folder, `${mode}.log`)
     const words = [mode, '--feed', `orders=${feed}`, '--', process.execPath, application, log]
-    const topics = ['orders', 'priced', 'gifts', 'refunds'].flatMap((it) => ['--topic', it])
+    const topics = ['orders', 'priced', 'gifts', 'reviews', 'refunds'].flatMap((it) => [
+      '--topic',
+      it,
+    ])
     const { code, stdout } = await home.run('chaos', 'run', ...topics, ...words)
     const madeUp = new Set(readFileSync(log, 'utf8').match(/^\w+(?= made-up$)/gm))
     t.same([...madeUp], ['refunds'], stdout)

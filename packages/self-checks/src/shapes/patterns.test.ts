@@ -28,6 +28,7 @@ const crashesOf = ({ spans }: ApplicationReport) =>
 for (const [shape, partitions] of [
   ['tables=plain', 3],
   ['output=api', 2],
+  ['output=total', 3],
   ['output=topic', 3],
   ['instances=2', 3],
   ['topics=2 bugTopic=1', 3],
@@ -115,6 +116,19 @@ t.test('a trial that misses its pattern has three attempts, and is no pass', asy
     ['inconclusive', `a deployment showed nothing: it never met ${PARTITIONS}`],
   )
   t.equal(report.spans.filter(({ label }) => /SIGTERM|deployment/.test(label)).length, 3)
+})
+
+t.test('an outage that misses its pattern has three attempts too', async (t) => {
+  const step = 'service-outage'
+  const changed = withFeed({ values: VALUES })
+  const narrow = narrowFrom(step)
+  let outages = 0
+  const told: ShapeOptions['told'] = (atMs, event) => {
+    narrow.told?.(atMs, event)
+    if (event.type === 'fault' && event.text.endsWith('every service, for 3.0 s')) outages += 1
+  }
+  const { report } = await run('retries=1000', { step, changed, ...narrow, told })
+  t.same([report.verdict, outages], ['inconclusive', 3])
 })
 
 t.test('an application does not rule out a pattern that was never stored for it', async (t) => {

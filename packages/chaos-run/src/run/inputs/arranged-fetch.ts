@@ -198,7 +198,8 @@ export class ArrangedFetch {
   }
 
   async #store(signal: AbortSignal): Promise<void> {
-    const { applications, context } = this.#runner
+    const { applications, context, feeds, instances } = this.#runner
+    feeds.instances = Math.max(1, instances.slots)
     applications.giveInput(this.needs('key') ? 'keys' : 'batches')
     await context.waits.until(() => applications.isFed, ROUND_MS, signal)
   }

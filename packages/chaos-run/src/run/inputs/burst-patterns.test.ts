@@ -27,6 +27,16 @@ t.test('the smallest burst has batches in several partitions, and repeats no id'
   }
 })
 
+t.test('with two instances, a burst reaches three partitions', async (t) => {
+  const feed = feedWith({})
+  for (let made = 0; made < 30; made++) {
+    const partitions = Array.from({ length: batchesSize(feed, made, 3, 1, 2) }, (_, at) =>
+      partitionOfKey(Buffer.from(feedRecord(feed, made + at + 1, 0).key), 3),
+    )
+    t.equal(new Set(partitions).size, 3)
+  }
+})
+
 t.test('a burst repeats a key if its feed does so within 200 records', async (t) => {
   const keys = keysAfter(feedWith({ keys: 90 }), 7)
   t.same([keys.length, new Set(keys).size], [91, 90])

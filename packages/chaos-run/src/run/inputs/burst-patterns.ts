@@ -20,11 +20,18 @@ export function keyCycleOf({ keys, perKey }: Feed): number | undefined {
   return keys === undefined ? perKey : keys <= KEYS_MAX ? keys + 1 : undefined
 }
 
-/** The records after step `made`, at least `least`, that make several batches. */
-export function batchesSize(feed: Feed, made: number, partitions: number, least: number): number {
+/** The records after step `made`, at least `least`, that give one of the instances several batches. */
+export function batchesSize(
+  feed: Feed,
+  made: number,
+  partitions: number,
+  least: number,
+  instances = 1,
+): number {
   const counts = new Map<number, number>()
   const hasBatches = (): boolean =>
-    counts.size >= Math.min(2, partitions) && counts.values().every((count) => count > 1)
+    counts.size >= Math.min(instances + 1, partitions) &&
+    counts.values().every((count) => count > 1)
   let size = 0
   while (size < least || (size < SPREAD_MAX && !hasBatches())) {
     const key = Buffer.from(feedRecord(feed, made + ++size, 0).key)

@@ -80,6 +80,8 @@ export class Feeds {
   readonly unsent: Unsent
   /** The share of their rates that the application can work off. Bursts are that much smaller. */
   share = 1
+  /** How many instances share the partitions of a burst. */
+  instances = 1
   readonly #context: RunnerContext
   readonly #writers = new Map<string, FeedWriter>()
   /** By topic, the partition that is kept empty. */
@@ -182,6 +184,13 @@ export class Feeds {
   /** A feed with `count` would only end sooner. */
   get canBurst(): boolean {
     return this.#states.some(({ feed }) => feed.count === undefined)
+  }
+
+  /** Whether a feed without `count` has values that it has not written yet, among its first `most`. */
+  hasUnusedValues(most: number): boolean {
+    return this.#states.some(
+      ({ feed, made }) => feed.count === undefined && made < Math.min(most, feed.values.length),
+    )
   }
 
   /** More records wait for the application than its usual way of working explains. */
@@ -369,7 +378,13 @@ export class Feeds {
       if (hasPatterns && (this.#only ?? topic) !== topic) return 0
       const cycle = purpose === 'keys' ? (keyCycleOf(state.feed) ?? 0) : 0
       const usual = hasPatterns
-        ? batchesSize(state.feed, state.made, this.partitionCountOf(topic), Math.max(least, cycle))
+        ? batchesSize(
+            state.feed,
+            state.made,
+            this.partitionCountOf(topic),
+            Math.max(least, cycle),
+            this.instances,
+          )
         : least
       const size = Math.min(usual, count === undefined ? Infinity : most)
       state.extra += size

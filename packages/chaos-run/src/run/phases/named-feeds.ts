@@ -11,6 +11,8 @@ import type { RunParts } from './first-inputs.ts'
 import type { Watcher } from './watcher.ts'
 
 const LOOK_MS = 500
+/** A value of the usual kind may lead to a topic too, as a large amount does. A longer file would delay the run. */
+const VALUES_MAX = 200
 /** An application that has finished its input, and has sent nothing for so long, writes no further topic. */
 const QUIET_MS = 8_000
 /** For input that it has not finished. Kafka Streams writes and commits every 30 s. */
@@ -34,8 +36,8 @@ export async function runNamedFeedsFirst<Fed extends { readonly plan: Plan }>(
 }
 
 /**
- * Feeds each kind of record in `named`. Then waits until the application has written the other topics that `all` would
- * feed, or has come to rest.
+ * Feeds each kind of record in `named`, and its further values as the application keeps up. Waits until the application
+ * has written the other topics that `all` would feed, or has come to rest.
  */
 async function awaitOwnWrites(
   { applications, context, feeds }: ApplicationRunner,
@@ -60,7 +62,10 @@ async function awaitOwnWrites(
     // Logs that cannot be read show no work. They are read again at the end, which reports the cause.
     const seen = await watcher.wholes(named).catch(() => [])
     const isBusy = !applications.hasFinishedInput || seen.some((it) => heldInputs(it).length > 0)
-    if (isBusy && world.nowMs < beginMs + UNFINISHED_MS) busyMs = world.nowMs
+    const isInTime = world.nowMs < beginMs + UNFINISHED_MS
+    const hasMore = feeds.hasUnusedValues(VALUES_MAX)
+    if (isInTime && hasMore && !isBusy) feeds.burst('window')
+    if (isInTime && (isBusy || hasMore)) busyMs = world.nowMs
     if (world.nowMs >= busyMs + quietMs || !(await waits.sleep(LOOK_MS))) return
   }
 }

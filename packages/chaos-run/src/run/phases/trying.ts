@@ -118,7 +118,9 @@ async function tryMoment(
     isFirst = false
     const end = target && (await aimAt(target, run.decided.signal))
     const hasMissed = wantPatterns(run, moment, target, tries)
-    const stuckMs = await attempt(run, schedule, moment, target).finally(end)
+    // A repeat has copies, since each fault of a service acts once.
+    const copied = tries > 1 ? (fault: PlannedFault): PlannedFault => ({ ...fault }) : undefined
+    const stuckMs = await attempt(run, schedule, moment, target, copied).finally(end)
     if (hasMissed()) repeat()
     if (stuckMs !== undefined || run.isDecided() || run.world.signal.aborted) return stuckMs
   }
