@@ -258,6 +258,7 @@ export const SUITES = [
   compatibility('all', 'large-requests'),
   compatibility('all', 'actors'),
   compatibility('all', 'gallery full 1', 'go java python', { minutesMax: 60 }),
+  compatibility('all', 'gallery quick', 'go java python', { minutesMax: 90 }),
   compatibility('all', 'libraries', 'go java python', { minutesMax: 90 }),
   compatibility('all', 'verdicts', 'databases lsof', { minutesMax: 30 }),
   compatibility('all', 'mongodb', 'micromamba'),
