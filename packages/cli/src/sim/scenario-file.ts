@@ -44,7 +44,7 @@ async function moduleOf(path: string): Promise<{ default?: unknown }> {
   } catch (cause) {
     if (!(cause instanceof SyntaxError)) throw cause
     throw new CommandError(`${path} cannot be loaded: ${cause}`, {
-      code: 'SCENARIO_INVALID',
+      code: 'USAGE',
       exitCode: exitCodes.usage,
     })
   }
