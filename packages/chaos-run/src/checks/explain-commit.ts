@@ -8,8 +8,8 @@ import type { Acknowledgement, Commit } from '../tap/reads.ts'
 export const WITHOUT_AUTO_COMMIT = 'with automatic commits off (enable.auto.commit=false)'
 
 /**
- * Undefined unless the process was killed at a commit of several partitions. No request shows whether one of them was
- * finished by then, so the remedy covers both.
+ * Undefined unless the process was killed after a commit of several partitions. No request shows whether one of them
+ * was finished by then, so the remedy covers both.
  */
 export function partitionsRemedy(
   { history }: ApplicationEvidence,
@@ -17,12 +17,10 @@ export function partitionsRemedy(
   { event }: Disturbance,
   usual: string | undefined,
 ): string | undefined {
-  const isAtCommit =
-    event.type === 'crashed' && (event.window === 'commit' || event.window === 'transaction')
   const { length } = history.reads.filter(({ commits }) =>
     commits.some(({ request }) => request === commit?.request),
   )
-  return isAtCommit && length > 1
+  return event.type === 'crashed' && length > 1
     ? `${usual}; this commit had ${length} partitions, and a commit without offsets covers the whole poll: commit only the offsets of the finished partition`
     : undefined
 }
