@@ -1,4 +1,4 @@
-import { actor, broadcast } from 'actorlog/actors'
+import { actor, broadcast, type Ref } from 'actorlog/actors'
 
 export type Line = { who: string; text: string }
 
@@ -15,6 +15,7 @@ export const room = actor('room', {
       if (history.push(line) > 50) history.shift()
       await this.publish(lines, this.id).hear(line)
     },
-    history: (history) => history,
+    // The tell arrives after each line that is in the history, and before each that is not.
+    enter: (history, guest: Ref<{ welcome(history: Line[]): void }>) => guest.tell.welcome(history),
   },
 })

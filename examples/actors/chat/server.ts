@@ -6,19 +6,26 @@ import { type Line, lines, room } from './room.js'
 
 const sockets = new Map<string, WebSocket>()
 
+/** The callback gets an error only if the socket closes, which stops its actor. */
+const send = (id: string, data: object) =>
+  new Promise((sent) => sockets.get(id)?.send(JSON.stringify(data), sent))
+
 // It runs on the thread that has the sockets, so it needs no `module`.
 const connection = actor('connection', {
   strict: true,
   // A client that reads too slowly loses lines, and does not slow down its room. `system.watch` reports each.
   mailbox: { capacity: 256, overflow: 'reject' },
-  state: (place: string) => ({ place }),
+  state: (place: string) => ({ place, hasHistory: false }),
   start({ place }) {
     this.subscribe(lines, place)
   },
   on: {
-    hear(_, line: Line) {
-      // The callback gets an error only if the socket closes, which stops this actor.
-      return new Promise<unknown>((sent) => sockets.get(this.id)?.send(JSON.stringify(line), sent))
+    async welcome(state, history: Line[]) {
+      state.hasHistory = true
+      await send(this.id, { history })
+    },
+    async hear({ hasHistory }, line: Line) {
+      if (hasHistory) await send(this.id, line)
     },
   },
 })
@@ -32,8 +39,8 @@ async function serve(system: System, socket: WebSocket, path: string) {
   const id = crypto.randomUUID()
   sockets.set(id, socket)
   try {
-    await using _ = await system.spawn(connection, id, { input: place.id, worker: 0 })
-    socket.send(JSON.stringify({ history: await place.ask.history() }))
+    await using guest = await system.spawn(connection, id, { input: place.id, worker: 0 })
+    await place.ask.enter(guest)
     socket.on('message', (text) => {
       place.ask.say({ who, text: String(text) }).catch(({ code }) => {
         socket.send(JSON.stringify({ error: code }))

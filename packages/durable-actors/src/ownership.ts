@@ -3,7 +3,8 @@
 // before it first fences, and from then on fences only while its claim is the latest.
 //
 // An older system can take a durable child back, though no event is lost. That happens if compaction has removed the
-// older claim, and the parent then spawns the child again after its thread has died: this counts as a new spawn.
+// older claim, and the parent then spawns the child again after its thread has died: this counts as a new spawn. The
+// same holds for an actor by key that starts again.
 import type { Client } from '@actorlog/client'
 import type { JournalOwner } from '@actorlog/runtime/actors'
 import { readValues, type ValuePlace, writeValue } from './single-values.ts'

@@ -228,6 +228,26 @@ export function limitSections(): Section[] {
           '`ACTOR_OVERLOADED`',
         ],
         [
+          'Published messages that wait for one [subscriber](actors.md#broadcasts), beyond its capacity',
+          count('runtime/src/actors/life/broadcasts/subscriber.ts', 'SURPLUS_MAX'),
+          "A dead letter with the reason `'full'`",
+        ],
+        [
+          'The same for all subscribers of a thread, if other messages come between them',
+          count('runtime/src/actors/life/broadcasts/subscriber.ts', 'SURPLUS_SERIES_MAX'),
+          'The same',
+        ],
+        [
+          'Subscriptions of one actor',
+          count('runtime/src/actors/life/broadcasts/subscriptions.ts', 'SUBSCRIPTIONS_MAX'),
+          '`ACTOR_INVALID_ARGUMENT`',
+        ],
+        [
+          'Characters in the key of an actor or a broadcast',
+          count('runtime/src/actors/definitions/keys.ts', 'KEY_CHARACTERS_MAX'),
+          '`ACTOR_INVALID_ARGUMENT`',
+        ],
+        [
           'Tells of one durable handler',
           count('runtime/src/actors/delivery/channel.ts', 'WAITING_MAX'),
           '`tell` throws `ACTOR_OVERLOADED`',

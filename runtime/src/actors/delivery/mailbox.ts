@@ -22,6 +22,8 @@ export interface OwnMessage {
 export interface EnvelopeSeries {
   readonly count: number
   take(): Envelope
+  /** For a message that is dropped, and so needs no copy of its arguments. */
+  takeUnread(): Envelope
 }
 
 /** A message in a mailbox. */
@@ -105,11 +107,19 @@ export class Mailbox {
     return each
   }
 
-  /** Takes the chosen messages out. The others keep their order. */
+  /** Takes the chosen messages out. The others keep their order. A series is chosen as a whole, and to be dropped. */
   remove(isChosen: (envelope: Envelope) => boolean): Envelope[] {
-    const all: Envelope[] = []
-    for (let next = this.shift(); next !== undefined; next = this.shift()) all.push(next)
-    for (const envelope of all) if (!isChosen(envelope)) this.push(envelope)
-    return all.filter(isChosen)
+    const chosen: Envelope[] = []
+    let each = this.first
+    this.first = this.last = undefined
+    while (each !== undefined) {
+      const { next, series }: Envelope = each
+      each.next = undefined
+      if (!isChosen(each)) this.push(each)
+      else if (series === undefined) chosen.push(each)
+      else while (series.count > 0) chosen.push(series.takeUnread())
+      each = next
+    }
+    return chosen
   }
 }

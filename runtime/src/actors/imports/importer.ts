@@ -114,11 +114,7 @@ export class Importer {
 
   /** Rejects unless the export is the definition that has this signature. */
   async loadExport(source: Source, signature: string | undefined): Promise<AnyDefinition> {
-    const definition = await this.loadInTime(source)
-    const given: Signature | undefined = signature && JSON.parse(signature)
-    if (isExport(given, signatureOf(definition))) return definition
-    const text = `${source.module} exports another '${definition.name}' than the given definition.`
-    throw new ActorError('ACTOR_NOT_LOADABLE', text, { cause: OTHER_DEFINITION })
+    return checkedExport(await this.loadInTime(source), source, signature)
   }
 
   async #loadAndCompare(order: WantedDefinition): Promise<AnyDefinition> {
@@ -152,4 +148,16 @@ export class Importer {
 /** A short `handlerTimeout` is not meant for a module that is compiled as it loads. */
 export function importLimitOf({ handlerTimeoutMs, askTimeoutMs }: Endpoint): number {
   return Math.max(handlerTimeoutMs, askTimeoutMs)
+}
+
+/** Throws unless the export is the definition that has this signature. */
+export function checkedExport(
+  definition: AnyDefinition,
+  source: Source,
+  signature: string | undefined,
+): AnyDefinition {
+  const given: Signature | undefined = signature && JSON.parse(signature)
+  if (isExport(given, signatureOf(definition))) return definition
+  const text = `${source.module} exports another '${definition.name}' than the given definition.`
+  throw new ActorError('ACTOR_NOT_LOADABLE', text, { cause: OTHER_DEFINITION })
 }

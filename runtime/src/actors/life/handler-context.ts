@@ -200,7 +200,9 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
   }
 
   publish<Messages>(broadcast: Broadcast<Messages>, key?: string): Tells<Messages> {
-    return this.#instance.cell.host.publish(broadcast, key)
+    const { host, subscriber } = this.#instance.cell
+    const methods = host.publish(broadcast, key)
+    return subscriber?.withoutDeadlock(methods) ?? methods
   }
 
   subscribe(broadcast: Broadcast<unknown>, key = ''): void {

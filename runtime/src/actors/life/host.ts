@@ -51,6 +51,8 @@ export interface SpawnOrder extends ActorParts, WantedDefinition {}
 export interface Definitions {
   /** Throws if another thread could not import the definition. */
   moduleOf(definition: AnyDefinition): string
+  /** Only the main thread has the services that the system was given, and can compare them. */
+  checkServices?(definition: AnyDefinition): void
   /** The main thread knows the very definitions in `sameAsExport`, and a worker only their names. */
   signatureOf?(definition: AnyDefinition): string | undefined
   /** With its services open. The main thread takes a definition that is `given`. */
@@ -274,7 +276,8 @@ export class Host implements Receiver {
     if (actor !== undefined) actor.enqueue(envelope)
     else if (key.startsWith(BROADCAST)) this.openSubscriptions().deliver(key, envelope)
     else if (isByKey(key)) this.openKeyed().deliver(key, envelope)
-    else this.#withActor(key, (it) => (it ? it.enqueue(envelope) : drop(envelope, STOPPED)))
+    else if (isPlaced(key)) this.openRemoteParents().deliver(key, envelope)
+    else drop(envelope, STOPPED)
   }
 
   watch(from: Peer, key: string): void {

@@ -32,6 +32,8 @@ export class Instance {
   isStarted = false
   /** Why it ends, once that is decided. */
   reason: StopReason | undefined
+  /** It stops, and has waited long for a child. */
+  hasLateChild = false
   watches: ActorWatches | undefined
   /** Each with whether it repeats. */
   #timers: Map<PendingTimer, boolean> | undefined

@@ -12,6 +12,8 @@ import { runHook } from './user-code.ts'
 
 /** A hook that takes longer may be waiting for a loop whose tell the timeout of `close` has dropped. */
 const PARKED_MS = 100
+/** A child of an actor by key that takes longer to stop may be waiting for that actor's answer. */
+const LATE_CHILD_MS = 1000
 const KILLED: StopReason = { type: 'killed' }
 
 /** Stops an actor after the messages in its mailbox. */
@@ -33,13 +35,14 @@ export function whenGone(cells: readonly Cell[]): Promise<void> {
 }
 
 /**
- * A child that waited for its stopping parent would never stop, so the messages of each thread that may have a child
- * are refused at once. An actor by key keeps all that it can for its successor.
+ * A child that waited for its stopping parent would never stop, so the messages of each thread that may have a
+ * descendant are refused at once. An actor by key keeps them for its successor, unless a child is late.
  */
 export function mayHoldUpChild(parent: Cell, { from, ask }: Envelope): boolean {
   if (from === undefined || !hasChildren(parent)) return false
-  if (parent.isByKey && (ask === 0 || !hasBusyChild(parent))) return false
-  return from.index === parent.endpoint.index || parent.host.remoteChildren !== undefined
+  if (parent.isByKey && (ask === 0 || parent.instance?.hasLateChild !== true)) return false
+  if (from.index === parent.endpoint.index) return true
+  return parent.host.remoteChildren !== undefined && hasRemoteDescendant(parent)
 }
 
 /** The actor has handled its last message. Its children stop, and then its hook runs. */
@@ -127,24 +130,35 @@ function hasBusyChild({ children }: Cell): boolean {
   )
 }
 
-async function stopChildren(instance: Instance): Promise<void> {
-  const { cell } = instance
+function hasRemoteDescendant({ children }: Cell): boolean {
+  return children?.values().some((child) => child.isRemote || hasRemoteDescendant(child)) === true
+}
+
+function refuseForChildren(cell: Cell): void {
   for (const envelope of cell.mailbox.remove((each) => mayHoldUpChild(cell, each)))
     drop(envelope, STOPPED)
   // Otherwise the hook `stop` can still give the deferred answers.
   if (cell.aside !== undefined && hasBusyChild(cell))
     cell.aside.endAsks((each) => mayHoldUpChild(cell, each))
+}
+
+async function stopChildren(instance: Instance): Promise<void> {
+  const { cell } = instance
+  const { timers } = cell.endpoint.runQueue
+  const childIsLate = (): void => {
+    instance.hasLateChild = true
+    refuseForChildren(cell)
+  }
+  refuseForChildren(cell)
   // The tells of a durable handler leave only after its commit.
   if (cell.commits?.last !== undefined) await Promise.allSettled([cell.commits.last])
   for (const child of [...(cell.children ?? [])].reverse()) {
     if (instance.isOver) return
-    if (child.isRemote) {
-      await child.stop()
-      continue
-    }
+    const limit = cell.isByKey ? timers.start(LATE_CHILD_MS, childIsLate) : undefined
     // By way of its ref, and so behind the messages that this actor and the child's siblings have sent to it.
-    cell.endpoint.refs.partsOf(child.ref).outlet.stop()
-    await whenGone([child])
+    if (!child.isRemote) cell.endpoint.refs.partsOf(child.ref).outlet.stop()
+    await (child.isRemote ? child.stop() : whenGone([child]))
+    if (limit !== undefined) timers.cancel(limit)
   }
 }
 

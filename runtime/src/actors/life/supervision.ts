@@ -12,7 +12,7 @@ import {
   supervisionOf,
 } from '../api/options.ts'
 import type { PendingTimer } from '../scheduling/timers.ts'
-import type { Cell, Child } from './cell.ts'
+import type { ActorParts, Cell, Child } from './cell.ts'
 import type { Instance } from './instance.ts'
 import { endInstance, finish } from './stopping.ts'
 
@@ -25,7 +25,13 @@ export interface Restarts {
   backoff?: PendingTimer
 }
 
-export function directiveFor(cell: Cell, error: unknown): Directive {
+/** What the decision uses of an actor, which may be on another thread. */
+interface Supervised extends Pick<Cell, 'behavior'> {
+  readonly parts: Pick<ActorParts, 'settings' | 'decide'>
+  report(handler: string, error: unknown): void
+}
+
+export function directiveFor(cell: Supervised, error: unknown): Directive {
   const { settings, decide } = cell.parts
   const own = settings.isDefaultSupervise ? deciderOf(cell.behavior ?? {}) : decide
   try {

@@ -19,6 +19,8 @@ export class Directory {
   readonly #loads = new Map<number, number>()
   /** By key, in the order of the spawns. */
   readonly #entries = new Map<string, Entry>()
+  /** The names of the durable definitions that are reached by key. */
+  readonly #reserved = new Set<string>()
   /** By worker, and then by the id of the record. */
   readonly #kept = new Map<number, Map<string, Kept>>()
   /** Each with the number of its living members. */
@@ -45,7 +47,14 @@ export class Directory {
     return this.#loads.get(worker) ?? 0
   }
 
+  /** A spawned actor and one by key would have the same journal, and fence each other. Throws if one is spawned. */
+  reserveForKeys(name: string): void {
+    if (this.#addresses.has(name)) throw mixedUse(name)
+    this.#reserved.add(name)
+  }
+
   add(address: Address): void {
+    if (this.#reserved.has(address.name)) throw mixedUse(address.name)
     const byId = this.#addresses.get(address.name) ?? new Map<string, Address>()
     if (byId.has(address.id)) {
       const text = `${labelOf(address)} is running already. Use system.lookup(), or another id.`
@@ -121,4 +130,9 @@ export class Directory {
   #count({ targets }: Address, by: number): void {
     for (const { worker } of targets) this.#loads.set(worker, (this.#loads.get(worker) ?? 0) + by)
   }
+}
+
+function mixedUse(name: string): ActorError {
+  const text = `A system either spawns the durable actor '${name}' or reaches it by key, since two actors with one id would share a journal.`
+  return new ActorError('ACTOR_NAME_TAKEN', text)
 }

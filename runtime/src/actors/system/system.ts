@@ -194,6 +194,7 @@ export class System implements AsyncDisposable {
     this.#stopOrder = stopOrder
     endpoint.watches.onTerminated = (key) => this.#freePlaces(directory.ended(key))
     endpoint.refs.stop = (ref) => this.stop(ref)
+    endpoint.serve('reserveForKeys', (_, name: string) => directory.reserveForKeys(name))
     endpoint.serve('lookup', (_, name: string, id: string) => this.#find(name, id))
     endpoint.serve(REPORT, (_, event: ActorEvent) => {
       if (!('error' in event)) return this.emit(event)
@@ -308,6 +309,7 @@ export class System implements AsyncDisposable {
    */
   actor<Messages>(definition: ActorDefinition<Messages>, key: string): Ref<Messages> {
     const ref = this.#host.actor(definition, key)
+    if (definition.openJournal !== undefined) this.#directory.reserveForKeys(definition.name)
     if (this.#directory.find(definition.name, key) === undefined) return ref
     const text = `${labelOf(ref)} was spawned, and an actor by key would be a second one. Use system.lookup(), or leave out the spawn.`
     throw new ActorError('ACTOR_NAME_TAKEN', text)

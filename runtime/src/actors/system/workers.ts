@@ -17,6 +17,7 @@ import { DeathRecord } from '../definitions/fatal-calls.ts'
 import { contentsOf, type ModuleContents } from '../definitions/plain-module.ts'
 import { importLimitOf } from '../imports/importer.ts'
 import { DefinitionLoader, moduleUrlOf } from '../imports/load-definition.ts'
+import * as onMain from '../imports/on-main/on-demand.ts'
 import { ImportRecovery } from '../imports/recovery.ts'
 import {
   type ImportReport,
@@ -101,11 +102,13 @@ export function startInline(
     return definition
   }
   const load: Definitions['load'] = (wanted, given) => {
-    if (given === undefined) return loader.load(sourceOf(wanted))
+    if (wanted.isPlainModule) return loader.load(sourceOf(wanted))
+    if (given === undefined) return onMain.importOnMain(endpoint.doors, loader, wanted)
     return given.behavior.services?.length ? opened(given) : given
   }
   const host = new Host(endpoint, RandomKey.ofSeed(seed ?? Math.random()).stream(), {
     moduleOf: moduleUrlOf,
+    checkServices: (definition) => void rules.keeps(definition),
     signatureOf: (definition) => rules.signatureOf(definition),
     load,
   })

@@ -4,7 +4,7 @@ import { actor } from '@actorlog/stateful-system'
 import t from 'tap'
 import { System } from '../../actors/system.ts'
 import { Cluster } from '../../cluster/cluster.ts'
-import { ledger, office, payments } from '../fixtures/ledgers.ts'
+import { auditor, ledger, office, payments } from '../fixtures/ledgers.ts'
 
 const cluster = await Cluster.start()
 const system = await System.start({ workers: 2, cluster })
@@ -54,4 +54,20 @@ t.test('a child has the same journal on each thread', async (t) => {
   const balances = []
   for (const worker of [1, 2, 0, 2, 1]) balances.push(await ref.ask.pay(worker))
   t.same(balances, [1, 2, 3, 4, 5])
+})
+
+t.test('a durable definition is either spawned or reached by key', async (t) => {
+  const taken = { code: 'ACTOR_NAME_TAKEN' }
+  await t.rejects(system.spawn(ledger, 'ada'), taken)
+  await using other = await System.start({ workers: 1, cluster })
+  const spawned = await other.spawn(ledger, 'cy')
+  t.throws(() => other.actor(ledger, 'dee'), taken)
+  await t.rejects(other.actor(office, 'a').ask.payByKey('cy'), { cause: taken })
+  t.equal(await spawned.ask.pay(1), 1)
+})
+
+t.test("another actor's ACTOR_FENCED fences no key", async (t) => {
+  const ref = system.actor(auditor, 'a')
+  await t.rejects(ref.ask.audit('bob'), { cause: { code: 'ACTOR_FENCED' } })
+  t.equal(await ref.ask.audit('ada'), 7)
 })

@@ -107,6 +107,16 @@ for (const workers of [0, 2]) {
     },
   )
 
+  t.test(`with ${workers} workers, subscribers may await what they publish`, async (t) => {
+    await using it = await startWatched({ workers })
+    const refs = await Promise.all(
+      [1, 2].map((worker) => subscriber(it.system, `${worker}`, { worker, mailbox: { capacity: 2 } })),
+    )
+    await Promise.all(refs.map((ref) => ref.ask.sayAll('a', 100)))
+    for (const ref of refs) await eventually(async () => (await ref.ask.seen()).length === 200)
+    t.same(it.events, [])
+  })
+
   t.test(`with ${workers} workers, close finishes what was published, or counts it`, async (t) => {
     for (const timeout of [Number.POSITIVE_INFINITY, 0]) {
       const { system, log, lines, events } = await startWatched({ workers })

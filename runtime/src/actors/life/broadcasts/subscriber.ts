@@ -2,6 +2,7 @@
 // channel of a tell does: it counts them as unfinished, and reports those that are dropped.
 import { assert } from '@actorlog/assert'
 import { Fifo } from '../../../core/fifo.ts'
+import { ACCEPTED } from '../../delivery/channel.ts'
 import type { Unfinished } from '../../delivery/channels.ts'
 import { recordDropped } from '../../delivery/dropped-messages.ts'
 import { Envelope, type EnvelopeSeries } from '../../delivery/mailbox.ts'
@@ -38,8 +39,11 @@ export class Subscriber implements Peer, Unfinished {
   #ended = 0
   /** The number of the last message before `markAccepted`. */
   #marked = 0
-  /** The messages beyond its capacity. */
+  /** The latest messages, whose publishers wait until it has room for them. */
   #surplus: { readonly all: Fifo<Series>; last: Series } | undefined
+  #surplusCount = 0
+  /** How many promises of its own `publish` are pending. */
+  #publishing = 0
 
   constructor(cell: Cell, limits: SubscriberLimits) {
     this.cell = cell
@@ -80,6 +84,18 @@ export class Subscriber implements Peer, Unfinished {
     cell.enqueue(place)
   }
 
+  /**
+   * `publish` for this actor. While it may be waiting for other subscribers, no publisher waits for it. Otherwise the
+   * members of a busy chat would wait for each other, and each for itself.
+   */
+  withoutDeadlock<Given extends object>(methods: Given): Given {
+    const wrapped = Object.entries(methods).map(([message, publish]) => [
+      message,
+      (...args: unknown[]) => this.#releaseUntil(publish(...args)),
+    ])
+    return Object.fromEntries(wrapped)
+  }
+
   // ---- what the actor tells the sender of a message ----
 
   credit(window: number): void {
@@ -87,7 +103,8 @@ export class Subscriber implements Peer, Unfinished {
     if (window !== IN_MAILBOX) return table.countAside(-1)
     table.countUnfinished(-1)
     if (this.#ended++ < this.#marked) channels.progressed()
-    if (this.#surplus !== undefined) this.#makeRoom(this.#surplus.all)
+    const withRoom = this.#received - this.#ended - this.#surplusCount
+    if (withRoom < this.cell.parts.settings.capacity) this.#makeRoom()
   }
 
   send(frame: Frame): void {
@@ -118,6 +135,7 @@ export class Subscriber implements Peer, Unfinished {
 
   /** False if the thread has too many such messages. */
   #keep(publication: Publication): boolean {
+    if (this.#publishing > 0) return true
     if (this.#surplus?.last.append(publication) !== true) {
       if (this.#limits.surplusSeries >= SURPLUS_SERIES_MAX) return false
       this.#limits.surplusSeries++
@@ -126,13 +144,25 @@ export class Subscriber implements Peer, Unfinished {
       this.#surplus.all.push(last)
     }
     publication.lacksRoom()
+    this.#surplusCount++
     return true
   }
 
-  #makeRoom(all: Fifo<Series>): void {
-    const { first } = all
-    first?.shift().hasRoom()
-    if (first?.count !== 0) return
+  #releaseUntil(accepted: Promise<void>): Promise<void> {
+    if (accepted === ACCEPTED || this.cell.endpoint.isClosed) return accepted
+    this.#publishing++
+    while (this.#surplus !== undefined) this.#makeRoom()
+    void accepted.then(() => this.#publishing--)
+    return accepted
+  }
+
+  #makeRoom(): void {
+    const all = this.#surplus?.all
+    const first = all?.first
+    if (all === undefined || first === undefined) return
+    this.#surplusCount--
+    first.shift().hasRoom()
+    if (first.count > 0) return
     all.shift()
     this.#limits.surplusSeries--
     if (all.count === 0) this.#surplus = undefined
@@ -155,5 +185,9 @@ class MailboxSeries extends Series implements EnvelopeSeries {
     const publication = this.shift()
     const args = publication.copyArguments()
     return new Envelope(this.#subscriber, IN_MAILBOX, 0, 0, publication.message, args)
+  }
+
+  takeUnread(): Envelope {
+    return new Envelope(this.#subscriber, IN_MAILBOX, 0, 0, this.shift().message, undefined)
   }
 }

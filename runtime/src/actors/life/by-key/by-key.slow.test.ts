@@ -122,6 +122,30 @@ for (const workers of [0, 2]) {
   })
 }
 
+t.test('asks outlast the stop of children, unless a child holds that stop up', async (t) => {
+  await using it = await startWatched({ workers: 1 })
+  const ref = it.system.actor(room, 'a')
+  ref.tell.hold('placed child')
+  ref.tell.quit()
+  t.same(await ref.ask.seen(), [])
+  await ref.ask.hold('asking child')
+  await it.system.stop(ref)
+  t.match(it.events, [{ id: 'child', handler: 'stop', error: { code: 'ACTOR_DEAD' } }])
+})
+
+t.test('a stop that dies with its thread still ends a subscriber', async (t) => {
+  await using it = await startWatched({ workers: 1 })
+  const door = await it.system.spawn(gate, 'door', { worker: 0 })
+  const ref = it.system.actor(room, 'a')
+  await Promise.all([ref.ask.join(), ref.ask.use(undefined, door)])
+  const memory = new Int32Array(new SharedArrayBuffer(4))
+  ref.tell.block(memory)
+  await eventually(() => Atomics.load(memory, 0))
+  await Promise.all([it.system.stop(ref), it.system.killWorker(1)])
+  await eventually(() => it.events.some(({ type }) => type === 'workerRestarted'))
+  t.same(await idsOf(it.system, 'room'), [])
+})
+
 t.test('a ref outlives the death of its thread', async (t) => {
   await using it = await startWatched({ workers: 2 })
   const ref = it.system.actor(room, 'a')

@@ -8,11 +8,11 @@ import { identityIn } from '../../definitions/keys.ts'
 import { CLOSED, STOPPED } from '../../delivery/dropped-messages.ts'
 import { drop, failureIn, reject } from '../../delivery/handler-call.ts'
 import type { Envelope } from '../../delivery/mailbox.ts'
+import { MAIN } from '../../thread/endpoint.ts'
 import { STOP } from '../../transport/frames.ts'
 import { discard } from '../../values/packed.ts'
-import { codeOf } from '../../values/thrown.ts'
 import type { Cell } from '../cell.ts'
-import type { Host } from '../host.ts'
+import type { Definitions, Host } from '../host.ts'
 import { keep } from '../kept.ts'
 import { finish, whenGone } from '../stopping.ts'
 import { IdleTimer } from './idle-timer.ts'
@@ -74,7 +74,7 @@ export class KeyedActors {
     const { key, address } = cell.parts
     const { cleanup, lastReason } = cell
     if (cleanup !== undefined && lastReason?.type !== 'idle') this.#awaitCleanup(key, cleanup)
-    if (cell.commits !== undefined && codeOf(lastReason?.error) === 'ACTOR_FENCED') {
+    if (cell.commits?.isFenced === true) {
       this.#fenced.add(key)
       keep(host.endpoint, `fenced ${key}`, { type: 'fenced', key })
     } else if ((cell.restarts?.failedStarts ?? 0) > 0) {
@@ -103,6 +103,8 @@ export class KeyedActors {
     if (isDefinition(kind.definition)) start(kind.definition)
     else
       kind.definition.then(start, (error: unknown) => {
+        for (const envelope of cell.mailbox.remove(({ ask }) => ask !== 0))
+          this.#refuse(envelope, () => error)
         cell.cannotLoad(error)
         finish(cell, { type: 'failed', error })
       })
@@ -110,9 +112,11 @@ export class KeyedActors {
   }
 
   #load(kind: Kind, source: NonNullable<Address['byKey']>): NonNullable<Kind['definition']> {
-    const { definitions, keyedRefs } = this.#host
+    const { definitions, keyedRefs, endpoint } = this.#host
+    const { name, isDurable } = kind.template
     const wanted = { ...source, address: kind.template, isPlainModule: false }
-    const loading = definitions.load(wanted, keyedRefs?.definitionOf(kind.template.name))
+    const load = (): ReturnType<Definitions['load']> => definitions.load(wanted, keyedRefs?.definitionOf(name))
+    const loading = isDurable ? endpoint.call(MAIN, name, 'reserveForKeys', name).then(load) : load()
     const settle = (definition?: AnyDefinition): void => {
       kind.definition = definition
     }

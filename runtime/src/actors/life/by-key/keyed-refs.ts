@@ -73,8 +73,11 @@ export class KeyedRefs {
     const { endpoint } = this.#host
     for (const { worker, key } of address.targets) {
       endpoint.channels.backlogs.get(key)?.sendBacklog()
-      // If the call fails, the actor has ended with its thread or its system.
-      await endpoint.call(worker, labelOf(address), 'stopped', key).catch(() => {})
+      await endpoint.call(worker, labelOf(address), 'stopped', key).catch(() => {
+        if (endpoint.isClosed) return undefined
+        // The order has died with the thread, whose next start brings a subscriber back.
+        return this.#host.stopAndWait(endpoint.refs.refOf(address))
+      })
     }
   }
 

@@ -139,3 +139,30 @@ t.test('a child whose module exports another definition stops, and says why', as
   t.same(await it.logged(1), ['p saw fake failed'])
   t.match(it.events, [{ type: 'actorFailed', id: 'fake', error: { code: 'ACTOR_NOT_LOADABLE' } }])
 })
+
+t.test('a stop for a child that has ended does not reach its replacement', async (t) => {
+  await using it = await family(2)
+  const old = await it.spawn('a', { worker: 2 })
+  await it.system.stop(old)
+  await it.logged(2)
+  const next: Ref = await it.parent.ask.replace(old)
+  t.equal(await next.ask.hear(1), 1)
+  await it.kill(2)
+  t.equal(await next.ask.hear(1), 1, 'nor does it keep that child from restarting')
+})
+
+t.test('a parent stops although its child cannot start, and has a full mailbox', async (t) => {
+  await using it = await family(2)
+  await it.parent.ask.spawnHopeless()
+  await it.system.stop(it.parent)
+  t.same(it.lines, ['p stopped'])
+})
+
+t.test("a thread's death restarts each sibling once, however many children it had", async (t) => {
+  await using it = await family(2, allForOne)
+  const lost = await Promise.all(['a', 'b', 'c'].map((id) => it.spawn(id, { worker: 2 })))
+  const sibling = await it.spawn('sibling', {})
+  await it.kill(2)
+  t.same(await Promise.all([...lost, sibling].map((ref) => ref.ask.seen())), [[], [], [], []])
+  t.same(it.lines, ['sibling sibling-failed 1'])
+})

@@ -5,20 +5,22 @@ import type { Millis } from '@actorlog/io-interfaces'
 import { ActorError } from '../../../errors.ts'
 import { FailureHistory } from '../../../supervision.ts'
 import { labelOf } from '../../api/address.ts'
-import { type Directive, deciderOf, directiveOf } from '../../api/options.ts'
 import type { Ref } from '../../api/ref.ts'
 import type { StopReason } from '../../api/stop-reason.ts'
-import type { AnyDefinition } from '../../definitions/definition.ts'
+import type { AnyDefinition, Behavior } from '../../definitions/definition.ts'
 import { behindMessages } from '../../delivery/watches.ts'
 import { settlesWithin } from '../../scheduling/time-limit.ts'
 import type { PendingTimer } from '../../scheduling/timers.ts'
 import type { Cell } from '../cell.ts'
-import { backoffAfter, escalateTo, stopsAlone } from '../supervision.ts'
+import { backoffAfter, directiveFor, escalateTo, stopsAlone } from '../supervision.ts'
 import { type ChildOrder, packReason } from './child-order.ts'
 import { restartSiblings } from './siblings.ts'
 
 /** How long a blocked child may hold up the hook of its parent, once `close` has begun to stop actors. */
 const CLOSING_WAIT_MS = 500
+
+/** By parent. The children that one thread's death has cost it share one restart of their siblings. */
+export type SiblingRestarts = Map<Cell, Promise<void> | undefined>
 
 /** One child. */
 export class RemoteChild {
@@ -63,6 +65,19 @@ export class RemoteChild {
     )
   }
 
+  get parts(): ChildOrder {
+    return this.order
+  }
+
+  get behavior(): Behavior {
+    return this.#definition.behavior
+  }
+
+  report(handler: string, error: unknown): void {
+    const { name, id } = this.order.address
+    this.parent.endpoint.report({ type: 'actorFailed', name, id, handler, error, isAsk: false })
+  }
+
   get hasStateInMemory(): boolean {
     return this.#definition.behavior.state !== undefined && this.order.address.isDurable !== true
   }
@@ -87,6 +102,8 @@ export class RemoteChild {
     const { endpoint } = this.parent
     this.isStopping = true
     endpoint.refs.partsOf(this.ref).outlet.stop()
+    // A child that cannot start returns no credits, and ends only if it sees the order in its mailbox.
+    endpoint.channels.backlogs.get(this.order.key)?.sendBacklog()
     const isEarly = await this.#terminated.promise
     const target = { worker: this.worker, key: this.order.key }
     await new Promise((resolve) =>
@@ -110,49 +127,38 @@ export class RemoteChild {
     return restartSiblings(this.parent, this, error)
   }
 
-  threadDied(reason: string): void {
+  threadDied(reason: string, siblingRestarts: SiblingRestarts): void {
     const text = `The worker thread of ${labelOf(this.order.address)} has died: ${reason}`
     this.#hasLostThread = true
-    if (!this.#supervise(new ActorError('ACTOR_DEAD', text), true)) return
+    if (!this.#supervise(new ActorError('ACTOR_DEAD', text), true, siblingRestarts)) return
     // At once, so that its messages wait for it there.
     this.notify('spawnChild', { ...this.order, hasRun: 'yes' })
   }
 
   /** A module that has never loaded is not tried again, as after `system.spawn`. */
   unloadable(error: unknown): void {
-    if (!this.#supervise(error, this.#hasLostThread)) void this.kill({ type: 'failed', error })
+    if (!this.#supervise(error, this.#hasLostThread, new Map())) void this.kill({ type: 'failed', error })
   }
 
   /** True if it restarts. */
-  #supervise(error: unknown, mayRestart: boolean): boolean {
+  #supervise(error: unknown, mayRestart: boolean, siblingRestarts: SiblingRestarts): boolean {
     const { parent, order } = this
     this.#cancelRestart()
     const isEnding = this.isStopping || parent.phase === 'stopping'
-    const directive = isEnding ? 'stop' : this.#directiveFor(error)
+    const directive = isEnding ? 'stop' : directiveFor(this, error)
     const restarts = mayRestart && (directive === 'restart' || directive === 'resume')
     const backoffMs = restarts
       ? backoffAfter(parent, order.settings, this.#failures, this.#beganAt)
       : undefined
     if (backoffMs !== undefined) {
-      this.#restartAfter(backoffMs, restartSiblings(parent, this, error))
+      const siblings = siblingRestarts.getOrInsertComputed(parent, () => restartSiblings(parent, this, error))
+      this.#restartAfter(backoffMs, siblings)
       return true
     }
     this.#leave()
     if (directive === 'escalate' || (restarts && !stopsAlone(order.settings)))
       escalateTo(parent, error)
     return false
-  }
-
-  #directiveFor(error: unknown): Directive {
-    const { address, settings } = this.order
-    const decide = settings.isDefaultSupervise ? deciderOf(this.#definition.behavior) : undefined
-    try {
-      return directiveOf(settings.supervise, decide, error)
-    } catch (cause) {
-      const failed = { name: address.name, id: address.id, handler: 'decide', isAsk: false }
-      this.parent.endpoint.report({ type: 'actorFailed', ...failed, error: cause })
-      return 'restart'
-    }
   }
 
   #restartAfter(backoffMs: Millis, siblings: Promise<void> | undefined): void {

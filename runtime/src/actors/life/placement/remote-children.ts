@@ -11,7 +11,7 @@ import { needsMainThread, sourceFor } from '../on-other-threads.ts'
 import { pathOfChildren } from '../starting.ts'
 import { escalateTo } from '../supervision.ts'
 import { parentThreadOf, placedKey } from './placed-keys.ts'
-import { RemoteChild } from './remote-child.ts'
+import { RemoteChild, type SiblingRestarts } from './remote-child.ts'
 import { restartSiblings } from './siblings.ts'
 
 /** One for each thread on which an actor has placed a child. */
@@ -42,14 +42,12 @@ export class RemoteChildren {
       child.hasHooks = true
       host.remoteParents?.noteHooksBelow(child.parent)
     })
-    endpoint.serve('childStops', (_, key: string) => {
-      const child = this.#placed(key)
-      if (child !== undefined) child.isStopping = true
-    })
+    endpoint.serve('childStops', (_, key: string) => this.#childStops(key))
     endpoint.onThreadDied((thread, reason) => {
+      const siblingRestarts: SiblingRestarts = new Map()
       // A child that escalates takes its siblings out of the map.
       for (const child of this.#children.values())
-        if (child.worker === thread) child.threadDied(reason)
+        if (child.worker === thread) child.threadDied(reason, siblingRestarts)
     })
   }
 
@@ -110,8 +108,17 @@ export class RemoteChildren {
 
   /** This thread has told a placed child to stop. */
   noteStop({ targets }: Address): void {
-    for (const { key } of targets)
-      this.#host.endpoint.notify(parentThreadOf(key), 'childStops', key)
+    const { endpoint } = this.#host
+    for (const { key } of targets) {
+      // At once on this thread, where the next statement may spawn another child with that key.
+      if (parentThreadOf(key) === endpoint.index) this.#childStops(key)
+      else endpoint.notify(parentThreadOf(key), 'childStops', key)
+    }
+  }
+
+  #childStops(key: string): void {
+    const child = this.#placed(key)
+    if (child !== undefined) child.isStopping = true
   }
 
   /** The news of an earlier child's end must not be taken for that of the new one. */

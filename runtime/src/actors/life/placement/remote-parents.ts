@@ -5,6 +5,10 @@
 import { ActorError } from '../../../errors.ts'
 import { labelOf } from '../../api/address.ts'
 import { isDefinition } from '../../definitions/definition.ts'
+import { STOPPED } from '../../delivery/dropped-messages.ts'
+import { drop } from '../../delivery/handler-call.ts'
+import type { Envelope } from '../../delivery/mailbox.ts'
+import { STOP } from '../../transport/frames.ts'
 import { packThrown } from '../../values/thrown.ts'
 import type { Cell } from '../cell.ts'
 import type { Host } from '../host.ts'
@@ -74,6 +78,13 @@ export class RemoteParents {
     void this.#ping(order.key).then(() => {
       if (this.#unclaimed.has(cell)) finish(cell, { type: 'worker-died' })
     })
+  }
+
+  /** A message for a child that this thread does not know. */
+  deliver(key: string, envelope: Envelope): void {
+    // The parent's stop follows its order, so it is for a child that has ended, and not for the next with that key.
+    if (envelope.message === STOP && envelope.from?.index === parentThreadOf(key)) return
+    this.awaitOrder(key, (cell) => (cell ? cell.enqueue(envelope) : drop(envelope, STOPPED)))
   }
 
   /** Something has arrived for a child that this thread does not know. */
