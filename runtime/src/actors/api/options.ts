@@ -33,7 +33,7 @@ export interface RestartOptions {
   readonly resetAfter?: Duration
   /**
    * Chooses by the error what follows a throw. Undefined means 'restart'. A function cannot be sent to a thread, so
-   * give it in the definition, or in the spawn of a child.
+   * give it in the definition, or in the spawn of a child without `worker`.
    */
   readonly decide?: (error: unknown) => Directive | undefined
 }

@@ -209,6 +209,10 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
     this.#instance.cell.host.openSubscriptions().subscribe(this.#instance, broadcast, key)
   }
 
+  subscriptions(broadcast: Broadcast<unknown>): string[] {
+    return this.#instance.cell.host.openSubscriptions().keysOf(this.#instance.cell, broadcast)
+  }
+
   unsubscribe(broadcast: Broadcast<unknown>, key = ''): void {
     this.#instance.cell.host.openSubscriptions().unsubscribe(this.#instance, broadcast, key)
   }

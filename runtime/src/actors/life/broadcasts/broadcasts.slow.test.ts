@@ -1,5 +1,6 @@
 // Broadcasts: who gets a message, in which order, and what a slow subscriber costs.
 import { eventually } from '@actorlog/assert/eventually'
+import { LONG } from '@actorlog/assert/long-tests'
 import t from 'tap'
 import { gate, room, news as untyped } from '../../fixtures/keyed.ts'
 import { startWatched } from '../../fixtures/watched-system.ts'
@@ -98,7 +99,7 @@ for (const workers of [0, 2]) {
       const ref = await subscriber(system, 'a')
       ref.tell.fail()
       system.publish(news, 'a').hear(1)
-      t.same(await ref.ask.seen(), [1])
+      t.same([await ref.ask.seen(), await ref.ask.keys()], [[1], ['a']])
       const stopped = system.stop(ref)
       system.publish(news, 'a').hear(2)
       await stopped
@@ -126,8 +127,9 @@ for (const workers of [0, 2]) {
       for (const value of ['wait', 1, 2]) await system.publish(news, 'a').hear(value)
       if (timeout === 0) await eventually(() => door.ask.passers())
       await system.close({ timeout })
-      // The fourth is the handler's ask.
-      if (timeout === 0) t.match(events.slice(-1), [{ type: 'closeTimedOut', dropped: 4 }])
+      // Beside the three, the handler's ask is dropped, and that of the hook if it has run.
+      const last = events.at(-1)
+      if (timeout === 0) t.ok(last?.type === 'closeTimedOut' && [4, 5].includes(last.dropped))
       else t.same([lines, events], [['a closed wait,1,2'], []])
       await t.rejects(system.publish(news, 'a').hear(3), { code: 'ACTOR_SYSTEM_CLOSED' })
     }
@@ -150,7 +152,7 @@ t.test('subscriptions outlast the death of their thread', async (t) => {
   t.match((await system.inspect()).broadcasts, [{ subscriptions: 2 }])
 })
 
-t.test('what waits for a subscriber has a bound, and the rest is reported', async (t) => {
+t.test('what waits for a subscriber has a bound, and the rest is reported', LONG, async (t) => {
   await using it = await startWatched({ workers: 0 })
   const { system, events } = it
   const opened = Promise.withResolvers<void>()

@@ -56,6 +56,11 @@ export class Subscriptions implements SubscriberLimits {
     instance.undoLog?.undos.push(() => this.#add(cell, set))
   }
 
+  keysOf({ subscriber }: Cell, broadcast: Broadcast<unknown>): string[] {
+    const [name] = identityIn(setKeyOf(broadcast, ''))
+    return [...(subscriber?.sets ?? [])].map(identityIn).flatMap(([of, key]) => (of === name ? key : []))
+  }
+
   /** The actor handles no message that arrives from now on. */
   leave(cell: Cell): void {
     for (const set of cell.subscriber?.sets ?? []) this.#remove(cell, set)

@@ -5,6 +5,7 @@ import {
   brief,
   fragile,
   gate,
+  guest,
   hopeless,
   Prices,
   priced,
@@ -105,8 +106,11 @@ for (const workers of [0, 2]) {
       await t.rejects(ref.ask.get(), { code: 'ACTOR_FAILED', cause: { message: 'no such key' } })
     }
     await t.rejects(system.actor(hopeless, 'quits').ask.get(), { code: 'ACTOR_DEAD' })
+    t.equal(events.splice(0).filter(({ type }) => type === 'deadLetter').length, 2)
+    system.actor(hopeless, 'refuses').tell.get()
+    await t.rejects(system.actor(hopeless, 'refuses').ask.get(), { code: 'ACTOR_REFUSED' })
     t.same(await idsOf(system, 'hopeless'), [])
-    t.equal(events.filter(({ type }) => type === 'deadLetter').length, 2)
+    t.match(events, [{ type: 'deadLetter', reason: 'refused' }])
   })
 
   t.test(`with ${workers} workers, close runs each hook, and finishes the messages`, async (t) => {
@@ -121,6 +125,18 @@ for (const workers of [0, 2]) {
     await t.rejects(it.system.actor(room, 'd').ask.seen(), { code: 'ACTOR_SYSTEM_CLOSED' })
   })
 }
+
+t.test('an actor by key that a hook starts again stops before the earlier spawns', async (t) => {
+  const it = await startWatched({ workers: 2 })
+  const lines: string[] = []
+  const on = { add: (_: unknown, line: string) => void lines.push(line) }
+  const hooked = actor('store', { on, stop: () => lines.push('store') })
+  const store = await it.system.spawn(hooked, 'a', { worker: 0 })
+  await it.system.spawn(guest, 'a', { input: store })
+  await it.system.actor(room, 'a').ask.use(store)
+  await it.system.close()
+  t.same([lines, it.events], [['a closed ', 'a closed left', 'store'], []])
+})
 
 t.test('asks outlast the stop of children, unless a child holds that stop up', async (t) => {
   await using it = await startWatched({ workers: 1 })

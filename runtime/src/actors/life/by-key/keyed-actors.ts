@@ -3,6 +3,8 @@
 import { assert } from '@actorlog/assert'
 import { ActorError } from '../../../errors.ts'
 import { type Address, labelOf } from '../../api/address.ts'
+import type { RefusalError } from '../../api/refusal-error.ts'
+import type { Instance } from '../instance.ts'
 import { type AnyDefinition, isDefinition } from '../../definitions/definition.ts'
 import { identityIn } from '../../definitions/keys.ts'
 import { CLOSED, STOPPED } from '../../delivery/dropped-messages.ts'
@@ -66,6 +68,21 @@ export class KeyedActors {
 
   restoreFenced(key: string): void {
     this.#fenced.add(key)
+  }
+
+  /** `state` or `start` has refused the key. The waiting messages are refused, as a handler would refuse each. */
+  refused(instance: Instance, error: RefusalError): void {
+    const { cell } = instance
+    const { endpoint } = cell
+    const { name, id } = cell.parts.address
+    for (const envelope of cell.mailbox.remove(({ from }) => from !== undefined)) {
+      const { message, ask, args } = envelope
+      if (message === STOP) continue
+      if (ask === 0) endpoint.report({ type: 'deadLetter', name, id, message, reason: 'refused', error })
+      discard(args)
+      reject(endpoint, envelope, error)
+    }
+    finish(cell, { type: 'failed', error })
   }
 
   /** The actor has left its thread. What stays in its mailbox is dropped. */

@@ -7,6 +7,7 @@ import {
   type AnyDefinition,
   checkIdentity,
   checkNoAddedParts,
+  isDefinition,
 } from '../../definitions/definition.ts'
 import {
   actorKey,
@@ -82,6 +83,8 @@ export class KeyedRefs {
   }
 
   #newRef(definition: AnyDefinition, id: string, known: Kind | undefined): Ref {
+    if (isDefinition(definition) && (typeof id !== 'string' || id === ''))
+      throw invalid(`The key of a '${definition.name}' actor must be a string that is not empty.`)
     checkIdentity(definition, id)
     checkKeyLength(id, definition.name)
     const { template, isOnMain } = known ?? this.#addKind(definition)

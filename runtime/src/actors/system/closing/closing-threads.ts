@@ -46,6 +46,10 @@ export class ClosingThreads {
     return [...indexes.filter((index) => index !== MAIN), ...ofPools]
   }
 
+  get hasTimedOut(): boolean {
+    return this.#timedOutAt !== undefined
+  }
+
   get #allThreads(): number[] {
     return [MAIN, ...this.workerThreads]
   }

@@ -1,7 +1,8 @@
 // The hooks `stop` of a closing system. Definitions take turns, and the actors of one definition stop together, each
 // with its children. A definition has the place of its oldest living actor, and the latest is first: that actor cannot
 // have got a ref at its spawn to any actor of a later definition. A hook that outlasts its turn runs on.
-import { serialOf } from '../../definitions/keys.ts'
+// Actors by key go first, since they are the only ones that a later hook can start again.
+import { isByKey, serialOf } from '../../definitions/keys.ts'
 import { settlesWithin } from '../../scheduling/time-limit.ts'
 import { HASTY_CLOSE_MS } from '../../services/thread-services.ts'
 import type { ClosingParts, ClosingThreads } from './closing-threads.ts'
@@ -87,6 +88,7 @@ export class StopHooks {
     let isInTime = true
     for (const roots of turns) {
       if (this.#time.isOver) return false
+      if (roots !== turns[0] && !roots.some(({ key }) => isByKey(key))) await this.#stopKeyedAgain()
       isInTime = await this.#awaitHooks(() => this.#stop(roots))
     }
     if (!isInTime) return false
@@ -96,6 +98,20 @@ export class StopHooks {
       const running = threads.hostThreads.filter((thread) => table.runsHooks(thread))
       return Promise.all([...this.#running, threads.callAll('cleanups', running)])
     })
+  }
+
+  /** A hook has started these again. Their own hooks may need the actors whose turn comes next. */
+  async #stopKeyedAgain(): Promise<void> {
+    const { endpoint, stopOrder } = this.#parts
+    const { table } = endpoint
+    const threads = this.#threads
+    const asked = threads.hostThreads.filter((it) => table.unlistedOf(it) > 0 && table.hasHooks(it))
+    if (asked.length === 0 || threads.hasTimedOut) return
+    let again: HookedRoot[] = []
+    await this.#time.allows(async () => {
+      again = (await threads.callAll<HookedRoot[]>('hookedByKey', asked)).flatMap((it) => it ?? [])
+    })
+    for (const roots of turnsOf(again, stopOrder)) await this.#awaitHooks(() => this.#stop(roots))
   }
 
   /** Waits for hooks, and then for what they have sent. False if the hooks have not finished in time. */

@@ -75,13 +75,11 @@ export function serveClosing(host: Host): void {
     // The actors without hooks stay only for the hooks' messages. Their background work, such as a polling loop, must
     // end before the hooks begin, or it would send to actors that have stopped.
     for (const root of host.roots) if (!hasHooks(root)) abortSignals(root)
-    return host.roots.filter(hasHooks).map(({ parts: { key, address, pool } }) => ({
-      worker: endpoint.index,
-      key,
-      name: address.name,
-      pool,
-    }))
+    return hookedAmong(host.roots)
   })
+  endpoint.serve('hookedByKey', (): HookedRoot[] =>
+    hookedAmong(host.roots.filter(({ isByKey, phase }) => isByKey && phase !== 'stopping')),
+  )
   endpoint.serve('stopActors', async (_, keys?: string[]) => {
     host.isEnding ||= keys === undefined
     const chosen = keys?.flatMap((key) => actors.get(key) ?? []) ?? host.roots.reverse()
@@ -142,6 +140,15 @@ export function unfinishedOf({ actors, cleaning, endpoint }: Host): Unfinished {
     unstopped: labels((actor) => actor.isIdle && actor.hasStopHook),
     services: endpoint.userServices.unclosed,
   }
+}
+
+function hookedAmong(roots: readonly Cell[]): HookedRoot[] {
+  return roots.filter(hasHooks).map(({ endpoint, parts: { key, address, pool } }) => ({
+    worker: endpoint.index,
+    key,
+    name: address.name,
+    pool,
+  }))
 }
 
 async function cleanupsOf(actors: Iterable<Cell>): Promise<void> {
