@@ -6,7 +6,10 @@ import { lackingService } from '../services/service.ts'
 import type { Host } from './host.ts'
 
 /** Whether only the main thread can run the definition. Throws if the system lacks one of its services. */
-export function needsMainThread({ endpoint, definitions }: Host, definition: AnyDefinition): boolean {
+export function needsMainThread(
+  { endpoint, definitions }: Host,
+  definition: AnyDefinition,
+): boolean {
   const { name, behavior } = definition
   definitions.checkServices?.(definition)
   const { workers, valueServices, serviceSettings } = endpoint.options

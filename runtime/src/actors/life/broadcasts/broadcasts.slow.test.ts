@@ -111,7 +111,9 @@ for (const workers of [0, 2]) {
   t.test(`with ${workers} workers, subscribers may await what they publish`, async (t) => {
     await using it = await startWatched({ workers })
     const refs = await Promise.all(
-      [1, 2].map((worker) => subscriber(it.system, `${worker}`, { worker, mailbox: { capacity: 2 } })),
+      [1, 2].map((worker) =>
+        subscriber(it.system, `${worker}`, { worker, mailbox: { capacity: 2 } }),
+      ),
     )
     await Promise.all(refs.map((ref) => ref.ask.sayAll('a', 100)))
     for (const ref of refs) await eventually(async () => (await ref.ask.seen()).length === 200)

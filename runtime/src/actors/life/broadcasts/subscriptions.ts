@@ -58,7 +58,9 @@ export class Subscriptions implements SubscriberLimits {
 
   keysOf({ subscriber }: Cell, broadcast: Broadcast<unknown>): string[] {
     const [name] = identityIn(setKeyOf(broadcast, ''))
-    return [...(subscriber?.sets ?? [])].map(identityIn).flatMap(([of, key]) => (of === name ? key : []))
+    return [...(subscriber?.sets ?? [])]
+      .map(identityIn)
+      .flatMap(([of, key]) => (of === name ? key : []))
   }
 
   /** The actor handles no message that arrives from now on. */

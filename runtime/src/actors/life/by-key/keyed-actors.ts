@@ -4,7 +4,6 @@ import { assert } from '@actorlog/assert'
 import { ActorError } from '../../../errors.ts'
 import { type Address, labelOf } from '../../api/address.ts'
 import type { RefusalError } from '../../api/refusal-error.ts'
-import type { Instance } from '../instance.ts'
 import { type AnyDefinition, isDefinition } from '../../definitions/definition.ts'
 import { identityIn } from '../../definitions/keys.ts'
 import { CLOSED, STOPPED } from '../../delivery/dropped-messages.ts'
@@ -15,6 +14,7 @@ import { STOP } from '../../transport/frames.ts'
 import { discard } from '../../values/packed.ts'
 import type { Cell } from '../cell.ts'
 import type { Definitions, Host } from '../host.ts'
+import type { Instance } from '../instance.ts'
 import { keep } from '../kept.ts'
 import { finish, whenGone } from '../stopping.ts'
 import { IdleTimer } from './idle-timer.ts'
@@ -78,7 +78,8 @@ export class KeyedActors {
     for (const envelope of cell.mailbox.remove(({ from }) => from !== undefined)) {
       const { message, ask, args } = envelope
       if (message === STOP) continue
-      if (ask === 0) endpoint.report({ type: 'deadLetter', name, id, message, reason: 'refused', error })
+      if (ask === 0)
+        endpoint.report({ type: 'deadLetter', name, id, message, reason: 'refused', error })
       discard(args)
       reject(endpoint, envelope, error)
     }
@@ -132,8 +133,11 @@ export class KeyedActors {
     const { definitions, keyedRefs, endpoint } = this.#host
     const { name, isDurable } = kind.template
     const wanted = { ...source, address: kind.template, isPlainModule: false }
-    const load = (): ReturnType<Definitions['load']> => definitions.load(wanted, keyedRefs?.definitionOf(name))
-    const loading = isDurable ? endpoint.call(MAIN, name, 'reserveForKeys', name).then(load) : load()
+    const load = (): ReturnType<Definitions['load']> =>
+      definitions.load(wanted, keyedRefs?.definitionOf(name))
+    const loading = isDurable
+      ? endpoint.call(MAIN, name, 'reserveForKeys', name).then(load)
+      : load()
     const settle = (definition?: AnyDefinition): void => {
       kind.definition = definition
     }

@@ -137,7 +137,8 @@ export class RemoteChild {
 
   /** A module that has never loaded is not tried again, as after `system.spawn`. */
   unloadable(error: unknown): void {
-    if (!this.#supervise(error, this.#hasLostThread, new Map())) void this.kill({ type: 'failed', error })
+    if (!this.#supervise(error, this.#hasLostThread, new Map()))
+      void this.kill({ type: 'failed', error })
   }
 
   /** True if it restarts. */
@@ -151,7 +152,9 @@ export class RemoteChild {
       ? backoffAfter(parent, order.settings, this.#failures, this.#beganAt)
       : undefined
     if (backoffMs !== undefined) {
-      const siblings = siblingRestarts.getOrInsertComputed(parent, () => restartSiblings(parent, this, error))
+      const siblings = siblingRestarts.getOrInsertComputed(parent, () =>
+        restartSiblings(parent, this, error),
+      )
       this.#restartAfter(backoffMs, siblings)
       return true
     }
