@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
   actor,
+  broadcast,
   entity,
   processor,
   System,
@@ -70,6 +71,23 @@ await check('the search takes an id, also with its name', async () => {
       ),
     )
   }
+})
+
+await check("the page shows a subscriber by key, and its broadcast", async () => {
+  const alarms = broadcast('alarms', ['ring'])
+  const bell = actor('bell', {
+    start() {
+      this.subscribe(alarms)
+    },
+    on: { ring() {} },
+  })
+  await system.actor(bell, 'hall').ask.ring()
+  await system.publish(alarms).ring()
+  await page.getByRole('searchbox').fill('bell/hall')
+  await eventually(async () => {
+    assert.match((await cellsOf(card('Actors')))[0][0], /^bell\/hall\s*by key\s*subscriber$/)
+    assert.deepEqual(await cellsOf(card('Broadcasts')), [['alarms', '1', '1']])
+  })
 })
 
 const cluster = await Cluster.start({ brokers: 1 })
