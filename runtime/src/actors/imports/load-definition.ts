@@ -84,7 +84,7 @@ export class DefinitionLoader {
 
   /** A definition has loaded when its services are open, so a failure to open recovers as a failed import does. */
   async load(source: Source): Promise<AnyDefinition> {
-    const definition = await this.#find(source)
+    const definition = await this.find(source)
     if (this.#interceptorSources.length > 0) this.interceptors ??= await this.#findInterceptors()
     await whileImporting(() => this.#services.open(definition.behavior))
     return definition
@@ -98,7 +98,8 @@ export class DefinitionLoader {
     return Promise.all(found)
   }
 
-  async #find({ module, isPlainModule, name }: Source): Promise<AnyDefinition> {
+  /** Imports the definition, and opens no service. */
+  async find({ module, isPlainModule, name }: Source): Promise<AnyDefinition> {
     if (isPlainModule) return definitionOfModule(module, await this.#exportsOf(module, module))
     const values = valuesOf(await this.#exportsOf(module, `the ${labelOf(name)} from ${module}`))
     const found = new Set(values.filter(isDefinition).filter((each) => each.name === name))

@@ -200,9 +200,8 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
   }
 
   publish<Messages>(broadcast: Broadcast<Messages>, key?: string): Tells<Messages> {
-    const { host, subscriber } = this.#instance.cell
-    const methods = host.publish(broadcast, key)
-    return subscriber?.withoutDeadlock(methods) ?? methods
+    const { cell } = this.#instance
+    return cell.host.publish(broadcast, key, cell)
   }
 
   subscribe(broadcast: Broadcast<unknown>, key = ''): void {

@@ -183,9 +183,9 @@ export class Host implements Receiver {
     this.keyedRefs?.introduceAgain(thread)
   }
 
-  publish<Messages>(broadcast: Broadcast<Messages>, key = ''): Tells<Messages> {
+  publish<Messages>(broadcast: Broadcast<Messages>, key = '', actor?: Cell): Tells<Messages> {
     this.publishers ??= new broadcasts.Publishers(this.endpoint)
-    return this.publishers.methodsOf(broadcast, key)
+    return this.publishers.methodsOf(broadcast, key, actor)
   }
 
   holdMessages(beforeTell: () => void): HeldMessages {

@@ -103,7 +103,7 @@ export function startInline(
   }
   const load: Definitions['load'] = (wanted, given) => {
     if (wanted.isPlainModule) return loader.load(sourceOf(wanted))
-    if (given === undefined) return onMain.importOnMain(endpoint.doors, loader, wanted)
+    if (given === undefined) return onMain.importOnMain(endpoint.doors, loader, wanted).then(opened)
     return given.behavior.services?.length ? opened(given) : given
   }
   const host = new Host(endpoint, RandomKey.ofSeed(seed ?? Math.random()).stream(), {

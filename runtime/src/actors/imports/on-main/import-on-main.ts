@@ -18,7 +18,7 @@ export async function importOnMain(
   wanted: WantedDefinition,
 ): Promise<AnyDefinition> {
   const source = sourceOf(wanted)
-  const loading = loader.load(source)
+  const loading = loader.find(source)
   if (await settlesWithin(doors, IMPORT_MS, loading))
     return checkedExport(await loading, source, wanted.signature)
   const text = `The main thread has not loaded '${source.name}' from ${source.module} within ${IMPORT_MS} ms. A file cannot be imported while its top-level code awaits, so move the definition out of your main file.`

@@ -138,6 +138,35 @@ for (const workers of [0, 2]) {
   })
 }
 
+t.test('a relay passes the pace of its subscribers on to its own publisher', async (t) => {
+  await using it = await startWatched({ workers: 0 })
+  const { system } = it
+  const mailbox = { capacity: 2 }
+  const relay = actor('relay', {
+    start() {
+      this.subscribe(news, 'raw')
+    },
+    on: {
+      hear(_, value: unknown) {
+        return this.publish(news, 'a').hear(value)
+      },
+    },
+  })
+  await system.spawn(relay, 'a', { mailbox })
+  const door = await system.spawn(gate, 'door')
+  const slow = await subscriber(system, 'slow', { mailbox })
+  await slow.ask.use(undefined, door)
+  let accepted = 0
+  const source = (async () => {
+    for (; accepted < 200; accepted++) await system.publish(news, 'raw').hear(accepted || 'wait')
+  })()
+  // Each ask takes a turn of this thread, in which an unpaced source would go on.
+  for (const _ of range(300)) await door.ask.passers()
+  t.equal(accepted, 2 * (2 + 16))
+  door.tell.open()
+  await source
+})
+
 t.test('subscriptions outlast the death of their thread', async (t) => {
   await using it = await startWatched({ workers: 1 })
   const { system, events } = it

@@ -13,10 +13,12 @@ import { MailboxChannel } from '../../delivery/mailbox-channel.ts'
 import type { Endpoint } from '../../thread/endpoint.ts'
 import { lowestThreadOf } from '../../transport/job-queue.ts'
 import { ARGUMENTS, type Packed, packReusable } from '../../values/packed.ts'
-import { ThreadRef } from '../../values/thread-ref.ts'
 import { WeakValues } from '../../values/weak-values.ts'
+import type { Cell } from '../cell.ts'
 import { copyOfPacked } from './publication.ts'
 import { setKeyOf, slotOf } from './set-keys.ts'
+
+type Methods = Record<string, (...args: unknown[]) => Promise<void>>
 
 /** How many messages a loop of awaited calls may be ahead of the room in the mailboxes. */
 const WINDOW = 16
@@ -32,10 +34,19 @@ export class Publishers {
     this.#endpoint = endpoint
   }
 
-  methodsOf<Messages>(broadcast: Broadcast<Messages>, key: string): Tells<Messages> {
+  /** `actor` is the publisher, if it is one. */
+  methodsOf<Messages>(broadcast: Broadcast<Messages>, key: string, actor?: Cell): Tells<Messages>
+  methodsOf(broadcast: Broadcast<unknown>, key: string, actor?: Cell): Methods {
     const setKey = setKeyOf(broadcast, key)
     const channel = this.#channels.get(setKey) ?? this.#open(broadcast, key, setKey)
-    return channel.methodsOf(broadcast)
+    const methods: Methods = {}
+    for (const message of broadcast.messages)
+      methods[message] = (...args) => {
+        const accepted = channel.tell(message, args)
+        if (actor?.subscriber?.sets.has(setKey)) actor.subscriber.releasePublishersUntil(accepted)
+        return accepted
+      }
+    return methods
   }
 
   #open({ name }: Broadcast<unknown>, id: string, setKey: string): SetChannel {
@@ -55,22 +66,12 @@ class SetChannel extends Channel {
   readonly #count: { published: number }
   /** By thread. */
   readonly #windows: (ThreadWindow | undefined)[] = []
-  #latest: { readonly broadcast: object; readonly ref: ThreadRef } | undefined
 
   constructor(address: Address, all: Channels, key: string, count: { published: number }) {
     super(address, all)
     this.#key = key
     this.#slot = slotOf(key, all.owner.table.subscribed)
     this.#count = count
-  }
-
-  /** Two definitions of one name may list other messages. */
-  methodsOf<Messages>(broadcast: Broadcast<Messages>): Tells<Messages> {
-    if (this.#latest?.broadcast !== broadcast) {
-      const address = { ...this.address, messages: broadcast.messages }
-      this.#latest = { broadcast, ref: new ThreadRef(address, this, this.all.owner.refs) }
-    }
-    return this.#latest.ref.tell
   }
 
   get isBusy(): boolean {

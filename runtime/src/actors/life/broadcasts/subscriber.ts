@@ -42,7 +42,7 @@ export class Subscriber implements Peer, Unfinished {
   /** The latest messages, whose publishers wait until it has room for them. */
   #surplus: { readonly all: Fifo<Series>; last: Series } | undefined
   #surplusCount = 0
-  /** How many promises of its own `publish` are pending. */
+  /** How many promises of its messages to its own sets are pending. */
   #publishing = 0
 
   constructor(cell: Cell, limits: SubscriberLimits) {
@@ -85,15 +85,14 @@ export class Subscriber implements Peer, Unfinished {
   }
 
   /**
-   * `publish` for this actor. While it may be waiting for other subscribers, no publisher waits for it. Otherwise the
+   * It has published to a set of its own. While it may be waiting for that, no publisher waits for it. Otherwise the
    * members of a busy chat would wait for each other, and each for itself.
    */
-  withoutDeadlock<Given extends object>(methods: Given): Given {
-    const wrapped = Object.entries(methods).map(([message, publish]) => [
-      message,
-      (...args: unknown[]) => this.#releaseUntil(publish(...args)),
-    ])
-    return Object.fromEntries(wrapped)
+  releasePublishersUntil(accepted: Promise<void>): void {
+    if (accepted === ACCEPTED || this.cell.endpoint.isClosed) return
+    this.#publishing++
+    while (this.#surplus !== undefined) this.#makeRoom()
+    void accepted.then(() => this.#publishing--)
   }
 
   // ---- what the actor tells the sender of a message ----
@@ -146,14 +145,6 @@ export class Subscriber implements Peer, Unfinished {
     publication.lacksRoom()
     this.#surplusCount++
     return true
-  }
-
-  #releaseUntil(accepted: Promise<void>): Promise<void> {
-    if (accepted === ACCEPTED || this.cell.endpoint.isClosed) return accepted
-    this.#publishing++
-    while (this.#surplus !== undefined) this.#makeRoom()
-    void accepted.then(() => this.#publishing--)
-    return accepted
   }
 
   #makeRoom(): void {

@@ -127,15 +127,16 @@ for (const workers of [0, 2]) {
 }
 
 t.test('an actor by key that a hook starts again stops before the earlier spawns', async (t) => {
-  const it = await startWatched({ workers: 2 })
-  const lines: string[] = []
-  const on = { add: (_: unknown, line: string) => void lines.push(line) }
-  const hooked = actor('store', { on, stop: () => lines.push('store') })
-  const store = await it.system.spawn(hooked, 'a', { worker: 0 })
-  await it.system.spawn(guest, 'a', { input: store })
-  await it.system.actor(room, 'a').ask.use(store)
-  await it.system.close()
-  t.same([lines, it.events], [['a closed ', 'a closed left', 'store'], []])
+  for (const hooks of [{}, { stop() {} }]) {
+    const it = await startWatched({ workers: 2 })
+    const lines: string[] = []
+    const on = { add: (_: unknown, line: string) => void lines.push(line) }
+    const store = await it.system.spawn(actor('store', { on, ...hooks }), 'a', { worker: 0 })
+    await it.system.spawn(guest, 'a', { input: store })
+    await it.system.actor(room, 'a').ask.use(store)
+    await it.system.close()
+    t.same([lines, it.events], [['a closed ', 'a closed left'], []])
+  }
 })
 
 t.test('asks outlast the stop of children, unless a child holds that stop up', async (t) => {

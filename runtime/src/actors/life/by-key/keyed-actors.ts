@@ -75,6 +75,8 @@ export class KeyedActors {
     const { cell } = instance
     const { endpoint } = cell
     const { name, id } = cell.parts.address
+    // After the death of its thread, no message may be there to get the news.
+    if (cell.subscriber?.hasSubscriptions === true) cell.report('start', error)
     for (const envelope of cell.mailbox.remove(({ from }) => from !== undefined)) {
       const { message, ask, args } = envelope
       if (message === STOP) continue

@@ -9,6 +9,9 @@ import type { ClosingParts, ClosingThreads } from './closing-threads.ts'
 import { ANSWER_MS, type ClosingTime } from './closing-time.ts'
 import { HANDLER_GRACE_MS, type HookedRoot } from './thread-closing.ts'
 
+/** The hooks of two actors by key may start each other without end. */
+const KEYED_ROUNDS_MAX = 4
+
 /** One for each system that closes. */
 export class StopHooks {
   /** The actors that were busy when the time of the messages ran out. */
@@ -92,6 +95,7 @@ export class StopHooks {
       isInTime = await this.#awaitHooks(() => this.#stop(roots))
     }
     if (!isInTime) return false
+    await this.#stopKeyedAgain()
     // A hook that has outlasted its turn may have waited for what a later turn has released.
     return await this.#awaitHooks(() => {
       const { table } = this.#parts.endpoint
@@ -100,8 +104,8 @@ export class StopHooks {
     })
   }
 
-  /** A hook has started these again. Their own hooks may need the actors whose turn comes next. */
-  async #stopKeyedAgain(): Promise<void> {
+  /** Stops the actors by key that hooks have started. Their own hooks may need the actors that stop next. */
+  async #stopKeyedAgain(roundsLeft = KEYED_ROUNDS_MAX): Promise<void> {
     const { endpoint, stopOrder } = this.#parts
     const { table } = endpoint
     const threads = this.#threads
@@ -112,6 +116,7 @@ export class StopHooks {
       again = (await threads.callAll<HookedRoot[]>('hookedByKey', asked)).flatMap((it) => it ?? [])
     })
     for (const roots of turnsOf(again, stopOrder)) await this.#awaitHooks(() => this.#stop(roots))
+    if (again.length > 0 && roundsLeft > 1) await this.#stopKeyedAgain(roundsLeft - 1)
   }
 
   /** Waits for hooks, and then for what they have sent. False if the hooks have not finished in time. */
