@@ -24,8 +24,8 @@ const UNITS = new Map([
 ])
 /** A day, or a day and a time, in the basic form of ISO 8601. */
 const WITHOUT_SEPARATORS = /^(19|20)\d\d(0[1-9]|1[0-2])[0-3]\d(\d{4}|\d{6}|\d{9})?$/
-/** Days as 260131 or 202601; any eight digits, which as days lie beyond the year 29000; and seconds since 1970. */
-const DATE_DIGITS = /^(\d\d(0[1-9]|1[0-2])[0-3]\d|(19|20)\d\d(0[1-9]|1[0-2])|\d{8}|1\d{9})$/
+/** Days as 260131 or 202601; and eight digits or more, such as seconds since 1970, which as days are 27,000 years away. */
+const DATE_DIGITS = /^(\d\d(0[1-9]|1[0-2])[0-3]\d|(19|20)\d\d(0[1-9]|1[0-2])|-?\d{8,10})$/
 /** Hours and minutes, with or without seconds. A JSON number has no leading zero. */
 const CLOCK_DIGITS = /^([01]?\d|2[0-4])([0-5]\d){1,2}$/
 const DAY_SECONDS = 86_400
@@ -103,7 +103,7 @@ export function timeValue(type: AvroType, stored: number | bigint, form: ValueFo
   return `${instant}Z`.slice(time.before.length, instant.length + 1 - time.after.length)
 }
 
-/** Whether `produce` would not take a count that lies beyond the year 9999 as it is. */
+/** Whether `produce` would not take a count that lies outside the years 0 to 9999 as it is. */
 function isDoubtful(time: TimeType, digits: string): boolean {
   const isOfFinerUnit = time.digits > 0 && (unitDigitsOf(digits) ?? 0) > time.digits
   return time.before === '' && (isOfFinerUnit || looksLikeTime(time, digits))

@@ -45,18 +45,21 @@ export function instantOf(value: unknown): Instant | undefined {
     : { seconds: ms / 1000, nanos: Number(fraction.padEnd(9, '0')) }
 }
 
-/** As `instantText`, for a year after 9999. ISO 8601 gives such a year a sign, and JavaScript at least six digits. */
+/** As `instantText`, for a year outside 0 to 9999. ISO 8601 gives such a year a sign, and JavaScript at least six digits. */
 export function expandedText({ seconds, nanos }: Instant, digits: number): string | undefined {
   const cycles = Math.floor(seconds / CYCLE.seconds)
   return instantText({ seconds: seconds - cycles * CYCLE.seconds, nanos }, digits)?.replace(
     /^\d{4}/,
-    (year) => `+${String(Number(year) + cycles * CYCLE.years).padStart(6, '0')}`,
+    (near) => {
+      const year = Number(near) + cycles * CYCLE.years
+      return (year < 0 ? '-' : '+') + String(Math.abs(year)).padStart(6, '0')
+    },
   )
 }
 
 /** The reverse, for a text with a zone. */
 export function expandedInstantOf(text: string): Instant | undefined {
-  const [, year, rest] = /^\+(\d{6,9})(-.*)$/.exec(text) ?? []
+  const [, year, rest] = /^([+-]\d{6,9})(-.*)$/.exec(text) ?? []
   if (year === undefined) return undefined
   const near = 2000 + (Number(year) % CYCLE.years)
   const instant = instantOf(`${near}${rest}`)

@@ -83,6 +83,9 @@ t.test('a date or a time without separators is no count of days or milliseconds'
     ...refused,
     [date, '260131'],
     [date, '1769817600'],
+    [date, '631152000'],
+    [date, '-315619200'],
+    [date, '2000000000'],
     [timeOfDay, '93000'],
   ]) {
     const schema = parseSchema({ schemaType: 'AVRO', schema: JSON.stringify(['null', type]) })
@@ -106,6 +109,8 @@ t.test(
     const counts = [
       [date, 20260131n, '+057440-05-10'],
       [date, 99999999n, '+275760-09-12'],
+      [date, 631152000n, '+1730005-06-26'],
+      [date, -315619200n, '-862167-12-25'],
       [date, 260131n, '2682-03-20'],
       [date, 1769817600n, '+4847566-01-04'],
       [timestamp, 1769853600000000n, '+058054-06-05T16:00:00.000Z'],
