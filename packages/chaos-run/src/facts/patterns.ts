@@ -20,7 +20,13 @@ export interface Batch extends Delivery {
 
 /** What has become of a pattern in a trial. `ruled-out`: the application or its topics do not allow it. */
 export type PatternOutcome =
-  { readonly state: 'met' | 'missed' } | { readonly state: 'ruled-out'; readonly reason: string }
+  | { readonly state: 'met' | 'missed' }
+  | {
+      readonly state: 'ruled-out'
+      readonly reason: string
+      /** Each instance has one partition of the topic, so only several topics together can have several. */
+      readonly hasOnePartition?: boolean
+    }
 
 /** Whether batches that arrive at one moment give some instance the pattern. */
 export function hasPattern(pattern: Pattern, batches: readonly Batch[]): boolean {

@@ -88,6 +88,14 @@ t.test('a pass names two partitions that the application may have polled one by 
   ])
 })
 
+t.test('a fetch of two topics hides no doubt about the partitions of one', async (t) => {
+  const changed = having({ topics: ['orders', 'refunds'].map((name) => ({ name, partitions: 2 })) })
+  const shape = 'topics=2 prefetches=false bug=none'
+  const { report } = await run(shape, { step: 'crash-after-commit', changed })
+  t.equal(report.verdict, 'passed')
+  t.match(report.untried.join(), /two partitions of orders one by one/)
+})
+
 /** Sends all records to one partition during the step that `from` names. */
 function narrowFrom(from: string): Pick<ShapeOptions, 'told' | 'shown'> {
   let isNarrow = false

@@ -106,7 +106,8 @@ export class ArrangedFetch {
       if (isLast && this.#offered.has(pattern) && !this.#seen.has(this.#nameOf(pattern)))
         this.#unfetched.add(this.#nameOf(pattern))
       const reason = this.#whyRuledOut(pattern)
-      return reason === undefined ? { state: 'missed' } : { state: 'ruled-out', reason }
+      const hasOnePartition = this.inputs.length <= this.#runner.instances.slots
+      return reason === undefined ? { state: 'missed' } : { state: 'ruled-out', reason, hasOnePartition }
     }
     const outcomes = new Map(this.#wanted.map((pattern) => [pattern, outcomeOf(pattern)]))
     this.#wanted = []

@@ -47,7 +47,8 @@ export class PatternTrials {
       const pattern = PATTERNS[name]
       if (outcome.state === 'ruled-out') {
         // The topics have met together what one of them rules out.
-        if (byTopic?.get(undefined)?.get(name)?.state === 'met') return []
+        const isMetTogether = byTopic?.get(undefined)?.get(name)?.state === 'met'
+        if (isMetTogether && outcome.hasOnePartition) return []
         const { reason } = outcome
         return [{ pattern, state: 'inapplicable', reason, gap: `${pattern}, since ${reason}` }]
       }
