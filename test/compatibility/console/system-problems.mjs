@@ -73,7 +73,7 @@ await check('the search takes an id, also with its name', async () => {
   }
 })
 
-await check("the page shows a subscriber by key, and its broadcast", async () => {
+await check('the page shows a subscriber by key, and its broadcast', async () => {
   const alarms = broadcast('alarms', ['ring'])
   const bell = actor('bell', {
     start() {

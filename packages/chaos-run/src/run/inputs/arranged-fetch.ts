@@ -107,7 +107,9 @@ export class ArrangedFetch {
         this.#unfetched.add(this.#nameOf(pattern))
       const reason = this.#whyRuledOut(pattern)
       const hasOnePartition = this.inputs.length <= this.#runner.instances.slots
-      return reason === undefined ? { state: 'missed' } : { state: 'ruled-out', reason, hasOnePartition }
+      return reason === undefined
+        ? { state: 'missed' }
+        : { state: 'ruled-out', reason, hasOnePartition }
     }
     const outcomes = new Map(this.#wanted.map((pattern) => [pattern, outcomeOf(pattern)]))
     this.#wanted = []
