@@ -1,6 +1,7 @@
 // The judge's own account of a run: a list in shared memory, to which every thread adds what it does and sees. It needs
 // no message, so it survives the death of a thread, and owes nothing to the code that is judged.
 import { threadId } from 'node:worker_threads'
+import type { RoomsFact } from './rooms/facts.ts'
 
 /** What happened. `id` is that of a message, and `actor` names one actor, member or child. */
 export type Fact =
@@ -24,6 +25,7 @@ export type Fact =
   | { readonly type: 'phase'; readonly phase: Phase }
   | { readonly type: 'event'; readonly event: ReportedEvent }
   | LifeFact
+  | RoomsFact
 
 /** What only the programs about life note. An instance or an open message is named by its entry's index. */
 type LifeFact =
@@ -93,6 +95,11 @@ export function note(
   // The length comes last, so an entry whose thread died in the middle of it does not count.
   Atomics.store(words, start / 4, Buffer.from(account).write(text, start + 4, 'latin1'))
   return index
+}
+
+/** Counts from 0, across all threads. */
+export function nextNumber(account: SharedArrayBuffer): number {
+  return Atomics.add(new Int32Array(account), 2, 1)
 }
 
 export function entriesOf(account: SharedArrayBuffer, from = 0): Entry[] {

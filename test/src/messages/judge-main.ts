@@ -1,7 +1,7 @@
 // Runs generated programs of actors in each placement, and judges them. It prints each violation with its seed.
 //
 //   node test/src/messages/judge-main.ts --from 1 --seeds 2000     on virtual threads
-//   --kind NAME         only the programs of 'delivery' or of 'life'
+//   --kind NAME         only the programs of 'delivery', 'life' or 'rooms'
 //   --placement NAME    only 'caller', 'worker' or 'several'
 //   --real              on real threads
 //   --checkout PATH     judges another built checkout
@@ -35,11 +35,11 @@ const { values: flags } = parseArgs({
     verbose: { type: 'boolean', default: false },
   },
 })
-const strays: Violation[] = []
+const strays: (Violation & { readonly origin: unknown })[] = []
 for (const event of ['unhandledRejection', 'uncaughtException']) {
-  process.on(event, (error: unknown) => {
+  process.on(event, (error: unknown, origin: unknown) => {
     if (error !== THREAD_ENDED)
-      strays.push({ rule: 'no-crash', text: `${event}: ${Object(error).stack ?? error}` })
+      strays.push({ rule: 'no-crash', origin, text: `${event}: ${Object(error).stack ?? error}` })
   })
 }
 
@@ -78,13 +78,13 @@ async function judgeProgram(
   for (const placement of chosen(PLACEMENTS, flags.placement)) {
     const subject = subjectOf(seed, placement, { isVirtual: !flags.real })
     const account = createAccount()
-    const { violations, results } =
+    const { violations, results, isOrphan } =
       modules === undefined
         ? await runOnRealThreads(program, subject, account, seed)
         : runOnVirtualThreads(program, subject, account, { modules, seed })
     // Node reports unhandled rejections between callbacks.
     await setImmediate()
-    const all = [...violations, ...strays.splice(0)]
+    const all = [...violations, ...strays.splice(0).filter(({ origin }) => !isOrphan?.(origin))]
     if (flags.verbose && all.length > 0) {
       for (const [name, part] of Object.entries({ ...subject.plan, entry: entriesOf(account) }))
         for (const line of [part].flat()) console.log(name, JSON.stringify(line))
@@ -100,7 +100,7 @@ async function judge(): Promise<void> {
     throw new Error('--plant and --checkout work only without --real.')
   chosen(Object.keys(PLANTED_BUGS), flags.plant)
   const bug = PLANTED_BUGS[flags.plant ?? '']
-  const kinds = chosen(['delivery', 'life'] as const, flags.kind ?? bug?.kind)
+  const kinds = chosen(['delivery', 'life', 'rooms'] as const, flags.kind ?? bug?.kind)
   const checkout = realpathSync(flags.checkout ?? new URL('../../..', import.meta.url))
   const programs = kinds.map((kind) => KINDS[kind].program)
   const modules = flags.real ? undefined : compileProduct(checkout, programs, bug ? [bug] : [])

@@ -1,13 +1,18 @@
-// The two kinds of generated programs, in the one form that the runners take.
+// The kinds of generated programs, in the one form that the runners take.
 import { resultsOf } from './determined.ts'
 import { History } from './history.ts'
 import { lifePlanOf } from './life/plan.ts'
 import { judgeLife } from './life/rules.ts'
 import type { Placement } from './placement.ts'
 import { type PlanOptions, placed, planOf } from './plan.ts'
+import { roomsPlanOf } from './rooms/generator.ts'
+import { judgeRooms } from './rooms/rules.ts'
 import { violationsOf } from './rules.ts'
 import type { Subject } from './subject.ts'
 import { virtualViolationsOf } from './virtual-rules.ts'
+
+/** The name of a kind. */
+export type KindName = 'delivery' | 'life' | 'rooms'
 
 /** One kind of programs. */
 export interface Kind {
@@ -15,7 +20,7 @@ export interface Kind {
   subjectOf(seed: number, placement: Placement, options: PlanOptions): Subject
 }
 
-export const KINDS: Readonly<Record<'delivery' | 'life', Kind>> = {
+export const KINDS: Readonly<Record<KindName, Kind>> = {
   delivery: {
     program: new URL('./program.ts', import.meta.url),
     subjectOf(seed, placement, options) {
@@ -36,6 +41,14 @@ export const KINDS: Readonly<Record<'delivery' | 'life', Kind>> = {
     subjectOf(seed, placement, options) {
       const plan = lifePlanOf(seed, placement, options)
       return { plan, deaths: [], judge: (entries, virtual) => judgeLife(plan, entries, virtual) }
+    },
+  },
+  rooms: {
+    program: new URL('./rooms/program.ts', import.meta.url),
+    subjectOf(seed, placement, options) {
+      const plan = roomsPlanOf(seed, placement, options)
+      const { deaths } = plan
+      return { plan, deaths, judge: (entries, virtual) => judgeRooms(plan, entries, virtual) }
     },
   },
 }

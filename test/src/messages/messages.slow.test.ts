@@ -27,8 +27,10 @@ function judge(...words: (string | number)[]): Promise<string> {
 for (const [kind, threads, seeds] of [
   ['delivery', 'virtual', searchSize(12, 400)],
   ['life', 'virtual', searchSize(12, 300)],
+  ['rooms', 'virtual', searchSize(8, 300)],
   ['delivery', 'real', searchSize(1, 50)],
   ['life', 'real', searchSize(1, 15)],
+  ['rooms', 'real', searchSize(1, 10)],
 ] as const) {
   t.test(`the rules of ${kind} hold on ${threads} threads`, async (t) => {
     const output = await judge(
@@ -63,6 +65,20 @@ t.test('a hook that has waited for its broken service still has time to finish',
   t.equal(
     await judge('--kind', 'life', '--from', 903659339, '--seeds', 1),
     'seeds from 903659339: 1 passed, 0 failed\n',
+  )
+})
+
+t.test('a new child gets what has waited at a subscriber from before two deaths', async (t) => {
+  t.equal(
+    await judge('--kind', 'rooms', '--from', 749476157, '--seeds', 1, '--placement', 'several'),
+    'seeds from 749476157: 1 passed, 0 failed\n',
+  )
+})
+
+t.test('an actor by key starts after two threads have died while they imported', async (t) => {
+  t.equal(
+    await judge('--kind', 'rooms', '--from', 749476415, '--seeds', 1, '--placement', 'worker'),
+    'seeds from 749476415: 1 passed, 0 failed\n',
   )
 })
 

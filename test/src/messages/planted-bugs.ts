@@ -1,9 +1,10 @@
 // Bugs that the judge must find, each with the rule that finds it. They are edits of the product's source.
+import type { KindName } from './kinds.ts'
 import type { Edit } from './product.ts'
 
 /** One bug. */
 export interface PlantedBug extends Edit {
-  readonly kind: 'delivery' | 'life'
+  readonly kind: KindName
   readonly rule: string
 }
 
@@ -122,5 +123,71 @@ export const PLANTED_BUGS: Readonly<Record<string, PlantedBug>> = {
     rule: 'same-results',
     find: 'const failed = isAwaited ?',
     put: 'if (cell.endpoint.index === 0 && !isAwaited) cell.report(message, error); const failed = isAwaited ?',
+  },
+  'an idle stop drops the messages that race it': {
+    kind: 'rooms',
+    rule: 'true-outcome',
+    find: 'for (const envelope of mailOf(cell))',
+    put: "for (const envelope of lastReason?.type === 'idle' ? [] : mailOf(cell))",
+  },
+  'an actor by key with a timer is idle': {
+    kind: 'rooms',
+    rule: 'idle-stop',
+    find: 'instance?.hasSingleTimer === true',
+    put: 'false',
+  },
+  'a publish overtakes the tells that wait for room': {
+    kind: 'rooms',
+    rule: 'once-in-order',
+    find: 'channel.messages.includes(message)',
+    put: 'false',
+  },
+  'the death of a thread ends its subscriptions': {
+    kind: 'rooms',
+    rule: 'misses-none',
+    find: 'else this.#add(cell, set)',
+    put: ';',
+  },
+  'subscribers share one value': {
+    kind: 'rooms',
+    rule: 'own-copy',
+    find: "this.#isImmutable ? args : copyOfPacked(args, 'all')",
+    put: 'args',
+  },
+  'a publisher runs far ahead': {
+    kind: 'rooms',
+    rule: 'paced',
+    find: 'capacity: WINDOW,',
+    put: 'capacity: 4 * WINDOW,',
+  },
+  'a parent does not wait for a child on another thread': {
+    kind: 'rooms',
+    rule: 'children-first',
+    find: 'await child.stop()',
+    put: 'void child.stop()',
+  },
+  "a child outlives its parent's thread": {
+    kind: 'rooms',
+    rule: 'orphans',
+    find: 'this.#parentsDied(thread, reason))',
+    put: '{})',
+  },
+  "a child's supervision does not decide on the death of its thread": {
+    kind: 'rooms',
+    rule: 'max-restarts',
+    find: 'this.#directiveFor(error)\n',
+    put: "'restart'\n",
+  },
+  "the idle end of a pool's thread is a death": {
+    kind: 'rooms',
+    rule: 'no-event',
+    find: 'disconnect(run.isFinished)',
+    put: 'disconnect(false)',
+  },
+  "a pool's thread never ends": {
+    kind: 'rooms',
+    rule: 'threads-end',
+    find: 'if (Number.isFinite(idleTimeoutMs)) this.#lookLater()',
+    put: ';',
   },
 }

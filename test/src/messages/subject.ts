@@ -16,6 +16,8 @@ export interface VirtualFacts {
 export interface Verdict {
   readonly violations: readonly Violation[]
   readonly results: Results
+  /** Whether a promise is of a virtual thread that was killed within a call, so that nobody could await it. */
+  isOrphan?(promise: unknown): boolean
 }
 
 /** One program in one placement. */

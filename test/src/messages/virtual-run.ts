@@ -78,7 +78,11 @@ export function runOnVirtualThreads(
     ...(verdict?.violations ?? []),
     ...leaks.map((text) => ({ rule: 'all-free', text })),
   ]
-  return { violations, results: verdict?.results ?? new Map() }
+  return {
+    violations,
+    results: verdict?.results ?? new Map(),
+    isOrphan: (promise) => process.killed.some(({ realm }) => promise instanceof realm.Promise),
+  }
 }
 
 function leaksAfterClose(process: VirtualProcess, main: VirtualThread): string[] {

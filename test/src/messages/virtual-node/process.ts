@@ -29,6 +29,8 @@ export class VirtualProcess implements Scheduler {
   /** Uncaught errors. */
   readonly faults: string[] = []
   readonly pauses: Pause[] = []
+  /** The threads that the scheduler has ended in the middle of a call. */
+  readonly killed: VirtualThread[] = []
   /** The shared memory that has been allocated so far. */
   sharedBytes = 0
   /** The judge's own memory, at which no thread is interrupted. */
@@ -90,11 +92,11 @@ export class VirtualProcess implements Scheduler {
 
   interrupt(thread: VirtualThread): void {
     const random = this.#random
-    if (thread.life === 'terminating' && random.chance(0.2)) return thread.end(1)
+    if (thread.life === 'terminating' && random.chance(0.2)) return this.#kill(thread)
     if (thread.id !== 0 && this.#deaths.length > 0 && --(this.#deaths[0] as number) <= 0) {
       this.#deaths.shift()
       this.#onDeath(thread.id)
-      return thread.end(1)
+      return this.#kill(thread)
     }
     if (!random.chance(this.#preemptionChance)) return
     const from = this.now
@@ -147,6 +149,11 @@ export class VirtualProcess implements Scheduler {
 
   close(): void {
     for (const { realm } of this.#threads) this.#modules.returnRealm(realm)
+  }
+
+  #kill(thread: VirtualThread): void {
+    this.killed.push(thread)
+    thread.end(1)
   }
 
   /** False if no thread has anything to run now. */
