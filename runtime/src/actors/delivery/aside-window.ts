@@ -14,6 +14,7 @@ export class AsideWindow implements Window, Unfinished {
   readonly #all: Channels
   /** The name of a tell. Undefined for an ask. */
   readonly #tell: string | undefined
+  #number: number
   #isMarked = false
   #hasEnded = false
 
@@ -21,12 +22,13 @@ export class AsideWindow implements Window, Unfinished {
     this.target = target
     this.#address = address
     this.#all = all
+    this.#number = number
     this.#tell = tell
     all.owner.table.countAside(1)
     this.#end = () => {
       this.#hasEnded = true
       if (this.#isMarked) all.progressed()
-      all.aside.delete(number)
+      all.aside.delete(this.#number)
       all.slowed.get(target.key)?.pace?.progressed()
       all.owner.table.countAside(-1)
     }
@@ -51,6 +53,14 @@ export class AsideWindow implements Window, Unfinished {
   dropped(message: string, ask: number, loss: Loss): void {
     recordDropped(this.#all.owner, this.#address, message, ask, loss)
     this.#end()
+  }
+
+  /** It had waited for the successor of an actor by key, which has now put it aside itself. */
+  putAside(_ask: number, newWindow: number): void {
+    const all = this.#all
+    all.aside.delete(this.#number)
+    this.#number = newWindow
+    all.aside.set(newWindow, this)
   }
 
   /** `OpenAsks` has rejected an ask already. */

@@ -49,6 +49,7 @@ export class MessagesAside implements OpenCalls {
   /** The messages whose handlers have caught a refusal, and those whose handlers have let a refusal pass. */
   readonly #caught = new Set<string>()
   readonly #uncaught = new Set<string>()
+  #forSuccessor = 0
 
   constructor(owner: CallOwner) {
     this.owner = owner
@@ -213,6 +214,15 @@ export class MessagesAside implements OpenCalls {
     }
   }
 
+  /**
+   * A message stays in the mailbox of an actor by key that waits for its children. It returns its credit, since the
+   * message of a child may wait for that room.
+   */
+  keepForSuccessor(envelope: Envelope): void {
+    const isBeyond = ++this.#forSuccessor > this.owner.parts.settings.stashCapacity
+    if (!isBeyond && envelope.window < FIRST_WINDOW) this.#giveOwnWindow(envelope, false)
+  }
+
   /** The deferred work so far is told to end, and belongs to no call from now on. */
   forgetWork(): void {
     this.work.end()
@@ -250,15 +260,13 @@ export class MessagesAside implements OpenCalls {
 
   putAside(envelope: Envelope): void {
     if (envelope.isAside === true) return
-    const window = FIRST_WINDOW + ++lastSerial * THREADS_MAX + this.owner.endpoint.index
-    const { from, ask } = envelope
+    const { from } = envelope
     const isSurplus =
       !this.owner.hasMissedTimer &&
       from !== undefined &&
       this.count > this.owner.parts.settings.stashCapacity
     if (isSurplus) this.#slowed.add(from)
-    from?.send([ASIDE, envelope.window, ask, window, isSurplus])
-    envelope.window = window
+    this.#giveOwnWindow(envelope, isSurplus)
     envelope.isAside = true
     // The handler has unpacked them, and owns what was transferred.
     envelope.args = undefined
@@ -266,6 +274,12 @@ export class MessagesAside implements OpenCalls {
 
   closed({ call }: OpenCall): void {
     if (this.#open.delete(call.envelope)) this.#removed(call.envelope)
+  }
+
+  #giveOwnWindow(envelope: Envelope, isSurplus: boolean): void {
+    const window = FIRST_WINDOW + ++lastSerial * THREADS_MAX + this.owner.endpoint.index
+    envelope.from?.send([ASIDE, envelope.window, envelope.ask, window, isSurplus])
+    envelope.window = window
   }
 
   #keep({ envelope, args, isOverdue, isAbandoned }: HandlerCall): void {

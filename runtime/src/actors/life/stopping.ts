@@ -40,9 +40,16 @@ export function whenGone(cells: readonly Cell[]): Promise<void> {
  */
 export function mayHoldUpChild(parent: Cell, { from, ask }: Envelope): boolean {
   if (from === undefined || !hasChildren(parent)) return false
-  if (parent.isByKey && (ask === 0 || parent.instance?.hasLateChild !== true)) return false
+  const isForSuccessor = parent.isByKey && from !== parent.subscriber
+  if (isForSuccessor && (ask === 0 || parent.instance?.hasLateChild !== true)) return false
   if (from.index === parent.endpoint.index) return true
   return parent.host.remoteChildren !== undefined && hasRemoteDescendant(parent)
+}
+
+/** For each message that stays in the mailbox of a stopping actor. */
+export function keepBehindStop(cell: Cell, envelope: Envelope): void {
+  if (cell.isByKey && hasChildren(cell) && envelope.from !== undefined && envelope.message !== STOP)
+    cell.openAside().keepForSuccessor(envelope)
 }
 
 /** The actor has handled its last message. Its children stop, and then its hook runs. */
@@ -137,6 +144,8 @@ function hasRemoteDescendant({ children }: Cell): boolean {
 function refuseForChildren(cell: Cell): void {
   for (const envelope of cell.mailbox.remove((each) => mayHoldUpChild(cell, each)))
     drop(envelope, STOPPED)
+  for (let each = cell.mailbox.first; each !== undefined; each = each.next)
+    keepBehindStop(cell, each)
   // Otherwise the hook `stop` can still give the deferred answers.
   if (cell.aside !== undefined && hasBusyChild(cell))
     cell.aside.endAsks((each) => mayHoldUpChild(cell, each))

@@ -7,6 +7,7 @@ import {
   gate,
   guest,
   hopeless,
+  narrow,
   Prices,
   priced,
   room,
@@ -238,4 +239,15 @@ t.test('`sameAsExport` holds for the definitions that a worker names', async (t)
   await using it = await startWatched({ workers: 2, sameAsExport: [room] })
   const ref = await it.system.spawn(shopper, 'ada', { worker: 1 })
   t.same(await ref.ask.useCopy(), [[], []])
+})
+
+t.test('the messages for a successor do not keep out those of a stopping child', async (t) => {
+  await using it = await startWatched({ workers: 0 })
+  const ref = it.system.actor(narrow, 'a')
+  await ref.ask.quitWithChild()
+  await eventually(async () => (await ref.ask.seen().catch(() => [])).includes('bye'))
+  t.same(await ref.ask.seen(), [1, 2, 3, 'bye'])
+  await ref.ask.answer()
+  await it.system.close()
+  t.same(it.events, [])
 })
