@@ -81,6 +81,8 @@ export function serveClosing(host: Host): void {
     hookedAmong(host.roots.filter(({ isByKey, phase }) => isByKey && phase !== 'stopping')),
   )
   endpoint.serve('stopActors', async (_, keys?: string[]) => {
+    // A thread that has restarted during the close has missed its beginning.
+    host.isClosing = true
     host.isEnding ||= keys === undefined
     const chosen = keys?.flatMap((key) => actors.get(key) ?? []) ?? host.roots.reverse()
     const earlier = new Set(host.cleaning)
