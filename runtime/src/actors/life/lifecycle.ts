@@ -36,6 +36,7 @@ export class Lifecycle {
   #lastReason: StopReason | undefined
   #cleanup: Promise<unknown> | undefined
   #childrenEnded: Promise<unknown> | undefined
+  #orphansEnded: Promise<unknown> | undefined
   #isStopRequested = false
   #firstStart: FirstStart | undefined
   #onGone: (() => void)[] | undefined
@@ -69,6 +70,11 @@ export class Lifecycle {
   /** Resolves when the descendants on other threads have ended with its last instance. */
   get childrenEnded(): Promise<unknown> | undefined {
     return this.#childrenEnded
+  }
+
+  /** The same for the descendants of the children that have stopped at once. Undefined when all have ended. */
+  get orphansEnded(): Promise<unknown> | undefined {
+    return this.#orphansEnded
   }
 
   /** Whether it stops after the current message. */
@@ -157,6 +163,13 @@ export class Lifecycle {
 
   noteChildrenEnding(ended: Promise<unknown> | undefined): void {
     this.#childrenEnded = ended
+  }
+
+  noteOrphansEnding(ended: Promise<unknown>): void {
+    const all: Promise<unknown> = Promise.all([this.#orphansEnded, ended]).then(() => {
+      if (this.#orphansEnded === all) this.#orphansEnded = undefined
+    })
+    this.#orphansEnded = all
   }
 
   /** The instance is over. An actor that is gone stays gone. */

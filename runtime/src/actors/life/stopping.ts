@@ -59,6 +59,7 @@ export async function stopInOrder(instance: Instance): Promise<void> {
   cell.endpoint.runQueue.hasMicrotasks = true
   instance.reason ??= { type: cell.host.isClosing ? 'closed' : 'stopped' }
   if (hasChildren(cell)) await stopChildren(instance)
+  if (cell.orphansEnded !== undefined) await cell.orphansEnded
   if (instance.isOver) return
   const stopped = callStop(instance)
   cell.noteCleanup(stopped)
@@ -74,8 +75,7 @@ export function endInstance(cell: Cell, inherited: StopReason = KILLED): void {
   if (instance === undefined) return
   instance.reason ??= inherited
   cell.toEnded(instance.reason)
-  if (cell.children !== undefined)
-    cell.noteChildrenEnding(endChildren([...cell.children], instance.reason))
+  if (cell.children !== undefined) cell.noteChildrenEnding(endChildren(cell, instance.reason))
   instance.end()
   cell.leaveCall()
   currentCall?.sequel?.cancel()
@@ -101,6 +101,7 @@ export function finish(cell: Cell, inherited: StopReason = KILLED): void {
   if (cell.phase === 'gone') return
   const listeners = cell.toGone()
   endInstance(cell, inherited)
+  if (cell.childrenEnded !== undefined) cell.parent?.noteOrphansEnding(cell.childrenEnded)
   const { mailbox, restarts } = cell
   if (restarts?.backoff !== undefined) cell.endpoint.runQueue.timers.cancel(restarts.backoff)
   cell.host.remove(cell, cell.lastReason ?? inherited)
@@ -113,10 +114,11 @@ export function finish(cell: Cell, inherited: StopReason = KILLED): void {
 }
 
 /** Returns a promise if descendants on other threads are still to end. */
-function endChildren(children: readonly Child[], reason: StopReason): Promise<unknown> | undefined {
+function endChildren(parent: Cell, reason: StopReason): Promise<unknown> | undefined {
+  const children = [...(parent.children ?? [])]
   const below: StopReason =
     'error' in reason ? { type: 'parent-failed', error: reason.error } : KILLED
-  const ends: Promise<unknown>[] = []
+  const ends = parent.orphansEnded === undefined ? [] : [parent.orphansEnded]
   for (const child of children.toReversed()) {
     if (!child.isRemote) endInstance(child, below)
     const ended = child.isRemote ? child.kill(below) : child.childrenEnded

@@ -166,3 +166,27 @@ t.test("a thread's death restarts each sibling once, however many children it ha
   t.same(await Promise.all([...lost, sibling].map((ref) => ref.ask.seen())), [[], [], [], []])
   t.same(it.lines, ['sibling sibling-failed 1'])
 })
+
+for (const worker of [1, 3]) {
+  for (const end of ['stop', 'fail']) {
+    t.test(`a ${end} waits for the children of a failed child on thread ${worker}`, async (t) => {
+      await using it = await family(3)
+      const { system, parent, spawn } = it
+      const other = await system.spawn(node, 'other', { input: it.log, worker: 1 })
+      const child = await spawn('c', { worker, supervise: 'stop' })
+      const grandchild = await spawn('g', { worker: 2 }, child)
+      const word = new Int32Array(new SharedArrayBuffer(4))
+      grandchild.tell.block(word)
+      await eventually(() => Atomics.load(word, 0) === 1)
+      await t.rejects(child.ask.fail())
+      await eventually(async () => (await parent.ask.child('c')) === undefined)
+      if (end === 'stop') void system.stop(parent)
+      else parent.tell.fail()
+      for (const _ of [1, 2]) await other.ask.pass(it.log, 'add', 'other')
+      t.same(await it.logged(2), ['other', 'other'])
+      Atomics.store(word, 0, 2)
+      Atomics.notify(word, 0)
+      await eventually(() => it.lines.includes(end === 'stop' ? 'p stopped' : 'p failed'))
+    })
+  }
+}

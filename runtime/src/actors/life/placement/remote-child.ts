@@ -59,6 +59,8 @@ export class RemoteChild {
       order.address,
       () => {},
       () => (_reason, _actor, isEarly) => {
+        if (isEarly && !this.#isGone)
+          parent.noteOrphansEnding(this.#inTime(this.call('descendantsEnded')))
         this.#leave()
         this.#terminated.resolve(isEarly)
       },
@@ -113,10 +115,13 @@ export class RemoteChild {
 
   /** Ends it at once. Resolves when it and its descendants handle no more messages. */
   kill(reason: StopReason): Promise<unknown> {
-    const { endpoint, host } = this.parent
     this.#leave()
-    const killed = this.call('killChild', packReason(reason, endpoint.refs))
-    const ended = Promise.all([killed, this.#terminated.promise])
+    const killed = this.call('killChild', packReason(reason, this.parent.endpoint.refs))
+    return this.#inTime(Promise.all([killed, this.#terminated.promise]))
+  }
+
+  #inTime(ended: Promise<unknown>): Promise<unknown> {
+    const { endpoint, host } = this.parent
     return host.isStopping ? settlesWithin(endpoint.doors, CLOSING_WAIT_MS, ended) : ended
   }
 

@@ -32,6 +32,8 @@ export class RemoteParents {
   readonly #paused = new WeakSet<Cell>()
   /** The subscribers from before this thread's death whose parents have not asked for them yet. */
   readonly #unclaimed = new Set<Cell>()
+  /** By key: the children that have stopped, until their descendants on other threads have ended. */
+  readonly #ending = new Map<string, Promise<unknown>>()
 
   constructor(host: Host) {
     this.#host = host
@@ -55,8 +57,9 @@ export class RemoteParents {
     endpoint.serve('killChild', async (_, key: string, reason: SentReason) => {
       const cell = actors.get(key)
       if (cell !== undefined) finish(cell, unpackReason(reason, endpoint.refs))
-      await cell?.childrenEnded
+      await this.#ending.get(key)
     })
+    endpoint.serve('descendantsEnded', async (_, key: string) => void (await this.#ending.get(key)))
     endpoint.onThreadDied((thread, reason) => this.#parentsDied(thread, reason))
   }
 
@@ -97,6 +100,12 @@ export class RemoteParents {
   remove(cell: Cell): void {
     this.#children.delete(cell)
     this.#unclaimed.delete(cell)
+    const { order, childrenEnded } = cell
+    if (order === undefined || childrenEnded === undefined) return
+    this.#ending.set(order.key, childrenEnded)
+    void childrenEnded.then(
+      () => this.#ending.get(order.key) === childrenEnded && this.#ending.delete(order.key),
+    )
   }
 
   /** The child restarts. Resolves when its siblings have ended, and is undefined if none restarts with it. */
