@@ -65,8 +65,8 @@ export class RemoteParents {
 
   spawn(order: ChildOrder): void {
     const known = this.#host.actors.get(order.key)
-    const isClaimed = known !== undefined && this.#unclaimed.delete(known) && order.hasRun === 'yes'
-    if (known !== undefined && !isClaimed) finish(known, { type: 'worker-died' })
+    const isClaimed = known !== undefined && order.hasRun === 'yes' && this.#unclaimed.delete(known)
+    if (known !== undefined && !isClaimed) this.#giveUp(known)
     const cell = isClaimed ? known : this.#add(order)
     if (order.hasRun !== 'yes') this.#load(cell, order)
     const arrivals = this.#early.get(order.key) ?? []
@@ -79,7 +79,7 @@ export class RemoteParents {
     const cell = this.#add({ ...order, hasRun: 'yes' })
     this.#unclaimed.add(cell)
     void this.#ping(order.key).then(() => {
-      if (this.#unclaimed.has(cell)) finish(cell, { type: 'worker-died' })
+      if (this.#unclaimed.has(cell)) this.#giveUp(cell)
     })
   }
 
@@ -130,6 +130,15 @@ export class RemoteParents {
     if (top.order === undefined || this.#hooked.has(top)) return
     this.#hooked.add(top)
     this.#host.endpoint.notify(parentThreadOf(top.order.key), 'childHasHooks', top.order.key)
+  }
+
+  /** What has waited at an unclaimed child may be for a new child with its key, whose order is still on its way. */
+  #giveUp(cell: Cell): void {
+    const mail = this.#unclaimed.has(cell)
+      ? cell.mailbox.remove(({ from }) => from !== undefined && from !== cell.subscriber)
+      : []
+    finish(cell, { type: 'worker-died' })
+    for (const envelope of mail) this.#host.deliver(cell.parts.key, envelope)
   }
 
   #add(order: ChildOrder): Cell {
