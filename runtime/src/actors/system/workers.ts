@@ -364,6 +364,8 @@ export class WorkerThreads implements Workers {
     })
     endpoint.serve('retryImport', async (worker, source: Source) => {
       await imports.retry(source)
+      // An attempt leaves this definition out if spawned actors need others of its module.
+      if (imports.hasFailed(worker, source)) await imports.retry(source)
       imports.checkAllowed(worker, source)
     })
     return imports
