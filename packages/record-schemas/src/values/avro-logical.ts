@@ -24,7 +24,9 @@ const UNITS = new Map([
 ])
 /** A day, or a day and a time, in the basic form of ISO 8601. */
 const WITHOUT_SEPARATORS = /^(19|20)\d\d(0[1-9]|1[0-2])[0-3]\d(\d{4}|\d{6}|\d{9})?$/
-/** Days as 260131 or 202601; and eight digits or more, such as seconds since 1970, which as days are 27,000 years away. */
+/**
+ * Days as 260131 or 202601; and eight digits or more, such as seconds since 1970, which as days are 27,000 years away.
+ */
 const DATE_DIGITS = /^(\d\d(0[1-9]|1[0-2])[0-3]\d|(19|20)\d\d(0[1-9]|1[0-2])|-?\d{8,10})$/
 /** Hours and minutes, with or without seconds. A JSON number has no leading zero. */
 const CLOCK_DIGITS = /^([01]?\d|2[0-4])([0-5]\d){1,2}$/

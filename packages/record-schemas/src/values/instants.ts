@@ -45,7 +45,10 @@ export function instantOf(value: unknown): Instant | undefined {
     : { seconds: ms / 1000, nanos: Number(fraction.padEnd(9, '0')) }
 }
 
-/** As `instantText`, for a year outside 0 to 9999. ISO 8601 gives such a year a sign, and JavaScript at least six digits. */
+/**
+ * As `instantText`, for a year outside 0 to 9999. ISO 8601 gives such a year a sign, and JavaScript at least six
+ * digits.
+ */
 export function expandedText({ seconds, nanos }: Instant, digits: number): string | undefined {
   const cycles = Math.floor(seconds / CYCLE.seconds)
   return instantText({ seconds: seconds - cycles * CYCLE.seconds, nanos }, digits)?.replace(

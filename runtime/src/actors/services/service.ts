@@ -128,7 +128,9 @@ export function checkProviders(providers: readonly ServiceProvider[]): void {
   if (twice !== undefined) throw invalid(`'services' has two services named '${twice}'.`)
 }
 
-/** There is no default, so that a test which forgets its fake does not reach the real service. `label` follows 'the'. */
+/**
+ * There is no default, so that a test which forgets its fake does not reach the real service. `label` follows 'the'.
+ */
 export function lackingService(label: string, service: string): Error {
   return invalid(
     `The ${label} needs the service '${service}'. Add its withSettings(…) or withValue(…) to 'services' of System.start() or withSystem().`,

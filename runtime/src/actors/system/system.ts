@@ -412,8 +412,8 @@ export class System implements AsyncDisposable {
   }
 
   /**
-   * Calls `listener` for each event; the returned function ends that, as does the end of a `using` block. Without a listener, dropped tells, lost
-   * states and failures that no asker receives become process warnings.
+   * Calls `listener` for each event; the returned function ends that, as does the end of a `using` block. Without a
+   * listener, dropped tells, lost states and failures that no asker receives become process warnings.
    */
   watch(listener: (event: ActorEvent) => void): (() => void) & Disposable {
     if (typeof listener !== 'function')

@@ -21,7 +21,9 @@ import { deathError, type OpenAsks } from '../open-asks.ts'
 
 /** The main thread's service. It takes the thread, a `ThreadRequest`, and the key of an actor or a pool, if any. */
 export const REQUEST_THREAD = 'requestThread'
-/** Each thread's service. It takes the thread, and then the key of an actor and its reason. Without a key, all are gone. */
+/**
+ * Each thread's service. It takes the thread, and then the key of an actor and its reason. Without a key, all are gone.
+ */
 export const ACTORS_GONE = 'actorsGone'
 
 /** 'work' needs the thread. A 'stop' does not, and 'other' frames only need to know if their actor is gone. */
