@@ -6,6 +6,7 @@
 //   any thread ──▶ parent's thread       childStops
 //
 // The parent's thread hears of the child's end by an ordinary watch.
+import type { Millis } from '@actorlog/io-interfaces'
 import type { Address, DefinitionSource } from '../../api/address.ts'
 import type { Settings } from '../../api/options.ts'
 import type { StopReason } from '../../api/stop-reason.ts'
@@ -25,6 +26,8 @@ export interface ChildOrder extends DefinitionSource {
   readonly path: string
   /** Whether the parent's `strategy` restarts siblings together. */
   readonly hasStrategy: boolean
+  /** Tells it from a child with the same key that an earlier start of its parent's thread has spawned. */
+  readonly spawnedAt: Millis
   /** With 'yes', its thread has died, and it waits for `startChild`. */
   readonly hasRun: HasRun
 }

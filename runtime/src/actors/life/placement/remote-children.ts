@@ -92,6 +92,7 @@ export class RemoteChildren {
       parent: parent.parts.address,
       path: pathOfChildren(parent),
       hasStrategy: (parent.behavior?.strategy ?? 'one-for-one') !== 'one-for-one',
+      spawnedAt: host.endpoint.clock.now(),
       hasRun: parent.isStartingAgain ? 'perhaps' : 'no',
     } as const
     const child = new RemoteChild(parent, definition, order, () => this.#children.delete(parts.key))

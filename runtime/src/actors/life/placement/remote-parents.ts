@@ -9,6 +9,7 @@ import { STOPPED } from '../../delivery/dropped-messages.ts'
 import { drop } from '../../delivery/handler-call.ts'
 import type { Envelope } from '../../delivery/mailbox.ts'
 import { STOP } from '../../transport/frames.ts'
+import { lowestThreadOf } from '../../transport/job-queue.ts'
 import { packThrown } from '../../values/thrown.ts'
 import type { Cell } from '../cell.ts'
 import type { Host } from '../host.ts'
@@ -65,7 +66,8 @@ export class RemoteParents {
 
   spawn(order: ChildOrder): void {
     const known = this.#host.actors.get(order.key)
-    const isClaimed = known !== undefined && order.hasRun === 'yes' && this.#unclaimed.delete(known)
+    const isSame = order.hasRun === 'yes' && known?.order?.spawnedAt === order.spawnedAt
+    const isClaimed = known !== undefined && isSame && this.#unclaimed.delete(known)
     if (known !== undefined && !isClaimed) this.#giveUp(known)
     const cell = isClaimed ? known : this.#add(order)
     if (order.hasRun !== 'yes') this.#load(cell, order)
@@ -134,11 +136,15 @@ export class RemoteParents {
 
   /** What has waited at an unclaimed child may be for a new child with its key, whose order is still on its way. */
   #giveUp(cell: Cell): void {
-    const mail = this.#unclaimed.has(cell)
-      ? cell.mailbox.remove(({ from }) => from !== undefined && from !== cell.subscriber)
-      : []
+    if (!this.#unclaimed.has(cell)) return finish(cell, { type: 'worker-died' })
+    const host = this.#host
+    const { parts, mailbox, subscriber, watchers } = cell
+    const mail = mailbox.remove(({ from }) => from !== undefined && from !== subscriber)
+    cell.forgetOtherThreads()
     finish(cell, { type: 'worker-died' })
-    for (const envelope of mail) this.#host.deliver(cell.parts.key, envelope)
+    for (let left = watchers & ~cell.watchers; left !== 0; left &= left - 1)
+      host.watch(host.endpoint.peers.at(lowestThreadOf(left)), parts.key)
+    for (const envelope of mail) host.deliver(parts.key, envelope)
   }
 
   #add(order: ChildOrder): Cell {
