@@ -82,6 +82,13 @@ t.test('an actor by key starts after two threads have died while they imported',
   )
 })
 
+t.test('a child does not come back with the input of its predecessor', async (t) => {
+  t.equal(
+    await judge('--kind', 'rooms', '--from', 905727392, '--seeds', 2),
+    'seeds from 905727392: 2 passed, 0 failed\n',
+  )
+})
+
 t.test('a seed gives the same run each time', LONG, async (t) => {
   const run = () => judge('--seeds', 200, '--plant', 'a closed port throws', '--verbose')
   const [first, second] = await Promise.all([run(), run()])

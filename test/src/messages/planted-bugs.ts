@@ -163,8 +163,8 @@ export const PLANTED_BUGS: Readonly<Record<string, PlantedBug>> = {
   'a parent does not wait for a child on another thread': {
     kind: 'rooms',
     rule: 'children-first',
-    find: 'await child.stop()',
-    put: 'void child.stop()',
+    find: 'child.isRemote ? child.stop() :',
+    put: 'child.isRemote ? void child.stop() :',
   },
   "a child outlives its parent's thread": {
     kind: 'rooms',
@@ -175,7 +175,7 @@ export const PLANTED_BUGS: Readonly<Record<string, PlantedBug>> = {
   "a child's supervision does not decide on the death of its thread": {
     kind: 'rooms',
     rule: 'max-restarts',
-    find: 'this.#directiveFor(error)\n',
+    find: 'directiveFor(this, error)\n',
     put: "'restart'\n",
   },
   "the idle end of a pool's thread is a death": {

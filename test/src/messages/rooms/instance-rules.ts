@@ -40,6 +40,10 @@ export const INSTANCE_RULES: Rules = {
   *'idle-stop'(history) {
     for (const life of history.lives) {
       if (life.reason !== 'idle' || life.role.type !== 'keyed') continue
+      // A deferred answer ends with the thread of its asker, although its work goes on.
+      const isAbandoned = ({ id }: { readonly id: number }): boolean =>
+        history.stories.some((story) => story.posting.id === id && history.mayLoseSender(story))
+      if (history.takesOf(life).some(isAbandoned)) continue
       const work = workOf(history, life, life.ending)
       if (work !== undefined) yield `${nameOf(life)} was called idle, but had ${work}`
       const own = history.entries.filter((it) => 'instance' in it && it.instance === life.born)
