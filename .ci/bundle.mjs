@@ -64,9 +64,9 @@ const THREAD_CHUNKS = Object.entries({
     'runtime/src/actors/interceptors/[\\w-]+',
   ],
   'actor-host': [
-    'runtime/src/actors/transport/[\\w-]+',
+    'runtime/src/actors/transport/(?!thread-gate|on-demand)[\\w-]+',
     'runtime/src/threads/(node-actor-doors|poll-loop|wakefulness)',
-    'runtime/src/actors/life/(cell|handler-context|handling|host|instance|last-messages|lifecycle|second-state)',
+    'runtime/src/actors/life/(cell|handler-context|handling|host|instance|kept|last-messages|lifecycle|second-state)',
     'runtime/src/actors/life/(intercepted-handlers|message-timer|starting|stopping|supervision|user-code)',
     'runtime/src/actors/(api/actor-thread|definitions/(keys|plain-module)|scheduling/(run-queue|timers))',
     'runtime/src/actors/delivery/(channels|dropped-messages|handler-call|mailbox|open-asks|outbox|watches)',

@@ -11,8 +11,8 @@ const bundled: typeof modules = await import(
 )
 
 const JOB = `exports.loaded = () => [Object.keys(require.cache), process.moduleLoadList]`
-const BYTES_MAX = 418_000
-const IMPORT_BYTES_MAX = 604_000
+const BYTES_MAX = 440_000
+const IMPORT_BYTES_MAX = 637_000
 
 t.test('a thread loads only what its first job needs', async (t) => {
   const job = join(t.testdir({ 'job.cjs': JOB }), 'job.cjs')
@@ -42,6 +42,7 @@ t.test('a thread loads only what its first job needs', async (t) => {
     code,
     /(ThreadInspector|FaultyLink|PoolChannel|MailboxChannel) = class|class (ThreadInspector|FaultyLink|PoolChannel|MailboxChannel)/,
   )
+  t.notMatch(code, /(KeyedActors|KeyedRefs|Subscriber|Publishers|RemoteChild|RemoteParents|ThreadGate) = class/)
   t.same(
     builtins.filter((it) => /^NativeModule (crypto|tls|http|child_process)$/.test(it)),
     [],
