@@ -7,7 +7,7 @@ import { errorJson } from '../output/error-report.ts'
 import { sendTransaction } from './send-transaction.ts'
 
 async function reportAfter(abort: () => Promise<void>): Promise<string> {
-  const producer = { transaction: async () => ({ abort }) }
+  const producer = { transaction: async () => ({ abort, flush: async () => {} }) }
   const next = () => Promise.reject(new Error('bad input'))
   const sending = { records: { [Symbol.asyncIterator]: () => ({ next }) }, closeInput: () => {} }
   const cutoff = new Cutoff({ interrupted: new AbortController().signal }, undefined)

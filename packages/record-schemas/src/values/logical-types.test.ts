@@ -225,7 +225,7 @@ t.test(
       '1969-01-01T00:00:00.001',
     )
     t.equal(read(int('date'), hebrew.toPlainDate()), '2026-03-01')
-    t.equal(read(int('date'), PlainDate.from('-271821-04-19')), -100_000_001)
+    t.equal(read(int('date'), PlainDate.from('-271821-04-19')), '-271821-04-19')
     t.equal(read(int('time-millis'), PlainTime.from('23:59:59.9999')), '23:59:59.999')
     t.equal(read(long('time-micros'), hebrew.toPlainTime()), '10:20:30.123456')
     const stored = Buffer.from(read(duration, Duration.from('P1Y2M1W3DT25H0.0019S')), 'base64')

@@ -257,7 +257,9 @@ export function isOrderly(life: Life): boolean {
   return ['stopped', 'closed', 'idle'].includes(life.reason ?? '') && !mayBeCutShort(life)
 }
 
-/** Whether an ancestor ends at once in the same round. A stop that has begun then keeps its reason, but not its order. */
+/**
+ * Whether an ancestor ends at once in the same round. A stop that has begun then keeps its reason, but not its order.
+ */
 export function mayBeCutShort({ parent, round }: Life): boolean {
   if (parent === undefined || parent.over === NEVER || parent.round !== round) return false
   return !isOrderly(parent) || parent.lost < round

@@ -109,7 +109,9 @@ export interface RoomsPlan {
   readonly deaths: readonly number[]
 }
 
-/** A *label* names one actor across its restarts: a role's id, with `@` and the spawn of a child, or `#` and a member. */
+/**
+ * A *label* names one actor across its restarts: a role's id, with `@` and the spawn of a child, or `#` and a member.
+ */
 export function roleOf({ roles }: RoomsPlan, label: string): Role {
   const [id] = label.split(/[@#]/)
   const role = roles.find((each) => each.id === id)
