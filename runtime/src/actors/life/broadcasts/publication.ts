@@ -5,7 +5,6 @@ import type { Envelope } from '../../delivery/mailbox.ts'
 import { CREDIT } from '../../transport/frames.ts'
 import { ownCopy } from '../../values/format.ts'
 import { isParcel, type Packed } from '../../values/packed.ts'
-import { plainCopy } from '../../values/plain-copy.ts'
 
 /** A message keeps all that are linked after it in memory, also if its subscriber takes no more. */
 const LINKS_MAX = 1024
@@ -13,6 +12,8 @@ const LINKS_MAX = 1024
 /** One message. */
 export class Publication {
   readonly message: string
+  /** Whether its arguments are plain data, whose size has a low bound. */
+  readonly isSmall: boolean
   next: Publication | undefined
   /** How many messages are linked before it, at most. */
   depth = 0
@@ -25,6 +26,7 @@ export class Publication {
   constructor(envelope: Envelope, thread: number) {
     const { args } = envelope
     this.message = envelope.message ?? ''
+    this.isSmall = Array.isArray(args)
     this.#envelope = envelope
     this.#isImmutable = Array.isArray(args) && args.every((it) => typeof it !== 'object')
     this.#isFromOwnThread = envelope.from?.index === thread
@@ -93,5 +95,15 @@ export function copyOfPacked(packed: Packed, copied: 'all' | 'parcels'): Packed 
     }
   }
   if (copied === 'parcels' || ArrayBuffer.isView(packed)) return packed
-  return plainCopy(packed, Number.POSITIVE_INFINITY) as Packed
+  return copyOfTree(packed)
+}
+
+/** `plainCopy` has made the tree, and its checks would take most of the time of each further copy. */
+function copyOfTree<Tree>(tree: Tree): Tree
+function copyOfTree(tree: unknown): unknown {
+  if (typeof tree !== 'object' || tree === null) return tree
+  if (Array.isArray(tree)) return tree.map(copyOfTree)
+  const fields: Record<string, unknown> = { ...tree }
+  for (const key in fields) if (Object.hasOwn(fields, key)) fields[key] = copyOfTree(fields[key])
+  return fields
 }

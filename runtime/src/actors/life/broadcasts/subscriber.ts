@@ -77,7 +77,10 @@ export class Subscriber implements Peer, Unfinished {
     }
     this.#received++
     cell.endpoint.table.countUnfinished(1)
-    const series = cell.mailbox.last?.series
+    const { last } = cell.mailbox
+    // Most subscribers keep up, and then need no series. A large value is still copied only at its turn.
+    if (last === undefined && publication.isSmall) return cell.enqueue(envelopeOf(publication, this))
+    const series = last?.series
     if (series instanceof MailboxSeries && series.append(publication)) return
     const place = new Envelope(this, IN_MAILBOX, 0, 0, publication.message, undefined)
     place.series = new MailboxSeries(publication, this)
@@ -173,12 +176,14 @@ class MailboxSeries extends Series implements EnvelopeSeries {
   }
 
   take(): Envelope {
-    const publication = this.shift()
-    const args = publication.copyArguments()
-    return new Envelope(this.#subscriber, IN_MAILBOX, 0, 0, publication.message, args)
+    return envelopeOf(this.shift(), this.#subscriber)
   }
 
   takeUnread(): Envelope {
     return new Envelope(this.#subscriber, IN_MAILBOX, 0, 0, this.shift().message, undefined)
   }
+}
+
+function envelopeOf(publication: Publication, from: Subscriber): Envelope {
+  return new Envelope(from, IN_MAILBOX, 0, 0, publication.message, publication.copyArguments())
 }
