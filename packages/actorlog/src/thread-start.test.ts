@@ -42,7 +42,10 @@ t.test('a thread loads only what its first job needs', async (t) => {
     code,
     /(ThreadInspector|FaultyLink|PoolChannel|MailboxChannel) = class|class (ThreadInspector|FaultyLink|PoolChannel|MailboxChannel)/,
   )
-  t.notMatch(code, /(KeyedActors|KeyedRefs|Subscriber|Publishers|RemoteChild|RemoteParents|ThreadGate) = class/)
+  t.notMatch(
+    code,
+    /(KeyedActors|KeyedRefs|Subscriber|Publishers|RemoteChild|RemoteParents|ThreadGate) = class/,
+  )
   t.same(
     builtins.filter((it) => /^NativeModule (crypto|tls|http|child_process)$/.test(it)),
     [],

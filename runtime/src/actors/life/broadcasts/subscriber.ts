@@ -79,7 +79,8 @@ export class Subscriber implements Peer, Unfinished {
     cell.endpoint.table.countUnfinished(1)
     const { last } = cell.mailbox
     // Most subscribers keep up, and then need no series. A large value is still copied only at its turn.
-    if (last === undefined && publication.isSmall) return cell.enqueue(envelopeOf(publication, this))
+    if (last === undefined && publication.isSmall)
+      return cell.enqueue(envelopeOf(publication, this))
     const series = last?.series
     if (series instanceof MailboxSeries && series.append(publication)) return
     const place = new Envelope(this, IN_MAILBOX, 0, 0, publication.message, undefined)
