@@ -219,8 +219,14 @@ export class MessagesAside implements OpenCalls {
    * message of a child may wait for that room.
    */
   keepForSuccessor(envelope: Envelope): void {
-    const isBeyond = ++this.#forSuccessor > this.owner.parts.settings.stashCapacity
-    if (!isBeyond && envelope.window < FIRST_WINDOW) this.#giveOwnWindow(envelope, false)
+    if (envelope.window >= FIRST_WINDOW || this.cannotKeep(envelope)) return
+    this.#forSuccessor++
+    this.#giveOwnWindow(envelope, false)
+  }
+
+  /** Whether the message holds its credit, because too many wait for the successor. */
+  cannotKeep({ window }: Envelope): boolean {
+    return window < FIRST_WINDOW && this.#forSuccessor >= this.owner.parts.settings.stashCapacity
   }
 
   /** The deferred work so far is told to end, and belongs to no call from now on. */

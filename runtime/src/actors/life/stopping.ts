@@ -38,10 +38,13 @@ export function whenGone(cells: readonly Cell[]): Promise<void> {
  * A child that waited for its stopping parent would never stop, so the messages of each thread that may have a
  * descendant are refused at once. An actor by key keeps them for its successor, unless a child is late.
  */
-export function mayHoldUpChild(parent: Cell, { from, ask }: Envelope): boolean {
+export function mayHoldUpChild(parent: Cell, envelope: Envelope): boolean {
+  const { from, ask, message } = envelope
   if (from === undefined || !hasChildren(parent)) return false
   const isForSuccessor = parent.isByKey && from !== parent.subscriber
-  if (isForSuccessor && (ask === 0 || parent.instance?.hasLateChild !== true)) return false
+  const mayBeAwaited =
+    ask !== 0 || (message !== STOP && parent.aside?.cannotKeep(envelope) === true)
+  if (isForSuccessor && !(mayBeAwaited && parent.instance?.hasLateChild === true)) return false
   if (from.index === parent.endpoint.index) return true
   return parent.host.remoteChildren !== undefined && hasRemoteDescendant(parent)
 }

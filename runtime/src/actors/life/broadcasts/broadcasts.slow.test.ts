@@ -138,6 +138,28 @@ for (const workers of [0, 2]) {
   })
 }
 
+t.test('a lagging subscriber can leave, and then await its farewell', async (t) => {
+  await using it = await startWatched({ workers: 0, askTimeout: '10s' })
+  const leaver = actor('leaver', {
+    mailbox: { capacity: 1 },
+    start() {
+      this.subscribe(news, 'a')
+    },
+    on: {
+      hear() {},
+      leave() {
+        this.unsubscribe(news, 'a')
+        return this.publish(news, 'a').hear('bye')
+      },
+    },
+  })
+  const other = await subscriber(it.system, 'other')
+  const left = (await it.system.spawn(leaver, 'a')).ask.leave()
+  for (const value of range(50)) void it.system.publish(news, 'a').hear(value)
+  await left
+  t.same(await other.ask.seen(), [...range(50), 'bye'])
+})
+
 t.test('a relay passes the pace of its subscribers on to its own publisher', async (t) => {
   await using it = await startWatched({ workers: 0 })
   const { system } = it

@@ -95,8 +95,13 @@ export class Subscriber implements Peer, Unfinished {
   releasePublishersUntil(accepted: Promise<void>): void {
     if (accepted === ACCEPTED || this.cell.endpoint.isClosed) return
     this.#publishing++
-    while (this.#surplus !== undefined) this.#makeRoom()
+    this.releasePublishers()
     void accepted.then(() => this.#publishing--)
+  }
+
+  /** Returns the credits of the messages that it has no room for. */
+  releasePublishers(): void {
+    while (this.#surplus !== undefined) this.#makeRoom()
   }
 
   // ---- what the actor tells the sender of a message ----

@@ -110,6 +110,8 @@ export class Subscriptions implements SubscriberLimits {
     subscribers?.delete(subscriber)
     if (subscribers?.size === 0 && this.#sets.delete(set)) this.#countInSlot(set, -1)
     this.#count(set, -1)
+    // It may go on to await a message to this set, which would wait behind the credits that it holds.
+    subscriber.releasePublishers()
     cell.noteActivity()
     if (cell.parent !== undefined) return
     keep(endpoint, parts.key + set, undefined)

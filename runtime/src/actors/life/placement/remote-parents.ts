@@ -138,12 +138,14 @@ export class RemoteParents {
   #giveUp(cell: Cell): void {
     if (!this.#unclaimed.has(cell)) return finish(cell, { type: 'worker-died' })
     const host = this.#host
-    const { parts, mailbox, subscriber, watchers } = cell
+    const { parts, mailbox, subscriber, watchers, restartWatchers } = cell
     const mail = mailbox.remove(({ from }) => from !== undefined && from !== subscriber)
     cell.forgetOtherThreads()
     finish(cell, { type: 'worker-died' })
     for (let left = watchers & ~cell.watchers; left !== 0; left &= left - 1)
       host.watch(host.endpoint.peers.at(lowestThreadOf(left)), parts.key)
+    for (let left = restartWatchers & ~cell.watchers; left !== 0; left &= left - 1)
+      host.watchRestarts(host.endpoint.peers.at(lowestThreadOf(left)), parts.key, false)
     for (const envelope of mail) host.deliver(parts.key, envelope)
   }
 
