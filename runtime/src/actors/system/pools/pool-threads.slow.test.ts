@@ -92,15 +92,24 @@ t.test('a route, a broadcast and a job from another thread start them too', asyn
   t.same(it.events, [])
 })
 
-t.test('a blocked job delays no other actor, and its timeout ends only its thread', async (t) => {
+t.test('a blocked job delays no other actor', async (t) => {
+  await using it = await start()
+  const other: Ref = await it.system.spawn(sender, 'other')
+  const pool = await it.system.pool(MODULE, { threads: 1, jobTimeout: Number.POSITIVE_INFINITY })
+  const blocked = pool.ask.block(0)
+  await eventually(() => it.runs(1)[0], WAIT)
+  await it.reach('2 blocked')
+  t.equal((await other.ask.where()).worker, 1)
+  it.set('gate', 1)
+  t.equal(await blocked, 0)
+})
+
+t.test("a job's timeout ends only its own thread", async (t) => {
   await using it = await start()
   const other: Ref = await it.system.spawn(sender, 'other')
   const before = await other.ask.where()
   const pool = await it.system.pool(MODULE, { threads: 1, jobTimeout: 500 })
-  const blocked = t.rejects(pool.ask.block(0), { code: 'ACTOR_HANDLER_TIMEOUT' })
-  await it.reach('2 blocked')
-  t.same(await other.ask.where(), before)
-  await blocked
+  await t.rejects(pool.ask.block(0), { code: 'ACTOR_HANDLER_TIMEOUT' })
   t.equal(await pool.ask.run(1), 1)
   t.same(await other.ask.where(), before)
   const ofThreads = it.events.flatMap((each) =>
