@@ -5,7 +5,6 @@ import { ODD_ERRORS, throwOdd } from '@actorlog/assert/odd-errors'
 import { topic } from '@actorlog/client'
 import { codeOf, interceptor } from '@actorlog/runtime/actors'
 import { actor, entity, processor, workflow } from '@actorlog/stateful-system'
-import { context, metrics, propagation, trace } from '@opentelemetry/api'
 import t from 'tap'
 import { System } from '../../actors/system.ts'
 import { Cluster } from '../../cluster/cluster.ts'
@@ -32,10 +31,8 @@ const odd = interceptor('odd', {
 
 const warnings = t.capture(process, 'emitWarning')
 // Spans read the errors too.
-new RecordingSdk()
-t.teardown(() => {
-  for (const api of [context, metrics, propagation, trace]) api.disable()
-})
+const sdk = new RecordingSdk()
+t.teardown(() => sdk.unregister())
 await using cluster = await Cluster.start()
 await using system = await System.start({ workers: 0, cluster, interceptors: [odd] })
 

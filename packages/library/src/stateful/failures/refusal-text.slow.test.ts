@@ -5,7 +5,6 @@ import { eventually } from '@actorlog/assert/eventually'
 import { Client } from '@actorlog/client'
 import { type ActorEvent, RefusalError } from '@actorlog/runtime/actors'
 import { actor, entity, readWorkflowRun, workflow } from '@actorlog/stateful-system'
-import { context, metrics, propagation, trace } from '@opentelemetry/api'
 import t from 'tap'
 import { System } from '../../actors/system.ts'
 import { Cluster } from '../../cluster/cluster.ts'
@@ -57,9 +56,7 @@ const parent = workflow('parent', {
 
 const warnings = t.capture(process, 'emitWarning')
 const sdk = new RecordingSdk()
-t.teardown(() => {
-  for (const api of [context, metrics, propagation, trace]) api.disable()
-})
+t.teardown(() => sdk.unregister())
 await using cluster = await Cluster.start({ port: 'auto' })
 
 async function start() {

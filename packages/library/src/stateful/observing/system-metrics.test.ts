@@ -1,17 +1,13 @@
 // The counters of a system's view, as metrics of OpenTelemetry.
 
 import { actor } from '@actorlog/stateful-system'
-import { context, metrics, propagation, trace } from '@opentelemetry/api'
 import t from 'tap'
 import { System } from '../../actors/system.ts'
 import { idler } from '../fixtures/idler.ts'
 import { RecordingSdk } from '../fixtures/recording-sdk.ts'
 
 const sdk = new RecordingSdk()
-// Test files share a process, in which only one SDK can be registered.
-t.teardown(() => {
-  for (const api of [context, metrics, propagation, trace]) api.disable()
-})
+t.teardown(() => sdk.unregister())
 
 async function collect() {
   const points: Record<string, { value: number; attributes: object }> = {}

@@ -13,6 +13,7 @@ import { RecordingSdk } from '../fixtures/recording-sdk.ts'
 const processing = await Processing.start()
 const { cluster, producer } = processing
 const sdk = new RecordingSdk()
+t.teardown(() => sdk.unregister())
 const spanCount = (count: number) => until(() => sdk.spans.length >= count)
 const sum = (name: string, group: string) =>
   sdk.points(name, group).reduce((all, { value }) => all + value, 0)
