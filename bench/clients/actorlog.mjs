@@ -1,6 +1,9 @@
 // The workloads of clients.bench.ts with our client, at its default settings: idempotent, acks=all, checksums verified.
-import { Client } from '@actorlog/client'
+import { argv } from 'node:process'
 import { brokers, maxWaitMs, partitions, serve, value } from './serve.mjs'
+
+// The URL of the package's main export, which may be that of another checkout.
+const { Client } = await import(argv[3])
 
 async function produce(run, calls, count, send) {
   const client = await Client.connect(brokers)

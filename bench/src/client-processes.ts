@@ -7,6 +7,7 @@ import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import { ApacheKafka, classPathOf, POM } from './apache-kafka.ts'
+import { exportUrl, OWN_LIBRARY } from './checkout-export.ts'
 import { install } from './npm-cache.ts'
 import { skip } from './skipped.ts'
 
@@ -43,7 +44,12 @@ export class ClientProcess {
     return command === undefined ? undefined : new ClientProcess(name, brokers, command)
   }
 
-  /** The same for Apache Kafka's own client, from Maven. */
+  /** Our client, from the package's folder at the URL `library`. */
+  static startOurs(library: string, brokers: string): ClientProcess {
+    return new ClientProcess(library, brokers, ourCommand(library, brokers))
+  }
+
+  /** The same as `start` for Apache Kafka's own client, from Maven. */
   static async startJava(brokers: string, folder: string): Promise<ClientProcess | undefined> {
     const missing = ApacheKafka.missing()
     if (missing !== undefined) return skip('java', missing)
@@ -86,9 +92,13 @@ export class ClientProcess {
 
 type Command = readonly [program: string, ...words: string[]]
 
+function ourCommand(library: string, brokers: string): Command {
+  return [execPath, join(PROGRAMS, 'actorlog.mjs'), brokers, exportUrl(library, 'actorlog')]
+}
+
 function commandOf(name: ClientName, brokers: string, folder: string): Command | undefined {
   const script = join(PROGRAMS, `${name}.mjs`)
-  if (name === 'actorlog') return [execPath, script, brokers]
+  if (name === 'actorlog') return ourCommand(OWN_LIBRARY, brokers)
   if (name === 'librdkafka') {
     const program = join(folder, name)
     const words = ['-O2', '-o', program, join(PROGRAMS, 'librdkafka.c'), '-lrdkafka']

@@ -2,7 +2,9 @@
 // keys, six partitions, three replicas, idempotent producers with acks=all, consumers in a group. The clients take
 // turns, and the CPU figures are those of the client's process alone, for a gigabyte of values.
 //
-//   node bench/dist/clients.bench.js [--quick] [--only REGEX] [--gate]
+//   node bench/dist/clients.bench.js [--quick] [--only REGEX] [--gate] [--beside CHECKOUT]
+//
+// `--beside` adds the consumer of another built checkout.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -10,12 +12,18 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { Client } from '@actorlog/client'
 import { bench, type Figure } from './bench.ts'
+import { libraryOf } from './checkout-export.ts'
 import { type ClientName, ClientProcess, PACKAGES, type Run } from './client-processes.ts'
 import { cpuSeconds } from './processes.ts'
 import { StartedCluster } from './started-cluster.ts'
 
 const { values } = parseArgs({
-  options: { quick: { type: 'boolean' }, only: { type: 'string' }, gate: { type: 'boolean' } },
+  options: {
+    quick: { type: 'boolean' },
+    only: { type: 'string' },
+    gate: { type: 'boolean' },
+    beside: { type: 'string' },
+  },
 })
 const { ms, stored, ...rounds } =
   values.quick === true
@@ -27,7 +35,7 @@ const UNIT = 'M records/s'
 
 interface Workload {
   readonly figure: string
-  readonly client: ClientName
+  readonly client: ClientName | 'beside'
   /** Its name in the client's program. */
   readonly name: string
   /** The figure that is the best of several, if it counts for one. */
@@ -45,6 +53,7 @@ const PRODUCE: readonly Workload[] = [
 ]
 const CONSUME: readonly Workload[] = [
   { figure: 'consume', client: 'actorlog', name: 'records' },
+  { figure: 'consumeBeside', client: 'beside', name: 'records' },
   { figure: 'kafkajsEachMessage', client: 'kafkajs', name: 'records', rivalOf: 'othersConsume' },
   {
     figure: 'platformaticEvents',
@@ -54,6 +63,7 @@ const CONSUME: readonly Workload[] = [
   },
   { figure: 'platformaticLoop', client: 'platformatic', name: 'records', rivalOf: 'othersConsume' },
   { figure: 'consumeBatches', client: 'actorlog', name: 'batches' },
+  { figure: 'consumeBatchesBeside', client: 'beside', name: 'batches' },
   { figure: 'kafkajsEachBatch', client: 'kafkajs', name: 'batches', rivalOf: 'othersConsume' },
 ]
 const RATIOS = {
@@ -63,6 +73,9 @@ const RATIOS = {
   sendToOthersArrays: ['send', 'othersArrays'],
   consumeToOthers: ['consume', 'othersConsume'],
   consumeBatchesToOthers: ['consumeBatches', 'othersConsume'],
+  consumeToBeside: ['consume', 'consumeBeside'],
+  consumeCpuToBeside: ['consumeCpu', 'consumeBesideCpu'],
+  consumeBatchesToBeside: ['consumeBatches', 'consumeBatchesBeside'],
 } as const
 const GOALS = [
   ['sendBatchToLibrdkafka', 1],
@@ -73,7 +86,7 @@ const GOALS = [
 
 const home = mkdtempSync(join(tmpdir(), 'actorlog-clients-'))
 const cluster = await StartedCluster.start(home, ['--set', 'group.initial.rebalance.delay.ms=0'])
-const processes = new Map<ClientName, ClientProcess | undefined>()
+const processes = new Map<Workload['client'], ClientProcess | undefined>()
 let topics = 0
 
 /** Each run writes a topic of its own, so that the disk holds only one run's records. */
@@ -105,16 +118,21 @@ async function fill(client: Client, name: string): Promise<void> {
   await client.producer().sendBatch(name, records)
 }
 
+function startClient(name: Workload['client']): ClientProcess | undefined {
+  const servers = cluster.bootstrapServers
+  if (name !== 'beside') return ClientProcess.start(name, servers, home)
+  return values.beside === undefined
+    ? undefined
+    : ClientProcess.startOurs(libraryOf(values.beside), servers)
+}
+
 function figuresOf(client: Client): Record<string, Figure> {
   const figures: Record<string, Figure> = {}
   const rivals = new Map<string, (() => number)[]>()
   for (const workload of [...PRODUCE, ...CONSUME]) {
     const { figure, client: owner, name, rivalOf } = workload
     if (!new RegExp(values.only ?? '').test(figure)) continue
-    if (!processes.has(owner)) {
-      processes.set(owner, ClientProcess.start(owner, cluster.bootstrapServers, home))
-    }
-    const child = processes.get(owner)
+    const child = processes.getOrInsertComputed(owner, startClient)
     if (child === undefined) continue
     let last: Run
     const rate = (): number => last.records / last.seconds / 1e6
