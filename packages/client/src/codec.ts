@@ -190,9 +190,12 @@ export const codec: Codecs = {
     encode: Object.assign((value: In | null) => (value === null ? null : inner.encode(value)), {
       [textual]: (value: In | null) => (value === null ? null : encodeToText(inner, value)),
     }),
-    decode: Object.assign((bytes: Uint8Array | null) => bytes && inner.decode(bytes), {
-      [textual]: (inner.decode as Decode<Out> | undefined)?.[textual],
-    }),
+    // A consumer knows the codecs of bytes by this function, which takes null itself.
+    decode: Object.is(inner.decode, withText)
+      ? inner.decode
+      : Object.assign((bytes: Uint8Array | null) => bytes && inner.decode(bytes), {
+          [textual]: (inner.decode as Decode<Out> | undefined)?.[textual],
+        }),
     ...(inner.prepareEncode && {
       prepareEncode: (signal?: AbortSignal) => inner.prepareEncode?.(signal),
     }),

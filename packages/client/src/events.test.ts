@@ -320,8 +320,6 @@ t.test('consumed bytes are plain Uint8Arrays, and toString() gives their text', 
       const [read] = await until(take(client.consumer({ topics, from: offset }), 1))
       const parts = [read?.key, read?.value, read?.headers.getAll('by')[0]]
       t.same(parts.map(String), ['cart', 'paid', 'card'])
-      // What zlib has decompressed is a Buffer.
-      if (compression === 'gzip') continue
       const plain = ['cart', 'paid', 'card'].map((text) => new TextEncoder().encode(text))
       deepStrictEqual(parts, plain)
       t.equal(JSON.stringify(parts), JSON.stringify(plain))

@@ -31,9 +31,11 @@ async function worldWith(...batches: Uint8Array[]) {
   return { ...made, consumer, loop, next }
 }
 
-t.test('a record costs one promise and one property each for its key and value', async (t) => {
+t.test('a record costs one promise, and defines no property on its key or value', async (t) => {
   const { loop, next, end } = await worldWith(batchOf(range(0, 131)))
   await next()
+  // Each record has one offset.
+  const offsets = t.capture(globalThis, 'BigInt', BigInt)
   const defined = t.capture(Reflect, 'defineProperty', Reflect.defineProperty)
   let promises = 0
   const hook = createHook({ init: () => void promises++ })
@@ -42,16 +44,17 @@ t.test('a record costs one promise and one property each for its key and value',
     hook.enable()
     const asked = loop.next()
     hook.disable()
-    const count = defined().length
+    const count = offsets().length
     if (count > 0) made.set(offset, count)
     await asked
   }
   t.equal(promises, 130)
+  t.equal(defined().length, 0)
   t.strictSame(
     [...made],
     [
-      [65, 65 * 2],
-      [130, 2],
+      [65, 65],
+      [130, 1],
     ],
     'made with the first of every 65',
   )

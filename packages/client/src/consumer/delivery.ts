@@ -3,7 +3,6 @@
 
 import type { Millis } from '@actorlog/io-interfaces'
 import { messageOf } from '@actorlog/io-node/errors'
-import { withText } from '@actorlog/io-node/text-bytes'
 import { errorCodes } from '@actorlog/protocol'
 import type { RecordHeader } from '@actorlog/records'
 import { bytesToDecode, type Codec } from '../codec.ts'
@@ -11,7 +10,7 @@ import { ActorlogError } from '../errors.ts'
 import { RecordHeaders } from '../record-headers.ts'
 import type { AnyTopic } from '../topic.ts'
 import type { ConsumedBatch, ConsumedRecord } from './consumer.ts'
-import { copiedHeaders, decodeKey, decodeValue, transferred } from './encoded-record.ts'
+import { copiedHeaders, decodeKey, decodeValue, keepsBytes, transferred } from './encoded-record.ts'
 import type { FetchedChunk } from './fetched-chunk.ts'
 import { noteGaps } from './gap-listeners.ts'
 import type { PartitionFlow } from './partition-flow.ts'
@@ -379,12 +378,6 @@ function readAhead(queued: Queued): Ahead {
 function detached(flow: PartitionFlow, offset: number): ActorlogError {
   flow.rewind(offset)
   return transferred(flow, offset)
-}
-
-/** Whether the codec is `codec.bytes` or `codec.raw`, as far as reading goes. */
-function keepsBytes(codec: Codec<never, unknown> | undefined): boolean {
-  // In plain JavaScript a codec may be missing, which the first record reports.
-  return codec?.decode === withText && codec.prepareDecode === undefined
 }
 
 /** What the topic's codecs must look up before they decode the chunk's current record. */

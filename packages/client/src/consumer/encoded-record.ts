@@ -1,7 +1,7 @@
 // A record whose key and value are still ranges in the bytes of its batch. Text is decoded straight from those: an
 // array for the range would cost as much as the text.
 
-import { withText } from '@actorlog/io-node/text-bytes'
+import { textCopy, textView, withText } from '@actorlog/io-node/text-bytes'
 import { errorCodes } from '@actorlog/protocol'
 import { readHeaders } from '@actorlog/records'
 import { bytesToDecode, type Codec, textAt, textDecoderOf } from '../codec.ts'
@@ -30,12 +30,18 @@ export interface EncodedRecord {
 
 const TRANSFER_HINT = 'records share an ArrayBuffer: transfer a copy, such as value.slice()'
 
+/** Whether the codec is `codec.bytes` or `codec.raw`, as far as reading goes. */
+export function keepsBytes(codec: Codec<never, unknown> | undefined): boolean {
+  // In plain JavaScript a codec may be missing, which the first record reports.
+  return codec?.decode === withText && codec.prepareDecode === undefined
+}
+
 /** A codec gets a copy of the key: keys are often kept, as in a Map, and a view would keep its whole fetch. */
 export function decodeKey<Out>(codec: Codec<never, Out>, record: EncodedRecord): Out {
   const { keyBytes: bytes, keyStart: start, keySizeBytes: size } = record
   const read = size < 0 || bytes.length === 0 ? undefined : textDecoderOf(codec)
   if (read !== undefined) return read(textAt(bytes, start, start + size))
-  return codec.decode(bytesToDecode(codec, copyOf(record.key), record))
+  return codec.decode(bytesToDecode(codec, copyFor(codec, record.key), record))
 }
 
 /** `isCopied`: the stored bytes are needed again, for a retry or a dead letter, and a handler may change its own. */
@@ -45,9 +51,12 @@ export function decodeValue<Out>(
   isCopied: boolean,
 ): Out {
   const { valueBytes: bytes, valueStart: start, valueSizeBytes: size } = record
-  const read = size < 0 || bytes.length === 0 ? undefined : textDecoderOf(codec)
+  const hasBytes = size >= 0 && bytes.length > 0
+  const read = hasBytes ? textDecoderOf(codec) : undefined
   if (read !== undefined) return read(textAt(bytes, start, start + size))
-  return codec.decode(bytesToDecode(codec, isCopied ? copyOf(record.value) : record.value, record))
+  if (isCopied) return codec.decode(bytesToDecode(codec, copyFor(codec, record.value), record))
+  const view = hasBytes && keepsBytes(codec) ? textView(bytes, start, size) : record.value
+  return codec.decode(bytesToDecode(codec, view, record))
 }
 
 /** The same headers, whose values are copied when they are first asked for. */
@@ -65,12 +74,13 @@ class CopiedHeaders implements UnreadHeaders {
   }
 
   read(): [string, Uint8Array | null][] {
-    return Array.from(this.#stored, ([name, value]) => [name, withText(copyOf(value))])
+    return Array.from(this.#stored, ([name, value]) => [name, textCopy(value)])
   }
 }
 
-/** Of the same class. A Buffer's own `slice` does not copy. */
-function copyOf(bytes: Uint8Array | null): Uint8Array | null {
+/** A codec that reads the bytes gets a copy of the same class. A Buffer's own `slice` does not copy. */
+function copyFor(codec: Codec<never, unknown>, bytes: Uint8Array | null): Uint8Array | null {
+  if (keepsBytes(codec)) return textCopy(bytes)
   return bytes && Uint8Array.prototype.slice.call(bytes)
 }
 
@@ -92,7 +102,7 @@ export class BatchHeaders implements UnreadHeaders {
       throw new ActorlogError('CORRUPT_MESSAGE', message, { hint: TRANSFER_HINT })
     }
     const headers = readHeaders(this.#bytes, this.#start, this.length)
-    return headers.map(({ key, value }) => [key, withText(value)])
+    return headers.map(({ key, value }) => [key, value && textView(value, 0, value.length)])
   }
 }
 

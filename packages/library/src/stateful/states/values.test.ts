@@ -2,8 +2,10 @@
 // biome-ignore-all lint/suspicious/noExplicitAny: one loop calls every kind.
 import { deepStrictEqual, notDeepStrictEqual } from 'node:assert'
 import { format } from 'node:util'
+import { eventually } from '@actorlog/assert/eventually'
+import { codec, topic } from '@actorlog/client'
 import { RefusalError } from '@actorlog/runtime/actors'
-import { actor, entity, workflow } from '@actorlog/stateful-system'
+import { actor, entity, processor, workflow } from '@actorlog/stateful-system'
 import t, { containing } from 'tap'
 import { System } from '../../actors/system.ts'
 import { Cluster } from '../../cluster/cluster.ts'
@@ -61,6 +63,39 @@ t.test('on worker threads', async (t) => {
     }
     t.match(format(north), containing("[ 'tenant', 'north' ]"))
     t.match(JSON.stringify(structuredClone({ ...north.headers })), containing('tenant'))
+  })
+
+  await t.test('consumed bytes travel and are stored as plain ones', async (t) => {
+    await cluster.admin.createTopics({ name: 'bytes', partitions: 1 })
+    await cluster.producer().send('bytes', { key: 'k', value: 'v', headers: { h: 'h' } })
+    await using consumer = cluster.consumer({ topics: 'bytes', from: 'earliest' })
+    const { value: record } = await consumer[Symbol.asyncIterator]().next()
+    const consumed = [record.key, record.value, record.headers.getAll('h')[0]]
+    const expected = ['k', 'v', 'h'].map((text) => new TextEncoder().encode(text))
+    const copies: Record<string, Uint8Array[]> = { clone: structuredClone(consumed) }
+    const own: any = await system.spawn(plain, 'own', { worker: 0 })
+    for (const [at, ref] of [...refs, own].entries()) {
+      copies[`message ${at}`] = await ref.ask.echo(consumed)
+      await ref.ask.take(consumed)
+      copies[`state ${at}`] = await ref.ask.kept()
+    }
+    const keeper = processor('bytes', {
+      input: topic('bytes', { key: codec.string, value: codec.bytes }),
+      state: (): any => ({ kept: null }),
+      process(state, { value, headers }) {
+        state.kept = [record.key, value, headers.getAll('h')[0]]
+      },
+    })
+    await using local = await System.start({ workers: 0, cluster })
+    const job = await local.run(keeper)
+    copies['processor'] = await eventually(async () => (await job.get('k'))?.kept)
+    for (const [way, copy] of Object.entries(copies)) {
+      deepStrictEqual(copy, expected)
+      t.ok(
+        copy.every((it) => Object.getPrototypeOf(it) === Uint8Array.prototype),
+        way,
+      )
+    }
   })
 
   await t.test('an error in a message keeps its cycles, and no field refuses it', async (t) => {
