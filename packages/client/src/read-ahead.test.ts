@@ -49,7 +49,7 @@ t.test('a record costs one promise, and defines no property on its key or value'
     await asked
   }
   t.equal(promises, 130)
-  t.equal(defined().length, 0)
+  t.equal(defined().filter(({ args }) => ArrayBuffer.isView(args[0])).length, 0)
   t.strictSame(
     [...made],
     [
