@@ -14,6 +14,6 @@ export function libraryOf(checkout: string): string {
 /** The URL of the module `name`, such as `actorlog/actors`. `library` is the URL of the package's folder. */
 export function exportUrl(library: string, name: string): string {
   const { href } = pathToFileURL(createRequire(`${library}/`).resolve(name))
-  // A checkout exports its source, but stripping types would cost the measured process time and memory.
-  return href.replace(/\/src\/([\w-]+)\.ts$/, '/dist/bundle/$1.mjs')
+  // A checkout exports its source, or in 0.10.0 its compiled modules. Users get the bundle, which loads much faster.
+  return href.replace(/\/(?:src|dist)\/([\w-]+)\.[jt]s$/, '/dist/bundle/$1.mjs')
 }
