@@ -1,14 +1,15 @@
 // One side of `pool-memory`. It loads only that side's library, gives a pool its jobs, and prints its memory as JSON.
-import { argv, memoryUsage, resourceUsage, stdout } from 'node:process'
+import { argv, memoryUsage, pid, resourceUsage, stdout } from 'node:process'
 import type * as Actors from 'actorlog/actors'
 import type * as Jobs from './actor-api-jobs.ts'
 import { exportUrl, OWN_LIBRARY } from './checkout-export.ts'
+import { privateMib } from './processes.ts'
 
 const THREADS = 2
 const JOBS = new URL('./actor-api-jobs.js', import.meta.url)
 
-/** Resident bytes: after the first results, and the peak by the end of each load. */
-export type PoolMemory = Readonly<Record<'started' | 'tiny' | 'bytes-1MiB', number>>
+/** Resident bytes: after the first results, and the peak by the end of each load. `private` is a part of `started`. */
+export type PoolMemory = Readonly<Record<'started' | 'private' | 'tiny' | 'bytes-1MiB', number>>
 
 interface Pool {
   run(job: Jobs.Job): Promise<unknown>
@@ -40,6 +41,7 @@ async function peakAfter(count: number, job: Jobs.Job): Promise<number> {
 await Promise.all(Array.from({ length: THREADS }, () => pool.run({})))
 const memory: PoolMemory = {
   started: memoryUsage.rss(),
+  private: privateMib(pid) * 2 ** 20,
   tiny: await peakAfter(30_000, { spin: 1 }),
   'bytes-1MiB': await peakAfter(300, { data: new Uint8Array(2 ** 20).fill(1) }),
 }

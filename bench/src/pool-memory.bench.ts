@@ -1,4 +1,4 @@
-// The resident memory of a process with a pool of two threads, beside piscina. Each round of each side is a new
+// The resident and private memory of a process with a pool of two threads, beside piscina. Each round of each side is a new
 // process.
 //
 //   node bench/dist/pool-memory.bench.js [--rounds 3]
@@ -9,7 +9,7 @@ import { parseArgs } from 'node:util'
 import { bench, type Figure } from './bench.ts'
 import type { PoolMemory } from './pool-memory-child.ts'
 
-const MOMENTS = ['started', 'tiny', 'bytes-1MiB'] as const
+const MOMENTS = ['started', 'private', 'tiny', 'bytes-1MiB'] as const
 const CHILD = fileURLToPath(new URL('./pool-memory-child.js', import.meta.url))
 const RUN_MS_MAX = 120_000
 

@@ -38,6 +38,11 @@ export function residentMib(pid: number): number {
   return statusMib(pid, /VmRSS:\s+(\d+)/)
 }
 
+/** The part of that which is no file's pages. Processes share Node's binary, so `residentMib` counts it for each. */
+export function privateMib(pid: number): number {
+  return statusMib(pid, /RssAnon:\s+(\d+)/)
+}
+
 /** The most resident memory that a process and each of its children have had, added up. */
 export function peakResidentMib(pid: number): number {
   return statusMib(pid, /VmHWM:\s+(\d+)/)

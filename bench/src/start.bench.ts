@@ -1,6 +1,6 @@
 // What the installed package costs before it does any work, and its memory: the import beside kafkajs's, the start of
 // three brokers by the command line and by the library, on a new disk, and again with a gigabyte of logs. Each round is
-// a process of its own. Memory is resident memory, of both processes for the command line.
+// a process of its own. Memory is that of both processes for the command line: resident, or only its private part.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -10,7 +10,7 @@ import { bench, type Figure, type Gate, type Reading } from './bench.ts'
 import { type ImportCost, InstalledPackage } from './installed-package.ts'
 import { BIG, compressed, LoadedCluster, SMALL } from './loaded-cluster.ts'
 import { LoadedTopic } from './loads.ts'
-import { peakResidentMib } from './processes.ts'
+import { peakResidentMib, privateMib } from './processes.ts'
 import { StartedCluster } from './started-cluster.ts'
 
 const LOG_BYTES = 2 ** 30
@@ -78,8 +78,10 @@ async function withConsole({ consoleUrl }: StartedCluster, work: Promise<unknown
 /** Reads the memory of one cluster as it does more and more, and leaves the logs that restarts find. */
 async function memoryOf(cluster: StartedCluster) {
   const idle = await idleMb(cluster)
+  const idlePrivate = privateMib(cluster.pid) * MB_PER_MIB
   await withConsole(cluster, pause(IDLE_MS))
   const idleWithConsole = cluster.residentMib * MB_PER_MIB
+  const idleWithConsolePrivate = privateMib(cluster.pid) * MB_PER_MIB
   await using loads = await LoadedCluster.connect(cluster.bootstrapServers, [cluster.pid])
   const peakAfter = async (work: Promise<unknown>): Promise<number> => {
     await withConsole(cluster, work)
@@ -87,6 +89,7 @@ async function memoryOf(cluster: StartedCluster) {
   }
   await peakAfter(loads.consume(BIG, 1))
   const loaded = await peakAfter(loads.produce(SMALL))
+  const loadedPrivate = privateMib(cluster.pid) * MB_PER_MIB
   const more: Record<string, number> = {}
   if (hasAllLoads) {
     for (const codec of ['lz4', 'zstd'] as const) {
@@ -99,7 +102,15 @@ async function memoryOf(cluster: StartedCluster) {
   await client.admin.createTopics([{ name: 'kept', partitions: 6, replicas: REPLICAS }])
   const kept = await LoadedTopic.find(client, 'kept')
   await kept.fillWith(BIG.batch, LOG_BYTES / REPLICAS, BIG.inFlight)
-  return { idle, idleWithConsole, loaded, ...more }
+  return {
+    idle,
+    idlePrivate,
+    idleWithConsole,
+    idleWithConsolePrivate,
+    loaded,
+    loadedPrivate,
+    ...more,
+  }
 }
 
 const figures: Record<string, Figure> = {}
@@ -131,9 +142,12 @@ function addStart(
 
 // These first starts also leave V8's compiled code for all later ones. That of the command line is in its state folder.
 const filled = { home: newHome() }
-const idleLibrary = await run(library, {}, idleMb)
+const ofLibrary = await run(library, {}, async (cluster) => ({
+  idleLibrary: await idleMb(cluster),
+  idleLibraryPrivate: privateMib(cluster.pid) * MB_PER_MIB,
+}))
 await run(installed.commandLine, { ...filled, words: ['--memory'] }, idleMb)
-const memory = { idleLibrary, ...(await run(installed.commandLine, filled, memoryOf)) }
+const memory = { ...ofLibrary, ...(await run(installed.commandLine, filled, memoryOf)) }
 
 addImport('import', 'actorlog')
 addImport('importKafkajs', 'kafkajs')

@@ -48,6 +48,13 @@ const START: Labels = {
   loaded: 'Memory, peak under uncompressed raw loads',
 }
 
+/** Without the pages of files, such as Node's binary. Results of 0.10.0 lack these figures. */
+const START_PRIVATE: Labels = {
+  idlePrivate: 'Private memory, idle',
+  idleWithConsolePrivate: 'Private memory, with the console open',
+  loadedPrivate: 'Private memory, after those loads',
+}
+
 const BROKER_LOADS: Labels = {
   connectionsBig: 'Raw produce',
   consume: 'Raw consume',
@@ -106,6 +113,8 @@ const POOL_MOMENTS: Labels = {
   'bytes-1MiB': 'Peak with 300 further jobs of 1 MiB',
 }
 
+const POOL_PRIVATE: Labels = { private: 'Only its private part, after the first results' }
+
 function rowsOf(labels: Labels, cellsOf: (name: string) => readonly string[]): string[][] {
   return Object.entries(labels).map(([name, label]) => [label, ...cellsOf(name)])
 }
@@ -133,7 +142,9 @@ function publicSuites(run: StoredRun): string {
 }
 
 function start(run: StoredRun): string {
-  const rows = rowsOf(START, (name) => [run.figure(name)])
+  const rows = rowsOf({ ...START, ...(run.has('idlePrivate') && START_PRIVATE) }, (name) => [
+    run.figure(name),
+  ])
   return table(['What', 'Figure'], rows)
 }
 
@@ -249,9 +260,8 @@ function pools(run: StoredRun, shape = 'pool', loads = POOL_LOADS): string {
 
 function poolMemory(run: StoredRun): string {
   const sides = ['actorlog', 'piscina']
-  const rows = rowsOf(POOL_MOMENTS, (moment) =>
-    sides.map((side) => run.figure(`${moment} ${side}`)),
-  )
+  const moments = { ...POOL_MOMENTS, ...(run.has('private actorlog') && POOL_PRIVATE) }
+  const rows = rowsOf(moments, (moment) => sides.map((side) => run.figure(`${moment} ${side}`)))
   return table(['Resident memory', ...sides], rows)
 }
 

@@ -50,6 +50,10 @@ export class StoredRun {
     return `${cores} cores of ${cpu} with Node ${node.replace(/^v/, '')}`
   }
 
+  has(name: string): boolean {
+    return name in this.result.readings
+  }
+
   figure(name: string): string {
     const reading = this.#find('readings', name)
     return marked(medianOf(reading, FIGURE_DIGITS), reading)
