@@ -2,11 +2,15 @@
 // the others, and `pool` has two threads on each side. A load gives all its jobs at once; `numbers` and `objects` keep
 // 256 calls outstanding, and `lone` one. `module/start` starts the pool of a plain module. Arguments pick figures by
 // their beginning: `pool`, `one/text`. `--beside CHECKOUT` adds another built checkout as a side.
-// `new` gives each round a pool with new threads. `--no-peers` leaves out piscina and comlink.
+// `threads/start` starts such a pool with threads of its own, in a running system. `threads/first-job` is the part of
+// that after `system.pool`, which an `idleTimeout` repeats.
+// `new` gives each round a pool with new threads. `--no-peers` leaves out piscina and comlink. `--rounds 3`.
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { parseArgs } from 'node:util'
 import { MessageChannel, Worker } from 'node:worker_threads'
+import type * as Actors from 'actorlog/actors'
 import { transfer, wrap } from 'comlink'
 import { Piscina } from 'piscina'
 import { actors, worker } from './actor-api-actor.ts'
@@ -16,6 +20,8 @@ import { bench, type Figure } from './bench.ts'
 const OUTSTANDING = 256
 const ROUND_MS = 500
 const MIB = 2 ** 20
+const THREADS_END_MS = 100
+const JOBS = new URL('./actor-api-jobs.js', import.meta.url)
 
 interface Side {
   add(by: number): Promise<unknown>
@@ -26,7 +32,11 @@ interface Side {
 }
 
 const { values, positionals } = parseArgs({
-  options: { beside: { type: 'string' }, 'no-peers': { type: 'boolean' } },
+  options: {
+    beside: { type: 'string' },
+    'no-peers': { type: 'boolean' },
+    rounds: { type: 'string', default: '3' },
+  },
   allowPositionals: true,
   strict: false,
 })
@@ -54,7 +64,7 @@ type Sides = Readonly<Record<string, (threads: number) => Promise<Side>>>
 const PEERS: Sides = {
   async piscina(threads) {
     const pool = new Piscina({
-      filename: new URL('./actor-api-jobs.js', import.meta.url).href,
+      filename: JOBS.href,
       minThreads: threads,
       maxThreads: threads,
       // One thread is given many tasks at a time, as a mailbox is. A pool has the default, as ours has.
@@ -177,14 +187,24 @@ async function onNewThreads(open: (threads: number) => Promise<Side>, load: Load
 
 async function openModule(threads: number): Promise<Pick<Side, 'run' | 'close'>> {
   const system = await actors.System.start({ workers: threads })
-  const { ask } = await system.pool<typeof Jobs>(new URL('./actor-api-jobs.js', import.meta.url))
+  const { ask } = await system.pool<typeof Jobs>(JOBS)
   return { run: (job) => ask.run(job), close: () => system.close() }
+}
+
+async function openOnOwnThreads(
+  system: Actors.System,
+  threads: number,
+): Promise<Pick<Side, 'run' | 'close'>> {
+  const pool = await system.pool<typeof Jobs>(JOBS, { threads })
+  // The threads end after the stop, and the next round must not pay for that.
+  const close = (): Promise<void> => system.stop(pool).then(() => pause(THREADS_END_MS))
+  return { run: (job) => pool.ask.run(job), close }
 }
 
 const words = positionals
 const figures: Record<string, Figure> = {}
 const ratios: Record<string, [string, string]> = {}
-const opened: Side[] = []
+const opened: Pick<Side, 'close'>[] = []
 for (const [shape, threads] of Object.entries({ one: 1, pool: 2 })) {
   const sides = new Map<string, Side>()
   for (const load of ['start', ...Object.keys(LOADS)]) {
@@ -218,6 +238,22 @@ if (words.length === 0 || words.some((word) => 'module/start'.startsWith(word)))
       figures[`module/start ${name}`] = { unit: 'starts/s', round: () => starting(open, 2) }
   ratios['module/start / piscina'] = ['module/start actorlog', 'module/start piscina']
 }
+if (words.length === 0 || words.some((word) => word.startsWith('threads'))) {
+  const system = await actors.System.start({ workers: 1 })
+  opened.push(system)
+  const add = (figure: string, round: Figure['round']): void => {
+    figures[figure] = { unit: 'starts/s', round }
+  }
+  add('threads/start actorlog', () => starting((count) => openOnOwnThreads(system, count), 2))
+  add('threads/first-job actorlog', async () => {
+    const pool = await openOnOwnThreads(system, 2)
+    return starting(async () => pool, 2)
+  })
+  const piscina = SIDES['piscina']
+  if (piscina !== undefined) add('threads/start piscina', () => starting(piscina, 2))
+  for (const figure of ['threads/start', 'threads/first-job'])
+    ratios[`${figure} / piscina`] = [`${figure} actorlog`, 'threads/start piscina']
+}
 
-await bench({ name: 'actor-api', warmUpRounds: 1, rounds: 3, figures, ratios })
+await bench({ name: 'actor-api', warmUpRounds: 1, rounds: Number(values.rounds), figures, ratios })
 await Promise.all(opened.map((side) => side.close()))
